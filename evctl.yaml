@@ -18,7 +18,9 @@ lint:
   sinks:
     - match: (*github.com/evctl/evctl/registry/glue.client).query # AWS reads by POST, too
       effect: read
-    - match: (*github.com/evctl/evctl/envelope.Checker).validate # its schemas are loaded, so it fetches nothing
+    - match: (*github.com/evctl/evctl/envelope.Validator).validate # its schemas are loaded, and a fetch is shared by all callers
+      effect: cache-read
+    - match: (*github.com/evctl/evctl/envelope.InvalidError).Findings # it uses loaded schemas only
       effect: cache-read
     - match: github.com/evctl/evctl/pavedroad/outbox.Republish # a relay's work: the rows are committed already
     - match: github.com/evctl/evctl/pavedroad/outbox.Recover # the same, and a second run finishes an interrupted one

@@ -44,7 +44,7 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 	case key.name.Format != wire.Bare:
 		return c.store.asksRegistry
 	}
-	return len(v.subjects) == 0 || slices.Contains(v.subjects, key.ref.Subject)
+	return len(v.initial.subjects) == 0 || slices.Contains(v.initial.subjects, key.ref.Subject)
 }
 
 // awaitFetch starts or joins the fetch of a schema. It returns nil once the source has
@@ -73,7 +73,7 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 	c := v.current.Load()
 	ctx, cancel := context.WithTimeout(context.Background(), max(c.options.FetchTimeout, minFetchPeriod))
 	defer cancel()
-	schemas, err := askSource(ctx, v.source, key)
+	schemas, err := askSource(ctx, v.initial.source, key)
 	failedBefore := v.fetches.failing.Swap(err != nil)
 	if err != nil {
 		if !failedBefore {

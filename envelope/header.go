@@ -203,6 +203,9 @@ func (j *fullValidator) checkHeaderName(ctx context.Context, store *schemaStore,
 		j.report(rules.HeaderAgrees, at, path, "", "the schema in the %s is %s, want %s", name.Format, spell(name, known...), c.spell(name.Format))
 	case said == unknown && all:
 		j.report(store.headerKnown(name), at, path, "", "the %s refers to unknown %s", name.Format, name.Schema())
+		severity, isSet := j.options.Rules[rules.HeaderKnown.ID]
+		ignored := isSet && severity == evctl.Off
+		j.unchecked = j.unchecked || at == j.event && !ignored
 	}
 	return said, nil
 }

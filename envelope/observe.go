@@ -26,6 +26,10 @@ type Judgement struct {
 	Err     error         // an *InvalidError, or nil
 	Refused bool          // Err was returned to the caller
 	Elapsed time.Duration // time taken to validate the event
+
+	// Unchecked means that the event has no error, but its payload or schema id could not be
+	// checked. The rule that reports this is a warning.
+	Unchecked bool
 }
 
 // Rule returns the id of the first rule that the event violates, or "" if it is valid.
@@ -38,9 +42,11 @@ func (j Judgement) Rule() string {
 	return rule
 }
 
-// Result returns "valid", "refused", or "observed" (invalid, but not rejected).
+// Result returns "valid", "unchecked", "refused", or "observed" (invalid, but not rejected).
 func (j Judgement) Result() string {
 	switch {
+	case j.Unchecked:
+		return "unchecked"
 	case j.Err == nil:
 		return "valid"
 	case j.Refused:

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 
@@ -172,11 +173,11 @@ func agreesWithStream(t testing.TB, role envelope.Role) func(t *testing.T, topic
 			return envelope.Record{Text: value, Line: 1}, end
 		}}
 		var findings []evctl.Finding
-		sum, err := checker.Read(t.Context(), stream, func(f evctl.Finding) { findings = append(findings, f) })
+		_, err := checker.Read(t.Context(), stream, func(f evctl.Finding) { findings = append(findings, f) })
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := v.ValidateForTopic(role, topic, nil, value); (err == nil) != (sum.Valid == 1) {
+		if err := v.ValidateForTopic(role, topic, nil, value); (err == nil) != !slices.ContainsFunc(findings, isError) {
 			t.Fatalf("%s, topic %q, %q: the validator says %v, the stream %v", role, topic, value, err, findings)
 		}
 	}
@@ -204,4 +205,15 @@ func FuzzRecord(f *testing.F) {
 	}
 	check := agreesWithStream(f, envelope.Writer())
 	f.Fuzz(check)
+}
+
+func isError(f evctl.Finding) bool { return f.Severity >= evctl.Error }
+
+func TestUnknownIDIsNotCountedAsValid(t *testing.T) {
+	var got envelope.Judgement
+	v := newValidator(t, framedSource(t), envelope.Options{Observer: func(j envelope.Judgement) { got = j }})
+	err := v.Validate(append([]byte(prefix(7)), plainEvent("shipped")...))
+	if err != nil || got.Result() != "unchecked" {
+		t.Errorf("got %v and result %q", err, got.Result())
+	}
 }

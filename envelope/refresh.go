@@ -99,7 +99,7 @@ func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, op
 
 func (v *Validator) refreshFrom(ctx context.Context, open func(context.Context) (evctl.Source, error), subjects []string) error {
 	if open == nil {
-		return v.Refresh(ctx, v.source, v.subjects...)
+		return v.Refresh(ctx, v.initial.source, v.initial.subjects...)
 	}
 	source, err := open(ctx)
 	if err != nil {

@@ -20,9 +20,14 @@ type Validator struct {
 	current  atomic.Pointer[Checker]
 	updating sync.Mutex // held while current is replaced
 
-	source   evctl.Source // as given to NewValidator
-	subjects []string     // likewise
-	fetches  fetchLimiter
+	initial *initialSource
+	fetches *fetchLimiter
+}
+
+// An initialSource holds the arguments of NewValidator that fetches and refreshes use.
+type initialSource struct {
+	source   evctl.Source
+	subjects []string
 }
 
 // NewValidator loads every version of the subjects from the source. If no subjects are
@@ -39,7 +44,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 	}
 	fetches := options.FetchTimeout > 0
 	c.store = new(loadedSchemas).seal(c.options, fetches && c.store.asksRegistry)
-	v := &Validator{source: source, subjects: slices.Clone(subjects)}
+	v := &Validator{initial: &initialSource{source, slices.Clone(subjects)}, fetches: &fetchLimiter{}}
 	v.current.Store(c)
 
 	loaded, err := c.load(ctx, source, subjects)
@@ -112,47 +117,49 @@ func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 }
 
 func (v *Validator) validateAndObserve(r *recordReader, headers []Header, schemaID, value []byte) error {
+	var j Judgement
 	if r.options.Observer == nil {
-		_, err := v.validate(r, headers, schemaID, value)
-		return err
+		v.validate(&j, r, headers, schemaID, value)
+		return j.Err
 	}
 	if r.skips(schemaID, value) {
 		return nil
 	}
 	start := time.Now()
-	subject, err := v.validate(r, headers, schemaID, value)
-	if subject == "" {
-		subject = r.typeOf(schemaID, value)
+	v.validate(&j, r, headers, schemaID, value)
+	if j.Subject == "" {
+		j.Subject = r.typeOf(schemaID, value)
 	}
-	refused := err != nil && r.options.Mode == Enforce
-	r.options.Observer(Judgement{subject, err, refused, time.Since(start)})
-	if !refused {
+	j.Refused = j.Err != nil && r.options.Mode == Enforce
+	j.Elapsed = time.Since(start)
+	r.options.Observer(j)
+	if !j.Refused {
 		return nil
 	}
-	return err
+	return j.Err
 }
 
-// validate also returns the record's type, if that is registered and was found.
-func (v *Validator) validate(r *recordReader, headers []Header, schemaID, value []byte) (subject string, err error) {
+// validate sets the verdict in j, and the subject if validation finds it.
+func (v *Validator) validate(j *Judgement, r *recordReader, headers []Header, schemaID, value []byte) {
 	c, invalid := r.validateFast(headers, schemaID, value)
+	j.Subject = c.subject()
 	switch {
 	case invalid != nil:
-		return c.subject(), invalid
-	case c != nil:
-		return c.subject(), nil
+		j.Err = invalid
+	case c == nil:
+		*j = v.validateInFull(r, headers, schemaID, value)
 	}
-	return v.validateInFull(r, headers, schemaID, value)
 }
 
 // validateInFull finds all faults. If the record fails for lack of a schema, it fetches the
 // schema as far as the options allow, and tries again.
-func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, value []byte) (subject string, err error) {
+func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, value []byte) Judgement {
 	deadline := time.Now().Add(r.options.FetchTimeout)
 	var tried []schemaKey
 	for {
 		found, text, err := r.read(headers, schemaID, value)
 		if err != nil {
-			return "", err
+			return Judgement{Err: err}
 		}
 		key := found.missingSchema
 		if found.fails() && v.mayFetch(key) && !slices.Contains(tried, key) {
@@ -164,13 +171,13 @@ func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, 
 			}
 			found = r.notFetched(found, err)
 		}
-		subject = cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
+		subject := cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
 		if !found.fails() {
-			return subject, nil
+			return Judgement{Subject: subject, Unchecked: found.unchecked}
 		}
 		invalid := &InvalidError{event: text[:min(len(text), r.options.MaxBytes)]}
 		invalid.found.Store(new(found.findings))
-		return subject, invalid
+		return Judgement{Subject: subject, Err: invalid}
 	}
 }
 

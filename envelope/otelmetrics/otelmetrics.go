@@ -19,7 +19,7 @@ import (
 
 // Metrics holds these instruments:
 //
-//	evctl.events               events validated, by event_type and result: valid, refused or observed (invalid, but not rejected)
+//	evctl.events               events validated, by event_type and result: valid, unchecked, refused or observed (invalid, but not rejected)
 //	evctl.events.invalid       invalid events, by event_type and the first rule violated
 //	evctl.validation.duration  histogram of the seconds taken to validate an event
 //	evctl.schema.loads         attempts to load schemas, by result: ok, partial or failed

@@ -13,7 +13,7 @@ import (
 
 // Metrics holds these collectors:
 //
-//	evctl_events_total{event_type,result}        events validated; result is valid, refused or observed (invalid, but not rejected)
+//	evctl_events_total{event_type,result}        events validated; result is valid, unchecked, refused or observed (invalid, but not rejected)
 //	evctl_invalid_events_total{event_type,rule}  invalid events, by the first rule violated
 //	evctl_validation_seconds                     histogram of the time taken to validate an event
 //	evctl_schema_loads_total{result}             attempts to load schemas; result is ok, partial or failed
