@@ -37,7 +37,9 @@ func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
 // load reads and compiles the subjects, or all that the source lists. An error means that the
 // source as a whole has failed.
 func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []string) (_ *loadedSchemas, err error) {
+	loaded := &loadedSchemas{unread: map[string]error{}}
 	if len(subjects) == 0 {
+		loaded.problems = skippedFiles(source)
 		if subjects, err = subjectsOf(ctx, source); err != nil {
 			return nil, err
 		}
@@ -49,7 +51,6 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 	if err != nil {
 		return nil, err
 	}
-	loaded := &loadedSchemas{unread: map[string]error{}}
 	for i, subject := range subjects {
 		if err := read[i].err; err != nil {
 			loaded.unread[subject] = err
@@ -65,6 +66,18 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 	}
 	loaded.problems = append(loaded.problems, c.topics.unregistered(loaded)...)
 	return loaded, nil
+}
+
+// skippedFiles returns a problem for each schema file of FromFS that belongs to no subject.
+func skippedFiles(source evctl.Source) (problems []LoadProblem) {
+	files, ok := source.(*Files)
+	if !ok {
+		return nil
+	}
+	for _, path := range slices.Sorted(maps.Keys(files.skipped)) {
+		problems = append(problems, LoadProblem{evctl.SchemaRef{Subject: path}, files.skipped[path]})
+	}
+	return problems
 }
 
 type subjectVersions struct {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"testing/fstest"
 	"testing/synctest"
 	"time"
 
@@ -256,4 +257,15 @@ func TestObservingNeverWaitsForTheRegistry(t *testing.T) {
 			t.Errorf("observed %q", rules)
 		}
 	})
+}
+
+func TestStartUpNamesAMisplacedFile(t *testing.T) {
+	files, err := envelope.FromFS(fstest.MapFS{"events/order.paid/1.avsc": {Data: []byte(avroPaid)}, "events/order.lost.avsc": {Data: []byte(avroPaid)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = envelope.NewValidator(t.Context(), files, envelope.Options{RequireAll: true})
+	if !strings.Contains(fmt.Sprint(err), "order.lost.avsc") {
+		t.Errorf("got %v", err)
+	}
 }
