@@ -15,6 +15,21 @@ import (
 	"github.com/evctl/evctl/ci/report"
 )
 
+// TestMain sets git's environment for the whole process, so that tests can be parallel.
+func TestMain(m *testing.M) {
+	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_EVENT_PATH", "GITHUB_WORKSPACE", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME"} {
+		os.Unsetenv(name)
+	}
+	os.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	os.Setenv("GIT_CONFIG_SYSTEM", os.DevNull)
+	os.Setenv("GIT_DEFAULT_REF_FORMAT", "files") // for repo.head
+	for _, who := range []string{"AUTHOR", "COMMITTER"} {
+		os.Setenv("GIT_"+who+"_NAME", "Test")
+		os.Setenv("GIT_"+who+"_EMAIL", "test@example.com")
+	}
+	m.Run()
+}
+
 // now is the time of every run in a test.
 var now = time.Date(2026, 11, 30, 12, 0, 0, 0, time.UTC)
 
@@ -25,21 +40,12 @@ type repo struct {
 }
 
 func newRepo(t *testing.T) *repo {
-	for _, name := range []string{"GITHUB_BASE_REF", "GITHUB_EVENT_PATH", "GITHUB_WORKSPACE", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME"} {
-		t.Setenv(name, "")
-	}
-	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
-	t.Setenv("GIT_CONFIG_SYSTEM", os.DevNull)
-	for _, who := range []string{"AUTHOR", "COMMITTER"} {
-		t.Setenv("GIT_"+who+"_NAME", "Test")
-		t.Setenv("GIT_"+who+"_EMAIL", "test@example.com")
-	}
 	root, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &repo{t, root}
-	r.git("init", "-q", "-b", "main")
+	r.git("init", "-q", "--template=", "-b", "main")
 	return r
 }
 
@@ -77,7 +83,7 @@ func (r *repo) commit(files ...string) *repo {
 	r.t.Helper()
 	r.write(files...)
 	r.git("add", "-A")
-	r.git("commit", "-q", "--allow-empty", "-m", "change")
+	r.git("-c", "maintenance.auto=false", "commit", "-q", "--allow-empty", "-m", "change")
 	return r
 }
 

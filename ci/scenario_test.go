@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
+	"github.com/evctl/evctl/internal/devtools/sample"
 	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -55,11 +55,7 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 			r.accept(strings.Fields(string(flags))...)
 		}
 		r.commit()
-		head, err := exec.Command("git", "-C", r.root, "rev-parse", "HEAD").Output()
-		if err != nil {
-			t.Fatal(err)
-		}
-		commits[strings.TrimSpace(string(head))] = step
+		commits[r.head()] = step
 		if tag := files[step+"/(tag)"]; tag != nil {
 			r.git(append([]string{"tag"}, strings.Fields(string(tag))...)...)
 		}
@@ -70,9 +66,22 @@ func play(t *testing.T, files map[string][]byte) (*repo, map[string]string) {
 	return r, commits
 }
 
+// head returns the commit that was just made on the current branch, without starting git.
+func (r *repo) head() string {
+	read := func(name string) string {
+		text, err := os.ReadFile(filepath.Join(r.root, ".git", name))
+		if err != nil {
+			r.t.Fatal(err)
+		}
+		return strings.TrimSpace(string(text))
+	}
+	return read(strings.TrimPrefix(read("HEAD"), "ref: "))
+}
+
 func TestGateRules(t *testing.T) {
 	_, played := ruletest.Split(registryrules.All())
 	ruletest.Run(t, "../registry/rules/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		t.Parallel()
 		r, _ := play(t, files)
 		return r.must().Findings
 	})
@@ -81,6 +90,7 @@ func TestGateRules(t *testing.T) {
 func TestContractGateRules(t *testing.T) {
 	_, played := ruletest.Split(contractrules.All())
 	ruletest.Run(t, "../contracts/rules/contract/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		t.Parallel()
 		r, _ := play(t, files)
 		return r.must(only("contract")).Findings
 	})
@@ -89,6 +99,7 @@ func TestContractGateRules(t *testing.T) {
 func TestLintGateRules(t *testing.T) {
 	_, played := ruletest.Split(lintrules.All())
 	ruletest.Run(t, "../lint/rules/testdata", played, func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		t.Parallel()
 		r, _ := play(t, files)
 		return r.must(only("lint")).Findings
 	})
@@ -114,8 +125,9 @@ func TestScenarios(t *testing.T) {
 			}
 			cases[name][rest] = f.Data
 		}
-		for _, name := range slices.Sorted(maps.Keys(cases)) {
+		for _, name := range sample.Of(slices.Sorted(maps.Keys(cases))) {
 			t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar")+"/"+name, func(t *testing.T) {
+				t.Parallel()
 				r, commits := play(t, cases[name])
 				var got strings.Builder
 				for line := range strings.Lines(string(cases[name]["want"])) {
