@@ -3,6 +3,8 @@ package envelope
 import (
 	"cmp"
 	"strings"
+
+	"github.com/evctl/evctl/envelope/internal/ordering"
 )
 
 // CloudEventCounts are the counts of the CloudEvents in a stream.
@@ -70,10 +72,10 @@ func (s *stream) stampCloudEvent(e *entry) {
 	if e.stamped = (!s.Unordered || !s.Quarantine.empty()) && len(source) > 0 && len(id) > 0; !e.stamped {
 		return
 	}
-	e.stamp = stamp{id: digestOf(source, id), content: r.cloudContent(o), line: e.line}
+	e.stamp = ordering.Stamp{ID: ordering.DigestOf(source, id), Content: r.cloudContent(o), Line: e.Line}
 	if at, aggregate := r.attribute(o.VersionAttribute), r.cloudAggregate(o); o.VersionAttribute != "" && at != nil && aggregate != "" {
 		if version, ok := aggregateVersionOf(at); ok {
-			e.stamp.aggregate, e.stamp.epoch, e.stamp.version = digestOf(source, []byte(aggregate)), 1, version
+			e.stamp.Aggregate, e.stamp.Epoch, e.stamp.Version = ordering.DigestOf(source, []byte(aggregate)), 1, version
 		}
 	}
 }
@@ -89,11 +91,11 @@ func (r *result) cloudAggregate(o CloudEvents) string {
 // cloudContent hashes attributes as the strings that headers carry, and data by value, so
 // that an event has the same content in both modes. It leaves out the other attributes,
 // which an intermediary may set on each delivery.
-func (r *result) cloudContent(o CloudEvents) content {
+func (r *result) cloudContent(o CloudEvents) ordering.Content {
 	var sum uint64
 	for _, name := range []string{"type", "subject", "dataschema", o.VersionAttribute, o.AggregateAttribute} {
 		if at := r.attribute(name); at != nil {
-			sum += digestOf([]byte(name), []byte(at.Text)).high
+			sum += ordering.DigestOf([]byte(name), []byte(at.Text)).High
 		}
 	}
 	data := r.cloud.bytes
@@ -103,7 +105,7 @@ func (r *result) cloudContent(o CloudEvents) content {
 	if isJSON(data) {
 		return hashed(sum + uint64(contentOf(data)))
 	}
-	return hashed(sum + digestOf(data).high)
+	return hashed(sum + ordering.DigestOf(data).High)
 }
 
 // batchedEvents takes each CloudEvent of a batch into account as an event of its own.

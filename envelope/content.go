@@ -7,33 +7,33 @@ import (
 	"io"
 	"slices"
 
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/program"
 )
 
-// A content stands for the value of an event, however it is spaced and whatever
+// An ordering.Content stands for the value of an event, however it is spaced and whatever
 // the order of its members. It is a hash of 63 bits, which is compared with that
 // of one other event of the same id or version, never looked for among all. Or it
 // tells where the event is stored: few events come twice, so that reading those
 // again costs less than hashing all.
-type content uint64
-
+//
 // The bits of a content that is no hash: this mark, the offset, the size.
 const (
-	stored   content = 1 << 63
-	sizeBits         = 16
+	stored   ordering.Content = 1 << 63
+	sizeBits                  = 16
 )
 
-func hashed(hash uint64) content { return content(hash) &^ stored }
+func hashed(hash uint64) ordering.Content { return ordering.Content(hash) &^ stored }
 
 // contentOf hashes a text that is known to be JSON.
-func contentOf(text []byte) content {
+func contentOf(text []byte) ordering.Content {
 	m := program.Get(text)
 	defer m.Free()
 	return hashed(m.Hash(m.Space(0)))
 }
 
 // content is contentOf for an event whose fields are known.
-func (r *reading) content() content {
+func (r *reading) content() ordering.Content {
 	if r.extra {
 		return hashed(r.m.Hash(r.m.Space(0)))
 	}
@@ -48,14 +48,14 @@ type archive struct {
 }
 
 // locate returns a content that leads to the frame, if there can be one.
-func (a *archive) locate(f *frame) (c content, ok bool) {
-	return stored | content(f.offset)<<sizeBits | content(len(f.text)), a.file != nil && len(f.text) < 1<<sizeBits && f.offset < 1<<(63-sizeBits)
+func (a *archive) locate(f *frame) (c ordering.Content, ok bool) {
+	return stored | ordering.Content(f.Offset)<<sizeBits | ordering.Content(len(f.Text)), a.file != nil && len(f.Text) < 1<<sizeBits && f.Offset < 1<<(63-sizeBits)
 }
 
 // same reports whether an earlier event has the value of the entry.
-func (a *archive) same(past content, e *entry) bool {
+func (a *archive) same(past ordering.Content, e *entry) bool {
 	if past&stored != 0 {
-		if a.err = a.read(past); a.err != nil || bytes.Equal(a.text, e.text) {
+		if a.err = a.read(past); a.err != nil || bytes.Equal(a.text, e.Text) {
 			return true
 		}
 		if !isJSON(a.text) {
@@ -64,15 +64,15 @@ func (a *archive) same(past content, e *entry) bool {
 		}
 		past = contentOf(a.text)
 	}
-	if e.stamp.content&stored != 0 {
-		return past == contentOf(e.text)
+	if e.stamp.Content&stored != 0 {
+		return past == contentOf(e.Text)
 	}
-	return past == e.stamp.content
+	return past == e.stamp.Content
 }
 
 var errChanged = errors.New("the file was modified while being read; validate a copy of it")
 
-func (a *archive) read(c content) error {
+func (a *archive) read(c ordering.Content) error {
 	size := int(c % (1 << sizeBits))
 	a.text = slices.Grow(a.text[:0], size)[:size]
 	switch n, err := a.file.ReadAt(a.text, int64(c&^stored>>sizeBits)); {

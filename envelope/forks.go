@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/framing"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/rules"
 )
 
@@ -34,7 +36,7 @@ func (s *stream) frames(ctx context.Context) func() (frame, time.Time, error) {
 	var stored time.Time
 	read := func(f *frame) error { return s.record(ctx, f) }
 	if records := s.Records; records == nil {
-		read = newFramer(s.Reader, s.checker.options.MaxBytes).read
+		read = frameReader(framing.New(s.Reader, s.checker.options.MaxBytes))
 	} else {
 		s.Records = func() (Record, error) {
 			r, err := records()
@@ -44,10 +46,10 @@ func (s *stream) frames(ctx context.Context) func() (frame, time.Time, error) {
 	}
 	return func() (f frame, _ time.Time, err error) {
 		if err = read(&f); err == nil && s.JSON != nil {
-			if f.text, err = s.JSON(f.text); err != nil {
-				return frame{line: f.line}, stored, nil
+			if f.Text, err = s.JSON(f.Text); err != nil {
+				return frame{Frame: framing.Frame{Line: f.Line}}, stored, nil
 			}
-			f.size = len(f.text)
+			f.Size = len(f.Text)
 		}
 		return f, stored, err
 	}
@@ -162,19 +164,19 @@ func (f *forks) add(into *shards, fr frame, stored time.Time) error {
 	if stored.IsZero() {
 		stored = timeOf([]byte(l.occurred))
 	}
-	v := survivor{s.epoch, s.version, uint64(s.content), int64(fr.line), stored.UnixMicro(), l}
+	v := survivor{s.Epoch, s.Version, uint64(s.Content), int64(fr.Line), stored.UnixMicro(), l}
 	f.oldest, f.epoch = min(f.oldest, v.time), max(f.epoch, v.epoch)
-	s.epoch = 0 // the same place in every epoch
-	return into.add(s.place(), v)
+	s.Epoch = 0 // the same place in every epoch
+	return into.add(s.Place(), v)
 }
 
 // parsed returns the stamp and the label of any event.
-func (f *forks) parsed(fr frame) (s stamp, l label, ok bool) {
+func (f *forks) parsed(fr frame) (s ordering.Stamp, l label, ok bool) {
 	j := &fullValidator{options: f.options}
-	if fr.size > f.options.MaxBytes || !j.parse(fr.text) {
-		return stamp{}, label{}, false
+	if fr.Size > f.options.MaxBytes || !j.parse(fr.Text) {
+		return ordering.Stamp{}, label{}, false
 	}
-	s, ok = stampOf(j.event, fr.text, fr.line)
+	s, ok = stampOf(j.event, fr.Text, fr.Line)
 	text := j.event.TextOf
 	return s, label{text("aggregate_type"), text("aggregate_id"), text("event_id"), text("event_type"), text("occurred_at")}, ok
 }
@@ -230,5 +232,5 @@ func fork(first, second *stream, p pair) evctl.Finding {
 
 // start returns the position of the event on a line.
 func (s *stream) start(line int64) evctl.Position {
-	return s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{line: int(line)})
+	return s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, frame{Frame: framing.Frame{Line: int(line)}})
 }

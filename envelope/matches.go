@@ -3,6 +3,8 @@ package envelope
 import (
 	"slices"
 	"time"
+
+	"github.com/evctl/evctl/envelope/internal/ordering"
 )
 
 // A Match says what the second stream of [Checker.Compare] has of an event of the first.
@@ -67,12 +69,14 @@ func (f *forks) visitShared(mine, other shard) error {
 	return nil
 }
 
-func (l label) aggregateDigest() digest { return digestOf([]byte(l.kind), []byte(l.name)) }
+func (l label) aggregateDigest() ordering.Digest {
+	return ordering.DigestOf([]byte(l.kind), []byte(l.name))
+}
 
 // visitLone visits one shard of the events whose version only the first stream has.
 func (f *forks) visitLone(i int) error {
-	lowest := map[digest]int64{}
-	err := f.versions.each(i, func(aggregate digest, v survivor) error {
+	lowest := map[ordering.Digest]int64{}
+	err := f.versions.each(i, func(aggregate ordering.Digest, v survivor) error {
 		if known, ok := lowest[aggregate]; !ok || v.version < known {
 			lowest[aggregate] = v.version
 		}
@@ -81,7 +85,7 @@ func (f *forks) visitLone(i int) error {
 	if err != nil {
 		return err
 	}
-	return f.lone.each(i, func(aggregate digest, v survivor) error {
+	return f.lone.each(i, func(aggregate ordering.Digest, v survivor) error {
 		switch version, ok := lowest[aggregate]; {
 		case !ok:
 			return f.match(v, HasNone)

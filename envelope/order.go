@@ -4,33 +4,40 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-// order judges the event against those before it. For due, see history.add.
-func (s *stream) order(e *entry, w watch) (rel relation, due int64) {
+// The defaults for Options.Window and Options.Aggregates.
+const (
+	DefaultWindow     = 1 << 16
+	DefaultAggregates = 1 << 20
+)
+
+// order judges the event against those before it. For due, see ordering.History.Add.
+func (s *stream) order(e *entry, w watch) (rel ordering.Relation, due int64) {
 	if !e.stamped {
 		s.summary.Unordered++
-		return next, 0
+		return ordering.Next, 0
 	}
-	if e.stamp.epoch == 0 {
+	if e.stamp.Epoch == 0 {
 		s.summary.CloudEvents.Unordered++
 	}
 	leading := s.onlyCorrected(&e.stamp, w)
-	rel, earlier, due := s.history.add(&e.stamp, func(past content) bool { return s.archive.same(past, e) })
-	if s.noteClaim(w, rel); rel == next || s.archive.err != nil || w.allows(rel) || e.unplaced && (rel == gap || rel == late || rel == stale) {
-		return next, 0
+	rel, earlier, due := s.history.Add(&e.stamp, func(past ordering.Content) bool { return s.archive.same(past, e) })
+	if s.noteClaim(w, rel); rel == ordering.Next || s.archive.err != nil || w.allows(rel) || e.unplaced && (rel == ordering.Gap || rel == ordering.Late || rel == ordering.Stale) {
+		return ordering.Next, 0
 	}
 	switch rel {
-	case untracked:
+	case ordering.Untracked:
 		s.summary.Untracked++
-	case unverified:
+	case ordering.Unverified:
 		s.summary.Unverified++
-	case repeated:
+	case ordering.Repeated:
 		s.summary.Redelivered++
 	}
 	s.finding(e, rel, earlier, due)
-	if leading && rel == gap {
+	if leading && rel == ordering.Gap {
 		s.doubtGap(e)
 	}
 	return rel, due
@@ -40,7 +47,7 @@ func (s *stream) order(e *entry, w watch) (rel relation, due int64) {
 func (s *stream) parsed(e *entry) {
 	if r := &e.result; r.event == nil {
 		j := &fullValidator{options: s.checker.options, file: s.Name}
-		j.parse(e.text)
+		j.parse(e.Text)
 		r.doc, r.event, r.subject = j.doc, j.event, j.event.Get("event_type").Text
 	}
 }
@@ -54,8 +61,8 @@ func (s *stream) aggregateOf(r *result) string {
 }
 
 // finding reports a relation that should not be.
-func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
-	if rel == repeated && s.checker.options.Origin == Topic || rel == untracked || rel == unverified {
+func (s *stream) finding(e *entry, rel ordering.Relation, earlier int, due int64) {
+	if rel == ordering.Repeated && s.checker.options.Origin == Topic || rel == ordering.Untracked || rel == ordering.Unverified {
 		return
 	}
 	r := &e.result
@@ -67,9 +74,9 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 	rule, message := describe(rel, e.stamp, aggregate, r.event.TextOf(id), due)
 	field := version
 	switch {
-	case rel == reused || rel == repeated:
+	case rel == ordering.Reused || rel == ordering.Repeated:
 		field = id
-	case rel == stale && r.event.Get("writer_epoch") != nil: // an event of version 1 has no epoch
+	case rel == ordering.Stale && r.event.Get("writer_epoch") != nil: // an event of version 1 has no epoch
 		field = "writer_epoch"
 	}
 	j := fullValidator{file: s.Name, result: *r}
@@ -85,20 +92,20 @@ func (s *stream) finding(e *entry, rel relation, earlier int, due int64) {
 
 // describe returns the rule that a relation breaks and the message, which is empty if it
 // breaks none.
-func describe(rel relation, e stamp, aggregate, id string, due int64) (rule evctl.Rule, message string) {
+func describe(rel ordering.Relation, e ordering.Stamp, aggregate, id string, due int64) (rule evctl.Rule, message string) {
 	aggregate, id = quote(aggregate), quote(id)
 	switch rel {
-	case gap:
-		return rules.VersionGap, fmt.Sprintf("got version %d of %s, expected version %d: %s", e.version, aggregate, due, missing(due, e.version-1))
-	case late:
-		return rules.VersionOrder, fmt.Sprintf("version %d of %s arrived after version %d", e.version, aggregate, due)
-	case conflict:
-		return rules.VersionConflict, fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.version, aggregate, e.epoch, id)
-	case stale:
-		return rules.StaleWriter, fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.epoch, e.version, aggregate, due)
-	case reused:
+	case ordering.Gap:
+		return rules.VersionGap, fmt.Sprintf("got version %d of %s, expected version %d: %s", e.Version, aggregate, due, missing(due, e.Version-1))
+	case ordering.Late:
+		return rules.VersionOrder, fmt.Sprintf("version %d of %s arrived after version %d", e.Version, aggregate, due)
+	case ordering.Conflict:
+		return rules.VersionConflict, fmt.Sprintf("version %d of %s in epoch %d is used by event %s and by an earlier event", e.Version, aggregate, e.Epoch, id)
+	case ordering.Stale:
+		return rules.StaleWriter, fmt.Sprintf("a writer with epoch %d wrote version %d of %s after epoch %d took over", e.Epoch, e.Version, aggregate, due)
+	case ordering.Reused:
 		return rules.EventIDReused, fmt.Sprintf("event id %s was already used for an event with different content", id)
-	case repeated:
+	case ordering.Repeated:
 		return rules.OutboxDuplicate, fmt.Sprintf("event %s is already in the outbox", id)
 	}
 	return evctl.Rule{}, ""

@@ -1,22 +1,25 @@
 package envelope
 
-import "github.com/evctl/evctl/envelope/program"
+import (
+	"github.com/evctl/evctl/envelope/internal/ordering"
+	"github.com/evctl/evctl/envelope/program"
+)
 
 // ordered is what stampOf tells of an event, and its label, read
 // from the bytes whatever the payload; false if it is no event that plainly says
 // where it belongs, which stampOf decides.
-func (p *fastValidator) ordered(f frame) (s stamp, l label, ok bool) {
-	if f.size > p.options.MaxBytes {
-		return stamp{}, label{}, false
+func (p *fastValidator) ordered(f frame) (s ordering.Stamp, l label, ok bool) {
+	if f.Size > p.options.MaxBytes {
+		return ordering.Stamp{}, label{}, false
 	}
-	m := program.Get(f.text)
+	m := program.Get(f.Text)
 	defer m.Free()
 	r := reading{fastValidator: p, m: m}
 	if end := r.members(m.Space(0)); end < 0 || m.End(end) < 0 || !r.places() {
-		return stamp{}, label{}, false
+		return ordering.Stamp{}, label{}, false
 	}
-	r.stamp(&s, f.line)
-	s.content = r.content()
+	r.stamp(&s, f.Line)
+	s.Content = r.content()
 	text := func(field int) string {
 		if r.seen&(1<<field) == 0 || m.Byte(r.start[field]) != '"' {
 			return ""

@@ -3,6 +3,9 @@ package envelope
 import (
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/envelope/internal/framing"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 )
 
 // What the fastValidator tells of an event is what its parts tell, however it is written.
@@ -11,7 +14,7 @@ func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 		`"aggregate_type":"parcel","aggregate_id":"p/1","aggregate_version":7,"writer_epoch":2,"origin_region":"eu","occurred_at":"x",` +
 		`"producer":"p","correlation_id":"","payload":{"a":[1,-0.50,{"b":null}],"c":"d"}}`
 	p := newFastValidator(Options{}.withDefaults())
-	var first stamp
+	var first ordering.Stamp
 	for _, text := range []string{
 		event,
 		strings.NewReplacer(`":`, `" : `, `,"`, " ,\t\"", `[`, `[ `).Replace(event),
@@ -28,20 +31,20 @@ func TestStampsOfAPassAreThoseOfAParsedEvent(t *testing.T) {
 		if !ok {
 			t.Fatal(text)
 		}
-		if first == (stamp{}) {
+		if first == (ordering.Stamp{}) {
 			first = want
 		}
 		if want != first {
 			t.Errorf("stamp %v, want %v of equal events: %s", want, first, text)
 		}
-		got, l, ok := p.ordered(frame{text: []byte(text), line: 3, size: len(text)})
+		got, l, ok := p.ordered(frame{Frame: framing.Frame{Text: []byte(text), Line: 3, Size: len(text)}})
 		if !ok || got != want || l.aggregate() != "parcel/p/1" {
 			t.Errorf("a pass tells %v of %s, %v; want %v: %s", got, l, ok, want, text)
 		}
 	}
 	for _, other := range []string{`"c":"e"`, `"c":"d","e":1`, `"d":"c"`, `"c":"d"},"more":{`} {
 		text := strings.Replace(event, `"c":"d"`, other, 1)
-		if got, _, ok := p.ordered(frame{text: []byte(text), line: 3, size: len(text)}); !ok || got.content == first.content {
+		if got, _, ok := p.ordered(frame{Frame: framing.Frame{Text: []byte(text), Line: 3, Size: len(text)}}); !ok || got.Content == first.Content {
 			t.Errorf("%v, %v: the content of another event: %s", got, ok, text)
 		}
 	}

@@ -9,6 +9,9 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/evctl/evctl/envelope/internal/framing"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 )
 
 // A batch ends with the event that brings it to one of these.
@@ -21,7 +24,7 @@ const (
 type entry struct {
 	frame
 	result   result
-	stamp    stamp
+	stamp    ordering.Stamp
 	stamped  bool
 	occurred time.Time // with Stream.Times
 }
@@ -51,8 +54,8 @@ func (b *batch) room() *frame {
 }
 
 func (b *batch) add(f *frame) {
-	if !f.lent {
-		f.text = b.keep(f.text)
+	if !f.Lent {
+		f.Text = b.keep(f.Text)
 	}
 	b.entries = b.entries[:len(b.entries)+1]
 }
@@ -73,7 +76,7 @@ type cut struct {
 
 	mu          sync.Mutex
 	next        func(*frame) error
-	swap        func(spare []byte) []byte // see framer.swap
+	swap        func(spare []byte) []byte // see framing.Framer.Swap
 	seen, taken int
 	ended       bool  // ordered is closed
 	err         error // other than io.EOF; set before that
@@ -178,8 +181,8 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 		if err == nil {
 			err = c.next(f)
 		}
-		lent = f.lent
-		if err == errSpent {
+		lent = f.Lent
+		if err == framing.ErrSpent {
 			return true
 		}
 		if err == io.EOF {
@@ -189,7 +192,7 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 			c.err = fmt.Errorf("read %s: %w", c.Name, err)
 			return false
 		}
-		if f.offset < c.From {
+		if f.Offset < c.From {
 			continue
 		}
 		if !f.outside {
@@ -199,7 +202,7 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 			c.taken++
 		}
 		b.add(f)
-		if f.pause {
+		if f.Pause {
 			return true
 		}
 	}
@@ -209,7 +212,9 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 // collect takes a batch into account.
 func (s *stream) collect(b *batch) error {
 	if !s.Unordered {
-		s.history.expect(b.entries[:b.done])
+		for i := range b.entries[:b.done] {
+			s.history.Prefetch(&b.entries[i].stamp)
+		}
 	}
 	for i := range b.entries[:b.done] {
 		invalid := s.summary.Invalid
@@ -229,7 +234,7 @@ func (s *stream) collect(b *batch) error {
 		return errEnough
 	}
 	if b.err != nil {
-		return fmt.Errorf("%s:%d: %w", s.Name, b.entries[b.done].line, b.err)
+		return fmt.Errorf("%s:%d: %w", s.Name, b.entries[b.done].Line, b.err)
 	}
 	return nil
 }

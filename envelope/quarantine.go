@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/schema/guid"
 )
@@ -65,7 +66,7 @@ type watch struct {
 // A claim is a place that an event or one of its corrections has had.
 type claim struct {
 	correction string
-	place      digest
+	place      ordering.Digest
 }
 
 // watch looks the event up in the quarantine, and passes on a sighting.
@@ -87,12 +88,12 @@ func (s *stream) watch(e *entry) (w watch) {
 	}
 	seen := Sighting{EventID: id, Aggregate: s.aggregateOf(r), Checked: !r.stub && !e.outside && e.origin == "",
 		Position: s.at(evctl.Position{File: s.Name, Line: 1, Column: 1}, e.frame)}
-	if e.stamped && e.stamp.epoch > 0 {
-		seen.Version, seen.Epoch = e.stamp.version, e.stamp.epoch
+	if e.stamped && e.stamp.Epoch > 0 {
+		seen.Version, seen.Epoch = e.stamp.Version, e.stamp.Epoch
 		if correction == "" {
 			correction = id
 		}
-		w.claim = claim{correction, e.stamp.place()}
+		w.claim = claim{correction, e.stamp.Place()}
 		if w.repeats = s.claims[w.claim]; w.correction {
 			s.fill(&e.stamp)
 		}
@@ -104,15 +105,15 @@ func (s *stream) watch(e *entry) (w watch) {
 }
 
 // noteClaim notes the place of a watched event, unless another event has had it first. Only the first copy of an event counts.
-func (s *stream) noteClaim(w watch, rel relation) {
-	if w.claim.correction != "" && rel != conflict && rel != repeated && rel != reused && len(s.claims) < maxWaiting+len(s.Quarantine.ids) {
+func (s *stream) noteClaim(w watch, rel ordering.Relation) {
+	if w.claim.correction != "" && rel != ordering.Conflict && rel != ordering.Repeated && rel != ordering.Reused && len(s.claims) < maxWaiting+len(s.Quarantine.ids) {
 		s.claims[w.claim] = true
 	}
 }
 
 // allows reports whether the relation is what a correction has to the events before it.
-func (w watch) allows(rel relation) bool {
-	return w.repeats && (rel == conflict || rel == unverified) || (w.correction || w.repeats) && (rel == late || rel == stale)
+func (w watch) allows(rel ordering.Relation) bool {
+	return w.repeats && (rel == ordering.Conflict || rel == ordering.Unverified) || (w.correction || w.repeats) && (rel == ordering.Late || rel == ordering.Stale)
 }
 
 // excuse turns the findings of a quarantined event into information. A gap before
@@ -128,15 +129,15 @@ func (r *result) excuse() {
 
 // onlyCorrected reports whether the stream has had nothing but corrections of the event's
 // aggregate, and notes whether that still holds after the event.
-func (s *stream) onlyCorrected(e *stamp, w watch) bool {
+func (s *stream) onlyCorrected(e *ordering.Stamp, w watch) bool {
 	if !w.correction && len(s.corrected) == 0 {
 		return false
 	}
-	only := s.corrected[e.aggregate] || s.history.aggregates.get(e.aggregate) == nil
+	only := s.corrected[e.Aggregate] || !s.history.Tracks(e.Aggregate)
 	if only && w.correction && len(s.corrected) < len(s.Quarantine.corrections) {
-		s.corrected[e.aggregate] = true
+		s.corrected[e.Aggregate] = true
 	} else if !w.correction {
-		delete(s.corrected, e.aggregate)
+		delete(s.corrected, e.Aggregate)
 	}
 	return only
 }
@@ -144,7 +145,7 @@ func (s *stream) onlyCorrected(e *stamp, w watch) bool {
 // doubtGap makes a warning of a gap behind corrections alone. A correction is published
 // late, so the missing versions may precede the stream.
 func (s *stream) doubtGap(e *entry) {
-	s.history.aggregates.get(e.stamp.aggregate).first = e.stamp.version
+	s.history.StartAt(&e.stamp)
 	for i := range e.result.findings {
 		if f := &e.result.findings[i]; f.Rule == rules.VersionGap.ID {
 			f.Severity = min(f.Severity, evctl.Warning)
@@ -196,12 +197,12 @@ type waitingGap struct {
 
 // await keeps an event behind a gap from version due on, if corrections can fill the gap.
 func (s *stream) await(e *entry, due int64) bool {
-	if s.Quarantine == nil || e.stamp.version-due > int64(min(len(s.Quarantine.corrections), 64)) || len(s.waiting) == maxWaiting {
+	if s.Quarantine == nil || e.stamp.Version-due > int64(min(len(s.Quarantine.corrections), 64)) || len(s.waiting) == maxWaiting {
 		return false
 	}
 	g := waitingGap{entry: *e}
-	g.text, g.result.doc, g.result.event = nil, nil, nil
-	for v := due; v < e.stamp.version; v++ {
+	g.Text, g.result.doc, g.result.event = nil, nil, nil
+	for v := due; v < e.stamp.Version; v++ {
 		g.missing = append(g.missing, v)
 	}
 	s.waiting = append(s.waiting, g)
@@ -209,10 +210,10 @@ func (s *stream) await(e *entry, due int64) bool {
 }
 
 // fill takes a correction's version out of the gaps of its aggregate.
-func (s *stream) fill(correction *stamp) {
+func (s *stream) fill(correction *ordering.Stamp) {
 	for i := range s.waiting {
-		if g := &s.waiting[i]; g.stamp.aggregate == correction.aggregate && g.stamp.epoch == correction.epoch {
-			g.missing = slices.DeleteFunc(g.missing, func(v int64) bool { return v == correction.version })
+		if g := &s.waiting[i]; g.stamp.Aggregate == correction.Aggregate && g.stamp.Epoch == correction.Epoch {
+			g.missing = slices.DeleteFunc(g.missing, func(v int64) bool { return v == correction.Version })
 		}
 	}
 }

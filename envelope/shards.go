@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+
+	"github.com/evctl/evctl/envelope/internal/ordering"
 )
 
 const (
@@ -46,10 +48,10 @@ type shards struct {
 // fixed is the length of what stands before the label's texts, in bytes.
 const fixed = 16 + 5*8 + 4*2
 
-func (s *shards) add(place digest, v survivor) error {
-	i := int(place.high >> 56)
+func (s *shards) add(place ordering.Digest, v survivor) error {
+	i := int(place.High >> 56)
 	b := s.memory[i]
-	for _, n := range [...]uint64{place.high, place.low, uint64(v.epoch), uint64(v.version), v.content, uint64(v.line), uint64(v.time)} {
+	for _, n := range [...]uint64{place.High, place.Low, uint64(v.epoch), uint64(v.version), v.content, uint64(v.line), uint64(v.time)} {
 		b = binary.BigEndian.AppendUint64(b, n)
 	}
 	texts := [...]string{v.kind, v.name, v.id, v.eventType}
@@ -86,14 +88,14 @@ func (s *shards) path(i int) string { return filepath.Join(s.dir, strconv.Itoa(i
 
 // A shard is the part of a dump that is compared at once.
 type shard struct {
-	survivors map[digest]survivor
+	survivors map[ordering.Digest]survivor
 	// twins are the other events of a survivor's version and epoch, such as its correction.
-	twins map[digest][]survivor
+	twins map[ordering.Digest][]survivor
 	left  int // events that did not fit
 }
 
 // holds reports whether the event is a survivor or a twin.
-func (s shard) holds(place digest, id string) bool {
+func (s shard) holds(place ordering.Digest, id string) bool {
 	v, ok := s.survivors[place]
 	return ok && v.id == id || slices.ContainsFunc(s.twins[place], func(v survivor) bool { return v.id == id })
 }
@@ -102,8 +104,8 @@ func (s shard) holds(place digest, id string) bool {
 const maxTwins = 100
 
 func (s *shards) load(i int) (shard, error) {
-	found := shard{survivors: map[digest]survivor{}, twins: map[digest][]survivor{}}
-	err := s.each(i, func(place digest, v survivor) error {
+	found := shard{survivors: map[ordering.Digest]survivor{}, twins: map[ordering.Digest][]survivor{}}
+	err := s.each(i, func(place ordering.Digest, v survivor) error {
 		switch before, seen := found.survivors[place]; {
 		case !seen && len(found.survivors) == maxShard:
 			found.left++
@@ -122,7 +124,7 @@ func (s *shards) load(i int) (shard, error) {
 }
 
 // each visits what add has put into a shard.
-func (s *shards) each(i int, visit func(digest, survivor) error) error {
+func (s *shards) each(i int, visit func(ordering.Digest, survivor) error) error {
 	var r io.Reader = bytes.NewReader(s.memory[i])
 	if s.filed[i] {
 		f, err := os.Open(s.path(i))
@@ -150,7 +152,7 @@ func (s *shards) each(i int, visit func(digest, survivor) error) error {
 		}
 		text := string(room[:ends[4]])
 		l := label{kind: text[:ends[1]], name: text[ends[1]:ends[2]], id: text[ends[2]:ends[3]], eventType: text[ends[3]:]}
-		if err := visit(digest{number(0), number(1)}, survivor{int64(number(2)), int64(number(3)), number(4), int64(number(5)), int64(number(6)), l}); err != nil {
+		if err := visit(ordering.Digest{High: number(0), Low: number(1)}, survivor{int64(number(2)), int64(number(3)), number(4), int64(number(5)), int64(number(6)), l}); err != nil {
 			return err
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/framing"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
 )
@@ -106,10 +108,10 @@ type Record struct {
 // ends. An event larger than maxBytes is truncated. Other errors report a malformed
 // JSON array or a failed read.
 func Split(r io.Reader, maxBytes int) func() (Record, error) {
-	f := newFramer(r, maxBytes)
+	f := framing.New(r, maxBytes)
 	return func() (Record, error) {
-		fr, err := f.next()
-		return Record{Text: fr.text, Line: fr.line, Offset: fr.offset, Next: fr.offset + int64(fr.size), Last: fr.pause}, err
+		fr, err := f.Next()
+		return Record{Text: fr.Text, Line: fr.Line, Offset: fr.Offset, Next: fr.Offset + int64(fr.Size), Last: fr.Pause}, err
 	}
 }
 
@@ -129,22 +131,23 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 	}
 	s := c.newStream(in)
 	s.report = report
-	s.history, s.compiled = newHistory(c.options), newStoreSnapshot(c)
-	s.claims, s.corrected = map[claim]bool{}, map[digest]bool{}
+	s.history = ordering.NewHistory(c.options.Window, c.options.Aggregates)
+	s.compiled = newStoreSnapshot(c)
+	s.claims, s.corrected = map[claim]bool{}, map[ordering.Digest]bool{}
 	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
-		f := newFramer(in.Reader, c.options.MaxBytes)
-		f.lends = true
+		f := framing.New(in.Reader, c.options.MaxBytes)
+		f.Lends = true
 		if in.JSON == nil {
 			s.archive.file = in.Stored
 		}
-		next, swap = f.read, f.swap
+		next, swap = frameReader(f), f.Swap
 	}
 	err := s.run(ctx, next, swap)
 	s.endGaps()
 	s.summary.Tombstones = s.tombstones
-	s.summary.Aggregates = s.history.aggregates.count
-	s.summary.Window, s.summary.Forgotten = c.options.Window, s.history.recent.dropped
+	s.summary.Aggregates = s.history.Aggregates()
+	s.summary.Window, s.summary.Forgotten = c.options.Window, s.history.Forgotten()
 	return s.summary, err
 }
 
@@ -153,7 +156,7 @@ type stream struct {
 	Stream
 	checker  *Checker
 	report   func(evctl.Finding)
-	history  *history
+	history  *ordering.History
 	archive  archive
 	compiled *storeSnapshot
 	reader   recordReader
@@ -167,7 +170,7 @@ type stream struct {
 
 	tombstones int // counted by the reading goroutine, so apart from summary
 
-	corrected map[digest]bool // aggregates; see onlyCorrected
+	corrected map[ordering.Digest]bool // aggregates; see onlyCorrected
 }
 
 func (c *Checker) newStream(in Stream) *stream {
@@ -194,11 +197,14 @@ func (s *stream) record(ctx context.Context, f *frame) error {
 		}
 		r, err = s.Records()
 	}
-	*f = frame{text: r.Text, line: r.Line, offset: r.Offset, next: r.Next, pause: r.Last, outside: r.Outside, unplaced: r.Unplaced, origin: r.Origin}
-	if err == nil && s.Framed {
-		f.text, f.header, err = s.reader.open(ctx, r.Headers, r.Header, r.Text)
+	*f = frame{
+		Frame: framing.Frame{Text: r.Text, Line: r.Line, Offset: r.Offset, Pause: r.Last},
+		next:  r.Next, outside: r.Outside, unplaced: r.Unplaced, origin: r.Origin,
 	}
-	f.size = len(f.text)
+	if err == nil && s.Framed {
+		f.Text, f.header, err = s.reader.open(ctx, r.Headers, r.Header, r.Text)
+	}
+	f.Size = len(f.Text)
 	return err
 }
 
@@ -209,15 +215,15 @@ func (s *stream) skips(r Record) bool {
 
 // at returns where a position in a frame stands.
 func (s *stream) at(p evctl.Position, f frame) evctl.Position {
-	line := f.line
+	line := f.Line
 	if s.Place != nil {
 		p.File, line = s.Place(line)
 	}
 	if p.Line == 1 {
-		p.Column += f.column
+		p.Column += f.Column
 	}
 	if p.EndLine == 1 {
-		p.EndColumn += f.column
+		p.EndColumn += f.Column
 	}
 	shift(&p, line)
 	return p
@@ -234,8 +240,8 @@ func (s *stream) event(e *entry) error {
 	w := s.watch(e)
 	ordered := !s.Unordered && !e.result.plain && e.origin == ""
 	if e.outside {
-		if s.offset = e.end(); ordered && e.stamped && s.history.aggregates.get(e.stamp.aggregate) != nil {
-			s.history.add(&e.stamp, func(content) bool { return true })
+		if s.offset = e.end(); ordered && e.stamped && s.history.Tracks(e.stamp.Aggregate) {
+			s.history.Add(&e.stamp, func(ordering.Content) bool { return true })
 		}
 		return nil
 	}
@@ -248,7 +254,7 @@ func (s *stream) event(e *entry) error {
 	if e.result.plain && !r.unchecked {
 		s.summary.Plain++
 	}
-	rel, due := next, int64(0)
+	rel, due := ordering.Next, int64(0)
 	if ordered {
 		if rel, due = s.order(e, w); s.archive.err != nil {
 			return s.archive.err
@@ -263,7 +269,7 @@ func (s *stream) event(e *entry) error {
 	case w.correction:
 		s.summary.Corrections++
 	}
-	if s.offset = e.end(); rel != gap || !s.await(e, due) {
+	if s.offset = e.end(); rel != ordering.Gap || !s.await(e, due) {
 		s.account(e)
 	}
 	return nil

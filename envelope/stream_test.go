@@ -209,3 +209,22 @@ func TestRecordsInAnotherForm(t *testing.T) {
 		t.Errorf("got %+v, %v", sum, findings)
 	}
 }
+
+func TestPositionsInArrays(t *testing.T) {
+	var got []string
+	_, err := envelope.NewChecker(nil, envelope.Options{}).ReadStream(context.Background(), "e", strings.NewReader("[{},\n  {\"x\":1,\n\"y\":1}]"), func(f evctl.Finding) {
+		if f.Rule == "envelope/field-unknown" {
+			got = append(got, f.Position.String())
+		}
+	})
+	if want := []string{"e:2:4", "e:3:1"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v %v, want %v", got, err, want)
+	}
+}
+
+func TestBrokenArraysAreNoFindings(t *testing.T) {
+	sum, err := envelope.NewChecker(nil, envelope.Options{}).ReadStream(context.Background(), "e", strings.NewReader("[{},"), func(evctl.Finding) {})
+	if !errors.Is(err, io.ErrUnexpectedEOF) || sum.Events != 1 {
+		t.Errorf("got %v, %v", sum, err)
+	}
+}

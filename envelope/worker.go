@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/internal/ordering"
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
@@ -89,28 +90,28 @@ func (s *stream) loadedSchemas() (known *schemaStore, with *compiledSchema) {
 
 // convert makes an event of a record, or reports why it is none.
 func (s *stream) convert(e *entry) bool {
-	text, err := s.JSON(e.text)
+	text, err := s.JSON(e.Text)
 	if err != nil {
 		j := &fullValidator{options: s.checker.options, file: s.Name}
 		j.add(rules.EventJSON.At(evctl.Position{File: s.Name, Line: 1, Column: 1}, "cannot read the event: %v", err))
 		e.result = j.result
 		return false
 	}
-	e.text, e.size = text, len(text)
+	e.Text, e.Size = text, len(text)
 	return true
 }
 
 // validateFast accepts a valid event from its bytes. It returns false if the event is
 // invalid or needs the fullValidator.
 func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *schemaStore, e *entry) bool {
-	if e.size > s.checker.options.MaxBytes {
+	if e.Size > s.checker.options.MaxBytes {
 		return false
 	}
-	m.Reset(e.text)
+	m.Reset(e.Text)
 	role := &s.checker.options.Role
 	var r reading
 	r.begin(s.checker.fast, m, role.reads, with, known)
-	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(role, r.named, known, e.text) {
+	if r.validate() != valid || r.warned || e.header != nil && !e.header.agreesWith(role, r.named, known, e.Text) {
 		return false
 	}
 	if !s.Quarantine.empty() && s.Quarantine.watches(r.said(eventID)) { // stream.watch needs the parsed event
@@ -126,22 +127,22 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 		return true
 	}
 	var located bool
-	if e.stamp.content, located = s.archive.locate(&e.frame); !located {
-		e.stamp.content = r.content()
+	if e.stamp.Content, located = s.archive.locate(&e.frame); !located {
+		e.stamp.Content = r.content()
 	}
-	r.stamp(&e.stamp, e.line)
+	r.stamp(&e.stamp, e.Line)
 	e.stamped = true
 	return true
 }
 
 // stamp sets what stampOf tells of a valid event, but for the content.
-func (r *reading) stamp(s *stamp, line int) {
-	s.id = digest{}.and(r.secret, r.said(eventID))
-	s.aggregate = digest{}.and(r.secret, r.said(aggregateType))
-	s.aggregate = s.aggregate.and(r.secret, r.said(aggregateID))
-	s.epoch, s.version, s.line = 1, r.number(aggregateVersion), line
+func (r *reading) stamp(s *ordering.Stamp, line int) {
+	s.ID = ordering.Digest{}.And(r.secret, r.said(eventID))
+	s.Aggregate = ordering.Digest{}.And(r.secret, r.said(aggregateType))
+	s.Aggregate = s.Aggregate.And(r.secret, r.said(aggregateID))
+	s.Epoch, s.Version, s.Line = 1, r.number(aggregateVersion), line
 	if r.seen&(1<<writerEpoch) != 0 {
-		s.epoch = r.number(writerEpoch)
+		s.Epoch = r.number(writerEpoch)
 	}
 }
 
@@ -158,13 +159,13 @@ func timeOf(text []byte) time.Time {
 // check judges any event, and words its faults.
 func (s *stream) check(ctx context.Context, e *entry) (err error) {
 	c := s.checker
-	if e.size > c.options.MaxBytes && e.header == nil { // the text may be cut short
+	if e.Size > c.options.MaxBytes && e.header == nil { // the text may be cut short
 		j := &fullValidator{options: c.options, file: s.Name}
-		j.oversized(e.size)
+		j.oversized(e.Size)
 		e.result = j.result
 		return nil
 	}
-	if e.result, err = s.reader.check(ctx, s.Name, e.text, e.header); err != nil {
+	if e.result, err = s.reader.check(ctx, s.Name, e.Text, e.header); err != nil {
 		return err
 	}
 	if e.result.cloud != nil {
@@ -175,7 +176,7 @@ func (s *stream) check(ctx context.Context, e *entry) (err error) {
 		if at := e.result.event.Get("occurred_at"); s.Times && at != nil && at.Kind == jsondoc.String {
 			e.occurred = timeOf([]byte(at.Text))
 		}
-		e.stamp, e.stamped = stampOf(e.result.event, e.text, e.line)
+		e.stamp, e.stamped = stampOf(e.result.event, e.Text, e.Line)
 	}
 	return nil
 }

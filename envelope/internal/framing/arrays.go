@@ -1,4 +1,4 @@
-package envelope
+package framing
 
 import (
 	"bytes"
@@ -8,7 +8,7 @@ import (
 
 // arrays cuts JSON arrays of events, one after another, into their elements.
 type arrays struct {
-	*framer
+	*Framer
 	column   int  // bytes of the line read so far
 	open     bool // within an array
 	occupied bool // behind an element
@@ -40,28 +40,28 @@ func beginsArray(r *lookahead) bool {
 }
 
 // next returns io.EOF behind the last array.
-func (a *arrays) next() (frame, error) {
+func (a *arrays) next() (Frame, error) {
 	if err := a.gap(); err != nil {
-		return frame{}, err
+		return Frame{}, err
 	}
-	fr := frame{line: a.line + 1, column: a.column, offset: a.offset}
+	fr := Frame{Line: a.line + 1, Column: a.column, Offset: a.offset}
 	a.buf = a.buf[:0]
 	var b brackets
 	for ended := false; !ended; {
 		chunk, err := a.ahead()
 		if err != nil {
-			return frame{}, a.cut(err)
+			return Frame{}, a.cut(err)
 		}
 		var n int
 		n, ended = b.element(chunk)
-		fr.size += n
+		fr.Size += n
 		a.buf = append(a.buf, chunk[:min(n, a.limit+1-len(a.buf))]...)
 		a.advance(chunk[:n])
 	}
 	a.occupied, a.hungry = true, false
-	fr.text = bytes.TrimRight(a.buf, " \t\r\n")
-	fr.size -= len(a.buf) - len(fr.text)
-	fr.pause = len(a.r.unread()) == 0
+	fr.Text = bytes.TrimRight(a.buf, " \t\r\n")
+	fr.Size -= len(a.buf) - len(fr.Text)
+	fr.Pause = len(a.r.unread()) == 0
 	return fr, nil
 }
 

@@ -1,4 +1,4 @@
-package envelope
+package ordering
 
 import (
 	"math"
@@ -12,10 +12,10 @@ func TestWindowIsAList(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, size := range []int{1, 2, 7, 100, 300} {
 		for _, number := range []uint32{0, math.MaxUint32, math.MaxUint32 - 50, math.MaxUint32 - 1000} {
-			w, added, last := window{size: size, number: number}, 0, map[digest]int{}
+			w, added, last := window{size: size, number: number}, 0, map[Digest]int{}
 			for range 10_000 {
 				key := random.Uint64N(uint64(3 * size))
-				id := digest{key % 37, key}
+				id := Digest{key % 37, key}
 				line, seen := last[id]
 				got := w.find(byID, id)
 				if want := seen && added-line < size; (got != nil) != want || want && got.line != line {
@@ -24,7 +24,7 @@ func TestWindowIsAList(t *testing.T) {
 				if got == nil {
 					added++
 					last[id] = added
-					w.add(&stamp{id: id, line: added}, int64(added))
+					w.add(&Stamp{ID: id, Line: added}, int64(added))
 				}
 			}
 		}

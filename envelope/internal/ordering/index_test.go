@@ -1,4 +1,4 @@
-package envelope
+package ordering
 
 import (
 	"math/rand/v2"
@@ -8,11 +8,11 @@ import (
 // An index finds what a map finds: few homes make long chains.
 func TestIndexIsAMap(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
-	keys := make([]digest, 1<<10)
+	keys := make([]Digest, 1<<10)
 	for i := range keys {
-		keys[i] = digest{random.Uint64N(64) << 36, uint64(i)}
+		keys[i] = Digest{random.Uint64N(64) << 36, uint64(i)}
 	}
-	keyOf := func(number uint32) digest { return keys[number] }
+	keyOf := func(number uint32) Digest { return keys[number] }
 	var x index
 	want := map[uint32]bool{}
 	for step := range 20_000 {

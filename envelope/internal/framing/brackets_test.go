@@ -1,4 +1,4 @@
-package envelope
+package framing
 
 import (
 	"math/rand/v2"

@@ -1,4 +1,4 @@
-package envelope
+package framing
 
 import (
 	"fmt"
@@ -36,16 +36,16 @@ func TestFrames(t *testing.T) {
 	} {
 		for _, r := range []io.Reader{strings.NewReader(test.text), iotest.OneByteReader(strings.NewReader(test.text))} {
 			var got []string
-			f := newFramer(r, limit)
+			f := New(r, limit)
 			for {
-				frame, err := f.next()
+				frame, err := f.Next()
 				if err == io.EOF {
 					break
 				}
 				if err != nil {
 					t.Fatal(err)
 				}
-				got = append(got, fmt.Sprintf("%d:%d:%s", frame.line, frame.size, frame.text))
+				got = append(got, fmt.Sprintf("%d:%d:%s", frame.Line, frame.Size, frame.Text))
 			}
 			if !slices.Equal(got, test.want) {
 				t.Errorf("%s: got %q, want %q", name, got, test.want)
@@ -65,14 +65,14 @@ func TestFramesAreLent(t *testing.T) {
 		}
 	}
 	text.WriteString(strings.Join(want, "\n"))
-	f := newFramer(strings.NewReader(text.String()), 100)
-	f.lends = true
+	f := New(strings.NewReader(text.String()), 100)
+	f.Lends = true
 	var got [][]byte
 	lent, swaps := 0, 0
 	for {
-		frame, err := f.next()
-		if err == errSpent {
-			f.swap(nil)
+		frame, err := f.Next()
+		if err == ErrSpent {
+			f.Swap(nil)
 			swaps++
 			continue
 		}
@@ -82,12 +82,12 @@ func TestFramesAreLent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if frame.lent {
+		if frame.Lent {
 			lent++
 		} else {
-			frame.text = slices.Clone(frame.text)
+			frame.Text = slices.Clone(frame.Text)
 		}
-		got = append(got, frame.text)
+		got = append(got, frame.Text)
 	}
 	if lent < 19_000 || swaps < 3 || len(got) != len(want) {
 		t.Fatalf("%d of %d events, %d of them lent, memory swapped %d times", len(got), len(want), lent, swaps)
@@ -100,11 +100,11 @@ func TestFramesAreLent(t *testing.T) {
 }
 
 func TestFramesReportReadErrors(t *testing.T) {
-	f := newFramer(io.MultiReader(strings.NewReader("{}\n{"), iotest.ErrReader(io.ErrClosedPipe)), 10)
-	if _, err := f.next(); err != nil {
+	f := New(io.MultiReader(strings.NewReader("{}\n{"), iotest.ErrReader(io.ErrClosedPipe)), 10)
+	if _, err := f.Next(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := f.next(); err != io.ErrClosedPipe {
+	if _, err := f.Next(); err != io.ErrClosedPipe {
 		t.Errorf("got %v", err)
 	}
 }

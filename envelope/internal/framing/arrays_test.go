@@ -1,16 +1,12 @@
-package envelope
+package framing
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
 	"strings"
 	"testing"
 	"testing/iotest"
-
-	"github.com/evctl/evctl"
 )
 
 func TestArrays(t *testing.T) {
@@ -34,7 +30,7 @@ func TestArrays(t *testing.T) {
 		"something else": {text: "[{}] {}", want: []string{"1:1:1:2:{}"}, err: "line 1, column 6: unexpected text after the array: expected another array or the end of the input"},
 	} {
 		for _, r := range []io.Reader{strings.NewReader(test.text), iotest.OneByteReader(strings.NewReader(test.text))} {
-			got, err := framed(newFramer(r, 20))
+			got, err := framed(New(r, 20))
 			if test.err == "" && err != nil || test.err != "" && (err == nil || err.Error() != test.err) {
 				t.Errorf("%s: got error %v, want %s", name, err, test.err)
 			}
@@ -45,34 +41,15 @@ func TestArrays(t *testing.T) {
 	}
 }
 
-func framed(f *framer) (got []string, err error) {
+func framed(f *Framer) (got []string, err error) {
 	for {
-		fr, err := f.next()
+		fr, err := f.Next()
 		if err == io.EOF {
 			return got, nil
 		}
 		if err != nil {
 			return got, err
 		}
-		got = append(got, fmt.Sprintf("%d:%d:%d:%d:%s", fr.line, fr.column, fr.offset, fr.size, fr.text[:min(len(fr.text), 20)]))
-	}
-}
-
-func TestPositionsInArrays(t *testing.T) {
-	var got []string
-	_, err := NewChecker(nil, Options{}).ReadStream(context.Background(), "e", strings.NewReader("[{},\n  {\"x\":1,\n\"y\":1}]"), func(f evctl.Finding) {
-		if f.Rule == "envelope/field-unknown" {
-			got = append(got, f.Position.String())
-		}
-	})
-	if want := []string{"e:2:4", "e:3:1"}; err != nil || !slices.Equal(got, want) {
-		t.Errorf("got %v %v, want %v", got, err, want)
-	}
-}
-
-func TestBrokenArraysAreNoFindings(t *testing.T) {
-	sum, err := NewChecker(nil, Options{}).ReadStream(context.Background(), "e", strings.NewReader("[{},"), func(evctl.Finding) {})
-	if !errors.Is(err, io.ErrUnexpectedEOF) || sum.Events != 1 {
-		t.Errorf("got %v, %v", sum, err)
+		got = append(got, fmt.Sprintf("%d:%d:%d:%d:%s", fr.Line, fr.Column, fr.Offset, fr.Size, fr.Text[:min(len(fr.Text), 20)]))
 	}
 }

@@ -1,4 +1,4 @@
-package envelope
+package ordering
 
 // aggregatePage is the number of entries that are made at once.
 const aggregatePage = 1 << 12
@@ -15,10 +15,10 @@ func (t *aggregates) at(number uint32) *aggregate {
 	return &t.pages[number/aggregatePage][number%aggregatePage]
 }
 
-func (t *aggregates) key(number uint32) digest { return t.at(number).key }
+func (t *aggregates) key(number uint32) Digest { return t.at(number).key }
 
 // get returns the entry of a key, or nil.
-func (t *aggregates) get(key digest) *aggregate {
+func (t *aggregates) get(key Digest) *aggregate {
 	if number, ok := t.index.find(key, t.key); ok {
 		return t.at(number)
 	}
@@ -26,7 +26,7 @@ func (t *aggregates) get(key digest) *aggregate {
 }
 
 // touch reads what get begins with.
-func (t *aggregates) touch(key digest) int64 {
+func (t *aggregates) touch(key Digest) int64 {
 	held := t.index.touch(key)
 	if held == 0 || held>>32 != slotFor(key, 0)>>32 {
 		return 0
@@ -35,7 +35,7 @@ func (t *aggregates) touch(key digest) int64 {
 }
 
 // add makes the entry of a key that has none.
-func (t *aggregates) add(key digest) *aggregate {
+func (t *aggregates) add(key Digest) *aggregate {
 	number := uint32(t.count)
 	if t.count%aggregatePage == 0 {
 		t.pages = append(t.pages, new([aggregatePage]aggregate))

@@ -1,4 +1,4 @@
-package envelope
+package ordering
 
 // An index finds the numbers of entries by their digests: an open-addressed
 // array of 8 bytes a slot, at most three quarters full, that holds no pointers.
@@ -10,13 +10,13 @@ type index struct {
 	used  int
 }
 
-func slotFor(key digest, number uint32) uint64 {
-	return key.high>>32<<32 | uint64(number) + 1
+func slotFor(key Digest, number uint32) uint64 {
+	return key.High>>32<<32 | uint64(number) + 1
 }
 
 // find returns the number of the entry with this key. Whoever holds the entries
 // says what their keys are.
-func (x *index) find(key digest, keyOf func(uint32) digest) (number uint32, ok bool) {
+func (x *index) find(key Digest, keyOf func(uint32) Digest) (number uint32, ok bool) {
 	if len(x.slots) == 0 {
 		return 0, false
 	}
@@ -25,7 +25,7 @@ func (x *index) find(key digest, keyOf func(uint32) digest) (number uint32, ok b
 }
 
 // touch reads the slot where a search for the key begins.
-func (x *index) touch(key digest) (held uint64) {
+func (x *index) touch(key Digest) (held uint64) {
 	if len(x.slots) > 0 {
 		held = x.slots[x.home(slotFor(key, 0))]
 	}
@@ -33,7 +33,7 @@ func (x *index) touch(key digest) (held uint64) {
 }
 
 // search returns where the key is, or the empty slot where it belongs.
-func (x *index) search(key digest, keyOf func(uint32) digest) int {
+func (x *index) search(key Digest, keyOf func(uint32) Digest) int {
 	want := slotFor(key, 0)
 	for at := x.home(want); ; at = x.after(at) {
 		switch held := x.slots[at]; {
@@ -46,7 +46,7 @@ func (x *index) search(key digest, keyOf func(uint32) digest) int {
 }
 
 // add notes the number of an entry, if there is none of that key.
-func (x *index) add(number uint32, key digest, keyOf func(uint32) digest) {
+func (x *index) add(number uint32, key Digest, keyOf func(uint32) Digest) {
 	if 4*(x.used+1) > 3*len(x.slots) {
 		x.grow()
 	}

@@ -1,4 +1,4 @@
-package envelope
+package ordering
 
 import (
 	"math/bits"
@@ -14,9 +14,9 @@ const (
 
 // A seenEvent is what the window remembers of an event.
 type seenEvent struct {
-	keys     [windowKeys]digest
+	keys     [windowKeys]Digest
 	before   [windowKeys]uint32 // the number of the event before it in its bucket
-	content  content
+	content  Content
 	sequence int64
 	line     int
 }
@@ -41,7 +41,7 @@ type window struct {
 type bucket struct{ newest, filter uint32 }
 
 // filterOf returns the bits that a key sets in a filter.
-func filterOf(key digest) uint32 { return 1<<(key.low&31) | 1<<(key.low>>5&31) }
+func filterOf(key Digest) uint32 { return 1<<(key.Low&31) | 1<<(key.Low>>5&31) }
 
 // bucketsAnEvent lets all of a chain leave the window often enough: only then is
 // its filter emptied.
@@ -49,8 +49,8 @@ const bucketsAnEvent = 1
 
 func newWindow(size int) window { return window{size: size} }
 
-func (w *window) bucket(by int, key digest) *bucket {
-	return &w.buckets[by][key.high&uint64(len(w.buckets[by])-1)]
+func (w *window) bucket(by int, key Digest) *bucket {
+	return &w.buckets[by][key.High&uint64(len(w.buckets[by])-1)]
 }
 
 // aged returns the event that so many have come after.
@@ -63,7 +63,7 @@ func (w *window) aged(age uint32) *seenEvent {
 }
 
 // find returns nil for what is not remembered.
-func (w *window) find(by int, key digest) *seenEvent {
+func (w *window) find(by int, key Digest) *seenEvent {
 	if w.buckets[by] == nil {
 		w.index(by)
 	}
@@ -115,14 +115,14 @@ func (w *window) since() int64 {
 }
 
 // touch reads what finding an id begins with.
-func (w *window) touch(id digest) uint32 {
+func (w *window) touch(id Digest) uint32 {
 	if w.buckets[byID] == nil {
 		return 0
 	}
 	return w.bucket(byID, id).filter
 }
 
-func (w *window) add(s *stamp, sequence int64) {
+func (w *window) add(s *Stamp, sequence int64) {
 	if len(w.events) < w.size {
 		if len(w.events) == cap(w.events) { // append alone would copy each five times
 			w.events = slices.Grow(w.events, min(3*len(w.events), w.size-len(w.events)))
@@ -136,7 +136,7 @@ func (w *window) add(s *stamp, sequence int64) {
 	}
 	w.number++
 	e := &w.events[w.newest]
-	e.keys[byID], e.keys[byPlace], e.content, e.sequence, e.line = s.id, s.place(), s.content, sequence, s.line
+	e.keys[byID], e.keys[byPlace], e.content, e.sequence, e.line = s.ID, s.Place(), s.Content, sequence, s.Line
 	for by := range windowKeys {
 		switch buckets := len(w.buckets[by]); {
 		case buckets >= bucketsAnEvent*len(w.events):
