@@ -10,8 +10,8 @@ import (
 
 	"github.com/evctl/evctl/ci/tally"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/dump"
+	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/kafka"
 )
 
@@ -64,7 +64,7 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 				err = errStopped
 			}
 			t.bytesRead.Add(int64(len(record.Value)))
-			event := eventRecord(record, headers[:0])
+			event := topics.EventRecord(record, headers[:0])
 			headers, event.Outside = event.Headers, !p.period.Holds(record.Time)
 			event.Unplaced = p.unplaced != nil && p.unplaced()
 			return event, err
@@ -94,15 +94,6 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 		p.complete = t.Limit == 0 || sum.Events < t.Limit
 	}
 	return nil
-}
-
-// eventRecord converts a record, whose line is its offset plus 1. It appends to headers.
-func eventRecord(r kafka.Record, headers []envelope.Header) envelope.Record {
-	for _, h := range r.Headers {
-		headers = append(headers, envelope.Header(h))
-	}
-	return envelope.Record{Text: r.Value, Header: r.Header(wire.Header), Headers: headers, Line: int(r.Offset) + 1,
-		Offset: r.Offset, Next: r.Offset + 1, Last: r.Last, Time: r.Time}
 }
 
 // advance records how far a partition has been checked.

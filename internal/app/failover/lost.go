@@ -1,4 +1,4 @@
-package validate
+package failover
 
 import (
 	"cmp"
@@ -24,7 +24,7 @@ const deletedLane = 1
 // A tail sorts the events that only the old side has: lost, pruned, or undecided.
 type tail struct {
 	ctx      context.Context
-	old, new *side
+	old, new *Side
 
 	reached  map[int]int      // by lane of the old side: the last line that the new side has too
 	unasked  []envelope.Match // to look up in the new database
@@ -87,8 +87,8 @@ func (t *tail) ask() error {
 // judge calls an event lost only if the new side cannot have deleted it: every kind of pruning
 // takes an aggregate's earlier versions first, and none takes events from the side's since on.
 func (t *tail) judge(m envelope.Match) {
-	displaced := t.new.compacted || t.new.thinned && m.Presence == envelope.HasLater
-	recent := !m.Time.Before(t.new.since) && !(t.new.unstated && m.Early) && !displaced
+	displaced := t.new.compacted || t.new.Thinned && m.Presence == envelope.HasLater
+	recent := !m.Time.Before(t.new.since) && !(t.new.Unstated && m.Early) && !displaced
 	switch {
 	case m.Presence == envelope.HasEvent:
 		t.reached[laneOf(m.Line)] = max(t.reached[laneOf(m.Line)], m.Line)
@@ -105,13 +105,13 @@ func (t *tail) judge(m envelope.Match) {
 // A topic's partitions arrive and expire each on its own. So if the old lane is no partition, the event
 // must also be older than all that the topic has, or have a later version there.
 func (t *tail) wasPruned(m envelope.Match) bool {
-	return !t.old.shuffled && m.Line < t.reached[laneOf(m.Line)] && (t.old.partitioned || t.new.database != nil || m.Early || m.Presence == envelope.HasLater)
+	return !t.old.Shuffled && m.Line < t.reached[laneOf(m.Line)] && (t.old.Partitioned || t.new.database != nil || m.Early || m.Presence == envelope.HasLater)
 }
 
 // finish compares the old events that have only an id left, and settles the doubtful ones.
 func (t *tail) finish() error {
 	if t.old.database != nil && t.new.database != nil {
-		m := envelope.Match{Presence: envelope.HasNone, Line: int(int64(deletedLane) << laneBits)}
+		m := envelope.Match{Presence: envelope.HasNone, Line: joinedLine(deletedLane, 0)}
 		err := t.old.database.DeletedEvents(t.ctx, func(id string, created time.Time) error {
 			m.EventID, m.Time, m.Line = id, created, m.Line+1
 			return t.visit(m)
@@ -141,7 +141,7 @@ func (s *shortlist) data() []report.LostEvent {
 
 func (t *tail) position(m envelope.Match) evctl.Position {
 	if m.AggregateVersion == 0 {
-		return evctl.Position{File: t.old.name + "/outbox_event_ids"}
+		return evctl.Position{File: t.old.Name + "/outbox_event_ids"}
 	}
 	file, line := t.old.placeOf(m.Line)
 	return evctl.Position{File: file, Line: line, Column: 1}
@@ -165,9 +165,9 @@ func (t *tail) undecided(sum envelope.ForkSummary) (findings []evctl.Finding) {
 		findings = append(findings, f)
 	}
 	if events := t.doubtful.events; len(events) > 0 {
-		add(t.position(events[0]), "pruned", "events that %s lacks and may have deleted: %d, this is the first", t.new.name, t.doubtful.count)
+		add(t.position(events[0]), "pruned", "events that %s lacks and may have deleted: %d, this is the first", t.new.Name, t.doubtful.count)
 	}
-	whole := evctl.Position{File: t.old.name}
+	whole := evctl.Position{File: t.old.Name}
 	switch db := t.old.database; {
 	case db == nil || db.KeepsRows:
 	case db.Deleted == 0:
@@ -177,52 +177,17 @@ func (t *tail) undecided(sum envelope.ForkSummary) (findings []evctl.Finding) {
 	case t.new.database == nil:
 		add(whole, "rows", "events whose rows the old outbox has deleted, and that were not compared: %d; compare the two databases, or the old topic", db.Deleted)
 	}
-	if len(findings) == 0 && !t.visited && t.old.topics != nil {
-		add(whole, "empty", "the old side has no event to compare with %s; check the address and the topic's name", t.new.name)
+	if len(findings) == 0 && !t.visited && t.old.Topics != nil {
+		add(whole, "empty", "the old side has no event to compare with %s; check the address and the topic's name", t.new.Name)
 	}
 	if n := sum.Unordered + sum.Untracked; n > 0 {
 		add(whole, "events", "events of the two sides that were not compared: %d", n)
-		if t.old.dump && t.new.dump { // a dump may hold other records too
+		if t.old.Dump && t.new.Dump { // a dump may hold other records too
 			findings[len(findings)-1].Severity = evctl.Warning
 		}
 	}
-	for i, fault := range slices.Concat(t.old.faults, t.new.faults) {
+	for i, fault := range slices.Concat(t.old.Faults, t.new.Faults) {
 		add(whole, fmt.Sprint("hole ", i), "%s", fault)
 	}
 	return findings
-}
-
-// compareKeys adds the idempotency keys that only the old database knows, and those that may have run on both sides.
-func (t *tail) compareKeys(lost *report.Lost, found func(...evctl.Finding)) (count int, notes []string, err error) {
-	from, to, at := t.old.database, t.new.database, evctl.Position{File: t.old.name + "/idempotency_keys"}
-	switch {
-	case from == nil || to == nil:
-		return 0, []string{"idempotency keys were not compared: that needs a postgres:// URL on both sides"}, nil
-	case !from.HasKeys:
-		return 0, []string{"idempotency keys were not compared: the old database has no table idempotency_keys"}, nil
-	case !to.HasKeys:
-		found(envelopeRules.LossUndecided.At(at, "idempotency keys were not compared: %s has no table idempotency_keys", to.Name))
-		return 0, nil, nil
-	}
-	lost.Keys = []report.LostKey{}
-	expired := 0
-	err = from.KeysMissingIn(t.ctx, to, func(k library.Key) {
-		if k.Pruned {
-			expired++
-			return
-		}
-		if count++; count <= maxLost {
-			lost.Keys = append(lost.Keys, report.LostKey{Tenant: k.Tenant, Endpoint: k.Endpoint, Key: k.Key, Status: k.Status, Repeated: k.Repeated})
-		}
-		f := envelopeRules.LostWrite.At(at, "the new database lacks the idempotency key %q of tenant %q at %q, or may lack its last step; the old one has it as %s", k.Key, k.Tenant, k.Endpoint, k.Status)
-		if k.Repeated {
-			f = envelopeRules.LostWrite.At(at, "the idempotency key %q of tenant %q at %q may have run on both sides; do not repeat it, and look for a doubled effect", k.Key, k.Tenant, k.Endpoint)
-		}
-		f.Key = fmt.Sprintf("%q", []string{k.Tenant, k.Endpoint, k.Key})
-		found(f)
-	})
-	if lost.Omitted += count - len(lost.Keys); expired > 0 {
-		notes = append(notes, fmt.Sprintf("expired idempotency keys that were not compared, because a database may have pruned them: %d", expired))
-	}
-	return count, notes, err
 }
