@@ -98,9 +98,25 @@ func FromBundle(data []byte) (*Files, error) {
 	if err := json.Unmarshal(b.Options, &stored); err != nil {
 		return nil, fmt.Errorf("read bundle: options: %w", err)
 	}
+	files := &Files{skipped: b.Skipped, options: stored.options()}
+	var local []*evctl.Schema
 	for _, v := range b.Versions {
 		name := stored.Names[v.SchemaRef.String()]
 		v.ID, v.GUID, v.GlueID = name.ID, name.GUID, name.Glue
+		if v.Registry == bundlefile.RemoteOnly {
+			files.remoteOnly = append(files.remoteOnly, v)
+		} else {
+			local = append(local, v)
+		}
 	}
-	return &Files{subjects: groupBySubject(b.Versions), skipped: b.Skipped, options: stored.options()}, nil
+	files.subjects = groupBySubject(local)
+	return files, nil
+}
+
+// remoteOnlyVersions returns the schemas of a bundle that only their ids find.
+func remoteOnlyVersions(source evctl.Source) []*evctl.Schema {
+	if files, ok := source.(*Files); ok {
+		return files.remoteOnly
+	}
+	return nil
 }

@@ -22,7 +22,8 @@ const (
 	minFetchPeriod = 30 * time.Second // a fetch may run this long after its record stopped waiting
 )
 
-// A schemaKey is what a record calls a schema: the name in a wire header, or a ref.
+// A schemaKey is what a record calls a schema: the name in a wire header, or a ref. With both,
+// the name is known, but not yet for the ref's subject.
 type schemaKey struct {
 	name wire.Name
 	ref  evctl.SchemaRef
@@ -77,7 +78,7 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 	failedBefore := v.fetches.failing.Swap(err != nil)
 	if err != nil {
 		if !failedBefore {
-			v.warn("evctl: cannot fetch a schema", "schema", key.String(), "error", err)
+			v.logger().Warn("evctl: cannot fetch a schema", "schema", key.String(), "error", err)
 		}
 		v.observeLoad(LoadReport{Err: err})
 		return false, err
@@ -89,10 +90,10 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 	for _, schema := range schemas {
 		compiled := c.store.recompile(schema)
 		compiled.fetched = true
-		fetched.add(compiled)
+		fetched.addSubject([]*compiledSchema{compiled})
 	}
 	before, after := v.update(func(s *loadedSchemas) *loadedSchemas { return s.with(key, fetched.versions) })
-	v.reportProblems(fetched.problems, before.problems)
+	v.reportProblems(&fetched, before)
 	return after.size() > before.size(), nil
 }
 

@@ -21,6 +21,8 @@ type Files struct {
 	broken   map[string]error           // by subject: why it cannot be read
 	skipped  map[string]error           // by path: schema files that are not loaded
 	options  Options
+
+	remoteOnly []*evctl.Schema // see bundlefile.RemoteOnly
 }
 
 var _ evctl.Source = (*Files)(nil)

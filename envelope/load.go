@@ -57,8 +57,15 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 			loaded.problems = append(loaded.problems, LoadProblem{evctl.SchemaRef{Subject: subject}, err})
 			continue
 		}
+		var versions []*compiledSchema
 		for _, schema := range read[i].versions {
-			loaded.add(c.store.recompile(schema))
+			versions = append(versions, c.store.recompile(schema))
+		}
+		loaded.addSubject(versions)
+	}
+	for _, schema := range remoteOnlyVersions(source) {
+		if slices.Contains(subjects, schema.Subject) {
+			loaded.versions = append(loaded.versions, c.store.recompile(schema))
 		}
 	}
 	if len(loaded.versions) == 0 && len(subjects) > 0 {
@@ -140,7 +147,8 @@ func sameDocument(a, b *evctl.Schema) bool {
 func (t *topicTable) unregistered(loaded *loadedSchemas) (problems []LoadProblem) {
 	for _, ref := range t.subjects {
 		matches := func(c *compiledSchema) bool {
-			return c.subject() == ref.Subject && (ref.Version == 0 || ref.Version == c.schema.Version)
+			hasVersion := ref.Version == 0 || ref.Version == c.schema.Version
+			return hasVersion && c.subject() == ref.Subject && !c.isRemoteOnly()
 		}
 		if loaded.unread[ref.Subject] == nil && !slices.ContainsFunc(loaded.versions, matches) {
 			problems = append(problems, LoadProblem{ref, fmt.Errorf("a topic's options name this subject: %w", evctl.ErrNotFound)})

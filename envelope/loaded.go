@@ -8,25 +8,44 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
 )
 
 // loadedSchemas are all that a Validator knows. A refresh or a fetch derives a new value, and
 // never changes one that is in use.
 type loadedSchemas struct {
-	versions []*compiledSchema
-	fetched  map[wire.Name][]*compiledSchema // by the names that records asked for
-	unread   map[string]error                // the subjects that the source failed to return
-	problems []LoadProblem
+	versions   []*compiledSchema
+	fetched    map[wire.Name][]*compiledSchema // by the names that records asked for
+	unread     map[string]error                // the subjects that the source failed to return
+	problems   []LoadProblem
+	superseded []evctl.SchemaRef // see LoadReport
 }
 
-func (s *loadedSchemas) add(c *compiledSchema) {
-	s.versions = append(s.versions, c)
-	if c.err != nil && !errors.Is(c.err, errNoMessage) {
-		s.problems = append(s.problems, LoadProblem{c.schema.SchemaRef, c.err})
+// addSubject adds ascending versions. Only the latest can be a problem, since nobody can
+// repair an earlier one.
+func (s *loadedSchemas) addSubject(versions []*compiledSchema) {
+	s.versions = append(s.versions, versions...)
+	numbered := slices.DeleteFunc(slices.Clone(versions), (*compiledSchema).isRemoteOnly)
+	for i, c := range numbered {
+		switch {
+		case c.err == nil || errors.Is(c.err, errNoMessage):
+		case i == len(numbered)-1:
+			s.problems = append(s.problems, LoadProblem{c.schema.SchemaRef, c.err})
+		default:
+			s.superseded = append(s.superseded, c.schema.SchemaRef)
+		}
 	}
 }
 
-func (s *loadedSchemas) size() int { return len(s.versions) + len(s.fetched) }
+func (c *compiledSchema) isRemoteOnly() bool { return c.schema.Registry == bundlefile.RemoteOnly }
+
+func (s *loadedSchemas) size() int {
+	n := len(s.versions)
+	for _, schemas := range s.fetched {
+		n += len(schemas)
+	}
+	return n
+}
 
 var errDeleted = errors.New("the source no longer has this version; the loaded copy stays in use")
 
@@ -44,7 +63,7 @@ func (s *loadedSchemas) keeping(earlier *loadedSchemas) *loadedSchemas {
 		case listed && s.versions[i].err != nil:
 			s.versions[i] = old
 		case listed:
-		case old.fetched || s.unread[old.subject()] != nil:
+		case old.fetched || old.isRemoteOnly() || s.unread[old.subject()] != nil:
 			s.versions = append(s.versions, old)
 		default:
 			kept := *old
@@ -65,8 +84,9 @@ func compareRefs(a, b evctl.SchemaRef) int {
 func (s *loadedSchemas) with(key schemaKey, fetched []*compiledSchema) *loadedSchemas {
 	more := *s
 	if key.name.Format != wire.Bare {
-		more.fetched = map[wire.Name][]*compiledSchema{key.name: fetched}
+		more.fetched = map[wire.Name][]*compiledSchema{}
 		maps.Copy(more.fetched, s.fetched)
+		more.fetched[key.name] = fetched
 		return &more
 	}
 	isFetched := func(c *compiledSchema) bool { return c.schema.SchemaRef == fetched[0].schema.SchemaRef }
@@ -86,7 +106,9 @@ func (s *loadedSchemas) seal(options Options, asksRegistry bool) *schemaStore {
 	ascending := slices.Clone(s.versions)
 	slices.SortStableFunc(ascending, func(a, b *compiledSchema) int { return compareRefs(a.schema.SchemaRef, b.schema.SchemaRef) })
 	for _, c := range ascending {
-		l.addVersion(new(*c)) // a copy, since sealing sets its home
+		if !c.isRemoteOnly() {
+			l.addVersion(new(*c)) // a copy, since sealing sets its home
+		}
 		for _, name := range c.names() {
 			l.addName(name, c)
 		}

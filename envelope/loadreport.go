@@ -11,6 +11,9 @@ import (
 type LoadReport struct {
 	Err      error         // the source failed, and the loaded schemas stay in use
 	Problems []LoadProblem // sorted by subject and version
+	// Superseded are versions that cannot be loaded and have a later one, such as a faulty
+	// state in git's history. Their records fail, but they are no problems.
+	Superseded []evctl.SchemaRef
 }
 
 // Result returns "failed", "partial" (there are problems) or "ok".

@@ -164,6 +164,9 @@ func (l *schemaStore) all(ctx context.Context) (compiled []*compiledSchema, err 
 			compiled = append(compiled, c)
 		}
 	}
+	for _, v := range remoteOnlyVersions(l.source) {
+		compiled = append(compiled, l.compileNamed(v))
+	}
 	return compiled, nil
 }
 

@@ -50,7 +50,7 @@ type Options struct {
 	// Logger receives a warning for each schema that a Validator cannot load. nil means
 	// slog.Default().
 	Logger *slog.Logger
-	// RequireAll makes NewValidator fail if any schema cannot be loaded.
+	// RequireAll makes NewValidator fail on any [LoadProblem].
 	RequireAll bool
 	// FetchTimeout, if positive, lets a Validator ask the source of NewValidator for a
 	// schema id or version that is not loaded. In mode Enforce, a record waits at most this

@@ -153,6 +153,9 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	r.checkPlainValue(j, c, name, text)
 	for i := range j.findings {
 		j.findings[i].Path = strings.TrimPrefix(j.findings[i].Path, "/payload")
+		if j.findings[i].Rule == rules.PayloadUnknownField.ID && r.rule.declared {
+			j.findings[i].Message += "; declare it, or set policy: strict to follow additionalProperties"
+		}
 	}
 	evctl.SortFindings(j.findings)
 	return nil
@@ -163,6 +166,7 @@ const unknownIDHint = "load the schemas from the serializer's registry, or from 
 func (r *recordReader) checkPlainValue(j *fullValidator, c *compiledSchema, name wire.Name, text []byte) {
 	switch {
 	case !r.expects(c.schema):
+		j.missingSchema = schemaKey{name, r.expected()} // the serializer may have just registered it there too
 		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), r.expected().Subject))
 	case c.err != nil:
 		j.recordNotChecked(c.schema.SchemaRef, c.err)

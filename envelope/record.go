@@ -128,13 +128,20 @@ func (r *recordReader) expectedSchema(ctx context.Context) (*compiledSchema, err
 // isBareDatum reports whether a value that starts like a prefix is meant as a datum of the Avro
 // schema that the user named: a null or a small number has the first byte of a prefix. It is
 // if the whole value is valid, if the prefix is malformed, or if a header of Apicurio has the id.
+// A listed topic whose schema has ids takes no well-formed prefix for data: an unknown id could pass.
 func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value []byte) bool {
 	c, _ := r.expectedSchema(ctx) // checkPlain meets the error again
 	if c == nil || c.err != nil || c.schema.Format != evctl.Avro {
 		return false
 	}
-	_, err := wire.Parse(value)
-	return err != nil || c.bytes.check(value, false) == nil || slices.ContainsFunc(headers, isApicurioID)
+	if _, err := wire.Parse(value); err != nil || slices.ContainsFunc(headers, isApicurioID) {
+		return true
+	}
+	hasIDs := r.store.asksRegistry || c.schema.ID != 0 || c.schema.GlueID != ""
+	if hasIDs && r.rule.declared {
+		return false
+	}
+	return c.bytes.check(value, false) == nil
 }
 
 func isApicurioID(h Header) bool {

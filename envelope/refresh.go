@@ -36,17 +36,20 @@ func (v *Validator) refreshFailed(ctx context.Context, err error) error {
 // replace switches to fresh schemas and reports their problems.
 func (v *Validator) replace(fresh *loadedSchemas) {
 	before, after := v.update(fresh.keeping)
-	v.reportProblems(after.problems, before.problems)
+	v.reportProblems(after, before)
 }
 
-// reportProblems passes all problems to the observer, and logs those that are not known.
-func (v *Validator) reportProblems(problems, known []LoadProblem) {
-	for _, p := range problems {
-		if !slices.ContainsFunc(known, func(old LoadProblem) bool { return old.Ref == p.Ref }) {
-			v.warn("evctl: cannot load a schema", "schema", p.Ref.String(), "error", p.Err)
+// reportProblems passes all problems to the observer, and logs those that are new.
+func (v *Validator) reportProblems(now, before *loadedSchemas) {
+	for _, p := range now.problems {
+		if !slices.ContainsFunc(before.problems, func(old LoadProblem) bool { return old.Ref == p.Ref }) {
+			v.logger().Warn("evctl: cannot load a schema", "schema", p.Ref.String(), "error", p.Err)
 		}
 	}
-	v.observeLoad(LoadReport{Problems: problems})
+	if len(now.superseded) > 0 && !slices.Equal(now.superseded, before.superseded) {
+		v.logger().Info("evctl: cannot load some earlier versions", "schemas", fmt.Sprint(now.superseded))
+	}
+	v.observeLoad(LoadReport{Problems: now.problems, Superseded: now.superseded})
 }
 
 // update switches to the schemas that change derives from the current ones. change must
@@ -68,8 +71,8 @@ func (v *Validator) observeLoad(report LoadReport) {
 	}
 }
 
-func (v *Validator) warn(message string, args ...any) {
-	cmp.Or(v.current.Load().options.Logger, slog.Default()).Warn(message, args...)
+func (v *Validator) logger() *slog.Logger {
+	return cmp.Or(v.current.Load().options.Logger, slog.Default())
 }
 
 // RefreshEvery opens the source and refreshes v from it at each interval. Errors are
@@ -81,7 +84,7 @@ func (v *Validator) warn(message string, args ...any) {
 // remote registry. If failed is nil, errors go to Options.Logger.
 func (v *Validator) RefreshEvery(ctx context.Context, interval time.Duration, open func(context.Context) (evctl.Source, error), failed func(error), subjects ...string) {
 	if failed == nil {
-		failed = func(err error) { v.warn("evctl: the loaded schemas stay in use", "error", err) }
+		failed = func(err error) { v.logger().Warn("evctl: the loaded schemas stay in use", "error", err) }
 	}
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()

@@ -269,3 +269,38 @@ func TestStartUpNamesAMisplacedFile(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestBrokenHistoryIsNoProblem(t *testing.T) {
+	registry := &memoryRegistry{}
+	registry.register("order.paid", evctl.JSON, `{"type":`)
+	registry.register("order.paid", evctl.JSON, `{}`)
+	var log loadLog
+	v := newValidator(t, registry, log.watch(envelope.Options{RequireAll: true}))
+	if !strings.Contains(log.text.String(), "order.paid@1") || !slices.Equal(log.results, []string{"ok0"}) {
+		t.Errorf("observed %v, and logged %s", log.results, &log.text)
+	}
+	wantRule(t, v, jsonEvent("order.paid", `{}`), "payload-unchecked")
+}
+
+// A retry topic gets the schemas of its main topic, with the same ids.
+func TestFetchLearnsAnotherSubjectOfAnID(t *testing.T) {
+	registry := &memoryRegistry{}
+	options := fetchOptions()
+	options.FetchTimeout = time.Minute
+	options.Topics = map[string]envelope.TopicOptions{"orders": {Subject: "orders-value"}, "retry": {Subject: "retry-value"}}
+	v := newValidator(t, registry, options)
+	for _, topic := range []string{"orders", "retry"} {
+		registry.register(topic+"-value", evctl.Avro, avroPaid).ID = 1
+		if err := v.ValidateForTopic(envelope.Writer(), topic, nil, []byte(prefix(1)+"\x02a")); err != nil {
+			t.Errorf("%s: %v", topic, err)
+		}
+	}
+}
+
+func TestUnknownIDIsNotReadAsAvro(t *testing.T) {
+	registry := &memoryRegistry{}
+	registry.register("six", evctl.Avro, `{"type":"fixed","name":"Six","size":6}`)
+	v := newValidator(t, registry, envelope.Options{Topics: map[string]envelope.TopicOptions{"*": {Subject: "six"}}})
+	wantRule(t, v, "123456", "")
+	wantRule(t, v, prefix(2)+"6", "header-known")
+}

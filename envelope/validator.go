@@ -53,7 +53,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 		if !canRecover || options.RequireAll {
 			return nil, err
 		}
-		v.warn("evctl: starting without schemas", "error", err)
+		v.logger().Warn("evctl: starting without schemas", "error", err)
 		v.observeLoad(LoadReport{Err: err})
 		return v, nil
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 type bundleFlags struct {
-	out, base      string
-	offline, check bool
+	out, base                  string
+	offline, check, requireAll bool
 }
 
 func newBundle(a *app) *cobra.Command {
@@ -36,6 +36,7 @@ fails to load.`,
 	}
 	c.Flags().StringVarP(&f.out, "output", "o", "contracts.zip", "`FILE` to write; - is standard output")
 	c.Flags().BoolVar(&f.check, "check", false, "write nothing; exit with 1 if the file is stale")
+	c.Flags().BoolVar(&f.requireAll, "require-all", false, "write nothing and exit with 1 if the latest version of a subject does not compile")
 	c.Flags().StringVar(&f.base, "base", "", "count all edits of a file since the branch left `REF` as one version, as a merge does")
 	c.Flags().BoolVar(&f.offline, "offline", false, "do not contact the remote registry; schema ids are neither written nor checked")
 	return c
@@ -58,6 +59,9 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	}
 	for _, warning := range warnings {
 		fmt.Fprintf(a.stderr, "evctl: warning: %s\n", escape.Line(warning))
+	}
+	if f.requireAll && validate.HasProblems(ctx, bundle) {
+		return errFindings
 	}
 	if !f.check {
 		return f.write(a, bundle)

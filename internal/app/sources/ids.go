@@ -1,6 +1,7 @@
 package sources
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -74,7 +76,8 @@ func (r idResolver) Versions(ctx context.Context, subject string) ([]*evctl.Sche
 type idPrefetcher struct{ idResolver }
 
 // Versions returns the local versions. Those that the remote registry has too are
-// copies with its ids.
+// copies with its ids. After them come the registry's other versions, deleted ones included,
+// whose ids records may still carry; see [bundlefile.RemoteOnly].
 func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
 	locals, err := p.idResolver.Versions(ctx, subject)
 	if err != nil {
@@ -84,14 +87,26 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 	if IsUnknownFormat(err) {
 		return locals, nil
 	}
+	var deleted []*evctl.Schema
+	if err == nil {
+		deleted, err = p.remote.DeletedAfter(ctx, subject, 0)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch the schema ids of %s: %w", subject, WithOfflineHint(err))
 	}
+	matched := map[*evctl.Schema]bool{}
 	for i, local := range locals {
-		if remote := matchContent(ctx, local, remotes); remote != nil {
+		if remote := cmp.Or(matchContent(ctx, local, remotes), matchContent(ctx, local, deleted)); remote != nil {
+			matched[remote] = true
 			withIDs := *local
 			withIDs.ID, withIDs.GUID, withIDs.GlueID = remote.ID, remote.GUID, remote.GlueID
 			locals[i] = &withIDs
+		}
+	}
+	for _, remote := range slices.Concat(remotes, deleted) {
+		if !matched[remote] {
+			remote.Registry = bundlefile.RemoteOnly
+			locals = append(locals, remote)
 		}
 	}
 	return locals, nil

@@ -5,9 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -56,6 +56,9 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	if bundle, err = envelope.BundleSchemas(versions, producerOptions(cfg, store.Local)); err != nil {
 		return nil, nil, err
 	}
+	if cfg.Registry.Remote() && !slices.ContainsFunc(versions, hasID) {
+		warnings = append(warnings, noIDs)
+	}
 	failures, err := compileBundle(ctx, bundle)
 	return bundle, append(warnings, failures...), err
 }
@@ -97,37 +100,53 @@ func unreadParts(ctx context.Context, local *dir.Registry) (warnings []string, _
 	return warnings, nil
 }
 
-// compileBundle reads a bundle as a producer does, and names the versions that do not compile.
+func hasID(v *evctl.Schema) bool { return v.ID != 0 || v.GlueID != "" }
+
+const noIDs = "the remote registry has no subject of this repository, so the bundle has no schema ids, and records with an id will fail; " +
+	`run evctl registry push, or set registry.subject-name, such as "{subject}-value"`
+
+// compileBundle loads a bundle as a producer does, and names the versions that do not compile.
+// A topic whose subject the bundle lacks is an error, since all its records would fail.
 func compileBundle(ctx context.Context, bundle []byte) (failures []string, _ error) {
-	files, err := envelope.FromBundle(bundle)
+	files, loaded, err := loadBundle(ctx, bundle)
 	if err != nil {
 		return nil, err
 	}
-	for _, subject := range files.Subjects() {
-		versions, err := files.Versions(ctx, subject)
-		if err := cmp.Or(err, ctx.Err()); err != nil {
-			return nil, err
+	for _, p := range loaded.Problems {
+		v, err := files.Get(ctx, p.Ref)
+		if err != nil {
+			return nil, usage.Errorf("evctl registry ls lists subjects and versions", "envelope.topics names the unknown subject %s", p.Ref)
 		}
-		if failure := compileSubject(versions, files.Options()); failure != "" {
-			failures = append(failures, failure)
-		}
+		failures = append(failures, fmt.Sprintf("%s cannot validate events: %v", versionName(v), cmp.Or(resolve.ConversionError(v), p.Err)))
+	}
+	if len(loaded.Superseded) > 0 {
+		failures = append(failures, supersededNote(loaded.Superseded))
 	}
 	return failures, nil
 }
 
-// compileSubject names the versions that do not compile, with the error of the last, or returns "".
-func compileSubject(versions []*evctl.Schema, options envelope.Options) string {
-	var numbers []string
-	var last error
-	for _, v := range versions {
-		if err := envelope.PlansOf(v, options)[0].Err; err != nil {
-			numbers = append(numbers, strconv.Itoa(v.Version))
-			last = cmp.Or(resolve.ConversionError(v), errors.Unwrap(err), err)
-		}
+// HasProblems reports whether a validator with envelope.Options.RequireAll refuses a bundle.
+func HasProblems(ctx context.Context, bundle []byte) bool {
+	_, loaded, err := loadBundle(ctx, bundle)
+	return err != nil || len(loaded.Problems) > 0
+}
+
+func loadBundle(ctx context.Context, bundle []byte) (files *envelope.Files, loaded envelope.LoadReport, err error) {
+	if files, err = envelope.FromBundle(bundle); err != nil {
+		return nil, loaded, err
 	}
-	if last == nil {
-		return ""
+	options := files.Options()
+	options.Logger = slog.New(slog.DiscardHandler)
+	options.LoadObserver = func(r envelope.LoadReport) { loaded = r }
+	_, err = envelope.NewValidator(ctx, files, options)
+	return files, loaded, cmp.Or(err, ctx.Err())
+}
+
+func supersededNote(refs []evctl.SchemaRef) string {
+	var names []string
+	for _, ref := range refs {
+		ref.Registry = ""
+		names = append(names, ref.String())
 	}
-	latest := versions[len(versions)-1]
-	return fmt.Sprintf("%s@%s cannot validate events (the latest version is %d): %v", latest.Subject, strings.Join(numbers, ","), latest.Version, last)
+	return "these earlier versions do not compile, so their events fail: " + strings.Join(names, ", ")
 }

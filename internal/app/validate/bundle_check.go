@@ -7,12 +7,14 @@ import (
 	"maps"
 	"os"
 	"reflect"
+	"slices"
 	"strconv"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/sameschema"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -39,7 +41,26 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 	if err != nil {
 		return nil, err
 	}
-	return bundleComparison{workTree: workTree, withIDs: sources.Host(cfg.Registry) != ""}.compare(ctx, got, want), nil
+	c := bundleComparison{workTree: workTree, withIDs: cfg.Registry.Remote()}
+	stale := c.compare(ctx, got, want)
+	stored := remoteOnlyNames(data)
+	for _, name := range remoteOnlyNames(fresh) {
+		if !slices.Contains(stored, name) {
+			stale = append(stale, "the remote registry's "+name+" is missing")
+		}
+	}
+	return stale, nil
+}
+
+// remoteOnlyNames lists the versions of a readable bundle that only the remote registry has.
+func remoteOnlyNames(bundle []byte) (names []string) {
+	b, _ := bundlefile.Read(bundle)
+	for _, v := range b.Versions {
+		if v.Registry == bundlefile.RemoteOnly {
+			names = append(names, versionName(v))
+		}
+	}
+	return names
 }
 
 type bundleComparison struct {

@@ -87,6 +87,9 @@ func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics 
 	options.LoadObserver = func(r envelope.LoadReport) {
 		metrics.ObserveLoad(r)
 		problems.report(r.Problems)
+		if len(r.Superseded) > 0 {
+			problems.superseded.Do(func() { s.Failed(errors.New(supersededNote(r.Superseded))) })
+		}
 	}
 	v, err := envelope.NewValidator(ctx, schemas.source, options)
 	if err != nil || schemas.withIDs == nil {
@@ -102,6 +105,8 @@ func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics 
 type problemLog struct {
 	failed func(error)
 	last   sync.Map // the message, by evctl.SchemaRef
+
+	superseded sync.Once
 }
 
 func (l *problemLog) report(problems []envelope.LoadProblem) {

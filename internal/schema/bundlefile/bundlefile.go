@@ -28,6 +28,11 @@ const (
 	upgradeNotice = "this bundle needs a newer version of the evctl library/"
 )
 
+// RemoteOnly is the registry name of a version that the remote registry has for a local
+// subject, and that equals no local version. Only its id finds it, since its number may be
+// that of another local version.
+const RemoteOnly = "(remote)"
+
 // A Bundle is the content of the file.
 type Bundle struct {
 	Options  []byte
@@ -54,7 +59,7 @@ func Write(b Bundle, newOptions bool) ([]byte, error) {
 
 // needsManifest reports whether the path and the text of a version do not say everything.
 func needsManifest(v *evctl.Schema) bool {
-	return len(v.Refs) > 0 || v.Message != "" || strings.Count(versionFile(v), "/") != 2
+	return v.Registry == RemoteOnly || len(v.Refs) > 0 || v.Message != "" || strings.Count(versionFile(v), "/") != 2
 }
 
 // Read reads a file in either format.

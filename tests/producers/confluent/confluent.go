@@ -16,7 +16,7 @@ import (
 )
 
 func newRegistryValidator(ctx context.Context, url string, mode envelope.Mode, registerer prometheus.Registerer) (*envelope.Validator, error) {
-	registry, err := confluent.Open(confluent.Config{URLs: []string{url}}.Environment(os.Getenv))
+	registry, err := confluent.Open(confluent.Config{URLs: []string{url}, Name: "events"}.Environment(os.Getenv))
 	if err != nil {
 		return nil, err
 	}
