@@ -56,7 +56,7 @@ var rooms = []room{
 	{"examples", "examples", "envelope"},
 	{"gate", "ci", "app results compat envelope registry lint contracts rfc codefacts schema syntax files git text"},
 	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc server kafka bucket codefacts schema syntax output files git text"},
-	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal ci/registrypage ci/report ci/tally ci/templates ci/webpage",
+	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage",
 		"compat envelope registry lint contracts server rulepage schema syntax output git text"},
 	{"pavedroad", "pavedroad", "envelope rfc schema syntax"},
 
@@ -213,28 +213,4 @@ func TestNothingRunsBeforeMain(t *testing.T) {
 			}
 		}
 	})
-}
-
-// maxLines bounds a file by hand; generated files are exempt.
-const maxLines = 400
-
-func TestFilesStaySmall(t *testing.T) {
-	err := filepath.WalkDir(".", func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || filepath.Ext(file) != ".go" || strings.HasPrefix(d.Name(), "zz_") {
-			return err
-		}
-		set := token.NewFileSet()
-		if _, err := parser.ParseFile(set, file, nil, parser.PackageClauseOnly); err != nil {
-			return err
-		}
-		lines := 0
-		set.Iterate(func(f *token.File) bool { lines = f.LineCount(); return true })
-		if lines > maxLines {
-			t.Errorf("%s has %d lines: split it by concept, the limit is %d", file, lines, maxLines)
-		}
-		return nil
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
 }

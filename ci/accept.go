@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/waive"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
@@ -43,31 +45,44 @@ func Accept(ctx context.Context, o Options, intent Intent) (Acceptance, error) {
 	if strings.TrimSpace(intent.Reason) == "" {
 		return Acceptance{}, &UsageError{errors.New("an accepted break needs a reason"), `--reason "why the break is intended, and safe"`}
 	}
-	o.Only, o.Skip, o.New, o.WriteBaseline = []string{"parse", "schema", "compat", "registry", "exception"}, nil, false, false
-	r, err := begin(ctx, o)
+	o.Only = []string{"parse", "schema", "compat", "registry", "exception"}
+	o.Skip = nil
+	o.New = false
+	o.WriteBaseline = false
+	g, err := openGate(ctx, o)
 	if err != nil {
-		return Acceptance{}, err
+		return Acceptance{}, publicError(err)
 	}
-	defer r.scope.repo.Close()
-	unchanged := !r.scope.touches(func(file string) bool { return discover.OwnName(file) == "" })
-	r.accepting, r.options.All = true, o.All || len(intent.Fingerprints) > 0 || r.scope.landed || unchanged
-	out, err := r.accept(ctx, intent)
-	return out, reached(err)
+	defer g.close()
+	unchanged := !g.change.Touches(func(file string) bool { return discover.OwnName(file) == "" })
+	scope := g.scope
+	scope.All = o.All || len(intent.Fingerprints) > 0 || g.change.Landed || unchanged
+	scope.Unreleased = scope.All
+	scope.AfterMerge = true
+	checked, waiver, err := g.judge(ctx, scope)
+	if err != nil {
+		return Acceptance{}, withHints(err)
+	}
+	out, err := acceptor{waiver}.accept(ctx, checked, intent)
+	return out, withHints(err)
 }
 
-func (r *run) accept(ctx context.Context, intent Intent) (out Acceptance, err error) {
-	s, checked, err := r.report(ctx)
+// An acceptor records the breaks that a check has found.
+type acceptor struct{ *waive.Waiver }
+
+func (a acceptor) accept(ctx context.Context, checked report.Report, intent Intent) (out Acceptance, err error) {
+	if !fs.ValidPath(accepted.Folder(a.Policy.Config)) {
+		return out, &UsageError{errors.New("accepted breaks are stored beside the configuration, which is outside the repository"), "move " + a.Policy.Config.File + " into the repository"}
+	}
+	chosen, err := a.choose(checked.Findings, intent.Fingerprints)
 	if err != nil {
 		return out, err
 	}
-	if !fs.ValidPath(accepted.Folder(r.config)) {
-		return out, &UsageError{errors.New("accepted breaks are stored beside the configuration, which is outside the repository"), "move " + r.config.File + " into the repository"}
+	subjects := map[string]bool{}
+	for _, f := range chosen {
+		subjects[f.Subject] = true
 	}
-	chosen, err := r.choose(checked.Findings, intent.Fingerprints)
-	if err != nil {
-		return out, err
-	}
-	breaks, err := r.breaks(ctx, s, chosen)
+	breaks, err := a.Breaks(ctx, chosen, subjects)
 	if err != nil {
 		return out, err
 	}
@@ -83,8 +98,10 @@ func (r *run) accept(ctx context.Context, intent Intent) (out Acceptance, err er
 		return out, nil
 	}
 	entry := &accepted.Entry{Reason: strings.TrimSpace(intent.Reason), Records: accepted.RecordsOf(out.Findings)}
-	if out.Pending = len(r.basePolicy().Org.Approvers) > 0; out.Pending {
-		entry.Decision, entry.Owner = exceptions.Pending, cmp.Or(strings.TrimSpace(intent.Owner), git.Author(ctx, r.scope.repo))
+	out.Pending = len(a.Policy.Approval.Org.Approvers) > 0
+	if out.Pending {
+		entry.Decision = exceptions.Pending
+		entry.Owner = cmp.Or(strings.TrimSpace(intent.Owner), git.Author(ctx, a.Change.Repo))
 		if entry.Owner == "" {
 			return out, &UsageError{errors.New("the base branch names approvers, so the entry needs an owner"), "--owner @team"}
 		}
@@ -92,19 +109,21 @@ func (r *run) accept(ctx context.Context, intent Intent) (out Acceptance, err er
 	if err := ctx.Err(); err != nil { // an interrupted run may have missed findings
 		return out, err
 	}
-	if err := accepted.Write(r.config, entry, r.scope.tip, r.options.Now); err != nil {
+	if err := accepted.Write(a.Policy.Config, entry, a.Change.Base.Commit, a.Now); err != nil {
 		return out, err
 	}
 	out.ID, out.File = entry.ID, entry.File
-	out.Replaced, err = r.deleteOutdated(entry)
+	out.Replaced, err = a.deleteOutdated(entry)
 	return out, err
 }
 
 // choose returns the breaks to record, of which there is at least one.
-func (r *run) choose(found []evctl.Finding, fingerprints []string) (chosen []evctl.Finding, err error) {
-	fails := func(f evctl.Finding) bool { return f.Severity == evctl.Error || r.config.FailOn.Fails(f.Severity) }
+func (a acceptor) choose(found []evctl.Finding, fingerprints []string) (chosen []evctl.Finding, err error) {
+	fails := func(f evctl.Finding) bool {
+		return f.Severity == evctl.Error || a.Policy.Config.FailOn.Fails(f.Severity)
+	}
 	open := func(f evctl.Finding) bool {
-		return f.Digest != "" && f.Accepted == nil && r.accepted.Waiting[f.ID()] == nil
+		return f.Digest != "" && f.Accepted == nil && a.Accepted.Waiting[f.ID()] == nil
 	}
 	for _, id := range fingerprints {
 		named := slices.DeleteFunc(slices.Clone(found), func(f evctl.Finding) bool { return f.ID() != strings.ToLower(id) || f.Digest == "" })
@@ -118,7 +137,7 @@ func (r *run) choose(found []evctl.Finding, fingerprints []string) (chosen []evc
 	for _, f := range found {
 		switch {
 		case len(fingerprints) > 0 || !open(f) || !fails(f):
-		case r.options.All || !f.Waived():
+		case a.Scope.All || !f.Waived():
 			chosen = append(chosen, f)
 		case f.Baseline != nil:
 			inherited++
@@ -128,7 +147,7 @@ func (r *run) choose(found []evctl.Finding, fingerprints []string) (chosen []evc
 		return chosen, nil
 	}
 	for _, f := range found {
-		if e := r.accepted.Waiting[f.ID()]; e != nil {
+		if e := a.Accepted.Waiting[f.ID()]; e != nil {
 			return nil, &UsageError{fmt.Errorf("nothing to accept: %s records the break, and waits for an approval on the base branch", e.ID), e.DecideCommand()}
 		}
 	}
@@ -141,15 +160,15 @@ func (r *run) choose(found []evctl.Finding, fingerprints []string) (chosen []evc
 
 // deleteOutdated deletes the change's undecided entries that the new entry replaces: they
 // name one of its findings, and cover none any more.
-func (r *run) deleteOutdated(next *accepted.Entry) (files []string, err error) {
+func (a acceptor) deleteOutdated(next *accepted.Entry) (files []string, err error) {
 	recorded := map[string]bool{}
 	for _, record := range next.Records {
 		recorded[record.Fingerprint] = true
 	}
-	for _, e := range r.accepted.Entries {
-		outdated := r.accepted.isNew[e] && !r.accepted.Used[e] && e.Approver == "" && e.File != next.File && !r.scope.landed
+	for _, e := range a.Policy.Accepted.Entries {
+		outdated := a.Policy.Accepted.IsNew[e] && !a.Accepted.Used[e] && e.Approver == "" && e.File != next.File && !a.Change.Landed
 		if outdated && slices.ContainsFunc(e.Records, func(record accepted.Record) bool { return recorded[record.Fingerprint] }) {
-			if err := os.Remove(r.config.Path(e.File)); err != nil {
+			if err := os.Remove(a.Policy.Config.Path(e.File)); err != nil {
 				return files, err
 			}
 			files = append(files, e.File)

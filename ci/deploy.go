@@ -9,11 +9,16 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/engine"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/waive"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -27,114 +32,130 @@ var deployFamilies = []string{"parse", "compat", "registry", "contract"}
 // what is published now. The report's Answer is yes or no, and its findings are
 // the reasons. Of the options, those that choose what to look at have no effect.
 func CanDeploy(ctx context.Context, o Options, service string) (report.Report, error) {
-	o.All, o.New, o.WriteBaseline, o.Only, o.Skip = true, false, false, deployFamilies, nil
-	r, err := begin(ctx, o)
+	o.All = true
+	o.New = false
+	o.WriteBaseline = false
+	o.Only = deployFamilies
+	o.Skip = nil
+	g, err := openGate(ctx, o)
 	if err != nil {
-		return report.Report{}, err
+		return report.Report{}, publicError(err)
 	}
-	defer r.scope.repo.Close()
-	out, err := r.deploy(ctx, service)
-	return out, reached(err)
-}
-
-func (r *run) deploy(ctx context.Context, name string) (report.Report, error) {
-	if err := r.readAccepted(); err != nil {
-		return report.Report{}, err
-	}
-	s, err := r.openSides(ctx)
+	defer g.close()
+	result, err := g.checkDeployment(ctx, service)
 	if err != nil {
-		return report.Report{}, err
+		return report.Report{}, withHints(err)
 	}
-	now, err := r.publishedNow(ctx, s)
-	if err != nil {
-		return report.Report{}, err
-	}
-	found, err := r.promises(ctx, s, registry.Join(s.current, now), name)
-	if err != nil {
-		return report.Report{}, err
-	}
-	declared, err := r.readers(ctx, s)
-	if err != nil {
-		return report.Report{}, err
-	}
-	if contract := declared.Contract(name); contract != nil {
-		if len(contract.Spec.Publishes)+len(contract.Spec.Consumes) == 0 {
-			return report.Report{}, &UsageError{fmt.Errorf("%s: service %s publishes and consumes nothing", contract.File, name), "list its events under publishes or consumes"}
-		}
-		s.chosen = publishedBy(contract)
-		s.subjects = s.chosen
-		published, err := r.published(ctx, s)
-		if err != nil {
-			return report.Report{}, err
-		}
-		consumed, err := r.consumes(ctx, s, now, consumers.Of(contract))
-		if err != nil {
-			return report.Report{}, err
-		}
-		found = slices.Concat(found, published, consumed)
-	}
-	if found, err = r.waive(ctx, s, r.graded(found)); err != nil {
-		return report.Report{}, err
-	}
-	families := slices.DeleteFunc(r.ledger.list(), func(f report.Family) bool { return !slices.Contains(deployFamilies, f.Name) })
-	out := report.New(r.options.Tool, r.against(s), families, found)
-	out.Notes, out.Summary.Strict = r.notes, r.strict
-	out.Question, out.Answer = "can "+name+" be deployed?", "yes"
-	if ExitCode(out, nil, r.config.FailOn) != ExitClean {
+	families := slices.DeleteFunc(result.Families.List(), func(f report.Family) bool { return !slices.Contains(deployFamilies, f.Name) })
+	out := g.report(result, families)
+	out.Question, out.Answer = "can "+service+" be deployed?", "yes"
+	if finding.Fails(out.Findings, g.policy.Config.FailOn) {
 		out.Answer = "no"
 	}
 	return out, nil
 }
 
-// publishedNow is what is published already: on the base branch itself that is
-// its last commit, where a check compares with the one before.
-func (r *run) publishedNow(ctx context.Context, s *sides) (evctl.Source, error) {
-	if r.options.Against != "" {
-		return s.published, nil
-	}
-	base, err := r.scope.repo.BaseRef(ctx)
-	if err != nil || !base.OnIt {
-		return s.published, nil // a repository without commits publishes nothing
-	}
-	head, err := r.scope.repo.Head(ctx)
+func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Result, error) {
+	p, err := g.policyFor(g.scope)
 	if err != nil {
 		return nil, err
 	}
-	git, err := dir.Published(ctx, r.scope.repo, head, layoutOf(r.config))
-	if err != nil || s.remote == nil {
-		return git, err
+	result, err := g.engine.Open(ctx, g.change, p, g.scope)
+	if err != nil {
+		return nil, err
 	}
-	return registry.Join(git, s.remote), nil
+	d := deployment{result.Input, result, g.engine, g.options.Against}
+	if result.Findings, err = d.check(ctx, service); err != nil {
+		return nil, err
+	}
+	result.Grade()
+	return result, waive.New(result).Apply(ctx, waive.Recorded())
 }
 
-// promises asks what is wrong with the contract itself.
-func (r *run) promises(ctx context.Context, s *sides, source evctl.Source, name string) ([]evctl.Finding, error) {
-	o := contracts.Options{Now: r.options.Now, Services: []string{name}, Whole: true}
-	if err := services.Complete(ctx, r.config, s.files, s.current, &o); err != nil {
+// A deployment checks the contract of one service, and what the service publishes and consumes.
+type deployment struct {
+	*check.Input
+	out     *check.Result
+	engine  *engine.Engine
+	against string // see Options
+}
+
+func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, error) {
+	now, err := d.publishedNow(ctx)
+	if err != nil {
+		return nil, err
+	}
+	found, err := d.checkContract(ctx, registry.Join(d.Registries.Head, now), name)
+	if err != nil {
+		return nil, err
+	}
+	declared, err := d.out.Consumers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	contract := declared.Contract(name)
+	if contract == nil {
+		return found, nil
+	}
+	if len(contract.Spec.Publishes)+len(contract.Spec.Consumes) == 0 {
+		return nil, &UsageError{fmt.Errorf("%s: service %s publishes and consumes nothing", contract.File, name), "list its events under publishes or consumes"}
+	}
+	published, err := d.checkPublished(ctx, publishedBy(contract))
+	if err != nil {
+		return nil, err
+	}
+	consumed, err := d.checkConsumed(ctx, now, consumers.Of(contract))
+	return slices.Concat(found, published, consumed), err
+}
+
+// publishedNow is what is published already: on the base branch itself that is
+// its last commit, where a check compares with the one before.
+func (d deployment) publishedNow(ctx context.Context) (evctl.Source, error) {
+	if d.against != "" {
+		return d.Registries.Joined, nil
+	}
+	base, err := d.Change.Repo.BaseRef(ctx)
+	if err != nil || !base.OnIt {
+		return d.Registries.Joined, nil // a repository without commits publishes nothing
+	}
+	head, err := d.Change.Repo.Head(ctx)
+	if err != nil {
+		return nil, err
+	}
+	git, err := dir.Published(ctx, d.Change.Repo, head, sources.Layout(d.Policy.Config))
+	if err != nil || d.Registries.Remote == nil {
+		return git, err
+	}
+	return registry.Join(git, d.Registries.Remote), nil
+}
+
+// checkContract asks what is wrong with the contract itself.
+func (d deployment) checkContract(ctx context.Context, source evctl.Source, name string) ([]evctl.Finding, error) {
+	o := contracts.Options{Now: d.Now, Services: []string{name}, Whole: true}
+	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.Head, &o); err != nil {
 		return nil, err
 	}
 	o.Source, o.Validate = source, nil
-	result, err := contracts.Check(ctx, s.files, o)
+	result, err := contracts.Check(ctx, d.Change.Head.Files, o)
 	if errors.Is(err, contracts.ErrUnknownService) {
 		return nil, &UsageError{err, "evctl rfc lists the services of this repository"}
 	}
-	r.ledger.saw("contract", "contracts", len(result.Services)+len(result.Invalid))
+	d.out.Families.Saw("contract", "contracts", len(result.Services)+len(result.Invalid))
 	return slices.DeleteFunc(result.Findings(), func(f evctl.Finding) bool { return !strings.HasPrefix(f.Rule, "contract/") }), err
 }
 
-// published judges what the service publishes, as a check of everything would.
-func (r *run) published(ctx context.Context, s *sides) ([]evctl.Finding, error) {
-	if len(s.chosen) == 0 {
+// checkPublished judges what the service publishes, as a check of everything would.
+// It narrows the result's input to these subjects.
+func (d deployment) checkPublished(ctx context.Context, subjects []string) ([]evctl.Finding, error) {
+	narrowed := *d.Input
+	narrowed.Scope.Subjects, narrowed.Registries.Touched = subjects, subjects
+	d.out.Input = &narrowed
+	if len(subjects) == 0 {
 		return nil, nil
 	}
-	verdicts, err := r.verdicts(ctx, s)
-	if err != nil {
-		return nil, err
-	}
-	s.nameSubjects(verdicts)
-	found := r.tally(verdicts)
-	about, err := r.registry(ctx, s, verdicts)
-	return append(found, slices.DeleteFunc(about, func(f evctl.Finding) bool { return !slices.Contains(s.chosen, f.Subject) })...), err
+	compared, registered, err := d.engine.CheckSchemas(ctx, &narrowed, d.out)
+	registered = finding.Filter(registered, func(f evctl.Finding) bool { return slices.Contains(subjects, f.Subject) })
+	return append(compared, registered...), err
 }
 
 // publishedBy lists the event types that a contract publishes.
@@ -147,26 +168,29 @@ func publishedBy(c *service.Contract) []string {
 	return slices.Compact(names)
 }
 
-// consumes judges whether the service reads what is published.
-func (r *run) consumes(ctx context.Context, s *sides, now evctl.Source, list []consumers.Consumer) ([]evctl.Finding, error) {
+// checkConsumed judges whether the service reads what is published.
+func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []consumers.Consumer) ([]evctl.Finding, error) {
 	var found []evctl.Finding
 	for _, c := range list {
 		published, err := now.Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err
 		}
-		known, err := registry.Join(s.current, now).Versions(ctx, c.Subject)
+		known, err := registry.Join(d.Registries.Head, now).Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err
 		}
 		for _, change := range readings(known, published, c) {
-			q := decide.NewQuestion(r.config, c.Subject, s.current.Settings(c.Subject))
-			q.Old, q.New, q.Mode, q.Consumers = change.Old, change.New, change.Mode, consumers.Readers([]consumers.Consumer{c})
-			answer, err := q.Ask(ctx, r.decider)
+			q := decide.NewQuestion(d.Policy.Config, c.Subject, d.Registries.Head.Settings(c.Subject))
+			q.Old = change.Old
+			q.New = change.New
+			q.Mode = change.Mode
+			q.Consumers = consumers.Readers([]consumers.Consumer{c})
+			answer, err := q.Ask(ctx, d.Decider)
 			if err != nil {
 				return nil, err
 			}
-			r.ledger.saw("compat", "versions", len(change.Old))
+			d.out.Families.Saw("compat", "versions", len(change.Old))
 			for _, f := range answer.Findings {
 				if len(f.Consumers) > 0 || strings.HasPrefix(f.Rule, "parse/") {
 					found = append(found, f)
@@ -174,7 +198,7 @@ func (r *run) consumes(ctx context.Context, s *sides, now evctl.Source, list []c
 			}
 		}
 	}
-	return once(found), nil
+	return withoutDuplicates(found), nil
 }
 
 // readings are the questions whether a consumer reads the published versions
@@ -188,7 +212,7 @@ func readings(known, published []*evctl.Schema, c consumers.Consumer) []evctl.Ch
 	var changes []evctl.Change
 	past := evctl.Change{New: listed[0], Mode: evctl.Mode{Backward: true, All: true}}
 	for _, v := range published {
-		switch reader := before(listed, v.Version); {
+		switch reader := versionBefore(listed, v.Version); {
 		case v.Retired || slices.Contains(c.Versions, v.Version):
 		case reader == nil:
 			past.Old = append(past.Old, v)
@@ -202,8 +226,8 @@ func readings(known, published []*evctl.Schema, c consumers.Consumer) []evctl.Ch
 	return changes
 }
 
-// before returns the last version below a number, or nil.
-func before(versions []*evctl.Schema, number int) *evctl.Schema {
+// versionBefore returns the last version below a number, or nil.
+func versionBefore(versions []*evctl.Schema, number int) *evctl.Schema {
 	var last *evctl.Schema
 	for _, v := range versions {
 		if v.Version < number {
@@ -213,8 +237,8 @@ func before(versions []*evctl.Schema, number int) *evctl.Schema {
 	return last
 }
 
-// once drops findings that several versions yield alike.
-func once(found []evctl.Finding) []evctl.Finding {
+// withoutDuplicates drops findings that several versions yield alike.
+func withoutDuplicates(found []evctl.Finding) []evctl.Finding {
 	type fact struct {
 		id        string
 		direction evctl.Direction

@@ -4,6 +4,6 @@
 //
 // Call [Run], print the report (ci/report), and end with [ExitCode]. [Rules]
 // lists the rules of all families, [Resolve] turns what a user typed into a
-// schema. The package decides what is looked at, and says so of each family;
-// what is right or wrong the families decide.
+// schema. The packages under ci/internal do the work; docs/architecture.md follows
+// one change through them.
 package ci

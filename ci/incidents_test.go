@@ -11,6 +11,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
@@ -63,7 +65,9 @@ func TestIncidents(t *testing.T) {
 				t.Errorf("exit %d, want %s among %q", code(out, nil), rules, failing(out.Findings, evctl.Warning))
 			}
 			for _, f := range out.Findings {
-				if familyOf(f) == "lint" && !ruletest.ConstantMessages() && slices.ContainsFunc(out.Findings, func(g evctl.Finding) bool { return familyOf(g) == "rfc" && strings.HasPrefix(g.Message, f.Message) }) {
+				if finding.Family(f) == "lint" && !ruletest.ConstantMessages() && slices.ContainsFunc(out.Findings, func(g evctl.Finding) bool {
+					return finding.Family(g) == "rfc" && strings.HasPrefix(g.Message, f.Message)
+				}) {
 					t.Errorf("%s is reported twice: %s", f.Rule, f.Message)
 				}
 			}
@@ -110,7 +114,7 @@ func edited(t *testing.T, files map[string]string, edits string) map[string]stri
 
 // changes returns what repo.write needs to get from one state to another.
 func changes(from, to map[string]string) (files []string) {
-	for _, name := range union(slices.Sorted(maps.Keys(from)), slices.Sorted(maps.Keys(to))) {
+	for _, name := range change.Union(slices.Sorted(maps.Keys(from)), slices.Sorted(maps.Keys(to))) {
 		if from[name] != to[name] {
 			files = append(files, name, to[name])
 		}

@@ -1,12 +1,11 @@
 package ci
 
 import (
-	"context"
 	"io/fs"
 	"testing"
 	"testing/fstest"
 
-	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/ci/internal/change"
 )
 
 // A branch that is behind sees the base branch's files, but for those that it
@@ -19,29 +18,24 @@ func TestMergedIsTheRepositoryAfterTheMerge(t *testing.T) {
 	r.git("checkout", "-q", "ours")
 	r.write("untracked.txt", "ours")
 
-	ctx := context.Background()
-	opened, err := git.Open(ctx, r.root)
+	c, err := change.Open(t.Context(), r.root, change.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer opened.Close()
-	s := &scope{repo: opened, changed: map[string]bool{}}
-	if err := s.find(ctx, Options{}); err != nil {
-		t.Fatal(err)
-	}
+	defer c.Repo.Close()
 	want := map[string]string{
 		"a/both.txt": "ours", "a/ours.txt": "ours", "a/theirs.txt": "theirs", "c.txt": "old", "new/ours.txt": "ours",
 		"deep/er/theirs.txt": "theirs", "untracked.txt": "ours",
 	}
 	got := map[string]string{}
-	err = fs.WalkDir(s.current, ".", func(name string, d fs.DirEntry, err error) error {
+	err = fs.WalkDir(c.Head.Files, ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && d.IsDir() && d.Name() == ".git" {
 			return fs.SkipDir
 		}
 		if err != nil || d.IsDir() {
 			return err
 		}
-		text, err := fs.ReadFile(s.current, name)
+		text, err := fs.ReadFile(c.Head.Files, name)
 		got[name] = string(text)
 		return err
 	})
@@ -58,23 +52,22 @@ func TestMergedIsTheRepositoryAfterTheMerge(t *testing.T) {
 		t.Errorf("%s should not be there", name)
 	}
 	for _, name := range []string{"b/gone-theirs.txt", "a/gone-ours.txt", "b"} {
-		if _, err := fs.ReadDir(s.current, name); err == nil {
+		if _, err := fs.ReadDir(c.Head.Files, name); err == nil {
 			t.Errorf("%s can be listed", name)
 		}
-		if _, err := fs.ReadFile(s.current, name); err == nil {
+		if _, err := fs.ReadFile(c.Head.Files, name); err == nil {
 			t.Errorf("%s can be read", name)
 		}
 	}
 }
 
 func TestMergedIsAFileSystem(t *testing.T) {
-	m := &merged{
-		ours:   fstest.MapFS{"a/x": {Data: []byte("x")}, "a/y": {Data: []byte("y")}, "b": {Data: []byte("b")}},
-		theirs: fstest.MapFS{"a/x": {Data: []byte("their x")}, "c/d/e": {Data: []byte("e")}},
-		takes:  map[string]bool{}, folders: map[string]bool{},
-	}
+	m := change.NewOverlay(
+		fstest.MapFS{"a/x": {Data: []byte("x")}, "a/y": {Data: []byte("y")}, "b": {Data: []byte("b")}},
+		fstest.MapFS{"a/x": {Data: []byte("their x")}, "c/d/e": {Data: []byte("e")}},
+	)
 	for _, name := range []string{"a/x", "c/d/e", "a/y"} {
-		m.take(name) // a/y is gone on their side
+		m.Take(name) // a/y is gone on their side
 	}
 	if err := fstest.TestFS(m, "a/x", "b", "c/d/e"); err != nil {
 		t.Error(err)

@@ -2,18 +2,14 @@ package ci
 
 import (
 	"errors"
-	"fmt"
-	"slices"
-	"strings"
 	"time"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
-	"github.com/evctl/evctl/internal/text/suggest"
 )
 
 // Options say what to check. The zero value judges what the work tree of the
@@ -85,7 +81,7 @@ func ExitCode(r report.Report, err error, failOn config.FailOn) int {
 		if r.FailOn != "" && failOn.UnmarshalText([]byte(r.FailOn)) != nil {
 			return ExitNotRun
 		}
-		if slices.ContainsFunc(r.Findings, func(f evctl.Finding) bool { return !f.Waived() && failOn.Fails(f.Severity) }) {
+		if finding.Fails(r.Findings, failOn) {
 			return ExitFindings
 		}
 		return ExitClean
@@ -93,60 +89,4 @@ func ExitCode(r report.Report, err error, failOn config.FailOn) int {
 		return ExitUsage
 	}
 	return ExitNotRun
-}
-
-// selection is what --only and --skip leave.
-type selection struct {
-	only, skip []string // families and rule ids
-}
-
-// newSelection resolves names of families, rules and their aliases.
-func newSelection(o Options, rules []evctl.Rule) (selection, error) {
-	var s selection
-	var err error
-	if s.only, err = resolveNames("--only", o.Only, rules); err != nil {
-		return s, err
-	}
-	if s.skip, err = resolveNames("--skip", o.Skip, rules); err != nil {
-		return s, err
-	}
-	if !slices.ContainsFunc(rules, func(r evctl.Rule) bool { return s.rule(r.ID) }) {
-		return s, &UsageError{errors.New("--only and --skip select no rule"), "remove one of the two flags"}
-	}
-	return s, nil
-}
-
-func resolveNames(flag string, names []string, rules []evctl.Rule) ([]string, error) {
-	var ids []string
-	for _, name := range names {
-		id, known := name, Families()
-		for _, rule := range rules {
-			known = append(append(known, rule.ID), rule.Aliases...)
-			if slices.Contains(rule.Aliases, name) {
-				id = rule.ID
-			}
-		}
-		if !slices.Contains(known, name) {
-			return nil, &UsageError{fmt.Errorf("%s: unknown family or rule %q%s", flag, name, suggest.Hint(name, known)),
-				"families are " + strings.Join(Families(), ", ") + "; evctl explain lists the rules"}
-		}
-		ids = append(ids, id)
-	}
-	return ids, nil
-}
-
-// rule reports whether the findings of a rule are wanted.
-func (s selection) rule(id string) bool {
-	family, _, _ := strings.Cut(id, "/")
-	wanted := len(s.only) == 0 || slices.Contains(s.only, id) || slices.Contains(s.only, family)
-	return wanted && !slices.Contains(s.skip, id) && !slices.Contains(s.skip, family)
-}
-
-// family reports whether a family has rules that are wanted.
-func (s selection) family(name string) bool {
-	wanted := len(s.only) == 0 || slices.ContainsFunc(s.only, func(id string) bool {
-		family, _, _ := strings.Cut(id, "/")
-		return family == name
-	})
-	return wanted && !slices.Contains(s.skip, name)
 }

@@ -1,27 +1,16 @@
 package ci
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/ci/internal/check"
+	allrules "github.com/evctl/evctl/internal/app/rules"
 )
 
 // Rules returns the rules of all families, by id.
-func Rules() []evctl.Rule { return rules.All() }
+func Rules() []evctl.Rule { return allrules.All() }
 
 // FindRule returns the rule with an id or alias; aliases in any case.
-func FindRule(name string) (evctl.Rule, bool) {
-	for _, rule := range Rules() {
-		if rule.ID == name || slices.ContainsFunc(rule.Aliases, func(alias string) bool { return strings.EqualFold(alias, name) }) {
-			return rule, true
-		}
-	}
-	return evctl.Rule{}, false
-}
+func FindRule(name string) (evctl.Rule, bool) { return allrules.Find(name) }
 
-func resolveRule(name string) (string, bool) {
-	rule, ok := FindRule(name)
-	return rule.ID, ok
-}
+// Families returns the names of all families of rules, in the order of reports.
+func Families() []string { return check.FamilyNames() }

@@ -3,12 +3,14 @@ package ci
 import (
 	"context"
 	"errors"
+	"io/fs"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/gocode"
+	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/services"
@@ -19,13 +21,10 @@ import (
 // approvers count as the work tree has them. Of the options it uses the configuration,
 // Services, Strict, Approvers, Calendar, Cache, Build and Now.
 func Services(ctx context.Context, o Options) (result contracts.Result, err error) {
-	cfg, err := load(o)
-	if err != nil {
+	if o, err = o.resolved(); err != nil {
 		return result, &UsageError{Err: err}
 	}
-	if o.Now.IsZero() {
-		o.Now = time.Now()
-	}
+	cfg := o.Config
 	fsys := os.DirFS(cfg.Root)
 	files, err := services.Files(cfg, fsys)
 	if err != nil {
@@ -33,19 +32,19 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 	}
 	inputs := contracts.Options{Services: o.Services, Strict: o.Strict, Now: o.Now, Cache: o.Cache}
 	if len(files) > 0 {
-		if inputs.Lint, err = analysedCode(ctx, cfg, fsys); err != nil {
-			return result, err
+		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys); err != nil {
+			return result, publicError(err)
 		}
 	}
-	if inputs.Exceptions, err = readExceptions(fsys, cfg.Exceptions.File); err != nil {
+	if inputs.Exceptions, err = policy.ReadExceptions(fsys, cfg.Exceptions.File); err != nil {
 		return result, err
 	}
-	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: o.approvers(cfg), All: true}
-	if inputs.Waivers.Calendar, err = o.calendar(cfg, fsys); err != nil {
-		return result, err
+	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: o.policy().ApproversOf(cfg), All: true}
+	if inputs.Waivers.Calendar, err = o.policy().CalendarOf(cfg, fsys); err != nil {
+		return result, publicError(err)
 	}
 	var registry *dir.Registry
-	if hasRegistry(cfg) && len(files) > 0 {
+	if policy.HasRegistry(cfg) && len(files) > 0 {
 		var close func() error
 		if registry, close, err = OpenRegistry(ctx, cfg); err != nil {
 			return result, err
@@ -53,7 +52,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		defer func() { err = errors.Join(err, close()) }()
 		inputs.Compat = func() ([]evctl.Finding, error) {
 			out, err := Run(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build, All: true, Offline: true, Only: []string{"compat"}})
-			return slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return familyOf(f) != "compat" }), err
+			return compatFindings(out), err
 		}
 	}
 	result, err = services.Check(ctx, cfg, fsys, registry, inputs)
@@ -81,4 +80,10 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 // how many there are and what is wrong with them.
 func VerifyContracts(ctx context.Context, cfg *config.Config) (int, []evctl.Finding, error) {
 	return services.Verify(ctx, cfg, os.DirFS(cfg.Root))
+}
+
+// Calendar reads the organisation's calendar below fsys, the repository's root.
+// Without one in the configuration it is Monday to Friday.
+func Calendar(cfg *config.Config, fsys fs.FS) (exceptions.Calendar, error) {
+	return public(policy.Options{}.CalendarOf(cfg, fsys))
 }

@@ -1,7 +1,6 @@
 package ci
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"path"
@@ -10,7 +9,10 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/baseline"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/engine"
+	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
@@ -79,49 +81,21 @@ func (t Trial) Lines() []string {
 func Try(ctx context.Context, o Options) (t Trial, err error) {
 	write := o.WriteBaseline
 	o.All, o.WriteBaseline = true, false
-	r, err := begin(ctx, o)
+	g, err := openGate(ctx, o)
 	if err != nil {
-		return t, err
+		return t, publicError(err)
 	}
-	defer r.scope.repo.Close()
-	s, out, err := r.report(ctx)
+	defer g.close()
+	out, waiver, err := g.judge(ctx, g.scope)
 	if err != nil {
-		return t, reached(err)
+		return t, withHints(err)
 	}
-	t = Trial{Report: out, baseline: r.config.BaselineFile(), written: write}
-	if t.Known, err = r.firstBaseline(ctx, s, &t.Report, write); err != nil {
-		return t, err
+	t = Trial{Report: out, baseline: g.policy.Config.BaselineFile(), written: write}
+	if t.Known, err = waiver.FirstBaseline(ctx, &t.Report, write); err != nil {
+		return t, publicError(err)
 	}
-	t.Commits, t.Stopped = r.replay(ctx, s.current)
+	t.Commits, t.Stopped = g.replay(ctx, waiver.Registries.Head)
 	return t, ctx.Err()
-}
-
-func (r *run) firstBaseline(ctx context.Context, s *sides, out *report.Report, write bool) (known int, err error) {
-	name := r.config.BaselineFile()
-	if r.basePolicy().File != "" || exists(r.scope.current, name) || exists(r.scope.published, name) {
-		return 0, nil
-	}
-	eligible, err := r.onBaseBranch(ctx, s, out.Findings)
-	if err != nil {
-		return 0, err
-	}
-	eligible = slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool {
-		return f.Rule == "" || blockedFamily(f) != "" || blinds(f) || f.Severity <= evctl.Info || familyOf(f) == "exception"
-	})
-	if !slices.ContainsFunc(eligible, func(f evctl.Finding) bool { return !f.Waived() && r.config.FailOn.Fails(f.Severity) }) {
-		return 0, nil
-	}
-	owner, err := r.owners()
-	if err != nil {
-		return 0, err
-	}
-	file := baseline.First(eligible, r.options.Now, owner)
-	file.Mark(out.Findings)
-	out.Summarize()
-	if write {
-		err = r.saveBaseline(ctx, file)
-	}
-	return len(file.Entries), err
 }
 
 // The number of commits to try, and of those to look for them in.
@@ -129,53 +103,52 @@ const triedCommits, searchedCommits = 10, 200
 
 // replay checks the last schema commits as pull requests. It ends at a commit that cannot be
 // checked, as in a shallow clone.
-func (r *run) replay(ctx context.Context, current *dir.Registry) (commits, stopped int) {
+func (g *gate) replay(ctx context.Context, current *dir.Registry) (commits, stopped int) {
 	var pathspecs []string
-	if r.config.Registry.Dir != "" {
-		pathspecs = append(pathspecs, path.Join(r.config.Registry.Dir, "*"))
+	if g.policy.Config.Registry.Dir != "" {
+		pathspecs = append(pathspecs, path.Join(g.policy.Config.Registry.Dir, "*"))
 	}
 	wildcard := regexp.MustCompile(`\{[^}]*\}|\*\*/?`)
-	for _, layout := range r.config.Schemas {
+	for _, layout := range g.policy.Config.Schemas {
 		pathspecs = append(pathspecs, wildcard.ReplaceAllString(layout.Path, "*"))
 	}
 	if len(pathspecs) == 0 {
 		return 0, 0
 	}
-	steps, _ := git.LastSteps(ctx, r.scope.repo, searchedCommits, pathspecs)
+	steps, _ := git.LastSteps(ctx, g.change.Repo, searchedCommits, pathspecs)
 	for _, step := range steps {
-		changes, err := step.Changes(ctx, r.scope.repo)
+		changes, err := step.Changes(ctx, g.change.Repo)
 		if err != nil || commits == triedCommits {
 			break
 		}
 		if !slices.ContainsFunc(changes, func(c git.Change) bool { _, ok := current.SubjectOf(c.Path); return ok }) {
 			continue
 		}
-		stops, err := r.wouldStop(ctx, step, changes)
+		stops, err := g.wouldStop(ctx, step, changes)
 		if err != nil {
 			break
 		}
-		if commits++; stops {
+		commits++
+		if stops {
 			stopped++
 		}
 	}
 	return commits, stopped
 }
 
-// wouldStop checks the schemas of a commit against its parent, with this run's configuration on both sides.
-func (r *run) wouldStop(ctx context.Context, step git.Step, changes []git.Change) (bool, error) {
-	before, err := r.scope.repo.Tree(ctx, step.Parent)
-	after, afterErr := r.scope.repo.Tree(ctx, step.Commit)
-	if err := cmp.Or(err, afterErr); err != nil {
+// wouldStop checks the schemas of a commit against its parent, with today's configuration on both sides.
+func (g *gate) wouldStop(ctx context.Context, step git.Step, edits []git.Change) (bool, error) {
+	c, err := change.OfCommit(ctx, g.change.Repo, step.Parent, step.Commit, edits)
+	if err != nil {
 		return false, err
 	}
-	old, now := git.Files{Tree: before}, git.Files{Tree: after}
-	s := &scope{repo: r.scope.repo, layout: r.scope.layout, tip: step.Parent, since: step.Parent, published: old, ancestor: old, current: now, unignored: now, protoLog: &protoLog{}}
-	s.setChanges(changes)
-	selected := selection{only: []string{"parse", "schema", "compat", "registry"}}
-	past := &run{options: Options{Config: r.config, Offline: true, Now: r.options.Now}, config: r.config, written: r.config, base: r.config,
-		selected: selected, scope: s, decider: r.decider, compiler: r.compiler, ledger: newLedger(selected), coverage: newCoverage()}
-	_, out, err := past.report(ctx)
+	cfg := g.policy.Config
+	tools := g.engine.Tools
+	tools.Offline, tools.WholeEvents = true, false
+	past := &gate{options: Options{Config: cfg}, engine: engine.New(tools), change: c, policy: policy.Fixed(c, cfg)}
+	selected := check.Selection{Only: []string{"parse", "schema", "compat", "registry"}}
+	out, _, err := past.judge(ctx, check.Scope{Parts: check.Everything, Rules: selected})
 	// A configured path that matches no file yet is no fault of the commit.
-	out.Findings = slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return f.Position.File == r.config.File })
-	return ExitCode(out, nil, r.config.FailOn) != ExitClean, err
+	out.Findings = slices.DeleteFunc(out.Findings, func(f evctl.Finding) bool { return f.Position.File == cfg.File })
+	return ExitCode(out, nil, cfg.FailOn) != ExitClean, err
 }

@@ -23,3 +23,14 @@ func All() []evctl.Rule {
 	slices.SortFunc(all, func(a, b evctl.Rule) int { return strings.Compare(a.ID, b.ID) })
 	return all
 }
+
+// Find returns the rule with an id, or with an alias in any letter case.
+func Find(name string) (evctl.Rule, bool) {
+	isAlias := func(alias string) bool { return strings.EqualFold(alias, name) }
+	for _, rule := range All() {
+		if rule.ID == name || slices.ContainsFunc(rule.Aliases, isAlias) {
+			return rule, true
+		}
+	}
+	return evctl.Rule{}, false
+}

@@ -1,0 +1,166 @@
+// Package change finds the states of a repository that a check compares, and the edits between them.
+//
+// What is published is the tip of the base branch. What is changed is the difference from the
+// merge-base to the work tree, or to the index. On the base branch itself, the change is its
+// last commit or push.
+package change
+
+import (
+	"cmp"
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/evctl/evctl/internal/git"
+)
+
+// A Snapshot is one state of a repository.
+type Snapshot struct {
+	Commit string // empty for files that are not committed, and before the first commit
+	Files  fs.FS
+}
+
+// A Change is what a check compares. Nothing modifies a Change once it is open.
+type Change struct {
+	Repo *git.Repo // nil outside a repository
+	Ref  string    // the name of Base, as one would type it
+
+	Ancestor  Snapshot // where the change started
+	Base      Snapshot // what is published
+	Head      Snapshot // the files as they would be after the merge
+	Unignored fs.FS    // Head without the files that git ignores
+
+	Staged bool // Head comes from the index
+	Landed bool // the change is the last commit of the base branch, or its last push
+
+	Edits      []git.Change
+	Paths      map[string]bool   // the old and new paths of Edits
+	Moves      map[string]string // from old paths to new ones
+	Submodules []string          // that the change adds, removes or moves
+
+	// Undone is the change that the work tree has and Head lacks; see [Change.Undo].
+	Undone *Change
+
+	links func() map[string]string // from each symbolic link to its target
+}
+
+// None returns a change that edits nothing in a folder without git.
+func None(files fs.FS) *Change {
+	state := Snapshot{Files: files}
+	return Change{Ancestor: state, Base: state, Head: state, Unignored: files}.WithEdits(nil)
+}
+
+// OfCommit returns the change that a commit made to its parent.
+func OfCommit(ctx context.Context, repo *git.Repo, parent, commit string, edits []git.Change) (*Change, error) {
+	before, err := At(ctx, repo, parent)
+	if err != nil {
+		return nil, err
+	}
+	after, err := At(ctx, repo, commit)
+	if err != nil {
+		return nil, err
+	}
+	return Change{Repo: repo, Ancestor: before, Base: before, Head: after, Unignored: after.Files}.WithEdits(edits), nil
+}
+
+// At returns the state of a commit.
+func At(ctx context.Context, repo *git.Repo, commit string) (Snapshot, error) {
+	tree, err := repo.Tree(ctx, commit)
+	return Snapshot{commit, git.Files{Tree: tree}}, err
+}
+
+// WithEdits returns the change with other edits.
+func (c Change) WithEdits(edits []git.Change) *Change {
+	c.Edits = edits
+	c.Moves = MovesOf(edits)
+	c.Paths, c.Submodules = map[string]bool{}, nil
+	for _, e := range edits {
+		c.Paths[e.Path] = true
+		if e.Old != "" {
+			c.Paths[e.Old] = true
+		}
+		if e.Kind == git.Submodule {
+			c.Submodules = append(c.Submodules, e.Path)
+		}
+	}
+	c.links = sync.OnceValue(c.findLinks)
+	return &c
+}
+
+// WithHead returns the change with other files as its result.
+func (c Change) WithHead(files fs.FS) *Change {
+	c.Head, c.Unignored = Snapshot{Files: files}, files
+	return &c
+}
+
+// Undo returns a change without edits, whose Head is the base branch with the kept files of c.
+func (c *Change) Undo(kept []string) *Change {
+	files := c.Base.Files
+	if len(kept) > 0 {
+		overlay := NewOverlay(files, c.Head.Files)
+		for _, file := range kept {
+			overlay.Take(file)
+		}
+		files = overlay
+	}
+	undone := c.WithHead(files).WithEdits(nil)
+	undone.Undone, undone.Staged = c, false
+	return undone
+}
+
+// Proposed returns the change that the work tree has. Subjects keep the names that this
+// change gives them, so that findings with and without the change can be matched.
+func (c *Change) Proposed() *Change { return cmp.Or(c.Undone, c) }
+
+// HasBase reports whether anything was published before the change.
+func (c *Change) HasBase() bool { return c.Base.Commit != "" }
+
+// Touches reports whether a changed file meets a condition.
+func (c *Change) Touches(meets func(file string) bool) bool {
+	for file := range c.Paths {
+		if meets(file) {
+			return true
+		}
+	}
+	return false
+}
+
+// MovedInto reports whether a file or folder is gone, and went to one of the places.
+func (c *Change) MovedInto(place string, places []string) bool {
+	for from, to := range c.Moves {
+		if IsBelow(from, place) && slices.ContainsFunc(places, func(other string) bool { return IsBelow(to, other) }) {
+			return !Exists(c.Head.Files, place)
+		}
+	}
+	return false
+}
+
+// Keeps reports whether the change leaves a file, or any file below a folder.
+func (c *Change) Keeps(name string) bool {
+	return hasFile(c.Head.Files, name, func(string) bool { return true })
+}
+
+// MovesOf maps the old paths of moved files to the new ones. Besides git's renames, a
+// deleted and an added file are a move if no other has their name.
+func MovesOf(edits []git.Change) map[string]string {
+	moves := map[string]string{}
+	deleted, added := map[string][]string{}, map[string][]string{}
+	for _, c := range edits {
+		switch name := path.Base(c.Path); c.Kind {
+		case git.Renamed:
+			moves[c.Old] = c.Path
+		case git.Deleted:
+			deleted[name] = append(deleted[name], c.Path)
+		case git.Added:
+			added[name] = append(added[name], c.Path)
+		}
+	}
+	for name, from := range deleted {
+		if len(from) == 1 && len(added[name]) == 1 {
+			moves[from[0]] = added[name][0]
+		}
+	}
+	return moves
+}

@@ -1,0 +1,105 @@
+// Package check defines the values of one check: the [Scope] and [Input] that go in, and the
+// [Result] that comes out. Package engine runs a check.
+//
+// A finding is a value, and an error means that evctl could not check. Nothing decides by the
+// wording of a message: a fact that another part needs is a field of the finding.
+package check
+
+import (
+	"slices"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/policy"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// Tools are the caches and clients that all checks of a run share.
+type Tools struct {
+	Decider  evctl.Decider
+	Compiler *protobuf.Compiler // for digests and moved messages
+	Cache    *diskcache.Cache   // may be nil
+
+	Now         time.Time
+	WorkDir     string
+	Offline     bool // no network is used
+	WholeEvents bool // witnesses are shown in their envelope
+}
+
+// An Input holds the arguments of one check, and the registries that follow from them.
+// The families only read it.
+type Input struct {
+	Tools
+	Change     *change.Change
+	Policy     *policy.Policy
+	Scope      Scope
+	Registries Registries
+}
+
+// Subjects lists the subjects to look at.
+func (in *Input) Subjects() []string {
+	switch {
+	case in.Scope.Subjects != nil:
+		return in.Scope.Subjects
+	case in.Scope.All:
+		return in.Registries.Head.Subjects()
+	}
+	return in.Registries.Touched
+}
+
+// Settings returns a subject's settings under the policy, with the retirements that the change asks for.
+func (in *Input) Settings(subject string) dir.Settings {
+	own := in.Registries.Head.Settings(subject)
+	if in.Policy.SubjectSettings == policy.HeadSide || !in.Registries.IsPublished(subject) {
+		return own
+	}
+	published := in.Registries.Published.Settings(subject)
+	published.Retired = own.Retired
+	return published
+}
+
+// Aliases returns the other paths by which symbolic links lead to a file that is not
+// a member of the registry.
+func (in *Input) Aliases(file string) []string {
+	if role, _ := in.Registries.Head.Role(file); role == dir.Member {
+		return nil
+	}
+	return in.Change.Aliases(file)
+}
+
+// Grade drops the findings that are not selected or are off, and applies the policy's severities.
+func (in *Input) Grade(found []evctl.Finding) []evctl.Finding {
+	return in.Policy.ApplySeverities(in.Scope.Rules.Wanted(found))
+}
+
+// Mode is what a subject is judged by.
+func (in *Input) Mode(subject string) evctl.Mode {
+	if mode := in.Registries.Head.Settings(subject).Mode; mode != nil {
+		return *mode
+	}
+	return in.Policy.Config.Mode(subject)
+}
+
+// Namesakes returns the other subjects whose events carry the ids of a subject's remote name. Under the
+// base branch's settings, a published subject has its published name.
+func (in *Input) Namesakes() func(subject string) []string {
+	if in.Registries.Published == nil || !in.Policy.Config.Registry.Remote() {
+		return func(string) []string { return nil }
+	}
+	names := in.RemoteNames()
+	if in.Policy.SubjectSettings == policy.BaseSide {
+		names = sources.NamesOf(in.Policy.Config.Registry.SubjectName, in.Registries.Published, in.Registries.Head)
+	}
+	return func(subject string) []string {
+		return slices.Compact(slices.Sorted(slices.Values(names.Namesakes(subject))))
+	}
+}
+
+// RemoteNames returns the names under which the remote registry is asked.
+func (in *Input) RemoteNames() *sources.Names {
+	return sources.NamesOf(in.Policy.Config.Registry.SubjectName, in.Registries.Head, in.Registries.Published)
+}

@@ -1,0 +1,106 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/decide"
+)
+
+// A Result is what one check has found, and what it has looked at.
+type Result struct {
+	Input *Input
+
+	Findings []evctl.Finding
+	Gaps     []Gap
+	Families Families
+	Notes    []string
+	Code     Code
+	Strict   int // changes that would break a reader that rejects unknown fields
+
+	// Introduced holds the fingerprints for which the change answers, whatever the base branch
+	// has. They are never baselined, inherited or hidden.
+	Introduced map[string]bool
+	// UsedExceptions holds the ids of the exceptions that retired versions rest on.
+	UsedExceptions map[string]bool
+
+	// BaseFindings checks the base branch under the same policy, as far as is needed to tell
+	// whether it has the open findings. The added files are taken from the change.
+	BaseFindings func(ctx context.Context, open []evctl.Finding, added ...string) ([]evctl.Finding, error)
+
+	consumers *consumers.Declared // nil until somebody asks
+}
+
+// Code is the outcome of an analysis of Go code.
+type Code struct {
+	Lint   *service.Lint // nil if no code was analysed
+	Unread []string      // modules that the analysis leaves out
+	Broken []string      // packages that do not type-check
+}
+
+// NewResult returns the result of a check that has looked at nothing yet.
+func NewResult(in *Input) *Result {
+	return &Result{
+		Input:          in,
+		Families:       newFamilies(in.Scope.Rules),
+		Notes:          slices.Clone(in.Policy.Notes),
+		Code:           in.Scope.Code,
+		Introduced:     map[string]bool{},
+		UsedExceptions: map[string]bool{},
+	}
+}
+
+// Notef adds a note to the report.
+func (r *Result) Notef(format string, args ...any) {
+	r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
+}
+
+// Consumers reads the policy's declared consumers once, and notes those that are unknown.
+func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
+	if r.consumers != nil {
+		return r.consumers, nil
+	}
+	places := r.Input.Policy.Consumers(r.Input.Change)
+	places.Offline = r.Input.Offline
+	declared, err := decide.ReadConsumers(ctx, places)
+	if err != nil {
+		return nil, err
+	}
+	r.consumers = declared
+	if len(declared.Unasked) > 0 {
+		r.Notef("not all consumers are known: %s", declared.Unknown())
+	}
+	r.Notes = append(r.Notes, decide.UnreadContracts(declared)...)
+	return declared, nil
+}
+
+// IsComplete reports whether the check would have found every finding of a rule.
+func (r *Result) IsComplete(rule string) bool {
+	name, _, _ := strings.Cut(rule, "/")
+	family := r.Families[name]
+	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped {
+		return false
+	}
+	looked := family.State == report.LookedAt || family.State == report.Cached
+	return looked && r.Input.Scope.All && r.Input.Scope.Rules.Rule(rule)
+}
+
+// ExceptionRun returns what exceptions are judged by, including whether they are in use.
+func (r *Result) ExceptionRun() exceptions.Run {
+	run := r.Input.Policy.ExceptionRun
+	run.Complete, run.Used = r.IsComplete, r.UsedExceptions
+	return run
+}
+
+// Grade applies the policy's severities to the findings, and adds those of the gaps.
+func (r *Result) Grade() {
+	r.Findings = r.Input.Grade(r.Findings)
+	r.Findings = append(r.Findings, r.Input.Policy.ApplySeverities(r.reportGaps())...)
+}

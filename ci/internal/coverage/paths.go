@@ -1,0 +1,54 @@
+package coverage
+
+import (
+	"errors"
+
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/internal/rfc/quarantine"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+)
+
+// unmatchedPaths returns the configured paths that match no file. A hook does not report
+// them, since the files may not be staged yet.
+func (c *classifier) unmatchedPaths() []check.Gap {
+	var gaps []check.Gap
+	add := func(family, glob string, keys ...any) {
+		if at := c.Policy.Config.Position(keys...); at != c.Policy.Config.Position() && !c.Change.Staged {
+			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: "the path matches no file", Remedy: "correct the path, or remove it"})
+		}
+	}
+	for _, i := range c.Registries.Head.Unmatched() {
+		add("compat", c.Policy.Config.Schemas[i].Path, "schemas", i, "path")
+	}
+	for i, glob := range c.Policy.Config.Envelope.Events {
+		if files, err := discover.Glob(c.Change.Head.Files, []string{glob}); err == nil && len(files) == 0 {
+			add("envelope", glob, "envelope", "events", i)
+		}
+	}
+	return gaps
+}
+
+// checkQuarantine reads the quarantine list. A list that cannot be read is a gap, and only
+// a warning for a change that touches neither the list nor the configuration.
+func (c *classifier) checkQuarantine() []check.Gap {
+	file := c.Policy.Config.Org.Quarantine
+	if file == "" || !c.Scope.Rules.Family("envelope") {
+		return nil
+	}
+	touched := c.Scope.All || c.Change.Paths[file] || c.Change.Paths[change.LinkTarget(c.Change.Head.Files, file)] || c.Policy.ConfigChanged
+	list, err := quarantine.Read(c.Change.Head.Files, file)
+	if fault := (*yamldoc.Error)(nil); errors.As(err, &fault) {
+		at := fault.Position
+		if !change.Exists(c.Change.Head.Files, file) {
+			at = c.Policy.Config.Position("org", "quarantine")
+		}
+		return []check.Gap{{File: file, At: at, Family: "envelope", Cause: fault.Message, Unchanged: !touched,
+			Remedy: "evctl validate and evctl replay need this list; evctl schema quarantine prints its JSON Schema"}}
+	}
+	if touched {
+		c.out.Families.Saw("envelope", "quarantined", len(list.Entries()))
+	}
+	return nil
+}

@@ -1,0 +1,101 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/registries"
+	"github.com/evctl/evctl/contracts/service"
+)
+
+// A baseBranch finds the base branch's findings under the policy of one check, at most once
+// for each scope.
+type baseBranch struct {
+	engine  *Engine
+	own     *check.Result
+	answers map[baseQuestion]baseAnswer
+}
+
+// A baseQuestion identifies a scope and the files that are taken from the change.
+type baseQuestion struct {
+	code *service.Lint
+	text string
+}
+
+type baseAnswer struct {
+	found []evctl.Finding
+	err   error
+}
+
+// findings implements check.Result.BaseFindings.
+func (b *baseBranch) findings(ctx context.Context, open []evctl.Finding, added ...string) ([]evctl.Finding, error) {
+	scope := b.scopeOf(open)
+	added = slices.Sorted(slices.Values(added))
+	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%q %#v %q %q", scope.Rules.Only, scope.Versions, scope.Code.Unread, added)}
+	answer, known := b.answers[question]
+	if !known {
+		answer.found, answer.err = b.check(ctx, scope, added)
+		b.answers[question] = answer
+	}
+	return slices.Clone(answer.found), answer.err
+}
+
+// scopeOf returns the least scope in which a check would find the open findings.
+func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
+	in := b.own.Input
+	families := map[string]bool{}
+	versions := map[string][]int{}
+	for _, f := range open {
+		family := finding.Family(f)
+		families[family] = true
+		if finding.IsSchemaFamily(family) && in.Registries.Published != nil {
+			versions[f.Subject] = append(versions[f.Subject], finding.BrokenVersions(f)...)
+		}
+	}
+	subjects := []string{}
+	for _, subject := range slices.Sorted(maps.Keys(versions)) {
+		subjects = append(subjects, subject)
+		slices.Sort(versions[subject])
+		versions[subject] = slices.Compact(versions[subject])
+	}
+	if families["rfc"] && b.own.Code.Lint != nil {
+		families["lint"] = true // some RFC rules report lint's findings
+	}
+
+	parts := check.GoCode | in.Scope.Parts&(check.Schemas|check.Services)
+	if in.Scope.All { // else only changed files were looked at, and those inherit nothing
+		parts |= in.Scope.Parts & check.OtherCode
+	}
+	return check.Scope{
+		Parts:     parts,
+		Rules:     check.Selection{Only: slices.Sorted(maps.Keys(families))},
+		Requested: in.Scope.Requested,
+		All:       true, Subjects: subjects, Versions: versions,
+		Unreleased: in.Scope.Unreleased, AfterMerge: in.Scope.AfterMerge,
+		Tolerant: true, // a change that repairs a schema inherits that schema's breaks
+		Code:     b.own.Code, FixedModules: true,
+	}
+}
+
+func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, err error) {
+	own := b.own.Input
+	in := &check.Input{Tools: own.Tools, Change: own.Change.Undo(added), Policy: own.Policy, Scope: scope}
+	if in.Registries, err = registries.Undo(own, in.Change.Head.Files, scope.Subjects); err != nil {
+		return nil, err
+	}
+	if slices.ContainsFunc(scope.Subjects, own.Registries.MeetsOtherVersions) { // else the answers so far are reused
+		in.Registries.Remote = own.Registries.FormerRemote
+		in.Policy = own.Policy.WithConfig(func(c *config.Config) { c.Registry = own.Policy.FormerRegistry })
+	}
+	result, err := b.engine.CheckInput(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+	return result.Findings, nil
+}

@@ -1,0 +1,185 @@
+// Package gocode runs lint on the Go modules that a change affects, and compares the types of
+// their payloads with schemas. Lint runs once for each module, and the check of services gets
+// the result as an input.
+package gocode
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/usage"
+)
+
+// A linter analyses the Go code of one check.
+type linter struct {
+	*check.Input
+	out *check.Result
+}
+
+// Lint analyses the modules that are in scope, and sets out.Code.
+func Lint(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
+	if !in.Scope.Rules.Family("lint") {
+		return nil, nil
+	}
+	return linter{in, out}.lint(ctx)
+}
+
+func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
+	modules, err := l.modules()
+	if err != nil {
+		return nil, err
+	}
+	if len(modules) == 0 {
+		l.out.Families.Skipped("lint", report.NotConfigured, "")
+		return nil, nil
+	}
+	files := l.changedFiles(ctx)
+	a := &analysis{edited: changedCode(files), projectOf: l.projects(ctx)}
+	var loaded []string // the files whose modules are loaded; nil for all
+	if files != nil && !l.Scope.All && !l.Policy.LintChanged {
+		if a.events, loaded, err = l.eventUsers(ctx, files); err != nil {
+			return nil, err
+		}
+		a.changed = a.edited
+		loaded = append(loaded, a.edited...)
+		if len(loaded) == 0 {
+			l.out.Families.Skipped("lint", report.NotLookedAt, "no Go code changed")
+			return nil, nil
+		}
+	}
+	if !l.Scope.FixedModules {
+		if l.out.Code.Unread, err = l.unaffected(ctx, modules, loaded); err != nil {
+			return nil, err
+		}
+		if len(l.out.Code.Unread) == len(modules) {
+			l.out.Families.Skipped("lint", report.NotLookedAt, "no analysed Go module holds the changed code")
+			return nil, nil
+		}
+	}
+	if err := l.analyse(ctx, modules, a); err != nil {
+		return nil, err
+	}
+	if err := l.checkPayloads(ctx, a); err != nil {
+		return nil, err
+	}
+	a.checkExceptions(l.Policy.Exceptions)
+	l.out.Code.Lint, l.out.Code.Broken = a.forServices(), a.broken
+	l.out.Families.Saw("lint", "packages", a.reported())
+	l.out.Families.Saw("lint", "unresolved-publish-calls", a.publishes)
+	l.out.Families.Saw("lint", "unresolved-write-calls", a.writes)
+	a.uncovered(l.out.Families["lint"])
+	l.out.Families["lint"].Note = a.note()
+	found := l.coverCode(a)
+	a.answers(l.out.Families["lint"], found)
+	return found, nil
+}
+
+func (l linter) modules() ([]string, error) {
+	modules, err := Modules(l.Change.Head.Files)
+	return withWorkingModule(modules, l.Change.Head.Files, l.Policy.Config.Root, l.WorkDir), err
+}
+
+// analyse runs an analysis on the modules that are not left out.
+func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err error) {
+	a.config = l.Policy.Config
+	a.unread = l.out.Code.Unread
+	a.mayMatchNothing = !l.Scope.Has(check.Paths)
+	if a.overlay, err = l.overlay(ctx); err != nil {
+		return err
+	}
+	return a.run(ctx, modules)
+}
+
+// changedFiles returns the files that the change touches: those of the commit if it is staged.
+// Nil means that there is no change to tell.
+func (l linter) changedFiles(ctx context.Context) map[string]bool {
+	if !l.Change.Staged {
+		return l.Change.Paths
+	}
+	changed := map[string]bool{}
+	changes, err := l.Change.Repo.Changed(ctx, "HEAD", true)
+	if err != nil {
+		return nil // before the first commit
+	}
+	for _, c := range changes {
+		changed[c.Path] = true
+		changed[c.Old] = c.Old != ""
+	}
+	return changed
+}
+
+// changedCode returns the Go and module files among the changed ones, tests apart, sorted.
+func changedCode(changed map[string]bool) []string {
+	files := []string{}
+	for file := range changed {
+		if change.IsGo(file) && !strings.HasSuffix(file, "_test.go") {
+			files = append(files, file)
+		}
+	}
+	slices.Sort(files)
+	return files
+}
+
+// overlay returns the Go files in which the checked files differ from the work tree.
+func (l linter) overlay(ctx context.Context) (map[string][]byte, error) {
+	files, side := map[string]bool{}, l.Change.Head.Files
+	switch {
+	case l.Change.Undone != nil:
+		files, side = l.Change.Undone.Paths, l.Change.Ancestor.Files
+	case l.Change.Staged:
+		for _, staged := range []bool{true, false} {
+			changes, err := l.Change.Repo.Changed(ctx, "HEAD", staged)
+			if err != nil {
+				return nil, nil // before the first commit
+			}
+			for _, c := range changes {
+				files[c.Path] = true
+			}
+		}
+	}
+	overlay := map[string][]byte{}
+	for file := range files {
+		if !change.IsGo(file) {
+			continue
+		}
+		text, err := fs.ReadFile(side, file)
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+		overlay[filepath.Join(l.Policy.Config.Root, filepath.FromSlash(file))] = text
+	}
+	return overlay, nil
+}
+
+// RequireCode refuses a check of Go code alone that could analyse nothing.
+func RequireCode(result *check.Result) error {
+	if result.Families["lint"].State == report.NotConfigured {
+		return linter{Input: result.Input}.noModule()
+	}
+	analysed := result.Code.Lint
+	aboutGo := len(result.Findings) - result.Families["lint"].Counts["unanalysed-files"]
+	if analysed != nil && analysed.Folders == nil && aboutGo > 0 {
+		cause := result.Findings[0]
+		return errors.New(cause.Position.File + ": " + cause.Message)
+	}
+	return nil
+}
+
+// noModule says that there is nothing for lint to read.
+func (l linter) noModule() error {
+	hint := "lint reads only Go; evctl check covers schemas and contracts in any language"
+	if slices.ContainsFunc(ownFiles(l.Change.Unignored), func(file string) bool { return path.Ext(file) == ".go" }) {
+		hint = "create one with go mod init"
+	}
+	return usage.Wrap(fmt.Errorf("no Go module below %s", l.Policy.Config.Root), hint)
+}

@@ -1,0 +1,129 @@
+package gocode
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"path"
+	"slices"
+	"sync"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint/link"
+	lintrules "github.com/evctl/evctl/lint/rules"
+)
+
+// checkPayloads compares the Go types of the analysed code with the schemas and contracts
+// of its project. It keeps the findings about the packages that the change affects, and adds to those
+// the packages with a payload of a changed or an unknown event type.
+func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
+	results, err := a.comparePayloads(ctx)
+	if err != nil {
+		return err
+	}
+	ignores := link.Program{Directives: a.directives}
+	retagged := sync.OnceValue(func() map[jsonPart]string { return l.retagged() })
+	affected := func(at evctl.Position) bool {
+		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
+	}
+	type fact struct {
+		id    string
+		field evctl.Position
+	}
+	seen := map[fact]bool{}
+	for _, result := range results {
+		p := result.Payload
+		for _, f := range result.Findings {
+			key := fact{f.ID(), f.Position}
+			reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
+			if f.Rule != lintrules.Undecided.ID {
+				if f.Related == nil { // about the whole type, whichever call shows it
+					key.field = evctl.Position{}
+				}
+			} else if at, changed := l.changedType(p, retagged); changed {
+				f.Related = append(f.Related, at)
+				reported = true
+				l.out.Introduced[f.ID()] = true
+			}
+			f.Exempt = ignores.Exception(f)
+			if reported && !seen[key] {
+				seen[key] = true
+				a.payloads = append(a.payloads, f)
+			}
+		}
+		if result.Proof != "" {
+			a.safe = append(a.safe, link.Answer{Question: link.PayloadQuestion, Position: p.Position, Subject: p.Function, Safe: true, Reason: result.Proof})
+		}
+	}
+	a.findings = slices.DeleteFunc(a.findings, func(f evctl.Finding) bool {
+		return f.Rule == lintrules.UnusedIgnore.ID && slices.ContainsFunc(a.directives, func(d *link.Directive) bool { return d.Used && d.Pos == f.Position })
+	})
+	return nil
+}
+
+// comparePayloads returns the results in the order of the code, and adds to the affected packages.
+func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Result, err error) {
+	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
+	for _, p := range a.facts.Payloads {
+		var result payloads.Result
+		project, err := a.projectOf(p.Position.File)
+		if errors.Is(err, errNestedConfig) {
+			result = payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder")
+			err = nil
+		} else if err == nil {
+			result, err = project.check(ctx, p)
+		}
+		if err != nil {
+			return nil, err
+		} else if result.Proof == "" && result.Findings == nil {
+			continue
+		}
+		events := result.Payload.Events
+		if len(a.events) > 0 && (events == nil || slices.ContainsFunc(events, func(e string) bool { return slices.Contains(a.events, e) })) {
+			a.affected = change.Union(a.affected, []string{path.Dir(p.Position.File)})
+		}
+		results = append(results, result)
+	}
+	return results, nil
+}
+
+// followsMessages reports whether the messages of a module may have schemas to be compared with.
+func (a *analysis) followsMessages(ctx context.Context, module string) bool {
+	if a.projectOf == nil {
+		return false
+	}
+	project, err := a.projectOf(path.Join(module, "go.mod"))
+	return err != nil || project.checker.HasJSON(ctx)
+}
+
+// contractsByCode returns a function that finds the contracts which may describe a Go file: those of
+// the nearest folder above it, or else those of its module that stand apart from all code.
+func contractsByCode(cfg *config.Config, files fs.FS) (func(file string) []*service.Contract, error) {
+	names, err := services.Files(cfg, files)
+	byFolder := map[string][]*service.Contract{}
+	var apart []*service.Contract
+	for _, name := range names {
+		if c, err := service.Parse(name, discover.Read(files, name)); err == nil { // contract/invalid reports the others
+			byFolder[path.Dir(name)] = append(byFolder[path.Dir(name)], c)
+			if !change.HasCode(files, path.Dir(name)) {
+				apart = append(apart, c)
+			}
+		}
+	}
+	return func(file string) []*service.Contract {
+		if folder := change.Nearest(file, func(folder string) bool { return byFolder[folder] != nil }); byFolder[folder] != nil {
+			return byFolder[folder]
+		}
+		isModule := func(folder string) bool { return change.Exists(files, path.Join(folder, "go.mod")) }
+		return slices.DeleteFunc(slices.Clone(apart), func(c *service.Contract) bool {
+			return change.Nearest(c.File, isModule) != change.Nearest(file, isModule)
+		})
+	}, err
+}

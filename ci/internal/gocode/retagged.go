@@ -1,0 +1,130 @@
+package gocode
+
+import (
+	"cmp"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"go/types"
+	"io/fs"
+	"maps"
+	"path"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/schema/discover"
+)
+
+// A jsonPart is a piece of Go source that decides a type's JSON: a field of a struct with JSON
+// tags, the definition of another type, or a method that encoding/json calls.
+type jsonPart struct {
+	folder, owner, text string // the owner is PACKAGE.NAME
+	alias               bool   // no payload shows the owner's name
+}
+
+// retagged returns the parts that only one side of the change has, each with its file.
+func (l linter) retagged() map[jsonPart]string {
+	now, before := l.jsonParts(l.Change.Head.Files), l.jsonParts(l.Change.Ancestor.Files)
+	for part, file := range before {
+		if _, kept := now[part]; kept {
+			delete(now, part)
+		} else {
+			now[part] = file
+		}
+	}
+	// A new definition alters no payload until a field has the type.
+	maps.DeleteFunc(now, func(part jsonPart, _ string) bool { return before[part] == "" && strings.HasPrefix(part.text, "type ") })
+	return now
+}
+
+// jsonParts returns the parts in one side's changed files.
+func (l linter) jsonParts(files fs.FS) map[jsonPart]string {
+	parts := map[jsonPart]string{}
+	for _, name := range slices.Sorted(maps.Keys(l.Change.Paths)) {
+		if !change.IsCode(name) {
+			continue
+		}
+		text := string(discover.Read(files, name))
+		file, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution) // lint reports syntax errors
+		owner := ""
+		add := func(text string, alias bool) {
+			parts[jsonPart{path.Dir(name), file.Name.Name + "." + owner, text, alias}] = name
+		}
+		for n := range ast.Preorder(file) {
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				owner = ""
+				if n.Recv.NumFields() == 1 && n.Body != nil && slices.Contains([]string{"MarshalJSON", "UnmarshalJSON", "MarshalText", "UnmarshalText"}, n.Name.Name) {
+					owner, _, _ = strings.Cut(strings.TrimPrefix(types.ExprString(n.Recv.List[0].Type), "*"), "[")
+					add(text[n.Pos()-file.FileStart:min(int(n.End()-file.FileStart), len(text))], false)
+				}
+			case *ast.TypeSpec:
+				owner = n.Name.Name
+				switch n.Type.(type) {
+				case *ast.StructType, *ast.InterfaceType, *ast.FuncType, *ast.ChanType:
+				default:
+					add("type "+types.ExprString(n.Type), n.Assign.IsValid())
+				}
+			case *ast.StructType:
+				for _, field := range jsonFields(n) {
+					add("field "+field, false)
+				}
+			}
+		}
+	}
+	return parts
+}
+
+// jsonFields describes the encoded fields of a struct that has a JSON tag.
+func jsonFields(s *ast.StructType) (fields []string) {
+	tagged := false
+	for _, f := range s.Fields.List {
+		tag := ""
+		if f.Tag != nil {
+			tag = reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("json")
+		}
+		tagged = tagged || tag != ""
+		if tag == "-" {
+			continue
+		}
+		name, options, _ := strings.Cut(tag, ",")
+		rest := " " + types.ExprString(f.Type) + " " + options
+		if f.Names == nil {
+			fields = append(fields, name+rest)
+		}
+		for _, id := range f.Names {
+			if id.IsExported() {
+				fields = append(fields, cmp.Or(name, id.Name)+rest)
+			}
+		}
+	}
+	if !tagged {
+		return nil
+	}
+	return fields
+}
+
+// changedType returns where the change may have altered a payload's JSON: in a file that declares
+// a field or a named type of it or, if some type is not known, in any file with a changed part.
+func (l linter) changedType(p codefacts.Payload, retagged func() map[jsonPart]string) (at evctl.Related, ok bool) {
+	fields, names, complete := p.Parts()
+	for _, f := range fields {
+		if f.Position.File != "" && l.Change.Paths[f.Position.File] {
+			return evctl.Related{Position: f.Position, Message: "the payload's type, in a changed file"}, true
+		}
+	}
+	var files []string
+	for part, file := range retagged() {
+		if !complete || part.alias || slices.Contains(names, part.owner) {
+			files = append(files, file)
+		}
+	}
+	if files == nil {
+		return at, false
+	}
+	return evctl.Related{Position: evctl.Position{File: slices.Min(files)}, Message: "the JSON of a type was changed in this file"}, true
+}

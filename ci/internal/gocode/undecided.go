@@ -1,0 +1,67 @@
+package gocode
+
+import (
+	"cmp"
+	"path"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/lint/link"
+	lintrules "github.com/evctl/evctl/lint/rules"
+)
+
+// coverCode returns the findings that the change answers for. It marks as introduced those that say
+// that changed code was not checked or not decided.
+func (l linter) coverCode(a *analysis) []evctl.Finding {
+	touched := map[string]bool{} // folders
+	for file := range l.Change.Paths {
+		if change.IsGo(file) {
+			touched[path.Dir(file)] = true
+		}
+	}
+	found := slices.DeleteFunc(append(a.narrowed(), a.payloads...), func(f evctl.Finding) bool { // the path of a held-back error is its rule
+		return f.Rule == lintrules.Undecided.ID && l.Policy.Config.Severity(f.Path, f.Severity) == evctl.Off
+	})
+	for i, f := range found {
+		switch {
+		case f.Rule == lintrules.Undecided.ID && (l.Change.Paths[f.Position.File] || l.out.Introduced[f.ID()]):
+			l.out.Introduced[f.ID()] = true
+		case f.Rule == lintrules.Undecided.ID && l.Scope.All && !l.Scope.New:
+			found[i].Severity = evctl.Info
+		case f.Rule != lintrules.Incomplete.ID:
+		case finding.BlocksAnalysis(f) && len(touched) > 0, touched[path.Dir(f.Position.File)]:
+			l.out.Introduced[f.ID()] = true
+		}
+	}
+	return found
+}
+
+// answers counts the undecided calls among the findings, and lists the safe calls of
+// the reported packages. A call that one build or module leaves undecided is not safe.
+func (a *analysis) answers(family *report.Family, found []evctl.Finding) {
+	type call struct {
+		at       evctl.Position
+		question string
+	}
+	seen := map[call]bool{}
+	for _, f := range found {
+		if f.Rule == lintrules.Undecided.ID {
+			family.Counts["undecided-calls"]++
+			seen[call{f.Position, f.Path}] = true
+		}
+	}
+	slices.SortStableFunc(a.safe, func(x, y link.Answer) int {
+		return cmp.Or(x.Position.Compare(y.Position), cmp.Compare(x.Question, y.Question))
+	})
+	for _, s := range a.safe {
+		c := call{s.Position, string(s.Question)}
+		if !seen[c] && (a.changed == nil || slices.Contains(a.affected, path.Dir(s.Position.File))) {
+			seen[c] = true
+			family.Counts["safe-calls"]++
+			family.Safe = append(family.Safe, report.Proof{Question: c.question, Subject: s.Subject, Position: s.Position, Reason: s.Reason})
+		}
+	}
+}

@@ -1,0 +1,237 @@
+package policy
+
+import (
+	"cmp"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/contracts"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/text/password"
+)
+
+// ChangedContracts reads the contracts of one side that the change touches, and returns
+// the findings about those that cannot be read.
+func (p *Policy) ChangedContracts(c *change.Change, side fs.FS) ([]*service.Contract, []evctl.Finding, error) {
+	if !c.Touches(p.IsPolicyFile) {
+		return nil, nil, nil
+	}
+	files, err := contracts.Files(side, p.Config.Contracts, decide.GuessesContracts(p.Config), p.Config.Consumers...)
+	if err != nil {
+		return nil, nil, err
+	}
+	return contracts.Declared(side, slices.DeleteFunc(files, func(file string) bool { return !c.Paths[file] }))
+}
+
+// Counterpart returns the contract of the same service, or else the one in the same file.
+func Counterpart(c *service.Contract, others []*service.Contract) *service.Contract {
+	var sameFile *service.Contract
+	for _, other := range others {
+		if other.Metadata.Name == c.Metadata.Name {
+			return other
+		}
+		if other.File == c.File {
+			sameFile = other
+		}
+	}
+	return sameFile
+}
+
+// WeakenedContracts reports the contracts that promise less than on the base branch, and counts
+// those that are deleted.
+func (p *Policy) WeakenedContracts(c *change.Change) (found []evctl.Finding, deleted int, err error) {
+	before, _, err := p.ChangedContracts(c, c.Base.Files)
+	if err != nil || len(before) == 0 {
+		return nil, 0, err
+	}
+	after, invalid, err := p.ChangedContracts(c, c.Head.Files)
+	if err != nil {
+		return nil, 0, err
+	}
+	for _, was := range before {
+		now, weakened := Weakenings(was, after)
+		if now == nil {
+			if slices.ContainsFunc(invalid, func(f evctl.Finding) bool { return f.Position.File == was.File }) {
+				continue
+			}
+			deleted++
+		}
+		found = append(found, weakened...)
+	}
+	return found, deleted, nil
+}
+
+// A weakening collects what one contract no longer promises.
+type weakening struct {
+	name  string
+	now   *service.Contract
+	found []evctl.Finding
+}
+
+// Weakenings compares a contract of the base branch with its counterpart among the change's,
+// which is nil if there is none.
+func Weakenings(was *service.Contract, after []*service.Contract) (now *service.Contract, found []evctl.Finding) {
+	w := weakening{name: was.Metadata.Name, now: Counterpart(was, after)}
+	if w.now == nil {
+		w.report(evctl.Position{File: was.File}, "", "deleted", "the contract of %s was deleted, so the service is no longer checked", w.name)
+	} else {
+		w.compare(was.Spec, w.now.Spec)
+	}
+	return w.now, w.found
+}
+
+// A setting is a place in a contract. Its names identify list entries by topic or callee,
+// so that reordering keeps fingerprints; its keys give their indexes.
+type setting struct {
+	names []string
+	keys  []any
+}
+
+func (s setting) in(names ...string) setting {
+	for _, name := range names {
+		s = s.entry(name, name)
+	}
+	return s
+}
+
+func (s setting) entry(name string, key any) setting {
+	return setting{append(slices.Clip(s.names), name), append(slices.Clip(s.keys), key)}
+}
+
+// report keys the finding by the new value, so that its exception covers no weaker one.
+func (w *weakening) report(at evctl.Position, path, is, message string, args ...any) {
+	f := contractrules.Weakened.At(at, message, args...)
+	f.Subject = w.name
+	f.Path = path
+	f.Key = is
+	f.Remedy = "restore the contract, or first merge an approved exception for this finding"
+	w.found = append(w.found, f)
+}
+
+func (w *weakening) when(weaker bool, s setting, was, is string) {
+	if weaker {
+		was, is = cmp.Or(was, "not set"), cmp.Or(is, "not set")
+		w.report(w.now.Position(s.keys...), "/"+strings.Join(s.names, "/"), is,
+			"%s of %s was %s on the base branch, and is %s now", strings.Join(s.names, "."), w.name, was, is)
+	}
+}
+
+func (w *weakening) flag(s setting, was, is bool) { w.when(was && !is, s, "true", "not true") }
+
+func (w *weakening) named(s setting, was, is string) { w.when(was != "" && is == "", s, was, is) }
+
+// files accepts a renamed file, which keeps the length of the list.
+func (w *weakening) files(s setting, was, is []string) {
+	w.when(len(is) < len(was), s, strings.Join(was, ", "), strings.Join(is, ", "))
+}
+
+// level compares by a list of values below the default, the weakest last.
+func (w *weakening) level(s setting, was, is string, weaker ...string) {
+	w.when(slices.Index(weaker, is) > slices.Index(weaker, was), s, was, is)
+}
+
+func (w *weakening) duration(s setting, was, is service.Duration) {
+	now := ""
+	if is.Set {
+		now = is.String()
+	}
+	w.when(is.Duration < was.Duration, s, was.String(), now)
+}
+
+func (w *weakening) compare(was, is service.Spec) {
+	spec := setting{keys: []any{"spec"}}
+	w.files(spec.in("openapi"), was.APIs(), is.APIs())
+	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, password.Bare(was.Metrics.Scrape)), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
+	if len(is.Publishes) >= len(was.Publishes) && len(is.Consumes) >= len(was.Consumes) { // a log may go with its subject; package contracts guards its failures
+		w.files(spec.in("evidence"), was.Evidence, is.Evidence)
+	}
+	w.files(spec.in("retries"), retryFiles(was.Retries), retryFiles(is.Retries))
+	w.files(spec.in("stores"), migrations(was), migrations(is))
+	w.idempotency(spec.in("idempotency"), was.Idempotency, is.Idempotency)
+	ids := slices.AppendSeq(slices.Collect(maps.Keys(was.Operations)), maps.Keys(is.Operations))
+	slices.Sort(ids)
+	for _, id := range slices.Compact(ids) {
+		at := spec.in("operations", id)
+		old := was.Operations[id]
+		now := is.Operations[id]
+		w.flag(at.in("moneyMoving"), old.MoneyMoving, now.MoneyMoving)
+		w.named(at.in("sideEffects"), old.SideEffects, now.SideEffects)
+		w.level(at.in("tier"), old.Tier, now.Tier, "best_effort")
+		w.calls(at, old.Calls, now.Calls)
+		if old.Idempotency.TTL.Set || now.Idempotency.TTL.Set {
+			old.Idempotency.TTL = cmp.Or(old.Idempotency.TTL, was.Idempotency.TTL)
+			now.Idempotency.TTL = cmp.Or(now.Idempotency.TTL, is.Idempotency.TTL)
+		}
+		if old.Idempotency.Mode != "" || now.Idempotency.Mode != "" {
+			old.Idempotency.Mode = cmp.Or(old.Idempotency.Mode, was.Idempotency.Mode)
+			now.Idempotency.Mode = cmp.Or(now.Idempotency.Mode, is.Idempotency.Mode)
+		}
+		w.idempotency(at.in("idempotency"), old.Idempotency, now.Idempotency)
+	}
+	pairEntries(spec.in("publishes"), was.Publishes, is.Publishes, func(p service.Publication) string { return p.Topic }, func(at setting, old, now service.Publication) {
+		w.files(at.in("samples"), old.Samples, now.Samples)
+		w.named(at.in("connector"), old.Connector, now.Connector)
+	})
+	pairEntries(spec.in("consumes"), was.Consumes, is.Consumes, func(s service.Subscription) string { return s.Topic }, func(at setting, old, now service.Subscription) {
+		w.flag(at.in("sideEffecting"), old.SideEffecting, now.SideEffecting)
+		if now.Topic == "" {
+			return // one finding is enough for a removed entry
+		}
+		if now.Dedupe.Mode == old.Dedupe.Mode || now.Dedupe.Mode == "" { // other modes need no retention
+			w.duration(at.in("dedupe", "retention"), old.Dedupe.Retention, now.Dedupe.Retention)
+		}
+		w.duration(at.in("redelivery"), old.Redelivery, now.Redelivery)
+		w.duration(at.in("replayWindow"), old.ReplayWindow, now.ReplayWindow)
+		w.calls(at, old.Calls, now.Calls)
+	})
+}
+
+func (w *weakening) idempotency(at setting, was, is service.Idempotency) {
+	w.level(at.in("mode"), was.Mode, is.Mode, "natural_key", "webhook", "none")
+	w.duration(at.in("ttl"), was.TTL, is.TTL)
+	w.duration(at.in("record", "retention"), was.Record.Retention, is.Record.Retention)
+}
+
+func (w *weakening) calls(at setting, was, is []service.Call) {
+	pairEntries(at.in("calls"), was, is, func(c service.Call) string { return c.To }, func(at setting, old, now service.Call) {
+		w.flag(at.in("sideEffect"), old.SideEffect, now.SideEffect)
+	})
+}
+
+// pairEntries visits each old entry of a list with the new one of the same name, or
+// with the zero value. Entries that share a name are paired in order.
+func pairEntries[T any](list setting, was, is []T, name func(T) string, visit func(at setting, old, now T)) {
+	indexes := map[string][]int{}
+	for i, entry := range is {
+		indexes[name(entry)] = append(indexes[name(entry)], i)
+	}
+	for _, old := range was {
+		var now T
+		index := len(is)
+		if left := indexes[name(old)]; len(left) > 0 {
+			index = left[0]
+			now = is[left[0]]
+			indexes[name(old)] = left[1:]
+		}
+		visit(list.entry(name(old), index), old, now)
+	}
+}
+
+func retryFiles(r service.Retries) []string {
+	return slices.Concat(r.Istio, r.Envoy, r.GatewayAPI, r.GRPC, r.Nginx)
+}
+
+func migrations(s service.Spec) (folders []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.Stores)) {
+		if folder := s.Stores[name].Migrations; folder != "" {
+			folders = append(folders, "migrations in "+folder)
+		}
+	}
+	return folders
+}

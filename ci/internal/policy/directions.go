@@ -1,0 +1,283 @@
+package policy
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/change"
+	allrules "github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// A direction says in which way a key can loosen the gate: it returns what the change's
+// value loosens against the base branch's. It only makes findings. The verdict does not
+// depend on it, since the base branch's values check the change too: see package stricter.
+type direction func(c *change.Change, was, is any) []loosening
+
+// A loosening is a value under which more passes.
+type loosening struct {
+	below   string // the entry of a map; empty for the key itself
+	was, is string
+}
+
+// configDirections declares the direction of every key of evctl.yaml.
+func configDirections() map[string]direction {
+	return map[string]direction{
+		"version":       neutral,
+		"registry.name": bySubject, "registry.dir": bySubject, "exclude": bySubject,
+		"schemas":        typed(layoutsDirection),
+		"import-roots":   dropped(func(c *change.Change, root string, _ []string) bool { return change.Exists(c.Head.Files, root) }),
+		"published.tags": typed(tagsDirection),
+
+		"registry.url": changedOnceSet, "registry.glue.registry": changedOnceSet, "registry.glue.region": changedOnceSet,
+		"registry.subject-name": changed, "registry.context": changed,
+
+		"compatibility": bySubject, "overrides": bySubject, "semantics.policy": bySubject,
+		"semantics.formats":  ordered("annotate", "assert"),
+		"semantics.protobuf": ordered("wire", "wire_json", "source"),
+		"semantics.draft":    changed,
+
+		"envelope.version": changedOnceSet,
+		"envelope.max-bytes": typed(func(_ *change.Change, was, is int) []loosening {
+			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
+		}),
+		"envelope.topics": neutral, // the gate's samples have no topic
+		"envelope.events": dropped(losesFiles),
+		"envelope.cloudevents.accept": typed(func(_ *change.Change, was, is *bool) []loosening {
+			refused, accepts := was != nil && !*was, is == nil || *is
+			return loosenedIf(refused && accepts, "false", "true or unset")
+		}),
+		"envelope.cloudevents.version-attribute":   changedOnceSet,
+		"envelope.cloudevents.aggregate-attribute": changed,
+
+		"lint.packages":       dropped(losesPackages),
+		"lint.min-confidence": ordered("high", "medium", "low"),
+		"lint.sinks":          typed(sinksDirection),
+
+		"contracts": dropped(losesFiles),
+		"consumers": dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) }),
+
+		"org.topics": otherFile, "org.replay": otherFile, "org.quarantine": otherFile,
+		"org.replay-requests": dropped(losesFiles),
+		"org.regions":         dropped(func(*change.Change, string, []string) bool { return true }),
+		"org.adopted":         typed(laterAdoption),
+		"org.approvers":       typed(approversDirection),
+		"org.calendar":        neutral, // due dates of decisions; a pending exception waives nothing
+
+		"exceptions.file":        neutral, // approvals count only from the base branch's file
+		"exceptions.same-change": ordered("allow", "deny"),
+		"rules":                  typed(severitiesDirection),
+		"fail-on":                ordered("never", "error", "warning", "info"),
+
+		"kafka": neutral, // only evctl validate connects to brokers
+	}
+}
+
+// A subjectKey is a key of subject.yaml.
+type subjectKey struct {
+	field string // of dir.Settings; empty if it has none
+	direction
+}
+
+// subjectDirections declares the direction of every key of subject.yaml.
+func subjectDirections() map[string]subjectKey {
+	return map[string]subjectKey{
+		"owner": {"Owner", neutral}, "description": {"Description", neutral}, "deprecated": {"Deprecated", neutral},
+		"mode": {"Mode", bySubject}, "policy": {"Policy", bySubject}, "readers": {"Closed", bySubject},
+		"message":     {"Message", changed},
+		"encoding":    {"Encoding", changedOnceSet},
+		"topic":       {"Topic", changedOnceSet},
+		"remote-name": {"RemoteName", changed},
+		"gaps":        {"Gaps", neutral}, // dir.Compare reports a removed version whatever the gaps
+		"sunset":      {"Sunset", typed(func(_ *change.Change, was, is string) []loosening { return loosenedIf(is != "" && is < was, was, is) })},
+		"retired":     {"Retired", bySubject}, // needs evidence or an exception
+		"references":  {"", bySubject},        // those of published versions are immutable
+	}
+}
+
+// neutral is a key that cannot make a finding go away.
+func neutral(*change.Change, any, any) []loosening { return nil }
+
+// bySubject is a key whose effect is compared for each subject, together with other
+// keys: see LoosenedModes, MarkUncovered and dir.Compare.
+func bySubject(*change.Change, any, any) []loosening { return nil }
+
+// changed is a key whose values have no order.
+func changed(_ *change.Change, was, is any) []loosening {
+	return loosenedIf(was != is, show(was), show(is))
+}
+
+// changedOnceSet is changed for a key that checks nothing while it is unset.
+func changedOnceSet(c *change.Change, was, is any) []loosening {
+	if reflect.ValueOf(was).IsZero() {
+		return nil
+	}
+	return changed(c, was, is)
+}
+
+// otherFile is changedOnceSet for a file, which may move.
+func otherFile(c *change.Change, was, is any) []loosening {
+	if moved, ok := c.Moves[was.(string)]; ok && moved == is {
+		return nil
+	}
+	return changedOnceSet(c, was, is)
+}
+
+func ordered(fromLooseToStrict ...string) direction {
+	return func(_ *change.Change, was, is any) []loosening {
+		before, now := show(was), show(is)
+		return loosenedIf(slices.Index(fromLooseToStrict, now) < slices.Index(fromLooseToStrict, before), before, now)
+	}
+}
+
+// dropped is a list of inputs. loses reports whether the kept entries miss something
+// that a dropped entry covered.
+func dropped(loses func(c *change.Change, entry string, kept []string) bool) direction {
+	return typed(func(c *change.Change, was, is []string) (out []loosening) {
+		for _, entry := range was {
+			if !slices.Contains(is, entry) && loses(c, entry, is) {
+				out = append(out, loosening{was: "with " + entry, is: "without " + entry})
+			}
+		}
+		return out
+	})
+}
+
+func typed[T any](f func(c *change.Change, was, is T) []loosening) direction {
+	return func(c *change.Change, was, is any) []loosening { return f(c, was.(T), is.(T)) }
+}
+
+func loosenedIf(looser bool, was, is string) []loosening {
+	if !looser {
+		return nil
+	}
+	return []loosening{{was: was, is: is}}
+}
+
+func show(value any) string {
+	if text := fmt.Sprint(value); text != "" && text != "0" {
+		return text
+	}
+	return "unset"
+}
+
+func severitiesDirection(_ *change.Change, was, is map[string]evctl.Severity) (out []loosening) {
+	before, now := config.Config{Rules: was}, config.Config{Rules: is}
+	for _, rule := range allrules.All() {
+		if a, b := before.Severity(rule.ID, rule.Severity), now.Severity(rule.ID, rule.Severity); b < a {
+			out = append(out, loosening{rule.ID, a.String(), b.String()})
+		}
+	}
+	return out
+}
+
+func laterAdoption(_ *change.Change, was, is string) []loosening {
+	const never = "never" // sorts after every date
+	was, is = cmp.Or(was, never), cmp.Or(is, never)
+	return loosenedIf(is > was, was, is)
+}
+
+// approversDirection allows the first approvers. Without the last one, loosenings
+// would be warnings.
+func approversDirection(_ *change.Change, was, is []string) (out []loosening) {
+	if len(was) == 0 {
+		return nil
+	}
+	name := func(person string) string {
+		return strings.TrimPrefix(strings.ToLower(strings.Join(strings.Fields(person), "")), "@")
+	}
+	for _, person := range is {
+		if !slices.ContainsFunc(was, func(known string) bool { return name(known) == name(person) }) {
+			out = append(out, loosening{was: "without " + person, is: "with " + person})
+		}
+	}
+	return append(out, loosenedIf(len(is) == 0, strings.Join(was, ", "), "empty")...)
+}
+
+// layoutsDirection compares the entries that have the same path. Lost paths are found
+// by subject.
+func layoutsDirection(c *change.Change, was, is []config.Layout) (out []loosening) {
+	before := map[string]config.Layout{}
+	for _, l := range slices.Backward(was) {
+		before[l.Path] = l
+	}
+	for _, l := range is {
+		old, ok := before[l.Path]
+		for _, v := range [][3]string{{"since", old.Since, l.Since}, {"root", old.Root, l.Root}, {"message", old.Message, l.Message}} {
+			of := v[0] + " of " + l.Path + ": "
+			out = append(out, loosenedIf(ok && v[1] != v[2], of+show(v[1]), of+show(v[2]))...)
+		}
+	}
+	return out
+}
+
+// sinksDirection allows new publishes and writes. Other effects can excuse a publish.
+func sinksDirection(_ *change.Change, was, is []catalog.Sink) (out []loosening) {
+	has := func(list []catalog.Sink, sink catalog.Sink) bool {
+		entry, _ := sink.Entry()
+		return slices.ContainsFunc(list, func(other catalog.Sink) bool {
+			same, _ := other.Entry()
+			return reflect.DeepEqual(entry, same)
+		})
+	}
+	for _, sink := range was {
+		out = append(out, loosenedIf(!has(is, sink), "with "+sink.Match, "without that entry for "+sink.Match)...)
+	}
+	for _, sink := range is {
+		adds := sink.Effect == "" || sink.Effect == string(catalog.Publish) || sink.Effect == string(catalog.Write)
+		out = append(out, loosenedIf(!adds && !has(was, sink), "without that entry for "+sink.Match, "with "+sink.Match+" as "+sink.Effect)...)
+	}
+	return out
+}
+
+// losesFiles reports whether a glob matches a file, on either side, that no kept one matches.
+func losesFiles(c *change.Change, glob string, kept []string) bool {
+	before, _ := discover.Glob(c.Base.Files, []string{glob})
+	now, _ := discover.Glob(c.Unignored, []string{glob})
+	moves := c.Moves
+	return slices.ContainsFunc(append(before, now...), func(file string) bool { return !change.MatchesAny(kept, cmp.Or(moves[file], file)) })
+}
+
+// losesPackages reports whether no kept pattern includes the packages of a pattern.
+func losesPackages(c *change.Change, pattern string, kept []string) bool {
+	folder := func(pattern string) string { return path.Clean(strings.TrimSuffix(pattern, "...")) }
+	var folders []string
+	for _, other := range kept {
+		folders = append(folders, folder(other))
+		if strings.HasSuffix(other, "...") && change.IsBelow(folder(pattern), folder(other)) {
+			return false
+		}
+	}
+	return !c.MovedInto(folder(pattern), folders)
+}
+
+// valueOf returns the field of a configuration at a key such as lint.packages.
+func valueOf(c *config.Config, key string) reflect.Value {
+	v := reflect.ValueOf(c).Elem()
+	for name := range strings.SplitSeq(key, ".") {
+		for field, value := range v.Fields() {
+			if field.Tag.Get("yaml") == name {
+				v = value
+				break
+			}
+		}
+	}
+	return v
+}
+
+// tagsDirection allows only the removal of the key, and only if the base branch has every
+// release. Another glob may miss future releases, whatever it matches today.
+func tagsDirection(c *change.Change, was, is string) []loosening {
+	looser := is != was && (is != "" || git.HasOtherTags(context.Background(), c.Repo, was, c.Base.Commit))
+	return loosenedIf(looser, show(was), show(is))
+}

@@ -1,0 +1,94 @@
+package schemas
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/finding"
+	compatrules "github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/schema/contentdigest"
+	"github.com/evctl/evctl/internal/schema/protobuf"
+)
+
+// Compare answers a question, and gives each break its digest and all consumers that it hits.
+func Compare(ctx context.Context, tools check.Tools, q decide.Question) (decide.Answer, error) {
+	answer, err := q.Ask(ctx, tools.Decider)
+	if err != nil {
+		return answer, err
+	}
+	digestBreaks(ctx, tools.Compiler, q, answer.Findings)
+	if err := addOtherHits(ctx, tools.Decider, q, answer.Findings); err != nil {
+		return answer, err
+	}
+	if tools.WholeEvents {
+		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
+	}
+	return answer, nil
+}
+
+// addOtherHits adds the consumers that a break hits through a version or a direction which
+// the subject's mode does not compare.
+func addOtherHits(ctx context.Context, decider evctl.Decider, q decide.Question, found []evctl.Finding) error {
+	if len(q.Consumers) == 0 || q.Mode == evctl.FullAll || !slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Digest != "" }) {
+		return nil
+	}
+	q.Mode, q.ListStrict = evctl.FullAll, false
+	full, err := q.Ask(ctx, decider)
+	hits := map[string][]string{}
+	for _, f := range full.Findings {
+		hits[f.ID()] = append(hits[f.ID()], f.Consumers...)
+	}
+	for i, f := range found {
+		if len(hits[f.ID()]) > 0 {
+			found[i].Consumers = slices.Sorted(slices.Values(change.Union(f.Consumers, hits[f.ID()])))
+		}
+	}
+	return err
+}
+
+// digestBreaks gives each break the digest of the new content at its place.
+func digestBreaks(ctx context.Context, compiler *protobuf.Compiler, q decide.Question, found []evctl.Finding) {
+	var content *contentdigest.Schema
+	for i, f := range found {
+		if finding.Family(f) != "compat" || f.Severity <= evctl.Info {
+			continue
+		}
+		if content == nil {
+			content = contentdigest.Of(ctx, compiler, q.New)
+		}
+		found[i].Digest = content.At(PlaceOf(f))
+	}
+}
+
+// PlaceOf returns the part of a schema that the digest of a break covers.
+func PlaceOf(f evctl.Finding) contentdigest.Place {
+	if f.Repeated {
+		return contentdigest.Place{}
+	}
+	place := contentdigest.Place{File: f.Position.File, Path: f.Path}
+	switch f.Rule {
+	case compatrules.Undecided.ID, compatrules.MoreReasons.ID, compatrules.WriterEmpty.ID, compatrules.FormatChanged.ID:
+		return contentdigest.Place{} // the cause may be anywhere
+	case compatrules.RequiredFieldAdded.ID, compatrules.RequiredFieldRemoved.ID, compatrules.PropertyAdded.ID, compatrules.PropertyRemoved.ID,
+		compatrules.FieldRemoved.ID, compatrules.ReadFieldRemoved.ID:
+		place.Member = f.Key
+	}
+	return place
+}
+
+// Retire marks the versions that are left out of comparisons, and no others.
+func Retire(versions []*evctl.Schema, isRetired func(version int) bool) []*evctl.Schema {
+	out := slices.Clone(versions)
+	for i, v := range out {
+		if retired := isRetired(v.Version); retired != v.Retired {
+			marked := *v
+			marked.Retired = retired
+			out[i] = &marked
+		}
+	}
+	return out
+}

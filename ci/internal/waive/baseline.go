@@ -1,0 +1,197 @@
+package waive
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/baseline"
+	"github.com/evctl/evctl/ci/codeowners"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/report"
+	compatrules "github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/filelock"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/text"
+	registryrules "github.com/evctl/evctl/registry/rules"
+)
+
+// applyBaseline marks known findings and, if asked to, writes the file.
+func (w *Waiver) applyBaseline(ctx context.Context) error {
+	found := w.out.Findings
+	name := w.Policy.Config.BaselineFile()
+	if w.WriteBaseline {
+		unlock, err := filelock.Lock(w.Policy.Config.Path(name))
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
+	now, err := readBaseline(w.Change.Head.Files, name)
+	if err != nil || now == nil && !w.WriteBaseline {
+		return err
+	}
+	before, err := readBaseline(w.Change.Base.Files, name)
+	if err != nil {
+		w.out.Notef("the base branch's baseline is ignored: %v", err)
+		before = &baseline.File{}
+	}
+	eligible := found
+	if before == nil {
+		if eligible, err = w.onBaseBranch(ctx, found); err != nil {
+			return err
+		}
+	}
+	if w.WriteBaseline {
+		if now, err = w.writeBaseline(ctx, name, found, eligible, now, before); err != nil {
+			return err
+		}
+	}
+	counts := now.Honoured(before)
+	if n := len(now.Entries) - len(counts.Entries); n > 0 {
+		w.out.Notef("ignored %d entries of %s that the base branch does not have: a baseline can only shrink", n, name)
+	}
+	counts.Mark(found)
+	for i, f := range found {
+		// An entry for the unlisted reasons of one version says nothing about the next.
+		unlisted := f.Rule == compatrules.MoreReasons.ID && (!w.Scope.All || w.Change.Paths[f.Position.File])
+		introduced := unlisted || w.out.Introduced[f.ID()]
+		if introduced && !w.WriteBaseline || eligible[i].Rule == "" {
+			found[i].Baseline = nil
+		}
+	}
+	return nil
+}
+
+// onBaseBranch returns the findings that a first baseline may hold: those of the base
+// branch's files under the policy that the change adds. The others are zero values.
+func (w *Waiver) onBaseBranch(ctx context.Context, found []evctl.Finding) ([]evctl.Finding, error) {
+	if !w.Change.HasBase() || len(found) == 0 {
+		return found, nil
+	}
+	if w.Change.Landed { // the base is the last commit, unless that commit brought the baseline
+		head, err := w.Change.Repo.Tree(ctx, "HEAD")
+		if err != nil || w.WriteBaseline || !change.Exists(git.Files{Tree: head}, w.Policy.Config.BaselineFile()) {
+			return found, err
+		}
+	}
+	var added []string
+	for file := range w.Change.Paths {
+		if w.Policy.IsPolicyFile(file) && !change.Exists(w.Change.Base.Files, file) && change.Exists(w.Change.Head.Files, file) {
+			added = append(added, file)
+		}
+	}
+	old, err := w.out.BaseFindings(ctx, found, added...)
+	if err != nil {
+		return nil, fmt.Errorf("check the base branch for the first baseline: %w", err)
+	}
+	index := finding.NewIndex(old).Beside(found)
+	eligible := slices.Clone(found)
+	refused := 0
+	for i, f := range found {
+		untouched := f.Rule == registryrules.NotChecked.ID && !w.out.Introduced[f.ID()]
+		if _, has := index.Take(f); !has && !untouched {
+			eligible[i] = evctl.Finding{}
+			if !f.Waived() && finding.Family(f) != "exception" {
+				refused++
+			}
+		}
+	}
+	if refused > 0 {
+		w.out.Notef("%s of this change cannot be in the baseline: it holds only what the base branch has", text.Count(refused, "finding", "findings"))
+	}
+	return eligible, nil
+}
+
+// readBaseline returns nil if there is no file.
+func readBaseline(fsys fs.FS, name string) (*baseline.File, error) {
+	text, err := fs.ReadFile(fsys, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("read %s: %w", name, err)
+	}
+	return baseline.Parse(name, text)
+}
+
+// writeBaseline writes the first baseline or a smaller one.
+func (w *Waiver) writeBaseline(ctx context.Context, name string, found, eligible []evctl.Finding, now, before *baseline.File) (*baseline.File, error) {
+	owner, err := w.owners()
+	if err != nil {
+		return nil, err
+	}
+	old := now
+	if old == nil {
+		old = before
+	}
+	var next *baseline.File
+	if old == nil {
+		next = baseline.First(slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool { return f.Rule == "" }), w.Now, owner)
+	} else {
+		next = old.Shrink(found, w.out.IsComplete)
+	}
+	w.out.Notes = append(w.out.Notes, writtenNote(name, old, next))
+	return next, w.saveBaseline(ctx, next)
+}
+
+// owners returns a function that names the code owners of a file.
+func (w *Waiver) owners() (func(file string) string, error) {
+	owners, err := codeowners.Load(w.Change.Head.Files)
+	return func(file string) string { return strings.Join(owners.Of(file), " ") }, err
+}
+
+func (w *Waiver) saveBaseline(ctx context.Context, file *baseline.File) error {
+	name, text := w.Policy.Config.BaselineFile(), file.Text()
+	if _, err := baseline.Parse(name, text); err != nil {
+		return fmt.Errorf("the baseline was not written, because it could not be read back: %v", err)
+	}
+	if err := ctx.Err(); err != nil { // an interrupted run may have missed findings
+		return err
+	}
+	return atomicfile.Write(w.Policy.Config.Path(name), text, 0o644)
+}
+
+func writtenNote(name string, old, next *baseline.File) string {
+	wrote := "wrote " + name + ": " + text.Count(len(next.Entries), "known finding", "known findings")
+	if old == nil {
+		return wrote
+	}
+	return fmt.Sprintf("%s, %d fewer; new ones are not added", wrote, len(old.Entries)-len(next.Entries))
+}
+
+// FirstBaseline marks the base branch's findings in a report as known, if they fail the check of a
+// repository that adopts the gate. It returns their number, and writes the file if asked to.
+func (w *Waiver) FirstBaseline(ctx context.Context, out *report.Report, write bool) (known int, err error) {
+	name := w.Policy.Config.BaselineFile()
+	if w.Policy.Approval.File != "" || change.Exists(w.Change.Head.Files, name) || change.Exists(w.Change.Base.Files, name) {
+		return 0, nil
+	}
+	eligible, err := w.onBaseBranch(ctx, out.Findings)
+	if err != nil {
+		return 0, err
+	}
+	eligible = slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool {
+		return f.Rule == "" || finding.BlockedFamily(f) != "" || finding.BlocksAnalysis(f) || f.Severity <= evctl.Info || finding.Family(f) == "exception"
+	})
+	if !slices.ContainsFunc(eligible, func(f evctl.Finding) bool { return !f.Waived() && w.Policy.Config.FailOn.Fails(f.Severity) }) {
+		return 0, nil
+	}
+	owner, err := w.owners()
+	if err != nil {
+		return 0, err
+	}
+	file := baseline.First(eligible, w.Now, owner)
+	file.Mark(out.Findings)
+	out.Summarize()
+	if write {
+		err = w.saveBaseline(ctx, file)
+	}
+	return len(file.Entries), err
+}

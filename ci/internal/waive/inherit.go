@@ -1,0 +1,126 @@
+package waive
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/text"
+	lintrules "github.com/evctl/evctl/lint/rules"
+	registryrules "github.com/evctl/evctl/registry/rules"
+)
+
+// Inherit finds the findings that the base branch has too, against the same versions. They are
+// marked as known, or with --new moved to Hidden. Without --new, a check of everything inherits nothing.
+func (w *Waiver) Inherit(ctx context.Context) error {
+	countsEverything := w.Scope.All && !w.Scope.New
+	if countsEverything || !w.Change.HasBase() {
+		return nil
+	}
+	found := w.out.Findings
+	evctl.SortFindings(found)
+	isOpen := func(f evctl.Finding) bool { return w.inheritable(f) || w.mayBeBroken(f) }
+	open := finding.Filter(found, isOpen)
+	if len(open) == 0 {
+		return nil
+	}
+	old, err := w.out.BaseFindings(ctx, open)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	if err != nil {
+		w.out.Notef("all findings count as new, because the base branch could not be checked: %v", err)
+		return nil
+	}
+
+	index := finding.NewIndex(old).Beside(found)
+	var inherited []inheritance
+	kept := make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
+	for _, f := range found {
+		if !isOpen(f) {
+			kept = append(kept, f)
+			continue
+		}
+		was, onBase := index.Take(f)
+		if !onBase && w.mayBeBroken(f) {
+			f.Severity = w.Policy.Config.Severity(f.Rule, evctl.Error)
+		}
+		switch {
+		case !onBase || !w.inheritable(f):
+			kept = append(kept, f)
+		case w.Scope.New:
+			w.Hidden = append(w.Hidden, f)
+		default:
+			kept = append(kept, f)
+			inherited = append(inherited, inheritance{&kept[len(kept)-1], was})
+		}
+	}
+	w.out.Findings = kept
+	return w.markInherited(ctx, inherited)
+}
+
+// inheritable reports whether a finding would pass if the base branch had it too.
+func (w *Waiver) inheritable(f evctl.Finding) bool {
+	switch {
+	case w.out.Introduced[f.ID()], isExpired(f) && !accepted.CanCover(f.Rule):
+		return false
+	case finding.BlocksAnalysis(f): // describes this run, whatever the base branch has
+		return false
+	case finding.Family(f) == "exception", finding.IsLoosening(f), f.Rule == registryrules.InvalidSettings.ID:
+		return false
+	}
+	matters := f.Severity > evctl.Info || w.InheritInfo || w.Policy.Config.FailOn.Fails(f.Severity)
+	return w.Scope.New || matters && !f.Waived()
+}
+
+// An inheritance is a finding of the change, and the base branch's that it matches.
+type inheritance struct {
+	finding *evctl.Finding
+	was     evctl.Finding
+}
+
+// markInherited marks the findings as known, each with the commit that introduced it.
+func (w *Waiver) markInherited(ctx context.Context, inherited []inheritance) error {
+	if len(inherited) == 0 {
+		return nil
+	}
+	o := origins{Input: w.Input, blames: map[string][]string{}, pairs: map[[2]*evctl.Schema]finding.Index{}}
+	commits := make([]string, len(inherited))
+	for i, in := range inherited {
+		commits[i] = o.commit(ctx, in.was)
+	}
+	times, err := git.Times(ctx, w.Change.Repo, slices.Compact(slices.Sorted(slices.Values(commits))))
+	if err != nil { // a lock may name commits that a shallow clone lacks
+		if times, err = git.Times(ctx, w.Change.Repo, []string{w.Change.Base.Commit}); err != nil {
+			return err
+		}
+	}
+	var short []string
+	for i, in := range inherited {
+		since := cmp.Or(times[commits[i]], times[w.Change.Base.Commit])
+		in.finding.Baseline = &evctl.BaselineState{Since: since.Format(time.DateOnly), Commit: commits[i]}
+		if id := fmt.Sprintf("%.7s", commits[i]); !slices.Contains(short, id) {
+			short = append(short, id)
+		}
+	}
+	const maxListed = 3
+	list := text.Plural(len(short), "commit ", "commits ") + strings.Join(short[:min(len(short), maxListed)], ", ")
+	if len(short) > maxListed {
+		list += fmt.Sprintf(" and %d more", len(short)-maxListed)
+	}
+	w.out.Notef("inherited from the base branch: %s, from %s; -v lists them, and --all counts them", text.Count(len(inherited), "finding", "findings"), list)
+	return nil
+}
+
+// mayBeBroken reports whether a finding warns of a package that does not type-check. If the
+// base branch has no such finding, the change broke the package, which is an error.
+func (w *Waiver) mayBeBroken(f evctl.Finding) bool {
+	return f.Rule == lintrules.Incomplete.ID && f.Severity == evctl.Warning && slices.Contains(w.out.Code.Broken, f.Subject)
+}

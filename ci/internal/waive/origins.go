@@ -1,0 +1,92 @@
+package waive
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// origins finds the commits that introduced the base branch's findings.
+type origins struct {
+	*check.Input
+	blames map[string][]string                // by file: the commit of each line
+	pairs  map[[2]*evctl.Schema]finding.Index // what one state breaks of another
+}
+
+// commit returns the commit that published the first version with a break, or else
+// the one that last changed the finding's line. It falls back to the base commit.
+func (o origins) commit(ctx context.Context, f evctl.Finding) string {
+	at := f.Position
+	if state, ok := o.firstBreaking(ctx, f); ok {
+		if state.Commit != "" && o.Registries.Published.InPlace(f.Subject) {
+			return state.Commit
+		}
+		at = evctl.Position{File: state.File}
+	}
+	tip := o.Change.Base.Commit
+	lines, known := o.blames[at.File]
+	if !known && at.File != "" {
+		lines, _ = git.Blame(ctx, o.Change.Repo, tip, at.File)
+		o.blames[at.File] = lines
+	}
+	if line := max(at.Line, 1); line <= len(lines) {
+		return lines[line-1]
+	}
+	return tip
+}
+
+// firstBreaking returns the first state that has a finding against the newest version
+// that the finding breaks.
+func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State, bool) {
+	if len(f.Breaks) == 0 || o.Registries.Published == nil {
+		return dir.State{}, false
+	}
+	states, _ := o.Registries.Published.States(ctx, f.Subject)
+	last := len(states) - 1
+	if last < 0 || o.Policy.ByTag() && states[last].Version == slices.Max(f.Breaks) {
+		return dir.State{}, false // the break is not released
+	}
+	broken := last - 1
+	for broken >= 0 && states[broken].Version != slices.Max(f.Breaks) {
+		broken--
+	}
+	if broken < 0 {
+		return dir.State{}, false
+	}
+	// The next state is the answer unless the element was absent for a while. Making
+	// sure takes a comparison each, so it stops after a few.
+	for _, state := range states[broken+1 : last] {
+		index, known := o.pair(ctx, states[broken].Schema, state.Schema)
+		if !known {
+			return states[broken+1], true
+		}
+		if index.Mentions(f) {
+			return state, true
+		}
+	}
+	return states[last], true
+}
+
+// maxOriginPairs bounds the comparisons of one run that only serve to name a commit.
+const maxOriginPairs = 4
+
+func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index finding.Index, ok bool) {
+	index, ok = o.pairs[[2]*evctl.Schema{old, new}]
+	if ok || len(o.pairs) == maxOriginPairs {
+		return index, ok
+	}
+	q := decide.NewQuestion(o.Policy.Config, new.Subject, o.Registries.Head.Settings(new.Subject))
+	q.Old = []*evctl.Schema{old}
+	q.New = new
+	q.History = true
+	answer, err := q.Ask(ctx, o.Decider)
+	index = finding.NewIndex(answer.Findings)
+	o.pairs[[2]*evctl.Schema{old, new}] = index
+	return index, err == nil
+}

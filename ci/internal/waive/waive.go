@@ -1,0 +1,67 @@
+// Package waive decides which findings a change does not answer for.
+//
+// Exceptions and accepted breaks match a break by fingerprint, versions and content digest, in its
+// present form or in that of an earlier version. An accepted break is spent once the base branch
+// has had its break since the commit that the entry records.
+//
+// The stages share the base branch's findings. If that branch cannot be checked, every break
+// counts as new for accepted breaks, and inheritance adds a note and inherits nothing. The other
+// stages fail, because they would otherwise waive too much.
+package waive
+
+import (
+	"context"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/internal/app/accepted"
+)
+
+// A Waiver applies stages to the graded findings of one check.
+type Waiver struct {
+	*check.Input
+	out *check.Result
+
+	WriteBaseline bool // write or shrink the baseline
+	InheritInfo   bool // also inherit the findings of severity info that fail no check
+
+	Accepted accepted.Outcome // what the accepted breaks did
+	Hidden   []evctl.Finding  // inherited findings that --new has removed
+}
+
+// New returns a Waiver that changes the findings and notes of a result.
+func New(result *check.Result) *Waiver { return &Waiver{Input: result.Input, out: result} }
+
+// A Stage marks, adds or removes findings.
+type Stage func(*Waiver, context.Context) error
+
+// Recorded returns the stages that apply what files record: exceptions, accepted breaks and the baseline.
+func Recorded() []Stage {
+	return []Stage{
+		(*Waiver).traceBreaks,
+		(*Waiver).traceCalls,
+		(*Waiver).applyExceptions,
+		(*Waiver).dropReused,
+		(*Waiver).applyAccepted,
+		(*Waiver).applyBaseline,
+	}
+}
+
+// All returns the stages of a check: Recorded, and then inheritance.
+func All() []Stage {
+	return append(Recorded(),
+		(*Waiver).dropPromoted,
+		(*Waiver).Inherit,
+		(*Waiver).excuseExpired,
+	)
+}
+
+// Apply runs the stages in order.
+func (w *Waiver) Apply(ctx context.Context, stages []Stage) error {
+	for _, stage := range stages {
+		if err := stage(w, ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
