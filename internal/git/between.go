@@ -4,14 +4,54 @@ import "context"
 
 // Between returns the files in which one commit differs from another, with renames.
 func Between(ctx context.Context, r *Repo, from, to string) ([]Change, error) {
-	out, err := r.run(ctx, "diff-tree", "-r", "--raw", "-z", "--no-abbrev", "-M", from, to, "--")
+	earlier, err := r.Resolve(ctx, from)
 	if err != nil {
-		return nil, failure("compare with "+from, err)
+		return nil, err
 	}
-	return parseRaw(string(out)), nil
+	later, err := r.Resolve(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+	return Step{Commit: later, Parent: earlier}.Changes(ctx, r)
+}
+
+// Diffs returns what differs between each commit and the earlier one that the map gives for it.
+// All are full ids.
+func Diffs(ctx context.Context, r *Repo, earlier map[string]string) (map[string][]Edit, error) {
+	var steps []Step
+	for commit, parent := range earlier {
+		steps = append(steps, Step{commit, parent})
+	}
+	edits, err := r.edits.compare(ctx, steps...)
+	if err != nil {
+		return nil, failure("compare commits", err)
+	}
+	byCommit := map[string][]Edit{}
+	for i, step := range steps {
+		byCommit[step.Commit] = edits[i]
+	}
+	return byCommit, nil
 }
 
 // Precedes reports whether a commit is known to be an ancestor of another one.
 func Precedes(ctx context.Context, r *Repo, commit, later string) bool {
-	return commit != later && r.contains(ctx, later, commit)
+	if commit == later {
+		return false
+	}
+	if first, second, ok := r.positionsOnOneLine(commit, later); ok {
+		return first < second
+	}
+	return r.contains(ctx, later, commit)
+}
+
+// positionsOnOneLine looks for two commits in the histories that have been read.
+func (r *Repo) positionsOnOneLine(a, b string) (first, second int, ok bool) {
+	r.logMu.Lock()
+	defer r.logMu.Unlock()
+	for _, known := range r.logs {
+		if known.positions[a] > 0 && known.positions[b] > 0 {
+			return known.positions[a], known.positions[b], true
+		}
+	}
+	return 0, 0, false
 }

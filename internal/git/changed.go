@@ -3,7 +3,6 @@ package git
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -37,7 +36,7 @@ func (r *Repo) Changed(ctx context.Context, commit string, staged bool) ([]Chang
 	if err != nil {
 		return nil, err
 	}
-	args := []string{"diff", "--raw", "-z", "--no-abbrev", "-M", "--no-ext-diff", "--no-textconv", "--ignore-submodules=dirty"}
+	args := []string{"diff", "--raw", "-z", "--no-abbrev", withMoves, "--no-ext-diff", "--no-textconv", "--ignore-submodules=dirty"}
 	switch {
 	case r.bare:
 		args = append(args, base, "HEAD")
@@ -50,7 +49,10 @@ func (r *Repo) Changed(ctx context.Context, commit string, staged bool) ([]Chang
 	if err != nil {
 		return nil, failure("compare with "+commit, err)
 	}
-	changes := parseRaw(string(out))
+	var changes []Change
+	for _, d := range parseDiffs(string(out)) {
+		changes = append(changes, changesOf(d.edits)...)
+	}
 	if !r.bare && !staged {
 		untracked, err := r.run(ctx, "ls-files", "--others", "--exclude-standard", "-z")
 		if err != nil {
@@ -77,35 +79,4 @@ func (r *Repo) treeish(ctx context.Context, commit string) (string, error) {
 		return "", failure("name the empty tree", err)
 	}
 	return empty, nil
-}
-
-// File modes as git prints them.
-const (
-	submodule = "160000"
-	symlink   = "120000"
-)
-
-// parseRaw reads the output of diff --raw -z.
-func parseRaw(out string) []Change {
-	var changes []Change
-	fields := strings.Split(out, "\x00")
-	for len(fields) >= 2 && fields[0] != "" {
-		var oldMode, newMode, oldID, newID, status string
-		fmt.Sscanf(fields[0], ":%s %s %s %s %s", &oldMode, &newMode, &oldID, &newID, &status)
-		change, used := Change{Kind: Modified, Path: fields[1]}, 2
-		switch status[:min(1, len(status))] {
-		case "A":
-			change.Kind = Added
-		case "D":
-			change.Kind = Deleted
-		case "R":
-			change, used = Change{Kind: Renamed, Path: fields[2], Old: fields[1]}, 3
-		}
-		if oldMode == submodule || newMode == submodule {
-			change.Kind = Submodule
-		}
-		changes = append(changes, change)
-		fields = fields[used:]
-	}
-	return changes
 }

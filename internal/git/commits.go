@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// A Step is a commit and its first parent.
+// A Step is a commit and the one that it is compared with, usually its first parent.
 type Step struct{ Commit, Parent string }
 
 // LastSteps returns the newest commits on the first-parent history of HEAD that changed a file
@@ -22,6 +22,8 @@ func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]S
 	for line := range strings.Lines(string(out)) {
 		if ids := strings.Fields(line); len(ids) > 1 {
 			steps = append(steps, Step{ids[0], ids[1]})
+			r.remember(ids[0], ids[0])
+			r.remember(ids[1], ids[1])
 		}
 	}
 	return steps, nil
@@ -29,9 +31,9 @@ func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]S
 
 // Changes returns the files that the commit changed.
 func (s Step) Changes(ctx context.Context, r *Repo) ([]Change, error) {
-	out, err := r.run(ctx, "diff-tree", "-r", "--raw", "-z", "--no-abbrev", "-M", s.Parent, s.Commit, "--")
+	edits, err := r.moves.compare(ctx, s)
 	if err != nil {
 		return nil, failure("read commit "+s.Commit, err)
 	}
-	return parseRaw(string(out)), nil
+	return changesOf(edits[0]), nil
 }

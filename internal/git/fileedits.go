@@ -11,39 +11,49 @@ type FileEdit struct {
 	Added, Link    bool
 }
 
+func newFileEdit(step Step, edit Edit) FileEdit {
+	if edit.newMode == submodule {
+		edit.New = ""
+	}
+	return FileEdit{
+		Commit: step.Commit,
+		Parent: step.Parent,
+		Path:   edit.Path,
+		Blob:   edit.New,
+		Before: edit.Old,
+		Added:  edit.kind == Added,
+		Link:   edit.newMode == symlink,
+	}
+}
+
 // FileEdits returns the changes on the first-parent history of tip, newest first, of the files
 // at the paths and of the files with one of the names in any folder.
 func FileEdits(ctx context.Context, r *Repo, tip string, names, paths []string) ([]FileEdit, error) {
-	args := append(append([]string{"--no-literal-pathspecs"}, logArgs(tip, "")...), "--")
-	for _, name := range names {
-		args = append(args, ":(glob)**/"+name)
+	history, err := HistoryOf(ctx, r, tip, "")
+	if err != nil {
+		return nil, err
 	}
-	for _, path := range paths {
-		args = append(args, ":(literal)"+path)
+	edits, err := history.edits(ctx, paths, names)
+	if err != nil {
+		return nil, failure("list the changes of files", err)
 	}
-	return r.fileEdits(ctx, args)
+	var found []FileEdit
+	for _, edit := range edits {
+		found = append(found, newFileEdit(history.log.at(edit.position).Step, *edit.Edit))
+	}
+	return found, nil
 }
 
 // CommitEdits returns all changes of a commit that has a parent.
 func CommitEdits(ctx context.Context, r *Repo, commit, parent string) ([]FileEdit, error) {
-	return r.fileEdits(ctx, logArgs(commit, parent))
-}
-
-func (r *Repo) fileEdits(ctx context.Context, args []string) ([]FileEdit, error) {
-	out, err := r.run(ctx, args...)
+	step := Step{commit, parent}
+	edits, err := r.edits.compare(ctx, step)
 	if err != nil {
 		return nil, failure("list the changes of files", err)
 	}
-	steps, err := parseLog(out)
-	edits := make([]FileEdit, len(steps))
-	for i, s := range steps {
-		edits[i] = FileEdit{Commit: s.Commit, Parent: s.parent, Path: unquoted(s.Path), Added: s.status == 'A', Link: s.mode == "120000"}
-		if s.status != 'A' {
-			edits[i].Before = s.before
-		}
-		if s.status != 'D' && s.mode != "160000" { // nor a submodule
-			edits[i].Blob = s.Blob
-		}
+	var found []FileEdit
+	for _, edit := range edits[0] {
+		found = append(found, newFileEdit(step, edit))
 	}
-	return edits, err
+	return found, nil
 }

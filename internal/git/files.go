@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io/fs"
+	"slices"
 	"strings"
 )
 
@@ -73,6 +74,29 @@ func (t *Tree) addFolder(prefix, id string, idBytes int) error {
 		}
 	}
 	return err
+}
+
+// blobAt returns the object id of a regular file of a commit, or "". It reads only the folders above the file.
+func (r *Repo) blobAt(commit, file string) (string, error) {
+	found := listed{mode: folderMode, id: commit + "^{tree}"}
+	for name := range strings.SplitSeq(file, "/") {
+		if found.mode != folderMode {
+			return "", nil
+		}
+		entries, err := r.folder(found.id, len(commit)/2)
+		if err != nil {
+			return "", err
+		}
+		at := slices.IndexFunc(entries, func(e listed) bool { return e.path == name })
+		if at < 0 {
+			return "", nil
+		}
+		found = entries[at]
+	}
+	if !isRegular(found.mode) {
+		return "", nil
+	}
+	return found.id, nil
 }
 
 // folderMode is a folder's mode in a tree object.

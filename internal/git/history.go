@@ -1,220 +1,175 @@
 package git
 
 import (
-	"bytes"
 	"context"
-	"fmt"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 )
 
-// A Revision is a file as one commit left it.
-type Revision struct {
-	Commit string
-	Path   string // at that commit
-	Blob   string // object id of the contents, for Blob
-	Time   time.Time
-	Author string // the name, through .mailmap
+// A CommitHistory is the first-parent history of a commit. It is read as far as the questions
+// need, and shares what is read with the histories of the commit's ancestors. A place is a file
+// or a folder. A CommitHistory is safe for concurrent use.
+type CommitHistory struct {
+	repo *Repo
+	log  *log
+	tip  string
 }
 
-// FirstParentHistory returns the revisions of a file on the first-parent
-// history of ref, oldest first, through renames. With since (a ref, which need
-// not be on that history), the first revision is the file as of since. Where a
-// shallow clone cuts the history off, the error is an *Error about History.
-func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) ([]Revision, error) {
+// HistoryOf returns the history of a ref. With since, a ref that need not be on that history,
+// the history leaves out since and its ancestors.
+func HistoryOf(ctx context.Context, r *Repo, ref, since string) (CommitHistory, error) {
 	tip, err := r.Resolve(ctx, ref)
 	if err != nil {
-		return nil, err
+		return CommitHistory{}, err
 	}
 	stop := ""
 	if since != "" {
-		if stop, err = r.Resolve(ctx, since); err != nil {
-			return nil, err
-		}
-	}
-	var newestFirst []Revision
-	for { // each rename moves tip to an earlier commit
-		steps, err := r.log(ctx, tip, path, stop)
+		stop, err = r.Resolve(ctx, since)
 		if err != nil {
-			return nil, err
-		}
-		for _, s := range steps {
-			if s.status != 'D' {
-				newestFirst = append(newestFirst, s.Revision)
-			}
-		}
-		if len(steps) == 0 || steps[len(steps)-1].status != 'A' {
-			break
-		}
-		first := steps[len(steps)-1]
-		if r.cutAt(first.Commit) {
-			return nil, &Error{History, "the shallow clone does not hold the whole history of " + path, "git fetch --unshallow, or fetch-depth: 0 in actions/checkout"}
-		}
-		from, err := r.renamedFrom(ctx, first)
-		if err != nil {
-			return nil, err
-		}
-		if from == "" {
-			break
-		}
-		tip, path = first.parent, from
-	}
-	if stop != "" {
-		first, ok, err := r.revisionAt(ctx, stop, path)
-		if err != nil {
-			return nil, err
-		}
-		if ok {
-			newestFirst = append(newestFirst, first)
+			return CommitHistory{}, err
 		}
 	}
-	slices.Reverse(newestFirst)
-	return newestFirst, nil
+	r.logMu.Lock()
+	defer r.logMu.Unlock()
+	for _, known := range r.logs {
+		hasTip := known.tip == tip || known.positions[tip] > 0
+		if hasTip && known.stop == stop {
+			return CommitHistory{r, known, tip}, nil
+		}
+	}
+	added := newLog(r, tip, stop)
+	r.logs = append(r.logs, added)
+	return CommitHistory{r, added, tip}, nil
 }
 
-type step struct {
-	Revision
-	parent string // first parent; empty for a root
-	status byte   // A, M, T or D
-	mode   string
-	before string // the blob in the parent
+// Before returns the history up to the parent of a commit that h has returned.
+func (h CommitHistory) Before(step Step) CommitHistory {
+	h.tip = step.Parent
+	return h
 }
 
-// logged names what one call of log is about.
-type logged struct{ tip, path, stop string }
-
-// log lists the commits that touched the path, newest first.
-func (r *Repo) log(ctx context.Context, tip, path, stop string) ([]step, error) {
-	if steps, ok := r.logs.Load(logged{tip, path, stop}); ok {
-		return steps.([]step), nil
+// PlaceOf returns the place of a file and its neighbours, short of the whole repository.
+func PlaceOf(file string) string {
+	if folder := path.Dir(file); folder != "." {
+		return folder
 	}
-	out, err := r.run(ctx, append(logArgs(tip, stop), "--", path)...)
-	if err != nil {
-		return nil, failure("read the history of "+path, err)
-	}
-	steps, err := parseLog(out)
-	for i := range steps {
-		steps[i].Path = path
-	}
-	return steps, err
+	return file
 }
 
-func logArgs(tip, stop string) []string {
-	args := []string{"log", "--first-parent", "-m", "--raw", "--no-abbrev", "--no-renames", "--no-color", "--format=%x00%H %ct %P%x00%aN%x00", tip}
-	if stop != "" {
-		args = append(args, "^"+stop)
-	}
-	return args
-}
-
-// parseLog reads a step for each path that a commit touched; git quotes unusual
-// ones.
-func parseLog(out []byte) ([]step, error) {
-	var steps []step
-	parts := bytes.Split(out, []byte{0}) // a name cannot hold a NUL
-	for i := 1; i+2 < len(parts); i += 3 {
-		fields := strings.Fields(string(parts[i]))
-		if len(fields) < 2 {
-			continue
-		}
-		seconds, err := strconv.ParseInt(fields[1], 10, 64)
-		if err != nil {
-			return nil, fmt.Errorf("git: time of commit %s: %w", fields[0], err)
-		}
-		s := step{Revision: Revision{Commit: fields[0], Time: time.Unix(seconds, 0).UTC(), Author: string(parts[i+1])}}
-		if len(fields) > 2 {
-			s.parent = fields[2]
-		}
-		for line := range strings.Lines(string(parts[i+2])) {
-			change, path, ok := strings.Cut(strings.TrimSuffix(line, "\n"), "\t") // :mode mode old new status
-			columns := strings.Fields(change)
-			if !ok || len(columns) < 5 {
-				continue
-			}
-			s.Path, s.mode, s.before, s.Blob, s.status = path, columns[1], columns[2], columns[3], columns[4][0]
-			steps = append(steps, s)
-		}
-	}
-	return steps, nil
-}
-
-// ReadHistories reads the histories of many files by running git once; calls of
-// FirstParentHistory with the same ref and since then find them read.
-func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, since string) error {
-	tip, err := r.Resolve(ctx, ref)
-	if err != nil {
-		return err
-	}
-	stop := ""
-	if since != "" {
-		if stop, err = r.Resolve(ctx, since); err != nil {
-			return err
-		}
-	}
-	if err := r.readLogs(ctx, tip, paths, stop); err != nil {
-		return err
-	}
-	var added []step
-	for _, path := range paths {
-		if known, ok := r.logs.Load(logged{tip, path, stop}); ok {
-			if steps := known.([]step); len(steps) > 0 && steps[len(steps)-1].status == 'A' {
-				added = append(added, steps[len(steps)-1])
-			}
-		}
-	}
-	return r.readRenames(ctx, added...)
-}
-
-// readLogs runs git once for the plain paths that log does not know yet.
-func (r *Repo) readLogs(ctx context.Context, tip string, paths []string, stop string) error {
-	paths = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), func(path string) bool {
-		_, known := r.logs.Load(logged{tip, path, stop})
-		return known || !isPlain(path)
-	})
-	if len(paths) == 0 {
-		return nil
-	}
-	cmd := r.command(ctx, append(logArgs(tip, stop), "--stdin")...)
-	cmd.Stdin = strings.NewReader("--\n" + strings.Join(paths, "\n") + "\n")
-	out, err := cmd.Output()
-	if err != nil {
-		return failure("read the history of "+strconv.Itoa(len(paths))+" files", err)
-	}
-	steps, err := parseLog(out)
-	if err != nil {
-		return err
-	}
-	byPath := map[string][]step{}
-	for _, s := range steps {
-		byPath[s.Path] = append(byPath[s.Path], s)
-	}
-	for _, path := range paths {
-		r.logs.Store(logged{tip, path, stop}, byPath[path])
+// Preload reads the edits at many places with one run of git, so that later questions need none.
+func (h CommitHistory) Preload(ctx context.Context, places []string) error {
+	h.repo.logMu.Lock()
+	defer h.repo.logMu.Unlock()
+	if err := h.log.read(ctx, places, nil); err != nil {
+		return failure("read the history of "+strconv.Itoa(len(places))+" files", err)
 	}
 	return nil
 }
 
-// isPlain reports whether git writes a path as it is.
-func isPlain(path string) bool {
-	return strings.IndexFunc(path, func(c rune) bool { return c < ' ' || c == '"' || c == '\\' || c == 0x7f }) < 0
+// edits returns the edits of the files at the places or with the names: newest first, then by path.
+// Afterwards the log's commits and positions never change, and need no lock.
+func (h CommitHistory) edits(ctx context.Context, places, names []string) ([]loggedEdit, error) {
+	h.repo.logMu.Lock()
+	defer h.repo.logMu.Unlock()
+	if err := h.log.read(ctx, places, names); err != nil {
+		return nil, err
+	}
+	last := h.log.positions[h.tip]
+	var edits []loggedEdit
+	for _, file := range h.log.filesAt(places, names) {
+		for _, edit := range h.log.edits[file] {
+			if edit.position <= last {
+				edits = append(edits, edit)
+			}
+		}
+	}
+	slices.SortFunc(edits, func(a, b loggedEdit) int {
+		if a.position != b.position {
+			return b.position - a.position
+		}
+		return strings.Compare(a.Path, b.Path)
+	})
+	return edits, nil
 }
 
-func (r *Repo) revisionAt(ctx context.Context, commit, path string) (Revision, bool, error) {
-	tree, err := r.Tree(ctx, commit, path)
+// Positions numbers the commits from 1, oldest first.
+func (h CommitHistory) Positions(ctx context.Context) (map[string]int, error) {
+	if _, err := h.edits(ctx, nil, nil); err != nil {
+		return nil, failure("read the history of "+h.tip, err)
+	}
+	commits := h.log.commits[:h.log.positions[h.tip]]
+	positions := make(map[string]int, len(commits))
+	for i, c := range commits {
+		positions[c.Commit] = i + 1
+	}
+	return positions, nil
+}
+
+// Touching returns the commits that edit a file at one of the places, oldest first. It leaves out
+// the commit after, if that is given, and its ancestors.
+func (h CommitHistory) Touching(ctx context.Context, places []string, after string) ([]string, error) {
+	steps, err := h.stepsTouching(ctx, places)
 	if err != nil {
-		return Revision{}, false, err
+		return nil, failure("read the history of "+strconv.Itoa(len(places))+" files", err)
 	}
-	blob, ok := tree.Blob(path)
-	if !ok {
-		return Revision{}, false, nil
+	first, isOnLine := h.log.positions[after]
+	if !isOnLine && after != "" && after != h.log.stop {
+		return Touching(ctx, h.repo, h.tip, after, places)
 	}
-	line, err := r.line(ctx, "show", "-s", "--format=%ct %aN", commit, "--")
+	var commits []string
+	for _, step := range slices.Backward(steps) {
+		if h.log.positions[step.Commit] > first {
+			commits = append(commits, step.Commit)
+		}
+	}
+	return commits, nil
+}
+
+// stepsTouching returns the commits that edit a file at one of the places, newest first.
+func (h CommitHistory) stepsTouching(ctx context.Context, places []string) ([]Step, error) {
+	edits, err := h.edits(ctx, places, nil)
+	steps := make([]Step, len(edits))
+	for i, edit := range edits {
+		steps[i] = h.log.at(edit.position).Step
+	}
+	return slices.Compact(steps), err
+}
+
+// A Removal is a commit that deleted files, or moved them.
+type Removal struct {
+	Step
+	Deleted, Added []string // in the whole repository
+}
+
+// Removals returns the commits that edit a file at one of the places and delete a file anywhere,
+// newest first.
+func (h CommitHistory) Removals(ctx context.Context, places []string) ([]Removal, error) {
+	steps, err := h.stepsTouching(ctx, places)
 	if err != nil {
-		return Revision{}, false, failure("read the time of "+commit, err)
+		return nil, failure("look for deleted files", err)
 	}
-	seconds, author, _ := strings.Cut(line, " ")
-	unix, err := strconv.ParseInt(seconds, 10, 64)
-	return Revision{Commit: commit, Path: path, Blob: blob, Time: time.Unix(unix, 0).UTC(), Author: author}, true, err
+	steps = slices.DeleteFunc(steps, func(step Step) bool { return step.Parent == "" })
+	edits, err := h.repo.edits.compare(ctx, steps...)
+	if err != nil {
+		return nil, failure("look for deleted files", err)
+	}
+	var removals []Removal
+	for i, step := range steps {
+		if deleted := pathsOf(edits[i], Deleted); len(deleted) > 0 {
+			removals = append(removals, Removal{step, deleted, pathsOf(edits[i], Added)})
+		}
+	}
+	return removals, nil
+}
+
+func pathsOf(edits []Edit, kind Kind) []string {
+	var paths []string
+	for _, edit := range edits {
+		if edit.kind == kind {
+			paths = append(paths, edit.Path)
+		}
+	}
+	return paths
 }

@@ -1,13 +1,11 @@
 package git
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"os/exec"
 	"strconv"
 	"strings"
 )
@@ -36,13 +34,13 @@ func (r *Repo) blob(id string) ([]byte, int64, error) {
 		return nil, 0, fs.ErrClosed
 	}
 	if r.objects == nil {
-		o, err := startObjects(r.command(r.ctx, "cat-file", "--batch"))
+		o, err := startProcess(r.command(r.ctx, "cat-file", "--batch"))
 		if err != nil {
 			return nil, 0, failure("start cat-file", err)
 		}
 		r.objects = o
 	}
-	text, size, err := r.objects.read(id)
+	text, size, err := readObject(r.objects, id)
 	if err == nil {
 		return text, size, nil
 	}
@@ -56,30 +54,11 @@ func (r *Repo) blob(id string) ([]byte, int64, error) {
 	return nil, 0, &Error{Object, "object " + id + " is not in this clone", "git fetch --refetch --no-filter origin"}
 }
 
-// objects talks to one long-lived git cat-file --batch.
-type objects struct {
-	cmd *exec.Cmd
-	in  io.WriteCloser
-	out *bufio.Reader
-}
-
-func startObjects(cmd *exec.Cmd) (*objects, error) {
-	in, err := cmd.StdinPipe()
-	if err != nil {
-		return nil, err
-	}
-	out, err := cmd.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	return &objects{cmd: cmd, in: in, out: bufio.NewReaderSize(out, 64<<10)}, cmd.Start()
-}
-
 var errMissing = errors.New("no such object")
 
-// read asks for one object. After any error but errMissing the conversation is
+// readObject asks cat-file for one object. After any error but errMissing the conversation is
 // broken: git ends where it cannot fetch what a partial clone lacks.
-func (o *objects) read(id string) ([]byte, int64, error) {
+func readObject(o *process, id string) ([]byte, int64, error) {
 	if id == "" || strings.ContainsAny(id, " \n") {
 		return nil, 0, errMissing
 	}
@@ -105,10 +84,4 @@ func (o *objects) read(id string) ([]byte, int64, error) {
 	text := make([]byte, size+1) // and the newline that ends it
 	_, err = io.ReadFull(o.out, text)
 	return text[:size], size, err
-}
-
-func (o *objects) close() error {
-	o.in.Close()
-	_, _ = io.Copy(io.Discard, o.out)
-	return o.cmd.Wait()
 }

@@ -61,17 +61,6 @@ func (r *Repo) tagNames(ctx context.Context, glob string, filters ...string) ([]
 	return strings.Fields(string(out)), nil
 }
 
-// feed runs git with lines as its input.
-func (r *Repo) feed(ctx context.Context, lines []string, args ...string) (string, error) {
-	cmd := r.command(ctx, args...)
-	cmd.Stdin = strings.NewReader(strings.Join(lines, "\n") + "\n")
-	out, err := cmd.Output()
-	if err != nil {
-		return "", failure("read the releases", err)
-	}
-	return string(out), nil
-}
-
 // ReadReleases reads the releases and their files. base is the commit that HEAD is
 // compared with. The errors are those of RequireTags.
 func ReadReleases(ctx context.Context, r *Repo, glob, base string) (*Releases, error) {
@@ -108,7 +97,7 @@ func (rs *Releases) order(ctx context.Context, names []string) error {
 	}
 	out, err := rs.repo.feed(ctx, peeled, "cat-file", "--batch-check=%(objectname)")
 	if err != nil {
-		return err
+		return failure("read the releases", err)
 	}
 	tagged := map[string]bool{}
 	for i, id := range strings.Split(strings.TrimSpace(out), "\n") {
@@ -120,12 +109,15 @@ func (rs *Releases) order(ctx context.Context, names []string) error {
 	}
 	slices.Reverse(commits) // of two with one date, git lists the first as the newer
 	out, err = rs.repo.feed(ctx, commits, "rev-list", "--date-order", "--reverse", "--stdin")
+	if err != nil {
+		return failure("read the releases", err)
+	}
 	for commit := range strings.FieldsSeq(out) {
 		if tagged[commit] {
 			rs.indexes[commit], rs.Commits = len(rs.Commits), append(rs.Commits, commit)
 		}
 	}
-	return err
+	return nil
 }
 
 func (rs *Releases) findPending(ctx context.Context, base string) error {
@@ -172,7 +164,7 @@ func (rs *Releases) findLatest(ctx context.Context, names []string) error {
 // readChanges lists the first release, and compares each other with the one before it.
 func (rs *Releases) readChanges(ctx context.Context) error {
 	add := func(index int, path, mode, blob string) {
-		if !strings.HasPrefix(mode, "100") { // deleted, a link or a submodule
+		if !isRegular(mode) {
 			blob = ""
 		}
 		rs.changes[path] = append(rs.changes[path], change{index, blob})
@@ -184,24 +176,20 @@ func (rs *Releases) readChanges(ctx context.Context) error {
 	for _, f := range first.files {
 		add(0, f.path, f.mode, f.id)
 	}
-	var pairs []string
+	var steps []Step
 	for i, commit := range rs.Commits[1:] {
-		pairs = append(pairs, commit+" "+rs.Commits[i])
+		steps = append(steps, Step{Commit: commit, Parent: rs.Commits[i]})
 	}
-	if len(pairs) == 0 {
-		return nil
+	diffs, err := rs.repo.edits.compare(ctx, steps...)
+	if err != nil {
+		return failure("read the releases", err)
 	}
-	out, err := rs.repo.feed(ctx, pairs, "diff-tree", "--stdin", "-r", "--raw", "-z", "--no-abbrev", "--no-renames")
-	index, fields := 0, strings.Split(out, "\x00")
-	for i := 0; i+1 < len(fields); i++ {
-		if columns := strings.Fields(fields[i]); len(columns) == 5 { // :mode mode old new status
-			i++
-			add(index, fields[i], columns[1], columns[3])
-		} else {
-			index = rs.indexes[fields[i]]
+	for i, edits := range diffs {
+		for _, edit := range edits {
+			add(i+1, edit.Path, edit.newMode, edit.New)
 		}
 	}
-	return err
+	return nil
 }
 
 // Paths returns the files of all releases, sorted.

@@ -1,5 +1,5 @@
 // Package git reads a repository by running git: trees and the index as file
-// systems, what changed since a commit, the history of one file, and which
+// systems, what changed since a commit, the history of files, and which
 // branch a change is to be compared with.
 //
 // Call [Open], then [Repo.BaseRef], [Repo.MergeBase], [Repo.Tree] and
@@ -8,6 +8,11 @@
 // the error is an [*Error] with the command that brings it. It checks nothing
 // out, writes nothing, asks for no password, and contacts a remote only where
 // git itself must, for objects that a partial clone left behind.
+//
+// [HistoryOf] gives the first-parent history. An open repository keeps what it has read of
+// that history: first the edits at the places that callers ask about, and after a few such
+// searches the edits of all files. Objects, and the differences of whole commits, come from
+// long-lived processes. So the number of processes does not grow with the number of files.
 package git
 
 import (
@@ -22,7 +27,7 @@ import (
 
 // A Repo is an open repository. It is safe for concurrent use.
 type Repo struct {
-	ctx       context.Context // ends the reader of objects
+	ctx       context.Context // ends the long-lived processes
 	root      string          // absolute; of the work tree, or the git directory of a bare repository
 	gitDir    string
 	commonDir string // where worktrees share objects and refs
@@ -30,15 +35,18 @@ type Repo struct {
 	bare      bool
 	shallow   bool
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
-	logs      sync.Map // from logged to []step: what readLogs has read
-	renames   sync.Map // from a commit to its old paths by new ones
-	lines     sync.Map // from a tip and a stop to []string: see firstParents
 	folders   sync.Map // from a tree id to []listed: see ReadFiles
 	releases  sync.Map // from a glob and a base to *Releases
 	lastTree  atomic.Pointer[Tree]
 
+	edits *differ // without moves
+	moves *differ
+
+	logMu sync.Mutex
+	logs  []*log // see HistoryOf
+
 	mu       sync.Mutex
-	objects  *objects // nil until the first is read
+	objects  *process // cat-file; nil until an object is read
 	worktree *os.Root
 	closed   bool
 }
@@ -55,6 +63,8 @@ func Open(ctx context.Context, dir string, options ...Option) (*Repo, error) {
 		return nil, err
 	}
 	r := &Repo{ctx: ctx, root: dir, env: environment()}
+	r.edits = newDiffer(r, withoutMoves)
+	r.moves = newDiffer(r, withMoves)
 	for _, option := range options {
 		option(r)
 	}
@@ -125,9 +135,11 @@ func (r *Repo) Worktree() (fs.FS, error) {
 	return r.worktree.FS(), nil
 }
 
-// Close ends the process that reads objects. File systems of the repository
+// Close ends the long-lived git processes. File systems of the repository
 // cannot be read afterwards.
 func (r *Repo) Close() error {
+	r.edits.close()
+	r.moves.close()
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.closed = true

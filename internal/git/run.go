@@ -2,6 +2,7 @@ package git
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"os"
@@ -32,6 +33,17 @@ func (r *Repo) run(ctx context.Context, args ...string) ([]byte, error) {
 func (r *Repo) line(ctx context.Context, args ...string) (string, error) {
 	out, err := r.run(ctx, args...)
 	return strings.TrimRight(string(out), "\r\n"), err
+}
+
+// feed runs git with lines as its input. The error is like that of run.
+func (r *Repo) feed(ctx context.Context, lines []string, args ...string) (string, error) {
+	cmd := r.command(ctx, args...)
+	cmd.Stdin = strings.NewReader(strings.Join(lines, "\n") + "\n")
+	out, err := cmd.Output()
+	if err != nil {
+		return "", cmp.Or(ctx.Err(), err)
+	}
+	return string(out), nil
 }
 
 func (r *Repo) command(ctx context.Context, args ...string) *exec.Cmd {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTouchingFiles(t *testing.T) {
+func TestTouching(t *testing.T) {
 	s := newSandbox(t)
 	s.Repo("a")
 	one := s.Commit("a", "x", "1", "y", "1")
@@ -30,9 +30,10 @@ func TestTouchingFiles(t *testing.T) {
 		{two, "x y", "", []string{merge, tip}},
 		{two, "x y", two, []string{merge, tip}},
 		{side, "x y", side, []string{merge, tip}},
-		{one, "y", "no-such-ref", []string{merge}},
+		{side, "x y", "", []string{merge, tip}},
 	} {
-		got, err := TouchingFiles(t.Context(), r, tip, c.first, strings.Fields(c.paths), c.since)
+		history := must(HistoryOf(t.Context(), r, tip, c.since))(t)
+		got, err := history.Touching(t.Context(), strings.Fields(c.paths), c.first)
 		if err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%+v: got %v, %v", c, got, err)
 		}

@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry"
@@ -197,7 +196,7 @@ func (r *Registry) aliasCommits(ctx context.Context, s *subject) (commits []stri
 		return commits
 	}
 	if added, _ := r.committed(ctx, s, newest); len(added) > 0 {
-		later, _ := git.TouchingFiles(ctx, h.repo, h.commit, added[0].Commit, slices.Compact(files), "")
+		later, _ := h.touching(ctx, files, added[0].Commit, "")
 		commits = append([]string{added[0].Commit}, later...)
 	}
 	return slices.Compact(append(commits, h.commit))

@@ -31,7 +31,7 @@ func (r *Registry) Recall(former func() ([]FormerLayout, error)) {
 				continue // it was never in force
 			}
 			if d := then.Layout.without(then.Next).without(r.layout); d.Dir != "" || len(d.Patterns) > 0 {
-				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Commit: then.ReplacedBy, Parent: then.Last}})
+				dropped = append(dropped, &droppedPlaces{Layout: d, end: git.Removal{Step: git.Step{Commit: then.ReplacedBy, Parent: then.Last}}})
 			}
 		}
 		return dropped, err

@@ -29,6 +29,24 @@ type history struct {
 	since    map[string][]string // by ref: the releases from there on
 }
 
+// commits returns the first-parent history since a ref, which may be empty.
+func (h *history) commits(ctx context.Context, since string) (git.CommitHistory, error) {
+	return git.HistoryOf(ctx, h.repo, h.commit, since)
+}
+
+// touching returns the commits after first that edit one of the files, oldest first.
+// since only shortens the search, so a clone may lack that ref.
+func (h *history) touching(ctx context.Context, files []string, first, since string) ([]string, error) {
+	commits, err := h.commits(ctx, since)
+	if err != nil {
+		commits, err = h.commits(ctx, "")
+	}
+	if err != nil {
+		return nil, err
+	}
+	return commits.Touching(ctx, files, first)
+}
+
 // revisionsOf returns the published contents of a version's file, oldest first; version 0
 // is a file edited in place.
 func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]git.Revision, error) {

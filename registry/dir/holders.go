@@ -84,7 +84,11 @@ func (r *Registry) removalsIn(ctx context.Context, places []string, since string
 	if known, ok := h.removals[key]; ok || len(places) == 0 {
 		return known, nil
 	}
-	commits, err := git.Removals(ctx, h.repo, h.commit, since, places)
+	line, err := h.commits(ctx, since)
+	if err != nil {
+		return nil, err
+	}
+	commits, err := line.Removals(ctx, places)
 	if err != nil {
 		return nil, err
 	}

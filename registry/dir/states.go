@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry"
 )
 
@@ -147,7 +146,7 @@ func (r *Registry) touching(ctx context.Context, s *subject, version int, first 
 	if s.inPlace() {
 		since = s.since()
 	}
-	later, err := git.TouchingFiles(ctx, r.history.repo, tip, first, files, since)
+	later, err := r.history.touching(ctx, files, first, since)
 	return slices.Concat([]string{first}, later, []string{tip}), err
 }
 
