@@ -51,7 +51,7 @@ type log struct {
 	stopped   *commit        // stop; read when needed
 
 	searches int                     // runs of git log
-	places   map[string]bool         // the files and folders whose edits are known
+	places   placeSet                // the files and folders whose edits are known
 	names    map[string]bool         // the file names whose edits are known in every folder
 	edits    map[string][]loggedEdit // by path, newest first
 	paths    []string                // the keys of edits, sorted
@@ -63,7 +63,7 @@ func newLog(r *Repo, tip, stop string) *log {
 		tip:       tip,
 		stop:      stop,
 		positions: map[string]int{},
-		places:    map[string]bool{},
+		places:    placeSet{},
 		names:     map[string]bool{},
 		edits:     map[string][]loggedEdit{},
 	}
@@ -75,7 +75,7 @@ const maxSearches = 8
 
 // read makes the commits known, and the edits of the files in or at the places or with the names.
 func (l *log) read(ctx context.Context, places, names []string) error {
-	places = slices.DeleteFunc(cleanPaths(places), l.hasPlace)
+	places = slices.DeleteFunc(cleanPaths(places), l.places.covers)
 	names = slices.DeleteFunc(slices.Clone(names), l.hasName)
 	if l.searches > 0 && len(places)+len(names) == 0 {
 		return nil
@@ -105,8 +105,12 @@ func (l *log) read(ctx context.Context, places, names []string) error {
 	return nil
 }
 
-func (l *log) hasPlace(place string) bool {
-	for !l.places[place] {
+// A placeSet holds clean paths of files and folders.
+type placeSet map[string]bool
+
+// covers reports whether the set has a place, or a folder above it.
+func (s placeSet) covers(place string) bool {
+	for !s[place] {
 		parent := path.Dir(place)
 		if parent == place {
 			return false
@@ -203,8 +207,12 @@ const literal = ":(literal)"
 
 func pathspecs(places, names []string) []string {
 	var specs []string
-	for _, place := range places {
-		specs = append(specs, literal+place)
+	wanted := placeSet{}
+	for _, place := range places { // sorted, so a folder precedes its files
+		if !wanted.covers(place) { // git matches each file against each pathspec
+			wanted[place] = true
+			specs = append(specs, literal+place)
+		}
 	}
 	for _, name := range names {
 		specs = append(specs, ":(glob)**/"+name)

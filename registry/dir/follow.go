@@ -45,7 +45,20 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 			r.files[s.settings] = s.name
 		}
 	}
-	r.expect(current)
+	r.addAbsentSubjects(current)
+}
+
+// addAbsentSubjects adds the subjects that current edits in place and r lacks, so that a restored
+// file finds its history.
+func (r *Registry) addAbsentSubjects(current *Registry) {
+	if r.history == nil || r.history.commit == "" {
+		return
+	}
+	for name, s := range current.subjects {
+		if s.inPlace() && r.subjects[name] == nil && r.files[s.files[0]] == "" {
+			r.subjects[name] = &subject{name: name, lockName: name, spelled: s.spelled, pattern: s.pattern, files: map[int]string{0: s.files[0]}, absent: true}
+		}
+	}
 }
 
 // continues reports whether two subjects of one file differ in their folders only,

@@ -20,13 +20,33 @@ type history struct {
 	listed  int                    // files in earlier
 
 	removals  map[[2]string][]removal // by place and since: see removalsIn
-	positions map[string]int          // of the commits; made when needed
+	removedBy map[string][]removal    // by commit
+	positions map[string]int          // see commitPositions
 
 	dropped func() ([]*droppedPlaces, error) // see Recall; may be nil
 
 	releases *git.Releases       // with Layout.Tags; nil if they are not known
 	unknown  error               // why not
 	since    map[string][]string // by ref: the releases from there on
+}
+
+func newHistory(repo *git.Repo, commit string) *history {
+	return &history{
+		repo:      repo,
+		commit:    commit,
+		earlier:   map[snapshot]*Registry{},
+		removals:  map[[2]string][]removal{},
+		removedBy: map[string][]removal{},
+		since:     map[string][]string{},
+	}
+}
+
+// commitPositions numbers the commits of the whole first-parent history from 1, oldest first.
+func (h *history) commitPositions(ctx context.Context) (_ map[string]int, err error) {
+	if h.positions == nil {
+		h.positions, err = git.Positions(ctx, h.repo, h.commit)
+	}
+	return h.positions, err
 }
 
 // commits returns the first-parent history since a ref, which may be empty.
@@ -63,7 +83,7 @@ func (r *Registry) revisionsOf(ctx context.Context, s *subject, version int) ([]
 // committed returns the revisions of a version's file on the first-parent history.
 func (r *Registry) committed(ctx context.Context, s *subject, version int) ([]git.Revision, error) {
 	if s.inPlace() {
-		return r.held(ctx, s)
+		return r.inPlaceRevisions(ctx, s)
 	}
 	return r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[version], "")
 }
@@ -142,22 +162,37 @@ func (r *Registry) ReadHistories(ctx context.Context, subjects []string) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	files := map[string][]string{} // by the ref from which versions count
+	places := map[string][]string{} // by the ref from which versions count
 	for _, name := range subjects {
 		s := r.subjects[name]
 		if s == nil || !s.inPlace() || s.versions != nil {
 			continue
 		}
-		files[s.since()] = append(files[s.since()], s.files[0])
-		if resolve.IsProto(s.files[0]) && r.document(s.files[0]).Err == nil {
-			for _, ref := range r.closure(ctx, s, r.document(s.files[0]).Schema).refs {
-				files[s.since()] = append(files[s.since()], ref.File)
-			}
+		since := s.since()
+		if places[since] == nil {
+			places[since] = r.editedPlaces()
 		}
+		places[since] = append(places[since], r.importedFiles(ctx, s)...)
 	}
-	for since, paths := range files {
+	for since, paths := range places {
 		_ = r.history.repo.ReadHistories(ctx, r.history.commit, paths, since)
 	}
+}
+
+// importedFiles returns what a Protobuf file edited in place imports, also indirectly.
+func (r *Registry) importedFiles(ctx context.Context, s *subject) []string {
+	if !resolve.IsProto(s.files[0]) {
+		return nil
+	}
+	document := r.document(s.files[0])
+	if document.Err != nil {
+		return nil
+	}
+	var files []string
+	for _, ref := range r.closure(ctx, s, document.Schema).refs {
+		files = append(files, ref.File)
+	}
+	return files
 }
 
 // isIncomplete reports whether git lacks history that evctl.lock may replace.

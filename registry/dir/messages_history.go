@@ -3,7 +3,6 @@ package dir
 import (
 	"context"
 	"io/fs"
-	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -22,19 +21,28 @@ type holding struct {
 // document or a file that it refers to; oldest first. At each time, the first document that has
 // the message counts. The history of a payload starts when one is declared.
 func (r *Registry) messageRevisions(ctx context.Context, s *subject) ([]git.Revision, error) {
-	m := s.message
-	documents, err := r.possibleSenders(ctx, s)
+	holdings, err := r.holdings(ctx, s)
 	if err != nil {
 		return nil, err
 	}
-	var unread []string
-	for _, d := range documents {
-		if _, known := r.catalog.revisions[[2]string{d.file, s.since()}]; !known {
-			unread = append(unread, d.file)
+	m := s.message
+	m.states = map[string]*eventdoc.Message{}
+	var found []git.Revision
+	for _, at := range holdings {
+		m.states[at.Commit] = at.state
+		hasStarted := m.headers || at.state.HasPayload || len(found) > 0
+		if hasStarted && m.of(at.state) != nil {
+			found = append(found, at.Revision)
 		}
 	}
-	if len(unread) > 1 {
-		_ = r.history.repo.ReadHistories(ctx, r.history.commit, unread, s.since()) // one run of git; track reports an error
+	return found, nil
+}
+
+// holdings returns the states of a message, each from the first document that then had it; oldest first.
+func (r *Registry) holdings(ctx context.Context, s *subject) ([]holding, error) {
+	documents, err := r.possibleSenders(ctx, s)
+	if err != nil {
+		return nil, err
 	}
 	var tracks [][]holding
 	var all []holding
@@ -44,88 +52,50 @@ func (r *Registry) messageRevisions(ctx context.Context, s *subject) ([]git.Revi
 			return nil, err
 		}
 		for _, at := range track {
-			if at.state != nil && !slices.ContainsFunc(tracks, func(other []holding) bool {
-				next, _ := slices.BinarySearchFunc(other, at.position+1, func(h holding, position int) int { return h.position - position })
-				return next > 0 && other[next-1].state != nil
-			}) {
+			if at.state != nil && !isHeldAt(tracks, at.position) {
 				all = append(all, at)
 			}
 		}
 		tracks = append(tracks, track)
 	}
 	slices.SortStableFunc(all, func(a, b holding) int { return a.position - b.position })
-	m.states = map[string]*eventdoc.Message{}
-	var found []git.Revision
-	for _, at := range all {
-		if m.states[at.Commit] = at.state; m.of(at.state) != nil && (m.headers || at.state.HasPayload || len(found) > 0) {
-			found = append(found, at.Revision)
-		}
-	}
-	return found, nil
+	return all, nil
 }
 
-// A sender is a document that may have sent a message.
-type sender struct {
-	file    string
-	pattern *matcher
-	now     *eventdoc.Document // if it has the message
-	deleted string             // the commit, if any
-}
-
-// possibleSenders returns the senders of a message, then the other documents that would give
-// the message the same subject, and then the deleted ones.
-func (r *Registry) possibleSenders(ctx context.Context, s *subject) (all []sender, _ error) {
-	m := s.message
-	add := func(d sender, subject string) {
-		if (d.now != nil || subject == m.senders[0].subject) && !slices.ContainsFunc(all, func(other sender) bool { return other.file == d.file }) {
-			all = append(all, d)
+// isHeldAt reports whether one of the documents had the message at a position.
+func isHeldAt(tracks [][]holding, position int) bool {
+	for _, track := range tracks {
+		next, _ := slices.BinarySearchFunc(track, position+1, func(h holding, wanted int) int { return h.position - wanted })
+		if next > 0 && track[next-1].state != nil {
+			return true
 		}
 	}
-	for _, d := range m.senders {
-		add(sender{file: d.File, pattern: d.pattern, now: d.Document}, d.subject)
-	}
-	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
-		d := r.catalog.documents[file]
-		if same := d.Find(m.Name); same != nil && same.Definition == m.Definition { // a message file
-			add(sender{file: file, pattern: d.pattern, now: d.Document}, d.subject)
-		} else if same == nil {
-			add(sender{file: file, pattern: d.pattern}, d.subject)
-		}
-	}
-	removals, err := r.removalsIn(ctx, r.editedPlaces(), s.since())
-	for _, gone := range removals {
-		for _, p := range r.matchersFor(gone.file) {
-			if subject, _, matches := p.match(gone.file); matches && p.documents && gone.subject == "" && r.catalog.documents[gone.file] == nil {
-				add(sender{file: gone.file, pattern: p, deleted: gone.Commit}, subject)
-			}
-		}
-	}
-	return all, err
+	return false
 }
 
 // track follows a message back through the revisions of one document, and returns them oldest first.
-func (r *Registry) track(ctx context.Context, s *subject, d sender) (track []holding, err error) {
-	h, in := r.history, *s
-	in.files, in.pattern = map[int]string{0: d.file}, d.pattern
-	revisions, err := r.documentRevisions(ctx, &in)
+func (r *Registry) track(ctx context.Context, s *subject, d sender) ([]holding, error) {
+	inSender := *s
+	inSender.files = map[int]string{0: d.file}
+	inSender.pattern = d.pattern
+	revisions, err := r.documentRevisions(ctx, &inSender)
 	if err != nil || len(revisions) == 0 {
 		return nil, err
 	}
-	if h.positions == nil {
-		if h.positions, err = git.Positions(ctx, h.repo, h.commit); err != nil {
-			h.positions = nil
-			return nil, err
-		}
+	positions, err := r.history.commitPositions(ctx)
+	if err != nil {
+		return nil, err
 	}
+	var track []holding
 	later, state := d.now, d.now.Find(s.message.Name)
 	for _, at := range slices.Backward(revisions) {
-		position := h.positions[at.Commit]
+		position := positions[at.Commit]
 		if r.byTag() {
-			position = slices.Index(h.releases.Commits, at.Commit)
-		} else if d.deleted != "" && position >= h.positions[d.deleted] {
+			position = slices.Index(r.history.releases.Commits, at.Commit)
+		} else if d.deleted != "" && position >= positions[d.deleted] {
 			continue
 		}
-		doc, err := r.documentAt(&in, at)
+		doc, err := r.documentAt(&inSender, at)
 		if err != nil {
 			return nil, err
 		}
@@ -133,7 +103,8 @@ func (r *Registry) track(ctx context.Context, s *subject, d sender) (track []hol
 		if state != nil {
 			match = doc.Match(later, state)
 		}
-		if track = append(track, holding{at, position, match}); match != nil {
+		track = append(track, holding{at, position, match})
+		if match != nil {
 			later, state = doc, match
 		}
 	}
@@ -142,51 +113,54 @@ func (r *Registry) track(ctx context.Context, s *subject, d sender) (track []hol
 }
 
 // documentRevisions returns a document at each commit that changes it or a file that it refers to.
-func (r *Registry) documentRevisions(ctx context.Context, s *subject) (own []git.Revision, err error) {
-	h, key := r.history, [2]string{s.files[0], s.since()}
+func (r *Registry) documentRevisions(ctx context.Context, s *subject) ([]git.Revision, error) {
+	key := [2]string{s.files[0], s.since()}
 	if known, ok := r.catalog.revisions[key]; ok {
 		return known, nil
 	}
+	var revisions []git.Revision
+	var err error
 	if r.byTag() {
-		own, err = r.shipped(ctx, s, 0)
+		revisions, err = r.shipped(ctx, s, 0) // every release, so references add none
 	} else {
-		own, err = h.repo.FirstParentHistory(ctx, h.commit, s.files[0], s.since())
+		revisions, err = r.committedDocument(ctx, s)
 	}
 	if err != nil {
 		return nil, err
 	}
-	all, files := own, map[string]bool{}
-	for _, at := range own {
-		files[at.Path] = true
+	r.catalog.revisions[key] = revisions
+	return revisions, nil
+}
+
+// committedDocument is documentRevisions on the first-parent history.
+func (r *Registry) committedDocument(ctx context.Context, s *subject) ([]git.Revision, error) {
+	own, err := r.history.repo.FirstParentHistory(ctx, r.history.commit, s.files[0], s.since())
+	if err != nil {
+		return nil, err
 	}
-	for {
-		known := len(files)
-		for _, at := range slices.Backward(all) {
-			doc, err := r.documentAt(s, at)
+	t := r.newTimeline(s, 0)
+	for _, revision := range own {
+		t.addRevision(revision.Commit, revision.Path)
+	}
+	var all []git.Revision
+	err = t.walk(ctx, func(moments []moment) error {
+		all = make([]git.Revision, len(moments))
+		for i, at := range slices.Backward(moments) {
+			all[i] = git.Revision{Commit: at.commit, Path: own[at.revision].Path, Blob: own[at.revision].Blob}
+			doc, err := r.documentAt(s, all[i])
 			if err != nil {
-				return nil, err
+				return err
 			}
-			for i := 0; doc != nil && i < len(doc.Files); i++ {
-				files[doc.Files[i]] = true
+			if doc == nil {
+				continue
+			}
+			for _, file := range doc.Files {
+				t.addReference(file)
 			}
 		}
-		if len(files) == known || r.byTag() { // own has every release
-			r.catalog.revisions[key] = all
-			return all, nil
-		}
-		commits, err := r.touching(ctx, s, 0, own[0].Commit, slices.Sorted(maps.Keys(files)))
-		if err != nil {
-			return nil, err
-		}
-		all = nil
-		at := own[0]
-		for _, commit := range slices.Compact(commits) {
-			if i := slices.IndexFunc(own, func(o git.Revision) bool { return o.Commit == commit }); i >= 0 {
-				at = own[i]
-			}
-			all = append(all, git.Revision{Commit: commit, Path: at.Path, Blob: at.Blob})
-		}
-	}
+		return nil
+	})
+	return all, err
 }
 
 // documentAt reads a document among the files of a commit; nil if it was none then.

@@ -123,7 +123,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	if err != nil {
 		return nil, err
 	}
-	r.history = &history{repo: repo, commit: commit, earlier: map[snapshot]*Registry{}, since: map[string][]string{}, removals: map[[2]string][]removal{}}
+	r.history = newHistory(repo, commit)
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
 			r.listReleased()

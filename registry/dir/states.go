@@ -2,8 +2,6 @@ package dir
 
 import (
 	"context"
-	"io/fs"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -38,7 +36,7 @@ func (r *Registry) States(ctx context.Context, name string) ([]State, error) {
 	case s.revisions != nil && !s.inPlace():
 		s.states = slices.Clone(s.revisions)
 	case s.revisions != nil:
-		s.states = r.distinct(r.timeline(ctx, s, 0, s.revisions))
+		s.states = r.distinct(r.resolvedStates(ctx, s, 0, s.revisions))
 	case s.current != nil && r.before != nil:
 		published, err := r.before.States(ctx, name)
 		if err != nil {
@@ -82,100 +80,13 @@ func (r *Registry) Revisions(ctx context.Context, name string, version int) ([]S
 			return nil, err
 		}
 	}
-	return slices.CompactFunc(r.timeline(ctx, s, version, states), func(a, b State) bool { return a.Same(b.Schema) }), nil
-}
-
-// timeline resolves a file at each commit that changed it or a file that it refers to.
-func (r *Registry) timeline(ctx context.Context, s *subject, version int, revisions []State) []State {
-	own := map[string]*evctl.Schema{} // by commit
-	files := map[string]bool{}
-	var commits []string
-	refers := false
-	for _, revision := range revisions {
-		own[revision.Commit], files[revision.File] = revision.Schema, true
-		commits = append(commits, revision.Commit)
-		c := s.closures[revision.Schema]
-		refers = refers || c != nil && c.leadsOut() || !s.inPlace()
-	}
-	if !refers {
-		return revisions
-	}
-	if !r.byTag() && !s.absent {
-		commits = append(commits, r.history.commit)
-	}
-	resolved := map[string]*evctl.Schema{} // by commit
-	for first := true; ; first = false {
-		known := len(files)
-		var states []State
-		var text *evctl.Schema
-		for _, commit := range commits {
-			if own[commit] != nil {
-				text = own[commit]
-			}
-			if own[commit] == nil && s.absent && !r.byTag() && !r.had(commit, text.File) {
-				continue
-			}
-			if resolved[commit] == nil {
-				resolved[commit] = r.stateAt(ctx, s, text, commit, files)
-			}
-			states = append(states, State{resolved[commit], commit})
-		}
-		if len(files) == known && !(first && r.byTag()) {
-			return states
-		}
-		later, err := r.touching(ctx, s, version, commits[0], slices.Sorted(maps.Keys(files)))
-		if err != nil || !containsAll(later, own) {
-			return states // a shallow clone with a lock knows only the file's own versions
-		}
-		commits = later
-	}
-}
-
-// had reports whether a commit has a file.
-func (r *Registry) had(commit, file string) bool {
-	_, err := fs.Stat(r.at(snapshot{commit: commit}).fsys, file)
-	return err == nil
-}
-
-// touching returns the first published commit, those that change one of the files, and the last.
-func (r *Registry) touching(ctx context.Context, s *subject, version int, first string, files []string) ([]string, error) {
-	if r.byTag() {
-		return r.releasesTouching(ctx, s, version, files)
-	}
-	tip, since := r.history.commit, ""
-	if s.inPlace() {
-		since = s.since()
-	}
-	later, err := r.history.touching(ctx, files, first, since)
-	return slices.Concat([]string{first}, later, []string{tip}), err
-}
-
-// containsAll reports whether commits holds every key of own.
-func containsAll(commits []string, own map[string]*evctl.Schema) bool {
-	missing := maps.Clone(own)
-	for _, commit := range commits {
-		delete(missing, commit)
-	}
-	return len(missing) == 0
-}
-
-// stateAt resolves a text among the files of a commit, and adds these to files.
-func (r *Registry) stateAt(ctx context.Context, s *subject, text *evctl.Schema, commit string, files map[string]bool) *evctl.Schema {
-	state := *text
-	state.Refs = r.closureAt(ctx, commit, s, &state).refs
-	for _, ref := range state.Refs {
-		files[ref.File] = true
-	}
-	if len(state.Refs) == 0 {
-		state.Refs = nil
-	}
-	return &state
+	return slices.CompactFunc(r.resolvedStates(ctx, s, version, states), func(a, b State) bool { return a.Same(b.Schema) }), nil
 }
 
 // distinct keeps each content once, where its last unbroken run began.
-func (r *Registry) distinct(timeline []State) []State {
-	keys := make([]string, len(timeline))
-	for i, state := range timeline {
+func (r *Registry) distinct(all []State) []State {
+	keys := make([]string, len(all))
+	for i, state := range all {
 		parts := []string{strconv.Itoa(state.Version)}
 		for _, ref := range state.Refs {
 			if len(ref.Text) > 0 {
@@ -187,12 +98,13 @@ func (r *Registry) distinct(timeline []State) []State {
 	}
 	var states []State
 	seen := map[string]bool{}
-	for i := len(timeline) - 1; i >= 0; i-- {
-		state := timeline[i]
+	for i := len(all) - 1; i >= 0; i-- {
+		state := all[i]
 		for i > 0 && keys[i-1] == keys[i] {
 			i--
 		}
-		if state.Commit = timeline[i].Commit; !seen[keys[i]] {
+		state.Commit = all[i].Commit
+		if !seen[keys[i]] {
 			seen[keys[i]] = true
 			states = append(states, state)
 		}

@@ -80,22 +80,10 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 		return nil, err
 	}
 	for _, d := range dropped {
-		if d.Dir == "" && !slices.ContainsFunc(d.Patterns, func(p Pattern) bool { return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0 }) {
+		if !d.mayHold(name) {
 			continue
 		}
-		if d.registry == nil {
-			if d.registry, err = Published(ctx, r.history.repo, d.end.Parent, d.Layout); err != nil {
-				return nil, err
-			}
-		}
-		then := d.registry
-		if last := then.subjects[s.name]; last != nil {
-			for _, version := range slices.Sorted(maps.Keys(last.files)) {
-				c, _ := then.claim(last.files[version], false)
-				removals = append(removals, removal{&d.end, then, c.file, name, c.name})
-			}
-		}
-		earlier, err := then.removalsOf(ctx, name, then.editedPlaces())
+		earlier, err := d.removalsOf(ctx, r.history.repo, s)
 		if err != nil {
 			return nil, err
 		}
@@ -104,19 +92,56 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 	return removals, nil
 }
 
-// removalsOf searches the places of version files, and some more.
-func (r *Registry) removalsOf(ctx context.Context, subject string, places []string) ([]removal, error) {
-	if r.layout.Dir != "" {
-		places = append(places, r.layout.root())
+// mayHold reports whether the places can give a subject the name.
+func (d *droppedPlaces) mayHold(name string) bool {
+	mayGiveName := func(p Pattern) bool {
+		return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0
 	}
-	for _, m := range r.matchers {
-		if !m.inPlace {
-			places = append(places, m.base())
+	return d.Dir != "" || slices.ContainsFunc(d.Patterns, mayGiveName)
+}
+
+// removalsOf returns the files that a subject had when the places were dropped, and then those deleted earlier.
+func (d *droppedPlaces) removalsOf(ctx context.Context, repo *git.Repo, s *subject) (removals []removal, err error) {
+	if d.registry == nil {
+		d.registry, err = Published(ctx, repo, d.end.Parent, d.Layout)
+		if err != nil {
+			return nil, err
 		}
 	}
-	removals, err := r.removalsIn(ctx, places, "")
-	if err != nil && !errors.As(err, new(*git.Error)) { // version files need no history
-		return nil, err
+	then := d.registry
+	name := cmp.Or(s.family, s.name)
+	if last := then.subjects[s.name]; last != nil {
+		for _, version := range slices.Sorted(maps.Keys(last.files)) {
+			c, _ := then.claim(last.files[version], false)
+			removals = append(removals, removal{&d.end, then, c.file, name, c.name})
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(removals), func(gone removal) bool { return gone.subject != subject }), nil
+	earlier, err := then.removalsOf(ctx, name, then.editedPlaces())
+	return append(removals, earlier...), err
 }
+
+// removalsOf searches the places of version files, and some more.
+func (r *Registry) removalsOf(ctx context.Context, subject string, places []string) ([]removal, error) {
+	l := &versionLineage{subject: subject}
+	err := r.trace(ctx, l, append(places, r.versionPlaces()...), "")
+	if errors.As(err, new(*git.Error)) { // version files need no history
+		return nil, nil
+	}
+	return l.removals, err
+}
+
+// A versionLineage is the lineage of a subject whose versions are files.
+type versionLineage struct {
+	subject  string    // without a major version
+	removals []removal // newest first
+}
+
+func (l *versionLineage) consider(_ context.Context, gone removal) error {
+	if gone.subject == l.subject {
+		l.removals = append(l.removals, gone)
+	}
+	return nil
+}
+
+// formerPaths returns none: only a layout makes a file a version. See Recall for former layouts.
+func (l *versionLineage) formerPaths() []string { return nil }

@@ -1,0 +1,186 @@
+package dir
+
+import (
+	"context"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
+	"github.com/evctl/evctl/internal/schema/schemafile"
+)
+
+// A fileLineage is the lineage of a subject that is one file edited in place.
+type fileLineage struct {
+	history   *history
+	commits   git.CommitHistory // from where the subject's versions count
+	subject   *subject
+	revisions []git.Revision // oldest first
+}
+
+// inPlaceRevisions returns the revisions of every file that held a subject edited in place, oldest
+// first: its present file through renames, and the deleted files that the present one replaces.
+func (r *Registry) inPlaceRevisions(ctx context.Context, s *subject) ([]git.Revision, error) {
+	commits, err := r.history.commits(ctx, s.since())
+	if err != nil {
+		return nil, err
+	}
+	places := r.editedPlaces()
+	if err := commits.Preload(ctx, places); err != nil {
+		return nil, err
+	}
+	own, err := commits.Revisions(ctx, s.files[0])
+	if err != nil {
+		return nil, err
+	}
+	l := &fileLineage{history: r.history, commits: commits, subject: s, revisions: slices.Clone(own)}
+	if err := r.trace(ctx, l, places, s.since()); err != nil {
+		return nil, err
+	}
+	return l.agreeingWith(ctx, r.lock.Subjects[s.lockName], own)
+}
+
+func (l *fileLineage) formerPaths() []string {
+	var paths []string
+	for _, revision := range l.revisions {
+		paths = append(paths, revision.Path)
+	}
+	return slices.Compact(paths)
+}
+
+func (l *fileLineage) consider(ctx context.Context, gone removal) error {
+	if gone.version != "" {
+		return nil
+	}
+	if gone.subject != l.subject.name && !l.replaces(gone) {
+		return nil
+	}
+	return l.add(ctx, gone)
+}
+
+// replaces reports whether the commit that deleted a file added one of the subject's files in
+// another folder. The two must be the commit's only pair with that name: see Follow.
+func (l *fileLineage) replaces(gone removal) bool {
+	at := slices.IndexFunc(l.revisions, func(revision git.Revision) bool { return revision.Commit == gone.Commit })
+	if at < 0 {
+		return false
+	}
+	s := l.subject
+	if gone.subject != "" && path.Base(gone.subject) != path.Base(s.name) {
+		return false
+	}
+	name := path.Base(s.files[0])
+	patternMoved := gone.subject == "" && s.pattern != nil && s.pattern.captures != nil
+	if patternMoved {
+		name = strings.TrimPrefix(s.files[0], s.pattern.base()+"/")
+	}
+	return isOnlyNamed(gone.file, gone.Deleted, name) && isOnlyNamed(l.revisions[at].Path, gone.Added, name)
+}
+
+// isOnlyNamed reports whether file, and no other of the files, ends in a name.
+func isOnlyNamed(file string, files []string, name string) bool {
+	isNamesake := func(other string) bool { return other != file && endsIn(other, name) }
+	return endsIn(file, name) && slices.Contains(files, file) && !slices.ContainsFunc(files, isNamesake)
+}
+
+// endsIn reports whether a path ends in the elements of another, whatever their file endings.
+func endsIn(file, tail string) bool {
+	file = strings.TrimSuffix(file, path.Ext(file))
+	tail = strings.TrimSuffix(tail, path.Ext(tail))
+	folder, found := strings.CutSuffix(file, tail)
+	return found && (folder == "" || strings.HasSuffix(folder, "/"))
+}
+
+// add adds the revisions of a deleted file, unless another file held the subject at that time.
+func (l *fileLineage) add(ctx context.Context, gone removal) error {
+	positions, err := l.history.commitPositions(ctx)
+	if err != nil {
+		return err
+	}
+	holder := ""
+	for _, revision := range l.revisions {
+		if positions[revision.Commit] < positions[gone.Commit] {
+			holder = revision.Path
+		}
+	}
+	if holder == gone.file {
+		return nil
+	}
+	files, err := git.ReadFiles(l.history.repo, gone.Parent)
+	if err != nil {
+		return err
+	}
+	_, err = fs.Lstat(files, holder)
+	holderExisted := err == nil
+	if holderExisted || !wasSchema(files, gone) {
+		return nil
+	}
+	earlier, err := l.commits.Before(gone.Step).Revisions(ctx, gone.file)
+	if err != nil {
+		return err
+	}
+	earlier = slices.DeleteFunc(earlier, func(revision git.Revision) bool { return slices.Contains(l.revisions, revision) })
+	l.revisions = append(earlier, l.revisions...)
+	slices.SortStableFunc(l.revisions, func(a, b git.Revision) int { return positions[a.Commit] - positions[b.Commit] })
+	return nil
+}
+
+// wasSchema tells a schema from a link, and from a sample or another file of the same name.
+func wasSchema(files fs.FS, gone removal) bool {
+	if _, isLink := discover.LinkTarget(files, gone.file); isLink {
+		return false
+	}
+	_, known := schemafile.FormatOf(gone.file)
+	return known && gone.subject != "" || discover.ContentOf(files, gone.file) == discover.Schema
+}
+
+// agreeingWith returns the revisions, without those of replaced files that would change a number in
+// evctl.lock. It records in the subject the last replaced file whose numbers the lock does not fix.
+// own are the revisions of the present file.
+func (l *fileLineage) agreeingWith(ctx context.Context, lock []locked, own []git.Revision) ([]git.Revision, error) {
+	if len(l.revisions) == len(own) {
+		return l.revisions, nil
+	}
+	positions, err := l.history.commitPositions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var kept []git.Revision
+	numbered := map[string]bool{} // the digests that the lock has up to the revision
+	for _, revision := range l.revisions {
+		for len(lock) > 0 && positions[lock[0].Commit] <= positions[revision.Commit] {
+			numbered[lock[0].Digest] = true
+			lock = lock[1:]
+		}
+		if slices.Contains(own, revision) {
+			kept = append(kept, revision)
+			continue
+		}
+		raw, err := l.history.repo.Blob(revision.Blob)
+		if err != nil {
+			return nil, err
+		}
+		switch {
+		case numbered[digest(resolve.Decode(revision.Path, raw))]:
+			kept = append(kept, revision)
+		case len(lock) == 0: // no later number can shift
+			kept = append(kept, revision)
+			l.subject.replaced = revision.Path
+		}
+	}
+	return kept, nil
+}
+
+// Replaced returns a deleted file whose versions count among those of a subject edited in place,
+// although git sees no rename and evctl.lock does not list them; or "". The subject must have been read.
+func (r *Registry) Replaced(name string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if s := r.subjects[name]; s != nil {
+		return s.replaced
+	}
+	return ""
+}
