@@ -1,7 +1,7 @@
 //go:build unix
 
 // Package scale measures how the time and memory of commands grow with the
-// exceptions file, the baseline, contracts, operations and migrations. Run it with make bench-scale.
+// exceptions file, the baseline, contracts, operations, migrations and the history. Run it with make bench-scale.
 package scale
 
 import (
