@@ -30,6 +30,7 @@ export class Validator {
   private readonly url: URL;
   private readonly socketPath: string | undefined;
   private readonly timeoutMs: number;
+  private respondedAt = 0;
 
   /** The address is unix:PATH or 127.0.0.1:PORT. */
   constructor(address: string, timeoutMs = 5000) {
@@ -47,12 +48,14 @@ export class Validator {
   /** Returns the verdicts of at most 1,000 records, in order. */
   async validateBatch(records: KafkaRecord[]): Promise<Verdict[]> {
     const body = JSON.stringify({ records: records.map(encode) });
-    const signal = AbortSignal.timeout(this.timeoutMs);
+    const { signal, stop } = this.watchForSilence();
     const [status, response] = await this.post(body, signal)
       .catch(() => this.post(body, signal)) // the server restarted, or closed an idle connection
       .catch((cause: unknown) => {
         throw new ServerUnavailable(`the validation server is unavailable: ${cause}`, { cause });
-      });
+      })
+      .finally(stop);
+    this.respondedAt = performance.now();
     const hasVerdicts = (status === 200 || status === 422) && response.startsWith('{"valid":');
     if (!hasVerdicts) throw new ValidationError(`the validation server responded with ${status}: ${response}`);
     return JSON.parse(response).verdicts;
@@ -60,6 +63,21 @@ export class Validator {
 
   close(): void {
     this.agent.destroy();
+  }
+
+  /** Calls queue for the connection, so a call times out only if the server answers none of them. */
+  private watchForSilence(): { signal: AbortSignal; stop: () => void } {
+    const controller = new AbortController();
+    let timer: NodeJS.Timeout;
+    const check = (): void => {
+      const left = this.respondedAt + this.timeoutMs - performance.now();
+      if (left > 0) timer = setTimeout(check, left);
+      else controller.abort(new Error(`no response within ${this.timeoutMs} ms`));
+    };
+    timer = setTimeout(() => {
+      timer = setTimeout(check, this.timeoutMs); // the time counts once the caller has queued its burst
+    });
+    return { signal: controller.signal, stop: () => clearTimeout(timer) };
   }
 
   private async post(body: string, signal: AbortSignal): Promise<[number | undefined, string]> {

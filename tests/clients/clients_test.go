@@ -208,3 +208,18 @@ func BenchmarkClients(b *testing.B) {
 		}
 	}
 }
+
+// Concurrent calls share one connection, and their time in the queue is no outage.
+func TestTypeScriptBurst(t *testing.T) {
+	command := typescript(t)
+	slow := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		time.Sleep(50 * time.Millisecond)
+		io.WriteString(w, `{"valid":true,"verdicts":[{"valid":true}]}`)
+	}))
+	defer slow.Close()
+	d := startDriver(t, command, slow.Listener.Addr().String(), 3*time.Second)
+	const concurrently = 0 // turns
+	if got := d.ask(concurrently, slices.Repeat([]string{record("orders", "{}")}, 80)...); got != "valid" {
+		t.Errorf("got %s", got)
+	}
+}

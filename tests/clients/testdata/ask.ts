@@ -35,6 +35,11 @@ async function main(): Promise<void> {
   for await (const line of createInterface({ input: process.stdin })) {
     const [turns, ...fields] = line.split(" ");
     const records = fields.map(parse);
+    if (turns === "0") {
+      const burst = await Promise.all(records.map((record) => ask([record])));
+      console.log([...new Set(burst)].join(" "));
+      continue;
+    }
     for (let turn = 1; turn < Number(turns); turn++) await ask(records);
     console.log(await ask(records));
   }
