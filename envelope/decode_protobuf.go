@@ -20,8 +20,9 @@ import (
 func describeMessage(m protobuf.Message) *description {
 	scanner := &messageScanner{required: m.Descriptor.RequiredNumbers().Len()}
 	event := &eventCodec{toJSON: eventjson.Message(m), scan: scanner.scan}
-	for index, member := range members() {
-		if f := m.Descriptor.Fields().ByName(protoreflect.Name(member.name)); f != nil {
+	for i := range m.Descriptor.Fields().Len() {
+		f := m.Descriptor.Fields().Get(i)
+		if index := fieldIndex(eventjson.FieldName(f)); index >= 0 {
 			event.declared |= 1 << index
 			scanner.fields = append(scanner.fields, newMessageField(index, f))
 		}
@@ -37,14 +38,16 @@ type messageField struct {
 	number protowire.Number
 	index  int
 	form   fieldForm
-	oneof  bool   // a later field may replace it
+	oneof  bool   // another field of the envelope may replace it
 	limit  int64  // of a number
 	typeID []byte // of a nested payload
 }
 
 func newMessageField(index int, d protoreflect.FieldDescriptor) *messageField {
 	f := &messageField{number: d.Number(), index: index}
-	f.oneof = d.ContainingOneof() != nil && d.ContainingOneof().Fields().Len() > 1
+	if oneof := d.ContainingOneof(); oneof != nil {
+		f.oneof = oneof.Fields().Len() > 1 && oneof.Name() != "payload"
+	}
 	var message protoreflect.FullName
 	if d.Kind() == protoreflect.MessageKind {
 		message = d.Message().FullName()

@@ -64,9 +64,7 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 		loaded.addSubject(versions)
 	}
 	for _, schema := range remoteOnlyVersions(source) {
-		if slices.Contains(subjects, schema.Subject) {
-			loaded.versions = append(loaded.versions, c.store.recompile(schema))
-		}
+		loaded.versions = append(loaded.versions, c.store.recompile(schema))
 	}
 	if len(loaded.versions) == 0 && len(subjects) > 0 {
 		return nil, fmt.Errorf("get versions of %s: %w", subjects[0], read[0].err)

@@ -161,7 +161,7 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	return nil
 }
 
-const unknownIDHint = "load the schemas from the serializer's registry, or from a bundle that was written with that registry"
+const unknownIDHint = "load the schemas from the serializer's registry, or list the topic in envelope.topics and write the bundle again with that registry"
 
 func (r *recordReader) checkPlainValue(j *fullValidator, c *compiledSchema, name wire.Name, text []byte) {
 	switch {

@@ -128,7 +128,7 @@ func (r *recordReader) expectedSchema(ctx context.Context) (*compiledSchema, err
 // isBareDatum reports whether a value that starts like a prefix is meant as a datum of the Avro
 // schema that the user named: a null or a small number has the first byte of a prefix. It is
 // if the whole value is valid, if the prefix is malformed, or if a header of Apicurio has the id.
-// A listed topic whose schema has ids takes no well-formed prefix for data: an unknown id could pass.
+// If the source has ids, a listed topic takes no well-formed prefix for data: an unknown id could pass.
 func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value []byte) bool {
 	c, _ := r.expectedSchema(ctx) // checkPlain meets the error again
 	if c == nil || c.err != nil || c.schema.Format != evctl.Avro {
@@ -137,7 +137,7 @@ func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value 
 	if _, err := wire.Parse(value); err != nil || slices.ContainsFunc(headers, isApicurioID) {
 		return true
 	}
-	hasIDs := r.store.asksRegistry || c.schema.ID != 0 || c.schema.GlueID != ""
+	hasIDs := r.store.asksRegistry || len(r.store.byHeader.ids) > 0 || c.schema.ID != 0 || c.schema.GlueID != ""
 	if hasIDs && r.rule.declared {
 		return false
 	}

@@ -34,7 +34,8 @@ func recordRegistry() *memoryRegistry {
 	r.register("paid.proto", evctl.Protobuf, `syntax = "proto3"; package shop; message Other { string id = 1; } message Paid { string id = 1; }`).Message = "shop.Paid"
 	r.register("event.avro", evctl.Avro, avroHead+`{"name":"payload","type":[`+avroPaid+`,"bytes","string"]},{"name":"traceparent","type":["null","string"]}]}`)
 	r.register("event.proto", evctl.Protobuf, protoImports+`message Nested {`+protoHead+`Paid payload = 10; }
-		message Packed {`+protoHead+`google.protobuf.Any payload = 10; } message Bytes {`+protoHead+`bytes payload = 10; } message Paid { string id = 1; }`)
+		message Packed {`+protoHead+`google.protobuf.Any payload = 10; } message Bytes {`+protoHead+`bytes payload = 10; } message Paid { string id = 1; }
+		message OneOf {`+protoHead+`oneof payload { Paid paid = 10; Lost lost = 14; } } message Lost { string id = 1; }`)
 	r.register("own.envelope", evctl.Avro, `{"type":"record","name":"Own","fields":[{"name":"event_id","type":"int"},{"name":"event_type","type":"int"},{"name":"payload","type":"int"}]}`)
 	r.register("event.json", evctl.JSON, `{"type":"object","additionalProperties":{"type":["string","integer"]},
 		"properties":{"event_id":{},"event_type":{},"producer":{"const":"p"},"payload":{"required":["id"]}}}`)
@@ -89,6 +90,8 @@ func recordCases() map[string]recordCase {
 		"Protobuf, JSON Schema":     {value: protoEvent("\x00", "paid.json", "\x0a\x01a"), subject: "paid.json", allocates: true},
 		"Protobuf Any":              {value: protoEvent("\x02\x02", "paid.proto", packed("shop.Paid")), subject: "paid.proto"},
 		"Protobuf Any, other type":  {value: protoEvent("\x02\x02", "paid.proto", packed("shop.Other")), subject: "paid.proto", rule: "payload-valid"},
+		"Protobuf oneof":            {value: protoEvent("\x02\x08", "paid.proto", "\x0a\x01a"), subject: "paid.proto"},
+		"Protobuf oneof, other":     {topic: "plain.a", value: strings.Replace(protoEvent("\x02\x08", "paid.proto", ""), protoText(10, ""), protoText(14, ""), 1), subject: "paid.proto", rule: "payload-valid"},
 		"Protobuf bytes":            {value: protoEvent("\x02\x04", "paid.proto", "\x0a\x01a"), subject: "paid.proto"},
 		"JSON serializer":           {value: prefix(7) + jsonEvent("paid.json", `{"id":"a"}`), subject: "paid.json"},
 		"JSON serializer, own rule": {value: prefix(7) + strings.Replace(jsonEvent("paid.json", `{"id":"a"}`), `"producer":"p"`, `"producer":"q"`, 1), subject: "paid.json", rule: "payload-valid"},

@@ -133,7 +133,7 @@ requests in progress are still answered.`,
 	flags.DurationVar(&f.Service.Refresh, "refresh", 0, "reload the schemas every `DURATION`, such as 1m (default: load them once)")
 	flags.StringVar(&f.Service.Bundle, "bundle", "", "serve the schemas and settings in this `FILE` of evctl bundle, and read no configuration")
 	flags.DurationVar(&f.Service.FetchTimeout, "fetch-timeout", 0, "with --serve, ask the remote registry for an unknown schema id or version, and wait at most `DURATION`, such as 2s")
-	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "with --serve, fail at start-up if any schema cannot be loaded")
+	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "with --serve, fail at start-up if the latest version of a subject cannot be loaded")
 	flags.StringVar(&f.health, "health", "", "print the counters of the server at this local `ADDRESS`, and fail if it does not respond")
 	flags.BoolVar(&f.offline, "offline", false, "do not contact the remote registry to resolve the schema ids in wire headers")
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, or error)")

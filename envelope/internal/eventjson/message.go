@@ -21,6 +21,17 @@ func Message(of protobuf.Message) func(data []byte) ([]byte, error) {
 	return c.event
 }
 
+// FieldName returns a field's name in the envelope. Each member of a oneof named payload is
+// the payload, if the message has the envelope's versions too: many plain messages have such a oneof.
+func FieldName(f protoreflect.FieldDescriptor) string {
+	oneof, siblings := f.ContainingOneof(), f.ContainingMessage().Fields()
+	inPayload := oneof != nil && oneof.Name() == "payload"
+	if inPayload && siblings.ByName("schema_version") != nil && siblings.ByName("aggregate_version") != nil {
+		return "payload"
+	}
+	return string(f.Name())
+}
+
 type converter struct {
 	of   protobuf.Message
 	json protojson.MarshalOptions
@@ -41,7 +52,7 @@ func (c *converter) event(data []byte) ([]byte, error) {
 		if len(out) > 1 {
 			out = append(out, ',')
 		}
-		out = append(jsondoc.AppendString(out, string(f.Name())), ':')
+		out = append(jsondoc.AppendString(out, FieldName(f)), ':')
 		if out, err = c.field(out, m, f); err != nil {
 			return nil, fmt.Errorf("field %s: %w", f.Name(), err)
 		}
@@ -56,7 +67,7 @@ func (c *converter) field(out []byte, m protoreflect.Message, f protoreflect.Fie
 	if f.Cardinality() == protoreflect.Repeated {
 		return c.other(out, m, f)
 	}
-	value, payload := m.Get(f), f.Name() == "payload"
+	value, payload := m.Get(f), FieldName(f) == "payload"
 	switch f.Kind() {
 	case protoreflect.Int32Kind, protoreflect.Sint32Kind, protoreflect.Sfixed32Kind,
 		protoreflect.Int64Kind, protoreflect.Sint64Kind, protoreflect.Sfixed64Kind:
@@ -99,16 +110,16 @@ func (c *converter) message(out []byte, m protoreflect.Message, f protoreflect.F
 	case "google.protobuf.UInt64Value":
 		return strconv.AppendUint(out, inside.Get(fields.ByNumber(1)).Uint(), 10), nil
 	case "google.protobuf.BytesValue":
-		if f.Name() == "payload" {
+		if FieldName(f) == "payload" {
 			return AppendPayload(out, inside.Get(fields.ByNumber(1)).Bytes(), avro.Bytes)
 		}
 	case "google.protobuf.Any": // the event's own schema need not import the payload's type
 		_, err := c.of.Types.FindMessageByURL(inside.Get(fields.ByNumber(1)).String())
-		if err != nil && f.Name() == "payload" {
+		if err != nil && FieldName(f) == "payload" {
 			return AppendSized(out, inside.Get(fields.ByNumber(2)).Bytes(), avro.Bytes)
 		}
 	case "google.protobuf.StringValue":
-		if f.Name() == "payload" {
+		if FieldName(f) == "payload" {
 			return AppendPayload(out, []byte(inside.Get(fields.ByNumber(1)).String()), avro.String)
 		}
 	}

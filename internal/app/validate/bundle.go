@@ -53,11 +53,16 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 		named.Registry = cmp.Or(v.Registry, "events") // a schema_ref needs a registry
 		versions[i] = &named
 	}
+	if cfg.Registry.Remote() {
+		warnings = append(warnings, idWarnings(versions)...)
+		ofTopics, err := topicVersions(ctx, cfg, versions)
+		if err != nil {
+			return nil, nil, err
+		}
+		versions = append(versions, ofTopics...)
+	}
 	if bundle, err = envelope.BundleSchemas(versions, producerOptions(cfg, store.Local)); err != nil {
 		return nil, nil, err
-	}
-	if cfg.Registry.Remote() && !slices.ContainsFunc(versions, hasID) {
-		warnings = append(warnings, noIDs)
 	}
 	failures, err := compileBundle(ctx, bundle)
 	return bundle, append(warnings, failures...), err
@@ -99,11 +104,6 @@ func unreadParts(ctx context.Context, local *dir.Registry) (warnings []string, _
 	}
 	return warnings, nil
 }
-
-func hasID(v *evctl.Schema) bool { return v.ID != 0 || v.GlueID != "" }
-
-const noIDs = "the remote registry has no subject of this repository, so the bundle has no schema ids, and records with an id will fail; " +
-	`run evctl registry push, or set registry.subject-name, such as "{subject}-value"`
 
 // compileBundle loads a bundle as a producer does, and names the versions that do not compile.
 // A topic whose subject the bundle lacks is an error, since all its records would fail.

@@ -29,7 +29,7 @@ const (
 )
 
 // RemoteOnly is the registry name of a version that the remote registry has for a local
-// subject, and that equals no local version. Only its id finds it, since its number may be
+// subject or a listed topic, and that equals no local version. Only its id finds it, since its number may be
 // that of another local version.
 const RemoteOnly = "(remote)"
 
