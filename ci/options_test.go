@@ -25,12 +25,12 @@ func TestWhatGitLacksIsNotAPass(t *testing.T) {
 		hint string
 		run  func(*Options)
 	}{
-		"shallow": {shallow, git.History, "git fetch --unshallow", nil},
+		"shallow": {shallow, git.FullHistory, "git fetch --unshallow", nil},
 		"shallow main": {func(t *testing.T) *repo {
 			r := shallow(t)
 			r.git("fetch", "-q", "--depth=1", "origin", "main:refs/remotes/origin/main")
 			return r
-		}, git.History, "git fetch --unshallow", nil},
+		}, git.FullHistory, "git fetch --unshallow", nil},
 		"no such base":  {published, git.Ref, "git fetch", against("nowhere")},
 		"no commits":    {func(t *testing.T) *repo { return newRepo(t).write("evctl.yaml", settings) }, git.Commits, "git commit", nil},
 		"no repository": {func(t *testing.T) *repo { newRepo(t); return (&repo{t, t.TempDir()}).write("evctl.yaml", settings) }, git.Repository, "git init", nil},

@@ -92,7 +92,7 @@ func (r *Repo) beforePush(ctx context.Context, before setting, base Base) (Base,
 		return Base{}, err
 	}
 	if !ok {
-		return Base{}, &Error{History, "the clone lacks " + before.value + ", the commit of " + base.Branch + " before this push", r.fetchHint(ctx, before.value) + ", or " + againstHint}
+		return Base{}, &Error{FullHistory, "the clone lacks " + before.value + ", the commit of " + base.Branch + " before this push", r.fetchHint(ctx, before.value) + ", or " + againstHint}
 	}
 	return Base{Ref: commit, Commit: commit, Branch: base.Branch, OnIt: true, Source: before.source}, nil
 }
@@ -164,7 +164,7 @@ func (r *Repo) firstParent(ctx context.Context, head string, base Base) (Base, e
 		return Base{}, err
 	}
 	if !ok && r.cutAt(head) {
-		return Base{}, &Error{History, "the shallow clone ends at HEAD, so what it changed is not known", unshallowHint}
+		return Base{}, &Error{FullHistory, "the shallow clone ends at HEAD, so what it changed is not known", unshallowHint}
 	}
 	base.Commit = parent
 	return base, nil

@@ -133,16 +133,16 @@ func TestShallowClone(t *testing.T) {
 		t.Error("the clone is not known to be shallow")
 	}
 	_, err := r.BaseRef(s.Context())
-	s.wantError(err, History, "git fetch --unshallow")
+	s.wantError(err, FullHistory, "git fetch --unshallow")
 	_, err = r.FirstParentHistory(s.Context(), "HEAD", "file", "")
-	s.wantError(err, History, "git fetch --unshallow")
+	s.wantError(err, FullHistory, "git fetch --unshallow")
 
 	s.Git("", "clone", "-q", "--depth=1", "--branch=feature", "file://"+s.Dir+"/origin", "pull")
 	_, err = s.open("pull").Resolve(s.Context(), "origin/main")
 	s.wantError(err, Ref, "git fetch --unshallow origin +refs/heads/main:refs/remotes/origin/main")
 	s.Git("pull", "fetch", "-q", "--depth=1", "origin", "+refs/heads/main:refs/remotes/origin/main")
 	_, err = s.open("pull").MergeBase(s.Context(), "origin/main")
-	s.wantError(err, History, "git fetch --unshallow")
+	s.wantError(err, FullHistory, "git fetch --unshallow")
 	s.Git("pull", "fetch", "-q", "--unshallow", "origin")
 	if _, err := s.open("pull").MergeBase(s.Context(), "origin/main"); err != nil {
 		t.Error(err)

@@ -15,24 +15,6 @@ func Between(ctx context.Context, r *Repo, from, to string) ([]Change, error) {
 	return Step{Commit: later, Parent: earlier}.Changes(ctx, r)
 }
 
-// Diffs returns what differs between each commit and the earlier one that the map gives for it.
-// All are full ids.
-func Diffs(ctx context.Context, r *Repo, earlier map[string]string) (map[string][]Edit, error) {
-	var steps []Step
-	for commit, parent := range earlier {
-		steps = append(steps, Step{commit, parent})
-	}
-	edits, err := r.edits.compare(ctx, steps...)
-	if err != nil {
-		return nil, failure("compare commits", err)
-	}
-	byCommit := map[string][]Edit{}
-	for i, step := range steps {
-		byCommit[step.Commit] = edits[i]
-	}
-	return byCommit, nil
-}
-
 // Precedes reports whether a commit is known to be an ancestor of another one.
 func Precedes(ctx context.Context, r *Repo, commit, later string) bool {
 	if commit == later {

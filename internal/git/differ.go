@@ -75,6 +75,7 @@ func (d *differ) read(ctx context.Context, steps []Step) error {
 		return fmt.Errorf("diff-tree compared %d of %d commits", len(diffs), len(steps))
 	}
 	for i, step := range steps {
+		diffs[i].setStep(step)
 		d.known[step] = diffs[i].edits
 	}
 	return nil

@@ -13,6 +13,7 @@ func isRegular(mode string) bool { return strings.HasPrefix(mode, "100") }
 
 // An Edit is a file that differs between two commits.
 type Edit struct {
+	Step     // Parent is empty if the clone has none
 	Path     string
 	Old, New string // object ids; empty where the file is absent
 
@@ -21,10 +22,31 @@ type Edit struct {
 	oldMode, newMode string
 }
 
+// IsAdded reports whether the earlier commit lacks the file.
+func (e Edit) IsAdded() bool { return e.kind == Added }
+
+// IsLink reports whether the edit leaves a symbolic link.
+func (e Edit) IsLink() bool { return e.newMode == symlink }
+
+// Blob returns the object id of the new contents; "" for a deleted file and for a submodule.
+func (e Edit) Blob() string {
+	if e.newMode == submodule {
+		return ""
+	}
+	return e.New
+}
+
 // A diff is the edits that git lists under one header, which names a commit.
 type diff struct {
 	header string
 	edits  []Edit
+}
+
+// setStep records in the edits which commits were compared.
+func (d diff) setStep(step Step) {
+	for i := range d.edits {
+		d.edits[i].Step = step
+	}
 }
 
 // parseDiffs reads what log, diff and diff-tree print with --raw -z --no-abbrev. Each field ends

@@ -12,17 +12,17 @@ type Missing string
 
 // What may be missing.
 const (
-	Git        Missing = "git"        // the program
-	Repository Missing = "repository" // the directory is in none
-	Ownership  Missing = "ownership"  // another user's repository
-	Worktree   Missing = "worktree"   // bare, or inside .git
-	Commits    Missing = "commits"    // nothing was committed yet
-	BaseBranch Missing = "base"       // no branch to compare with
-	Ref        Missing = "ref"        // a name that leads to no commit
-	History    Missing = "history"    // cut off by a shallow clone
-	Ancestor   Missing = "ancestor"   // two histories share no commit
-	Object     Missing = "object"     // an object of a commit
-	Merge      Missing = "merge"      // conflicts in the index are not resolved
+	Git         Missing = "git"        // the program
+	Repository  Missing = "repository" // the directory is in none
+	Ownership   Missing = "ownership"  // another user's repository
+	Worktree    Missing = "worktree"   // bare, or inside .git
+	Commits     Missing = "commits"    // nothing was committed yet
+	BaseBranch  Missing = "base"       // no branch to compare with
+	Ref         Missing = "ref"        // a name that leads to no commit
+	FullHistory Missing = "history"    // cut off by a shallow clone
+	Ancestor    Missing = "ancestor"   // two histories share no commit
+	Object      Missing = "object"     // an object of a commit
+	Merge       Missing = "merge"      // conflicts in the index are not resolved
 )
 
 // An Error says what a question to git needs and the repository lacks.

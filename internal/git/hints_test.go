@@ -58,7 +58,7 @@ func TestFetchHintsRemoveTheError(t *testing.T) {
 		{"no base", "", "", BaseBranch},
 		{"default branch in CI", "", "CI_DEFAULT_BRANCH=main", BaseBranch},
 		{"target", "", "GITHUB_BASE_REF=main", BaseBranch},
-		{"force push", "", "CI_DEFAULT_BRANCH=feature CI_COMMIT_BRANCH=feature CI_COMMIT_BEFORE_SHA=" + second, History},
+		{"force push", "", "CI_DEFAULT_BRANCH=feature CI_COMMIT_BRANCH=feature CI_COMMIT_BEFORE_SHA=" + second, FullHistory},
 	} {
 		for _, depth := range []string{"--single-branch", "--depth=1"} {
 			t.Run(c.name+depth, func(t *testing.T) {
@@ -104,10 +104,10 @@ func TestOtherHintsRemoveTheError(t *testing.T) {
 		{"no repository", `mkdir "it's"`, "", Repository, nil},
 		{"another owner", full, "", Ownership, nil},
 		{"no commits", `git init -q "it's"`, "it's", Commits, func(s sandbox, r *Repo) (any, error) { return r.Head(s.Context()) }},
-		{"no parent", shallow, "it's", History, func(s sandbox, r *Repo) (any, error) { return r.BaseRef(s.Context()) }},
+		{"no parent", shallow, "it's", FullHistory, func(s sandbox, r *Repo) (any, error) { return r.BaseRef(s.Context()) }},
 		{"no ancestor", shallow, "it's", Ref, func(s sandbox, r *Repo) (any, error) { return r.Resolve(s.Context(), "HEAD~1") }},
-		{"no merge-base", shallow, "it's", History, func(s sandbox, r *Repo) (any, error) { return r.MergeBase(s.Context(), "feature") }},
-		{"no history", shallow, "it's", History, func(s sandbox, r *Repo) (any, error) {
+		{"no merge-base", shallow, "it's", FullHistory, func(s sandbox, r *Repo) (any, error) { return r.MergeBase(s.Context(), "feature") }},
+		{"no history", shallow, "it's", FullHistory, func(s sandbox, r *Repo) (any, error) {
 			return r.FirstParentHistory(s.Context(), "HEAD", "file", "")
 		}},
 		{"partial clone", `git -C origin config uploadpack.allowFilter true; git clone -q --filter=blob:none "file://$PWD/origin" "it's"`, "it's", Object,

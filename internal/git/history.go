@@ -2,16 +2,15 @@ package git
 
 import (
 	"context"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
 )
 
-// A CommitHistory is the first-parent history of a commit. It is read as far as the questions
+// A History is the first-parent history of a commit. It is read as far as the questions
 // need, and shares what is read with the histories of the commit's ancestors. A place is a file
-// or a folder. A CommitHistory is safe for concurrent use.
-type CommitHistory struct {
+// or a folder. A History is safe for concurrent use.
+type History struct {
 	repo *Repo
 	log  *log
 	tip  string
@@ -19,16 +18,16 @@ type CommitHistory struct {
 
 // HistoryOf returns the history of a ref. With since, a ref that need not be on that history,
 // the history leaves out since and its ancestors.
-func HistoryOf(ctx context.Context, r *Repo, ref, since string) (CommitHistory, error) {
+func HistoryOf(ctx context.Context, r *Repo, ref, since string) (History, error) {
 	tip, err := r.Resolve(ctx, ref)
 	if err != nil {
-		return CommitHistory{}, err
+		return History{}, err
 	}
 	stop := ""
 	if since != "" {
 		stop, err = r.Resolve(ctx, since)
 		if err != nil {
-			return CommitHistory{}, err
+			return History{}, err
 		}
 	}
 	r.logMu.Lock()
@@ -36,30 +35,22 @@ func HistoryOf(ctx context.Context, r *Repo, ref, since string) (CommitHistory, 
 	for _, known := range r.logs {
 		hasTip := known.tip == tip || known.positions[tip] > 0
 		if hasTip && known.stop == stop {
-			return CommitHistory{r, known, tip}, nil
+			return History{r, known, tip}, nil
 		}
 	}
 	added := newLog(r, tip, stop)
 	r.logs = append(r.logs, added)
-	return CommitHistory{r, added, tip}, nil
+	return History{r, added, tip}, nil
 }
 
 // Before returns the history up to the parent of a commit that h has returned.
-func (h CommitHistory) Before(step Step) CommitHistory {
+func (h History) Before(step Step) History {
 	h.tip = step.Parent
 	return h
 }
 
-// PlaceOf returns the place of a file and its neighbours, short of the whole repository.
-func PlaceOf(file string) string {
-	if folder := path.Dir(file); folder != "." {
-		return folder
-	}
-	return file
-}
-
 // Preload reads the edits at many places with one run of git, so that later questions need none.
-func (h CommitHistory) Preload(ctx context.Context, places []string) error {
+func (h History) Preload(ctx context.Context, places []string) error {
 	h.repo.logMu.Lock()
 	defer h.repo.logMu.Unlock()
 	if err := h.log.read(ctx, places, nil); err != nil {
@@ -68,9 +59,44 @@ func (h CommitHistory) Preload(ctx context.Context, places []string) error {
 	return nil
 }
 
-// edits returns the edits of the files at the places or with the names: newest first, then by path.
+// Edits returns the edits of the files at the places, and of those with one of the names in any
+// folder: newest first, then by path.
+func (h History) Edits(ctx context.Context, places, names []string) ([]Edit, error) {
+	logged, err := h.edits(ctx, places, names)
+	if err != nil {
+		return nil, failure("list the changes of files", err)
+	}
+	edits := make([]Edit, len(logged))
+	for i, edit := range logged {
+		edits[i] = *edit.Edit
+	}
+	return edits, nil
+}
+
+// EditsOf returns all edits of the commits, in their order. It leaves out a commit that is not on
+// the history, or has no parent.
+func (h History) EditsOf(ctx context.Context, commits ...string) ([]Edit, error) {
+	if err := h.Preload(ctx, nil); err != nil {
+		return nil, err
+	}
+	var steps []Step
+	for _, id := range commits {
+		position := h.log.positions[id]
+		isOnHistory := position > 0 && position <= h.log.positions[h.tip]
+		if isOnHistory && h.log.at(position).Parent != "" {
+			steps = append(steps, h.log.at(position).Step)
+		}
+	}
+	edits, err := h.repo.edits.compare(ctx, steps...)
+	if err != nil {
+		return nil, failure("compare commits", err)
+	}
+	return slices.Concat(edits...), nil
+}
+
+// edits is Edits with the positions of the commits.
 // Afterwards the log's commits and positions never change, and need no lock.
-func (h CommitHistory) edits(ctx context.Context, places, names []string) ([]loggedEdit, error) {
+func (h History) edits(ctx context.Context, places, names []string) ([]loggedEdit, error) {
 	h.repo.logMu.Lock()
 	defer h.repo.logMu.Unlock()
 	if err := h.log.read(ctx, places, names); err != nil {
@@ -95,7 +121,7 @@ func (h CommitHistory) edits(ctx context.Context, places, names []string) ([]log
 }
 
 // Positions numbers the commits from 1, oldest first.
-func (h CommitHistory) Positions(ctx context.Context) (map[string]int, error) {
+func (h History) Positions(ctx context.Context) (map[string]int, error) {
 	if _, err := h.edits(ctx, nil, nil); err != nil {
 		return nil, failure("read the history of "+h.tip, err)
 	}
@@ -109,7 +135,7 @@ func (h CommitHistory) Positions(ctx context.Context) (map[string]int, error) {
 
 // Touching returns the commits that edit a file at one of the places, oldest first. It leaves out
 // the commit after, if that is given, and its ancestors.
-func (h CommitHistory) Touching(ctx context.Context, places []string, after string) ([]string, error) {
+func (h History) Touching(ctx context.Context, places []string, after string) ([]string, error) {
 	steps, err := h.stepsTouching(ctx, places)
 	if err != nil {
 		return nil, failure("read the history of "+strconv.Itoa(len(places))+" files", err)
@@ -128,11 +154,11 @@ func (h CommitHistory) Touching(ctx context.Context, places []string, after stri
 }
 
 // stepsTouching returns the commits that edit a file at one of the places, newest first.
-func (h CommitHistory) stepsTouching(ctx context.Context, places []string) ([]Step, error) {
+func (h History) stepsTouching(ctx context.Context, places []string) ([]Step, error) {
 	edits, err := h.edits(ctx, places, nil)
 	steps := make([]Step, len(edits))
 	for i, edit := range edits {
-		steps[i] = h.log.at(edit.position).Step
+		steps[i] = edit.Step
 	}
 	return slices.Compact(steps), err
 }
@@ -145,7 +171,7 @@ type Removal struct {
 
 // Removals returns the commits that edit a file at one of the places and delete a file anywhere,
 // newest first.
-func (h CommitHistory) Removals(ctx context.Context, places []string) ([]Removal, error) {
+func (h History) Removals(ctx context.Context, places []string) ([]Removal, error) {
 	steps, err := h.stepsTouching(ctx, places)
 	if err != nil {
 		return nil, failure("look for deleted files", err)

@@ -50,6 +50,16 @@ func TestHistoryAnswersAlikeHoweverMuchIsRead(t *testing.T) {
 	}
 }
 
+func TestWidenReplacesTheDeepestPlaces(t *testing.T) {
+	places := []string{"docs/a", "docs/a/b", "evctl.yaml"}
+	for i := range maxPlaces {
+		places = append(places, fmt.Sprintf("api/events/%d/json", i))
+	}
+	if got := widen(places); !slices.Equal(got, []string{"api/events", "docs/a", "evctl.yaml"}) {
+		t.Errorf("got %v", got)
+	}
+}
+
 func TestDifferWorksAfterAnError(t *testing.T) {
 	s := newSandbox(t)
 	s.Repo("a")

@@ -80,6 +80,7 @@ func (l *log) read(ctx context.Context, places, names []string) error {
 	if l.searches > 0 && len(places)+len(names) == 0 {
 		return nil
 	}
+	places = widen(places)
 	fitsLines := !slices.ContainsFunc(slices.Concat(places, names), hasLineBreak)
 	if l.searches >= maxSearches || !fitsLines || slices.Contains(places, ".") {
 		places = []string{"."}
@@ -103,21 +104,6 @@ func (l *log) read(ctx context.Context, places, names []string) error {
 	}
 	l.addEdits(diffs)
 	return nil
-}
-
-// A placeSet holds clean paths of files and folders.
-type placeSet map[string]bool
-
-// covers reports whether the set has a place, or a folder above it.
-func (s placeSet) covers(place string) bool {
-	for !s[place] {
-		parent := path.Dir(place)
-		if parent == place {
-			return false
-		}
-		place = parent
-	}
-	return true
 }
 
 func (l *log) hasName(name string) bool { return l.names[name] || l.places["."] }
@@ -164,11 +150,13 @@ func (l *log) addEdits(newestFirst []diff) {
 		if position == 0 { // a fetch has deepened the clone since the first search
 			continue
 		}
+		step := l.at(position).Step
+		d.setStep(step)
 		for i, edit := range d.edits {
 			found[edit.Path] = append(found[edit.Path], loggedEdit{&d.edits[i], position})
 		}
 		if l.places["."] {
-			l.repo.edits.remember(l.at(position).Step, d.edits)
+			l.repo.edits.remember(step, d.edits)
 		}
 	}
 	maps.Copy(l.edits, found)
@@ -201,33 +189,3 @@ func (l *log) filesAt(places, names []string) []string {
 	slices.Sort(files)
 	return slices.Compact(files)
 }
-
-// literal starts a pathspec without wildcards.
-const literal = ":(literal)"
-
-func pathspecs(places, names []string) []string {
-	var specs []string
-	wanted := placeSet{}
-	for _, place := range places { // sorted, so a folder precedes its files
-		if !wanted.covers(place) { // git matches each file against each pathspec
-			wanted[place] = true
-			specs = append(specs, literal+place)
-		}
-	}
-	for _, name := range names {
-		specs = append(specs, ":(glob)**/"+name)
-	}
-	return specs
-}
-
-// cleanPaths returns the distinct paths as git prints them, sorted.
-func cleanPaths(paths []string) []string {
-	cleaned := make([]string, len(paths))
-	for i, name := range paths {
-		cleaned[i] = path.Clean(name)
-	}
-	slices.Sort(cleaned)
-	return slices.Compact(cleaned)
-}
-
-func hasLineBreak(name string) bool { return strings.ContainsAny(name, "\r\n") }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// FirstParentHistory is [CommitHistory.Revisions] on the history of ref.
+// FirstParentHistory is [History.Revisions] on the history of ref.
 func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) ([]Revision, error) {
 	history, err := HistoryOf(ctx, r, ref, since)
 	if err != nil {
@@ -14,7 +14,7 @@ func (r *Repo) FirstParentHistory(ctx context.Context, ref, path, since string) 
 	return history.Revisions(ctx, path)
 }
 
-// ReadHistories is [CommitHistory.Preload] on the history of ref.
+// ReadHistories is [History.Preload] on the history of ref.
 func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, since string) error {
 	history, err := HistoryOf(ctx, r, ref, since)
 	if err != nil {
@@ -23,22 +23,13 @@ func (r *Repo) ReadHistories(ctx context.Context, ref string, paths []string, si
 	return history.Preload(ctx, paths)
 }
 
-// Touching is [CommitHistory.Touching] on the history of ref.
+// Touching is [History.Touching] on the history of ref.
 func Touching(ctx context.Context, r *Repo, ref, since string, places []string) ([]string, error) {
 	history, err := HistoryOf(ctx, r, ref, since)
 	if err != nil {
 		return nil, err
 	}
 	return history.Touching(ctx, places, "")
-}
-
-// Positions is [CommitHistory.Positions] on the history of ref.
-func Positions(ctx context.Context, r *Repo, ref string) (map[string]int, error) {
-	history, err := HistoryOf(ctx, r, ref, "")
-	if err != nil {
-		return nil, err
-	}
-	return history.Positions(ctx)
 }
 
 // LastChanges returns when each file in or at the paths was last changed on the

@@ -71,7 +71,7 @@ func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	case exitCode(err) != 1:
 		return "", failure("find the merge-base with "+ref, err)
 	case r.shallow:
-		return "", &Error{History, "the shallow clone does not contain the merge-base of HEAD and " + ref, unshallowHint}
+		return "", &Error{FullHistory, "the shallow clone does not contain the merge-base of HEAD and " + ref, unshallowHint}
 	}
 	return "", &Error{Ancestor, "HEAD and " + ref + " share no history", ""}
 }

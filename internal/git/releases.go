@@ -42,7 +42,7 @@ func RequireTags(ctx context.Context, r *Repo, glob string) error {
 // releaseTags returns the names that match a glob, by version.
 func (r *Repo) releaseTags(ctx context.Context, glob string) ([]string, error) {
 	if r.shallow {
-		return nil, &Error{History, fmt.Sprintf("the shallow clone may lack releases, the tags that match %q", glob), r.fetch("--tags") + orFullCheckout}
+		return nil, &Error{FullHistory, fmt.Sprintf("the shallow clone may lack releases, the tags that match %q", glob), r.fetch("--tags") + orFullCheckout}
 	}
 	names, err := r.tagNames(ctx, glob)
 	if err == nil && len(names) == 0 {

@@ -22,8 +22,8 @@ func (c commit) revision(file, blob string) Revision {
 
 // Revisions returns the revisions of a file through its moves, oldest first. In a history since
 // a ref, the first revision is the file as of that ref. Where a shallow clone cuts the history
-// off, the error is an *Error about History.
-func (h CommitHistory) Revisions(ctx context.Context, file string) ([]Revision, error) {
+// off, the error is an *Error about FullHistory.
+func (h History) Revisions(ctx context.Context, file string) ([]Revision, error) {
 	edits, err := h.edits(ctx, []string{file}, nil)
 	if err != nil {
 		return nil, failure("read the history of "+file, err)
@@ -43,13 +43,13 @@ func (h CommitHistory) Revisions(ctx context.Context, file string) ([]Revision, 
 }
 
 // revisionsBefore returns the revisions that precede the edits of a file, which are oldest first.
-func (h CommitHistory) revisionsBefore(ctx context.Context, file string, edits []loggedEdit) ([]Revision, error) {
+func (h History) revisionsBefore(ctx context.Context, file string, edits []loggedEdit) ([]Revision, error) {
 	if len(edits) == 0 || edits[0].kind != Added {
 		return h.revisionAtStop(ctx, file)
 	}
-	adding := h.log.at(edits[0].position).Step
+	adding := edits[0].Step
 	if h.repo.cutAt(adding.Commit) {
-		return nil, &Error{History, "the shallow clone does not hold the whole history of " + file, unshallowHint}
+		return nil, &Error{FullHistory, "the shallow clone does not hold the whole history of " + file, unshallowHint}
 	}
 	source, err := h.repo.movedFrom(ctx, adding, file)
 	if err != nil {
@@ -89,7 +89,7 @@ func (r *Repo) movedFrom(ctx context.Context, step Step, file string) (string, e
 }
 
 // revisionAtStop returns a file as of the commit since which the history counts, if both exist.
-func (h CommitHistory) revisionAtStop(ctx context.Context, file string) ([]Revision, error) {
+func (h History) revisionAtStop(ctx context.Context, file string) ([]Revision, error) {
 	if h.log.stop == "" {
 		return nil, nil
 	}
@@ -104,7 +104,7 @@ func (h CommitHistory) revisionAtStop(ctx context.Context, file string) ([]Revis
 	return []Revision{stop.revision(file, blob)}, nil
 }
 
-func (h CommitHistory) stopCommit(ctx context.Context) (commit, error) {
+func (h History) stopCommit(ctx context.Context) (commit, error) {
 	h.repo.logMu.Lock()
 	defer h.repo.logMu.Unlock()
 	if h.log.stopped != nil {

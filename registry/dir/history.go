@@ -42,15 +42,20 @@ func newHistory(repo *git.Repo, commit string) *history {
 }
 
 // commitPositions numbers the commits of the whole first-parent history from 1, oldest first.
-func (h *history) commitPositions(ctx context.Context) (_ map[string]int, err error) {
-	if h.positions == nil {
-		h.positions, err = git.Positions(ctx, h.repo, h.commit)
+func (h *history) commitPositions(ctx context.Context) (map[string]int, error) {
+	if h.positions != nil {
+		return h.positions, nil
 	}
+	commits, err := h.commits(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	h.positions, err = commits.Positions(ctx)
 	return h.positions, err
 }
 
 // commits returns the first-parent history since a ref, which may be empty.
-func (h *history) commits(ctx context.Context, since string) (git.CommitHistory, error) {
+func (h *history) commits(ctx context.Context, since string) (git.History, error) {
 	return git.HistoryOf(ctx, h.repo, h.commit, since)
 }
 
@@ -198,7 +203,7 @@ func (r *Registry) importedFiles(ctx context.Context, s *subject) []string {
 // isIncomplete reports whether git lacks history that evctl.lock may replace.
 func isIncomplete(err error) bool {
 	var lacks *git.Error
-	return errors.As(err, &lacks) && (lacks.Missing == git.History || lacks.Missing == git.Ref)
+	return errors.As(err, &lacks) && (lacks.Missing == git.FullHistory || lacks.Missing == git.Ref)
 }
 
 // continued joins the published versions of a file with its current content.

@@ -134,7 +134,7 @@ func TestShallowHistory(t *testing.T) {
 	r := published(t, s.Path("shallow"), "HEAD", inPlace)
 	_, err := r.Versions(t.Context(), "paid")
 	var lacks *git.Error
-	if !errors.As(err, &lacks) || lacks.Missing != git.History {
+	if !errors.As(err, &lacks) || lacks.Missing != git.FullHistory {
 		t.Fatalf("got %v, want that history is missing", err)
 	}
 

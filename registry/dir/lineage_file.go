@@ -16,7 +16,7 @@ import (
 // A fileLineage is the lineage of a subject that is one file edited in place.
 type fileLineage struct {
 	history   *history
-	commits   git.CommitHistory // from where the subject's versions count
+	commits   git.History // from where the subject's versions count
 	subject   *subject
 	revisions []git.Revision // oldest first
 }

@@ -25,14 +25,22 @@ import (
 
 // A history reads the configurations of one project in the base branch's commits.
 type history struct {
-	Change *change.Change
-	Policy *policy.Policy
+	Change  *change.Change
+	Policy  *policy.Policy
+	commits git.History
 }
 
 // Former returns the layouts that the base branch had before each change of the project's configuration,
 // newest first, as far as the clone has them. With search, a layout that only a search of the files gives counts too.
 func Former(ctx context.Context, c *change.Change, p *policy.Policy, search bool) (layouts []dir.FormerLayout, _ error) {
-	h := history{c, p}
+	if !c.HasBase() {
+		return nil, nil
+	}
+	commits, err := git.HistoryOf(ctx, c.Repo, c.Base.Commit, "")
+	if err != nil {
+		return nil, err
+	}
+	h := history{c, p, commits}
 	edits, links, err := h.configEdits(ctx)
 	if err != nil || len(edits) == 0 {
 		return nil, err
@@ -42,7 +50,7 @@ func Former(ctx context.Context, c *change.Change, p *policy.Policy, search bool
 	if h.Policy.Base != nil && path.Dir(h.Policy.Base.File) != path.Dir(h.Policy.Config.File) { // the change moves the project
 		successors[h.Policy.Base.File] = dir.FormerLayout{Last: h.Change.Base.Commit, ReplacedBy: h.Change.Base.Commit}
 	}
-	for _, e := range append(edits, git.FileEdit{Path: oldest.Path}) {
+	for _, e := range append(edits, git.Edit{Path: oldest.Path}) {
 		former := successors[e.Path]
 		if former.Layout, err = h.layoutAfter(e, cmp.Or(links[e.Path], e.Path), former.Last, search); err != nil {
 			return nil, err
@@ -57,26 +65,24 @@ func Former(ctx context.Context, c *change.Change, p *policy.Policy, search bool
 
 // configEdits returns the edits of the project's configuration, newest first. Where a
 // configuration was a symbolic link, links gives its path by the path of the edited file.
-func (h history) configEdits(ctx context.Context) (edits []git.FileEdit, links map[string]string, err error) {
-	if !h.Change.HasBase() {
-		return nil, nil, nil
-	}
+func (h history) configEdits(ctx context.Context) (edits []git.Edit, links map[string]string, err error) {
 	file := cmp.Or(cmp.Or(h.Policy.Base, h.Policy.Config).File, discover.ConfigNames()[0])
+	names := append(discover.ConfigNames(), path.Base(file))
 	links = map[string]string{}
 	for known := -1; known < len(links); {
 		known = len(links)
 		targets := slices.Sorted(maps.Keys(links))
-		if edits, err = git.FileEdits(ctx, h.Change.Repo, h.Change.Base.Commit, append(discover.ConfigNames(), path.Base(file)), targets); err != nil {
+		if edits, err = h.commits.Edits(ctx, targets, names); err != nil {
 			return nil, nil, err
 		}
 		if edits, err = h.ofProject(ctx, edits, path.Dir(file), targets); err != nil {
 			return nil, nil, err
 		}
 		for _, e := range edits {
-			if !e.Link {
+			if !e.IsLink() {
 				continue
 			}
-			text, err := h.Change.Repo.Blob(e.Blob)
+			text, err := h.Change.Repo.Blob(e.Blob())
 			if err != nil {
 				return nil, nil, err
 			}
@@ -90,15 +96,15 @@ func (h history) configEdits(ctx context.Context) (edits []git.FileEdit, links m
 
 // layoutAfter returns the layout that an edit of a configuration gave, up to the commit last; "" if it still holds.
 // A search does not find what was deleted by then, so a configuration without paths also gets those of the change.
-func (h history) layoutAfter(e git.FileEdit, file, last string, search bool) (_ dir.Layout, err error) {
+func (h history) layoutAfter(e git.Edit, file, last string, search bool) (_ dir.Layout, err error) {
 	var text []byte
 	var files git.Files
-	if e.Link && last != "" {
+	if e.IsLink() && last != "" {
 		if files, err = git.ReadFiles(h.Change.Repo, last); err == nil {
 			text, err = fs.ReadFile(files, change.LinkTarget(files, e.Path))
 		}
-	} else if e.Blob != "" {
-		text, err = h.Change.Repo.Blob(e.Blob)
+	} else if e.Blob() != "" {
+		text, err = h.Change.Repo.Blob(e.Blob())
 	}
 	c, err := inForce(file, text, err)
 	if err != nil {

@@ -24,8 +24,8 @@ type projectFile struct {
 	deleted       bool
 }
 
-func newProjectFile(config string, e git.FileEdit, blob string) projectFile {
-	f := projectFile{path: e.Path, blob: blob, deleted: e.Blob == ""}
+func newProjectFile(config string, e git.Edit, blob string) projectFile {
+	f := projectFile{path: e.Path, blob: blob, deleted: e.Blob() == ""}
 	if config != "" {
 		f.project = path.Dir(config)
 		f.path = strings.TrimPrefix(e.Path, f.project+"/")

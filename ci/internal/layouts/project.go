@@ -15,8 +15,8 @@ import (
 )
 
 // ofProject keeps the edits of the link targets and of the configurations in a project's folder, which it follows through moves.
-func (h history) ofProject(ctx context.Context, edits []git.FileEdit, folder string, targets []string) (kept []git.FileEdit, _ error) {
-	isTarget := func(e git.FileEdit) bool { return slices.Contains(targets, e.Path) }
+func (h history) ofProject(ctx context.Context, edits []git.Edit, folder string, targets []string) (kept []git.Edit, _ error) {
+	isTarget := func(e git.Edit) bool { return slices.Contains(targets, e.Path) }
 	var names []string // that a configuration has had
 	for _, e := range edits {
 		if name := path.Base(e.Path); !isTarget(e) && !slices.Contains(names, name) {
@@ -24,7 +24,7 @@ func (h history) ofProject(ctx context.Context, edits []git.FileEdit, folder str
 		}
 	}
 	for len(edits) > 0 {
-		var commit []git.FileEdit
+		var commit []git.Edit
 		commit, edits = cutCommit(edits)
 		former, err := h.formerProject(ctx, slices.DeleteFunc(slices.Clone(commit), isTarget), folder, names)
 		if former == "" || err != nil {
@@ -44,7 +44,7 @@ func (h history) ofProject(ctx context.Context, edits []git.FileEdit, folder str
 }
 
 // cutCommit splits the edits of the newest commit from the older ones.
-func cutCommit(edits []git.FileEdit) (commit, older []git.FileEdit) {
+func cutCommit(edits []git.Edit) (commit, older []git.Edit) {
 	n := 1
 	for n < len(edits) && edits[n].Commit == edits[0].Commit {
 		n++
@@ -54,22 +54,22 @@ func cutCommit(edits []git.FileEdit) (commit, older []git.FileEdit) {
 
 // leftBehind returns an edit without blobs, which ends the configuration that stays in a folder, unchanged,
 // when a commit splits the project off.
-func leftBehind(commit, older []git.FileEdit, folder string) []git.FileEdit {
-	i := slices.IndexFunc(older, func(e git.FileEdit) bool { return path.Dir(e.Path) == folder })
-	if i < 0 || slices.ContainsFunc(commit, func(e git.FileEdit) bool { return e.Path == older[i].Path }) {
+func leftBehind(commit, older []git.Edit, folder string) []git.Edit {
+	i := slices.IndexFunc(older, func(e git.Edit) bool { return path.Dir(e.Path) == folder })
+	if i < 0 || slices.ContainsFunc(commit, func(e git.Edit) bool { return e.Path == older[i].Path }) {
 		return nil
 	}
-	return []git.FileEdit{{Commit: commit[0].Commit, Parent: commit[0].Parent, Path: older[i].Path}}
+	return []git.Edit{{Step: commit[0].Step, Path: older[i].Path}}
 }
 
 // formerProject returns the folder that a project had before a commit, given the commit's
 // edits of configurations; "" if that folder held another project.
-func (h history) formerProject(ctx context.Context, configs []git.FileEdit, folder string, names []string) (string, error) {
+func (h history) formerProject(ctx context.Context, configs []git.Edit, folder string, names []string) (string, error) {
 	var m projectMoves
 	for _, e := range configs {
-		if e.Added {
+		if e.IsAdded() {
 			m.added = append(m.added, path.Dir(e.Path))
-		} else if e.Blob == "" {
+		} else if e.Blob() == "" {
 			m.deleted = append(m.deleted, path.Dir(e.Path))
 		}
 	}
@@ -87,11 +87,11 @@ func (h history) formerProject(ctx context.Context, configs []git.FileEdit, fold
 
 // editedProjectFiles returns the subjects' files that a commit edits or deletes, and the schema files that it writes.
 func (h history) editedProjectFiles(ctx context.Context, commit, parent string, names []string) (old, edited []projectFile, err error) {
-	edits, err := git.CommitEdits(ctx, h.Change.Repo, commit, parent)
+	edits, err := h.commits.EditsOf(ctx, commit)
 	if err != nil {
 		return nil, nil, err
 	}
-	edits = slices.DeleteFunc(edits, func(e git.FileEdit) bool {
+	edits = slices.DeleteFunc(edits, func(e git.Edit) bool {
 		_, ok := schemafile.FormatOf(e.Path)
 		return !ok || slices.Contains(names, path.Base(e.Path))
 	})
@@ -108,11 +108,11 @@ func (h history) editedProjectFiles(ctx context.Context, commit, parent string, 
 	}
 	registries := map[string]*dir.Registry{} // by configuration
 	for _, e := range edits {
-		if e.Blob != "" {
-			edited = append(edited, newProjectFile(configAbove(after, e.Path, names), e, e.Blob))
+		if e.Blob() != "" {
+			edited = append(edited, newProjectFile(configAbove(after, e.Path, names), e, e.Blob()))
 		}
 		file := configAbove(before, e.Path, names)
-		if e.Added || file == "" {
+		if e.IsAdded() || file == "" {
 			continue
 		}
 		if _, opened := registries[file]; !opened {
@@ -123,7 +123,7 @@ func (h history) editedProjectFiles(ctx context.Context, commit, parent string, 
 		// Only the files of subjects tell: other JSON and YAML files move for reasons of their own.
 		if registry := registries[file]; registry != nil {
 			if _, ok := registry.SubjectOf(e.Path); ok {
-				old = append(old, newProjectFile(file, e, e.Before))
+				old = append(old, newProjectFile(file, e, e.Old))
 			}
 		}
 	}

@@ -20,8 +20,9 @@ import (
 // as far as they were read. The zero value is ready.
 type Log struct {
 	mu        sync.Mutex
+	repo      *git.Repo
+	history   git.History
 	positions map[string]int
-	line      []string            // the commits, by position
 	folders   []string            // whose commits are read
 	read      map[string]bool     // by commit
 	edits     []protoEdit         // newest first
@@ -38,73 +39,90 @@ type protoEdit struct {
 func (l *Log) moves(ctx context.Context, c *change.Change, folders []string, turns []turn) (moves []Move, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if err := l.load(ctx, c, folders, turns); err != nil {
+	if err := l.open(ctx, c); err != nil {
 		return nil, err
 	}
-	declares := func(blob, message string) bool {
-		if _, known := l.declared[blob]; !known {
-			text, _ := c.Repo.Blob(blob) // without it, the message has not moved
-			l.declared[blob] = protobuf.Read(text).Messages
-		}
-		return slices.Contains(l.declared[blob], message)
+	if err := l.load(ctx, folders, turns); err != nil {
+		return nil, err
 	}
 	for _, t := range turns {
-		position := l.positions[t.Commit]
-		if t.Commit == "" {
-			position = len(l.line)
-		}
-		at := slices.IndexFunc(l.edits, func(e protoEdit) bool {
-			if !t.Gained {
-				e.Old, e.New = e.New, e.Old
-			}
-			// A name without a package is local to its folder.
-			sameName := strings.Contains(t.Message, ".") || path.Dir(e.Path) == path.Dir(t.File)
-			returns := t.Gained && e.position < position && sameName
-			inTime := e.position == position || returns
-			return inTime && e.Path != t.File && declares(e.Old, t.Message) && !declares(e.New, t.Message)
-		})
-		if at >= 0 {
-			moves = append(moves, Move{t, l.edits[at].Path, l.line[l.edits[at].position-1], l.edits[at].position < position})
+		if move, found := l.moveOf(t); found {
+			moves = append(moves, move)
 		}
 	}
 	return moves, ctx.Err()
 }
 
-// load reads the commits of the turns, and those that touch the folders or one that a file moved from.
-func (l *Log) load(ctx context.Context, c *change.Change, folders []string, turns []turn) (err error) {
-	if l.line == nil {
-		if l.positions, err = git.Positions(ctx, c.Repo, c.Base.Commit); err != nil {
-			return err
-		}
-		l.line = make([]string, len(l.positions)+1)
-		l.read = map[string]bool{}
-		l.declared = map[string][]string{"": nil}
-		for commit, at := range l.positions {
-			l.line[at] = commit
+func (l *Log) moveOf(t turn) (Move, bool) {
+	position := l.positions[t.Commit]
+	if t.Commit == "" { // the change, which follows every commit
+		position = len(l.positions) + 1
+	}
+	for _, e := range l.edits {
+		// A name without a package is local to its folder.
+		sameName := strings.Contains(t.Message, ".") || path.Dir(e.Path) == path.Dir(t.File)
+		returns := t.Gained && e.position < position && sameName
+		inTime := e.position == position || returns
+		if inTime && l.isOpposite(e.Edit, t) {
+			return Move{t, e.Path, e.Parent, returns}, true
 		}
 	}
+	return Move{}, false
+}
+
+// isOpposite reports whether another file loses the message that a turn gains, or the reverse.
+func (l *Log) isOpposite(e git.Edit, t turn) bool {
+	with, without := e.Old, e.New
+	if !t.Gained {
+		with, without = e.New, e.Old
+	}
+	return e.Path != t.File && l.declares(with, t.Message) && !l.declares(without, t.Message)
+}
+
+func (l *Log) declares(blob, message string) bool {
+	if _, known := l.declared[blob]; !known {
+		text, _ := l.repo.Blob(blob) // without the text, the message has not moved
+		l.declared[blob] = protobuf.Read(text).Messages
+	}
+	return slices.Contains(l.declared[blob], message)
+}
+
+// open binds the log to the base branch, once.
+func (l *Log) open(ctx context.Context, c *change.Change) (err error) {
+	if l.positions != nil {
+		return nil
+	}
+	l.repo = c.Repo
+	l.read = map[string]bool{}
+	l.declared = map[string][]string{"": nil}
+	l.history, err = git.HistoryOf(ctx, c.Repo, c.Base.Commit, "")
+	if err != nil {
+		return err
+	}
+	l.positions, err = l.history.Positions(ctx)
+	return err
+}
+
+// load reads the commits of the turns, and those that touch the folders or one that a file moved from.
+func (l *Log) load(ctx context.Context, folders []string, turns []turn) error {
 	var commits []string
 	for _, t := range turns {
 		commits = append(commits, t.Commit)
 	}
-	for {
+	for len(folders)+len(commits) > 0 {
 		folders = slices.DeleteFunc(folders, l.covers)
-		if len(folders) > 0 {
-			touching, err := git.Touching(ctx, c.Repo, c.Base.Commit, "", folders)
-			if err != nil {
-				return err
-			}
-			commits = append(commits, touching...)
-			l.folders = append(l.folders, folders...)
+		touching, err := l.history.Touching(ctx, folders, "")
+		if err != nil {
+			return err
 		}
-		if len(commits) == 0 {
-			return nil
-		}
-		if folders, err = l.add(ctx, c.Repo, commits); err != nil {
+		l.folders = append(l.folders, folders...)
+		folders, err = l.add(ctx, append(commits, touching...))
+		if err != nil {
 			return err
 		}
 		commits = nil
 	}
+	return nil
 }
 
 func (l *Log) covers(folder string) bool {
@@ -112,28 +130,30 @@ func (l *Log) covers(folder string) bool {
 }
 
 // add reads the edits of commits, and returns the folders in which they delete a file.
-func (l *Log) add(ctx context.Context, repo *git.Repo, commits []string) ([]string, error) {
-	parents := map[string]string{}
+func (l *Log) add(ctx context.Context, commits []string) ([]string, error) {
+	var unread []string
 	for _, commit := range commits {
-		if at := l.positions[commit]; at > 1 && !l.read[commit] {
-			parents[commit], l.read[commit] = l.line[at-1], true
+		if !l.read[commit] {
+			l.read[commit] = true
+			unread = append(unread, commit)
 		}
 	}
-	diffs, err := git.Diffs(ctx, repo, parents)
+	edits, err := l.history.EditsOf(ctx, unread...)
+	if err != nil {
+		return nil, err
+	}
 	var deleted []string
-	for commit, edits := range diffs {
-		for _, e := range edits {
-			if format, _ := schemafile.FormatOf(e.Path); format != evctl.Protobuf {
-				continue
-			}
-			l.edits = append(l.edits, protoEdit{e, l.positions[commit]})
-			if e.New == "" {
-				deleted = append(deleted, e.Path)
-			}
+	for _, e := range edits {
+		if format, _ := schemafile.FormatOf(e.Path); format != evctl.Protobuf {
+			continue
+		}
+		l.edits = append(l.edits, protoEdit{e, l.positions[e.Commit]})
+		if e.New == "" {
+			deleted = append(deleted, e.Path)
 		}
 	}
 	slices.SortStableFunc(l.edits, func(a, b protoEdit) int { return b.position - a.position })
-	return discover.Folders(deleted), err
+	return discover.Folders(deleted), nil
 }
 
 // protobufFolders returns the folders in which a layout may have Protobuf files.

@@ -31,7 +31,8 @@ func (w *Waiver) spent(ctx context.Context, e *accepted.Entry, f evctl.Finding) 
 	states, err := w.Registries.Published.States(ctx, f.Subject)
 	for i, state := range states {
 		end := states[min(i+1, len(states)-1)].Commit
-		if end != "" && end != since && hasContent(state.Schema) && !git.Precedes(ctx, w.Change.Repo, end, since) {
+		endsElsewhere := end != "" && end != since
+		if endsElsewhere && hasContent(state.Schema) && !git.Precedes(ctx, w.Change.Repo, end, since) {
 			return true, nil
 		}
 	}
@@ -41,7 +42,8 @@ func (w *Waiver) spent(ctx context.Context, e *accepted.Entry, f evctl.Finding) 
 // baseOf returns the commit of the base branch at which an entry was made. If the branch lacks
 // that commit, the first merge of the entry's file stands for it. It is empty if neither is there.
 func (w *Waiver) baseOf(ctx context.Context, e *accepted.Entry) (string, error) {
-	if e.Base == w.Change.Base.Commit || e.Base != "" && git.Precedes(ctx, w.Change.Repo, e.Base, w.Change.Base.Commit) {
+	isAncestor := e.Base != "" && git.Precedes(ctx, w.Change.Repo, e.Base, w.Change.Base.Commit)
+	if isAncestor || e.Base == w.Change.Base.Commit {
 		return e.Base, nil
 	}
 	if !w.Change.HasBase() {
