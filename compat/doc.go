@@ -8,4 +8,24 @@
 //
 // It fetches nothing: schemas and all they refer to come with the change. It
 // applies no exception and no baseline, and it prints nothing.
+//
+// Avro follows the resolution rules of the specification, all reasons, with a datum and its bytes.
+// Protobuf compares descriptors structurally and answers wire, JSON, value and source apart.
+//
+// Each engine lays a schema out as the places of an event that its parts describe. A field that a
+// consumer declares to read is followed through that outline, and a finding hits the consumer if
+// it points at, above or below the field, in the version that the consumer reads or the new one.
+//
+// A version is compiled once per process, whatever its file is called, and stays compiled while it
+// is compared. Verdicts are kept on disk (internal/files/diskcache), and so are the compiled forms
+// of a JSON Schema's history, 64 versions to an entry, which share their nodes. A history is
+// filtered by its forms first: only the newest version and those that are not proved compatible
+// are parsed, for their reasons.
+//
+// A published state that never loaded is skipped (compat/loaded.go). The gate then adds the states
+// of that version that did load (ci/internal/schemas). A state with a fault that common libraries
+// accept, such as a duplicate key, is compared.
+//
+// Outside the decidable part, or over budget, the verdict is undecided, names the keyword and the
+// path, and does not pass.
 package compat

@@ -8,6 +8,26 @@
 // JSON Schema of contract.yaml. The package knows neither git nor the
 // configuration, and fetches nothing: everything is a file below the root it is
 // given, or a value in [Options].
+//
+// contracts/service loads a contract and the files that it names. internal/rfc/openapi,
+// internal/rfc/mesh and internal/rfc/metrics read the API, the retry layers and the metrics.
+// internal/rfc/sqlschema applies PostgreSQL migrations in order to a model of the tables, without
+// a database. Its parser is PostgreSQL's own, run as WebAssembly. That is slow to load, so parse
+// trees are kept in the disk cache, and envelope never imports it. Lint runs once per Go module,
+// and each service gets the results for its directory. No rule runs another family: the findings
+// of lint and compat are inputs.
+//
+// Each rule in contracts/rules gives one verdict per operation, topic or other item. A pass has a
+// basis: declared in a contract, or read from what runs. A clause that needs the running service
+// is not proven until a test's evidence (internal/rfc/evidence) settles it. A declaration can fail
+// any rule, but settles only those that compare declared values. A rule without its input is not
+// configured. An unreadable file is a finding, and leaves the rules that need it without a result.
+// ci/internal/requirement sums the verdicts up for each of the standard's seven requirements.
+//
+// internal/rfc/probe tests a running service over HTTP, and knows no contract and no finding.
+// internal/app/probe builds its input from flags or a contract. A failed test is a finding of the
+// RFC rule whose clause it tests, and the same rule reads the evidence later. The probe and the
+// OpenAPI rules take the answers that the standard allows from internal/rfc/refusal.
 package contracts
 
 import _ "embed" // the schema

@@ -12,4 +12,26 @@
 //
 // The package fetches nothing and knows no modes: package compat says which
 // versions count, and merges what is found.
+//
+// Both versions are compiled into one table of hash-consed nodes: keywords are split into atoms
+// (one per property name, per required name, per bound), so that whatever is equal in both
+// versions is the same node. The question becomes: is there a value that satisfies W's node and
+// violates R's? A search over signed sets of nodes finds one or proves that there is none; equal
+// nodes cancel at once, which is why real pairs take milliseconds. A value found is checked by an
+// independent validator before it is shown. Two short cuts keep wide schemas cheap: properties are
+// looked up by name, not listed (search/record.go), and where the branches of a union do not
+// cancel, each is first related to its matching branch on the other side (search/branches.go).
+//
+// Lenient is not a mode of the search: L(close(W)) ⊆ L(view(R)) is strict containment of two
+// rewritten schemas. Where a constant tells branches apart, the known names depend on its value;
+// internal/schema/tags holds that rule for the engine and the validators.
+//
+// Definitions of a schema whose top level accepts everything are compared as if they were its
+// properties (compat/jsonschema/definitions.go). An engine's Review looks for ignored changes,
+// likely renames and removed events, against the newest version only. The registry server compares
+// the top level alone (Semantics.RootOnly).
+//
+// A witness is checked against as much of each schema as its member names can reach
+// (internal/schema/jsonschema/extract.go); what is left out cannot be looked at. The library's own
+// compiler compiles that part.
 package jsonschema

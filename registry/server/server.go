@@ -1,6 +1,12 @@
 // Package server is a schema registry with the REST interface of Confluent's, stored in SQLite or
 // PostgreSQL. [Open] returns it as an http.Handler; listening, TLS and the time limits of
 // connections are the duty of the caller's http.Server. `evctl registry serve` is such a caller.
+//
+// The package may not import compat or envelope, so its caller supplies the Decider and the Page.
+// It marks each change as Published, which makes the Decider answer as in a pull request.
+//
+// Its parts are under internal: rest (routes and rights), catalog (the semantics), schematext (the
+// text, print and GUID of a schema), store and ui.
 package server
 
 import (

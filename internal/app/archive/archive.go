@@ -1,5 +1,9 @@
 // Package archive copies what an archive lacks from a topic. It keeps no state:
 // each step compares the archive's listing with what the topic holds.
+//
+// A file's name holds its offsets and times, so the listing shows where to resume and what is
+// missing. Each run leaves a mark outside the partition's folder, so a deleted last file is a hole
+// too. Before it copies, a run compares the archive's last records with the topic's.
 package archive
 
 import (

@@ -2,6 +2,9 @@
 // [Pull] writes the registry's into the embedded layout, and [Push] registers the
 // repository's. Both match versions by content, so either may be repeated. A [Plan] tells
 // the gate what a push would do.
+//
+// Push is the only command that writes to a remote registry. It registers only what is committed
+// on the default branch, or released, and passes the check.
 package publish
 
 import (

@@ -2,6 +2,9 @@
 // into a replay topic. The target is the only state: it says where a run resumes.
 //
 // [Cluster.Plan] checks a request without a write, and [Job.Run] runs it.
+//
+// A run writes each partition in transactions under its own transactional id, which fences an
+// earlier run. The last record of a transaction carries the checkpoint.
 package replay
 
 import (

@@ -3,6 +3,9 @@
 //
 // [Request] is the validate command. To add an input format, write a file like
 // parquet.go and list it in readers.
+//
+// The members of validate --group publish their progress in the commits' metadata, which holds for
+// one generation, and commit offsets only after their report.
 package validate
 
 import (

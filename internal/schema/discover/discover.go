@@ -1,6 +1,8 @@
 // Package discover tells which files of a repository are schemas, from their names
 // and contents. The default configuration, evctl init and the gate's coverage all
 // use it, so they agree. It parses no more than that needs, and knows no git.
+//
+// Only files that declare themselves as schemas are subjects without a configuration.
 package discover
 
 import (

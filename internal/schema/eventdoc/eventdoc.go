@@ -4,6 +4,10 @@
 // Each message yields schemas that contain whatever they refer to, and no descriptions or
 // examples. So a schema's text changes only with the message, wherever its parts are
 // written; Schema.Extract leads back to these places. The rest of a document is not validated.
+//
+// registry/dir makes each sent message a subject that is edited in place, so no engine or command
+// knows about documents. Schema.Extract maps lines back to the files, and internal/app/decide
+// moves findings there.
 package eventdoc
 
 import (

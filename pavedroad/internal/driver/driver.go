@@ -3,6 +3,12 @@
 // Statements must work with any driver of database/sql, so their arguments are
 // scalars: pass a list as the text of an array, with a cast. They name the library's
 // tables without a schema, in the forms that [Qualify] knows.
+//
+// A part of the library asks once whether its latest migration is applied (driver.Upgrade), and
+// until then uses the released statements.
+//
+// A trace is stored in the envelope, so it needs no column. A batch of the inbox uses set-based
+// statements, and locks its aggregates in one order.
 package driver
 
 import (

@@ -1,5 +1,9 @@
 // Package retry holds the failure model of the relay and the inbox: which failures use up an
 // attempt, when the next attempt is due, and when an event becomes a dead letter.
+//
+// An event that steps aside waits in the table of dead letters, so that an older release keeps its
+// order too. A dead letter records whether its Consumer reads the type, so that no other Consumer
+// of that name skips it.
 package retry
 
 import (

@@ -9,6 +9,15 @@
 // changes of other nodes, so it sees every write that was acknowledged before it. The one
 // exception is a hit of ByID, which may miss a deletion for up to pollInterval. While the store
 // is away, or lacks changes that memory holds, reads are answered from memory and writes fail.
+//
+// A schema is found by its exact text, then by the digest of its print, then by the structural key
+// that the gate uses (internal/schema/sameschema). Texts whose message indexes differ share no id.
+// Only a new schema is validated.
+//
+// A position in the store names the store and the commit, so a server can check that the store
+// descends from what it has in memory (store/lineage.go); where that history has a gap, it
+// compares the records. A catalog.Visit is one request's view: one refresh, the reason why memory
+// may be stale, and its shares of the memory budgets.
 package catalog
 
 import (
