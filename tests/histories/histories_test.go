@@ -3,7 +3,7 @@
 // Package histories compares this checkout's evctl with another binary on seeded random histories
 // of edits, moves, deletions, restores, tags, locks and accepted breaks:
 //
-//	EVCTL_OTHER=/path/to/evctl go -C tests test -tags trials -count=1 -v ./histories -seeds 40
+//	EVCTL_OTHER=/path/to/evctl go -C tests test -tags trials -count=1 -timeout 1h -v ./histories -seeds 40
 //
 // Forty seeds cover each layout with each format. With -artifacts, the repositories are kept.
 package histories
