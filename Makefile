@@ -19,8 +19,8 @@ cross: ## compile for macOS and Windows; make test only type-checks them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/evctl
 
-check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself
-	@sh tests/check.sh
+check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself; ONLY=files or ONLY=analysis runs one half
+	@sh tests/check.sh $(ONLY)
 
 check-api: ## compare the exported Go API with the lists in api/
 	@go -C tests/tools run ./apicheck -C ../.. . golangci
@@ -28,8 +28,8 @@ check-api: ## compare the exported Go API with the lists in api/
 api: ## list deliberate additions to the API in api/supported.txt
 	@go -C tests/tools run ./apicheck -C ../.. -write . golangci
 
-quick: ## vet and test the packages that differ from main, or from BASE
-	@sh tests/quick.sh
+quick: ## vet and test the packages that differ from main, or from BASE, and their importers
+	@$(WITH_POSTGRES) sh tests/quick.sh
 
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@$(WITH_POSTGRES) sh tests/test.sh

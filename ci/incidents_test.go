@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
+	"github.com/evctl/evctl/internal/devtools/sample"
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
@@ -48,7 +49,7 @@ func TestIncidents(t *testing.T) {
 	if out := r.must(all, cached); code(out, nil) != ExitClean {
 		t.Fatalf("the service fails without an incident: %v", failing(out.Findings, evctl.Error))
 	}
-	for _, incident := range incidents {
+	for _, incident := range sample.Of(incidents) {
 		name, rules, _ := strings.Cut(incident.Name, ": ")
 		t.Run(name, func(t *testing.T) {
 			r := &repo{t, r.root}

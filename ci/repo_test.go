@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime/debug"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,6 +28,7 @@ func TestMain(m *testing.M) {
 		os.Setenv("GIT_"+who+"_NAME", "Test")
 		os.Setenv("GIT_"+who+"_EMAIL", "test@example.com")
 	}
+	debug.SetGCPercent(300) // as the command does
 	m.Run()
 }
 

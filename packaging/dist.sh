@@ -41,7 +41,11 @@ for platform in $PLATFORMS; do
 	name=evctl_${version}_${os}_$arch
 	echo "dist: $name" >&2
 	cp -R "$work/common" "$work/$name"
-	(export GOOS="$os" GOARCH="$arch" && build "$work/$name")
+	if [ "$platform" = "$(go env GOOS)/$(go env GOARCH)" ]; then
+		cp "$work"/host/evctl* "$work/$name"
+	else
+		(export GOOS="$os" GOARCH="$arch" && build "$work/$name")
+	fi
 	if [ "$os" = windows ]; then
 		(cd "$work" && zip -qr "release/$name.zip" "$name")
 	else

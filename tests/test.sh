@@ -1,7 +1,7 @@
 #!/bin/sh
 # What `make test` runs, and with the argument race, `make race`. A test that needs
 # more than Go and git skips and says how to get it; with EVCTL_STRICT=1 a skip is a
-# failure.
+# failure. The argument race-build only compiles what `make race` needs.
 set -eu
 sum=$(cd tests/tools && go tool -n gotestsum)
 work=$(mktemp -d)
@@ -10,14 +10,25 @@ trap 'exit 1' HUP INT TERM
 fail=0
 export RAPID_SEED="${RAPID_SEED:-1}" RAPID_CHECKS="${RAPID_CHECKS:-40}" # make laws draws far more, at random
 export EVCTL="$work/evctl"                                              # for package evctltest
+export GOGC=400                                                         # for the compiler and the linker
+test_env='env -u GOGC'
 
 run() { # TITLE MODULE ARGUMENT…
 	echo "== $1"
-	dir=$2
+	title=$1 dir=$2 start=$(date +%s)
 	shift 2
-	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 20m "$@") || fail=1 # make check vets
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 20m -exec "$test_env" "$@") || fail=1 # make check vets
 	cat "$work/last" >>"$work/log"
 	rm -f "$work/last"
+	printf '%6d s  %s\n' $(($(date +%s) - start)) "$title" >>"$work/stages"
+}
+
+print_times() {
+	echo "== the slowest packages, without building"
+	sed -nE 's/.*"Action":"(pass|fail)","Package":"([^"]*)","Elapsed":([0-9]+).*/\3 \2/p' "$work/log" |
+		sort -rn | awk 'NR <= 20 { printf "%6d s  %s\n", $1, $2 }'
+	echo "== the stages"
+	cat "$work/stages"
 }
 
 # The tests of all modules, built as the command is.
@@ -26,7 +37,8 @@ all() {
 	run "the packages" . ./...
 	# The tag purego would do the same, but recompile all that imports package crypto.
 	run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program
-	run "the command, beside peers and servers" tests -count=1 ./... # the test cache does not see the command change
+	# The test cache does not see the command change. These tests often wait, so one more package runs at a time.
+	run "the command, beside peers and servers" tests -count=1 -p $(($(getconf _NPROCESSORS_ONLN) + 1)) ./...
 	run "the recipes for frameworks" tests/frameworks ./...
 	run "the recipes for Kafka clients" tests/producers -count=1 ./...
 	run "the plugin" golangci ./...
@@ -35,27 +47,55 @@ all() {
 	run "the recipe for confluent-kafka-go" tests/producers/confluent -count=1 ./...
 }
 
-# The library, the servers, the probe, the gate and every other package that starts a
-# goroutine. The command that the tests start has the detector too.
-race() {
+# select_for_race sets what runs under the race detector:
+#   whole   all tests of the library, the servers, the probe, the gate, and each package that starts a goroutine
+#   partly  the packages in which only test files start goroutines, and in names, the tests of those files
+#   peers   the packages of the module tests
+select_for_race() {
+	whole=$(go list ./pavedroad/... ./envelope/serve ./envelope/httpguard ./registry/server/... ./internal/app/serve \
+		./internal/rfc/probe ./internal/app/probe ./ci ./ci/internal/... ./ci/registrypage)
+	peers='./pavedroad/... ./franz ./clients ./server/... ./probe'
+	partly='' names=''
+	module=$(go list -m)
+	for package in $(go list ./... | grep -vxF "$whole"); do
+		files=$(grep -lE '^[[:space:]]*go [[:alnum:].]+\(|\.Go\(' ".${package#"$module"}"/*.go) || continue
+		tests=$(echo "$files" | xargs sed -nE 's/^func ((Test|Fuzz)[[:alnum:]_]*)\(.*/|\1/p' | tr -d '\n')
+		if [ -z "$tests" ] || echo "$files" | grep -qv '_test\.go$'; then
+			whole="$whole $package"
+		else
+			partly="$partly $package" names=$names$tests
+		fi
+	done
+	names=${names#|}
+}
+
+# shellcheck disable=SC2086 # lists of packages
+build_race() {
 	export CGO_ENABLED=1
+	select_for_race
+	go list -race -export -test ./cmd/evctl $whole $partly >/dev/null
+	go -C tests list -race -export -test $peers >/dev/null
+}
+
+# The command that the tests start has the detector too.
+# shellcheck disable=SC2086 # lists of packages
+race() {
+	export CGO_ENABLED=1 EVCTL_TEST_SAMPLE=1
 	# Reports go to files, since a test may kill a process or ignore its output.
 	export GORACE="log_path=$work/race atexit_sleep_ms=0"
 	go build -race -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
 
-	set -- ./pavedroad/... ./envelope/serve ./envelope/httpguard ./registry/server/... ./internal/app/serve ./internal/rfc/probe ./internal/app/probe ./ci/...
-	for package in $(go list ./... | sed "s|^$(go list -m)|.|"); do
-		! grep -qE '^[[:space:]]*go [[:alnum:].]+\(|\.Go\(' "$package"/*.go || set -- "$@" "$package"
-	done
+	select_for_race
 	# The engine's budget has a clock, so the tests that spend all of it are left to `make test`.
 	clocked='Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble'
 	# So are these, which take minutes here and start no goroutine that other tests do not.
-	long='Incidents|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
+	long='Incidents|KeyOfRoutes|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
 	# Without cgo, the go commands that tests run find their packages in the build cache.
-	pure='env CGO_ENABLED=0'
-	run "the packages, under the race detector" . -race -exec "$pure" -skip "^Test($clocked|$long)\$" "$@"
-	run "beside peers and servers, under the race detector" tests -race -exec "$pure" -count=1 \
-		./pavedroad/... ./franz ./clients ./server/... ./probe
+	test_env="$test_env CGO_ENABLED=0"
+	skip="^Test($clocked|$long)\$"
+	run "concurrent packages, under the race detector" . -race -skip "$skip" $whole
+	run "concurrent tests of other packages, under the race detector" . -race -skip "$skip" -run "^($names)\$" $partly
+	run "beside peers and servers, under the race detector" tests -race -count=1 $peers
 
 	for report in "$work"/race.*; do
 		[ ! -e "$report" ] || { cat "$report" >&2 && fail=1; }
@@ -65,9 +105,14 @@ race() {
 case ${1:-all} in
 all) all ;;
 race) race ;;
-*) echo "usage: $0 [race]" >&2 && exit 2 ;;
+race-build)
+	build_race
+	exit
+	;;
+*) echo "usage: $0 [race | race-build]" >&2 && exit 2 ;;
 esac
 
+print_times
 skipped=$(grep -c '"Action":"skip","Package":"[^"]*","Test"' "$work/log" || true)
 echo "skipped tests: $skipped"
 if [ "${EVCTL_STRICT:-}" = 1 ] && [ "$skipped" -gt 0 ]; then

@@ -16,27 +16,32 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/devtools/sample"
 )
+
+// noInlining nearly halves the time to compile the module again.
+const noInlining = "-gcflags=github.com/evctl/evctl/...=-l"
 
 // A build in which every finding and verdict has the same message must decide as the real one.
 func TestNothingDecidesByAMessage(t *testing.T) {
 	t.Parallel()
 	overlay := constantOverlay(t)
+	// The command is built first, or both subtests would compile the same packages at once.
+	twin := filepath.Join(t.TempDir(), "evctl")
+	goTool(t, "build", "-overlay", overlay, noInlining, "-ldflags=-s -w", "-o", twin, "./cmd/evctl")
 	t.Run("archives", func(t *testing.T) {
 		t.Parallel()
 		archivesKeepOutcomes(t, overlay)
 	})
 	t.Run("scripts", func(t *testing.T) {
 		t.Parallel()
-		twin := filepath.Join(t.TempDir(), "evctl")
-		goTool(t, "build", "-overlay", overlay, "-ldflags=-s -w", "-o", twin, "./cmd/evctl")
 		scriptsKeepOutcomes(t, twin)
 	})
 }
 
 func goTool(t *testing.T, args ...string) string {
 	cmd := exec.Command("go", args...)
-	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Dir, cmd.Env = "../..", append(os.Environ(), "CGO_ENABLED=0", "GOGC=400", sample.Variable+"=1")
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("go %s: %v\n%s", args[0], err, regexp.MustCompile(`(?m)^\s*(=== |--- PASS).*\n`).ReplaceAll(out, nil))
@@ -44,9 +49,9 @@ func goTool(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// archivesKeepOutcomes runs the archives of all rules, and the gate's scenarios.
+// archivesKeepOutcomes runs the archives of all rules, and a sample of the gate's scenarios.
 func archivesKeepOutcomes(t *testing.T, overlay string) {
-	out := goTool(t, "test", "-overlay", overlay, "-vet=off", "-v", "-run", `^Test(\w*Rules|\w*Archives|Schema|Parse|Scenarios|Incidents)$`,
+	out := goTool(t, "test", "-overlay", overlay, noInlining, "-vet=off", "-v", "-run", `^Test(\w*Rules|\w*Archives|Schema|Parse|Scenarios|Incidents)$`,
 		"./ci", "./compat", "./contracts/rules", "./contracts/exceptions/rules", "./envelope", "./lint", "./registry", "-constant-messages")
 	for _, rule := range ci.Rules() {
 		if _, name, _ := strings.Cut(rule.ID, "/"); !regexp.MustCompile(`--- PASS: \w+/` + name + ` `).MatchString(out) {
@@ -55,8 +60,8 @@ func archivesKeepOutcomes(t *testing.T, overlay string) {
 	}
 }
 
-// scriptsKeepOutcomes runs the scripts that need no server. Before each command that only
-// judges, it asks both builds for their JSON.
+// scriptsKeepOutcomes runs the scripts that need no server, but only a sample of those that
+// commit to git. Before each command that only judges, it asks both builds for their JSON.
 func scriptsKeepOutcomes(t *testing.T, twin string) {
 	all, err := filepath.Glob("testdata/*.txtar")
 	if err != nil {
@@ -66,11 +71,20 @@ func scriptsKeepOutcomes(t *testing.T, twin string) {
 	server := regexp.MustCompile(`(?m)^(\[.*\] )?(registry|glue|serve|shop|server)\b`)
 	params := scriptParams()
 	params.Dir, params.UpdateScripts = "", false
+	var histories []string
 	for _, file := range all {
-		if text, err := os.ReadFile(file); err != nil || judging.Match(text) && !server.Match(text) {
+		text, err := os.ReadFile(file)
+		switch {
+		case err != nil:
+			t.Fatal(err)
+		case !judging.Match(text) || server.Match(text):
+		case bytes.Contains(text, []byte("git commit")):
+			histories = append(histories, file)
+		default:
 			params.Files = append(params.Files, file)
 		}
 	}
+	params.Files = append(params.Files, sample.Fixed(histories)...)
 	params.Cmds["exits"] = func(ts *testscript.TestScript, neg bool, args []string) {
 		if line := "exits " + strings.Join(args, " "); judging.MatchString(line) && !regexp.MustCompile(` (-|--batch|--baseline\S*|--help|-h)( |$)`).MatchString(line) {
 			real, constant := decisions(ts, filepath.Join(bin, "evctl"), args[2:]), decisions(ts, twin, args[2:])

@@ -9,11 +9,16 @@ const Variable = "EVCTL_TEST_SAMPLE"
 
 const stride = 5
 
-// Of returns all cases, or with sampling on every fifth case, starting with the first.
+// Of returns all cases, or their [Fixed] sample if sampling is on.
 func Of[T any](cases []T) []T {
 	if os.Getenv(Variable) != "1" {
 		return cases
 	}
+	return Fixed(cases)
+}
+
+// Fixed returns every fifth case, starting with the first.
+func Fixed[T any](cases []T) []T {
 	var chosen []T
 	for i := 0; i < len(cases); i += stride {
 		chosen = append(chosen, cases[i])
