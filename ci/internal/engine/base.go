@@ -97,5 +97,5 @@ func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []strin
 	if err != nil {
 		return nil, err
 	}
-	return result.Findings, nil
+	return own.Policy.FollowOperations(own.Change, result.Findings)
 }

@@ -55,7 +55,7 @@ func (p *Policy) WeakenedContracts(c *change.Change) (found []evctl.Finding, del
 		return nil, 0, err
 	}
 	for _, was := range before {
-		now, weakened := Weakenings(was, after)
+		now, weakened := Weakenings(c, was, after)
 		if now == nil {
 			if slices.ContainsFunc(invalid, func(f evctl.Finding) bool { return f.Position.File == was.File }) {
 				continue
@@ -76,12 +76,12 @@ type weakening struct {
 
 // Weakenings compares a contract of the base branch with its counterpart among the change's,
 // which is nil if there is none.
-func Weakenings(was *service.Contract, after []*service.Contract) (now *service.Contract, found []evctl.Finding) {
+func Weakenings(c *change.Change, was *service.Contract, after []*service.Contract) (now *service.Contract, found []evctl.Finding) {
 	w := weakening{name: was.Metadata.Name, now: Counterpart(was, after)}
 	if w.now == nil {
 		w.report(evctl.Position{File: was.File}, "", "deleted", "the contract of %s was deleted, so the service is no longer checked", w.name)
 	} else {
-		w.compare(was.Spec, w.now.Spec)
+		w.compare(withRenamedOperations(c, was.Spec, w.now), w.now.Spec)
 	}
 	return w.now, w.found
 }

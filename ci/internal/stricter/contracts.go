@@ -117,7 +117,7 @@ func heldContracts(ctx context.Context, in *check.Input) (held []heldContract, e
 	}
 	byFile := map[string]*heldContract{}
 	for _, was := range sides[0] {
-		now, weakened := policy.Weakenings(was, sides[1])
+		now, weakened := policy.Weakenings(in.Change, was, sides[1])
 		if !waivesAll(in, weakened) {
 			byFile[was.File] = &heldContract{was: was, now: now}
 		}
