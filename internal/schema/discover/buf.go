@@ -136,7 +136,7 @@ func (s bufSource) modules() ([]BufModule, error) {
 	switch root := s.doc.Root(); root.Get("version").Text() {
 	case "v2":
 		modules, err = s.v2()
-	case "v1", "v1beta1":
+	case "v1", "v1beta1", "": // buf reads a file without a version as v1beta1
 		modules, err = s.v1()
 	default:
 		err = s.errorAt([]any{"version"}, "want version: v2, v1 or v1beta1")
