@@ -33,6 +33,7 @@ type Config struct {
 	Exclude       []string   `yaml:"exclude"`      // globs of files and folders that are not checked
 	ImportRoots   []string   `yaml:"import-roots"` // further folders for Protobuf imports and references
 	Published     Published  `yaml:"published"`
+	AsyncAPI      AsyncAPI   `yaml:"asyncapi"`
 	Semantics     Semantics  `yaml:"semantics"`
 	Compatibility Mode       `yaml:"compatibility"`
 	Overrides     []Override `yaml:"overrides"` // first match wins
@@ -87,6 +88,11 @@ type Layout struct {
 	Since   string `yaml:"since"`   // the git ref from which versions count
 	Root    string `yaml:"root"`    // confines imports and references; empty means the repository
 	Message string `yaml:"message"` // the Protobuf message that the subject stands for
+}
+
+// AsyncAPI says how AsyncAPI documents are read.
+type AsyncAPI struct {
+	Messages string `yaml:"messages"` // which messages are subjects: sent, all
 }
 
 // Published says which states in git are published: by default, every commit of the base branch.
@@ -166,6 +172,7 @@ type Exceptions struct {
 func Default() *Config {
 	return &Config{
 		Version:       1,
+		AsyncAPI:      AsyncAPI{Messages: "sent"},
 		Semantics:     Semantics{Policy: evctl.Lenient, Formats: "annotate", Protobuf: evctl.WireJSON},
 		Compatibility: Mode{evctl.FullAll},
 		Envelope:      Envelope{MaxBytes: 900_000},

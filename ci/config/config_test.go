@@ -24,6 +24,7 @@ const full = `version: 1
 registry: {name: events, dir: schemas, url: "https://registry.example,https://second.example", subject-name: "{subject}-value", context: .team}
 schemas:
   - {path: "events/{subject}.avsc", subject: "{subject}-value", since: v1.4.0, root: proto, message: acme.Event}
+asyncapi: {messages: all}
 semantics: {policy: strict, formats: assert, draft: "2020-12", protobuf: source}
 compatibility: BACKWARD_TRANSITIVE
 overrides:
@@ -51,6 +52,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 		Version:       1,
 		Registry:      Registry{Name: "events", Dir: "services/orders/schemas", URL: "https://registry.example,https://second.example", SubjectName: "{subject}-value", Context: ".team"},
 		Schemas:       []Layout{{"services/orders/events/{subject}.avsc", "{subject}-value", "v1.4.0", "services/orders/proto", "acme.Event"}},
+		AsyncAPI:      AsyncAPI{Messages: "all"},
 		Semantics:     Semantics{evctl.Strict, "assert", "2020-12", evctl.SourceLevel},
 		Compatibility: Mode{evctl.Mode{Backward: true, All: true}},
 		Overrides:     []Override{{"internal.audit.*", Mode{}}, {"internal.*", Mode{evctl.Mode{Backward: true}}}},

@@ -29,6 +29,8 @@ type Layout struct {
 	Settings string
 	// Tags is a glob of git tags. If it is set, only the commits that they name are published.
 	Tags string
+	// AllMessages makes a subject of every message in an AsyncAPI document, whatever its direction.
+	AllMessages bool
 
 	ignoresLock bool // at an earlier commit, whose files count and whose numbers do not
 }

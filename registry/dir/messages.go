@@ -98,7 +98,7 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 			return r.readPart(r.fsys, m, file, part)
 		}
 		needsIDs := false
-		doc := eventdoc.Read(file, read, func(string) string { needsIDs = true; return "" })
+		doc := eventdoc.Read(file, r.layout.AllMessages, read, func(string) string { needsIDs = true; return "" })
 		if _, claimed := r.claim(file, false); claimed && (doc == nil || doc.Broken) {
 			return false
 		}
@@ -165,7 +165,7 @@ func (r *Registry) assignMessages() {
 	sent := map[evctl.Position]bool{} // definitions that an operation sends
 	for _, d := range r.catalog.documents {
 		if d.read != nil {
-			d.Document = eventdoc.Read(d.File, d.read, r.fileOfID)
+			d.Document = eventdoc.Read(d.File, r.layout.AllMessages, d.read, r.fileOfID)
 		}
 		d.Files = withTargets(r.fsys, d.Files)
 		for _, part := range d.Files {

@@ -174,7 +174,7 @@ func (r *Registry) documentAt(s *subject, at git.Revision) (*eventdoc.Document, 
 		return nil, err
 	}
 	var files fs.FS // listed only if the document refers to a file
-	doc := eventdoc.Read(at.Path, func(file string) ([]byte, error) {
+	doc := eventdoc.Read(at.Path, r.layout.AllMessages, func(file string) ([]byte, error) {
 		if file == at.Path {
 			return raw, nil
 		}

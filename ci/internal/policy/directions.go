@@ -47,6 +47,8 @@ func configDirections() map[string]direction {
 		"semantics.protobuf": ordered("wire", "wire_json", "source"),
 		"semantics.draft":    changed,
 
+		"asyncapi.messages": ordered("sent", "all"),
+
 		"envelope.version": changedOnceSet,
 		"envelope.max-bytes": typed(func(_ *change.Change, was, is int) []loosening {
 			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))

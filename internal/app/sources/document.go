@@ -57,6 +57,7 @@ func (at place) document(ctx context.Context) (*Document, error) {
 	layout := dir.Layout{Patterns: []dir.Pattern{{Path: config.Literal(at.file)}}}
 	if at.config != nil {
 		layout.ImportRoots = at.config.ImportRoots
+		layout.AllMessages = Layout(at.config).AllMessages
 	}
 	registry, err := dir.Open(at.files, layout)
 	if err == nil {

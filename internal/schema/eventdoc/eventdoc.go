@@ -96,9 +96,10 @@ type Gap struct {
 
 // Read returns the document in a file, or nil if the file is well formed and of another
 // kind. read returns a file by its slash-separated path from the repository's root; locate
-// returns the file that has an absolute $id, or "".
-func Read(file string, read func(file string) ([]byte, error), locate func(id string) string) *Document {
+// returns the file that has an absolute $id, or "". With allSent, every message counts as sent.
+func Read(file string, allSent bool, read func(file string) ([]byte, error), locate func(id string) string) *Document {
 	r := &reader{read: read, locate: locate, files: map[string]*source{}, texts: map[string][]byte{}, doc: &Document{File: file, Position: evctl.Position{File: file}}}
+	r.allSent = allSent
 	s := r.open(file)
 	switch root := s.root; {
 	case s.gap != nil:
@@ -124,6 +125,7 @@ type reader struct {
 	texts       map[string][]byte // of the files
 	doc         *Document
 	v2          bool // traits override the message
+	allSent     bool
 	uses        []*use
 	contentType *node // the default
 	values      int   // written for all schemas
@@ -153,6 +155,7 @@ func (r *reader) skip(name string, g *Gap) {
 
 // add records a use. Uses of one definition under one name are one message.
 func (r *reader) add(u *use, topic Topic) {
+	u.sent = u.sent || r.allSent
 	at := slices.IndexFunc(r.uses, func(other *use) bool { return other.Definition == u.Definition && other.label == u.label })
 	if at < 0 {
 		at, r.uses = len(r.uses), append(r.uses, u)
@@ -231,8 +234,9 @@ func (r *reader) receive(u *use, skipped bool) {
 	}
 	r.doc.Gaps = append(r.doc.Gaps, Gap{
 		Name: u.Name, Position: u.Definition, Received: true, Content: sha256.Sum256(slices.Concat(payload.Text, headers.Text)),
-		Cause:  "the application does not send this message, so it has no published versions",
-		Remedy: "check the change against the sender's document; if the application sends the message, list it under " + verb,
+		Cause: "the application does not send this message, so it has no published versions",
+		Remedy: "check the change against the sender's document; if the application sends the message, list it under " + verb +
+			"; asyncapi: {messages: all} in evctl.yaml compares every message",
 	})
 }
 

@@ -103,7 +103,7 @@ func FuzzRead(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		d := Read("fuzz.yaml", func(file string) ([]byte, error) {
+		d := Read("fuzz.yaml", false, func(file string) ([]byte, error) {
 			if file == "fuzz.yaml" {
 				return raw, nil
 			}
