@@ -94,6 +94,8 @@ func (g *gate) policyFor(scope check.Scope) (*policy.Policy, error) {
 func (g *gate) report(result *check.Result, families []report.Family) report.Report {
 	out := report.New(g.options.Tool, comparedWith(result.Input), families, result.Findings)
 	out.Notes = result.Notes
+	out.UpgradeNotes = result.UpgradeNotes
+	out.Unstaged = unstagedEntries(result)
 	out.Summary.Strict = result.Strict
 	return out
 }

@@ -13,30 +13,25 @@ import (
 // closing tells, a family each, what was looked at, and then counts.
 func (t *text) closing(r *Report, problems []problem) {
 	t.families(r)
-	for _, note := range r.Notes {
+	for _, note := range t.style.notes(r) {
 		t.line(t.ink.dim("- "), escape.Line(note))
-	}
-	if s := strictly(r.Summary); s != "" {
-		t.line(t.ink.dim("- "), s)
-	}
-	if s := exceptionsInUse(r.Findings); s != "" {
-		t.line(t.ink.dim("- "), escape.Line(s))
-	}
-	if s := against(r.Against); s != "" {
-		t.line(t.ink.dim("- "), escape.Line(s))
 	}
 	parts := append([]string{t.headline(r)}, asides(r.Summary)...)
 	if t.style.Elapsed >= time.Millisecond {
 		parts = append(parts, t.style.Elapsed.Round(precision(t.style.Elapsed)).String())
 	}
 	t.line(strings.Join(parts, t.ink.dim(" · ")))
-	if t.style.offersAccept(r.Findings...) {
+	for _, file := range r.Unstaged {
+		t.line(t.ink.dim("an accepted break is not staged: "), "git add ", escape.Line(t.path(file)))
+	}
+	if len(r.Unstaged) == 0 && t.style.offersAccept(r.Findings...) {
 		t.line(t.ink.dim("if the break is intended: "), acceptCommand)
 	}
 	switch id := firstRule(problems); {
 	case id == "":
 	case t.style.Details:
 		t.line(t.ink.dim("run "), "evctl explain ", id)
+	case t.style.Brief && r.Summary.Error > 0: // the errors have shown both
 	default:
 		t.line("-v shows the event behind each finding, and how to fix it")
 	}
@@ -72,7 +67,7 @@ func (t *text) headline(r *Report) string {
 func (t *text) families(r *Report) {
 	var reasons []string
 	absent := map[string][]string{}
-	for _, f := range r.Families {
+	for _, f := range t.style.families(r) {
 		if f.State == LookedAt || f.State == Cached {
 			t.family(f, r.Findings)
 			continue

@@ -21,8 +21,9 @@ const maxAnnotations = 10
 func GitHub(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	ex := excerpts{source: style.Source}
+	findings := oncePerEnum(r.Findings)
 	for _, severity := range []evctl.Severity{evctl.Error, evctl.Warning, evctl.Info} {
-		all := slices.DeleteFunc(slices.Clone(r.Findings), func(f evctl.Finding) bool {
+		all := slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool {
 			return level(f) != severity || settled(f)
 		})
 		slices.SortStableFunc(all, func(a, b evctl.Finding) int { return rank(a) - rank(b) })
@@ -39,6 +40,18 @@ func GitHub(w io.Writer, r *Report, style Style) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
+}
+
+// oncePerEnum keeps the values of one enum from using up the annotations.
+func oncePerEnum(findings []evctl.Finding) (leads []evctl.Finding) {
+	problems := make([]problem, len(findings))
+	for i, f := range findings {
+		problems[i].Finding = f
+	}
+	for _, p := range byEnum(problems) {
+		leads = append(leads, p.lead())
+	}
+	return leads
 }
 
 func command(s evctl.Severity) string {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	_ "embed" // the report's JSON Schema
 	"io"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output"
@@ -33,6 +34,10 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		FailOn   string       `json:"failOn,omitempty"`
 		Lost     *Lost        `json:"lost,omitempty"`
 	}{r.Version, r.Tool, r.Against, []Family{}, []Identified{}, r.Summary, r.Question, r.Answer, r.Notes, r.FailOn, r.Lost}
+	out.Notes = slices.Concat(r.Notes, r.UpgradeNotes)
+	if r.Incomplete != "" {
+		out.Notes = append(out.Notes, r.Incomplete)
+	}
 	for _, f := range r.Families {
 		if f.Counts == nil {
 			f.Counts = map[string]int{}

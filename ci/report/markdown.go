@@ -46,7 +46,7 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	if r.Summary.Verdict != "" {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
-	foot := markdownFoot(r, limit/8)
+	foot := markdownFoot(r, style, limit/8)
 	if style.offersAccept(r.Findings...) {
 		foot = "If the break is intended: `" + acceptCommand + "`\n" + foot
 	}
@@ -86,11 +86,8 @@ func markdownFinding(p problem, style Style) string {
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
 	}
-	if names := p.importers(style.Verbose); names != "" {
-		fmt.Fprintf(&b, "<br>used by %s", escape.Markdown(names))
-	}
-	if names := p.operations(style.Verbose); names != "" {
-		fmt.Fprintf(&b, "<br>affects %s", escape.Markdown(names))
+	for _, l := range p.members(style.Verbose) {
+		fmt.Fprintf(&b, "<br>%s %s", l.label, escape.Markdown(l.text))
 	}
 	b.WriteString("\n")
 	lines := story(f)
@@ -138,19 +135,19 @@ func markdownPlace(p evctl.Position, blob string) string {
 }
 
 // markdownFoot says what was looked at; of notes, what fits into a number of bytes.
-func markdownFoot(r *Report, room int) string {
+func markdownFoot(r *Report, style Style, room int) string {
 	var b strings.Builder
-	if len(r.Families) > 0 {
+	families := style.families(r)
+	if len(families) > 0 {
 		b.WriteString("\n| family | looked at |\n|---|---|\n")
 	}
-	for _, f := range r.Families {
+	for _, f := range families {
 		fmt.Fprintf(&b, "| %s | %s |\n", f.Name, escape.Markdown(lookedAt(f)))
 	}
 	b.WriteString("\n")
-	tail := []string{strictly(r.Summary), exceptionsInUse(r.Findings), against(r.Against)}
-	for _, text := range append(slices.Clone(r.Notes), tail...) {
+	for _, text := range style.notes(r) {
 		line := escape.Markdown(text) + "  \n"
-		if text != "" && b.Len()+len(line) <= room {
+		if b.Len()+len(line) <= room {
 			b.WriteString(line)
 		}
 	}

@@ -21,6 +21,14 @@ type Report struct {
 	Answer   string   `json:"answer,omitempty"`   // yes, no
 	Notes    []string `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
 	Lost     *Lost    `json:"lost,omitempty"`     // of evctl validate --fork-of
+
+	// UpgradeNotes say where earlier releases of evctl differ. Text and Markdown show them with
+	// Style.Verbose only, and JSON has them among the notes.
+	UpgradeNotes []string `json:"-"`
+	// Incomplete is a note that even a hook shows: the clone lacks something that a full check compares.
+	Incomplete string `json:"-"`
+	// Unstaged lists the files of accepted breaks that a check of the index could not count.
+	Unstaged []string `json:"-"`
 }
 
 // Against says what the run compared with.

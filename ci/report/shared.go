@@ -77,7 +77,7 @@ func byChange(findings []evctl.Finding) []problem {
 }
 
 // lead is the finding that stands for the problem, with the consumers of all its subjects.
-// Its message loses the subject's name, since the subjects are listed.
+// Its message loses the subject's name, if the subjects are listed.
 func (p problem) lead() evctl.Finding {
 	f := p.Finding
 	if len(p.repeats) == 0 {
@@ -87,7 +87,12 @@ func (p problem) lead() evctl.Finding {
 		f.Message = p.causeMessage()
 		return f
 	}
-	f.Message = strings.TrimPrefix(f.Message, f.Subject+": ")
+	if p.importers(false) != "" {
+		f.Message = strings.TrimPrefix(f.Message, f.Subject+": ")
+	}
+	if values := p.enumValues(); values != nil {
+		f.Message += fmt.Sprintf(" (1 of %d values)", len(values))
+	}
 	f.Consumers = slices.Clone(f.Consumers)
 	for _, other := range p.repeats {
 		f.Consumers = append(f.Consumers, other.Consumers...)
@@ -141,6 +146,8 @@ func (p problem) filings(style Style) (commands []string, more string) {
 		others := "importers"
 		if p.Cause != "" {
 			others = "other operations"
+		} else if p.enumValues() != nil {
+			others = "other values"
 		}
 		return commands, fmt.Sprintf("and %d more for the %s (-v lists them)", len(p.repeats), others)
 	}

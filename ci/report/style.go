@@ -16,6 +16,10 @@ type Style struct {
 	Details bool // what stands below a finding's first line
 	Verbose bool // waived findings and those of severity info too
 	Quiet   bool // findings alone, without the closing lines
+	// Brief shows the event and the fix of each error, and leaves the table of families to Verbose.
+	Brief bool
+	// Hook makes text silent unless a finding needs attention, or the report is incomplete.
+	Hook bool
 	// Pointers puts a finding's path before its message: for events, where
 	// the place alone says little.
 	Pointers bool

@@ -19,11 +19,14 @@ import (
 //
 // and with style.Details the source and the finding's story follow, indented.
 // The findings that a rename causes are listed under it and count as one, and so
-// do the subjects that import a changed file.
+// do the subjects that import a changed file, and the values of one enum.
 // Findings that are waived, and those of severity info, appear with
 // style.Verbose only; the closing lines count them. A break that the change
 // accepts always appears with its story, and has "accepted" for a severity.
 func Text(w io.Writer, r *Report, style Style) error {
+	if style.isSilent(r) {
+		return writeIncomplete(w, r)
+	}
 	t := text{style: style, ink: newInk(w, style), excerpts: excerpts{source: style.Source}, old: excerpts{source: style.Old}}
 	shown := 0
 	counted := *r
@@ -45,6 +48,14 @@ func Text(w io.Writer, r *Report, style Style) error {
 		t.line(escape.Line(r.Question), " ", r.Answer)
 	}
 	_, err := io.WriteString(w, t.b.String())
+	return err
+}
+
+func writeIncomplete(w io.Writer, r *Report) error {
+	if r.Incomplete == "" {
+		return nil
+	}
+	_, err := fmt.Fprintln(w, "evctl:", escape.Line(r.Incomplete))
 	return err
 }
 
@@ -74,17 +85,16 @@ func (t *text) problem(p problem) {
 	if t.style.Details {
 		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(level(f), marks) })
 	}
-	if names := p.importers(t.style.Verbose); names != "" {
-		t.line("   ", t.ink.dim("used by"), " ", escape.Line(names))
-	}
-	if names := p.operations(t.style.Verbose); names != "" {
-		t.line("   ", t.ink.dim("affects"), " ", escape.Line(names))
+	for _, l := range p.members(t.style.Verbose) {
+		t.line("   ", t.label(l.label), " ", escape.Line(l.text))
 	}
 	switch {
 	case t.style.Details:
 		t.details(p, story(f))
 	case announced(f):
 		t.details(p, without(story(f), "was"))
+	case t.style.explains(f):
+		t.story(f, essentials(story(f)))
 	}
 	for _, c := range p.caused {
 		if !t.shows(c.Finding) {
@@ -93,6 +103,8 @@ func (t *text) problem(p problem) {
 		t.line("   ", t.ink.dim("causes "), " ", escape.Line(c.lead().Message), " ", t.ink.rule(c.Rule))
 		if t.style.Details || announced(c.Finding) {
 			t.details(c, evidence(c.lead()))
+		} else if t.style.explains(c.Finding) {
+			t.story(c.Finding, essentials(evidence(c.lead())))
 		}
 	}
 	if t.style.Details {
@@ -100,13 +112,18 @@ func (t *text) problem(p problem) {
 	}
 }
 
-func (t *text) details(p problem, lines []line) {
-	f := p.Finding
+func (t *text) story(f evctl.Finding, lines []line) {
 	for _, l := range lines {
 		t.labelled(l.label, l.text)
 		t.wasThere(l.place, f.Position)
 		t.mark(l, level(f))
 	}
+}
+
+// details writes a story, and the commands that settle the problem.
+func (t *text) details(p problem, lines []line) {
+	f := p.Finding
+	t.story(f, lines)
 	if t.style.Quiet && t.style.offersAccept(f) { // no closing line offers it
 		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
@@ -119,9 +136,7 @@ func (t *text) details(p problem, lines []line) {
 // or else the subject.
 func (t *text) place(f evctl.Finding) string {
 	p := f.Position
-	if t.style.Path != nil && p.File != "" {
-		p.File = t.style.Path(p.File)
-	}
+	p.File = t.path(p.File)
 	at := escape.Line(cmp.Or(pointAt(p), f.Subject))
 	if at == "" {
 		return ""
@@ -129,8 +144,17 @@ func (t *text) place(f evctl.Finding) string {
 	return at + ": "
 }
 
+func (t *text) path(file string) string {
+	if t.style.Path == nil || file == "" {
+		return file
+	}
+	return t.style.Path(file)
+}
+
 // maxStory bounds what text shows of one line of a story, in bytes.
 const maxStory = 2000
+
+func (t *text) label(name string) string { return t.ink.dim(fmt.Sprintf("%-7s", name)) }
 
 func (t *text) labelled(label, text string) {
 	for i, part := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
@@ -140,7 +164,7 @@ func (t *text) labelled(label, text string) {
 		if len(part) > maxStory {
 			part = strings.ToValidUTF8(part[:maxStory], "") + " … (-f json has all of it)"
 		}
-		t.line("   ", t.ink.dim(fmt.Sprintf("%-7s", label)), " ", escape.Line(part))
+		t.line("   ", t.label(label), " ", escape.Line(part))
 	}
 }
 

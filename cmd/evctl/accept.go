@@ -74,7 +74,7 @@ func (a *app) accept(ctx context.Context, o ci.Options, intent ci.Intent) (err e
 	case out.Pending:
 		escape.Linef(a.stdout, "recorded %s in %s; an approver must decide: evctl exceptions decide %s --approve --approver NAME", count, out.File, out.ID)
 	case out.File != "":
-		escape.Linef(a.stdout, "accepted %s in %s; commit the file with the change", count, out.File)
+		escape.Linef(a.stdout, "accepted %s in %s; git add the file, and commit it with the change", count, out.File)
 	}
 	for _, f := range out.Refused {
 		escape.Linef(a.stderr, "%s: not accepted: %s; %s [%s]", f.Position, f.Message, f.Remedy, f.Rule)

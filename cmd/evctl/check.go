@@ -103,19 +103,29 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 	if err != nil {
 		return err
 	}
-	return a.conclude(&r, outputs, conf, f.staged, start)
+	style := a.gateStyle(conf, f.staged, start)
+	style.Hook = f.staged
+	return a.conclude(&r, outputs, conf, style)
+}
+
+// gateStyle is the style of a run over the repository that began at start.
+func (a *app) gateStyle(conf *config.Config, staged bool, start time.Time) report.Style {
+	style := a.style()
+	style.Elapsed = time.Since(start)
+	style.Rules = ci.Rules()
+	style.Exceptions = true
+	style.Brief = true
+	a.locate(&style, conf, staged)
+	return style
 }
 
 // conclude prints what a run over the repository found, and fails on what the
 // configuration says fails.
-func (a *app) conclude(r *report.Report, outputs []output.Target, conf *config.Config, staged bool, start time.Time) error {
+func (a *app) conclude(r *report.Report, outputs []output.Target, conf *config.Config, style report.Style) error {
 	if err := setFailOn(conf, r.FailOn); err != nil {
 		return err
 	}
-	style := a.style()
-	style.Elapsed = time.Since(start)
-	style.Rules, style.Exceptions, style.Fails = ci.Rules(), true, conf.FailOn.Fails
-	a.locate(&style, conf, staged)
+	style.Fails = conf.FailOn.Fails
 	if err := a.print(r, outputs, style); err != nil {
 		return err
 	}

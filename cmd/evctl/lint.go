@@ -77,5 +77,7 @@ func (a *app) lint(ctx context.Context, packages []string, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	return a.conclude(&r, outputs, conf, f.staged, start)
+	style := a.gateStyle(conf, f.staged, start)
+	style.Brief = false // the only family's line counts the safe calls
+	return a.conclude(&r, outputs, conf, style)
 }

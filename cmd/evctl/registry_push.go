@@ -74,7 +74,7 @@ func (a *app) registryPush(ctx context.Context, dryRun bool) error {
 		if err != nil {
 			return err
 		}
-		return a.conclude(&r, outputs, conf, false, start)
+		return a.conclude(&r, outputs, conf, a.gateStyle(conf, false, start))
 	case len(result.Refusals) > 0:
 		return errFindings
 	}

@@ -25,6 +25,8 @@ type Result struct {
 	Code     Code
 	Strict   int // changes that would break a reader that rejects unknown fields
 
+	UpgradeNotes []string // see report.Report
+
 	// Introduced holds the fingerprints for which the change answers, whatever the base branch
 	// has. They are never baselined, inherited or hidden.
 	Introduced map[string]bool

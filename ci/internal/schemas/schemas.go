@@ -8,6 +8,7 @@ package schemas
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -78,9 +79,10 @@ func (c *comparer) countFamilies(results []subjectResult) {
 // record adds all but the findings of a subject to the check's result.
 func (c *comparer) record(result subjectResult) {
 	if result.replaced != "" {
-		c.out.Notef("the version numbers of %s also count the deleted file %s"+
+		note := fmt.Sprintf("the version numbers of %s also count the deleted file %s"+
 			", which earlier releases of evctl did not count: to keep their numbers, run evctl registry freeze with the earlier release and commit evctl.lock; "+
 			"to take the new numbers, correct contracts and schema refs, and run it with this release", result.subject, result.replaced)
+		c.out.UpgradeNotes = append(c.out.UpgradeNotes, note)
 	}
 	if len(result.skipped) > 0 {
 		c.out.Notes = append(c.out.Notes, decide.SkippedNote(result.subject, result.skipped))
