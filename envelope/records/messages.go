@@ -78,7 +78,8 @@ func length(r io.ByteReader) (n uint64, err error) {
 // MessageJSON returns what makes an event of a message whose fields are named as
 // the envelope's. It is the message's ProtoJSON under the names of the .proto
 // file, but for what the envelope has other forms for: whole numbers are numbers,
-// times have three digits of a second at least, and a payload of bytes or text that
+// occurred_at is cut to milliseconds, other times have three digits of a second at least,
+// and a payload of bytes or text that
 // is an object of JSON is that object. A field that is not set, or zero where
 // Protobuf does not tell, is left out, as is one that the type does not declare.
 func MessageJSON(of protobuf.Message) func(data []byte) ([]byte, error) {

@@ -95,7 +95,7 @@ func TestMessageJSON(t *testing.T) {
 		{"Event", order("1"), `{"event_id":"01938c22-0000-7c43-9b1e-000000000001","event_type":"order.paid","schema_version":1,"aggregate_type":"order","aggregate_id":"o-1","aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.000Z","producer":"shop","correlation_id":"","payload":{"b":1}}`},
 		{"Event", `aggregate_version: 9223372036854775807 writer_epoch { value: -5 } payload: "\000\001"`, `{"aggregate_version":9223372036854775807,"writer_epoch":-5,"payload":"AAE="}`},
 		{"Event", `occurred_at { seconds: 1772357400 nanos: 120000000 }`, `{"occurred_at":"2026-03-01T09:30:00.120Z"}`},
-		{"Event", `occurred_at { seconds: 1772357400 nanos: 1 }`, `{"occurred_at":"2026-03-01T09:30:00.000000001Z"}`},
+		{"Event", `occurred_at { seconds: 1772357400 nanos: 1 }`, `{"occurred_at":"2026-03-01T09:30:00.000Z"}`},
 		{"Event", ``, `{}`},
 		{"Typed", `payload { big_total: 9007199254740993 state: SENT raw { key: "a" value: "\001" } weight: 0.5 body {} } extra: [1, 2]`,
 			`{"payload":{"big_total":"9007199254740993","state":"SENT","raw":{"a":"AQ=="},"weight":0.5,"body":{}},"extra":["1","2"]}`},

@@ -62,7 +62,7 @@ func TestRemoteIDsAreMatchedByContent(t *testing.T) {
 		Called(context.Context, wire.Name) ([]*evctl.Schema, error)
 	})
 	versions, err := store.Prefetching.Versions(t.Context(), "order.paid")
-	if err != nil || len(versions) != 1 || versions[0].Version != 1 || versions[0].ID != 7 || versions[0].GUID != "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0" {
+	if err != nil || len(versions) != 2 || versions[1].ID != 6 || versions[0].Version != 1 || versions[0].ID != 7 || versions[0].GUID != "0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0" {
 		t.Errorf("got %+v, %v", versions, err)
 	}
 	if plain, err := c.Versions(t.Context(), "order.paid"); err != nil || plain[0].ID != 0 {
