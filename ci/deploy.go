@@ -12,10 +12,10 @@ import (
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/engine"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/internal/waive"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
@@ -60,7 +60,12 @@ func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Resu
 	if err != nil {
 		return nil, err
 	}
-	result, err := g.engine.Open(ctx, g.change, p, g.scope)
+	scope := g.scope
+	scope.Subjects, err = g.publishedBy(ctx, p, service)
+	if err != nil {
+		return nil, err
+	}
+	result, err := g.engine.Open(ctx, g.change, p, scope)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +105,7 @@ func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, er
 	if len(contract.Spec.Publishes)+len(contract.Spec.Consumes) == 0 {
 		return nil, &UsageError{fmt.Errorf("%s: service %s publishes and consumes nothing", contract.File, name), "list its events under publishes or consumes"}
 	}
-	published, err := d.checkPublished(ctx, publishedBy(contract))
+	published, err := d.checkPublished(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -145,27 +150,32 @@ func (d deployment) checkContract(ctx context.Context, source evctl.Source, name
 }
 
 // checkPublished judges what the service publishes, as a check of everything would.
-// It narrows the result's input to these subjects.
-func (d deployment) checkPublished(ctx context.Context, subjects []string) ([]evctl.Finding, error) {
-	narrowed := *d.Input
-	narrowed.Scope.Subjects, narrowed.Registries.Touched = subjects, subjects
-	d.out.Input = &narrowed
+func (d deployment) checkPublished(ctx context.Context) ([]evctl.Finding, error) {
+	subjects := d.Scope.Subjects
 	if len(subjects) == 0 {
 		return nil, nil
 	}
-	compared, registered, err := d.engine.CheckSchemas(ctx, &narrowed, d.out)
+	compared, registered, err := d.engine.CheckSchemas(ctx, d.Input, d.out)
 	registered = finding.Filter(registered, func(f evctl.Finding) bool { return slices.Contains(subjects, f.Subject) })
 	return append(compared, registered...), err
 }
 
-// publishedBy lists the event types that a contract publishes.
-func publishedBy(c *service.Contract) []string {
+// publishedBy lists the event types that the contract of a service publishes.
+func (g *gate) publishedBy(ctx context.Context, p *policy.Policy, service string) ([]string, error) {
+	places := p.Consumers(g.change)
+	places.Offline = true // the contract is in the repository
+	declared, err := decide.ReadConsumers(ctx, places)
+	if err != nil {
+		return nil, err
+	}
 	names := []string{}
-	for _, p := range c.Spec.Publishes {
-		names = append(names, p.Events...)
+	if contract := declared.Contract(service); contract != nil {
+		for _, published := range contract.Spec.Publishes {
+			names = append(names, published.Events...)
+		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names)
+	return slices.Compact(names), nil
 }
 
 // checkConsumed judges whether the service reads what is published.

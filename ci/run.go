@@ -3,7 +3,6 @@ package ci
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
@@ -22,7 +21,10 @@ func Run(ctx context.Context, o Options) (report.Report, error) {
 	}
 	defer g.close()
 	scope := g.scope
-	scope.Breaks = g.unselectedBreaks(ctx)
+	if needsUnselectedBreaks(scope.Rules) {
+		breaks, err := g.judgeCompat(ctx)
+		scope.Breaks = func() ([]evctl.Finding, error) { return breaks, err } // an error matters only if a service publishes events
+	}
 	out, _, err := g.judge(ctx, scope)
 	return out, withHints(err)
 }
@@ -58,20 +60,18 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	return out, waiver, nil
 }
 
-// unselectedBreaks returns compat's findings for REG-001, if --only selects that rule and leaves
-// compat out. Else it returns nil.
-func (g *gate) unselectedBreaks(ctx context.Context) func() ([]evctl.Finding, error) {
-	selected := g.scope.Rules
+// needsUnselectedBreaks reports whether --only selects REG-001, and leaves out the family that this rule reads.
+func needsUnselectedBreaks(selected check.Selection) bool {
 	namesCompat := selected.Family("compat") || slices.Contains(selected.Skip, "compat")
-	if namesCompat || !selected.Rule("rfc/reg-001") {
-		return nil
-	}
+	return !namesCompat && selected.Rule("rfc/reg-001")
+}
+
+// judgeCompat returns the findings of the family compat.
+func (g *gate) judgeCompat(ctx context.Context) ([]evctl.Finding, error) {
 	scope := g.scope
 	scope.Rules.Only = []string{"compat"}
-	return sync.OnceValues(func() ([]evctl.Finding, error) {
-		out, _, err := g.judge(ctx, scope)
-		return compatFindings(out), err
-	})
+	out, _, err := g.judge(ctx, scope)
+	return compatFindings(out), err
 }
 
 func compatFindings(r report.Report) []evctl.Finding {

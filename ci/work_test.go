@@ -79,3 +79,22 @@ func TestUnrelatedAcceptedBreakCostsNoComparison(t *testing.T) {
 		t.Errorf("%d comparisons with the accepted break, and %d without", with, without)
 	}
 }
+
+func TestBreakOutsideTheBaselineIsNotTraced(t *testing.T) {
+	comparisons := func(accepts bool) int {
+		r := withMergedBreak(t).commit("evctl.baseline.yaml", "version: 1\nfindings: []\n")
+		if accepts {
+			r.branch("accepting").write("b.avsc", avroRecord("B", "string", ""))
+			r.accept()
+			r.commit()
+		}
+		g, counts := countingGate(t, r.harmlessChange())
+		if _, _, err := g.judge(t.Context(), g.scope); err != nil {
+			t.Fatal(err)
+		}
+		return counts["a"]
+	}
+	if without, with := comparisons(false), comparisons(true); with != without {
+		t.Errorf("%d comparisons with the accepted break, and %d without", with, without)
+	}
+}

@@ -36,12 +36,12 @@ func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
 		}
 	}
 	if !d.seen && len(d.text) > 0 {
-		k, reason := d.record(), errors.New("the schema describes a whole CloudEvent, but not its data")
+		k, reason := d.newPayloadValidator(), errors.New("the schema describes a whole CloudEvent, but not its data")
 		if schemas[0].declares("data") {
 			reason = d.wrongType(schemas[0])
 		}
 		k.recordNotChecked(schemas[0].schema.SchemaRef, reason)
-		d.take(k, "/data", false)
+		d.mergeFindings(k, "/data", false)
 	}
 }
 
@@ -54,14 +54,14 @@ type dataCheck struct {
 	seen        bool   // a schema was applied to the data, or a finding says why not
 }
 
-// record returns a validator whose findings are for take.
-func (d *dataCheck) record() *fullValidator {
+// newPayloadValidator returns an empty validator. Pass it to mergeFindings afterwards.
+func (d *dataCheck) newPayloadValidator() *fullValidator {
 	return &fullValidator{options: d.options, role: d.role, file: d.file}
 }
 
-// take moves the findings of k to a path of the event. located means that they have their
+// mergeFindings moves the findings of k to a path of the event. located means that they have their
 // positions in the event.
-func (d *dataCheck) take(k *fullValidator, path string, located bool) {
+func (d *dataCheck) mergeFindings(k *fullValidator, path string, located bool) {
 	d.unchecked = d.unchecked || k.unchecked
 	for _, f := range k.findings {
 		if f.Path = path + strings.TrimPrefix(f.Path, "/payload"); !located {
@@ -108,7 +108,7 @@ func excludes(contentType string, format evctl.Format) bool {
 
 // dataAlone applies a schema to the data.
 func (d *dataCheck) dataAlone(c *compiledSchema) {
-	e, ref, k, located := d.cloud, c.schema.SchemaRef, d.record(), false
+	e, ref, k, located := d.cloud, c.schema.SchemaRef, d.newPayloadValidator(), false
 	d.usedSchema = c
 	switch d.seen = true; {
 	case c.err != nil:
@@ -130,25 +130,25 @@ func (d *dataCheck) dataAlone(c *compiledSchema) {
 		k.doc, located = d.doc, true
 		k.jsonPayload(c, e.data)
 	}
-	d.take(k, "/data", located)
+	d.mergeFindings(k, "/data", located)
 }
 
 // wholeEvent applies a schema to the event in structured mode, with JSON bytes decoded
 // into data. It leaves out data and a content-type header that the schema does not declare.
 func (d *dataCheck) wholeEvent(c *compiledSchema) {
-	e, k := d.cloud, d.record()
+	e, k := d.cloud, d.newPayloadValidator()
 	withData := len(d.text) > 0 && c.declares("data") && (!e.encoded || isJSONType(d.contentType))
 	d.whole, d.seen = true, d.seen || withData
 	if !e.encoded && (withData || e.data == nil) {
 		k.doc = d.doc
 		k.jsonPayload(c, d.event)
-		d.take(k, "", true)
+		d.mergeFindings(k, "", true)
 		return
 	}
 	var members [][]byte
 	if withData {
-		if parser := d.record(); !parser.parseValue(d.text) {
-			d.take(parser, "/data", e.binary)
+		if parser := d.newPayloadValidator(); !parser.parseValue(d.text) {
+			d.mergeFindings(parser, "/data", e.binary)
 			return
 		}
 		members = append(members, slices.Concat([]byte(`"data":`), d.text))
@@ -160,7 +160,7 @@ func (d *dataCheck) wholeEvent(c *compiledSchema) {
 		}
 	}
 	k.jsonRecord(c, slices.Concat([]byte("{"), bytes.Join(members, []byte(",")), []byte("}")))
-	d.take(k, "", false)
+	d.mergeFindings(k, "", false)
 }
 
 // binaryData validates Avro or Protobuf with k. The message indexes of a wire header may

@@ -77,13 +77,16 @@ func (l *fileLineage) replaces(gone removal) bool {
 	if patternMoved {
 		name = strings.TrimPrefix(s.files[0], s.pattern.base()+"/")
 	}
-	return isOnlyNamed(gone.file, gone.Deleted, name) && isOnlyNamed(l.revisions[at].Path, gone.Added, name)
-}
-
-// isOnlyNamed reports whether file, and no other of the files, ends in a name.
-func isOnlyNamed(file string, files []string, name string) bool {
-	isNamesake := func(other string) bool { return other != file && endsIn(other, name) }
-	return endsIn(file, name) && slices.Contains(files, file) && !slices.ContainsFunc(files, isNamesake)
+	if !endsIn(gone.file, name) {
+		return false
+	}
+	moves := git.Namesakes(gone.Deleted, gone.Added, func(file string) string {
+		if endsIn(file, name) {
+			return name
+		}
+		return ""
+	})
+	return moves[gone.file] == l.revisions[at].Path
 }
 
 // endsIn reports whether a path ends in the elements of another, whatever their file endings.

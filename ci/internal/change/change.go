@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"io/fs"
-	"path"
 	"slices"
 	"sync"
 
@@ -40,10 +39,8 @@ type Change struct {
 	Moves      map[string]string // from old paths to new ones
 	Submodules []string          // that the change adds, removes or moves
 
-	// Undone is the change that the work tree has and Head lacks; see [Change.Undo].
-	Undone *Change
-
-	links func() map[string]string // from each symbolic link to its target
+	undone *Change                  // what the work tree has and Head lacks; see Undo
+	links  func() map[string]string // from each symbolic link to its target
 }
 
 // None returns a change that edits nothing in a folder without git.
@@ -74,7 +71,7 @@ func At(ctx context.Context, repo *git.Repo, commit string) (Snapshot, error) {
 // WithEdits returns the change with other edits.
 func (c Change) WithEdits(edits []git.Change) *Change {
 	c.Edits = edits
-	c.Moves = MovesOf(edits)
+	c.Moves = git.MovesOf(edits)
 	c.Paths, c.Submodules = map[string]bool{}, nil
 	for _, e := range edits {
 		c.Paths[e.Path] = true
@@ -106,13 +103,34 @@ func (c *Change) Undo(kept []string) *Change {
 		files = overlay
 	}
 	undone := c.WithHead(files).WithEdits(nil)
-	undone.Undone, undone.Staged = c, false
+	undone.undone, undone.Staged = c, false
 	return undone
 }
 
 // Proposed returns the change that the work tree has. Subjects keep the names that this
 // change gives them, so that findings with and without the change can be matched.
-func (c *Change) Proposed() *Change { return cmp.Or(c.Undone, c) }
+func (c *Change) Proposed() *Change { return cmp.Or(c.undone, c) }
+
+// OffDisk returns the files that a tool must not read from the work tree, and where to read them instead.
+func (c *Change) OffDisk(ctx context.Context) (map[string]bool, fs.FS) {
+	if c.undone != nil {
+		return c.undone.Paths, c.Ancestor.Files
+	}
+	if !c.Staged {
+		return nil, c.Head.Files
+	}
+	files := map[string]bool{}
+	for _, staged := range []bool{true, false} {
+		edits, err := c.Repo.Changed(ctx, "HEAD", staged)
+		if err != nil {
+			return nil, c.Head.Files // before the first commit
+		}
+		for _, edit := range edits {
+			files[edit.Path] = true
+		}
+	}
+	return files, c.Head.Files
+}
 
 // HasBase reports whether anything was published before the change.
 func (c *Change) HasBase() bool { return c.Base.Commit != "" }
@@ -140,27 +158,4 @@ func (c *Change) MovedInto(place string, places []string) bool {
 // Keeps reports whether the change leaves a file, or any file below a folder.
 func (c *Change) Keeps(name string) bool {
 	return hasFile(c.Head.Files, name, func(string) bool { return true })
-}
-
-// MovesOf maps the old paths of moved files to the new ones. Besides git's renames, a
-// deleted and an added file are a move if no other has their name.
-func MovesOf(edits []git.Change) map[string]string {
-	moves := map[string]string{}
-	deleted, added := map[string][]string{}, map[string][]string{}
-	for _, c := range edits {
-		switch name := path.Base(c.Path); c.Kind {
-		case git.Renamed:
-			moves[c.Old] = c.Path
-		case git.Deleted:
-			deleted[name] = append(deleted[name], c.Path)
-		case git.Added:
-			added[name] = append(added[name], c.Path)
-		}
-	}
-	for name, from := range deleted {
-		if len(from) == 1 && len(added[name]) == 1 {
-			moves[from[0]] = added[name][0]
-		}
-	}
-	return moves
 }

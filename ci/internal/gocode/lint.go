@@ -132,21 +132,7 @@ func changedCode(changed map[string]bool) []string {
 
 // overlay returns the Go files in which the checked files differ from the work tree.
 func (l linter) overlay(ctx context.Context) (map[string][]byte, error) {
-	files, side := map[string]bool{}, l.Change.Head.Files
-	switch {
-	case l.Change.Undone != nil:
-		files, side = l.Change.Undone.Paths, l.Change.Ancestor.Files
-	case l.Change.Staged:
-		for _, staged := range []bool{true, false} {
-			changes, err := l.Change.Repo.Changed(ctx, "HEAD", staged)
-			if err != nil {
-				return nil, nil // before the first commit
-			}
-			for _, c := range changes {
-				files[c.Path] = true
-			}
-		}
-	}
+	files, side := l.Change.OffDisk(ctx)
 	overlay := map[string][]byte{}
 	for file := range files {
 		if !change.IsGo(file) {

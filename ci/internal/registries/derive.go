@@ -58,7 +58,7 @@ func SinceRelease(ctx context.Context, in check.Input, commit string) (*check.In
 		r.Published.Follow(r.Head, proposed.Moves)
 	}
 	moves := maps.Clone(proposed.Moves)
-	for from, to := range change.MovesOf(merged) {
+	for from, to := range git.MovesOf(merged) {
 		moves[from] = cmp.Or(in.Change.Moves[to], to)
 	}
 	r.Ancestor.Follow(r.Head, moves)

@@ -63,6 +63,10 @@ func (o *opener) open(ctx context.Context) (err error) {
 	if err := o.joinRemote(); err != nil {
 		return err
 	}
+	if o.Scope.Subjects != nil {
+		o.Registries.Touched = o.Scope.Subjects
+		return nil
+	}
 	o.Registries.Touched, err = o.affected(ctx)
 	return err
 }

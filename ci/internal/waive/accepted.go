@@ -169,20 +169,11 @@ func objection(f evctl.Finding, namesakes []string, declared *consumers.Declared
 	if len(declared.Unread) > 0 && !merged {
 		return declared.Unread[0].Position.File + " cannot be read on the base branch, and may declare a consumer"
 	}
-	broken := exceptionfile.ScopeOf(f).Breaks
 	var names []string
 	for _, c := range declared.Consumers {
-		if c.Subject != f.Subject && (finding.Family(f) != "compat" || !slices.Contains(namesakes, c.Subject)) {
-			continue
-		}
-		readsBroken := c.Replays || slices.ContainsFunc(c.Versions, func(v int) bool {
-			precedesBroken := finding.Family(f) == "compat" && len(broken) > 0 && v < slices.Max(broken)
-			return precedesBroken || slices.Contains(broken, v)
-		})
-		switch {
-		case f.Rule == registryrules.SubjectRemoved.ID, f.Rule == registryrules.TopicChanged.ID, f.Rule == registryrules.ContentTypeChanged.ID,
-			finding.Family(f) == "registry" && f.Old != nil && readsBroken,
-			slices.Contains(f.Consumers, c.Service) && (!merged || readsBroken):
+		readsNamesake := finding.Family(f) == "compat" && slices.Contains(namesakes, c.Subject)
+		readsSubject := c.Subject == f.Subject || readsNamesake
+		if readsSubject && hits(f, c, merged) {
 			names = append(names, c.Service)
 		}
 	}
@@ -191,4 +182,23 @@ func objection(f evctl.Finding, namesakes []string, declared *consumers.Declared
 		return ""
 	}
 	return fmt.Sprintf("the break hits the declared %s %s", text.Plural(len(names), "consumer", "consumers"), strings.Join(names, ", "))
+}
+
+// hits reports whether a break harms a consumer of its subject.
+func hits(f evctl.Finding, c consumers.Consumer, merged bool) bool {
+	switch f.Rule {
+	case registryrules.SubjectRemoved.ID, registryrules.TopicChanged.ID, registryrules.ContentTypeChanged.ID:
+		return true
+	}
+	broken := exceptionfile.ScopeOf(f).Breaks
+	isBroken := func(version int) bool {
+		precedesBroken := finding.Family(f) == "compat" && len(broken) > 0 && version < slices.Max(broken)
+		return precedesBroken || slices.Contains(broken, version)
+	}
+	isNamed := slices.Contains(f.Consumers, c.Service)
+	if c.Replays || slices.ContainsFunc(c.Versions, isBroken) {
+		editsVersion := finding.Family(f) == "registry" && f.Old != nil
+		return editsVersion || isNamed
+	}
+	return isNamed && !merged
 }

@@ -3,51 +3,25 @@ package waive
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/schemas"
 	"github.com/evctl/evctl/internal/app/decide"
 )
 
-// A form is what an exception, an accepted break or the baseline records of a finding. A later,
-// compatible version can give the same break another fingerprint or digest.
-type form struct{ fingerprint, digest string }
-
 // traceBreaks adds their earlier forms to the breaks that are not recorded in their present one.
-// Tracing compares a subject's whole history, so it is limited to subjects that a record could cover.
+// Tracing compares a subject's history, so it is limited to breaks that a record could cover.
 func (w *Waiver) traceBreaks(ctx context.Context) error {
 	found := w.out.Findings
-	recorded := w.recordedForms()
-	if len(recorded) == 0 && !w.Scope.All {
-		return nil
-	}
-	known, _ := readBaseline(w.Change.Head.Files, w.Policy.Config.BaselineFile()) // applyBaseline reports the error
-	if known != nil && w.Scope.All {
-		for _, e := range known.Entries {
-			recorded[form{fingerprint: e.ID}] = true
-		}
-	}
-	if len(recorded) == 0 {
-		return nil
-	}
-	wanted := w.acceptedSubjects(found)
-	maps.Copy(wanted, w.exceptedSubjects(found))
-	maps.Copy(wanted, w.subjectsBeyond(known, found))
-
+	records := newRecordSet(w.records(), found)
 	open := map[string][]*evctl.Finding{}
 	ofSubject := map[string][]evctl.Finding{}
 	for i, f := range found {
-		if !wanted[f.Subject] {
-			continue
-		}
 		ofSubject[f.Subject] = append(ofSubject[f.Subject], f)
-		onlyKnown := recorded[form{fingerprint: f.ID()}] && len(w.Policy.Accepted.Entries) == 0
-		if isBreak(f) && !recorded[form{f.ID(), f.Digest}] && !onlyKnown {
+		if isBreak(f) && records.mayHaveEarlierForm(f) {
 			open[f.Subject] = append(open[f.Subject], &found[i])
 		}
 	}
@@ -60,63 +34,6 @@ func (w *Waiver) traceBreaks(ctx context.Context) error {
 }
 
 func isBreak(f evctl.Finding) bool { return finding.Family(f) == "compat" && f.Digest != "" }
-
-// recordedForms returns the forms that accepted breaks and open exceptions name.
-func (w *Waiver) recordedForms() map[form]bool {
-	recorded := map[form]bool{}
-	for _, record := range w.acceptedRecords() {
-		recorded[form{record.Fingerprint, record.Digest}] = true
-	}
-	if w.Policy.Exceptions == nil {
-		return recorded
-	}
-	for _, e := range w.Policy.Exceptions.Exceptions {
-		if e.Match.Digest != "" && e.ClosedAt.IsZero() {
-			recorded[form{e.Match.Fingerprint, e.Match.Digest}] = true
-		}
-	}
-	return recorded
-}
-
-// exceptedSubjects returns the subjects with a break of a rule that an exception names. The
-// fingerprint in an exception does not tell its subject.
-func (w *Waiver) exceptedSubjects(found []evctl.Finding) map[string]bool {
-	if w.Policy.Exceptions == nil {
-		return nil
-	}
-	named := map[string]bool{}
-	for _, e := range w.Policy.Exceptions.Exceptions {
-		for _, rule := range e.Rules {
-			named[rule] = true
-		}
-	}
-	subjects := map[string]bool{}
-	for _, f := range found {
-		if isBreak(f) && named[f.Rule] {
-			subjects[f.Subject] = true
-		}
-	}
-	return subjects
-}
-
-// subjectsBeyond returns the subjects with a break that the baseline may cover only in an earlier form.
-func (w *Waiver) subjectsBeyond(known *baseline.File, found []evctl.Finding) map[string]bool {
-	if known == nil && !w.WriteBaseline {
-		return nil
-	}
-	breaks := finding.Filter(found, isBreak)
-	inForce := !w.WriteBaseline && !w.Change.Paths[w.Policy.Config.BaselineFile()]
-	if inForce {
-		known.Mark(breaks)
-	}
-	subjects := map[string]bool{}
-	for _, f := range breaks {
-		if f.Baseline == nil {
-			subjects[f.Subject] = true
-		}
-	}
-	return subjects
-}
 
 // traceSubject goes back through the published states for as long as they have one of the breaks.
 func (w *Waiver) traceSubject(ctx context.Context, breaks []*evctl.Finding, all []evctl.Finding) error {

@@ -18,7 +18,11 @@ import (
 func (w *Waiver) dropReused(ctx context.Context) error {
 	found := w.out.Findings
 	suspect := func(f evctl.Finding) bool {
-		return f.Waived() && len(f.Breaks) > 1 && w.Policy.Exceptions.Find(f.Exception.ID).Match.Fingerprint != "" && w.Change.Paths[f.Position.File]
+		if !f.Waived() || len(f.Breaks) < 2 {
+			return false
+		}
+		byFingerprint := w.Policy.Exceptions.Find(f.Exception.ID).Match.Fingerprint != ""
+		return byFingerprint && w.Change.Paths[f.Position.File]
 	}
 	suspects := finding.Filter(found, suspect)
 	if len(suspects) == 0 || !w.Change.HasBase() || w.Change.Repo.IsShallow() {

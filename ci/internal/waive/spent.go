@@ -98,14 +98,18 @@ func (w *Waiver) spentInFiles(ctx context.Context, since string, f evctl.Finding
 		}
 		isEdit := func(edit evctl.Finding) bool { return edit.ID() == f.ID() && slices.Equal(edit.Values, f.Values) }
 		isUndone := func(v *evctl.Schema) bool {
-			return finding.Family(f) == "compat" && !slices.ContainsFunc(published, dir.State{Schema: v}.Same) && hasContent(v)
+			isPublished := slices.ContainsFunc(published, dir.State{Schema: v}.Same)
+			return finding.Family(f) == "compat" && !isPublished && hasContent(v)
 		}
-		if commit == since && len(versions) == 0 && len(published) > 0 { // the subject was elsewhere, or came later
+		wasElsewhere := commit == since && len(versions) == 0 && len(published) > 0 // or came later
+		if wasElsewhere {
 			revisions, err := w.Change.Repo.FirstParentHistory(ctx, w.Change.Base.Commit, published[0].File, since)
 			return len(revisions) > 0 && revisions[0].Path != published[0].File, err
 		}
-		returned := len(versions) > 0 && len(published) == 0
-		if returned || slices.ContainsFunc(edits, isEdit) || slices.ContainsFunc(slices.Concat(versions, then.Unnumbered(ctx, f.Subject)), isUndone) {
+		wasRemoved := len(versions) > 0 && len(published) == 0
+		hadEdit := slices.ContainsFunc(edits, isEdit)
+		versions = slices.Concat(versions, then.Unnumbered(ctx, f.Subject))
+		if wasRemoved || hadEdit || slices.ContainsFunc(versions, isUndone) {
 			return true, nil
 		}
 	}

@@ -62,7 +62,7 @@ func (p *pusher) admit(failing []evctl.Finding) (admitted []*step) {
 			p.refuse(s.finding())
 		case at >= 0:
 			p.sayf("skipped %s, which fails the check: %s", s.schema.File, failing[at].Rule)
-		case !p.waits(s, held):
+		case !p.skipIfBlocked(s, held):
 			admitted = append(admitted, s)
 			continue
 		}
@@ -73,8 +73,8 @@ func (p *pusher) admit(failing []evctl.Finding) (admitted []*step) {
 	})
 }
 
-// waits reports whether a step must follow one that is held back, and says so.
-func (p *pusher) waits(s *step, held []*step) bool {
+// skipIfBlocked reports whether s depends on a step that was not pushed. If so, it prints the reason.
+func (p *pusher) skipIfBlocked(s *step, held []*step) bool {
 	at := slices.IndexFunc(held, func(h *step) bool { return h.subject == s.subject || s.refersTo(h) })
 	if at >= 0 {
 		p.sayf("skipped %s, which must follow %s", s.schema.File, held[at].schema.File)

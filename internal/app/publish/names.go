@@ -25,7 +25,7 @@ func (p *puller) name(ctx context.Context, subjects []*pulled) error {
 			if err != nil {
 				return err
 			}
-			if p.names.ByRecord() && p.lostName(ctx, versions, plain.versions) {
+			if p.names.ByRecord() && p.pulledWithoutRemoteName(ctx, versions, plain.versions) {
 				p.notef("warning: %s was taken for %s in the registry, but is %s there", name, theirs, plain.theirs)
 				theirs = plain.theirs
 			}
@@ -71,9 +71,9 @@ func (p *puller) needsName(ctx context.Context, s *pulled) bool {
 	return len(s.held) == 0 || sources.RecordName(ctx, s.held[len(s.held)-1]) != sources.RecordName(ctx, s.added[len(s.added)-1])
 }
 
-// lostName reports whether a subject was pulled without its remote name, as release da1e29a
+// pulledWithoutRemoteName reports whether a subject was pulled without its remote name, as release da1e29a
 // did under {record}. plain are the versions of the remote subject that the folder is named after.
-func (m *matcher) lostName(ctx context.Context, local, plain []*evctl.Schema) bool {
+func (m *matcher) pulledWithoutRemoteName(ctx context.Context, local, plain []*evctl.Schema) bool {
 	return slices.ContainsFunc(local, func(v *evctl.Schema) bool {
 		return m.find(ctx, plain, v) != nil && sources.RecordName(ctx, v) == sources.RecordName(ctx, local[len(local)-1])
 	})

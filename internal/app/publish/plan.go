@@ -139,7 +139,7 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 		if err != nil && !sources.IsUnreadable(err) {
 			return nil, err
 		}
-		if p.lostName(ctx, s.local, versions) {
+		if p.pulledWithoutRemoteName(ctx, s.local, versions) {
 			s.misname = &flaw{reason: fmt.Sprintf("the registry has its subject as %s, not as %s", plain, p.names.Theirs(name)),
 				remedy: "run evctl registry pull, which writes remote-name into subject.yaml"}
 		}

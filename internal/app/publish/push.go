@@ -113,7 +113,7 @@ func (p *pusher) register(ctx context.Context, steps []*step, progress Progress)
 	var repeated []string // subjects in which the registry answered with an earlier version
 	newest, done := map[string]int{}, 0
 	for i, s := range steps {
-		if p.waits(s, held) {
+		if p.skipIfBlocked(s, held) {
 			held = append(held, s)
 			continue
 		}
