@@ -87,6 +87,9 @@ type Schema struct {
 	// Refs holds every document that Text refers to, also through others,
 	// keyed by absolute URI, import path or full name; see BaseURI.
 	Refs map[string]*Schema
+	// Opaque lists the imports, type names and URLs, sorted, that lie outside the repository.
+	// A comparison takes each as equal to itself. A schema that has any validates no event.
+	Opaque []string
 	// Message is the full name of the Protobuf message that the subject
 	// stands for; empty means the first one in the file.
 	Message string

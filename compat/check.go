@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules/parse"
@@ -109,12 +110,15 @@ func unreadableRef(s *evctl.Schema) *jsondoc.Error {
 
 // addBrokenRefs reports the references of a JSON Schema that lead nowhere. The engine
 // treats them as unknown schemas that are equal on both sides, which proves nothing
-// about the documents that they mean.
+// about the documents that they mean. Only for an opaque reference is that enough.
 func (r *Result) addBrokenRefs(s *evctl.Schema) {
 	if s.Format != evctl.JSON {
 		return
 	}
-	broken := jsonschema.BrokenRefs(s, r.Change.Semantics)
+	broken := slices.DeleteFunc(jsonschema.BrokenRefs(s, r.Change.Semantics), func(ref jsonschema.BrokenRef) bool {
+		document, _, _ := strings.Cut(ref.URI, "#")
+		return slices.Contains(s.Opaque, document)
+	})
 	for _, ref := range broken {
 		f := parse.UnresolvedRef.At(ref.Position, "%q leads nowhere: the document has no such pointer or anchor", ref.Ref)
 		f.Remedy = "correct the reference, or add the definition"

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -20,7 +21,10 @@ import (
 // version or a finding gives a cause.
 func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err error) {
 	c := &r.Change
-	published := c.Old
+	published := make([]*evctl.Schema, len(c.Old))
+	for i, old := range c.Old {
+		published[i] = withOpaque(ctx, old, c.New.Opaque)
+	}
 	c.Old = slices.Clone(published)
 	for i, old := range published {
 		if filled := withRefs(old, c.New); !old.Retired && filled != old && lacksDocument(old, c.Semantics) {
@@ -144,6 +148,24 @@ func withRefs(old, from *evctl.Schema) *evctl.Schema {
 	filled := *old
 	filled.Refs = refs
 	return &filled
+}
+
+// withOpaque returns old without the documents that are opaque in the new version; old itself
+// if there are none. A remote registry has the dependencies that the repository lacks.
+func withOpaque(ctx context.Context, old *evctl.Schema, opaque []string) *evctl.Schema {
+	if !slices.ContainsFunc(opaque, func(name string) bool { return old.Refs[name] != nil }) {
+		return old
+	}
+	reduced := *old
+	reduced.Refs = maps.Clone(old.Refs)
+	for _, name := range opaque {
+		delete(reduced.Refs, name)
+	}
+	reduced.Opaque = slices.Concat(old.Opaque, opaque)
+	if old.Format == evctl.Protobuf { // the old version may use other types of these imports
+		reduced.Opaque = protobuf.OpaqueTypes(ctx, reduced)
+	}
+	return &reduced
 }
 
 func brokenRefs(s *evctl.Schema, sem evctl.Semantics) []jsonschema.BrokenRef {

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
+	"github.com/evctl/evctl/internal/schema/opaque"
 )
 
 // A compiledSchema is a schema version, prepared for validating payloads.
@@ -70,6 +71,9 @@ func newCompiledSchema(schema *evctl.Schema, semantics evctl.Semantics) *compile
 // reported for each event.
 func compile(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
 	c := newCompiledSchema(schema, semantics)
+	if c.err = opaque.Refuse(schema); c.err != nil {
+		return c
+	}
 	if schema.Format != evctl.JSON {
 		c.bytes, c.err = compileBinary(schema)
 		return c

@@ -21,6 +21,7 @@ func (s *Survey) config() string {
 		"# evctl schema config prints its JSON Schema for editors.\nversion: 1\n\n")
 	s.writeRegistry(&b)
 	s.writeLayouts(&b)
+	s.writeOrigins(&b)
 	s.writePublished(&b)
 	b.WriteString(`# Which published versions must read each other's events: NONE, BACKWARD,
 # FORWARD, FULL, each also _ALL for every version that is not retired.

@@ -72,6 +72,9 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	if err := s.schemas.addDocuments(ctx); err != nil {
 		return nil, err
 	}
+	if err := s.schemas.addOrigins(ctx); err != nil {
+		return nil, err
+	}
 	if layout := s.schemas.layout; layout.Dir != "" {
 		s.Registries[layout.Dir], s.Versions = []string{layout.Name}, s.schemas.versions
 	}

@@ -46,7 +46,16 @@ func (c *Config) check() error {
 			return c.errorAt(choice.places, "unknown value %q%s", choice.value, hint)
 		}
 	}
-	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkPublished(), c.checkSinks(), c.checkKafka(), c.checkRest())
+	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkExternal(), c.checkPublished(), c.checkSinks(), c.checkKafka(), c.checkRest())
+}
+
+func (c *Config) checkExternal() error {
+	for i, origin := range c.External {
+		if origin == "" || strings.Contains(origin, "*") {
+			return c.errorAt([]any{"external", i}, "found %q, want the start of an import path, a type name or a URL, such as google/rpc", origin)
+		}
+	}
+	return nil
 }
 
 func (c *Config) checkRegistry() error {

@@ -32,6 +32,7 @@ type Config struct {
 	Schemas       []Layout   `yaml:"schemas"`      // first match wins
 	Exclude       []string   `yaml:"exclude"`      // globs of files and folders that are not checked
 	ImportRoots   []string   `yaml:"import-roots"` // further folders for Protobuf imports and references
+	External      []string   `yaml:"external"`     // origins of imports, named types and URLs outside the repository
 	Published     Published  `yaml:"published"`
 	AsyncAPI      AsyncAPI   `yaml:"asyncapi"`
 	Semantics     Semantics  `yaml:"semantics"`

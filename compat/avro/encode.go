@@ -14,6 +14,7 @@ type encoder struct {
 	binary []byte
 	json   []byte
 	nodes  int
+	opaque bool // {} stands for a value of an opaque type, whose bytes are unknown
 }
 
 func (e *encoder) encode(d *datum) error {
@@ -22,6 +23,7 @@ func (e *encoder) encode(d *datum) error {
 	}
 	switch d.of.Kind {
 	case model.Record:
+		e.opaque = e.opaque || d.of.Opaque
 		return e.record(d)
 	case model.Union:
 		return e.union(d)

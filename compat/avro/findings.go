@@ -110,10 +110,16 @@ func (r *resolver) unreadable(f evctl.Finding, readerError string, wt *model.Typ
 // a named type is declared apart from its use, so the field is the place.
 func (r *resolver) places(rt, wt *model.Type, at *frame) (reader, writer model.Place) {
 	if r.byName && rt.Name != wt.Name {
-		for ; at != nil; at = at.parent {
-			if at.field != nil {
-				return at.field.Place, at.of.Fields[at.index].Place
-			}
+		return fieldPlaces(rt, wt, at)
+	}
+	return rt.Place, wt.Place
+}
+
+// fieldPlaces returns the places of the nearest fields, or else those of the types.
+func fieldPlaces(rt, wt *model.Type, at *frame) (reader, writer model.Place) {
+	for ; at != nil; at = at.parent {
+		if at.field != nil {
+			return at.field.Place, at.of.Fields[at.index].Place
 		}
 	}
 	return rt.Place, wt.Place

@@ -35,6 +35,11 @@ func promotes(writer, reader model.Kind) bool {
 // sizes, not what stands inside.
 func fit(r, w *model.Type) int {
 	switch {
+	case r.Opaque || w.Opaque:
+		if r.Name == w.Name {
+			return exact
+		}
+		return none
 	case r.Logical.Name == "decimal" && r.Logical == w.Logical:
 		return exact // whatever carries them: bytes, or fixed of any name and size
 	case r.Kind != w.Kind:

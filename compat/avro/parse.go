@@ -29,7 +29,7 @@ func readNew(s *evctl.Schema) (*model.Schema, []evctl.Finding) {
 	for _, fault := range parsed.Faults {
 		findings = append(findings, problem(s, fault))
 	}
-	if len(findings) == 0 {
+	if len(findings) == 0 && len(s.Opaque) == 0 {
 		if err := parsed.SecondOpinion(); err != nil {
 			findings = append(findings, problem(s, err))
 		}

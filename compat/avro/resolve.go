@@ -121,7 +121,7 @@ func (r *resolver) resolve(rt, wt *model.Type, at *frame) error {
 	if r.seen[pair{rt, wt}] {
 		return nil
 	}
-	r.seen[pair{rt, wt}] = true
+	r.seen[pair{rt, wt}] = !rt.Opaque && !wt.Opaque // these are reported at each field
 	if err := r.step(1 + len(rt.Branches) + len(wt.Symbols)); err != nil {
 		return err
 	}
@@ -130,12 +130,19 @@ func (r *resolver) resolve(rt, wt *model.Type, at *frame) error {
 		return r.writerUnion(rt, wt, at)
 	case rt.Kind == model.Union:
 		b := branch(rt, wt)
+		if b == nil && dependsOnOpaque(rt, wt, wt) {
+			r.opaque(rt, wt, at)
+			return nil
+		}
 		if b == nil {
 			r.noBranch(rt, wt, at)
 			return nil
 		}
 		r.sharedName(rt, b, wt)
 		return r.resolve(b, wt, at)
+	case rt.Opaque || wt.Opaque:
+		r.opaque(rt, wt, at)
+		return nil
 	case fit(rt, wt) == none:
 		r.mismatch(rt, wt, at)
 		return nil
@@ -176,6 +183,10 @@ func (r *resolver) writerUnion(rt, wt *model.Type, at *frame) error {
 		}
 		if err := r.step(len(rt.Branches)); err != nil {
 			return err
+		}
+		if target == nil && dependsOnOpaque(rt, wt, w) {
+			r.opaque(rt, wt, at)
+			continue
 		}
 		if target == nil {
 			r.foreignBranch(rt, wt, i, here)

@@ -74,6 +74,8 @@ func (r *resolver) show(w *evctl.Witness, leaf func() *datum, at *frame, endless
 		r.shown += e.nodes + len(e.json)
 	}
 	switch {
+	case err == nil && e.opaque:
+		w.Datum, w.At = e.json, at.pointer()
 	case err == nil:
 		w.Datum, w.Hex, w.At = e.json, hex.EncodeToString(e.binary), at.pointer()
 	case w.Error == "":

@@ -181,5 +181,8 @@ func (c *comparer) verdict() evctl.Verdict {
 	if c.found[true] > 0 {
 		return evctl.Incompatible
 	}
+	if c.undecided {
+		return evctl.Undecided
+	}
 	return evctl.Compatible
 }

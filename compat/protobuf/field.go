@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // field compares two fields of one number.
@@ -18,6 +19,10 @@ func (c *comparer) field(p *place, o, n protoreflect.FieldDescriptor) {
 	c.extensionName(p, o, n)
 	c.fieldOptions(o, n)
 	c.required(p, o, n)
+	if protobuf.IsOpaque(o.Message()) || protobuf.IsOpaque(n.Message()) {
+		c.opaqueField(p, o, n)
+		return
+	}
 	var lost effects
 	if !sameShape(o, n) {
 		lost = c.fieldShape(p, o, n)

@@ -29,6 +29,7 @@ type comparer struct {
 	found              map[bool]int     // errors, and others, listed or not
 	told, worded       addedValues      // by earlier comparisons of a Series, and by this one
 	repeated           []*evctl.Finding // of told
+	undecided          bool             // a field changed from or to an opaque type
 }
 
 func newComparer(old, new *protobuf.File, dirs []evctl.Direction, sem evctl.Semantics, strict bool) *comparer {

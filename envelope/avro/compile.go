@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/opaque"
 )
 
 // A Program checks data of one schema. It may be used by many goroutines.
@@ -36,6 +37,9 @@ type field struct {
 
 // Compile prepares a schema. Errors are those of its text.
 func Compile(s *evctl.Schema) (*Program, error) {
+	if err := opaque.Refuse(s); err != nil {
+		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)
+	}
 	parsed, err := avro.Parse(s)
 	if err != nil {
 		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)

@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -64,6 +65,9 @@ const maxSeen = 256
 
 // Compile prepares the message that the schema stands for.
 func Compile(ctx context.Context, s *evctl.Schema) (*Program, error) {
+	if err := opaque.Refuse(s); err != nil {
+		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)
+	}
 	file, err := protobuf.Compile(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("compile %s: %w", s.SchemaRef, err)

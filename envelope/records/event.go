@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -22,6 +23,9 @@ func required() []string { return []string{"event_id", "event_type", "payload"} 
 // writes it as a record of a container or a message of a file is written. It is nil
 // if the schema is of something else. A stream reads such events without a Decoder.
 func Decoder(schema *evctl.Schema) (func(behind wire.Format, value []byte) ([]byte, error), error) {
+	if err := opaque.Refuse(schema); err != nil && schema.Format != evctl.JSON {
+		return nil, err
+	}
 	switch schema.Format {
 	case evctl.Avro:
 		return avroDecoder(schema)

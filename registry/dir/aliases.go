@@ -90,9 +90,8 @@ func (r *Registry) readAlias(ctx context.Context, s *subject, a *alias) *closure
 	}
 	r.readSettings(s)
 	v := r.schema(s, slices.Max(slices.Collect(maps.Keys(s.files)))+1, d.Schema)
-	if a.closure = r.closure(ctx, s, v); len(a.closure.refs) > 0 {
-		v.Refs = a.closure.refs
-	}
+	a.closure = r.closure(ctx, s, v)
+	a.closure.fill(v)
 	return a.closure
 }
 

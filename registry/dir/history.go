@@ -267,6 +267,7 @@ func (r *Registry) at(key snapshot) *Registry {
 		}
 		if err == nil {
 			then.blobs = r.blobs
+			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
 		}
 		h.earlier[key] = then
 	}

@@ -25,6 +25,9 @@ type Layout struct {
 	// ImportRoots are further folders from which Protobuf imports count, and into
 	// which any schema may refer.
 	ImportRoots []string
+	// External lists the origins of references that lie outside the repository: the leading
+	// elements of import paths, type names and URLs. See evctl.Schema.Opaque.
+	External []string
 	// Settings is the folder that holds SUBJECT/subject.yaml for the subjects of Patterns.
 	Settings string
 	// Tags is a glob of git tags. If it is set, only the commits that they name are published.

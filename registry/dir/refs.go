@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -34,9 +35,7 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 		if commit := commits[v]; commit != "" && (i < len(s.versions)-1 || r.byTag()) && c.leadsOut() {
 			c = r.closureAt(ctx, commit, s, v)
 		}
-		if len(c.refs) > 0 {
-			v.Refs = c.refs
-		}
+		c.fill(v)
 		s.closures[v] = c
 	}
 }
@@ -45,23 +44,40 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 type closure struct {
 	schema    *evctl.Schema
 	refs      map[string]*evctl.Schema
+	opaque    []string
 	consulted map[string]bool // files that decide what a reference means; they need not exist
 	findings  []evctl.Finding
 	missing   []evctl.Finding // imports that were not found, which may only supply options
 	unpinned  []evctl.Finding
 }
 
-func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *closure {
-	scope := resolve.Scope{Pins: s.pins}
+// fill gives a schema its references.
+func (c *closure) fill(v *evctl.Schema) {
+	v.Refs, v.Opaque = nil, c.opaque
+	if len(c.refs) > 0 {
+		v.Refs = c.refs
+	}
+}
+
+func (s *subject) scope(admits func(resolve.External) bool) resolve.Scope {
+	scope := resolve.Scope{Pins: s.pins, Admits: admits}
 	if s.pattern != nil {
 		scope.Pattern = &resolve.Pattern{Root: s.pattern.Root, Base: s.pattern.base()}
 	}
+	return scope
+}
+
+func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *closure {
+	scope := s.scope(func(e resolve.External) bool { return r.admits(ctx, s, e) })
 	result := r.resolver.Resolve(ctx, v, scope)
-	c := &closure{schema: v, refs: result.Refs, consulted: result.Consulted}
+	c := &closure{schema: v, refs: result.Refs, opaque: result.Opaque, consulted: result.Consulted}
 	if result.Full {
 		c.findings = append(c.findings, rules.RefUnresolved.At(evctl.Position{File: v.File}, "refers to more documents than the limit of %d", resolve.MaxRefs))
 	}
 	for _, p := range result.Problems {
+		if name, _, _ := strings.Cut(p.Name, "#"); p.Origin != "" && r.baseSupplies(v.Format, name) {
+			p.Origin = "" // no entry helps
+		}
 		c.addProblem(p)
 	}
 	for _, u := range result.Unpinned {
@@ -70,7 +86,9 @@ func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *cl
 	return c
 }
 
-func (c *closure) leadsOut() bool { return len(c.refs)+len(c.findings)+len(c.missing) > 0 }
+func (c *closure) leadsOut() bool {
+	return len(c.refs)+len(c.opaque)+len(c.findings)+len(c.missing) > 0
+}
 
 func (c *closure) addProblem(p resolve.Problem) {
 	rule, reason, remedy := rules.RefUnresolved, p.Cause.Error(), "add the missing file to the repository, or correct the reference"
@@ -81,11 +99,15 @@ func (c *closure) addProblem(p resolve.Problem) {
 		reason = "no such file"
 	case errors.Is(p.Cause, resolve.ErrAmbiguous):
 		remedy = "remove or rename one of the two"
+	case errors.Is(p.Cause, resolve.ErrNoImport):
+		remedy = "add the file to the repository (for a buf dependency: buf export), and list its root under import-roots in evctl.yaml if it is not found"
+	}
+	if p.Origin != "" {
+		remedy = fmt.Sprintf("correct the reference, or add the missing file; if it belongs to a dependency, add %q to external in evctl.yaml", p.Origin)
 	}
 	f := rule.At(c.schema.Locate(p.Position), "%q: %s", p.Name, reason)
 	f.Path, f.Key, f.Remedy = p.Pointer, p.Name, remedy
 	if errors.Is(p.Cause, resolve.ErrNoImport) {
-		f.Remedy = "add the file to the repository (for a buf dependency: buf export), and list its root under import-roots in evctl.yaml if it is not found"
 		c.missing = append(c.missing, f)
 		return
 	}

@@ -72,6 +72,7 @@ type subject struct {
 	revisions []State                    // of a file edited in place, oldest first, unresolved; or of each released version file
 	states    []State                    // made when needed
 	closures  map[*evctl.Schema]*closure // of versions; nil until they are resolved
+	externals []resolve.External         // made when needed
 	findings  []evctl.Finding
 	err       error
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/resolve/parsers"
 )
@@ -17,8 +18,8 @@ func (r *Registry) document(file string) *resolve.Document { return r.resolver.D
 
 func (r *Registry) newResolver() *resolve.Resolver {
 	return resolve.New(resolve.Config{
-		Files: r.fsys, Catalog: resolverView{r}, Parsers: parsers.All{},
-		Registry: r.layout.Name, Dir: r.layout.Dir, ImportRoots: r.layout.ImportRoots,
+		Files: r.fsys, Catalog: resolverView{r}, Parsers: parsers.All{Compiler: new(protobuf.Compiler)},
+		Registry: r.layout.Name, Dir: r.layout.Dir, ImportRoots: r.layout.ImportRoots, External: r.layout.External,
 	})
 }
 

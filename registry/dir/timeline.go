@@ -160,12 +160,9 @@ func (r *Registry) hadFile(commit, file string) bool {
 
 // resolveAt resolves a schema among the files of a commit, and adds its references.
 func (t *timeline) resolveAt(ctx context.Context, commit string, schema evctl.Schema) *evctl.Schema {
-	schema.Refs = t.registry.closureAt(ctx, commit, t.subject, &schema).refs
+	t.registry.closureAt(ctx, commit, t.subject, &schema).fill(&schema)
 	for _, ref := range schema.Refs {
 		t.addReference(ref.File)
-	}
-	if len(schema.Refs) == 0 {
-		schema.Refs = nil
 	}
 	return &schema
 }

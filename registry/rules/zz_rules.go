@@ -11,6 +11,8 @@ import (
 var (
 	//go:embed testdata/content-type-changed.txtar
 	exampleContentTypeChanged string
+	//go:embed testdata/dependency-changed.txtar
+	exampleDependencyChanged string
 	//go:embed testdata/drift.txtar
 	exampleDrift string
 	//go:embed testdata/illegal-name.txtar
@@ -63,6 +65,7 @@ var (
 func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(ContentTypeChanged, exampleContentTypeChanged),
+		with(DependencyChanged, exampleDependencyChanged),
 		with(Drift, exampleDrift),
 		with(IllegalName, exampleIllegalName),
 		with(InvalidBufFile, exampleInvalidBufFile),

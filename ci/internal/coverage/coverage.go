@@ -39,6 +39,8 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 	}
 	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files), ancestor: discover.NewFinder(in.Change.Ancestor.Files)}
 	c.classifyFiles(ctx)
+	c.noteOpaque(ctx)
+	out.Findings = append(out.Findings, c.changedPins()...)
 
 	excluded := func(g check.Gap) bool {
 		return g.Family == "compat" && g.At.File == "" && in.Registries.Layout.Excludes(g.File)

@@ -1,10 +1,7 @@
 package coverage
 
 import (
-	"context"
-	"fmt"
 	"io/fs"
-	"os"
 	"strings"
 
 	"github.com/evctl/evctl/ci/internal/check"
@@ -27,34 +24,6 @@ func (c *classifier) classifyLink(link string) (g check.Gap, isGap bool) {
 			isSubject := claimed && !discover.IsDocumentation(file)
 			isSchema := c.inScope(link) && discover.SchemaEnding(alias) != ""
 			isGap = isGap || isSubject || isSchema
-		}
-		return nil
-	})
-	return g, isGap
-}
-
-// classifySubmodule finds a moved submodule that holds a schema, or may hold one
-// because it is not checked out.
-func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g check.Gap, isGap bool) {
-	if _, err := fs.Lstat(c.Change.Head.Files, folder); err != nil && !c.Change.Staged {
-		return g, false // removed
-	}
-	files := os.DirFS(c.Policy.Config.Root) // neither commits nor the index list its files
-	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
-		return check.Gap{Family: "compat", Cause: "the submodule moved and is not checked out, so it may hold changed schemas", Remedy: "run git submodule update --init"}, c.inScope(folder)
-	}
-	g = check.Gap{Family: "compat", Remedy: "run evctl check in the submodule's own repository"}
-	_ = fs.WalkDir(files, folder, func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || discover.IsDocumentation(file) {
-			return nil
-		}
-		_, claimed := c.Registries.Head.SubjectOf(file)
-		searched := c.inScope(file) && discover.ForeignFolder(file) == ""
-		used := claimed || c.isReferenced(ctx, file)
-		if used || searched && discover.IsCandidate(files, file) {
-			g.Cause = fmt.Sprintf("the submodule moved, and its schemas, such as %s, are not compared", file)
-			isGap = true
-			return fs.SkipAll
 		}
 		return nil
 	})

@@ -118,6 +118,7 @@ func (p *Policy) withPlaces(c *change.Change, cfg config.Config) *config.Config 
 	cfg.Exclude = p.harmlessExcludes(c, &cfg)
 	cfg.Schemas = change.Union(p.renamedPlaces(c), change.Union(cfg.Schemas, own.Schemas))
 	cfg.ImportRoots = change.Union(cfg.ImportRoots, own.ImportRoots)
+	cfg.External = change.Union(cfg.External, own.External)
 	cfg.Envelope.Events = change.Union(cfg.Envelope.Events, own.Envelope.Events)
 	cfg.Contracts = change.Union(cfg.Contracts, own.Contracts)
 	cfg.Consumers = change.Union(cfg.Consumers, slices.DeleteFunc(slices.Clone(own.Consumers), func(place string) bool { return change.Exists(c.Base.Files, place) }))

@@ -37,6 +37,7 @@ func configDirections() map[string]direction {
 		"registry.name": bySubject, "registry.dir": bySubject, "exclude": bySubject,
 		"schemas":        typed(layoutsDirection),
 		"import-roots":   dropped(func(c *change.Change, root string, _ []string) bool { return change.Exists(c.Head.Files, root) }),
+		"external":       neutral, // what the base branch resolves never becomes opaque
 		"published.tags": typed(tagsDirection),
 
 		"registry.url": changedOnceSet, "registry.glue.registry": changedOnceSet, "registry.glue.region": changedOnceSet,

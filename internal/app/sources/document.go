@@ -58,6 +58,7 @@ func (at place) document(ctx context.Context) (*Document, error) {
 	if at.config != nil {
 		layout.ImportRoots = at.config.ImportRoots
 		layout.AllMessages = Layout(at.config).AllMessages
+		layout.External = at.config.External
 	}
 	registry, err := dir.Open(at.files, layout)
 	if err == nil {

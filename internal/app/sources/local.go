@@ -83,7 +83,7 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 
 // Layout returns the schema locations that the configuration lists.
 func Layout(cfg *config.Config) dir.Layout {
-	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, Tags: cfg.Published.Tags}
+	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
 	if fs.ValidPath(cfg.SubjectsDir()) { // the configuration may lie outside the repository
 		l.Settings = cfg.SubjectsDir()
 	}

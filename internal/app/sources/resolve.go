@@ -138,7 +138,7 @@ func readInRepository(ctx context.Context, cfg *config.Config, files fs.FS, file
 	if err != nil {
 		return nil, err
 	}
-	return readStandalone(ctx, files, dir.Layout{ImportRoots: cfg.ImportRoots}, file, name)
+	return readStandalone(ctx, files, dir.Layout{ImportRoots: cfg.ImportRoots, External: cfg.External}, file, name)
 }
 
 // readStandalone loads a file outside any registry, with the files that it refers to.

@@ -23,5 +23,8 @@ func appendSchema(parts [][]byte, s *evctl.Schema) [][]byte {
 		parts = append(parts, []byte("ref"), []byte(name))
 		parts = appendSchema(parts, s.Refs[name])
 	}
+	for _, name := range s.Opaque {
+		parts = append(parts, []byte("opaque"), []byte(name))
+	}
 	return append(parts, []byte("end"))
 }

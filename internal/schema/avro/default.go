@@ -90,6 +90,9 @@ func (c *matcher) complex(t *Type, n *jsondoc.Node) bool {
 		}
 		return n.Kind == jsondoc.Object && c.all(t.Items, values)
 	}
+	if t.Opaque { // a record, an enum or a fixed
+		return n.Kind == jsondoc.Object || n.Kind == jsondoc.String
+	}
 	return n.Kind == jsondoc.Object && c.record(t, n)
 }
 

@@ -16,7 +16,7 @@ const MaxFixed = 1 << 30
 // looked up in the documents of s.Refs, whatever these are called; only documents that are
 // needed are read. An error is a *jsondoc.Error or an *Error.
 func Parse(s *evctl.Schema) (*Schema, error) {
-	p := &parser{schema: &Schema{}, types: map[string]*Type{}, predeclared: map[*jsondoc.Node]*Type{}, refs: newRefs(s.Refs)}
+	p := &parser{schema: &Schema{}, types: map[string]*Type{}, predeclared: map[*jsondoc.Node]*Type{}, refs: newRefs(s.Refs), opaque: s.Opaque}
 	doc, err := jsondoc.Parse(s.File, s.Text)
 	if err != nil {
 		return nil, err
@@ -38,6 +38,7 @@ type parser struct {
 	schema *Schema
 	types  map[string]*Type // by full name
 	refs   *refs
+	opaque []string
 	fields []fieldDefault // to be checked when all names are known
 
 	predeclared map[*jsondoc.Node]*Type // top-level types of protocols, by declaration

@@ -45,6 +45,10 @@ func (p *parser) lookup(n *jsondoc.Node, a at) (*Type, error) {
 	if t := p.types[name]; t != nil {
 		return t, nil
 	}
+	if slices.Contains(p.opaque, name) {
+		p.types[name] = &Type{Kind: Record, Name: name, Opaque: true, Place: a.place(n)}
+		return p.types[name], nil
+	}
 	unresolved := a.errorf(n, "nothing declares the type %q", name)
 	unresolved.Unresolved = name
 	return nil, unresolved

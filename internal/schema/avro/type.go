@@ -53,6 +53,8 @@ type Type struct {
 	// ConnectName is the connect.name of a primitive type, by which Kafka Connect
 	// and Debezium state its meaning.
 	ConnectName string
+	// Opaque marks a record without fields that stands for one of evctl.Schema.Opaque.
+	Opaque bool
 
 	Fields     []*Field // of a record, in order
 	fields     map[string]*Field
@@ -110,6 +112,9 @@ func (t *Type) Namespace() string { return t.Name[:max(strings.LastIndexByte(t.N
 func (t *Type) String() string {
 	if t.Name == "" {
 		return t.Kind.String()
+	}
+	if t.Opaque {
+		return t.Name
 	}
 	return t.Kind.String() + " " + t.Name
 }

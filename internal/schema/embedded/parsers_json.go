@@ -4,6 +4,7 @@ package embedded
 
 import (
 	"bytes"
+	"context"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/resolve"
@@ -15,6 +16,10 @@ type linkedParsers struct{}
 
 func (linkedParsers) UnknownAvroType(*evctl.Schema) (resolve.Reference, bool) {
 	return resolve.Reference{}, false
+}
+
+func (linkedParsers) UnknownProtoTypes(context.Context, *evctl.Schema) []resolve.UnknownType {
+	return nil
 }
 
 func (linkedParsers) DeclaredAvroTypes(*evctl.Schema) []string { return nil }

@@ -199,6 +199,9 @@ func (r *reader) message(n *node, key string, channel Topic) *use {
 	} else if m != n {
 		key = m.key
 	}
+	if gap.isExternal() {
+		m, gap = objectWith("payload", gap.asSchema()), nil
+	}
 	field, broken := r.withTraits(m)
 	if name := field("name").scalar(); name != "" {
 		u.declared = legal(name)
@@ -245,8 +248,13 @@ func (r *reader) withTraits(m *node) (field func(name string) *node, gap *Gap) {
 	var layers []*node
 	traits, gap := r.resolve(m.get("traits"))
 	if traits.is(jsondoc.Array) {
+		external := 0
 		for _, item := range traits.children {
 			trait, broken := r.resolve(item)
+			if broken.isExternal() {
+				external++
+				trait, broken = broken.asTrait(external), nil
+			}
 			if layers = append(layers, trait); broken != nil {
 				gap = joined(gap, broken)
 			}

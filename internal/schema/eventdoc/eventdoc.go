@@ -92,6 +92,8 @@ type Gap struct {
 	Received      bool              // the part can be read, but the application does not send it
 	Hides         bool              // the part may send messages whose names or topics are not known
 	Content       [sha256.Size]byte // changes with the part, as far as it was read
+
+	url *node // the value of a $ref, if the cause is that it leads outside the repository
 }
 
 // Read returns the document in a file, or nil if the file is well formed and of another

@@ -54,7 +54,11 @@ func (r *reader) target(ref *node, hops *int) (*node, *Gap) {
 		file := s.beside(u.Path)
 		if u.IsAbs() || u.Host != "" {
 			if file = r.locate(address); file == "" {
-				return nil, ref.gap("copy the file into the repository, and refer to it by its path", "%q is a URL, and evctl fetches nothing", ref.text)
+				gap := ref.gap("copy the file into the repository, and refer to it by its path", "%q is a URL, and evctl fetches nothing", ref.text)
+				if u.Scheme != "file" {
+					gap.url = ref
+				}
+				return nil, gap
 			}
 		}
 		if !fs.ValidPath(file) {

@@ -49,12 +49,15 @@ func (r *reader) schema(n, format *node, message evctl.Position) (*evctl.Schema,
 	if wrapper, _ := r.resolve(n); wrapper.get("schema") != nil && (wrapper.get("schemaFormat") != nil || len(wrapper.children) == 1) {
 		n, format = wrapper.get("schema"), cmp.Or(wrapper.get("schemaFormat"), format)
 	}
-	target, _ := r.resolve(n)
+	target, gap := r.resolve(n)
 	kind := evctl.JSON
 	if format.isSet() {
 		kind, x.nullable = formatOf(format.text)
 	} else if target != nil && target.source.format != "" {
 		kind = target.source.format
+	}
+	if gap.isExternal() && kind == evctl.Protobuf { // which cannot name a URL
+		kind = evctl.JSON
 	}
 	switch kind {
 	case evctl.JSON:
@@ -131,6 +134,9 @@ func (x *extraction) resolved(n *node) *node {
 // inlined copies a schema in Avro or another format, with each reference replaced by its
 // target. Avro declares a named type once, so later references become the name.
 func (x *extraction) inlined(n *node, depth int) *node {
+	if _, gap := x.resolve(n); gap.isExternal() {
+		return gap.asName()
+	}
 	target := x.resolved(n)
 	if name := x.copied[target]; name != "" {
 		return &node{kind: jsondoc.String, text: name, at: n.at}
@@ -255,6 +261,9 @@ func (x *extraction) reference(n *node) *node {
 	}
 	if gap == nil && target.source.format != "" && target.source.format != evctl.JSON {
 		gap = ref.gap("use one format for the whole payload", "a JSON Schema refers to %s", target.source.name)
+	}
+	if gap.isExternal() && gap.url.text == ref.text { // not a pointer that leads through a URL
+		return gap.asName()
 	}
 	if gap != nil {
 		x.fail(gap)

@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -19,10 +20,11 @@ type loader struct {
 	units    map[string]*unit // by import path
 	path     []string         // from the root to the file that is being loaded
 	bytes    int
+	stubs    map[string]*evctl.Schema // see stubsFor
 }
 
 func newLoader(c *Compiler, s *evctl.Schema, imports role) *loader {
-	l := &loader{compiler: c, schema: s, imports: imports, root: s.File, units: map[string]*unit{}}
+	l := &loader{compiler: c, schema: s, imports: imports, root: s.File, units: map[string]*unit{}, stubs: stubsFor(s.Opaque)}
 	if _, taken := s.Refs[l.root]; taken || l.root == "" {
 		l.root += "#schema" // no import path of ours
 	}
@@ -45,20 +47,26 @@ func (l *loader) load(ctx context.Context, name string, as role) (*unit, error) 
 	own, paths := l.compiler.scan(text)
 	job := job{name: name, role: as, compiler: l.compiler}
 	if as == proposed && needsConfluentOptions(l.schema, paths) {
-		job.implied, paths = confluentOptions, append(slices.Clip(paths), confluentOptions)
+		job.implied, paths = []string{confluentOptions}, append(slices.Clip(paths), confluentOptions)
 	}
-	key := own.appendTo(appendText(make([]byte, 0, 1024), name))
 	for _, path := range paths {
 		dep, err := l.dependency(ctx, path)
 		if err != nil {
 			return nil, err
 		}
 		job.imports = append(job.imports, dep)
+	}
+	if err := l.addStubs(ctx, &job); err != nil {
+		return nil, err
+	}
+	key := own.appendTo(appendText(make([]byte, 0, 1024), name))
+	key = appendText(key, strings.Join(job.opaque, "\n"))
+	for _, dep := range job.imports {
 		var d digest
 		if dep.unit != nil {
 			d = dep.unit.digest
 		}
-		key = d.appendTo(appendText(appendText(key, path), dep.refusal))
+		key = d.appendTo(appendText(appendText(key, dep.path), dep.refusal))
 	}
 	u := l.compiler.unit(l.compiler.digest(key), as)
 	u.done.Do(func() {
@@ -103,7 +111,7 @@ func (l *loader) source(name string) *evctl.Schema {
 	if name == l.root {
 		return l.schema
 	}
-	if s := l.schema.Refs[name]; s != nil {
+	if s := cmp.Or(l.schema.Refs[name], l.stubs[name]); s != nil {
 		return s
 	}
 	return bundled(name)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/walk"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
@@ -85,18 +84,25 @@ func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) map[pro
 }
 
 // blameImports replaces the problems of linking with one for each missing import
-// that may declare an unknown type. Other problems may only follow from those.
-func (p *problems) blameImports(tree *ast.FileNode, missing []missingImport, droppedOptions []string) {
+// that may declare an unknown type. Other problems may only follow from those. An opaque
+// import is not to blame: the type's name is probably misspelt.
+func (u *unit) blameImports(j job, file *descriptorpb.FileDescriptorProto, p *problems) {
 	all, blamed := p.list, map[string]bool{}
-	for _, problem := range all {
+	for i, problem := range all {
 		name, unknown := unknownType(problem.Message)
 		if !unknown {
 			continue
 		}
-		for _, m := range likeliestImports(missing, name, droppedOptions) {
-			if !blamed[m.path] {
+		t := u.describeUnknown(name, file)
+		u.unknown = append(u.unknown, t)
+		for _, m := range u.missing {
+			switch {
+			case blamed[m.path] || !slices.Contains(t.Imports, m.path):
+			case slices.Contains(j.opaque, m.path):
+				all[i].Message = fmt.Sprintf("%s; if a dependency declares the type, add %q to external in evctl.yaml", problem.Message, t.Name)
+			default:
 				blamed[m.path] = true
-				p.atImport(tree, m.via, Problem{Import: m.path, Message: fmt.Sprintf(
+				p.atImport(j.tree.file, m.via, Problem{Import: m.path, Message: fmt.Sprintf(
 					"import %q is neither in the registry nor one of the bundled files (google/protobuf, google/type, confluent), and type %s is unknown without it", m.path, name)})
 			}
 		}

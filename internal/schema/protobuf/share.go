@@ -14,7 +14,7 @@ import (
 // A shared link still points to the imports that it was made with. So a file has no key if
 // the linker looks through the file at its imports, or into an imported message.
 func (j job) linkKey() (_ digest, ok bool) {
-	if j.role != published || j.tree.words["public"] || j.tree.words["extend"] {
+	if j.role != published || j.opaque != nil || j.tree.words["public"] || j.tree.words["extend"] {
 		return digest{}, false
 	}
 	key := j.tree.key.appendTo(make([]byte, 0, 1024))

@@ -33,6 +33,7 @@ type unit struct {
 	shared   bool     // linked and tree are another unit's
 	imports  []*unit
 	missing  []missingImport // that the file could take names from
+	unknown  []UnknownType
 	linked   linker.File
 	tree     linker.Result               // linked, with positions; nil for standard files
 	file     protoreflect.FileDescriptor // linked, with tables for look-ups; nil if there are problems
@@ -47,7 +48,8 @@ type job struct {
 	tree     *tree
 	role     role
 	imports  []dependency
-	implied  string // one of imports that the text does not name
+	implied  []string // those of imports that the text does not name
+	opaque   []string // the schema's, if the file can use them
 	compiler *Compiler
 }
 
@@ -95,8 +97,9 @@ func (u *unit) link(j job, found *problems) error {
 		return err
 	}
 	file := parsed.FileDescriptorProto()
-	if j.implied != "" {
-		file.Dependency = append(file.Dependency, j.implied)
+	file.Dependency = append(file.Dependency, j.implied...)
+	if j.opaque != nil {
+		dropEnumOptions(file, j.opaque)
 	}
 	u.removeMissingImports(file, j.imports)
 	u.dropped = dropUnknownOptions(file, sync.OnceValue(func() map[protoreflect.FullName]bool {
@@ -115,7 +118,7 @@ func (u *unit) link(j job, found *problems) error {
 	}
 	symbols := &linker.Symbols{}
 	if u.tree, err = linker.Link(parsed, files, symbols, handler); err != nil {
-		found.blameImports(j.tree.file, u.missing, u.dropped)
+		u.blameImports(j, file, found)
 		return err
 	}
 	u.linked = u.tree

@@ -16,6 +16,7 @@ import (
 func (c *closure) avro() {
 	schema := *c.schema
 	schema.Refs = c.Refs
+	schema.Opaque = nil
 	schema.Text, _ = jsondoc.KeepLast(schema.Text) // see parsePublished
 	for {
 		unknown, found := c.resolver.Parsers.UnknownAvroType(&schema)
@@ -23,7 +24,13 @@ func (c *closure) avro() {
 			return // what else is wrong, the engines say
 		}
 		target, err := c.byName(evctl.Avro, unknown.Name, c.schema, func() evctl.Position { return unknown.Position }, true)
+		var origin string
 		if target == nil && err == nil {
+			var admitted bool
+			if origin, admitted = c.admit(unknown.Name, c.inOwnNamespace(unknown.Name)); admitted {
+				schema.Opaque = c.Opaque
+				continue
+			}
 			err = errors.New("no other schema declares this type")
 		}
 		if err == nil {
@@ -33,9 +40,18 @@ func (c *closure) avro() {
 			err = fmt.Errorf("is not declared by %s alone", target.File)
 		}
 		at := &evctl.Schema{SchemaRef: c.schema.SchemaRef, File: unknown.Position.File}
-		c.unresolved(at, unknown, err)
+		c.unresolved(at, Problem{unknown, err, origin})
 		return
 	}
+}
+
+// inOwnNamespace reports whether the schema declares a type in the namespace of a name.
+func (c *closure) inOwnNamespace(name string) bool {
+	namespace, _ := split(name)
+	return slices.ContainsFunc(c.resolver.Parsers.DeclaredAvroTypes(c.schema), func(declared string) bool {
+		own, _ := split(declared)
+		return own == namespace
+	})
 }
 
 // imported returns the files that the schema and its references import with Avro IDL

@@ -17,6 +17,8 @@ type closure struct {
 	resolver *Resolver
 	scope    Scope
 	schema   *evctl.Schema
+
+	importErrors map[string]error // by path: why a Protobuf import does not resolve
 }
 
 // add keeps a document under its key, without the references of its own: the
@@ -89,9 +91,9 @@ func (c *closure) versionIn(file string) *evctl.Schema {
 
 // unresolved records a reference that leads nowhere, once for each document
 // that holds it: registered ones report their own.
-func (c *closure) unresolved(from *evctl.Schema, ref Reference, cause error) {
+func (c *closure) unresolved(from *evctl.Schema, problem Problem) {
 	c.Partial = true
 	if from.File == c.schema.File || from.Subject == "" {
-		c.Problems = append(c.Problems, Problem{ref, cause})
+		c.Problems = append(c.Problems, problem)
 	}
 }

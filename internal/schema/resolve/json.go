@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"path"
 	"slices"
@@ -36,7 +37,9 @@ func (c *closure) json() {
 		for _, ref := range jsonschema.Refs(doc, from.base) {
 			key, target, err := c.jsonTarget(from.document, ref, func() evctl.Position { return doc.PositionOf(ref.Pointer) })
 			if err != nil {
-				c.unresolved(from.document, Reference{ref.Raw, doc.PositionOf(ref.Pointer), ref.Pointer}, err)
+				if origin, admitted := c.admitURL(ref, err); !admitted {
+					c.unresolved(from.document, Problem{Reference{ref.Raw, doc.PositionOf(ref.Pointer), ref.Pointer}, err, origin})
+				}
 				continue
 			}
 			base := target.BaseURI()
@@ -51,6 +54,17 @@ func (c *closure) json() {
 			}
 		}
 	}
+}
+
+var errUnknownURL = errors.New("no schema in the repository has this $id, and evctl fetches nothing")
+
+// admitURL is admit for a $ref. A relative path looks local even if an $id makes it a URL.
+func (c *closure) admitURL(ref jsonschema.Ref, cause error) (origin string, admitted bool) {
+	isRelative := errors.Is(cause, fs.ErrNotExist) && strings.HasPrefix(ref.URI, "http")
+	if !isRelative && !errors.Is(cause, errUnknownURL) {
+		return "", false
+	}
+	return c.admit(ref.URI, isRelative)
 }
 
 // base returns the address against which the schema's own references resolve: root, its
@@ -117,7 +131,7 @@ func (c *closure) byPath(from *evctl.Schema, raw string) (*evctl.Schema, error) 
 	case u.Scheme == "file":
 		return nil, ErrOutside
 	case u.IsAbs() || u.Host != "":
-		return nil, errors.New("no schema in the repository has this $id, and evctl fetches nothing")
+		return nil, errUnknownURL
 	case strings.HasPrefix(u.Path, "/"):
 		return c.file(strings.TrimPrefix(path.Clean(u.Path), "/"))
 	}

@@ -27,7 +27,8 @@ func (c *closure) protobuf() {
 				continue
 			}
 			if err != nil {
-				c.unresolved(from, Reference{Name: name, Position: importPosition(from, name)}, err)
+				c.importErrors[name] = err
+				c.unresolved(from, Problem{Reference: Reference{Name: name, Position: importPosition(from, name)}, Cause: err})
 				continue
 			}
 			if document, isNew := c.add(name, target); isNew {
@@ -111,6 +112,10 @@ func rootRank(root, file string) int {
 
 // ProtosEndingIn returns the .proto files whose path ends in an import path.
 func (r *Resolver) ProtosEndingIn(name string) []string {
+	return slices.DeleteFunc(slices.Clone(r.protosByBase()[path.Base(name)]), func(file string) bool { return !strings.HasSuffix("/"+file, "/"+name) })
+}
+
+func (r *Resolver) protosByBase() map[string][]string {
 	if r.protos == nil {
 		r.protos = map[string][]string{}
 		WalkFiles(r.Files, ".", func(file string) {
@@ -119,7 +124,7 @@ func (r *Resolver) ProtosEndingIn(name string) []string {
 			}
 		})
 	}
-	return slices.DeleteFunc(slices.Clone(r.protos[path.Base(name)]), func(file string) bool { return !strings.HasSuffix("/"+file, "/"+name) })
+	return r.protos
 }
 
 // importPosition finds an import statement in the text.

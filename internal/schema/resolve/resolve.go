@@ -44,6 +44,7 @@ type Parsers interface {
 	// UnknownAvroType returns the first name that neither the schema nor its Refs declare.
 	UnknownAvroType(*evctl.Schema) (Reference, bool)
 	DeclaredAvroTypes(*evctl.Schema) []string
+	UnknownProtoTypes(context.Context, *evctl.Schema) []UnknownType
 	// Imports returns the paths in the import statements of Protobuf or Avro IDL.
 	Imports(*evctl.Schema) []string
 	// BundlesProto reports whether evctl carries the file of a Protobuf import.
@@ -62,6 +63,7 @@ type Config struct {
 	Registry    string   // the first part of a schema ref
 	Dir         string   // folder of the embedded layout; empty if there is none
 	ImportRoots []string // further folders that references may lead into
+	External    []string // origins of references that lie outside Files
 }
 
 // A Resolver resolves references among the files of one file system. It is not safe for
@@ -70,19 +72,25 @@ type Resolver struct {
 	Config
 	loaded  map[string]*Document
 	indexes map[indexKey]index
-	protos  map[string][]string     // .proto files by base name; made when needed
-	bufs    map[string]discover.Buf // by folder
+	protos  map[string][]string              // .proto files by base name; made when needed
+	bufs    map[string]discover.Buf          // by folder
+	names   map[evctl.Format]map[string]bool // see localNames
 }
 
 // New returns a resolver. It reads files only when a reference needs them.
 func New(config Config) *Resolver {
-	return &Resolver{Config: config, loaded: map[string]*Document{}, indexes: map[indexKey]index{}, bufs: map[string]discover.Buf{}}
+	return &Resolver{
+		Config: config, loaded: map[string]*Document{}, indexes: map[indexKey]index{},
+		bufs: map[string]discover.Buf{}, names: map[evctl.Format]map[string]bool{},
+	}
 }
 
 // A Scope is what a schema's subject says about its references.
 type Scope struct {
 	Pins    Pins
 	Pattern *Pattern // nil in the embedded layout
+	// Admits reports whether a reference may be an opaque type. If it is nil, none may.
+	Admits func(External) bool
 }
 
 // A Pattern describes the configured path that matches a schema's file.
@@ -94,6 +102,7 @@ type Pattern struct {
 // A Result is everything that one schema refers to.
 type Result struct {
 	Refs      map[string]*evctl.Schema // see evctl.Schema.Refs
+	Opaque    []string                 // see evctl.Schema.Opaque
 	Consulted map[string]bool          // files that decide what a reference means; they need not exist
 	Problems  []Problem
 	Unpinned  []Unpinned
@@ -111,7 +120,8 @@ type Reference struct {
 // A Problem is a reference that leads nowhere.
 type Problem struct {
 	Reference
-	Cause error
+	Cause  error
+	Origin string // the entry of Config.External that would make the reference opaque, if any
 }
 
 // Causes of a Problem.
@@ -129,7 +139,7 @@ type Unpinned struct {
 
 // Resolve follows the references of a schema, also through other documents.
 func (r *Resolver) Resolve(ctx context.Context, schema *evctl.Schema, scope Scope) Result {
-	c := &closure{ctx: ctx, resolver: r, scope: scope, schema: schema}
+	c := &closure{ctx: ctx, resolver: r, scope: scope, schema: schema, importErrors: map[string]error{}}
 	c.Refs, c.Consulted = map[string]*evctl.Schema{}, map[string]bool{}
 	switch schema.Format {
 	case evctl.JSON:
@@ -138,6 +148,7 @@ func (r *Resolver) Resolve(ctx context.Context, schema *evctl.Schema, scope Scop
 		c.avro()
 	case evctl.Protobuf:
 		c.protobuf()
+		c.admitProtoTypes()
 	}
 	return c.Result
 }

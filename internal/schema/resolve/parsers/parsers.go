@@ -2,6 +2,7 @@
 package parsers
 
 import (
+	"context"
 	"errors"
 
 	"github.com/evctl/evctl"
@@ -12,7 +13,16 @@ import (
 )
 
 // All implements resolve.Parsers for every format.
-type All struct{}
+type All struct {
+	Compiler *protobuf.Compiler // needed only if a resolve.Scope admits opaque types
+}
+
+func (a All) UnknownProtoTypes(ctx context.Context, s *evctl.Schema) (types []resolve.UnknownType) {
+	for _, t := range a.Compiler.UnknownTypes(ctx, s) {
+		types = append(types, resolve.UnknownType(t))
+	}
+	return types
+}
 
 func (All) UnknownAvroType(s *evctl.Schema) (resolve.Reference, bool) {
 	_, err := avro.Parse(s)

@@ -1,0 +1,99 @@
+package coverage
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
+	"github.com/evctl/evctl/registry/dir"
+	registryrules "github.com/evctl/evctl/registry/rules"
+)
+
+// classifySubmodule finds a moved submodule that a configured path or a reference leads into.
+// Any other gets a note.
+func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g check.Gap, isGap bool) {
+	if _, err := fs.Lstat(c.Change.Head.Files, folder); err != nil && !c.Change.Staged {
+		return g, false // removed
+	}
+	files := os.DirFS(c.Policy.Config.Root) // neither commits nor the index list its files
+	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
+		if way := c.wayInto(ctx, folder); way != "" {
+			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)
+			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init"}, true
+		}
+	} else if c.usesFileIn(ctx, files, folder) {
+		return check.Gap{Family: "compat", Cause: "the submodule moved, and its schemas are not compared", Remedy: "run evctl check in the submodule's own repository"}, true
+	}
+	if c.inScope(folder) {
+		c.out.Notef("the submodule %s moved and is not checked: no configured path or reference leads into it", folder)
+	}
+	return g, false
+}
+
+// usesFileIn reports whether a checked-out submodule holds a subject, or a file that a subject refers to.
+func (c *classifier) usesFileIn(ctx context.Context, files fs.FS, folder string) bool {
+	var held []string
+	resolve.WalkFiles(files, folder, func(file string) {
+		if !discover.IsDocumentation(file) {
+			held = append(held, file)
+		}
+	})
+	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
+	if err != nil {
+		return true
+	}
+	dependents, err := workTree.Dependents(ctx, held...)
+	return err != nil || len(dependents) > 0 || slices.ContainsFunc(held, func(file string) bool {
+		_, claimed := workTree.SubjectOf(file)
+		return claimed
+	})
+}
+
+// wayInto names a path or a reference that may lead into a submodule whose files are unknown, or returns "".
+func (c *classifier) wayInto(ctx context.Context, folder string) string {
+	layout := c.Registries.Layout
+	places := slices.Clone(layout.ImportRoots)
+	if layout.Dir != "" {
+		places = append(places, path.Join(layout.Dir, layout.Name))
+	}
+	for _, p := range layout.Patterns {
+		places = append(places, p.Path)
+	}
+	for _, place := range places {
+		fixed, _, recurses := strings.Cut(place, "**")
+		if strings.HasPrefix(place+"/", folder+"/") || recurses && fixed != "" && strings.HasPrefix(folder, fixed) {
+			return fmt.Sprintf("the path %q", place)
+		}
+	}
+	current, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), layout) // in which only listed origins are opaque
+	if err != nil {
+		return "a reference"
+	}
+	findings, _ := current.Findings(ctx) // only a history can fail
+	for _, f := range findings {
+		if f.Rule == registryrules.RefUnresolved.ID && !strings.Contains(f.Key, "://") {
+			return fmt.Sprintf("the unresolved reference %q", f.Key)
+		}
+	}
+	for _, f := range current.Unchecked(nil, nil) {
+		document, _, _ := strings.Cut(f.Key, "#")
+		if bytes.Contains(discover.Read(c.Change.Head.Files, f.Position.File), []byte(path.Base(folder)+"/")) {
+			return "a reference in " + document
+		}
+	}
+	for _, origin := range layout.External {
+		if strings.HasPrefix(origin+"/", folder+"/") {
+			return fmt.Sprintf("the imports from %q", origin)
+		}
+	}
+	return ""
+}

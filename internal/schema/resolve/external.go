@@ -1,0 +1,133 @@
+package resolve
+
+import (
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/text/suggest"
+)
+
+// An External is an import, a named type or a URL that no file of the repository supplies.
+type External struct {
+	Format evctl.Format
+	Name   string
+	Origin string // an entry of Config.External that would cover the name
+	Listed bool   // Config.External covers the name
+}
+
+// maxTypo is the number of edits within which a name counts as a misspelling of a local one.
+const maxTypo = 2
+
+// admit makes an unresolved name opaque if the scope allows that. A name that looks local is
+// probably a typo, so only an entry with the whole name covers it. origin is the entry that
+// the configuration lacks, or "" if none would help.
+func (c *closure) admit(name string, looksLocal bool) (origin string, admitted bool) {
+	r, format := c.resolver, c.schema.Format
+	if c.scope.Admits == nil || len(c.Opaque) >= MaxRefs {
+		return "", false
+	}
+	local := r.localNames(format)
+	if local[name] {
+		return "", false
+	}
+	e := External{Format: format, Name: name, Origin: originOf(name, local)}
+	e.Listed = slices.ContainsFunc(r.External, func(entry string) bool { return covers(entry, name) })
+	if !slices.Contains(r.External, name) && (looksLocal || resembles(name, local)) {
+		return name, false
+	}
+	if !c.scope.Admits(e) {
+		return e.Origin, false
+	}
+	c.addOpaque(name)
+	return "", true
+}
+
+func (c *closure) addOpaque(name string) {
+	if at, found := slices.BinarySearch(c.Opaque, name); !found {
+		c.Opaque = slices.Insert(c.Opaque, at, name)
+	}
+}
+
+// Supplies reports whether any file has an import path, or declares an Avro name or an $id.
+func (r *Resolver) Supplies(format evctl.Format, name string) bool {
+	return r.localNames(format)[name]
+}
+
+// localNames returns every name by which a reference could mean a file of the repository.
+func (r *Resolver) localNames(format evctl.Format) map[string]bool {
+	if r.names[format] != nil {
+		return r.names[format]
+	}
+	names := map[string]bool{}
+	r.names[format] = names
+	if format == evctl.Protobuf {
+		for _, file := range slices.Concat(slices.Collect(maps.Values(r.protosByBase()))...) {
+			for suffix, more := file, true; more; _, suffix, more = strings.Cut(suffix, "/") {
+				names[suffix] = true
+			}
+		}
+		return names
+	}
+	for _, key := range []indexKey{{format, "", format}, {format, "", evctl.JSON}, {format, ".", format}} {
+		for name := range r.indexed(key) {
+			names[name] = true
+		}
+	}
+	return names
+}
+
+// separator returns what divides the elements of a path, a URN or a type name.
+func separator(name string) string {
+	switch {
+	case strings.Contains(name, "/") || IsProto(name):
+		return "/"
+	case strings.Contains(name, ":"):
+		return ":"
+	}
+	return "."
+}
+
+// split returns the folder or namespace of a name, and its last element.
+func split(name string) (parent, last string) {
+	at := strings.LastIndex(name, separator(name))
+	return name[:max(at, 0)], name[at+1:]
+}
+
+// covers reports whether a name starts with the whole elements of an entry.
+func covers(entry, name string) bool {
+	end := separator(name)
+	return strings.HasPrefix(name+end, strings.TrimSuffix(entry, end)+end)
+}
+
+// resembles reports whether a name is unqualified, has the parent of a local name, or
+// misspells that parent.
+func resembles(name string, local map[string]bool) bool {
+	parent, last := split(name)
+	for other := range local {
+		otherParent, otherLast := split(other)
+		misspelt := last == otherLast && suggest.Distance(parent, otherParent) <= maxTypo
+		if parent == otherParent || misspelt {
+			return true
+		}
+	}
+	return parent == ""
+}
+
+// originOf returns the host of a URL unless local schemas use that host, and otherwise the name's parent.
+func originOf(name string, local map[string]bool) string {
+	parent, _ := split(name)
+	address, err := url.Parse(name)
+	if err != nil || address.Host == "" {
+		return parent
+	}
+	host := (&url.URL{Scheme: address.Scheme, User: address.User, Host: address.Host}).String()
+	for other := range local {
+		if covers(host, other) {
+			return parent
+		}
+	}
+	return host
+}

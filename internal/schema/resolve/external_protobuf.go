@@ -1,0 +1,57 @@
+package resolve
+
+import (
+	"errors"
+	"path"
+	"slices"
+)
+
+// An UnknownType is a Protobuf type that a missing import may declare.
+type UnknownType struct {
+	Name    string   // as written, without a leading dot
+	Imports []string // the likeliest of the missing imports
+	Fits    bool     // their paths spell the type's package or name
+	IsLocal bool     // the name starts with a package or a message that the file knows
+}
+
+// admitProtoTypes makes the types of external imports opaque. The compiler reports a file
+// only after its imports compile, so this takes several rounds.
+func (c *closure) admitProtoTypes() {
+	if !c.Partial || c.scope.Admits == nil {
+		return
+	}
+	schema := *c.schema
+	schema.Refs = c.Refs
+	for {
+		schema.Opaque = slices.Clone(c.Opaque)
+		for _, t := range c.resolver.Parsers.UnknownProtoTypes(c.ctx, &schema) {
+			for _, file := range t.Imports {
+				c.admitProtoType(t, file)
+			}
+		}
+		if len(c.Opaque) == len(schema.Opaque) {
+			return
+		}
+	}
+}
+
+// admitProtoType judges a type by its import. If the import's path says nothing about the
+// type, the type is judged by its own name.
+func (c *closure) admitProtoType(t UnknownType, file string) {
+	if !errors.Is(c.importErrors[file], ErrNoImport) {
+		return
+	}
+	isBuiltIn := path.Dir(file) == "google/protobuf"
+	origin, admitted := c.admit(file, isBuiltIn)
+	if admitted && !t.Fits {
+		_, admitted = c.admit(t.Name, t.IsLocal)
+	}
+	if admitted {
+		c.addOpaque(t.Name)
+	}
+	for i, p := range c.Problems {
+		if p.Name == file {
+			c.Problems[i].Origin = origin
+		}
+	}
+}
