@@ -334,7 +334,7 @@ func TestInWorktreesAndSubmodules(t *testing.T) {
 	if out := inner.must(); code(out, nil) != ExitFindings || out.Findings[0].Position.File != v3 {
 		t.Errorf("in a submodule: %v", out.Findings)
 	}
-	if out := outer.must(); !slices.Equal(names(out), []string{"registry/not-checked"}) {
+	if out := outer.must(); len(out.Findings) > 0 {
 		t.Errorf("around a submodule: %v", out.Findings)
 	}
 }

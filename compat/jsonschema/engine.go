@@ -50,6 +50,16 @@ const maxTime = 10 * time.Second
 // ended; a text that is no schema is a finding, and so is one that takes more
 // than ten seconds.
 func (e *Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
+	j, err := e.compare(ctx, old, new, dirs, sem)
+	if err == nil && len(new.Opaque) > 0 && slices.ContainsFunc(j.Findings, isDoubt) {
+		if rest, ok := e.compareAroundOpaque(ctx, old, new, dirs, sem); ok {
+			return rest, nil
+		}
+	}
+	return j, err
+}
+
+func (e *Engine) compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl.Direction, sem evctl.Semantics) (evctl.Judgement, error) {
 	cache := e.borrow(old, new)
 	defer e.giveBack(cache)
 	bounded, cancel := context.WithTimeout(ctx, maxTime)

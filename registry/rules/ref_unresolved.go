@@ -11,5 +11,6 @@ var RefUnresolved = evctl.Rule{
 A reference can name a version (` + "`" + `events/money@2` + "`" + `), a path, or the ` + "`" + `$id` + "`" + ` or Avro name of
 a schema in the repository. evctl never fetches a schema, so a reference means the same
 offline and in the future. Add the missing file, or correct the reference. A Protobuf
-import that only supplies options may be missing.`,
+import that only supplies options may be missing. If the target belongs to a dependency,
+list its origin under external in evctl.yaml: it is then compared by name only.`,
 }

@@ -116,3 +116,14 @@ func TestTheNextPushFinishes(t *testing.T) {
 		})
 	}
 }
+
+func TestPushSkipsASubjectWithAnOpaqueType(t *testing.T) {
+	t.Parallel()
+	w := newWorkspace(t, "")
+	w.write("schemas/events/a/1.avsc", avroRecord("A", "m:dep.Money"))
+	w.write("schemas/events/b/1.avsc", avroRecord("B"))
+	w.write("evctl.yaml", w.read("evctl.yaml")+"external: [dep]\n")
+	w.commit()
+	w.run(0, "evctl registry push", `skipped a: the schema needs dep.Money`)
+	w.registered("b-value", 1)
+}

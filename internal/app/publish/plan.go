@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/schema/subjectname"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -43,6 +44,7 @@ type subjectState struct {
 	deleted []*evctl.Schema // by the registry, after the shared version; read only if something is pending
 	pending []*evctl.Schema // local versions after the newest that the registry has, not planned yet
 	misname *flaw           // why nothing can be registered under the subject's remote name
+	skipped error           // why a push leaves the subject out
 	steps   []*step
 }
 
@@ -115,6 +117,12 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 		}
 		if p.find(ctx, remote, v) != nil {
 			s.pending = s.local[slices.Index(s.local, v)+1:]
+		}
+	}
+	for _, v := range s.pending {
+		if s.skipped = opaque.Refuse(v); s.skipped != nil {
+			s.pending, s.latest = nil, nil
+			break
 		}
 	}
 	if len(s.pending) == 0 || s.misname != nil {

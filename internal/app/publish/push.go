@@ -53,6 +53,11 @@ func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryR
 			p.sayf("skipped %s: %s: %s", f.Key, f.Position, f.Message)
 		}
 	}
+	for _, s := range plan.chosen {
+		if s.skipped != nil {
+			p.sayf("skipped %s: %v", s.name, s.skipped)
+		}
+	}
 	failing = slices.DeleteFunc(slices.Clone(failing), func(f evctl.Finding) bool { return p.isRegistered(ctx, f) })
 	p.Gated = len(failing) > 0
 	agrees := p.compareLatest(ctx, plan)
@@ -88,6 +93,7 @@ func (p *pusher) refuse(f evctl.Finding) {
 func (p *pusher) compareLatest(ctx context.Context, plan *Plan) bool {
 	agrees := true
 	for _, s := range plan.chosen {
+		agrees = agrees && s.skipped == nil
 		if len(s.steps) > 0 || plan.agrees(ctx, s) {
 			continue
 		}

@@ -25,7 +25,8 @@ type manifest struct {
 
 type version struct {
 	document
-	Refs map[string]int `json:"refs,omitempty"` // indexes of manifest.Documents
+	Refs   map[string]int `json:"refs,omitempty"` // indexes of manifest.Documents
+	Opaque []string       `json:"opaque,omitempty"`
 }
 
 // A document is an evctl.Schema without its references.
@@ -87,7 +88,7 @@ func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 		for _, key := range slices.Sorted(maps.Keys(v.Refs)) {
 			refs[key] = b.addTarget(v.Refs[key])
 		}
-		b.Versions = append(b.Versions, version{newDocument(v, name), refs})
+		b.Versions = append(b.Versions, version{newDocument(v, name), refs, v.Opaque})
 	}
 	for file, err := range bundle.Skipped {
 		b.Skipped[file] = err.Error()
@@ -140,8 +141,12 @@ func readManifest(text []byte, files map[string][]byte) (Bundle, error) {
 
 func (v version) resolved(files map[string][]byte, targets []*evctl.Schema) (*evctl.Schema, error) {
 	s, err := v.schema(files)
-	if err != nil || len(v.Refs) == 0 {
-		return s, err
+	if err != nil {
+		return nil, err
+	}
+	s.Opaque = v.Opaque
+	if len(v.Refs) == 0 {
+		return s, nil
 	}
 	s.Refs = map[string]*evctl.Schema{}
 	for key, index := range v.Refs {
