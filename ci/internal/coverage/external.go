@@ -3,6 +3,7 @@ package coverage
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path"
@@ -12,7 +13,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
-	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
@@ -28,9 +28,14 @@ func (c *classifier) noteOpaque(ctx context.Context) {
 			names = append(names, states[len(states)-1].Opaque...)
 		}
 	}
+	slices.Sort(names)
+	names = slices.Compact(names)
+	const shown = 10
+	if len(names) > shown {
+		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
+	}
 	if len(names) > 0 {
-		slices.Sort(names)
-		c.out.Notef("outside the repository, and compared by name only: %s", strings.Join(text.Shorten(slices.Compact(names), "references"), ", "))
+		c.out.Notef("outside the repository, and compared by name only: %s", strings.Join(names, ", "))
 	}
 }
 

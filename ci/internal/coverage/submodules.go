@@ -2,6 +2,7 @@ package coverage
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io/fs"
@@ -26,7 +27,7 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 	}
 	files := os.DirFS(c.Policy.Config.Root) // neither commits nor the index list its files
 	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
-		if way := c.wayInto(ctx, folder); way != "" {
+		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, folder)); way != "" {
 			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)
 			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init"}, true
 		}
@@ -58,41 +59,42 @@ func (c *classifier) usesFileIn(ctx context.Context, files fs.FS, folder string)
 	})
 }
 
-// wayInto names a path or a reference that may lead into a submodule whose files are unknown, or returns "".
-func (c *classifier) wayInto(ctx context.Context, folder string) string {
-	layout := c.Registries.Layout
-	places := slices.Clone(layout.ImportRoots)
+// pathInto describes a configured path or origin that leads into a folder, or returns "".
+// A glob that searches the whole repository does not count.
+func pathInto(layout dir.Layout, folder string) string {
+	places := slices.Concat(layout.ImportRoots, layout.External)
 	if layout.Dir != "" {
-		places = append(places, path.Join(layout.Dir, layout.Name))
+		places = append(places, path.Join(layout.Dir, layout.Name, "**"))
 	}
 	for _, p := range layout.Patterns {
 		places = append(places, p.Path)
 	}
 	for _, place := range places {
-		fixed, _, recurses := strings.Cut(place, "**")
-		if strings.HasPrefix(place+"/", folder+"/") || recurses && fixed != "" && strings.HasPrefix(folder, fixed) {
+		fixed := place[:strings.IndexAny(place+"*", "*{")]
+		searchesBelow := fixed != "" && (strings.Contains(place[len(fixed):], "/") || strings.HasSuffix(place, "**"))
+		if strings.HasPrefix(place+"/", folder+"/") || searchesBelow && strings.HasPrefix(folder, fixed) {
 			return fmt.Sprintf("the path %q", place)
 		}
 	}
-	current, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), layout) // in which only listed origins are opaque
+	return ""
+}
+
+// referenceInto describes a reference that may lead into a submodule whose files are unknown, or
+// returns "". A $ref has to name the folder. An import or an Avro name could be anywhere.
+func (c *classifier) referenceInto(ctx context.Context, folder string) string {
+	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
 	if err != nil {
 		return "a reference"
 	}
-	findings, _ := current.Findings(ctx) // only a history can fail
-	for _, f := range findings {
-		if f.Rule == registryrules.RefUnresolved.ID && !strings.Contains(f.Key, "://") {
-			return fmt.Sprintf("the unresolved reference %q", f.Key)
+	findings, _ := workTree.Findings(ctx) // only a history can fail
+	for _, f := range append(findings, workTree.Unchecked(nil, nil)...) {
+		isUnresolved := f.Rule == registryrules.RefUnresolved.ID
+		if isUnresolved && !strings.HasSuffix(f.Path, "/$ref") {
+			return fmt.Sprintf("%q, which external in evctl.yaml does not list,", f.Key)
 		}
-	}
-	for _, f := range current.Unchecked(nil, nil) {
-		document, _, _ := strings.Cut(f.Key, "#")
-		if bytes.Contains(discover.Read(c.Change.Head.Files, f.Position.File), []byte(path.Base(folder)+"/")) {
-			return "a reference in " + document
-		}
-	}
-	for _, origin := range layout.External {
-		if strings.HasPrefix(origin+"/", folder+"/") {
-			return fmt.Sprintf("the imports from %q", origin)
+		isUnread := isUnresolved || f.Rule == registryrules.NotChecked.ID
+		if isUnread && bytes.Contains(discover.Read(c.Change.Head.Files, f.Position.File), []byte(path.Base(folder)+"/")) {
+			return "a reference in " + f.Position.File
 		}
 	}
 	return ""
