@@ -80,9 +80,9 @@ func TestRead(t *testing.T) {
 			continue
 		}
 		if *update {
-			a.Files[i].Data = []byte(describe(Read(file, read, noIDs)))
+			a.Files[i].Data = []byte(describe(Read(file, false, read, noIDs)))
 		}
-		for _, got := range []string{describe(Read(file, read, noIDs)), describe(Read(file, windows, noIDs))} {
+		for _, got := range []string{describe(Read(file, false, read, noIDs)), describe(Read(file, false, windows, noIDs))} {
 			if got != string(a.Files[i].Data) {
 				t.Errorf("%s: got\n%swant\n%s", file, got, a.Files[i].Data)
 			}
