@@ -1,32 +1,87 @@
 package ci
 
 import (
-	"os"
+	"context"
+	"errors"
+	"io/fs"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
-	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/ci/internal/coverage"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/git"
 )
 
-// unstagedEntries returns the files of the accepted breaks that only the work tree has, and
-// that are about the subject of an open finding. git commit -a leaves such a new file out.
-func unstagedEntries(result *check.Result) (files []string) {
-	in := result.Input
-	if !in.Change.Staged || len(result.Findings) == 0 {
-		return nil
-	}
-	written, err := accepted.Read(os.DirFS(in.Change.Repo.Root()), accepted.Folder(in.Policy.Config))
+// runHook checks what the next commit touches, as far as the clone allows.
+func runHook(ctx context.Context, o Options) (report.Report, error) {
+	o, err := o.resolved()
 	if err != nil {
-		return nil // the verdict does not depend on the work tree
+		return report.Report{}, err
 	}
-	for _, entry := range written.Without(&in.Policy.Accepted.Set) {
-		couldCover := func(f evctl.Finding) bool {
-			return !f.Waived() && accepted.CanCover(f.Rule) && slices.Contains(entry.Subjects(), f.Subject)
-		}
-		if slices.ContainsFunc(result.Findings, couldCover) {
-			files = append(files, entry.File)
-		}
+	sides := change.Options{Against: o.Against, Staged: true, Tolerant: true, Layout: sources.Layout(o.Config)}
+	branch, err := change.Open(ctx, o.Config.Root, sides)
+	if err != nil {
+		return report.Report{}, err
 	}
-	return files
+	defer branch.Repo.Close()
+	out, err := checkNextCommit(ctx, o, branch)
+	if ctx.Err() == nil && isDueToClone(err, branch.Repo) {
+		out = report.New(o.Tool, report.Against{Kind: "none"}, nil, nil)
+		out.Incomplete = "this commit was not checked, because the clone is incomplete: " + err.Error()
+		return out, nil
+	}
+	if err != nil {
+		return out, err
+	}
+	coverage.AllowForClone(ctx, branch, &out)
+	out.Summarize()
+	return out, nil
+}
+
+// checkNextCommit reports a finding only if the whole branch has it too: an earlier commit may
+// hold the other half of an edit, such as the new place of a moved message.
+func checkNextCommit(ctx context.Context, o Options, branch *change.Change) (report.Report, error) {
+	commit, err := branch.NextCommit(ctx)
+	if err != nil {
+		return report.Report{}, err
+	}
+	out, err := checkChange(ctx, o, commit)
+	isWholeBranch := len(commit.Edits) == len(branch.Edits)
+	if err != nil || isWholeBranch || out.Summary.Error+out.Summary.Warning == 0 {
+		return out, err
+	}
+	whole, err := checkChange(ctx, o, branch)
+	touched := map[string]bool{}
+	for _, f := range out.Findings {
+		touched[f.ID()] = true
+	}
+	whole.Findings = slices.DeleteFunc(whole.Findings, func(f evctl.Finding) bool { return !touched[f.ID()] })
+	return whole, err
+}
+
+func checkChange(ctx context.Context, o Options, c *change.Change) (report.Report, error) {
+	scope, err := o.scope(check.Everything)
+	if err != nil {
+		return report.Report{}, err
+	}
+	g, err := newGate(o, c, scope)
+	if err != nil {
+		return report.Report{}, err
+	}
+	return g.run(ctx)
+}
+
+// isDueToClone reports whether a check failed for want of a commit or an object.
+func isDueToClone(err error, repo *git.Repo) bool {
+	lacking, ok := errors.AsType[*git.Error](err)
+	if !ok {
+		return repo.HidesFiles() && errors.Is(err, fs.ErrNotExist)
+	}
+	if lacking.Missing == git.Object {
+		return repo.IsPartial()
+	}
+	return repo.IsShallow() && (lacking.Missing == git.FullHistory || lacking.Missing == git.Ref)
 }

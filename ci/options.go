@@ -20,7 +20,7 @@ type Options struct {
 	Config     *config.Config // instead of one that is read
 
 	Against string // the git ref to compare with; =REF means exactly it, REF the merge-base with it
-	Staged  bool   // judge the index; never uses the network
+	Staged  bool   // judge what the next commit touches, in the index; never uses the network
 	Offline bool   // leave the remote registry out
 	All     bool   // judge every subject, not only those that changed
 	Changed bool   // of [Lint]: judge only what changed, as Run does without All

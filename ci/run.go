@@ -15,11 +15,19 @@ import (
 // Run checks a repository and reports what it found. An error means that it
 // could not judge; [ExitCode] tells whose mistake it is.
 func Run(ctx context.Context, o Options) (report.Report, error) {
+	if o.Staged && !o.All && !o.WriteBaseline {
+		out, err := runHook(ctx, o)
+		return out, publicError(err)
+	}
 	g, err := openGate(ctx, o)
 	if err != nil {
 		return report.Report{}, publicError(err)
 	}
 	defer g.close()
+	return g.run(ctx)
+}
+
+func (g *gate) run(ctx context.Context) (report.Report, error) {
 	scope := g.scope
 	if needsUnselectedBreaks(scope.Rules) {
 		breaks, err := g.judgeCompat(ctx)

@@ -62,14 +62,25 @@ func unsafeDirectory(said, dir string) string {
 	return dir
 }
 
-// failure describes an error that has no hint.
+// failure describes an error of a git command.
 func failure(what string, err error) error {
 	said := stderrOf(err)
 	if said == "" {
 		return fmt.Errorf("git: %s: %w", what, err)
 	}
+	if lacksObject(err) {
+		return &Error{Object, "git could not fetch the objects that it needs to " + what, refetchHint}
+	}
 	first, _, _ := strings.Cut(strings.TrimSpace(said), "\n")
 	return fmt.Errorf("git: %s: %s", what, strings.TrimPrefix(first, "fatal: "))
+}
+
+const refetchHint = "git fetch --refetch --no-filter origin"
+
+// lacksObject reports whether git ended at an object that a partial clone could not fetch.
+func lacksObject(err error) bool {
+	said := stderrOf(err)
+	return strings.Contains(said, "promisor remote") || strings.Contains(said, "lazy fetching disabled")
 }
 
 func stderrOf(err error) string {

@@ -33,6 +33,9 @@ func (r *Repo) blob(id string) ([]byte, int64, error) {
 	if r.closed {
 		return nil, 0, fs.ErrClosed
 	}
+	if r.gaps.isAbsent(id) {
+		return nil, 0, r.missingObject(id)
+	}
 	if r.objects == nil {
 		o, err := startProcess(r.command(r.ctx, "cat-file", "--batch"))
 		if err != nil {
@@ -51,7 +54,7 @@ func (r *Repo) blob(id string) ([]byte, int64, error) {
 	if context.Cause(r.ctx) != nil {
 		return nil, 0, r.ctx.Err()
 	}
-	return nil, 0, &Error{Object, "object " + id + " is not in this clone", "git fetch --refetch --no-filter origin"}
+	return nil, 0, r.missingObject(id)
 }
 
 var errMissing = errors.New("no such object")

@@ -37,6 +37,7 @@ type Repo struct {
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
 	folders   sync.Map // from a tree id to []listed: see ReadFiles
 	releases  sync.Map // from a glob and a base to *Releases
+	gaps      gaps
 	lastTree  atomic.Pointer[Tree]
 
 	edits *differ // without moves
@@ -95,6 +96,9 @@ func Open(ctx context.Context, dir string, options ...Option) (*Repo, error) {
 		r.remember("HEAD", head)
 	}
 	r.env = append(r.env, r.ownEnvironment()...)
+	if err := r.hideUnfetchedFiles(ctx); err != nil {
+		return nil, err
+	}
 	return r, nil
 }
 

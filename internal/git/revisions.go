@@ -22,7 +22,7 @@ func (c commit) revision(file, blob string) Revision {
 
 // Revisions returns the revisions of a file through its moves, oldest first. In a history since
 // a ref, the first revision is the file as of that ref. Where a shallow clone cuts the history
-// off, the error is an *Error about FullHistory.
+// off, the error is an *Error about FullHistory, unless the repository is [Tolerant].
 func (h History) Revisions(ctx context.Context, file string) ([]Revision, error) {
 	edits, err := h.edits(ctx, []string{file}, nil)
 	if err != nil {
@@ -39,7 +39,7 @@ func (h History) Revisions(ctx context.Context, file string) ([]Revision, error)
 			revisions = append(revisions, h.log.at(edit.position).revision(file, edit.New))
 		}
 	}
-	return revisions, nil
+	return h.repo.withoutMissing(revisions), nil
 }
 
 // revisionsBefore returns the revisions that precede the edits of a file, which are oldest first.
@@ -48,7 +48,7 @@ func (h History) revisionsBefore(ctx context.Context, file string, edits []logge
 		return h.revisionAtStop(ctx, file)
 	}
 	adding := edits[0].Step
-	if h.repo.cutAt(adding.Commit) {
+	if h.repo.cutAt(adding.Commit) && !h.repo.tolerateGap() {
 		return nil, &Error{FullHistory, "the shallow clone does not hold the whole history of " + file, unshallowHint}
 	}
 	source, err := h.repo.movedFrom(ctx, adding, file)
@@ -77,6 +77,9 @@ func (r *Repo) movedFrom(ctx context.Context, step Step, file string) (string, e
 		return "", nil
 	}
 	edits, err = r.moves.compare(ctx, step)
+	if err != nil && r.IsPartial() && r.tolerateGap() {
+		return "", nil
+	}
 	if err != nil {
 		return "", err
 	}

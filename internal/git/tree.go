@@ -94,7 +94,7 @@ func (r *Repo) Index(ctx context.Context) (*Tree, error) {
 
 func (t *Tree) add(name, mode, id string) {
 	switch {
-	case !fs.ValidPath(name):
+	case !fs.ValidPath(name), t.repo.gaps.hidden[name]:
 	case mode == submodule:
 		t.submodules = append(t.submodules, listed{name, mode, id})
 	default:

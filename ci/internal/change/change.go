@@ -33,6 +33,8 @@ type Change struct {
 
 	Staged bool // Head comes from the index
 	Landed bool // the change is the last commit of the base branch, or its last push
+	// BaseReplaced means that the clone lacks the base branch's tip, so that Base is an ancestor of the change.
+	BaseReplaced bool
 
 	Edits      []git.Change
 	Paths      map[string]bool   // the old and new paths of Edits

@@ -18,10 +18,11 @@ import (
 
 // Options select the two sides of a change.
 type Options struct {
-	Against string // a git ref; =REF means exactly that commit, and REF the merge-base with it
-	Staged  bool
-	Offline bool
-	Layout  dir.Layout // tells whether uncommitted files on the base branch are a change
+	Against  string // a git ref; =REF means exactly that commit, and REF the merge-base with it
+	Staged   bool
+	Offline  bool
+	Tolerant bool       // compare with what an incomplete clone has; implies Offline
+	Layout   dir.Layout // tells whether uncommitted files on the base branch are a change
 }
 
 // Open finds the change of the repository at root. The caller must close Change.Repo.
@@ -30,12 +31,19 @@ func Open(ctx context.Context, root string, o Options) (*Change, error) {
 	if o.Offline {
 		options = append(options, git.Offline)
 	}
+	if o.Tolerant {
+		options = append(options, git.Tolerant)
+	}
 	repo, err := git.Open(ctx, root, options...)
 	if err != nil {
 		return nil, err
 	}
 	c := &Change{Repo: repo, Staged: o.Staged}
-	if err := c.findBase(ctx, o); err != nil {
+	findBase := c.findBase
+	if o.Tolerant {
+		findBase = c.findAvailableBase
+	}
+	if err := findBase(ctx, o); err != nil {
 		return nil, errors.Join(err, repo.Close())
 	}
 	edits, err := c.readSnapshots(ctx)

@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"runtime"
@@ -46,15 +47,20 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 	}
 	subjects, namesakes := c.Subjects(), c.Namesakes()
 	results := make([]subjectResult, len(subjects))
-	group, ctx := errgroup.WithContext(ctx)
+	errs := make([]error, len(subjects))
+	group, stopped := errgroup.WithContext(ctx)
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for i, subject := range subjects {
-		group.Go(func() (err error) {
-			results[i], err = c.compareUnderAllNames(ctx, subject, namesakes(subject))
-			return err
+		if stopped.Err() != nil {
+			break
+		}
+		group.Go(func() error {
+			results[i], errs[i] = c.compareUnderAllNames(ctx, subject, namesakes(subject))
+			return errs[i]
 		})
 	}
-	err = group.Wait()
+	_ = group.Wait() // returns the fastest error, and the first subject's is the same in each run
+	err = cmp.Or(cmp.Or(errs...), ctx.Err())
 	slices.SortFunc(results, func(a, b subjectResult) int { return strings.Compare(a.subject, b.subject) })
 	for _, result := range results {
 		c.out.Notes = append(c.out.Notes, result.notes...)
@@ -119,6 +125,9 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 	settings := c.settings(j)
 	if ruler != j.subject {
 		settings = c.settings(&subjectResult{subject: ruler, remote: j.remote})
+	}
+	if c.Change.Repo.HasGaps() && c.Registries.Head.InPlace(j.subject) {
+		settings.Retired = nil // the numbers may now mean other versions
 	}
 	remote := retireRemote(ctx, j.remote, now, settings)
 	q := decide.NewQuestion(c.Policy.Config, ruler, settings)

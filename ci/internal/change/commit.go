@@ -1,0 +1,60 @@
+package change
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/evctl/evctl/internal/git"
+)
+
+// NextCommit returns the change with only those edits that the next commit has a part in. The
+// base stays, because the branch's earlier commits are not published. If nothing is staged, as
+// under pre-commit run --all-files, NextCommit returns c.
+func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
+	if !c.HasBase() {
+		return c, nil
+	}
+	head, err := c.Repo.Head(ctx)
+	if err != nil || head == c.Ancestor.Commit {
+		return c, err
+	}
+	staged, err := c.Repo.Changed(ctx, head, true)
+	if err != nil || len(staged) == 0 {
+		return c, err
+	}
+	touched := c.WithEdits(staged).Paths
+	edits := slices.DeleteFunc(slices.Clone(c.Edits), func(e git.Change) bool { return !touched[e.Path] && !touched[e.Old] })
+	commit := c.WithEdits(edits)
+	commit.Moves = c.Moves
+	return commit, nil
+}
+
+// findAvailableBase is findBase for a clone that may be incomplete. The base is the first that
+// the clone can compare with: the tip of the base branch, the merge-base, or HEAD.
+func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
+	err := c.findBase(ctx, o)
+	lacking, _ := errors.AsType[*git.Error](err)
+	isCutOff := lacking != nil && c.Repo.IsShallow() && (lacking.Missing == git.FullHistory || lacking.Missing == git.BaseBranch)
+	if !isCutOff && (err != nil || !c.HasBase()) {
+		return err
+	}
+	head, err := c.Repo.Head(ctx)
+	if err != nil {
+		return err
+	}
+	switch {
+	case isCutOff || !c.Repo.CanCompare(ctx, git.Step{Commit: head, Parent: c.Ancestor.Commit}):
+		c.replaceBase("HEAD", head)
+	case !c.Repo.CanCompare(ctx, git.Step{Commit: c.Base.Commit, Parent: c.Ancestor.Commit}):
+		c.replaceBase("the merge-base", c.Ancestor.Commit)
+	}
+	return nil
+}
+
+func (c *Change) replaceBase(ref, commit string) {
+	c.Ref = ref
+	c.Base.Commit = commit
+	c.Ancestor.Commit = commit
+	c.BaseReplaced = true
+}

@@ -1,0 +1,70 @@
+package coverage
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/compat/rules/parse"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
+	"github.com/evctl/evctl/internal/app/accepted"
+	lintrules "github.com/evctl/evctl/lint/rules"
+	registryrules "github.com/evctl/evctl/registry/rules"
+)
+
+// AllowForClone replaces the findings that a shallow, partial or sparse clone may have caused
+// with one note. It is for the hook alone, since the pull request's check decides.
+func AllowForClone(ctx context.Context, c *change.Change, r *report.Report) {
+	lacksHistory := c.Repo.HasGaps() || c.BaseReplaced
+	lacksFiles := c.Repo.HidesFiles()
+	lacksCode := slices.ContainsFunc(r.Findings, needsAllCode) && c.Repo.IsSparse(ctx)
+	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
+		return lacksHistory && needsHistory(f) || lacksFiles && needsAllFiles(f) || lacksCode && needsAllCode(f)
+	})
+	lacksSchemas := (lacksHistory || lacksFiles) && slices.ContainsFunc(r.Families, hasContracts)
+	if lacksSchemas || lacksCode {
+		r.Incomplete = "compared only what this " + kindOfClone(c) + " clone has; the pull request's check compares the rest"
+	}
+}
+
+func hasContracts(f report.Family) bool {
+	return f.Counts["subjects"]+f.Counts["schemas"]+f.Counts["contracts"]+f.Counts["events"]+f.Counts["unchecked-files"] > 0
+}
+
+func kindOfClone(c *change.Change) string {
+	switch {
+	case c.Repo.IsShallow():
+		return "shallow"
+	case c.Repo.IsPartial():
+		return "partial"
+	}
+	return "sparse"
+}
+
+// needsHistory reports whether a finding rests on version numbers, which a shortened history shifts.
+func needsHistory(f evctl.Finding) bool {
+	switch f.Rule {
+	case contractrules.VersionUnknown.ID, contractrules.VersionRetired.ID, contractrules.ReadsUnknown.ID, registryrules.RetiredVersionRead.ID:
+		return true
+	case registryrules.InvalidSettings.ID:
+		return strings.HasPrefix(f.Path, "/retired")
+	case registryrules.NotChecked.ID:
+		return f.Key == "deleted versions"
+	}
+	return finding.Family(f) == "envelope" || f.Rule == "exception/unused"
+}
+
+// needsAllFiles reports whether a missing file could have caused a finding. A break, a fault in
+// a schema's own text and an unsafe call are evident from the files that were read.
+func needsAllFiles(f evctl.Finding) bool {
+	if f.Rule == parse.UnresolvedRef.ID {
+		return true
+	}
+	return !accepted.CanCover(f.Rule) && !slices.Contains([]string{"parse", "schema", "lint"}, finding.Family(f))
+}
+
+func needsAllCode(f evctl.Finding) bool { return f.Rule == lintrules.Incomplete.ID }
