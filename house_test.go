@@ -71,6 +71,7 @@ var rooms = []room{
 	{"kafka", "internal/kafka", "oauth"},
 	{"bucket", "internal/bucket", "files text"},
 	{"oauth", "internal/oauth", "text"},
+	{"pullrequest", "internal/pullrequest", ""},
 	{"codefacts", "internal/codefacts", ""},
 	{"rulepage", "internal/rulepage", ""},
 	{"schema", "internal/schema", "syntax text third_party"},

@@ -29,6 +29,7 @@ type Options struct {
 	New           bool     // hide findings that the old side has too
 	WriteBaseline bool     // write or shrink the baseline; judges everything
 	WholeEvents   bool     // show witnesses in their envelope
+	ListChanges   bool     // of [Run]: fill the report's Subjects and AffectsContracts
 
 	Services []string // of [Services]: the names of those to judge; empty means all
 	Strict   bool     // of [Services]: an inconclusive verdict is an error

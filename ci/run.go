@@ -33,7 +33,10 @@ func (g *gate) run(ctx context.Context) (report.Report, error) {
 		breaks, err := g.judgeCompat(ctx)
 		scope.Breaks = func() ([]evctl.Finding, error) { return breaks, err } // an error matters only if a service publishes events
 	}
-	out, _, err := g.judge(ctx, scope)
+	out, waiver, err := g.judge(ctx, scope)
+	if err == nil && g.options.ListChanges {
+		err = listChanges(ctx, waiver.Input, &out)
+	}
 	return out, withHints(err)
 }
 

@@ -16,7 +16,7 @@ func (s Style) explains(f evctl.Finding) bool {
 
 // essentials returns the part of a story that a reader needs in order to act.
 func essentials(lines []line) []line {
-	return without(lines, "was", "also", "breaks", "because", "see")
+	return without(lines, "was", "also", "because", "see")
 }
 
 // isSilent reports whether a hook has no finding to show.

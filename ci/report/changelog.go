@@ -123,16 +123,28 @@ func (c *Changelog) parts() (breaking, rest []Change) {
 
 // effect says whom a change breaks. That it breaks nobody is known only if
 // every error has found its change.
-func (t *text) effect(c Change, complete bool) string {
+func (c Change) effect(complete bool) string {
 	switch {
 	case len(c.Breaks) > 0:
-		return t.ink.severity(evctl.Error, c.broken())
+		return c.broken()
 	case c.Undecided:
-		return t.ink.severity(evctl.Warning, "undecided")
+		return "undecided"
 	case c.Ignored:
-		return t.ink.severity(evctl.Warning, "ignored")
+		return "ignored"
 	case complete:
-		return t.ink.good("compatible")
+		return "compatible"
+	}
+	return ""
+}
+
+func (t *text) effect(c Change, complete bool) string {
+	switch words := c.effect(complete); {
+	case len(c.Breaks) > 0:
+		return t.ink.severity(evctl.Error, words)
+	case c.Undecided || c.Ignored:
+		return t.ink.severity(evctl.Warning, words)
+	case complete:
+		return t.ink.good(words)
 	}
 	return ""
 }

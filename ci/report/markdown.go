@@ -25,7 +25,8 @@ const openRows = 5
 
 // Markdown writes a comment for a pull request, at most MaxComment bytes long:
 // errors first, then the breaks that the change accepts; five findings open and
-// the rest folded. It says how many findings it left out.
+// the rest folded. It says how many findings it left out. If the report lists
+// subjects, each has a section with its changes and its findings.
 func Markdown(w io.Writer, r *Report, style Style) error {
 	return markdown(w, r, style, MaxComment)
 }
@@ -52,26 +53,36 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	}
 	problems = slices.DeleteFunc(problems, func(p problem) bool { return settled(p.Finding) })
 	slices.SortStableFunc(problems, func(a, b problem) int { return rank(a.Finding) - rank(b.Finding) })
-	markdownFindings(&b, problems, style, limit-b.Len()-len(foot))
+	room := limit - b.Len() - len(foot)
+	if len(r.Subjects) == 0 {
+		markdownFindings(&b, problems, style, room)
+	} else {
+		write := func(s *section) string { return s.markdown(style, room/3) }
+		markdownList(&b, sectionsOf(r, problems), write, "subject", "evctl diff BRANCH", room)
+	}
 	b.WriteString(foot)
 	_, err := io.WriteString(w, b.String())
 	return err
 }
 
-// markdownFindings writes as many as there is room for.
 func markdownFindings(b *strings.Builder, all []problem, style Style, room int) {
+	markdownList(b, all, func(p problem) string { return markdownFinding(p, style) }, "finding", "evctl check -f json", room)
+}
+
+// markdownList writes as many items as there is room for, and names the command that lists the rest.
+func markdownList[T any](b *strings.Builder, all []T, write func(T) string, noun, command string, room int) {
 	const frame = 300 // for the fold and the line about what is left out
 	room -= frame
 	closing := ""
-	for i, f := range all {
-		text := markdownFinding(f, style)
+	for i, item := range all {
+		text := write(item)
 		if room -= len(text); room < 0 {
-			fmt.Fprintf(b, "… and %d more, which would not fit here: `evctl check -f json` has them all.\n\n", len(all)-i)
+			fmt.Fprintf(b, "… and %d more, which would not fit here: `%s` has them all.\n\n", len(all)-i, command)
 			break
 		}
 		if i == openRows {
 			n := len(all) - openRows
-			fmt.Fprintf(b, "<details><summary>%d more %s</summary>\n\n", n, textfmt.Plural(n, "finding", "findings"))
+			fmt.Fprintf(b, "<details><summary>%d more %s</summary>\n\n", n, textfmt.Plural(n, noun, noun+"s"))
 			closing = "</details>\n\n"
 		}
 		b.WriteString(text)
@@ -94,6 +105,9 @@ func markdownFinding(p problem, style Style) string {
 	if len(lines)+len(p.caused) == 0 {
 		return b.String() + "\n"
 	}
+	if style.isBrief() && (style.explains(f) || announced(f)) {
+		return b.String() + markdownEssentials(p, style) + "\n"
+	}
 	if announced(f) {
 		b.WriteString("  <details open><summary>details</summary>\n\n")
 	} else {
@@ -105,6 +119,31 @@ func markdownFinding(p problem, style Style) string {
 		markdownDetails(&b, c, evidence(c.lead()), style)
 	}
 	b.WriteString("  </details>\n\n")
+	return b.String()
+}
+
+// markdownEssentials lists the event, the consumers and the fix or reason of a problem, unfolded.
+func markdownEssentials(p problem, style Style) string {
+	lines := essentials(story(p.lead()))
+	for _, c := range p.caused {
+		lines = append(lines, line{label: "causes", text: c.lead().Message})
+		lines = append(lines, essentials(evidence(c.lead()))...)
+	}
+	if commands, more := p.filings(style); commands != nil && !style.offersAccept(p.Finding) {
+		lines = append(lines, line{label: "except", text: strings.Join(append(commands, more), "\n")})
+	}
+	var b strings.Builder
+	for _, l := range lines {
+		parts := strings.Split(cut(strings.TrimSpace(l.text)), "\n")
+		for i, part := range parts {
+			if l.prose() {
+				parts[i] = escape.Markdown(part)
+			} else if part != "" {
+				parts[i] = escape.Code(part)
+			}
+		}
+		fmt.Fprintf(&b, "  - **%s** %s\n", l.label, strings.Join(parts, "<br>"))
+	}
 	return b.String()
 }
 

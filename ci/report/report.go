@@ -22,6 +22,10 @@ type Report struct {
 	Notes    []string `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
 	Lost     *Lost    `json:"lost,omitempty"`     // of evctl validate --fork-of
 
+	// Subjects are those that the change adds, removes or edits, if the run was asked to list them. Markdown shows them.
+	Subjects []SubjectChange `json:"-"`
+	// AffectsContracts is set with Subjects, if the change has a subject or a finding to review.
+	AffectsContracts bool `json:"-"`
 	// UpgradeNotes say where earlier releases of evctl differ. Text and Markdown show them with
 	// Style.Verbose only, and JSON has them among the notes.
 	UpgradeNotes []string `json:"-"`

@@ -26,7 +26,7 @@ type span struct{ start, end int }
 
 // prose reports whether the text is a sentence, and not an event or a place.
 func (l line) prose() bool {
-	return slices.Contains([]string{"also", "breaks", "hits", "fix", "reason", "waived", "known"}, l.label)
+	return slices.Contains([]string{"also", "causes", "breaks", "hits", "fix", "reason", "waived", "known"}, l.label)
 }
 
 // story returns what a finding says below its message, in reading order: the

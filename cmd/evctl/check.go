@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
@@ -21,6 +23,7 @@ type checkFlags struct {
 	against, baseline, failOn     string
 	staged, offline, all, onlyNew bool
 	only, skip, formats           []string
+	comment                       bool
 	witness                       string
 }
 
@@ -43,13 +46,14 @@ Without a configuration, evctl searches the repository for schemas.`,
 	}
 	flags := c.Flags()
 	flags.StringVar(&f.against, "against", "", "use `REF` as the base branch; =REF compares with that commit, not the merge-base (default: the base branch)")
-	flags.BoolVar(&f.staged, "staged", false, "check the staged files, without using the network")
+	flags.BoolVar(&f.staged, "staged", false, "check what the next commit touches, without using the network; silent if all is well")
 	flags.BoolVar(&f.offline, "offline", false, "skip the remote registry")
 	flags.BoolVar(&f.all, "all", false, "check everything, and also fail on findings that the base branch has")
 	flags.StringSliceVar(&f.only, "only", nil, "run only these rule `FAMILIES` or rules")
 	flags.StringSliceVar(&f.skip, "skip", nil, "skip these rule `FAMILIES` or rules")
 	flags.BoolVar(&f.onlyNew, "new", false, "hide findings that the base branch has too")
 	flags.StringVar(&f.baseline, "baseline", "", "`write` the current findings to the baseline file, or remove fixed ones from it")
+	flags.BoolVar(&f.comment, "comment", false, "in a CI job of GitHub or GitLab, keep the report as one comment on the pull request")
 	formatFlag(c, &f.formats)
 	witnessFlag(c, &f.witness)
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the check: error, warning, info or never (default: as configured, error)")
@@ -72,7 +76,13 @@ func newBreaking(a *app) *cobra.Command {
 	return c
 }
 
-func (a *app) check(ctx context.Context, f checkFlags) error {
+func (a *app) check(ctx context.Context, f checkFlags) (err error) {
+	project := filepath.Join(a.workDir(), a.config)
+	defer func() {
+		if f.comment && !isVerdict(err) && !errors.Is(err, context.Canceled) {
+			a.warnOfComment(formats.RetractComment(project))
+		}
+	}()
 	outputs, err := parseOutputs(f.formats)
 	if err != nil {
 		return err
@@ -97,7 +107,7 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 	r, err := ci.Run(ctx, ci.Options{
 		Config: conf, Against: f.against, Staged: f.staged, Offline: f.offline, All: f.all,
 		Only: f.only, Skip: f.skip, New: f.onlyNew, WriteBaseline: f.baseline == "write", WholeEvents: events, Tool: tool(),
-		Cache: cache(), Build: build(),
+		Cache: cache(), Build: build(), ListChanges: f.comment || formats.ListsChanges(outputs),
 	})
 	done()
 	if err != nil {
@@ -105,7 +115,20 @@ func (a *app) check(ctx context.Context, f checkFlags) error {
 	}
 	style := a.gateStyle(conf, f.staged, start)
 	style.Hook = f.staged
-	return a.conclude(&r, outputs, conf, style)
+	err = a.conclude(&r, outputs, conf, style)
+	if f.comment && isVerdict(err) {
+		a.warnOfComment(formats.Comment(project, outputs, &r, style))
+	}
+	return err
+}
+
+func isVerdict(err error) bool { return err == nil || errors.Is(err, errFindings) }
+
+// warnOfComment reports an error that must not change the job's result.
+func (a *app) warnOfComment(err error) {
+	if err != nil {
+		escape.Linef(a.stderr, "evctl: the pull request's comment was not updated: %v", err)
+	}
 }
 
 // gateStyle is the style of a run over the repository that began at start.

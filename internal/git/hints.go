@@ -32,7 +32,7 @@ func (r *Repo) fetchHint(ctx context.Context, ref string) string {
 	case branch != "" && slices.Contains(remotes, remote):
 		return r.fetch(quote(remote), quote("+refs/heads/"+branch+":refs/remotes/"+name))
 	case !slices.Contains(remotes, "origin"):
-		return "name an existing branch, tag or commit with --against; there is no remote origin to git fetch from"
+		return "name an existing branch, tag or commit; there is no remote origin to git fetch from"
 	case len(name) >= 40 && strings.Trim(name, "0123456789abcdef") == "":
 		return r.fetch("origin", name)
 	case strings.HasPrefix(name, "refs/"):

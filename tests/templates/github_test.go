@@ -30,7 +30,7 @@ func pullRequest(s *server, amount, from string) githubEvent {
 	head := s.change("topic", "main", amount)
 	sha := s.merge("refs/pull/1/merge", head)
 	return githubEvent{"pull_request", "refs/pull/1/merge", sha, "main", fmt.Sprintf(
-		`{"pull_request":{"base":{"sha":%q},"head":{"sha":%q,"repo":{"fork":true,"full_name":%q}}}}`, s.tip, head, from)}
+		`{"pull_request":{"number":1,"base":{"sha":%q},"head":{"sha":%q,"repo":{"fork":true,"full_name":%q}}}}`, s.tip, head, from)}
 }
 
 func push(ref, before, after string) githubEvent {
@@ -209,7 +209,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		"github.server_url": "https://github.com", "github.event.repository.visibility": "public"}
 	maps.Copy(values, s.contexts)
 	for name, input := range definition.Inputs {
-		values["inputs."+name] = input.Default
+		values["inputs."+name] = interpolate(t, input.Default, values)
 	}
 	var payload map[string]any
 	if err := json.Unmarshal([]byte(e.payload), &payload); err != nil {

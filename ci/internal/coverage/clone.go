@@ -3,7 +3,6 @@ package coverage
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -51,7 +50,7 @@ func needsHistory(f evctl.Finding) bool {
 	case contractrules.VersionUnknown.ID, contractrules.VersionRetired.ID, contractrules.ReadsUnknown.ID, registryrules.RetiredVersionRead.ID:
 		return true
 	case registryrules.InvalidSettings.ID:
-		return strings.HasPrefix(f.Path, "/retired")
+		return f.Path == "/retired"
 	case registryrules.NotChecked.ID:
 		return f.Key == "deleted versions"
 	}

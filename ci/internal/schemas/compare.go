@@ -126,9 +126,6 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 	if ruler != j.subject {
 		settings = c.settings(&subjectResult{subject: ruler, remote: j.remote})
 	}
-	if c.Change.Repo.HasGaps() && c.Registries.Head.InPlace(j.subject) {
-		settings.Retired = nil // the numbers may now mean other versions
-	}
 	remote := retireRemote(ctx, j.remote, now, settings)
 	q := decide.NewQuestion(c.Policy.Config, ruler, settings)
 	q.Consumers, q.History = readers, true

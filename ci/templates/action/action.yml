@@ -18,6 +18,12 @@ inputs:
   sarif:
     description: Upload findings to code scanning - true, false, or auto for public repositories on github.com. A refused upload fails the job.
     default: auto
+  comment:
+    description: Keep the report as one comment on the pull request. Without the permission to write pull requests, only the job's summary has it.
+    default: "true"
+  token:
+    description: The token that writes the comment.
+    default: ${{ github.token }}
 runs:
   using: composite
   steps:
@@ -98,6 +104,8 @@ runs:
       env:
         FORK: ${{ github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository }}
         PUBLIC: ${{ github.server_url == 'https://github.com' && github.event.repository.visibility == 'public' }}
+        COMMENT: ${{ inputs.comment }}
+        EVCTL_COMMENT_TOKEN: ${{ inputs.token }}
         UPLOAD: ${{ inputs.sarif }}
         SARIF: ${{ runner.temp }}/evctl.sarif
       run: sh "$GITHUB_ACTION_PATH/check.sh" "$RUNNER_TEMP/evctl-action/evctl" ${{ inputs.args }}

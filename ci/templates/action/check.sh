@@ -7,6 +7,7 @@
 # FORK=true: the pull request comes from a fork and has no secrets, so a remote
 # registry is left out and the report says so. UPLOAD is the action's input `sarif`,
 # and SARIF the file to write. PUBLIC=true: code scanning needs no licence.
+# COMMENT is the action's input `comment`.
 set -eu
 evctl=$1
 shift
@@ -14,6 +15,15 @@ if [ "${FORK:-}" = true ]; then
 	echo "evctl: a pull request from a fork has no secrets: comparing with git only" >&2
 	set -- --offline "$@"
 fi
+
+case $(printf %s "${COMMENT:-false}" | tr '[:upper:]' '[:lower:]') in
+true) set -- --comment "$@" ;;
+false) ;;
+*)
+	echo "evctl: the input comment is '$COMMENT': want true or false" >&2
+	exit 2
+	;;
+esac
 
 upload=$(printf %s "${UPLOAD:-auto}" | tr '[:upper:]' '[:lower:]')
 case $upload in

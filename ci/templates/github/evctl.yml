@@ -8,6 +8,7 @@ on:
 
 permissions:
   contents: read
+  pull-requests: write # for the comment
   security-events: write # for the upload to code scanning
   actions: read # for that upload in a private repository
 

@@ -6,7 +6,8 @@
 #     - local: .gitlab/evctl.gitlab-ci.yml
 #
 # EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, if you have a remote
-# registry, are masked CI/CD variables.
+# registry, are masked CI/CD variables. So is EVCTL_COMMENT_TOKEN, an access token
+# with the scope api, which writes the comment on a merge request.
 .evctl:
   image: golang:1.26
   variables:
@@ -57,10 +58,12 @@ evctl:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
-    - evctl check -v -f text -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-}
+    - evctl check --comment -f text -f markdown=evctl-summary.md -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-}
   artifacts:
     when: always # a job that fails has the most to show
     expire_in: 30 days
+    expose_as: evctl summary # the comment's text, also without the right to comment
+    paths: [evctl-summary.md]
     reports:
       junit: evctl-junit.xml
       codequality: evctl-codequality.json

@@ -169,7 +169,7 @@ func (d *documents) compare(ctx context.Context, decider evctl.Decider, r Reques
 
 // diff lists the changes of all messages, each path after its message's name.
 func (d *documents) diff(ctx context.Context, decider evctl.Decider) (*report.Changelog, []evctl.Finding, error) {
-	all := &report.Changelog{Version: 1, Changes: []report.Change{}, Elsewhere: []report.Identified{}, Backward: d.verdict(), Forward: d.verdict()}
+	all := newChangelog(d.verdict())
 	findings := slices.Clone(d.findings)
 	for _, f := range d.findings {
 		all.Elsewhere = append(all.Elsewhere, report.Identify(f))
@@ -181,22 +181,18 @@ func (d *documents) diff(ctx context.Context, decider evctl.Decider) (*report.Ch
 		if len(q.Old) == 0 {
 			continue
 		}
-		log, found, err := q.diff(ctx, decider)
+		log, found, err := q.Diff(ctx, decider)
 		if err != nil {
 			return nil, nil, err
 		}
-		for _, c := range log.Changes {
-			c.Path, c.Summary = q.New.Subject+"#"+c.Path, q.New.Subject+": "+c.Summary
-			all.Changes = append(all.Changes, c)
-		}
-		all.Backward, all.Forward = worse(all.Backward, log.Backward), worse(all.Forward, log.Forward)
-		all.Elsewhere, findings = append(all.Elsewhere, log.Elsewhere...), append(findings, named(q.New.Subject, found)...)
+		joinChangelog(all, q.New.Subject, log)
+		findings = append(findings, named(q.New.Subject, found)...)
 	}
 	return all, findings, nil
 }
 
-// diff lists the changes from the only old schema to the new one.
-func (q Question) diff(ctx context.Context, decider evctl.Decider) (*report.Changelog, []evctl.Finding, error) {
+// Diff lists the changes from the only old schema to the new one.
+func (q Question) Diff(ctx context.Context, decider evctl.Decider) (*report.Changelog, []evctl.Finding, error) {
 	log, findings, err := changelog.Compare(ctx, decider, q.Old[0], q.New, q.ReaderSemantics())
 	if err != nil {
 		return nil, nil, err
@@ -225,6 +221,6 @@ func Diff(ctx context.Context, decider evctl.Decider, r Request) (*report.Change
 		return nil, nil, q.Change, err
 	}
 	r.Overrides.Apply(&q.Change)
-	log, findings, err := q.diff(ctx, decider)
+	log, findings, err := q.Diff(ctx, decider)
 	return log, findings, q.Change, err
 }

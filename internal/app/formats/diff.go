@@ -13,6 +13,7 @@ type DiffResult struct {
 	Changelog *report.Changelog
 	Findings  []evctl.Finding
 	Old, New  *evctl.Schema
+	Branch    *report.Report // replaces the findings and the schemas, if a branch was compared
 }
 
 // Diff returns the formats of evctl diff.
@@ -23,6 +24,9 @@ func Diff() Set[DiffResult] {
 			return report.WriteChangelog(w, d.Changelog, format, style)
 		},
 		findings: func(d DiffResult, style report.Style) (*report.Report, report.Style) {
+			if d.Branch != nil {
+				return d.Branch, style
+			}
 			compat := report.Family{Name: "compat", State: report.LookedAt, Counts: map[string]int{"schemas": 2}}
 			r := report.New(d.Changelog.Tool, report.Against{Kind: "file", Name: d.Changelog.Old}, []report.Family{compat}, d.Findings)
 			style.Source, style.Old = sourceOf(d.New, d.Old), sourceOf(d.Old)

@@ -68,7 +68,7 @@ func (s Set[T]) Write(stdout io.Writer, dir string, targets []output.Target, res
 		r, style := s.findings(result, style)
 		return write(w, forCodeScanning(t.Format, r), style)
 	})
-	if err == nil && slices.ContainsFunc(targets, func(t output.Target) bool { return t.Format == output.Annotations }) {
+	if err == nil && hasFormat(targets, output.Annotations) {
 		err = appendStepSummary(s.findings(result, style))
 	}
 	if err != nil {

@@ -48,8 +48,11 @@ func appendStepSummary(r *report.Report, style report.Style) error {
 	return errors.Join(report.StepSummary(f, r, style), f.Close())
 }
 
-// blobURL is the URL prefix of the files of the workflow's commit.
+// blobURL is the URL prefix of the files of the job's commit, on GitLab or GitHub.
 func blobURL() string {
+	if project, sha := os.Getenv("CI_PROJECT_URL"), os.Getenv("CI_COMMIT_SHA"); project != "" && sha != "" {
+		return project + "/-/blob/" + sha + "/"
+	}
 	server, repository, sha := os.Getenv("GITHUB_SERVER_URL"), os.Getenv("GITHUB_REPOSITORY"), os.Getenv("GITHUB_SHA")
 	if server == "" || repository == "" || sha == "" {
 		return ""

@@ -22,6 +22,7 @@ func TestEscapes(t *testing.T) {
 		{Markdown, `"@type" of @org/team.`, "\"`@type`\" of `@org/team`."},
 		{Markdown, "https://a.example/b_c, WWW.a.example #12 GH-3 a@b.example", "`https://a.example/b_c`, `WWW.a.example` `#12` `GH-3` `a@b.example`"},
 		{Markdown, "::error::x\n##[a]", `\::error::x\\n\#\#\[a\]`},
+		{Markdown, "$ref$ !12 %3 5% no!", `\$ref\$ \!12 \%3 5% no!`},
 		{Markdown, "@a##[b]", "`@a##`\\[b\\]"},
 		{Code, "a`b\n", "`` a`b\\n ``"},
 	} {

@@ -1,6 +1,9 @@
 package escape
 
-import "strings"
+import (
+	"cmp"
+	"strings"
+)
 
 // Markdown returns text as plain text on one line of Markdown, also in a table cell.
 // Words that GitHub or GitLab would turn into a mention or a link become code spans,
@@ -16,18 +19,23 @@ func Markdown(text string) string {
 			b.WriteString("`" + core + "`")
 			word = word[len(core):]
 		}
-		for _, c := range []byte(word) {
+		for i, c := range []byte(word) {
 			switch {
 			case c == '<':
 				b.WriteString("&lt;")
 				continue
-			case strings.IndexByte("\\`*_{}[]#|~&>", c) >= 0:
+			case strings.IndexByte("\\`*_{}[]#|~&>$", c) >= 0, isGitLabReference(c, cmp.Or(word[i+1:], text)):
 				b.WriteByte('\\')
 			}
 			b.WriteByte(c)
 		}
 	}
 	return disarm(b.String())
+}
+
+// isGitLabReference reports whether a sign and the text after it name a merge request or a milestone.
+func isGitLabReference(sign byte, after string) bool {
+	return (sign == '!' || sign == '%') && after != "" && '0' <= after[0] && after[0] <= '9'
 }
 
 // Code returns text as a Markdown code span that the text cannot close.
