@@ -55,7 +55,7 @@ var rooms = []room{
 	{"cmd", "cmd", "gate app results pavedroad compat envelope registry lint contracts rfc schema output files git text"},
 	{"examples", "examples", "envelope"},
 	{"gate", "ci", "app results compat envelope registry lint contracts rfc codefacts schema syntax files git text"},
-	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc server kafka bucket codefacts schema syntax output files git text"},
+	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc server kafka bucket codefacts schema syntax output files git text pullrequest"},
 	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage",
 		"compat envelope registry lint contracts server rulepage schema syntax output git text"},
 	{"pavedroad", "pavedroad", "envelope rfc schema syntax"},
