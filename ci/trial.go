@@ -9,11 +9,13 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/engine"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/alike"
@@ -27,6 +29,8 @@ type Trial struct {
 	// Commits counts the last schema commits, at most ten, and Stopped those that the gate would
 	// have stopped as pull requests.
 	Commits, Stopped int
+	// Subjects counts the subjects with a schema to compare. It is set even if the check cannot run.
+	Subjects int
 
 	baseline string // the file
 	written  bool
@@ -47,9 +51,14 @@ func (t Trial) Lines() []string {
 		}
 	}
 	lines = text.Shorten(errors, "errors")
-	counts := []string{"no errors"}
+	counts := []string{text.Count(t.Subjects, "subject", "subjects") + " to compare"}
+	if t.Subjects == 0 {
+		counts[0] += " (no schema change will be stopped; see schemas and exclude in evctl.yaml)"
+	}
 	if len(errors) > 0 {
-		counts[0] = text.Count(len(errors), "error", "errors") + " to fix or exclude"
+		counts = append(counts, text.Count(len(errors), "error", "errors")+" to fix or exclude")
+	} else if t.Subjects > 0 {
+		counts = append(counts, "no errors")
 	}
 	if warnings > 0 {
 		counts = append(counts, text.Count(warnings, "warning", "warnings"))
@@ -65,7 +74,7 @@ func (t Trial) Lines() []string {
 		}
 		lines = append(lines, fmt.Sprintf("%s %s of the base branch as known in %s", verb, text.Count(t.Known, "finding", "findings"), t.baseline))
 	}
-	if t.Commits > 0 {
+	if t.Commits > 0 && t.Subjects > 0 {
 		last := fmt.Sprintf("of the last %s, the check would have stopped %d", text.Count(t.Commits, "schema commit", "schema commits"), t.Stopped)
 		if t.Stopped > 0 {
 			last += "; evctl accept lets an intended break pass"
@@ -81,6 +90,9 @@ func (t Trial) Lines() []string {
 func Try(ctx context.Context, o Options) (t Trial, err error) {
 	write := o.WriteBaseline
 	o.All, o.WriteBaseline = true, false
+	if o.Config != nil {
+		t.Subjects = countSubjects(ctx, o.Config)
+	}
 	g, err := openGate(ctx, o)
 	if err != nil {
 		return t, publicError(err)
@@ -90,12 +102,26 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 	if err != nil {
 		return t, withHints(err)
 	}
-	t = Trial{Report: out, baseline: g.policy.Config.BaselineFile(), written: write}
+	t = Trial{Report: out, Subjects: t.Subjects, baseline: g.policy.Config.BaselineFile(), written: write}
 	if t.Known, err = waiver.FirstBaseline(ctx, &t.Report, write); err != nil {
 		return t, publicError(err)
 	}
 	t.Commits, t.Stopped = g.replay(ctx, waiver.Registries.Head)
 	return t, ctx.Err()
+}
+
+// countSubjects counts the subjects of the work tree that can be read. The check reports the others.
+func countSubjects(ctx context.Context, cfg *config.Config) (count int) {
+	registry, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+	if err != nil {
+		return 0
+	}
+	for _, name := range registry.Subjects() {
+		if _, err := registry.Get(ctx, evctl.SchemaRef{Subject: name}); err == nil {
+			count++
+		}
+	}
+	return count
 }
 
 // The number of commits to try, and of those to look for them in.

@@ -34,6 +34,10 @@ compatibility: FULL_ALL
 `)
 	s.writeSemantics(&b)
 	b.WriteString(`
+# all: every message of an AsyncAPI document is compared. sent: only those under
+# subscribe (AsyncAPI 2) or send (AsyncAPI 3).
+asyncapi: {messages: all}
+
 # Samples of events, checked against the envelope and their schemas.
 # envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
 
@@ -137,14 +141,21 @@ func (s *Survey) Lines() []string {
 		names := slices.Sorted(slices.Values(s.Registries[dir]))
 		lines = append(lines, fmt.Sprintf("%s in %s", text.Count(s.Versions, "version", "versions"), dir+"/"+strings.Join(names, ", "+dir+"/")))
 	}
-	var patterns, excluded []string
+	var patterns, excluded, fixtures []string
 	for _, pattern := range slices.Sorted(maps.Keys(s.Loose)) {
 		patterns = append(patterns, fmt.Sprintf("%s like %s", text.Count(s.Loose[pattern], "schema file", "schema files"), pattern))
 	}
 	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
 		for _, glob := range s.schemas.layout.Exclude {
-			excluded = append(excluded, fmt.Sprintf("excluded: %s (%s)", glob, s.schemas.reasons[glob]))
+			if reason := s.schemas.reasons[glob]; reason == fixtureReason {
+				fixtures = append(fixtures, glob)
+			} else {
+				excluded = append(excluded, fmt.Sprintf("excluded: %s (%s)", glob, reason))
+			}
+		}
+		if len(fixtures) > 0 {
+			lines = append(lines, fmt.Sprintf("excluded: %s (%s)", strings.Join(text.Shorten(fixtures, "folders"), ", "), fixtureReason))
 		}
 		lines = append(lines, text.Shorten(excluded, "excluded paths in evctl.yaml")...)
 		if s.ConfigFile == "" {
@@ -163,12 +174,16 @@ func (s *Survey) Lines() []string {
 	if len(lines) == 0 {
 		lines = append(lines, "no schema yet: evctl registry new SUBJECT starts one")
 	}
+	var facts []string
 	for _, fact := range []struct{ label, value string }{
 		{"configuration", s.ConfigFile}, {"owners", s.Codeowners}, {"hooks through", s.Framework}, {"hosted on", s.Host},
 	} {
 		if fact.value != "" {
-			lines = append(lines, fact.label+" "+fact.value)
+			facts = append(facts, fact.label+" "+fact.value)
 		}
+	}
+	if len(facts) > 0 {
+		lines = append(lines, strings.Join(facts, "; "))
 	}
 	return lines
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 )
 
@@ -18,10 +17,11 @@ import (
 type Plan struct {
 	Files  []File
 	Notes  []Note
-	Pinned bool // a file or a note names the ref of evctl
+	Pinned bool   // a file or a note names the ref of evctl
+	Edits  []File // existing files with their new text; see [Options]
 }
 
-// A File is missing and can be written.
+// A File is a file to write.
 type File struct {
 	Path string // relative to the root, or absolute for a hook outside it
 	Text string
@@ -49,46 +49,12 @@ func (s *Survey) Plan(ref string) Plan {
 	s.planHook(&p, ref)
 	s.planPipeline(&p, ref)
 	p.Pinned = slices.ContainsFunc(p.Files, func(f File) bool { return strings.Contains(f.Text, "@"+ref) }) ||
+		slices.ContainsFunc(p.Edits, func(f File) bool { return f.Path == preCommitFile }) ||
 		slices.ContainsFunc(p.Notes, func(n Note) bool { return strings.Contains(n.Add, ref) })
 	return p
 }
 
-const hookLine = "evctl check --staged"
-
-// addToHook keeps the exit code, which a later line of the hook would replace.
-const addToHook = hookLine + " || exit"
-
-func (s *Survey) planHook(p *Plan, ref string) {
-	switch s.Framework {
-	case "pre-commit":
-		s.ask(p, Note{".pre-commit-config.yaml", preCommitEntry(ref), "add the hook below repos:"}, "("+namesHook+"|"+runsEvctl+")")
-		return
-	case "husky":
-		s.offer(p, File{".husky/pre-commit", hookLine + "\n", 0o755, "checks what a commit touches, through husky"}, addToHook)
-		return
-	}
-	hook := filepath.Join(s.HooksDir, "pre-commit")
-	if rel, err := filepath.Rel(s.Root, hook); err == nil && filepath.IsLocal(rel) {
-		hook = filepath.ToSlash(rel)
-	}
-	s.offer(p, File{hook, templates.Hook(), 0o755, "checks what a commit touches; skip once with git commit -n"}, addToHook)
-}
-
-func preCommitEntry(ref string) string {
-	return fmt.Sprintf("  - repo: https://github.com/evctl/evctl\n    rev: %q\n    hooks:\n      - id: evctl", ref)
-}
-
-func (s *Survey) planPipeline(p *Plan, ref string) {
-	switch s.Host {
-	case "github":
-		s.offer(p, File{".github/workflows/evctl.yml", templates.Workflow(ref), 0o644, "checks pull requests"}, "")
-		s.offer(p, File{".github/workflows/evctl-nightly.yml", templates.Nightly(ref), 0o644, "checks everything once a night, with a dashboard"}, "")
-	case "gitlab":
-		const file = ".gitlab/evctl.gitlab-ci.yml"
-		s.offer(p, File{file, templates.GitLab(ref), 0o644, "checks merge requests, and everything once a night, with a dashboard"}, "")
-		s.ask(p, Note{".gitlab-ci.yml", "include:\n  - local: " + file, "include the jobs"}, uncommented+regexp.QuoteMeta(file))
-	}
-}
+const addLine = "exists: add this line before any exit or exec"
 
 // offer plans a file, or a note if it exists.
 func (s *Survey) offer(p *Plan, f File, add string) {
@@ -96,18 +62,24 @@ func (s *Survey) offer(p *Plan, f File, add string) {
 	case errors.Is(err, fs.ErrNotExist):
 		p.Files = append(p.Files, f)
 	case add != "":
-		s.ask(p, Note{f.Path, add, "exists: add this line before any exit or exec"}, runsEvctl)
+		s.ask(p, Note{f.Path, add, addLine}, runsEvctl)
 	default:
 		p.Notes = append(p.Notes, Note{Path: f.Path, Why: "exists and is kept as it is"})
 	}
 }
 
-// ask plans a note, unless the start of a line of the file matches the pattern of the step.
+// ask plans a note, unless the file has the step.
 func (s *Survey) ask(p *Plan, n Note, step string) {
-	if text, err := os.ReadFile(s.absolute(n.Path)); err == nil && regexp.MustCompile(`(?m)^`+step).Match(text) {
+	if s.hasStep(n.Path, step) {
 		n = Note{Path: n.Path, Why: "runs evctl already and is kept as it is"}
 	}
 	p.Notes = append(p.Notes, n)
+}
+
+// hasStep reports whether the start of a line of the file matches the pattern of a step.
+func (s *Survey) hasStep(file, step string) bool {
+	text, err := os.ReadFile(s.absolute(file))
+	return err == nil && regexp.MustCompile(`(?m)^`+step).Match(text)
 }
 
 // Patterns of steps. A command in a comment or in quotes does not count.
@@ -124,15 +96,13 @@ func (s *Survey) absolute(file string) string {
 	return filepath.Join(s.Root, filepath.FromSlash(file))
 }
 
-// Write writes the planned files, each whole or not at all, and returns the
+// Write writes the planned files and edits, each whole or not at all, and returns the
 // paths written. A file that appeared since the plan was made is left alone.
 func (s *Survey) Write(p Plan) ([]string, error) {
 	var written []string
-	for _, f := range p.Files {
+	missing := slices.DeleteFunc(slices.Clone(p.Files), func(f File) bool { return exists(s.absolute(f.Path)) })
+	for _, f := range append(missing, p.Edits...) {
 		target := s.absolute(f.Path)
-		if exists(target) {
-			continue
-		}
 		if err := os.MkdirAll(filepath.Dir(target), 0o755); err != nil {
 			return written, err
 		}

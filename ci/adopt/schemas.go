@@ -47,6 +47,7 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 		return nil, err
 	}
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
+	p.layout.AllMessages = true
 	finder := discover.NewFinder(files)
 	p.documents = slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool { return !finder.Kind(file).HasMessages() })
 	p.repo, p.finder = repo, finder
@@ -57,6 +58,7 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(slices.Concat(found.Numbered, undeclared), func(file string) bool {
 		return discover.ContentOf(files, file) != discover.Schema
 	}))
+	p.excludeFixtures(slices.Concat(schemas, p.documents))
 	p.excludeTemplates(schemas)
 	p.buf = planBuf(files, slices.DeleteFunc(slices.Clone(schemas), p.layout.Excludes))
 	for _, s := range p.buf.skips {

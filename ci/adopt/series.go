@@ -125,8 +125,12 @@ func (p *schemaPlan) chooseSeries(ctx context.Context, schemas []string) {
 	for _, s := range findSeries(schemas) {
 		plain := *s
 		plain.places = slices.DeleteFunc(slices.Clone(s.places), func(p discover.Place) bool { return !isPlain(p) })
-		if len(plain.places) > 0 && !p.areSuccessive(ctx, &plain) {
-			s.places = slices.DeleteFunc(s.places, isPlain)
+		if len(plain.places) > 0 {
+			isVersion := map[string]bool{}
+			for _, v := range p.plainVersions(ctx, &plain) {
+				isVersion[v.File] = true
+			}
+			s.places = slices.DeleteFunc(s.places, func(p discover.Place) bool { return isPlain(p) && !isVersion[fileOf(p)] })
 		}
 		if slices.ContainsFunc(s.places, func(p discover.Place) bool { return !discover.IsAlias(p.Name) }) {
 			p.series = append(p.series, s)
@@ -139,35 +143,43 @@ func isPlain(p discover.Place) bool {
 	return ok && v.Plain()
 }
 
-// areSuccessive reports whether the numbers of a series have been used as versions: some
-// event type has several, and each type's count from 1 and pass the gate.
-func (p *schemaPlan) areSuccessive(ctx context.Context, s *series) bool {
-	wanted := map[string]bool{}
-	for _, place := range s.places {
-		wanted[fileOf(place)] = true
-	}
+// longSeries is a number of versions that an event type hardly reaches by intended breaks.
+const longSeries = 4
+
+// plainVersions returns the files whose numbers have been used as versions. One long series
+// shows that for the types beside it too. Otherwise some type must have several numbers, and
+// each type's must count from 1, pass the gate and never have been edited.
+func (p *schemaPlan) plainVersions(ctx context.Context, s *series) []*evctl.Schema {
 	layout := dir.Layout{Patterns: []dir.Pattern{s.pattern(withFolders)}, Exclude: p.layout.Exclude}
 	registry, err := dir.Open(p.files, layout)
 	if err != nil {
-		return false
+		return nil
 	}
 	subjects := map[string]bool{}
-	for file := range wanted {
-		name, _ := registry.SubjectOf(file)
+	for _, place := range s.places {
+		name, _ := registry.SubjectOf(fileOf(place))
 		subjects[name] = true
 	}
-	if len(subjects) == len(wanted) {
-		return false
+	if len(subjects) == len(s.places) {
+		return nil
 	}
-	var all []*evctl.Schema
+	var types [][]*evctl.Schema
 	for _, name := range slices.Sorted(maps.Keys(subjects)) {
-		versions, _ := registry.Versions(ctx, name)
-		if len(versions) == 0 || versions[len(versions)-1].Version != len(versions) || !areCompatible(ctx, versions) {
-			return false
+		if versions, _ := registry.Versions(ctx, name); areOneType(versions) {
+			types = append(types, versions)
 		}
-		all = append(all, versions...)
 	}
-	return !p.edited(ctx, layout, all)
+	all := slices.Concat(types...)
+	if slices.ContainsFunc(types, func(versions []*evctl.Schema) bool { return len(versions) >= longSeries }) {
+		return all
+	}
+	fails := func(versions []*evctl.Schema) bool {
+		return versions[len(versions)-1].Version != len(versions) || !areCompatible(ctx, versions)
+	}
+	if len(types) < len(subjects) || slices.ContainsFunc(types, fails) || p.edited(ctx, layout, all) {
+		return nil
+	}
+	return all
 }
 
 // seriesPatterns returns the entries of the series, and the schemas that they leave. A schema that is

@@ -4,9 +4,11 @@ import (
 	"context"
 	"io/fs"
 	"os"
+	"time"
 
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/internal/app/propose"
+	"github.com/evctl/evctl/internal/text"
 )
 
 // findServices infers the contracts that the repository lacks.
@@ -34,9 +36,27 @@ func (s *Survey) planContracts(p *Plan) {
 			p.Files = append(p.Files, File{c.Path, c.Text, 0o644, c.Summary})
 		}
 	}
+	if s.proposesContracts() && s.ConfigFile != "" && !s.hasStep(s.ConfigFile, uncommented+`\badopted:`) {
+		rollout := "org: {adopted: " + s.Today.Format(time.DateOnly) + "}"
+		p.Notes = append(p.Notes, Note{s.ConfigFile, rollout, "add a rollout period, or the existing failures of the services are errors in evctl check --all"})
+	}
 	for _, n := range s.services.Notes {
 		p.Notes = append(p.Notes, Note{Path: n.Path, Why: n.Why})
 	}
 }
 
 func (s *Survey) proposesContracts() bool { return s.services != nil && len(s.services.Contracts) > 0 }
+
+// Enrollment says in a few lines what the proposed contracts will stop. It is empty if there are none.
+func (s *Survey) Enrollment() []string {
+	if !s.proposesContracts() {
+		return nil
+	}
+	return []string{
+		text.Count(len(s.services.Contracts), "service", "services") + " to enroll in the idempotency and retry standard; --no-contracts declines",
+		"enrolling stops each pull request with a new violation, such as a new POST without Idempotency-Key",
+	}
+}
+
+// DeclineContracts leaves the services out of later plans.
+func (s *Survey) DeclineContracts() { s.services = nil }

@@ -1,7 +1,7 @@
 // Package adopt brings evctl into a repository: what `evctl init` does.
 //
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
-// missing, and [Plan.Write] to write them. A file that exists is never touched;
+// missing, and [Survey.Write] to write them. By default, no existing file is changed;
 // the plan says what to add to it by hand. The package reports no finding: the
 // caller runs ci.Try with the configuration.
 package adopt
@@ -32,22 +32,33 @@ type Survey struct {
 	Today      time.Time      // the day of the survey
 	Codeowners string         // path, if there is one
 	HooksDir   string         // absolute, where git looks for hooks
-	Framework  string         // pre-commit, husky, or "" for plain git
+	Framework  string         // pre-commit, husky, lefthook, or "" for plain git
 	Host       string         // github, gitlab, or ""
 
+	options  Options
+	branch   string // the default branch; empty if it is not known
 	releases string // a glob of the tags that look like releases; empty if there are none
 	schemas  *schemaPlan
 	services *propose.Result
 }
 
+// Options are the team's choices.
+type Options struct {
+	NoContracts bool // search for no service, and plan no contract
+	EditHooks   bool // add the hook to the existing file of a hook manager
+}
+
 // Look surveys the repository that dir lies in.
-func Look(ctx context.Context, dir string) (*Survey, error) {
+func Look(ctx context.Context, dir string) (*Survey, error) { return LookWith(ctx, dir, Options{}) }
+
+// LookWith is [Look] with options.
+func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	repo, err := git.Open(ctx, dir, git.Offline)
 	if err != nil {
 		return nil, err
 	}
 	defer repo.Close()
-	s := &Survey{Root: repo.Root(), Registries: map[string][]string{}, Loose: map[string]int{}, Today: time.Now()}
+	s := &Survey{Root: repo.Root(), Registries: map[string][]string{}, Loose: map[string]int{}, Today: time.Now(), options: o}
 	if s.HooksDir, err = repo.HooksDir(ctx); err != nil {
 		return nil, err
 	}
@@ -59,12 +70,8 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 	s.Host = host(s.Root, repo.Origin(ctx))
 	s.ConfigFile = s.first(discover.ConfigNames()...)
 	s.Codeowners = s.first(".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
-	switch {
-	case s.first(".pre-commit-config.yaml") != "":
-		s.Framework = "pre-commit"
-	case s.first(".husky") != "":
-		s.Framework = "husky"
-	}
+	s.Framework = s.hookManager()
+	s.branch = git.DefaultBranch(ctx, repo)
 	files := git.WithoutIgnored(ctx, s.Root, os.DirFS(s.Root))
 	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err
@@ -79,6 +86,9 @@ func Look(ctx context.Context, dir string) (*Survey, error) {
 		s.Registries[layout.Dir], s.Versions = []string{layout.Name}, s.schemas.versions
 	}
 	maps.Copy(s.Loose, s.schemas.counts)
+	if o.NoContracts {
+		return s, nil
+	}
 	return s, s.findServices(ctx, files)
 }
 

@@ -11,14 +11,28 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// areCompatible reports whether schemas would pass as the versions of one subject. Protobuf
-// files and Avro types with different full names are different types.
+// areOneType reports whether schemas can be the versions of one type. Protobuf files are
+// different types, and so are Avro types unless most of them have one full name.
+func areOneType(versions []*evctl.Schema) bool {
+	counts, most := map[string]int{}, 0
+	for _, v := range versions {
+		name := ""
+		switch v.Format {
+		case evctl.Protobuf:
+			return false
+		case evctl.Avro:
+			name = avroName(v)
+		}
+		counts[name]++
+		most = max(most, counts[name])
+	}
+	return 2*most > len(versions)
+}
+
+// areCompatible reports whether schemas would pass as the versions of one subject.
 func areCompatible(ctx context.Context, versions []*evctl.Schema) bool {
 	q := decide.NewQuestion(config.Default(), versions[0].Subject, dir.Settings{})
 	for i, v := range versions {
-		if v.Format == evctl.Protobuf || v.Format == evctl.Avro && avroName(v) != avroName(versions[0]) {
-			return false
-		}
 		if q.Old, q.New = versions[:i], v; i == 0 {
 			continue
 		}

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bufio"
 	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -16,64 +18,89 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/text"
 )
 
+type initFlags struct {
+	dryRun, noContracts bool
+	url, ref            string
+}
+
 func newInit(a *app) *cobra.Command {
-	var dryRun bool
-	var url, ref string
+	var f initFlags
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
 		Long: `Find the repository's schemas and services, write a configuration, service contracts,
 a git hook and a CI workflow, and run evctl check --all. Findings that the base branch
-already has are recorded in a first baseline. Existing files are not changed.`,
-		Example: "  evctl init --dry-run\n  evctl init",
+already has are recorded in a first baseline. On a terminal, init asks before it
+writes contracts. The hook is added to the file of pre-commit, husky or lefthook; no
+other existing file is changed.`,
+		Example: "  evctl init --dry-run\n  evctl init\n  evctl init --no-contracts",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), dryRun, url, ref) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), f) },
 	}
-	c.Flags().BoolVar(&dryRun, "dry-run", false, "list the files that would be written, without writing them")
-	c.Flags().StringVar(&url, "registry", "", "add the Confluent-compatible registry at this `URL`, and detect its subject name strategy")
-	c.Flags().StringVar(&ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary)")
+	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "list the files that would be written, without writing them")
+	c.Flags().BoolVar(&f.noContracts, "no-contracts", false, "write no service contracts, and do not ask")
+	c.Flags().StringVar(&f.url, "registry", "", "add the Confluent-compatible registry at this `URL`, and find the subjects in it")
+	c.Flags().StringVar(&f.ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary)")
 	return c
 }
 
-func (a *app) adopt(ctx context.Context, dryRun bool, url, ref string) error {
-	version, err := pin.Choose(ref, buildInfo())
+func (a *app) adopt(ctx context.Context, f initFlags) error {
+	version, err := pin.Choose(f.ref, buildInfo())
 	if err != nil {
 		return err
 	}
-	survey, err := adopt.Look(ctx, a.workDir())
+	survey, err := adopt.LookWith(ctx, a.workDir(), adopt.Options{NoContracts: f.noContracts, EditHooks: true})
 	if err != nil {
 		return err
 	}
 	fmt.Fprintln(a.stdout, "found:")
-	for _, line := range survey.Lines() {
-		escape.Linef(a.stdout, "  %s", line)
+	a.printFacts(survey.Lines())
+	enrollment := survey.Enrollment()
+	a.printFacts(enrollment)
+	if len(enrollment) > 0 && !f.dryRun && !a.agrees("Write the service contracts?") {
+		survey.DeclineContracts()
+	}
+	if err := ctx.Err(); err != nil {
+		return err
 	}
 	plan := survey.Plan(version.Ref)
-	if url != "" {
-		if survey.ConfigFile != "" {
-			return usage("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", survey.ConfigFile)
-		}
-		var found string
-		if plan.Files[0].Text, found, err = sources.Connect(ctx, survey.Root, plan.Files[0].Text, url); err != nil {
+	if f.url != "" {
+		done := a.progress("reading the registry")
+		found, err := survey.Connect(ctx, &plan, f.url)
+		done()
+		if err != nil {
 			return err
 		}
-		escape.Linef(a.stdout, "  %s", found)
+		a.printFacts(found)
 	}
-	if dryRun {
-		a.printFiles("would write:", plan.Files)
-	} else {
+	if !f.dryRun {
 		if _, err := survey.Write(plan); err != nil {
 			return err
 		}
-		a.printFiles("wrote:", plan.Files)
 	}
-	a.printNotes(plan.Notes)
+	shown := plan
+	if !a.verbose {
+		shown = survey.Brief(plan)
+	}
+	a.printPlan(shown, f.dryRun)
 	if plan.Pinned && version.Warning != "" {
 		fmt.Fprintln(a.stdout, "\nwarning:", version.Warning)
 	}
-	return a.tryOut(ctx, survey.Root, plan, dryRun)
+	return a.tryOut(ctx, survey.Root, plan, f.dryRun)
+}
+
+// agrees asks a question on a terminal. Elsewhere, as for an empty line, the answer is yes.
+func (a *app) agrees(question string) bool {
+	if a.keyboard() == nil || !isTTY(a.stderr) {
+		return true
+	}
+	fmt.Fprint(a.stderr, question, " [Y/n] ")
+	line, err := bufio.NewReader(a.stdin).ReadString('\n')
+	answer := strings.ToLower(strings.TrimSpace(line))
+	return err == nil && slices.Contains([]string{"", "y", "yes"}, answer)
 }
 
 // tryOut checks everything with the planned configuration, or the existing one. A
@@ -95,12 +122,30 @@ func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan, dryRun b
 	}
 	if err != nil {
 		fmt.Fprintln(a.stdout, "  nothing yet:", escape.Lines(err.Error()))
+		if trial.Subjects > 0 {
+			fmt.Fprintf(a.stdout, "  %s to compare\n", text.Count(trial.Subjects, "subject", "subjects"))
+		}
 		return nil
 	}
-	for _, line := range trial.Lines() {
+	a.printFacts(trial.Lines())
+	return nil
+}
+
+func (a *app) printFacts(lines []string) {
+	for _, line := range lines {
 		escape.Linef(a.stdout, "  %s", line)
 	}
-	return nil
+}
+
+func (a *app) printPlan(plan adopt.Plan, dryRun bool) {
+	if dryRun {
+		a.printFiles("would write:", plan.Files)
+		a.printFiles("would add to:", plan.Edits)
+	} else {
+		a.printFiles("wrote:", plan.Files)
+		a.printFiles("added to:", plan.Edits)
+	}
+	a.printNotes(plan.Notes)
 }
 
 func (a *app) printFiles(title string, files []adopt.File) {

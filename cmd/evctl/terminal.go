@@ -10,12 +10,15 @@ import (
 )
 
 // isTerminal reports whether w is a terminal that understands escapes.
-func isTerminal(w io.Writer) bool {
+func isTerminal(w io.Writer) bool { return isTTY(w) && os.Getenv("TERM") != "dumb" }
+
+// isTTY reports whether w is a terminal of any kind.
+func isTTY(w io.Writer) bool {
 	if checked, ok := w.(*checkedWriter); ok {
 		w = checked.Writer
 	}
 	f, ok := w.(*os.File)
-	return ok && isatty.IsTerminal(f.Fd()) && os.Getenv("TERM") != "dumb"
+	return ok && isatty.IsTerminal(f.Fd())
 }
 
 // style is how standard output is to look. --color decides over NO_COLOR, and

@@ -41,3 +41,15 @@ func TagNames(ctx context.Context, r *Repo) ([]string, error) {
 	out, err := r.line(ctx, "for-each-ref", "--format=%(refname:lstrip=2)", "refs/tags")
 	return strings.Fields(out), err
 }
+
+// DefaultBranch returns the name of the default branch as the clone knows it, else that of
+// the current branch, else "".
+func DefaultBranch(ctx context.Context, r *Repo) string {
+	if refs, err := r.branches(ctx); err == nil {
+		if base, ok := defaultBranch(refs, "", ""); ok {
+			return base.Branch
+		}
+	}
+	current, _ := r.line(ctx, "symbolic-ref", "--quiet", "--short", "HEAD")
+	return current
+}

@@ -9,6 +9,7 @@
 # registry, are masked CI/CD variables. So is EVCTL_COMMENT_TOKEN, an access token
 # with the scope api, which writes the comment on a merge request.
 .evctl:
+  stage: test
   image: golang:1.26
   variables:
     CGO_ENABLED: "0"
@@ -108,6 +109,7 @@ evctl-report:
 # Publishes it as GitLab Pages (17.6 or newer) once the variable EVCTL_PAGES is
 # true. Who sees it is a setting of the project.
 evctl-pages:
+  stage: test
   image: golang:1.26
   needs: [evctl-report]
   rules:

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 
 	"github.com/evctl/evctl/internal/app/usage"
@@ -17,7 +19,7 @@ func Connect(ctx context.Context, root, text, url string) (connected, found stri
 	with := func(keys string) string {
 		offer := regexp.MustCompile(`(?m)^(# registry: |  # url: ).*\n`).FindStringIndex(text)
 		if text[offer[0]] == '#' {
-			keys = "registry:\n  name: events\n" + keys
+			keys = "registry:\n  name: events\n  dir: " + pullFolder(root) + "   # evctl registry pull writes below this folder\n" + keys
 		}
 		return text[:offer[0]] + keys + text[offer[1]:]
 	}
@@ -42,7 +44,14 @@ func Connect(ctx context.Context, root, text, url string) (connected, found stri
 	if template == "" {
 		template, how = "{subject}-value", "the serializers' default"
 	}
-	found = fmt.Sprintf("registry %s: subject names %s (%s); %d of its %d subjects are in this repository",
-		Host(cfg.Registry), template, how, NamesOf(template, local).Known(listed), len(listed))
+	found = fmt.Sprintf("registry %s: subject names %s (%s)", Host(cfg.Registry), template, how)
 	return with(keys + fmt.Sprintf("  subject-name: %q\n", template)), found, nil
+}
+
+// pullFolder returns a folder for the embedded layout that holds no files of another layout.
+func pullFolder(root string) string {
+	if _, err := os.Lstat(filepath.Join(root, "schemas")); err == nil {
+		return "registry-schemas"
+	}
+	return "schemas"
 }

@@ -1,0 +1,71 @@
+package adopt
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+const fixtureReason = "test fixtures"
+
+// testFolder matches the end of the path of a folder of tests. The word alone says
+// nothing in a longer name, such as lab-tests or ab-test-service.
+const testFolder = `(?:^|/)(` +
+	`src/(?:it|jmh|test|[a-z]\w*Test)` + // source sets of Maven and Gradle
+	`|[^/]+\.(?:Unit|Integration)?Tests?` + // projects of .NET
+	`|(?i:(?:__)?(?:tests?|fixtures?|mocks|e2e)(?:__)?)` +
+	`|(?i:(?:[^/]+[-_])?test[-_]?(?:common|data|fixtures|kit|resources|support|utils?))` +
+	`|(?i:(?:[^/]+[-_])?(?:unit|integration|e2e)[-_]?tests?)` +
+	`)$`
+
+// excludeFixtures excludes the folders of tests, also those that hold no schema yet. A glob
+// covers all folders of one name, unless it would hide a schema that is no fixture.
+func (p *schemaPlan) excludeFixtures(schemas []string) {
+	if len(schemas) == 0 {
+		return
+	}
+	pattern := regexp.MustCompile(testFolder)
+	folders := p.testFolders(pattern, schemas)
+	kept := slices.DeleteFunc(slices.Clone(schemas), func(file string) bool {
+		return slices.ContainsFunc(folders, func(folder string) bool { return isWithin(file, folder) })
+	})
+	for _, folder := range folders {
+		if p.layout.Excludes(folder) {
+			continue
+		}
+		glob := "**/" + config.Literal(pattern.FindStringSubmatch(folder)[1])
+		if slices.ContainsFunc(kept, dir.Layout{Exclude: []string{glob}}.Excludes) {
+			glob = config.Literal(folder)
+		}
+		p.excludeGlob(glob, fixtureReason)
+	}
+}
+
+// testFolders returns the outermost folders that match. Below src/main a folder names
+// a package, and a folder of version files names a subject.
+func (p *schemaPlan) testFolders(pattern *regexp.Regexp, schemas []string) (folders []string) {
+	subjects := map[string]bool{}
+	for _, file := range schemas {
+		if discover.NamesVersion(file) {
+			subjects[path.Dir(file)] = true
+		}
+	}
+	_ = fs.WalkDir(p.files, ".", func(folder string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || !entry.IsDir() || folder == ".":
+		case pattern.MatchString(folder) && !subjects[folder]:
+			folders = append(folders, folder)
+			return fs.SkipDir
+		case discover.ForeignFolder(folder+"/") != "", strings.HasSuffix("/"+folder, "/src/main"):
+			return fs.SkipDir
+		}
+		return nil
+	})
+	return folders
+}

@@ -1,0 +1,125 @@
+package adopt
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/evctl/evctl/ci/templates"
+)
+
+const (
+	hookLine = "evctl check --staged"
+	// addToHook keeps the exit code, which a later line of the hook would replace.
+	addToHook     = hookLine + " || exit"
+	hookPurpose   = "checks what a commit touches"
+	preCommitFile = ".pre-commit-config.yaml"
+)
+
+// hookManager names the tool that manages the hooks, or "". Of several, the installed one counts.
+func (s *Survey) hookManager() string {
+	installed, _ := os.ReadFile(filepath.Join(s.HooksDir, "pre-commit"))
+	hasLefthook := s.lefthookFile() != ""
+	switch {
+	case hasLefthook && strings.Contains(string(installed), "lefthook"):
+		return "lefthook"
+	case strings.Contains(s.HooksDir, ".husky"):
+		return "husky"
+	case s.first(preCommitFile) != "":
+		return "pre-commit"
+	case hasLefthook:
+		return "lefthook"
+	case s.first(".husky") != "":
+		return "husky"
+	}
+	return ""
+}
+
+func (s *Survey) lefthookFile() string {
+	for _, ending := range []string{".yml", ".yaml", ".toml", ".json", ".jsonc"} {
+		if file := s.first("lefthook"+ending, ".lefthook"+ending, ".config/lefthook"+ending); file != "" {
+			return file
+		}
+	}
+	return ""
+}
+
+func (s *Survey) planHook(p *Plan, ref string) {
+	switch s.Framework {
+	case "pre-commit":
+		s.planPreCommit(p, ref)
+	case "lefthook":
+		s.planLefthook(p)
+	case "husky":
+		s.planHusky(p)
+	default:
+		s.offer(p, File{s.hookIn(s.HooksDir), templates.Hook(), 0o755, hookPurpose + "; skip once with git commit -n"}, addToHook)
+	}
+}
+
+// hookIn returns the path of the hook in an absolute folder, from the root if possible.
+func (s *Survey) hookIn(folder string) string {
+	hook := filepath.Join(folder, "pre-commit")
+	if rel, err := filepath.Rel(s.Root, hook); err == nil && filepath.IsLocal(rel) {
+		return filepath.ToSlash(rel)
+	}
+	return hook
+}
+
+func (s *Survey) planPreCommit(p *Plan, ref string) {
+	entry := fmt.Sprintf("- repo: https://github.com/evctl/evctl\n  rev: %q\n  hooks:\n    - id: evctl", ref)
+	manual := Note{preCommitFile, indented(entry, "  "), "add the hook below repos:"}
+	s.editOrAsk(p, manual, "("+namesHook+"|"+runsEvctl+")", func(text string) (string, bool) {
+		return insertYAML(text, entry, "repos")
+	})
+}
+
+func (s *Survey) planLefthook(p *Plan) {
+	const step, entry = uncommented + `\bevctl +check\b`, "evctl:\n  run: " + hookLine
+	manual := Note{Path: s.lefthookFile(), Why: "add the command to the hook pre-commit"}
+	switch filepath.Ext(manual.Path) {
+	case ".toml":
+		manual.Add = fmt.Sprintf("[pre-commit.commands.evctl]\nrun = %q", hookLine)
+		s.ask(p, manual, step)
+	case ".json", ".jsonc":
+		manual.Add = fmt.Sprintf(`"pre-commit": {"commands": {"evctl": {"run": %q}}}`, hookLine)
+		s.ask(p, manual, step)
+	default:
+		manual.Add = "pre-commit:\n  commands:\n" + indented(entry, "    ")
+		s.editOrAsk(p, manual, step, func(text string) (string, bool) {
+			return insertYAML(text, entry, "pre-commit", "commands")
+		})
+	}
+}
+
+// planHusky writes beside husky's folder _, which husky generates.
+func (s *Survey) planHusky(p *Plan) {
+	hook := ".husky/pre-commit"
+	if project, _, installed := strings.Cut(s.HooksDir, ".husky"); installed {
+		hook = s.hookIn(project + ".husky")
+	}
+	if !exists(s.absolute(hook)) {
+		p.Files = append(p.Files, File{hook, hookLine + "\n", 0o755, hookPurpose + ", through husky"})
+		return
+	}
+	s.editOrAsk(p, Note{hook, addToHook, addLine}, runsEvctl, func(text string) (string, bool) {
+		preamble := regexp.MustCompile(`^(#!.*sh\b.*\n)?(\s*\. .*husky\.sh.*\n)?`).FindString(text)
+		commands := text[len(preamble):]
+		isShell := !strings.HasPrefix(commands, "#!")
+		return preamble + addToHook + "\n" + commands, isShell
+	})
+}
+
+// editOrAsk plans to add the hook to a hook manager's file. If that is not possible, it plans the note.
+func (s *Survey) editOrAsk(p *Plan, manual Note, step string, add func(text string) (string, bool)) {
+	if s.options.EditHooks && !s.hasStep(manual.Path, step) {
+		if edit, ok := s.edited(manual.Path, add); ok {
+			edit.Why = hookPurpose + ", wherever " + s.Framework + " is installed"
+			p.Edits = append(p.Edits, edit)
+			return
+		}
+	}
+	s.ask(p, manual, step)
+}
