@@ -53,7 +53,7 @@ func (t Trial) Lines() []string {
 	lines = text.Shorten(errors, "errors")
 	counts := []string{text.Count(t.Subjects, "subject", "subjects") + " to compare"}
 	if t.Subjects == 0 {
-		counts[0] += " (no schema change will be stopped; see schemas and exclude in evctl.yaml)"
+		counts[0] += " (no schema is protected yet)"
 	}
 	if len(errors) > 0 {
 		counts = append(counts, text.Count(len(errors), "error", "errors")+" to fix or exclude")

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/templates"
+	"github.com/evctl/evctl/internal/app/pin"
 )
 
 const (
@@ -17,6 +18,16 @@ const (
 	hookPurpose   = "checks what a commit touches"
 	preCommitFile = ".pre-commit-config.yaml"
 )
+
+// localPreCommitEntry runs the evctl on PATH.
+const localPreCommitEntry = `- repo: local
+  hooks:
+    - id: evctl
+      name: evctl check
+      entry: ` + hookLine + `
+      language: system
+      pass_filenames: false
+      always_run: true`
 
 // hookManager names the tool that manages the hooks, or "". Of several, the installed one counts.
 func (s *Survey) hookManager() string {
@@ -70,6 +81,9 @@ func (s *Survey) hookIn(folder string) string {
 
 func (s *Survey) planPreCommit(p *Plan, ref string) {
 	entry := fmt.Sprintf("- repo: https://github.com/evctl/evctl\n  rev: %q\n  hooks:\n    - id: evctl", ref)
+	if ref == pin.Unknown { // a rev that does not exist would stop the team's other hooks too
+		entry = localPreCommitEntry
+	}
 	manual := Note{preCommitFile, indented(entry, "  "), "add the hook below repos:"}
 	s.editOrAsk(p, manual, "("+namesHook+"|"+runsEvctl+")", func(text string) (string, bool) {
 		return insertYAML(text, entry, "repos")

@@ -49,7 +49,7 @@ func (s *Survey) Plan(ref string) Plan {
 	s.planHook(&p, ref)
 	s.planPipeline(&p, ref)
 	p.Pinned = slices.ContainsFunc(p.Files, func(f File) bool { return strings.Contains(f.Text, "@"+ref) }) ||
-		slices.ContainsFunc(p.Edits, func(f File) bool { return f.Path == preCommitFile }) ||
+		slices.ContainsFunc(p.Edits, func(f File) bool { return strings.Contains(f.Text, ref) }) ||
 		slices.ContainsFunc(p.Notes, func(n Note) bool { return strings.Contains(n.Add, ref) })
 	return p
 }

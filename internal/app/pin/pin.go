@@ -16,8 +16,8 @@ type Pin struct {
 	Warning string // what the user must know or do before the ref works; may be empty
 }
 
-// unknown stands where no ref is known. It resolves to nothing, so a job fails and shows it.
-const unknown = "REPLACE-WITH-EVCTL-VERSION"
+// Unknown stands where no ref is known. It resolves to nothing, so a job fails and shows it.
+const Unknown = "REPLACE-WITH-EVCTL-VERSION"
 
 // Choose returns the ref that the user asked for, else the release that the binary
 // was built from, else its commit.
@@ -45,7 +45,7 @@ func Choose(asked string, build *debug.BuildInfo) (Pin, error) {
 	case short != nil:
 		return Pin{short[1], "this evctl knows only the start of its commit id: for GitHub Actions, replace " + short[1] + " with all 40 digits (init --pin writes them)"}, nil
 	}
-	return Pin{unknown, "this evctl knows neither its release nor its commit: nothing runs until you replace " + unknown + " with one (init --pin writes it)"}, nil
+	return Pin{Unknown, "this evctl knows neither its release nor its commit: nothing runs until you replace " + Unknown + " with one (init --pin writes it)"}, nil
 }
 
 func isRelease(version string) bool {

@@ -21,7 +21,7 @@ func TestABinaryPinsItsReleaseOrCommit(t *testing.T) {
 		{"v1.2.3-rc.1.0.20261201100000-3093ef5c0ffe", "", "", "3093ef5c0ffe", true},
 		{"v0.0.0-0.g3093ef5", "", "", "3093ef5", true},
 		{"(devel)", commit, "false", commit, false},
-		{"(devel)", "", "", unknown, true},
+		{"(devel)", "", "", Unknown, true},
 	} {
 		got, err := Choose("", &debug.BuildInfo{
 			Main:     debug.Module{Version: c.version},
