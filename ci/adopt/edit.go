@@ -57,8 +57,11 @@ func insertYAML(text, entry string, keys ...string) (string, bool) {
 		at, indent = len(text)-len(rest)+len(block[1]), block[2]
 	}
 	text = text[:at] + indented(entry, indent) + "\n" + text[at:]
-	_, err = yamldoc.Parse("", []byte(text))
-	return text, err == nil
+	if doc, err = yamldoc.Parse("", []byte(text)); err != nil {
+		return "", false
+	}
+	parent := doc.Root().Get(keys...) // below an empty key, the entry may have become a sibling
+	return text, parent.IsMapping() || len(parent.Items()) > 0
 }
 
 func indented(text, indent string) string {

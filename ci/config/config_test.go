@@ -24,7 +24,6 @@ const full = `version: 1
 registry: {name: events, dir: schemas, url: "https://registry.example,https://second.example", subject-name: "{subject}-value", context: .team}
 schemas:
   - {path: "events/{subject}.avsc", subject: "{subject}-value", since: v1.4.0, root: proto, message: acme.Event}
-asyncapi: {messages: all}
 semantics: {policy: strict, formats: assert, draft: "2020-12", protobuf: source}
 compatibility: BACKWARD_TRANSITIVE
 overrides:
@@ -40,6 +39,7 @@ consumers: [consumers]
 org: {topics: t.yaml, calendar: c.yaml, regions: [eu], quarantine: q.yaml, adopted: 2026-10-01, approvers: ["@platform"], replay: r.yaml, replay-requests: [r.json]}
 exceptions: {file: waivers.yaml, same-change: allow}
 rules: {schema/unbounded-string: off, KEY-001: warning}
+asyncapi: {messages: all}
 fail-on: never
 `
 

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -167,7 +168,7 @@ func (c *classifier) classifyOwn(file, name string) (g check.Gap, isGap bool) {
 		isGap = isGap && !c.isOtherConfig(file)
 	case "subject.yaml":
 		g.Remedy = "keep one subject.yaml, in the subject's folder of the embedded registry, or for other layouts in " + c.Policy.Config.SubjectsDir() + "/SUBJECT"
-		isGap = true
+		isGap = c.Policy.SubjectSettings == policy.HeadSide // the base branch's policy may give the subject another name
 	case "contract.yaml":
 		theirs := slices.ContainsFunc(c.Policy.Config.Consumers, func(place string) bool { return strings.HasPrefix(file, place+"/") })
 		g.Family, g.Remedy = "contract", "name it contract.yaml, and list it under contracts"
