@@ -49,7 +49,7 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
 	p.layout.AllMessages = true
 	finder := discover.NewFinder(files)
-	p.documents = slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool { return !finder.Kind(file).HasMessages() })
+	p.documents = slices.DeleteFunc(slices.Concat(found.Others, found.Numbered), func(file string) bool { return !finder.Kind(file).HasMessages() })
 	p.repo, p.finder = repo, finder
 	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
 		kind := finder.Kind(file)
