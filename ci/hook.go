@@ -78,10 +78,10 @@ func checkChange(ctx context.Context, o Options, c *change.Change) (report.Repor
 func isDueToClone(err error, repo *git.Repo) bool {
 	lacking, ok := errors.AsType[*git.Error](err)
 	if !ok {
-		return repo.HidesFiles() && errors.Is(err, fs.ErrNotExist)
+		return git.HidesFiles(repo) && errors.Is(err, fs.ErrNotExist)
 	}
 	if lacking.Missing == git.Object {
-		return repo.IsPartial()
+		return git.IsPartial(repo)
 	}
 	return repo.IsShallow() && (lacking.Missing == git.FullHistory || lacking.Missing == git.Ref)
 }

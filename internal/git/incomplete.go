@@ -20,34 +20,34 @@ type gaps struct {
 }
 
 // Tolerant is Offline, and shortens the history of a file to the revisions that the clone has.
-// Version numbers are unreliable once [Repo.HasGaps] is true.
+// Version numbers are unreliable once [HasGaps] is true.
 func Tolerant(r *Repo) {
 	Offline(r)
 	r.gaps.tolerated = true
 }
 
 // IsPartial reports whether the clone was made with a filter, such as blob:none.
-func (r *Repo) IsPartial() bool {
+func IsPartial(r *Repo) bool {
 	packs, _ := os.ReadDir(filepath.Join(r.commonDir, "objects", "pack"))
 	return slices.ContainsFunc(packs, func(pack os.DirEntry) bool { return strings.HasSuffix(pack.Name(), ".promisor") })
 }
 
 // IsSparse reports whether the work tree is a sparse checkout.
-func (r *Repo) IsSparse(ctx context.Context) bool {
+func IsSparse(ctx context.Context, r *Repo) bool {
 	value, _ := r.line(ctx, "config", "--bool", "core.sparseCheckout") // git fails if the key is unset
 	return value == "true"
 }
 
 // HasGaps reports whether a tolerant repository has lacked a commit or an object so far.
-func (r *Repo) HasGaps() bool { return r.gaps.tolerated && r.gaps.found.Load() }
+func HasGaps(r *Repo) bool { return r.gaps.tolerated && r.gaps.found.Load() }
 
 // HidesFiles reports whether trees leave out files that the clone has never fetched.
-func (r *Repo) HidesFiles() bool { return len(r.gaps.hidden) > 0 }
+func HidesFiles(r *Repo) bool { return len(r.gaps.hidden) > 0 }
 
 // hideUnfetchedFiles finds the files outside the sparse checkout of a tolerant partial clone.
 // Every tree leaves them out, so they count as neither changed nor unreadable.
 func (r *Repo) hideUnfetchedFiles(ctx context.Context) error {
-	if !r.gaps.tolerated || !r.IsPartial() || !r.IsSparse(ctx) {
+	if !r.gaps.tolerated || !IsPartial(r) || !IsSparse(ctx, r) {
 		return nil
 	}
 	index, err := r.Index(ctx)
@@ -65,8 +65,8 @@ func (r *Repo) hideUnfetchedFiles(ctx context.Context) error {
 }
 
 // CanCompare reports whether the clone has both sides of every file that differs between two commits.
-func (r *Repo) CanCompare(ctx context.Context, step Step) bool {
-	if step.Commit == step.Parent || !r.IsPartial() {
+func CanCompare(ctx context.Context, r *Repo, step Step) bool {
+	if step.Commit == step.Parent || !IsPartial(r) {
 		return true
 	}
 	edits, err := r.edits.compare(ctx, step)
@@ -88,7 +88,7 @@ func (r *Repo) tolerateGap() bool {
 
 // withoutMissing drops the revisions that a tolerant clone cannot read, except the newest.
 func (r *Repo) withoutMissing(revisions []Revision) []Revision {
-	if !r.gaps.tolerated || len(revisions) == 0 || !r.IsPartial() {
+	if !r.gaps.tolerated || len(revisions) == 0 || !IsPartial(r) {
 		return revisions
 	}
 	newest := revisions[len(revisions)-1]
@@ -102,7 +102,7 @@ func (g *gaps) isAbsent(id string) bool {
 
 // missingObject records that an object is missing, and returns the error. The caller holds r.mu.
 func (r *Repo) missingObject(id string) error {
-	if r.IsPartial() && r.tolerateGap() && r.gaps.present == nil {
+	if IsPartial(r) && r.tolerateGap() && r.gaps.present == nil {
 		r.gaps.present = r.listObjects()
 	}
 	return &Error{Object, "object " + id + " is not in this clone", refetchHint}

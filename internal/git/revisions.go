@@ -77,7 +77,7 @@ func (r *Repo) movedFrom(ctx context.Context, step Step, file string) (string, e
 		return "", nil
 	}
 	edits, err = r.moves.compare(ctx, step)
-	if err != nil && r.IsPartial() && r.tolerateGap() {
+	if err != nil && IsPartial(r) && r.tolerateGap() {
 		return "", nil
 	}
 	if err != nil {

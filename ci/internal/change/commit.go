@@ -44,9 +44,9 @@ func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
 		return err
 	}
 	switch {
-	case isCutOff || !c.Repo.CanCompare(ctx, git.Step{Commit: head, Parent: c.Ancestor.Commit}):
+	case isCutOff || !git.CanCompare(ctx, c.Repo, git.Step{Commit: head, Parent: c.Ancestor.Commit}):
 		c.replaceBase("HEAD", head)
-	case !c.Repo.CanCompare(ctx, git.Step{Commit: c.Base.Commit, Parent: c.Ancestor.Commit}):
+	case !git.CanCompare(ctx, c.Repo, git.Step{Commit: c.Base.Commit, Parent: c.Ancestor.Commit}):
 		c.replaceBase("the merge-base", c.Ancestor.Commit)
 	}
 	return nil

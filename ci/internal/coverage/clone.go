@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/compat/rules/parse"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/git"
 	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -18,9 +19,9 @@ import (
 // AllowForClone replaces the findings that a shallow, partial or sparse clone may have caused
 // with one note. It is for the hook alone, since the pull request's check decides.
 func AllowForClone(ctx context.Context, c *change.Change, r *report.Report) {
-	lacksHistory := c.Repo.HasGaps() || c.BaseReplaced
-	lacksFiles := c.Repo.HidesFiles()
-	lacksCode := slices.ContainsFunc(r.Findings, needsAllCode) && c.Repo.IsSparse(ctx)
+	lacksHistory := git.HasGaps(c.Repo) || c.BaseReplaced
+	lacksFiles := git.HidesFiles(c.Repo)
+	lacksCode := slices.ContainsFunc(r.Findings, needsAllCode) && git.IsSparse(ctx, c.Repo)
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
 		return lacksHistory && needsHistory(f) || lacksFiles && needsAllFiles(f) || lacksCode && needsAllCode(f)
 	})
@@ -38,7 +39,7 @@ func kindOfClone(c *change.Change) string {
 	switch {
 	case c.Repo.IsShallow():
 		return "shallow"
-	case c.Repo.IsPartial():
+	case git.IsPartial(c.Repo):
 		return "partial"
 	}
 	return "sparse"
