@@ -34,6 +34,7 @@ type Trial struct {
 
 	baseline string // the file
 	written  bool
+	opaque   int // subjects that use a type from outside the repository
 }
 
 // Lines says in a few lines how the trial ended.
@@ -54,6 +55,8 @@ func (t Trial) Lines() []string {
 	counts := []string{text.Count(t.Subjects, "subject", "subjects") + " to compare"}
 	if t.Subjects == 0 {
 		counts[0] += " (no schema is protected yet)"
+	} else if t.opaque > 0 {
+		counts[0] += fmt.Sprintf(" (%d with types from outside the repository, whose content is not compared)", t.opaque)
 	}
 	if len(errors) > 0 {
 		counts = append(counts, text.Count(len(errors), "error", "errors")+" to fix or exclude")
@@ -91,7 +94,7 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 	write := o.WriteBaseline
 	o.All, o.WriteBaseline = true, false
 	if o.Config != nil {
-		t.Subjects = countSubjects(ctx, o.Config)
+		t.Subjects, t.opaque = countSubjects(ctx, o.Config)
 	}
 	g, err := openGate(ctx, o)
 	if err != nil {
@@ -102,7 +105,7 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 	if err != nil {
 		return t, withHints(err)
 	}
-	t = Trial{Report: out, Subjects: t.Subjects, baseline: g.policy.Config.BaselineFile(), written: write}
+	t = Trial{Report: out, Subjects: t.Subjects, opaque: t.opaque, baseline: g.policy.Config.BaselineFile(), written: write}
 	if t.Known, err = waiver.FirstBaseline(ctx, &t.Report, write); err != nil {
 		return t, publicError(err)
 	}
@@ -110,18 +113,21 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 	return t, ctx.Err()
 }
 
-// countSubjects counts the subjects of the work tree that can be read. The check reports the others.
-func countSubjects(ctx context.Context, cfg *config.Config) (count int) {
+// countSubjects counts the subjects of the work tree that can be read, and those of them with an opaque type.
+func countSubjects(ctx context.Context, cfg *config.Config) (count, opaque int) {
 	registry, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
 	if err != nil {
-		return 0
+		return 0, 0
 	}
 	for _, name := range registry.Subjects() {
-		if _, err := registry.Get(ctx, evctl.SchemaRef{Subject: name}); err == nil {
+		if schema, err := registry.Get(ctx, evctl.SchemaRef{Subject: name}); err == nil {
 			count++
+			if len(schema.Opaque) > 0 {
+				opaque++
+			}
 		}
 	}
-	return count
+	return count, opaque
 }
 
 // The number of commits to try, and of those to look for them in.
