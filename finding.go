@@ -51,6 +51,12 @@ type Finding struct {
 	Digest string `json:"digest,omitempty"`
 	// FormerDigests are those that the same break had in earlier published versions.
 	FormerDigests []string `json:"-"`
+	// Identity names a break without positions, version numbers and file names. Only a check with
+	// ci.Options.Identify sets it.
+	Identity string `json:"-"`
+	// Recorded has the stored identities that stand for this break. The value is false for one
+	// that was recorded before a revert.
+	Recorded map[string]bool `json:"-"`
 	// Routes are those that a reported handler is registered for, such as "POST /orders",
 	// without the prefix of their group.
 	Routes []string `json:"routes,omitempty"`
@@ -99,6 +105,8 @@ type OldPosition struct {
 	Version int `json:"version"`
 	Position
 	Path string `json:"path,omitempty"` // JSON pointer into that version
+	// Element names the type and the field, where Path has positions or a package.
+	Element string `json:"-"`
 }
 
 // A Side is what a finding says of one of its two directions.

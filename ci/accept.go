@@ -78,6 +78,9 @@ func (a acceptor) accept(ctx context.Context, checked report.Report, intent Inte
 	if err != nil {
 		return out, err
 	}
+	if err := a.Identify(ctx, chosen); err != nil {
+		return out, err
+	}
 	subjects := map[string]bool{}
 	for _, f := range chosen {
 		subjects[f.Subject] = true

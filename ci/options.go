@@ -30,6 +30,7 @@ type Options struct {
 	WriteBaseline bool     // write or shrink the baseline; judges everything
 	WholeEvents   bool     // show witnesses in their envelope
 	ListChanges   bool     // of [Run]: fill the report's Subjects and AffectsContracts
+	Identify      bool     // set the Identity of each break, for an exception to record
 
 	Services []string // of [Services]: the names of those to judge; empty means all
 	Strict   bool     // of [Services]: an inconclusive verdict is an error

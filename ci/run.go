@@ -65,6 +65,11 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	if err := waiver.Apply(ctx, waive.All()); err != nil {
 		return out, nil, err
 	}
+	if g.options.Identify {
+		if err := waiver.Identify(ctx, own.Findings); err != nil {
+			return out, nil, err
+		}
+	}
 	out = g.report(own, own.Families.List())
 	g.setFailOn(&out, own, base)
 	out.Hide(waiver.Hidden)

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -30,6 +31,8 @@ type Entry struct {
 	Breaks  []int  `yaml:"breaks"` // the published versions; a finding that breaks others is a new one
 	Owner   string `yaml:"owner"`  // by CODEOWNERS, when it was written
 	Since   string `yaml:"since"`  // YYYY-MM-DD
+	// Identity covers the same break under another fingerprint, or against further versions.
+	Identity string `yaml:"identity"`
 }
 
 // A File is a baseline: entries ordered by rule, subject, path and id.
@@ -98,6 +101,9 @@ func union(a, b []int) []int {
 // covers reports whether the entry knows all versions that a finding breaks. A
 // fingerprint leaves versions out, so a second break at the same place has it too.
 func (e *Entry) covers(f evctl.Finding) bool {
+	if f.Recorded[e.Identity] {
+		return true
+	}
 	return !slices.ContainsFunc(f.Breaks, func(version int) bool { return !slices.Contains(e.Breaks, version) })
 }
 
@@ -123,6 +129,11 @@ func (f *File) byID() map[string]*Entry {
 // Mark marks the findings that are listed and that no exception waives.
 func (f *File) Mark(findings []evctl.Finding) {
 	known := f.byID()
+	for i, e := range f.Entries {
+		if e.Identity != "" {
+			known[e.Identity] = &f.Entries[i]
+		}
+	}
 	for i := range findings {
 		if findings[i].Waived() {
 			continue
@@ -136,7 +147,9 @@ func (f *File) Mark(findings []evctl.Finding) {
 	}
 }
 
-func fingerprints(f evctl.Finding) []string { return append([]string{f.ID(), f.Site}, f.FormerIDs...) }
+func fingerprints(f evctl.Finding) []string {
+	return append([]string{f.ID(), f.Site}, exceptionfile.OtherNames(f)...)
+}
 
 // First returns the first baseline of a repository: every finding that is not
 // waived, but for those of the families parse/ and exception/, without which
@@ -148,7 +161,7 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 		if f.Waived() || family == "parse" || family == "exception" {
 			continue
 		}
-		entries = append(entries, Entry{cmp.Or(f.Site, f.ID()), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly)})
+		entries = append(entries, Entry{cmp.Or(f.Site, f.ID()), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly), f.Identity})
 	}
 	return newFile(entries)
 }
@@ -160,10 +173,10 @@ func (f *File) Shrink(findings []evctl.Finding, complete func(rule string) bool)
 	there := map[string]bool{}
 	for _, found := range findings {
 		for _, id := range fingerprints(found) {
-			there[id] = true
+			there[id] = id != ""
 		}
 	}
-	return &File{slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return !there[e.ID] && complete(e.Rule) })}
+	return &File{slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return !there[e.ID] && !there[e.Identity] && complete(e.Rule) })}
 }
 
 const heading = `# Known findings, from before the gate: reported as known, never as passed.
@@ -182,7 +195,7 @@ func (f *File) Text() []byte {
 	b.WriteString("findings:\n")
 	for _, e := range f.Entries {
 		fmt.Fprintf(&b, "  - {id: %q, rule: %s", e.ID, strconv.Quote(e.Rule))
-		for _, field := range []struct{ key, value string }{{"subject", e.Subject}, {"path", e.Path}, {"owner", e.Owner}} {
+		for _, field := range []struct{ key, value string }{{"subject", e.Subject}, {"path", e.Path}, {"owner", e.Owner}, {"identity", e.Identity}} {
 			if field.value != "" {
 				fmt.Fprintf(&b, ", %s: %s", field.key, strconv.Quote(field.value))
 			}

@@ -88,5 +88,5 @@ func (f *baseFlags) register(c *cobra.Command) {
 }
 
 func (f baseFlags) check(ctx context.Context, conf *config.Config, all bool) (report.Report, error) {
-	return ci.Run(ctx, ci.Options{Config: conf, All: all, Against: f.against, Offline: f.offline, Tool: tool()})
+	return ci.Run(ctx, ci.Options{Config: conf, All: all, Against: f.against, Offline: f.offline, Identify: true, Tool: tool()})
 }

@@ -60,7 +60,7 @@ func (a *app) registryPush(ctx context.Context, dryRun bool) error {
 	a.noCheck = true // the check has run
 	var result publish.Result
 	err = a.withStatus(func(out io.Writer, progress publish.Progress) (err error) {
-		result, err = publish.Push(ctx, conf, failing, dryRun, out, progress)
+		result, err = publish.Push(ctx, conf, r.Findings, failing, dryRun, out, progress)
 		return err
 	})
 	for _, refusal := range result.Refusals {

@@ -3,6 +3,7 @@ package avro
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/rules"
@@ -37,8 +38,19 @@ func (*Engine) Compare(ctx context.Context, old, new *evctl.Schema, dirs []evctl
 		judgement.Findings = append(judgement.Findings, r.findings...)
 		judgement.Verdict = worse(judgement.Verdict, r.verdict)
 	}
+	nameElements(judgement.Findings, o)
 	evctl.SortFindings(judgement.Findings)
 	return judgement, nil
+}
+
+// nameElements adds the names of their types and fields to the old positions of findings.
+func nameElements(findings []evctl.Finding, old *model.Schema) {
+	names := sync.OnceValue(old.PlaceNames)
+	for _, f := range findings {
+		if f.Old != nil {
+			f.Old.Element = names()[model.Place{Path: f.Old.Path, Position: f.Old.Position}]
+		}
+	}
 }
 
 func worse(a, b evctl.Verdict) evctl.Verdict {
@@ -69,6 +81,7 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 	for _, p := range r.records {
 		findings = append(findings, renames(p.writer, p.reader)...)
 	}
+	nameElements(findings, o)
 	evctl.SortFindings(findings)
 	return findings, nil
 }

@@ -162,6 +162,7 @@ func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
 		if f.Old.Path == "" {
 			f.Old.Path = is.path
 		}
+		f.Old.Element = strings.TrimPrefix(f.Old.Path, "/"+string(c.old.Package())+".")
 	}
 	c.findings = append(c.findings, f)
 }

@@ -136,7 +136,7 @@ func (f *File) approves(e *Exception) bool {
 func (m Match) equal(n Match) bool {
 	return m.Fingerprint == n.Fingerprint && m.Service == n.Service && m.Subject == n.Subject &&
 		m.Path == n.Path && slices.Equal(m.Operations, n.Operations) &&
-		slices.Equal(m.Breaks, n.Breaks) && slices.Equal(m.Values, n.Values) && m.Digest == n.Digest
+		slices.Equal(m.Breaks, n.Breaks) && slices.Equal(m.Values, n.Values) && m.Digest == n.Digest && m.Identity == n.Identity
 }
 
 func (e *Exception) finding(rule evctl.Rule, key, message string, args ...any) evctl.Finding {

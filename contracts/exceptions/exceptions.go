@@ -71,10 +71,12 @@ type Match struct {
 	Values []string `yaml:"values"`
 	// Digest limits the match to findings with this Digest. Empty sets no limit.
 	Digest string `yaml:"digest"`
+	// Identity extends the match to the same break under another fingerprint, or against further versions.
+	Identity string `yaml:"identity"`
 }
 
 func (m Match) scope() exceptionfile.Scope {
-	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest}
+	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}
 }
 
 func (m Match) stored() exceptionfile.Match {

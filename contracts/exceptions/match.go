@@ -24,6 +24,9 @@ func (e *Exception) targets() []target {
 	}
 	var out []target
 	for _, rule := range e.Rules {
+		if m.Identity != "" {
+			out = append(out, target{rule: rule, fingerprint: m.Identity})
+		}
 		if m.Fingerprint != "" {
 			out = append(out, target{rule: rule, fingerprint: m.Fingerprint})
 			continue
@@ -38,7 +41,7 @@ func (e *Exception) targets() []target {
 // targetsOf returns the targets that name a finding.
 func targetsOf(f *evctl.Finding) []target {
 	targets := []target{{f.Rule, f.ID(), "", ""}, {f.Rule, "", f.Subject, f.Path}, {f.Rule, "", f.Subject, ""}, {f.Rule, "", "", f.Path}, {f.Rule, "", "", ""}}
-	for _, id := range f.FormerIDs {
+	for _, id := range exceptionfile.OtherNames(*f) {
 		targets = append(targets, target{rule: f.Rule, fingerprint: id})
 	}
 	if f.Site != "" {
@@ -102,7 +105,7 @@ func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	for i := range f.Exceptions {
 		scope := f.Exceptions[i].Match.scope()
 		for _, t := range f.Exceptions[i].targets() {
-			k := key{t, fmt.Sprintf("%d%q%s", scope.Breaks, scope.Values, scope.Digest)}
+			k := key{t, fmt.Sprintf("%d%q%s %s", scope.Breaks, scope.Values, scope.Digest, scope.Identity)}
 			g := byKey[k]
 			if g == nil {
 				g = &group{scope: scope, best: i}

@@ -168,13 +168,15 @@ func (r *reader) readRules() {
 func (r *reader) readMatch() {
 	m := r.Match
 	scope := m.Scope.Sorted()
-	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, scope.Breaks, scope.Values, scope.Digest}
+	r.e.Match = Match{m.Fingerprint, m.Service, m.Operations, m.Subject, m.Path, scope.Breaks, scope.Values, scope.Digest, scope.Identity}
 	others := m.Service != "" || len(m.Operations) > 0 || m.Subject != "" || m.Path != ""
 	switch {
 	case m.Fingerprint != "" && others:
 		r.fault("match", "match cannot combine a fingerprint with other fields")
 	case m.Fingerprint == "" && m.Service == "" && m.Subject == "":
 		r.fault("match", "match needs a fingerprint, a subject or a service")
+	case scope.Identity != "" && m.Fingerprint == "":
+		r.fault("match", "match.identity requires match.fingerprint")
 	case m.Service != "" && m.Subject != "":
 		r.fault("match", "match cannot have both a service and a subject")
 	case len(m.Operations) > 0 && m.Service == "":

@@ -49,6 +49,9 @@ func (h History) Before(step Step) History {
 	return h
 }
 
+// Parent returns the first parent of a commit that h has returned.
+func (h History) Parent(commit string) string { return h.log.at(h.log.positions[commit]).Parent }
+
 // Preload reads the edits at many places with one run of git, so that later questions need none.
 func (h History) Preload(ctx context.Context, places []string) error {
 	h.repo.logMu.Lock()

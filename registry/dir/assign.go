@@ -125,7 +125,9 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 			clash = []member{other, m}
 		}
 	}
-	if clash == nil {
+	isKeeper := func(m member) bool { return m.file == r.keeperOf(name) }
+	lostKeeper := r.keepers[name] != "" && !slices.ContainsFunc(members, isKeeper)
+	if clash == nil && !lostKeeper {
 		r.addSubject(name, members)
 		return
 	}
@@ -133,6 +135,7 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 	for _, m := range members {
 		byOrigin[m.origin()] = append(byOrigin[m.origin()], m)
 	}
+	isEmbedded := slices.ContainsFunc(members, func(m member) bool { return m.pattern == nil })
 	perFolder := map[string]int{}
 	for _, group := range byOrigin {
 		perFolder[path.Dir(group[0].file)]++
@@ -143,13 +146,23 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 			r.addSubject(name, byOrigin[origin])
 			continue
 		}
+		if !isEmbedded && slices.ContainsFunc(byOrigin[origin], isKeeper) {
+			r.contested[name] = append(r.contested[name], r.addSubject(name, byOrigin[origin]))
+			continue
+		}
 		spelled := path.Join(path.Dir(m.file), m.spelled())
 		own := discover.LegalName(spelled)
-		if perFolder[path.Dir(m.file)] > 1 || own != name && taken[own] != nil || r.subjects[own] != nil {
+		isTaken := own != name && taken[own] != nil || r.subjects[own] != nil
+		isKept := own == name && r.keeperOf(name) != ""
+		if perFolder[path.Dir(m.file)] > 1 || isTaken || isKept {
 			spelled, own = m.file, discover.LegalName(m.file)
 		}
 		s := r.addSubject(own, byOrigin[origin])
 		s.spelled, s.renamed = spelled, true
+		if clash == nil {
+			continue
+		}
+		r.contested[name] = append(r.contested[name], s)
 		other := clash[0]
 		if other.origin() == origin {
 			other = clash[1]

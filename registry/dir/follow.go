@@ -16,6 +16,11 @@ import (
 func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.history != nil {
+		current.keepNames(r, moves)
+	} else {
+		r.adoptKeepers(current.publishedKeepers)
+	}
 	r.followMessages(current, moves)
 	renamed := map[*subject]string{}
 	for _, s := range r.subjects {
@@ -49,14 +54,21 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 }
 
 // addAbsentSubjects adds the subjects that current edits in place and r lacks, so that a restored
-// file finds its history.
+// or renamed file finds the history that it will have after the merge.
 func (r *Registry) addAbsentSubjects(current *Registry) {
 	if r.history == nil || r.history.commit == "" {
 		return
 	}
+	movedFrom := map[string]string{}
+	for _, s := range r.subjects {
+		if s.movedTo != "" {
+			movedFrom[s.movedTo] = s.files[0]
+		}
+	}
 	for name, s := range current.subjects {
 		if s.inPlace() && r.subjects[name] == nil && r.files[s.files[0]] == "" {
-			r.subjects[name] = &subject{name: name, lockName: name, spelled: s.spelled, pattern: s.pattern, files: map[int]string{0: s.files[0]}, absent: true}
+			file := cmp.Or(movedFrom[s.files[0]], s.files[0])
+			r.subjects[name] = &subject{name: name, lockName: name, spelled: s.spelled, pattern: s.pattern, files: map[int]string{0: file}, absent: true}
 		}
 	}
 }
@@ -78,8 +90,10 @@ func continues(before, after *subject) bool {
 func (r *Registry) Continue(published *Registry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.keepNames(published, nil)
 	r.before = published
 	r.keepMessages(published)
+	r.addRenamed(published)
 	for name, s := range r.subjects {
 		before := published.subjects[name]
 		if before == nil {
@@ -87,6 +101,19 @@ func (r *Registry) Continue(published *Registry) {
 		}
 		if s.released = before.released; s.family != "" && before.family != "" {
 			s.renumber(before)
+		}
+	}
+}
+
+// addRenamed gives a state from before a rename the subject that the renamed file starts, so that
+// the breaks which that file brings along are known to be old.
+func (r *Registry) addRenamed(published *Registry) {
+	for name, s := range published.subjects {
+		if !s.absent || !s.inPlace() || r.subjects[name] != nil {
+			continue
+		}
+		if source := r.subjects[r.files[s.files[0]]]; source != nil && source.movedTo != "" {
+			r.subjects[name] = &subject{name: name, lockName: name, spelled: s.spelled, pattern: s.pattern, files: s.files}
 		}
 	}
 }

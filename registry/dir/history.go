@@ -268,6 +268,7 @@ func (r *Registry) at(key snapshot) *Registry {
 		if err == nil {
 			then.blobs = r.blobs
 			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
+			then.adoptKeepers(r.keepers)
 		}
 		h.earlier[key] = then
 	}

@@ -37,6 +37,10 @@ type Registry struct {
 	problems []evctl.Finding   // found while listing
 	resolver *resolve.Resolver
 
+	contested        map[string][]*subject // by the name that they all claim
+	keepers          keepers               // nil until they are known
+	publishedKeepers keepers               // those of the registry that r continues
+
 	catalog catalog
 }
 
@@ -91,10 +95,7 @@ func (s *subject) since() string {
 // Open lists the subjects of a file system. The error says that the layout or
 // a folder cannot be read; what is wrong with single files are Findings.
 func Open(fsys fs.FS, layout Layout) (*Registry, error) {
-	r := &Registry{
-		layout: layout, fsys: fsys, blobs: blobCache{}, catalog: newCatalog(),
-		subjects: map[string]*subject{}, files: map[string]string{}, settings: map[string]string{}, unused: map[string]unused{},
-	}
+	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}}
 	r.resolver = r.newResolver()
 	if err := r.compileLayout(); err != nil {
 		return nil, err
@@ -102,12 +103,24 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 	if err := r.readLock(); err != nil {
 		return nil, err
 	}
-	if err := r.list(); err != nil {
+	if err := r.listAll(); err != nil {
 		return nil, err
+	}
+	return r, nil
+}
+
+// listAll finds and names the subjects, from nothing.
+func (r *Registry) listAll() error {
+	r.subjects, r.contested = map[string]*subject{}, map[string][]*subject{}
+	r.files, r.settings = map[string]string{}, map[string]string{}
+	r.unused, r.problems = map[string]unused{}, nil
+	r.catalog = newCatalog()
+	if err := r.list(); err != nil {
+		return err
 	}
 	r.checkNames()
 	r.adoptLock()
-	return r, nil
+	return nil
 }
 
 // Published returns what a commit publishes: the files of its tree and, for
@@ -125,6 +138,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 		return nil, err
 	}
 	r.history = newHistory(repo, commit)
+	r.setKeepers(r.findKeepers(ctx))
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
 			r.listReleased()

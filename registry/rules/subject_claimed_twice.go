@@ -8,8 +8,10 @@ var SubjectClaimedTwice = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `Two files map to the same version of one subject.
 
-Unrelated files are still checked, each under a name that includes its folder, but no
-contract or registry knows these names. Give the files distinct subjects in evctl.yaml:
+Unrelated files are still checked. A file that was published under the name keeps it, and
+each other file gets a name that includes its folder, which no contract or registry knows.
+Without git's history, as in embedded files, only evctl.lock tells which file came first.
+Give the files distinct subjects in evctl.yaml:
 ` + "`" + `{subject...}` + "`" + ` in a path includes the folders. This is a warning if one path matches both
 files, and an error otherwise.`,
 }

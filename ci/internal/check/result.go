@@ -27,6 +27,9 @@ type Result struct {
 
 	UpgradeNotes []string // see report.Report
 
+	// Questions holds, by subject, the comparisons that gave findings.
+	Questions map[string][]decide.Question
+
 	// Introduced holds the fingerprints for which the change answers, whatever the base branch
 	// has. They are never baselined, inherited or hidden.
 	Introduced map[string]bool
@@ -54,6 +57,7 @@ func NewResult(in *Input) *Result {
 		Families:       newFamilies(in.Scope.Rules),
 		Notes:          slices.Clone(in.Policy.Notes),
 		Code:           in.Scope.Code,
+		Questions:      map[string][]decide.Question{},
 		Introduced:     map[string]bool{},
 		UsedExceptions: map[string]bool{},
 	}

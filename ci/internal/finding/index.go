@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/identity"
 )
 
 // An Index matches findings with those of the base branch, each at most once.
@@ -30,20 +31,18 @@ type occurrence struct {
 func NewIndex(findings []evctl.Finding) Index {
 	x := Index{map[string][]*evctl.Finding{}, map[occurrence]bool{}, map[stay]bool{}}
 	for i := range findings {
-		for _, key := range identities(findings[i]) {
+		for _, key := range keysOf(findings[i]) {
 			x.byKey[key] = append(x.byKey[key], &findings[i])
 		}
 	}
 	return x
 }
 
-// identities returns the fingerprint and, for a break, its place in the published
-// version, which stays when the change moves the element.
-func identities(f evctl.Finding) []string {
+// keysOf returns the fingerprint and, for a break, the key of its identity.
+func keysOf(f evctl.Finding) []string {
 	keys := []string{cmp.Or(f.Site, f.ID())}
-	if f.Old != nil && f.Old.Path != "" {
-		f.Path = fmt.Sprint("@", f.Old.Version, f.Old.Path)
-		keys = append(keys, f.ID())
+	if f.Old != nil {
+		keys = append(keys, fmt.Sprint(identity.KeyOf(f)))
 	}
 	return keys
 }
@@ -58,24 +57,15 @@ func (x Index) Beside(found []evctl.Finding) Index {
 }
 
 // Take returns the match of a finding, and uses that match up.
-// It prefers the same break at the same place, then the same break at another place, then
-// one with the fingerprint and the old place. A position in a list may give one fingerprint to several fields.
+// Several findings may have one key, so it prefers the one that is unchanged.
 func (x Index) Take(f evctl.Finding) (evctl.Finding, bool) {
-	keys := identities(f)
-	if was, has := x.takeAt(keys[0], f, func(was *evctl.Finding) bool { return was.Digest == f.Digest }); has {
+	keys := keysOf(f)
+	isUnchanged := func(was *evctl.Finding) bool { return was.Digest == f.Digest }
+	if was, has := x.takeAt(keys[0], f, isUnchanged); has {
 		return was, true
 	}
-	if len(keys) > 1 {
-		moved := func(was *evctl.Finding) bool {
-			return !x.stays[stay{was.ID(), was.Digest, f.Position.File}] && (was.Digest == f.Digest || slices.Equal(was.Values, f.Values))
-		}
-		if was, has := x.takeAt(keys[1], f, moved); has {
-			return was, true
-		}
-	}
-	return x.takeAt(keys[0], f, func(was *evctl.Finding) bool {
-		return was.Old == nil || f.Old == nil || was.Old.Version != f.Old.Version || was.Old.Path == f.Old.Path
-	})
+	isGone := func(was *evctl.Finding) bool { return !x.stays[stay{was.ID(), was.Digest, f.Position.File}] }
+	return x.takeAt(keys[len(keys)-1], f, isGone)
 }
 
 func (x Index) takeAt(key string, f evctl.Finding, fits func(was *evctl.Finding) bool) (evctl.Finding, bool) {
@@ -120,5 +110,5 @@ func (x Index) First(key string) *evctl.Finding {
 
 // Mentions reports whether a finding has the fingerprint or the place of f, whatever it breaks.
 func (x Index) Mentions(f evctl.Finding) bool {
-	return slices.ContainsFunc(identities(f), func(key string) bool { return x.byKey[key] != nil })
+	return slices.ContainsFunc(keysOf(f), func(key string) bool { return x.byKey[key] != nil })
 }

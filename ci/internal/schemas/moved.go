@@ -150,7 +150,7 @@ func (c *comparer) compareMovedTypes(ctx context.Context, asked decide.Question,
 		known[f.ID()] = true
 	}
 	for _, name := range slices.Sorted(maps.Keys(former)) {
-		found, err := c.compareMoved(ctx, name, former[name], asked.New)
+		found, err := c.compareMoved(ctx, name, former[name], asked.New, j)
 		if err != nil {
 			return err
 		}
@@ -171,7 +171,7 @@ func isOtherEvent(f evctl.Finding) bool {
 
 // compareMoved compares a message and those nested in it with their former states, under the
 // settings of the subject that had them last.
-func (c *comparer) compareMoved(ctx context.Context, name string, former []*evctl.Schema, now *evctl.Schema) (found []evctl.Finding, _ error) {
+func (c *comparer) compareMoved(ctx context.Context, name string, former []*evctl.Schema, now *evctl.Schema, j *subjectResult) (found []evctl.Finding, _ error) {
 	if len(former) == 0 {
 		return nil, nil
 	}
@@ -195,6 +195,7 @@ func (c *comparer) compareMoved(ctx context.Context, name string, former []*evct
 		if err != nil {
 			return nil, err
 		}
+		j.asked = append(j.asked, q)
 		for _, f := range answer.Findings {
 			found = append(found, comparedWith(f, last.File+", which had the message"))
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/identity"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
@@ -66,13 +67,11 @@ func digestBreaks(ctx context.Context, compiler *protobuf.Compiler, q decide.Que
 
 // PlaceOf returns the part of a schema that the digest of a break covers.
 func PlaceOf(f evctl.Finding) contentdigest.Place {
-	if f.Repeated {
+	if f.Repeated || identity.IsAboutWholeSchema(f) {
 		return contentdigest.Place{}
 	}
 	place := contentdigest.Place{File: f.Position.File, Path: f.Path}
 	switch f.Rule {
-	case compatrules.Undecided.ID, compatrules.MoreReasons.ID, compatrules.WriterEmpty.ID, compatrules.FormatChanged.ID:
-		return contentdigest.Place{} // the cause may be anywhere
 	case compatrules.RequiredFieldAdded.ID, compatrules.RequiredFieldRemoved.ID, compatrules.PropertyAdded.ID, compatrules.PropertyRemoved.ID,
 		compatrules.FieldRemoved.ID, compatrules.ReadFieldRemoved.ID:
 		place.Member = f.Key

@@ -87,6 +87,7 @@ func (c *comparer) record(result subjectResult) {
 	if len(result.skipped) > 0 {
 		c.out.Notes = append(c.out.Notes, decide.SkippedNote(result.subject, result.skipped))
 	}
+	c.out.Questions[result.subject] = result.asked
 	c.out.Gaps = append(c.out.Gaps, result.gaps...)
 	for _, id := range result.introduced {
 		c.out.Introduced[id] = true

@@ -14,14 +14,15 @@ import (
 type subjectResult struct {
 	subject  string
 	findings []evctl.Finding
-	passed   []passed    // new versions without an error
-	rests    []string    // exceptions that retired versions rest on
-	gaps     []check.Gap // new versions that could not be compared
-	skipped  []int       // published versions that never loaded
-	replaced string      // see dir.Registry.Replaced
-	schemas  int         // versions checked
-	versions int         // versions they were compared with
-	cached   int         // of schemas, those answered from the cache
+	asked    []decide.Question // that gave the findings
+	passed   []passed          // new versions without an error
+	rests    []string          // exceptions that retired versions rest on
+	gaps     []check.Gap       // new versions that could not be compared
+	skipped  []int             // published versions that never loaded
+	replaced string            // see dir.Registry.Replaced
+	schemas  int               // versions checked
+	versions int               // versions they were compared with
+	cached   int               // of schemas, those answered from the cache
 	// introduced holds the fingerprints that the change causes although their version
 	// numbers may be those of an older finding: see markIntroduced.
 	introduced []string
@@ -52,6 +53,7 @@ func (j *subjectResult) join(other subjectResult) (more bool) {
 		}
 	}
 	j.introduced = append(j.introduced, other.introduced...)
+	j.asked = append(j.asked, other.asked...)
 	j.gaps = append(j.gaps, other.gaps...)
 	return more
 }
@@ -59,6 +61,7 @@ func (j *subjectResult) join(other subjectResult) (more bool) {
 // add records the answer about one version.
 func (j *subjectResult) add(q decide.Question, answer decide.Answer, fresh bool) {
 	j.schemas++
+	j.asked = append(j.asked, q)
 	j.fresh = j.fresh || fresh
 	j.skipped = append(j.skipped, answer.Skipped...)
 	if answer.Unchecked != "" && fresh {

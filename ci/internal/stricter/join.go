@@ -51,6 +51,9 @@ func Join(own, base *check.Result) {
 		return
 	}
 	maps.Copy(own.UsedExceptions, base.UsedExceptions)
+	for subject, asked := range base.Questions {
+		own.Questions[subject] = slices.Concat(asked, own.Questions[subject])
+	}
 	found := own.Findings
 	// The subject is left out: each configuration may have its own name for it.
 	type key struct {

@@ -86,10 +86,11 @@ func (w *Waiver) acceptedSubjects(found []evctl.Finding) map[string]bool {
 	for _, record := range w.acceptedRecords() {
 		subjects[record.Subject] = true
 		fingerprints[record.Fingerprint] = true
+		fingerprints[record.Identity] = record.Identity != ""
 	}
 	isRecorded := func(id string) bool { return fingerprints[id] }
 	for _, f := range found {
-		if isRecorded(f.ID()) || slices.ContainsFunc(f.FormerIDs, isRecorded) {
+		if isRecorded(f.ID()) || slices.ContainsFunc(exceptionfile.OtherNames(f), isRecorded) {
 			subjects[f.Subject] = true
 		}
 	}
@@ -109,7 +110,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 	}
 	for i, f := range found {
 		if f.Digest != "" && subjects[f.Subject] {
-			breaks = append(breaks, accepted.Break{Finding: &found[i]})
+			breaks = append(breaks, accepted.Break{Finding: &found[i], Subjects: w.namesOf(ctx, f.Subject)})
 			if isTouched(f) {
 				touched = append(touched, f)
 			}

@@ -133,6 +133,9 @@ func (w *Waiver) writeBaseline(ctx context.Context, name string, found, eligible
 	}
 	var next *baseline.File
 	if old == nil {
+		if err := w.Identify(ctx, eligible); err != nil {
+			return nil, err
+		}
 		next = baseline.First(slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool { return f.Rule == "" }), w.Now, owner)
 	} else {
 		next = old.Shrink(found, w.out.IsComplete)
@@ -185,6 +188,9 @@ func (w *Waiver) FirstBaseline(ctx context.Context, out *report.Report, write bo
 	}
 	owner, err := w.owners()
 	if err != nil {
+		return 0, err
+	}
+	if err := w.Identify(ctx, eligible); err != nil {
 		return 0, err
 	}
 	file := baseline.First(eligible, w.Now, owner)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/identity"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
@@ -13,12 +14,13 @@ import (
 type record struct {
 	rule, subject, fingerprint string
 	exceptionfile.Scope
+	isException bool // nothing but its identity keeps an exception from a repeated break
 }
 
 // records returns those of accepted breaks, open exceptions and the baseline.
 func (w *Waiver) records() (all []record) {
 	for _, r := range w.acceptedRecords() {
-		all = append(all, record{r.Rule, r.Subject, r.Fingerprint, exceptionfile.Scope{Breaks: r.Breaks, Digest: r.Digest}})
+		all = append(all, record{r.Rule, r.Subject, r.Fingerprint, r.Scope(), false})
 	}
 	if file := w.Policy.Exceptions; file != nil {
 		for _, e := range file.Exceptions {
@@ -28,7 +30,7 @@ func (w *Waiver) records() (all []record) {
 				continue
 			}
 			for _, rule := range e.Rules {
-				all = append(all, record{rule, m.Subject, m.Fingerprint, exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest}})
+				all = append(all, record{rule, m.Subject, m.Fingerprint, exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}, true})
 			}
 		}
 	}
@@ -40,7 +42,7 @@ func (w *Waiver) records() (all []record) {
 		return all
 	}
 	for _, e := range known.Entries {
-		all = append(all, record{e.Rule, e.Subject, e.ID, exceptionfile.Scope{Breaks: e.Breaks}})
+		all = append(all, record{e.Rule, e.Subject, e.ID, exceptionfile.Scope{Breaks: e.Breaks, Identity: e.Identity}, false})
 	}
 	return all
 }
@@ -68,10 +70,21 @@ func ofSingleVersions(found []evctl.Finding) []evctl.Finding {
 	return finding.Filter(found, func(f evctl.Finding) bool { return f.Digest != "" && !hasSeveral[f.Subject] })
 }
 
-// A recordSet finds the records that may cover a break.
+// names reports whether a break has the record's fingerprint and digest, or has had them.
+func (r record) names(f evctl.Finding) bool {
+	hasFingerprint := r.fingerprint == "" || r.fingerprint == f.ID() || slices.Contains(f.FormerIDs, r.fingerprint)
+	hasDigest := r.Digest == "" || r.Digest == f.Digest || slices.Contains(f.FormerDigests, r.Digest)
+	return hasFingerprint && hasDigest
+}
+
+// fits reports whether the record covers a break as the break is.
+func (r record) fits(f evctl.Finding) bool { return r.names(f) && r.Excess(f) == "" }
+
+// A recordSet finds the records that may be about a break.
 type recordSet struct {
+	byKey         map[identity.Key][]record
 	byFingerprint map[string][]record
-	unmatched     map[[2]string][]record // by rule and subject: those that fit no finding in its present form
+	unmatched     map[[2]string][]record // by rule and subject: those without an identity that fit no finding
 }
 
 func newRecordSet(records []record, found []evctl.Finding) recordSet {
@@ -79,11 +92,13 @@ func newRecordSet(records []record, found []evctl.Finding) recordSet {
 	for _, f := range ofSingleVersions(found) {
 		present[f.ID()] = append(present[f.ID()], f)
 	}
-	set := recordSet{map[string][]record{}, map[[2]string][]record{}}
+	set := recordSet{map[identity.Key][]record{}, map[string][]record{}, map[[2]string][]record{}}
 	for _, r := range records {
 		set.byFingerprint[r.fingerprint] = append(set.byFingerprint[r.fingerprint], r)
-		fits := func(f evctl.Finding) bool { return r.Excess(f) == "" }
-		if !slices.ContainsFunc(present[r.fingerprint], fits) {
+		if r.Identity != "" {
+			key := identity.Parse(r.Identity).Key
+			set.byKey[key] = append(set.byKey[key], r)
+		} else if !slices.ContainsFunc(present[r.fingerprint], r.fits) {
 			key := [2]string{r.rule, r.subject}
 			set.unmatched[key] = append(set.unmatched[key], r)
 		}
@@ -91,15 +106,20 @@ func newRecordSet(records []record, found []evctl.Finding) recordSet {
 	return set
 }
 
-// mayHaveEarlierForm reports whether a record could cover a break under another fingerprint or digest.
-func (s recordSet) mayHaveEarlierForm(f evctl.Finding) bool {
-	own := s.byFingerprint[f.ID()]
-	if slices.ContainsFunc(own, func(r record) bool { return r.Digest == f.Digest }) {
-		return false
+// candidates returns the records of which only a comparison tells whether they cover a break.
+// The names are those of the break's subject.
+func (s recordSet) candidates(f evctl.Finding, names []string) []record {
+	found := slices.Clone(s.byFingerprint[f.ID()])
+	unmatched := s.unmatched[[2]string{f.Rule, ""}]
+	key := identity.KeyOf(f)
+	for _, key.Subject = range names {
+		found = append(found, s.byKey[key]...)
+		unmatched = slices.Concat(unmatched, s.unmatched[[2]string{f.Rule, key.Subject}])
 	}
-	if slices.ContainsFunc(own, func(r record) bool { return r.Digest != "" }) {
-		return true
+	for _, r := range unmatched {
+		if r.resembles(f) {
+			found = append(found, r)
+		}
 	}
-	others := slices.Concat(s.unmatched[[2]string{f.Rule, f.Subject}], s.unmatched[[2]string{f.Rule, ""}])
-	return slices.ContainsFunc(others, func(r record) bool { return r.resembles(f) })
+	return slices.DeleteFunc(found, func(r record) bool { return !r.isException && r.fits(f) })
 }

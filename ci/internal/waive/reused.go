@@ -21,7 +21,8 @@ func (w *Waiver) dropReused(ctx context.Context) error {
 		if !f.Waived() || len(f.Breaks) < 2 {
 			return false
 		}
-		byFingerprint := w.Policy.Exceptions.Find(f.Exception.ID).Match.Fingerprint != ""
+		match := w.Policy.Exceptions.Find(f.Exception.ID).Match
+		byFingerprint := match.Fingerprint != "" && match.Identity == ""
 		return byFingerprint && w.Change.Paths[f.Position.File]
 	}
 	suspects := finding.Filter(found, suspect)

@@ -1,7 +1,7 @@
 // Package waive decides which findings a change does not answer for.
 //
-// Exceptions and accepted breaks match a break by fingerprint, versions and content digest, in its
-// present form or in that of an earlier version. An accepted break is spent once the base branch
+// A record covers the break with its identity; see package identity. It also covers the break with its
+// fingerprint, versions and content digest, since an entry need not have an identity. An accepted break is spent once the base branch
 // has had its break since the commit that the entry records.
 //
 // The stages share the base branch's findings. If that branch cannot be checked, every break
@@ -14,13 +14,19 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/identity"
+	"github.com/evctl/evctl/ci/internal/schemas"
 	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/app/decide"
 )
 
 // A Waiver applies stages to the graded findings of one check.
 type Waiver struct {
 	*check.Input
-	out *check.Result
+	out      *check.Result
+	tracer   *identity.Tracer
+	subjects []string            // all, sorted; nil until namesOf needs them
+	names    map[string][]string // see namesOf
 
 	WriteBaseline bool // write or shrink the baseline
 	InheritInfo   bool // also inherit the findings of severity info that fail no check
@@ -30,7 +36,14 @@ type Waiver struct {
 }
 
 // New returns a Waiver that changes the findings and notes of a result.
-func New(result *check.Result) *Waiver { return &Waiver{Input: result.Input, out: result} }
+func New(result *check.Result) *Waiver {
+	tools := result.Input.Tools
+	compare := func(ctx context.Context, q decide.Question) (decide.Answer, error) {
+		return schemas.Compare(ctx, tools, q)
+	}
+	tracer := &identity.Tracer{Questions: result.Questions, Compare: compare, Compiler: tools.Compiler}
+	return &Waiver{Input: result.Input, out: result, tracer: tracer, names: map[string][]string{}}
+}
 
 // A Stage marks, adds or removes findings.
 type Stage func(*Waiver, context.Context) error
@@ -38,7 +51,7 @@ type Stage func(*Waiver, context.Context) error
 // Recorded returns the stages that apply what files record: exceptions, accepted breaks and the baseline.
 func Recorded() []Stage {
 	return []Stage{
-		(*Waiver).traceBreaks,
+		(*Waiver).recognize,
 		(*Waiver).traceCalls,
 		(*Waiver).applyExceptions,
 		(*Waiver).dropReused,

@@ -28,8 +28,9 @@ type Run struct {
 // A Break is a finding with what the gate knows about it.
 type Break struct {
 	*evctl.Finding
-	Inherited bool   // the base branch has the finding too
-	Objection string // why the declared consumers have a say; empty if they have none
+	Subjects  []string // the names that the subject has and may have had
+	Inherited bool     // the base branch has the finding too
+	Objection string   // why the declared consumers have a say; empty if they have none
 }
 
 // An Outcome says what the entries did in a run.
@@ -52,31 +53,30 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 	for _, e := range s.Entries {
 		for i, r := range e.Records {
 			claims[r.Fingerprint] = append(claims[r.Fingerprint], claim{e, i})
+			claims[r.Identity] = append(claims[r.Identity], claim{e, i})
 		}
 	}
 	matched := map[*Entry]bool{}
 	for _, b := range breaks {
 		var miss evctl.Related
-		for _, id := range append([]string{b.ID()}, b.FormerIDs...) {
-			for _, c := range claims[id] {
-				why, waits := c.Records[c.record].excess(b, run), false
-				if why == "" {
-					matched[c.Entry] = true
-					why, waits = c.refusal(b, run)
-					if b.Objection != "" && b.Inherited && run.New[c.Entry] { // the finding itself fails no pull request
-						out.Findings = append(out.Findings, c.fault(c.position("findings", c.record), b.ID(), "%s", b.Objection))
-					}
+		for _, c := range claimsOn(b, claims) {
+			why, waits := c.Records[c.record].excess(b, run), false
+			if why == "" {
+				matched[c.Entry] = true
+				why, waits = c.refusal(b, run)
+				if b.Objection != "" && b.Inherited && run.New[c.Entry] { // the finding itself fails no pull request
+					out.Findings = append(out.Findings, c.fault(c.position("findings", c.record), b.ID(), "%s", b.Objection))
 				}
-				switch {
-				case why == "" && b.Accepted == nil:
-					b.Accepted = &evctl.AcceptedBreak{ID: c.ID, Reason: c.Reason, Approver: c.Approver, New: run.New[c.Entry] || !b.Inherited}
-				case waits:
-					out.Waiting[b.ID()] = c.Entry
-				}
-				out.Used[c.Entry] = out.Used[c.Entry] || why == "" || waits
-				if why != "" && (miss.Message == "" || run.New[c.Entry] || waits) {
-					miss = evctl.Related{Position: c.position("findings", c.record), Message: c.ID + " does not apply to this finding: " + why}
-				}
+			}
+			switch {
+			case why == "" && b.Accepted == nil:
+				b.Accepted = &evctl.AcceptedBreak{ID: c.ID, Reason: c.Reason, Approver: c.Approver, New: run.New[c.Entry] || !b.Inherited}
+			case waits:
+				out.Waiting[b.ID()] = c.Entry
+			}
+			out.Used[c.Entry] = out.Used[c.Entry] || why == "" || waits
+			if why != "" && (miss.Message == "" || run.New[c.Entry] || waits) {
+				miss = evctl.Related{Position: c.position("findings", c.record), Message: c.ID + " does not apply to this finding: " + why}
 			}
 		}
 		if b.Accepted != nil {
@@ -99,20 +99,36 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 	return out
 }
 
-// Records reports whether an entry has a finding's fingerprint and digest, in a present or an earlier form.
+// claimsOn returns the records that name a break, each once.
+func claimsOn(b Break, claims map[string][]claim) []claim {
+	found := slices.Clone(claims[b.ID()])
+	for _, name := range exceptionfile.OtherNames(*b.Finding) {
+		for _, c := range claims[name] {
+			if !slices.Contains(found, c) {
+				found = append(found, c)
+			}
+		}
+	}
+	return found
+}
+
+// Records reports whether an entry has a finding's identity, or its fingerprint and digest in a present or an earlier form.
 func (s *Set) Records(f evctl.Finding) bool {
 	ids, digests := append([]string{f.ID()}, f.FormerIDs...), append([]string{f.Digest}, f.FormerDigests...)
 	return slices.ContainsFunc(s.Entries, func(e *Entry) bool {
-		return slices.ContainsFunc(e.Records, func(r Record) bool { return slices.Contains(ids, r.Fingerprint) && slices.Contains(digests, r.Digest) })
+		return slices.ContainsFunc(e.Records, func(r Record) bool {
+			hasForm := slices.Contains(ids, r.Fingerprint) && slices.Contains(digests, r.Digest)
+			return hasForm || f.Recorded[r.Identity]
+		})
 	})
 }
 
 // excess describes what a break does beyond the record. It is empty if the record covers the break.
 func (r Record) excess(b Break, run Run) string {
-	if r.Rule != b.Rule || r.Subject != b.Subject {
+	if r.Rule != b.Rule || !slices.Contains(b.Subjects, r.Subject) {
 		return fmt.Sprintf("it records %s in %s", r.Rule, r.Subject)
 	}
-	scope := r.scope()
+	scope := r.Scope()
 	if (b.Inherited || run.Landed) && len(scope.Breaks) > 0 {
 		// A merge may publish versions between the recorded ones and the break: those of another
 		// change, or the change's own commits. A version with the accepted content ends the series.

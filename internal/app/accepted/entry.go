@@ -67,10 +67,12 @@ type Record struct {
 	Subject     string `yaml:"subject"`
 	Breaks      []int  `yaml:"breaks"`
 	Digest      string `yaml:"digest"`
+	Identity    string `yaml:"identity"` // may be empty
 }
 
-func (r Record) scope() exceptionfile.Scope {
-	return exceptionfile.Scope{Breaks: r.Breaks, Digest: r.Digest}
+// Scope returns what limits the record to one break.
+func (r Record) Scope() exceptionfile.Scope {
+	return exceptionfile.Scope{Breaks: r.Breaks, Digest: r.Digest, Identity: r.Identity}
 }
 
 // Subjects returns the subjects of the entry's findings, sorted.

@@ -25,7 +25,7 @@ import (
 func RecordsOf(findings []evctl.Finding) []Record {
 	var records []Record
 	for _, f := range findings {
-		records = append(records, Record{f.ID(), f.Rule, f.Subject, exceptionfile.ScopeOf(f).Breaks, f.Digest})
+		records = append(records, Record{f.ID(), f.Rule, f.Subject, exceptionfile.ScopeOf(f).Breaks, f.Digest, f.Identity})
 	}
 	slices.SortFunc(records, func(a, b Record) int {
 		return cmp.Or(strings.Compare(a.Subject, b.Subject), strings.Compare(a.Rule, b.Rule), strings.Compare(a.String(), b.String()))
@@ -35,8 +35,12 @@ func RecordsOf(findings []evctl.Finding) []Record {
 
 // String returns the record in YAML. A quoted Go string is a YAML double-quoted scalar.
 func (r Record) String() string {
-	return fmt.Sprintf("{subject: %q, rule: %s, fingerprint: %q, breaks: %s, digest: %q}",
+	text := fmt.Sprintf("{subject: %q, rule: %s, fingerprint: %q, breaks: %s, digest: %q",
 		r.Subject, r.Rule, r.Fingerprint, strings.ReplaceAll(fmt.Sprint(r.Breaks), " ", ", "), r.Digest)
+	if r.Identity != "" {
+		text += fmt.Sprintf(", identity: %q", r.Identity)
+	}
+	return text + "}"
 }
 
 // Write adds an entry to the repository, and sets its ID and File. The id is made of the

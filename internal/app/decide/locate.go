@@ -26,7 +26,8 @@ func locate(findings []evctl.Finding, history []*evctl.Schema, next *evctl.Schem
 		if f.Old != nil {
 			for _, old := range slices.Backward(history) {
 				if old.File == f.Old.File && (old.Version == f.Old.Version || len(history) == 1) {
-					f.Old = &evctl.OldPosition{Version: f.Old.Version, Position: old.Locate(f.Old.Position), Path: f.Old.Path}
+					f.Old = new(*f.Old)
+					f.Old.Position = old.Locate(f.Old.Position)
 					break
 				}
 			}

@@ -15,6 +15,21 @@ import (
 // Breaks are the accepted breaks of a repository. A remote registry knows nothing of them.
 type Breaks []*accepted.Entry
 
+// covering adds to each entry the findings that it covers today. After a rebase or a rename,
+// these have other versions or another subject than the entry's own records.
+func (b Breaks) covering(found []evctl.Finding) Breaks {
+	covered := map[string][]evctl.Finding{}
+	for _, f := range found {
+		if f.Accepted != nil {
+			covered[f.Accepted.ID] = append(covered[f.Accepted.ID], f)
+		}
+	}
+	for _, e := range b {
+		e.Records = append(e.Records, accepted.RecordsOf(covered[e.ID])...)
+	}
+	return b
+}
+
 // Entry returns the id of an entry in force with a record of the subject that fits, or "".
 func (b Breaks) Entry(subject string, fits func(accepted.Record) bool) string {
 	for _, e := range b {

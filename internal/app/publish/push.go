@@ -26,7 +26,7 @@ type Result struct {
 // Push registers the work tree's versions that the registry lacks, and writes a line for
 // each and a summary to out, also if it stops halfway. failing are the findings that fail
 // the gate. A version that fails or is refused holds back only those that depend on it.
-func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryRun bool, out io.Writer, progress Progress) (_ Result, err error) {
+func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Finding, dryRun bool, out io.Writer, progress Progress) (_ Result, err error) {
 	if _, err := openRemote(cfg); err != nil {
 		return Result{}, err
 	}
@@ -47,7 +47,7 @@ func Push(ctx context.Context, cfg *config.Config, failing []evctl.Finding, dryR
 	if err != nil {
 		return Result{}, err
 	}
-	p := &pusher{Plan: plan, breaks: entries.Entries, out: out}
+	p := &pusher{Plan: plan, breaks: Breaks(entries.Entries).covering(checked), out: out}
 	for _, f := range local.Unchecked(nil, nil) {
 		if f.Severity == evctl.Error {
 			p.sayf("skipped %s: %s: %s", f.Key, f.Position, f.Message)

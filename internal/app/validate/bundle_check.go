@@ -118,10 +118,11 @@ func sameIDs(a, b *evctl.Schema) bool {
 
 // isSuperseded reports whether a version is an earlier content of a file edited in place.
 func (c bundleComparison) isSuperseded(ctx context.Context, v *evctl.Schema) bool {
-	if !c.workTree.InPlace(v.Subject) {
+	subject := c.subjectOf(v)
+	if !c.workTree.InPlace(subject) {
 		return false
 	}
-	current, err := c.workTree.Get(ctx, evctl.SchemaRef{Subject: v.Subject})
+	current, err := c.workTree.Get(ctx, evctl.SchemaRef{Subject: subject})
 	return err == nil && !sameschema.SameText(current, v)
 }
 
@@ -134,3 +135,13 @@ func bundledVersions(ctx context.Context, files *envelope.Files) (all []*evctl.S
 }
 
 func versionName(v *evctl.Schema) string { return v.Subject + "@" + strconv.Itoa(v.Version) }
+
+// subjectOf returns the work tree's name for a version's subject. Without the history, a name
+// that two files claim has its folder.
+func (c bundleComparison) subjectOf(v *evctl.Schema) string {
+	if c.workTree.InPlace(v.Subject) {
+		return v.Subject
+	}
+	subject, _ := c.workTree.SubjectOf(v.File)
+	return subject
+}

@@ -67,5 +67,8 @@ func (m Match) flow() string {
 	if m.Scope.Digest != "" {
 		parts = append(parts, "digest: "+strconv.Quote(m.Scope.Digest))
 	}
+	if m.Scope.Identity != "" {
+		parts = append(parts, "identity: "+strconv.Quote(m.Scope.Identity))
+	}
 	return "{" + strings.Join(parts, ", ") + "}"
 }

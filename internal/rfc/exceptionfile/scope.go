@@ -2,6 +2,7 @@ package exceptionfile
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,6 +18,8 @@ type Scope struct {
 	Breaks []int    `yaml:"breaks"` // published versions
 	Values []string `yaml:"values"` // new types, bounds or other values
 	Digest string   `yaml:"digest"` // of the new content
+	// Identity covers the same break wherever it stands, and whichever versions it breaks.
+	Identity string `yaml:"identity"`
 }
 
 // ScopeOf returns the smallest scope that covers the findings, which must have one digest.
@@ -28,19 +31,24 @@ func ScopeOf(findings ...evctl.Finding) Scope {
 			s.Breaks = append(s.Breaks, f.Old.Version)
 		}
 		s.Values = append(s.Values, f.Values...)
-		s.Digest = f.Digest
+		s.Digest, s.Identity = f.Digest, f.Identity
 	}
 	return s.Sorted()
 }
 
 // Sorted returns the scope with each list in order and without duplicates.
 func (s Scope) Sorted() Scope {
-	return Scope{slices.Compact(slices.Sorted(slices.Values(s.Breaks))), slices.Compact(slices.Sorted(slices.Values(s.Values))), s.Digest}
+	return Scope{slices.Compact(slices.Sorted(slices.Values(s.Breaks))), slices.Compact(slices.Sorted(slices.Values(s.Values))), s.Digest, s.Identity}
 }
 
 // Excess describes what a finding does beyond the scope. It is empty if the
 // scope covers the finding.
 func (s Scope) Excess(f evctl.Finding) string {
+	if stands, recorded := f.Recorded[s.Identity]; stands {
+		return ""
+	} else if recorded {
+		return "it belongs to an earlier change"
+	}
 	if s.Breaks == nil && s.Values == nil && s.Digest == "" {
 		return ""
 	}
@@ -75,4 +83,9 @@ func numbers(list []int) string {
 		words[i] = strconv.Itoa(n)
 	}
 	return strings.Join(words, ", ")
+}
+
+// OtherNames returns the former fingerprints of a finding, and its stored identities.
+func OtherNames(f evctl.Finding) []string {
+	return slices.Concat(f.FormerIDs, slices.Sorted(maps.Keys(f.Recorded)))
 }

@@ -15,10 +15,7 @@ func avroSpeller(s *evctl.Schema) (func(Place) []byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	roots := []*avro.Type{parsed.Root}
-	if parsed.Protocol != nil {
-		roots = append(roots, parsed.Protocol.Types...)
-	}
+	roots := parsed.Roots()
 	types, fields := map[Place]*avro.Type{}, map[Place]*avro.Field{}
 	owners, used := map[Place]user{}, users{} // the named type, and its field, that a place is part of
 	placeOf := func(p avro.Place) Place { return Place{File: p.Position.File, Path: p.Path} }

@@ -123,14 +123,7 @@ func (w *protobufSpelling) spell(d protoreflect.Descriptor) {
 }
 
 func (w *protobufSpelling) field(d protoreflect.FieldDescriptor) {
-	fmt.Fprintf(w, " %d %d %d %q %t %t %t %q", d.Number(), d.Kind(), d.Cardinality(), d.JSONName(), d.HasPresence(), d.IsPacked(),
-		protobuf.VerifiesUTF8(d), protobuf.CodeOf(d).String())
-	if oneof := d.ContainingOneof(); oneof != nil {
-		fmt.Fprintf(w, " oneof %s", oneof.Name())
-	}
-	if d.HasDefault() {
-		fmt.Fprintf(w, " default %q", fmt.Sprint(d.Default().Interface()))
-	}
+	w.WriteString(protobuf.SpellField(d))
 	w.spell(d.Message())
 	w.spell(d.Enum())
 }

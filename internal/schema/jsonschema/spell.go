@@ -25,21 +25,63 @@ func NewSpeller(s *evctl.Schema) (*Speller, error) {
 	return &Speller{b}, err
 }
 
+// Root returns the top level of the schema's own document.
+func (s *Speller) Root() *jsondoc.Node { return s.bundle.root.Root }
+
+// SchemaAt returns the innermost schema that holds a pointer, or else the top level.
+func (s *Speller) SchemaAt(pointer string) *jsondoc.Node {
+	node, schema := s.Root(), s.Root()
+	for _, token := range strings.Split(pointer, "/")[1:] {
+		if node = node.Child(token); node == nil {
+			break
+		}
+		if s.bundle.places[node] != nil {
+			schema = node
+		}
+	}
+	return schema
+}
+
+// PointerOf returns where a node stands in its document, if the node is a schema.
+// In another document than the schema's own, the pointer starts with #.
+func (s *Speller) PointerOf(node *jsondoc.Node) (string, bool) {
+	switch p := s.bundle.places[node]; {
+	case p == nil:
+		return "", false
+	case p.doc != s.bundle.root:
+		return "#" + p.pointer, true
+	default:
+		return p.pointer, true
+	}
+}
+
+// Target returns the schema that a node's $ref leads to, or nil.
+func (s *Speller) Target(node *jsondoc.Node) *jsondoc.Node {
+	p, ref := s.bundle.places[node], node.Get("$ref")
+	if p == nil || ref == nil {
+		return nil
+	}
+	if target := s.bundle.resolve(p, ref.Text); target != nil {
+		return target.node
+	}
+	return nil
+}
+
+// IsUnspelled reports whether a keyword is an annotation or a declaration, which digests leave out.
+func IsUnspelled(keyword string) bool {
+	switch keyword {
+	case "title", "description", "$comment", "examples", "deprecated", "$id", "id", "$anchor", "$defs", "definitions":
+		return true
+	}
+	return false
+}
+
 // Spell prints the innermost schema that holds the pointer. With a property's name, it leaves
 // out what that schema says of its other properties. A top level that accepts every event
 // is printed with its definitions.
 func (s *Speller) Spell(pointer, property string) []byte {
 	w := spelling{bundle: s.bundle, seen: map[*place]int{}}
-	node := s.bundle.root.Root
-	at := s.bundle.places[node]
-	for _, token := range strings.Split(pointer, "/")[1:] {
-		if node = node.Child(token); node == nil {
-			break
-		}
-		if p := s.bundle.places[node]; p != nil {
-			at = p
-		}
-	}
+	at := s.bundle.places[s.SchemaAt(pointer)]
 	switch {
 	case at == nil:
 		w.value(s.bundle.root.Root)
@@ -91,8 +133,7 @@ func (w *spelling) schema(p *place, omitted ...string) {
 }
 
 func (w *spelling) keyword(p *place, m jsondoc.Member) {
-	switch m.Name {
-	case "title", "description", "$comment", "examples", "deprecated", "$id", "id", "$anchor", "$defs", "definitions":
+	if IsUnspelled(m.Name) {
 		return
 	}
 	w.Write(jsondoc.AppendString(nil, m.Name))

@@ -1,0 +1,96 @@
+package waive
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/identity"
+)
+
+// Identify sets the identity of each break, for a caller that records breaks.
+func (w *Waiver) Identify(ctx context.Context, found []evctl.Finding) error {
+	for i, f := range found {
+		if f.Digest == "" {
+			continue
+		}
+		if id, ok := w.tracer.Identify(ctx, f); ok {
+			found[i].Identity = id.String()
+		}
+	}
+	return w.tracer.Err()
+}
+
+// recognize marks each break with the forms in which it is recorded, so that the later stages
+// only look it up. It compares nothing for a break that no record could be about.
+func (w *Waiver) recognize(ctx context.Context) error {
+	found := w.out.Findings
+	all := w.records()
+	if len(all) == 0 {
+		return nil
+	}
+	records := newRecordSet(all, found)
+	for i := range found {
+		f := &found[i]
+		if f.Digest == "" {
+			continue
+		}
+		names := w.namesOf(ctx, f.Subject)
+		addForm(f, *f, names)
+		for _, r := range records.candidates(*f, names) {
+			if !w.matchIdentity(ctx, f, r) {
+				w.matchFingerprint(ctx, f, r, names)
+			}
+		}
+	}
+	return w.tracer.Err()
+}
+
+// matchIdentity notes whether a record stands for a break, or for the same break before a revert.
+func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, r record) (matched bool) {
+	recorded := identity.Parse(r.Identity)
+	if recorded.Element != identity.KeyOf(*f).Element {
+		return false
+	}
+	for form := range w.tracer.Forms(ctx, *f) {
+		if w.tracer.Value(ctx, form) != recorded.Value {
+			continue
+		}
+		if f.Recorded == nil {
+			f.Recorded = map[string]bool{}
+		}
+		f.Recorded[r.Identity] = w.tracer.Turn(ctx, form) <= recorded.Turn // a squash may leave turns out
+		return true
+	}
+	return false
+}
+
+// matchFingerprint adds the earlier form of a break that has a record's fingerprint and digest.
+func (w *Waiver) matchFingerprint(ctx context.Context, f *evctl.Finding, r record, names []string) {
+	if r.names(*f) {
+		return
+	}
+	for form := range w.tracer.Forms(ctx, *f) {
+		addForm(&form.Finding, form.Finding, names)
+		if r.names(form.Finding) {
+			addForm(f, form.Finding, names)
+			return
+		}
+	}
+}
+
+// addForm gives a break the digest of a form, and that form's fingerprint under each name of the subject.
+func addForm(f *evctl.Finding, form evctl.Finding, names []string) {
+	own := f.ID()
+	for _, form.Subject = range names {
+		f.FormerIDs = appendNew(f.FormerIDs, form.ID(), own)
+	}
+	f.FormerDigests = appendNew(f.FormerDigests, form.Digest, f.Digest)
+}
+
+func appendNew(former []string, value, present string) []string {
+	if value == present || slices.Contains(former, value) {
+		return former
+	}
+	return append(slices.Clip(former), value)
+}
