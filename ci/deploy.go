@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/engine"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/internal/waive"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
@@ -61,7 +60,7 @@ func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Resu
 		return nil, err
 	}
 	scope := g.scope
-	scope.Subjects, err = g.publishedBy(ctx, p, service)
+	scope.Subjects, err = g.publishedBy(ctx, service)
 	if err != nil {
 		return nil, err
 	}
@@ -161,10 +160,8 @@ func (d deployment) checkPublished(ctx context.Context) ([]evctl.Finding, error)
 }
 
 // publishedBy lists the event types that the contract of a service publishes.
-func (g *gate) publishedBy(ctx context.Context, p *policy.Policy, service string) ([]string, error) {
-	places := p.Consumers(g.change)
-	places.Offline = true // the contract is in the repository
-	declared, err := decide.ReadConsumers(ctx, places)
+func (g *gate) publishedBy(ctx context.Context, service string) ([]string, error) {
+	declared, err := g.localContracts(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"os"
 
+	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/engine"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/internal/stricter"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 )
 
@@ -131,3 +133,10 @@ func comparedWith(in *check.Input) report.Against {
 
 // withHints prepares the error of a check for the caller.
 func withHints(err error) error { return sources.WithOfflineHint(publicError(err)) }
+
+// localContracts reads the contracts of the change, without the network.
+func (g *gate) localContracts(ctx context.Context) (*consumers.Declared, error) {
+	places := g.policy.Consumers(g.change)
+	places.Offline = true
+	return decide.ReadConsumers(ctx, places)
+}

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"path"
 	"slices"
 	"strings"
@@ -27,6 +28,15 @@ type fieldModel struct {
 	name, kind string // int, string, bool, State or Item
 	number     int
 	required   bool
+}
+
+func firstModel(ending string) eventModel {
+	return eventModel{
+		file:    "events/order" + ending,
+		outer:   []fieldModel{{"total", "int", 1, true}, {"state", "State", 2, true}, {"item", "Item", 3, true}},
+		inner:   []fieldModel{{"count", "int", 1, true}, {"price", "int", 2, true}},
+		symbols: []string{"A", "B", "C"},
+	}
 }
 
 func (m eventModel) clone() eventModel {
@@ -172,12 +182,7 @@ func TestASettledBreakStaysSettled(t *testing.T) {
 func playSettledBreak(t *testing.T, seed int) {
 	random := rand.New(rand.NewPCG(uint64(seed), 56))
 	ending, kind, byException := []string{".json", ".avsc", ".proto"}[seed%3], seed/3%6, random.IntN(3) == 0
-	base := eventModel{
-		file:    "events/order" + ending,
-		outer:   []fieldModel{{"total", "int", 1, true}, {"state", "State", 2, true}, {"item", "Item", 3, true}},
-		inner:   []fieldModel{{"count", "int", 1, true}, {"price", "int", 2, true}},
-		symbols: []string{"A", "B", "C"},
-	}
+	base := firstModel(ending)
 	config := "version: 1\nschemas: [{path: 'events/{subject...}" + ending + "'}]\n"
 	if byException {
 		config += "org: {approvers: ['@platform']}\n"
@@ -247,5 +252,22 @@ func TestAPublishedSubjectKeepsItsName(t *testing.T) {
 		if got := find(t, out, "compat/field-type-changed").Subject; got != want {
 			t.Errorf("the subject is %s, want %s", got, want)
 		}
+	}
+}
+
+// Users' files hold identities, so the list must never change.
+func TestStoredIdentities(t *testing.T) {
+	t.Parallel()
+	got := ""
+	for _, ending := range []string{".json", ".avsc", ".proto"} {
+		m := firstModel(ending)
+		r := newRepo(t).commitModel(m, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}"+ending+"'}]\n")
+		m = m.broken(0, 0).broken(1, 0).broken(2, 0).broken(3, 1).broken(4, 0).broken(5, 0)
+		for _, f := range r.branch("change").commitModel(m).accept().Findings {
+			got += fmt.Sprintln(ending, f.Rule, f.Identity)
+		}
+	}
+	if want, err := os.ReadFile("testdata/identities.txt"); got != string(want) {
+		t.Errorf("%v, got\n%s", err, got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/stricter"
 	"github.com/evctl/evctl/ci/internal/waive"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/service"
 )
 
 // Run checks a repository and reports what it found. An error means that it
@@ -29,7 +30,7 @@ func Run(ctx context.Context, o Options) (report.Report, error) {
 
 func (g *gate) run(ctx context.Context) (report.Report, error) {
 	scope := g.scope
-	if needsUnselectedBreaks(scope.Rules) {
+	if needsUnselectedBreaks(scope.Rules) && g.mayPublishEvents(ctx) {
 		breaks, err := g.judgeCompat(ctx)
 		scope.Breaks = func() ([]evctl.Finding, error) { return breaks, err } // an error matters only if a service publishes events
 	}
@@ -80,6 +81,13 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 func needsUnselectedBreaks(selected check.Selection) bool {
 	namesCompat := selected.Family("compat") || slices.Contains(selected.Skip, "compat")
 	return !namesCompat && selected.Rule("rfc/reg-001")
+}
+
+// mayPublishEvents reports whether a contract has a topic that its service publishes.
+func (g *gate) mayPublishEvents(ctx context.Context) bool {
+	declared, err := g.localContracts(ctx)
+	publishes := func(c *service.Contract) bool { return len(c.Spec.Publishes) > 0 }
+	return err != nil || g.policy.IsEditedBy(g.change) || slices.ContainsFunc(declared.Contracts, publishes)
 }
 
 // judgeCompat returns the findings of the family compat.

@@ -98,3 +98,17 @@ func TestBreakOutsideTheBaselineIsNotTraced(t *testing.T) {
 		t.Errorf("%d comparisons with the accepted break, and %d without", with, without)
 	}
 }
+
+func TestUnrelatedExceptionCostsNoComparison(t *testing.T) {
+	comparisons := func(files ...string) int {
+		g, counts := countingGate(t, withMergedBreak(t).commit(files...).harmlessChange())
+		if _, _, err := g.judge(t.Context(), g.scope); err != nil {
+			t.Fatal(err)
+		}
+		return counts["a"]
+	}
+	other := evctl.Finding{Rule: "compat/field-type-changed", Severity: evctl.Error, Subject: "b", Digest: "0"}
+	if without, with := comparisons(), comparisons(exceptionsFile, exceptionsFor([]evctl.Finding{other})); with != without {
+		t.Errorf("%d comparisons with the exception, and %d without", with, without)
+	}
+}

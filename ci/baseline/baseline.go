@@ -12,13 +12,13 @@ package baseline
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -147,8 +147,9 @@ func (f *File) Mark(findings []evctl.Finding) {
 	}
 }
 
+// fingerprints returns all names under which an entry may list a finding.
 func fingerprints(f evctl.Finding) []string {
-	return append([]string{f.ID(), f.Site}, exceptionfile.OtherNames(f)...)
+	return slices.Concat([]string{f.ID(), f.Site}, f.FormerIDs, slices.Sorted(maps.Keys(f.Recorded)))
 }
 
 // First returns the first baseline of a repository: every finding that is not

@@ -29,29 +29,37 @@ func (w *Waiver) recognize(ctx context.Context) error {
 	if len(all) == 0 {
 		return nil
 	}
-	records := newRecordSet(all, found)
+	records := newRecordSet(all)
 	for i := range found {
-		f := &found[i]
-		if f.Digest == "" {
-			continue
-		}
-		names := w.namesOf(ctx, f.Subject)
-		addForm(f, *f, names)
-		for _, r := range records.candidates(*f, names) {
-			if !w.matchIdentity(ctx, f, r) {
-				w.matchFingerprint(ctx, f, r, names)
-			}
+		if found[i].Digest != "" {
+			w.recognizeBreak(ctx, &found[i], records)
 		}
 	}
 	return w.tracer.Err()
 }
 
-// matchIdentity notes whether a record stands for a break, or for the same break before a revert.
-func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, r record) (matched bool) {
-	recorded := identity.Parse(r.Identity)
-	if recorded.Element != identity.KeyOf(*f).Element {
-		return false
+func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records recordSet) {
+	names := w.namesOf(ctx, f.Subject)
+	addForm(f, *f, names)
+	for _, r := range records.withKeyOf(*f, names) {
+		if !r.fits(*f) || r.source == fromException { // only the identity keeps an exception from a repeat
+			w.matchIdentity(ctx, f, r.Identity)
+		}
 	}
+	subjects := names
+	if w.Scope.All { // a change inherits a merged break, and need not search for a record that names no subject
+		subjects = append(slices.Clip(names), "")
+	}
+	if records.needsEarlierForms(*f, subjects) {
+		for form := range w.tracer.Forms(ctx, *f) {
+			addForm(f, form.Finding, names)
+		}
+	}
+}
+
+// matchIdentity notes whether a stored identity stands for a break, or for the same break before a revert.
+func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, stored string) {
+	recorded := identity.Parse(stored)
 	for form := range w.tracer.Forms(ctx, *f) {
 		if w.tracer.Value(ctx, form) != recorded.Value {
 			continue
@@ -59,23 +67,8 @@ func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, r record) 
 		if f.Recorded == nil {
 			f.Recorded = map[string]bool{}
 		}
-		f.Recorded[r.Identity] = w.tracer.Turn(ctx, form) <= recorded.Turn // a squash may leave turns out
-		return true
-	}
-	return false
-}
-
-// matchFingerprint adds the earlier form of a break that has a record's fingerprint and digest.
-func (w *Waiver) matchFingerprint(ctx context.Context, f *evctl.Finding, r record, names []string) {
-	if r.names(*f) {
+		f.Recorded[stored] = w.tracer.Turn(ctx, form) <= recorded.Turn // a squash may leave turns out
 		return
-	}
-	for form := range w.tracer.Forms(ctx, *f) {
-		addForm(&form.Finding, form.Finding, names)
-		if r.names(form.Finding) {
-			addForm(f, form.Finding, names)
-			return
-		}
 	}
 }
 

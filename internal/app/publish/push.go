@@ -24,8 +24,8 @@ type Result struct {
 }
 
 // Push registers the work tree's versions that the registry lacks, and writes a line for
-// each and a summary to out, also if it stops halfway. failing are the findings that fail
-// the gate. A version that fails or is refused holds back only those that depend on it.
+// each and a summary to out, also if it stops halfway. checked are the gate's findings, and
+// failing those that fail it. A version that fails or is refused holds back only those that depend on it.
 func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Finding, dryRun bool, out io.Writer, progress Progress) (_ Result, err error) {
 	if _, err := openRemote(cfg); err != nil {
 		return Result{}, err
