@@ -64,6 +64,7 @@ type Finding struct {
 	Outcome string `json:"outcome,omitempty"`
 	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
 	Repeats string `json:"-"`             // fingerprint of the finding of another rule that this one restates
+	Overdue string `json:"-"`             // takes the place of Due once that day has passed
 	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`
@@ -98,6 +99,8 @@ type Finding struct {
 	// Cause is the message of a finding about an operation, without the operation. Reports for
 	// people show the findings of one rule and service with the same cause as one.
 	Cause string `json:"-"`
+	// SharedBy lists the operations of a finding about a parameter or response that several share.
+	SharedBy []string `json:"-"`
 }
 
 // OldPosition is where the element stood in a published version.

@@ -33,6 +33,8 @@ func setSeverity(v *verdict.Verdict, rule evctl.Rule, o Options) {
 	}
 	if last := rolloutEnd(o.Adopted, v.Money); o.Now.Before(last.AddDate(0, 0, 1)) {
 		v.Severity, v.Due = evctl.Warning, last.Format(time.DateOnly)
+	} else {
+		v.Overdue = last.Format(time.DateOnly)
 	}
 }
 

@@ -18,7 +18,7 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 		at                 evctl.Position
 	}
 	var found []evctl.Finding
-	index, sharers := map[cause]int{}, map[int]int{}
+	index, sharers := map[cause]int{}, map[int][]string{}
 	for _, v := range verdicts {
 		f, ok := v.Finding()
 		if !ok {
@@ -30,16 +30,21 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 			found = append(found, f)
 		case !seen:
 			index[c] = len(found)
+			sharers[len(found)] = []string{v.Item}
 			found = append(found, f)
 		default:
-			sharers[i]++
+			sharers[i] = append(sharers[i], v.Item)
 			if f.Severity == evctl.Error && found[i].Severity != evctl.Error {
 				found[i] = f
 			}
 		}
 	}
-	for i, others := range sharers {
-		found[i].Message += fmt.Sprintf(" (shared by %d operations)", others+1)
+	for i, operations := range sharers {
+		if len(operations) == 1 {
+			continue
+		}
+		found[i].SharedBy = operations
+		found[i].Message += fmt.Sprintf(" (shared by %d operations)", len(operations))
 		found[i].Cause = ""
 	}
 	return found

@@ -46,6 +46,8 @@ type Repository struct {
 	Notes    []string        `json:"notes,omitempty"`
 	Policy   *Policy         `json:"policy,omitempty"`  // its own
 	Differs  []string        `json:"differs,omitempty"` // from the group's
+	// Exemptions are the ignored lint findings and the operations with the mode none.
+	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
 	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
@@ -67,6 +69,8 @@ type Exception struct {
 	Decided    Day      `json:"decided,omitempty"`
 	Expires    Day      `json:"expires,omitempty"` // the last day
 	Closed     Day      `json:"closed,omitempty"`
+	// Waives has the parts of Covers.
+	Waives exceptions.Description `json:"waives,omitzero"`
 	// Took counts the business days from filing to the decision or, while
 	// there is none, to the day of the dashboard it was gathered for; nil if
 	// the day of filing is not known.

@@ -33,6 +33,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.exceptions(&p)
 	b.debt(&p)
 	b.accepted(&p)
+	b.exemptions(&p)
 	b.conformance(&p)
 	b.schemas(&p)
 	b.section("Repositories", len(p.Sources), "No repository was read.")

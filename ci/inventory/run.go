@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -183,10 +184,11 @@ func checkDays(doc *jsondoc.Document, pointer string, days ...dashboard.Day) err
 // ofReport is what the report of evctl check tells: accepted breaks, exceptions and
 // debt as far as findings name them, clauses that failed, findings by subject.
 func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashboard.Dashboard, error) {
-	entry := dashboard.Repository{Name: name, From: from, Families: r.Families, Summary: r.Summary,
+	entry := dashboard.Repository{Name: name, From: from, Families: r.Families, Summary: r.Summary, Exemptions: r.Exemptions,
 		Notes: append(r.Notes, "read from an evctl check report, which lists only the exceptions, clauses and subjects that have findings")}
 	d := dashboard.Dashboard{Repositories: []dashboard.Repository{entry}, Accepted: acceptedIn(name, r.Findings)}
 	known := map[string]*dashboard.Exception{}
+	matched := map[string][]evctl.Finding{}
 	for i, f := range r.Findings {
 		if f.Accepted != nil {
 			continue
@@ -210,12 +212,15 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 			e = fromState(name, f.Exception)
 			known[e.ID] = e
 		}
+		matched[e.ID] = append(matched[e.ID], f)
 		e.Rules = distinct(append(e.Rules, f.Rule))
 		if f.Exception.Waives {
 			e.Findings++
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(known)) {
+		known[id].Waives = exceptions.Describe(matched[id])
+		known[id].Covers = known[id].Waives.String()
 		d.Exceptions = append(d.Exceptions, *known[id])
 	}
 	d.Services = fromFindings(name, r.Findings)

@@ -13,6 +13,9 @@ import (
 // closing tells, a family each, what was looked at, and then counts.
 func (t *text) closing(r *Report, problems []problem) {
 	t.families(r)
+	for _, e := range t.style.exemptions(r) {
+		t.line(t.ink.dim("- "), escape.Line(e.sentence()))
+	}
 	for _, note := range t.style.notes(r) {
 		t.line(t.ink.dim("- "), escape.Line(note))
 	}

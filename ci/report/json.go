@@ -33,7 +33,9 @@ func (r Report) MarshalJSON() ([]byte, error) {
 		Notes    []string     `json:"notes,omitempty"`
 		FailOn   string       `json:"failOn,omitempty"`
 		Lost     *Lost        `json:"lost,omitempty"`
-	}{r.Version, r.Tool, r.Against, []Family{}, []Identified{}, r.Summary, r.Question, r.Answer, r.Notes, r.FailOn, r.Lost}
+
+		Exemptions []Exemption `json:"exemptions,omitempty"`
+	}{r.Version, r.Tool, r.Against, []Family{}, []Identified{}, r.Summary, r.Question, r.Answer, r.Notes, r.FailOn, r.Lost, r.Exemptions}
 	out.Notes = slices.Concat(r.Notes, r.UpgradeNotes)
 	if r.Incomplete != "" {
 		out.Notes = append(out.Notes, r.Incomplete)

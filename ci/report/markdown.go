@@ -47,7 +47,7 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	if r.Summary.Verdict != "" {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
-	foot := markdownFoot(r, style, limit/8)
+	foot := markdownExemptions(r, style, limit/4) + markdownFoot(r, style, limit/8)
 	if style.offersAccept(r.Findings...) {
 		foot = "If the break is intended: `" + acceptCommand + "`\n" + foot
 	}

@@ -22,6 +22,8 @@ type Report struct {
 	Notes    []string `json:"notes,omitempty"`    // what a reader must know of the run: "fork: compared with git only"
 	Lost     *Lost    `json:"lost,omitempty"`     // of evctl validate --fork-of
 
+	Exemptions []Exemption `json:"exemptions,omitempty"`
+
 	// Subjects are those that the change adds, removes or edits, if the run was asked to list them. Markdown shows them.
 	Subjects []SubjectChange `json:"-"`
 	// AffectsContracts is set with Subjects, if the change has a subject or a finding to review.

@@ -15,9 +15,12 @@ type Filing struct {
 	Owner  string
 	URL    string // optional
 	Renews string // the id of the exception that this one follows; optional
+
+	Waives    Description // optional
+	ExpiresAt time.Time   // the last day that is asked for; optional
 }
 
-// Renew fills a filing with the rules and the match of the exception that it
+// Renew fills a filing with the rules, match and description of the exception that it
 // renews, which must be approved.
 func (f *File) Renew(filing Filing) (Filing, error) {
 	old := f.Find(filing.Renews)
@@ -27,7 +30,7 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 	case old.Decision != Approved:
 		return filing, fmt.Errorf("%s is %s: only an approved exception can be renewed", old.ID, old.Decision)
 	}
-	filing.Rules, filing.Match = old.Rules, old.Match
+	filing.Rules, filing.Match, filing.Waives = old.Rules, old.Match, old.Waives
 	return filing, nil
 }
 
@@ -35,7 +38,13 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 // makes if need be, and returns the new id. Everything that is in the file
 // stays as it is; the file is replaced as a whole or not at all, under a lock.
 func Add(path string, filing Filing, now time.Time, resolve func(string) (string, bool)) (string, error) {
+	if !filing.ExpiresAt.IsZero() {
+		if err := checkExpiry(filing.ExpiresAt, startOf(now)); err != nil {
+			return "", err
+		}
+	}
 	request := exceptionfile.Request{Rules: filing.Rules, Match: filing.Match.stored(),
+		Waives: exceptionfile.Description(filing.Waives), ExpiresAt: format(filing.ExpiresAt),
 		Reason: filing.Reason, Owner: filing.Owner, URL: filing.URL, Renews: filing.Renews}
 	return exceptionfile.Append(path, request, now, func(text []byte) (*File, error) { return Parse(path, text, resolve) })
 }

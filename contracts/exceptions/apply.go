@@ -37,7 +37,10 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 		problems[i] = e.problems(run)
 		state := e.State(run.Now)
 		waives := state == string(Approved) && len(problems[i]) == 0
-		states[i] = evctl.ExceptionState{ID: e.ID, State: state, Waives: waives, Expires: format(e.ExpiresAt), Reason: e.Reason}
+		states[i] = evctl.ExceptionState{ID: e.ID, State: state, Waives: waives, Reason: e.Reason}
+		if e.Decision == Approved {
+			states[i].Expires = format(e.ExpiresAt)
+		}
 		if waives && e.Renews != "" {
 			renewed[e.Renews] = true
 		}

@@ -19,6 +19,17 @@ func LatestExpiry(decided time.Time) time.Time {
 	return time.Date(decided.Year(), firstAfter, 0, 0, 0, 0, 0, time.UTC)
 }
 
+// checkExpiry refuses a last day that an approval of today could not have.
+func checkExpiry(expires, today time.Time) error {
+	if expires.Before(today) {
+		return fmt.Errorf("expiry date %s is in the past: give a later one with --expires", format(expires))
+	}
+	if last := LatestExpiry(today); expires.After(last) {
+		return fmt.Errorf("expiry date %s is too late: the latest allowed is %s", format(expires), format(last))
+	}
+	return nil
+}
+
 // daysLeft counts the days from now's date to the last day: 0 on the day itself.
 func daysLeft(expires, now time.Time) int { return dayNumber(expires) - dayNumber(now) }
 

@@ -1,6 +1,7 @@
 package exceptions
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
@@ -15,7 +16,7 @@ import (
 type Ruling struct {
 	Decision  Decision // Approved or Denied
 	Approver  string
-	ExpiresAt time.Time // of an approval; zero means the latest day there is
+	ExpiresAt time.Time // of an approval; zero means the day that was asked for, or else the latest
 	Approvers []string  // who may decide
 }
 
@@ -66,10 +67,6 @@ func decide(name, text, id string, ruling Ruling, now time.Time, resolve func(st
 // decide applies a ruling that the rules about exceptions would let count.
 func (e *Exception) decide(r Ruling, now time.Time) error {
 	today := startOf(now)
-	last := LatestExpiry(today)
-	if r.ExpiresAt.IsZero() {
-		r.ExpiresAt = last
-	}
 	refused := exceptionfile.Approval{ID: e.ID, Owner: e.Owner, Approver: r.Approver}.MayDecide(r.Approvers)
 	switch state := e.State(now); {
 	case state == string(Denied) || state == Closed:
@@ -80,14 +77,11 @@ func (e *Exception) decide(r Ruling, now time.Time) error {
 		return refused
 	case today.Before(e.FiledAt):
 		return fmt.Errorf("%s was filed on %s, which is in the future", e.ID, format(e.FiledAt))
-	case r.Decision == Approved && r.ExpiresAt.Before(today):
-		return fmt.Errorf("expiry date %s is in the past", format(r.ExpiresAt))
-	case r.Decision == Approved && r.ExpiresAt.After(last):
-		return fmt.Errorf("expiry date %s is too late: the latest allowed is %s", format(r.ExpiresAt), format(last))
 	}
 	e.Decision, e.DecidedAt, e.Approver = r.Decision, today, r.Approver
-	if r.Decision == Approved {
-		e.ExpiresAt = r.ExpiresAt
+	if r.Decision != Approved {
+		return nil
 	}
-	return nil
+	e.ExpiresAt = cmp.Or(r.ExpiresAt, e.ExpiresAt, LatestExpiry(today))
+	return checkExpiry(e.ExpiresAt, today)
 }

@@ -109,7 +109,7 @@ func TestDecideRefusesWhatWouldNotCount(t *testing.T) {
 		{twoEntries, "EX-2026-001", "@platform is not an approver: org.approvers lists nobody", with(func(r *Ruling) { r.Approvers = nil }), now},
 		{twoEntries, "EX-2026-002", "@O owns EX-2026-002; another person must decide", with(func(r *Ruling) { r.Approver = "@O" }), now},
 		{twoEntries, "EX-2026-001", "expiry date 2027-07-01 is too late: the latest allowed is 2027-06-30", with(func(r *Ruling) { r.ExpiresAt = day(t, "2027-07-01") }), now},
-		{twoEntries, "EX-2026-001", "expiry date 2026-11-29 is in the past", with(func(r *Ruling) { r.ExpiresAt = day(t, "2026-11-29") }), now},
+		{twoEntries, "EX-2026-001", "expiry date 2026-11-29 is in the past: give a later one with --expires", with(func(r *Ruling) { r.ExpiresAt = day(t, "2026-11-29") }), now},
 		{twoEntries, "EX-2026-001", "EX-2026-001 was filed on 2026-11-20, which is in the future", ruling(t), day(t, "2026-11-19")},
 		{decided, "EX-2026-001", "EX-2026-001 is already approved: to get more time, file a renewal with evctl exceptions add --renews", ruling(t), now},
 		{decided, "EX-2026-001", "EX-2026-001 is already expired: to get more time, file a renewal with evctl exceptions add --renews", ruling(t), day(t, "2027-04-01")},

@@ -41,13 +41,14 @@ type Exception struct {
 	ID        string   // EX-YYYY-NNN
 	Rules     []string // rule ids, aliases resolved
 	Match     Match
+	Waives    Description
 	Reason    string
 	Owner     string // who asked and pays the debt back
 	FiledAt   time.Time
 	Decision  Decision
 	DecidedAt time.Time
 	Approver  string
-	ExpiresAt time.Time // the last day on which it waives
+	ExpiresAt time.Time // the last day on which it waives; without an approval, the day that was asked for
 	Renews    string    // the id of the exception that this one follows
 	ClosedAt  time.Time // from this day on it waives nothing
 	URL       string

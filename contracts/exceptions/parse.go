@@ -18,19 +18,20 @@ type document struct {
 }
 
 type entry struct {
-	ID        string              `yaml:"id"`
-	Rules     []string            `yaml:"rules"`
-	Match     exceptionfile.Match `yaml:"match"`
-	Reason    string              `yaml:"reason"`
-	Owner     string              `yaml:"owner"`
-	FiledAt   string              `yaml:"filed_at"`
-	Decision  Decision            `yaml:"decision"`
-	DecidedAt string              `yaml:"decided_at"`
-	Approver  string              `yaml:"approver"`
-	ExpiresAt string              `yaml:"expires_at"`
-	Renews    string              `yaml:"renews"`
-	ClosedAt  string              `yaml:"closed_at"`
-	URL       string              `yaml:"url"`
+	ID        string                    `yaml:"id"`
+	Rules     []string                  `yaml:"rules"`
+	Match     exceptionfile.Match       `yaml:"match"`
+	Waives    exceptionfile.Description `yaml:"waives"`
+	Reason    string                    `yaml:"reason"`
+	Owner     string                    `yaml:"owner"`
+	FiledAt   string                    `yaml:"filed_at"`
+	Decision  Decision                  `yaml:"decision"`
+	DecidedAt string                    `yaml:"decided_at"`
+	Approver  string                    `yaml:"approver"`
+	ExpiresAt string                    `yaml:"expires_at"`
+	Renews    string                    `yaml:"renews"`
+	ClosedAt  string                    `yaml:"closed_at"`
+	URL       string                    `yaml:"url"`
 }
 
 // Parse reads an exceptions file. Resolve turns a rule's id or alias into its
@@ -96,6 +97,7 @@ func (r *reader) read() {
 	r.readID()
 	r.readRules()
 	r.readMatch()
+	r.e.Waives = Description(r.Waives).within(r.e.Match)
 	if strings.TrimSpace(r.Reason) == "" {
 		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}
@@ -191,6 +193,7 @@ func (r *reader) readMatch() {
 func (r *reader) readDecision() {
 	switch r.Decision {
 	case Pending:
+		r.e.ExpiresAt, _ = time.Parse(time.DateOnly, r.entry.ExpiresAt) // a placeholder asks for no date
 		return
 	case Approved, Denied:
 	default:

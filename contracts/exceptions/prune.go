@@ -30,6 +30,15 @@ func Remove(path string, unused map[string]bool, now time.Time, resolve func(str
 	return change(path, pruner{unused: unused, now: now, resolve: resolve, remove: true})
 }
 
+// CloseOne closes an exception in the file named path, whatever its state is.
+func CloseOne(path, id string, now time.Time, resolve func(string) (string, bool)) error {
+	closed, err := change(path, pruner{only: id, now: now, resolve: resolve})
+	if err == nil && len(closed) == 0 {
+		return fmt.Errorf("there is no open exception %s: evctl exceptions ls lists the ids", id)
+	}
+	return err
+}
+
 func change(path string, p pruner) ([]Pruned, error) {
 	unlock, err := filelock.Lock(path)
 	if err != nil {
@@ -51,6 +60,7 @@ type pruner struct {
 	unused  map[string]bool
 	now     time.Time
 	remove  bool
+	only    string // the id of the one exception to close; optional
 	resolve func(string) (string, bool)
 }
 
@@ -91,6 +101,9 @@ func (p pruner) prune(name, text string) (string, []Pruned, error) {
 // finished says why an exception can be put away, or nothing.
 func (p pruner) finished(e *Exception) string {
 	switch state := e.State(p.now); {
+	case e.ID == p.only:
+		return "on request"
+	case p.only != "":
 	case state == Expired:
 		return "expired on " + format(e.ExpiresAt)
 	case state == string(Approved) && p.unused[e.ID]:

@@ -69,6 +69,8 @@ type Verdict struct {
 	SharedID string `json:"-"`
 	// Cause is set if the item is an operation; see evctl.Finding.
 	Cause string `json:"-"`
+	// Overdue takes the place of Due once that day has passed.
+	Overdue string `json:"-"`
 	// Awaits is the test of the running service that would settle the verdict: probe or full-replay. It is empty if none would.
 	Awaits string `json:"-"`
 
@@ -106,7 +108,7 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		message += "; becomes an error after " + v.Due
 	}
 	f := evctl.Finding{Rule: v.Rule, Severity: v.Severity, Subject: v.Service, Path: v.Item, Key: v.Key, Message: message,
-		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Values: v.Values, Repeats: v.Repeats, Cause: v.Cause}
+		Position: v.Position, Related: v.Evidence, Exception: v.Waiver, Outcome: string(v.Outcome), Due: v.Due, Overdue: v.Overdue, Values: v.Values, Repeats: v.Repeats, Cause: v.Cause}
 	for _, item := range v.FormerItems {
 		if item != v.Item {
 			f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: item}.ID())

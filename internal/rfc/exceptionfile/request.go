@@ -12,6 +12,38 @@ type Request struct {
 	Rules                      []string
 	Match                      Match
 	Reason, Owner, URL, Renews string
+	Waives                     Description
+	ExpiresAt                  string // YYYY-MM-DD, or empty
+}
+
+// A Description is the key waives as it is stored.
+type Description struct {
+	Service    string   `yaml:"service"`
+	Operations []string `yaml:"operations"`
+	Subject    string   `yaml:"subject"`
+	File       string   `yaml:"file"`
+	Finding    string   `yaml:"finding"`
+}
+
+// lines is the key in YAML, without the operations that the match lists.
+func (d Description) lines(m Match) []string {
+	if d.Finding == "" {
+		return nil
+	}
+	lines := []string{"waives:"}
+	add := func(key, value string) {
+		if value != "" {
+			lines = append(lines, "  "+key+": "+strconv.Quote(value))
+		}
+	}
+	add("service", d.Service)
+	if len(d.Operations) > 0 && len(m.Operations) == 0 {
+		lines = append(lines, "  operations: "+flow(d.Operations))
+	}
+	add("subject", d.Subject)
+	add("file", d.File)
+	add("finding", d.Finding)
+	return lines
 }
 
 // A Match is the key match as it is stored.
@@ -26,9 +58,13 @@ type Match struct {
 
 // lines is the entry in YAML. A quoted Go string is a YAML double-quoted scalar.
 func (f Request) lines(id string, now time.Time) []string {
-	lines := []string{"id: " + id, "rules: " + flow(f.Rules), "match: " + f.Match.flow(),
-		"reason: " + strconv.Quote(f.Reason), "owner: " + strconv.Quote(f.Owner),
-		"filed_at: " + now.UTC().Format(time.DateOnly), "decision: pending"}
+	lines := []string{"id: " + id, "rules: " + flow(f.Rules), "match: " + f.Match.flow()}
+	lines = append(lines, f.Waives.lines(f.Match)...)
+	lines = append(lines, "reason: "+strconv.Quote(f.Reason), "owner: "+strconv.Quote(f.Owner),
+		"filed_at: "+now.UTC().Format(time.DateOnly), "decision: pending")
+	if f.ExpiresAt != "" {
+		lines = append(lines, "expires_at: "+f.ExpiresAt)
+	}
 	if f.Renews != "" {
 		lines = append(lines, "renews: "+f.Renews)
 	}

@@ -1,0 +1,114 @@
+package exceptions
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl"
+)
+
+// A Description tells people what an exception waives. Only the rules and the match decide.
+type Description struct {
+	Service    string   `json:"service,omitempty"`
+	Operations []string `json:"operations,omitempty"`
+	Subject    string   `json:"subject,omitempty"` // an event type, a function, or another part of the service
+	File       string   `json:"file,omitempty"`
+	Finding    string   `json:"finding,omitempty"` // in words
+}
+
+// String returns a line such as "shop sendRefund (openapi.yaml): the header is optional".
+func (d Description) String() string {
+	parts := []string{d.Service, strings.Join(d.Operations, ", "), d.Subject}
+	if d.File != "" && d.File != d.Subject {
+		parts = append(parts, "("+d.File+")")
+	}
+	place := strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
+	if place == "" || d.Finding == "" {
+		return place + d.Finding
+	}
+	return place + ": " + d.Finding
+}
+
+// Describe returns the description of the first finding, with the operations of all findings.
+func Describe(findings []evctl.Finding) Description {
+	if len(findings) == 0 {
+		return Description{}
+	}
+	first := findings[0]
+	d := Description{Subject: first.Subject, File: first.Position.File, Finding: wording(first)}
+	others := 0
+	for _, f := range findings {
+		d.Operations = append(d.Operations, operationsOf(f)...)
+		if wording(f) != d.Finding {
+			others++
+		}
+	}
+	slices.Sort(d.Operations)
+	d.Operations = slices.Compact(d.Operations)
+	if others > 0 {
+		d.Finding += fmt.Sprintf(" (and %d more)", others)
+	}
+	if family := (evctl.Rule{ID: first.Rule}).Family(); family == "rfc" || family == "contract" {
+		d.Service, d.Subject = first.Subject, ""
+		if family == "rfc" && len(d.Operations) == 0 {
+			d.Subject = first.Path
+		}
+	}
+	return d
+}
+
+// wording leaves out the due date, which an exception replaces.
+func wording(f evctl.Finding) string {
+	return cmp.Or(f.Cause, strings.Replace(f.Message, "; becomes an error after "+f.Due, "", 1))
+}
+
+func operationsOf(f evctl.Finding) []string {
+	if f.Cause != "" {
+		return []string{f.Path}
+	}
+	return f.SharedBy
+}
+
+// within returns the description with the names that a match has, so that the two cannot disagree.
+func (d Description) within(m Match) Description {
+	d.Service = cmp.Or(m.Service, d.Service)
+	d.Subject = cmp.Or(m.Subject, d.Subject)
+	if len(m.Operations) > 0 {
+		d.Operations = m.Operations
+	}
+	return d
+}
+
+// Described returns a copy of the file in which each exception is described by the findings
+// that it matches. An exception without such a finding keeps its stored description.
+func (f *File) Described(findings []evctl.Finding) *File {
+	byTarget := map[target][]int{}
+	for i := range findings {
+		for _, t := range targetsOf(&findings[i]) {
+			byTarget[t] = append(byTarget[t], i)
+		}
+	}
+	described := *f
+	described.Exceptions = slices.Clone(f.Exceptions)
+	for i, e := range f.Exceptions {
+		e.ClosedAt = time.Time{} // a closed exception has no targets
+		var named []int
+		for _, t := range e.targets() {
+			named = append(named, byTarget[t]...)
+		}
+		slices.Sort(named)
+		var covered []evctl.Finding
+		for _, j := range slices.Compact(named) {
+			if e.Match.scope().Excess(findings[j]) == "" {
+				covered = append(covered, findings[j])
+			}
+		}
+		if len(covered) > 0 {
+			described.Exceptions[i].Waives = Describe(covered).within(e.Match)
+		}
+	}
+	return &described
+}
