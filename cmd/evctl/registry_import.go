@@ -29,6 +29,9 @@ nothing is written. Until the copy is complete, the store gives out no id.
 Each live version is then looked up as its producer would. The output lists those whose id
 would change, with exit code 1, and the subjects that need the profile for generated schemas.
 
+An import from another product sets that profile, which keeps the old registry's verdicts: for the
+whole registry if the store is empty, otherwise for the imported subjects. A stored profile stays.
+
 Credentials come from EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_REGISTRY_TOKEN.`,
 		Example: "  evctl registry import https://registry.example.com\n  evctl registry import http://localhost:8081 --store postgres://evctl@db/registry",
 		Args:    takes(1, 1),

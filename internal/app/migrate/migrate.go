@@ -77,6 +77,12 @@ func move(ctx context.Context, source, target client, o Options) error {
 		return err
 	}
 	want.leaveMargins()
+	want.foreign = isOtherProduct(ctx, source, want)
+	if want.foreign {
+		if err := w.setRegistryProfile(ctx, want); err != nil {
+			return err
+		}
+	}
 	copied, err := copyTo(ctx, target, want, o.Progress)
 	if err != nil {
 		return err
@@ -119,6 +125,9 @@ func copyTo(ctx context.Context, target client, want *snapshot, progress Progres
 		return 0, usage.Wrap(listError("nothing was copied, because of conflicts", found), "import into an empty store, or delete the conflicting versions permanently")
 	}
 	want.adapt(have)
+	if want.foreign {
+		want.addSubjectProfiles()
+	}
 	w.have = have
 	if err = w.write(ctx, progress); err == nil {
 		have, err = readCopy(ctx, target, want, progress)
@@ -168,6 +177,9 @@ func (s *snapshot) adapt(have *snapshot) {
 		config := map[string]any{}
 		if profile, ok := had.config["profile"]; ok {
 			config["profile"] = profile
+			if want.config == nil {
+				want.inherit(s.settings[prefixOf(scope)])
+			}
 		}
 		for name, value := range want.config {
 			if slices.Contains(strings.Fields(configKeys), name) {

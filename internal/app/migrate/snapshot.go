@@ -19,6 +19,7 @@ type snapshot struct {
 	doubts   map[string]string   // why that id may be higher
 	counters map[string]int      // the answer to GET /counters; nil if the registry lacks that route
 	subjects int
+	foreign  bool // of another product than evctl
 
 	notes  []string
 	lost   []string // live versions that are not copied
@@ -154,6 +155,8 @@ func compact(value any) any {
 type settings struct {
 	config map[string]any // as the body of PUT /config
 	mode   string
+	// inheritsLevel says that the level in config is the context's: the target answers with it, but must not store it.
+	inheritsLevel bool
 }
 
 func (s settings) String() string {

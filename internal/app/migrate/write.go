@@ -159,6 +159,9 @@ func (w *writer) settle(ctx context.Context, scope string) error {
 			update[name] = nil
 		}
 		maps.Copy(update, want.config)
+		if want.inheritsLevel {
+			update["compatibility"] = nil
+		}
 		if err := set("config", len(want.config) == 0, update); err != nil {
 			return err
 		} else if refused {
