@@ -33,10 +33,11 @@ type Finding struct {
 	Levels []string `json:"levels,omitempty"`
 	// Consumers are the services that the finding breaks, as far as contracts
 	// declare them: empty if it breaks none, nil if nobody declares anything.
-	Consumers []string  `json:"consumers,omitzero"`
-	Witness   *Witness  `json:"witness,omitempty"`
-	Remedy    string    `json:"remedy,omitempty"` // true under the mode in force
-	Related   []Related `json:"related,omitempty"`
+	Consumers []string          `json:"consumers,omitzero"`
+	Owners    map[string]string `json:"owners,omitempty"` // of Consumers, by service
+	Witness   *Witness          `json:"witness,omitempty"`
+	Remedy    string            `json:"remedy,omitempty"` // true under the mode in force
+	Related   []Related         `json:"related,omitempty"`
 	// Confidence is high, medium or low where a finding rests on what could be
 	// resolved, as those about code do; else empty.
 	Confidence string `json:"confidence,omitempty"`

@@ -192,6 +192,7 @@ func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []
 			q.Old = change.Old
 			q.New = change.New
 			q.Mode = change.Mode
+			q.Merged = true
 			q.Consumers = consumers.Readers([]consumers.Consumer{c})
 			answer, err := q.Ask(ctx, d.Decider)
 			if err != nil {

@@ -60,6 +60,8 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	}
 	own.Grade()
 	stricter.Join(own, base)
+	own.NameOwners(own.Findings)
+	base.NameOwners(own.Findings)
 
 	waiver := waive.New(own)
 	waiver.WriteBaseline = g.options.WriteBaseline

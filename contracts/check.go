@@ -61,7 +61,7 @@ func Check(ctx context.Context, fsys fs.FS, o Options) (Result, error) {
 			return Result{}, err
 		}
 		one := judge(s, o)
-		about, err := consumed(ctx, s.Contract, o)
+		about, err := checkConsumed(ctx, s.Contract, o)
 		if err != nil {
 			return Result{}, err
 		}

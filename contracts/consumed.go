@@ -2,16 +2,14 @@ package contracts
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/text/suggest"
+	"github.com/evctl/evctl/internal/rfc/consumed"
 )
 
 // A Field says what a schema knows of a field that somebody reads.
@@ -20,10 +18,10 @@ type Field struct {
 	Beside []string // pointers of those that stand where it would
 }
 
-// consumed judges the versions and fields that a contract reads by those that
+// checkConsumed judges the versions and fields that a contract reads by those that
 // are published. Event types that the registry does not have may be another's,
 // unless o.Whole is set.
-func consumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Finding, error) {
+func checkConsumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Finding, error) {
 	if o.Source == nil {
 		return nil, nil
 	}
@@ -42,8 +40,7 @@ func consumed(ctx context.Context, c *service.Contract, o Options) ([]evctl.Find
 			}
 			if len(published) > 0 {
 				j := &consumption{Contract: c, options: o, entry: i, event: event, published: published}
-				found = append(found, j.versions()...)
-				found = append(found, j.fields(ctx)...)
+				found = append(found, j.check(ctx)...)
 			}
 		}
 	}
@@ -84,7 +81,7 @@ func eventFaults(ctx context.Context, contracts []*service.Contract, o Options) 
 			if j.published, err = o.Source.Versions(ctx, event); err != nil {
 				return nil, err
 			}
-			found = slices.Concat(found, j.versions(), j.fields(ctx))
+			found = append(found, j.check(ctx)...)
 		}
 		if o.Exceptions != nil {
 			found = o.Exceptions.Apply(found, o.Waivers)[:len(found)]
@@ -118,63 +115,34 @@ type consumption struct {
 	entry     int
 	event     string
 	published []*evctl.Schema
-	read      []*evctl.Schema // the versions that it lists, as far as there are any
 }
 
-func (j *consumption) finding(rule evctl.Rule, key string, keys []any, message string, args ...any) evctl.Finding {
-	f := rule.At(j.Position(append([]any{"spec", "consumes", j.entry}, keys...)...), message, args...)
-	f.Subject, f.Key = j.Metadata.Name, key
+func (j *consumption) finding(rule evctl.Rule, fault consumed.Fault, keys ...any) evctl.Finding {
+	at := j.Position(slices.Concat([]any{"spec", "consumes", j.entry}, keys, []any{fault.Index})...)
+	f := rule.At(at, "%s", fault.Message)
+	f.Subject, f.Key = j.Metadata.Name, fault.Key
 	return f
 }
 
-func (j *consumption) versions() []evctl.Finding {
-	var found []evctl.Finding
-	want := j.want()
-	for i, version := range j.Spec.Consumes[j.entry].Events[j.event] {
-		at := slices.IndexFunc(j.published, func(v *evctl.Schema) bool { return v.Version == version })
-		key, keys := fmt.Sprintf("%s@%d", j.event, version), []any{"events", j.event, i}
-		if at < 0 {
-			found = append(found, j.finding(contract.VersionUnknown, key, keys, "version %d of %s is not published, %s", version, j.event, want))
-			continue
+func (j *consumption) check(ctx context.Context) (found []evctl.Finding) {
+	entry := j.Spec.Consumes[j.entry]
+	declared := consumed.Declaration{Event: j.event, Versions: entry.Events[j.event], Reads: entry.Reads, Published: j.published}
+	for _, fault := range declared.VersionFaults() {
+		rule := contract.VersionUnknown
+		if fault.Retired {
+			rule = contract.VersionRetired
 		}
-		j.read = append(j.read, j.published[at])
-		if j.published[at].Retired {
-			found = append(found, j.finding(contract.VersionRetired, key, keys, "version %d of %s is retired, %s", version, j.event, want))
-		}
+		found = append(found, j.finding(rule, fault, "events", j.event))
 	}
-	return found
-}
-
-// want names the versions that may be consumed.
-func (j *consumption) want() string {
-	var numbers []string
-	for _, v := range j.published {
-		if !v.Retired {
-			numbers = append(numbers, fmt.Sprint(v.Version))
-		}
+	if j.options.Field == nil {
+		return found
 	}
-	if len(numbers) == 0 {
-		return "and it has no active version"
+	lookUp := func(s *evctl.Schema, name string) (bool, []string) {
+		field := j.options.Field(ctx, s, name)
+		return field.Known, field.Beside
 	}
-	return "want one of " + strings.Join(numbers, ", ")
-}
-
-func (j *consumption) fields(ctx context.Context) []evctl.Finding {
-	if len(j.read) == 0 || j.options.Field == nil {
-		return nil
-	}
-	var found []evctl.Finding
-	for i, name := range j.Spec.Consumes[j.entry].Reads {
-		var beside []string
-		known := slices.ContainsFunc(j.read, func(s *evctl.Schema) bool {
-			field := j.options.Field(ctx, s, name)
-			beside = append(beside, field.Beside...)
-			return field.Known
-		})
-		if !known {
-			found = append(found, j.finding(contract.ReadsUnknown, j.event+" "+name, []any{"reads", i},
-				"no listed version of %s has the field %s%s", j.event, name, suggest.Hint(name, beside)))
-		}
+	for _, fault := range declared.FieldFaults(lookUp) {
+		found = append(found, j.finding(contract.ReadsUnknown, fault, "reads"))
 	}
 	return found
 }

@@ -78,7 +78,9 @@ func (p *Past) topicsOf(subject, topic string) []string {
 		names = append(names, publication.Topic)
 	}
 	for _, c := range p.declared.Of(subject) {
-		names = append(names, c.Topic)
+		if c.Topic != "" {
+			names = append(names, c.Topic)
+		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

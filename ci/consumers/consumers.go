@@ -20,23 +20,49 @@ import (
 type Consumer struct {
 	Service  string           `json:"service"`
 	Owner    string           `json:"owner,omitempty"`
-	Subject  string           `json:"subject"`
+	Subject  string           `json:"subject"` // empty: all subjects of the topic; see [Declared.Join]
 	Topic    string           `json:"topic"`
 	Group    string           `json:"group,omitempty"`
-	Versions []int            `json:"versions"`
+	Versions []int            `json:"versions"`        // none means all
 	Reads    []string         `json:"reads,omitempty"` // fields; none means all
 	Replays  bool             `json:"replays,omitempty"`
 	Window   service.Duration `json:"-"` // how far back its replays reach, as far as the contract says it
 
 	Position evctl.Position `json:"declared"` // of the versions in its contract
+
+	Own    bool `json:"-"` // a contract of this repository declares it
+	Listed bool `json:"-"` // it comes from a list, and not from a contract
+	// Mismatches say what a fleet's report has found wrong with this declaration; nil if none has compared it.
+	Mismatches []string `json:"-"`
+}
+
+func (c Consumer) isSameDeclaration(other Consumer) bool {
+	sameEvents := c.Topic == other.Topic && c.Subject == other.Subject && slices.Equal(c.Versions, other.Versions)
+	sameReader := c.Service == other.Service && c.Group == other.Group && c.Replays == other.Replays
+	return sameEvents && sameReader && slices.Equal(c.Reads, other.Reads)
 }
 
 // Declared is what contracts declare. The zero value is of nobody.
 type Declared struct {
-	Contracts []*service.Contract // by service
-	Consumers []Consumer          // by subject, service and topic
-	Unasked   []string            // addresses that were not asked
-	Unread    []evctl.Finding     // about contracts that cannot be read: what they declare is not known
+	Contracts []*service.Contract   // by service
+	Consumers []Consumer            // by subject, service and topic
+	Unasked   []string              // places that were not asked
+	Unread    []evctl.Finding       // about contracts that cannot be read: what they declare is not known
+	Published []service.Publication // by the repository's own contracts
+	Notes     []string              // about the lists, such as their dates
+}
+
+// Join adds an entry for each subject that a consumer of a whole topic reads.
+// The entry without a subject stays, since other repositories may publish on the topic too.
+func (d *Declared) Join(subjectsByTopic map[string][]string) {
+	for _, c := range d.Of("") {
+		for _, c.Subject = range subjectsByTopic[c.Topic] {
+			if !slices.ContainsFunc(d.Consumers, c.isSameDeclaration) {
+				d.Consumers = append(d.Consumers, c)
+			}
+		}
+	}
+	order(d.Consumers)
 }
 
 // Of returns the consumers of a subject.
@@ -110,22 +136,31 @@ func (d *Declared) add(contracts []*service.Contract) {
 			continue
 		}
 		d.Contracts = append(d.Contracts, c)
-		d.Consumers = append(d.Consumers, Of(c)...)
+		d.Consumers = append(d.Consumers, declarations(c)...)
 	}
 }
 
-// Of returns what one contract declares to consume.
+// Of returns the subjects that one contract names under consumes.
 func Of(c *service.Contract) []Consumer {
+	return slices.DeleteFunc(declarations(c), func(one Consumer) bool { return one.Subject == "" })
+}
+
+func declarations(c *service.Contract) []Consumer {
 	var out []Consumer
 	for i, s := range c.Spec.Consumes {
+		one := Consumer{
+			Service: c.Metadata.Name, Owner: c.Metadata.Owner, Topic: s.Topic, Group: s.Group,
+			Versions: []int{}, Reads: s.Reads, Replays: s.Replays, Window: s.ReplayWindow,
+			Position: c.Position("spec", "consumes", i),
+		}
+		if len(s.Events) == 0 {
+			out = append(out, one)
+		}
 		for subject, versions := range s.Events {
-			sorted := slices.Clone(versions)
-			slices.Sort(sorted)
-			out = append(out, Consumer{
-				Service: c.Metadata.Name, Owner: c.Metadata.Owner, Subject: subject, Topic: s.Topic, Group: s.Group,
-				Versions: sorted, Reads: s.Reads, Replays: s.Replays, Window: s.ReplayWindow,
-				Position: c.Position("spec", "consumes", i, "events", subject),
-			})
+			one.Subject = subject
+			one.Versions = slices.Sorted(slices.Values(versions))
+			one.Position = c.Position("spec", "consumes", i, "events", subject)
+			out = append(out, one)
 		}
 	}
 	order(out)

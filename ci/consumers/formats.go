@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -97,9 +98,9 @@ func (t *Table) cells(row Row) []string {
 	if row.Replays {
 		replays = row.ReplayWindow
 	}
-	cells := []string{row.Service, row.Owner, row.Topic, numbers(row.Versions), reads, replays}
+	cells := []string{row.Service, row.Owner, row.Topic, cmp.Or(numbers(row.Versions), "all"), reads, replays}
 	if t.Subject == "" {
-		cells = append([]string{row.Subject}, cells...)
+		cells = append([]string{cmp.Or(row.Subject, "(whole topic)")}, cells...)
 	}
 	switch {
 	case t.Proposed == "":

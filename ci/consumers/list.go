@@ -1,13 +1,12 @@
 package consumers
 
 import (
-	"context"
+	"cmp"
 	"fmt"
-	"io"
-	"net/http"
-	"os"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -24,55 +23,60 @@ func IsAddress(place string) bool {
 	return strings.HasPrefix(place, "https://") || strings.HasPrefix(place, "http://")
 }
 
-// fetch gets a list from its address.
-func fetch(ctx context.Context, address string) ([]byte, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return nil, fmt.Errorf("consumers: %w", err)
-	}
-	request.Header.Set("Accept", "application/json")
-	if token := os.Getenv(TokenVariable); token != "" {
-		request.Header.Set("Authorization", "Bearer "+token)
-	}
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
-		return nil, fmt.Errorf("consumers: %w", err)
-	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("consumers: %s returned %s", address, response.Status)
-	}
-	text, err := io.ReadAll(io.LimitReader(response.Body, MaxList+1))
-	if err == nil && len(text) > MaxList {
-		err = fmt.Errorf("over the limit of %d bytes", MaxList)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("consumers: read %s: %w", address, err)
-	}
-	return text, nil
+// A list is what evctl consumers, evctl report or evctl fleet run wrote as JSON.
+type list struct {
+	consumers []Consumer
+	day       string   // of a report
+	unread    []string // the repositories of which a report has only the last known consumers
 }
 
-// parseList reads what JSON writes: the consumers of a table. Other members are
-// left alone. The error is a *jsondoc.Error.
-func parseList(file string, text []byte) ([]Consumer, error) {
+// parseList ignores the members that it has no use for. The error is a *jsondoc.Error.
+func parseList(file string, text []byte) (list, error) {
 	doc, err := jsondoc.Parse(file, text)
 	if err != nil {
-		return nil, err
+		return list{}, err
 	}
 	l := lister{doc: doc}
-	list := doc.Root.Get("consumers")
-	if list == nil || list.Kind != jsondoc.Array {
-		return nil, l.wrong(doc.Root, "want the output of evctl consumers -f json")
+	entries := cmp.Or(doc.Root.Get("consumers"), doc.Root.Get("repositories")) // a report omits an empty list
+	if entries == nil || entries.Kind != jsondoc.Array {
+		return list{}, l.wrong(doc.Root, "want the output of evctl consumers -f json, or the fleet.json of evctl fleet run")
 	}
-	var out []Consumer
-	for _, n := range list.Items {
+	out := list{day: doc.Root.TextOf("day")}
+	for _, n := range doc.Root.ItemsOf("consumers") {
 		c, err := l.consumer(n)
 		if err != nil {
-			return nil, err
+			return list{}, err
 		}
-		out = append(out, c)
+		if !isTrue(n.Get("derived")) { // a copy would outlive its contract
+			out.consumers = append(out.consumers, c)
+		}
+	}
+	for _, n := range doc.Root.ItemsOf("repositories") {
+		if isTrue(n.Get("consumersUnread")) {
+			out.unread = append(out.unread, n.TextOf("name"))
+		}
 	}
 	return out, nil
+}
+
+func isTrue(n *jsondoc.Node) bool { return n != nil && n.Bool }
+
+// staleAfter is the age from which a report suggests that its nightly job has stopped.
+const staleAfter = 7 * 24 * time.Hour
+
+// notes says how current the list is.
+func (l list) notes(place string, now time.Time) (notes []string) {
+	if day, err := time.Parse(time.DateOnly, l.day); err == nil {
+		note := fmt.Sprintf("the consumers in %s are as of %s", place, l.day)
+		if now.Sub(day) > staleAfter {
+			note += ", over a week ago: check the job that writes the list"
+		}
+		notes = append(notes, note)
+	}
+	if len(l.unread) > 0 {
+		notes = append(notes, fmt.Sprintf("the fleet's job could not read %s: only the last known consumers count", strings.Join(l.unread, ", ")))
+	}
+	return notes
 }
 
 type lister struct{ doc *jsondoc.Document }
@@ -89,12 +93,17 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 		return ""
 	}
 	c := Consumer{Service: text("service"), Owner: text("owner"), Subject: text("subject"), Topic: text("topic"), Group: text("group"),
-		Position: l.doc.Position(n.Start, n.End)}
-	if c.Service == "" || c.Subject == "" {
-		return c, l.wrong(n, "a consumer must have a service and a subject")
+		Versions: []int{}, Listed: true, Position: l.doc.Position(n.Start, n.End)}
+	if c.Service == "" || cmp.Or(c.Subject, c.Topic) == "" {
+		return c, l.wrong(n, "a consumer must have a service and a subject or topic")
 	}
-	replays := n.Get("replays")
-	c.Replays = replays != nil && replays.Bool
+	c.Replays = isTrue(n.Get("replays"))
+	if n.Get("mismatches") != nil {
+		c.Mismatches = []string{}
+	}
+	for _, message := range n.ItemsOf("mismatches") {
+		c.Mismatches = append(c.Mismatches, message.Text)
+	}
 	if window := text("replayWindow"); window != "" && window != "unknown" {
 		if err := c.Window.UnmarshalText([]byte(window)); err != nil {
 			return c, l.wrong(n.Get("replayWindow"), err.Error())
@@ -116,15 +125,23 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 	return c, nil
 }
 
-// addList takes over the consumers of services that nothing has told of yet.
+// addList takes over the consumers of services that nothing has told of yet. Two teams may
+// give their services one name, so a service with another owner is another service.
 func (d *Declared) addList(list []Consumer) {
-	known := map[string]bool{}
+	owners := map[string]string{}
 	for _, c := range d.Consumers {
-		known[c.Service] = true
+		owners[c.Service] = c.Owner
+	}
+	for _, c := range d.Contracts {
+		owners[c.Metadata.Name] = c.Metadata.Owner
 	}
 	for _, c := range list {
-		if !known[c.Service] && d.Contract(c.Service) == nil {
+		owner, known := owners[c.Service]
+		hasOtherOwner := owner != "" && c.Owner != "" && owner != c.Owner
+		if !known || hasOtherOwner {
 			d.Consumers = append(d.Consumers, c)
+		} else if i := slices.IndexFunc(d.Consumers, c.isSameDeclaration); i >= 0 {
+			d.Consumers[i].Mismatches = c.Mismatches
 		}
 	}
 }

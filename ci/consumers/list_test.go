@@ -55,9 +55,10 @@ func TestListsRoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// the place alone differs
+	// the origin alone differs
 	for i := range read.Consumers {
 		read.Consumers[i].Position = declared.Consumers[i].Position
+		read.Consumers[i].Own, read.Consumers[i].Listed = true, false
 	}
 	if !reflect.DeepEqual(declared.Consumers, read.Consumers) {
 		t.Errorf("got\n%+v\nwant\n%+v", read.Consumers, declared.Consumers)

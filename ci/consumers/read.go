@@ -2,6 +2,7 @@ package consumers
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts"
@@ -22,6 +24,11 @@ type Sources struct {
 	Files   fs.FS // of the repository
 	Guess   bool  // nobody chose where its own contracts are
 	Offline bool  // ask no address
+	// Tolerant skips a place outside the repository that cannot be read, as a hook must.
+	Tolerant bool
+	// Base is the base branch's configuration: only its addresses get the token. Nil means Config.
+	Base *config.Config
+	Now  time.Time // for the age of a list; may be zero
 }
 
 // Read reads the contracts that a configuration names: the repository's own, and
@@ -38,8 +45,18 @@ func Read(ctx context.Context, s Sources) (*Declared, error) {
 	if err := d.read(s.Files, files); err != nil {
 		return nil, err
 	}
+	for i := range d.Consumers {
+		d.Consumers[i].Own = true
+	}
+	for _, c := range d.Contracts {
+		d.Published = append(d.Published, c.Spec.Publishes...)
+	}
 	for i, place := range s.Config.Consumers {
-		if err := d.readPlace(ctx, s, place); err != nil {
+		err := d.readPlace(ctx, s, place)
+		_, unreadable := errors.AsType[*PlaceError](err)
+		if unreadable && s.Tolerant && !fs.ValidPath(place) {
+			d.Unasked = append(d.Unasked, place)
+		} else if err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Config.Position("consumers", i), password.HideIn(err, place))
 		}
 	}
@@ -54,17 +71,13 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 		d.Unasked = append(d.Unasked, place)
 		return nil
 	case IsAddress(place):
-		text, err := fetch(ctx, place)
-		if err != nil {
-			return err
-		}
-		return d.readList(place, text)
+		return d.readAddress(ctx, s, place)
 	case path.Ext(place) == ".json":
 		text, err := readFile(s, place)
 		if err != nil {
 			return err
 		}
-		if err := d.readList(place, text); err != nil {
+		if err := d.readList(s, place, text); err != nil {
 			return &PlaceError{place, "not a valid consumer list: " + err.Error()}
 		}
 		return nil
@@ -72,9 +85,10 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 	return d.readFolder(s.Config, s.Files, place)
 }
 
-func (d *Declared) readList(name string, text []byte) error {
+func (d *Declared) readList(s Sources, name string, text []byte) error {
 	list, err := parseList(name, text)
-	d.addList(list)
+	d.addList(list.consumers)
+	d.Notes = append(d.Notes, list.notes(name, s.Now)...)
 	return err
 }
 

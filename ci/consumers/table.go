@@ -27,6 +27,7 @@ type Table struct {
 	// Findings are about the proposed schema, also those that hit no declared
 	// consumer.
 	Findings []report.Identified `json:"findings,omitempty"`
+	Notes    []string            `json:"-"` // see [Declared]
 }
 
 // A Row is one consumer.

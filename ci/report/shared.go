@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -94,7 +95,9 @@ func (p problem) lead() evctl.Finding {
 		f.Message += fmt.Sprintf(" (1 of %d values)", len(values))
 	}
 	f.Consumers = slices.Clone(f.Consumers)
+	f.Owners = maps.Collect(maps.All(f.Owners))
 	for _, other := range p.repeats {
+		maps.Copy(f.Owners, other.Owners)
 		f.Consumers = append(f.Consumers, other.Consumers...)
 	}
 	slices.Sort(f.Consumers)

@@ -133,7 +133,13 @@ func hits(f evctl.Finding) string {
 	case len(f.Consumers) == 0:
 		return "no declared consumer; it counts all the same, since others may read it"
 	}
-	return strings.Join(f.Consumers, ", ")
+	names := slices.Clone(f.Consumers)
+	for i, name := range names {
+		if owner := f.Owners[name]; owner != "" {
+			names[i] += " (" + owner + ")"
+		}
+	}
+	return strings.Join(names, ", ")
 }
 
 // numbers writes ascending numbers, runs of three and more as 1–3.

@@ -63,6 +63,9 @@ func (a *app) consumers(ctx context.Context, subject, file string, values []stri
 	if err != nil {
 		return err
 	}
+	for _, note := range table.Notes {
+		escape.Linef(a.stderr, "evctl: %s", note)
+	}
 	style := a.style()
 	style.Rules, style.Fails = ci.Rules(), conf.FailOn.Fails
 	a.locate(&style, conf, false)

@@ -17,9 +17,23 @@ import (
 // A Consumer is somebody who declares to read a subject.
 type Consumer struct {
 	Name     string
-	Versions []int    // that its code reads
+	Versions []int    // that its code reads; none means all
 	Reads    []string // fields, as JSON pointers in which * stands for items and keys; none means all
 	Replays  bool     // it reads old events again
+	// ToleratesRemovals says that it needs an optional field only if Reads lists the field.
+	ToleratesRemovals bool
+}
+
+func (c Consumer) readsVersion(version int) bool {
+	return len(c.Versions) == 0 || slices.Contains(c.Versions, version)
+}
+
+// neededFields returns the fields that must not be removed. The empty pointer is the whole event.
+func (c Consumer) neededFields() []string {
+	if len(c.Reads) == 0 && !c.ToleratesRemovals {
+		return []string{""}
+	}
+	return c.Reads
 }
 
 // Judge returns the findings with the consumers that each breaks. Findings that
@@ -76,15 +90,11 @@ func (j *judge) hit(f evctl.Finding, consumers []Consumer) []string {
 func (j *judge) concerns(f evctl.Finding, c Consumer) bool {
 	switch f.Direction {
 	case evctl.Forward:
-		return len(f.Breaks) == 0 || intersects(c.Versions, f.Breaks)
+		return len(f.Breaks) == 0 || slices.ContainsFunc(f.Breaks, c.readsVersion)
 	case evctl.Backward:
-		return c.Replays || j.change.New.Version > 0 && slices.Contains(c.Versions, j.change.New.Version)
+		return c.Replays || j.change.New.Version > 0 && c.readsVersion(j.change.New.Version)
 	}
 	return true
-}
-
-func intersects(a, b []int) bool {
-	return slices.ContainsFunc(a, func(n int) bool { return slices.Contains(b, n) })
 }
 
 // touches reports whether a finding speaks of something that a consumer reads.

@@ -12,7 +12,7 @@ import (
 )
 
 // removals reports the fields that the newest published version has, the new
-// one has not, and a consumer lists among those that it reads, unless a finding
+// one has not, and a consumer needs, unless a finding
 // says so already. Under the mode NONE nothing is compared.
 func (j *judge) removals(findings []evctl.Finding, consumers []Consumer) []evctl.Finding {
 	old := j.version(0)
@@ -25,7 +25,7 @@ func (j *judge) removals(findings []evctl.Finding, consumers []Consumer) []evctl
 	}
 	readers := map[string][]Consumer{} // by the field that is gone
 	for _, c := range consumers {
-		for _, field := range c.Reads {
+		for _, field := range c.neededFields() {
 			for _, gone := range outline.Removed(before, after, outline.Tokens(field)) {
 				readers[outline.Pointer(gone)] = append(readers[outline.Pointer(gone)], c)
 			}
@@ -84,7 +84,7 @@ func (j *judge) removal(field string, readers []Consumer) (evctl.Finding, bool) 
 	var versions []int
 	for _, c := range readers {
 		for _, old := range j.change.Old {
-			if !old.Retired && slices.Contains(c.Versions, old.Version) {
+			if !old.Retired && c.readsVersion(old.Version) {
 				names, versions = append(names, c.Name), append(versions, old.Version)
 			}
 		}
@@ -99,5 +99,8 @@ func (j *judge) removal(field string, readers []Consumer) (evctl.Finding, bool) 
 	f.Subject, f.Key = j.change.New.Subject, field
 	f.Breaks, f.Consumers = slices.Compact(versions), names // without a direction: readers do read the event
 	f.Remedy = "keep the field until these consumers have removed it from reads in their contracts"
+	if slices.ContainsFunc(readers, func(c Consumer) bool { return len(c.Reads) == 0 }) {
+		f.Remedy = "keep the field until these consumers list the fields that they need under reads: a consumer without reads needs all"
+	}
 	return f, true
 }

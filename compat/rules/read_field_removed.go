@@ -14,7 +14,8 @@ field under ` + "`reads`" + ` in its ` + "`contract.yaml`" + ` needs it, so the 
 under either policy.
 
 A consumer that lists an object reads all of its fields. A consumer that lists no
-fields does not prevent the removal of an optional field.
+fields, or only a topic, reads all fields. For such a consumer, only the change that
+removes the field has the finding.
 
 Ask the consumers named in the finding to stop reading the field. You can remove it
 once they have removed it from ` + "`reads`" + `. If the value moves to a new field, write

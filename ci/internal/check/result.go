@@ -75,7 +75,8 @@ func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	}
 	places := r.Input.Policy.Consumers(r.Input.Change)
 	places.Offline = r.Input.Offline
-	declared, err := decide.ReadConsumers(ctx, places)
+	places.Now = r.Input.Now
+	declared, err := decide.ReadConsumers(ctx, places, r.Input.Registries.Head, r.Input.Registries.Published)
 	if err != nil {
 		return nil, err
 	}
@@ -84,7 +85,28 @@ func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 		r.Notef("not all consumers are known: %s", declared.Unknown())
 	}
 	r.Notes = append(r.Notes, decide.UnreadContracts(declared)...)
+	r.Notes = append(r.Notes, declared.Notes...)
 	return declared, nil
+}
+
+// NameOwners adds to findings the owners of their consumers, as far as this check has read them.
+// r may be nil.
+func (r *Result) NameOwners(findings []evctl.Finding) {
+	if r == nil || r.consumers == nil {
+		return
+	}
+	for i := range findings {
+		f := &findings[i]
+		for _, c := range r.consumers.Of(f.Subject) {
+			if c.Owner == "" || !slices.Contains(f.Consumers, c.Service) {
+				continue
+			}
+			if f.Owners == nil {
+				f.Owners = map[string]string{}
+			}
+			f.Owners[c.Service] = c.Owner
+		}
+	}
 }
 
 // IsComplete reports whether the check would have found every finding of a rule.

@@ -125,7 +125,11 @@ func (p *Policy) Consumers(c *change.Change) consumers.Sources {
 	if p.consumers != nil {
 		return *p.consumers
 	}
-	return consumers.Sources{Config: p.Config, Files: c.Head.Files}
+	s := consumers.Sources{Config: p.Config, Files: c.Head.Files, Tolerant: c.Staged}
+	if p.ConfigChanged && !c.Landed {
+		s.Base = p.Approval
+	}
+	return s
 }
 
 // formerRegistry returns the base branch's remote registry, which may be none, at the change's local place.

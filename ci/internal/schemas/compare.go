@@ -145,6 +145,7 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 		irrelevant := c.Scope.Versions != nil && q.Mode.All && !slices.Contains(c.Scope.Versions[j.subject], version)
 		return irrelevant || settings.IsRetired(version)
 	})
+	q.Merged = !fresh
 	q.ListStrict = fresh || c.Registries.Remote != nil // a registry may refuse what only strict readers reject
 	for _, q.New = range candidates {
 		if err := c.compareVersion(ctx, &q, remote, fresh, j); err != nil {

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/identity"
@@ -15,40 +14,17 @@ import (
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
-// Compare answers a question, and gives each break its digest and all consumers that it hits.
+// Compare answers a question, and gives each break its digest.
 func Compare(ctx context.Context, tools check.Tools, q decide.Question) (decide.Answer, error) {
 	answer, err := q.Ask(ctx, tools.Decider)
 	if err != nil {
 		return answer, err
 	}
 	digestBreaks(ctx, tools.Compiler, q, answer.Findings)
-	if err := addOtherHits(ctx, tools.Decider, q, answer.Findings); err != nil {
-		return answer, err
-	}
 	if tools.WholeEvents {
 		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
 	}
 	return answer, nil
-}
-
-// addOtherHits adds the consumers that a break hits through a version or a direction which
-// the subject's mode does not compare.
-func addOtherHits(ctx context.Context, decider evctl.Decider, q decide.Question, found []evctl.Finding) error {
-	if len(q.Consumers) == 0 || q.Mode == evctl.FullAll || !slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Digest != "" }) {
-		return nil
-	}
-	q.Mode, q.ListStrict = evctl.FullAll, false
-	full, err := q.Ask(ctx, decider)
-	hits := map[string][]string{}
-	for _, f := range full.Findings {
-		hits[f.ID()] = append(hits[f.ID()], f.Consumers...)
-	}
-	for i, f := range found {
-		if len(hits[f.ID()]) > 0 {
-			found[i].Consumers = slices.Sorted(slices.Values(change.Union(f.Consumers, hits[f.ID()])))
-		}
-	}
-	return err
 }
 
 // digestBreaks gives each break the digest of the new content at its place.

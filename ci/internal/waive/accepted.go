@@ -197,7 +197,8 @@ func hits(f evctl.Finding, c consumers.Consumer, merged bool) bool {
 		return precedesBroken || slices.Contains(broken, version)
 	}
 	isNamed := slices.Contains(f.Consumers, c.Service)
-	if c.Replays || slices.ContainsFunc(c.Versions, isBroken) {
+	readsAll := len(c.Versions) == 0 && !merged
+	if c.Replays || readsAll || slices.ContainsFunc(c.Versions, isBroken) {
 		editsVersion := finding.Family(f) == "registry" && f.Old != nil
 		return editsVersion || isNamed
 	}

@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/consumer-mismatch.txtar
+	exampleConsumerMismatch string
 	//go:embed testdata/event-unknown.txtar
 	exampleEventUnknown string
 	//go:embed testdata/file-invalid.txtar
@@ -34,6 +36,7 @@ var (
 // All returns the rules of the family contract/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(ConsumerMismatch, exampleConsumerMismatch),
 		with(EventUnknown, exampleEventUnknown),
 		with(FileInvalid, exampleFileInvalid),
 		with(FileMissing, exampleFileMissing),

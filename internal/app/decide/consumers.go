@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -14,26 +16,44 @@ import (
 	"github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // GuessesContracts reports whether the configuration leaves the contracts' location
 // to the default pattern, which may also match other tools' files.
 func GuessesContracts(cfg *config.Config) bool { return cfg.Position("contracts") == cfg.Position() }
 
-// ReadConsumers reads the consumers that contracts declare.
-func ReadConsumers(ctx context.Context, s consumers.Sources) (*consumers.Declared, error) {
+// ReadConsumers reads the consumers that contracts declare, and joins those of whole topics with
+// the subjects of the registries. The default is the registry in s.Files.
+func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.Registry) (*consumers.Declared, error) {
 	s.Guess = GuessesContracts(s.Config)
 	declared, err := consumers.Read(ctx, s)
 	var missing *consumers.PlaceError
 	if errors.As(err, &missing) {
 		err = usage.Wrap(err, "check out that repository first, or remove it from consumers")
 	}
-	return declared, sources.WithOfflineHint(err)
+	if err != nil || len(declared.Of("")) == 0 {
+		return declared, sources.WithOfflineHint(err)
+	}
+	registries = slices.DeleteFunc(registries, func(r *dir.Registry) bool { return r == nil })
+	if len(registries) == 0 {
+		local, err := dir.Open(s.Files, sources.Layout(s.Config))
+		if err != nil {
+			return nil, err
+		}
+		registries = append(registries, local)
+	}
+	declared.Join(SubjectsByTopic(declared, registries...))
+	return declared, nil
 }
 
 // WorkTreeConsumers is ReadConsumers for the work tree.
 func WorkTreeConsumers(ctx context.Context, cfg *config.Config, offline bool) (*consumers.Declared, error) {
-	return ReadConsumers(ctx, consumers.Sources{Config: cfg, Files: os.DirFS(cfg.Root), Offline: offline})
+	s := consumers.Sources{Config: cfg, Files: os.DirFS(cfg.Root), Offline: offline, Now: time.Now()}
+	if !offline && slices.ContainsFunc(cfg.Consumers, consumers.IsAddress) {
+		s.Base = baseConfig(ctx, cfg)
+	}
+	return ReadConsumers(ctx, s)
 }
 
 // UnreadContracts returns a note for each contract that cannot be read, with its first error.
@@ -62,6 +82,7 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 		list = declared.Of(subject)
 	}
 	table := consumers.NewTable(subject, list, past)
+	table.Notes = declared.Notes
 	if proposed == "" {
 		if subject != "" && len(list) == 0 {
 			_, _, _, _, err = versionsOf(ctx, cfg, subject)

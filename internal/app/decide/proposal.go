@@ -40,9 +40,7 @@ func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed s
 	}
 	next := *schema
 	if next.Subject != subject || next.Version == 0 || strings.Contains(name, ":") {
-		if last := len(versions) - 1; last > 0 && versions[last].Commit == "" && versions[0].Commit != "" && versions[last].File == next.File {
-			versions = versions[:last] // the proposed file itself, edited in place
-		}
+		versions = withoutDraft(versions, next.File)
 		next.Subject, next.Version = subject, 1
 		for _, v := range versions {
 			next.Version = max(next.Version, v.Version+1)
@@ -54,6 +52,16 @@ func Proposal(ctx context.Context, cfg *config.Config, workDir, name, proposed s
 	q.Old = slices.DeleteFunc(Schemas(versions), func(v *evctl.Schema) bool { return v.Version >= next.Version })
 	q.JoinRemote(ctx, remote)
 	return q, nil
+}
+
+// withoutDraft drops the unpublished state that a proposed file replaces: its own, or an edit in place.
+func withoutDraft(versions []dir.State, proposed string) []dir.State {
+	last := len(versions) - 1
+	hasDraft := last > 0 && versions[last].Commit == "" && versions[0].Commit != ""
+	if hasDraft && slices.Contains([]string{proposed, versions[last-1].File}, versions[last].File) {
+		return versions[:last]
+	}
+	return versions
 }
 
 // versionsOf loads a subject from the work tree and the remote registry. A subject
@@ -94,9 +102,10 @@ func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject s
 }
 
 // openLocal opens the work tree's registry, which is optional beside a remote one.
+// As in the gate, the commits of a branch publish nothing.
 func openLocal(ctx context.Context, cfg *config.Config) (*dir.Registry, func() error, error) {
 	if cfg.HasPlaces() || !cfg.Registry.Remote() {
-		return sources.OpenLocal(ctx, cfg)
+		return sources.OpenLocalOn(ctx, cfg, branchPoint(ctx, cfg))
 	}
 	empty, err := dir.Open(os.DirFS(cfg.Root), dir.Layout{})
 	return empty, func() error { return nil }, err

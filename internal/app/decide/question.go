@@ -30,6 +30,9 @@ type Question struct {
 	// History says that Old holds published versions, which the caller cannot change:
 	// those that never loaded are skipped.
 	History bool
+	// Merged says that New is published already. A consumer that lists no fields has then
+	// done without the optional ones that New removed.
+	Merged bool
 	// ListStrict asks for Answer.Strict, which doubles the work.
 	ListStrict bool
 	// Remote holds the versions that only a remote registry has; see JoinRemote.
@@ -61,11 +64,13 @@ type Answer struct {
 	question Question
 	about    *evctl.Schema   // see about
 	remote   *Answer         // about Question.Remote
+	full     *Answer         // under FULL_ALL; see addFull
 	reasons  []evctl.Finding // before consumers and severities
 }
 
 // Ask answers the question. An error means that no verdict was reached.
 func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
+	asked := q
 	q.Published, q.Semantics = q.History, q.ReaderSemantics()
 	checked, err := compat.Check(ctx, decider, q.Change)
 	if err != nil {
@@ -87,6 +92,9 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 		return Answer{}, err
 	}
 	a.Findings = a.For(ctx, q.Consumers)
+	if err := a.addFull(ctx, decider, asked); err != nil {
+		return Answer{}, err
+	}
 	return a, nil
 }
 
@@ -153,7 +161,7 @@ func (a *Answer) addStrict(ctx context.Context, decider evctl.Decider) error {
 func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Finding {
 	findings := slices.Clone(a.reasons)
 	if consumers != nil && a.Verdict != evctl.Invalid {
-		findings = impact.Judge(ctx, a.question.Change, findings, consumers)
+		findings = impact.Judge(ctx, a.question.Change, findings, a.question.readers(consumers))
 	}
 	locate(findings, a.question.Old, a.about)
 	for i, f := range findings {
@@ -163,6 +171,9 @@ func (a Answer) For(ctx context.Context, consumers []impact.Consumer) []evctl.Fi
 	}
 	if a.remote != nil {
 		findings = mergeRemote(findings, a.remote.For(ctx, consumers))
+	}
+	if a.full != nil {
+		addHits(findings, a.full.For(ctx, consumers))
 	}
 	return slices.DeleteFunc(findings, func(f evctl.Finding) bool { return f.Severity == evctl.Off })
 }

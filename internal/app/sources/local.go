@@ -20,10 +20,11 @@ import (
 // OpenLocal opens the configured registry in the work tree. Files that are edited
 // in place also have the versions in HEAD's history. The caller must call close.
 func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close func() error, err error) {
-	return openLocalOn(ctx, cfg, "")
+	return OpenLocalOn(ctx, cfg, "")
 }
 
-func openLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.Registry, close func() error, err error) {
+// OpenLocalOn is OpenLocal with the history up to the merge-base with a git ref, if base names one.
+func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.Registry, close func() error, err error) {
 	if !hasLocal(cfg) {
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}

@@ -38,7 +38,7 @@ func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, 
 	if !hasLocal(cfg) {
 		return &Store{Close: func() error { return nil }}, nil
 	}
-	local, close, err := openLocalOn(ctx, cfg, base)
+	local, close, err := OpenLocalOn(ctx, cfg, base)
 	if err != nil {
 		return nil, err
 	}
