@@ -51,6 +51,8 @@ type Repository struct {
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
 	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
+	// ConsumersUnread says that not all of its consumers could be read. A fleet's report has the last known ones.
+	ConsumersUnread bool `json:"consumersUnread,omitempty"`
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,
@@ -206,10 +208,19 @@ type Subject struct {
 type Consumer struct {
 	Repository string   `json:"repository"`
 	Service    string   `json:"service"`
-	Subject    string   `json:"subject"`
-	Versions   []int    `json:"versions"`
+	Subject    string   `json:"subject"`         // empty: all subjects of the topic
+	Versions   []int    `json:"versions"`        // none means all
 	Reads      []string `json:"reads,omitempty"` // fields; none means all
 	Replays    bool     `json:"replays,omitempty"`
+
+	Owner        string `json:"owner,omitempty"`
+	Topic        string `json:"topic,omitempty"`
+	Group        string `json:"group,omitempty"`
+	ReplayWindow string `json:"replayWindow,omitempty"`
+	// Derived marks an entry that follows from another entry or list. Producers do not read it.
+	Derived bool `json:"derived,omitempty"`
+	// Mismatches say where the declaration does not fit its producer; nil if it was not compared.
+	Mismatches []string `json:"mismatches,omitzero"`
 }
 
 // Join puts dashboards of several repositories together, sorted, as of a day.
