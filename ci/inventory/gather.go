@@ -26,6 +26,8 @@ type Options struct {
 
 	Cache *diskcache.Cache // see ci.Options
 	Build string
+
+	fleet *fleet // nil outside of RunFleet
 }
 
 func (o Options) path(name string) string {

@@ -36,6 +36,8 @@ type source struct {
 	report report.Report
 	notes  []string
 	out    dashboard.Dashboard
+
+	knowsConsumers bool // every contract was read
 }
 
 // repository gathers from the repository that dir lies in.
@@ -46,6 +48,9 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	}
 	defer repo.Close()
 	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: os.DirFS(repo.Root())}
+	if o.fleet != nil {
+		s.name = o.fleet.names[dir]
+	}
 	failure := s.judge(ctx, dir)
 	if ctx.Err() != nil {
 		return s.out, nil, ctx.Err()
@@ -59,6 +64,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	}
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	entry.Exemptions = s.report.Exemptions
+	entry.ConsumersUnread = !s.knowsConsumers && !errors.Is(failure, config.ErrNothing)
 	if failure != nil {
 		entry.Unjudged = failure.Error()
 		if s.config == nil || errors.Is(failure, config.ErrNothing) || errors.As(failure, new(*ci.UsageError)) || errors.As(failure, new(*yamldoc.Error)) {
@@ -83,6 +89,9 @@ func unjudged(dir string, err error) dashboard.Dashboard {
 func (s *source) judge(ctx context.Context, dir string) (err error) {
 	if err = s.configure(dir); err != nil {
 		return err
+	}
+	if s.fleet != nil {
+		s.fleet.enrol(s)
 	}
 	if s.commit, err = s.repo.Head(ctx); err != nil {
 		return err

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/dashboard"
-	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -45,19 +44,6 @@ func (s *source) subjects(ctx context.Context) (err error) {
 			subject.Owner = strings.Join(owners.Of(fileOf(ctx, registry, name)), " ")
 		}
 		s.out.Subjects = append(s.out.Subjects, subject)
-	}
-	return nil
-}
-
-// consumers lists who declares to read what, also the subjects of others.
-func (s *source) consumers(ctx context.Context) error {
-	declared, err := ci.Consumers(ctx, s.config, s.Offline)
-	if err != nil {
-		return err
-	}
-	s.notes = append(s.notes, decide.UnreadContracts(declared)...)
-	for _, c := range declared.Consumers {
-		s.out.Consumers = append(s.out.Consumers, dashboard.Consumer{Repository: s.name, Service: c.Service, Subject: c.Subject, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays})
 	}
 	return nil
 }

@@ -51,7 +51,7 @@ func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
 }
 
 func (a *app) addCommands(root *cobra.Command) {
-	addGroup(root, "gate", "Checks and reports:", newCheck(a), newAccept(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newExplain(a), newExceptions(a), newInit(a))
+	addGroup(root, "gate", "Checks and reports:", newCheck(a), newAccept(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newFleet(a), newExplain(a), newExceptions(a), newInit(a))
 	addGroup(root, "schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newArchive(a), newReplay(a), newRegistry(a), newBundle(a), newContracts(a))
 	addGroup(root, "oncall", "On call:", newDeadLetters(a), newOperations(a), newOutbox(a))
 	addGroup(root, "more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))

@@ -35,6 +35,8 @@ jobs:
           # secrets: it is compared with git alone, and the summary says so.
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
+          # Only for a private list of consumers, at an address that the base branch names.
+          EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}
 
   # Registers what was merged in the remote registry, once the repository variable
   # EVCTL_PUSH is true. Limit the environment, which holds credentials that may
@@ -58,3 +60,4 @@ jobs:
         env:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
+          EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}

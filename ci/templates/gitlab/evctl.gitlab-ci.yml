@@ -7,7 +7,8 @@
 #
 # EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, if you have a remote
 # registry, are masked CI/CD variables. So is EVCTL_COMMENT_TOKEN, an access token
-# with the scope api, which writes the comment on a merge request.
+# with the scope api, which writes the comment on a merge request, and
+# EVCTL_CONSUMERS_TOKEN, which reads the list of consumers that the target branch names.
 .evctl:
   stage: test
   image: golang:1.26

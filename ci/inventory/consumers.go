@@ -1,0 +1,145 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/services"
+)
+
+// consumers lists who declares to read what, also the subjects of others.
+func (s *source) consumers(ctx context.Context) error {
+	declared, err := ci.Consumers(ctx, s.config, s.Offline)
+	if err != nil {
+		return err
+	}
+	s.knowsConsumers = len(declared.Unread) == 0
+	s.notes = append(s.notes, decide.UnreadContracts(declared)...)
+	for _, c := range declared.Consumers {
+		joined := c.Subject != "" && len(c.Versions) == 0
+		entry := dashboard.Consumer{
+			Repository: s.name, Service: c.Service, Owner: c.Owner, Topic: c.Topic, Group: c.Group,
+			Subject: c.Subject, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
+		}
+		if c.Window.Set {
+			entry.ReplayWindow = c.Window.String()
+		}
+		s.out.Consumers = append(s.out.Consumers, entry)
+	}
+	return nil
+}
+
+// keepLastKnown copies from the last report the consumers of services that cannot be read today.
+func keepLastKnown(d, last *dashboard.Dashboard) {
+	for i, r := range d.Repositories {
+		if !r.ConsumersUnread {
+			continue
+		}
+		var kept []string
+		for _, c := range last.Consumers {
+			isCurrent := func(s dashboard.Service) bool { return s.Repository == r.Name && s.Name == c.Service }
+			if c.Repository == r.Name && !c.Derived && !slices.ContainsFunc(d.Services, isCurrent) {
+				d.Consumers = append(d.Consumers, c)
+				kept = append(kept, c.Service)
+			}
+		}
+		if len(kept) > 0 {
+			d.Repositories[i].Notes = append(r.Notes, "keeps its last known consumers: "+strings.Join(distinct(kept), ", "))
+		}
+	}
+}
+
+// A match compares a declaration with the schemas of one repository.
+type match struct {
+	services.Match
+	repository string
+	carried    []string // the subjects of the declared topic
+}
+
+// joinConsumers gives the consumers of whole topics their subjects, and notes each mismatch on both sides.
+func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error {
+	d.Consumers = slices.DeleteFunc(d.Consumers, func(c dashboard.Consumer) bool { return c.Derived })
+	matches := make([][]match, len(d.Consumers))
+	var failures []error
+	for _, name := range slices.Sorted(maps.Keys(f.producers)) {
+		if err := f.matchAll(ctx, name, d.Consumers, matches); err != nil {
+			failures = append(failures, fmt.Errorf("%s: %w", name, err))
+		}
+	}
+	for i, c := range d.Consumers {
+		d.Consumers[i].Mismatches = noteMismatches(d, c, matches[i])
+		if c.Subject != "" {
+			continue
+		}
+		c.Derived, c.Mismatches = true, nil
+		for _, m := range matches[i] {
+			for _, c.Subject = range m.carried {
+				d.Consumers = append(d.Consumers, c)
+			}
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// matchAll adds to matches[i] what one repository says of list[i].
+func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboard.Consumer, matches [][]match) error {
+	producer, close, err := services.OpenProducer(ctx, f.producers[repository])
+	if err != nil {
+		return err
+	}
+	defer close()
+	for i, c := range list {
+		m, err := producer.Match(ctx, consumers.Consumer{Topic: c.Topic, Subject: c.Subject, Versions: c.Versions, Reads: c.Reads})
+		if err != nil {
+			return err
+		}
+		if m.Found || len(m.Faults) > 0 {
+			matches[i] = append(matches[i], match{m, repository, producer.Topics[c.Topic]})
+		}
+	}
+	return nil
+}
+
+// noteMismatches returns the faults of the best match, and notes them for both repositories.
+func noteMismatches(d *dashboard.Dashboard, c dashboard.Consumer, matches []match) []string {
+	messages := []string{}
+	var best match
+	if len(matches) == 0 {
+		messages = append(messages, "no repository that the fleet has read has a schema for "+cmp.Or(c.Subject, "that topic"))
+	} else {
+		best = slices.MaxFunc(matches, func(a, b match) int { return a.rank() - b.rank() })
+	}
+	for _, fault := range best.Faults {
+		messages = append(messages, fault.Message)
+	}
+	for i := range d.Repositories {
+		r := &d.Repositories[i]
+		if r.Name != c.Repository && r.Name != best.repository {
+			continue
+		}
+		for _, message := range messages {
+			r.Notes = append(r.Notes, fmt.Sprintf("%s consumes %s, but %s", c.Service, c.Topic, message))
+		}
+	}
+	return messages
+}
+
+// rank prefers the repository that publishes a subject to one that holds a copy.
+func (m match) rank() int {
+	switch {
+	case !m.Found:
+		return 0
+	case len(m.carried) == 0:
+		return 1
+	}
+	return 2
+}

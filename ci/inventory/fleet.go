@@ -1,0 +1,119 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/internal/app/platform"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/git"
+)
+
+// FleetOptions configure [RunFleet]. Dir is the platform group's repository.
+type FleetOptions struct {
+	Options
+	Reports         string // the folder that has the last reports, and gets the new ones
+	DownloadModules bool   // of Go code; without them, lint is incomplete
+}
+
+// A fleet is the state of one run over the clones.
+type fleet struct {
+	names     map[string]string         // by folder
+	producers map[string]*config.Config // of the repositories with schemas, by name
+}
+
+// RunFleet clones and checks the repositories in fleet.yaml, and writes the reports. A repository
+// that cannot be read is in the reports as such, and in the error. The dashboard is nil
+// unless the reports were written.
+func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error) {
+	members, err := platform.Members(o.path("."))
+	if err != nil {
+		return nil, err
+	}
+	last, err := platform.LastReport(o.path(o.Reports))
+	if err != nil {
+		return nil, err
+	}
+	o.ConfigFile = cmp.Or(o.ConfigFile, platform.PolicyFile)
+	policy, err := readGroup(ctx, nil, o.Options)
+	if err != nil {
+		return nil, err
+	}
+	if policy == nil {
+		o.ConfigFile = "" // or it would replace each repository's configuration
+	}
+	o.Offline = true // a repository must not choose where the job's credentials go
+	o.fleet = &fleet{names: map[string]string{}, producers: map[string]*config.Config{}}
+
+	folder, err := os.MkdirTemp("", "evctl-fleet-")
+	if err != nil {
+		return nil, err
+	}
+	defer os.RemoveAll(folder)
+	clones, unread, cloneFailure := o.cloneAll(ctx, members, folder)
+	d, checkFailure := Gather(ctx, clones, o.Options)
+	if len(d.Repositories) < len(clones) {
+		return nil, checkFailure
+	}
+	d.Repositories = append(unread, d.Repositories...)
+	keepLastKnown(&d, &last)
+	joinFailure := o.fleet.joinConsumers(ctx, &d)
+	if last.Day != "" {
+		d.AddTrend(last)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if err := platform.WriteReports(o.path(o.Reports), &d); err != nil {
+		return nil, err
+	}
+	return &d, errors.Join(cloneFailure, checkFailure, joinFailure)
+}
+
+func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, folder string) (clones []string, unread []dashboard.Repository, failure error) {
+	for i, m := range members {
+		clone := filepath.Join(folder, strconv.Itoa(i), path.Base(m.Name))
+		if err := git.Clone(ctx, o.path("."), m.Address, clone); err != nil {
+			unread = append(unread, dashboard.Repository{Name: m.Name, Families: []report.Family{}, Unjudged: err.Error(), ConsumersUnread: true})
+			failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
+			continue
+		}
+		if o.DownloadModules {
+			platform.DownloadModules(ctx, clone)
+		}
+		o.fleet.names[clone] = m.Name
+		clones = append(clones, clone)
+	}
+	return clones, unread, failure
+}
+
+// enrol makes a repository's consumers those of the contracts in its clone, also in folders with a
+// configuration of their own. The other places are other members, or this fleet's last report.
+func (f *fleet) enrol(s *source) {
+	s.config.Consumers = slices.DeleteFunc(s.config.Consumers, func(place string) bool {
+		info, err := fs.Stat(s.files, place)
+		return err != nil || !info.IsDir()
+	})
+	own, _ := services.Files(s.config, s.files) // the check reports an error
+	all, _ := contracts.FilesBelow(s.files, ".")
+	for _, file := range all {
+		if folder := path.Dir(file); folder != "." && !slices.Contains(own, file) {
+			s.config.Consumers = append(s.config.Consumers, folder)
+		}
+	}
+	if s.config.HasPlaces() {
+		f.producers[s.name] = s.config
+	}
+}

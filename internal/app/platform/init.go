@@ -1,0 +1,103 @@
+package platform
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"text/template"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/output/escape"
+)
+
+//go:embed templates
+var templates embed.FS
+
+// A Setup describes the repository that [Init] writes.
+type Setup struct {
+	Dir          string
+	Repositories []string
+	Approvers    []string
+	CI           string // github or gitlab; empty follows the addresses
+	Ref          string // of evctl, which the job installs
+}
+
+// Init writes the files that the platform group's repository lacks, and prints the next steps.
+func Init(ctx context.Context, s Setup, out io.Writer) error {
+	if _, err := membersOf(s.Repositories); err != nil {
+		return usage.Wrap(err, "")
+	}
+	if _, err := config.Parse(PolicyFile, []byte(render(PolicyFile, s))); err != nil {
+		return err
+	}
+	host, name := s.home(ctx)
+	isGitLab := s.CI == "gitlab" || s.CI == "" && strings.Contains(host, "gitlab")
+	type file struct{ path, template string }
+	job := file{".github/workflows/evctl-fleet.yml", "github.yml"}
+	if isGitLab {
+		job = file{".gitlab-ci.yml", "gitlab.yml"}
+		if s.has(job.path) && !s.has(ListFile) {
+			job.path = ".gitlab/evctl-fleet.gitlab-ci.yml"
+			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n", job.path)
+		}
+	}
+	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {"fleet.sh", "fleet.sh"}, job} {
+		if s.has(f.path) {
+			fmt.Fprintf(out, "kept %s as it is\n", f.path)
+			continue
+		}
+		if err := writeFile(filepath.Join(s.Dir, f.path), []byte(render(f.template, s))); err != nil {
+			return err
+		}
+		fmt.Fprintln(out, "wrote", f.path)
+	}
+	next := map[string]any{"GitLab": isGitLab, "Address": escape.Line(listAddress(host, name, isGitLab))}
+	_, err := io.WriteString(out, render("next.txt", next))
+	return err
+}
+
+func (s Setup) has(file string) bool {
+	_, err := os.Lstat(filepath.Join(s.Dir, file))
+	return err == nil
+}
+
+// home returns the server and the name of the platform group's repository, as far as they are known.
+func (s Setup) home(ctx context.Context) (host, name string) {
+	if repo, err := git.Open(ctx, s.Dir); err == nil {
+		defer repo.Close()
+		host, name = split(repo.Origin(ctx))
+	}
+	if host == "" {
+		host, _ = split(s.Repositories[0])
+		name = "OWNER/REPOSITORY"
+	}
+	return host, name
+}
+
+// listAddress returns where a server gives the report to the bearer of a token.
+func listAddress(host, name string, isGitLab bool) string {
+	if isGitLab {
+		return fmt.Sprintf("https://%s/api/v4/projects/%s/repository/files/fleet.json/raw?ref=evctl-reports", cmp.Or(host, "gitlab.com"), url.PathEscape(name))
+	}
+	raw := host + "/raw"
+	if host == "" || host == "github.com" {
+		raw = "raw.githubusercontent.com"
+	}
+	return fmt.Sprintf("https://%s/%s/evctl-reports/fleet.json", raw, name)
+}
+
+// render fills an embedded template. Its delimiters leave GitHub's expressions alone.
+func render(name string, data any) string {
+	var text strings.Builder
+	parsed := template.Must(template.New(name).Delims("<%", "%>").ParseFS(templates, "templates/"+name))
+	_ = parsed.Execute(&text, data) // a builder takes any text
+	return text.String()
+}

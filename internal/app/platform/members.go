@@ -1,0 +1,79 @@
+// Package platform reads and writes the platform group's repository: the list of the fleet's
+// repositories, the nightly job, and its reports. Package ci/inventory checks the fleet.
+package platform
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/password"
+)
+
+// The files that the platform group edits.
+const (
+	ListFile   = "fleet.yaml"
+	PolicyFile = "platform.yaml"
+)
+
+// A Member is one repository of the fleet.
+type Member struct {
+	Name    string // the path on its server, or the name of its folder
+	Address string // as for git clone
+}
+
+// Members reads the list of repositories in a folder.
+func Members(dir string) ([]Member, error) {
+	text, err := os.ReadFile(filepath.Join(dir, ListFile))
+	if err != nil {
+		return nil, usage.Wrap(err, "evctl fleet init REPOSITORY…")
+	}
+	var list struct {
+		Repositories []string `yaml:"repositories"`
+	}
+	if err := yamldoc.Decode(ListFile, text, &list); err != nil {
+		return nil, err
+	}
+	members, err := membersOf(list.Repositories)
+	if err != nil {
+		return nil, usage.Wrap(fmt.Errorf("%s: %w", ListFile, err), "")
+	}
+	return members, nil
+}
+
+func membersOf(addresses []string) (members []Member, _ error) {
+	if len(addresses) == 0 {
+		return nil, errors.New("no repository is listed: add the addresses that git clone takes")
+	}
+	for i, address := range addresses {
+		_, name := split(address)
+		switch {
+		case password.InHTTP(address):
+			return nil, fmt.Errorf("the address of repository %d contains credentials: put the token in EVCTL_FLEET_TOKEN", i+1)
+		case address == "" || !filepath.IsLocal(name):
+			return nil, fmt.Errorf("%q names no repository: want an address that git clone takes", address)
+		case slices.ContainsFunc(members, func(m Member) bool { return strings.EqualFold(m.Name, name) }):
+			return nil, fmt.Errorf("two repositories are named %s: list each once", name)
+		}
+		members = append(members, Member{name, address})
+	}
+	return members, nil
+}
+
+// split returns the server and the name of a repository. A folder has no server.
+func split(address string) (host, name string) {
+	address = strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
+	if strings.Contains(address, "@") && !strings.Contains(address, "://") {
+		address = "ssh://" + strings.Replace(address, ":", "/", 1) // git@host:owner/name
+	}
+	if u, err := url.Parse(address); err == nil && u.Host != "" {
+		return u.Hostname(), strings.Trim(u.Path, "/")
+	}
+	return "", filepath.Base(address)
+}

@@ -1,0 +1,51 @@
+# Checks the repositories in fleet.yaml once a night. The secret EVCTL_FLEET_TOKEN
+# must be able to read their contents.
+name: evctl fleet
+on:
+  schedule:
+    - cron: "47 3 * * *"
+  workflow_dispatch:
+
+permissions:
+  contents: write # for the branch evctl-reports
+
+concurrency: evctl-fleet
+
+jobs:
+  fleet:
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
+        with:
+          go-version: "1.26"
+          cache: false
+      - run: CGO_ENABLED=0 go install github.com/evctl/evctl/cmd/evctl@<% .Ref %>
+      - run: sh fleet.sh "$GITHUB_SERVER_URL"
+        env:
+          EVCTL_FLEET_TOKEN: ${{ secrets.EVCTL_FLEET_TOKEN }}
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: evctl-fleet
+          path: reports/
+      - uses: actions/upload-pages-artifact@v5
+        if: always() && vars.EVCTL_PAGES == 'true'
+        with:
+          path: reports/
+
+  # Off until you set the variable EVCTL_PAGES to true and GitHub Actions as the source
+  # of Pages. Outside of GitHub Enterprise Cloud, the pages of a private repository are public.
+  publish:
+    needs: fleet
+    if: always() && vars.EVCTL_PAGES == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      actions: read
+      pages: write
+      id-token: write
+    environment: github-pages
+    steps:
+      - uses: actions/deploy-pages@v5
