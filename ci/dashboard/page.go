@@ -110,7 +110,7 @@ func (d *Dashboard) readers(subject string) string {
 		if c.Subject != subject {
 			continue
 		}
-		name := c.Service + " " + strings.Trim(fmt.Sprint(c.Versions), "[]")
+		name := strings.TrimSpace(c.Service + " " + strings.Trim(fmt.Sprint(c.Versions), "[]"))
 		if c.Replays {
 			name += " (replays)"
 		}
