@@ -40,14 +40,15 @@ func (s *source) consumers(ctx context.Context) error {
 
 // keepLastKnown copies from the last report the consumers of services that cannot be read today.
 func keepLastKnown(d, last *dashboard.Dashboard) {
+	today := d.Consumers
 	for i, r := range d.Repositories {
 		if !r.ConsumersUnread {
 			continue
 		}
 		var kept []string
 		for _, c := range last.Consumers {
-			isCurrent := func(s dashboard.Service) bool { return s.Repository == r.Name && s.Name == c.Service }
-			if c.Repository == r.Name && !c.Derived && !slices.ContainsFunc(d.Services, isCurrent) {
+			isCurrent := func(now dashboard.Consumer) bool { return now.Repository == r.Name && now.Service == c.Service }
+			if c.Repository == r.Name && !c.Derived && !slices.ContainsFunc(today, isCurrent) {
 				d.Consumers = append(d.Consumers, c)
 				kept = append(kept, c.Service)
 			}

@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/bmatcuk/doublestar/v4"
+
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
@@ -19,6 +21,7 @@ import (
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // FleetOptions configure [RunFleet]. Dir is the platform group's repository.
@@ -93,10 +96,24 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 		if o.DownloadModules {
 			platform.DownloadModules(ctx, clone)
 		}
-		o.fleet.names[clone] = m.Name
-		clones = append(clones, clone)
+		project := projectIn(clone)
+		o.fleet.names[project] = m.Name
+		clones = append(clones, project)
 	}
 	return clones, unread, failure
+}
+
+// projectIn returns the folder of a clone's only configuration, or else its root.
+func projectIn(clone string) string {
+	var found []string
+	for _, name := range discover.ConfigNames() {
+		files, _ := doublestar.Glob(os.DirFS(clone), "**/"+name, doublestar.WithNoFollow()) // the pattern is valid
+		found = append(found, files...)
+	}
+	if len(found) != 1 {
+		return clone
+	}
+	return filepath.Join(clone, path.Dir(found[0]))
 }
 
 // enrol makes a repository's consumers those of the contracts in its clone, also in folders with a

@@ -105,8 +105,10 @@ func (s *source) configure(dir string) (err error) {
 		s.policy = policyOf(s.config, s.files)
 	} else if s.config != nil && s.config.File == "" || errors.Is(err, config.ErrNothing) {
 		s.policy = &dashboard.Policy{}
-		if s.config, err = config.Load(dir, g.file); err == nil {
-			s.config.Org.Calendar = "" // it is not in this repository
+		if s.fleet == nil { // a fleet's policy lies outside of every clone
+			if s.config, err = config.Load(dir, g.file); err == nil {
+				s.config.Org.Calendar = "" // it is not in this repository
+			}
 		}
 	}
 	if err == nil {

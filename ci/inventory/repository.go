@@ -64,7 +64,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	}
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	entry.Exemptions = s.report.Exemptions
-	entry.ConsumersUnread = !s.knowsConsumers && !errors.Is(failure, config.ErrNothing)
+	entry.ConsumersUnread = !s.knowsConsumers
 	if failure != nil {
 		entry.Unjudged = failure.Error()
 		if s.config == nil || errors.Is(failure, config.ErrNothing) || errors.As(failure, new(*ci.UsageError)) || errors.As(failure, new(*yamldoc.Error)) {

@@ -29,7 +29,7 @@ func newRoot(a *app) *cobra.Command {
 	flags := root.PersistentFlags()
 	flags.StringVarP(&a.dir, "dir", "C", "", "run as if started in `DIR`")
 	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: evctl.yaml, searched for up to the repository root)")
-	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "stop with exit code 3 after this long; 0 means no limit, the default for validate, archive, replay, serve, import and --batch")
+	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "stop with exit code 3 after this long; 0 means no limit, the default for validate, archive, replay, serve, import, fleet run and --batch")
 	flags.StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "print only findings")
 	flags.BoolVarP(&a.verbose, "verbose", "v", false, "also print details, waived findings and notes")
@@ -89,7 +89,7 @@ func (a *app) start(cmd *cobra.Command, _ []string) error {
 // streams reports whether a command reads for as long as there is something to
 // read: it ends on a --timeout that somebody asks for, and not on the default.
 func streams(cmd *cobra.Command) bool {
-	return slices.Contains([]string{"validate", "archive", "serve", "import", "republish", "recover", "replay"}, cmd.Name()) || cmd.Flags().Changed("batch")
+	return slices.Contains([]string{"validate", "archive", "serve", "import", "republish", "recover", "replay", "run"}, cmd.Name()) || cmd.Flags().Changed("batch")
 }
 
 // noSuchCommand refuses an argument that names no command of a group.
