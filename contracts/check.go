@@ -33,6 +33,8 @@ type Service struct {
 	File        string // of its contract
 	Verdicts    []verdict.Verdict
 	Faults      []evctl.Finding // of the family contract/
+	// Unclassified names the mutating operations that the contract does not list.
+	Unclassified []string
 }
 
 // ErrUnknownService says that no contract has a name that Options ask for.
@@ -229,6 +231,7 @@ func judge(s *service.Service, o Options) Service {
 			out.Verdicts = append(out.Verdicts, v)
 		}
 	}
+	out.Unclassified = unclassified(s, out.Verdicts)
 	for _, fault := range s.Faults {
 		out.Faults = append(out.Faults, faultFinding(out.Name, fault))
 	}

@@ -34,6 +34,8 @@ type Service struct {
 	Owner    string                  `json:"owner"`
 	Contract string                  `json:"contract"`
 	Counts   map[verdict.Outcome]int `json:"counts"`
+
+	unclassified []string // see contracts.Service
 }
 
 // A Clause is one clause of the standard.
@@ -49,7 +51,7 @@ type Clause struct {
 
 // A Style is how a report is to look.
 type Style struct {
-	Verbose bool // what each verdict rests on, too
+	Verbose bool // every clause and operation, and what each verdict rests on
 	Quiet   bool // only what needs attention
 	Missing bool // what to add where a verdict could not be reached
 	Path    func(file string) string
@@ -66,7 +68,7 @@ func New(tool string, result contracts.Result) Report {
 			counts[v.Outcome]++
 			r.Counts[v.Outcome]++
 		}
-		r.Services = append(r.Services, Service{s.Name, s.Owner, s.File, counts})
+		r.Services = append(r.Services, Service{s.Name, s.Owner, s.File, counts, s.Unclassified})
 	}
 	ids := map[string]string{}
 	for _, rule := range rules.All() {

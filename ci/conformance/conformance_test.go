@@ -53,6 +53,7 @@ func TestFormats(t *testing.T) {
 		style        conformance.Style
 	}{
 		{"text", "text.txt", conformance.Style{Verbose: true, Missing: true}},
+		{"text", "overview.txt", conformance.Style{}},
 		{"text", "quiet.txt", conformance.Style{Quiet: true, Path: func(file string) string { return "../" + file }}},
 		{"markdown", "report.md", conformance.Style{}},
 		{"junit", "junit.xml", conformance.Style{}},

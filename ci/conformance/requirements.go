@@ -26,7 +26,7 @@ func standings(r *Report) []standing {
 	}
 	out := make([]standing, len(r.Services))
 	for i, s := range r.Services {
-		out[i] = standing{s, requirement.Assess(byService[s.Name]), byService[s.Name]}
+		out[i] = standing{s, requirement.Assess(byService[s.Name], s.unclassified...), byService[s.Name]}
 	}
 	return out
 }

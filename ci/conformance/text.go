@@ -13,20 +13,23 @@ import (
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
-// Text writes the clauses of each requirement with their verdicts, then the standing
-// of each service. Quiet leaves only the verdicts that need attention.
+// Text writes the seven requirements of each service, the failures and the next step. Verbose
+// writes every clause and operation, and Quiet only the verdicts that need attention.
 func Text(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
-	if style.Quiet {
+	switch {
+	case style.Quiet:
 		textClauses(&b, r.Clauses, style)
-	} else {
+	case !style.Verbose:
+		textOverview(&b, r, style)
+	default:
 		for _, s := range sections(r) {
 			fmt.Fprintf(&b, "%s\n", s.Title)
 			textClauses(&b, s.Clauses, style)
 			b.WriteString("\n")
 		}
 		for _, s := range standings(r) {
-			textStanding(&b, s, style)
+			textStanding(&b, s, s.Rows())
 		}
 	}
 	for _, f := range r.Faults {
@@ -47,7 +50,7 @@ func textClauses(b *strings.Builder, clauses []Clause, style Style) {
 		if style.Quiet && !needsAttention(c.Outcome) {
 			continue
 		}
-		fmt.Fprintf(b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
+		textHeading(b, c)
 		for _, v := range shown(c.Verdicts, style) {
 			if !style.Quiet || needsAttention(v.Outcome) {
 				textVerdict(b, v, style)
@@ -56,9 +59,13 @@ func textClauses(b *strings.Builder, clauses []Clause, style Style) {
 	}
 }
 
-func textStanding(b *strings.Builder, s standing, style Style) {
+func textHeading(b *strings.Builder, c Clause) {
+	fmt.Fprintf(b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
+}
+
+func textStanding(b *strings.Builder, s standing, rows []row) {
 	fmt.Fprintf(b, "%s: %s\n", escape.Line(s.Name), state(s.Status))
-	for _, row := range shownRows(s, style) {
+	for _, row := range rows {
 		line := fmt.Sprintf("  %-25s  %-15s  %s", escape.Line(row.Name), state(row.Status), escape.Line(next(row.Status)))
 		fmt.Fprintln(b, strings.TrimRight(line, " "))
 	}

@@ -114,6 +114,9 @@ type Service struct {
 	// mutate; nil if the contract does not tell.
 	Money    *Coverage `json:"money,omitempty"`
 	Mutating *Coverage `json:"mutating,omitempty"`
+	// Publishes and Consumes are the topics of the contract.
+	Publishes []string `json:"publishes,omitempty"`
+	Consumes  []string `json:"consumes,omitempty"`
 	Card
 }
 

@@ -16,6 +16,8 @@ func formats() output.Table[Writer] {
 		{Name: "json", Write: JSON},
 		{Name: "markdown", Write: Markdown},
 		{Name: "openmetrics", Write: OpenMetrics},
+		{Name: "csv", Write: exceptionsCSV},
+		{Name: "exceptions-json", Write: exceptionsJSON},
 	}
 }
 

@@ -58,7 +58,7 @@ func TestHostileTextIsEscaped(t *testing.T) {
 			Trend:        []dashboard.Point{{Day: dashboard.Day(evil)}},
 			Exceptions:   []dashboard.Exception{{Repository: evil, ID: evil, Rules: []string{evil}, Covers: evil, Reason: evil, Owner: evil, Approver: evil, URL: evil, Decision: evil, Filed: "2026-11-01", Expires: "2026-12-01", Took: &two, Unapproved: true}},
 			Debt:         []dashboard.Debt{{Repository: evil, Rule: evil, Subject: evil, Owner: evil, Since: "2026-01-01"}},
-			Services: []dashboard.Service{{Repository: evil, Name: evil, Owner: evil, Verdicts: []dashboard.Verdict{{Clause: evil, Outcome: dashboard.Outcome(evil), Why: evil}},
+			Services: []dashboard.Service{{Repository: evil, Name: evil, Owner: evil, Publishes: []string{evil}, Verdicts: []dashboard.Verdict{{Clause: evil, Outcome: dashboard.Outcome(evil), Why: evil}},
 				Card: dashboard.Card{Steps: []dashboard.Step{{Clause: evil, Cause: dashboard.Cause(evil), Message: evil, Operations: 1}}}}},
 			Measures:  []dashboard.Measure{{Repository: evil, Service: evil, Name: dashboard.RetryRatio, Edge: evil, Value: 1}},
 			Subjects:  []dashboard.Subject{{Repository: evil, Name: evil, Format: evil, Owner: evil, Mode: evil, Deprecated: evil, Changed: "2026-01-01"}},

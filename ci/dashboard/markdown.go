@@ -100,7 +100,7 @@ func (b *markdown) fleet(p *page) {
 		d := p.Days[i]
 		return []any{d.Day, d.Services, d.Total, d.Comply, d.Fail}
 	})
-	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "waived", "team has not acted", "evctl cannot read"}, len(p.Teams), func(i int) []any {
+	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "waived", "no evidence yet", "evctl cannot read"}, len(p.Teams), func(i int) []any {
 		t := p.Teams[i]
 		return []any{t.Owner, t.Services, share(t.Operations.Comply, t.Operations.Total, "–"), t.Fails, t.Waived, t.NotActed, t.Unreadable}
 	})

@@ -47,7 +47,7 @@ func (p *page) teams() (rows []teamRow) {
 	return rows
 }
 
-// summary returns the tiles at the top of the page.
+// summary returns the tiles below the panels.
 func (p *page) summary() []tile {
 	var all teamRow
 	for _, r := range p.Rows {
@@ -59,7 +59,7 @@ func (p *page) summary() []tile {
 	tiles := []tile{
 		{Label: "operations comply", Value: share(all.Operations.Comply, all.Operations.Total, "0"), Href: "#services", Tone: note},
 		count(all.Fails, textfmt.Plural(all.Fails, "requirement fails", "requirements fail"), "#findings", bad),
-		count(all.NotActed, textfmt.Plural(all.NotActed, "waits for its team", "wait for their team"), "#owners", warn),
+		count(all.NotActed, "with no evidence yet", "#owners", warn),
 		count(all.Unreadable, "evctl cannot read", "#owners", note),
 		p.judgedTile(),
 	}

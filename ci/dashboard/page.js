@@ -20,7 +20,7 @@ byId("theme").addEventListener("click", () => {
 setTheme(theme);
 
 // The filter: a row stays if it holds every word, in any case.
-const rows = Array.from(document.querySelectorAll("table[data-rows] > tbody > tr"), (row) => ({ row, text: row.textContent.toLowerCase() }));
+const rows = Array.from(document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li"), (row) => ({ row, text: row.textContent.toLowerCase() }));
 function filter() {
   const words = byId("filter").value.toLowerCase().split(/\s+/).filter(Boolean);
   let shown = 0;

@@ -39,7 +39,7 @@ type serviceRow struct {
 	Name, Owner, Repository string
 	Absent                  string // of a repository: why it has no services
 	Cells                   []requirementCell
-	Operations              operationCounts
+	Operations, Money       operationCounts
 	Findings                []findingRow
 	More                    int // findings that the row leaves out
 	requirementCounts
@@ -58,6 +58,20 @@ type findingRow struct {
 	Tone                 tone
 }
 
+// FindingGroups joins successive findings of one clause, so that their advice is given once.
+func (row serviceRow) FindingGroups() (groups [][]findingRow) {
+	var previous findingRow
+	for i, f := range row.Findings {
+		continues := i > 0 && f.Anchor == "" && f.Clause == previous.Clause && f.Label == previous.Label
+		if !continues {
+			groups = append(groups, nil)
+		}
+		groups[len(groups)-1] = append(groups[len(groups)-1], f)
+		previous = f
+	}
+	return groups
+}
+
 // maxFindings bounds the findings shown for one requirement of one service.
 const maxFindings = 10
 
@@ -74,6 +88,7 @@ func (d *Dashboard) serviceRows() []serviceRow {
 		}
 		row.fill(len(rows), card)
 		row.Operations = countOperations(card, s.Mutating, false)
+		row.Money = countOperations(card, s.Money, true)
 		rows = append(rows, row)
 	}
 	for _, r := range d.Repositories {

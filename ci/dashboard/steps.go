@@ -23,7 +23,7 @@ const (
 func label(state standard.State, cause Cause) (string, tone) {
 	switch {
 	case state == standard.NotKnown && cause == NotActed:
-		return "team has not acted", warn
+		return "no evidence yet", warn
 	case state == standard.NotKnown && cause == Unreadable:
 		return "evctl cannot read", mute
 	}
@@ -61,6 +61,21 @@ func (s Service) steps() []Step {
 	return steps
 }
 
+func (s Step) action() string { return requirement.Action(s.State, s.Clause, s.Test) }
+
+// distinctSteps keeps the largest step of each action. Reports of earlier releases repeat an action for the same operations.
+func distinctSteps(steps []Step) (distinct []Step) {
+	for _, step := range steps {
+		i := slices.IndexFunc(distinct, func(other Step) bool { return other.action() == step.action() })
+		if i < 0 {
+			distinct = append(distinct, step)
+		} else if step.Operations > distinct[i].Operations {
+			distinct[i] = step
+		}
+	}
+	return distinct
+}
+
 // causeOf returns a finding's cause. In a report of da1e29a, the outcome of its clause tells.
 func (s Service) causeOf(f Finding) Cause {
 	i := slices.IndexFunc(s.Verdicts, func(v Verdict) bool { return v.Clause == f.Clause })
@@ -93,15 +108,18 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 		titles[c.ID] = ": " + c.Title
 	}
 	for _, s := range d.Services {
-		for _, step := range s.steps() {
-			row := stepRow{Title: "Settle " + step.Clause + titles[step.Clause], rank: requirement.NumberOf(step.Clause)}
-			switch proof := cmp.Or(requirement.Test(step.Test), requirement.Proof(step.Clause)); {
+		for _, step := range distinctSteps(s.steps()) {
+			row := stepRow{Title: step.action()}
+			switch {
 			case step.State == standard.Fails:
-				row.Title, row.rank = "Fix "+step.Clause+titles[step.Clause], 0
+				row.Title += titles[step.Clause]
 			case step.Clause == "":
 				row.Title = "Renew the evidence and the report"
-			case proof != "":
-				row.Title, row.rank = "Run "+proof, -1
+			case step.Test != "" || requirement.Proof(step.Clause) != "":
+				row.rank = -1
+			default:
+				row.Title += titles[step.Clause]
+				row.rank = requirement.NumberOf(step.Clause)
 			}
 			row.State, row.Tone = label(step.State, step.Cause)
 			key := [2]string{row.Title, row.State}

@@ -1,7 +1,6 @@
 package inventory
 
 import (
-	"context"
 	"fmt"
 	"net/url"
 	"slices"
@@ -14,14 +13,13 @@ import (
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
 // card assesses a service by the seven requirements.
-func (s *source) card(of contracts.Service, contract *service.Contract) (card dashboard.Card) {
-	assessment := requirement.Assess(of.Verdicts)
+func (s *source) card(of contracts.Service) (card dashboard.Card) {
+	assessment := requirement.Assess(of.Verdicts, of.Unclassified...)
 	for _, v := range of.Verdicts {
 		if v.Outcome == verdict.Fail || v.Outcome == verdict.Waived {
 			f := dashboard.Finding{Requirement: requirement.NumberOf(v.Clause), State: standard.Fails, Clause: v.Clause, Message: describe(v), Fix: s.fix(v.Rule)}
@@ -40,10 +38,7 @@ func (s *source) card(of contracts.Service, contract *service.Contract) (card da
 		card.Findings = append(card.Findings, s.locate(f, at, of.File))
 	}
 	for _, o := range assessment.Operations {
-		_, classified := contract.Spec.Operations[o.Name]
-		if o.State != standard.NotApplicable {
-			card.Operations = append(card.Operations, dashboard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: !classified})
-		}
+		card.Operations = append(card.Operations, dashboard.Operation{Name: o.Name, State: o.State, Money: o.Money, Unclassified: o.Unclassified})
 	}
 	for _, step := range requirement.Steps(of.Verdicts, assessment) {
 		card.Steps = append(card.Steps, dashboard.Step{Clause: step.Clause, Test: step.Test, State: step.State, Cause: causeOf(step.Status), Message: step.Next, Operations: step.Operations, Alone: step.Alone})
@@ -62,26 +57,6 @@ func causeOf(s requirement.Status) dashboard.Cause {
 		return dashboard.Unreadable
 	}
 	return dashboard.NotActed
-}
-
-// withAPI loads the operations of a contract and its OpenAPI documents, and nothing else.
-func (s *source) withAPI(ctx context.Context, contract *service.Contract) (*service.Service, error) {
-	apiOnly := *contract
-	apiOnly.Spec = service.Spec{Documents: contract.Spec.APIs(), Operations: contract.Spec.Operations}
-	return service.Load(ctx, s.files, &apiOnly, &service.Org{})
-}
-
-// unassessed returns the PUT and DELETE operations that no rule checks because the
-// contract does not classify them.
-func unassessed(loaded *service.Service, assessed []dashboard.Operation) []dashboard.Operation {
-	var out []dashboard.Operation
-	for _, o := range loaded.Operations() {
-		_, classified := loaded.Spec.Operations[o.Name()]
-		if (o.Method == "PUT" || o.Method == "DELETE") && !classified && !slices.ContainsFunc(assessed, func(a dashboard.Operation) bool { return a.Name == o.Name() }) {
-			out = append(out, dashboard.Operation{Name: o.Name(), State: standard.NotKnown, Unclassified: true})
-		}
-	}
-	return out
 }
 
 // unreadable adds a row for each contract that cannot be read, named after its file.

@@ -35,20 +35,27 @@ func (s *source) services(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		loaded, err := s.withAPI(ctx, contract)
-		if err != nil {
-			return err
-		}
-		card := s.card(of, loaded.Contract)
-		card.Operations = append(card.Operations, unassessed(loaded, card.Operations)...)
+		card := s.card(of)
 		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)
 		out.Card = card
+		out.Publishes, out.Consumes = topics(contract)
 		s.out.Services = append(s.out.Services, out)
 		s.out.Measures = append(s.out.Measures, s.measures(contract)...)
 		s.adopt(contract)
 	}
 	return nil
+}
+
+// topics returns the sorted topics of a contract.
+func topics(contract *service.Contract) (published, consumed []string) {
+	for _, p := range contract.Spec.Publishes {
+		published = append(published, p.Topic)
+	}
+	for _, c := range contract.Spec.Consumes {
+		consumed = append(consumed, c.Topic)
+	}
+	return distinct(published), distinct(consumed)
 }
 
 // adopt gives subjects without an owner that of the service that publishes them.

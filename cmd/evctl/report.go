@@ -39,6 +39,7 @@ org.calendar judge every repository, and the dashboard shows where one differs.`
   evctl report -o fleet.html ../orders ../ledger runs/billing.json
   evctl report -c platform.yaml --earlier history -o fleet.html runs/*.json
   evctl report -f html=dashboard.html -f openmetrics=evctl.prom -f markdown
+  evctl report -f csv=exceptions.csv -f exceptions-json=exceptions.json
   evctl report --as-of 2027-03-31 -o quarter.html   # what will have expired by then`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error { return a.report(cmd.Context(), args, f) },

@@ -23,9 +23,10 @@ func newRFC(a *app) *cobra.Command {
 		Use:   "rfc [SERVICE]…",
 		Short: "Check services against the idempotency and retry standard",
 		Long: `Check services against the idempotency and retry standard (the RFC), and print
-their standing against its seven requirements, with the verdicts on each clause.
+its seven requirements, the failures and the next step. -v prints every verdict.
 By default, every service with a contract.yaml in the repository is checked.`,
-		Example: `  evctl rfc                        # all services, all clauses
+		Example: `  evctl rfc                        # all services
+  evctl rfc orders -v              # every clause and operation
   evctl rfc orders -q              # only what needs attention
   evctl rfc --explain-missing      # list the inputs that inconclusive clauses need
   evctl rfc --strict -f junit=rfc.xml -f html=rfc.html`,

@@ -64,7 +64,7 @@ func checkKey001(s *target, v *verdict.Sheet) {
 		}
 	}
 	for _, h := range blame.unassigned {
-		failHandler(v.On(h.Subject, s.MoneyMoving()), h)
+		failHandler(v.On(h.Subject, s.MoneyMoving()), h).Handler = servesCounted(s, h, blame)
 	}
 	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
@@ -76,6 +76,24 @@ func checkKey001(s *target, v *verdict.Sheet) {
 			v.On(o.Path, false).Inconclusive(o.Open[0].Position, "operations are unknown: reference %s %s", o.Open[0].Ref, o.Open[0].Why)
 		}
 	}
+}
+
+// servesCounted reports whether a handler may serve an operation that is counted already,
+// and that cannot comply while the handler fails.
+func servesCounted(s *target, h *keylessHandler, blame handlerBlame) bool {
+	endpoints, documented := s.Endpoints(), s.API.State == service.Present
+	var served route // an unknown route fits every operation
+	if len(h.Routes) > 0 {
+		served = parseRoute(h.Routes[0])
+		if !documented && slices.ContainsFunc(endpoints, served.is) {
+			return false // see checkListed
+		}
+	}
+	return slices.ContainsFunc(endpoints, func(e service.Endpoint) bool {
+		blamed := blame.certain[e.Name()] != nil || blame.possible[e.Name()] != nil
+		fits := e.Method == "" || served.fits(e)
+		return fits && !takesNoKey(e) && (blamed || !documented)
+	})
 }
 
 // failHandler fails the clause for a handler. Its name is the value, so that an exception for a

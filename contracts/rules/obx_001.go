@@ -19,6 +19,8 @@ and the change is rolled back. A retry cannot fix this, because the caller does 
 Insert the event into an outbox table in the same transaction as the change, and publish it with a relay or change data
 capture.
 
+A topic with ` + "`via: direct`" + ` declares such a dual write, and fails the clause in any language.
+
 For Go, this rule reports the results of ` + "`evctl lint`" + `. For other languages, list the SARIF output of another analyzer in
 ` + "`spec.evidence`" + `; its rules must be named ` + "`OBX-001`" + `, ` + "`lint/dual-write`" + ` or ` + "`lint/publish-in-tx`" + `. The clause passes if the
 analyzer declares one of these rules and reports no result for it. Or let test P-25 of the probe show that each event
@@ -33,6 +35,12 @@ provides the table, the insert and the relay.
 }
 
 func checkObx001(s *target, v *verdict.Sheet) {
+	for i, p := range s.Spec.Publishes {
+		if p.Via == "direct" {
+			v.On(p.Topic, s.MoneyMoving()).Fail(s.Position("spec", "publishes", i, "via"),
+				"%s is published directly, so a crash can lose an event; insert the event into an outbox in the transaction of its change", p.Topic)
+		}
+	}
 	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
 		outside: storedEvents(s),
 		proofs:  []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},

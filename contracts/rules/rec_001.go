@@ -17,9 +17,10 @@ var rec001 = evctl.Rule{
 Without a fingerprint, a key that is reused for another request gets the response of the first. Without a lease, a
 version and a recovery point, a record stays in progress forever after a crash, and every retry is refused.
 
-Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a status, a lease or a recovery point, or the contract says
+Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a lease or a recovery point, or the contract says
 ` + "`shape: lifecycle`" + `, also give it ` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `.
-A record that is written only in the transaction of its effect needs none of these.
+A record that is written only in the transaction of its effect needs none of these. A table with only a status can be of
+either kind, so the verdict is inconclusive until the contract says ` + "`shape: single_tx` or `shape: lifecycle`" + `.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -41,7 +42,7 @@ func checkRec001(s *target, v *verdict.Sheet) {
 		}
 		roles := []string{"fingerprint"}
 		has := func(name string) bool { return roleOf(name, r.Record.Columns).in(t) != nil }
-		if r.Record.Shape == "lifecycle" || slices.ContainsFunc([]string{"status", "locked_until", "recovery_point"}, has) {
+		if r.Record.Shape == "lifecycle" || slices.ContainsFunc([]string{"locked_until", "recovery_point"}, has) {
 			roles = append(roles, "locked_until", "version", "recovery_point")
 		}
 		var found, missing []string
@@ -57,6 +58,9 @@ func checkRec001(s *target, v *verdict.Sheet) {
 			v.Fail(t.Position, "table %s lacks %s; add the columns, or map other names in record.columns", t.Name, strings.Join(missing, ", "))
 		case !fingerprint.NotNull:
 			v.Fail(fingerprint.Position, "column %s of table %s can be null, so a request can skip the comparison; make it NOT NULL", fingerprint.Name, t.Name)
+		case has("status") && !has("locked_until") && r.Record.Shape == "":
+			v.Inconclusive(t.Position, "table %s has a status but no lease; set record.shape: single_tx if the key is claimed in the transaction of the effect, "+
+				"or else add locked_until, version and recovery_point", t.Name).Lacking()
 		default:
 			v.PassRead(t.Position, "table %s has %s", t.Name, strings.Join(found, ", "))
 		}

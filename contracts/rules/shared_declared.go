@@ -83,9 +83,9 @@ func onlyAnswersReads(s *target) bool {
 		!slices.ContainsFunc(s.Spec.Consumes, func(c service.Subscription) bool { return slices.ContainsFunc(c.Calls, callActs) })
 }
 
-// hasRelay reports whether the service publishes other than by change data capture.
+// hasRelay reports whether the service may publish through the relay of an outbox.
 func hasRelay(s *target) bool {
-	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Via != "cdc" })
+	return slices.ContainsFunc(s.Spec.Publishes, func(p service.Publication) bool { return p.Via != "cdc" && p.Via != "direct" })
 }
 
 // onPath reports whether a host of the mesh is the service or one that it calls.

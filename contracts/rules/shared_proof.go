@@ -59,6 +59,8 @@ func (p proof) judge(s *target, v *verdict.Sheet, clause string) {
 		unproven("%s", aged)
 	case i < 0:
 		unproven("%s has no result of %s for %s", p.file, clause, v.About)
+	case result.Outcome != evidence.Pass && clause == "REC-005": // the same run would see the same transactions
+		v.NotProven(p.at, "%s; change that before you run %s again, or "+sarifStep+clause, result.Detail, p.run)
 	case result.Outcome != evidence.Pass:
 		unproven("%s", result.Detail)
 	default:

@@ -6,7 +6,7 @@ type Publication struct {
 	Events        []string `yaml:"events"` // event types
 	Aggregate     string   `yaml:"aggregate"`
 	Route         string   `yaml:"route"`
-	Via           string   `yaml:"via"`      // outbox, cdc
+	Via           string   `yaml:"via"`      // outbox, cdc, direct
 	Envelope      string   `yaml:"envelope"` // v1, v2
 	Samples       []string `yaml:"samples"`  // files of events, one JSON object a line
 	Store         string   `yaml:"store"`

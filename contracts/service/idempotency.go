@@ -57,7 +57,7 @@ type Record struct {
 	Store            string            `yaml:"store"`
 	Table            string            `yaml:"table"`
 	Columns          map[string]string `yaml:"columns"`
-	Shape            string            `yaml:"shape"` // lifecycle (default), single_tx
+	Shape            string            `yaml:"shape"` // lifecycle, single_tx; by default the columns tell
 	Retention        Duration          `yaml:"retention"`
 	MaxResponseBytes int               `yaml:"maxResponseBytes"`
 	Overflow         string            `yaml:"overflow"`

@@ -147,7 +147,7 @@ func (c *Contract) checkChoices() error {
 	}
 	for i, p := range c.Spec.Publishes {
 		at := []any{"spec", "publishes", i}
-		choices = append(choices, choice{p.Via, "outbox cdc", append(at, "via")},
+		choices = append(choices, choice{p.Via, "outbox cdc direct", append(at, "via")},
 			choice{p.Envelope, "v1 v2", append(at, "envelope")})
 	}
 	for i, s := range c.Spec.Consumes {

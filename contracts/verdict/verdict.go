@@ -73,11 +73,16 @@ type Verdict struct {
 	Overdue string `json:"-"`
 	// Awaits is the test of the running service that would settle the verdict: probe or full-replay. It is empty if none would.
 	Awaits string `json:"-"`
+	// Handler says that the item is the code of an operation that has a verdict of its own.
+	Handler bool `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 
 	lacking, unsupported bool // see Unreadable
 }
+
+// CountsOperation reports whether the item is one of the service's mutating operations, which KEY-001 enumerates.
+func (v Verdict) CountsOperation() bool { return v.Clause == "KEY-001" && v.Item != "" && !v.Handler }
 
 // Unreadable reports whether a verdict is open because of a limit of evctl, and not because the
 // team has yet to supply something. That is the case for what is inconclusive, unless a rule says otherwise.

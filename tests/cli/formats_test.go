@@ -29,7 +29,7 @@ func TestFormatFlag(t *testing.T) {
 		{"diff", "order.paid@1 order.paid@2", 0, "text markdown json github sarif junit gitlab rdjson", "compat/field-type-changed"},
 		{"consumers", "order.paid --file draft.avsc", 1, "text json markdown github sarif junit gitlab rdjson", "compat/field-type-changed"},
 		{"rfc", "", 1, "text json markdown html junit github sarif gitlab rdjson", "rfc/key-001"},
-		{"report", "", 0, "html json markdown openmetrics", ""},
+		{"report", "", 0, "html json markdown openmetrics csv exceptions-json", ""},
 	}
 	repository, err := os.ReadFile("testdata/format-flag/repository.txtar")
 	if err != nil {

@@ -50,7 +50,6 @@ const (
 	foldedValue           defect = "the case of a value ignored in the fingerprint"
 	hexKeys               defect = "only hexadecimal keys accepted"
 	sortedArrays          defect = "arrays sorted in the fingerprint"
-	floatFingerprint      defect = "numbers as floats in the fingerprint"
 	releaseOnConflict     defect = "key released by a 409"
 	boundedStore          defect = "a store of 100 records"
 )
@@ -111,7 +110,6 @@ func mutants() []mutant {
 		{config{defect: hexKeys}, "P-22"},
 		{config{defect: foldedValue}, "P-03"},
 		{config{defect: sortedArrays}, "P-03"},
-		{config{defect: floatFingerprint}, "P-03b"},
 		{config{defect: releaseOnConflict}, "P-06"},
 		{config{defect: boundedStore}, "P-21b"},
 	}

@@ -72,8 +72,6 @@ func (s *server) handle(r *http.Request, body []byte) *response {
 		compared.Payee.Account = strings.ToLower(in.Payee.Account)
 	case sortedArrays:
 		compared.Stops = slices.Sorted(slices.Values(in.Stops))
-	case floatFingerprint:
-		compared.Amount = int(float64(in.Amount))
 	}
 	rec, process, resp := s.claim(r, id, sha256.Sum256(fmt.Appendf(nil, "%s %s %#v", path, query, compared)))
 	if resp != nil {

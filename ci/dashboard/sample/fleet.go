@@ -35,6 +35,8 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 			s.Verdicts = append(s.Verdicts, dashboard.Verdict{Clause: fmt.Sprintf("KEY-%03d", c+1), Outcome: state, Why: "contract.yaml:14:3"})
 		}
 		s.Card = card(i)
+		s.Publishes = []string{fmt.Sprintf("service-%02d.events", i)}
+		s.Consumes = []string{fmt.Sprintf("service-%02d.events", (i/3*3+3)%(services+1))}
 		d.Services = append(d.Services, s)
 		d.Measures = append(d.Measures,
 			dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Duplicates, Value: float64(i % 2)}, dashboard.Measure{Repository: name, Service: s.Name, Name: dashboard.Operations, Value: 1_250_000},

@@ -30,21 +30,25 @@ type Assessment struct {
 
 // An Operation is judged by the verdicts about itself and about its service.
 type Operation struct {
-	Name  string `json:"name"`
-	Money bool   `json:"moneyMoving"`
+	Name         string `json:"name"`
+	Money        bool   `json:"moneyMoving"`
+	Unclassified bool   `json:"unclassified,omitempty"` // the contract does not list it
 	Status
 	Requirements []Status `json:"requirements"` // in the order of All
+
+	unchecked bool // no rule has checked it
 }
 
-// Assess sums up all verdicts about one service.
-func Assess(verdicts []verdict.Verdict) Assessment {
+// Assess sums up all verdicts about one service. Every report counts the operations of the result.
+// For unclassified, see contracts.Service.
+func Assess(verdicts []verdict.Verdict, unclassified ...string) Assessment {
 	a := Assessment{Operations: []Operation{}}
 	byClause := map[string][]*verdict.Verdict{}
 	isOperation := map[string]bool{}
 	for i := range verdicts {
 		v := &verdicts[i]
 		byClause[v.Clause] = append(byClause[v.Clause], v)
-		if v.Clause == "KEY-001" && v.Item != "" && !isOperation[v.Item] {
+		if v.CountsOperation() && !isOperation[v.Item] {
 			isOperation[v.Item] = true
 			a.Operations = append(a.Operations, Operation{Name: v.Item, Money: v.Money})
 		}
@@ -53,6 +57,9 @@ func Assess(verdicts []verdict.Verdict) Assessment {
 	type place struct{ clause, operation string }
 	worst := map[place]int{} // the first verdict of the lowest rank; those about the service have no operation
 	for i := range verdicts {
+		if verdicts[i].Handler {
+			continue
+		}
 		at := place{clause: verdicts[i].Clause}
 		if isOperation[verdicts[i].Item] {
 			at.operation = verdicts[i].Item
@@ -76,7 +83,26 @@ func Assess(verdicts []verdict.Verdict) Assessment {
 			return counted
 		})
 	}
+	a.addUnclassified(unclassified)
+	a.Operations = slices.DeleteFunc(a.Operations, func(o Operation) bool { return o.State == standard.NotApplicable })
 	return a
+}
+
+// addUnclassified marks the named operations, and adds those without a verdict as not known.
+func (a *Assessment) addUnclassified(names []string) {
+	index := map[string]int{}
+	for i, o := range a.Operations {
+		index[o.Name] = i
+	}
+	status := Status{State: standard.NotKnown, Clause: "KEY-001", Next: "list each PUT and DELETE in spec.operations, with its effects if it has any"}
+	for _, name := range names {
+		if i, assessed := index[name]; assessed {
+			a.Operations[i].Unclassified = true
+			continue
+		}
+		each := slices.Repeat([]Status{status}, len(a.Requirements))
+		a.Operations = append(a.Operations, Operation{Name: name, Unclassified: true, Status: status, Requirements: each, unchecked: true})
+	}
 }
 
 // assess judges each clause by those of its verdicts that count.

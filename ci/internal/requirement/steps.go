@@ -17,6 +17,17 @@ type Step struct {
 	Alone      int    // of those, the ones that wait for nothing else
 }
 
+// Action names a step, such as "Fix KEY-001". Steps with the same action are one step.
+func Action(state standard.State, clause, test string) string {
+	switch proof := cmp.Or(Test(test), Proof(clause)); {
+	case state == standard.Fails:
+		return "Fix " + clause
+	case proof != "":
+		return "Run " + proof
+	}
+	return "Settle " + clause
+}
+
 // Steps returns what the operations of an assessment wait for. One test of the running
 // service, or one missing input, is one step however many clauses need it.
 func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
@@ -29,6 +40,9 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 	for i := range verdicts {
 		v, s := &verdicts[i], statusOf(&verdicts[i])
 		n := slices.IndexFunc(all, func(r Requirement) bool { return r.Has(v.Clause) })
+		if v.Handler {
+			continue
+		}
 		if n < 0 || s.State != standard.Fails && (s.State != standard.NotKnown || !slices.Contains(all[n].Rules, v.Clause)) {
 			continue
 		}
@@ -60,11 +74,15 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 			needs[item] = append(needs[item], one)
 		}
 	}
+	first := firstOfAction(steps)
 	for _, o := range a.Operations {
+		if o.unchecked {
+			continue
+		}
 		waits := map[int]bool{}
 		for _, n := range slices.Concat(needs[""], needs[o.Name]) {
 			if o.Requirements[n.requirement].State != standard.NotApplicable {
-				waits[n.step] = true
+				waits[first[n.step]] = true
 			}
 		}
 		for step := range waits {
@@ -74,4 +92,14 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 		}
 	}
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Operations == 0 })
+}
+
+// firstOfAction returns, for each step, the index of the first step with the same action.
+func firstOfAction(steps []Step) (first []int) {
+	var actions []string
+	for i, s := range steps {
+		actions = append(actions, Action(s.State, s.Clause, s.Test))
+		first = append(first, slices.Index(actions, actions[i]))
+	}
+	return first
 }

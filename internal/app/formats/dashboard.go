@@ -34,6 +34,8 @@ func dashboardFormat(file string) string {
 	switch strings.ToLower(filepath.Ext(file)) {
 	case ".json":
 		return "json"
+	case ".csv":
+		return "csv"
 	case ".md", ".markdown":
 		return "markdown"
 	case ".prom", ".txt", ".om":

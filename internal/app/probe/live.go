@@ -75,7 +75,7 @@ func (j *Job) addDatabase(c contract, store string) error {
 	}
 	j.config.Outboxes = map[string][]string{}
 	for _, p := range c.Spec.Publishes {
-		if table := cmp.Or(p.Table, "outbox"); len(p.Events) > 0 {
+		if table := cmp.Or(p.Table, "outbox"); len(p.Events) > 0 && p.Via != "direct" {
 			j.config.Outboxes[table] = append(j.config.Outboxes[table], p.Events...)
 		}
 	}

@@ -194,27 +194,31 @@ func (d *draft) relative(file string) string {
 	return filepath.ToSlash(rel)
 }
 
-// addAPI takes each document. Of copies with one name and the same operations it takes the last, so YAML before JSON.
+// addAPI takes each document. Of copies it takes the last. A copy has the same operations, and the same name or another format.
 func (d *draft) addAPI() {
-	seen := map[string]bool{}
+	seen := map[string][]string{} // files by their operations
 	for _, file := range slices.Backward(d.own(d.documents)) {
 		doc, err := openapi.ParseIn(d.files, file, []byte(head(d.files, file, openapi.MaxBytes+1)))
 		if err != nil {
 			d.note(file, "is not used in a contract: %v", err)
 			continue
 		}
-		content := []string{strings.TrimSuffix(path.Base(file), path.Ext(file))}
+		var content []string
 		for _, o := range doc.Operations {
 			content = append(content, o.Method+" "+o.Path+" "+o.ID)
 		}
 		key := strings.Join(slices.Sorted(slices.Values(content)), "\n")
-		if seen[key] {
+		isOriginal := func(other string) bool {
+			return path.Base(other) == path.Base(file) || path.Ext(other) != path.Ext(file)
+		}
+		if slices.ContainsFunc(seen[key], isOriginal) {
 			d.Comments = append(d.Comments, d.relative(file)+" is not checked: it has the operations of a document below.")
 			continue
 		}
 		if d.API != nil {
 			openapi.Join(doc, d.API.Operations...)
 		}
-		seen[key], d.API, d.OpenAPI = true, doc, slices.Insert(d.OpenAPI, 0, d.relative(file))
+		seen[key] = append(seen[key], file)
+		d.API, d.OpenAPI = doc, slices.Insert(d.OpenAPI, 0, d.relative(file))
 	}
 }

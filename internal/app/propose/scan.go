@@ -37,6 +37,13 @@ func isSkipped(name string) bool {
 	return discover.ForeignFolder(name+"/") != "" || strings.HasPrefix(name, "_") || slices.Contains(strings.Fields(names), strings.ToLower(name)) || name == "build"
 }
 
+// isPytestPlugin reports whether a folder is a package of tests. Such a package often holds copies of a service's API.
+func isPytestPlugin(files fs.FS, folder string) bool {
+	return slices.ContainsFunc([]string{"pyproject.toml", "setup.py", "setup.cfg"}, func(name string) bool {
+		return strings.Contains(head(files, path.Join(folder, name), 1<<20), "pytest11") // the group of pytest's entry points
+	})
+}
+
 func scan(ctx context.Context, files fs.FS) (*inventory, error) {
 	v := inventory{builds: map[string]*build{}}
 	versioned := regexp.MustCompile(`^(\d|[Vv]\d[\d._]*__)`)
@@ -66,6 +73,9 @@ func scan(ctx context.Context, files fs.FS) (*inventory, error) {
 		case d.IsDir():
 			isPackage := hasSegment(folder, "src/main/java src/main/kotlin") // such as com/example
 			if file != "." && (isSkipped(d.Name()) && !isPackage || slices.ContainsFunc(discover.ConfigNames(), func(config string) bool { return exists(files, path.Join(file, config)) })) {
+				return fs.SkipDir
+			}
+			if file != "." && isPytestPlugin(files, file) {
 				return fs.SkipDir
 			}
 		case !d.Type().IsRegular():

@@ -34,12 +34,12 @@ func (d *draft) addStores() {
 			d.Stores = append(d.Stores, contracttext.Entry{Text: fmt.Sprintf("%q: {engine: %s}", store, engine), Comment: "only PostgreSQL migrations are read"})
 			continue
 		}
-		if slices.Contains(programmed, folder) {
+		files, err := sqlschema.List(d.files, folder)
+		if slices.Contains(programmed, folder) && !sqlschema.FollowsChangelog(d.files, files) {
 			entry.Text, entry.Comment = fmt.Sprintf("%q: {}", store), d.relative(folder)+" is not plain SQL; set migrations to the output of pg_dump --schema-only"
 			d.Stores = append(d.Stores, entry)
 			continue
 		}
-		files, err := sqlschema.List(d.files, folder)
 		var applied []codefacts.Use
 		if len(folders) == 1 {
 			applied, library = library, nil

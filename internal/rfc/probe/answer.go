@@ -78,7 +78,7 @@ func (e *exchange) retryAfter() (time.Duration, bool) {
 	return time.Until(at), err == nil
 }
 
-// unreadable says why the answer is not the service's own, or returns "".
+// unreadable says why the answer cannot be judged, or returns "".
 func (e *exchange) unreadable() string {
 	switch {
 	case e.err != nil:
@@ -91,6 +91,9 @@ func (e *exchange) unreadable() string {
 		return "" // a proxy has no cause for these, so HTML is the error page of the service's framework
 	case containsAny(e.header.Get("Content-Type"), "html") && len(e.body) > 0 && !json.Valid(e.body) && (e.ok() || bytes.Contains(e.body, []byte("<"))),
 		containsAny(string(e.body[:min(len(e.body), 16)]), "<html", "<!doctype html"):
+		if e.status == http.StatusInternalServerError {
+			return "the service fails with 500 and an HTML error page; its log has the cause"
+		}
 		return fmt.Sprintf("the target answers %d with HTML, as a proxy or a login page does", e.status)
 	}
 	return ""

@@ -12,7 +12,7 @@ import (
 func TestAnHTMLRefusalIsJudgedUnlessAProxyCouldSendIt(t *testing.T) {
 	for status, want := range map[int]string{
 		409: "got 409, not 422", 417: "got 417, not 422", 422: "got 422 without the error code idempotency_key_reused",
-		400: "with HTML", 403: "with HTML", 500: "with HTML",
+		400: "with HTML", 403: "with HTML", 500: "the service fails with 500 and an HTML error page",
 	} {
 		next, lengths := replaying(), map[string]int64{}
 		config := quick(serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -27,7 +27,7 @@ func TestAnHTMLRefusalIsJudgedUnlessAProxyCouldSendIt(t *testing.T) {
 		}), "P-03")
 		config.Operations[0].Body = `{"amount":9}` // the changed body is longer
 		_, results := run(t, config)
-		if got := results["P-03"]; !strings.Contains(got.Reason, want) || (got.Outcome == Fail) == (want == "with HTML") {
+		if got := results["P-03"]; !strings.Contains(got.Reason, want) || (got.Outcome == Fail) == strings.Contains(want, "HTML") {
 			t.Errorf("%d: %s: %s", status, got.Outcome, got.Reason)
 		}
 	}

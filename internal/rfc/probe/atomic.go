@@ -71,6 +71,9 @@ func (h history) effectDoubt(tables []string) string {
 // A request may claim its key earlier, and the work behind a 202 may write the effect again.
 func (h history) recordDoubt(o *target) string {
 	effect, record := h.steps(o.Tables...), h.steps(o.Record)
+	if o.Topic == "" && len(effect) > 0 && slices.Contains(record, effect[0]) {
+		record = slices.DeleteFunc(record, func(i int) bool { return i > effect[0] && h.releasesLock(i, o.Record) })
+	}
 	switch {
 	case len(effect) == 0 || len(record) == 0:
 		return ""

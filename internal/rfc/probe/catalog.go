@@ -139,7 +139,7 @@ func catalog(rounds, otherKeys int) []test {
 		},
 		{
 			Test:  Test{ID: "P-03b", Name: "large integer", Clause: "KEY-010", Sends: "a request with 2^53+1 in place of an integer, and its key with 2^53"},
-			calls: largeTries + 1, requests: largeTries + 3, replays: true, after: []string{"P-03"}, run: largeInteger, needs: needsValue,
+			calls: largeTries + 1, requests: largeTries + 4, replays: true, after: []string{"P-03"}, run: largeInteger, needs: needsValue,
 		},
 		{
 			Test:  Test{ID: "P-21b", Name: "many other keys", Sends: "a request, many operations with other keys, and the request again"},

@@ -116,7 +116,7 @@ func (t *trial) changeValues(between func(call)) {
 // largeTries is the most integers that P-03b replaces.
 const largeTries = 3
 
-// largeInteger (P-03b) finds a fingerprint of floating-point numbers, in which the two integers are equal.
+// largeInteger (P-03b) warns of a fingerprint of floating-point numbers, in which the two integers are equal.
 // It leaves out what looks like a number of repetitions, which could keep the service busy.
 func largeInteger(t *trial) {
 	const odd, even = "9007199254740993", "9007199254740992"
@@ -154,6 +154,11 @@ func largeInteger(t *trial) {
 		}
 		one.text = even
 		c.unsigned = one.apply(c.unsigned)
+		c.before = t.count(c)
+		if t.replayOf(first, t.sendChanged(c.request()), c) {
+			t.decide(Skipped, "warning: %s in place of %s at %s got the replay, which is right only if the handler reads both as one number, as JavaScript does", even, odd, one.name)
+			return
+		}
 		if t.reused(first, c, "the same key with "+even+" in place of "+odd+" at "+one.name, func() message {
 			control, _, _ := with(n, even)
 			return control.request()

@@ -52,7 +52,7 @@ func TestWhatAFingerprintMayIgnore(t *testing.T) {
 		"the order of numbers":     {"P-03", `{"stops":[1,5]}`, "/none", sorting(9, false), Fail},
 		"a declared set":           {"P-03", `{"stops":[1,5]}`, "/stops/order", sorting(9, false), Pass},
 		"the order of strings":     {"P-03", `{"tags":["a","x"]}`, "/none", sorting(9, false), Inconclusive},
-		"a large integer":          {"P-03b", `{"amount":1}`, "/none", sorting(1e18, false), Fail},
+		"a large integer":          {"P-03b", `{"amount":1}`, "/none", sorting(1e18, false), Skipped},
 		"one that is refused":      {"P-03b", `{"amount":1}`, "/none", sorting(9, false), Skipped},
 		"one that is seen rounded": {"P-03b", `{"amount":1}`, "/none", sorting(1e18, true), Skipped},
 		"a quantity":               {"P-03b", `{"quantity":1}`, "/none", sorting(1e18, false), Skipped},

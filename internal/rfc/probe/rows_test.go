@@ -79,6 +79,23 @@ func TestFurtherTransactionsLeaveADoubt(t *testing.T) {
 	}
 }
 
+func TestReleasingALockLeavesNoDoubt(t *testing.T) {
+	const committed = `{"locked_at": "2026-01-01T10:00:00", "updated_at": "2026-01-01T10:00:00", "done_at": null, "state": "a"}`
+	request := target{Operation: Operation{Tables: []string{"orders"}, Record: "keys"}}
+	for later, wantDoubt := range map[string]bool{
+		`{"locked_at": null, "updated_at": "2026-01-01T10:00:01", "done_at": null, "state": "a"}`:                  false,
+		`{"locked_at": null, "updated_at": "2026-01-01T10:00:01", "done_at": null, "state": "b"}`:                  true,
+		`{"locked_at": null, "updated_at": "2026-01-01T10:00:01", "done_at": "2026-01-01T10:00:01", "state": "a"}`: true,
+		committed: true,
+	} {
+		h := parseHistory("| keys:6= | keys:7 orders:7 | keys:8 orders:7")
+		h[2][0].Text, h[3][0].Text = committed, later
+		if got := h.recordDoubt(&request); (got != "") != wantDoubt {
+			t.Errorf("%s: got the doubt %q", later, got)
+		}
+	}
+}
+
 func TestCheckBroker(t *testing.T) {
 	for address, allowed := range map[string]bool{"localhost:9092": true, "[::1]:9092": true, "listed.invalid:9092": true, "listed.invalid:9093": false, "other.invalid:9092": false} {
 		if err := CheckBroker(address, []string{"listed.invalid:9092"}); (err == nil) != allowed || err != nil && !errors.Is(err, ErrNotAllowed) {

@@ -34,6 +34,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 	}
 	tool := detect(fsys, files)
 	doubt := tool.doubts()
+	followed := FollowsChangelog(fsys, files)
 	for _, file := range files {
 		a := applier{Schema: s, at: evctl.Position{File: file, Line: 1, Column: 1}}
 		text, err := read(fsys, file)
@@ -43,7 +44,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 				s.Errors = append(s.Errors, Problem{a.at, err.Error()})
 			}
 			a.unknown("", true, err.Error())
-		case path.Base(file) == sqitchPlan: // List has followed it
+		case path.Base(file) == sqitchPlan, followed && !isSQL(file): // List has followed it
 		case !isSQL(file):
 			a.unread(text, path.Base(file)+" is not SQL, and is not read; let evctl probe read the database, or name a schema dump instead of the migrations")
 		case doubt(file) != "":

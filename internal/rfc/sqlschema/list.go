@@ -22,11 +22,14 @@ func List(fsys fs.FS, root string) ([]string, error) {
 		}
 		return err
 	})
+	included := liquibase(fsys, files)
 	switch plan := slices.IndexFunc(files, func(file string) bool { return path.Base(file) == sqitchPlan }); {
 	case err != nil:
 		return nil, err
 	case plan >= 0:
 		return sqitch(fsys, files[plan])
+	case included != nil:
+		return included, nil
 	case usesFlyway(files):
 		return flyway(files), nil
 	}

@@ -287,7 +287,7 @@ func TestAPassNeedsAnObservation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newService(t, pgtest.Shared(t).Database, test.edits...)
-			out := s.probe(test.only) + s.run("evctl rfc || [ $? = 1 ]")
+			out := s.probe(test.only) + s.run("evctl rfc -v || [ $? = 1 ]")
 			for clause, verdict := range test.want {
 				if !regexp.MustCompile(`(?m)^`+clause+` +\w+ +`+verdict).MatchString(out) || !strings.Contains(out, test.reason) {
 					t.Errorf("want %s to be %s, with the reason %q:\n%s", clause, verdict, test.reason, out)

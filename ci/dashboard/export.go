@@ -1,0 +1,64 @@
+package dashboard
+
+import (
+	"encoding/csv"
+	"io"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
+)
+
+// exceptionsJSON writes the exceptions with their states, the most urgent first.
+func exceptionsJSON(w io.Writer, d *Dashboard) error {
+	type entry struct {
+		Exception
+		State string `json:"state"`
+	}
+	entries := []entry{}
+	for _, r := range d.exceptionRows() {
+		entries = append(entries, entry{r.Exception, r.State})
+	}
+	return output.JSON(w, struct {
+		Version    int     `json:"version"`
+		Day        Day     `json:"day"`
+		Exceptions []entry `json:"exceptions"`
+	}{Version, d.Day, entries})
+}
+
+// exceptionsCSV writes the same list for a spreadsheet. An apostrophe precedes whatever could start
+// a formula, also after a semicolon, at which spreadsheets in many locales start a cell.
+func exceptionsCSV(w io.Writer, d *Dashboard) error {
+	formula := regexp.MustCompile(`(^|;)([\pZ\pC"]*[-=+@－＝＋＠])`)
+	var header []string
+	for _, c := range (exceptionRow{}).cells() {
+		header = append(header, c.column)
+	}
+	records := [][]string{header}
+	for _, r := range d.exceptionRows() {
+		var record []string
+		for _, c := range r.cells() {
+			line := escape.Line(strings.Join(strings.Fields(c.text), " "))
+			record = append(record, formula.ReplaceAllString(line, "$1'$2"))
+		}
+		records = append(records, record)
+	}
+	return csv.NewWriter(w).WriteAll(records)
+}
+
+type csvCell struct{ column, text string }
+
+func (r exceptionRow) cells() []csvCell {
+	took := ""
+	if r.Took != nil {
+		took = strconv.Itoa(*r.Took)
+	}
+	return []csvCell{
+		{"repository", r.Repository}, {"id", r.ID}, {"state", r.State}, {"rules", strings.Join(r.Rules, " ")}, {"covers", r.Covers},
+		{"reason", r.Reason}, {"owner", r.Owner}, {"decision", r.Decision}, {"approver", r.Approver},
+		{"filed", string(r.Filed)}, {"decided", string(r.Decided)}, {"expires", string(r.Expires)}, {"closed", string(r.Closed)},
+		{"business_days", took}, {"renewals", strconv.Itoa(r.Renewals)}, {"findings", strconv.Itoa(r.Findings)}, {"url", r.URL},
+	}
+}

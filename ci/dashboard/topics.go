@@ -1,0 +1,95 @@
+package dashboard
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// A flow is the picture of one topic between its producers and its consumers. A service
+// appears once for each of its topics, so no arrows cross in a fleet of any size.
+type flow struct {
+	Topic, Description string
+	Height             int
+	Boxes              []flowBox
+	Arrows             []string // SVG paths
+}
+
+// A flowBox is a service or a topic. X and Y are the middle of its left edge.
+type flowBox struct {
+	Name, Class string
+	X, Y, Width int
+}
+
+// The layout of a flow, in the units of its picture.
+const (
+	flowRow      = 28
+	serviceWidth = 170
+	topicWidth   = 210
+	arrowWidth   = 40
+	letterWidth  = 7
+)
+
+// Flows returns a picture for each topic, by name.
+func (p page) Flows() (flows []flow) {
+	producers, consumers := map[string][]string{}, map[string][]string{}
+	for _, s := range p.Services {
+		for _, topic := range s.Publishes {
+			producers[topic] = append(producers[topic], s.Name)
+		}
+		for _, topic := range s.Consumes {
+			consumers[topic] = append(consumers[topic], s.Name)
+		}
+	}
+	topics := maps.Clone(producers)
+	maps.Copy(topics, consumers)
+	for _, topic := range slices.Sorted(maps.Keys(topics)) {
+		flows = append(flows, newFlow(topic, producers[topic], consumers[topic]))
+	}
+	return flows
+}
+
+func newFlow(topic string, producers, consumers []string) flow {
+	names := func(services []string) string { return or(strings.Join(services, ", "), "none declared") }
+	f := flow{Topic: topic, Height: flowRow * max(len(producers), len(consumers))}
+	f.Description = fmt.Sprintf("Producers: %s. Consumers: %s.", names(producers), names(consumers))
+	middle := flowBox{topic, "topic", serviceWidth + arrowWidth, f.Height / 2, topicWidth}
+	f.Boxes = []flowBox{middle}
+	for _, box := range serviceBoxes(producers, 0, middle.Y) {
+		f.Boxes = append(f.Boxes, box)
+		f.Arrows = append(f.Arrows, arrow(box, middle))
+	}
+	for _, box := range serviceBoxes(consumers, middle.X+topicWidth+arrowWidth, middle.Y) {
+		f.Boxes = append(f.Boxes, box)
+		f.Arrows = append(f.Arrows, arrow(middle, box))
+	}
+	return f
+}
+
+// serviceBoxes returns a column of boxes that is centred on y.
+func serviceBoxes(names []string, x, y int) (boxes []flowBox) {
+	if len(names) == 0 {
+		return []flowBox{{"none declared", "absent", x, y, serviceWidth}}
+	}
+	top := y - (len(names)-1)*flowRow/2
+	for i, name := range names {
+		boxes = append(boxes, flowBox{name, "service", x, top + i*flowRow, serviceWidth})
+	}
+	return boxes
+}
+
+// arrow returns a curve between two boxes, with a head.
+func arrow(from, to flowBox) string {
+	bend := to.X - arrowWidth/2
+	return fmt.Sprintf("M%d %dC%d %d %d %d %d %dh6m-5 -3l5 3l-5 3", from.X+from.Width, from.Y, bend, from.Y, bend, to.Y, to.X-6, to.Y)
+}
+
+// Label returns the name, without its middle if the box is too narrow.
+func (b flowBox) Label() string {
+	letters, room := []rune(b.Name), b.Width/letterWidth-1
+	if len(letters) <= room {
+		return b.Name
+	}
+	return string(letters[:room/2]) + "…" + string(letters[len(letters)-room/2:])
+}
