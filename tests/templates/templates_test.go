@@ -130,11 +130,11 @@ func TestReportScriptWritesEverything(t *testing.T) {
 	script, _ := filepath.Abs(action + "report.sh")
 	out := filepath.Join(dir, "a folder", "board")
 	summary := filepath.Join(dir, "summary")
-	said, err := run(t, dir, []string{"GITHUB_STEP_SUMMARY=" + summary}, "sh", script, evctl, out, "--offline")
+	said, err := run(t, dir, []string{"GITHUB_STEP_SUMMARY=" + summary, "EVCTL_PROBE=evctl 'probe=a folder/board/evidence'"}, "sh", script, evctl, out, "--offline")
 	if exit, ok := err.(*exec.ExitError); !ok || exit.ExitCode() != 3 {
 		t.Errorf("the exit code of evctl is lost: %v\n%s", err, said)
 	}
-	for name, want := range map[string]string{"index.html": "html", "dashboard.json": "json", "evctl.prom": "openmetrics", "dashboard.md": "markdown"} {
+	for name, want := range map[string]string{"evidence": "probe", "exceptions.csv": "csv", "index.html": "html", "dashboard.json": "json", "evctl.prom": "openmetrics", "dashboard.md": "markdown"} {
 		if text, _ := os.ReadFile(filepath.Join(out, name)); string(text) != want+"\n" {
 			t.Errorf("%s holds %q, want what %s is", name, text, want)
 		}

@@ -9,6 +9,9 @@ inputs:
   report:
     description: The folder, relative to the workspace, for the dashboard; nothing is checked then.
     default: ""
+  probe:
+    description: With report, a shell command that starts the service and runs evctl probe. The dashboard shows its evidence.
+    default: ""
   push:
     description: Run evctl registry push, which has a check of its own.
     default: "false"
@@ -91,6 +94,7 @@ runs:
       working-directory: ${{ inputs.working-directory }}
       env:
         OUTPUT: ${{ github.workspace }}/${{ inputs.report }}
+        EVCTL_PROBE: ${{ inputs.probe }}
       run: sh "$GITHUB_ACTION_PATH/report.sh" "$RUNNER_TEMP/evctl-action/evctl" "$OUTPUT" ${{ inputs.args }}
     - if: inputs.push == 'true'
       shell: bash

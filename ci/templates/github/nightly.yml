@@ -41,6 +41,7 @@ jobs:
       - uses: evctl/evctl/ci/templates/action@@EVCTL_REF@
         with:
           report: evctl-dashboard
+          probe: ${{ vars.EVCTL_PROBE }} # a command that starts the service and runs evctl probe
         env:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}

@@ -92,16 +92,19 @@ evctl-nightly:
   script:
     - evctl check --all -v
 
-# The dashboard: an artifact of every night.
+# The dashboard: an artifact of every night. The variable EVCTL_PROBE may hold a
+# command that starts the service and runs evctl probe.
 evctl-report:
   extends: .evctl
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
     - mkdir -p public
+    - sh -ec "${EVCTL_PROBE:-}" || echo "the probe did not pass" >&2
     - >-
       evctl report -f html=public/index.html -f json=public/dashboard.json
       -f openmetrics=public/evctl.prom -f markdown=public/dashboard.md
+      -f csv=public/exceptions.csv
   artifacts:
     when: always
     expire_in: 30 days
