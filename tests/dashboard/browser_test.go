@@ -146,7 +146,7 @@ func click(t *testing.T, ctx context.Context, selector string) {
 	}
 }
 
-const shown = `Array.from(document.querySelectorAll("table[data-rows] > tbody > tr")).filter((row) => row.checkVisibility()).length`
+const shown = `Array.from(document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li")).filter((row) => row.checkVisibility()).length`
 
 func TestFilter(t *testing.T) {
 	ctx, _ := open(t, render(t, sample.Fleet(40, 500)))
@@ -160,7 +160,7 @@ func TestFilter(t *testing.T) {
 	if some == 0 || some >= all || wrong > 0 {
 		t.Errorf("%d of %d rows stay, %d of them without the word", some, all, wrong)
 	}
-	rows := ask[int](t, ctx, `document.querySelectorAll("table[data-rows] > tbody > tr").length`)
+	rows := ask[int](t, ctx, `document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li").length`)
 	announced := ask[string](t, ctx, `document.querySelector("[aria-live]").textContent`)
 	if want := fmt.Sprintf("%d of %d rows", some, rows); announced != want {
 		t.Errorf("announced %q, want %q", announced, want)
@@ -248,6 +248,9 @@ func TestNarrowWindow(t *testing.T) {
 		}
 		if got := ask[int64](t, ctx, `document.documentElement.scrollWidth`); got > width {
 			t.Errorf("%d pixels are needed of %d", got, width)
+		}
+		if end := ask[float64](t, ctx, `document.querySelector(".panels").getBoundingClientRect().bottom`); end > 800 {
+			t.Errorf("at a width of %d, the panels end below the first screen, at %.0f", width, end)
 		}
 	}
 }
