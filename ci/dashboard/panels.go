@@ -66,5 +66,9 @@ func (p page) moneyPanel() panel {
 		}
 	}
 	g := p.coverage(goal{}, true)
-	return panel{tile{Label: "money-moving operations comply", Value: g.Value, Detail: g.Detail, Href: "#goals", Tone: g.Tone}, entries}
+	label := "on money-moving operations"
+	if slices.ContainsFunc(rows, func(r serviceRow) bool { return r.Money.Total > 0 }) {
+		label = "money-moving operations comply"
+	}
+	return panel{tile{Label: label, Value: g.Value, Detail: g.Detail, Href: "#goals", Tone: g.Tone}, entries}
 }

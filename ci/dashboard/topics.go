@@ -26,8 +26,8 @@ type flowBox struct {
 const (
 	flowRow      = 28
 	serviceWidth = 170
-	topicWidth   = 210
-	arrowWidth   = 40
+	topicWidth   = 270
+	arrowWidth   = 30
 	letterWidth  = 7
 )
 
