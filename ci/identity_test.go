@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/devtools/sample"
 )
 
-var identitySeeds = flag.Int("identity-seeds", 18, "histories of TestASettledBreakStaysSettled")
+var identitySeeds = flag.Int("identity-seeds", 21, "histories of TestASettledBreakStaysSettled")
 
 // An eventModel is an event with a nested type and an enum, in any format.
 type eventModel struct {
@@ -125,7 +125,7 @@ func (m eventModel) edited(random *rand.Rand) eventModel {
 	return m
 }
 
-// broken returns the model with one of six breaks. Variant 1 is another break of the same rule.
+// broken returns the model with one of seven breaks. Variant 1 is another break of the same rule.
 func (m eventModel) broken(kind, variant int) eventModel {
 	m = m.clone()
 	named := func(names ...string) func(fieldModel) bool {
@@ -145,6 +145,8 @@ func (m eventModel) broken(kind, variant int) eventModel {
 		m.symbols = append(m.symbols, []string{"X", "Y"}[variant])
 	case 5:
 		m.symbols = slices.Delete(m.symbols, 1+variant, 2+variant)
+	case 6:
+		m.outer = append(m.outer, fieldModel{"gift", []string{"Item", "State"}[variant], 51, true})
 	}
 	return m
 }
@@ -181,7 +183,7 @@ func TestASettledBreakStaysSettled(t *testing.T) {
 
 func playSettledBreak(t *testing.T, seed int) {
 	random := rand.New(rand.NewPCG(uint64(seed), 56))
-	ending, kind, byException := []string{".json", ".avsc", ".proto"}[seed%3], seed/3%6, random.IntN(3) == 0
+	ending, kind, byException := []string{".json", ".avsc", ".proto"}[seed%3], seed/3%7, random.IntN(3) == 0
 	base := firstModel(ending)
 	config := "version: 1\nschemas: [{path: 'events/{subject...}" + ending + "'}]\n"
 	if byException {
@@ -218,6 +220,7 @@ func playSettledBreak(t *testing.T, seed int) {
 		entry = []string{file, r.read(file)}
 	}
 	r.commit().git("checkout", "-q", "main")
+	base.inner = append(base.inner, fieldModel{"note", "string", 60, false})
 	for range 3 {
 		base = base.edited(random)
 		r.commitModel(base, onMain...)
@@ -262,12 +265,27 @@ func TestStoredIdentities(t *testing.T) {
 	for _, ending := range []string{".json", ".avsc", ".proto"} {
 		m := firstModel(ending)
 		r := newRepo(t).commitModel(m, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}"+ending+"'}]\n")
-		m = m.broken(0, 0).broken(1, 0).broken(2, 0).broken(3, 1).broken(4, 0).broken(5, 0)
+		m = m.broken(0, 0).broken(1, 0).broken(2, 0).broken(3, 1).broken(4, 0).broken(5, 0).broken(6, 0)
+		m.inner = append(m.inner, fieldModel{"note", "string", 60, false})
 		for _, f := range r.branch("change").commitModel(m).accept().Findings {
 			got += fmt.Sprintln(ending, f.Rule, f.Identity)
 		}
 	}
 	if want, err := os.ReadFile("testdata/identities.txt"); got != string(want) {
 		t.Errorf("%v, got\n%s", err, got)
+	}
+}
+
+func TestAnEntryStaysInUseThroughARename(t *testing.T) {
+	r := withMergedBreak(t)
+	entry := r.accept().File
+	r.commit().branch("rename").git("mv", "a.avsc", "c.avsc")
+	r.accept()
+	if out := r.commit().must(); code(out, nil) != ExitClean || slices.Contains(names(out), "exception/unused") {
+		t.Errorf("the rename gives %v", names(out))
+	}
+	r.git("branch", "-f", "main")
+	if out := r.commit(entry, "").must(); code(out, nil) != ExitFindings {
+		t.Errorf("deleting the entry gives %v", names(out))
 	}
 }

@@ -14,6 +14,10 @@ import (
 
 const fixtureReason = "test fixtures"
 
+// minSnapshots is the number of schemas from which test folders are kept, if no other folder has one.
+// A project that generates its schemas from code keeps their snapshots beside its tests.
+const minSnapshots = 10
+
 // testFolder matches the end of the path of a folder of tests. The word alone says
 // nothing in a longer name, such as lab-tests or ab-test-service.
 const testFolder = `(?:^|/)(` +
@@ -35,6 +39,9 @@ func (p *schemaPlan) excludeFixtures(schemas []string) {
 	kept := slices.DeleteFunc(slices.Clone(schemas), func(file string) bool {
 		return slices.ContainsFunc(folders, func(folder string) bool { return isWithin(file, folder) })
 	})
+	if len(kept) == 0 && len(schemas) >= minSnapshots {
+		return
+	}
 	for _, folder := range folders {
 		if p.layout.Excludes(folder) {
 			continue

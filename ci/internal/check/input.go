@@ -7,6 +7,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -102,4 +103,17 @@ func (in *Input) Namesakes() func(subject string) []string {
 // RemoteNames returns the names under which the remote registry is asked.
 func (in *Input) RemoteNames() *sources.Names {
 	return sources.NamesOf(in.Policy.Config.Registry.SubjectName, in.Registries.Head, in.Registries.Published)
+}
+
+// WithdrawsUnderFormerName reports whether the change deletes or edits an accepted incompatibility
+// of a subject that is gone. Any subject may have that break today, so all are checked.
+func (in *Input) WithdrawsUnderFormerName() bool {
+	for _, e := range in.Policy.Accepted.Withdrawn.Entries {
+		for _, r := range e.Records {
+			if strings.HasPrefix(r.Rule, "compat/") && !HasSubject(in.Registries.Head, r.Subject) {
+				return true
+			}
+		}
+	}
+	return false
 }

@@ -4,15 +4,14 @@ import (
 	"cmp"
 	"context"
 	"iter"
+	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/delta"
 	"github.com/evctl/evctl/internal/schema/protobuf"
-	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // A Tracer finds the versions between which a break lies. A finding has only their numbers,
@@ -56,7 +55,27 @@ func (t *Tracer) Identify(ctx context.Context, f evctl.Finding) (Identity, bool)
 	if !found {
 		return Identity{}, false
 	}
-	return Identity{KeyOf(f), t.Value(ctx, form), t.Turn(ctx, form)}, true
+	members := map[string]bool{}
+	value := t.value(ctx, form, func(member string) bool {
+		members[memberDigest(member)] = true
+		return true
+	})
+	return Identity{KeyOf(f), value, t.turn(ctx, form), slices.Sorted(maps.Keys(members))}, true
+}
+
+// Match reports whether a break with the key of a recorded identity has, or has had, its value.
+// isRepeat means that the break was reverted and made again since.
+func (t *Tracer) Match(ctx context.Context, f evctl.Finding, recorded Identity) (matches, isRepeat bool) {
+	wasThere := func(member string) bool {
+		_, found := slices.BinarySearch(recorded.Members, memberDigest(member))
+		return found
+	}
+	for form := range t.Forms(ctx, f) {
+		if t.value(ctx, form, wasThere) == recorded.Value {
+			return true, t.turn(ctx, form) > recorded.Turn // a squash may leave turns out
+		}
+	}
+	return false, false
 }
 
 // Forms yields a break, and goes back through the published states for as long as they have it.
@@ -137,69 +156,4 @@ func (t *Tracer) compare(ctx context.Context, asked *decide.Question, old, new *
 	}
 	t.comparisons[key] = c
 	return c
-}
-
-// Value returns the digest of what a break changes.
-func (t *Tracer) Value(ctx context.Context, f Form) string {
-	switch {
-	case f.Rule == registryrules.TopicChanged.ID, f.Rule == registryrules.ContentTypeChanged.ID:
-		return contentdigest.Sum(f.Values...)
-	case f.in == nil:
-		return f.Digest // of the content before and after
-	}
-	if element, ok := t.element(ctx, f); ok {
-		return contentdigest.Sum(slices.Concat(f.Values, element.Describe())...)
-	}
-	whole := func(s *evctl.Schema) string { return contentdigest.Of(ctx, t.Compiler, s).At(contentdigest.Place{}) }
-	return contentdigest.Sum(whole(f.in.old), whole(f.in.new))
-}
-
-// Turn counts how often a break's element has taken its new value, this time included.
-func (t *Tracer) Turn(ctx context.Context, f Form) int {
-	element, ok := t.element(ctx, f)
-	if !ok {
-		return 1
-	}
-	states := f.in.question.Old
-	turn, hadValue := 1, false
-	for _, state := range states[:max(slices.Index(states, f.in.old), 0)] {
-		g := t.graph(ctx, state)
-		if g == nil {
-			continue
-		}
-		hasValue := element.HasNewValueIn(g)
-		if hasValue && !hadValue {
-			turn++
-		}
-		hadValue = hasValue
-	}
-	return turn
-}
-
-// element returns the part of both schemas that a break is about, unless its cause may be anywhere.
-func (t *Tracer) element(ctx context.Context, f Form) (delta.Element, bool) {
-	if f.in == nil || IsAboutWholeSchema(f.Finding) {
-		return delta.Element{}, false
-	}
-	if f.in.pair == nil {
-		old, new := t.graph(ctx, f.in.old), t.graph(ctx, f.in.new)
-		if old == nil || new == nil {
-			return delta.Element{}, false
-		}
-		f.in.pair = delta.Compare(old, new)
-	}
-	return f.in.pair.Element(placesOf(f.Finding)), true
-}
-
-// graph returns nil for a schema that cannot be read.
-func (t *Tracer) graph(ctx context.Context, s *evctl.Schema) *delta.Graph {
-	if g, known := t.graphs[s]; known {
-		return g
-	}
-	g, err := delta.Read(ctx, t.Compiler, s)
-	if err != nil {
-		g = nil
-	}
-	t.graphs[s] = g
-	return g
 }

@@ -41,7 +41,7 @@ func (o *opener) affected(ctx context.Context) ([]string, error) {
 	if err := o.addDependents(ctx, shared, names); err != nil {
 		return nil, err
 	}
-	if o.Policy.PlacesChanged {
+	if o.Policy.PlacesChanged || o.WithdrawsUnderFormerName() {
 		for _, name := range append(o.Registries.Ancestor.Subjects(), o.Registries.Head.Subjects()...) {
 			names[name] = true
 		}

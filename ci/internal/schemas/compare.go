@@ -134,9 +134,8 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 	candidates = Retire(candidates, settings.IsRetired)
 	fresh := len(candidates) > 0
 	last, before := newest(history, now, inPlace)
-	checksUnchanged := c.Scope.All || c.Registries.MeetsOtherVersions(j.subject) || slices.Contains(c.Policy.Accepted.Subjects, j.subject)
 	editsOlder := fresh && !inPlace && len(last) > 0 && candidates[len(candidates)-1].Version < last[0].Version
-	if !fresh && checksUnchanged {
+	if !fresh && c.checksUnchanged(j.subject) {
 		candidates, history = last, before
 	} else if editsOlder && c.Scope.AfterMerge {
 		candidates = append(candidates, last[0]) // after the merge, the newest version is compared with the edited one
@@ -159,6 +158,16 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 		return err
 	}
 	return c.compareMovedTypes(ctx, q, j)
+}
+
+// checksUnchanged reports whether a subject is compared although it has no new version.
+func (c *comparer) checksUnchanged(subject string) bool {
+	if c.Scope.All || c.Registries.MeetsOtherVersions(subject) {
+		return true
+	}
+	recorded := c.Policy.Accepted.Subjects
+	mayBeRenamed := len(recorded) > 0 && !c.Registries.IsPublished(subject)
+	return mayBeRenamed || slices.Contains(recorded, subject) || c.WithdrawsUnderFormerName()
 }
 
 // compareVersion compares q.New with the published and the remote versions. fresh means that

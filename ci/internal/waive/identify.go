@@ -59,17 +59,14 @@ func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records r
 
 // matchIdentity notes whether a stored identity stands for a break, or for the same break before a revert.
 func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, stored string) {
-	recorded := identity.Parse(stored)
-	for form := range w.tracer.Forms(ctx, *f) {
-		if w.tracer.Value(ctx, form) != recorded.Value {
-			continue
-		}
-		if f.Recorded == nil {
-			f.Recorded = map[string]bool{}
-		}
-		f.Recorded[stored] = w.tracer.Turn(ctx, form) <= recorded.Turn // a squash may leave turns out
+	matches, isRepeat := w.tracer.Match(ctx, *f, identity.Parse(stored))
+	if !matches {
 		return
 	}
+	if f.Recorded == nil {
+		f.Recorded = map[string]bool{}
+	}
+	f.Recorded[stored] = !isRepeat
 }
 
 // addForm gives a break the digest of a form, and that form's fingerprint under each name of the subject.

@@ -49,11 +49,12 @@ func (r avroReader) read(t *avro.Type) *node {
 	r.types[t] = n
 	r.place(t.Place, n)
 	for _, symbol := range t.Symbols {
-		r.addMember(n, symbol, "")
+		r.addMember(n, symbol, "").isOptional = t.HasDefault
 	}
 	for _, f := range t.Fields {
 		field := r.addMember(n, f.Name, fmt.Sprintf("%q %q ", f.Name, f.Aliases))
 		if f.Default != nil {
+			field.isOptional = true
 			field.text += string(f.Default.Canonical())
 		}
 		r.place(f.Place, field)

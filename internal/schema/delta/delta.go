@@ -17,12 +17,13 @@ import (
 
 // A node is a type, a field or a value.
 type node struct {
-	name     string // in the schema
-	label    string // among the children of its parent; empty if parents may differ in that
-	isMember bool   // a field or an enum's value
-	text     string // what the node itself says
-	children map[string]*node
-	parents  []*node
+	name       string // in the schema
+	label      string // among the children of its parent; empty if parents may differ in that
+	isMember   bool   // a field or an enum's value
+	isOptional bool   // a member that a compatible edit can add
+	text       string // what the node itself says
+	children   map[string]*node
+	parents    []*node
 }
 
 func (n *node) add(label string, child *node) {
@@ -107,19 +108,21 @@ type retyping struct {
 // Compare pairs two versions.
 func Compare(old, new *Graph) *Pair {
 	p := &Pair{old: old, new: new}
-	walk(old.root, new.root, func(holder string, before, after *node) {
-		if before == nil || after == nil || before.isMember {
-			return
+	walk(old.root, new.root, func(holder string, before, after *node) bool {
+		if before == nil || after == nil {
+			return false
 		}
-		if before.name != after.name {
+		if !before.isMember && before.name != after.name {
 			p.retyped = append(p.retyped, retyping{holder, before, after})
 		}
+		return true
 	})
 	return p
 }
 
 // walk visits the nodes that two nodes lead to by the same labels. Either node of a pair may be nil.
-func walk(old, new *node, visit func(holder string, old, new *node)) {
+// Below the first pair, it goes on only where visit returns true.
+func walk(old, new *node, visit func(holder string, old, new *node) bool) {
 	seen := map[[2]*node]bool{{}: true}
 	visit("", old, new)
 	for queue := [][2]*node{{old, new}}; len(queue) > 0; queue = queue[1:] {
@@ -137,8 +140,9 @@ func walk(old, new *node, visit func(holder string, old, new *node)) {
 			}
 		}
 		for label, both := range children {
-			visit(cmp.Or(pair[0], pair[1]).name+"/"+label, both[0], both[1])
-			queue = append(queue, both)
+			if visit(cmp.Or(pair[0], pair[1]).name+"/"+label, both[0], both[1]) {
+				queue = append(queue, both)
+			}
 		}
 	}
 }
@@ -173,8 +177,9 @@ func (p *Pair) Element(old, new Place) Element {
 
 // Describe lists the differences, sorted. An engine reports a break in a type only once, so the
 // list also has the fields that lead to the element and hold another type than before.
-func (e Element) Describe() []string {
-	lines := differences(e.old.member(e.label), e.new.member(e.label))
+// An optional member that only one version has is listed only if it counts.
+func (e Element) Describe(counts func(member string) bool) []string {
+	lines := differences(e.old.member(e.label), e.new.member(e.label), counts)
 	leads := ancestors(e.old, e.new)
 	for _, r := range e.pair.retyped {
 		if leads[r.old] || leads[r.new] {
@@ -188,11 +193,16 @@ func (e Element) Describe() []string {
 // HasNewValueIn reports whether a third version says of the element what the new version says.
 func (e Element) HasNewValueIn(g *Graph) bool {
 	there := cmp.Or(g.namesake(e.new), g.namesake(e.old))
-	return len(differences(there.member(e.label), e.new.member(e.label))) == 0
+	none := func(string) bool { return false }
+	return len(differences(there.member(e.label), e.new.member(e.label), none)) == 0
 }
 
-func differences(old, new *node) (lines []string) {
-	walk(old, new, func(holder string, old, new *node) {
+func differences(old, new *node, counts func(member string) bool) (lines []string) {
+	walk(old, new, func(holder string, old, new *node) bool {
+		isOneSidedChild := holder != "" && (old == nil || new == nil)
+		if isOneSidedChild && cmp.Or(old, new).isOptional && !counts(holder) {
+			return false
+		}
 		switch {
 		case old == nil && new == nil:
 		case old == nil:
@@ -202,6 +212,7 @@ func differences(old, new *node) (lines []string) {
 		case old.text != new.text:
 			lines = append(lines, fmt.Sprintf("%q was %q and is %q", old.name, old.text, new.text))
 		}
+		return true
 	})
 	return lines
 }

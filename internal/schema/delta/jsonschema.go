@@ -131,4 +131,8 @@ func (r jsonReader) readKeywords(n *node, schema *jsondoc.Node) {
 			n.add(label, r.read(m.Value, n.name+label))
 		}
 	}
+	for _, child := range n.children {
+		isProperty := child.children[keywordLabel("schema")] != nil
+		child.isOptional = child.isMember && isProperty && child.text == ""
+	}
 }

@@ -86,10 +86,12 @@ func (r protobufReader) fill(n *node, d protoreflect.Descriptor) {
 	case protoreflect.ServiceDescriptor:
 		each(d.Methods(), addMember)
 	case protoreflect.EnumValueDescriptor:
+		n.isOptional = !d.Parent().(protoreflect.EnumDescriptor).IsClosed()
 		n.text += fmt.Sprintf(" %d", d.Number())
 	case protoreflect.MethodDescriptor:
 		n.text += fmt.Sprintf(" %s %t %s %t %q", d.Input().Name(), d.IsStreamingClient(), d.Output().Name(), d.IsStreamingServer(), protobuf.Idempotency(d))
 	case protoreflect.FieldDescriptor:
+		n.isOptional = d.Cardinality() != protoreflect.Required
 		n.text += protobuf.SpellField(d)
 		n.add("type", r.read(d.Message()))
 		n.add("type", r.read(d.Enum()))
