@@ -79,6 +79,7 @@ type Finding struct {
 
 	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
 	Exception *ExceptionState `json:"exception,omitempty"`
+	Ignore    *IgnoreState    `json:"ignore,omitempty"`
 	Baseline  *BaselineState  `json:"baseline,omitempty"`
 	Accepted  *AcceptedBreak  `json:"accepted,omitempty"`
 
@@ -139,6 +140,13 @@ type ExceptionState struct {
 	Waives  bool   `json:"waives"`
 	Expires string `json:"expires,omitempty"` // YYYY-MM-DD, the last day, UTC
 	Reason  string `json:"reason,omitempty"`
+}
+
+// IgnoreState is the reason that //evctl:ignore gives for a finding. The gate decides whether it counts.
+type IgnoreState struct {
+	Reason  string `json:"reason"`
+	Waives  bool   `json:"waives"`
+	Refusal string `json:"refusal,omitempty"` // why the reason waives nothing
 }
 
 // BaselineState marks a finding as known debt.
@@ -207,10 +215,13 @@ func (f Finding) ByDirection() []Finding {
 	return out
 }
 
-// Waived reports whether an approved exception, an accepted break or the baseline covers the finding.
+// Waived reports whether an approved exception, an accepted break, a reason in the code or the baseline covers the finding.
 func (f Finding) Waived() bool {
-	return f.Accepted != nil || f.Baseline != nil || f.Exception != nil && f.Exception.Waives
+	return f.Accepted != nil || f.Ignored() || f.Baseline != nil || f.Exception != nil && f.Exception.Waives
 }
+
+// Ignored reports whether a reason in the code settles the finding.
+func (f Finding) Ignored() bool { return f.Ignore != nil && f.Ignore.Waives }
 
 // SortFindings orders findings by place, then rule, path and key, so that no
 // report differs from run to run.

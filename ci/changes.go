@@ -22,6 +22,7 @@ func listChanges(ctx context.Context, in *check.Input, out *report.Report) (err 
 		isInChange := f.Severity > evctl.Info && in.Change.Paths[f.Position.File]
 		return !f.Waived() && (isNewError || isInChange)
 	}
-	out.AffectsContracts = len(out.Subjects) > 0 || slices.ContainsFunc(out.Findings, needsReview)
+	hasExemption := slices.ContainsFunc(out.Exemptions, func(e report.Exemption) bool { return e.InChange })
+	out.AffectsContracts = len(out.Subjects) > 0 || hasExemption || slices.ContainsFunc(out.Findings, needsReview)
 	return err
 }

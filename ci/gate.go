@@ -96,6 +96,7 @@ func (g *gate) policyFor(scope check.Scope) (*policy.Policy, error) {
 func (g *gate) report(result *check.Result, families []report.Family) report.Report {
 	out := report.New(g.options.Tool, comparedWith(result.Input), families, result.Findings)
 	out.Notes = result.Notes
+	out.Exemptions = result.Exemptions
 	out.UpgradeNotes = result.UpgradeNotes
 	out.Unstaged = unstagedEntries(result)
 	out.Summary.Strict = result.Strict

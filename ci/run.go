@@ -35,6 +35,9 @@ func (g *gate) run(ctx context.Context) (report.Report, error) {
 		scope.Breaks = func() ([]evctl.Finding, error) { return breaks, err } // an error matters only if a service publishes events
 	}
 	out, waiver, err := g.judge(ctx, scope)
+	if err == nil {
+		g.listExceptions(ctx, scope, &out)
+	}
 	if err == nil && g.options.ListChanges {
 		err = listChanges(ctx, waiver.Input, &out)
 	}

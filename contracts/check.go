@@ -35,6 +35,7 @@ type Service struct {
 	Faults      []evctl.Finding // of the family contract/
 	// Unclassified names the mutating operations that the contract does not list.
 	Unclassified []string
+	Unkeyed      []Unkeyed `json:"-"`
 }
 
 // ErrUnknownService says that no contract has a name that Options ask for.
@@ -212,7 +213,7 @@ func addExternalFindings(s *service.Service, rule evctl.Rule, sheet *verdict.She
 
 // judge asks every rule about one service.
 func judge(s *service.Service, o Options) Service {
-	out := Service{Name: s.Metadata.Name, Owner: s.Metadata.Owner, File: s.File}
+	out := Service{Name: s.Metadata.Name, Owner: s.Metadata.Owner, File: s.File, Unkeyed: unkeyed(s, o)}
 	checks, causeOf := rules.Checks(), causes(s)
 	for i, rule := range rules.All() {
 		var sheet verdict.Sheet

@@ -222,7 +222,7 @@ func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
 // An error that it holds back is undecided.
 func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
 	report := func(f evctl.Finding, sure link.Confidence) {
-		f.Exempt = p.Exception(f) // also of what is not sure enough
+		p.ApplyIgnores(&f) // also of what is not sure enough
 		switch {
 		case sure >= least:
 			f.Confidence = sure.String()

@@ -126,7 +126,7 @@ func (f *File) byID() map[string]*Entry {
 	return entries
 }
 
-// Mark marks the findings that are listed and that no exception waives.
+// Mark marks the findings that are listed and that no exception waives, unless their due date has passed.
 func (f *File) Mark(findings []evctl.Finding) {
 	known := f.byID()
 	for i, e := range f.Entries {
@@ -135,7 +135,7 @@ func (f *File) Mark(findings []evctl.Finding) {
 		}
 	}
 	for i := range findings {
-		if findings[i].Waived() {
+		if findings[i].Waived() || findings[i].Overdue != "" {
 			continue
 		}
 		for _, id := range fingerprints(findings[i]) {
@@ -153,13 +153,13 @@ func fingerprints(f evctl.Finding) []string {
 }
 
 // First returns the first baseline of a repository: every finding that is not
-// waived, but for those of the families parse/ and exception/, without which
+// waived or overdue, but for those of the families parse/ and exception/, without which
 // nothing could be judged. Owner tells who owns a file.
 func First(findings []evctl.Finding, today time.Time, owner func(file string) string) *File {
 	var entries []Entry
 	for _, f := range findings {
 		family, _, _ := strings.Cut(f.Rule, "/")
-		if f.Waived() || family == "parse" || family == "exception" {
+		if f.Waived() || f.Overdue != "" || family == "parse" || family == "exception" {
 			continue
 		}
 		entries = append(entries, Entry{cmp.Or(f.Site, f.ID()), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly), f.Identity})

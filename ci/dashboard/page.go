@@ -163,7 +163,7 @@ func (r Repository) row() sourceRow {
 		row.State, row.Tone = textfmt.Count(r.Summary.Warning, "warning", "warnings"), warn
 	case r.Summary.Known+r.Summary.Excepted > 0: // what is waived has not passed
 		row.State, row.Tone = "no new findings", warn
-	case r.Summary.Accepted > 0:
+	case r.Summary.Accepted+r.Summary.Ignored > 0:
 		row.State = "no open findings"
 	}
 	return row

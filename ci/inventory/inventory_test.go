@@ -87,7 +87,7 @@ func TestRepository(t *testing.T) {
 		t.Errorf("got %+v", d.Repositories)
 	}
 	e := d.Exceptions[0]
-	if e.Owner != "@orders" || e.Decision != "approved" || e.Expires != "2027-06-30" || e.Covers != "order.paid" || e.Findings != 1 {
+	if e.Owner != "@orders" || e.Decision != "approved" || e.Expires != "2027-06-30" || e.Waives.File != "schemas/events/order.paid/1.json" || e.Findings != 1 {
 		t.Errorf("got %+v", e)
 	}
 	if *e.Took != 5 { // 23, 24, 25, 27 and 30 November: the 26th is a holiday

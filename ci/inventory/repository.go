@@ -122,7 +122,7 @@ func nameOf(origin, root string) string {
 	return path.Join(path.Base(owner), name)
 }
 
-// debt lists what the baseline holds, except for breaks that were accepted since.
+// debt lists what the baseline holds, except for breaks that were accepted since and findings that are overdue.
 func (s *source) debt(context.Context) error {
 	name := s.config.BaselineFile()
 	text, err := fs.ReadFile(s.files, name)
@@ -136,9 +136,14 @@ func (s *source) debt(context.Context) error {
 	if err != nil {
 		return err
 	}
-	accepted := acceptedIDs(s.report.Findings)
+	ended := acceptedIDs(s.report.Findings)
+	for _, f := range s.report.Findings {
+		if f.Overdue != "" {
+			ended[f.ID()] = true
+		}
+	}
 	for _, e := range file.Entries {
-		if accepted[e.ID] {
+		if ended[e.ID] {
 			continue
 		}
 		s.out.Debt = append(s.out.Debt, dashboard.Debt{Repository: s.name, ID: e.ID, Rule: e.Rule, Subject: e.Subject, Path: e.Path, Owner: e.Owner, Since: dashboard.Day(e.Since)})

@@ -76,7 +76,7 @@ func headline(s Summary) string {
 	switch {
 	case len(parts) > 0:
 		return strings.Join(parts, ", ")
-	case s.Accepted > 0:
+	case s.Accepted+s.Ignored > 0:
 		return "no open findings"
 	case s.Excepted+s.Known+s.Hidden > 0:
 		return "no new findings"
@@ -94,6 +94,7 @@ func asides(s Summary) []string {
 	}
 	add(s.Accepted, "%d accepted "+textfmt.Plural(s.Accepted, "break", "breaks"))
 	add(s.Excepted, "%d excepted")
+	add(s.Ignored, "%d ignored")
 	add(s.Known, "%d known")
 	add(s.Hidden, "%d hidden by --new")
 	add(s.Pending, "%d waiting for approval")

@@ -145,11 +145,12 @@ func (p problem) filings(style Style) (commands []string, more string) {
 		return nil, ""
 	}
 	commands = []string{filing(p.Finding)}
+	if p.Cause != "" { // one exception lists all operations
+		return commands, ""
+	}
 	if len(p.repeats) > 0 && !style.Verbose {
 		others := "importers"
-		if p.Cause != "" {
-			others = "other operations"
-		} else if p.enumValues() != nil {
+		if p.enumValues() != nil {
 			others = "other values"
 		}
 		return commands, fmt.Sprintf("and %d more for the %s (-v lists them)", len(p.repeats), others)

@@ -26,7 +26,7 @@ type span struct{ start, end int }
 
 // prose reports whether the text is a sentence, and not an event or a place.
 func (l line) prose() bool {
-	return slices.Contains([]string{"also", "causes", "breaks", "hits", "fix", "reason", "waived", "known"}, l.label)
+	return slices.Contains([]string{"also", "causes", "breaks", "hits", "fix", "reason", "waived", "ignored", "known"}, l.label)
 }
 
 // story returns what a finding says below its message, in reading order: the
@@ -248,6 +248,11 @@ func waivers(f evctl.Finding) []line {
 	default:
 		add("waived", "no longer: %s is %s", e.ID, e.State)
 	}
+	if f.Ignored() {
+		add("ignored", "%q", f.Ignore.Reason)
+	} else if f.Ignore != nil && f.Ignore.Refusal != "" {
+		add("ignored", "no: %s", f.Ignore.Refusal)
+	}
 	switch b := f.Baseline; {
 	case b == nil:
 	case b.Commit != "":
@@ -262,7 +267,8 @@ func waivers(f evctl.Finding) []line {
 // new: it fails or may fail, and none waits for a decision.
 func canBeFiled(f evctl.Finding) bool {
 	pending := f.Exception != nil && f.Exception.State == "pending"
-	return !f.Waived() && !pending && f.Severity > evctl.Info
+	knownUntilDue := f.Baseline != nil && f.Due != ""
+	return (!f.Waived() || knownUntilDue) && !pending && f.Severity > evctl.Info
 }
 
 // filing returns the command that files an exception for a finding.

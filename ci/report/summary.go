@@ -14,8 +14,9 @@ type Summary struct {
 	Info     int `json:"info"`
 	Accepted int `json:"accepted,omitempty"`
 	Excepted int `json:"excepted"`
-	Known    int `json:"known"`  // in the baseline
-	Hidden   int `json:"hidden"` // left out by --new
+	Ignored  int `json:"ignored,omitempty"` // by a reason in the code
+	Known    int `json:"known"`             // in the baseline
+	Hidden   int `json:"hidden"`            // left out by --new
 	// Pending counts those of the findings above that an exception would
 	// waive if it were approved.
 	Pending int `json:"pending"`
@@ -51,6 +52,9 @@ func (s *Summary) add(f evctl.Finding) {
 		return
 	case f.Exception != nil && f.Exception.Waives:
 		s.Excepted++
+		return
+	case f.Ignored():
+		s.Ignored++
 		return
 	case f.Baseline != nil:
 		s.Known++

@@ -8,8 +8,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/waivers"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -22,7 +24,7 @@ func newExceptions(a *app) *cobra.Command {
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	c.AddCommand(newExceptionsList(a), newExceptionsAdd(a), newExceptionsDecide(a), newExceptionsPrune(a))
+	c.AddCommand(newExceptionsList(a), newExceptionsAdd(a), newExceptionsDecide(a), newExceptionsClose(a), newExceptionsPrune(a))
 	return c
 }
 
@@ -47,7 +49,7 @@ func (a *app) exceptionsList(ctx context.Context, due bool) error {
 	if err != nil {
 		return err
 	}
-	file, err := exceptionStore(conf).Read()
+	file, err := a.readExceptions(ctx, conf)
 	if err != nil {
 		return err
 	}
@@ -88,6 +90,32 @@ func (a *app) exceptionsList(ctx context.Context, due bool) error {
 		return errFindings
 	}
 	return nil
+}
+
+// readExceptions returns the exceptions with their descriptions, as far as the repository can be checked.
+func (a *app) readExceptions(ctx context.Context, conf *config.Config) (*exceptions.File, error) {
+	file, err := exceptionStore(conf).Read()
+	if err != nil {
+		return nil, err
+	}
+	file, err = waivers.Describe(file, func(skip []string) ([]evctl.Finding, error) {
+		defer a.progress("checking")()
+		r, err := ci.Run(ctx, ci.Options{Config: conf, All: true, Offline: true, Skip: skip})
+		return r.Findings, err
+	})
+	if err != nil {
+		escape.Linef(a.stderr, "some exceptions have no description, because the check failed: %v", err)
+	}
+	return file, ctx.Err()
+}
+
+// parseExpiry reads the value of --expires. An empty value is the zero time.
+func parseExpiry(value string) (time.Time, error) {
+	day, err := time.Parse(time.DateOnly, value)
+	if err != nil && value != "" {
+		return day, usage("--expires 2027-03-31", "--expires: %q is not a valid date", value)
+	}
+	return day, nil
 }
 
 func exceptionStore(conf *config.Config) waivers.Store {

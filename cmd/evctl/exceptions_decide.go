@@ -23,8 +23,9 @@ func newExceptionsDecide(a *app) *cobra.Command {
 
 An approval takes effect once it is merged into the base branch. The approver
 must be in org.approvers on that branch and must not be the exception's owner.
-Without --expires, the exception gets the latest expiry date allowed: the end of
-the second calendar quarter after the current one. An accepted break never expires.`,
+Without --expires, the exception gets the date that was asked for, or else the
+latest allowed: the end of the second calendar quarter after the current one.
+An accepted break never expires.`,
 		Example: `  evctl exceptions decide EX-2026-014 --approve --approver @platform --expires 2027-03-31
   evctl exceptions decide EX-2026-014 --deny --approver @platform`,
 		Args: takes(1, 1),
@@ -46,12 +47,9 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 	if f.approve {
 		ruling.Decision = exceptions.Approved
 	}
-	if f.expires != "" {
-		day, err := time.Parse(time.DateOnly, f.expires)
-		if err != nil {
-			return usage("--expires 2027-03-31", "--expires: %q is not a valid date", f.expires)
-		}
-		ruling.ExpiresAt = day
+	var err error
+	if ruling.ExpiresAt, err = parseExpiry(f.expires); err != nil {
+		return err
 	}
 	conf, err := a.load()
 	if err != nil {

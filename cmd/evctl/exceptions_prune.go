@@ -18,7 +18,8 @@ func newExceptionsPrune(a *app) *cobra.Command {
 		Use:   "prune",
 		Short: "Close expired and unused exceptions",
 		Long: `Close the exceptions that have expired or that match no finding of
-evctl check --all.
+evctl check --all. An approval of the last 14 days stays, because its change may
+not be merged yet; evctl exceptions close ends it at once.
 
 With --remove, delete them from the file instead, along with denied and closed
 exceptions. A comment replaces each deleted entry, so that its id is not reused.
@@ -57,6 +58,7 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool, against string) 
 	}
 	if len(pruned) == 0 {
 		fmt.Fprintln(a.stderr, "nothing to prune")
+		fmt.Fprintln(a.stderr, "hint: an approval of the last 14 days stays; if its finding is fixed, run evctl exceptions close ID")
 	}
 	return nil
 }

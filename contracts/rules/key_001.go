@@ -155,12 +155,10 @@ func checkKeyHeader(v *verdict.Sheet, e service.Endpoint, handler *keylessHandle
 
 // needsNoHeader says why the contract exempts an operation from the clause, or returns "".
 func needsNoHeader(e service.Endpoint) string {
-	harmless := !e.Declared.MoneyMoving && len(e.Declared.Effects) == 0 && e.Declared.SideEffects != "external" &&
-		!slices.ContainsFunc(e.Declared.Calls, func(c service.Call) bool { return c.SideEffect })
 	switch i := e.Idempotency; {
 	case i.Mode == "natural_key":
 		return "the operation uses the natural key " + i.Column
-	case i.Mode == "none" && harmless:
+	case i.Mode == "none" && !declaresEffects(e):
 		return "the contract declares that the operation changes nothing"
 	}
 	return ""

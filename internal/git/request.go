@@ -40,6 +40,11 @@ func (r *Repo) job() job {
 	return j
 }
 
+// IsScheduled reports whether a schedule of GitHub Actions or GitLab CI started this process.
+func IsScheduled() bool {
+	return os.Getenv("GITHUB_EVENT_NAME") == "schedule" || os.Getenv("CI_PIPELINE_SOURCE") == "schedule"
+}
+
 // runsFor reports whether the job was started for this commit of the branch.
 func (j job) runsFor(branch, commit string) bool {
 	return j.branch == branch && (j.commit == "" || j.commit == commit)

@@ -40,11 +40,31 @@ func (d Directive) IsComment() bool { return !strings.HasPrefix(d.Text, "//evctl
 // other directive, and what is left out is empty.
 func (d Directive) Ignores() (rule, exception string) {
 	verb, words := d.Verb()
-	if d.IsComment() || verb != "ignore" {
+	if d.IsComment() || verb != "ignore" || len(words) == 0 {
 		return "", ""
 	}
-	words = append(words, "", "")
-	return words[0], words[1]
+	for _, word := range words[1:] {
+		if word = strings.Trim(word, `()[]"',.:;`); resemblesID(word) {
+			return words[0], word
+		}
+	}
+	return words[0], ""
+}
+
+// resemblesID also accepts a mistyped id of an exception, which must not become a reason that never expires.
+func resemblesID(word string) bool {
+	rest, ok := strings.CutPrefix(strings.ToUpper(word), "EX")
+	isNumbered := ok && strings.IndexAny(strings.TrimLeft(rest, "-_"), "0123456789") == 0
+	return isNumbered || strings.HasPrefix(word, "EX-")
+}
+
+// Reason returns the words after //evctl:ignore RULE, or "" if they name an exception.
+func (d Directive) Reason() string {
+	if rule, exception := d.Ignores(); rule == "" || exception != "" {
+		return ""
+	}
+	_, words := d.Verb()
+	return strings.Join(words[1:], " ")
 }
 
 // directives notes the directives of a file.

@@ -11,20 +11,35 @@ import (
 // A Directive is one that stands in the code.
 type Directive struct {
 	effects.Directive
-	Used bool // it names the exception for a finding
+	Used bool // it names the exception or the reason for a finding
 }
 
 // Exception returns the exception that the code names for a finding, or "", and
 // marks the directives that do.
 func (p *Program) Exception(f evctl.Finding) string {
-	found := ""
+	p.ApplyIgnores(&f)
+	return f.Exempt
+}
+
+// ApplyIgnores gives a finding the exception or else the reason that the code names for it, and
+// marks the directives that do.
+func (p *Program) ApplyIgnores(f *evctl.Finding) {
+	f.Exempt, f.Ignore = "", nil
 	for _, d := range p.Directives {
-		rule, exception := d.Ignores()
-		if rule == f.Rule && exception != "" && d.Pos.File == f.Position.File && d.Pos.Line <= f.Position.Line && f.Position.Line <= d.Last {
-			d.Used, found = true, exception
+		if d.Pos.File != f.Position.File || f.Position.Line < d.Pos.Line || f.Position.Line > d.Last {
+			continue
+		}
+		switch rule, exception := d.Ignores(); {
+		case rule != f.Rule:
+		case exception != "":
+			d.Used, f.Exempt = true, exception
+		case d.Reason() != "":
+			d.Used, f.Ignore = true, &evctl.IgnoreState{Reason: d.Reason()}
 		}
 	}
-	return found
+	if f.Exempt != "" {
+		f.Ignore = nil
+	}
 }
 
 // directed returns what a directive says that a call of the site does: on the

@@ -17,7 +17,8 @@ var BadDirective = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `An evctl directive is misspelled, incomplete or misplaced, and has no effect.
 
-` + "`//evctl:ignore RULE EX-…`" + ` names the exception for a finding. ` + "`//evctl:publish`" + `, ` + "`//evctl:outbox`" + ` and ` + "`//evctl:store`" + ` go
+` + "`//evctl:ignore RULE EX-…`" + ` names the exception for a finding, and ` + "`//evctl:ignore RULE REASON`" + ` says why it is harmless.
+` + "`//evctl:publish`" + `, ` + "`//evctl:outbox`" + ` and ` + "`//evctl:store`" + ` go
 in the doc comment of a function or an interface method and declare what a call to it does. ` + "`" + payload.Usage + "`" + `
 goes in the doc comment of a type, and must name a schema of the repository. An invalid directive looks
 as if it works: an unrecognized publisher hides every dual write that uses it.
@@ -50,7 +51,7 @@ func fault(d *link.Directive) (message, remedy string) {
 	case verb == "":
 		return "//evctl: has no directive name: want one of " + strings.Join(verbs[:], ", "), "write the directive name directly after the colon"
 	case verb == "ignore":
-		return ignoreFault(d.Ignores())
+		return ignoreFault(d)
 	case verb == "event":
 		if _, err := payload.ParseDirective(strings.Join(words, " ")); err != nil {
 			return "//evctl:event " + err.Error(), "write " + payload.Usage
@@ -67,22 +68,23 @@ func fault(d *link.Directive) (message, remedy string) {
 }
 
 // ignoreFault does the same for //evctl:ignore.
-func ignoreFault(rule, exception string) (message, remedy string) {
-	const want = "write //evctl:ignore RULE EX-…, with the id that evctl exceptions add printed"
+func ignoreFault(d *link.Directive) (message, remedy string) {
+	rule, exception := d.Ignores()
+	const want = "write //evctl:ignore RULE, and then a reason or the id of an exception"
 	var known []string
 	for _, r := range All() {
 		known = append(known, r.ID)
 	}
 	switch {
 	case rule == "":
-		return "//evctl:ignore names no rule and no exception", want
+		return "//evctl:ignore names no rule", want
 	case !slices.Contains(known, rule):
 		if id := "lint/" + rule; slices.Contains(known, id) {
 			return fmt.Sprintf("//evctl:ignore names the unknown rule %q: did you mean %q?", rule, id), want
 		}
 		return fmt.Sprintf("//evctl:ignore names the unknown rule %q%s", rule, suggest.Hint(rule, known)), want
-	case exception == "":
-		return "//evctl:ignore " + rule + " names no exception", want
+	case exception == "" && d.Reason() == "":
+		return "//evctl:ignore " + rule + " has no reason and names no exception", want
 	}
 	return "", ""
 }

@@ -11,7 +11,7 @@ var UnusedIgnore = evctl.Rule{
 	Severity: evctl.Warning,
 	Doc: `An ignore directive matches no finding.
 
-` + "`//evctl:ignore RULE EX-2026-014`" + ` names the exception in ` + "`evctl.exceptions.yaml`" + ` that waives a finding. It goes on the
+` + "`//evctl:ignore RULE`" + ` gives the reason for a finding, or names the exception that waives it. It goes on the
 finding's line, on the line above, or in the function's doc comment. If it stays after the code is fixed, it tells
 readers of a waiver that the code no longer needs.
 

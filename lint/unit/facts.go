@@ -35,12 +35,12 @@ func (f Facts) Add(p *load.Package, sinks ...catalog.Entry) error {
 // Judge returns what is found in one package, whose files are those of a folder;
 // file names are absolute, with slashes. Hints are left out, since for drivers
 // that ask for one package whatever is found is a failure; so is what the code
-// names an exception for, which evctl lint judges, and what only the importers can decide.
+// names an exception or a reason for, which evctl lint judges, and what only the importers can decide.
 func (f Facts) Judge(folder string, least link.Confidence) []evctl.Finding {
 	found := lint.Judge(link.Join(f.packages()), least)
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
 		needsAll := f.Rule == rules.UnusedIgnore.ID || f.Rule == rules.OutboxNeverEmptied.ID || f.Rule == rules.Undecided.ID
-		return f.Severity < evctl.Warning || f.Exempt != "" || needsAll || !stands(f.Position, folder)
+		return f.Severity < evctl.Warning || f.Exempt != "" || f.Ignore != nil || needsAll || !stands(f.Position, folder)
 	})
 }
 

@@ -30,6 +30,8 @@ type Change struct {
 	Base      Snapshot // what is published
 	Head      Snapshot // the files as they would be after the merge
 	Unignored fs.FS    // Head without the files that git ignores
+	// Tip is the last commit, if the check is about the state of the base branch: a scheduled check, or one of everything.
+	Tip *Snapshot
 
 	Staged bool // Head comes from the index
 	Landed bool // the change is the last commit of the base branch, or its last push

@@ -20,6 +20,7 @@ import (
 type Options struct {
 	Against  string // a git ref; =REF means exactly that commit, and REF the merge-base with it
 	Staged   bool
+	All      bool // everything is checked
 	Offline  bool
 	Tolerant bool       // compare with what an incomplete clone has; implies Offline
 	Layout   dir.Layout // tells whether uncommitted files on the base branch are a change
@@ -106,7 +107,7 @@ func (c *Change) findBase(ctx context.Context, o Options) (err error) {
 	}
 	c.Ref, c.Base.Commit = base.Ref, base.Commit
 	if base.OnIt {
-		return c.findBaseOnBranch(ctx, o.Layout)
+		return c.findBaseOnBranch(ctx, o)
 	}
 	c.Ancestor.Commit, err = c.Repo.MergeBase(ctx, base.Commit)
 	return err
@@ -114,14 +115,14 @@ func (c *Change) findBase(ctx context.Context, o Options) (err error) {
 
 // findBaseOnBranch compares the base branch with its first parent or, where something is
 // staged or a subject's files are not committed yet, with its last commit.
-func (c *Change) findBaseOnBranch(ctx context.Context, layout dir.Layout) error {
+func (c *Change) findBaseOnBranch(ctx context.Context, o Options) error {
 	head, err := c.Repo.Head(ctx)
 	if err != nil {
 		return err
 	}
 	dirty := c.Staged
 	if !dirty {
-		if dirty, err = c.hasUncommittedSchemas(ctx, head, layout); err != nil {
+		if dirty, err = c.hasUncommittedSchemas(ctx, head, o.Layout); err != nil {
 			return err
 		}
 	}
@@ -129,7 +130,11 @@ func (c *Change) findBaseOnBranch(ctx context.Context, layout dir.Layout) error 
 		c.Ref, c.Base.Commit = "HEAD", head
 	}
 	c.Ancestor.Commit, c.Landed = c.Base.Commit, !dirty
-	return nil
+	if c.Landed && (o.All || git.IsScheduled()) {
+		c.Tip = &Snapshot{}
+		*c.Tip, err = At(ctx, c.Repo, head)
+	}
+	return err
 }
 
 // hasUncommittedSchemas reports whether the work tree changes a subject's schema or a file that one refers to, or adds

@@ -25,6 +25,7 @@ type Result struct {
 	Code     Code
 	Strict   int // changes that would break a reader that rejects unknown fields
 
+	Exemptions   []report.Exemption
 	UpgradeNotes []string // see report.Report
 
 	// Questions holds, by subject, the comparisons that gave findings.

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/internal/app/services"
@@ -52,7 +53,12 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 				reported = true
 				l.out.Introduced[f.ID()] = true
 			}
-			f.Exempt = ignores.Exception(f)
+			ignores.ApplyIgnores(&f)
+			if f.Ignore != nil {
+				if f.Consumers, err = l.consumersOf(ctx, p.Events); err != nil {
+					return err
+				}
+			}
 			if reported && !seen[key] {
 				seen[key] = true
 				a.payloads = append(a.payloads, f)
@@ -66,6 +72,29 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 		return f.Rule == lintrules.UnusedIgnore.ID && slices.ContainsFunc(a.directives, func(d *link.Directive) bool { return d.Used && d.Pos == f.Position })
 	})
 	return nil
+}
+
+// consumersOf returns the services that read one of the event types, on either side of the change.
+func (l linter) consumersOf(ctx context.Context, events []string) (names []string, _ error) {
+	sides := []*check.Result{l.out}
+	if l.Policy.IsEditedBy(l.Change) {
+		base := *l.Input
+		base.Policy = l.Policy.OfBase(l.Change)
+		sides = append(sides, check.NewResult(&base))
+	}
+	for _, side := range sides {
+		declared, err := side.Consumers(ctx)
+		if err != nil {
+			return nil, err
+		}
+		for _, event := range events {
+			for _, consumer := range declared.Of(event) {
+				names = append(names, consumer.Service)
+			}
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), nil
 }
 
 // comparePayloads returns the results in the order of the code, and adds to the affected packages.

@@ -81,7 +81,7 @@ func Weakenings(c *change.Change, was *service.Contract, after []*service.Contra
 	if w.now == nil {
 		w.report(evctl.Position{File: was.File}, "", "deleted", "the contract of %s was deleted, so the service is no longer checked", w.name)
 	} else {
-		w.compare(withRenamedOperations(c, was.Spec, w.now), w.now.Spec)
+		w.compare(withRenamedOperations(c, was.Spec, w.now), w.now.Spec, BaseOperations(c, was, w.now))
 	}
 	return w.now, w.found
 }
@@ -144,7 +144,7 @@ func (w *weakening) duration(s setting, was, is service.Duration) {
 	w.when(is.Duration < was.Duration, s, was.String(), now)
 }
 
-func (w *weakening) compare(was, is service.Spec) {
+func (w *weakening) compare(was, is service.Spec, operations map[string]BaseOperation) {
 	spec := setting{keys: []any{"spec"}}
 	w.files(spec.in("openapi"), was.APIs(), is.APIs())
 	w.named(spec.in("metrics"), cmp.Or(was.Metrics.File, password.Bare(was.Metrics.Scrape)), cmp.Or(is.Metrics.File, is.Metrics.Scrape))
@@ -154,9 +154,7 @@ func (w *weakening) compare(was, is service.Spec) {
 	w.files(spec.in("retries"), retryFiles(was.Retries), retryFiles(is.Retries))
 	w.files(spec.in("stores"), migrations(was), migrations(is))
 	w.idempotency(spec.in("idempotency"), was.Idempotency, is.Idempotency)
-	ids := slices.AppendSeq(slices.Collect(maps.Keys(was.Operations)), maps.Keys(is.Operations))
-	slices.Sort(ids)
-	for _, id := range slices.Compact(ids) {
+	for _, id := range slices.Sorted(maps.Keys(operations)) { // a new operation weakens nothing
 		at := spec.in("operations", id)
 		old := was.Operations[id]
 		now := is.Operations[id]
@@ -167,6 +165,9 @@ func (w *weakening) compare(was, is service.Spec) {
 		if old.Idempotency.TTL.Set || now.Idempotency.TTL.Set {
 			old.Idempotency.TTL = cmp.Or(old.Idempotency.TTL, was.Idempotency.TTL)
 			now.Idempotency.TTL = cmp.Or(now.Idempotency.TTL, is.Idempotency.TTL)
+		}
+		if operations[id].IsOpen { // package servicecheck guards a first classification as none
+			old.Idempotency.Mode = now.Idempotency.Mode
 		}
 		if old.Idempotency.Mode != "" || now.Idempotency.Mode != "" {
 			old.Idempotency.Mode = cmp.Or(old.Idempotency.Mode, was.Idempotency.Mode)

@@ -20,13 +20,15 @@ import (
 func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
 	p.Approval = new(*cmp.Or(p.Base, config.Default()))
 	p.Approval.Org.Approvers = o.ApproversOf(p.Approval)
+	merged, cfg := p.approvedState(c)
+	p.ExceptionRun.Approvers = o.ApproversOf(cfg)
 	if p.Exceptions, err = ReadExceptions(c.Head.Files, p.Config.Exceptions.File); err != nil {
 		return err
 	}
 	if p.Exceptions == nil && !c.Paths[p.Approval.Exceptions.File] {
 		return nil
 	}
-	before, err := ReadExceptions(c.Base.Files, p.Approval.Exceptions.File)
+	before, err := ReadExceptions(merged, cfg.Exceptions.File)
 	if err != nil {
 		p.Notes = append(p.Notes, fmt.Sprintf("the base branch's exceptions are ignored: %v", err))
 		before = nil
@@ -34,9 +36,18 @@ func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
 	calendar, err := o.CalendarOf(p.Config, c.Head.Files)
 	p.ExceptionRun = exceptions.Run{
 		Now: o.Now, All: o.All, Calendar: calendar, Base: before,
-		Approvers: p.Approval.Org.Approvers, SameChange: p.Approval.Exceptions.SameChange == "allow",
+		Approvers: p.ExceptionRun.Approvers, SameChange: cfg.Exceptions.SameChange == "allow",
 	}
 	return err
+}
+
+// approvedState returns the files whose approvals count, and their configuration.
+func (p *Policy) approvedState(c *change.Change) (fs.FS, *config.Config) {
+	if c.Tip == nil {
+		return c.Base.Files, p.Approval
+	}
+	cfg, _ := p.configIn(c, c.Tip.Files) // without a readable one, that of the commit before counts
+	return c.Tip.Files, cmp.Or(cfg, p.Approval)
 }
 
 // ApproversOf returns the caller's approvers, or else those of a configuration.

@@ -67,7 +67,8 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 		return nil, err
 	}
 	c.sawServices(result)
-	return append(result.Findings(), c.unreportedViews(result)...), nil
+	refused, err := c.reviewUnkeyed(result)
+	return slices.Concat(result.Findings(), c.unreportedViews(result), refused), err
 }
 
 // isChanged reports whether a file, or one below a folder, changed.

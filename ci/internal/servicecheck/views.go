@@ -36,7 +36,7 @@ func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding
 			case family == "lint" || family == "rfc" || family == "exception" || v.Outcome != verdict.Fail:
 				continue
 			}
-			v.Views = ""
+			v.Views, v.Overdue = "", ""
 			if f, ok := v.Finding(); ok {
 				f.Remedy = viewed.Remedy
 				f.Related = viewed.Related

@@ -58,6 +58,7 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		w.out.Notef("ignored %d entries of %s that the base branch does not have: a baseline can only shrink", n, name)
 	}
 	counts.Mark(found)
+	w.noteOverdue(counts)
 	for i, f := range found {
 		// An entry for the unlisted reasons of one version says nothing about the next.
 		unlisted := f.Rule == compatrules.MoreReasons.ID && (!w.Scope.All || w.Change.Paths[f.Position.File])
@@ -67,6 +68,18 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// noteOverdue says why findings fail although the baseline lists them.
+func (w *Waiver) noteOverdue(known *baseline.File) {
+	overdue := finding.Filter(w.out.Findings, func(f evctl.Finding) bool { return f.Overdue != "" && !f.Waived() })
+	for i := range overdue {
+		overdue[i].Overdue = ""
+	}
+	known.Mark(overdue)
+	if n := len(finding.Filter(overdue, evctl.Finding.Waived)); n > 0 {
+		w.out.Notef("the baseline no longer covers %s: after the due date, only an exception does", text.Count(n, "RFC finding", "RFC findings"))
+	}
 }
 
 // onBaseBranch returns the findings that a first baseline may hold: those of the base
@@ -181,7 +194,7 @@ func (w *Waiver) FirstBaseline(ctx context.Context, out *report.Report, write bo
 		return 0, err
 	}
 	eligible = slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool {
-		return f.Rule == "" || finding.BlockedFamily(f) != "" || finding.BlocksAnalysis(f) || f.Severity <= evctl.Info || finding.Family(f) == "exception"
+		return f.Rule == "" || f.Overdue != "" || finding.BlockedFamily(f) != "" || finding.BlocksAnalysis(f) || f.Severity <= evctl.Info || finding.Family(f) == "exception"
 	})
 	if !slices.ContainsFunc(eligible, func(f evctl.Finding) bool { return !f.Waived() && w.Policy.Config.FailOn.Fails(f.Severity) }) {
 		return 0, nil

@@ -48,7 +48,7 @@ func New(result *check.Result) *Waiver {
 // A Stage marks, adds or removes findings.
 type Stage func(*Waiver, context.Context) error
 
-// Recorded returns the stages that apply what files record: exceptions, accepted breaks and the baseline.
+// Recorded returns the stages that apply what files record: exceptions, accepted breaks, reasons in code and the baseline.
 func Recorded() []Stage {
 	return []Stage{
 		(*Waiver).recognize,
@@ -56,6 +56,7 @@ func Recorded() []Stage {
 		(*Waiver).applyExceptions,
 		(*Waiver).dropReused,
 		(*Waiver).applyAccepted,
+		(*Waiver).applyIgnores,
 		(*Waiver).applyBaseline,
 	}
 }

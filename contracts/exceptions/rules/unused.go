@@ -11,7 +11,8 @@ var Unused = evctl.Rule{
 Either the finding was fixed or the entry never matched it. If the entry stays, it would silently waive the same mistake
 in the future.
 
-Delete the entry. This rule is reported only by runs that check everything that the exception's rules apply to
+Run ` + "`evctl exceptions close ID`" + `, or delete the accepted break.
+This rule is reported only by runs that check everything that the exception's rules apply to
 (` + "`evctl check --all`" + `). It is not reported in the first 14 days after the decision, because the change that needs the
 exception is merged later.
 

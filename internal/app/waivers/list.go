@@ -1,6 +1,7 @@
 package waivers
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -8,9 +9,32 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/output/escape"
 )
+
+// Describe completes the exceptions that store no description. It calls check, for the findings of the
+// whole repository without the skipped families, only if an open exception needs them.
+func Describe(file *exceptions.File, check func(skip []string) ([]evctl.Finding, error)) (*exceptions.File, error) {
+	families := map[string]bool{}
+	for _, e := range file.Exceptions {
+		if e.Waives.Finding == "" && e.ClosedAt.IsZero() {
+			for _, rule := range e.Rules {
+				families[evctl.Rule{ID: rule}.Family()] = true
+			}
+		}
+	}
+	if len(families) == 0 {
+		return file, nil
+	}
+	var skip []string
+	if !families["lint"] && !families["rfc"] {
+		skip = []string{"lint"} // the slowest family
+	}
+	findings, err := check(skip)
+	return file.Described(findings), err
+}
 
 // Due returns the rows that need action. It modifies rows.
 func Due(rows []exceptions.Row) []exceptions.Row {
@@ -21,23 +45,30 @@ func Due(rows []exceptions.Row) []exceptions.Row {
 func WriteList(w io.Writer, rows []exceptions.Row) error {
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	if len(rows) > 0 {
-		fmt.Fprintln(table, "ID\tSTATE\tRULES\tMATCHES\tOWNER\tNEXT")
+		fmt.Fprintln(table, "ID\tSTATE\tRULES\tMATCHES\tOWNER\tNEXT\tWAIVES")
 	}
 	for _, row := range rows {
-		escape.Row(table, row.ID, row.State, strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row))
+		escape.Row(table, row.ID, row.State, strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row), cmp.Or(row.Waives.String(), "-"))
 	}
 	return table.Flush()
 }
 
 // scope joins the fields of a match that are set.
 func scope(m exceptions.Match) string {
-	fields := []string{m.Fingerprint, m.Service, strings.Join(m.Operations, ","), m.Subject, m.Path}
+	operations := strings.Join(m.Operations, ",")
+	if len(m.Operations) > maxSubjects { // the last column lists them
+		operations = fmt.Sprintf("(%d operations)", len(m.Operations))
+	}
+	fields := []string{m.Fingerprint, m.Service, operations, m.Subject, m.Path}
 	return strings.Join(slices.DeleteFunc(fields, func(field string) bool { return field == "" }), " ")
 }
 
 // nextEvent describes the next deadline of an exception, or how it ended.
 func nextEvent(row exceptions.Row) string {
 	due, expires := row.Due.Format(time.DateOnly), row.ExpiresAt.Format(time.DateOnly)
+	if row.Decision == exceptions.Pending && !row.ExpiresAt.IsZero() {
+		due += ", requested until " + expires
+	}
 	switch {
 	case row.State == string(exceptions.Pending) && row.Overdue():
 		return "decision was due " + due

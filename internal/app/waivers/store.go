@@ -20,7 +20,6 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/atomicfile"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // A Store is the exceptions file of a repository. Its methods return usage
@@ -65,34 +64,37 @@ func (s Store) Read() (*exceptions.File, error) {
 	return file, s.classify(err)
 }
 
-// Add files a pending exception for the findings that have a fingerprint, of
-// which there must be one, and returns the exception's id. The exception is
-// limited to the versions that they break and to their new values.
-func (s Store) Add(filing exceptions.Filing, fingerprint string, findings []evctl.Finding, now time.Time) (string, error) {
-	findings = slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool { return f.ID() != fingerprint })
-	// Several new versions may have the fingerprint, each with other content. Each needs its own exception.
-	next := findings[max(slices.IndexFunc(findings, func(f evctl.Finding) bool { return f.Exception == nil }), 0)]
-	findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool { return f.Digest != next.Digest })
-	request := exceptionfile.Request{Rules: []string{findings[0].Rule}, Reason: filing.Reason, Owner: filing.Owner, URL: filing.URL,
-		Match: exceptionfile.Match{Fingerprint: fingerprint, Scope: exceptionfile.ScopeOf(findings...)}}
-	id, err := exceptionfile.Append(s.path(), request, now, func(text []byte) (*exceptions.File, error) {
-		return exceptions.Parse(s.path(), text, s.ResolveRule)
-	})
-	return id, s.classify(err)
+// Add files a pending exception for the cause of the finding with a fingerprint, which must be among the findings.
+func (s Store) Add(filing exceptions.Filing, fingerprint string, findings []evctl.Finding, now time.Time) (Filed, error) {
+	return s.add(forCause(filing, fingerprint, findings), now)
 }
 
-// Renew files a pending exception with the same scope as filing.Renews and
-// returns the new id.
-func (s Store) Renew(filing exceptions.Filing, now time.Time) (string, error) {
-	file, err := s.Read()
+// Renew files a pending exception with the same scope as filing.Renews, which the file must have.
+func (s Store) Renew(file *exceptions.File, filing exceptions.Filing, now time.Time) (Filed, error) {
+	filing, err := file.Renew(filing)
 	if err != nil {
-		return "", err
+		return Filed{}, usage.Wrap(err, "")
 	}
-	if filing, err = file.Renew(filing); err != nil {
-		return "", usage.Wrap(err, "")
-	}
+	return s.add(filing, now)
+}
+
+// Filed is a new exception.
+type Filed struct {
+	ID     string
+	Waives exceptions.Description
+}
+
+func (s Store) add(filing exceptions.Filing, now time.Time) (Filed, error) {
 	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
-	return id, s.classify(err)
+	return Filed{id, filing.Waives}, s.classify(err)
+}
+
+// Close ends one exception today.
+func (s Store) Close(id string, now time.Time) error {
+	if err := exceptions.CloseOne(s.path(), id, now, s.ResolveRule); err != nil {
+		return s.classify(s.fileError(err))
+	}
+	return nil
 }
 
 // Decide approves or denies a pending exception. The approver must be one of
