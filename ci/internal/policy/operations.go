@@ -38,6 +38,9 @@ func (p *Policy) FollowOperations(c *change.Change, found []evctl.Finding) ([]ev
 	for i, f := range found {
 		if isRFC(f) {
 			found[i].Path = cmp.Or(renamed[f.Subject][f.Path], f.Path)
+			for j, name := range f.SharedBy {
+				f.SharedBy[j] = cmp.Or(renamed[f.Subject][name], name)
+			}
 		}
 	}
 	return found, nil

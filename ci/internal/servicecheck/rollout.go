@@ -3,7 +3,6 @@ package servicecheck
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -42,7 +41,7 @@ func (c checker) limitRollout(ctx context.Context, result contracts.Result) erro
 	if err != nil {
 		return fmt.Errorf("check the base branch for failures that the rollout period covers: %w", err)
 	}
-	debt := finding.NewIndex(slices.DeleteFunc(old, func(f evctl.Finding) bool { return !finding.IsFailure(f) }))
+	debt := finding.NewIndex(byOperation(finding.Filter(old, finding.IsFailure)))
 	for i, v := range verdicts {
 		if _, has := debt.Take(postponed[i]); !has {
 			v.Severity, v.Due = evctl.Error, ""
@@ -50,6 +49,21 @@ func (c checker) limitRollout(ctx context.Context, result contracts.Result) erro
 		}
 	}
 	return nil
+}
+
+// byOperation repeats a finding that several operations share for each of them, as the verdicts do.
+func byOperation(found []evctl.Finding) (all []evctl.Finding) {
+	for _, f := range found {
+		all = append(all, f)
+		for _, operation := range f.SharedBy {
+			if operation != f.Path {
+				other := f
+				other.Path = operation
+				all = append(all, other)
+			}
+		}
+	}
+	return all
 }
 
 // addedContracts returns the first contracts of services and the organization's files that the change adds.
