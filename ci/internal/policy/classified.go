@@ -14,9 +14,8 @@ import (
 
 // A BaseOperation is what the base branch says of an operation.
 type BaseOperation struct {
-	Mode        string // its own, or else the service's
-	IsOpen      bool   // the contract says nothing about it
-	RequiresKey bool   // by its OpenAPI document
+	Mode   string // its own, or else the service's
+	IsOpen bool   // the contract says nothing about it, and its OpenAPI document requires no key
 }
 
 // BaseOperations returns the operations that the base branch has, under their names in the change.
@@ -27,9 +26,8 @@ func BaseOperations(c *change.Change, was, now *service.Contract) map[string]Bas
 	add := func(name string, requiresKey bool) {
 		declared := spec.Operations[name]
 		all[name] = BaseOperation{
-			Mode:        cmp.Or(declared.Idempotency.Mode, spec.Idempotency.Mode),
-			IsOpen:      reflect.ValueOf(declared).IsZero(),
-			RequiresKey: requiresKey,
+			Mode:   cmp.Or(declared.Idempotency.Mode, spec.Idempotency.Mode),
+			IsOpen: reflect.ValueOf(declared).IsZero() && !requiresKey,
 		}
 	}
 	for name := range spec.Operations {

@@ -41,8 +41,6 @@ func (c checker) reviewUnkeyed(result contracts.Result) (found []evctl.Finding, 
 			case was == nil || !inChange: // a first contract weakens nothing
 			case !isOld && o.Writes != "" && !failsKeyClause(s, o), old.IsOpen && o.Writes != "":
 				found = append(found, refuseNone(s, o, o.Writes))
-			case old.IsOpen && old.RequiresKey:
-				found = append(found, refuseNone(s, o, "it requires an Idempotency-Key on the base branch"))
 			case old.IsOpen && o.Overdue != "":
 				found = append(found, refuseNone(s, o, "its due date was "+o.Overdue))
 			}

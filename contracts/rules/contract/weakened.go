@@ -19,8 +19,8 @@ disappear while the service stays the same. These edits count:
 - an evidence file is deleted, a failure leaves it without a pass, or a failure becomes a pass while the service is unchanged.
 
 A new operation weakens nothing. Neither does the first mode of an operation that the contract left open, as ` + "`{}`" + ` or
-unlisted. But ` + "`mode: none`" + ` counts if the operation is known to write or pay, required a key on the base branch, or is an
-old one past its due date.
+unlisted, unless the operation required a key. But ` + "`mode: none`" + ` counts if the operation is known to write or pay, or is
+an old one past its due date.
 
 Without an approved exception, the change is still checked under the base branch's contract.
 
