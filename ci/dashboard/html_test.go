@@ -120,3 +120,13 @@ func TestThePageCanBeHeard(t *testing.T) {
 		}
 	}
 }
+
+func TestThePictureHasEachConsumerOnce(t *testing.T) {
+	page := pageOf(t, dashboard.Dashboard{
+		Services:  []dashboard.Service{{Name: "shop", Publishes: []string{"orders"}}, {Name: "mail", Consumes: []string{"orders"}}},
+		Consumers: []dashboard.Consumer{{Service: "mail", Topic: "orders"}, {Service: "unread", Topic: "orders"}},
+	})
+	if want := "Producers: shop. Consumers: mail, unread."; !strings.Contains(page, want) {
+		t.Errorf("the page lacks %q", want)
+	}
+}

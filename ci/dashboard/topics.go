@@ -42,6 +42,11 @@ func (p page) Flows() (flows []flow) {
 			consumers[topic] = append(consumers[topic], s.Name)
 		}
 	}
+	for _, c := range p.Consumers { // these include the last known ones of a repository that cannot be read
+		if c.Topic != "" && !slices.Contains(consumers[c.Topic], c.Service) {
+			consumers[c.Topic] = append(consumers[c.Topic], c.Service)
+		}
+	}
 	topics := maps.Clone(producers)
 	maps.Copy(topics, consumers)
 	for _, topic := range slices.Sorted(maps.Keys(topics)) {
