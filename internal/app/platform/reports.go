@@ -40,12 +40,16 @@ func LastReport(folder string) (last dashboard.Dashboard, err error) {
 
 // WriteReports replaces the reports in a folder.
 func WriteReports(folder string, d *dashboard.Dashboard) error {
+	exceptionsCSV, _ := dashboard.Lookup("csv")
+	exceptionsJSON, _ := dashboard.Lookup("exceptions-json")
 	for _, report := range []struct {
 		file  string
 		write dashboard.Writer
 	}{
 		{"index.html", dashboard.HTML},
 		{"README.md", dashboard.Markdown},
+		{"exceptions.csv", exceptionsCSV},
+		{"exceptions.json", exceptionsJSON},
 		{"consumers.json", writeConsumers},
 		{reportFile, dashboard.JSON},
 	} {
