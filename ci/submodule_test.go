@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +34,58 @@ func TestAMovedSubmoduleFailsOnlyIfSomethingLeadsIntoIt(t *testing.T) {
 					t.Errorf("%s: findings %v, notes %q", state, out.Findings, out.Notes)
 				}
 				r.git("submodule", "--quiet", "deinit", "-f", "lib")
+			}
+		})
+	}
+}
+
+func TestAPathIntoAnAbsentSubmoduleIsOpaque(t *testing.T) {
+	const object = `{"type":"object","properties":{"m":TYPE EXTRA}}`
+	const document = "asyncapi: 2.6.0\nchannels: {a: {subscribe: {message: {%s}}}}"
+	const record = `{"type":"record","name":"A","fields":[{"name":"m","type":TYPE} EXTRA]}`
+	const property, text = `,"z":{"type":"string"}`, `{"type":"string"}`
+	for name, c := range map[string]struct{ file, schema, outside, local, extra string }{
+		"json":     {"{subject}.json", object, `{"$ref":"../lib/money.json"}`, text, property},
+		"json id":  {"{subject}.json", `{"$id":"https://example.com/e/a.json",` + object[1:], `{"$ref":"../lib/money.json"}`, text, property},
+		"asyncapi": {"a.yaml", fmt.Sprintf(document, "payload: "+object), `{"$ref":"../lib/money.json#/properties/units"}`, text, property},
+		"asyncapi avro": {
+			"a.yaml", fmt.Sprintf(document, "schemaFormat: application/vnd.apache.avro, payload: "+record),
+			`{"$ref":"../lib/money.avsc"}`, text, `,{"name":"z","type":"int","default":0}`,
+		},
+		"idl":   {"{subject}.avdl", `@namespace("shop") protocol P { import schema "../lib/money.avsc"; record A { TYPE m; EXTRA } }`, "Money", "string", "int z = 0;"},
+		"proto": {"{subject}.proto", `syntax = "proto3"; import "lib/money.proto"; message A { TYPE m = 1; EXTRA }`, "dep.Money", "string", "int32 z = 2;"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			library := newRepo(t).commit(
+				"money.json", `{"type":"object","properties":{"units":{"type":"integer"}}}`,
+				"money.avsc", `{"type":"record","name":"shop.Money","fields":[]}`,
+				"money.proto", `syntax = "proto3"; package dep; message Money {}`)
+			schema := func(typ, extra string) string {
+				return strings.NewReplacer("TYPE", typ, "EXTRA", extra).Replace(c.schema)
+			}
+			file := "events/a" + filepath.Ext(c.file)
+			r := newRepo(t)
+			r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "add", library.root, "lib")
+			r.commit("evctl.yaml", "version: 1\nschemas: [{path: 'events/"+c.file+"'}]\n", file, schema(c.outside, "")).branch("change")
+			want := func(step string, rules ...string) {
+				t.Helper()
+				if out := r.must(); !slices.Equal(slices.Compact(names(out)), rules) {
+					t.Errorf("%s: got %v, want %v", step, out.Findings, rules)
+				}
+			}
+			r.commit(file, schema(c.outside, c.extra))
+			want("checked out")
+			r.git("submodule", "--quiet", "deinit", "-f", "lib")
+			want("not checked out")
+			r.commit(file, schema(c.local, ""))
+			want("another type", "compat/undecided")
+
+			r.commit(file, schema(c.outside, ""))
+			r.git("update-index", "--cacheinfo", "160000,"+strings.Repeat("1", 40)+",lib")
+			r.commit()
+			if f := find(t, r.must(), "registry/not-checked"); !strings.Contains(f.Remedy, "git submodule update --init lib") {
+				t.Errorf("another pin: got the remedy %q", f.Remedy)
 			}
 		})
 	}

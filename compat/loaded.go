@@ -185,7 +185,9 @@ func (r *Result) dangles(old *evctl.Schema) bool {
 	c := r.Change
 	return unreadableRef(old) != nil || slices.ContainsFunc(brokenRefs(old, c.Semantics), func(ref jsonschema.BrokenRef) bool {
 		kept := func(own jsonschema.BrokenRef) bool { return own.Ref == ref.Ref && !own.Unused }
-		return !ref.Unused && !r.leadsOutside(ref) && !slices.ContainsFunc(brokenRefs(c.New, c.Semantics), kept)
+		address, _, _ := strings.Cut(ref.URI, "#")
+		isOutside := slices.Contains(old.Opaque, address) || r.leadsOutside(ref)
+		return !ref.Unused && !isOutside && !slices.ContainsFunc(brokenRefs(c.New, c.Semantics), kept)
 	})
 }
 

@@ -53,7 +53,7 @@ func (p problem) enumValues() (values []string) {
 	if !isEnumValue(p.Finding) {
 		return nil
 	}
-	for _, f := range p.findings() {
+	for _, f := range append([]evctl.Finding{p.Finding}, p.repeats...) {
 		values = append(values, cmp.Or(f.Key, path.Base(f.Path)))
 	}
 	slices.Sort(values)
@@ -64,12 +64,13 @@ func (p problem) enumValues() (values []string) {
 	return values
 }
 
-// members lists what a problem groups: enum values, importing subjects and operations.
+// members lists what a problem groups: enum values, importing subjects, operations and further breaks.
 func (p problem) members(verbose bool) []line {
 	lines := []line{
 		{label: "values", text: alike.Names(p.enumValues(), func(value string) string { return value }, verbose)},
 		{label: "used by", text: p.importers(verbose)},
 		{label: "affects", text: p.operations(verbose)},
+		{label: "causes", text: p.furtherBreaks(verbose)},
 	}
 	return slices.DeleteFunc(lines, func(l line) bool { return l.text == "" })
 }

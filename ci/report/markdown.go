@@ -114,7 +114,7 @@ func markdownFinding(p problem, style Style) string {
 		b.WriteString("  <details><summary>details</summary>\n\n")
 	}
 	markdownDetails(&b, p, lines, style)
-	for _, c := range p.caused {
+	for _, c := range p.listed(style.Verbose) {
 		fmt.Fprintf(&b, "  **causes**\n  %s [`%s`](%s)\n\n", escape.Markdown(c.lead().Message), c.Rule, RuleURL(c.Rule))
 		markdownDetails(&b, c, evidence(c.lead()), style)
 	}
@@ -125,7 +125,7 @@ func markdownFinding(p problem, style Style) string {
 // markdownEssentials lists the event, the consumers and the fix or reason of a problem, unfolded.
 func markdownEssentials(p problem, style Style) string {
 	lines := essentials(story(p.lead()))
-	for _, c := range p.caused {
+	for _, c := range p.listed(style.Verbose) {
 		lines = append(lines, line{label: "causes", text: c.lead().Message})
 		lines = append(lines, essentials(evidence(c.lead()))...)
 	}

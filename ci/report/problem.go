@@ -15,19 +15,20 @@ type problem struct {
 	evctl.Finding
 	repeats []evctl.Finding // the same change in other subjects that import its file, other values of the enum, or the same cause in other operations
 	caused  []problem       // by a rename
+	further []problem       // other breaks at the same place
 }
 
 // findings returns all that the problem stands for, its own finding first.
 func (p problem) findings() []evctl.Finding {
 	all := append([]evctl.Finding{p.Finding}, p.repeats...)
-	for _, c := range p.caused {
+	for _, c := range p.listed(true) {
 		all = append(all, c.findings()...)
 	}
 	return all
 }
 
 // problemsOf groups the findings of one change to a shared file or an enum, those of one cause in many operations,
-// and those that a rename causes under that rename. The summary counts the open and the accepted findings by problem.
+// those of one place, and those that a rename causes under that rename. The summary counts the open and the accepted findings by problem.
 func problemsOf(r *Report) ([]problem, Summary) {
 	all := byCause(byEnum(byChange(r.Findings)))
 	renames := map[string][]*problem{} // by file
@@ -45,12 +46,14 @@ func problemsOf(r *Report) ([]problem, Summary) {
 		}
 	}
 	var problems []problem
-	var grouped Summary
 	for i, p := range all {
-		if isCaused[i] {
-			continue
+		if !isCaused[i] {
+			problems = append(problems, p)
 		}
-		problems = append(problems, p)
+	}
+	problems = byPlace(problems)
+	var grouped Summary
+	for _, p := range problems {
 		for _, f := range p.findings()[1:] {
 			grouped.add(f)
 		}

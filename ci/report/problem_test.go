@@ -77,3 +77,11 @@ func TestAChangedTimeUnitIsReadable(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestASideDoesNotRepeatTheMessageOfItsSubject(t *testing.T) {
+	sides := []evctl.Side{{Direction: evctl.Backward, Message: "m"}, {Direction: evctl.Forward, Message: "n"}}
+	got := told(evctl.Finding{Subject: "Order", Message: "Order: m", Direction: evctl.Both, Sides: sides})
+	if strings.Contains(got, "also: m") || !strings.Contains(got, "also: n") {
+		t.Errorf("got\n%s", got)
+	}
+}

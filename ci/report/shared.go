@@ -55,7 +55,7 @@ func byChange(findings []evctl.Finding) []problem {
 		}
 	}
 	for i, f := range findings {
-		if head, known := heads[changeOf(f)]; known && !f.Imported && findings[head].Imported {
+		if head, known := heads[changeOf(f)]; known && isCloser(f, findings[head]) {
 			heads[changeOf(f)] = i
 		}
 	}
@@ -76,11 +76,17 @@ func byChange(findings []evctl.Finding) []problem {
 	return problems
 }
 
+// isCloser reports whether a finding stands in the edited file, and another does not.
+func isCloser(f, other evctl.Finding) bool {
+	heldElement := func(f evctl.Finding) bool { return strings.HasPrefix(f.Origin, f.Position.File+"#") }
+	return other.Imported && (!f.Imported || heldElement(f) && !heldElement(other))
+}
+
 // lead is the finding that stands for the problem, with the consumers of all its subjects.
 // Its message loses the subject's name, if the subjects are listed.
 func (p problem) lead() evctl.Finding {
 	f := p.Finding
-	if len(p.repeats) == 0 {
+	if len(p.repeats)+len(p.further) == 0 {
 		return f
 	}
 	if f.Cause != "" {
@@ -94,7 +100,7 @@ func (p problem) lead() evctl.Finding {
 		f.Message += fmt.Sprintf(" (1 of %d values)", len(values))
 	}
 	f.Consumers = slices.Clone(f.Consumers)
-	for _, other := range p.repeats {
+	for _, other := range p.findings()[1:] {
 		f.Consumers = append(f.Consumers, other.Consumers...)
 	}
 	slices.Sort(f.Consumers)

@@ -47,7 +47,7 @@ func story(f evctl.Finding) []line {
 		sides = f.ByDirection()
 	}
 	for _, side := range sides {
-		if side.Message != f.Message {
+		if side.Message != f.Message && f.Subject+": "+side.Message != f.Message {
 			add("also", side.Message)
 		}
 		add("breaks", breaks(side))
@@ -107,8 +107,11 @@ func was(old *evctl.OldPosition) string {
 	return fmt.Sprintf("%s (version %d)", old.Position, old.Version)
 }
 
-// breaks says who can no longer read whose events.
+// breaks says who can no longer read whose events. An undecided finding proves no break.
 func breaks(f evctl.Finding) string {
+	if f.Rule == "compat/undecided" {
+		return ""
+	}
 	versions := "the old schema"
 	if len(f.Breaks) > 0 {
 		versions = textfmt.Plural(len(f.Breaks), "version", "versions") + " " + numbers(f.Breaks)

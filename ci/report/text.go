@@ -96,7 +96,7 @@ func (t *text) problem(p problem) {
 	case t.style.explains(f):
 		t.story(f, essentials(story(f)))
 	}
-	for _, c := range p.caused {
+	for _, c := range p.listed(t.style.Verbose) {
 		if !t.shows(c.Finding) {
 			continue
 		}

@@ -35,6 +35,9 @@ func (q *question) undecided(d search.Doubt) error {
 		f.Path = part.Pointer()
 		f.Key += " " + part.Keyword
 	}
+	if d.Kind == search.Reference {
+		q.explainOpaque(&f, strings.TrimPrefix(q.table.Node(d.Atom).Text, "$ref "))
+	}
 	q.findings = append(q.findings, f)
 	return nil
 }

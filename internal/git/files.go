@@ -4,6 +4,7 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 )
@@ -12,6 +13,9 @@ import (
 type Files struct{ *Tree }
 
 var _ fs.ReadLinkFS = Files{}
+
+// WorkTree returns the files that are checked out in the tree's repository.
+func (t Files) WorkTree() fs.FS { return os.DirFS(t.repo.root) }
 
 // Len returns the number of files.
 func (t Files) Len() int { return len(t.files) }

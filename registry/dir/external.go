@@ -2,6 +2,7 @@ package dir
 
 import (
 	"context"
+	"io/fs"
 	"maps"
 	"slices"
 
@@ -12,12 +13,16 @@ import (
 
 // admits reports whether an external reference of a subject is an opaque type. A commit is
 // taken as it is. A change may keep such a reference, or add one that the layout lists, but may
-// not make opaque what the base branch supplies.
+// not make opaque what the base branch supplies. A submodule needs no entry, since the gate watches its pin.
 func (r *Registry) admits(ctx context.Context, s *subject, e resolve.External) bool {
 	base := r.before
 	if base == nil {
 		_, isCommit := r.fsys.(git.Files)
 		return e.Listed || isCommit
+	}
+	if e.File != "" {
+		_, err := fs.Stat(base.fsys, e.File)
+		return err != nil && !r.baseSupplies(e.Format, e.Name)
 	}
 	if r.baseSupplies(e.Format, e.Name) {
 		return false

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"context"
+	"errors"
 	"io/fs"
 	"maps"
 	"path"
@@ -115,7 +116,8 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 	return false
 }
 
-// readPart reads a document, or a file that the document may refer to.
+// readPart reads a document, or a file that the document may refer to. A commit takes the files
+// of a submodule from the work tree, so that both sides of a comparison have them or lack them.
 func (r *Registry) readPart(files fs.FS, m *matcher, document, file string) ([]byte, error) {
 	if target, ok := discover.LinkTarget(files, file); ok {
 		file = target
@@ -123,7 +125,14 @@ func (r *Registry) readPart(files fs.FS, m *matcher, document, file string) ([]b
 	if file != document && m.Root != "" && !resolve.Within(file, append([]string{m.Root}, r.layout.ImportRoots...)) {
 		return nil, resolve.ErrOutside
 	}
-	return resolve.ReadFile(files, file)
+	text, err := resolve.ReadFile(files, file)
+	_, inSubmodule := errors.AsType[*discover.SubmoduleError](err)
+	if commit, isCommit := files.(git.Files); isCommit && inSubmodule {
+		if text, err := r.readPart(commit.WorkTree(), m, document, file); err == nil {
+			return text, nil
+		}
+	}
+	return text, err
 }
 
 // withTargets adds the files that symbolic links among the parts lead to.

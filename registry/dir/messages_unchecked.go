@@ -13,6 +13,7 @@ import (
 // Unchecked returns a finding of registry/not-checked for each part of a document of messages
 // that yields no schema. It is an error if base, which may be nil, lacks the part or has it in
 // another form. Otherwise it is a warning, and returned only if shown holds for a file of the document.
+// With base, the error for a local reference that leads nowhere is registry/ref-unresolved.
 // Without base, shown is not called.
 // A message that the application does not send is a warning, and returned only if it changed.
 func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evctl.Finding {
@@ -45,6 +46,9 @@ func (r *Registry) Unchecked(base *Registry, shown func(file string) bool) []evc
 		name, headers := strings.CutSuffix(g.Name, eventdoc.HeadersSuffix)
 		if s := r.catalog.subjects[messageKey{file, name, headers}]; s != nil && !g.Received {
 			f.Subject = s.name
+		}
+		if g.Dangling && base != nil && severity == evctl.Error {
+			f.Rule = rules.RefUnresolved.ID
 		}
 		findings = append(findings, f)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/rules"
@@ -92,7 +93,10 @@ func (c *closure) leadsOut() bool {
 
 func (c *closure) addProblem(p resolve.Problem) {
 	rule, reason, remedy := rules.RefUnresolved, p.Cause.Error(), "add the missing file to the repository, or correct the reference"
+	absent, inSubmodule := errors.AsType[*discover.SubmoduleError](p.Cause)
 	switch {
+	case inSubmodule:
+		remedy = absent.Remedy()
 	case errors.Is(p.Cause, resolve.ErrOutside):
 		rule, remedy = rules.RefOutsideRoot, "copy the file into the repository, and list its folder under import-roots in evctl.yaml"
 	case errors.Is(p.Cause, fs.ErrNotExist):
@@ -107,6 +111,7 @@ func (c *closure) addProblem(p resolve.Problem) {
 	}
 	f := rule.At(c.schema.Locate(p.Position), "%q: %s", p.Name, reason)
 	f.Path, f.Key, f.Remedy = p.Pointer, p.Name, remedy
+	f.Imported = f.Position.File != c.schema.File || c.schema.Extract != nil
 	if errors.Is(p.Cause, resolve.ErrNoImport) {
 		c.missing = append(c.missing, f)
 		return

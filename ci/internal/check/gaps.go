@@ -22,6 +22,7 @@ type Gap struct {
 	At        evctl.Position // if more is known than the file
 	Unchanged bool           // the change does not touch the file: only a warning
 	Guessed   bool           // only its content tells that the file is a contract: only a warning
+	Dangling  bool           // a local reference leads nowhere: registry/ref-unresolved
 	// Unavoidable says that nothing published can be compared with the file: a warning of its own.
 	Unavoidable bool
 }
@@ -72,6 +73,10 @@ func (g Gap) finding() evctl.Finding {
 		f.Position = g.At
 		f.Message = fmt.Sprintf("%s: %s", g.File, g.Cause)
 		f.Remedy = g.Remedy
+	}
+	if g.Dangling {
+		f.FormerIDs = []string{f.ID()}
+		f.Rule = registryrules.RefUnresolved.ID
 	}
 	if g.Unavoidable {
 		f.Remedy = g.Remedy

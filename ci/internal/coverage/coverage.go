@@ -102,6 +102,7 @@ func Messages(in *check.Input, out *check.Result) {
 		}
 		out.Gaps = append(out.Gaps, check.Gap{
 			File: f.Key, At: f.Position, Family: "compat", Subject: f.Subject, Cause: f.Message, Remedy: f.Remedy, Unchanged: f.Severity < evctl.Error,
+			Dangling: f.Rule == registryrules.RefUnresolved.ID,
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -30,7 +31,10 @@ func (c *classifier) noteOpaque(ctx context.Context) {
 	}
 	slices.Sort(names)
 	names = slices.Compact(names)
-	const shown = 10
+	for i, name := range names {
+		names[i] = opaque.Label(name)
+	}
+	const shown = 3
 	if len(names) > shown {
 		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
 	}

@@ -29,7 +29,7 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
 		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, folder)); way != "" {
 			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)
-			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init"}, true
+			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init " + folder}, true
 		}
 	} else if c.usesFileIn(ctx, files, folder) {
 		return check.Gap{Family: "compat", Cause: "the submodule moved, and its schemas are not compared", Remedy: "run evctl check in the submodule's own repository"}, true

@@ -90,6 +90,7 @@ type Gap struct {
 	Position      evctl.Position
 	Cause, Remedy string
 	Received      bool              // the part can be read, but the application does not send it
+	Dangling      bool              // a local reference leads nowhere
 	Hides         bool              // the part may send messages whose names or topics are not known
 	Content       [sha256.Size]byte // changes with the part, as far as it was read
 

@@ -43,7 +43,8 @@ type source struct {
 	raw    []byte // as UTF-8
 	format evctl.Format
 	root   *node
-	gap    *Gap // why there is no root
+	gap    *Gap  // why there is no root
+	err    error // why the file cannot be read
 }
 
 func (n *node) get(key string) *node {
@@ -94,6 +95,7 @@ func (r *reader) open(file string) *source {
 	s := &source{name: file}
 	r.files[file], r.doc.Files = s, append(r.doc.Files, file)
 	raw, err := r.read(file)
+	s.err = err
 	if err == nil {
 		err = s.parse(raw)
 	}

@@ -3,6 +3,7 @@ package eventdoc
 import (
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"io/fs"
 	"net/url"
 	"path"
@@ -11,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -67,8 +69,14 @@ func (r *reader) target(ref *node, hops *int) (*node, *Gap) {
 		if r.files[file] == nil && len(r.files) >= maxFiles {
 			return nil, ref.gap("split the document", "the document refers to more files than the limit of %d", maxFiles)
 		}
-		if s = r.open(file); s.gap != nil && s.gap.Position.Line == 0 {
-			return nil, ref.gap(correct, "%q: %s", ref.text, s.gap.Cause)
+		s = r.open(file)
+		if absent, ok := errors.AsType[*discover.SubmoduleError](s.err); ok {
+			return nil, ref.submoduleGap(absent)
+		}
+		if s.gap != nil && s.gap.Position.Line == 0 {
+			gap := ref.gap(correct, "%q: %s", ref.text, s.gap.Cause)
+			gap.Dangling = errors.Is(s.err, fs.ErrNotExist)
+			return nil, gap
 		} else if s.gap != nil {
 			return nil, s.gap
 		}
@@ -76,6 +84,7 @@ func (r *reader) target(ref *node, hops *int) (*node, *Gap) {
 	n, gap := r.descend(s.root, pointer, hops)
 	if n == nil && gap == nil {
 		gap = ref.gap(correct, "%q leads nowhere", ref.text)
+		gap.Dangling = true
 	}
 	return n, gap
 }

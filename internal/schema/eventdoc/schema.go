@@ -262,7 +262,7 @@ func (x *extraction) reference(n *node) *node {
 	if gap == nil && target.source.format != "" && target.source.format != evctl.JSON {
 		gap = ref.gap("use one format for the whole payload", "a JSON Schema refers to %s", target.source.name)
 	}
-	if gap.isExternal() && gap.url.text == ref.text { // not a pointer that leads through a URL
+	if gap.isExternal() && gap.Position == ref.at { // not a pointer that leads through a URL
 		return gap.asName()
 	}
 	if gap != nil {

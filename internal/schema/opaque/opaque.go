@@ -3,14 +3,21 @@ package opaque
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/evctl/evctl"
 )
+
+// FilePrefix makes a URL of a path from the repository's root, such as that of a file in a submodule.
+const FilePrefix = "evctl:///"
+
+// Label returns the name of an opaque type as messages show it.
+func Label(name string) string { return strings.TrimPrefix(name, FilePrefix) }
 
 // Refuse returns an error if a schema has an opaque type.
 func Refuse(s *evctl.Schema) error {
 	if len(s.Opaque) == 0 {
 		return nil
 	}
-	return fmt.Errorf("the schema needs %s, which lies outside the repository", s.Opaque[0])
+	return fmt.Errorf("the schema needs %s, which lies outside the repository", Label(s.Opaque[0]))
 }

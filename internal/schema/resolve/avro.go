@@ -6,8 +6,11 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -26,12 +29,12 @@ func (c *closure) avro() {
 		target, err := c.byName(evctl.Avro, unknown.Name, c.schema, func() evctl.Position { return unknown.Position }, true)
 		var origin string
 		if target == nil && err == nil {
+			err = c.whyUndeclared(unknown.Name)
 			var admitted bool
-			if origin, admitted = c.admit(unknown.Name, c.inOwnNamespace(unknown.Name)); admitted {
+			if origin, admitted = c.admit(unknown.Name, err, c.inOwnNamespace(unknown.Name)); admitted {
 				schema.Opaque = c.Opaque
 				continue
 			}
-			err = errors.New("no other schema declares this type")
 		}
 		if err == nil {
 			if _, isNew := c.add(unknown.Name, target); isNew {
@@ -43,6 +46,25 @@ func (c *closure) avro() {
 		c.unresolved(at, Problem{unknown, err, origin})
 		return
 	}
+}
+
+// whyUndeclared explains a type that no schema declares. The type lies in a submodule if an
+// AsyncAPI document names its file there, or if an imported file there has the type's name.
+func (c *closure) whyUndeclared(name string) error {
+	_, short := split(name)
+	files := slices.DeleteFunc(c.imported(), func(file string) bool {
+		stem, _, _ := strings.Cut(path.Base(file), ".")
+		return !strings.EqualFold(stem, short)
+	})
+	if file, isFile := strings.CutPrefix(name, opaque.FilePrefix); isFile {
+		files = append(files, file)
+	}
+	for _, file := range files {
+		if absent := discover.AbsentSubmodule(c.resolver.Files, file); absent != nil {
+			return absent
+		}
+	}
+	return errors.New("no other schema declares this type")
 }
 
 // inOwnNamespace reports whether the schema declares a type in the namespace of a name.

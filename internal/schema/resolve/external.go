@@ -1,12 +1,14 @@
 package resolve
 
 import (
+	"errors"
 	"maps"
 	"net/url"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -16,6 +18,7 @@ type External struct {
 	Name   string
 	Origin string // an entry of Config.External that would cover the name
 	Listed bool   // Config.External covers the name
+	File   string // the target, if it lies in a submodule whose files are absent
 }
 
 // maxTypo is the number of edits within which a name counts as a misspelling of a local one.
@@ -24,7 +27,11 @@ const maxTypo = 2
 // admit makes an unresolved name opaque if the scope allows that. A name that looks local is
 // probably a typo, so only an entry with the whole name covers it. origin is the entry that
 // the configuration lacks, or "" if none would help.
-func (c *closure) admit(name string, looksLocal bool) (origin string, admitted bool) {
+// cause is why the name does not resolve.
+func (c *closure) admit(name string, cause error, looksLocal bool) (origin string, admitted bool) {
+	if absent, ok := errors.AsType[*discover.SubmoduleError](cause); ok {
+		return "", c.admitSubmodule(name, absent)
+	}
 	r, format := c.resolver, c.schema.Format
 	if c.scope.Admits == nil || len(c.Opaque) >= MaxRefs {
 		return "", false
@@ -43,6 +50,17 @@ func (c *closure) admit(name string, looksLocal bool) (origin string, admitted b
 	}
 	c.addOpaque(name)
 	return "", true
+}
+
+// admitSubmodule is admit for a name whose path leads into a submodule. The origin is the submodule's folder.
+func (c *closure) admitSubmodule(name string, absent *discover.SubmoduleError) (admitted bool) {
+	e := External{Format: c.schema.Format, Name: name, Origin: absent.Folder, File: absent.File}
+	e.Listed = slices.ContainsFunc(c.resolver.External, func(entry string) bool { return covers(entry, absent.File) })
+	if c.scope.Admits == nil || len(c.Opaque) >= MaxRefs || !c.scope.Admits(e) {
+		return false
+	}
+	c.addOpaque(name)
+	return true
 }
 
 func (c *closure) addOpaque(name string) {

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"path"
 	"slices"
+
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // An UnknownType is a Protobuf type that a missing import may declare.
@@ -42,9 +44,9 @@ func (c *closure) admitProtoType(t UnknownType, file string) {
 		return
 	}
 	isBuiltIn := path.Dir(file) == "google/protobuf"
-	origin, admitted := c.admit(file, isBuiltIn)
+	origin, admitted := c.admit(file, c.importErrors[file], isBuiltIn)
 	if admitted && !t.Fits {
-		_, admitted = c.admit(t.Name, t.IsLocal)
+		_, admitted = c.admit(t.Name, nil, t.IsLocal)
 	}
 	if admitted {
 		c.addOpaque(t.Name)
@@ -54,4 +56,16 @@ func (c *closure) admitProtoType(t UnknownType, file string) {
 			c.Problems[i].Origin = origin
 		}
 	}
+}
+
+// submoduleOfImport returns the absent submodule that an import path names, or nil. A root
+// inside a submodule does not count, since every typo would lead there.
+func (c *closure) submoduleOfImport(name string, roots []string) *discover.SubmoduleError {
+	for _, root := range append(roots, ".") {
+		absent := discover.AbsentSubmodule(c.resolver.Files, path.Join(root, name))
+		if absent != nil && !Within(root+"/", []string{absent.Folder}) {
+			return absent
+		}
+	}
+	return nil
 }

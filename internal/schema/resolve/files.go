@@ -9,6 +9,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -22,6 +23,9 @@ var ErrLink = errors.New("it is a symbolic link or another special file")
 func ReadFile(files fs.FS, file string) ([]byte, error) {
 	f, err := files.Open(file)
 	if err != nil {
+		if absent := discover.AbsentSubmodule(files, file); absent != nil {
+			return nil, absent
+		}
 		return nil, bare(err)
 	}
 	defer f.Close()

@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -61,10 +62,11 @@ var errUnknownURL = errors.New("no schema in the repository has this $id, and ev
 // admitURL is admit for a $ref. A relative path looks local even if an $id makes it a URL.
 func (c *closure) admitURL(ref jsonschema.Ref, cause error) (origin string, admitted bool) {
 	isRelative := errors.Is(cause, fs.ErrNotExist) && strings.HasPrefix(ref.URI, "http")
-	if !isRelative && !errors.Is(cause, errUnknownURL) {
+	_, inSubmodule := errors.AsType[*discover.SubmoduleError](cause)
+	if !isRelative && !inSubmodule && !errors.Is(cause, errUnknownURL) {
 		return "", false
 	}
-	return c.admit(ref.URI, isRelative)
+	return c.admit(ref.URI, cause, isRelative)
 }
 
 // base returns the address against which the schema's own references resolve: root, its

@@ -82,6 +82,9 @@ func (c *closure) protoFile(from *evctl.Schema, name string) (*evctl.Schema, err
 	found = best(found, func(file string) int { return rootRank(strings.TrimSuffix(file, name), from.File) })
 	switch {
 	case len(found) == 0:
+		if absent := c.submoduleOfImport(name, roots); absent != nil && !bundled {
+			return nil, fmt.Errorf("%w: %w", ErrNoImport, absent)
+		}
 		return nil, fmt.Errorf("%w below %s%s", ErrNoImport, describeRoots(c.roots()), invalid)
 	case !c.allSame(found):
 		return nil, fmt.Errorf("%w: %s and %s both fit, and import-roots in evctl.yaml names neither root%s", ErrAmbiguous, found[0], found[1], invalid)

@@ -1,0 +1,55 @@
+package ci
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/ci/report"
+)
+
+const referencesConfig = "version: 1\nschemas: [{path: '{subject}.json'}]\nexternal: ['https://x.example']\n"
+
+func TestTheTextOfChangedReferences(t *testing.T) {
+	object := func(m string) string { return `{"type":"object","properties":{"m":` + m + `}}` }
+	url := func(name string) string { return `{"$ref":"https://x.example/` + name + `"}` }
+	const four = `{"type":"object","properties":{"a":{"type":"string"},"b":{"type":"string"},"c":{"type":"string"},"d":{"type":"string"}}}`
+	for name, c := range map[string]struct {
+		before, after string
+		entries       int
+		want, not     string
+	}{
+		"another URL": {url("a"), url("b"), 1, `property "m" changed from https://x.example/a to https://x.example/b, and a type outside`, "cannot read"},
+		"no more URL": {url("a"), `{"type":"string"}`, 1, `property "m" changed from https://x.example/a to string`, "publish"},
+		"typo":        {`{}`, `{},"n":{"$ref":"typo.json"}`, 1, "used by a", "2 errors"},
+		"one edit":    {`{"type":"object"}`, `{"$ref":"lib/four.json"}`, 1, "3 more breaks at this place", "a.json:1"},
+		"four edits":  {four, strings.ReplaceAll(four, "string", "boolean"), 4, "4 errors", "more breaks"},
+		"four URLs":   {`{}`, `{},"a":` + url("a") + `,"b":` + url("b") + `,"c":` + url("c") + `,"d":` + url("d"), 0, "example/c, and 1 more", "example/d"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			r := newRepo(t).commit("evctl.yaml", referencesConfig, "a.json", object(`{"$ref":"b.json"}`), "b.json", object(c.before), "lib/four.json", four)
+			r.branch("change")
+			out := r.commit("b.json", object(c.after)).must()
+			var b strings.Builder
+			if err := report.Text(&b, &out, report.Style{Brief: true}); err != nil {
+				t.Fatal(err)
+			}
+			got := b.String()
+			if strings.Count(got, " error: ") != c.entries || !strings.Contains(got, c.want) || strings.Contains(got, c.not) {
+				t.Errorf("want %d entries with %q and without %q, got\n%s", c.entries, c.want, c.not, got)
+			}
+		})
+	}
+}
+
+func TestADanglingMessageKeepsItsFormerFingerprint(t *testing.T) {
+	r := newRepo(t).commit("evctl.yaml", "version: 1\nschemas: [{path: a.yaml}]\n", "a.yaml", "asyncapi: 2.6.0\nchannels: {}")
+	r.branch("change")
+	r.commit("a.yaml", "asyncapi: 2.6.0\nchannels: {a: {subscribe: {message: {$ref: typo.yaml}}}}")
+	f := find(t, r.must(), "registry/ref-unresolved")
+	f.Rule = "registry/not-checked"
+	if !slices.Contains(f.FormerIDs, f.ID()) {
+		t.Errorf("the former fingerprints %v lack %s", f.FormerIDs, f.ID())
+	}
+}
