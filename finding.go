@@ -67,6 +67,8 @@ type Finding struct {
 	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`
+	// FormerRule is the rule under which earlier releases reported the finding, if that was another one.
+	FormerRule string `json:"-"`
 	// FormerPaths are other paths that the same fact had. Exceptions with one of them match too.
 	FormerPaths []string `json:"-"`
 	// FormerSubjects are other subjects that the same fact had. Exceptions with one of them match too.

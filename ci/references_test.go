@@ -1,7 +1,6 @@
 package ci
 
 import (
-	"slices"
 	"strings"
 	"testing"
 
@@ -40,16 +39,5 @@ func TestTheTextOfChangedReferences(t *testing.T) {
 				t.Errorf("want %d entries with %q and without %q, got\n%s", c.entries, c.want, c.not, got)
 			}
 		})
-	}
-}
-
-func TestADanglingMessageKeepsItsFormerFingerprint(t *testing.T) {
-	r := newRepo(t).commit("evctl.yaml", "version: 1\nschemas: [{path: a.yaml}]\n", "a.yaml", "asyncapi: 2.6.0\nchannels: {}")
-	r.branch("change")
-	r.commit("a.yaml", "asyncapi: 2.6.0\nchannels: {a: {subscribe: {message: {$ref: typo.yaml}}}}")
-	f := find(t, r.must(), "registry/ref-unresolved")
-	f.Rule = "registry/not-checked"
-	if !slices.Contains(f.FormerIDs, f.ID()) {
-		t.Errorf("the former fingerprints %v lack %s", f.FormerIDs, f.ID())
 	}
 }

@@ -55,6 +55,11 @@ func targetsOf(f *evctl.Finding) []target {
 			targets = append(targets, target{f.Rule, "", subject, path})
 		}
 	}
+	if f.FormerRule != "" {
+		former := *f
+		former.Rule, former.FormerRule = f.FormerRule, ""
+		targets = append(targets, targetsOf(&former)...)
+	}
 	return targets
 }
 

@@ -75,7 +75,7 @@ func (g Gap) finding() evctl.Finding {
 		f.Remedy = g.Remedy
 	}
 	if g.Dangling {
-		f.FormerIDs = []string{f.ID()}
+		f.FormerRule, f.FormerIDs = f.Rule, []string{f.ID()}
 		f.Rule = registryrules.RefUnresolved.ID
 	}
 	if g.Unavoidable {
