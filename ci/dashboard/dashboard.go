@@ -71,7 +71,7 @@ type Exception struct {
 	Decided    Day      `json:"decided,omitempty"`
 	Expires    Day      `json:"expires,omitempty"` // the last day
 	Closed     Day      `json:"closed,omitempty"`
-	// Waives has the parts of Covers.
+	// Waives describes the findings that the exception matches.
 	Waives exceptions.Description `json:"waives,omitzero"`
 	// Took counts the business days from filing to the decision or, while
 	// there is none, to the day of the dashboard it was gathered for; nil if

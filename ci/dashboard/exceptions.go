@@ -74,6 +74,14 @@ func (r exceptionRow) state() (string, tone) {
 	return stateActive, good
 }
 
+// Description says what the exception waives or, if its finding is not known, what it matches.
+func (r exceptionRow) Description() string {
+	if r.Waives.Finding == "" {
+		return r.Covers
+	}
+	return r.Waives.String()
+}
+
 // Open reports whether somebody still owes something: a decision or the debt.
 func (r exceptionRow) Open() bool { return r.State != stateDenied && r.State != stateClosed }
 

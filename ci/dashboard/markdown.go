@@ -149,7 +149,8 @@ func (b *markdown) exceptions(p *page) {
 	}
 	b.table([]string{"exception", "state", "owner", "expires", "waives", "decision", "repository"}, len(open), func(i int) []string {
 		r := open[i]
-		return []string{escape.Markdown(r.ID), escape.Markdown(r.State), escape.Markdown(or(r.Owner, "–")), escape.Markdown(r.lastDay()), code(strings.Join(r.Rules, " ")), escape.Markdown(r.decision()), escape.Markdown(r.Repository)}
+		waives := strings.TrimSpace(code(strings.Join(r.Rules, " ")) + " " + escape.Markdown(r.Waives.String()))
+		return []string{escape.Markdown(r.ID), escape.Markdown(r.State), escape.Markdown(or(r.Owner, "–")), escape.Markdown(r.lastDay()), waives, escape.Markdown(r.decision()), escape.Markdown(r.Repository)}
 	})
 	if len(p.Owners) == 0 {
 		return

@@ -46,7 +46,7 @@ func (p page) exceptionPanel(state, label string, t tone) panel {
 		if state == stateOverdue {
 			status = textfmt.Count(*e.Took, "business day", "business days")
 		}
-		detail := or(e.Owner, e.Repository) + ": " + or(e.Covers, strings.Join(e.Rules, ", "))
+		detail := or(e.Owner, e.Repository) + ": " + or(e.Description(), strings.Join(e.Rules, ", "))
 		entries = append(entries, panelEntry{e.ID, status, detail})
 	}
 	n := len(entries)

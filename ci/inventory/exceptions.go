@@ -43,7 +43,7 @@ func (s *source) exceptions(context.Context) error {
 func (s *source) exception(row exceptions.Row) dashboard.Exception {
 	took := row.Took
 	return dashboard.Exception{
-		Repository: s.name, ID: row.ID, Rules: row.Rules, Covers: words(row.Exception), Waives: row.Waives, Reason: row.Reason, Owner: row.Owner,
+		Repository: s.name, ID: row.ID, Rules: row.Rules, Covers: words(row.Match), Waives: row.Waives, Reason: row.Reason, Owner: row.Owner,
 		Approver: row.Approver, URL: row.URL, Decision: string(row.Decision),
 		Filed: dashboard.DayOf(row.FiledAt), Decided: dashboard.DayOf(row.DecidedAt), Expires: dashboard.DayOf(row.ExpiresAt), Closed: dashboard.DayOf(row.ClosedAt),
 		Took: &took, Renewals: row.Renewals, Findings: waived(s.report.Findings, row.ID),
@@ -59,12 +59,8 @@ func resolveRule(name string) (string, bool) {
 	return rule.ID, true
 }
 
-// words says what an exception waives or, without a description, what it matches.
-func words(e exceptions.Exception) string {
-	if e.Waives.Finding != "" {
-		return e.Waives.String()
-	}
-	m := e.Match
+// words says what an exception matches.
+func words(m exceptions.Match) string {
 	var given []string
 	for _, word := range []string{m.Fingerprint, m.Service, strings.Join(m.Operations, ", "), m.Subject, m.Path} {
 		if word != "" {

@@ -220,7 +220,6 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 	}
 	for _, id := range slices.Sorted(maps.Keys(known)) {
 		known[id].Waives = exceptions.Describe(matched[id])
-		known[id].Covers = known[id].Waives.String()
 		d.Exceptions = append(d.Exceptions, *known[id])
 	}
 	d.Services = fromFindings(name, r.Findings)
