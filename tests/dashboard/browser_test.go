@@ -333,8 +333,8 @@ func TestAccessibilityTree(t *testing.T) {
 			t.Errorf("%d of role %s, want %d", roles[role], role, want)
 		}
 	}
-	if roles["table"] < 12 || roles["image"] != 4 || roles["rowheader"] < 30 {
-		t.Errorf("got %v, want a table beside each of four pictures, and rows with headings", roles)
+	if roles["table"] < 12 || roles["image"] != 8 || roles["rowheader"] < 30 {
+		t.Errorf("got %v, want a table beside each of four charts, pictures of four topics, and rows with headings", roles)
 	}
 	if n := ask[int](t, ctx, `(() => { let last = 0, bad = 0; for (const h of document.querySelectorAll("h1, h2, h3")) { const level = Number(h.tagName[1]); if (level > last + 1) bad++; last = level; } return bad })()`); n > 0 {
 		t.Errorf("%d headings skip a level", n)
