@@ -122,6 +122,7 @@ func suite[Tx any](t *testing.T, server *pgtest.Cluster, open func(*testing.T, s
 		"a fence closes an old primary":           fixture[Tx].fence,
 		"rows show an unknown epoch":              fixture[Tx].epochOfRows,
 		"rows are republished in order":           fixture[Tx].republish,
+		"a failed run frees the operators' lock":  fixture[Tx].republishFails,
 		"pruned rows are not republished":         fixture[Tx].republishPruned,
 		"the service sets a role and a path":      fixture[Tx].tenant,
 		"deleting a dead letter skips it":         fixture[Tx].discard,

@@ -184,3 +184,20 @@ func (f fixture[Tx]) republishPruned() {
 	f.exec(`DELETE FROM outbox`)
 	want(1, false, 0, outbox.ErrPruned)
 }
+
+// A run that ended by closing its connection would hold the lock until the server noticed.
+func (f fixture[Tx]) republishFails() {
+	f.fill("a", 1, 3000)
+	f.exec(`UPDATE outbox SET payload = repeat(' ', 1500) || payload`)
+	var holder string
+	b := f.broker(func(string, int64) error {
+		must(f.T, driver.QueryRow(f.Context(), f.raw.Pool(), []any{&holder},
+			`SELECT pid::text FROM pg_locks JOIN pg_database d ON d.oid = database WHERE locktype = 'advisory' AND datname = current_database()`))
+		return outbox.ErrRejected
+	})
+	_, err := outbox.Republish(f.Context(), f.db, b, since(time.Hour))
+	f.wantError(err, "rejected")
+	if f.count("pg_stat_activity WHERE pid = "+holder) != 1 || f.count("pg_locks WHERE locktype = 'advisory' AND pid = "+holder) != 0 {
+		f.Error("the run did not end with a rollback")
+	}
+}

@@ -91,13 +91,10 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publi
 	if _, err := o.check(ctx, q); err != nil {
 		return 0, err
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	var batch []Message
 	size, keys := 0, map[string]bool{}
 	flush := func() error {
 		if err := deliver(ctx, publisher, batch); err != nil {
-			cancel() // or the driver reads the remaining rows
 			return err
 		}
 		if events += int64(len(batch)); o.Progress != nil {
@@ -107,7 +104,7 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publi
 		clear(keys)
 		return nil
 	}
-	err = q.Query(ctx, func(row driver.Row) error {
+	err = queryInPages(ctx, q, func(row driver.Row) error {
 		var m Message
 		err := row.Scan(&m.ID, &m.Topic, &m.Key, &m.Value)
 		if err == nil && (keys[m.Key] || len(batch) == batchEvents || size >= batchBytes) {
@@ -120,6 +117,24 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publi
 		err = flush()
 	}
 	return events, err
+}
+
+// queryInPages reads through a cursor, so that an error of each leaves few rows unread. Cancelling a
+// long query instead closes the connection, and the server frees its locks only some time later.
+func queryInPages(ctx context.Context, q driver.Querier, each func(driver.Row) error, statement string, args ...any) error {
+	if _, err := q.Exec(ctx, `DECLARE pages NO SCROLL CURSOR FOR `+statement, args...); err != nil {
+		return err
+	}
+	for {
+		rows := 0
+		err := q.Query(ctx, func(row driver.Row) error {
+			rows++
+			return each(row)
+		}, fmt.Sprintf(`FETCH %d FROM pages`, batchEvents))
+		if err != nil || rows < batchEvents {
+			return err
+		}
+	}
 }
 
 // deliver returns nil once the broker has all messages, which belong to different aggregates.
