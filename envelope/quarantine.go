@@ -186,23 +186,27 @@ func (s *stream) takeStub(e *entry) {
 	}
 }
 
-// maxWaiting limits the gaps that wait for a correction. Further ones are reported at once.
+// maxWaiting limits the gaps that wait to be filled. Further ones are reported at once.
 const maxWaiting = 1 << 12
 
-// A waitingGap is an event behind a gap that corrections may yet fill.
+// A waitingGap is an event behind a gap that corrections or other partitions may yet fill.
 type waitingGap struct {
 	entry
-	missing []int64 // versions
+	due     int64   // the first version of the gap
+	missing []int64 // versions that no correction has; nil if corrections cannot fill the gap
 }
 
-// await keeps an event behind a gap from version due on, if corrections can fill the gap.
+func (g *waitingGap) corrected() bool { return g.missing != nil && len(g.missing) == 0 }
+
+// await keeps an event behind a gap from version due on, if the gap may yet be filled.
 func (s *stream) await(e *entry, due int64) bool {
-	if s.Quarantine == nil || e.stamp.Version-due > int64(min(len(s.Quarantine.corrections), 64)) || len(s.waiting) == maxWaiting {
+	correctable := s.Quarantine != nil && e.stamp.Version-due <= int64(min(len(s.Quarantine.corrections), 64))
+	if !correctable && s.Partitions == nil || len(s.waiting) == maxWaiting {
 		return false
 	}
-	g := waitingGap{entry: *e}
+	g := waitingGap{entry: *e, due: due}
 	g.Text, g.result.doc, g.result.event = nil, nil, nil
-	for v := due; v < e.stamp.Version; v++ {
+	for v := due; correctable && v < e.stamp.Version; v++ {
 		g.missing = append(g.missing, v)
 	}
 	s.waiting = append(s.waiting, g)
@@ -221,8 +225,8 @@ func (s *stream) fill(correction *ordering.Stamp) {
 // endGaps reports the events that have waited.
 func (s *stream) endGaps() {
 	for _, g := range s.waiting {
-		if len(g.missing) == 0 {
-			g.result.findings = slices.DeleteFunc(g.result.findings, func(f evctl.Finding) bool { return f.Rule == rules.VersionGap.ID })
+		if g.corrected() {
+			g.result.findings = slices.DeleteFunc(g.result.findings, isGap)
 		}
 		s.account(&g.entry)
 	}

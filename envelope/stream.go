@@ -75,6 +75,8 @@ type Stream struct {
 	// of them and for each correction, so that the caller can compare the two across streams.
 	Quarantine *Quarantine
 	Sighted    func(Sighting)
+	// Partitions, if set, is shared with the streams of the topic's other partitions.
+	Partitions *Partitions
 	// Progress, if set, is called periodically and at the end, with the counts so far and
 	// the offset at which the last validated event ends.
 	Progress func(sum Summary, offset int64)
@@ -144,10 +146,14 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 		next, swap = frameReader(f), f.Swap
 	}
 	err := s.run(ctx, next, swap)
-	s.endGaps()
 	s.summary.Tombstones = s.tombstones
 	s.summary.Aggregates = s.history.Aggregates()
 	s.summary.Window, s.summary.Forgotten = c.options.Window, s.history.Forgotten()
+	if s.Partitions != nil {
+		s.Partitions.add(s)
+	} else {
+		s.endGaps()
+	}
 	return s.summary, err
 }
 

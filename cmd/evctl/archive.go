@@ -30,10 +30,12 @@ These are findings, with exit code 1: offsets that retention took first, a missi
 damaged file, and a recreated topic. What the topic still holds is copied again.
 
 Kafka settings are those of evctl validate. S3 uses the AWS SDK's settings. For another
-store, set AWS_ENDPOINT_URL_S3; EVCTL_S3_PATH_STYLE=off puts the bucket into the host name.`,
+store, set AWS_ENDPOINT_URL_S3; EVCTL_S3_PATH_STYLE=off puts the bucket into the host name.
+EVCTL_S3_SSE (AES256, aws:kms or aws:kms:dsse) and EVCTL_S3_SSE_KMS_KEY_ID set the
+encryption headers of uploads.`,
 		Example: `  evctl archive kafka://localhost:9092/orders archive/
   evctl archive kafka://kafka:9092/orders s3://events/prod --group archive-orders
-  evctl archive kafka://kafka:9092/orders s3://events/prod --verify --format json`,
+  evctl archive kafka://kafka:9092/orders s3://events/prod --verify --from 168h --format json`,
 		Args: takes(2, 2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q.Topic, q.Destination, q.Environ = args[0], args[1], os.Getenv
@@ -52,6 +54,8 @@ store, set AWS_ENDPOINT_URL_S3; EVCTL_S3_PATH_STYLE=off puts the bucket into the
 	flags.StringVar(&q.FileSize, "file-size", "128MiB", "start a new file at about this `SIZE`")
 	flags.IntVar(&q.Parallel, "parallel", 4, "copy `N` partitions at once")
 	flags.BoolVar(&q.Verify, "verify", false, "first read every file of the archive (default: each partition's last file)")
+	flags.StringVar(&q.From, "from", "", "verify only the files with records from this `TIME` on, such as 2026-03-01 or 168h (ago)")
+	flags.StringVar(&q.To, "to", "", "verify only the files with records before this `TIME`")
 	flags.StringVar(&reason, "accept-loss", "", "record the offsets that are lost, with this `REASON`, so that later runs pass")
 	formatFlagOf(c, &outputs, formats.Archive().Names())
 	return c

@@ -26,7 +26,7 @@ func newOutbox(a *app) *cobra.Command {
 
 func outboxFlags(c *cobra.Command, d *library.Database) {
 	c.Flags().StringVar(&d.URL, "database", "", "the postgres:// `URL` of the outbox's database; the password may be in $PGPASSWORD")
-	c.Flags().StringVar(&d.Schema, "schema", "", "the schema `NAME` of the library's tables, if several have an outbox")
+	c.Flags().StringVar(&d.Schema, "schema", "", "the schema `NAME` of the outbox, if several have one")
 }
 
 func newOutboxStatus(a *app) *cobra.Command {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/evctl/evctl/internal/app/library"
 	"github.com/evctl/evctl/internal/app/topics"
@@ -21,18 +22,29 @@ type republishFlags struct {
 	broker   library.Broker
 	options  outbox.RepublishOptions
 	since    string
+	topics   []string
 	events   atomic.Int64
 }
 
 func (f *republishFlags) add(c *cobra.Command) {
 	outboxFlags(c, &f.database)
-	c.Flags().StringVar(&f.broker.Address, "broker", "", "publish to the Kafka brokers at `HOST:PORT,…`, with the TLS and SASL settings of validate")
+	c.Flags().StringVar(&f.broker.Address, "brokers", "", "publish to the Kafka brokers at `HOST:PORT,…`, with the TLS and SASL settings of validate")
+	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		if name == "broker" { // the released spelling
+			name = "brokers"
+		}
+		return pflag.NormalizedName(name)
+	})
+	c.Flags().StringArrayVar(&f.topics, "topic", nil, "for a table that is not the library's: the `[AGGREGATETYPE=]TOPIC` to which the connector routes rows; repeatable")
 	c.Flags().StringVar(&f.since, "since", "", "publish the rows inserted from this `TIME` on, such as 2026-03-01T09:30:00Z or 2h (ago)")
 	c.Flags().BoolVar(&f.options.AllowPruned, "allow-pruned", false, "publish the rows that are left, even if the pruner may have passed that time")
 }
 
 func (f *republishFlags) resolve(a *app) (err error) {
 	a.noCheck, f.broker.Environ, f.options.Progress = true, os.Getenv, f.events.Store
+	if f.options.Topic, err = library.ParseRoutes(f.topics); err != nil {
+		return err
+	}
 	if f.options.Since, err = topics.ParseTime(f.since, time.Now()); err == nil && f.broker.Address != "" {
 		f.broker.Config, err = a.loadFor()
 	}
@@ -55,7 +67,7 @@ get the topic, key, partition and id header that the connector gives them, and
 consumers skip the repeats. Give a time before the first event that the topic may
 lack, by more than the longest transaction. A time that is too early only repeats
 events. Nothing is published if the pruner may have passed it.`,
-		Example: "  evctl outbox republish --database postgres://ledger@localhost/ledger --broker localhost:9092 --since 2026-03-01T09:30:00Z",
+		Example: "  evctl outbox republish --database postgres://ledger@localhost/ledger --brokers localhost:9092 --since 2026-03-01T09:30:00Z",
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.since == "" {
@@ -92,8 +104,8 @@ succeeded. If it is interrupted, run it again: the database remembers the plan.
 
 With a slot, --since must be before the connector first failed. A time that is too
 early only repeats events; one that is too late leaves a gap.`,
-		Example: `  evctl outbox recover --database postgres://ledger@localhost/ledger --broker localhost:9092 --slot ledger_outbox --since 6h
-  evctl outbox recover --database postgres://ledger@promoted/ledger --broker localhost:9092 --slot ledger_outbox --since 6h --epoch 2
+		Example: `  evctl outbox recover --database postgres://ledger@localhost/ledger --brokers localhost:9092 --slot ledger_outbox --since 6h
+  evctl outbox recover --database postgres://ledger@promoted/ledger --brokers localhost:9092 --slot ledger_outbox --since 6h --epoch 2
   evctl outbox recover --database postgres://orders@promoted/orders --relay --epoch 2 --yes`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

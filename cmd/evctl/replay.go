@@ -83,7 +83,7 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&f.Region, "region", "", "the `REGION` of the brokers, which source.region must equal")
 	flags.StringVar(&f.Partitions, "partitions", "", "copy only the partitions in this `LIST`, such as 0-3,7, at their share of the rate")
 	flags.BoolVar(&f.SkipHoles, "skip-holes", false, "go on without missing offsets, and warn")
-	flags.BoolVar(&f.dryRun, "dry-run", false, "check the request, the source and the target, print the estimate, and write nothing")
+	flags.BoolVar(&f.dryRun, "dry-run", false, "check the request, the source, the target and the rights, print the estimate, and write nothing")
 	formatFlagOf(c, &f.formats, formats.Replay().Names())
 	flags.BoolVar(&f.serve, "serve", false, "run as a server until interrupted")
 	flags.StringSliceVar(&f.topics, "topic", nil, "with --serve, a source `TOPIC` that callers may name; may be repeated")
@@ -140,6 +140,11 @@ func (a *app) replay(ctx context.Context, f replayFlags, file string) error {
 		return err
 	}
 	defer job.Close()
+	if f.dryRun {
+		if err := job.CheckRights(ctx); err != nil {
+			return err
+		}
+	}
 	result := job.Result(replay.Planned)
 	planned := result.Warnings
 	a.warnAll(planned)

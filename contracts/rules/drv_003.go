@@ -15,6 +15,7 @@ var drv003 = evctl.Rule{
 	Doc: `After a crash or a failed call, the retry did not complete, or the other system acted twice.
 
 Commit a recovery point before the call, and send a key derived from the request's key. Never store a 5xx as the outcome.
+In Go, Step and Call of pavedroad/idempotency do this.
 Let a retry take the operation over when its lease ends. The tests are P-17, P-18 and P-19, which need ` + "`--stub`" + ` and
 ` + "`--restart`" + `. The clause applies to operations that declare a call with a side effect.
 

@@ -23,7 +23,8 @@ Only best-effort operations that move no money may use a separate store.
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
 The clause fails if a wrapped handler writes outside the middleware's transaction, and is inconclusive while a write
-cannot be followed to that transaction.
+cannot be followed to that transaction. A named step runs in that transaction. The clause also fails if a refusal drops
+a write after a recovery point, or if a resumed attempt repeats one.
 
 In any language, test P-24 of the probe shows whether one transaction wrote the record and the effect.
 
@@ -68,7 +69,7 @@ func checkRec005(s *target, v *verdict.Sheet) {
 			}
 			return ""
 		}),
-		own:    []string{"lint/dedup-not-atomic"},
+		own:    []string{"lint/dedup-not-atomic", "lint/refusal-drops-writes", "lint/resume-repeats-writes"},
 		proofs: []string{codefacts.HandlerQuestion},
 		rules:  []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
 }

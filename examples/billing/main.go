@@ -109,10 +109,10 @@ func (s *service) listen(ctx context.Context, defaultAddress string, metrics *pr
 
 func (s *service) serve(ctx context.Context, grace time.Duration) error {
 	metrics := prometheus.NewRegistry()
+	kafka := franz.ConsumeOptions{Brokers: brokers(), Group: "billing", Topics: []string{topic}, Timeout: deliveryTimeout, Metrics: new(franz.Metrics)}
+	metrics.MustRegister(pavedroadprom.NewCollector(kafka.Metrics))
 	tasks, ctx := errgroup.WithContext(ctx)
-	tasks.Go(func() error {
-		return franz.ConsumeBatch(ctx, franz.ConsumeOptions{Brokers: brokers(), Group: "billing", Topics: []string{topic}}, s.consumer.HandleBatch)
-	})
+	tasks.Go(func() error { return franz.ConsumeBatch(ctx, kafka, s.consumer.HandleBatch) })
 	tasks.Go(func() error { return s.consumer.Run(ctx) })
 	if os.Getenv("LEDGER_TOKENS") != "" {
 		tasks.Go(func() error { return s.reconcileEvery(ctx, 10*time.Minute, grace, metrics) })

@@ -11,14 +11,15 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/evctl/evctl/pavedroad/franz"
 	"github.com/evctl/evctl/pavedroad/inbox"
 	"github.com/evctl/evctl/pavedroad/pavedroadprom"
 )
 
 // routes are for the internal network. Only the admin API changes data, and it alone needs a token.
-func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx]) http.Handler {
+func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx], kafka *franz.Metrics) http.Handler {
 	metrics := prometheus.NewRegistry()
-	metrics.MustRegister(pavedroadprom.NewCollector(consumer))
+	metrics.MustRegister(pavedroadprom.NewCollector(consumer, kafka))
 
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})

@@ -11,6 +11,7 @@ import (
 	"os/signal"
 	"strings"
 	"syscall"
+	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib"
 	"golang.org/x/sync/errgroup"
@@ -55,10 +56,14 @@ func consume(ctx context.Context, db *sql.DB, consumer *inbox.Consumer[*sql.Tx])
 		Brokers: strings.Split(cmp.Or(os.Getenv("KAFKA_BROKERS"), "127.0.0.1:9092"), ","),
 		Group:   "fulfillment",
 		Topics:  []string{"orders.events"},
+		Timeout: 20 * time.Second,
+		Metrics: new(franz.Metrics),
 	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error { return franz.Consume(ctx, kafka, consumer.Handle) })
 	group.Go(func() error { return consumer.Run(ctx) }) // prunes old event ids
-	group.Go(func() error { return serve(ctx, cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8081"), routes(db, consumer)) })
+	group.Go(func() error {
+		return serve(ctx, cmp.Or(os.Getenv("LISTEN"), "127.0.0.1:8081"), routes(db, consumer, kafka.Metrics))
+	})
 	return group.Wait()
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/pavedroad"
+	"github.com/evctl/evctl/pavedroad/franz"
 	"github.com/evctl/evctl/pavedroad/inbox/inboxtest"
 )
 
@@ -83,7 +84,7 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 	wantPage := func(path, text string) {
 		t.Helper()
 		w := httptest.NewRecorder()
-		routes(db, consumer).ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		routes(db, consumer, new(franz.Metrics)).ServeHTTP(w, httptest.NewRequest("GET", path, nil))
 		if strings.Count(w.Body.String(), text) != 1 {
 			t.Errorf("%s: got %s, want %s once", path, w.Body, text)
 		}
@@ -101,7 +102,7 @@ func TestDeadLetterIsListedAndReplayed(t *testing.T) {
 	for token, want := range map[string]int{"": 401, "ann": 401, "secret": 200} {
 		w, r := httptest.NewRecorder(), httptest.NewRequest("POST", "/v1/admin/dead-letters/1/replay", nil)
 		r.Header.Set("Authorization", "Bearer "+token)
-		if routes(db, consumer).ServeHTTP(w, r); w.Code != want {
+		if routes(db, consumer, new(franz.Metrics)).ServeHTTP(w, r); w.Code != want {
 			t.Errorf("with the token %q: got %d %s, want %d", token, w.Code, w.Body, want)
 		}
 	}

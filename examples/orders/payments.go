@@ -23,8 +23,8 @@ var (
 	errNotPayable = errors.New("the order is paid or being paid")
 )
 
-// payOrder is two transactions with a call between them. After a crash or a timeout, the client's
-// retry or the resolver resumes at the recovery point, and the vendor sees the same key again.
+// payOrder is a sequence of steps. After a crash or a timeout, the client's retry or the resolver
+// gets the results of the committed steps, and the vendor sees the same key again.
 func (s *service) payOrder(w http.ResponseWriter, r *http.Request) error {
 	ctx := r.Context()
 	var body struct {
@@ -34,11 +34,9 @@ func (s *service) payOrder(w http.ResponseWriter, r *http.Request) error {
 		return problem(w, http.StatusBadRequest, "invalid_request")
 	}
 
-	var o order
-	point, err := s.keys.RecoveryPoint(ctx, &o)
-	if err == nil && point == "" {
-		o, err = s.reserve(ctx, r.PathValue("order_id"))
-	}
+	o, err := idempotency.Step(ctx, s.keys, "reserved", func(ctx context.Context, tx pgx.Tx) (order, error) {
+		return reserve(ctx, tx, r.PathValue("order_id"))
+	})
 	switch {
 	case errors.Is(err, errNoOrder):
 		return problem(w, http.StatusNotFound, "order_not_found")
@@ -48,30 +46,34 @@ func (s *service) payOrder(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 
-	chargeID, err := s.vendor.charge(ctx, idempotency.DerivedKey(ctx, "charge"), o, body.Card)
-	if errors.Is(err, errDeclined) {
-		if err := s.release(ctx, o); err != nil {
-			return err
-		}
-		idempotency.KeepWrites(ctx)                                    // a refusal would roll the release back
-		return problem(w, http.StatusPaymentRequired, "card_declined") // stored: a retry gets it again
-	} else if err != nil {
+	c, err := idempotency.Call(ctx, s.keys, "charge", func(ctx context.Context, key string) (charge, error) {
+		return s.vendor.charge(ctx, key, o, body.Card)
+	})
+	if err != nil {
 		return err // the card may have been charged, so the operation stays in progress
 	}
+	if c.Declined {
+		_, err := idempotency.Step(ctx, s.keys, "released", func(ctx context.Context, tx pgx.Tx) (any, error) {
+			return nil, release(ctx, tx, o)
+		})
+		if err != nil {
+			return err
+		}
+		return problem(w, http.StatusPaymentRequired, "card_declined") // stored: a retry gets it again
+	}
 
-	p := payment{ID: "pay_" + rand.Text(), OrderID: o.ID, ChargeID: chargeID}
-	if err := s.settle(ctx, o, p); err != nil {
+	p, err := idempotency.Step(ctx, s.keys, "paid", func(ctx context.Context, tx pgx.Tx) (payment, error) {
+		p := payment{ID: "pay_" + rand.Text(), OrderID: o.ID, ChargeID: c.ID}
+		return p, s.settle(ctx, tx, o, p)
+	})
+	if err != nil {
 		return err
 	}
 	return respond(w, http.StatusCreated, p)
 }
 
-// reserve commits the status "paying", which stops a request with another key from charging too.
-func (s *service) reserve(ctx context.Context, id string) (o order, err error) {
-	tx, err := s.keys.Tx(ctx)
-	if err != nil {
-		return o, err
-	}
+// reserve sets the status "paying", which stops a request with another key from charging too.
+func reserve(ctx context.Context, tx pgx.Tx, id string) (o order, err error) {
 	var status string
 	err = tx.QueryRow(ctx, `SELECT order_id, reference, sku, quantity, amount_minor, currency, status
 		FROM orders WHERE order_id = $1 AND tenant = $2 FOR UPDATE`, id, idempotency.Tenant(ctx)).
@@ -84,30 +86,20 @@ func (s *service) reserve(ctx context.Context, id string) (o order, err error) {
 	case status != "placed":
 		return o, errNotPayable
 	}
-	if _, err := tx.Exec(ctx, `UPDATE orders SET status = 'paying' WHERE order_id = $1`, id); err != nil {
-		return o, err
-	}
-	return o, s.keys.Checkpoint(ctx, "reserved", o)
+	_, err = tx.Exec(ctx, `UPDATE orders SET status = 'paying' WHERE order_id = $1`, id)
+	return o, err
 }
 
 // release lets the order be paid with another card.
-func (s *service) release(ctx context.Context, o order) error {
-	tx, err := s.keys.Tx(ctx)
-	if err != nil {
-		return err
-	}
-	_, err = tx.Exec(ctx, `UPDATE orders SET status = 'placed' WHERE order_id = $1`, o.ID)
+func release(ctx context.Context, tx pgx.Tx, o order) error {
+	_, err := tx.Exec(ctx, `UPDATE orders SET status = 'placed' WHERE order_id = $1`, o.ID)
 	return err
 }
 
-// settle writes the payment and its event. They commit with the stored response.
-func (s *service) settle(ctx context.Context, o order, p payment) error {
-	tx, err := s.keys.Tx(ctx)
-	if err != nil {
-		return err
-	}
+// settle writes the payment and its event.
+func (s *service) settle(ctx context.Context, tx pgx.Tx, o order, p payment) error {
 	var version int64
-	err = tx.QueryRow(ctx, `UPDATE orders SET status = 'paid', version = version + 1 WHERE order_id = $1 RETURNING version`, o.ID).Scan(&version)
+	err := tx.QueryRow(ctx, `UPDATE orders SET status = 'paid', version = version + 1 WHERE order_id = $1 RETURNING version`, o.ID).Scan(&version)
 	if err != nil {
 		return err
 	}

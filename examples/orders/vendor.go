@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -13,35 +12,39 @@ import (
 // A vendor is the base URL of the payment provider.
 type vendor string
 
-var errDeclined = errors.New("the card was declined")
+// A charge is a definite answer of the vendor.
+type charge struct {
+	ID       string `json:"id"`
+	Declined bool   `json:"declined"`
+}
 
 // charge makes one attempt: only the client that created the request's key retries.
-// Any error but errDeclined leaves the outcome unknown.
-func (v vendor) charge(ctx context.Context, key string, o order, card string) (id string, err error) {
+// An error leaves the outcome unknown.
+func (v vendor) charge(ctx context.Context, key string, o order, card string) (charge, error) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
 	body, err := json.Marshal(map[string]any{"order_id": o.ID, "amount_minor": o.AmountMinor, "currency": o.Currency, "card": card})
 	if err != nil {
-		return "", err
+		return charge{}, err
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, string(v)+"/charges", bytes.NewReader(body))
 	if err != nil {
-		return "", err
+		return charge{}, err
 	}
 	req.Header.Set("Content-Type", "application/json")
 	req.Header.Set("Idempotency-Key", key)
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return "", err
+		return charge{}, err
 	}
 	defer resp.Body.Close()
 
 	if resp.StatusCode == http.StatusPaymentRequired {
-		return "", errDeclined
+		return charge{Declined: true}, nil
 	}
-	var charge struct{ ID string }
-	if resp.StatusCode/100 != 2 || json.NewDecoder(resp.Body).Decode(&charge) != nil || charge.ID == "" {
-		return "", fmt.Errorf("the vendor answered %s without a charge", resp.Status)
+	var created struct{ ID string }
+	if resp.StatusCode/100 != 2 || json.NewDecoder(resp.Body).Decode(&created) != nil || created.ID == "" {
+		return charge{}, fmt.Errorf("the vendor answered %s without a charge", resp.Status)
 	}
-	return charge.ID, nil
+	return charge{ID: created.ID}, nil
 }

@@ -19,6 +19,7 @@ import (
 	awshttp "github.com/aws/aws-sdk-go-v2/aws/transport/http"
 	"github.com/aws/aws-sdk-go-v2/config"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
+	"github.com/aws/aws-sdk-go-v2/service/s3/types"
 	"github.com/aws/smithy-go"
 	"github.com/aws/smithy-go/logging"
 
@@ -28,6 +29,32 @@ import (
 // envPathStyle puts the bucket's name into the path (on) or the host (off).
 // The default is on with an endpoint of the user's, and off for AWS.
 const envPathStyle = "EVCTL_S3_PATH_STYLE"
+
+// The encryption headers of an upload, for a bucket whose policy demands them.
+const (
+	envEncryption = "EVCTL_S3_SSE"
+	envKMSKey     = "EVCTL_S3_SSE_KMS_KEY_ID"
+)
+
+type encryption struct {
+	method types.ServerSideEncryption
+	key    *string
+}
+
+func readEncryption() (encryption, error) {
+	e := encryption{method: types.ServerSideEncryption(os.Getenv(envEncryption))}
+	if key := os.Getenv(envKMSKey); key != "" {
+		e.key = &key
+	}
+	switch {
+	case e.method == types.ServerSideEncryptionAwsKms || e.method == types.ServerSideEncryptionAwsKmsDsse:
+	case e.method != "" && e.method != types.ServerSideEncryptionAes256:
+		return e, fmt.Errorf("%s is %q: want AES256, aws:kms or aws:kms:dsse", envEncryption, e.method)
+	case e.key != nil:
+		return e, fmt.Errorf("%s needs %s=aws:kms", envKMSKey, envEncryption)
+	}
+	return e, nil
+}
 
 // How long a request may take, with its retries.
 const (
@@ -39,6 +66,7 @@ type store struct {
 	ctx            context.Context
 	client         *s3.Client
 	bucket, prefix string
+	encryption     encryption
 }
 
 func openS3(ctx context.Context, address string) (Bucket, error) {
@@ -53,6 +81,10 @@ func openS3(ctx context.Context, address string) (Bucket, error) {
 	style := os.Getenv(envPathStyle)
 	if style != "" && style != "on" && style != "off" {
 		return nil, fmt.Errorf("%s is %q: want on or off", envPathStyle, style)
+	}
+	encryption, err := readEncryption()
+	if err != nil {
+		return nil, err
 	}
 	cfg, err := config.LoadDefaultConfig(ctx, config.WithLogger(logging.Nop{}))
 	if err != nil {
@@ -73,7 +105,7 @@ func openS3(ctx context.Context, address string) (Bucket, error) {
 	case password.In(aws.ToString(o.BaseEndpoint)):
 		return nil, errors.New("the AWS endpoint URL contains credentials: remove them from AWS_ENDPOINT_URL_S3, AWS_ENDPOINT_URL or the profile")
 	}
-	return &store{ctx, client, name, prefix}, nil
+	return &store{ctx, client, name, prefix, encryption}, nil
 }
 
 func (s *store) key(name string) string {
@@ -116,6 +148,7 @@ func (s *store) Put(write func(io.Writer) (string, error)) error {
 		defer cancel()
 		_, err := s.client.PutObject(ctx, &s3.PutObjectInput{
 			Bucket: &s.bucket, Key: aws.String(s.key(name)), Body: file,
+			ServerSideEncryption: s.encryption.method, SSEKMSKeyId: s.encryption.key,
 			ContentMD5: aws.String(base64.StdEncoding.EncodeToString(sum.Sum(nil))),
 		})
 		return s.failed("upload", name, err)
@@ -150,6 +183,9 @@ func (s *store) failed(op, name string, err error) error {
 			e.is, e.hint = fs.ErrNotExist, "check the address; evctl creates no bucket"
 		case http.StatusForbidden:
 			e.is, e.hint = fs.ErrPermission, "check the AWS credentials, and that they allow s3:ListBucket, s3:GetObject and, to write, s3:PutObject; restore a file from a cold storage class first"
+			if op == "upload" {
+				e.hint = "check the AWS credentials, and that they allow s3:PutObject; if the bucket demands an encryption header, set " + envEncryption
+			}
 		case http.StatusMovedPermanently:
 			e.hint = "set AWS_REGION to the region of the bucket"
 		}

@@ -20,13 +20,15 @@ func (c *Client) Held(ctx context.Context, topic string, partitions ...int32) (i
 		}
 	}
 	var at [3]map[int32]int64
-	for i, which := range []int64{earliest, stable, latest} { // in this order, so that they ascend
+	// With the stable offset first, records that arrive meanwhile would look like an open transaction.
+	for i, which := range []int64{earliest, latest, stable} {
 		if at[i], err = c.offsets(ctx, topic, partitions, which); err != nil {
 			return "", nil, c.explain(ctx, "list offsets of "+topic, err)
 		}
 	}
 	for _, p := range partitions {
-		held = append(held, Held{Range{Partition: p, From: at[0][p], To: at[1][p]}, at[2][p]})
+		from, end, to := at[0][p], at[1][p], at[2][p]
+		held = append(held, Held{Range{Partition: p, From: from, To: to}, max(end, to)})
 	}
 	metadata, err := c.metadata(ctx, topic)
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"strconv"
 	"strings"
@@ -51,17 +52,31 @@ func (c *Client) Config(ctx context.Context, topic string) (TopicConfig, error) 
 // Create makes a topic without compaction and with the cluster's default replication,
 // unless the topic exists.
 func (c *Client) Create(ctx context.Context, topic string, partitions, maxBytes int) error {
+	return c.create(ctx, topic, partitions, maxBytes, false)
+}
+
+// CheckCreate returns the error that Create would, and creates nothing.
+func (c *Client) CheckCreate(ctx context.Context, topic string, partitions, maxBytes int) error {
+	return c.create(ctx, topic, partitions, maxBytes, true)
+}
+
+func (c *Client) create(ctx context.Context, topic string, partitions, maxBytes int, validateOnly bool) error {
 	request := kmsg.NewPtrCreateTopicsRequest()
+	request.ValidateOnly = validateOnly
 	request.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: topic, NumPartitions: int32(partitions), ReplicationFactor: -1,
 		Configs: []kmsg.CreateTopicsRequestTopicConfig{
 			{Name: "cleanup.policy", Value: new("delete")}, {Name: "max.message.bytes", Value: new(strconv.Itoa(maxBytes))},
 		}}}
 	response, err := request.RequestWith(ctx, c.ask)
+	what := "create " + topic
 	if err == nil && len(response.Topics) == 1 {
 		err = kerr.ErrorForCode(response.Topics[0].ErrorCode)
+		if said := response.Topics[0].ErrorMessage; said != nil && *said != "" {
+			what += fmt.Sprintf(" (the broker says %q)", *said)
+		}
 	}
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) {
-		return c.explain(ctx, "create "+topic, err)
+		return c.explain(ctx, what, err)
 	}
 	return nil
 }

@@ -57,12 +57,16 @@ var (
 	exampleRedisOnlyIdempotencyStore string
 	//go:embed testdata/refusal-commits-writes.txtar
 	examplerefusalCommitsWrites string
+	//go:embed testdata/refusal-drops-writes.txtar
+	examplerefusalDropsWrites string
 	//go:embed testdata/relay-high-water-mark.txtar
 	examplerelayHighWaterMark string
 	//go:embed testdata/relay-marks-unsent.txtar
 	exampleRelayMarksUnsent string
 	//go:embed testdata/request-context-dropped.txtar
 	examplerequestContextDropped string
+	//go:embed testdata/resume-repeats-writes.txtar
+	exampleresumeRepeatsWrites string
 	//go:embed testdata/retry-without-key.txtar
 	exampleRetryWithoutKey string
 	//go:embed testdata/short-lock-key.txtar
@@ -102,9 +106,11 @@ func All() []evctl.Rule {
 		with(ReadNotDeclared, exampleReadNotDeclared),
 		with(RedisOnlyIdempotencyStore, exampleRedisOnlyIdempotencyStore),
 		with(refusalCommitsWrites, examplerefusalCommitsWrites),
+		with(refusalDropsWrites, examplerefusalDropsWrites),
 		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
 		with(requestContextDropped, examplerequestContextDropped),
+		with(resumeRepeatsWrites, exampleresumeRepeatsWrites),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
 		with(shortLockKey, exampleshortLockKey),
 		with(Undecided, exampleUndecided),
@@ -140,9 +146,11 @@ func checks() []check {
 		checkReadNotDeclared,
 		checkRedisOnlyIdempotencyStore,
 		checkRefusalCommitsWrites,
+		checkRefusalDropsWrites,
 		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
 		checkRequestContextDropped,
+		checkResumeRepeatsWrites,
 		checkRetryWithoutKey,
 		checkShortLockKey,
 		checkUndecided,

@@ -28,7 +28,12 @@ type ConsumeOptions struct {
 	// partitions. 0 means 4. A partition has one call at a time. Each call of an inbox holds
 	// a connection, so raise Workers and the size of the pool together.
 	Workers int
-	// Logger receives the errors that Consume retries. Nil means slog.Default().
+	// Timeout is the deadline of each call's context. 0 means none, so a call that hangs stops its partition.
+	Timeout time.Duration
+	// Metrics, if set, reports the lag and the age of the running calls.
+	Metrics *Metrics
+	// Logger receives the errors that Consume retries, what keeps it from reading, and calls that take
+	// over 30 s. Nil means slog.Default().
 	Logger *slog.Logger
 }
 
@@ -62,9 +67,13 @@ func ConsumeBatch(ctx context.Context, options ConsumeOptions, handle func(ctx c
 }
 
 func consume(ctx context.Context, options ConsumeOptions, batchSize int, handle func(context.Context, []inbox.Record) (int, error)) error {
+	if options.Timeout < 0 {
+		return errors.New("franz: ConsumeOptions.Timeout is negative")
+	}
 	ctx, halt := context.WithCancelCause(ctx)
 	defer halt(nil)
-	m := &member{handle: handle, batchSize: batchSize, halt: halt, workers: newWorkers(options.Workers), log: cmp.Or(options.Logger, slog.Default()), partitions: map[topicPartition]*partition{}}
+	m := &member{handle: handle, batchSize: batchSize, timeout: options.Timeout, halt: halt,
+		workers: newWorkers(options.Workers), log: cmp.Or(options.Logger, slog.Default()), partitions: map[topicPartition]*partition{}}
 	client, err := newGroupClient(options, m)
 	if err != nil {
 		return fmt.Errorf("franz: a consumer needs brokers, a group and topics: %w", err)
@@ -72,6 +81,10 @@ func consume(ctx context.Context, options ConsumeOptions, batchSize int, handle 
 	defer client.CloseAllowingRebalance()
 	if len(client.GetConsumeTopics()) == 0 && client.OptValue(kgo.ConsumeRegex) != true {
 		return errors.New("franz: a consumer needs topics")
+	}
+	if options.Metrics != nil {
+		options.Metrics.consumers.Store(m, client)
+		defer options.Metrics.consumers.Delete(m)
 	}
 	m.run(ctx, client)
 	if cause := context.Cause(ctx); errors.Is(cause, inbox.ErrTooOld) {
@@ -92,7 +105,7 @@ func newGroupClient(options ConsumeOptions, m *member) (*kgo.Client, error) {
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()),
 		kgo.FetchMaxWait(500 * time.Millisecond), // a resumed partition waits for the fetch in progress
 	}, options.Client, []kgo.Opt{
-		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
+		kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(), kgo.WithHooks(&m.connects),
 		kgo.OnPartitionsRevoked(func(ctx context.Context, client *kgo.Client, revoked map[string][]int32) {
 			m.revoke(client, m.among(revoked))
 			onRevoked(ctx, client, revoked)

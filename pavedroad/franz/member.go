@@ -30,6 +30,8 @@ type topicPartition struct {
 type member struct {
 	handle    func(context.Context, []inbox.Record) (int, error)
 	batchSize int
+	timeout   time.Duration // of a call, or 0
+	connects  connects
 	halt      context.CancelCauseFunc // ends run
 	workers   workers
 	log       *slog.Logger
@@ -42,8 +44,9 @@ type member struct {
 }
 
 func (m *member) run(ctx context.Context, client *kgo.Client) {
-	var committer sync.WaitGroup
-	committer.Go(func() {
+	var background sync.WaitGroup
+	background.Go(func() { m.monitor(ctx, client) })
+	background.Go(func() {
 		for wait := commitInterval; sleep(ctx, wait); {
 			if wait = commitInterval; !m.commit(client) {
 				wait = commitRetry
@@ -62,7 +65,7 @@ func (m *member) run(ctx context.Context, client *kgo.Client) {
 		})
 		client.AllowRebalance()
 	}
-	committer.Wait()
+	background.Wait()
 	m.revoke(client, m.all())
 }
 

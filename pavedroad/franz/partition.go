@@ -36,6 +36,7 @@ type partition struct {
 	cancelCall  context.CancelFunc // stops too
 	stopped     chan struct{}
 	uncommitted atomic.Pointer[kgo.Record] // the last record handled, or nil if it is committed
+	delivery    atomic.Pointer[delivery]   // nil between calls
 
 	added chan struct{}
 	mu    sync.Mutex
@@ -90,13 +91,24 @@ func (p *partition) deliver(running context.Context, head []*kgo.Record) (handle
 				records[i].Traceparent = string(header.Value)
 			}
 		}
-		handled, err = p.member.handle(p.calls, records)
+		handled, err = p.call(records)
 		if handled < 0 || handled > len(head) || (err == nil) != (handled == len(head)) {
 			handled, err = 0, errors.Join(err, fmt.Errorf("the handler counted %d of %d records; want all and no error, or fewer and an error", handled, len(head)))
 		}
 		return err
 	})
 	return handled, err
+}
+
+func (p *partition) call(records []inbox.Record) (int, error) {
+	p.delivery.Store(&delivery{records[0].Origin.Offset, time.Now()})
+	defer p.delivery.Store(nil)
+	if p.member.timeout == 0 {
+		return p.member.handle(p.calls, records)
+	}
+	ctx, cancel := context.WithTimeout(p.calls, p.member.timeout)
+	defer cancel()
+	return p.member.handle(ctx, records)
 }
 
 // detach copies what is needed of a fetched record, which keeps the whole response in memory.

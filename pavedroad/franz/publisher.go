@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -20,16 +21,19 @@ import (
 // and the event id in the header "id", as with Debezium's outbox router. The header
 // "traceparent" repeats the event's, if it has one.
 type Publisher struct {
-	options []kgo.Opt
+	idempotent bool
 	// Each holds its producer while that is idle. The spare lets a relay publish its outbox
 	// while a retry hangs, and connects only then.
 	main, spare chan *producer
+	ordered     chan *producer // for calls in which a key repeats
 }
 
 // A producer serves one call at a time, so that a record can be sent alone.
 type producer struct {
-	client *kgo.Client // nil before its first use and after a failure
-	closed bool
+	client  *kgo.Client // nil before its first use and after a failure
+	closed  bool
+	options []kgo.Opt
+	produce func(ctx context.Context, client *kgo.Client, messages []outbox.Message, indexes []int, results []error)
 }
 
 // NewPublisher returns a publisher with clients of its own, which connect when they are
@@ -45,15 +49,17 @@ func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
 	if err != nil {
 		return nil, fmt.Errorf("franz: %w", err)
 	}
-	p := &Publisher{options: options, main: make(chan *producer, 1), spare: make(chan *producer, 1)}
-	p.main <- &producer{client: client}
-	p.spare <- &producer{}
+	p := &Publisher{main: make(chan *producer, 1), spare: make(chan *producer, 1), ordered: make(chan *producer, 1)}
+	p.idempotent = client.OptValue(kgo.DisableIdempotentWrite) == false
+	p.main <- &producer{client: client, options: options, produce: produce}
+	p.spare <- &producer{options: options, produce: produce}
+	p.ordered <- &producer{options: slices.Concat(options, orderedOptions()), produce: produceInOrder}
 	return p, nil
 }
 
 // Close waits for the running calls of Publish, and closes the clients.
 func (p *Publisher) Close() {
-	for _, place := range []chan *producer{p.main, p.spare} {
+	for _, place := range []chan *producer{p.main, p.spare, p.ordered} {
 		if idle := <-place; idle.client != nil {
 			idle.client.Close()
 		}
@@ -65,28 +71,31 @@ func (p *Publisher) Close() {
 // is too large or invalid, or if its topic is missing or forbidden.
 func (p *Publisher) Publish(ctx context.Context, messages []outbox.Message) []error {
 	var idle *producer
-	place := p.main
+	place, spare := p.main, p.spare
+	if repeatsKey(messages) {
+		place, spare = p.ordered, nil
+	}
 	select {
-	case idle = <-p.main:
+	case idle = <-place:
 	default:
 		select {
-		case idle = <-p.main:
-		case idle = <-p.spare:
-			place = p.spare
+		case idle = <-place:
+		case idle = <-spare:
+			place = spare
 		case <-ctx.Done():
 			return slices.Repeat([]error{ctx.Err()}, len(messages))
 		}
 	}
 	defer func() { place <- idle }()
-	return idle.publish(ctx, p.options, messages)
+	return idle.publish(ctx, messages)
 }
 
-func (p *producer) publish(ctx context.Context, options []kgo.Opt, messages []outbox.Message) []error {
+func (p *producer) publish(ctx context.Context, messages []outbox.Message) []error {
 	if p.closed {
 		return slices.Repeat([]error{kgo.ErrClientClosed}, len(messages))
 	}
 	if p.client == nil {
-		client, err := kgo.NewClient(options...)
+		client, err := kgo.NewClient(p.options...)
 		if err != nil {
 			return slices.Repeat([]error{err}, len(messages))
 		}
@@ -101,7 +110,7 @@ func (p *producer) publish(ctx context.Context, options []kgo.Opt, messages []ou
 	for i := range all {
 		all[i] = i
 	}
-	produce(ctx, client, messages, all, results)
+	p.produce(ctx, client, messages, all, results)
 	if !stop() {
 		<-closed
 		p.client = nil
@@ -122,20 +131,33 @@ func produce(ctx context.Context, client *kgo.Client, messages []outbox.Message,
 	}
 	var suspects []int
 	for _, result := range client.ProduceSync(ctx, records...) {
-		i, err := indexOf[result.Record], result.Err
-		switch ofRecord := isAny(err, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord); {
-		case ofRecord && len(indexes) > 1:
+		i := indexOf[result.Record]
+		if isOfRecord(result.Err) && len(indexes) > 1 {
 			suspects = append(suspects, i)
-		case ofRecord || isAny(err, kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.TopicAuthorizationFailed):
-			err = fmt.Errorf("%w: %w", outbox.ErrRejected, err)
-		case err != nil && ctx.Err() != nil:
-			err = fmt.Errorf("no acknowledgement from Kafka: %w", ctx.Err())
+		} else {
+			results[i] = resultOf(ctx, result.Err)
 		}
-		results[i] = err
 	}
-	for half := range slices.Chunk(suspects, max(1, (len(suspects)+1)/2)) {
+	for half := range halves(suspects) {
 		produce(ctx, client, messages, half, results)
 	}
+}
+
+func halves(indexes []int) iter.Seq[[]int] { return slices.Chunk(indexes, max(1, (len(indexes)+1)/2)) }
+
+// isOfRecord reports whether one record of a batch may have caused an error.
+func isOfRecord(err error) bool {
+	return isAny(err, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord)
+}
+
+func resultOf(ctx context.Context, err error) error {
+	switch {
+	case isOfRecord(err) || isAny(err, kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.TopicAuthorizationFailed):
+		return fmt.Errorf("%w: %w", outbox.ErrRejected, err)
+	case err != nil && ctx.Err() != nil:
+		return fmt.Errorf("no acknowledgement from Kafka: %w", ctx.Err())
+	}
+	return err
 }
 
 func recordOf(m outbox.Message) *kgo.Record {

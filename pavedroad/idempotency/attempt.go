@@ -2,6 +2,7 @@ package idempotency
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,7 +44,7 @@ func (op *operation[Tx]) run() *response {
 		}
 	}
 	op.rollback(settling)
-	switch cause := errors.Join(err, op.err); {
+	switch cause := cmp.Or(errors.Join(op.ownCommit, err, op.err), op.steps.failure); {
 	case errors.Is(op.err, ErrTakenOver):
 		return op.inProgress()
 	case op.committed:
@@ -56,6 +57,8 @@ func (op *operation[Tx]) run() *response {
 		return problem(http.StatusServiceUnavailable, "idempotency_outcome_unknown", "The operation may have had an effect. Retry with the same key.")
 	case driver.IsConflict(err) || driver.IsConflict(op.err):
 		return problem(http.StatusServiceUnavailable, "transaction_conflict", "A concurrent request got in the way. Retry with the same key.")
+	case errors.Is(op.err, errMisuse):
+		op.log("the handler failed", op.err)
 	case op.err != nil && (err == nil || errors.Is(err, op.err)):
 		return op.unavailable(op.err)
 	case err != nil:

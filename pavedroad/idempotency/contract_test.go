@@ -197,8 +197,8 @@ func testMisuse[Tx any](f *fixture[Tx]) {
 		s.Checkpoint(r.Context(), "called", func() {}) // not JSON
 	})
 	key := NewKey()
-	s.do(request("/commits", key, "")).want(f, noStore)
-	s.do(request("/commits", key, "")).want(f, busy)
+	s.do(request("/commits", key, "")).want(f, "200")
+	s.do(request("/commits", key, "")).want(f, "200 replayed")
 	s.do(request("/ignores", key, "")).want(f, noStore)
 	f.wantEffects("order")
 	if _, err := s.Tx(leaked); !errors.Is(err, errFinished) {

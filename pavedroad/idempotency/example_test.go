@@ -14,14 +14,17 @@ import (
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )
 
+type payout struct{ Account, Amount int64 }
+
 // These stand for the service's own code.
 var (
 	db           *sql.DB
 	tenantOf     func(*http.Request) string
 	authenticate func(http.Handler) http.Handler
-	insertOrder  func(context.Context, *sql.Tx) (id string, err error)
-	markPaid     func(ctx context.Context, tx *sql.Tx, id string) error
-	charge       func(ctx context.Context, key, id string) error
+	debit        func(context.Context, *sql.Tx) (payout, error)
+	refund       func(context.Context, *sql.Tx, payout) error
+	send         func(ctx context.Context, key string, p payout) (accepted bool, err error)
+	errNoFunds   error
 )
 
 // A handler that is one transaction commits its writes together with the record of the key.
@@ -45,45 +48,38 @@ func Example() {
 	log.Fatal(http.ListenAndServe("localhost:8080", authenticate(mux)))
 }
 
-// A handler that calls another service commits a recovery point first. A retry, or the
-// resolver, resumes with the saved state and repeats the call with the same derived key.
-func ExampleMiddleware_Checkpoint() {
+// A payout debits an account, calls the bank, and refunds the money if the bank declines.
+// A retry, or the resolver, gets the results of the committed steps and runs the others.
+func ExampleStep() {
 	mux := http.NewServeMux()
 	m := idempotency.New(pavedroad.FromSQL(db), idempotency.Options{Tenant: tenantOf, Routes: mux})
 
-	placeOrder := func(ctx context.Context) (id string, err error) {
-		point, err := m.RecoveryPoint(ctx, &id)
-		if err != nil {
-			return "", err
+	mux.Handle("POST /payouts", m.Handle("payout", func(w http.ResponseWriter, r *http.Request) error {
+		ctx := r.Context()
+		p, err := idempotency.Step(ctx, m, "debit", debit)
+		if errors.Is(err, errNoFunds) {
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			return nil
+		} else if err != nil {
+			return err
 		}
-		if point == "" {
-			tx, err := m.Tx(ctx)
-			if err != nil {
-				return "", err
-			}
-			if id, err = insertOrder(ctx, tx); err != nil {
-				return "", err
-			}
-			if err := m.Checkpoint(ctx, "order_created", id); err != nil {
-				return "", err
-			}
-		}
-		if err := charge(ctx, idempotency.DerivedKey(ctx, "charge"), id); err != nil {
-			return "", err
-		}
-		tx, err := m.Tx(ctx)
-		if err != nil {
-			return "", err
-		}
-		return id, markPaid(ctx, tx, id)
-	}
-	mux.Handle("POST /orders", m.Handle("place-order", func(w http.ResponseWriter, r *http.Request) error {
-		id, err := placeOrder(r.Context())
+		accepted, err := idempotency.Call(ctx, m, "send", func(ctx context.Context, key string) (bool, error) {
+			return send(ctx, key, p) // a decline is a result, and a timeout is an error
+		})
 		if err != nil {
 			return err
 		}
-		w.Header().Set("Location", "/orders/"+id)
-		w.WriteHeader(http.StatusCreated)
+		if accepted {
+			w.WriteHeader(http.StatusCreated)
+			return nil
+		}
+		_, err = idempotency.Step(ctx, m, "refund", func(ctx context.Context, tx *sql.Tx) (any, error) {
+			return nil, refund(ctx, tx, p)
+		})
+		if err != nil {
+			return err
+		}
+		w.WriteHeader(http.StatusPaymentRequired)
 		return nil
 	}))
 }

@@ -13,6 +13,8 @@
 //     with Retry-After and any 5xx roll the transaction back. Before the first recovery point, the key
 //     is released. After it, the operation stays in progress and the client gets 503.
 //
+// A handler that calls another service is a sequence of [Step] and [Call]. Each commits a recovery point.
+//
 // See https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md.
 package idempotency
 
@@ -118,7 +120,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	options.MaxRequestBytes = cmp.Or(options.MaxRequestBytes, 1<<20)
 	options.MaxResponseBytes = cmp.Or(options.MaxResponseBytes, 1<<20)
 	options.Logger = cmp.Or(options.Logger, slog.Default())
-	m := &Middleware[Tx]{db: driver.DB[Tx](db), options: options}
+	m := &Middleware[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options}
 	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = contentMigration, hasContent, options.Logger
 	m.upgrade.Missing = "Handle and Lookup answer 503, and Wrap finds a key only under the same route, a form only in the same bytes"
 	m.queue.Name, m.queue.Probe, m.queue.Log = queueMigration, hasQueue(), options.Logger

@@ -12,7 +12,7 @@ import (
 type counts struct {
 	requests, replays, mismatches, expired meter.Counter // by operation and client
 	conflicts, takeovers, unknown          meter.Counter // by operation
-	duplicates, uncompared                 meter.Counter // by operation
+	duplicates, uncompared, dropped        meter.Counter // by operation
 	keyAges                                *meter.Histogram
 	stuck                                  atomic.Pointer[[3]int64] // by age; nil until Run has counted
 	queued                                 atomic.Int64
@@ -49,6 +49,7 @@ func (op *operation[Tx]) countRequest(err error) {
 	// An alert on an increase sees the first failure only in a series that was 0 before.
 	c.mismatches.Add(0, label, op.client)
 	c.unknown.Add(0, label)
+	c.dropped.Add(0, label)
 }
 
 // Metrics are the totals of the standard's four metrics.
@@ -88,6 +89,7 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 		c.conflicts.Metric("idempotency_conflict_409_total", "Requests refused because their key was in progress.", "operation"),
 		c.takeovers.Metric("idempotency_takeover_total", "Operations resumed after their lease had ended.", "operation"),
 		c.unknown.Metric("ops_unknown_outcome_total", "Attempts that failed after a possible effect.", "operation"),
+		c.dropped.Metric("idempotency_dropped_writes_total", "Refusals that rolled writes back after a recovery point.", "operation"),
 		c.duplicates.Metric("dup_detector_suspected_duplicates_total", "Requests that succeeded again under another key within ten minutes.", "effect"),
 		c.uncompared.Metric("dup_detector_uncompared_total", "Successful requests that could not be compared with earlier ones.", "effect"),
 		c.keyAges.Metric("idempotency_key_age_at_request_seconds", "Age of a UUIDv7 key when its request arrives."),

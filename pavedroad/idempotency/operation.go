@@ -1,7 +1,9 @@
 package idempotency
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,6 +39,12 @@ type operation[Tx any] struct {
 	point   string
 	state   []byte
 	lease   *lease
+	steps   journal
+	history history
+
+	txID       sql.NullInt64 // of a transaction that follows a recovery point
+	rowsBefore sql.NullInt64 // see mayHaveWritten
+	ownCommit  error         // set if the handler has committed tx
 
 	tx        Tx
 	session   session // as tx began
@@ -53,12 +61,12 @@ func (m *Middleware[Tx]) operation(ctx context.Context) (*operation[Tx], error) 
 	if !ok || op.m != m {
 		return nil, errNoOperation
 	}
-	return op, op.err
+	return op, cmp.Or(op.err, op.steps.failure)
 }
 
 // Tx returns the transaction for a handler's writes, given the request's context. It
-// is the same one until the next [Middleware.Checkpoint]. Its isolation level is the database's
-// default, or that of [pavedroad.DB.WithIsolation].
+// is the same one until the next recovery point, and inside a [Step] it is the step's. Its isolation
+// level is the database's default, or that of [pavedroad.DB.WithIsolation].
 //
 // The middleware ends the transaction: the handler must not commit it or roll it back. The
 // handler should not use the pool meanwhile, since that waits for a second connection.
@@ -67,22 +75,41 @@ func (m *Middleware[Tx]) Tx(ctx context.Context) (tx Tx, err error) {
 	if err != nil {
 		return tx, err
 	}
-	if op.err = op.ensureTx(ctx); op.err != nil {
+	if op.err = op.lend(ctx); op.err != nil {
 		return tx, op.err
 	}
-	op.lent = true
 	return op.tx, nil
+}
+
+// lend opens the transaction for the handler.
+func (op *operation[Tx]) lend(ctx context.Context) error {
+	running := op.steps.running
+	if running != nil && running.IsCall {
+		return misuse("it uses Tx inside call %q; write in a Step after the call", running.Name)
+	}
+	err := op.ensureTx(ctx)
+	if err == nil && op.committed && !op.lent && running == nil {
+		op.rowsBefore, err = op.writtenRows(ctx)
+	}
+	op.lent = err == nil
+	return err
 }
 
 // Checkpoint commits the handler's writes together with a recovery point and its state,
 // which is saved as JSON. It renews the lease and gives the connection back to the pool.
 // Call it before each call to another service. If it fails, the handler must return.
+// In new code, use [Step] and [Call].
+//
+// It fails if a resumed attempt has written under a point that an earlier attempt committed,
+// unless the handler has decoded the state with [Middleware.RecoveryPoint].
 func (m *Middleware[Tx]) Checkpoint(ctx context.Context, point string, state any) error {
 	op, err := m.operation(ctx)
 	if err != nil {
 		return err
 	}
-	op.err = op.checkpoint(ctx, point, state)
+	if op.err = op.admitPoint(ctx, point); op.err == nil {
+		op.err = op.checkpoint(ctx, point, state)
+	}
 	return op.err
 }
 
@@ -94,7 +121,9 @@ func (m *Middleware[Tx]) RecoveryPoint(ctx context.Context, state any) (string, 
 	if err != nil {
 		return "", err
 	}
+	op.history.asked = true
 	if op.point != "" && state != nil {
+		op.history.decoded = true
 		if err := json.Unmarshal(op.state, state); err != nil {
 			op.err = fmt.Errorf("idempotency: the state of recovery point %q: %w", op.point, err)
 		}

@@ -63,14 +63,14 @@ const (
 		UNION ALL SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL) AS records`
 
 	// lockRecord must not update: an insert waits for an uncommitted update, but not for a lock.
-	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true), ` + sessionColumns + ` FROM idempotency_keys` + byOwner + ` FOR UPDATE`
+	lockRecord = `SELECT set_config('idle_in_transaction_session_timeout', $5, true), txid_current(), ` + sessionColumns + ` FROM idempotency_keys` + byOwner + ` FOR UPDATE`
 	// A record that a handler committed by itself has no lease. It is never taken over, as its writes would repeat.
 	takeOverRecord = `UPDATE idempotency_keys SET version = version + 1, locked_until = clock_timestamp() + make_interval(secs => $4)` + byScope + `
 		AND EXISTS (SELECT FROM idempotency_keys` + byScope + unfinished + ` AND expires_at > now()
 			AND locked_until <= clock_timestamp() - make_interval(secs => $5) FOR UPDATE SKIP LOCKED)
-		RETURNING version, recovery_point, recovery_state`
+		RETURNING version, recovery_point, recovery_state, coalesce(response_headers, '')`
 	checkpointRecord = `UPDATE idempotency_keys SET recovery_point = $5, recovery_state = $6, request = coalesce(request, $7),
-		locked_until = clock_timestamp() + make_interval(secs => $8)` + byOwner
+		locked_until = clock_timestamp() + make_interval(secs => $8), response_headers = $9` + byOwner
 	// After a takeover the lease keeps its end, which tells the runs on the two sides of a failover apart.
 	completeRecord = `UPDATE idempotency_keys SET status = 'completed', response_code = $5, response_headers = $6, response_body = $7,
 		locked_until = CASE WHEN version > 1 THEN clock_timestamp() END, recovery_state = NULL, request = NULL` + byOwner
@@ -187,12 +187,14 @@ func (op *operation[Tx]) idleTimeout() string {
 
 // takeOver acquires a record whose lease ended at least idle ago.
 func (op *operation[Tx]) takeOver(ctx context.Context, idle time.Duration) error {
-	err := driver.QueryRow(ctx, op.m.db.Pool(), []any{&op.version, &op.point, &op.state},
+	var points string
+	err := driver.QueryRow(ctx, op.m.db.Pool(), []any{&op.version, &op.point, &op.state, &points},
 		takeOverRecord, op.tenant, op.endpoint, op.key, op.m.options.Lease.Seconds(), idle.Seconds())
 	if errors.Is(err, sql.ErrNoRows) || driver.IsConflict(err) {
 		return ErrTakenOver
 	}
 	if op.committed = err == nil; op.committed {
+		op.steps, op.history = journalOf(op.point, op.state), historyOf(points, op.point)
 		op.m.counts.takeovers.Add(1, op.label())
 	}
 	return err
@@ -206,7 +208,7 @@ func (op *operation[Tx]) ensureTx(ctx context.Context) error {
 	if err := op.begin(ctx); err != nil {
 		return err
 	}
-	err := driver.QueryRow(ctx, op.m.db.In(op.tx), append([]any{new(string)}, op.session.columns()...), lockRecord, op.tenant, op.endpoint, op.key, op.version, op.idleTimeout())
+	err := driver.QueryRow(ctx, op.m.db.In(op.tx), append([]any{new(string), &op.txID}, op.session.columns()...), lockRecord, op.tenant, op.endpoint, op.key, op.version, op.idleTimeout())
 	if errors.Is(err, sql.ErrNoRows) {
 		return ErrTakenOver
 	}
@@ -227,7 +229,8 @@ func (op *operation[Tx]) checkpoint(ctx context.Context, point string, state any
 			return err
 		}
 	}
-	if err := op.commit(ctx, checkpointRecord, point, encoded, request, op.m.options.Lease.Seconds()); err != nil {
+	op.history.add(point)
+	if err := op.commit(ctx, checkpointRecord, point, encoded, request, op.m.options.Lease.Seconds(), op.history.encode()); err != nil {
 		return err
 	}
 	op.point, op.state = point, encoded
@@ -237,18 +240,50 @@ func (op *operation[Tx]) checkpoint(ctx context.Context, point string, state any
 
 // complete stores the response. A refusal is stored without the handler's writes, unless they are to be kept.
 func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
-	store := func() error { return op.commit(ctx, completeRecord, r.status, r.storedHeader(), r.body) }
+	if err := op.steps.checkFinal(r.status); err != nil {
+		return err
+	}
 	switch {
+	case op.steps.failure != nil:
 	case r.status < 400 || op.keep || !op.lent:
-		return store()
+		return op.storeWithWrites(ctx, r)
 	case op.name == "":
 		// Under Wrap, only a failed statement, such as a unique violation, drops the writes.
-		if err := store(); driver.State(err) != "25P02" {
+		if err := op.storeWithWrites(ctx, r); driver.State(err) != "25P02" {
 			return err
 		}
 	}
+	return op.storeWithoutWrites(ctx, r)
+}
+
+func (op *operation[Tx]) store(ctx context.Context, r *response) error {
+	return op.commit(ctx, completeRecord, r.status, r.storedHeader(), r.body)
+}
+
+// storeWithWrites also stores the response of a handler that has committed its writes itself.
+func (op *operation[Tx]) storeWithWrites(ctx context.Context, r *response) error {
+	err := op.store(ctx, r)
+	if !driver.IsEnded(err) {
+		return err
+	}
+	op.rollback(ctx)
+	if op.ownCommit == nil {
+		return fmt.Errorf("the handler has ended the middleware's transaction; remove its call of Rollback: %w", err)
+	}
+	op.log("writes and response are not committed together", op.ownCommit)
+	return op.store(ctx, r)
+}
+
+func (op *operation[Tx]) storeWithoutWrites(ctx context.Context, r *response) error {
+	dropsWrites := op.mayHaveWritten(ctx)
+	if dropsWrites && op.steps.inUse() {
+		return misuse("its refusal with %d would drop the writes after step %q; make them a step", r.status, op.point)
+	}
 	// A savepoint would keep the key meanwhile, but cost every request a round trip.
 	op.rollback(ctx)
+	if op.ownCommit != nil {
+		return misuse("it refused with %d after a commit", r.status)
+	}
 	if !op.committed {
 		if other, err := op.insert(ctx); err != nil {
 			return err
@@ -256,7 +291,11 @@ func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
 			return ErrTakenOver
 		}
 	}
-	return store()
+	err := op.store(ctx, r)
+	if dropsWrites && !errors.Is(err, ErrTakenOver) { // a commit that reports a failure may have succeeded
+		op.reportDroppedWrites(r.status)
+	}
+	return err
 }
 
 // commit updates the record, if the operation still owns it, and commits the transaction.
@@ -294,7 +333,10 @@ func (op *operation[Tx]) begin(ctx context.Context) (err error) {
 func (op *operation[Tx]) rollback(ctx context.Context) {
 	if op.open {
 		op.closeTx()
-		op.m.db.In(op.tx).Rollback(ctx) // a failure closes the connection, which also rolls back
+		err := op.m.db.In(op.tx).Rollback(ctx) // a failure closes the connection, which also rolls back
+		if driver.IsEnded(err) {
+			op.noteOwnEnd(ctx)
+		}
 	}
 }
 

@@ -53,7 +53,7 @@ func Stuck[Tx any](ctx context.Context, db pavedroad.DB[Tx]) ([]StuckOperation, 
 		return nil, err
 	}
 	return listOperations(ctx, q, `(queued OR `+beyondResolver+`) IS TRUE FROM idempotency_keys k LEFT JOIN `+failures+` f USING (tenant_id, endpoint, idem_key)
-		WHERE status = 'in_progress' AND (version > 1 OR locked_until <= now() OR `+beyondResolver+`) ORDER BY created_at`)
+		WHERE status = 'in_progress' AND (version > 1 OR last_error <> '' OR locked_until <= now() OR `+beyondResolver+`) ORDER BY created_at`)
 }
 
 // Settled returns the operations that people have settled, in that order. These records are never pruned.
@@ -66,6 +66,9 @@ func Settled[Tx any](ctx context.Context, db pavedroad.DB[Tx]) ([]StuckOperation
 		WHERE settled_at IS NOT NULL ORDER BY settled_at`)
 }
 
+// A record without a lease shows its cause even if no attempt has lived to report it.
+const lastError = `coalesce(nullif(last_error, ''), CASE WHEN status = 'in_progress' AND locked_until IS NULL THEN '` + ownCommit + `' END, '')`
+
 // listOperations takes the rest of a statement: from the value of Queued to the first column of the order.
 func listOperations(ctx context.Context, q driver.Querier, rest string) ([]StuckOperation, error) {
 	list := []StuckOperation{}
@@ -77,7 +80,7 @@ func listOperations(ctx context.Context, q driver.Querier, rest string) ([]Stuck
 		o.CreatedAt, o.ExpiresAt, o.SettledAt = created.Time.UTC(), expires.Time.UTC(), settled.Time.UTC()
 		list = append(list, o)
 		return err
-	}, `SELECT tenant_id, endpoint, idem_key, coalesce(attempts, 0), coalesce(last_error, ''), coalesce(recovery_point, ''), recovery_state,
+	}, `SELECT tenant_id, endpoint, idem_key, coalesce(attempts, 0), `+lastError+`, coalesce(recovery_point, ''), recovery_state,
 		created_at, expires_at, coalesce(settled_by, ''), coalesce(settled_why, ''), settled_at, `+rest+`, 1, 2, 3`)
 	if err != nil {
 		return nil, fmt.Errorf("idempotency: listing operations: %w", err)

@@ -62,7 +62,7 @@ type DeadLetter struct {
 // that is shown. The table has only the statuses that every release knows. A Retrying record is
 // parked there, and a Forked one is malformed with an aggregate, which no release applies again.
 func (c *Consumer[Tx]) query(ctx context.Context, each func(driver.Row) error, statement string, args ...any) error {
-	return c.own(ctx, func(s session[Tx]) error { return c.queryIn(ctx, s, each, statement, args...) })
+	return c.survey(ctx, func(s session[Tx]) error { return c.queryIn(ctx, s, each, statement, args...) })
 }
 
 func (c *Consumer[Tx]) queryIn(ctx context.Context, s session[Tx], each func(driver.Row) error, statement string, args ...any) error {
@@ -91,7 +91,7 @@ func (c *Consumer[Tx]) DeadLetters(ctx context.Context, after int64, limit int) 
 
 // list returns the dead letters of a condition, whose parameters start at $2.
 func (c *Consumer[Tx]) list(ctx context.Context, withRecord bool, condition string, args ...any) (list []DeadLetter, err error) {
-	err = c.own(ctx, func(s session[Tx]) error {
+	err = c.survey(ctx, func(s session[Tx]) error {
 		list, err = c.listIn(ctx, s, withRecord, condition, args...)
 		return err
 	})
@@ -149,13 +149,16 @@ func (c *Consumer[Tx]) Count(ctx context.Context) (map[Status]int, error) {
 // [ErrNotApplied] if this dead letter remains; a parked event that fails becomes the next one.
 func (c *Consumer[Tx]) Replay(ctx context.Context, id int64) error {
 	failure := c.resolve(ctx, id, func(ctx context.Context, s *step[Tx], r *record) error {
+		if r.status == Malformed && r.defect == nil {
+			return s.place(ctx, r)
+		}
 		if r.status != Dead {
 			return nil
 		}
 		if s.skips(r) {
 			return errForeign
 		}
-		return s.write(ctx, r, Parked, "a replay is in progress")
+		return s.write(ctx, r, Parked, replaying)
 	})
 	if exceptAside(failure) != nil {
 		return failure

@@ -177,7 +177,7 @@ const discardedRows = `SELECT consumer, dead_letter_id, 2 AS choice, CASE WHEN r
 // With errNoAudit, the list lacks those whose rows are pruned.
 func (c *Consumer[Tx]) discards(ctx context.Context, after int64, limit int) (list []letter, err error) {
 	var audited bool
-	err = c.own(ctx, func(s session[Tx]) (err error) {
+	err = c.survey(ctx, func(s session[Tx]) (err error) {
 		rows := discardedRows
 		if audited, err = c.audit.Holds(ctx, s.q); err != nil {
 			return err

@@ -100,7 +100,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 		panic("inbox: Options need a Name, and a Retention, IdleTimeout and Retries that are not negative")
 	}
 	options.Retention = cmp.Or(options.Retention, DefaultRetention)
-	c := &Consumer[Tx]{db: driver.DB[Tx](db), options: options, handler: handler, log: cmp.Or(options.Logger, slog.Default()).With("consumer", options.Name)}
+	c := &Consumer[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options, handler: handler, log: cmp.Or(options.Logger, slog.Default()).With("consumer", options.Name)}
 	c.upgrade = &driver.Upgrade{Name: "inbox/0002", Missing: "an event that keeps failing holds up its partition", Log: c.log}
 	c.upgrade.Probe = `SELECT ` + retry.Usable("inbox_retries", "inbox_positions")
 	c.audit = &driver.Upgrade{Name: "inbox/0003", Missing: "a dead letter has no origin, and who discarded one, and why, is known only until Options.Retention ends", Log: c.log}
@@ -113,8 +113,8 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 	return c
 }
 
-// Handle takes the value of one record: an event in JSON. Nil means that the record is
-// applied, was applied before, or is stored as a dead letter, so its offset may be committed.
+// Handle takes the value of one record: an event in JSON, bare or behind the header of Confluent's or Glue's serializer.
+// Nil means that the record is applied, was applied before, or is stored as a dead letter, so its offset may be committed.
 // After an error, deliver the record again before any later record of its partition.
 // [WithOrigin] tells a dead letter where its record was read.
 //

@@ -2,6 +2,7 @@ package inbox_test
 
 import (
 	"bytes"
+	"compress/zlib"
 	"context"
 	"errors"
 	"fmt"
@@ -31,7 +32,7 @@ func TestConsumer(t *testing.T) {
 				{"replay", testReplay}, {"force and discard", testForceAndDiscard}, {"commit", testLostCommit}, {"instances", testInstances},
 				{"defective stub", testDefectiveStub}, {"too old", testTooOld}, {"late correction", testLateCorrection},
 				{"reused version", testReusedVersion}, {"stub in the log", testStubIsLogged}, {"old correction", testOldCorrection}, {"fast clock", testFastClock},
-				{"stub of a retry", testStubOfARetry},
+				{"stub of a retry", testStubOfARetry}, {"framed", testFramed},
 				{"maintenance", testMaintenance}, {"step aside", testStepAside}, {"last attempt", testLastAttempt}, {"no attempts", testNoAttempts},
 				{"early", testEarly}, {"deadline", testDeadline}, {"idle", testIdle}, {"reused id", testReusedID}, {"fork", testFork},
 				{"derived key", testDerivedKey}, {"not migrated", testNotMigrated}, {"tenant", testTenant},
@@ -309,4 +310,23 @@ func (f *fixture) eventually(done func() bool) {
 // Only for its first executions does a connection plan a statement with the arguments, and so cast all of them.
 func TestMalformedOnANewConnection(t *testing.T) {
 	testMalformed(newFixture(t, pgtest.Shared(t), true, ""))
+}
+
+func testFramed(f *fixture) {
+	const confluent, glue = "\x00\x00\x00\x00\x07", "\x03\x000123456789abcdef"
+	packed := bytes.NewBufferString("\x03\x050123456789abcdef")
+	packer := zlib.NewWriter(packed)
+	packer.Write(event("a3"))
+	packer.Close()
+	c := f.connect(inbox.Options{})
+	for _, value := range []string{confluent + string(event("a1")), glue + string(event("a2")), packed.String(), string(event("a3"))} {
+		f.must(c.Handle(f.Context(), []byte(value)))
+	}
+	f.want(c, "a1 a2 a3", "")
+
+	// An earlier release has stored a framed event as malformed.
+	f.must(c.Handle(f.Context(), []byte(glue[:5])))
+	f.exec(fmt.Sprintf(`UPDATE inbox_dead_letters SET record = '\x%[1]x', digest = sha256('\x%[1]x')`, glue+string(event("a4"))))
+	f.must(c.Replay(f.Context(), f.letters(c)[0].ID))
+	f.want(c, "a1 a2 a3 a4", "")
 }

@@ -35,7 +35,7 @@ func (s *step[Tx]) passStub(ctx context.Context, r *record) (err error) {
 		return err
 	}
 	var stub struct{ Payload struct{ Reason string } }
-	_ = json.Unmarshal(r.text(), &stub) // a stub without a reason passes too
+	_ = json.Unmarshal(r.text, &stub) // a stub without a reason passes too
 	s.warn(r, "inbox: skipped a quarantined event", "reason", stub.Payload.Reason)
 	s.count(resultQuarantined)
 	return s.leaveQueue(ctx, r)

@@ -10,6 +10,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/pavedroad/internal/handling"
 )
@@ -28,6 +29,7 @@ func (p position) String() string { return fmt.Sprintf("version %d of epoch %d",
 // A record is what a topic delivered. Its aggregate is zero if it has no usable one.
 type record struct {
 	value  []byte
+	text   []byte // the event in value
 	digest [sha256.Size]byte
 	origin Origin // of a delivery
 	aggregate
@@ -45,8 +47,20 @@ type record struct {
 
 func (r *record) String() string { return fmt.Sprintf("%s %q, %s", r.kind, r.id, r.position) }
 
-// text is the value without a byte order mark.
-func (r *record) text() []byte { return bytes.TrimPrefix(r.value, []byte("\ufeff")) }
+func withoutBOM(value []byte) []byte { return bytes.TrimPrefix(value, []byte("\ufeff")) }
+
+// maxInflated bounds an event that Glue's serializer has compressed.
+const maxInflated = 8 << 20
+
+// unframe returns a value without the header of a registry's serializer.
+func unframe(value []byte) ([]byte, error) {
+	frame, err := wire.Parse(value)
+	if err != nil {
+		return nil, err
+	}
+	text, err := frame.Inflate(maxInflated)
+	return withoutBOM(text), err
+}
 
 // parse needs only the fields that place an event, so that an event with another defect
 // still parks what follows it.
@@ -60,19 +74,20 @@ func parse(value []byte) *record {
 		Version   int64  `json:"aggregate_version"`
 		Epoch     int64  `json:"writer_epoch"`
 	}
-	var err error
-	if r.undecoded = json.Unmarshal(r.text(), &r.decoded); r.undecoded == nil {
+	var err, badFrame error
+	r.text, badFrame = unframe(r.value)
+	if r.undecoded = json.Unmarshal(r.text, &r.decoded); r.undecoded == nil {
 		e := &r.decoded
 		head.EventID, head.EventType, head.Type, head.ID, head.Version, head.Epoch = e.EventID, e.EventType, e.AggregateType, e.AggregateID, e.AggregateVersion, e.WriterEpoch
 	} else {
-		err = json.Unmarshal(r.text(), &head)
+		err = json.Unmarshal(r.text, &head)
 	}
 	r.eventType, _ = head.EventType.(string)
 	switch misplaced := handling.Placeable(head.Type, head.ID, head.Version, head.Epoch); {
 	case len(value) == 0:
 		r.defect = errors.New("the record has no value (a tombstone)")
 	case err != nil:
-		r.defect = fmt.Errorf("the record is not an event in JSON: %w", err)
+		r.defect = fmt.Errorf("the record is not an event in JSON: %w", cmp.Or(badFrame, err))
 	case misplaced != nil:
 		r.defect = misplaced
 	default:

@@ -263,7 +263,7 @@ func (c *Consumer[Tx]) validate(r *record) error {
 	if c.options.Validator == nil {
 		return nil
 	}
-	return c.options.Validator.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: r.eventType}), r.text())
+	return c.options.Validator.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: r.eventType}), withoutBOM(r.value))
 }
 
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
@@ -285,6 +285,9 @@ func (s *step[Tx]) guard(ctx context.Context, handler func() error) (err error) 
 		if retry.Disconnected(err) { // from the database, or from a vendor?
 			_, probe := s.q.Exec(ctx, `SELECT 1`)
 			s.connected = probe == nil || driver.State(probe) == "25P02"
+			if errors.Is(probe, driver.ErrMute) && s.took <= s.idleLimit {
+				s.took = 0 // the wait was not the event's fault, and must not delay its retry
+			}
 		}
 	}(time.Now())
 	return handler()
@@ -328,6 +331,18 @@ func (s *step[Tx]) write(ctx context.Context, r *record, status Status, reason s
 	return s.insert(ctx, r, status, reason)
 }
 
+// place queues a record that an earlier release could not read, and stored without an aggregate.
+func (s *step[Tx]) place(ctx context.Context, r *record) error {
+	_, err := s.q.Exec(ctx, `UPDATE inbox_dead_letters SET event_id = $2::text::uuid, aggregate_type = $3, aggregate_id = $4, writer_epoch = $5, aggregate_version = $6
+		WHERE dead_letter_id = $1`, r.stored, r.eventID, r.kind, r.id, r.epoch, r.version)
+	if err != nil {
+		return err
+	}
+	return s.write(ctx, r, Parked, replaying)
+}
+
+const replaying = "a replay is in progress"
+
 // storeMalformed needs no lock: the record has no aggregate.
 func (c *Consumer[Tx]) storeMalformed(ctx context.Context, r *record) error {
 	s := &step[Tx]{Consumer: c}
@@ -370,16 +385,18 @@ func (s session[Tx]) load(ctx context.Context, condition string, args ...any) (*
 		status string
 		value  []byte
 		wanted sql.NullBool
+		placed bool
 	)
 	column := `NULL::boolean`
 	if s.migrated {
 		column = `wanted`
 	}
-	if err := driver.QueryRow(ctx, s.q, []any{&id, &status, &value, &wanted}, `SELECT dead_letter_id, status, record, `+column+` FROM inbox_dead_letters WHERE `+condition, args...); err != nil {
+	if err := driver.QueryRow(ctx, s.q, []any{&id, &status, &value, &placed, &wanted},
+		`SELECT dead_letter_id, status, record, aggregate_type <> '', `+column+` FROM inbox_dead_letters WHERE `+condition, args...); err != nil {
 		return nil, err
 	}
 	r := parse(value)
-	if r.stored, r.status, r.wanted = id, Status(status), wanted; r.status == Malformed && r.aggregate != (aggregate{}) {
+	if r.stored, r.status, r.wanted = id, Status(status), wanted; r.status == Malformed && placed {
 		r.status = Forked
 	}
 	return r, nil

@@ -14,8 +14,9 @@ import (
 )
 
 const (
-	maxConflicts     = 10              // of a step that has reached the handler
-	maxLockConflicts = 200             // before the handler, where each means that another step has committed
+	maxConflicts     = 10  // of a step that has reached the handler
+	maxLockConflicts = 200 // before the handler, where each means that another step has committed
+	surveyLimit      = 10 * time.Minute
 	recordTimeout    = 5 * time.Second // for storing a failure after the caller's deadline
 )
 
@@ -43,7 +44,16 @@ func (c *Consumer[Tx]) transact(ctx context.Context, db driver.DB[Tx], do func(s
 
 // own runs work of the library alone, which no handler shares. Its locks are freed like those of a step.
 func (c *Consumer[Tx]) own(ctx context.Context, do func(session[Tx]) error) error {
-	return c.transact(ctx, c.db.At(sql.LevelReadCommitted), func(s session[Tx]) error {
+	return c.ownWithin(ctx, driver.StatementLimit, do)
+}
+
+// survey is own for statements that read all dead letters, which may be many.
+func (c *Consumer[Tx]) survey(ctx context.Context, do func(session[Tx]) error) error {
+	return c.ownWithin(ctx, surveyLimit, do)
+}
+
+func (c *Consumer[Tx]) ownWithin(ctx context.Context, limit time.Duration, do func(session[Tx]) error) error {
+	return c.transact(ctx, c.db.At(sql.LevelReadCommitted).Watched(limit), func(s session[Tx]) error {
 		if _, err := s.q.Exec(ctx, `SELECT `+fmt.Sprintf(limitIdle, 1), max(c.idle.limit(), recordTimeout).Milliseconds()); err != nil {
 			return err
 		}

@@ -72,7 +72,7 @@ func openWrites(ctx context.Context, q driver.Querier, s state, epoch int64) (er
 		return fmt.Errorf("another operator has moved the fence from epoch %d to %d", epoch, s.fence)
 	}
 	_, err = q.Exec(ctx, fmt.Sprintf(`ALTER TABLE outbox DROP CONSTRAINT %[1]s%[4]d, DROP CONSTRAINT IF EXISTS %[2]s%[3]d,
-		ADD CONSTRAINT %[2]s%[4]d CHECK (writer_epoch >= %[4]d) NOT VALID`, fencePrefix, epochPrefix, s.epoch, epoch))
+		ADD CONSTRAINT %[2]s%[4]d CHECK (%[5]s >= %[4]d) NOT VALID`, fencePrefix, epochPrefix, s.epoch, epoch, s.rowEpoch))
 	return err
 }
 

@@ -60,6 +60,26 @@ func TestOnPostgreSQL(t *testing.T) {
 		}
 		f.sweep()
 	})
+	t.Run("an idle relay leaves a read-only connection", func(t *testing.T) {
+		db, err := sql.Open("pgx", server.Database(t))
+		must(t, err)
+		t.Cleanup(func() { db.Close() })
+		f := newFixture(t, pavedroad.FromSQL(db))
+		db.SetMaxIdleConns(10)
+		var all []driver.Transaction
+		for range 5 {
+			_, tx := f.begin()
+			all = append(all, tx)
+		}
+		for _, tx := range all {
+			_, err := tx.Exec(t.Context(), `SET default_transaction_read_only = on`)
+			must(t, errors.Join(err, tx.Commit(t.Context())))
+		}
+		f.start(f.relay(f.broker(nil), outbox.RelayOptions{Sweep: 10 * time.Millisecond}))
+		f.await("a writable connection", func() bool {
+			return f.count(`pg_settings WHERE name = 'transaction_read_only' AND setting = 'off'`) == 1
+		})
+	})
 	t.Run("the connection is lost at the relay's commit", func(t *testing.T) {
 		proxy := server.Proxy(t, server.Database(t))
 		db, err := sql.Open("pgx", proxy.URL)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -25,7 +26,7 @@ type InspectOptions struct {
 type Check struct {
 	Name     string         `json:"name"`           // publisher, epoch, recovery, oldest_row, dead_letters, slot, heartbeat or wal_cap
 	Slot     string         `json:"slot,omitempty"` // of a slot
-	Value    float64        `json:"value"`          // seconds, bytes, events or the epoch; -1 for no heartbeat or no cap
+	Value    float64        `json:"value"`          // seconds, bytes, events or the epoch; -1 for none
 	Severity evctl.Severity `json:"severity"`       // info if all is well
 	Text     string         `json:"text"`           // for people; says what to do
 }
@@ -48,12 +49,21 @@ func Inspect[Tx any](ctx context.Context, db pavedroad.DB[Tx], options InspectOp
 		in.state = s
 		return in.measure(ctx, q)
 	})
+	slotOnly := errors.Is(err, errNoOutbox) && in.Slot != ""
+	if slotOnly {
+		err = in.measureServer(ctx, driver.DB[Tx](db).Pool())
+	}
 	if err != nil {
 		return nil, failed(err)
 	}
-	captured := in.Slot != "" || !in.Relay && in.published
-	in.judgeWriter(captured)
-	in.judgeRows(captured)
+	captured := in.captured()
+	if slotOnly {
+		in.add("publisher", 0, "change data capture, in database %s", in.database).
+			flag(true, evctl.Warning, "no table outbox was found, so its publication and epoch are not checked")
+	} else {
+		in.judgeWriter(captured)
+		in.judgeRows(captured)
+	}
 	in.judgeSlots(captured)
 	if captured {
 		in.judgeHeartbeat()
@@ -75,27 +85,47 @@ type inspection struct {
 	checks []Check
 }
 
-const selectSettings = `SELECT ` + isPublished + `, (SELECT setting::float8 * 1048576 FROM pg_settings WHERE name = 'max_slot_wal_keep_size'),
+const selectSettings = `SELECT current_database(), (SELECT setting::float8 * 1048576 FROM pg_settings WHERE name = 'max_slot_wal_keep_size'),
 	coalesce((SELECT format('SELECT extract(epoch FROM clock_timestamp() - max(%I))::float8 FROM %I.%I', attname, nspname, relname)
 		FROM pg_attribute JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
-		WHERE attrelid = to_regclass($2) AND atttypid IN ('timestamptz'::regtype, 'timestamp'::regtype) ORDER BY attnum LIMIT 1), ''),
-	coalesce((SELECT left(reason, 200) FROM outbox_dead_letters WHERE reason IS NOT NULL ORDER BY seq LIMIT 1), 'none yet')`
+		WHERE attrelid = to_regclass($1) AND atttypid IN ('timestamptz'::regtype, 'timestamp'::regtype) ORDER BY attnum LIMIT 1), '')`
 
-func (in *inspection) measure(ctx context.Context, q driver.Querier) (err error) {
+func (in *inspection) captured() bool { return in.Slot != "" || !in.Relay && in.published }
+
+func (in *inspection) measure(ctx context.Context, q driver.Querier) error {
+	if err := driver.QueryRow(ctx, q, []any{&in.published}, `SELECT `+isPublished, in.schema); err != nil {
+		return err
+	}
+	if err := in.measureServer(ctx, q); err != nil {
+		return err
+	}
+	if in.isLibrary {
+		return in.measureRows(ctx, q)
+	}
+	return nil
+}
+
+func (in *inspection) measureRows(ctx context.Context, q driver.Querier) (err error) {
 	if err := in.readEpochs(ctx, q); err != nil {
 		return err
 	}
+	if in.status, err = statusOf(ctx, q, countLettersAndRetries); err != nil {
+		return err
+	}
+	return driver.QueryRow(ctx, q, []any{&in.reason},
+		`SELECT coalesce((SELECT left(reason, 200) FROM outbox_dead_letters WHERE reason IS NOT NULL ORDER BY seq LIMIT 1), 'none yet')`)
+}
+
+// measureServer needs no outbox.
+func (in *inspection) measureServer(ctx context.Context, q driver.Querier) (err error) {
 	var selectBeat string
-	if err := driver.QueryRow(ctx, q, []any{&in.published, &in.walCap, &selectBeat, &in.reason}, selectSettings, in.schema, in.Heartbeat); err != nil {
+	if err := driver.QueryRow(ctx, q, []any{&in.database, &in.walCap, &selectBeat}, selectSettings, in.Heartbeat); err != nil {
 		return err
 	}
 	if in.beats = selectBeat != "" && !in.Relay; in.beats {
 		if err := driver.QueryRow(ctx, q, []any{&in.beat}, selectBeat); err != nil {
 			return fmt.Errorf("reading the heartbeat: %w", err)
 		}
-	}
-	if in.status, err = statusOf(ctx, q, countLettersAndRetries); err != nil {
-		return err
 	}
 	in.slots, err = slotsOf(ctx, q)
 	return err
@@ -138,6 +168,12 @@ func (in *inspection) judgeWriter(captured bool) {
 }
 
 func (in *inspection) judgeRows(captured bool) {
+	if !in.isLibrary {
+		if !captured {
+			in.add("oldest_row", -1, "not checked").flag(true, evctl.Warning, "only the service's own relay knows which rows it has published")
+		}
+		return
+	}
 	age := in.status.OldestAge
 	in.add("oldest_row", age.Seconds(), "%s", age.Round(time.Second)).flag(!captured && age > maxAge, evctl.Error, "the limit is 1m0s, so check the relay and the broker")
 	in.add("dead_letters", float64(in.status.DeadLetters), "%d", in.status.DeadLetters).

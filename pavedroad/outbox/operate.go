@@ -23,30 +23,31 @@ func refuse(format string, args ...any) error {
 // A state is what the procedures know of an outbox. All of it is in PostgreSQL's catalog, so
 // the procedures need no migration, every role can read it, and a standby has it.
 type state struct {
-	epoch            int64 // in which this database writes
-	fence            int64 // the epoch for which writes are closed, or 0
+	layout
+	lacking          string // the columns of the outbox router that the table lacks
+	remark           string // the service's own part of the anchor's comment
+	epoch            int64  // in which this database writes
+	fence            int64  // the epoch for which writes are closed, or 0
 	last             recovery
 	schema, database string
 	newest, highest  sql.NullInt64 // epochs of the rows, after readEpochs
 	standby          bool
 }
 
-// A recovery is stored before its first step, and marked after its last, as the comment of outbox_buckets.
+// A recovery is stored before its first step, and marked after its last, at the end of the comment of the layout's anchor.
 type recovery struct {
 	Slot     string    `json:"slot,omitempty"`
 	Since    time.Time `json:"since"`
 	Epoch    int64     `json:"epoch,omitempty"`
-	Timeline string    `json:"timeline,omitempty"` // of the server, which each promotion changes
+	Timeline string    `json:"timeline,omitempty"` // of the server, which each promotion changes; empty if it cannot be read
 	Pending  bool      `json:"pending"`
 }
 
 func (s state) closed() bool { return s.fence > 0 }
 
 // readEpochs reads the whole table, and takes a lock for which a fence would wait.
-// A correction has the epoch of an earlier event, so it does not count as the newest row.
 func (s *state) readEpochs(ctx context.Context, q driver.Querier) error {
-	return driver.QueryRow(ctx, q, []any{&s.newest, &s.highest}, `SELECT (SELECT writer_epoch FROM outbox WHERE aggregate_version >= 0 ORDER BY seq DESC LIMIT 1),
-		greatest((SELECT max(writer_epoch) FROM outbox), (SELECT max(writer_epoch) FROM outbox_dead_letters))`)
+	return driver.QueryRow(ctx, q, []any{&s.newest, &s.highest}, s.selectEpochs)
 }
 
 const (
@@ -57,28 +58,52 @@ const (
 
 	selectState = `SELECT relnamespace::regnamespace::text, current_database(), pg_is_in_recovery(), coalesce(obj_description(oid, 'pg_class'), ''),
 		(SELECT coalesce(max(substring(conname, '^` + epochPrefix + `([0-9]+)$')::bigint), 1)` + ofOutbox + `),
-		(SELECT coalesce(max(substring(conname, '^` + fencePrefix + `([0-9]+)$')::bigint), 0)` + ofOutbox + `) ` + ofBuckets
+		(SELECT coalesce(max(substring(conname, '^` + fencePrefix + `([0-9]+)$')::bigint), 0)` + ofOutbox + `), `
+	// A service's own relay may have a table outbox_buckets too.
+	ofLibrary = `'' ` + ofBuckets + ` AND EXISTS (SELECT FROM pg_class WHERE relname = 'outbox_dead_letters' AND relnamespace = c.relnamespace)`
+	ofRouter  = `array_to_string(ARRAY(SELECT unnest('{id,created_at,aggregatetype,aggregateid,payload}'::name[])
+			EXCEPT SELECT attname FROM pg_attribute WHERE attrelid = c.oid ORDER BY 1), ', ')
+		FROM pg_class c WHERE relname = 'outbox' AND relkind IN ('r', 'p') AND CASE WHEN $1::text <> '' THEN relnamespace = to_regnamespace(nullif($1, ''))
+			ELSE pg_table_is_visible(oid) OR NOT EXISTS (SELECT FROM pg_class WHERE relname = 'outbox' AND oid <> c.oid) END`
 	ofOutbox = ` FROM pg_constraint WHERE conrelid = (SELECT oid FROM pg_class WHERE relname = 'outbox' AND relnamespace = c.relnamespace)`
 
 	lockNotAvailable = "55P03"
 )
 
+var errNoOutbox = errors.New("the database has no outbox, or has one in several schemas; check the database's name and the schema")
+
 func stateOf(ctx context.Context, q driver.Querier, schema string) (s state, err error) {
 	var comment string
-	err = driver.QueryRow(ctx, q, []any{&s.schema, &s.database, &s.standby, &comment, &s.epoch, &s.fence}, selectState, schema)
+	columns := []any{&s.schema, &s.database, &s.standby, &comment, &s.epoch, &s.fence, &s.lacking}
+	s.layout = libraryLayout()
+	err = driver.QueryRow(ctx, q, columns, selectState+ofLibrary, schema)
 	if errors.Is(err, sql.ErrNoRows) {
-		return s, refuse("the database has no outbox of pavedroad, or has one in several schemas; check the database's name and the schema")
+		s.layout = routerLayout()
+		err = driver.QueryRow(ctx, q, columns, selectState+ofRouter, schema)
 	}
-	if text, ours := strings.CutPrefix(comment, commentPrefix); ours && json.Unmarshal([]byte(text), &s.last) != nil {
-		return s, fmt.Errorf("the comment of outbox_buckets records the last recovery, and is damaged: %s", comment)
+	if errors.Is(err, sql.ErrNoRows) {
+		return s, refuse("%w", errNoOutbox)
+	}
+	remark, text, recorded := strings.Cut(comment, commentPrefix)
+	if recorded && json.Unmarshal([]byte(text), &s.last) != nil {
+		return s, fmt.Errorf("the comment of %s records the last recovery, and is damaged: %s", s.anchor, comment)
+	}
+	if !s.isLibrary { // earlier releases expect the record at the start
+		s.remark = strings.TrimSpace(remark)
 	}
 	return s, err
 }
 
-func (r recovery) store(ctx context.Context, q driver.Querier) error {
-	text, err := json.Marshal(r) // has no quote: the name of a slot is checked
+// store passes the comment as a setting, since COMMENT takes no parameter.
+func (r recovery) store(ctx context.Context, q driver.Querier, s state) error {
+	text, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	comment := strings.TrimSpace(s.remark + "\n" + commentPrefix + string(text))
+	_, err = q.Exec(ctx, `SELECT set_config('pavedroad.comment', format('COMMENT ON TABLE %s IS %L', to_regclass('`+s.anchor+`'), $1::text), true)`, comment)
 	if err == nil {
-		_, err = q.Exec(ctx, `COMMENT ON TABLE outbox_buckets IS '`+commentPrefix+string(text)+`'`)
+		_, err = q.Exec(ctx, `DO $$ BEGIN EXECUTE current_setting('pavedroad.comment'); END $$`)
 	}
 	return err
 }
@@ -120,6 +145,9 @@ func (run operation) onPrimary(ctx context.Context, level sql.IsolationLevel, do
 		if s.standby {
 			return refuse("the server of database %s is a standby; connect to the primary, or promote the standby first", s.database)
 		}
+		if s.lacking != "" {
+			return refuse("the table outbox of database %s lacks these columns of Debezium's outbox router: %s", s.database, s.lacking)
+		}
 		return do(q, s)
 	})
 }
@@ -128,7 +156,7 @@ func (run operation) onPrimary(ctx context.Context, level sql.IsolationLevel, do
 func (run operation) alone(ctx context.Context, level sql.IsolationLevel, do func(driver.Querier, state) error) error {
 	return run.onPrimary(ctx, level, func(q driver.Querier, s state) error {
 		var free bool
-		err := driver.QueryRow(ctx, q, []any{&free}, `SELECT pg_try_advisory_xact_lock(`+lockClass+`, to_regclass('outbox_buckets')::oid::int)`)
+		err := driver.QueryRow(ctx, q, []any{&free}, `SELECT pg_try_advisory_xact_lock(`+lockClass+`, to_regclass('`+s.anchor+`')::oid::int)`)
 		if err != nil {
 			return err
 		} else if !free {

@@ -17,6 +17,7 @@ type Plan struct {
 	Resumes  bool      // an earlier recovery has not finished
 	Slot     string    // empty with a relay
 	Since    time.Time // of the events that are published again
+	Topics   []string  // of those events
 	Steps    []string  // for people, in their order
 }
 
@@ -38,6 +39,9 @@ func (o RecoverOptions) plan(ctx context.Context, q driver.Querier, s state, can
 	case !o.Relay && !canPublish:
 		return p, r, refuse("a recovery with a slot needs a broker to publish to")
 	}
+	if err := s.checkOwner(ctx, q); err != nil {
+		return p, r, err
+	}
 	var published bool
 	err = driver.QueryRow(ctx, q, []any{&published}, `SELECT `+isPublished, s.schema)
 	if err == nil && r.Epoch != 0 {
@@ -50,7 +54,8 @@ func (o RecoverOptions) plan(ctx context.Context, q driver.Querier, s state, can
 	case !o.Relay && !published:
 		err = refuse("no publication of database %s has the outbox; check the database's name, or create the connector's publication first", s.database)
 	case !o.Relay:
-		r.Since, p.Steps, err = o.planSlot(ctx, q, s, r.Slot)
+		p, err = o.planSlot(ctx, q, s, r.Slot)
+		r.Since = p.Since
 	case published:
 		p.Steps = []string{"republish nothing, although a publication has the outbox; a connector would miss events, and needs a recovery with its slot"}
 	}
@@ -70,14 +75,17 @@ func (o RecoverOptions) plan(ctx context.Context, q driver.Querier, s state, can
 	return p, r, nil
 }
 
-// admits checks the epoch of a failover, and returns the server's timeline.
+// admits checks the epoch of a failover, and returns the server's timeline, or "" if the server hides it, as Aurora does.
 func (s *state) admits(ctx context.Context, q driver.Querier, epoch int64) (timeline string, err error) {
 	if err = s.readEpochs(ctx, q); err == nil {
-		err = driver.QueryRow(ctx, q, []any{&timeline}, `SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)`)
+		_, err = try(ctx, q, &timeline, `SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)`)
 	}
 	repeat, used := epoch == s.last.Epoch && epoch == max(s.epoch, s.fence), max(s.epoch, s.highest.Int64)
 	switch {
-	case err != nil || repeat && timeline == s.last.Timeline:
+	case err != nil:
+	case repeat && (timeline == "" || s.last.Timeline == ""):
+		err = refuse("database %s has begun epoch %d, and does not show whether it was promoted since, so the next epoch is %d", s.database, epoch, epoch+1)
+	case repeat && timeline == s.last.Timeline:
 	case repeat:
 		err = refuse("epoch %d began before the last promotion of database %s, so the next epoch is %d", epoch, s.database, epoch+1)
 	case s.closed() && epoch <= s.fence:
@@ -90,20 +98,23 @@ func (s *state) admits(ctx context.Context, q driver.Querier, epoch int64) (time
 	return timeline, err
 }
 
-func (o RecoverOptions) planSlot(ctx context.Context, q driver.Querier, s state, name string) (since time.Time, steps []string, err error) {
+func (o RecoverOptions) planSlot(ctx context.Context, q driver.Querier, s state, name string) (none Plan, err error) {
 	var logical bool
 	err = driver.QueryRow(ctx, q, []any{&logical}, `SELECT current_setting('wal_level') = 'logical'`)
 	switch {
 	case err != nil:
-		return since, nil, err
+		return none, err
 	case !regexp.MustCompile(`^[a-z0-9_]{1,63}$`).MatchString(name):
-		return since, nil, refuse("%q is not the name of a slot: want up to 63 lower-case letters, digits and underscores", name)
+		return none, refuse("%q is not the name of a slot: want up to 63 lower-case letters, digits and underscores", name)
 	case !logical:
-		return since, nil, refuse("a slot needs wal_level = logical; set it, and restart the server")
+		return none, refuse("a slot needs wal_level = logical; set it, and restart the server")
 	}
 	found, err := idleSlot(ctx, q, s.database, name)
+	if err == nil && !found.usable() {
+		err = checkSlotRight(ctx, q)
+	}
 	if err != nil {
-		return since, nil, err
+		return none, err
 	}
 	step := "create slot " + name
 	if found.usable() {
@@ -114,32 +125,32 @@ func (o RecoverOptions) planSlot(ctx context.Context, q driver.Querier, s state,
 	steps, source := []string{step}, "as given"
 	switch recorded := s.last.Pending && s.last.Slot != ""; {
 	case !recorded && o.Since.IsZero():
-		return since, nil, refuseNoTime(ctx, q, found)
+		return none, s.refuseNoTime(ctx, q, found)
 	case recorded && o.Skip && s.last.Since.Before(o.Since):
 		var skipped int64
 		if err := driver.QueryRow(ctx, q, []any{&skipped}, `SELECT count(*)`+sinceTime+` AND created_at < $2::text::timestamptz`, stamp(s.last.Since), stamp(o.Since)); err != nil {
-			return since, nil, err
+			return none, err
 		}
 		steps = append(steps, fmt.Sprintf("skip the events from %s to %s, which the topics may lack; events still in the outbox: %d", stamp(s.last.Since), stamp(o.Since), skipped))
 	case recorded && (o.Since.IsZero() || s.last.Since.Before(o.Since)):
 		o.Since, source = s.last.Since, "as the unfinished recovery did, unless you ask to skip events"
 	}
-	pruned, err := o.check(ctx, q)
+	pruned, err := o.check(ctx, q, s)
 	if err != nil {
-		return since, nil, err
+		return none, err
 	} else if pruned {
 		source += "; pruned events stay missing"
 	}
-	var events int64
-	err = driver.QueryRow(ctx, q, []any{&events}, `SELECT count(*)`+sinceTime, stamp(o.Since))
-	return o.Since, append(steps, fmt.Sprintf("republish the outbox since %s (%s); events so far: %d", stamp(o.Since), source, events)), err
+	events, topics, err := o.survey(ctx, q, s)
+	steps = append(steps, fmt.Sprintf("republish the outbox since %s (%s); events so far: %d", stamp(o.Since), source, events))
+	return Plan{Since: o.Since, Topics: topics, Steps: steps}, err
 }
 
 // The topics cannot give the time: whatever has published since the loss of the slot hides the gap.
-func refuseNoTime(ctx context.Context, q driver.Querier, found slot) error {
+func (s state) refuseNoTime(ctx context.Context, q driver.Querier, found slot) error {
 	var oldest sql.NullTime
 	var whole bool
-	if err := driver.QueryRow(ctx, q, []any{&oldest, &whole}, `SELECT min(created_at), coalesce(min(seq) = 1, false) FROM outbox`); err != nil {
+	if err := driver.QueryRow(ctx, q, []any{&oldest, &whole, new(bool)}, s.selectHorizon); err != nil {
 		return err
 	}
 	advice := "give the time to publish from, which must be before the connector first failed"
@@ -147,7 +158,7 @@ func refuseNoTime(ctx context.Context, q driver.Querier, found slot) error {
 		advice += "; if in doubt, give that of the oldest row, " + stamp(oldest.Time)
 	}
 	if oldest.Valid && !whole {
-		advice += " (earlier rows were pruned, so if the connector failed before that time, also reconcile the consumers)"
+		advice += " (earlier rows may have been pruned, so if the connector failed before that time, also reconcile the consumers)"
 	}
 	if found.usable() {
 		return refuse("slot %s is usable; if it was never lost, only start its connector; if it was created again, %s", found.name, advice)

@@ -22,8 +22,16 @@ type Publisher interface {
 	// has stored the message durably. It must return when ctx ends.
 	//
 	// The messages of one call belong to different aggregates, so they may be sent in any order
-	// and may fail independently.
+	// and may fail independently. Only an [OrderedPublisher] may get several of one aggregate.
 	Publish(ctx context.Context, messages []Message) []error
+}
+
+// An OrderedPublisher may get several events of an aggregate in one call from [Republish] and [Recover].
+type OrderedPublisher interface {
+	Publisher
+	// KeepsOrder reports whether Publish stores the messages of one topic and key in their order,
+	// and none of them behind one that it has not stored.
+	KeepsOrder() bool
 }
 
 // ErrRejected is wrapped by a Publisher's result if the broker works but refuses that

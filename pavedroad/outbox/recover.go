@@ -69,7 +69,7 @@ func Recover[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publish
 			err = openWrites(ctx, q, s, r.Epoch)
 		}
 		if r.Pending = false; err == nil {
-			err = r.store(ctx, q)
+			err = r.store(ctx, q, s)
 		}
 		if err != nil {
 			return fmt.Errorf("the recovery has not finished: %w", err)
@@ -88,7 +88,7 @@ func (r recovery) begin(ctx context.Context, q driver.Querier, s state) error {
 			return err
 		}
 	}
-	return r.store(ctx, q)
+	return r.store(ctx, q, s)
 }
 
 // refill creates the slot, and then publishes what came before the slot.
@@ -102,7 +102,7 @@ func (r recovery) refill(ctx context.Context, run operation, publisher Publisher
 		return err
 	}
 	return run(ctx, sql.LevelRepeatableRead, func(q driver.Querier, s state) error {
-		if _, err := options.republish(ctx, q, publisher); err != nil {
+		if _, err := options.republish(ctx, q, s, publisher); err != nil {
 			return err
 		}
 		now, err := idleSlot(ctx, q, s.database, r.Slot)

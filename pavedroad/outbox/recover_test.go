@@ -39,6 +39,9 @@ func TestRecover(t *testing.T) {
 		"an event cannot be sent":                captured.unsendable,
 		"each promotion needs an epoch":          captured.secondFailover,
 		"a refusal changes nothing":              captured.refusals,
+		"a service's own table is recovered":     captured.routerTable,
+		"the timeline cannot be read":            captured.hiddenTimeline,
+		"rights are checked first":               captured.rights,
 		"operators take turns":                   captured.twoOperators,
 		"no recovery removes a fence unnoticed":  captured.fencedMeanwhile,
 		"the status judges slot and heartbeat":   captured.slotChecks,
@@ -373,4 +376,66 @@ func (c captured) slotChecks() {
 	for name, want := range map[string]evctl.Severity{"slot": evctl.Info, "heartbeat": evctl.Info, "oldest_row": evctl.Info, "wal_cap": evctl.Warning} {
 		c.wantCheck(name, inferred, want, "")
 	}
+}
+
+func (c captured) routerTable() {
+	c.exec(`DROP TABLE outbox; DROP TABLE outbox_buckets; DROP TABLE outbox_dead_letters`)
+	c.wantCheck("slot", outbox.InspectOptions{Slot: "cdc"}, evctl.Error, "missing")
+	c.exec(`CREATE TABLE outbox (id uuid, created_at timestamptz DEFAULT now(), aggregatetype text, aggregateid text, type text, payload jsonb,
+			PRIMARY KEY (id, created_at)) PARTITION BY RANGE (created_at);
+		CREATE TABLE today PARTITION OF "Road".outbox DEFAULT;
+		COMMENT ON TABLE outbox IS 'the ledger''s events';
+		CREATE PUBLICATION own FOR TABLE outbox WITH (publish = 'insert', publish_via_partition_root = true)`)
+	insert := func(version any, epoch, minutesAgo int) error {
+		_, err := c.raw.Pool().Exec(c.Context(), `INSERT INTO outbox VALUES (gen_random_uuid(), now() - $3::int * interval '1 minute', 'ledger', 'a', 't',
+			jsonb_build_object('aggregate_version', $1::int, 'writer_epoch', $2::int))`, version, epoch, minutesAgo)
+		return err
+	}
+	for version := 1; version <= 11; version++ {
+		must(c.T, insert(version, 1, version)) // a later version's transaction began earlier
+	}
+	c.wantCheck("slot", outbox.InspectOptions{}, evctl.Error, "missing")
+	c.wantCheck("publisher", outbox.InspectOptions{}, evctl.Info, "change data capture")
+
+	b, o := c.broker(nil), hourly(2)
+	c.wantError(outbox.Recover(c.Context(), c.db, b, o), "pruned")
+	must(c.T, insert(nil, 1, 120))
+	c.wantError(outbox.Recover(c.Context(), c.db, b, o), `no topic is given for aggregatetype "ledger"`)
+	o.Topic = func(aggregateType string) string { return aggregateType + ".entries" }
+	must(c.T, outbox.Recover(c.Context(), c.db, b, o))
+	b.want(11)
+	if b.messages[0].Topic != "ledger.entries" || insert(12, 1, 0) == nil || insert(12, 2, 0) != nil {
+		c.Errorf("the topic is %s, or the epoch is not 2", b.messages[0].Topic)
+	}
+	if c.count(`pg_description WHERE description LIKE 'the ledger''s events_pavedroad%'`) != 1 {
+		c.Error("the table has lost its comment")
+	}
+	if n, err := outbox.Republish(c.Context(), c.db, b, o.RepublishOptions); n != 12 {
+		c.Errorf("%d events: %v", n, err)
+	}
+	must(c.T, insert(nil, 2, 0))
+	_, err := outbox.Republish(c.Context(), c.db, b, o.RepublishOptions)
+	c.wantError(err, "order is unknown")
+	c.exec(`ALTER TABLE outbox DROP aggregateid`)
+	c.wantError(outbox.Fence(c.Context(), c.db, 3), "router: aggregateid")
+}
+
+func (c captured) hiddenTimeline() {
+	c.exec(`ALTER FUNCTION pg_walfile_name RENAME TO hidden`)
+	failover := confirmed(outbox.RecoverOptions{Relay: true, Epoch: 2})
+	must(c.T, outbox.Recover(c.Context(), c.db, nil, failover))
+	c.wantError(outbox.Recover(c.Context(), c.db, nil, failover), "the next epoch is 3")
+	failover.Epoch = 3
+	must(c.T, outbox.Recover(c.Context(), c.db, nil, failover))
+}
+
+func (c captured) rights() {
+	c.exec(`CREATE ROLE operator LOGIN IN ROLE pg_read_all_data`)
+	db := openSQL(c.T, c.url+"&user=operator").InSchema("Road")
+	c.wantError(outbox.Recover(c.Context(), db, c.broker(nil), hourly(2)), "the owner of the tables")
+	c.exec(`ALTER TABLE outbox OWNER TO operator; ALTER TABLE outbox_buckets OWNER TO operator`)
+	c.wantError(outbox.Recover(c.Context(), db, c.broker(nil), hourly(2)), "may not create a slot")
+	c.wantCheck("epoch", outbox.InspectOptions{}, evctl.Info, "1, no fence")
+	c.exec(`ALTER ROLE operator REPLICATION`)
+	must(c.T, outbox.Recover(c.Context(), db, c.broker(nil), hourly(2)))
 }

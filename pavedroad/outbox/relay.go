@@ -83,6 +83,9 @@ func (r *Relay) Run(ctx context.Context) error {
 		if p.removed > 0 {
 			poll, backoff = minPoll, minBackoff
 		}
+		if err == nil && poll >= r.options.Sweep { // the outbox of an old primary stays empty
+			err = r.db.checkWritable(ctx)
+		}
 		switch {
 		case err != nil:
 			r.warn(ctx, "outbox: relaying failed", err)

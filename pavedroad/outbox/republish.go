@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad"
@@ -15,6 +16,9 @@ import (
 // ErrPruned is wrapped, with [ErrRefused], if events that are to be published again may have left the outbox.
 var ErrPruned = errors.New("events may have been pruned")
 
+// ErrNoTopic is wrapped, with [ErrRefused], if RepublishOptions.Topic does not cover a row that needs it.
+var ErrNoTopic = errors.New("no topic is given")
+
 // RepublishOptions say which events are published again.
 type RepublishOptions struct {
 	// Since is the earliest time of insertion, by the database's clock. An event is inserted before its
@@ -22,13 +26,16 @@ type RepublishOptions struct {
 	Since time.Time
 	// AllowPruned publishes the events that are left, in the place of [ErrPruned].
 	AllowPruned bool
+	// Topic is required for a service's own table with the columns of Debezium's outbox router, and is
+	// refused for the library's. It returns the topic of an aggregatetype, or "" if it knows none.
+	Topic func(aggregateType string) string
 	// Progress, if set, receives the number of events that the broker has acknowledged so far.
 	Progress func(events int64)
 }
 
 // Republish publishes the events of an outbox with change data capture again, in the order of
-// their insertion, and returns how many the broker has acknowledged. It changes nothing in the
-// database. It stops at an event that the broker does not store, so no later event overtakes.
+// each aggregate, and returns how many the broker has acknowledged. It changes nothing in the
+// database. It stops at an event that the broker does not store, so no later event of its aggregate overtakes.
 func Republish[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publisher, options RepublishOptions) (events int64, err error) {
 	if publisher == nil || options.Since.IsZero() {
 		return 0, failed(refuse("republishing needs a publisher, and the time to start at"))
@@ -37,7 +44,7 @@ func Republish[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publi
 		if s.closed() {
 			return s.refuseClosed()
 		}
-		events, err = options.republish(ctx, q, publisher)
+		events, err = options.republish(ctx, q, s, publisher)
 		return err
 	})
 	return events, failed(err)
@@ -53,12 +60,6 @@ func (s state) refuseClosed() error {
 }
 
 const (
-	// A pruner of any release deletes by age, from the first row on. So no event after the first row's time is
-	// missing, and none at all if the first row is the first ever, or if there never was one.
-	selectHorizon = `SELECT $1::text::timestamptz > clock_timestamp(), EXISTS (SELECT FROM outbox_dead_letters), first.created_at,
-		CASE WHEN first.seq IS NULL THEN pg_sequence_last_value(pg_get_serial_sequence(to_regclass('outbox')::text, 'seq')::regclass) IS NULL
-			ELSE first.seq = 1 OR first.created_at <= $1::text::timestamptz END
-		FROM (SELECT) one LEFT JOIN (SELECT seq, created_at FROM outbox ORDER BY seq LIMIT 1) first ON true`
 	sinceTime = ` FROM outbox WHERE created_at >= $1::text::timestamptz`
 
 	republishAttempts = 3
@@ -66,13 +67,18 @@ const (
 )
 
 // check reports whether events since the time may have been pruned, if that is allowed.
-func (o RepublishOptions) check(ctx context.Context, q driver.Querier) (pruned bool, err error) {
-	var future, relayed, complete bool
+// Pruning goes by age, so no event after the first row's time is missing.
+func (o RepublishOptions) check(ctx context.Context, q driver.Querier, s state) (pruned bool, err error) {
+	var future, relayed, whole bool
 	var first sql.NullTime
-	err = driver.QueryRow(ctx, q, []any{&future, &relayed, &first, &complete}, selectHorizon, stamp(o.Since))
+	err = driver.QueryRow(ctx, q, []any{&future, &first, &whole, &relayed},
+		`SELECT $1::text::timestamptz > clock_timestamp(), * FROM (`+s.selectHorizon+`) horizon`, stamp(o.Since))
+	complete := whole || first.Valid && !first.Time.After(o.Since)
 	switch {
 	case err != nil:
 		return false, err
+	case s.isLibrary && o.Topic != nil:
+		return false, refuse("each row of this outbox names its topic, so give none")
 	case future:
 		return false, refuse("%s is in the future, by the database's clock", stamp(o.Since))
 	case relayed:
@@ -80,17 +86,53 @@ func (o RepublishOptions) check(ctx context.Context, q driver.Querier) (pruned b
 	case complete || o.AllowPruned:
 		return !complete, nil
 	case !first.Valid:
-		return true, refuse("%w: the outbox has had events, and is empty", ErrPruned)
+		return true, refuse("%w: the outbox is empty, and may have had events", ErrPruned)
 	}
 	return true, refuse("%w: the outbox is known to be complete only since %s, not since %s", ErrPruned, stamp(first.Time), stamp(o.Since))
 }
 
+// topicOf takes the value of a row's routing column.
+func (o RepublishOptions) topicOf(route string) string {
+	if o.Topic == nil {
+		return route
+	}
+	return o.Topic(route)
+}
+
+// survey returns the number and the topics of the events to publish. It refuses rows without a topic or an order.
+func (o RepublishOptions) survey(ctx context.Context, q driver.Querier, s state) (events int64, topics []string, err error) {
+	err = q.Query(ctx, func(row driver.Row) error {
+		var route string
+		var rows, versions int64
+		switch err := row.Scan(&route, &rows, &versions); {
+		case err != nil:
+			return err
+		case !s.isLibrary && (o.Topic == nil || o.Topic(route) == ""):
+			return refuse("%w for aggregatetype %q", ErrNoTopic, route)
+		case versions < rows:
+			return refuse("%d rows of aggregatetype %q have no aggregate_version in their payload, so their order is unknown", rows-versions, route)
+		}
+		events += rows
+		topics = append(topics, o.topicOf(route))
+		return nil
+	}, `SELECT `+s.route+`::text, count(*), count(`+s.rowVersion+`)`+sinceTime+` GROUP BY 1`, stamp(o.Since))
+	slices.Sort(topics)
+	return events, slices.Compact(topics), err
+}
+
 // republish needs one snapshot: in it no pruner takes a row, and no event appears without its predecessors.
-// Each call of the publisher has the next rows up to the second event of an aggregate.
-func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publisher Publisher) (events int64, err error) {
-	if _, err := o.check(ctx, q); err != nil {
+// Unless the publisher keeps order, a call ends before the second event of an aggregate.
+func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, s state, publisher Publisher) (events int64, err error) {
+	if _, err := o.check(ctx, q, s); err != nil {
 		return 0, err
 	}
+	if !s.isLibrary {
+		if _, _, err := o.survey(ctx, q, s); err != nil {
+			return 0, err
+		}
+	}
+	ordered, declares := publisher.(OrderedPublisher)
+	keepsOrder := declares && ordered.KeepsOrder()
 	var batch []Message
 	size, keys := 0, map[string]bool{}
 	flush := func() error {
@@ -107,12 +149,14 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, publi
 	err = queryInPages(ctx, q, func(row driver.Row) error {
 		var m Message
 		err := row.Scan(&m.ID, &m.Topic, &m.Key, &m.Value)
-		if err == nil && (keys[m.Key] || len(batch) == batchEvents || size >= batchBytes) {
+		m.Topic = o.topicOf(m.Topic)
+		mayOvertake := keys[m.Key] && !keepsOrder
+		if err == nil && (mayOvertake || len(batch) == batchEvents || size >= batchBytes) {
 			err = flush()
 		}
 		batch, size, keys[m.Key] = append(batch, m), size+len(m.Value), true
 		return err
-	}, `SELECT id::text, topic, aggregateid, payload`+sinceTime+` ORDER BY seq`, stamp(o.Since))
+	}, `SELECT id::text, `+s.route+`::text, aggregateid::text, payload::text`+sinceTime+` ORDER BY `+s.order, stamp(o.Since))
 	if err == nil {
 		err = flush()
 	}
@@ -137,7 +181,7 @@ func queryInPages(ctx context.Context, q driver.Querier, each func(driver.Row) e
 	}
 }
 
-// deliver returns nil once the broker has all messages, which belong to different aggregates.
+// deliver returns nil once the broker has all messages. It sends those that failed again, in their order.
 func deliver(ctx context.Context, publisher Publisher, messages []Message) error {
 	for attempt := 1; len(messages) > 0; attempt++ {
 		limited, cancel := context.WithTimeout(ctx, republishTimeout)

@@ -49,7 +49,7 @@ func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration, log *slog.Logge
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(caller), timeout)
 		defer cancel()
 		defer context.AfterFunc(caller, func() { time.AfterFunc(stopGrace, cancel) })()
-		return db.At(sql.LevelReadCommitted).Transact(ctx, func(tx Tx, q driver.Querier) error {
+		return db.At(sql.LevelReadCommitted).Watched(timeout).Transact(ctx, func(tx Tx, q driver.Querier) error {
 			if _, err := q.Exec(ctx, configure, strconv.FormatInt(timeout.Milliseconds(), 10)); err != nil {
 				return err
 			}
@@ -64,6 +64,14 @@ func databaseOf[Tx any](db driver.DB[Tx], timeout time.Duration, log *slog.Logge
 			return do(ctx, s)
 		})
 	}}
+}
+
+// checkWritable fails on a read-only server, whose connections the pool then drops.
+func (db database) checkWritable(ctx context.Context) error {
+	return db.transact(ctx, func(ctx context.Context, s session) error {
+		_, err := s.Exec(ctx, `DELETE FROM outbox WHERE false`)
+		return err
+	})
 }
 
 // A source holds the statements that publish one table.

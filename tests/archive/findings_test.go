@@ -306,3 +306,46 @@ func TestNewerFormatIsNotAddedTo(t *testing.T) {
 		t.Error(o.stdout)
 	}
 }
+
+func TestVerifyATimeRange(t *testing.T) {
+	w := threeFiles(t)
+	const afterTheFirstFile = "2026-03-01T09:30:10Z"
+	w.edit(w.file(1, 0), func(b []byte) []byte { clear(b[len(b)/4:][:64]); return b })
+	w.mentions(w.launch(evctl, w.arguments("--verify", "--from", afterTheFirstFile)...).end().stdout, "checked 4 of 6 existing files\n")
+	w.mentions(w.launch(evctl, w.arguments("--from", "1h")...).end().stderr, "add --verify")
+	w.run(0, "", "--verify", "--to", "2026-03-01")
+	w.run(1, "damaged-file 1 0-10", "--verify", "--to", afterTheFirstFile)
+}
+
+func TestBucketDemandsEncryption(t *testing.T) {
+	w := newWorld(t, 1)
+	w.useS3()
+	w.produce(w.client, 10)
+	w.onRequest(func(out http.ResponseWriter, r *http.Request, store http.Handler) {
+		const header = "X-Amz-Server-Side-Encryption"
+		encrypted := r.Header.Get(header) == "aws:kms" && r.Header.Get(header+"-Aws-Kms-Key-Id") == "alias/events"
+		if r.Method == http.MethodPut && !encrypted {
+			http.Error(out, "<Error><Code>AccessDenied</Code></Error>", http.StatusForbidden)
+		} else {
+			store.ServeHTTP(out, r)
+		}
+	})
+	w.mentions(w.run(3, "").stderr, "set EVCTL_S3_SSE")
+	t.Setenv("EVCTL_S3_SSE_KMS_KEY_ID", "alias/events")
+	w.mentions(w.start().end().stderr, "needs EVCTL_S3_SSE=aws:kms")
+	t.Setenv("EVCTL_S3_SSE", "aws:kms")
+	w.run(0, "")
+}
+
+func TestNewRecordsAreNoOpenTransaction(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 1)
+	w.produce(w.client, 1)
+	w.cluster.ControlKey(int16(kmsg.ListOffsets), func(kmsg.Request) (kmsg.Response, error, bool) {
+		w.cluster.SleepControl(func() { w.client.ProduceSync(t.Context(), &kgo.Record{}) })
+		return nil, nil, false
+	})
+	if o := w.run(0, ""); o.Partitions[0].Waiting != 0 {
+		t.Error(o.stdout)
+	}
+}

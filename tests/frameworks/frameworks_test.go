@@ -177,6 +177,58 @@ func testRouters[Tx any](t *testing.T, s shop, keys *idempotency.Middleware[Tx],
 	}
 }
 
+func TestRecipesKeepTheErrorMapping(t *testing.T) {
+	s := newShop(t)
+	keys := newKeys(pavedroad.FromPGX(s.pool))
+	refuse := func(ctx context.Context) error { return errors.Join(payWithPGX(ctx, keys, "7"), errRefused) }
+	timeOut := func(ctx context.Context) error {
+		_, err := idempotency.Call(ctx, keys, "charge", func(context.Context, string) (any, error) { return nil, io.EOF })
+		return err
+	}
+	mapErrors := func(c *gin.Context) {
+		if c.Next(); len(c.Errors) > 0 {
+			c.String(http.StatusUnprocessableEntity, "no funds")
+		}
+	}
+	withGin := func(work func(context.Context) error, inner ...gin.HandlerFunc) http.Handler {
+		gin.SetMode(gin.ReleaseMode)
+		g := gin.New()
+		g.Use(mapErrors, idempotentGin(keys, "pay")).Use(inner...).POST(target, func(c *gin.Context) { c.Error(work(c.Request.Context())) })
+		return g
+	}
+	withEcho := func(work func(context.Context) error, outer ...echo.MiddlewareFunc) http.Handler {
+		e := echo.New()
+		if e.Use(outer...); outer == nil {
+			e.HTTPErrorHandler = func(_ error, c echo.Context) { c.String(http.StatusUnprocessableEntity, "no funds") }
+		}
+		e.POST(target, func(c echo.Context) error { return work(c.Request().Context()) }, idempotentEcho(keys, "pay"))
+		return e
+	}
+	mapOutside := func(next echo.HandlerFunc) echo.HandlerFunc {
+		return func(c echo.Context) error {
+			if next(c) != nil {
+				return c.String(http.StatusUnprocessableEntity, "no funds")
+			}
+			return nil
+		}
+	}
+	const stored, repeated, unknown = "422, 422 replayed, 0 paid", "422, 422, 0 paid", "503, 503, 0 paid"
+	for i, c := range []struct {
+		router http.Handler
+		want   string
+	}{
+		{withGin(refuse), repeated}, {withGin(refuse, mapErrors), stored}, {withGin(timeOut), unknown},
+		{withEcho(refuse), stored}, {withEcho(refuse, mapOutside), repeated}, {withEcho(timeOut), unknown}, {withEcho(timeOut, mapOutside), unknown},
+	} {
+		got, answers := s.twice(t, c.router)
+		body := answers[0].Body.String()
+		hasOneBody := body == "no funds" || c.want == unknown && !strings.Contains(body, "no funds")
+		if got != c.want || !hasOneBody {
+			t.Errorf("router %d: got %s with %q, want %s", i, got, body, c.want)
+		}
+	}
+}
+
 // Services of da1e29a use Wrap through the usual adapters.
 func TestWrapTakesNoFailureForSuccess(t *testing.T) {
 	s := newShop(t)

@@ -3,7 +3,6 @@
 package frameworks
 
 import (
-	"errors"
 	"net/http"
 
 	"github.com/gin-gonic/gin"
@@ -22,19 +21,46 @@ func idempotentEcho[Tx any](keys *idempotency.Middleware[Tx], operation string) 
 		return func(c echo.Context) error {
 			outer := c.Response()
 			defer c.SetResponse(outer)
+			client := &echoClient{ResponseWriter: outer}
 			keys.Handle(operation, func(w http.ResponseWriter, r *http.Request) error {
 				c.SetRequest(r)
 				c.SetResponse(echo.NewResponse(w, c.Echo()))
 				err := next(c)
-				if refusal, ok := errors.AsType[*echo.HTTPError](err); ok && refusal.Code/100 == 4 && !c.Response().Committed {
-					c.Error(refusal) // writes the response
+				if err == nil || c.Response().Committed {
+					return err
+				}
+				c.Error(err) // the service's HTTPErrorHandler writes the response
+				if c.Response().Status/100 == 4 {
 					return nil
 				}
+				client.unmapped = err
 				return err
-			}).ServeHTTP(outer, c.Request())
-			return nil
+			}).ServeHTTP(client, c.Request())
+			return client.unmapped
 		}
 	}
+}
+
+// An echoClient withholds the 500 for an error that outer middleware may still map.
+type echoClient struct {
+	http.ResponseWriter
+	unmapped error
+}
+
+func (w *echoClient) WriteHeader(status int) {
+	if w.unmapped != nil && status == http.StatusInternalServerError {
+		w.Header().Del("Content-Type")
+		return
+	}
+	w.unmapped = nil
+	w.ResponseWriter.WriteHeader(status)
+}
+
+func (w *echoClient) Write(p []byte) (int, error) {
+	if w.unmapped != nil {
+		return len(p), nil
+	}
+	return w.ResponseWriter.Write(p)
 }
 
 func idempotentGin[Tx any](keys *idempotency.Middleware[Tx], operation string) gin.HandlerFunc {
@@ -42,17 +68,36 @@ func idempotentGin[Tx any](keys *idempotency.Middleware[Tx], operation string) g
 		outer := c.Writer
 		defer func() { c.Writer = outer }()
 		defer c.Abort() // a replay must not reach the handler
+		client := &ginClient{ResponseWriter: outer}
 		keys.Handle(operation, func(w http.ResponseWriter, r *http.Request) error {
 			inner := &ginWriter{ResponseWriter: outer, to: w}
 			c.Request, c.Writer = r, inner
 			c.Next()
 			if err := c.Errors.Last(); err != nil && inner.status/100 != 4 {
+				client.unmapped = !inner.written
 				return err
 			}
 			inner.WriteHeaderNow()
 			return nil
-		}).ServeHTTP(outer, c.Request)
+		}).ServeHTTP(client, c.Request)
+		if outer.Size() > 0 {
+			c.Errors = nil // or the error middleware would add a second body
+		}
 	}
+}
+
+// A ginClient withholds the body of a 500, so that outer middleware can still map the error.
+type ginClient struct {
+	gin.ResponseWriter
+	unmapped bool
+}
+
+func (w *ginClient) Write(p []byte) (int, error) {
+	if w.unmapped && w.Status() == http.StatusInternalServerError {
+		w.Header().Del("Content-Type")
+		return len(p), nil
+	}
+	return w.ResponseWriter.Write(p)
 }
 
 // A ginWriter holds the response back until the commit. gin sets headers after the status.

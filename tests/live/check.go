@@ -131,6 +131,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 	r.compare("order", e.acknowledged["order"], orders)
 	r.compare("payment of", e.acknowledged["payment"], rows("orders", "order_id", "charge_id", "payments"))
 	r.compare("charge for", rows("orders", "order_id", "charge_id, amount_minor", "payments JOIN orders USING (order_id)"), charges)
+	none(Lost, "compensation of", rows("orders", "order_id", "status", "orders WHERE status = 'paying'"))
 	r.compare("event of order", rows("orders", "order_id, v", "(ARRAY['order.placed', 'order.paid'])[v], amount_minor", "orders, generate_series(1, version) v"), distinct(e.events[OrdersTopic]))
 	r.compare("shipment of", rows("orders", "order_id", "sku, quantity", "orders WHERE order_id IN (SELECT order_id FROM payments)"), shipments)
 
@@ -154,6 +155,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 
 	r.Counts = []string{e.requests,
 		fmt.Sprintf("orders: %d; charges: %d, from %d calls to the vendor; shipments: %d", len(orders), len(charges), calls, len(shipments)),
+		fmt.Sprintf("declined payments, each with a compensation: %d", len(e.acknowledged["decline"])),
 		fmt.Sprintf("transfers: %d; ledger entries: %d; accounts compared with billing: %d", len(transfers), len(entries), len(billed))}
 	for _, c := range chains() {
 		none(Stuck, c.producer+": key", rows(c.producer, "idem_key", "status", "idempotency_keys WHERE status = 'in_progress'"))

@@ -78,7 +78,7 @@ func (c *Client) Random(ctx context.Context, random *rand.Rand) error {
 		sku = poisonSKU
 	}
 	order, err := c.place(ctx, sku, amount)
-	if err == nil && random.IntN(10) == 0 {
+	if err == nil && random.IntN(3) == 0 {
 		err = c.Pay(ctx, order, declinedCard)
 	}
 	if err == nil && random.IntN(10) > 0 {
@@ -106,6 +106,8 @@ func (c *Client) Pay(ctx context.Context, order, card string) error {
 	a, err := c.post(ctx, c.system.Orders, "/orders/"+order+"/payment", map[string]any{"card": card}, "card_declined")
 	if err == nil && a.Code == "" {
 		c.record("payment", order, a.ChargeID)
+	} else if err == nil {
+		c.record("decline", order)
 	}
 	return err
 }

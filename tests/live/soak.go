@@ -44,7 +44,7 @@ func (s *System) targets() []target {
 		return target{kind, p.Name, p.Kill, p.Start, moment, arm}
 	}
 	list := []target{
-		process("handler", s.Orders, "between a charge and its commit", s.AfterCharge),
+		process("handler", s.Orders, "between the vendor's answer and its commit", s.AfterCharge),
 		process("handler", s.Ledger, "between a commit and its response", func() Moment { return s.AfterCommit(s.Ledger) }),
 	}
 	for _, chain := range []struct {

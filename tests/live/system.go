@@ -231,7 +231,7 @@ func (s *System) failure() (err error) {
 	return err
 }
 
-// AfterCharge is the moment when the vendor has charged and the handler does not know it yet.
+// AfterCharge is the moment when the vendor has charged or declined, and the handler does not know it yet.
 func (s *System) AfterCharge() Moment {
 	return s.Vendor.afterCharge.arm(func(struct{}) bool { return true })
 }

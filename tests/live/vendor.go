@@ -35,6 +35,9 @@ func (v *Vendor) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if charge.Card == declinedCard {
+		if !v.afterCharge.pass(struct{}{}) {
+			panic(http.ErrAbortHandler)
+		}
 		w.WriteHeader(http.StatusPaymentRequired)
 		return
 	}

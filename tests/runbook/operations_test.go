@@ -43,6 +43,17 @@ func (w *world) payments(stuckAfter time.Duration) (url string, vendorUp *atomic
 		response.WriteHeader(http.StatusCreated)
 		return nil
 	}))
+	mux.Handle("POST /payments/declined", keys.Handle("payout", func(response http.ResponseWriter, r *http.Request) error {
+		if err := keys.Checkpoint(r.Context(), "debited", nil); err != nil {
+			return err
+		}
+		tx, err := keys.Tx(r.Context())
+		if err == nil {
+			_, err = tx.Exec(r.Context(), `INSERT INTO refunds DEFAULT VALUES`)
+		}
+		response.WriteHeader(http.StatusPaymentRequired)
+		return err
+	}))
 	server, stopped := httptest.NewServer(mux), make(chan error)
 	go func(ctx context.Context) { stopped <- keys.Run(ctx) }(w.Context())
 	w.Cleanup(func() {
@@ -69,6 +80,16 @@ func stuckOperations(w *world) {
 		w.awaitAlerts(false)
 		w.post(url, w.env["KEY"], "{}", remedy.status)
 	}
+}
+
+func droppedWrites(w *world) {
+	url, _ := w.payments(time.Hour)
+	w.sql(`CREATE TABLE refunds ()`)
+	w.awaitAlerts(false)
+	key := idempotency.NewKey()
+	w.post(url+"/declined", key, "{}", 402)
+	w.awaitAlerts(true)
+	w.run(w.step("psql"), 0, key, "debited")
 }
 
 func unknownOutcomes(w *world) {

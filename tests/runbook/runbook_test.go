@@ -11,6 +11,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+	"github.com/twmb/franz-go/pkg/kgo"
+
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/tests/evctltest"
 )
@@ -19,6 +22,8 @@ func TestRunbook(t *testing.T) {
 	scenarios := map[string]func(*world){
 		"dead-letters":                    deadLetters,
 		"a-consumer-is-down":              consumerDown,
+		"a-consumer-stands-still":         consumerStandsStill,
+		"dropped-writes":                  droppedWrites,
 		"billing-differs-from-the-ledger": billingDiffers,
 		"billing-is-not-reconciled":       notReconciled,
 		"the-outbox-is-behind":            outboxBehind,
@@ -100,6 +105,26 @@ func consumerDown(w *world) {
 	w.start("fulfillment &")()
 	w.awaitAlerts(true)
 	w.start(w.step("fulfillment &"))
+	w.awaitAlerts(false)
+}
+
+func consumerStandsStill(w *world) {
+	w.env["DATABASE_URL"] = w.server.Database(w)
+	w.start("fulfillment &")
+	w.awaitAlerts(false)
+	blocker, err := pgx.Connect(w.Context(), w.env["DATABASE_URL"])
+	check(w.T, err)
+	_, err = blocker.Exec(w.Context(), `BEGIN; LOCK TABLE inbox_dead_letters IN SHARE MODE`)
+	check(w.T, err)
+	producer, err := kgo.NewClient(kgo.SeedBrokers(w.env["KAFKA_BROKERS"]))
+	check(w.T, err)
+	defer producer.Close()
+	for range 1001 {
+		producer.Produce(w.Context(), &kgo.Record{Topic: "orders.events", Value: []byte("malformed")}, nil)
+	}
+	w.awaitAlerts(true)
+	w.run(w.step("curl"), 0, `topic="orders.events"} 1001`)
+	check(w.T, blocker.Close(w.Context()))
 	w.awaitAlerts(false)
 }
 

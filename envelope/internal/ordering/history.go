@@ -15,16 +15,16 @@ type aggregate struct {
 // A History is what a stream remembers: an entry for each aggregate, and the
 // recent events.
 type History struct {
-	aggregates aggregates
-	limit      int   // of aggregates
-	sequence   int64 // events remembered so far
-	recent     window
-	touched    uint64 // what Prefetch has read, so that nobody leaves the reading out
+	Versions
+	limit    int   // of aggregates
+	sequence int64 // events remembered so far
+	recent   window
+	touched  uint64 // what Prefetch has read, so that nobody leaves the reading out
 }
 
 // NewHistory returns a history that holds at most so many recent events and aggregates.
 func NewHistory(window, aggregates int) *History {
-	return &History{limit: aggregates, recent: newWindow(window)}
+	return &History{Versions: Versions{holes: map[Digest][]hole{}}, limit: aggregates, recent: newWindow(window)}
 }
 
 // Aggregates returns the number of aggregates that are tracked.
@@ -128,6 +128,8 @@ func (h *History) advance(a *aggregate, s *Stamp) {
 		*a = aggregate{key: a.key, epoch: s.Epoch, first: s.Version, since: h.sequence}
 	case s.Epoch < a.epoch || s.Version <= a.last:
 		return
+	case s.Version > a.last+1:
+		h.skip(a.key, hole{a.epoch, a.last + 1, s.Version - 1})
 	}
 	a.last, a.id, a.content = s.Version, s.ID.High, s.Content
 }

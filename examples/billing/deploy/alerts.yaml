@@ -19,3 +19,15 @@ groups:
         annotations:
           summary: No reconciliation has finished for an hour.
           runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#billing-is-not-reconciled
+      - alert: BillingLagging
+        expr: max(consumer_lag_records{job="billing"}) > 1000
+        for: 5m
+        annotations:
+          summary: Events wait in the topic, or the consumer cannot read it.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#a-consumer-stands-still
+      - alert: BillingSlowDelivery
+        expr: max(consumer_delivery_age_seconds{job="billing"}) > 3
+        for: 5m
+        annotations:
+          summary: A call of the handler hangs, or every call is slow.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#a-consumer-stands-still

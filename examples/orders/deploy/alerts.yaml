@@ -40,3 +40,9 @@ groups:
         annotations:
           summary: Clients repeat many finished requests. Responses may be getting lost.
           runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#a-client-misuses-keys
+      - alert: OrdersWritesDropped
+        expr: sum(increase(idempotency_dropped_writes_total{job="orders"}[1h])) > 0
+        labels: {severity: page}
+        annotations:
+          summary: A refusal has rolled back a part of an operation. A customer may have lost money.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#dropped-writes

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/dustin/go-humanize"
 	"golang.org/x/sync/errgroup"
@@ -35,6 +36,7 @@ type Request struct {
 	FileSize    string  // such as 128MiB
 	Parallel    int     // partitions that are copied at once
 	Verify      bool    // read every file, not only each partition's last
+	From, To    string  // limit Verify to a time range
 	AcceptLoss  *string // the reason for accepting the offsets that are lost
 	Environ     func(name string) string
 }
@@ -42,6 +44,7 @@ type Request struct {
 // A run is one execution of a Request.
 type run struct {
 	Request
+	period   kafka.Period
 	client   *kafka.Client
 	writer   *partitions.Writer
 	progress *Progress
@@ -59,6 +62,10 @@ func (q Request) Run(ctx context.Context, cfg *config.Config, progress *Progress
 	if err != nil {
 		return nil, err
 	}
+	period, err := q.parsePeriod(time.Now())
+	if err != nil {
+		return nil, err
+	}
 	b, err := bucket.Open(ctx, q.Destination)
 	if err != nil {
 		return nil, usage.Wrap(err, "")
@@ -68,7 +75,7 @@ func (q Request) Run(ctx context.Context, cfg *config.Config, progress *Progress
 		return nil, err
 	}
 	defer client.Close()
-	r := &run{Request: q, client: client, progress: progress, failures: map[int32]error{},
+	r := &run{Request: q, period: period, client: client, progress: progress, failures: map[int32]error{},
 		writer: &partitions.Writer{Bucket: b, Topic: topic.Name, FileBytes: fileBytes}}
 	id, all, err := r.survey(ctx)
 	if errors.Is(err, kafka.ErrUnknownTopic) {
@@ -81,6 +88,7 @@ func (q Request) Run(ctx context.Context, cfg *config.Config, progress *Progress
 	r.result = Result{Version: 1, Topic: topic.Name, TopicID: id, Archive: b.Address(topic.Name), Partitions: []Extent{}, Findings: []Finding{}}
 	err = r.steps(ctx, all)
 	r.result.Checked = int(progress.read.Load())
+	r.result.ranged = period != kafka.Period{}
 	r.result.sort()
 	return &r.result, err
 }
@@ -103,6 +111,20 @@ func (q Request) parse() (topic topics.Topic, fileBytes int64, err error) {
 		err = usage.Errorf("say why the offsets are lost; the archive keeps the text", "--accept-loss needs a reason")
 	}
 	return topic, int64(size), err
+}
+
+func (q Request) parsePeriod(now time.Time) (kafka.Period, error) {
+	from, fromErr := topics.ParseTime(q.From, now)
+	to, toErr := topics.ParseTime(q.To, now)
+	err := cmp.Or(fromErr, toErr)
+	switch {
+	case err != nil:
+	case !q.Verify && (q.From != "" || q.To != ""):
+		err = usage.Errorf("add --verify; a run always copies all that the archive lacks", "--from and --to limit only --verify")
+	case !to.IsZero() && !from.Before(to):
+		err = usage.Errorf("give a --from before --to", "the time range is empty")
+	}
+	return kafka.Period{From: from, To: to}, err
 }
 
 func (r *run) steps(ctx context.Context, all []partition) error {

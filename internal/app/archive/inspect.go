@@ -21,14 +21,16 @@ type damage struct {
 func (r *run) inspect(ctx context.Context, all []partition) (damaged []damage) {
 	for _, p := range all {
 		r.result.Listed += len(p.stored.Files)
-	}
-	if r.Verify {
-		r.progress.files.Store(int64(r.result.Listed))
+		for _, f := range p.stored.Files {
+			if r.verifies(f) {
+				r.progress.files.Add(1)
+			}
+		}
 	}
 	defer r.progress.files.Store(0)
 	r.each(ctx, all, func(ctx context.Context, p partition) error {
 		live := partitions.Live{Held: p.Held, Client: r.client, Topic: r.writer.Topic, TopicID: r.writer.TopicID}
-		c, err := p.stored.Compare(ctx, live, r.Verify, func() { r.progress.read.Add(1) })
+		c, err := p.stored.Compare(ctx, live, r.verifies, func() { r.progress.read.Add(1) })
 		if c.Differs != "" {
 			r.found(r.otherTopic(p, c.Differs))
 		}
@@ -43,6 +45,13 @@ func (r *run) inspect(ctx context.Context, all []partition) (damaged []damage) {
 		return err
 	})
 	return damaged
+}
+
+// verifies reports whether --verify covers a file: one that may have a record of the time range.
+func (r *run) verifies(f partitions.File) bool {
+	before := !f.MaxTime.IsZero() && f.MaxTime.Before(r.period.From)
+	after := !r.period.To.IsZero() && !f.MinTime.Before(r.period.To)
+	return r.Verify && !before && !after
 }
 
 // repair copies what the topic still holds of a damaged file. The same records make the same name, and so replace the file.

@@ -17,6 +17,8 @@ import (
 
 // A Result is what a run stored and found. It is the output of --format json.
 type Result struct {
+	ranged bool // --verify had a time range
+
 	Version    int       `json:"version"`
 	Topic      string    `json:"topic"`
 	TopicID    string    `json:"topic_id,omitempty"`
@@ -123,7 +125,7 @@ func (r *Result) Text(w io.Writer, quiet, verbose bool) {
 			escape.Linef(w, "%s/%d: %s left for a later run: a transaction is open", r.Topic, p.Partition, text.Count(int(p.Waiting), "offset is", "offsets are"))
 		}
 	}
-	if checked := fmt.Sprintf("checked %d of %s", r.Checked, text.Count(r.Listed, "existing file", "existing files")); r.Checked < r.Listed {
+	if checked := fmt.Sprintf("checked %d of %s", r.Checked, text.Count(r.Listed, "existing file", "existing files")); r.Checked < r.Listed && !r.ranged {
 		escape.Linef(w, "%s: %s; --verify checks all", r.Archive, checked)
 	} else if r.Listed > 0 {
 		escape.Linef(w, "%s: %s", r.Archive, checked)

@@ -1,6 +1,7 @@
 package library
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -41,7 +42,7 @@ func (d Database) Fence(ctx context.Context, epoch int64) error {
 
 // Republish returns the number of events that it has published again.
 func (d Database) Republish(ctx context.Context, to Broker, options outbox.RepublishOptions) (events int64, err error) {
-	err = to.use(ctx, func(publisher outbox.Publisher) error {
+	err = to.use(ctx, func(_ *kafka.Client, publisher outbox.Publisher) error {
 		return d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) (err error) {
 			events, err = outbox.Republish(ctx, db, publisher, options)
 			return err
@@ -58,7 +59,37 @@ func (d Database) Recover(ctx context.Context, to Broker, options outbox.Recover
 	if to.Address == "" {
 		return run(nil)
 	}
-	return to.use(ctx, run)
+	return to.use(ctx, func(client *kafka.Client, publisher outbox.Publisher) error {
+		confirm := options.Confirm
+		options.Confirm = func(plan outbox.Plan) error {
+			for _, topic := range plan.Topics {
+				if err := client.CheckWrite(ctx, topic); err != nil {
+					return err
+				}
+			}
+			return confirm(plan)
+		}
+		return run(publisher)
+	})
+}
+
+// ParseRoutes reads the values of --topic. A topic without an aggregate type is that of all other types.
+func ParseRoutes(values []string) (topicOf func(aggregateType string) string, err error) {
+	if len(values) == 0 {
+		return nil, nil
+	}
+	routes := map[string]string{}
+	for _, value := range values {
+		aggregateType, topic, hasType := strings.Cut(value, "=")
+		if !hasType {
+			aggregateType, topic = "", value
+		}
+		if topic == "" || routes[aggregateType] != "" {
+			return nil, usage.Errorf("want TOPIC, or AGGREGATETYPE=TOPIC once for each type", "invalid value %q for --topic", value)
+		}
+		routes[aggregateType] = topic
+	}
+	return func(aggregateType string) string { return cmp.Or(routes[aggregateType], routes[""]) }, nil
 }
 
 func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) error) error {
@@ -78,6 +109,8 @@ func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) er
 		return usage.Wrap(err, "repeat with a role that has the right: fence and recover need the owner of the tables, and a slot needs REPLICATION")
 	case errors.Is(err, outbox.ErrPruned):
 		return usage.Wrap(err, "give a later --since (with --skip in an unfinished recovery), if the topics have the events before it; --allow-pruned publishes what is left")
+	case errors.Is(err, outbox.ErrNoTopic):
+		return usage.Wrap(err, "add --topic AGGREGATETYPE=TOPIC, as the connector routes the rows")
 	case errors.Is(err, outbox.ErrRefused):
 		return usage.Wrap(err, "nothing was changed; --help lists the flags")
 	default:
@@ -86,10 +119,10 @@ func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) er
 }
 
 // use tries the connection and the login before do changes anything.
-func (b Broker) use(ctx context.Context, do func(outbox.Publisher) error) error {
+func (b Broker) use(ctx context.Context, do func(*kafka.Client, outbox.Publisher) error) error {
 	address := strings.TrimSuffix(strings.TrimPrefix(b.Address, "kafka://"), "/")
 	if address == "" || strings.ContainsAny(address, "/@") {
-		return usage.Errorf("each event names its topic; for a login, set "+kafka.EnvUser+" and "+kafka.EnvPassword, "want --broker HOST:PORT,HOST:PORT")
+		return usage.Errorf("each event names its topic; for a login, set "+kafka.EnvUser+" and "+kafka.EnvPassword, "want --brokers HOST:PORT,HOST:PORT")
 	}
 	client, err := topics.Topic{Brokers: strings.Split(address, ","), Environ: b.Environ}.Dial(b.Config)
 	if err != nil {
@@ -104,5 +137,5 @@ func (b Broker) use(ctx context.Context, do func(outbox.Publisher) error) error 
 		return err
 	}
 	defer publisher.Close()
-	return do(publisher)
+	return do(client, publisher)
 }

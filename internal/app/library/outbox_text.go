@@ -67,4 +67,5 @@ func WriteRecovered(w io.Writer, p outbox.Plan, events int64) {
 	for _, request := range []string{"PUT    /connectors/NAME/stop", "DELETE /connectors/NAME/offsets", "PUT    /connectors/NAME/resume"} {
 		escape.Linef(w, "  %s", request)
 	}
+	escape.Linef(w, "MSK Connect has no such requests: create the connector again under a new name, without a snapshot.")
 }

@@ -72,12 +72,14 @@ func (d Database) Snapshot(ctx context.Context) (*Snapshot, error) {
 }
 
 func (s *Snapshot) inspect(ctx context.Context) error {
-	var exists, streamed, hasFirstRow bool
+	var exists, isLibrary, streamed, hasFirstRow bool
 	var oldestRow *time.Time
-	if err := s.tx.QueryRow(ctx, `SELECT to_regclass('outbox') IS NOT NULL`).Scan(&exists); err != nil {
+	if err := s.tx.QueryRow(ctx, `SELECT to_regclass('outbox') IS NOT NULL, to_regclass('outbox_dead_letters') IS NOT NULL`).Scan(&exists, &isLibrary); err != nil {
 		return err
 	} else if !exists {
 		return usage.Errorf("check the database's name; for another schema, add ?search_path=SCHEMA to the URL", "the table outbox does not exist")
+	} else if !isLibrary {
+		return usage.Errorf(`compare two dumps instead, each from psql -At -c "SELECT payload FROM outbox"`, "the table outbox is not that of pavedroad")
 	}
 	err := s.tx.QueryRow(ctx, readFacts).Scan(&s.identity, &s.epoch, &s.hasIDs, &s.HasKeys, &streamed, &hasFirstRow, &oldestRow, &s.Topics)
 	if err == nil && s.hasIDs {

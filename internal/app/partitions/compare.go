@@ -43,8 +43,8 @@ type Damage struct {
 }
 
 // Compare goes back from the file that reaches furthest, until one is sound and has a record in common
-// with the topic, or the seam has ended. With all it reads every file. It calls read behind each file.
-func (p *Partition) Compare(ctx context.Context, live Live, all bool, read func()) (c Comparison, err error) {
+// with the topic, or the seam has ended. It also reads each file that verify selects. It calls read behind each file.
+func (p *Partition) Compare(ctx context.Context, live Live, verify func(File) bool, read func()) (c Comparison, err error) {
 	files := slices.Clone(p.Files)
 	slices.SortStableFunc(files, func(f, g File) int { return cmp.Compare(f.Next, g.Next) })
 	_, end := p.Span()
@@ -54,8 +54,8 @@ func (p *Partition) Compare(ctx context.Context, live Live, all bool, read func(
 		if f.Next != Unknown {
 			bound = f.Next
 		}
-		if from >= bound && !all {
-			break
+		if from >= bound && !verify(f) {
+			continue
 		}
 		t, err := p.readTail(ctx, f)
 		_, unreachable := errors.AsType[*fs.PathError](err)

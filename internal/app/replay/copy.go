@@ -33,7 +33,7 @@ func (j *Job) copy(ctx context.Context, p *part) error {
 	if ctx.Err() != nil || len(p.pieces) == 0 {
 		return ctx.Err()
 	}
-	out, err := j.client.Appender(ctx, fmt.Sprintf("evctl-replay.%s.%d", j.target, p.number), j.target, p.number, j.maxBytes)
+	out, err := j.client.Appender(ctx, j.transactionalID(p), j.target, p.number, j.maxBytes)
 	if err != nil {
 		return err
 	}

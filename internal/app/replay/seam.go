@@ -30,7 +30,7 @@ func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	if p.archive == nil {
 		return nil
 	}
-	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, false, func() {})
+	c, err := p.archive.Compare(ctx, partitions.Live{Held: p.held, Client: j.client, Topic: j.source.Topic, TopicID: j.topicID}, func(partitions.File) bool { return false }, func() {})
 	idAt := slices.IndexFunc(c.Changed, quarantine.NamesEvent)
 	refused := slices.DeleteFunc(slices.Clone(c.Changed), func(name string) bool { return slices.Contains(j.acceptedHeaders, name) })
 	switch {

@@ -90,11 +90,32 @@ func (j *Job) owns(partition int32, c checkpoint) error {
 	return nil
 }
 
-// createTarget makes room for the source's largest record with the added headers.
-func (j *Job) createTarget(ctx context.Context) error {
+// CheckRights asks the brokers, without a write, whether they would refuse a run.
+func (j *Job) CheckRights(ctx context.Context) error {
+	if j.maxBytes == 0 {
+		if err := j.client.CheckCreate(ctx, j.target, j.width, j.newMaxBytes(ctx)); err != nil {
+			return err
+		}
+		j.warn("the right to write to %s is not checked, because the topic does not exist yet", j.target)
+	} else if err := j.client.CheckWrite(ctx, j.target); err != nil {
+		return err
+	}
+	return eachPartition(j.parts, func(_ int, p *part) error { return j.client.CheckTransactionalID(ctx, j.transactionalID(p)) })
+}
+
+func (j *Job) transactionalID(p *part) string {
+	return fmt.Sprintf("evctl-replay.%s.%d", j.target, p.number)
+}
+
+// newMaxBytes makes room for the source's largest record with the added headers.
+func (j *Job) newMaxBytes(ctx context.Context) int {
 	const headroom = 64 << 10
 	source, _ := j.client.Config(ctx, j.source.Topic) // the default serves if the source is gone
-	if err := j.client.Create(ctx, j.target, j.width, max(source.MaxBytes, kafka.DefaultMaxBytes)+headroom); err != nil {
+	return max(source.MaxBytes, kafka.DefaultMaxBytes) + headroom
+}
+
+func (j *Job) createTarget(ctx context.Context) error {
+	if err := j.client.Create(ctx, j.target, j.width, j.newMaxBytes(ctx)); err != nil {
 		return err
 	}
 	for tries := 0; ; tries++ { // brokers learn of a new topic one after another

@@ -24,9 +24,10 @@ func (o *oneRecord) Next() (r kafka.Record, err error) {
 	return r, nil
 }
 
+const versionedEvent = `{"event_id":"0192b3c8-11d4-7e5a-b0c1-%012[1]d","event_type":"order.paid","schema_version":1,"aggregate_type":"order","aggregate_id":"o1",` +
+	`"aggregate_version":%[1]d,"occurred_at":"2026-03-01T10:00:00.000Z","producer":"shop","correlation_id":"c","payload":{}}`
+
 func TestOwnArchive(t *testing.T) {
-	const event = `{"event_id":"0192b3c8-11d4-7e5a-b0c1-%012[1]d","event_type":"order.paid","schema_version":1,"aggregate_type":"order","aggregate_id":"o1",` +
-		`"aggregate_version":%[1]d,"occurred_at":"2026-03-01T10:00:00.000Z","producer":"shop","correlation_id":"c","payload":{}}`
 	const incomplete = "envelope/archive-incomplete"
 	for _, c := range []struct {
 		name, from        string
@@ -53,7 +54,7 @@ func TestOwnArchive(t *testing.T) {
 			if i+1 == c.recreated {
 				w.TopicID = "second"
 			}
-			record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, day, 0, 0, 0, 0, time.UTC), Value: fmt.Appendf(nil, event, i+1)}
+			record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, day, 0, 0, 0, 0, time.UTC), Value: fmt.Appendf(nil, versionedEvent, i+1)}
 			f, _, err := w.Put(kafka.Range{From: record.Offset, To: record.Offset + 1}, &oneRecord{record})
 			if err == nil && i+1 == c.remove {
 				err = os.Remove(filepath.Join(dir, f.Name))
@@ -77,6 +78,42 @@ func TestOwnArchive(t *testing.T) {
 		}
 		if events := out.Families[0].Counts["events"]; events != c.events || !slices.Equal(rules, c.rules) {
 			t.Errorf("%s: got %d events and %v, want %d and %v", c.name, events, rules, c.events, c.rules)
+		}
+	}
+}
+
+func TestVersionsInAnotherPartitionAreNoGap(t *testing.T) {
+	for _, c := range []struct {
+		versions     [][]int // by partition
+		gaps, spread int
+	}{
+		{[][]int{{1, 4, 6}, {2, 3, 5}}, 0, 3},
+		{[][]int{{1, 5}, {3}, {2, 4}}, 0, 2},
+		{[][]int{{1, 5}, {2, 4}}, 2, 0},
+		{[][]int{{1, 3}, {4, 5}}, 1, 0},
+	} {
+		dir := t.TempDir()
+		b, _ := bucket.Open(t.Context(), dir)
+		w := &partitions.Writer{Bucket: b, Topic: "orders", FileBytes: 1 << 20}
+		for partition, versions := range c.versions {
+			for i, version := range versions {
+				record := kafka.Record{Offset: int64(i), Time: time.Now(), Value: fmt.Appendf(nil, versionedEvent, version)}
+				if _, _, err := w.Put(kafka.Range{Partition: int32(partition), From: record.Offset, To: record.Offset + 1}, &oneRecord{record}); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		out, err := (&Request{Args: []string{dir}}).Run(t.Context(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		found, counts := map[string]int{}, out.Families[0].Counts
+		for _, f := range out.Findings {
+			found[f.Rule]++
+		}
+		got := []int{found["envelope/version-gap"], found["envelope/version-order"], counts["invalid"], counts["events"]}
+		if want := []int{c.gaps, c.spread, c.gaps, len(slices.Concat(c.versions...))}; !slices.Equal(got, want) {
+			t.Errorf("%v: got the gaps, warnings, invalid events and events %v, want %v", c.versions, got, want)
 		}
 	}
 }

@@ -83,6 +83,7 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 		concurrent = 1
 	}
 	t := r.partitionRun(concurrent)
+	siblings := t.joinArchived(all)
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(concurrent)
 	readers, results := make([]*archiveReader, len(all)), make([]*partition, len(all))
@@ -93,7 +94,7 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 			}
 			reader := newArchiveReader(ctx, a, period, r.Subject.Subject == "")
 			defer reader.Close()
-			readers[i], results[i] = reader, &partition{topic: a.Topic, name: a.name(), next: reader.next, place: reader.place, unplaced: reader.unplaced, period: period}
+			readers[i], results[i] = reader, &partition{topic: a.Topic, name: a.name(), next: reader.next, place: reader.place, unplaced: reader.unplaced, period: period, siblings: siblings[i]}
 			err := t.check(ctx, results[i])
 			if limit > 0 {
 				r.Limit -= min(r.Limit, results[i].sum.Events)
@@ -102,6 +103,7 @@ func (r *run) checkArchives(ctx context.Context, cfg *config.Config, l *listing,
 		})
 	}
 	err = group.Wait()
+	t.finishGaps()
 	r.Limit, l.readers = limit, readers
 	for i, reader := range readers {
 		if reader == nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -17,10 +18,11 @@ import (
 
 // A partition is a sequence of records, in a topic or in an archive, and its results.
 type partition struct {
-	topic  string
-	name   string                       // TOPIC/PARTITION
-	next   func() (kafka.Record, error) // then io.EOF; also returns the records outside period
-	period kafka.Period
+	topic    string
+	name     string                       // TOPIC/PARTITION
+	next     func() (kafka.Record, error) // then io.EOF; also returns the records outside period
+	period   kafka.Period
+	siblings *envelope.Partitions // nil if the partition is checked alone
 	// place, if set, returns the file and line of a record, in place of NAME@OFFSET.
 	place func(offset int64) (file string, line int)
 	// unplaced, if set, reports whether the latest record has no known place in the order.
@@ -36,6 +38,7 @@ type partitionRun struct {
 	*run
 	workers int         // per partition
 	stop    atomic.Bool // set by FailFast
+	joined  []*envelope.Partitions
 
 	mu              sync.Mutex
 	events, invalid int // for the progress
@@ -44,6 +47,39 @@ type partitionRun struct {
 // partitionRun prepares for so many concurrent calls of check.
 func (r *run) partitionRun(concurrent int) *partitionRun {
 	return &partitionRun{run: r, workers: max(1, runtime.GOMAXPROCS(0)/concurrent), events: r.sum.Events, invalid: r.sum.Invalid}
+}
+
+// join returns what the partitions of one topic share, or nil if there is one or the run may stop early.
+func (t *partitionRun) join(partitions int) *envelope.Partitions {
+	if partitions < 2 || t.Limit > 0 || t.FailFast {
+		return nil
+	}
+	joined := new(envelope.Partitions)
+	t.joined = append(t.joined, joined)
+	return joined
+}
+
+// joinArchived returns the result of join for each partition of some archives.
+func (t *partitionRun) joinArchived(all []archived) []*envelope.Partitions {
+	joined := make([]*envelope.Partitions, len(all))
+	for i, a := range all {
+		first := slices.IndexFunc(all[:i], func(other archived) bool { return a.sibling(other.ID) })
+		if first < 0 {
+			continue
+		}
+		if joined[first] == nil {
+			joined[first] = t.join(len(all))
+		}
+		joined[i] = joined[first]
+	}
+	return joined
+}
+
+// finishGaps completes the results of all partitions. Call it after the last check.
+func (t *partitionRun) finishGaps() {
+	for _, joined := range t.joined {
+		joined.Finish()
+	}
 }
 
 // errStopped ends the other partitions when FailFast stops one.
@@ -57,7 +93,7 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 	var headers []envelope.Header // of the last record
 	stream := envelope.Stream{
 		Name: p.name, Workers: t.workers, Limit: t.Limit, Sample: t.Sample, Unordered: t.Unordered, FailFast: t.FailFast,
-		Framed: true, Topic: p.topic,
+		Framed: true, Topic: p.topic, Partitions: p.siblings,
 		Records: func() (envelope.Record, error) {
 			record, err := p.next()
 			if err == nil && t.stop.Load() {
@@ -102,7 +138,7 @@ func (t *partitionRun) advance(p *partition, sum envelope.Summary, next int64) {
 	defer t.mu.Unlock()
 	t.events += sum.Events - p.sum.Events
 	t.invalid += sum.Invalid - p.sum.Invalid
-	p.sum, p.checked = sum, next
+	p.sum, p.checked = sum, max(p.checked, next)
 	if t.Progress != nil {
 		t.Progress(Progress{Events: t.events, Invalid: t.invalid, Bytes: t.bytesRead.Load()})
 	}

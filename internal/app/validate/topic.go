@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/topics"
 	"github.com/evctl/evctl/internal/kafka"
 )
@@ -29,11 +30,13 @@ func Partitions(ctx context.Context, cfg *config.Config, topic topics.Topic, o O
 	var member *kafka.Member
 	out, err := execute(ctx, cfg, o, len(ranges), func(ctx context.Context, r *run) (err error) {
 		t.partitionRun = r.partitionRun(len(ranges))
+		t.siblings = t.join(len(ranges))
 		if topic.Group == "" {
 			err = client.Read(ctx, topic.Name, ranges, t.read)
 		} else {
 			member, err = client.Join(ctx, topic.Group, topic.Name, ranges, t.read)
 		}
+		t.finishGaps()
 		t.collect()
 		return err
 	})
@@ -63,7 +66,8 @@ func Partitions(ctx context.Context, cfg *config.Config, topic topics.Topic, o O
 // A topicRun is a run over the partitions of a topic.
 type topicRun struct {
 	*partitionRun
-	topic topics.Topic
+	topic    topics.Topic
+	siblings *envelope.Partitions
 
 	assigning   sync.Mutex
 	assignments []assignment
@@ -78,7 +82,7 @@ type assignment struct {
 // read commits nothing before the report, not even valid records: an ordering finding
 // can be found again only with the records before it.
 func (t *topicRun) read(ctx context.Context, r *kafka.Reader) error {
-	p := &partition{topic: t.topic.Name, name: fmt.Sprintf("%s/%d", t.topic.Name, r.Partition), next: r.NextOfAnyTime, period: r.Period}
+	p := &partition{topic: t.topic.Name, name: fmt.Sprintf("%s/%d", t.topic.Name, r.Partition), next: r.NextOfAnyTime, period: r.Period, siblings: t.siblings}
 	t.assigning.Lock()
 	t.assignments = append(t.assignments, assignment{r, p})
 	t.assigning.Unlock()

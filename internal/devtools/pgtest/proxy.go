@@ -9,11 +9,12 @@ import (
 	"testing"
 )
 
-// A Proxy stands between clients and a server, and can cut a connection at COMMIT.
+// A Proxy stands between clients and a server, and can cut a connection at COMMIT or make it mute.
 type Proxy struct {
 	URL string // of the database, through the proxy
 
-	next atomic.Int32
+	next  atomic.Int32
+	mutes atomic.Int32
 }
 
 const (
@@ -26,6 +27,9 @@ func (p *Proxy) DropCommit() { p.next.Store(dropCommit) }
 
 // DropCommitReply cuts the connection of the next COMMIT after the server has committed.
 func (p *Proxy) DropCommitReply() { p.next.Store(dropReply) }
+
+// Mute makes the open connections swallow what their clients send, as after a failover. New connections work.
+func (p *Proxy) Mute() { p.mutes.Add(1) }
 
 // Proxy starts a proxy to the database with the given URL.
 func (c *Cluster) Proxy(t testing.TB, url string) *Proxy {
@@ -60,7 +64,7 @@ func (p *Proxy) forward(client net.Conn, addr string) {
 		copyWhile(client, server, func([]byte) bool { return !mute.Load() })
 		client.Close()
 	}()
-	copyWhile(server, client, func(sent []byte) bool {
+	copyWhile(mutable{server, p, p.mutes.Load()}, client, func(sent []byte) bool {
 		if !bytes.Contains(bytes.ToLower(sent), []byte("commit\x00")) {
 			return true
 		}
@@ -68,6 +72,20 @@ func (p *Proxy) forward(client net.Conn, addr string) {
 		mute.Store(fault == dropReply)
 		return fault != dropCommit
 	})
+}
+
+// A mutable writer discards its input after the next call of Mute.
+type mutable struct {
+	to    io.Writer
+	proxy *Proxy
+	mutes int32
+}
+
+func (m mutable) Write(sent []byte) (int, error) {
+	if m.proxy.mutes.Load() != m.mutes {
+		return len(sent), nil
+	}
+	return m.to.Write(sent)
 }
 
 func copyWhile(to io.Writer, from io.Reader, pass func([]byte) bool) {

@@ -294,6 +294,8 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	switch {
 	case len(q.callees(f, call)) > 0:
 		return out
+	case has(catalog.RunTx, catalog.Run) && s.Notes[note.Role] == note.RoleTx:
+		return external(path, "the stored result of a step")
 	case !searches(path) && ofAttempt(n.Text) != nil:
 		return ofAttempt(n.Text)
 	case has(catalog.ReadKey) && !searches(path):

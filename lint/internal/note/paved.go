@@ -29,7 +29,8 @@ const (
 	RoleField     = "field"     // is an option
 	RoleRun       = "run"       // runs the receiver's loop
 	RoleWrap      = "wrap"      // puts argument func under the middleware
-	RoleTx        = "tx"        // begins or commits the middleware's transaction
+	RoleTx        = "tx"        // begins or commits the middleware's transaction, or runs argument func as a step
+	RolePoint     = "point"     // returns the last recovery point
 	RoleInsert    = "insert"    // validates an event and inserts it into the outbox
 	RoleHandle    = "handle"    // deduplicates a message
 	RoleConsume   = "consume"   // calls argument func with each message and commits its offset afterwards

@@ -72,7 +72,8 @@ func (x *Index) Handlers(keyed func(route *link.Site) Cover) (handlers []Handler
 	}
 	for _, f := range x.program.Funcs {
 		if len(f.Callers) == 0 && !f.Library && slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
-			return e.Kind == catalog.Begin && e.At().Notes[note.Role] == note.RoleTx && !slices.ContainsFunc(e.Through(), func(g *link.Func) bool { return seen[g] })
+			begins := e.Kind == catalog.Begin || e.Kind == catalog.RunTx
+			return begins && e.At().Notes[note.Role] == note.RoleTx && !slices.ContainsFunc(e.Through(), func(g *link.Func) bool { return seen[g] })
 		}) {
 			add(Handler{Deprecated: deprecated}, f)
 		}

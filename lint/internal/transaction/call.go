@@ -22,6 +22,9 @@ func (r *run) call(n *wiring.Node) []value {
 	callees, args := r.value(&n.Kids[0]), r.values(n.Kids[1:])
 	s := r.site(r.top.fn, n.Pos)
 	r.top.site = s
+	for _, arg := range args {
+		r.usePoint(arg)
+	}
 	return r.alternatives(len(callees), func(i int) []value {
 		return r.invoke(call{n, s, callees[i], callees[i].from, args})
 	})

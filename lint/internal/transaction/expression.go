@@ -36,6 +36,7 @@ func (r *run) results(n *wiring.Node) (out []value) {
 		out = r.call(n)
 	} else {
 		out = []value{r.operation(n)}
+		r.usePoint(out[0])
 	}
 	if len(out) == 0 {
 		out = []value{anything(), anything()}

@@ -13,8 +13,15 @@ import (
 // A Handling says where a handler of pavedroad writes.
 type Handling struct {
 	Verdict
-	Effect  *link.Effect // that decides the state: a write, or the begin of another transaction; nil if nothing is written
-	Refusal *Refusal     // the first that follows a write, or nil
+	Effect *link.Effect // that decides the state: a write, or the begin of another transaction; nil if nothing is written
+	Mistakes
+}
+
+// Mistakes are those in the order of a handler's writes, recovery points and refusals. Each may be nil.
+type Mistakes struct {
+	Refusal  *Refusal // the first that follows a write
+	Dropping *Refusal // one that rolls back a write after a recovery point
+	Repeat   *Repeat
 }
 
 // Handler runs a handler of the idempotency middleware or of an inbox.
@@ -23,14 +30,15 @@ func (x *Index) Handler(h paved.Handler) Handling {
 		return Handling{}
 	}
 	r := x.start(h.Func, h.Inbox, maxSteps)
-	out := Handling{Refusal: r.refusal}
+	mistakes := Mistakes{r.refusal, r.droppingRefusal(), r.resumption.repeat}
+	out := Handling{Mistakes: mistakes}
 	joined := joiner(r.uses, r.root)
 	for _, u := range r.uses {
 		e := u.seen[r.root]
 		if e == nil || !writes(e) {
 			continue
 		}
-		next, all := Handling{Verdict{State: Unsafe}, e, r.refusal}, joined(u)
+		next, all := Handling{Verdict{State: Unsafe}, e, mistakes}, joined(u)
 		switch handle := all.handle; {
 		case all.isLent() && all.doubt != "":
 			next.Verdict = all.doubted(e)
@@ -56,12 +64,12 @@ func (x *Index) Handler(h paved.Handler) Handling {
 	}
 	if i := slices.IndexFunc(h.Effects, r.missed); out.State == Safe && i >= 0 {
 		e := h.Effects[i]
-		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Path())}, e, r.refusal}
+		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Path())}, e, mistakes}
 	}
 	if u := r.ending; u != nil && out.State != Unsafe {
 		e := cmp.Or(u.seen[r.root], u.effect)
 		out = Handling{Verdict{Undecided, fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Path()),
-			"leave the commit and the rollback to pavedroad, and return an error to roll back"}, e, r.refusal}
+			"leave the commit and the rollback to pavedroad, and return an error to roll back"}, e, mistakes}
 	}
 	if h.Doubtful && out.State != Safe {
 		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Path()),

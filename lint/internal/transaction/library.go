@@ -23,6 +23,9 @@ const (
 
 // library returns the results of a call whose body is not followed, and records its effect.
 func (r *run) library(c call) []value {
+	if point := r.readPoint(c); point != nil {
+		return point
+	}
 	r.respond(c)
 	result := r.result(c)
 	if c.site != nil {
@@ -103,16 +106,15 @@ func (r *run) effect(c call, result value) value {
 		r.ending = &use{effect: e}
 		r.see(r.ending, r.top)
 	}
+	asksForTx := e != nil && e.Kind == catalog.Begin
 	switch {
+	case paved.Note(c.site, note.Role) == note.RoleTx && !asksForTx:
+		r.recoveryPoint(c)
 	case e == nil:
 	case e.MayWrite() && !(c.site.Site.Has(catalog.Query) && r.handle(c.role()).all(tx)):
 		r.record(&use{effect: e, handle: anything()}, r.top)
-	case paved.Note(c.site, note.Role) == note.RoleTx && e.Kind == catalog.Begin:
+	case paved.Note(c.site, note.Role) == note.RoleTx:
 		return r.lend()
-	case paved.Note(c.site, note.Role) == note.RoleTx: // a checkpoint
-		r.commit(r.field(r.world, lentCell))
-		r.set(cell{r.world, lentCell}, r.make(thing{kind: tx, lent: true}))
-		r.set(cell{r.world, wroteCell}, nothing())
 	case e.Kind == catalog.Begin:
 		t := r.begin(c, e)
 		if _, onReceiver := c.site.Roles[catalog.Tx]; onReceiver && c.Sort == wiring.Data && len(c.recv) == 1 {

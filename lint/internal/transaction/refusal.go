@@ -25,12 +25,16 @@ const retryCell = "retry after"
 func (r *run) respond(c call) {
 	if c.callee.text == note.LibraryPackage+"/idempotency.KeepWrites" {
 		r.set(cell{r.world, wroteCell}, nothing())
+		r.set(cell{r.world, lateCell}, nothing())
+		r.set(cell{r.world, dropCell}, nothing())
+		r.set(cell{r.world, keepCell}, text("true"))
 	}
 	all := slices.Concat(append(c.args, c.recv)...)
 	if all.has(text("Retry-After")[0]) {
 		r.set(cell{r.world, retryCell}, text("true"))
 	}
-	if r.written() == r.unwritten || !slices.ContainsFunc(all, func(t *thing) bool { return t.given }) {
+	hasWrite := r.written() != r.unwritten || r.lateWrite() != nil
+	if !hasWrite || !slices.ContainsFunc(all, func(t *thing) bool { return t.given }) {
 		return
 	}
 	for _, t := range all {
@@ -47,7 +51,20 @@ func (r *run) respond(c call) {
 
 // refuse keeps the first refusal that is certain, or else the first.
 func (r *run) refuse(c call, status int) {
-	next := &Refusal{Status: status, Position: c.Pos, Write: r.written().effect}
+	if late := r.lateWrite(); late != nil {
+		r.set(cell{r.world, dropCell}, value{{kind: failure, text: strconv.Itoa(status), refusal: r.refusalAfter(late, c, status)}})
+	}
+	if r.written() == r.unwritten {
+		return
+	}
+	next := r.refusalAfter(r.written(), c, status)
+	if r.refusal == nil || r.refusal.Doubt != "" && next.Doubt == "" {
+		r.refusal = next
+	}
+}
+
+func (r *run) refusalAfter(write *use, c call, status int) *Refusal {
+	next := &Refusal{Status: status, Position: r.inHandler(c), Write: write.effect}
 	switch {
 	case status == 0:
 		next.Doubt = "the status is not known"
@@ -56,14 +73,18 @@ func (r *run) refuse(c call, status int) {
 	case next.Write.MayWrite():
 		next.Doubt = "the statement may only read"
 	}
+	return next
+}
+
+// inHandler returns the position of the handler's own call that leads to c.
+func (r *run) inHandler(c call) evctl.Position {
+	at := c.Pos
 	for f := r.top.caller; f != nil; f = f.caller {
 		if f.site != nil {
-			next.Position = f.site.Pos
+			at = f.site.Pos
 		}
 	}
-	if r.refusal == nil || r.refusal.Doubt != "" && next.Doubt == "" {
-		r.refusal = next
-	}
+	return at
 }
 
 // turns runs the body of a loop, and runs it again if it made the first write, which a later turn's refusal would commit.
@@ -104,15 +125,16 @@ func (r *run) fail(name string, causes value) (out value) {
 		}
 	}
 	if out == nil || !out.all(failure) {
-		return value{{kind: failure, text: name, wrote: r.written()}}
+		return value{{kind: failure, text: name, wrote: r.written(), frame: r.top}}
 	}
 	return out
 }
 
 // A condition collects the errors and the results of writes that a branch tests.
 type condition struct {
-	tested   value
-	sentinel string // the error that they are compared with
+	tested     value
+	testsPoint bool   // it reads the result of RecoveryPoint
+	sentinel   string // the error that they are compared with
 }
 
 func (c *condition) note(n *wiring.Node, v value) {
@@ -125,13 +147,19 @@ func (c *condition) note(n *wiring.Node, v value) {
 	}
 }
 
+// failures returns what the condition tests, narrowed to its sentinel.
+func (c *condition) failures() value {
+	tested := slices.DeleteFunc(slices.Clone(c.tested), func(t *thing) bool { return t.wrote == nil || t.text != c.sentinel })
+	if len(tested) == 0 || c.sentinel == "" {
+		return c.tested
+	}
+	return tested
+}
+
 // afterFailure takes back the writes that did not happen where a condition holds, such as an
 // insert that failed or an update of no row. The result restores them.
 func (r *run) afterFailure(c *condition) func() {
-	tested := slices.DeleteFunc(slices.Clone(c.tested), func(t *thing) bool { return t.wrote == nil || t.text != c.sentinel })
-	if len(tested) == 0 || c.sentinel == "" {
-		tested = c.tested
-	}
+	tested := c.failures()
 	old := r.field(r.world, wroteCell)
 	if len(tested) == 0 || slices.ContainsFunc(tested, func(t *thing) bool { return t.wrote != nil && t.wrote != r.unwritten }) {
 		return func() {}

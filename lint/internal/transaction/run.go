@@ -27,10 +27,11 @@ type run struct {
 	unwritten *use // stands for no write
 	goroutine int  // tells the present one from others; 0 for that of the root
 
-	uses     []*use
-	refusal  *Refusal
-	mayRetry bool // see turns
-	ending   *use // the first commit or rollback of the transaction of pavedroad
+	uses       []*use
+	refusal    *Refusal
+	resumption resumption
+	mayRetry   bool // see turns
+	ending     *use // the first commit or rollback of the transaction of pavedroad
 }
 
 // An outcome is what the index keeps of a run. The rest can take tens of megabytes for one function.
@@ -53,6 +54,7 @@ type frame struct {
 	idle     int
 	guessed  bool // the function, or one of its callers, is one of several callees of a call
 	inline   bool // a literal that is called where it stands, whose sites are those of fn
+	finished bool
 	captured bool // a closure may outlive the call
 
 	start     mark
@@ -152,7 +154,7 @@ func (r *run) enter(f *frame, code *wiring.Node, recv value, args []value) (resu
 		r.pair(r.uses[first:])
 		r.otherSteps(r.uses[first:])
 	}
-	r.top = f.caller
+	r.top, f.finished = f.caller, true
 	return results
 }
 
@@ -242,11 +244,15 @@ func (r *run) branch(n *wiring.Node) bool {
 			arms = append(arms, func() bool {
 				r.narrow(&n.Kids[0], i == 0)
 				if negated := n.Kids[0].Name == "!"; negated == (i == 1) {
+					defer r.lateAfterFailure(c.failures())()
 					defer r.afterFailure(c)()
 				}
 				return r.statement(&n.Kids[1+i])
 			})
 		}
+	}
+	if c.testsPoint {
+		return r.guardedByPoint(arms)
 	}
 	return r.either(arms...)
 }

@@ -20,6 +20,8 @@ type use struct {
 	late         bool  // the handle is a transaction that has surely ended
 	guessed      bool  // see frame
 	paired       bool
+	guarded      bool  // a resumed attempt may skip it
+	afterPoint   bool  // it may follow a recovery point, and no KeepWrites
 	proof        *Pair // of an outbox insert that is safe so far
 	goroutine    int
 	doubt        string // why the statement may miss the commit of its transaction
@@ -58,6 +60,9 @@ func (r *run) record(u *use, in *frame) {
 		}
 	}
 	r.uses = append(r.uses, u)
+	if writes(u.effect) && u.isLent() {
+		r.noteLentWrite(u)
+	}
 	if writes(u.effect) && u.isLent() && r.written() == r.unwritten {
 		r.set(cell{r.world, wroteCell}, value{{kind: failure, wrote: u}})
 	}

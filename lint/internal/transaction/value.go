@@ -32,7 +32,9 @@ type thing struct {
 	born   int
 
 	code  *wiring.Node
-	frame *frame // that a closure sees
+	frame *frame // that a closure sees, or that made a failure
+
+	refusal *Refusal // in dropCell
 
 	given     bool // an outside thing comes from a parameter, and so may be a caller's transaction
 	begin     *use // of a transaction that the run began

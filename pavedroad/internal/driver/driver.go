@@ -16,6 +16,9 @@ import (
 	"database/sql"
 	"errors"
 	"strconv"
+	"time"
+
+	"github.com/jackc/pgx/v5"
 )
 
 // A Querier runs statements, on a pool or in a transaction.
@@ -38,20 +41,32 @@ type Transaction interface {
 
 // A DB is a pool whose transactions have the type Tx. pavedroad.DB converts to it.
 type DB[Tx any] struct {
-	pool      pool[Tx]
-	schema    string // of the tables, as SQL; if empty, the search_path decides
-	isolation sql.IsolationLevel
-	qualified *statements
+	pool        pool[Tx]
+	schema      string // of the tables, as SQL; if empty, the search_path decides
+	isolation   sql.IsolationLevel
+	qualified   *statements
+	connections *connections[Tx]
+	limit       time.Duration // see Watched
 }
 
 type pool[Tx any] interface {
 	Querier
-	begin(ctx context.Context, level sql.IsolationLevel) (Tx, error)
+	acquire(ctx context.Context) (conn[Tx], error)
+	idle() int
 	in(tx Tx) Transaction
 	listen(ctx context.Context, channel string, notify func(payload string)) error
 }
 
-func newDB[Tx any](p pool[Tx]) DB[Tx] { return DB[Tx]{pool: p, qualified: &statements{}} }
+func newDB[Tx any](p pool[Tx]) DB[Tx] {
+	return DB[Tx]{pool: p, qualified: &statements{}, connections: &connections[Tx]{pool: p, beginLimit: beginLimit}}
+}
+
+// Watched returns the DB that takes a connection for mute, and closes it, if one of the library's
+// statements exceeds the limit. 0 means no limit.
+func (db DB[Tx]) Watched(limit time.Duration) DB[Tx] {
+	db.limit = limit
+	return db
+}
 
 // InSchema returns the DB whose tables are in a schema, which is named as in SQL.
 func (db DB[Tx]) InSchema(schema string) DB[Tx] {
@@ -70,16 +85,20 @@ func (db DB[Tx]) At(level sql.IsolationLevel) DB[Tx] {
 }
 
 // Pool runs statements outside any transaction, and so at the database's default level.
-func (db DB[Tx]) Pool() Querier { return db.qualified.on(db.pool, db.schema) }
+func (db DB[Tx]) Pool() Querier {
+	return db.qualified.on(db.connections.healing(db.pool, db.limit), db.schema)
+}
 
 // Begin starts a transaction. The end of ctx does not end the transaction: the caller must
-// commit it or roll it back.
-func (db DB[Tx]) Begin(ctx context.Context) (Tx, error) { return db.pool.begin(ctx, db.isolation) }
+// commit it or roll it back through [DB.In], which also frees the connection.
+func (db DB[Tx]) Begin(ctx context.Context) (Tx, error) {
+	return db.connections.begin(ctx, db.isolation, db.limit)
+}
 
 // In returns the library's view of a transaction, which may be the caller's own.
 func (db DB[Tx]) In(tx Tx) Transaction {
-	t := db.pool.in(tx)
-	return transaction{db.qualified.on(t, db.schema), t}
+	t := db.connections.in(tx)
+	return transaction{db.qualified.on(db.connections.healing(t, 0), db.schema), t}
 }
 
 type transaction struct {
@@ -136,6 +155,9 @@ func State(err error) string {
 // IsConflict reports whether the server ended a transaction because of a concurrent one, by a
 // serialization failure or a deadlock. Nothing was committed, and another attempt may succeed.
 func IsConflict(err error) bool { return State(err) == "40001" || State(err) == "40P01" }
+
+// IsEnded reports whether a transaction was used after its Commit or Rollback.
+func IsEnded(err error) bool { return errors.Is(err, sql.ErrTxDone) || errors.Is(err, pgx.ErrTxClosed) }
 
 // Array returns the text of a PostgreSQL array.
 func Array(numbers []int64) string {

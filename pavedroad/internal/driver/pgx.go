@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"net"
 	"strings"
 
 	"github.com/jackc/pgx/v5"
@@ -40,12 +41,34 @@ type pgxPool struct {
 	pool *pgxpool.Pool
 }
 
-func (p pgxPool) begin(ctx context.Context, level sql.IsolationLevel) (pgx.Tx, error) {
+func (p pgxPool) idle() int { return int(p.pool.Stat().IdleConns()) }
+
+func (p pgxPool) acquire(ctx context.Context) (conn[pgx.Tx], error) {
+	pooled, err := p.pool.Acquire(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return pgxConn{pooled, pooled.Conn().PgConn().Conn()}, nil
+}
+
+type pgxConn struct {
+	pooled *pgxpool.Conn
+	socket net.Conn
+}
+
+func (c pgxConn) interrupt()  { c.socket.Close() }
+func (c pgxConn) pid() uint32 { return c.pooled.Conn().PgConn().PID() }
+func (c pgxConn) release()    { c.pooled.Release() }
+
+// discard frees the place in the pool at once. The pool would wait 15 s for a mute server.
+func (c pgxConn) discard() { go c.pooled.Hijack().Close(context.Background()) }
+
+func (c pgxConn) begin(ctx context.Context, level sql.IsolationLevel) (pgx.Tx, error) {
 	var options pgx.TxOptions
 	if level != sql.LevelDefault {
 		options.IsoLevel = pgx.TxIsoLevel(strings.ToLower(level.String()))
 	}
-	return p.pool.BeginTx(ctx, options)
+	return c.pooled.BeginTx(ctx, options)
 }
 
 func (pgxPool) in(tx pgx.Tx) Transaction { return pgxTx{pgxQuerier{tx}, tx} }
@@ -76,12 +99,25 @@ func listen(ctx context.Context, conn *pgx.Conn, channel string, notify func(str
 	}
 	notify("")
 	for {
-		n, err := conn.WaitForNotification(ctx)
+		quiet, cancel := context.WithTimeout(ctx, StatementLimit)
+		n, err := conn.WaitForNotification(quiet)
+		cancel()
+		if err == nil {
+			notify(n.Payload)
+		} else if pgconn.Timeout(err) && ctx.Err() == nil {
+			err = checkWritable(ctx, conn)
+		}
 		if err != nil {
 			return err
 		}
-		notify(n.Payload)
 	}
+}
+
+// checkWritable fails on a connection that is mute or read-only, where no commit would notify.
+func checkWritable(ctx context.Context, conn *pgx.Conn) error {
+	ctx, cancel := context.WithTimeout(ctx, StatementLimit)
+	defer cancel()
+	return pgconn.ValidateConnectTargetSessionAttrsReadWrite(ctx, conn.PgConn())
 }
 
 type pgxTx struct {

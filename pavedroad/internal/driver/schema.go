@@ -69,7 +69,7 @@ func (db DB[Tx]) Locate(ctx context.Context, tx Tx, table string) (DB[Tx], error
 	if db.schema != "" {
 		return db, nil
 	}
-	err := QueryRow(ctx, db.pool.in(tx), []any{&db.schema}, locateTable, table)
+	err := QueryRow(ctx, db.connections.in(tx), []any{&db.schema}, locateTable, table)
 	if errors.Is(err, sql.ErrNoRows) {
 		return db, nil // the next statement names what is missing
 	}

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	sqldriver "database/sql/driver"
 	"errors"
+	"net"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -41,11 +42,50 @@ type sqlPool struct {
 	db *sql.DB
 }
 
+func (p sqlPool) idle() int { return p.db.Stats().Idle }
+
+func (p sqlPool) acquire(ctx context.Context) (conn[*sql.Tx], error) {
+	pooled, err := p.db.Conn(ctx)
+	if err != nil {
+		return nil, err
+	}
+	c := &sqlConn{pooled: pooled}
+	return c, pooled.Raw(func(raw any) error {
+		if ofPGX, ok := raw.(interface{ Conn() *pgx.Conn }); ok {
+			server := ofPGX.Conn().PgConn()
+			c.socket, c.backend = server.Conn(), server.PID()
+		}
+		return nil
+	})
+}
+
+type sqlConn struct {
+	pooled  *sql.Conn
+	socket  net.Conn // nil with a driver other than pgx
+	backend uint32
+	cancel  context.CancelFunc // of the transaction
+}
+
+func (c *sqlConn) interrupt() {
+	if c.socket != nil {
+		c.socket.Close()
+	} else {
+		c.cancel()
+	}
+}
+
+func (c *sqlConn) pid() uint32 { return c.backend }
+func (c *sqlConn) release()    { c.pooled.Close() }
+
+// discard does not wait, since a rollback of database/sql may still hold the connection.
+func (c *sqlConn) discard() { go c.pooled.Raw(func(any) error { return sqldriver.ErrBadConn }) }
+
 // begin lets ctx bound only the wait: database/sql would roll back when ctx ends, and pgx would not.
-func (p sqlPool) begin(ctx context.Context, level sql.IsolationLevel) (*sql.Tx, error) {
+func (c *sqlConn) begin(ctx context.Context, level sql.IsolationLevel) (*sql.Tx, error) {
 	lifetime, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	c.cancel = cancel
 	stop := context.AfterFunc(ctx, cancel)
-	tx, err := p.db.BeginTx(lifetime, &sql.TxOptions{Isolation: level})
+	tx, err := c.pooled.BeginTx(lifetime, &sql.TxOptions{Isolation: level})
 	if !stop() {
 		return nil, ctx.Err()
 	}

@@ -103,4 +103,11 @@ func TestCommands(t *testing.T) {
 	run(2, "fence --epoch 2", "needs epoch 3")
 	run(0, "fence --epoch 4", "are closed")
 	run(2, "fence --epoch 3", "never lowered")
+
+	s.exec(`DROP TABLE outbox, outbox_buckets, outbox_dead_letters;
+		CREATE TABLE outbox AS SELECT gen_random_uuid() AS id, now() AS created_at, 'order' AS aggregatetype, '1' AS aggregateid, '{"aggregate_version": 1}'::jsonb AS payload`)
+	own := "republish --since 1h --allow-pruned --brokers " + s.cluster.ListenAddrs()[0]
+	run(2, own+" --topic user=users", `(?s)aggregatetype "order".*--topic`)
+	run(2, own+" --topic a --topic b", "invalid value")
+	run(0, own+" --topic missing --topic order="+topic, `: 1\n`)
 }

@@ -1,0 +1,62 @@
+package franz
+
+import (
+	"context"
+	"math"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/evctl/evctl/pavedroad"
+)
+
+// lagTimeout leaves some of a scrape's time to other sources.
+const lagTimeout = 2 * time.Second
+
+// Metrics is a [pavedroad.Source] for the running consumers that have it in their [ConsumeOptions].
+// The zero value is ready to use.
+type Metrics struct {
+	consumers sync.Map // from a *member to its *kgo.Client
+}
+
+// Collect implements [pavedroad.Source]. It asks the brokers for the lag, which is +Inf if they do not tell.
+func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
+	ctx, cancel := context.WithTimeout(ctx, lagTimeout)
+	defer cancel()
+	lag := pavedroad.Metric{Name: "consumer_lag_records", Help: "Offsets that the whole group has yet to commit.",
+		Kind: pavedroad.Gauge, Labels: []string{"group", "topic"}}
+	age := pavedroad.Metric{Name: "consumer_delivery_age_seconds", Help: "The age of the oldest running call of the handler.",
+		Kind: pavedroad.Gauge, Labels: []string{"group"}}
+	for key, value := range m.consumers.Range {
+		consumer, client := key.(*member), value.(*kgo.Client)
+		var oldest time.Duration
+		for _, p := range consumer.all() {
+			oldest = max(oldest, p.delivery.Load().age())
+		}
+		age.Series = append(age.Series, pavedroad.Series{Labels: []string{groupOf(client)}, Value: oldest.Seconds()})
+		lag.Series = append(lag.Series, lagSeries(ctx, client)...)
+	}
+	if len(age.Series) == 0 {
+		return nil
+	}
+	return []pavedroad.Metric{lag, age}
+}
+
+func lagSeries(ctx context.Context, client *kgo.Client) (all []pavedroad.Series) {
+	topics := client.GetConsumeTopics()
+	if len(topics) == 0 {
+		topics = []string{""} // no topic matches a pattern
+	}
+	slices.Sort(topics)
+	lag, err := lagOf(ctx, client)
+	for _, topic := range topics {
+		series := pavedroad.Series{Labels: []string{groupOf(client), topic}, Value: float64(lag[topic])}
+		if err != nil {
+			series.Value = math.Inf(1)
+		}
+		all = append(all, series)
+	}
+	return all
+}

@@ -1,0 +1,101 @@
+package idempotency
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+)
+
+// Step runs do in a transaction, and commits its writes once, together with its result. A resumed
+// attempt gets the stored result, and do does not run. Every attempt must reach the same steps in
+// the same order, and each step of an operation needs a name of its own.
+//
+// The result is stored as JSON, and every attempt gets it as decoded, so export its fields.
+//
+// An error of do rolls the step back, and no further step runs. If it is the first step, the handler
+// may refuse the request. After a later step has failed, the client gets 503 whatever the handler
+// answers, and the operation stays unfinished. So a later step reports a refusal in its result.
+func Step[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, do func(ctx context.Context, tx Tx) (Result, error)) (Result, error) {
+	return runStep(ctx, m, step{Name: name}, func(op *operation[Tx]) (none Result, err error) {
+		if op.err = op.lend(ctx); op.err != nil {
+			return none, op.err
+		}
+		return do(ctx, op.tx)
+	})
+}
+
+// Call is a [Step] that calls another service, with no transaction open. The call repeats in each
+// attempt until its result is stored, always with the same key: the [DerivedKey] of its name.
+//
+// Return each definite answer as the result, also a decline. An error means that the outcome is
+// unknown: no further step runs, and the client gets 503 whatever the handler answers.
+func Call[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, call func(ctx context.Context, key string) (Result, error)) (Result, error) {
+	started := step{Name: name, IsCall: true}
+	return runStep(ctx, m, started, func(op *operation[Tx]) (none Result, err error) {
+		// With the start on record, no later attempt can finish without the call's result.
+		if op.err = op.commitStep(ctx, started); op.err != nil {
+			return none, op.err
+		}
+		return call(ctx, op.derive(name))
+	})
+}
+
+func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do func(*operation[Tx]) (Result, error)) (Result, error) {
+	var none, result Result
+	op, err := m.operation(ctx)
+	if err != nil {
+		return none, err
+	}
+	if s.Result, op.err = op.enterStep(s); op.err != nil {
+		return none, op.err
+	}
+	isStored := s.Result != nil
+	if !isStored {
+		fresh, err := do(op)
+		if err != nil {
+			op.steps.failure = fmt.Errorf("step %q: %w", s.Name, err)
+			return none, err
+		}
+		if op.err != nil {
+			return none, op.err
+		}
+		if s.Result, err = json.Marshal(&fresh); err != nil {
+			return none, op.failResult(s, err)
+		}
+	}
+	if err := json.Unmarshal(s.Result, &result); err != nil {
+		return none, op.failResult(s, err)
+	}
+	if !isStored {
+		if op.err = op.commitStep(ctx, s); op.err != nil {
+			return none, op.err
+		}
+	}
+	op.steps.leave()
+	return result, nil
+}
+
+// enterStep returns the stored result of a step, or nil if the step is to run.
+func (op *operation[Tx]) enterStep(s step) (json.RawMessage, error) {
+	if op.lent && op.steps.running == nil {
+		return nil, misuse("it uses Tx before step %q, so a resumed attempt would repeat that work; move it into a step", s.Name)
+	}
+	if op.point != "" && !op.steps.inUse() { // Checkpoint has left the point, before the handler moved to steps
+		op.steps.stored = []step{{Name: op.point, Result: op.state}}
+	}
+	return op.steps.enter(s)
+}
+
+func (op *operation[Tx]) commitStep(ctx context.Context, s step) error {
+	steps := op.steps.with(s)
+	if err := op.checkpoint(ctx, s.Name, steps); err != nil {
+		return err
+	}
+	op.steps.stored = steps
+	return nil
+}
+
+func (op *operation[Tx]) failResult(s step, err error) error {
+	op.err = misuse("the result of step %q: %w", s.Name, err)
+	return op.err
+}
