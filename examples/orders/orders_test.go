@@ -183,8 +183,9 @@ func TestRefusedRequestsHaveNoEffect(t *testing.T) {
 }
 
 func TestMetricsAreThoseOfTheContractAndTheAlerts(t *testing.T) {
-	w := httptest.NewRecorder()
-	promhttp.HandlerFor(newShop(t).metrics, promhttp.HandlerOpts{}).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
+	s, w := newShop(t), httptest.NewRecorder()
+	s.place(idempotency.NewKey())
+	promhttp.HandlerFor(s.metrics, promhttp.HandlerOpts{}).ServeHTTP(w, httptest.NewRequest("GET", "/metrics", nil))
 	types := regexp.MustCompile(`# TYPE .*`)
 	if !slices.Equal(types.FindAllString(w.Body.String(), -1), types.FindAllString(string(must(os.ReadFile("metrics.txt"))), -1)) {
 		t.Errorf("metrics.txt should be:\n%s", w.Body)

@@ -125,6 +125,8 @@ func runsAgain(set, made *link.Site, attempt bool) string {
 	switch f := set.In; {
 	case attempt && (f.Retried || !made.InLoop):
 		return "a retry"
+	case slices.ContainsFunc(f.Callers, isCallStep):
+		return "a step that repeats its call"
 	case consumes(f):
 		return "a message handler"
 	case handlesRequests(f):
@@ -133,6 +135,11 @@ func runsAgain(set, made *link.Site, attempt bool) string {
 		return "a loop"
 	}
 	return ""
+}
+
+// isCallStep reports whether a site is a Call of pavedroad/idempotency.
+func isCallStep(s *link.Site) bool {
+	return s.Notes[note.Role] == note.RoleTx && s.Site.Has(catalog.Run)
 }
 
 // handlesRequests reports whether a function by its parameters answers HTTP

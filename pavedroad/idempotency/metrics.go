@@ -81,7 +81,7 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 	for i, n := range c.stuckByAge() {
 		stuck.Series = append(stuck.Series, pavedroad.Series{Labels: []string{[]string{"minutes", "hours", "days"}[i]}, Value: float64(n)})
 	}
-	return []pavedroad.Metric{
+	all := []pavedroad.Metric{
 		c.requests.Metric("idempotency_requests_total", "Requests that need a key, by the state of the key.", "operation", "client", "key"),
 		c.replays.Metric("idempotency_replay_total", "Requests answered with a stored response.", "operation", "client"),
 		c.mismatches.Metric("idempotency_fingerprint_mismatch_total", "Requests refused because their key was used for a different request.", "operation", "client"),
@@ -89,7 +89,6 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 		c.conflicts.Metric("idempotency_conflict_409_total", "Requests refused because their key was in progress.", "operation"),
 		c.takeovers.Metric("idempotency_takeover_total", "Operations resumed after their lease had ended.", "operation"),
 		c.unknown.Metric("ops_unknown_outcome_total", "Attempts that failed after a possible effect.", "operation"),
-		c.dropped.Metric("idempotency_dropped_writes_total", "Refusals that rolled writes back after a recovery point.", "operation"),
 		c.duplicates.Metric("dup_detector_suspected_duplicates_total", "Requests that succeeded again under another key within ten minutes.", "effect"),
 		c.uncompared.Metric("dup_detector_uncompared_total", "Successful requests that could not be compared with earlier ones.", "effect"),
 		c.keyAges.Metric("idempotency_key_age_at_request_seconds", "Age of a UUIDv7 key when its request arrives."),
@@ -97,4 +96,8 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 		{Name: "idempotency_queued_operations", Help: "Stuck operations that wait for a person, in the whole table.",
 			Kind: pavedroad.Gauge, Series: []pavedroad.Series{{Value: float64(c.queued.Load())}}},
 	}
+	if c.requests.Total() > 0 { // services compare the metrics of a new process with a stored list
+		all = append(all, c.dropped.Metric("idempotency_dropped_writes_total", "Refusals that rolled writes back after a recovery point.", "operation"))
+	}
+	return all
 }
