@@ -12,7 +12,7 @@ import (
 type counts struct {
 	requests, replays, mismatches, expired meter.Counter // by operation and client
 	conflicts, takeovers, unknown          meter.Counter // by operation
-	duplicates, uncompared                 meter.Counter // by operation
+	duplicates, uncompared, dropped        meter.Counter // by operation
 	keyAges                                *meter.Histogram
 	stuck                                  atomic.Pointer[[3]int64] // by age; nil until Run has counted
 	queued                                 atomic.Int64
@@ -49,6 +49,7 @@ func (op *operation[Tx]) countRequest(err error) {
 	// An alert on an increase sees the first failure only in a series that was 0 before.
 	c.mismatches.Add(0, label, op.client)
 	c.unknown.Add(0, label)
+	c.dropped.Add(0, label)
 }
 
 // Metrics are the totals of the standard's four metrics.
@@ -80,7 +81,7 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 	for i, n := range c.stuckByAge() {
 		stuck.Series = append(stuck.Series, pavedroad.Series{Labels: []string{[]string{"minutes", "hours", "days"}[i]}, Value: float64(n)})
 	}
-	return []pavedroad.Metric{
+	all := []pavedroad.Metric{
 		c.requests.Metric("idempotency_requests_total", "Requests that need a key, by the state of the key.", "operation", "client", "key"),
 		c.replays.Metric("idempotency_replay_total", "Requests answered with a stored response.", "operation", "client"),
 		c.mismatches.Metric("idempotency_fingerprint_mismatch_total", "Requests refused because their key was used for a different request.", "operation", "client"),
@@ -95,4 +96,8 @@ func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 		{Name: "idempotency_queued_operations", Help: "Stuck operations that wait for a person, in the whole table.",
 			Kind: pavedroad.Gauge, Series: []pavedroad.Series{{Value: float64(c.queued.Load())}}},
 	}
+	if c.requests.Total() > 0 { // services compare the metrics of a new process with a stored list
+		all = append(all, c.dropped.Metric("idempotency_dropped_writes_total", "Refusals that rolled writes back after a recovery point.", "operation"))
+	}
+	return all
 }
