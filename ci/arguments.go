@@ -52,12 +52,13 @@ func (o Options) scope(parts check.Part) (check.Scope, error) {
 
 func (o Options) tools() check.Tools {
 	return check.Tools{
-		Decider:     compat.New().Remember(o.Cache, o.Build),
-		Compiler:    &protobuf.Compiler{},
-		Cache:       o.Cache,
-		Now:         o.Now,
-		WorkDir:     o.Dir,
-		Offline:     o.Staged || o.Offline,
-		WholeEvents: o.WholeEvents,
+		Decider:          compat.New().Remember(o.Cache, o.Build),
+		Compiler:         &protobuf.Compiler{},
+		Cache:            o.Cache,
+		Now:              o.Now,
+		WorkDir:          o.Dir,
+		Offline:          o.Staged || o.Offline,
+		PartialConsumers: o.PartialConsumers,
+		WholeEvents:      o.WholeEvents,
 	}
 }

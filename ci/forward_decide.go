@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/internal/app/decide"
 )
@@ -47,8 +48,17 @@ func Impact(ctx context.Context, cfg *config.Config, change evctl.Change, j evct
 
 // ReadersOf lists the consumers of a subject, or of all subjects if it is empty.
 // With a proposed schema (see [Proposal]) it adds the effect on each consumer.
+// As in [Run], a file does not answer for the breaks that the base branch has.
 func ReadersOf(ctx context.Context, cfg *config.Config, workDir, subject, proposed string) (*consumers.Table, error) {
-	return public(decide.ConsumerTable(ctx, cfg, workDir, subject, proposed))
+	return public(decide.ConsumerTable(ctx, cfg, workDir, subject, proposed, withoutInherited))
+}
+
+func withoutInherited(found, onBase []evctl.Finding) []evctl.Finding {
+	index := finding.NewIndex(onBase).Beside(found)
+	return finding.Filter(found, func(f evctl.Finding) bool {
+		_, inherited := index.Take(f)
+		return !inherited
+	})
 }
 
 // Enclose adds to each witness a whole event: the witness as the payload of a

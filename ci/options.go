@@ -32,6 +32,10 @@ type Options struct {
 	ListChanges   bool     // of [Run]: fill the report's Subjects and AffectsContracts
 	Identify      bool     // set the Identity of each break, for an exception to record
 
+	// PartialConsumers says that the caller has left lists of consumers out of Config.
+	// A reason in code then settles no finding about a payload.
+	PartialConsumers bool
+
 	Services []string // of [Services]: the names of those to judge; empty means all
 	Strict   bool     // of [Services]: an inconclusive verdict is an error
 

@@ -34,6 +34,8 @@ type Consumer struct {
 	Listed bool `json:"-"` // it comes from a list, and not from a contract
 	// Mismatches say what a fleet's report has found wrong with this declaration; nil if none has compared it.
 	Mismatches []string `json:"-"`
+
+	repository string // as a report names it
 }
 
 func (c Consumer) isSameDeclaration(other Consumer) bool {
@@ -50,6 +52,8 @@ type Declared struct {
 	Unread    []evctl.Finding       // about contracts that cannot be read: what they declare is not known
 	Published []service.Publication // by the repository's own contracts
 	Notes     []string              // about the lists, such as their dates
+	// Unjoined has a note for each subject whose consumers may be missing because its topic is unknown.
+	Unjoined map[string]string
 }
 
 // Join adds an entry for each subject that a consumer of a whole topic reads.

@@ -12,7 +12,7 @@ import (
 )
 
 // errRefused is the answer to a request without the right token. GitHub and GitLab answer 404.
-var errRefused = errors.New("check the address, and the token in " + TokenVariable)
+var errRefused = errors.New("check the address, and the token in " + TokenVariable + "; evctl check --offline skips the list")
 
 // readAddress skips a private list that the base branch does not name yet. Otherwise the
 // change that adds the address could never pass.
@@ -32,7 +32,7 @@ func (d *Declared) readAddress(ctx context.Context, s Sources, address string) e
 	if err != nil {
 		return fmt.Errorf("consumers: %w", err)
 	}
-	return d.readList(s, address, text)
+	return d.readList(ctx, s, address, text)
 }
 
 func fetch(ctx context.Context, address, token string) ([]byte, error) {

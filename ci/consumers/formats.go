@@ -63,6 +63,8 @@ func Markdown(w io.Writer, t *Table) error {
 		hits := "no declared consumer"
 		if len(f.Consumers) > 0 {
 			hits = strings.Join(f.Consumers, ", ")
+		} else if f.Consumers == nil {
+			hits = "unknown consumers"
 		}
 		fmt.Fprintf(&b, "- **%s** %s [`%s`](%s), %s; affects %s\n", f.Severity, escape.Markdown(f.Message), f.Rule, report.RuleURL(f.Rule),
 			escape.Markdown(f.Position.String()), escape.Markdown(hits))

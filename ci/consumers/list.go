@@ -2,12 +2,15 @@ package consumers
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -97,6 +100,7 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 	if c.Service == "" || cmp.Or(c.Subject, c.Topic) == "" {
 		return c, l.wrong(n, "a consumer must have a service and a subject or topic")
 	}
+	c.repository = text("repository")
 	c.Replays = isTrue(n.Get("replays"))
 	if n.Get("mismatches") != nil {
 		c.Mismatches = []string{}
@@ -126,8 +130,8 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 }
 
 // addList takes over the consumers of services that nothing has told of yet. Two teams may
-// give their services one name, so a service with another owner is another service.
-func (d *Declared) addList(list []Consumer) {
+// give their services one name, so a service with another owner or repository is another service.
+func (d *Declared) addList(list []Consumer, isHere func(repository string) bool) {
 	owners := map[string]string{}
 	for _, c := range d.Consumers {
 		owners[c.Service] = c.Owner
@@ -142,6 +146,21 @@ func (d *Declared) addList(list []Consumer) {
 			d.Consumers = append(d.Consumers, c)
 		} else if i := slices.IndexFunc(d.Consumers, c.isSameDeclaration); i >= 0 {
 			d.Consumers[i].Mismatches = c.Mismatches
+		} else if c.repository != "" && !isHere(c.repository) {
+			d.Consumers = append(d.Consumers, c)
 		}
 	}
+}
+
+// isNamed reports whether a report's name for a repository fits the one in a folder: its origin, or else its root.
+func isNamed(ctx context.Context, folder, name string) bool {
+	address := folder
+	if repo, err := git.Open(ctx, folder, git.Offline); err == nil {
+		defer repo.Close()
+		address = cmp.Or(repo.Origin(ctx), repo.Root())
+	}
+	address = strings.ToLower(filepath.ToSlash(address))
+	address = strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
+	name = strings.ToLower(name)
+	return strings.HasSuffix(address, "/"+name) || strings.HasSuffix(address, ":"+name)
 }

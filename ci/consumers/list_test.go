@@ -113,7 +113,7 @@ func TestPlaces(t *testing.T) {
 	}
 	s.Offline = false
 	s.Config.Consumers = []string{server.URL + "/none.json"}
-	if _, err := Read(t.Context(), s); err == nil || !strings.Contains(err.Error(), "404") {
+	if _, err := Read(t.Context(), s); err == nil || !strings.Contains(err.Error(), "404") || !strings.Contains(err.Error(), "--offline") {
 		t.Errorf("got %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

@@ -77,7 +77,7 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 		if err != nil {
 			return err
 		}
-		if err := d.readList(s, place, text); err != nil {
+		if err := d.readList(ctx, s, place, text); err != nil {
 			return &PlaceError{place, "not a valid consumer list: " + err.Error()}
 		}
 		return nil
@@ -85,9 +85,9 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 	return d.readFolder(s.Config, s.Files, place)
 }
 
-func (d *Declared) readList(s Sources, name string, text []byte) error {
+func (d *Declared) readList(ctx context.Context, s Sources, name string, text []byte) error {
 	list, err := parseList(name, text)
-	d.addList(list.consumers)
+	d.addList(list.consumers, func(repository string) bool { return isNamed(ctx, s.Config.Root, repository) })
 	d.Notes = append(d.Notes, list.notes(name, s.Now)...)
 	return err
 }

@@ -11,9 +11,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/bmatcuk/doublestar/v4"
 
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
@@ -105,15 +107,31 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 
 // projectIn returns the folder of a clone's only configuration, or else its root.
 func projectIn(clone string) string {
-	var found []string
-	for _, name := range discover.ConfigNames() {
-		files, _ := doublestar.Glob(os.DirFS(clone), "**/"+name, doublestar.WithNoFollow()) // the pattern is valid
-		found = append(found, files...)
-	}
+	found := configFiles(clone)
 	if len(found) != 1 {
 		return clone
 	}
 	return filepath.Join(clone, path.Dir(found[0]))
+}
+
+func configFiles(folder string) (found []string) {
+	for _, name := range discover.ConfigNames() {
+		files, _ := doublestar.Glob(os.DirFS(folder), "**/"+name, doublestar.WithNoFollow()) // the pattern is valid
+		found = append(found, files...)
+	}
+	return found
+}
+
+// explainEmptyRoot replaces the error about a clone with nothing to check, if the clone has several projects.
+func explainEmptyRoot(clone string, err error) error {
+	found := configFiles(clone)
+	if len(found) < 2 {
+		return err
+	}
+	return &ci.UsageError{
+		Err:  fmt.Errorf("the fleet checks one project in each repository, and this one has %d: %s", len(found), strings.Join(found, ", ")),
+		Hint: "join the projects in one evctl.yaml at the root, or remove the repository from " + platform.ListFile,
+	}
 }
 
 // enrol makes a repository's consumers those of the contracts in its clone, also in folders with a

@@ -54,6 +54,9 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 		if err != nil {
 			return dashboard.Dashboard{}, err
 		}
+		if o.fleet != nil {
+			source = o.fleet.names[source] // the clone's folder is temporary
+		}
 		if failure != nil {
 			failures = append(failures, fmt.Errorf("%s: %w", source, failure))
 		}

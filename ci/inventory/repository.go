@@ -52,6 +52,9 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		s.name = o.fleet.names[dir]
 	}
 	failure := s.judge(ctx, dir)
+	if o.fleet != nil && errors.Is(failure, config.ErrNothing) {
+		failure = explainEmptyRoot(dir, failure)
+	}
 	if ctx.Err() != nil {
 		return s.out, nil, ctx.Err()
 	}

@@ -102,7 +102,8 @@ func TestCheckScriptPassesArguments(t *testing.T) {
 	script, _ := filepath.Abs(action + "check.sh")
 	output := filepath.Join(dir, "output")
 	for want, env := range map[string][]string{
-		"check --all\n": {"FORK=", "UPLOAD=false"},
+		"check --all\n": {"FORK=", "UPLOAD=false", "GITHUB_EVENT_NAME=schedule", "GITHUB_ACTOR=dependabot[bot]"},
+		"evctl: Dependabot has no secrets: comparing with git only\ncheck --offline --all\n":                 {"FORK=", "UPLOAD=false", "GITHUB_EVENT_NAME=pull_request", "GITHUB_ACTOR=dependabot[bot]"},
 		"evctl: a pull request from a fork has no secrets: comparing with git only\ncheck --offline --all\n": {"FORK=true", "UPLOAD=false"},
 		"check -f text -f github -f sarif=x.sarif --all\n":                                                   {"FORK=", "UPLOAD=true", "SARIF=x.sarif", "GITHUB_EVENT_NAME=push", "GITHUB_ACTOR=t", "GITHUB_OUTPUT=" + output},
 	} {

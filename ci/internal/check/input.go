@@ -29,6 +29,8 @@ type Tools struct {
 	WorkDir     string
 	Offline     bool // no network is used
 	WholeEvents bool // witnesses are shown in their envelope
+
+	PartialConsumers bool // the caller has left lists of consumers out
 }
 
 // An Input holds the arguments of one check, and the registries that follow from them.

@@ -55,7 +55,7 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 			}
 			ignores.ApplyIgnores(&f)
 			if f.Ignore != nil {
-				if f.Consumers, err = l.consumersOf(ctx, p.Events); err != nil {
+				if err := l.addConsumers(ctx, &f, p.Events); err != nil {
 					return err
 				}
 			}
@@ -74,8 +74,10 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 	return nil
 }
 
-// consumersOf returns the services that read one of the event types, on either side of the change.
-func (l linter) consumersOf(ctx context.Context, events []string) (names []string, _ error) {
+// addConsumers gives an ignored finding the services that read one of the event types, on either side of the change.
+// It refuses the reason if a list of consumers was not read, except in a hook, which never asks an address.
+func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []string) error {
+	var names []string
 	sides := []*check.Result{l.out}
 	if l.Policy.IsEditedBy(l.Change) {
 		base := *l.Input
@@ -85,7 +87,11 @@ func (l linter) consumersOf(ctx context.Context, events []string) (names []strin
 	for _, side := range sides {
 		declared, err := side.Consumers(ctx)
 		if err != nil {
-			return nil, err
+			return err
+		}
+		lacksList := l.PartialConsumers || len(declared.Unasked) > 0
+		if lacksList && !l.Change.Staged {
+			f.Ignore.Refusal = "the list of consumers was not read, so the finding may hit a consumer"
 		}
 		for _, event := range events {
 			for _, consumer := range declared.Of(event) {
@@ -94,7 +100,8 @@ func (l linter) consumersOf(ctx context.Context, events []string) (names []strin
 		}
 	}
 	slices.Sort(names)
-	return slices.Compact(names), nil
+	f.Consumers = slices.Compact(names)
+	return nil
 }
 
 // comparePayloads returns the results in the order of the code, and adds to the affected packages.

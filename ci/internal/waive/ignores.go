@@ -43,5 +43,5 @@ func (w *Waiver) refuseReason(f evctl.Finding) string {
 	case len(w.Policy.ExceptionRun.Approvers) > 0:
 		return "the base branch names approvers, so the finding needs an exception"
 	}
-	return ""
+	return f.Ignore.Refusal
 }

@@ -14,6 +14,13 @@ shift
 if [ "${FORK:-}" = true ]; then
 	echo "evctl: a pull request from a fork has no secrets: comparing with git only" >&2
 	set -- --offline "$@"
+elif [ "${GITHUB_ACTOR:-}" = "dependabot[bot]" ]; then
+	case ${GITHUB_EVENT_NAME:-} in
+	pull_request | push)
+		echo "evctl: Dependabot has no secrets: comparing with git only" >&2
+		set -- --offline "$@"
+		;;
+	esac
 fi
 
 case $(printf %s "${COMMENT:-false}" | tr '[:upper:]' '[:lower:]') in

@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -43,7 +44,9 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 		}
 		registries = append(registries, local)
 	}
-	declared.Join(SubjectsByTopic(declared, registries...))
+	carried := SubjectsByTopic(declared, registries...)
+	declared.Join(carried)
+	declared.Unjoined = unjoined(declared, carried, registries[0])
 	return declared, nil
 }
 
@@ -68,7 +71,9 @@ func UnreadContracts(declared *consumers.Declared) (notes []string) {
 
 // ConsumerTable lists the consumers of a subject, or of all subjects if it is empty.
 // With a proposed schema (see [Proposal]) it adds the effect on each consumer.
-func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, proposed string) (*consumers.Table, error) {
+// onlyNew returns those of the found findings that the base branch does not have.
+func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, proposed string,
+	onlyNew func(found, onBase []evctl.Finding) []evctl.Finding) (*consumers.Table, error) {
 	declared, err := WorkTreeConsumers(ctx, cfg, false)
 	if err != nil {
 		return nil, err
@@ -83,6 +88,10 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 	}
 	table := consumers.NewTable(subject, list, past)
 	table.Notes = declared.Notes
+	topicNote, isUnjoined := declared.Unjoined[subject]
+	if isUnjoined {
+		table.Notes = append(table.Notes, topicNote)
+	}
 	if proposed == "" {
 		if subject != "" && len(list) == 0 {
 			_, _, _, _, err = versionsOf(ctx, cfg, subject)
@@ -101,12 +110,26 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 	if err != nil {
 		return nil, err
 	}
+	var onBase []evctl.Finding
+	if len(answer.Findings) > 0 && sources.NamesFile(workDir, proposed) {
+		if onBase, err = baseFindings(ctx, cfg, q); err != nil {
+			return nil, err
+		}
+	}
 	table.Proposed = proposed
 	for i := range table.Rows {
 		row := &table.Rows[i]
-		row.Effect, row.Findings = effect(answer.For(ctx, consumers.Readers([]consumers.Consumer{row.Consumer})))
+		found := answer.For(ctx, consumers.Readers([]consumers.Consumer{row.Consumer}))
+		row.Effect, row.Findings = effect(onlyNew(found, onBase))
 	}
-	for _, f := range answer.Findings {
+	found := onlyNew(answer.Findings, onBase)
+	if inherited := len(answer.Findings) - len(found); inherited > 0 {
+		table.Notes = append(table.Notes, fmt.Sprintf("inherited from the base branch: %s; see evctl check --all -v", text.Count(inherited, "finding", "findings")))
+	}
+	if isUnjoined {
+		ForgetMisses(found)
+	}
+	for _, f := range found {
 		table.Findings = append(table.Findings, report.Identify(f))
 	}
 	return table, nil

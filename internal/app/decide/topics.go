@@ -1,10 +1,13 @@
 package decide
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -40,6 +43,46 @@ func SubjectsByTopic(declared *consumers.Declared, registries ...*dir.Registry) 
 		carried[topic] = slices.Compact(slices.Sorted(slices.Values(subjects)))
 	}
 	return carried
+}
+
+// unjoined returns a note for each subject without a known topic, if other repositories consume
+// topics without a known subject.
+func unjoined(declared *consumers.Declared, carried map[string][]string, registry *dir.Registry) map[string]string {
+	var topics []string
+	for _, c := range declared.Of("") {
+		if !c.Own && len(carried[c.Topic]) == 0 && !slices.Contains(topics, c.Topic) {
+			topics = append(topics, c.Topic)
+		}
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+	const maxListed = 3
+	if len(topics) > maxListed {
+		topics = append(topics[:maxListed], "other topics")
+	}
+	notes := map[string]string{}
+	for _, subject := range registry.Subjects() {
+		carriesSubject := func(p service.Publication) bool { return slices.Contains(carried[p.Topic], subject) }
+		isPublished := len(declared.Publications(subject)) > 0 || slices.ContainsFunc(declared.Published, carriesSubject)
+		if !isPublished && topicOf(registry, subject) == "" {
+			notes[subject] = fmt.Sprintf("the topic of %[1]s is unknown, so a break may hit the consumers of %[2]s; "+
+				"add to the spec of the producer's contract: publishes: [{topic: TOPIC, events: [%[1]s]}]", subject, strings.Join(topics, ", "))
+		}
+	}
+	return notes
+}
+
+// ForgetMisses changes "hits no declared consumer" to "unknown" in the findings about a
+// subject without a known topic. It reports whether any finding was compared with consumers.
+func ForgetMisses(findings []evctl.Finding) (compared bool) {
+	for i, f := range findings {
+		compared = compared || f.Consumers != nil
+		if len(f.Consumers) == 0 {
+			findings[i].Consumers = nil
+		}
+	}
+	return compared
 }
 
 // topicOf returns the topic in a subject's settings, or in a name such as TOPIC-value; or "".

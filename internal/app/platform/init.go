@@ -49,7 +49,7 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n", job.path)
 		}
 	}
-	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {"fleet.sh", "fleet.sh"}, job} {
+	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {"fleet.sh", "fleet.sh"}, {".gitignore", "gitignore"}, job} {
 		if s.has(f.path) {
 			fmt.Fprintf(out, "kept %s as it is\n", f.path)
 			continue

@@ -35,7 +35,7 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	if len(layout.Patterns) == 0 {
 		return r, func() error { return nil }, nil
 	}
-	published, close, err := openPublished(ctx, cfg, base)
+	published, close, err := OpenPublished(ctx, cfg, base)
 	var missing *git.Error
 	if errors.As(err, &missing) && (missing.Missing == git.Repository || missing.Missing == git.Git) && layout.Dir != "" {
 		return r, func() error { return nil }, nil // the embedded layout needs no git
@@ -47,9 +47,9 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	return r, close, nil
 }
 
-// openPublished opens the registry at HEAD, which is empty before the first commit.
+// OpenPublished opens the registry at HEAD, which is empty before the first commit.
 // With a base, it opens the registry at the merge-base instead.
-func openPublished(ctx context.Context, cfg *config.Config, base string) (*dir.Registry, func() error, error) {
+func OpenPublished(ctx context.Context, cfg *config.Config, base string) (*dir.Registry, func() error, error) {
 	repo, err := git.Open(ctx, cfg.Root)
 	if err != nil {
 		return nil, nil, err
@@ -74,7 +74,7 @@ func openPublished(ctx context.Context, cfg *config.Config, base string) (*dir.R
 // Freeze records in evctl.lock the versions, up to HEAD, of the files that are edited
 // in place, and returns their number.
 func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
-	published, close, err := openPublished(ctx, cfg, "")
+	published, close, err := OpenPublished(ctx, cfg, "")
 	if err != nil {
 		return 0, err
 	}
