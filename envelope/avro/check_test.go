@@ -39,6 +39,7 @@ func TestCheck(t *testing.T) {
 	for _, tc := range []struct{ name, schema, data, want string }{
 		{"valid", order, "0261 02 0278 0a 02 00 02 026e 02 026b 01 00", ""},
 		{"a block with its size", order, "0261 01 08 0278 0a 02 00 00 00", ""},
+		{"Unicode names", `{"type": "record", "name": "Søk", "fields": [{"name": "aktørId", "type": "string"}]}`, "02ff", "byte 1: string is not valid UTF-8 /aktørId"},
 		{"two blocks", `{"type": "array", "items": "int"}`, "02 02 02 04 00", ""},
 		{"a wrong block size", order, "0261 01 0a 0278 0a 02 00 00 00", "byte 4: block has 4 bytes, but its size field says 5 /lines"},
 		{"a symbol out of range", order, "0261 02 0278 0a 04 00 00 00", "byte 6: index 2 is out of range for enum enum Kind, which has 2 symbols /lines/0/kind"},

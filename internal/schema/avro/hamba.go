@@ -1,6 +1,11 @@
 package avro
 
-import "github.com/hamba/avro/v2"
+import (
+	"fmt"
+	"unicode"
+
+	"github.com/hamba/avro/v2"
+)
 
 // SecondOpinion has hamba/avro parse the schema's canonical form, with all types
 // of a protocol. Its errors have no position, so whatever has one is checked by
@@ -18,9 +23,22 @@ func (s *Schema) SecondOpinion() error {
 		// hamba moves a nested type without a namespace into the enclosing one.
 		c := canonical{declared: map[*Type]bool{}, nullNamespace: "null_namespace"}
 		c.write(root)
-		if _, err := avro.ParseBytesWithCache(c.text, "", &avro.SchemaCache{}); err != nil {
+		if _, err := avro.ParseBytesWithCache(asciiNames(c.text), "", &avro.SchemaCache{}); err != nil {
 			return &Error{Place: s.Root.Place, Message: err.Error()}
 		}
 	}
 	return nil
+}
+
+// asciiNames spells the names of a canonical form in ASCII, since hamba refuses other letters.
+func asciiNames(text []byte) []byte {
+	out := make([]byte, 0, len(text))
+	for _, r := range string(text) {
+		if r > unicode.MaxASCII {
+			out = fmt.Appendf(out, "_u%06X", r)
+		} else {
+			out = append(out, byte(r))
+		}
+	}
+	return out
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -79,10 +80,11 @@ func qualify(name, namespace string) string {
 	return namespace + "." + name
 }
 
+// isName accepts all Unicode letters and digits, as Java's Avro does. The specification allows only ASCII.
 func isName(s string) bool {
-	for i, c := range []byte(s) {
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_'
-		if !letter && (i == 0 || c < '0' || c > '9') {
+	for i, c := range s {
+		letter := unicode.IsLetter(c) || c == '_'
+		if !letter && (i == 0 || !unicode.IsDigit(c)) {
 			return false
 		}
 	}

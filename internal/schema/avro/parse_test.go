@@ -22,6 +22,8 @@ func TestParseRefuses(t *testing.T) {
 		`{"type": "array"}`:                "1:1: array: want a member items",
 		`{"items": "int"}`:                 "1:1: want a member type",
 		`{"type": {"type": "int"}}`:        "1:10: type: want a name, found object",
+		`{"type": "fixed", "name": "a€"}`:  `1:27: "a€" is no name`,
+		`{"type": "fixed", "name": "٣a"}`:  `1:27: "٣a" is no name`,
 		`7`:                                "1:1: want a type, found number",
 		`"R"`:                              `1:1: nothing declares the type "R"`,
 		`["int", ["null"]]`:                "1:9: a union directly within a union",
