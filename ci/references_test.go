@@ -19,6 +19,7 @@ func TestTheTextOfChangedReferences(t *testing.T) {
 		want, not     string
 	}{
 		"another URL": {url("a"), url("b"), 1, `property "m" changed from https://x.example/a to https://x.example/b, and a type outside`, "cannot read"},
+		"and a break": {url("a") + `,"n":{"type":"string"}`, url("b") + `,"n":{"type":"integer"}`, 2, `property "m" changed from https://x.example/a to`, "more reasons"},
 		"no more URL": {url("a"), `{"type":"string"}`, 1, `property "m" changed from https://x.example/a to string`, "publish"},
 		"typo":        {`{}`, `{},"n":{"$ref":"typo.json"}`, 1, "used by a", "2 errors"},
 		"one edit":    {`{"type":"object"}`, `{"$ref":"lib/four.json"}`, 1, "3 more breaks at this place", "a.json:1"},

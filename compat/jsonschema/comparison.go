@@ -180,7 +180,9 @@ func (q *question) report() error {
 	case q.found.More:
 		q.more("more than %d reasons: the others were not checked", maxReasons)
 	case q.found.Cut:
-		q.more("there may be more reasons: %s", q.unchecked())
+		if err := q.reportCut(); err != nil {
+			return err
+		}
 	case slices.ContainsFunc(q.proposals, func(p *proposal) bool { return p.confirmed == nil }):
 		q.more("there may be more reasons: %s", q.why(search.Doubt{Kind: search.Unproven}, nil))
 	}
@@ -188,17 +190,22 @@ func (q *question) report() error {
 	return nil
 }
 
-// unchecked explains a cut list by what is undecided about the events that break
-// no listed reason, if the search can tell.
-func (q *question) unchecked() string {
+// reportCut explains a cut list by what is undecided about the events that break
+// no listed reason, if the search can tell. An opaque type is reported as it is without other breaks.
+func (q *question) reportCut() error {
 	query := []logic.Lit{q.writes, q.reads.Not()}
 	for _, r := range q.found.Reasons {
 		query = append(query, r.Claim)
 	}
+	cause := "some keywords are undecided, or the schemas are too large"
 	if a := q.search.Find(query...); a.Status == search.Unknown && a.Doubt.Atom != logic.True {
-		return q.why(a.Doubt, q.place(a.Doubt.Atom))
+		if q.opaqueTarget(a.Doubt) != "" {
+			return q.undecided(a.Doubt)
+		}
+		cause = q.why(a.Doubt, q.place(a.Doubt.Atom))
 	}
-	return "some keywords are undecided, or the schemas are too large"
+	q.more("there may be more reasons: %s", cause)
+	return nil
 }
 
 func (q *question) addConfirmed() (any bool) {

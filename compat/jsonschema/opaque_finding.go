@@ -8,18 +8,28 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/jsonschema/search"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/opaque"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
-// explainOpaque rewords the finding of a doubt about a reference, if its target is opaque.
-// The message describes the first place that has the reference on one side only.
-func (q *question) explainOpaque(f *evctl.Finding, uri string) {
+// opaqueTarget returns the URI of the opaque type that a doubt is about, or "".
+func (q *question) opaqueTarget(d search.Doubt) string {
+	if d.Kind != search.Reference {
+		return ""
+	}
+	uri := strings.TrimPrefix(q.table.Node(d.Atom).Text, "$ref ")
 	address, _, _ := strings.Cut(uri, "#")
 	if !slices.Contains(q.old.Opaque, address) && !slices.Contains(q.new.Opaque, address) {
-		return
+		return ""
 	}
+	return uri
+}
+
+// explainOpaque rewords the finding of a doubt about an opaque type.
+// The message describes the first place that has the reference on one side only.
+func (q *question) explainOpaque(f *evctl.Finding, uri string) {
 	change := "the change depends on " + opaque.Label(uri)
 	for _, ref := range slices.Concat(jsonschema.BrokenRefs(q.new, q.sem), jsonschema.BrokenRefs(q.old, q.sem)) {
 		if ref.URI != uri {

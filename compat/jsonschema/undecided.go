@@ -35,8 +35,8 @@ func (q *question) undecided(d search.Doubt) error {
 		f.Path = part.Pointer()
 		f.Key += " " + part.Keyword
 	}
-	if d.Kind == search.Reference {
-		q.explainOpaque(&f, strings.TrimPrefix(q.table.Node(d.Atom).Text, "$ref "))
+	if uri := q.opaqueTarget(d); uri != "" {
+		q.explainOpaque(&f, uri)
 	}
 	q.findings = append(q.findings, f)
 	return nil
