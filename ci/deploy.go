@@ -89,7 +89,7 @@ func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, er
 	if err != nil {
 		return nil, err
 	}
-	found, err := d.checkContract(ctx, registry.Join(d.Registries.Head, now), name)
+	found, err := d.checkContract(ctx, registry.Join(d.Registries.CheckedOut(), now), name)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func (d deployment) publishedNow(ctx context.Context) (evctl.Source, error) {
 // checkContract asks what is wrong with the contract itself.
 func (d deployment) checkContract(ctx context.Context, source evctl.Source, name string) ([]evctl.Finding, error) {
 	o := contracts.Options{Now: d.Now, Services: []string{name}, Whole: true}
-	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.Head, &o); err != nil {
+	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.CheckedOut(), &o); err != nil {
 		return nil, err
 	}
 	o.Source, o.Validate = source, nil
@@ -183,7 +183,7 @@ func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []
 		if err != nil {
 			return nil, err
 		}
-		known, err := registry.Join(d.Registries.Head, now).Versions(ctx, c.Subject)
+		known, err := registry.Join(d.Registries.CheckedOut(), now).Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err
 		}

@@ -22,6 +22,7 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 		return report.Report{}, err
 	}
 	sides := change.Options{Against: o.Against, Staged: true, Tolerant: true, Layout: sources.Layout(o.Config)}
+	sides.HasRemote = o.Config.Registry.Remote()
 	branch, err := change.Open(ctx, o.Config.Root, sides)
 	if err != nil {
 		return report.Report{}, err

@@ -39,7 +39,7 @@ func TestAMovedSubmoduleFailsOnlyIfSomethingLeadsIntoIt(t *testing.T) {
 	}
 }
 
-func TestAPathIntoAnAbsentSubmoduleIsOpaque(t *testing.T) {
+func TestAPathIntoASubmoduleIsOpaque(t *testing.T) {
 	const object = `{"type":"object","properties":{"m":TYPE EXTRA}}`
 	const document = "asyncapi: 2.6.0\nchannels: {a: {subscribe: {message: {%s}}}}"
 	const record = `{"type":"record","name":"A","fields":[{"name":"m","type":TYPE} EXTRA]}`
@@ -80,13 +80,76 @@ func TestAPathIntoAnAbsentSubmoduleIsOpaque(t *testing.T) {
 			want("not checked out")
 			r.commit(file, schema(c.local, ""))
 			want("another type", "compat/undecided")
-
+			absent := find(t, r.must(), "compat/undecided")
+			r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "update", "--init")
+			if f := find(t, r.must(), "compat/undecided"); f.ID() != absent.ID() || f.Digest != absent.Digest {
+				t.Errorf("checked out: got %v, want %v", f, absent)
+			}
+			r.edit("evctl.yaml", "schemas:", "external: [dep]\nschemas:").commit().git("branch", "local")
 			r.commit(file, schema(c.outside, ""))
+			find(t, r.must(against("local")), "compat/undecided")
+			r.git("submodule", "--quiet", "deinit", "-f", "lib")
+
 			r.git("update-index", "--cacheinfo", "160000,"+strings.Repeat("1", 40)+",lib")
 			r.commit()
 			if f := find(t, r.must(), "registry/not-checked"); !strings.Contains(f.Remedy, "git submodule update --init lib") {
 				t.Errorf("another pin: got the remedy %q", f.Remedy)
 			}
 		})
+	}
+}
+
+func TestACheckedOutSubmoduleIsReadWhereItMatters(t *testing.T) {
+	const record = `{"type":"record","name":"shop.A","fields":[{"name":"m","type":"Money"}]}`
+	for name, c := range map[string]struct {
+		paths, file, schema string
+		want                []string
+	}{
+		"own namespace":   {"", "events/a.avsc", record, nil},
+		"import root":     {"", "events/a.proto", `syntax = "proto3"; import "money.proto"; message A { Money m = 1; }`, nil},
+		"own package":     {"", "events/a.proto", `syntax = "proto3"; import "lib/money.proto"; message A { Rate r = 1; }`, nil},
+		"configured path": {", {path: 'lib/{subject}.avsc'}", "events/a.json", `{"type":"object"}`, nil},
+		"typo":            {"", "events/a.json", `{"$ref":"../lib/typo.json"}`, []string{"registry/ref-unresolved"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			library := newRepo(t).commit(
+				"money.avsc", `{"type":"record","name":"shop.Money","fields":[]}`,
+				"money.proto", `syntax = "proto3"; message Money {} message Rate {}`)
+			r := newRepo(t)
+			r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "add", library.root, "lib")
+			r.commit("evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}"+filepath.Ext(c.file)+"'}"+c.paths+"]\n").branch("change")
+			if out := r.commit(c.file, c.schema).must(); !slices.Equal(names(out), c.want) {
+				t.Errorf("got %v, want %v", out.Findings, c.want)
+			}
+		})
+	}
+}
+
+func TestEventsAreValidatedAgainstACheckedOutSubmodule(t *testing.T) {
+	const event = `{"event_id":"0192f0c1-7b1e-7c3a-9b1a-0123456789ab","event_type":"order.paid","schema_version":1,"aggregate_type":"order",` +
+		`"correlation_id":"c-1","producer":"shop","aggregate_id":"o-1","aggregate_version":1,"occurred_at":"2026-11-01T10:00:00.000Z","payload":{"total":5}}`
+	const config = "version: 1\nschemas: [{path: 'events/{subject}.v{version}.json'}]\nenvelope: {events: [a.ndjson]}\n"
+	library := newRepo(t).commit("money.json", `{"type":"integer"}`)
+	r := newRepo(t)
+	r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "add", library.root, "lib")
+	r.commit("evctl.yaml", config, "events/order.paid.v1.json", `{"properties":{"total":{"$ref":"../lib/money.json"}}}`).branch("change")
+	if out := r.commit("a.ndjson", event).must(all); code(out, nil) != 0 {
+		t.Errorf("a valid event: got %v", out.Findings)
+	}
+	if out := r.edit("a.ndjson", ":5", ":true").must(all); code(out, nil) != 1 {
+		t.Errorf("an invalid event: got %v", out.Findings)
+	}
+}
+
+func TestABaselineHoldsForABreakThatCameWithASubmodule(t *testing.T) {
+	library := newRepo(t).commit("money.json", `{"type":"integer"}`)
+	r := newRepo(t).commit("evctl.yaml", referencesConfig, "a.json", `{"properties":{"m":{"type":"string"}}}`)
+	r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "add", library.root, "lib")
+	r.commit("a.json", `{"properties":{"m":{"$ref":"lib/money.json"}}}`)
+	find(t, r.must(all), "registry/not-checked")
+	r.must(all, writeBaseline)
+	if out := r.commit().must(all); code(out, nil) != 0 {
+		t.Errorf("got %v", out.Findings)
 	}
 }

@@ -14,8 +14,8 @@ type Files struct{ *Tree }
 
 var _ fs.ReadLinkFS = Files{}
 
-// WorkTree returns the files that are checked out in the tree's repository.
-func (t Files) WorkTree() fs.FS { return os.DirFS(t.repo.root) }
+// WorkTree returns the files that are checked out in the tree's repository, without hidden submodules.
+func (t Files) WorkTree() fs.FS { return t.repo.Visible(os.DirFS(t.repo.root)) }
 
 // Len returns the number of files.
 func (t Files) Len() int { return len(t.files) }

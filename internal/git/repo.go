@@ -50,6 +50,8 @@ type Repo struct {
 	objects  *process // cat-file; nil until an object is read
 	worktree *os.Root
 	closed   bool
+
+	hiddenSubmodules []string // see HideSubmodules
 }
 
 // Open finds the repository that dir lies in. An offline repository never

@@ -24,6 +24,9 @@ type Options struct {
 	Offline  bool
 	Tolerant bool       // compare with what an incomplete clone has; implies Offline
 	Layout   dir.Layout // tells whether uncommitted files on the base branch are a change
+
+	// HasRemote means that a remote registry is configured. Its versions include the types of submodules.
+	HasRemote bool
 }
 
 // Open finds the change of the repository at root. The caller must close Change.Repo.
@@ -55,7 +58,11 @@ func Open(ctx context.Context, root string, o Options) (*Change, error) {
 	if !o.Staged && !repo.IsBare() {
 		c.Unignored = git.WithoutIgnored(ctx, repo.Root(), c.Head.Files)
 	}
-	return c.WithEdits(edits), nil
+	c = c.WithEdits(edits)
+	if !o.HasRemote {
+		c.hideSubmodules(ctx, o.Layout)
+	}
+	return c, nil
 }
 
 // readSnapshots sets the files of the three snapshots, and returns the edits.

@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -17,6 +18,8 @@ type Registries struct {
 	Published *dir.Registry // what the base branch publishes; nil if the change touches no schema
 	Touched   []string      // the subjects that the change affects, sorted
 
+	WithSubmodules *dir.Registry // nil unless Head lacks a checked-out submodule; see CheckedOut
+
 	// Original returns Published under the base branch's layout alone. Drafts returns the base
 	// branch's files, if only releases are published. The functions and their results may be nil.
 	Original, Drafts func() *dir.Registry
@@ -28,6 +31,9 @@ type Registries struct {
 	Switched      bool                      // the change names another remote registry or context, or the first
 	Renames       func(subject string) bool // see IsRenamed; may be nil
 }
+
+// CheckedOut returns Head with the files of all checked-out submodules. Events, code and contracts are checked against it.
+func (r *Registries) CheckedOut() *dir.Registry { return cmp.Or(r.WithSubmodules, r.Head) }
 
 // IsRenamed reports whether the change gives a subject another name in the remote registry.
 func (r *Registries) IsRenamed(subject string) bool { return r.Renames != nil && r.Renames(subject) }

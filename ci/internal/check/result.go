@@ -77,7 +77,7 @@ func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	places := r.Input.Policy.Consumers(r.Input.Change)
 	places.Offline = r.Input.Offline
 	places.Now = r.Input.Now
-	declared, err := decide.ReadConsumers(ctx, places, r.Input.Registries.Head, r.Input.Registries.Published)
+	declared, err := decide.ReadConsumers(ctx, places, r.Input.Registries.CheckedOut(), r.Input.Registries.Published)
 	if err != nil {
 		return nil, err
 	}

@@ -84,7 +84,7 @@ func checkSamples(ctx context.Context, in *check.Input, out *check.Result) ([]ev
 		out.Families.Skipped("envelope", report.NotLookedAt, "no sample and no schema changed")
 		return nil, nil
 	}
-	result, err := validate.Samples(ctx, in.Policy.Config, in.Registries.Head, in.Change.Head.Files, files)
+	result, err := validate.Samples(ctx, in.Policy.Config, in.Registries.CheckedOut(), in.Change.Head.Files, files)
 	if err != nil {
 		return nil, err
 	}

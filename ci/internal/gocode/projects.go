@@ -103,7 +103,7 @@ func (l linter) numbered(ctx context.Context, cfg *config.Config) (*dir.Registry
 	before := layout
 	if cfg == l.Policy.Config {
 		if l.Registries.Published != nil {
-			return l.Registries.Head, nil
+			return l.Registries.CheckedOut(), nil
 		}
 		layout, before = l.Registries.Layout, l.Policy.PublishedLayout()
 	}

@@ -81,7 +81,7 @@ func (o *opener) addDependents(ctx context.Context, shared []string, names map[s
 	if len(shared) == 0 {
 		return nil
 	}
-	current, err := dir.Open(o.Change.Unignored, sources.Layout(o.Policy.Config)) // without histories
+	current, err := dir.Open(o.Change.Compared(), sources.Layout(o.Policy.Config)) // without histories
 	if err != nil {
 		return err
 	}

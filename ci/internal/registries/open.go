@@ -36,6 +36,9 @@ func Open(ctx context.Context, in check.Input) (check.Registries, []string, erro
 		return o.Registries, nil, nil
 	}
 	err := o.open(ctx)
+	if err == nil && o.Change.Repo.HidesSubmodules() {
+		err = o.openWithSubmodules()
+	}
 	return o.Registries, o.notes, err
 }
 
@@ -45,7 +48,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	if o.Registries.Head, err = dir.Open(o.Change.Unignored, o.Registries.Layout); err != nil {
+	if o.Registries.Head, err = dir.Open(o.Change.Compared(), o.Registries.Layout); err != nil {
 		return usage.Wrap(err, "evctl config verify")
 	}
 	if len(o.Registries.Head.Subjects()) > 0 && !o.Scope.ReachesSchemas(o.Change, o.Policy) {
@@ -68,6 +71,16 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return nil
 	}
 	o.Registries.Touched, err = o.affected(ctx)
+	return err
+}
+
+// openWithSubmodules opens the registry for the checks that read the types of submodules.
+func (o *opener) openWithSubmodules() (err error) {
+	r := &o.Registries
+	r.WithSubmodules, err = dir.Open(o.Change.Unignored, r.Layout)
+	if err == nil && r.Published != nil {
+		r.WithSubmodules.Continue(r.Published)
+	}
 	return err
 }
 

@@ -34,7 +34,7 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 	if err != nil || len(declared.Consumers) == 0 {
 		return nil, err
 	}
-	m := matcher{Input: in, local: services.NewProducer(in.Policy.Config, declared, in.Registries.Head)}
+	m := matcher{Input: in, local: services.NewProducer(in.Policy.Config, declared, in.Registries.CheckedOut())}
 	var found []evctl.Finding
 	for _, c := range declared.Consumers {
 		faults, at, err := m.faults(ctx, c)
@@ -85,7 +85,7 @@ func (m matcher) faults(ctx context.Context, c consumers.Consumer) ([]consumed.F
 		return match.Faults, c.Position, nil
 	}
 	at := m.Policy.Config.Position("consumers")
-	if newest, err := m.Registries.Head.Get(ctx, evctl.SchemaRef{Subject: subject}); err == nil {
+	if newest, err := m.Registries.CheckedOut().Get(ctx, evctl.SchemaRef{Subject: subject}); err == nil {
 		at = evctl.Position{File: newest.File}
 	}
 	return match.Faults, at, nil

@@ -43,7 +43,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	}
 	var registry *dir.Registry
 	if policy.HasRegistry(c.Policy.Config) {
-		registry = c.Registries.Head
+		registry = c.Registries.CheckedOut()
 	}
 	if !c.Scope.All {
 		o.Touched = func(files []string) bool {

@@ -185,7 +185,7 @@ func putBack(base *check.Input, scope check.Scope, held []heldContract) (*check.
 		return nil, err
 	}
 	head.Continue(in.Registries.Published)
-	in.Registries.Head = head
+	in.Registries.Head, in.Registries.WithSubmodules = head, nil
 	return in, nil
 }
 
