@@ -76,7 +76,7 @@ func (r exceptionRow) state() (string, tone) {
 
 // Description says what the exception waives or, if its finding is not known, what it matches.
 func (r exceptionRow) Description() string {
-	if r.Waives.Finding == "" {
+	if r.Waives.Finding == "" && len(r.Waives.Operations) == 0 {
 		return r.Covers
 	}
 	return r.Waives.String()

@@ -22,10 +22,11 @@ func exceptionsJSON(w io.Writer, d *Dashboard) error {
 		entries = append(entries, entry{r.Exception, r.State})
 	}
 	return output.JSON(w, struct {
-		Version    int     `json:"version"`
-		Day        Day     `json:"day"`
-		Exceptions []entry `json:"exceptions"`
-	}{Version, d.Day, entries})
+		Version    int      `json:"version"`
+		Day        Day      `json:"day"`
+		Exceptions []entry  `json:"exceptions"`
+		Unchecked  []string `json:"uncheckedRepositories,omitempty"`
+	}{Version, d.Day, entries, d.unchecked()})
 }
 
 // exceptionsCSV writes the same list for a spreadsheet. An apostrophe precedes whatever could start
@@ -36,8 +37,13 @@ func exceptionsCSV(w io.Writer, d *Dashboard) error {
 	for _, c := range (exceptionRow{}).cells() {
 		header = append(header, c.column)
 	}
+	var unchecked []exceptionRow
+	for _, name := range d.unchecked() {
+		note := Exception{Repository: name, Reason: "the repository could not be checked, so its exceptions may be missing"}
+		unchecked = append(unchecked, exceptionRow{Exception: note, State: "incomplete"})
+	}
 	records := [][]string{header}
-	for _, r := range d.exceptionRows() {
+	for _, r := range append(unchecked, d.exceptionRows()...) {
 		var record []string
 		for _, c := range r.cells() {
 			line := escape.Line(strings.Join(strings.Fields(c.text), " "))

@@ -19,6 +19,9 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	p := newPage(d)
 	var b markdown
 	b.line("# Event contracts, %s", d.Day)
+	if warning := p.Incomplete(); warning != "" {
+		b.line("\n**%s**", warning)
+	}
 	b.section("Success metrics", len(p.Goals), "")
 	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
 		g := p.Goals[i]
@@ -98,7 +101,11 @@ func (b *markdown) fleet(p *page) {
 	})
 	b.list("Trend", []string{"day", "services", "operations", "comply", "fail"}, len(p.Days), func(i int) []any {
 		d := p.Days[i]
-		return []any{d.Day, d.Services, d.Total, d.Comply, d.Fail}
+		day := string(d.Day)
+		if d.Incomplete {
+			day += ", incomplete"
+		}
+		return []any{day, d.Services, d.Total, d.Comply, d.Fail}
 	})
 	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "waived", "no evidence yet", "evctl cannot read"}, len(p.Teams), func(i int) []any {
 		t := p.Teams[i]
@@ -140,7 +147,7 @@ func (b *markdown) services(p *page) {
 }
 
 func (b *markdown) exceptions(p *page) {
-	b.section("Exceptions", len(p.Exceptions), "No exceptions are filed.")
+	b.section("Exceptions", len(p.Exceptions), or(p.Incomplete(), "No exceptions are filed."))
 	var open []exceptionRow
 	for _, r := range p.Exceptions {
 		if r.Open() {
@@ -188,7 +195,7 @@ func (r exceptionRow) decision() string {
 }
 
 func (b *markdown) debt(p *page) {
-	b.section("Known debt", len(p.Debt), "No baseline lists a finding.")
+	b.section("Known debt", len(p.Debt), or(p.Incomplete(), "No baseline lists a finding."))
 	head := []string{"owner", "all"}
 	for _, bucket := range p.Buckets {
 		head = append(head, bucket.Label)

@@ -12,6 +12,8 @@ type Point struct {
 	Operations int `json:"operations"`
 	Comply     int `json:"comply"`
 	Fail       int `json:"fail"`
+	// Incomplete says that a repository could not be checked on that day.
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // AddTrend adds a point for each earlier day of some reports, and the points that they hold
@@ -30,6 +32,7 @@ func (d *Dashboard) AddTrend(earlier ...Dashboard) {
 		if days[e.Day] == nil {
 			days[e.Day] = &Dashboard{Day: e.Day}
 		}
+		days[e.Day].Repositories = append(days[e.Day].Repositories, e.Repositories...)
 		for _, s := range e.Services {
 			if from, seen := first[judged{e.Day, s.Repository}]; !seen || from == i {
 				first[judged{e.Day, s.Repository}], days[e.Day].Services = i, append(days[e.Day].Services, s)
@@ -57,12 +60,13 @@ func (d *Dashboard) point() Point {
 	for _, s := range d.Services {
 		sum = sum.plus(countOperations(s.card(), s.Mutating, false))
 	}
-	return Point{d.Day, len(d.Services), sum.Total, sum.Comply, sum.Fail}
+	return Point{d.Day, len(d.Services), sum.Total, sum.Comply, sum.Fail, len(d.unchecked()) > 0}
 }
 
 type trendRow struct {
-	Day      Day
-	Services int
+	Day        Day
+	Services   int
+	Incomplete bool
 	operationCounts
 }
 
@@ -77,7 +81,7 @@ func (d *Dashboard) trendRows() (rows []trendRow) {
 	n := min(len(points), maxTrendRows)
 	for i := range n {
 		p := points[i*(len(points)-1)/(n-1)]
-		rows = append(rows, trendRow{p.Day, p.Services, operationCounts{Total: p.Operations, Comply: p.Comply, Fail: p.Fail}})
+		rows = append(rows, trendRow{p.Day, p.Services, p.Incomplete, operationCounts{Total: p.Operations, Comply: p.Comply, Fail: p.Fail}})
 	}
 	return rows
 }

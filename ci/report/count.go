@@ -35,7 +35,12 @@ func against(a Against) string {
 // counted writes the counts of a family: "3 subjects, 9 versions".
 func counted(counts map[string]int) string {
 	var parts []string
-	for _, name := range slices.Sorted(maps.Keys(counts)) {
+	names := slices.Sorted(maps.Keys(counts))
+	if slices.Contains(names, "decided-verdicts") { // they take the place of the total, which JSON keeps
+		names = slices.DeleteFunc(names, func(name string) bool { return name == "verdicts" || name == "decided-verdicts" })
+		names = append(names, "decided-verdicts")
+	}
+	for _, name := range names {
 		if name == "unresolved-publish-calls" || name == "unresolved-write-calls" { // JSON keeps them; those that matter are undecided
 			continue
 		}

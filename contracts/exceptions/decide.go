@@ -49,8 +49,14 @@ func decide(name, text, id string, ruling Ruling, now time.Time, resolve func(st
 	if e == nil {
 		return "", Exception{}, fmt.Errorf("there is no valid exception %s", id)
 	}
+	requested := editor.entries[id].Get("expires_at").Text()
+	isMalformed := requested != "" && e.ExpiresAt.IsZero()
 	if err := e.decide(ruling, now); err != nil {
 		return "", Exception{}, err
+	}
+	replacesDate := e.Decision == Approved && !ruling.ExpiresAt.IsZero()
+	if isMalformed && !replacesDate {
+		return "", Exception{}, fmt.Errorf("expires_at of %s is %q, which is not a valid date: correct it, or approve with --expires", id, requested)
 	}
 	editor.set(id, "decision", string(e.Decision))
 	editor.set(id, "decided_at", format(e.DecidedAt))

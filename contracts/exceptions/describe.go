@@ -19,9 +19,16 @@ type Description struct {
 	Finding    string   `json:"finding,omitempty"` // in words
 }
 
+// namedOperations is how many operations the line of a description names.
+const namedOperations = 3
+
 // String returns a line such as "shop sendRefund (openapi.yaml): the header is optional".
 func (d Description) String() string {
-	parts := []string{d.Service, strings.Join(d.Operations, ", "), d.Subject}
+	operations := strings.Join(d.Operations[:min(len(d.Operations), namedOperations)], ", ")
+	if more := len(d.Operations) - namedOperations; more > 0 {
+		operations += fmt.Sprintf(" and %d more", more)
+	}
+	parts := []string{d.Service, operations, d.Subject}
 	if d.File != "" && d.File != d.Subject {
 		parts = append(parts, "("+d.File+")")
 	}

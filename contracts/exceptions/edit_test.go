@@ -236,3 +236,19 @@ func TestRenewals(t *testing.T) {
 		}
 	}
 }
+
+func TestDecideRefusesAMalformedRequestedExpiry(t *testing.T) {
+	now := day(t, "2026-11-30")
+	withoutDate := ruling(t)
+	withoutDate.ExpiresAt = time.Time{}
+	for requested, wantRefusal := range map[string]bool{"2027-02-30": true, "20270228": true, "soon": true, "2027-02-28": false, "null": false, "": false} {
+		text := strings.Replace(twoEntries, "pending # for now", "pending\n    expires_at: "+requested, 1)
+		_, _, err := decide("x.yaml", text, "EX-2026-001", withoutDate, now, resolve)
+		if refused := err != nil; refused != wantRefusal || refused && !strings.Contains(err.Error(), "--expires") {
+			t.Errorf("%q without --expires: got %v", requested, err)
+		}
+		if _, _, err := decide("x.yaml", text, "EX-2026-001", ruling(t), now, resolve); err != nil {
+			t.Errorf("%q with --expires: %v", requested, err)
+		}
+	}
+}

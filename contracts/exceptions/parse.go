@@ -193,7 +193,7 @@ func (r *reader) readMatch() {
 func (r *reader) readDecision() {
 	switch r.Decision {
 	case Pending:
-		r.e.ExpiresAt, _ = time.Parse(time.DateOnly, r.entry.ExpiresAt) // a placeholder asks for no date
+		r.e.ExpiresAt, _ = time.Parse(time.DateOnly, r.entry.ExpiresAt) // Decide reports a malformed date
 		return
 	case Approved, Denied:
 	default:

@@ -90,3 +90,15 @@ func TestRequirementsNameClauses(t *testing.T) {
 		}
 	}
 }
+
+func TestTheMessageOfAProbeStepAsksForTheProbe(t *testing.T) {
+	verdicts := []verdict.Verdict{
+		one("KEY-001", "pay", verdict.Pass, verdict.Proven),
+		{Clause: "DRV-003", Outcome: verdict.NotConfigured, Message: "complete the list consumes"},
+		{Clause: "KEY-008", Item: "pay", Outcome: verdict.NotProven, Message: "run evctl probe"},
+	}
+	steps := requirement.Steps(verdicts, requirement.Assess(verdicts))
+	if len(steps) != 1 || steps[0].Next != "run evctl probe" {
+		t.Errorf("got %+v, want one step that asks for the probe", steps)
+	}
+}

@@ -11,7 +11,7 @@ import (
 
 // A Step is one thing that keeps operations of a service from complying.
 type Step struct {
-	Status            // of its first verdict
+	Status            // of its first verdict, or of the first that asks for its test
 	Test       string // see verdict.Verdict.Awaits
 	Operations int    // that wait for it
 	Alone      int    // of those, the ones that wait for nothing else
@@ -74,6 +74,9 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 			needs[item] = append(needs[item], one)
 		}
 	}
+	for i := range steps {
+		steps[i].preferTest(verdicts)
+	}
 	first := firstOfAction(steps)
 	for _, o := range a.Operations {
 		if o.unchecked {
@@ -92,6 +95,19 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 		}
 	}
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Operations == 0 })
+}
+
+// preferTest gives a step that is a test the status of a verdict that asks for this test.
+// The step's first verdict may ask for an input instead.
+func (s *Step) preferTest(verdicts []verdict.Verdict) {
+	action := Action(s.State, s.Clause, s.Test)
+	asksForTest := func(v verdict.Verdict) bool {
+		waits := v.Awaits != "" || v.Outcome == verdict.NotProven
+		return waits && statusOf(&v).State == standard.NotKnown && Action(standard.NotKnown, v.Clause, v.Awaits) == action
+	}
+	if i := slices.IndexFunc(verdicts, asksForTest); i >= 0 && !asksForTest(*s.Verdict) {
+		s.Status, s.Test = statusOf(&verdicts[i]), verdicts[i].Awaits
+	}
 }
 
 // firstOfAction returns, for each step, the index of the first step with the same action.

@@ -126,8 +126,11 @@ func (c checker) sawServices(result contracts.Result) {
 		return
 	}
 	c.out.Families.Saw("rfc", "services", len(result.Services))
+	for _, s := range result.Services {
+		c.out.Families.Saw("rfc", "verdicts", len(s.Verdicts))
+	}
 	for _, decided := range []verdict.Outcome{verdict.Pass, verdict.Warn, verdict.Fail, verdict.Waived} {
-		c.out.Families.Saw("rfc", "verdicts", result.Count(decided))
+		c.out.Families.Saw("rfc", "decided-verdicts", result.Count(decided))
 	}
 	for _, undecided := range []verdict.Outcome{verdict.Inconclusive, verdict.NotProven, verdict.NotConfigured} {
 		if n := result.Count(undecided); n > 0 {

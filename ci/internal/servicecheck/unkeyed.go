@@ -65,12 +65,16 @@ func exemptionOf(s contracts.Service, o contracts.Unkeyed, inChange bool) report
 	return report.Exemption{Kind: report.ByModeNone, Title: "idempotency mode none", Covers: covers, Position: modePosition(o), InChange: inChange}
 }
 
-// refuseNone has the fingerprint that package policy gives to an edit of the mode.
+// refuseNone returns a finding about the operation, so that one exception can list many operations.
+// An exception for an edit of the mode, which package policy reports, matches too.
 func refuseNone(s contracts.Service, o contracts.Unkeyed, why string) evctl.Finding {
 	f := contractrules.Weakened.At(modePosition(o), "%s of %s is classified as mode: none, but %s", o.Name(), s.Name, why)
 	f.Subject = s.Name
 	f.Path = "/operations/" + o.Name() + "/idempotency/mode"
 	f.Key = "none"
+	f.FormerIDs, f.FormerPaths = []string{f.ID()}, []string{f.Path}
+	f.Path = o.Name()
+	f.Cause = "the operation is classified as mode: none, but " + why
 	f.Remedy = "require an Idempotency-Key, or first merge an approved exception for this finding"
 	return f
 }

@@ -56,7 +56,7 @@ func WriteList(w io.Writer, rows []exceptions.Row) error {
 // scope joins the fields of a match that are set.
 func scope(m exceptions.Match) string {
 	operations := strings.Join(m.Operations, ",")
-	if len(m.Operations) > maxSubjects { // the last column lists them
+	if len(m.Operations) > maxSubjects { // the last column names the first ones
 		operations = fmt.Sprintf("(%d operations)", len(m.Operations))
 	}
 	fields := []string{m.Fingerprint, m.Service, operations, m.Subject, m.Path}

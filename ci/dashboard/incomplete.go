@@ -1,0 +1,22 @@
+package dashboard
+
+import textfmt "github.com/evctl/evctl/internal/text"
+
+// unchecked names the repositories whose exceptions and operations may be missing.
+func (d *Dashboard) unchecked() (names []string) {
+	for _, r := range d.Repositories {
+		if r.Unjudged != "" {
+			names = append(names, r.Name)
+		}
+	}
+	return names
+}
+
+// Incomplete returns the warning for figures that leave out a repository, or "".
+func (p page) Incomplete() string {
+	n := len(p.unchecked())
+	if n == 0 {
+		return ""
+	}
+	return "Incomplete: " + textfmt.Count(n, "repository", "repositories") + " could not be checked."
+}
