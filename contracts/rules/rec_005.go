@@ -69,7 +69,7 @@ func checkRec005(s *target, v *verdict.Sheet) {
 			}
 			return ""
 		}),
-		own:    []string{"lint/dedup-not-atomic", "lint/refusal-drops-writes", "lint/resume-repeats-writes"},
+		own:    []string{"lint/dedup-not-atomic", "lint/refusal-drops-writes", "lint/resume-loses-variable", "lint/resume-repeats-writes"},
 		proofs: []string{codefacts.HandlerQuestion},
 		rules:  []string{"lint/redis-only-idempotency-store"}}.judge(s, v, s.Position("spec", "idempotency"))
 }

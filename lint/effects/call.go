@@ -220,6 +220,7 @@ func (w *walker) callFunc(f *types.Func, call *ast.CallExpr) Value {
 	}
 	site.TypeArgs = w.typeArgs(call, holder)
 	w.noteMethods(&site, call)
+	w.noteCaptured(&site, call)
 	return w.result(w.site(site), call)
 }
 

@@ -65,6 +65,8 @@ var (
 	exampleRelayMarksUnsent string
 	//go:embed testdata/request-context-dropped.txtar
 	examplerequestContextDropped string
+	//go:embed testdata/resume-loses-variable.txtar
+	exampleresumeLosesVariable string
 	//go:embed testdata/resume-repeats-writes.txtar
 	exampleresumeRepeatsWrites string
 	//go:embed testdata/retry-without-key.txtar
@@ -110,6 +112,7 @@ func All() []evctl.Rule {
 		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
 		with(requestContextDropped, examplerequestContextDropped),
+		with(resumeLosesVariable, exampleresumeLosesVariable),
 		with(resumeRepeatsWrites, exampleresumeRepeatsWrites),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
 		with(shortLockKey, exampleshortLockKey),
@@ -150,6 +153,7 @@ func checks() []check {
 		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
 		checkRequestContextDropped,
+		checkResumeLosesVariable,
 		checkResumeRepeatsWrites,
 		checkRetryWithoutKey,
 		checkShortLockKey,

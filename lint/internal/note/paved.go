@@ -23,6 +23,12 @@ const (
 	Deprecated = "deprecated" // flag: the method is Wrap
 )
 
+// Notes of a Step or Call. Each names an outer variable that is read after the step.
+const (
+	WritesOuter = "writes-outer" // the step's function writes the variable
+	LendsOuter  = "lends-outer"  // the step's function passes on the variable's address
+)
+
 // The roles.
 const (
 	RoleNew       = "new"       // makes a value with a loop to run; argument value holds the options, argument func runs in a transaction
