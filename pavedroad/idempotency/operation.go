@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync"
 )
 
 // ErrTakenOver means that the handler's lease ended and another attempt owns the operation.
@@ -24,7 +25,7 @@ type (
 	scopeKey     struct{}
 )
 
-// An operation is one attempt at a request. Only the handler's goroutine uses it.
+// An operation is one attempt at a request.
 type operation[Tx any] struct {
 	scope
 	identity
@@ -34,6 +35,9 @@ type operation[Tx any] struct {
 	request *http.Request
 	body    []byte
 	client  string
+
+	// mu orders the calls of a handler's goroutines, so that none overwrites the error of another.
+	mu sync.Mutex
 
 	version int64
 	point   string
@@ -56,12 +60,18 @@ type operation[Tx any] struct {
 	err       error   // ends the attempt, whatever the handler answers
 }
 
-func (m *Middleware[Tx]) operation(ctx context.Context) (*operation[Tx], error) {
+// lockOperation returns the operation with mu locked, unless the attempt has failed.
+func (m *Middleware[Tx]) lockOperation(ctx context.Context) (*operation[Tx], error) {
 	op, ok := ctx.Value(operationKey{}).(*operation[Tx])
 	if !ok || op.m != m {
 		return nil, errNoOperation
 	}
-	return op, cmp.Or(op.err, op.steps.failure)
+	op.mu.Lock()
+	if err := cmp.Or(op.err, op.steps.failure); err != nil {
+		op.mu.Unlock()
+		return nil, err
+	}
+	return op, nil
 }
 
 // Tx returns the transaction for a handler's writes, given the request's context. It
@@ -71,10 +81,11 @@ func (m *Middleware[Tx]) operation(ctx context.Context) (*operation[Tx], error) 
 // The middleware ends the transaction: the handler must not commit it or roll it back. The
 // handler should not use the pool meanwhile, since that waits for a second connection.
 func (m *Middleware[Tx]) Tx(ctx context.Context) (tx Tx, err error) {
-	op, err := m.operation(ctx)
+	op, err := m.lockOperation(ctx)
 	if err != nil {
 		return tx, err
 	}
+	defer op.mu.Unlock()
 	if op.err = op.lend(ctx); op.err != nil {
 		return tx, op.err
 	}
@@ -103,10 +114,11 @@ func (op *operation[Tx]) lend(ctx context.Context) error {
 // It fails if a resumed attempt has written under a point that an earlier attempt committed,
 // unless the handler has decoded the state with [Middleware.RecoveryPoint].
 func (m *Middleware[Tx]) Checkpoint(ctx context.Context, point string, state any) error {
-	op, err := m.operation(ctx)
+	op, err := m.lockOperation(ctx)
 	if err != nil {
 		return err
 	}
+	defer op.mu.Unlock()
 	if op.err = op.admitPoint(ctx, point); op.err == nil {
 		op.err = op.checkpoint(ctx, point, state)
 	}
@@ -117,10 +129,11 @@ func (m *Middleware[Tx]) Checkpoint(ctx context.Context, point string, state any
 // pointer state, which may be nil. The point is "" if there is none. Every attempt enters the
 // handler at the top, so a handler that calls Checkpoint must skip what the point has committed.
 func (m *Middleware[Tx]) RecoveryPoint(ctx context.Context, state any) (string, error) {
-	op, err := m.operation(ctx)
+	op, err := m.lockOperation(ctx)
 	if err != nil {
 		return "", err
 	}
+	defer op.mu.Unlock()
 	op.history.asked = true
 	if op.point != "" && state != nil {
 		op.history.decoded = true

@@ -238,6 +238,9 @@ func (op *operation[Tx]) checkpoint(ctx context.Context, point string, state any
 	return nil
 }
 
+// transactionAborted is the SQLSTATE of each statement that follows a failed one.
+const transactionAborted = "25P02"
+
 // complete stores the response. A refusal is stored without the handler's writes, unless they are to be kept.
 func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
 	if err := op.steps.checkFinal(r.status); err != nil {
@@ -249,7 +252,7 @@ func (op *operation[Tx]) complete(ctx context.Context, r *response) error {
 		return op.storeWithWrites(ctx, r)
 	case op.name == "":
 		// Under Wrap, only a failed statement, such as a unique violation, drops the writes.
-		if err := op.storeWithWrites(ctx, r); driver.State(err) != "25P02" {
+		if err := op.storeWithWrites(ctx, r); driver.State(err) != transactionAborted {
 			return err
 		}
 	}

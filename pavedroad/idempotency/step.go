@@ -4,13 +4,18 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"reflect"
+
+	"github.com/evctl/evctl/pavedroad/internal/driver"
 )
 
 // Step runs do in a transaction, and commits its writes once, together with its result. A resumed
 // attempt gets the stored result, and do does not run. Every attempt must reach the same steps in
 // the same order, and each step of an operation needs a name of its own.
 //
-// The result is stored as JSON, and every attempt gets it as decoded, so export its fields.
+// The result is stored as JSON, and every attempt gets it as decoded. A type with an unexported
+// field, an interface or a function is refused before do runs, unless the type marshals itself.
+// A result of type any must be nil. What do writes to an outer variable is lost in a resumed attempt.
 //
 // An error of do rolls the step back, and no further step runs. If it is the first step, the handler
 // may refuse the request. After a later step has failed, the client gets 503 whatever the handler
@@ -20,6 +25,8 @@ func Step[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, d
 		if op.err = op.lend(ctx); op.err != nil {
 			return none, op.err
 		}
+		op.mu.Unlock() // do may call Tx
+		defer op.mu.Lock()
 		return do(ctx, op.tx)
 	})
 }
@@ -36,15 +43,21 @@ func Call[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, c
 		if op.err = op.commitStep(ctx, started); op.err != nil {
 			return none, op.err
 		}
+		op.mu.Unlock()
+		defer op.mu.Lock()
 		return call(ctx, op.derive(name))
 	})
 }
 
 func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do func(*operation[Tx]) (Result, error)) (Result, error) {
 	var none, result Result
-	op, err := m.operation(ctx)
+	op, err := m.lockOperation(ctx)
 	if err != nil {
 		return none, err
+	}
+	defer op.mu.Unlock()
+	if err := checkResultType(reflect.TypeFor[Result]()); err != nil {
+		return none, op.failResult(s, err)
 	}
 	if s.Result, op.err = op.enterStep(s); op.err != nil {
 		return none, op.err
@@ -59,7 +72,7 @@ func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do 
 		if op.err != nil {
 			return none, op.err
 		}
-		if s.Result, err = json.Marshal(&fresh); err != nil {
+		if s.Result, err = encodeResult(fresh); err != nil {
 			return none, op.failResult(s, err)
 		}
 	}
@@ -88,7 +101,11 @@ func (op *operation[Tx]) enterStep(s step) (json.RawMessage, error) {
 
 func (op *operation[Tx]) commitStep(ctx context.Context, s step) error {
 	steps := op.steps.with(s)
-	if err := op.checkpoint(ctx, s.Name, steps); err != nil {
+	err := op.checkpoint(ctx, s.Name, steps)
+	if driver.State(err) == transactionAborted {
+		return misuse("step %q returns a result after a failed statement; use ON CONFLICT, or run the statement in a savepoint: %w", s.Name, err)
+	}
+	if err != nil {
 		return err
 	}
 	op.steps.stored = steps

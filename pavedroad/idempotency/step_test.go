@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // A scenario is one operation. Each attempt is a list of actions, whose errors the handler ignores.
@@ -31,6 +32,21 @@ func (s *service[Tx]) act(ctx context.Context, w http.ResponseWriter, action str
 		})
 	case "call":
 		Call(ctx, s.Middleware, name, func(ctx context.Context, _ string) (any, error) { return nil, s.act(ctx, w, inner) })
+	case "hidden":
+		Call(ctx, s.Middleware, name, func(context.Context, string) (hidden, error) { panic("the call has run") })
+	case "parallel":
+		var calls sync.WaitGroup
+		returned := make(chan bool, 2)
+		for _, name := range []string{"a", "b"} {
+			calls.Go(func() {
+				Call(ctx, s.Middleware, name, func(context.Context, string) (bool, error) { return <-returned, nil })
+				returned <- true
+			})
+		}
+		calls.Wait()
+	case "abort":
+		tx, _ := s.Tx(ctx)
+		s.db.In(tx).Exec(ctx, "SELECT 1/0")
 	case "write":
 		s.write(ctx, name)
 	case "point":
@@ -103,6 +119,9 @@ func testSteps[Tx any](f *fixture[Tx]) {
 		{[]string{"step:debit step:debit 201"}, unknown, "debit", "two steps"},
 		{[]string{"write:fee step:debit 201"}, failed, "", "move it into a step"},
 		{[]string{"step:debit:call:send 201"}, failed, "", "inside step"},
+		{[]string{"step:debit hidden:send step:refund 402"}, unknown, "debit", "hidden.accepted; export"},
+		{[]string{"step:debit parallel 201"}, unknown, "debit", "one after the other"},
+		{[]string{"step:debit step:reserve:abort 409"}, unknown, "debit", "savepoint"},
 		{[]string{"call:send:write:paid 201"}, unknown, "", "inside call"},
 		{[]string{"step:debit point:a 201"}, unknown, "debit", "only Step and Call"},
 		{[]string{"write:debit point:debit", "step:debit step:paid 201"}, "201", "debit paid", ""},

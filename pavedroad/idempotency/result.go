@@ -1,0 +1,68 @@
+package idempotency
+
+import (
+	"encoding"
+	"encoding/json"
+	"fmt"
+	"reflect"
+)
+
+// checkResultType returns why JSON would lose a part of a step's result, or nil.
+// The type any stands for no result, which encodeResult checks.
+func checkResultType(t reflect.Type) error {
+	if t == reflect.TypeFor[any]() {
+		return nil
+	}
+	return checkedTypes{}.check(t, t.String())
+}
+
+func encodeResult[Result any](result Result) (json.RawMessage, error) {
+	if untyped, ok := any(&result).(*any); ok && *untyped != nil {
+		return nil, fmt.Errorf("JSON cannot restore %T from the type any; declare the result's type, or return nil", result)
+	}
+	return json.Marshal(&result)
+}
+
+// checkedTypes ends the check of a recursive type.
+type checkedTypes map[reflect.Type]bool
+
+func (seen checkedTypes) check(t reflect.Type, path string) error {
+	if seen[t] || marshalsItself(t) {
+		return nil
+	}
+	seen[t] = true
+	switch t.Kind() {
+	case reflect.Interface, reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
+		return fmt.Errorf("JSON cannot restore the %s in %s; use plain data, such as a string or json.RawMessage", t, path)
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		return seen.check(t.Elem(), path)
+	case reflect.Struct:
+		for field := range t.Fields() {
+			if err := seen.checkField(field, path+"."+field.Name); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (seen checkedTypes) checkField(field reflect.StructField, path string) error {
+	if field.Name == "_" || field.Tag.Get("json") == "-" {
+		return nil
+	}
+	promotesFields := field.Anonymous && field.Type.Kind() == reflect.Struct
+	if !field.IsExported() && !promotesFields {
+		return fmt.Errorf("JSON does not store %s; export the field", path)
+	}
+	return seen.check(field.Type, path)
+}
+
+func marshalsItself(t reflect.Type) bool {
+	encodes := implements[json.Marshaler](t) || implements[encoding.TextMarshaler](t)
+	decodes := implements[json.Unmarshaler](t) || implements[encoding.TextUnmarshaler](t)
+	return encodes && decodes
+}
+
+func implements[Interface any](t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[Interface]())
+}
