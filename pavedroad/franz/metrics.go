@@ -21,7 +21,7 @@ type Metrics struct {
 	consumers sync.Map // from a *member to its *kgo.Client
 }
 
-// Collect implements [pavedroad.Source]. It asks the brokers for the lag, which is +Inf if they do not tell.
+// Collect implements [pavedroad.Source]. It asks the brokers for the lag, which is +Inf if they do not tell within 2 s.
 func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 	ctx, cancel := context.WithTimeout(ctx, lagTimeout)
 	defer cancel()
@@ -29,6 +29,7 @@ func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 		Kind: pavedroad.Gauge, Labels: []string{"group", "topic"}}
 	age := pavedroad.Metric{Name: "consumer_delivery_age_seconds", Help: "The age of the oldest running call of the handler.",
 		Kind: pavedroad.Gauge, Labels: []string{"group"}}
+	var queries []lagQuery
 	for key, value := range m.consumers.Range {
 		consumer, client := key.(*member), value.(*kgo.Client)
 		var oldest time.Duration
@@ -36,7 +37,10 @@ func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 			oldest = max(oldest, p.delivery.Load().age())
 		}
 		age.Series = append(age.Series, pavedroad.Series{Labels: []string{groupOf(client)}, Value: oldest.Seconds()})
-		lag.Series = append(lag.Series, lagSeries(ctx, client)...)
+		queries = append(queries, startLagQuery(ctx, client))
+	}
+	for _, query := range queries {
+		lag.Series = append(lag.Series, query.series()...)
 	}
 	if len(age.Series) == 0 {
 		return nil
@@ -44,16 +48,32 @@ func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 	return []pavedroad.Metric{lag, age}
 }
 
-func lagSeries(ctx context.Context, client *kgo.Client) (all []pavedroad.Series) {
-	topics := client.GetConsumeTopics()
+// A lagQuery runs in a goroutine, because a client that is connecting does not heed a request's context.
+type lagQuery struct {
+	client *kgo.Client
+	answer chan map[string]int64 // the first counts; nil if the lag is unknown
+}
+
+func startLagQuery(ctx context.Context, client *kgo.Client) lagQuery {
+	answer := make(chan map[string]int64, 2)
+	context.AfterFunc(ctx, func() { answer <- nil })
+	go func() {
+		lag, _ := lagOf(ctx, client) // the monitor logs failures
+		answer <- lag
+	}()
+	return lagQuery{client, answer}
+}
+
+func (q lagQuery) series() (all []pavedroad.Series) {
+	topics := q.client.GetConsumeTopics()
 	if len(topics) == 0 {
 		topics = []string{""} // no topic matches a pattern
 	}
 	slices.Sort(topics)
-	lag, err := lagOf(ctx, client)
+	lag := <-q.answer
 	for _, topic := range topics {
-		series := pavedroad.Series{Labels: []string{groupOf(client), topic}, Value: float64(lag[topic])}
-		if err != nil {
+		series := pavedroad.Series{Labels: []string{groupOf(q.client), topic}, Value: float64(lag[topic])}
+		if lag == nil {
 			series.Value = math.Inf(1)
 		}
 		all = append(all, series)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"log/slog"
 	"math"
+	"net"
 	"strings"
 	"sync"
 	"testing"
@@ -90,5 +91,27 @@ func TestAHangingDeliveryIsMeasuredAndEnds(t *testing.T) {
 	got := metrics.Collect(t.Context())
 	if lag, age := got[0].Series[0].Value, got[1].Series[0].Value; lag != 2 || age == 0 {
 		t.Errorf("the lag is %v, and the delivery's age %v", lag, age)
+	}
+}
+
+func TestAMuteBrokerDoesNotHoldUpTheMetrics(t *testing.T) {
+	t.Parallel()
+	b, metrics := newBroker(t), new(franz.Metrics)
+	b.produce(0, []byte("first"))
+	options := franz.ConsumeOptions{Brokers: b.seeds, Group: "healthy", Topics: []string{topic}, Metrics: metrics}
+	startConsumer(t, options, func(context.Context, []byte) error { return nil })
+	options.Group = "mute"
+	options.Client = []kgo.Opt{kgo.Dialer(func(context.Context, string, string) (net.Conn, error) {
+		<-t.Context().Done()
+		return nil, net.ErrClosed
+	})}
+	startConsumer(t, options, nil)
+	b.awaitOffsets("healthy", [partitions]int64{1})
+	lag := map[string]float64{}
+	for _, series := range metrics.Collect(t.Context())[0].Series {
+		lag[series.Labels[0]] = series.Value
+	}
+	if len(lag) != 2 || lag["healthy"] != 0 || !math.IsInf(lag["mute"], 1) {
+		t.Errorf("the lag is %v", lag)
 	}
 }
