@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// CheckWrite fails if the brokers say that the user may not write to a topic. They do not tell for a missing topic.
+// CheckWrite fails if the brokers say that a topic is missing, or that the user may not write to it.
 func (c *Client) CheckWrite(ctx context.Context, topic string) error {
 	request := kmsg.NewPtrMetadataRequest()
 	request.Topics = []kmsg.MetadataRequestTopic{{Topic: &topic}}
@@ -18,6 +18,9 @@ func (c *Client) CheckWrite(ctx context.Context, topic string) error {
 		return c.explain(ctx, "read metadata of "+topic, err)
 	}
 	for _, t := range response.Topics {
+		if t.ErrorCode == kerr.UnknownTopicOrPartition.Code || t.ErrorCode == kerr.InvalidTopicException.Code {
+			return c.explain(ctx, "write to "+topic, kerr.UnknownTopicOrPartition)
+		}
 		isListed := t.ErrorCode == 0 && t.AuthorizedOperations > 0
 		lacksWrite := isListed && t.AuthorizedOperations&(1<<kmsg.ACLOperationWrite) == 0
 		if lacksWrite || t.ErrorCode == kerr.TopicAuthorizationFailed.Code {
