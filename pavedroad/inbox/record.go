@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"unicode"
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/wire"
@@ -62,6 +63,12 @@ func unframe(value []byte) ([]byte, error) {
 	return withoutBOM(text), err
 }
 
+// isBinary looks for control characters. Only the registry knows whether a schema id means Avro or Protobuf.
+func isBinary(text []byte) bool {
+	isControl := func(r rune) bool { return r < ' ' && !unicode.IsSpace(r) }
+	return !bytes.HasPrefix(text, []byte("{")) && bytes.ContainsFunc(text, isControl)
+}
+
 // parse needs only the fields that place an event, so that an event with another defect
 // still parks what follows it.
 func parse(value []byte) *record {
@@ -86,6 +93,8 @@ func parse(value []byte) *record {
 	switch misplaced := handling.Placeable(head.Type, head.ID, head.Version, head.Epoch); {
 	case len(value) == 0:
 		r.defect = errors.New("the record has no value (a tombstone)")
+	case err != nil && badFrame == nil && isBinary(r.text):
+		r.defect = errors.New("the record is binary, such as Avro or Protobuf; the inbox reads only envelopes in JSON")
 	case err != nil:
 		r.defect = fmt.Errorf("the record is not an event in JSON: %w", cmp.Or(badFrame, err))
 	case misplaced != nil:

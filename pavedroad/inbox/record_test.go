@@ -28,3 +28,18 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestTheReasonNamesBinaryFormats(t *testing.T) {
+	const header = "\x00\x00\x00\x00\x07"
+	for value, want := range map[string]string{
+		header + "\x0aorder\x02":     "Avro or Protobuf",
+		header + "\x00\x0a\x05order": "Avro or Protobuf",
+		"\x0a\x05order":              "Avro or Protobuf",
+		header + "{\"a\x01":          "invalid character",
+		"plain text\n":               "invalid character",
+	} {
+		if got := parse([]byte(value)).defect; !strings.Contains(got.Error(), want) {
+			t.Errorf("%q: got %v, want %s", value, got, want)
+		}
+	}
+}
