@@ -132,6 +132,9 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 	r.compare("payment of", e.acknowledged["payment"], rows("orders", "order_id", "charge_id", "payments"))
 	r.compare("charge for", rows("orders", "order_id", "charge_id, amount_minor", "payments JOIN orders USING (order_id)"), charges)
 	none(Lost, "compensation of", rows("orders", "order_id", "status", "orders WHERE status = 'paying'"))
+	r.compare("refund for", e.acknowledged["decline"], rows("orders", "order_id", "kind", "wallet WHERE kind = 'refund'"))
+	r.compare("net debit for", rows("orders", "order_id", "1", "payments"), rows("orders", "order_id", "debits",
+		"(SELECT order_id, sum(CASE kind WHEN 'debit' THEN 1 ELSE -1 END) debits FROM wallet GROUP BY 1) net WHERE debits <> 0"))
 	r.compare("event of order", rows("orders", "order_id, v", "(ARRAY['order.placed', 'order.paid'])[v], amount_minor", "orders, generate_series(1, version) v"), distinct(e.events[OrdersTopic]))
 	r.compare("shipment of", rows("orders", "order_id", "sku, quantity", "orders WHERE order_id IN (SELECT order_id FROM payments)"), shipments)
 
@@ -155,7 +158,7 @@ func (e *evidence) check(ctx context.Context) (*Report, error) {
 
 	r.Counts = []string{e.requests,
 		fmt.Sprintf("orders: %d; charges: %d, from %d calls to the vendor; shipments: %d", len(orders), len(charges), calls, len(shipments)),
-		fmt.Sprintf("declined payments, each with a compensation: %d", len(e.acknowledged["decline"])),
+		fmt.Sprintf("declined payments, each with a debit and a refund: %d", len(e.acknowledged["decline"])),
 		fmt.Sprintf("transfers: %d; ledger entries: %d; accounts compared with billing: %d", len(transfers), len(entries), len(billed))}
 	for _, c := range chains() {
 		none(Stuck, c.producer+": key", rows(c.producer, "idem_key", "status", "idempotency_keys WHERE status = 'in_progress'"))

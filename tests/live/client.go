@@ -107,7 +107,7 @@ func (c *Client) Pay(ctx context.Context, order, card string) error {
 	if err == nil && a.Code == "" {
 		c.record("payment", order, a.ChargeID)
 	} else if err == nil {
-		c.record("decline", order)
+		c.record("decline", order, "refund")
 	}
 	return err
 }

@@ -96,6 +96,8 @@ func testPlantedFaults(t *testing.T, s *System, client *Client) {
 		{Double, "order ref", "orders", "INSERT INTO orders SELECT 'copy', tenant, reference, sku, quantity, amount_minor, currency, status, version FROM orders", nil},
 		{Ghost, "order other", "orders", "UPDATE orders SET reference = 'other'", nil},
 		{Lost, "compensation of", "orders", "UPDATE orders SET status = 'paying'", nil},
+		{Ghost, "refund for", "orders", "INSERT INTO wallet VALUES ('other', 'refund')", nil},
+		{Mismatch, "net debit for", "orders", "INSERT INTO wallet SELECT order_id, 'debit' FROM payments", nil},
 		{Lost, "payment of", "orders", "DELETE FROM payments", nil},
 		{Double, "payment of", "orders", "INSERT INTO payments SELECT 'copy', order_id, charge_id FROM payments", nil},
 		{Ghost, "charge for", "orders", "DELETE FROM payments", nil},

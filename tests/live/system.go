@@ -96,7 +96,7 @@ type System struct {
 // Start starts a system. Without PostgreSQL or PgBouncer, the error matches exec.ErrNotFound and says what to install.
 func Start(ctx context.Context, options Options) (*System, error) {
 	s := &System{options: options, DB: map[string]*pgxpool.Pool{}, Vendor: &Vendor{byKey: map[string]int{}}}
-	for _, step := range []func(context.Context) error{s.startPostgres, s.startBroker, s.startServices} {
+	for _, step := range []func(context.Context) error{s.startPostgres, s.startBroker, s.startServices, s.addWallet} {
 		if err := step(ctx); err != nil {
 			s.Close()
 			return nil, err
