@@ -21,6 +21,7 @@ Give the table a ` + "`fingerprint`" + ` that is NOT NULL. If it has a lease or 
 ` + "`shape: lifecycle`" + `, also give it ` + "`locked_until`, `version` and `recovery_point`" + `. Map other names in ` + "`record.columns`" + `.
 A record that is written only in the transaction of its effect needs none of these. A table with only a status can be of
 either kind, so the verdict is inconclusive until the contract says ` + "`shape: single_tx` or `shape: lifecycle`" + `.
+If an operation has a side effect in another service, such a table counts as a lifecycle.
 
 The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
@@ -42,7 +43,8 @@ func checkRec001(s *target, v *verdict.Sheet) {
 		}
 		roles := []string{"fingerprint"}
 		has := func(name string) bool { return roleOf(name, r.Record.Columns).in(t) != nil }
-		if r.Record.Shape == "lifecycle" || slices.ContainsFunc([]string{"locked_until", "recovery_point"}, has) {
+		waitsForCalls := r.Record.Shape == "" && has("status") && hasOutsideEffects(s)
+		if r.Record.Shape == "lifecycle" || waitsForCalls || has("locked_until") || has("recovery_point") {
 			roles = append(roles, "locked_until", "version", "recovery_point")
 		}
 		var found, missing []string
@@ -65,4 +67,14 @@ func checkRec001(s *target, v *verdict.Sheet) {
 			v.PassRead(t.Position, "table %s has %s", t.Name, strings.Join(found, ", "))
 		}
 	})
+}
+
+// hasOutsideEffects reports whether an operation has an effect that no transaction can hold.
+func hasOutsideEffects(s *target) bool {
+	for _, o := range s.Spec.Operations {
+		if o.SideEffects == "external" || slices.ContainsFunc(o.Calls, callActs) {
+			return true
+		}
+	}
+	return false
 }
