@@ -246,6 +246,8 @@ func waivers(f evctl.Finding) []line {
 		return lines
 	case e.State == "pending":
 		add("waived", "not yet: %s is pending", e.ID)
+	case e.State == "approved":
+		add("waived", "not yet: the approval of %s is not in force", e.ID)
 	case e.State == "expired" && f.Digest != "":
 		add("waived", "no longer: %s is expired; if the break is intended: %s %s", e.ID, acceptCommand, f.ID())
 	default:
