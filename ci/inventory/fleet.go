@@ -137,10 +137,12 @@ func explainEmptyRoot(clone string, err error) error {
 // enrol makes a repository's consumers those of the contracts in its clone, also in folders with a
 // configuration of their own. The other places are other members, or this fleet's last report.
 func (f *fleet) enrol(s *source) {
+	configured := len(s.config.Consumers)
 	s.config.Consumers = slices.DeleteFunc(s.config.Consumers, func(place string) bool {
 		info, err := fs.Stat(s.files, place)
 		return err != nil || !info.IsDir()
 	})
+	s.lacksLists = len(s.config.Consumers) < configured
 	own, _ := services.Files(s.config, s.files) // the check reports an error
 	all, _ := contracts.FilesBelow(s.files, ".")
 	for _, file := range all {

@@ -120,7 +120,7 @@ func (s *source) configure(dir string) (err error) {
 // options are those of the gate, under the group's policy.
 func (s *source) options() ci.Options {
 	o := ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build}
-	o.PartialConsumers = s.fleet != nil // see enrol
+	o.PartialConsumers = s.lacksLists
 	if s.group != nil {
 		o.Approvers, o.Calendar = s.group.Approvers, s.group.calendar
 	}

@@ -24,18 +24,19 @@ import (
 // A source is one repository under way.
 type source struct {
 	Options
-	group  *group            // nil if there is none
-	policy *dashboard.Policy // the repository's own
-	config *config.Config
-	files  fs.FS // the work tree
-	repo   *git.Repo
-	name   string
-	commit string            // HEAD; empty before the first commit
-	origin string            // the address of the remote
-	fixes  map[string]string // by rule id
-	report report.Report
-	notes  []string
-	out    dashboard.Dashboard
+	lacksLists bool              // enrol has removed places of consumers
+	group      *group            // nil if there is none
+	policy     *dashboard.Policy // the repository's own
+	config     *config.Config
+	files      fs.FS // the work tree
+	repo       *git.Repo
+	name       string
+	commit     string            // HEAD; empty before the first commit
+	origin     string            // the address of the remote
+	fixes      map[string]string // by rule id
+	report     report.Report
+	notes      []string
+	out        dashboard.Dashboard
 
 	knowsConsumers bool // every contract was read
 }

@@ -64,6 +64,18 @@ func problemsOf(r *Report) ([]problem, Summary) {
 	return problems, s
 }
 
+// SameCause returns the findings that text and Markdown show as one entry with the finding
+// that has a fingerprint.
+func (r *Report) SameCause(fingerprint string) []evctl.Finding {
+	problems, _ := problemsOf(r)
+	for _, p := range problems {
+		if slices.ContainsFunc(p.findings(), func(f evctl.Finding) bool { return f.ID() == fingerprint }) {
+			return p.findings()
+		}
+	}
+	return nil
+}
+
 const renameRule = "compat/probable-rename"
 
 // maxGroups limits the renames of one file that other findings are grouped under,

@@ -151,7 +151,7 @@ func (p problem) filings(style Style) (commands []string, more string) {
 		return nil, ""
 	}
 	commands = []string{filing(p.Finding)}
-	if p.Cause != "" { // one exception lists all operations
+	if p.Cause != "" || p.Digest != "" { // one exception lists all operations, or all breaks
 		return commands, ""
 	}
 	if len(p.repeats) > 0 && !style.Verbose {

@@ -76,7 +76,7 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 		}); err != nil {
 			return err
 		}
-		filed, err = store.Add(filing, args[0], checked.Findings, time.Now())
+		filed, err = store.Add(filing, args[0], &checked, time.Now())
 	}
 	if err != nil {
 		return err

@@ -73,6 +73,7 @@ type Match struct {
 	// Digest limits the match to findings with this Digest. Empty sets no limit.
 	Digest string `yaml:"digest"`
 	// Identity extends the match to the same break under another fingerprint, or against further versions.
+	// Spaces separate the identities of several breaks with one cause.
 	Identity string `yaml:"identity"`
 }
 

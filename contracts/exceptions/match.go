@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
@@ -24,8 +25,8 @@ func (e *Exception) targets() []target {
 	}
 	var out []target
 	for _, rule := range e.Rules {
-		if m.Identity != "" {
-			out = append(out, target{rule: rule, fingerprint: m.Identity})
+		for identity := range strings.FieldsSeq(m.Identity) {
+			out = append(out, target{rule: rule, fingerprint: identity})
 		}
 		if m.Fingerprint != "" {
 			out = append(out, target{rule: rule, fingerprint: m.Fingerprint})

@@ -38,6 +38,8 @@ func checkListed(s *target, v *verdict.Sheet, failed []*keylessHandler) {
 		v.On(e.Name(), e.Declared.MoneyMoving)
 		if why := needsNoHeader(e); why != "" {
 			v.NotApplicable(e.Position, "%s", why)
+		} else if e.Idempotency.Mode == "none" {
+			v.Fail(e.Position, "the operation moves money or has side effects, but its idempotency mode is none; require an Idempotency-Key")
 		} else {
 			v.Inconclusive(e.Position, "no OpenAPI document shows whether the operation requires the key").View(Key001.ID)
 		}

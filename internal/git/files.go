@@ -15,7 +15,7 @@ type Files struct{ *Tree }
 var _ fs.ReadLinkFS = Files{}
 
 // WorkTree returns the files that are checked out in the tree's repository, without hidden submodules.
-func (t Files) WorkTree() fs.FS { return t.repo.Visible(os.DirFS(t.repo.root)) }
+func (t Files) WorkTree() fs.FS { return Visible(t.repo, os.DirFS(t.repo.root)) }
 
 // Len returns the number of files.
 func (t Files) Len() int { return len(t.files) }

@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// HideSubmodules makes [Repo.Visible] and [Files.WorkTree] show some submodules as not
+// HideSubmodules makes [Visible] and [Files.WorkTree] show some submodules as not
 // checked out. Call it before the repository is used concurrently.
-func (r *Repo) HideSubmodules(folders []string) { r.hiddenSubmodules = folders }
+func HideSubmodules(r *Repo, folders []string) { r.hiddenSubmodules = folders }
 
 // HidesSubmodules reports whether any submodule is hidden. The repository may be nil.
-func (r *Repo) HidesSubmodules() bool { return r != nil && len(r.hiddenSubmodules) > 0 }
+func HidesSubmodules(r *Repo) bool { return r != nil && len(r.hiddenSubmodules) > 0 }
 
 // Visible returns files without the contents of the hidden submodules. The repository may be nil.
-func (r *Repo) Visible(files fs.FS) fs.FS {
-	if _, isTree := files.(Files); isTree || !r.HidesSubmodules() {
+func Visible(r *Repo, files fs.FS) fs.FS {
+	if _, isTree := files.(Files); isTree || !HidesSubmodules(r) {
 		return files
 	}
 	return &emptied{files, r.hiddenSubmodules}

@@ -13,7 +13,7 @@ import (
 )
 
 // Compared returns the files whose schemas are compared: Unignored without the hidden submodules.
-func (c *Change) Compared() fs.FS { return c.Repo.Visible(c.Unignored) }
+func (c *Change) Compared() fs.FS { return git.Visible(c.Repo, c.Unignored) }
 
 // hideSubmodules hides the checked-out submodules whose pins stay. No commit has their files, so
 // only then does a break look the same in the history, in a hook and in every clone.
@@ -33,9 +33,9 @@ func (c *Change) hideSubmodules(ctx context.Context, layout dir.Layout) {
 			folders = append(folders, folder)
 		}
 	}
-	c.Repo.HideSubmodules(folders)
-	if len(folders) > 0 && !resolvesAlike(ctx, workTree, c.Repo.Visible(workTree), layout) {
-		c.Repo.HideSubmodules(nil)
+	git.HideSubmodules(c.Repo, folders)
+	if len(folders) > 0 && !resolvesAlike(ctx, workTree, git.Visible(c.Repo, workTree), layout) {
+		git.HideSubmodules(c.Repo, nil)
 	}
 }
 

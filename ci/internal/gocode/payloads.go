@@ -75,7 +75,8 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 }
 
 // addConsumers gives an ignored finding the services that read one of the event types, on either side of the change.
-// It refuses the reason if a list of consumers was not read, except in a hook, which never asks an address.
+// It refuses the reason if consumers are also listed elsewhere: the hook, a fork and the fleet read no
+// such list, and all must give one answer.
 func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []string) error {
 	var names []string
 	sides := []*check.Result{l.out}
@@ -84,14 +85,17 @@ func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []str
 		base.Policy = l.Policy.OfBase(l.Change)
 		sides = append(sides, check.NewResult(&base))
 	}
+	isElsewhere := func(place string) bool {
+		info, err := fs.Stat(l.Change.Head.Files, place)
+		return err != nil || !info.IsDir()
+	}
 	for _, side := range sides {
 		declared, err := side.Consumers(ctx)
 		if err != nil {
 			return err
 		}
-		lacksList := l.PartialConsumers || len(declared.Unasked) > 0
-		if lacksList && !l.Change.Staged {
-			f.Ignore.Refusal = "the list of consumers was not read, so the finding may hit a consumer"
+		if l.PartialConsumers || slices.ContainsFunc(side.Input.Policy.Config.Consumers, isElsewhere) {
+			f.Ignore.Refusal = "the configuration lists consumers in other repositories, which the finding may hit"
 		}
 		for _, event := range events {
 			for _, consumer := range declared.Of(event) {

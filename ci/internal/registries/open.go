@@ -36,7 +36,7 @@ func Open(ctx context.Context, in check.Input) (check.Registries, []string, erro
 		return o.Registries, nil, nil
 	}
 	err := o.open(ctx)
-	if err == nil && o.Change.Repo.HidesSubmodules() {
+	if err == nil && git.HidesSubmodules(o.Change.Repo) {
 		err = o.openWithSubmodules()
 	}
 	return o.Registries, o.notes, err

@@ -2,6 +2,7 @@ package waive
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/identity"
@@ -80,8 +81,10 @@ func newRecordSet(records []record) recordSet {
 			set.unidentified[recordGroup{r.rule, r.subject, r.source == fromBaseline}] = true
 			continue
 		}
-		key := identity.Parse(r.Identity).Key
-		set.byKey[key] = append(set.byKey[key], r)
+		for _, r.Identity = range strings.Fields(r.Identity) {
+			key := identity.Parse(r.Identity).Key
+			set.byKey[key] = append(set.byKey[key], r)
+		}
 	}
 	return set
 }

@@ -1,16 +1,20 @@
 package waivers
 
 import (
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // forCause completes a filing for the finding with a fingerprint, and for the other operations with
 // its cause. The match lists operations, versions and values, so that it covers no later ones.
-func forCause(filing exceptions.Filing, fingerprint string, all []evctl.Finding) exceptions.Filing {
+func forCause(filing exceptions.Filing, fingerprint string, checked *report.Report) exceptions.Filing {
+	all := checked.Findings
 	named := slices.DeleteFunc(slices.Clone(all), func(f evctl.Finding) bool { return f.ID() != fingerprint })
 	// Several new versions may have the fingerprint, each with other content. Each needs its own exception.
 	next := named[max(slices.IndexFunc(named, func(f evctl.Finding) bool { return f.Exception == nil }), 0)]
@@ -31,7 +35,38 @@ func forCause(filing exceptions.Filing, fingerprint string, all []evctl.Finding)
 	} else {
 		filing.Match.Fingerprint = fingerprint
 	}
+	if next.Identity != "" {
+		addBreaks(&filing, next, checked.SameCause(fingerprint))
+	}
 	return filing
+}
+
+// addBreaks extends the filing for a break to the others of its cause, such as the removal and the
+// addition that make up a rename.
+func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl.Finding) {
+	identities, words := []string{named.Identity}, []string{filing.Waives.Finding}
+	consumers := slices.Clone(named.Consumers)
+	for _, f := range sameCause {
+		if f.Identity == "" || isFiled(f) || slices.Contains(identities, f.Identity) {
+			continue
+		}
+		identities = append(identities, f.Identity)
+		words = append(words, f.Message)
+		consumers = append(consumers, f.Consumers...)
+		if !slices.Contains(filing.Rules, f.Rule) {
+			filing.Rules = append(filing.Rules, f.Rule)
+		}
+	}
+	const maxWorded = 3
+	if more := len(words) - maxWorded; more > 0 {
+		words = append(words[:maxWorded], fmt.Sprintf("and %d more", more))
+	}
+	if len(consumers) > 0 {
+		slices.Sort(consumers)
+		words = append(words, "hits "+strings.Join(slices.Compact(consumers), ", "))
+	}
+	filing.Match.Identity = strings.Join(identities, " ")
+	filing.Waives.Finding = strings.Join(words, "; ")
 }
 
 func haveOneCause(a, b evctl.Finding) bool {

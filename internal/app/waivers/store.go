@@ -15,6 +15,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
@@ -64,9 +65,9 @@ func (s Store) Read() (*exceptions.File, error) {
 	return file, s.classify(err)
 }
 
-// Add files a pending exception for the cause of the finding with a fingerprint, which must be among the findings.
-func (s Store) Add(filing exceptions.Filing, fingerprint string, findings []evctl.Finding, now time.Time) (Filed, error) {
-	return s.add(forCause(filing, fingerprint, findings), now)
+// Add files a pending exception for the cause of the finding with a fingerprint, which must be in the report.
+func (s Store) Add(filing exceptions.Filing, fingerprint string, checked *report.Report, now time.Time) (Filed, error) {
+	return s.add(forCause(filing, fingerprint, checked), now)
 }
 
 // Renew files a pending exception with the same scope as filing.Renews, which the file must have.

@@ -44,10 +44,14 @@ func (s Scope) Sorted() Scope {
 // Excess describes what a finding does beyond the scope. It is empty if the
 // scope covers the finding.
 func (s Scope) Excess(f evctl.Finding) string {
-	if stands, recorded := f.Recorded[s.Identity]; stands {
-		return ""
-	} else if recorded {
-		return "it belongs to an earlier change"
+	for identity := range strings.FieldsSeq(s.Identity) {
+		stands, recorded := f.Recorded[identity]
+		if stands {
+			return ""
+		}
+		if recorded {
+			return "it belongs to an earlier change"
+		}
 	}
 	if s.Breaks == nil && s.Values == nil && s.Digest == "" {
 		return ""
