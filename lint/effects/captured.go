@@ -20,6 +20,7 @@ type access struct {
 	reads    bool
 	writes   bool
 	lends    bool // gives the address to code that may write
+	passes   bool // gives a pointer variable to a function
 }
 
 func (a access) covers(b access) bool {
@@ -46,6 +47,11 @@ func (w *walker) noteCaptured(site *Site, call *ast.CallExpr) {
 		case a.writes, a.lends && w.isUnset(a.variable, all[:i]):
 			site.Notes[note.WritesOuter] = a.path
 			return
+		case (a.lends || a.passes) && w.readsOmittedField(call.End(), a, all):
+			site.Notes[note.WritesOuter] = a.path
+			return
+		case w.isFreshID(a.variable):
+			site.Notes[note.FreshOuter] = a.variable.Name()
 		case a.lends:
 			site.Notes[note.LendsOuter] = a.path
 		}
@@ -137,6 +143,9 @@ func (w *walker) classifyAccess(a *access, operand ast.Expr, parent, grandparent
 			a.writes, a.at = true, parent.End()
 			a.reads = parent.Tok != token.ASSIGN && parent.Tok != token.DEFINE
 		}
+	case *ast.CallExpr:
+		_, isPointer := a.variable.Type().(*types.Pointer)
+		a.passes = isPointer && a.path == a.variable.Name()
 	case *ast.IncDecStmt:
 		a.writes = true
 	case *ast.UnaryExpr:

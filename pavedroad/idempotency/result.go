@@ -20,7 +20,18 @@ func encodeResult[Result any](result Result) (json.RawMessage, error) {
 	if untyped, ok := any(&result).(*any); ok && *untyped != nil {
 		return nil, fmt.Errorf("JSON cannot restore %T from the type any; declare the result's type, or return nil", result)
 	}
-	return json.Marshal(&result)
+	text, err := json.Marshal(&result)
+	if err != nil {
+		return nil, err
+	}
+	var restored Result
+	if err := json.Unmarshal(text, &restored); err != nil {
+		return nil, err
+	}
+	if !isRestored(reflect.ValueOf(&result), reflect.ValueOf(&restored)) {
+		return nil, fmt.Errorf("this %T comes back from JSON as another value; copy what the handler needs into a plain struct", result)
+	}
+	return text, nil
 }
 
 // checkedTypes ends the check of a recursive type.
@@ -33,7 +44,7 @@ func (seen checkedTypes) check(t reflect.Type, path string) error {
 	seen[t] = true
 	switch t.Kind() {
 	case reflect.Interface, reflect.Func, reflect.Chan, reflect.Complex64, reflect.Complex128, reflect.UnsafePointer:
-		return fmt.Errorf("JSON cannot restore the %s in %s; use plain data, such as a string or json.RawMessage", t, path)
+		return fmt.Errorf("JSON cannot restore the %s in %s; use plain data, such as a string", t, path)
 	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
 		return seen.check(t.Elem(), path)
 	case reflect.Struct:

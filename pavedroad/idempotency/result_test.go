@@ -34,3 +34,39 @@ func TestResultTypes(t *testing.T) {
 		t.Error("the type any hides a result from the check")
 	}
 }
+
+// cents reads an amount in whole units, and has no method that writes one.
+type cents int
+
+func (c *cents) UnmarshalJSON(text []byte) error {
+	err := json.Unmarshal(text, (*int)(c))
+	*c *= 100
+	return err
+}
+
+func wantRestored[Result any](t *testing.T, result Result, want bool) {
+	t.Helper()
+	if _, err := encodeResult(result); (err == nil) != want {
+		t.Errorf("%+v: got the error %v", result, err)
+	}
+}
+
+func TestAResultMustSurviveJSON(t *testing.T) {
+	type dated struct {
+		time.Time
+		Accepted bool
+	}
+	type skipped struct {
+		Accepted bool `json:"-"`
+	}
+	wantRestored(t, cents(10), false)
+	wantRestored(t, []dated{{time.Now(), true}}, false)
+	wantRestored(t, map[string]*skipped{"a": {true}}, false)
+	wantRestored(t, struct{ Decline json.RawMessage }{}, false)
+
+	wantRestored[any](t, nil, true)
+	wantRestored(t, map[string]sql.NullTime{"a": {Time: time.Now(), Valid: true}}, true)
+	wantRestored(t, []*big.Int{nil, big.NewInt(7)}, true)
+	wantRestored(t, json.RawMessage(`{ "a": 1 }`), true)
+	wantRestored(t, [2]string{"caf\xe9"}, true)
+}

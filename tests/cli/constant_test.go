@@ -129,7 +129,7 @@ func withoutProse(value any) any {
 		}
 	case map[string]any:
 		maps.DeleteFunc(value, func(key string, v any) bool {
-			return slices.Contains([]string{"message", "next", "sides", "tool"}, key) || key == "state" && (v == "cached" || v == "looked-at")
+			return slices.Contains([]string{"covers", "message", "next", "sides", "tool"}, key) || key == "state" && (v == "cached" || v == "looked-at")
 		})
 		for key := range value {
 			value[key] = withoutProse(value[key])

@@ -26,6 +26,7 @@ const (
 // Notes of a Step or Call. Each names an outer variable that is read after the step.
 const (
 	WritesOuter = "writes-outer" // the step's function writes the variable
+	FreshOuter  = "fresh-outer"  // the variable holds a random id from before the step
 	LendsOuter  = "lends-outer"  // the step's function passes on the variable's address
 )
 
