@@ -3,13 +3,18 @@ package driver
 import (
 	"context"
 	sqldriver "database/sql/driver"
-	"fmt"
 	"sync"
 	"time"
 )
 
 // ErrMute is the error of a transaction whose connection was closed for its silence.
-var ErrMute = fmt.Errorf("the database did not answer in time: %w", sqldriver.ErrBadConn)
+var ErrMute error = muteError{}
+
+// A muteError makes database/sql drop the connection.
+type muteError struct{}
+
+func (muteError) Error() string { return "the database did not answer in time" }
+func (muteError) Unwrap() error { return sqldriver.ErrBadConn }
 
 // A watch is a transaction that owns its connection. At its end it returns the connection to the
 // pool, unless the connection was mute or read-only.
