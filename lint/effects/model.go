@@ -20,6 +20,7 @@ type Package struct {
 	Named      []Named      // of the functions that the configuration names, those that are there
 	Skipped    []string     // functions too large to be summarised whole
 	Directives []Directive  `json:",omitempty"`
+	Outboxes   []string     `json:",omitempty"` // tables that the front end knows to be outboxes, whatever their names
 	// Payloads and Fields are encoded: which types become events, and where their fields stand.
 	// A vet tool has no schemas, so its facts leave them out.
 	Payloads, Fields []byte `json:"-"`
@@ -38,6 +39,7 @@ type Func struct {
 	Params     []Parameter // without the receiver
 	Recv       string      // the receiver's type, without pointer and arguments
 	Body       []Step
+	Blocks     []Block `json:",omitempty"` // in place of Body, for compiled code
 	Sites      []Site
 	Directive  []string // //evctl: directives of the declaration, such as publish
 	Returns    []Value  `json:",omitempty"` // what its first result comes from
@@ -100,6 +102,14 @@ type Arm struct {
 	// Unproved are the sites whose error a predicate of unknown meaning tests. For them, Failed is a guess.
 	Unproved []int `json:",omitempty"`
 	Steps    []Step
+}
+
+// A Block is a node of a control-flow graph. The first block is the entry, and only
+// an edge that repeats a loop leads to an earlier block.
+type Block struct {
+	Site  int   // -1 if the block calls nothing
+	Next  []int // the blocks that may follow its success
+	Catch []int // the handlers of its exceptions
 }
 
 // How says when a call happens.

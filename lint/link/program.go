@@ -115,7 +115,7 @@ type Target struct {
 // Join links packages. A second time, if it finds tables that a relay empties:
 // whoever inserts into them writes an outbox.
 func Join(packages []*effects.Package) *Program {
-	p := join(packages, nil)
+	p := join(packages, map[string]bool{})
 	if tables := p.relayed(); len(tables) > 0 {
 		return join(packages, tables)
 	}
@@ -160,6 +160,9 @@ func (p *Program) add(pkg *effects.Package) {
 		}
 	}
 	p.notePublisher(pkg)
+	for _, table := range pkg.Outboxes {
+		p.outboxes[table] = true
+	}
 	for _, t := range pkg.Types {
 		p.types[t.Name] = t
 	}

@@ -54,6 +54,10 @@ type tracer struct {
 // trace finds what may run before each site, on which error paths it stands,
 // and whether a transaction is open there.
 func (p *Program) trace(f *Func) {
+	if f.Blocks != nil {
+		f.traceBlocks()
+		return
+	}
 	t := &tracer{f: f}
 	t.scope(f.Body, state{shared: f.givenTx})
 	f.separateGuarded()
