@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -19,6 +20,30 @@ const (
 func groupOf(client *kgo.Client) string {
 	group, _ := client.OptValue(kgo.ConsumerGroup).(string)
 	return group
+}
+
+// answerGrace lets a request that has timed out report its last error.
+const answerGrace = 100 * time.Millisecond
+
+// lagWithin is lagOf with a time limit. A client that is connecting does not heed a request's context.
+func lagWithin(ctx context.Context, client *kgo.Client, limit time.Duration) (map[string]int64, error) {
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	var lag map[string]int64
+	answered := make(chan error, 1)
+	go func() {
+		var err error
+		lag, err = lagOf(limited, client)
+		answered <- err
+	}()
+	select {
+	case err := <-answered:
+		return lag, err
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	case <-time.After(limit + answerGrace):
+		return nil, fmt.Errorf("the brokers did not answer within %s", limit)
+	}
 }
 
 // lagOf returns, by topic, how many offsets the client's group has yet to commit. It needs what

@@ -23,13 +23,11 @@ type Metrics struct {
 
 // Collect implements [pavedroad.Source]. It asks the brokers for the lag, which is +Inf if they do not tell within 2 s.
 func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
-	ctx, cancel := context.WithTimeout(ctx, lagTimeout)
-	defer cancel()
 	lag := pavedroad.Metric{Name: "consumer_lag_records", Help: "Offsets that the whole group has yet to commit.",
 		Kind: pavedroad.Gauge, Labels: []string{"group", "topic"}}
 	age := pavedroad.Metric{Name: "consumer_delivery_age_seconds", Help: "The age of the oldest running call of the handler.",
 		Kind: pavedroad.Gauge, Labels: []string{"group"}}
-	var queries []lagQuery
+	var lags []chan []pavedroad.Series
 	for key, value := range m.consumers.Range {
 		consumer, client := key.(*member), value.(*kgo.Client)
 		var oldest time.Duration
@@ -37,10 +35,12 @@ func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 			oldest = max(oldest, p.delivery.Load().age())
 		}
 		age.Series = append(age.Series, pavedroad.Series{Labels: []string{groupOf(client)}, Value: oldest.Seconds()})
-		queries = append(queries, startLagQuery(ctx, client))
+		series := make(chan []pavedroad.Series)
+		go func() { series <- lagSeries(ctx, client) }()
+		lags = append(lags, series)
 	}
-	for _, query := range queries {
-		lag.Series = append(lag.Series, query.series()...)
+	for _, series := range lags {
+		lag.Series = append(lag.Series, <-series...)
 	}
 	if len(age.Series) == 0 {
 		return nil
@@ -48,32 +48,16 @@ func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 	return []pavedroad.Metric{lag, age}
 }
 
-// A lagQuery runs in a goroutine, because a client that is connecting does not heed a request's context.
-type lagQuery struct {
-	client *kgo.Client
-	answer chan map[string]int64 // the first counts; nil if the lag is unknown
-}
-
-func startLagQuery(ctx context.Context, client *kgo.Client) lagQuery {
-	answer := make(chan map[string]int64, 2)
-	context.AfterFunc(ctx, func() { answer <- nil })
-	go func() {
-		lag, _ := lagOf(ctx, client) // the monitor logs failures
-		answer <- lag
-	}()
-	return lagQuery{client, answer}
-}
-
-func (q lagQuery) series() (all []pavedroad.Series) {
-	topics := q.client.GetConsumeTopics()
+func lagSeries(ctx context.Context, client *kgo.Client) (all []pavedroad.Series) {
+	topics := client.GetConsumeTopics()
 	if len(topics) == 0 {
 		topics = []string{""} // no topic matches a pattern
 	}
 	slices.Sort(topics)
-	lag := <-q.answer
+	lag, err := lagWithin(ctx, client, lagTimeout)
 	for _, topic := range topics {
-		series := pavedroad.Series{Labels: []string{groupOf(q.client), topic}, Value: float64(lag[topic])}
-		if lag == nil {
+		series := pavedroad.Series{Labels: []string{groupOf(client), topic}, Value: float64(lag[topic])}
+		if err != nil { // the monitor logs the cause
 			series.Value = math.Inf(1)
 		}
 		all = append(all, series)

@@ -25,9 +25,7 @@ const (
 func (m *member) monitor(ctx context.Context, client *kgo.Client) {
 	for wait := firstCheck; sleep(ctx, wait); wait = checkInterval {
 		m.logSlowDeliveries()
-		limited, cancel := context.WithTimeout(ctx, checkTimeout)
-		_, err := lagOf(limited, client)
-		cancel()
+		_, err := lagWithin(ctx, client, checkTimeout)
 		err = errors.Join(err, m.connects.takeFailure(err != nil))
 		if err != nil && ctx.Err() == nil {
 			m.log.Error("franz: the consumer cannot read", "group", groupOf(client), "error", err, "fix", remedy(err))

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kfake"
@@ -68,6 +69,31 @@ func TestAConsumerSaysWhyItCannotRead(t *testing.T) {
 	cases.Wait()
 }
 
+// A client that is connecting does not heed a request's context.
+func TestAConsumerSaysThatTheBrokersAreMute(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		logged := make(diagnoses, 1)
+		startConsumer(t, franz.ConsumeOptions{Brokers: []string{"127.0.0.1:9092"}, Group: "billing", Topics: []string{topic},
+			Client: []kgo.Opt{muteDialer(t)}, Logger: slog.New(slog.NewTextHandler(logged, nil))}, nil)
+		select {
+		case line := <-logged:
+			if !strings.Contains(line, "did not answer") {
+				t.Errorf("got %s", line)
+			}
+		case <-time.After(40 * time.Second):
+			t.Error("nothing is logged")
+		}
+	})
+}
+
+func muteDialer(t *testing.T) kgo.Opt {
+	return kgo.Dialer(func(context.Context, string, string) (net.Conn, error) {
+		<-t.Context().Done()
+		return nil, net.ErrClosed
+	})
+}
+
 func TestAHangingDeliveryIsMeasuredAndEnds(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t)
@@ -101,10 +127,7 @@ func TestAMuteBrokerDoesNotHoldUpTheMetrics(t *testing.T) {
 	options := franz.ConsumeOptions{Brokers: b.seeds, Group: "healthy", Topics: []string{topic}, Metrics: metrics}
 	startConsumer(t, options, func(context.Context, []byte) error { return nil })
 	options.Group = "mute"
-	options.Client = []kgo.Opt{kgo.Dialer(func(context.Context, string, string) (net.Conn, error) {
-		<-t.Context().Done()
-		return nil, net.ErrClosed
-	})}
+	options.Client = []kgo.Opt{muteDialer(t)}
 	startConsumer(t, options, nil)
 	b.awaitOffsets("healthy", [partitions]int64{1})
 	lag := map[string]float64{}
