@@ -49,7 +49,7 @@ func (op *operation[Tx]) run() *response {
 		return op.inProgress()
 	case op.committed:
 		if cause == nil {
-			cause = fmt.Errorf("the handler answered %d after recovery point %q", answer.status, op.point)
+			cause = op.notFinal(answer.status)
 		}
 		op.m.counts.unknown.Add(1, op.label())
 		op.noteError(settling, cause)
@@ -71,6 +71,15 @@ func (op *operation[Tx]) run() *response {
 		return problem(http.StatusServiceUnavailable, "deadline_exceeded", "The request ran out of time. Retry with the same key.")
 	}
 	return failed()
+}
+
+// notFinal explains why a status does not end an operation that has a recovery point.
+func (op *operation[Tx]) notFinal(status int) error {
+	err := fmt.Errorf("the handler answered %d after recovery point %q", status, op.point)
+	if status/100 == 4 {
+		return fmt.Errorf("%w, and that status is never stored; if the refusal is final, answer 402, 409 or 422", err)
+	}
+	return err
 }
 
 // attempt returns the handler's response, whose status is 0 if there is none to send.

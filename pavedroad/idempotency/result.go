@@ -1,6 +1,7 @@
 package idempotency
 
 import (
+	"bytes"
 	"encoding"
 	"encoding/json"
 	"fmt"
@@ -24,14 +25,24 @@ func encodeResult[Result any](result Result) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	var restored Result
-	if err := json.Unmarshal(text, &restored); err != nil {
+	restored, err := decodeResult[Result](text)
+	if err != nil {
 		return nil, err
 	}
 	if !isRestored(reflect.ValueOf(&result), reflect.ValueOf(&restored)) {
 		return nil, fmt.Errorf("this %T comes back from JSON as another value; copy what the handler needs into a plain struct", result)
 	}
 	return text, nil
+}
+
+// decodeResult refuses a field that the type lacks. After a rename, an accepted payout would otherwise read as declined.
+func decodeResult[Result any](text json.RawMessage) (result Result, err error) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.DisallowUnknownFields()
+	if err := decoder.Decode(&result); err != nil {
+		return result, fmt.Errorf("%w; keep the fields of a result while an unfinished operation has stored them", err)
+	}
+	return result, nil
 }
 
 // checkedTypes ends the check of a recursive type.

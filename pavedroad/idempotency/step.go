@@ -15,7 +15,8 @@ import (
 //
 // The result is stored as JSON, and every attempt gets it as decoded. A type with an unexported
 // field, an interface or a function is refused before do runs, unless the type marshals itself.
-// A result of type any must be nil. What do writes to an outer variable is lost in a resumed attempt.
+// A result of type any must be nil. A stored result with a field that the type no longer has fails
+// the attempt. What do writes to an outer variable is lost in a resumed attempt.
 //
 // An error of do rolls the step back, and no further step runs. If it is the first step, the handler
 // may refuse the request. After a later step has failed, the client gets 503 whatever the handler
@@ -50,7 +51,7 @@ func Call[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, c
 }
 
 func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do func(*operation[Tx]) (Result, error)) (Result, error) {
-	var none, result Result
+	var none Result
 	op, err := m.lockOperation(ctx)
 	if err != nil {
 		return none, err
@@ -76,7 +77,8 @@ func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do 
 			return none, op.failResult(s, err)
 		}
 	}
-	if err := json.Unmarshal(s.Result, &result); err != nil {
+	result, err := decodeResult[Result](s.Result)
+	if err != nil {
 		return none, op.failResult(s, err)
 	}
 	if !isStored {

@@ -34,6 +34,10 @@ func (s *service[Tx]) act(ctx context.Context, w http.ResponseWriter, action str
 		Call(ctx, s.Middleware, name, func(ctx context.Context, _ string) (any, error) { return nil, s.act(ctx, w, inner) })
 	case "hidden":
 		Call(ctx, s.Middleware, name, func(context.Context, string) (hidden, error) { panic("the call has run") })
+	case "accepted":
+		Call(ctx, s.Middleware, name, func(context.Context, string) (r struct{ Accepted bool }, _ error) { return r, nil })
+	case "declined": // the next release's name for the result
+		Call(ctx, s.Middleware, name, func(context.Context, string) (r struct{ Declined bool }, _ error) { return r, nil })
 	case "parallel":
 		var calls sync.WaitGroup
 		returned := make(chan bool, 2)
@@ -116,6 +120,8 @@ func testSteps[Tx any](f *fixture[Tx]) {
 		{[]string{"step:debit read 402"}, "402", "debit", ""},
 		{[]string{"step:debit", "422"}, unknown, "debit", "without reaching"},
 		{[]string{"step:debit", "step:renamed 201"}, unknown, "debit", "order of steps"},
+		{[]string{"step:debit accepted:send", "step:debit declined:send step:paid 201"}, unknown, "debit", "keep the fields"},
+		{[]string{"step:debit 404"}, unknown, "debit", "402, 409 or 422"},
 		{[]string{"step:debit step:debit 201"}, unknown, "debit", "two steps"},
 		{[]string{"write:fee step:debit 201"}, failed, "", "move it into a step"},
 		{[]string{"step:debit:call:send 201"}, failed, "", "inside step"},
