@@ -88,7 +88,7 @@ server-trials: ## the registry server under races on 1,000 subjects and 100 cras
 
 docs: ## rule lists, rule pages, command reference
 	go generate ./...
-	go test ./ci -run TestRulePages -update
+	go test -vet=off ./ci -run TestRulePages -update
 	go run ./cmd/evctl reference > docs/commands.md
 
 bench: ## ratios against peers, for benchstat

@@ -3,6 +3,7 @@
 # The argument files or analysis selects one half.
 set -eu
 fail=0
+export GOGC=400 # for the compiler and the linker
 complain() { printf 'check: %s\n' "$*" >&2; fail=1; }
 
 modules=". tests tests/frameworks tests/producers tests/tools golangci packaging/image $(dirname examples/*/go.mod)"

@@ -11,7 +11,7 @@ export EVCTL_CORPUS
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 
-if ! go test -tags corpus -count 1 -v -run '^TestCorpus(OfficialSuite|ValidatorSuite|Peers|PeersHistory)$' \
+if ! go test -vet=off -tags corpus -count 1 -v -run '^TestCorpus(OfficialSuite|ValidatorSuite|Peers|PeersHistory)$' \
 	./compat ./compat/jsonschema ./envelope/program ./internal/schema/jsonschema >"$log" 2>&1; then
 	cat "$log"
 	echo "verdicts: a test failed, or a file is missing from $corpus" >&2
