@@ -81,6 +81,17 @@ build_race() {
 	go -C tests list $detector -export -test $peers >/dev/null
 }
 
+# Only the command reaches the goroutines of archive and replay. The tests themselves need no
+# detector, so they use the packages that `make test` has compiled.
+race_topic_commands() {
+	export CGO_ENABLED=0
+	set -- CopiesWhatIsNew GroupSharesPartitions ArchiveThenTopic StatusOfPartitionsWithoutRecords
+	run "archive and replay, under the race detector" tests -count=1 -run "^Test($(echo "$*" | tr ' ' '|'))\$" ./archive ./replay
+	for name; do
+		grep -q "\"Test\":\"Test$name\"" "$work/log" || { echo "Test$name did not run" >&2 && fail=1; }
+	done
+}
+
 # The command that the tests start has the detector too.
 # shellcheck disable=SC2086 # lists of flags and packages
 race() {
@@ -100,6 +111,7 @@ race() {
 	run "concurrent packages, under the race detector" . $detector -skip "$skip" $whole
 	run "concurrent tests of other packages, under the race detector" . $detector -skip "$skip" -run "^($names)\$" $partly
 	run "beside peers and servers, under the race detector" tests $detector -count=1 $peers
+	race_topic_commands
 
 	for report in "$work"/race.*; do
 		[ ! -e "$report" ] || { cat "$report" >&2 && fail=1; }
