@@ -44,10 +44,11 @@ const (
 	GoCode
 	OtherCode // files that use a broker's client and are not Go
 	Services
-	Coverage // files and subjects that nothing has checked
-	Paths    // the configuration's paths and patterns, which must match something
+	Consumers // their declarations, which must fit the producers
+	Coverage  // files and subjects that nothing has checked
+	Paths     // the configuration's paths and patterns, which must match something
 
-	Everything = Schemas | GoCode | OtherCode | Services | Coverage | Paths
+	Everything = Schemas | GoCode | OtherCode | Services | Consumers | Coverage | Paths
 )
 
 // Has reports whether the scope includes a part.

@@ -68,6 +68,7 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 		families["lint"] = true // some RFC rules report lint's findings
 	}
 
+	// Consumers are left out: an old mismatch is not inherited, since it may hide that a change hits the consumer.
 	parts := check.GoCode | in.Scope.Parts&(check.Schemas|check.Services)
 	if in.Scope.All { // else only changed files were looked at, and those inherit nothing
 		parts |= in.Scope.Parts & check.OtherCode

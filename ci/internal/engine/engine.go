@@ -90,7 +90,7 @@ func (e *Engine) runFamilies(ctx context.Context, out *check.Result) error {
 		{check.GoCode, gocode.Lint},
 		{check.OtherCode, checkOtherLanguages},
 		{check.Services, servicecheck.Check},
-		{check.Services, servicecheck.CheckConsumers},
+		{check.Consumers, servicecheck.CheckConsumers},
 	}
 	for _, s := range steps {
 		if !in.Scope.Has(s.part) {

@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/check"
-	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
@@ -22,9 +21,7 @@ import (
 // CheckConsumers warns of declarations that do not fit their producer: those about the subjects
 // in scope, and those of the repository's changed contracts.
 func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
-	// No mismatch is inherited: also an old one may hide that a change hits the consumer.
-	isBasePass := in.Policy.SubjectSettings == policy.BaseSide || in.Scope.Tolerant
-	if isBasePass || !in.Scope.Has(check.Schemas) || !in.Scope.Rules.Rule(contract.ConsumerMismatch.ID) {
+	if !in.Scope.Has(check.Schemas) || !in.Scope.Rules.Rule(contract.ConsumerMismatch.ID) {
 		return nil, nil
 	}
 	if !in.Scope.All && len(in.Subjects()) == 0 && !in.Policy.IsEditedBy(in.Change) {

@@ -44,7 +44,7 @@ func CheckUnderBase(ctx context.Context, e *engine.Engine, own *check.Result) (*
 func checkUnderConfig(ctx context.Context, e *engine.Engine, own *check.Result) (*check.Result, error) {
 	in := own.Input
 	scope := check.Scope{
-		Parts:      in.Scope.Parts &^ (check.Paths | check.OtherCode),
+		Parts:      in.Scope.Parts &^ (check.Paths | check.OtherCode | check.Consumers),
 		Rules:      in.Scope.Rules,
 		Requested:  in.Scope.Requested,
 		AfterMerge: in.Scope.AfterMerge,
