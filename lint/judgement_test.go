@@ -24,7 +24,8 @@ func TestJudgementLosesNoFieldInTheCache(t *testing.T) {
 			t.Errorf("%s cannot be stored", typ)
 		case reflect.Struct:
 			for i := range typ.NumField() {
-				if !typ.Field(i).IsExported() {
+				onlyIfUndecided := typ.Field(i).Name == "chains" // the judgement holds safe answers
+				if !typ.Field(i).IsExported() && !onlyIfUndecided {
 					t.Errorf("%s.%s is not exported", typ, typ.Field(i).Name)
 				}
 				visit(typ.Field(i).Type)

@@ -231,7 +231,7 @@ func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []
 			p.Answers = append(p.Answers, link.Answer{
 				Question: link.Question(f.Rule), Position: f.Position, Subject: f.Subject,
 				Reason: fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, sure), Remedy: f.Remedy,
-			})
+			}.Showing(f.Related))
 		default:
 			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
 		}

@@ -30,6 +30,24 @@ type Answer struct {
 	Safe     bool
 	Reason   string // the proof, or what could not be followed
 	Remedy   string // what would decide an undecided answer
+
+	chains *[]evctl.Related // a pointer keeps answers comparable
+}
+
+// Showing returns an undecided answer with the call chains that its finding lists.
+func (a Answer) Showing(chains ...[]evctl.Related) Answer {
+	if !a.Safe {
+		a.chains = new(slices.Concat(chains...))
+	}
+	return a
+}
+
+// Chains returns what [Answer.Showing] was given.
+func (a Answer) Chains() []evctl.Related {
+	if a.chains == nil {
+		return nil
+	}
+	return *a.chains
 }
 
 // A Settled answer is the one that counts for a call.

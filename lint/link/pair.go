@@ -61,15 +61,15 @@ func (v verdict) answer(drained map[string]bool) Answer {
 		does = "may publish"
 	}
 	return Answer{Question: PublishQuestion, Position: v.publish.Site.Pos, Subject: f.Subject(), Safe: v.grade != undecided,
-		Reason: fmt.Sprintf("%s %s (%s); %s", f.Name, does, v.publish.Path(), v.reason), Remedy: v.remedy}
+		Reason: fmt.Sprintf("%s %s (%s); %s", f.Name, does, v.publish.Sink, v.reason), Remedy: v.remedy}.Showing(v.write.Chain(), v.publish.Chain())
 }
 
 // describe names a write in a reason.
 func (e *Effect) describe() string {
 	if e.Kind == mayWrite {
-		return fmt.Sprintf("a call that may write (%s)", e.Path())
+		return fmt.Sprintf("a call that may write (%s)", e.Sink)
 	}
-	return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Path())
+	return fmt.Sprintf("the write of %s (%s)", e.Object(), e.Sink)
 }
 
 // publishes returns the effects at the sites of a function that publish, or may.
@@ -206,7 +206,7 @@ func (p pairing) written(e *Effect, path path) verdict {
 		v.write = p.eager
 		return v
 	case e.Kind == mayWrite:
-		return verdict{grade: undecided, write: e, reason: fmt.Sprintf("%s may write beside it: %s", e.Path(), e.Func), remedy: declareCall}
+		return verdict{grade: undecided, write: e, reason: fmt.Sprintf("%s may write beside it: %s", e.Sink, e.Func), remedy: declareCall}
 	case p.relay && p.progress(e, p.publish) != "":
 		return verdict{grade: safe, write: e, reason: p.progress(e, p.publish)}
 	case p.relay:

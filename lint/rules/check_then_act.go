@@ -40,7 +40,7 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 			continue
 		}
 		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
-			f.Name, look.Path(), insert.Path()), look, insert)
+			f.Name, look.Sink, insert.Sink), look, insert)
 		finding.Path = insert.Sink
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 		sure := min(look.Confidence, insert.Confidence, link.Medium) // a constraint may stand behind it

@@ -39,7 +39,7 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 		if ack == nil {
 			continue
 		}
-		finding := f.About(CommitBeforeEffect.At(ack.Site.Pos, "%s acknowledges the message (%s) %s (%s)", f.Name, ack.Path(), how, effect.Path()), ack, effect)
+		finding := f.About(CommitBeforeEffect.At(ack.Site.Pos, "%s acknowledges the message (%s) %s (%s)", f.Name, ack.Sink, how, effect.Sink), ack, effect)
 		finding.Path = ack.Sink
 		finding.Remedy = "acknowledge the message after processing has finished"
 		report(finding, min(ack.Confidence, effect.Confidence))

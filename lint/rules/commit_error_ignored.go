@@ -28,7 +28,7 @@ func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Co
 			if commit == nil {
 				continue
 			}
-			finding := f.About(CommitErrorIgnored.At(s.Pos, "%s commits (%s) and ignores the error", f.Name, commit.Path()), commit)
+			finding := f.About(CommitErrorIgnored.At(s.Pos, "%s commits (%s) and ignores the error", f.Name, commit.Sink), commit)
 			finding.Path = commit.Sink
 			finding.Remedy = "return the commit error; in a deferred function, assign it to a named result"
 			report(finding, commit.Confidence)

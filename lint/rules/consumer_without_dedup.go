@@ -62,7 +62,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			f, effect = effect.Next.Site.In, effect.Next
 		}
 		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
-			f.Name, effect.Path()), effect, ack)
+			f.Name, effect.Sink), effect, ack)
 		finding.Path = effect.Sink
 		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 		sure := effect.Confidence

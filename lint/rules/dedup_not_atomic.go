@@ -41,7 +41,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 		}
 		if look, work, mark := lookWorkMark(f); mark != nil {
 			finding := f.About(DedupNotAtomic.At(mark.Site.Pos, "%s checks for a duplicate message (%s), does the work (%s), and marks the message as handled in a separate step (%s)",
-				f.Name, look.Path(), work.Path(), mark.Path()), look, work, mark)
+				f.Name, look.Sink, work.Sink, mark.Sink), look, work, mark)
 			finding.Path = mark.Sink
 			finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 			report(finding, min(look.Confidence, work.Confidence, mark.Confidence))
@@ -65,9 +65,9 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 		switch e := found.Effect; {
 		case e == nil:
 		case found.State != transaction.Unsafe:
-			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict))
+			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict).Showing(e.Chain()))
 		default:
-			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Path(), record), e)
+			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Sink, record), e)
 			finding.Path, finding.Key = e.Sink, key+finding.Key
 			finding.Remedy = "write through the transaction that the library provides"
 			report(finding, e.Confidence)

@@ -45,7 +45,7 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 			continue
 		}
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
-			m.Name, m.Write.Object(), m.Write.Path(), m.Publish.Path())
+			m.Name, m.Write.Object(), m.Write.Sink, m.Publish.Sink)
 		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		if isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, func(e *link.Effect) bool { return !isBroadcast(e) }) {
 			f.Severity = evctl.Warning

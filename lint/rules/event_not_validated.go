@@ -27,7 +27,9 @@ schema blocks consumers.
 Call ` + "`Marshal`" + ` or ` + "`Validate`" + ` of an ` + "`envelope.Validator`" + `, which checks both schema and size, and roll back on an error. Any other
 function or type with "validate" or "validator" in its name also counts if it receives the event: before the insert, in
 a helper, or in every caller. Validating the request that the event is built from does not count. Insert of
-pavedroad/outbox validates by itself.`,
+pavedroad/outbox validates by itself.
+
+In a repository without schemas the finding is a note, which ` + "`-v`" + ` lists.`,
 }
 
 func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -42,7 +44,7 @@ func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Con
 				continue
 			}
 			e := s.Effects[i]
-			finding := f.About(eventNotValidated.At(s.Pos, "%s inserts an event into the outbox (%s) without validating it", f.Name, e.Path()), e)
+			finding := f.About(eventNotValidated.At(s.Pos, "%s inserts an event into the outbox (%s) without validating it", f.Name, e.Sink), e)
 			finding.Path = e.Sink
 			finding.Remedy = "validate the event with an envelope.Validator before the insert"
 			report(finding, min(e.Confidence, link.Medium))

@@ -74,14 +74,14 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 			}
 			if v.severity == evctl.Off {
 				if payment {
-					p.Answers = append(p.Answers, link.Answer{Question: link.PaymentQuestion, Position: e.Site.Pos, Subject: f.Subject(), Safe: v.safe, Reason: v.reason, Remedy: v.remedy})
+					p.Answers = append(p.Answers, link.Answer{Question: link.PaymentQuestion, Position: e.Site.Pos, Subject: f.Subject(), Safe: v.safe, Reason: v.reason, Remedy: v.remedy}.Showing(e.Chain()))
 				}
 				continue
 			}
 			if len(v.fresh) > 0 && !slices.ContainsFunc(v.fresh, unreported) {
 				continue // lint/key-minted-per-attempt reports the fault
 			}
-			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) %s", f.Name, e.Path(), v.reason), e)
+			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) %s", f.Name, e.Sink, v.reason), e)
 			if count[finding.Key]++; count[finding.Key] > 1 {
 				finding.Key += strconv.Itoa(count[finding.Key])
 			}

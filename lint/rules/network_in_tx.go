@@ -29,7 +29,7 @@ func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 				if e.Kind != catalog.Send && e.Kind != catalog.Mutate || !entersTx(s, e) {
 					continue
 				}
-				finding := f.About(NetworkInTx.At(s.Pos, "%s calls another system (%s) before the transaction commits", f.Name, e.Path()), e)
+				finding := f.About(NetworkInTx.At(s.Pos, "%s calls another system (%s) before the transaction commits", f.Name, e.Sink), e)
 				finding.Path = e.Sink
 				finding.Remedy = "make the call before the transaction begins or after it commits"
 				report(finding, e.Confidence)

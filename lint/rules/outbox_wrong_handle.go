@@ -35,7 +35,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 	for _, pair := range proofsOf(p).pairs {
 		write, row, f := pair.Write, pair.Row, pair.Row.Site.In
 		if pair.State != transaction.Unsafe {
-			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict))
+			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict).Showing(write.Chain(), row.Chain()))
 			continue
 		}
 		astray, what, other, how := row, "the outbox", write.Object(), "through the connection pool (%s), not in the same transaction as"
@@ -51,7 +51,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 			continue
 		}
 		reported[astray.Site] = true
-		finding := f.About(OutboxWrongHandle.At(astray.Site.Pos, "%s writes %s %s %s", f.Name, what, fmt.Sprintf(how, astray.Path()), other), write, row)
+		finding := f.About(OutboxWrongHandle.At(astray.Site.Pos, "%s writes %s %s %s", f.Name, what, fmt.Sprintf(how, astray.Sink), other), write, row)
 		if pair.Caller.Line > 0 {
 			finding.Related = append(finding.Related, evctl.Related{Position: pair.Caller, Message: "this call gives no common transaction"})
 		}

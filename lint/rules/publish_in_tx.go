@@ -33,9 +33,9 @@ func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 		if !m.InTx {
 			continue
 		}
-		f := PublishInTx.At(m.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", m.Name, m.Publish.Path())
+		f := PublishInTx.At(m.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", m.Name, m.Publish.Sink)
 		if m.Write != nil {
-			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Path() + ")"
+			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Sink + ")"
 		}
 		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		report(m.About(f), m.Confidence())

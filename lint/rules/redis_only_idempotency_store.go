@@ -35,7 +35,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 	for _, f := range p.Funcs {
 		if !keys.About(f) {
 			if guard := consumerGuard(f); guard != nil {
-				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Path()), guard)
+				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Sink), guard)
 				finding.Path, finding.Key = guard.Sink, codefacts.ConsumerKey+finding.Key
 				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
 				report(finding, guard.Confidence)
@@ -49,7 +49,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		if guard == nil || slices.ContainsFunc(guard.Through(), guardsKeys) {
 			continue // told where it is done
 		}
-		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Path()), guard)
+		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Sink), guard)
 		finding.Path = guard.Sink
 		finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
 		report(finding, sure)

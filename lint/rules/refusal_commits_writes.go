@@ -30,10 +30,10 @@ func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.
 		case r == nil || !h.Deprecated:
 		case r.Doubt != "":
 			p.Answers = append(p.Answers, link.Answer{Question: link.HandlerQuestion, Position: r.Position, Subject: h.Subject(), Remedy: remedy,
-				Reason: fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, r.Write.Object(), r.Write.Path(), r.Doubt)})
+				Reason: fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, r.Write.Object(), r.Write.Sink, r.Doubt)}.Showing(r.Write.Chain()))
 		default:
 			finding := h.About(refusalCommitsWrites.At(r.Position, "%s writes %s (%s) and can then refuse with %d; under Wrap, the write commits",
-				h.Name, r.Write.Object(), r.Write.Path(), r.Status), r.Write)
+				h.Name, r.Write.Object(), r.Write.Sink, r.Status), r.Write)
 			finding.Path = r.Write.Sink
 			finding.Remedy = remedy
 			report(finding, r.Write.Confidence)

@@ -26,10 +26,10 @@ func checkRefusalDropsWrites(p *link.Program, report func(evctl.Finding, link.Co
 		case r == nil || h.Deprecated:
 		case r.Doubt != "":
 			p.Answers = append(p.Answers, link.Answer{Question: link.HandlerQuestion, Position: r.Position, Subject: h.Subject(), Remedy: remedy,
-				Reason: fmt.Sprintf("%s may refuse after a recovery point and the write of %s (%s), which then rolls back; %s", h.Name, r.Write.Object(), r.Write.Path(), r.Doubt)})
+				Reason: fmt.Sprintf("%s may refuse after a recovery point and the write of %s (%s), which then rolls back; %s", h.Name, r.Write.Object(), r.Write.Sink, r.Doubt)}.Showing(r.Write.Chain()))
 		default:
 			finding := h.About(refusalDropsWrites.At(r.Position, "%s writes %s (%s) after a recovery point and can then refuse with %d, which rolls that write back",
-				h.Name, r.Write.Object(), r.Write.Path(), r.Status), r.Write)
+				h.Name, r.Write.Object(), r.Write.Sink, r.Status), r.Write)
 			finding.Path = r.Write.Sink
 			finding.Remedy = remedy
 			report(finding, r.Write.Confidence)

@@ -34,7 +34,7 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		if mark == nil {
 			continue
 		}
-		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Path(), why, publish.Path()), publish, mark)
+		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Sink, why, publish.Sink), publish, mark)
 		finding.Path = mark.Sink
 		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
 		sure := min(mark.Confidence, publish.Confidence)

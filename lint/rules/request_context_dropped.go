@@ -52,7 +52,7 @@ func checkRequestContextDropped(p *link.Program, report func(evctl.Finding, link
 				continue
 			}
 			e := s.Effects[i]
-			finding := f.About(requestContextDropped.At(s.Pos, "%s makes a call on a request's path (%s) without the request's context", f.Name, e.Path()), e)
+			finding := f.About(requestContextDropped.At(s.Pos, "%s makes a call on a request's path (%s) without the request's context", f.Name, e.Sink), e)
 			finding.Path = e.Sink
 			finding.Related = append(finding.Related, evctl.Related{Position: handlers[f].Pos, Message: "the request handler"})
 			finding.Remedy = "pass the request's context, or context.WithoutCancel of it if the call must finish"

@@ -24,7 +24,7 @@ func checkResumeRepeatsWrites(p *link.Program, report func(evctl.Finding, link.C
 			continue
 		}
 		finding := h.About(resumeRepeatsWrites.At(r.Position, "%s writes %s (%s) before a recovery point, and a resumed attempt does not skip that write",
-			h.Name, r.Write.Object(), r.Write.Path()), r.Write)
+			h.Name, r.Write.Object(), r.Write.Sink), r.Write)
 		finding.Path = r.Write.Sink
 		finding.Remedy = "make the write an idempotency.Step, which commits once"
 		report(finding, r.Write.Confidence)

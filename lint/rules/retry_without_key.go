@@ -41,16 +41,16 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 			if e == nil {
 				continue
 			}
-			finding := f.About(RetryWithoutKey.At(s.Pos, "%s retries a call that changes state in another system (%s) without an idempotency key", f.Name, e.Path()), e)
+			finding := f.About(RetryWithoutKey.At(s.Pos, "%s retries a call that changes state in another system (%s) without an idempotency key", f.Name, e.Sink), e)
 			if then != nil {
-				finding = f.About(RetryWithoutKey.At(s.Pos, "%s retries an insert into %s (%s) together with a later step that can fail (%s), so the insert can run twice", f.Name, e.Object(), e.Path(), then.Path()), e, then)
+				finding = f.About(RetryWithoutKey.At(s.Pos, "%s retries an insert into %s (%s) together with a later step that can fail (%s), so the insert can run twice", f.Name, e.Object(), e.Sink, then.Sink), e, then)
 			}
 			finding.Path = e.Sink
 			finding.Remedy = "send the same idempotency key on each attempt, or retry only the step that failed"
 			report(finding, e.Confidence)
 		}
 		if sent := sentTwice(p, f); sent != nil && !once {
-			finding := f.About(RetryWithoutKey.At(sent.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http retries automatically when a connection breaks", f.Name, sent.Path()), sent)
+			finding := f.About(RetryWithoutKey.At(sent.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http retries automatically when a connection breaks", f.Name, sent.Sink), sent)
 			finding.Path = sent.Sink
 			finding.Remedy = "set req.GetBody = nil if only one layer may retry"
 			report(finding, link.Low)

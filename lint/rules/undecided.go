@@ -34,6 +34,7 @@ func checkUndecided(p *link.Program, report func(evctl.Finding, link.Confidence)
 		}
 		f := Undecided.At(a.Position, "undecided: %s", a.Reason)
 		f.Subject, f.Path, f.Key, f.Remedy = a.Subject, string(a.Question), callKey(a.Site), a.Remedy
+		f.Related = a.Chains()
 		report(f, link.High)
 	}
 }

@@ -70,7 +70,7 @@ func checkUnorderedRowLocks(p *link.Program, report func(evctl.Finding, link.Con
 				if first == nil {
 					continue
 				}
-				finding := f.About(unorderedRowLocks.At(s.Pos, "%s locks several rows of %s in one transaction (%s) without sorting their keys, which can deadlock", f.Name, lock.table, e.Path()), e)
+				finding := f.About(unorderedRowLocks.At(s.Pos, "%s locks several rows of %s in one transaction (%s) without sorting their keys, which can deadlock", f.Name, lock.table, e.Sink), e)
 				finding.Path = lock.table
 				if first != e {
 					finding.Related = append(finding.Related, evctl.Related{Position: first.Site.Pos, Message: "the first lock"})

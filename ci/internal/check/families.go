@@ -13,12 +13,16 @@ func FamilyNames() []string {
 type Families map[string]*report.Family
 
 // newFamilies starts with what is known before anything is looked at.
-func newFamilies(s Selection) Families {
+func newFamilies(s Scope) Families {
 	l := Families{}
+	unselected := "skipped by --only or --skip"
+	if !s.Has(Schemas) { // evctl lint, which has neither flag
+		unselected = "left to evctl check"
+	}
 	for _, name := range FamilyNames() {
 		f := &report.Family{Name: name, State: report.NotLookedAt, Counts: map[string]int{}}
-		if !s.Family(name) {
-			f.Note = "skipped by --only or --skip"
+		if !s.Rules.Family(name) {
+			f.Note = unselected
 		}
 		l[name] = f
 	}

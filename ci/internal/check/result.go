@@ -55,7 +55,7 @@ type Code struct {
 func NewResult(in *Input) *Result {
 	return &Result{
 		Input:          in,
-		Families:       newFamilies(in.Scope.Rules),
+		Families:       newFamilies(in.Scope),
 		Notes:          slices.Clone(in.Policy.Notes),
 		Code:           in.Scope.Code,
 		Questions:      map[string][]decide.Question{},

@@ -25,8 +25,9 @@ var errNestedConfig = errors.New("the nearest configuration is invalid")
 
 // A project holds the schemas and contracts of one configuration.
 type project struct {
-	checker *payloads.Checker
-	owners  func() (func(file string) []*service.Contract, error)
+	checker    *payloads.Checker
+	hasSchemas bool
+	owners     func() (func(file string) []*service.Contract, error)
 }
 
 // check compares a payload with the project's schemas and contracts.
@@ -58,6 +59,7 @@ func (l linter) projects(ctx context.Context) func(file string) (project, error)
 			return p, err
 		}
 		p.checker = payloads.New(registry, cfg.Semantics.Evctl())
+		p.hasSchemas = len(registry.Subjects()) > 0 || cfg.Registry.Remote()
 		p.owners = sync.OnceValues(func() (func(string) []*service.Contract, error) { return contractsByCode(cfg, l.Change.Head.Files) })
 		opened[name] = p
 		return p, nil

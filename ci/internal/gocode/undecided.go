@@ -31,12 +31,23 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 			l.out.Introduced[f.ID()] = true
 		case f.Rule == lintrules.Undecided.ID && l.Scope.All && !l.Scope.New:
 			found[i].Severity = evctl.Info
+		case f.Rule == eventNotValidated && a.lacksSchemas(f.Position.File):
+			found[i].Severity = evctl.Info
 		case f.Rule != lintrules.Incomplete.ID:
 		case finding.BlocksAnalysis(f) && len(touched) > 0, touched[path.Dir(f.Position.File)]:
 			l.out.Introduced[f.ID()] = true
 		}
 	}
 	return found
+}
+
+// eventNotValidated is a note where there is no schema to validate against.
+const eventNotValidated = "lint/event-not-validated"
+
+// lacksSchemas reports whether the project of a file is known to have no schemas.
+func (a *analysis) lacksSchemas(file string) bool {
+	project, err := a.projectOf(file)
+	return err == nil && !project.hasSchemas
 }
 
 // answers counts the undecided calls among the findings, and lists the safe calls of

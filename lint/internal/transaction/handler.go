@@ -45,12 +45,12 @@ func (x *Index) Handler(h paved.Handler) Handling {
 		case all.isLent():
 			next.State, next.Reason = Safe, "every write is in the transaction of pavedroad"
 		case !handle.every(func(t *thing) bool { return t.isPool() || t.begin != nil }):
-			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of pavedroad", e.Object(), e.Path())
+			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of pavedroad", e.Object(), e.Sink)
 		case givesUp(e.Site):
-			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, on an error path, and may record the failure or do the work", e.Object(), e.Path()),
+			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, on an error path, and may record the failure or do the work", e.Object(), e.Sink),
 				"write in the transaction of pavedroad, unless the write must outlast a rollback"}
 		case u.goroutine != 0 && !has(h.Effects, catalog.Await):
-			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Path()),
+			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Sink),
 				"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request"}
 		case handle[0].begin != nil:
 			next.Effect = handle[0].begin.effect
@@ -64,15 +64,15 @@ func (x *Index) Handler(h paved.Handler) Handling {
 	}
 	if i := slices.IndexFunc(h.Effects, r.missed); out.State == Safe && i >= 0 {
 		e := h.Effects[i]
-		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Path())}, e, mistakes}
+		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Sink)}, e, mistakes}
 	}
 	if u := r.ending; u != nil && out.State != Unsafe {
 		e := cmp.Or(u.seen[r.root], u.effect)
-		out = Handling{Verdict{Undecided, fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Path()),
+		out = Handling{Verdict{Undecided, fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Sink),
 			"leave the commit and the rollback to pavedroad, and return an error to roll back"}, e, mistakes}
 	}
 	if h.Doubtful && out.State != Safe {
-		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Path()),
+		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Sink),
 			"name the method of the route, and pass a handler that needs a key through the middleware's Handle"}
 	}
 	return out

@@ -144,9 +144,9 @@ func (p Pair) ifWrite() Pair {
 	case p.State != Unsafe || p.Write.IsWrite():
 		return p
 	case p.Write.MayWrite():
-		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Path(), p.Write.Func))
+		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Sink, p.Write.Func))
 	}
-	p.Verdict = Verdict{Undecided, fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Path(), p.Write.Object()),
+	p.Verdict = Verdict{Undecided, fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
 		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/guides/sinks.md)"}
 	return p
 }
@@ -257,7 +257,7 @@ func (r *run) otherSteps(uses []*use) {
 			}
 			p := *row.proof
 			p.Write, row.proof = w.seen[f], nil
-			p.Verdict = Verdict{Undecided, fmt.Sprintf("%s, but the write of %s (%s) is not known to be, and the event may tell of it", p.Reason, p.Write.Object(), p.Write.Path()),
+			p.Verdict = Verdict{Undecided, fmt.Sprintf("%s, but the write of %s (%s) is not known to be, and the event may tell of it", p.Reason, p.Write.Object(), p.Write.Sink),
 				"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own"}
 			r.verdicts[p.Row.Site] = append(r.verdicts[p.Row.Site], p)
 			break
@@ -280,11 +280,11 @@ func judge(write, row *use, f *frame) Pair {
 	case row.handle.every((*thing).isPool):
 		p.OnPool, p.assumed = p.Row, !row.handle.all(pool) && !write.handle.every((*thing).isOwn)
 	case !row.handle.all(tx):
-		p.State, p.Reason = Undecided, fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Path())
+		p.State, p.Reason = Undecided, fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Sink)
 	case write.handle.every((*thing).isPool):
 		p.OnPool, p.assumed = p.Write, !write.handle.all(pool) && !row.handle.every((*thing).isOwn)
 	case !write.handle.apart(row.handle):
-		p.State, p.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of the outbox insert", p.Write.Object(), p.Write.Path())
+		p.State, p.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of the outbox insert", p.Write.Object(), p.Write.Sink)
 	}
 	return p
 }

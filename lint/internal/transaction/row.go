@@ -33,7 +33,7 @@ func (x *Index) ifOutbox(p Pair) Pair {
 	if inserts(p.Row) {
 		return p
 	}
-	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Path(), cmp.Or(x.lookalikes.Named(p.Row), x.lookalikes.Possible(p.Row)))
+	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Sink, cmp.Or(x.lookalikes.Named(p.Row), x.lookalikes.Possible(p.Row)))
 	if p.State == Safe {
 		p.Reason = why + "; " + p.Reason
 		return p
@@ -61,7 +61,7 @@ func (x *Index) postponed(f *link.Func) (pairs []Pair) {
 	for _, row := range f.Effects {
 		if inserts(row) {
 			pairs = append(pairs, Pair{Write: around[write], Row: row, Verdict: Verdict{Undecided,
-				fmt.Sprintf("the outbox insert (%s) is in a closure that may run after the write of %s has been committed", row.Path(), around[write].Object()),
+				fmt.Sprintf("the outbox insert (%s) is in a closure that may run after the write of %s has been committed", row.Sink, around[write].Object()),
 				"insert the row in the transaction of the write, before its commit"}})
 		}
 	}
