@@ -27,10 +27,12 @@ type judgement struct {
 	Funcs, Publishes, Writes int
 	Paths, Sinks             map[string]string
 	Facts                    codefacts.Facts
+	Demand                   demand
+	Unproved                 []string // folders with a proof that the demand leaves out
 }
 
 // judgement returns the judgement of the packages with the keys, from the cache if no input has changed.
-func (m module) judgement(keys []string, loaded load.Result, salt string) (j judgement, err error) {
+func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
 	h := sha256.New()
 	fmt.Fprintln(h, salt, m.options.Dir, m.options.Confidence, keys, loaded.Missing, loaded.LibraryDir)
 	for _, s := range m.sources { // they decide which packages only support tests
@@ -46,16 +48,16 @@ func (m module) judgement(keys []string, loaded load.Result, salt string) (j jud
 		}
 	}
 	key := hex.EncodeToString(h.Sum(nil))
-	if stored := m.cache.read(key); stored != nil && stored.Decode(&j) == nil {
+	if stored := m.cache.read(key); stored != nil && stored.Decode(&j) == nil && j.covers(d) {
 		return j, nil
 	}
-	if j, err = m.judge(keys, loaded.Missing, library); err == nil {
+	if j, err = m.judge(keys, loaded.Missing, library, d); err == nil {
 		m.cache.write(key, j)
 	}
 	return j, err
 }
 
-func (m module) judge(keys []string, missing []load.Missing, library fs.FS) (judgement, error) {
+func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d demand) (judgement, error) {
 	o := m.options
 	packages, dependencies, err := m.cache.summaries(keys)
 	if err != nil {
@@ -66,14 +68,17 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS) (jud
 	program.Missing = o.unknown(m.known, missing)
 	j := judgement{
 		Funcs: len(program.Funcs), Directives: program.Directives, Skipped: program.Skipped, Paths: map[string]string{},
-		Publishes: program.UnresolvedPublishes, Writes: program.UnresolvedWrites, Sinks: mergeSinkStatus(packages),
+		Publishes: program.UnresolvedPublishes, Writes: program.UnresolvedWrites, Sinks: mergeSinkStatus(packages), Demand: d,
 	}
 	for _, p := range packages {
 		j.Paths[p.Dir] = p.Path
 		j.Folders = append(j.Folders, o.relative(p.Dir))
 	}
 	slices.Sort(j.Folders)
-	j.Facts = facts.Collect(program, library)
+	j.limit(program)
+	if d.Facts {
+		j.Facts = facts.Collect(program, library)
+	}
 	j.Facts.Payloads = slices.DeleteFunc(facts.Payloads(slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
 		return !slices.Contains(j.Folders, path.Dir(p.Position.File)) // a dependency answers for its own events
 	})

@@ -51,9 +51,10 @@ func TestRules(t *testing.T) {
 			}
 		}
 		evctl.SortFindings(r.Findings)
-		// The outboxes in the archives of other rules are minimal and validate nothing.
+		// The outboxes and consumers in the archives of other rules are minimal: they validate nothing and drop errors.
 		return slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
-			return f.Rule == "lint/event-not-validated" && !strings.Contains(t.Name(), "event-not-validated")
+			name := strings.TrimPrefix(f.Rule, "lint/")
+			return (name == "event-not-validated" || name == "lost-message") && !strings.Contains(t.Name(), name)
 		})
 	})
 }

@@ -34,6 +34,7 @@ type Options struct {
 	NoCache    bool              // neither read nor write the user's cache
 	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
 	Messages   bool              // follow Go types to the messages of brokers, also in code without evctl's envelope
+	Focus      *Focus            // nil: all findings and all facts
 }
 
 // A Result is what was found, and what the analysis did not cover.
@@ -138,7 +139,7 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	j, err := m.judgement(keys, loaded, config.Salt)
+	j, err := m.judgement(keys, loaded, config.Salt, o.demand(loaded))
 	if err != nil {
 		return Result{}, err
 	}

@@ -43,6 +43,7 @@
 //	job=true        a job for a worker: it has no event schema
 //	group=true      only for a reader of a consumer group
 //	auto-ack=true   messages count as acknowledged when they are delivered
+//	cumulative=true the acknowledgement covers all earlier messages; of a fetch: the client commits them by default
 //	publishes=…     the function's results are published
 //	method=…        the HTTP method
 //	safe=true       changes nothing

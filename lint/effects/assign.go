@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -55,6 +56,10 @@ func (w *walker) set(lhs ast.Expr, v Value, rhs ast.Expr) {
 		}
 		if isError(obj.Type()) {
 			w.errs[obj] = w.failing(v, rhs)
+			fails := rhs != nil && w.isFailure(rhs, true)
+			if w.nonNil = slices.DeleteFunc(slices.Clone(w.nonNil), func(o types.Object) bool { return o == obj }); fails {
+				w.nonNil = append(w.nonNil, obj)
+			}
 		}
 		if w.isGlobal(obj) {
 			w.flow(obj, rhs, v)

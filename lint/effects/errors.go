@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 )
 
 // An outcome is what holds where a condition came out one way.
@@ -12,24 +13,33 @@ type outcome struct {
 	failed bool  // something failed
 	sites  []int // the sites that did, as far as known
 	tested []int // the sites whose error went to a predicate whose meaning is not known
+
+	succeeded, spared []int          // see [Arm]
+	nonNil            []types.Object // error variables
 }
 
 // and is the outcome where both hold.
 func (o outcome) and(p outcome) outcome {
-	return outcome{o.failed || p.failed, union(o.sites, p.sites), union(o.tested, p.tested)}
+	return outcome{o.failed || p.failed, union(o.sites, p.sites), union(o.tested, p.tested),
+		union(o.succeeded, p.succeeded), union(o.spared, p.spared), slices.Concat(o.nonNil, p.nonNil)}
 }
 
 // or is the outcome where one of both holds.
 func (o outcome) or(p outcome) outcome {
+	either := outcome{false, nil, union(o.tested, p.tested), common(o.succeeded, p.succeeded), common(o.spared, p.spared), common(o.nonNil, p.nonNil)}
 	if o.failed && p.failed {
-		return o.and(p)
+		either.failed, either.sites = true, union(o.sites, p.sites)
 	}
-	return outcome{tested: union(o.tested, p.tested)}
+	return either
+}
+
+func common[T comparable](a, b []T) []T {
+	return slices.DeleteFunc(slices.Clone(a), func(x T) bool { return !slices.Contains(b, x) })
 }
 
 // arm returns the arm that is taken on the outcome.
 func (o outcome) arm(steps []Step) Arm {
-	arm := Arm{Error: o.failed, Steps: steps}
+	arm := Arm{Error: o.failed, Succeeded: o.succeeded, Spared: o.spared, Steps: steps}
 	arm.Unproved = slices.DeleteFunc(slices.Clone(o.tested), func(site int) bool { return slices.Contains(o.sites, site) })
 	if o.failed {
 		arm.Failed = union(o.sites, o.tested)
@@ -53,11 +63,12 @@ func (w *walker) condition(e ast.Expr) (yes, no outcome) {
 			if !ok {
 				continue
 			}
+			singledOut := outcome{failed: true, sites: sites, spared: sites, nonNil: w.variableOf(arg)}
 			switch w.onSuccess(e, i, 0) {
 			case isFalse:
-				return outcome{failed: true, sites: sites}, no
+				return singledOut, no
 			case isTrue:
-				return yes, outcome{failed: true, sites: sites}
+				return yes, singledOut
 			}
 			return outcome{failed: true, tested: sites}, outcome{tested: sites}
 		}
@@ -76,23 +87,64 @@ func (w *walker) comparison(e *ast.BinaryExpr) (yes, no outcome) {
 		return leftYes.or(rightYes), leftNo.and(rightNo)
 	case token.NEQ, token.EQL:
 		sites, ok := w.errorOf(e.X)
-		other := e.Y
+		tested, other := e.X, e.Y
 		if !ok {
 			sites, ok = w.errorOf(e.Y)
-			other = e.X
+			tested, other = e.Y, e.X
 		}
 		if !ok {
 			return yes, no
 		}
-		failed := outcome{failed: true, sites: sites}
-		if w.isNil(other) == (e.Op == token.NEQ) {
+		failed, succeeded := outcome{failed: true, sites: sites, nonNil: w.variableOf(tested)}, outcome{succeeded: sites, spared: sites}
+		switch isNil := w.isNil(other); {
+		case isNil && e.Op == token.NEQ:
+			return failed, succeeded
+		case isNil:
+			return succeeded, failed
+		case e.Op == token.EQL:
+			failed.spared = sites
 			return failed, no
 		}
-		if w.isNil(other) {
-			return yes, failed
-		}
+		return yes, outcome{spared: sites}
 	}
 	return yes, no
+}
+
+// variableOf returns the variable that an expression names, or none.
+func (w *walker) variableOf(e ast.Expr) []types.Object {
+	if id, ok := ast.Unparen(e).(*ast.Ident); ok {
+		return []types.Object{w.object(id)}
+	}
+	return nil
+}
+
+// isFailure reports whether the last result of a function surely tells of a failure:
+// an error that is not nil or, in place of an error, false or nil.
+func (w *walker) isFailure(e ast.Expr, wantsError bool) bool {
+	if !wantsError {
+		return w.isNil(e) || nameOf(e) == "false"
+	}
+	switch e := ast.Unparen(e).(type) {
+	case *ast.CompositeLit:
+		return true
+	case *ast.UnaryExpr:
+		return e.Op == token.AND
+	case *ast.CallExpr:
+		name := nameOf(e.Fun)
+		if _, several := w.info().TypeOf(e).(*types.Tuple); several {
+			return false
+		}
+		if strings.HasPrefix(name, "Wrap") || strings.HasPrefix(name, "With") || name == "Join" {
+			return slices.ContainsFunc(e.Args, func(arg ast.Expr) bool { return w.isFailure(arg, true) && isError(w.info().TypeOf(arg)) })
+		}
+		return strings.HasPrefix(strings.ToLower(name), "new") || name == "Errorf" || name == "Error"
+	case *ast.SelectorExpr:
+		return w.isFailure(e.Sel, true)
+	case *ast.Ident:
+		v, isVar := w.object(e).(*types.Var)
+		return isVar && (slices.Contains(w.nonNil, types.Object(v)) || w.isGlobal(v) && e.Name != "err")
+	}
+	return false
 }
 
 // errorOf returns the sites whose error an expression is; ok is false if it is neither

@@ -3,6 +3,7 @@ package effects
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -70,4 +71,18 @@ func runsArguments(f *types.Func) (How, bool) {
 		}
 	}
 	return Now, true
+}
+
+// mayPay reports whether a library's function is about money by its full name, can fail, and may send HTTP.
+func (w *walker) mayPay(f *types.Func) bool {
+	seen := map[*types.Package]bool{}
+	var sends func(*types.Package) bool
+	sends = func(p *types.Package) bool {
+		if seen[p] || isStandard(p.Path()) {
+			return p.Path() == "net/http"
+		}
+		seen[p] = true
+		return slices.ContainsFunc(p.Imports(), sends)
+	}
+	return returnsError(f.Signature().Results()) && note.IsAboutMoney(f.FullName()) && sends(f.Pkg())
 }

@@ -93,6 +93,9 @@ type Step struct {
 
 	Error  bool  `json:",omitempty"` // an Exit may return an error
 	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
+	Fails  bool  `json:",omitempty"` // an Exit surely returns an error or, without Error, false or nil
+	Stops  bool  `json:",omitempty"` // an Exit panics or ends the program
+	Breaks bool  `json:",omitempty"` // a Leave ends the loop
 }
 
 // An Arm is one way through a branch.
@@ -101,7 +104,10 @@ type Arm struct {
 	Failed []int `json:",omitempty"` // the sites that failed, as far as known
 	// Unproved are the sites whose error a predicate of unknown meaning tests. For them, Failed is a guess.
 	Unproved []int `json:",omitempty"`
-	Steps    []Step
+	// Succeeded are the sites that have surely not failed. Spared adds those that can only have
+	// failed with an error that the condition singles out, as errors.Is does.
+	Succeeded, Spared []int `json:",omitempty"`
+	Steps             []Step
 }
 
 // A Block is a node of a control-flow graph. The first block is the entry, and only

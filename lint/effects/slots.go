@@ -222,7 +222,7 @@ func (w *walker) libraryValue(f *types.Func, holder types.Type, at *ast.Ident) {
 	}
 }
 
-// uncatalogued adds a site for a library call that publishes or writes by its name.
+// uncatalogued adds a site for a library call that publishes, writes or pays by its name.
 func (w *walker) uncatalogued(f *types.Func, call *ast.CallExpr) {
 	name := f.Origin().FullName()
 	owner := strings.TrimSuffix(name[strings.LastIndexByte(name, '/')+1:], f.Name())
@@ -240,6 +240,8 @@ func (w *walker) uncatalogued(f *types.Func, call *ast.CallExpr) {
 			return // its writes are in the catalogue
 		}
 		key = note.MayStore
+	case w.mayPay(f):
+		key = note.MayPay
 	default:
 		return
 	}

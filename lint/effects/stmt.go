@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"slices"
 
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
@@ -44,7 +45,7 @@ func (w *walker) stmt(s ast.Stmt) {
 		w.discard(s.X)
 		w.drop(w.expr(s.X), s.X)
 		if w.ends(s.X) {
-			w.add(Step{Op: Exit})
+			w.add(Step{Op: Exit, Stops: true})
 		}
 	case *ast.AssignStmt:
 		w.assign(s)
@@ -98,7 +99,7 @@ func (w *walker) optional(s ast.Stmt) {
 // leaves only a switch goes on behind its arm, which is near enough.
 func (w *walker) branch(s *ast.BranchStmt) {
 	if s.Tok == token.CONTINUE && w.loops > 0 || s.Tok == token.BREAK && (s.Label != nil || w.breaksLoop) {
-		w.add(Step{Op: Leave})
+		w.add(Step{Op: Leave, Breaks: s.Tok == token.BREAK})
 	}
 }
 
@@ -157,6 +158,7 @@ func (w *walker) arms(ways []way) {
 	var ends []memory
 	for _, way := range ways {
 		w.recall(before)
+		w.nonNil = slices.Concat(w.nonNil, way.nonNil)
 		steps := w.within(way.run)
 		arms = append(arms, way.arm(steps))
 		if !ended(steps) {
@@ -245,6 +247,10 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 	exit := Step{Op: Exit, Error: results.Len() > 0 && returnsError(results)}
 	if exit.Error && len(s.Results) == 0 {
 		exit.Failed = w.errs[results.At(results.Len()-1)]
+		exit.Fails = slices.Contains(w.nonNil, types.Object(results.At(results.Len()-1)))
+	}
+	if len(s.Results) > 0 {
+		exit.Fails = w.isFailure(s.Results[len(s.Results)-1], exit.Error)
 	}
 	for i, e := range s.Results {
 		v := w.expr(e)
@@ -279,9 +285,14 @@ func (w *walker) ends(e ast.Expr) bool {
 	case *types.Builtin:
 		return f.Name() == "panic"
 	case *types.Func:
-		switch f.FullName() {
-		case "os.Exit", "log.Fatal", "log.Fatalf", "log.Fatalln", "log.Panic", "log.Panicf", "runtime.Goexit":
-			return true
+		switch f.Name() {
+		case "Exit", "Goexit":
+			return pkgPath(f) == "os" || pkgPath(f) == "runtime"
+		case "Fatal", "Fatalf", "Fatalln", "Fatalw", "Panic", "Panicf", "Panicln", "Panicw": // of a logger; an own function may test its argument
+			return !w.Own(pkgPath(f)) || f.Signature().Recv() != nil
+		}
+		if method, ok := call.Fun.(*ast.SelectorExpr); ok { // log.Fatal().Err(err).Msg("…")
+			return w.ends(method.X)
 		}
 	}
 	return false

@@ -23,6 +23,7 @@ type walker struct {
 	steps       *[]Step
 	env         map[types.Object]Value // what variables hold, as far as known
 	errs        map[types.Object][]int // the sites that an error variable comes from
+	nonNil      []types.Object         // the error variables that surely hold an error
 	sites       map[*ast.CallExpr]int  // the site of each call
 	how         How
 	breaksLoop  bool // a break without a label leaves a loop, not a switch
@@ -172,21 +173,25 @@ func (w *walker) leave() { w.depth-- }
 
 // A memory is what is known of the variables at one place.
 type memory struct {
-	env  map[types.Object]Value
-	errs map[types.Object][]int
+	env    map[types.Object]Value
+	errs   map[types.Object][]int
+	nonNil []types.Object
 }
 
-func (w *walker) remember() memory { return memory{maps.Clone(w.env), maps.Clone(w.errs)} }
+func (w *walker) remember() memory { return memory{maps.Clone(w.env), maps.Clone(w.errs), w.nonNil} }
 
-func (w *walker) recall(m memory) { w.env, w.errs = maps.Clone(m.env), maps.Clone(m.errs) }
+func (w *walker) recall(m memory) {
+	w.env, w.errs, w.nonNil = maps.Clone(m.env), maps.Clone(m.errs), m.nonNil
+}
 
 // merge joins what is known at the ends of several ways.
 func (w *walker) merge(ends []memory) {
 	if len(ends) == 0 {
 		return
 	}
-	w.env, w.errs = ends[0].env, ends[0].errs
+	w.env, w.errs, w.nonNil = ends[0].env, ends[0].errs, ends[0].nonNil
 	for _, end := range ends[1:] {
+		w.nonNil = common(w.nonNil, end.nonNil)
 		for obj, v := range end.env {
 			if mine, ok := w.env[obj]; !ok || !same(mine, v) {
 				w.env[obj] = either(mine, v, obj)

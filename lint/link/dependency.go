@@ -3,9 +3,11 @@ package link
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // separateDependencies takes the functions of dependencies out of Funcs, so that no
@@ -38,4 +40,17 @@ func (p *Program) notePublisher(pkg *effects.Package) {
 			p.inPublisher[f.Key] = pkg.Path
 		}
 	}
+}
+
+// ForeignCallee returns the full name of what a site calls in a dependency outside the catalogue, where the
+// requests are not followed. Of the functions that are not read, only those about money have a site.
+func (p *Program) ForeignCallee(s *Site) string {
+	callees := slices.DeleteFunc(slices.Clone(s.Targets), func(t Target) bool { return t.Arg >= 0 })
+	switch {
+	case every(callees, func(t Target) bool { return t.Dependency }):
+		return callees[0].Key
+	case s.isUnresolved() && !p.ownInterfaces[s.Iface.Name] && strings.HasSuffix(s.Method, "error)"):
+		return s.Iface.Name + "." + methodName(s.Method)
+	}
+	return cmp.Or(s.Notes[note.MayPay], s.Notes[note.Unread])
 }

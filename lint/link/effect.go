@@ -57,6 +57,7 @@ type Effect struct {
 
 	described *effects.Site
 	dispatch  dispatch
+	failing   failure     // how the call of the site ends whenever it has the effect
 	named     bool        // only a name makes this write one of an outbox or a cache
 	unread    bool        // a possible write by a query whose text is not known
 	met       bool        // part of a reported pair; such a publish stays open for the other writes of the callers
@@ -153,6 +154,7 @@ func (f *Func) Display() string { return display(f) }
 // An effectKey tells the effects of one function apart.
 type effectKey struct {
 	worker                            lifetime
+	failing                           failure
 	low, told, met, inTx, retried     bool
 	kind                              catalog.Effect
 	verb                              sqltext.Verb
@@ -180,7 +182,7 @@ func (e *Effect) key() effectKey {
 	if e.row.Kind == effects.Param {
 		row = e.row.Index
 	}
-	return effectKey{e.worker, e.Confidence == Low, e.Told, e.met, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
+	return effectKey{e.worker, e.failing, e.Confidence == Low, e.Told, e.met, e.InTx, e.Retried, e.Kind, e.Verb, e.Tx.Kind,
 		e.Callee.Index, e.SQL.Index, row, e.Site.Index, e.Arg, e.Tx.Index, e.Func, e.Table, e.Callee.Of, e.Tx.Of, e.Tx.Text, names}
 }
 
@@ -197,6 +199,7 @@ type class struct {
 	calleeOf, handler                  string
 	method                             *Func // of its dispatch
 	worker                             lifetime
+	failing                            failure
 	named, met, unread                 bool
 }
 
@@ -205,7 +208,7 @@ func (e *Effect) class() class {
 		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence,
 		told: e.Told, apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		guard: isGuard(e.Table), onTx: e.Tx.Tx, arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of,
-		method: e.dispatch.method, worker: e.worker, named: e.named, met: e.met, unread: e.unread,
+		method: e.dispatch.method, worker: e.worker, failing: e.failing, named: e.named, met: e.met, unread: e.unread,
 	}
 	if e.handler != nil {
 		c.handler = strings.Join(e.handler.keys, " ")

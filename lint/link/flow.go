@@ -245,7 +245,10 @@ func (p *Program) fromTarget(s *Site, t Target, add func(*Effect)) {
 		if inner.unread && inner.SQL.Kind == effects.Param || !p.bind(&e, s, t) { // the caller's text decides such a query
 			continue
 		}
-		e.Next, e.Arg, e.step = inner, t.Arg, nil
+		e.Next, e.Arg, e.step, e.failing = inner, t.Arg, nil, anyEnding
+		if t.Arg < 0 {
+			e.failing = inner.failure()
+		}
 		if t.listed {
 			e.step = t.Func
 		}

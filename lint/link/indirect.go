@@ -94,7 +94,7 @@ func (p *Program) fromIndirect(s *Site, add func(*Effect)) {
 	inherit := func(inner *Effect, how effects.How, most Confidence) {
 		e := *inner
 		e.Next, e.Arg, e.How, e.Tx, e.SQL = inner, -1, how, effects.Value{}, effects.Value{}
-		e.InTx, e.InLoop, e.Retried, e.handler, e.step = false, false, false, nil, nil
+		e.InTx, e.InLoop, e.Retried, e.handler, e.step, e.failing = false, false, false, nil, nil, anyEnding
 		e.Confidence = min(e.Confidence, most)
 		add(&e)
 	}

@@ -243,9 +243,26 @@ const (
 	common
 )
 
-// pathOf returns the path of two effects. A branch on an error that goes on to the other
-// effect, as in find-or-create, is common unless it follows a failed write or publish.
+// pathOf returns the path of two effects. An effect that a callee has only when it fails
+// counts like one on an error path of the function.
 func pathOf(a, b *Effect) path {
+	handlesFailure := func(e, other *Effect) bool {
+		return e.failing == refusal || e.failing == errorResult && e.Site.Turn.Has(other.Site.Index)
+	}
+	switch path := pathOfSites(a, b); {
+	case path != common || a.Site == b.Site:
+		return path
+	case a.excludes(b) || b.excludes(a):
+		return exclusive
+	case handlesFailure(a, b) || handlesFailure(b, a):
+		return onFailure
+	}
+	return common
+}
+
+// pathOfSites returns the path of two effects by where they stand. A branch on an error that goes on
+// to the other effect, as in find-or-create, is common unless it follows a failed write or publish.
+func pathOfSites(a, b *Effect) path {
 	if Together(a, b) {
 		return common
 	}

@@ -26,6 +26,8 @@ type Program struct {
 	Directives []*Directive
 	// Answers are what linking and the rules have found safe or left undecided, in no order.
 	Answers []Answer
+	// Asked limits the proofs of transactions, the costliest step, to the functions that it accepts. Nil accepts all.
+	Asked func(*Func) bool
 
 	shared        map[reflect.Type]any // see Shared
 	declared      map[string]*effects.Func
@@ -97,6 +99,7 @@ type Site struct {
 	candidates []Target           // the targets before narrowing
 	given      map[*Func]presence // the methods that the receiver is given; nil if unknown
 	indirect   indirect
+	endings    *[2]failure // of the function after the site, and after its failure; nil until needed
 }
 
 // A Target is a function that a site may call.
@@ -268,6 +271,9 @@ func (p *Program) drain() {
 		}
 	}
 }
+
+// Asks reports whether the transactions of a function are to be proved.
+func (p *Program) Asks(f *Func) bool { return p.Asked == nil || p.Asked(f) }
 
 // Has reports whether the function itself has a site with the effect.
 func (f *Func) Has(effect catalog.Effect) bool {

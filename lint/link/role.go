@@ -40,6 +40,9 @@ func (p *Program) CarriesKey(f *Func) bool {
 // MayWrite reports whether the effect is a call that was not followed, and may write.
 func (e *Effect) MayWrite() bool { return e.Kind == mayWrite }
 
+// MayPublish reports whether the effect is that of a call which may publish and was not followed.
+func (e *Effect) MayPublish() bool { return e.Kind == mayPublish }
+
 // Handle returns where the receiver of a site comes from: what q.WithTx(tx)
 // returned is tx.
 func (p *Program) Handle(s *Site) effects.Value { return p.handle(s, s.Recv) }

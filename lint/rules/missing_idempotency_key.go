@@ -32,6 +32,7 @@ attempt. In HTTP, use the ` + "`Idempotency-Key`" + ` header; many APIs have the
 The rule checks POST and PATCH requests, the SDKs of Stripe, Adyen, PayPal, Razorpay and Square, AWS operations that take a client
 token, and RPCs whose names say that they move money. The key that a Stripe or AWS SDK generates covers only the SDK's own
 retries, so it does not count. A gRPC key is any metadata pair, or a request field such as ` + "`request_id`" + `.
+A call of another SDK that sends HTTP is undecided if its name says that it moves money, as ` + "`Refunds.Create`" + ` does.
 
 A payment is an error: an SDK call that moves money, an RPC such as ` + "`CreatePayment`" + `, or a POST to a path such as
 ` + "`/refunds`" + `. A warning is an SDK call that creates a customer, an invoice or a job, or a path that names an order or the like.

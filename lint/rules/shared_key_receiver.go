@@ -132,6 +132,28 @@ func unresolvedPayment(s *link.Site) string {
 	return ""
 }
 
+// foreignPayment returns the short name of a function of an SDK outside the catalogue, if its full name says that it moves money.
+func foreignPayment(full string) string {
+	if !note.IsAboutMoney(full) {
+		return ""
+	}
+	name := strings.NewReplacer("(", "", ")", "", "*", "").Replace(full[strings.LastIndexByte(full, '/')+1:])
+	dot := strings.LastIndexByte(name, '.')
+	action, _, _ := strings.Cut(strings.TrimSuffix(name[dot+1:], "Context"), "With")
+	holders, words := nameWords(name[:dot]), nameWords(action)
+	movesNothing := hasAny(slices.Concat(holders, words), "get", "list", "find", "query", "search", "fetch", "retrieve", "parse", "verify",
+		"validate", "marshal", "unmarshal", "update", "cancel", "delete", "status", "notification", "webhook")
+	isConstructor := strings.HasPrefix(action, "New") && len(words) > 1
+	actsOn := func(noun string) bool { // Refunds.Create, refund.New
+		return len(words) == 1 && movesMoney(strings.NewReplacer("New", "Create", "transaction", "payment").Replace(action+" "+noun))
+	}
+	pays := movesMoney(action) || hasAny(words, "pay", "charge", "refund", "payout") || slices.ContainsFunc(holders, actsOn)
+	if !pays || movesNothing || isConstructor {
+		return ""
+	}
+	return name
+}
+
 // takesNoKey reports whether a request goes to a chat, SMS or mail service, or
 // changes nothing more when it is repeated. For plain HTTP, the URL decides, or
 // the names of what holds the URL and of the function that sends to it.

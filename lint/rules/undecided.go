@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -47,7 +48,7 @@ func callKey(s *link.Site) string {
 	}
 	callee := func(s *link.Site) string {
 		method, _, _ := strings.Cut(s.Method, "(")
-		return cmp.Or(s.Func, method, s.Called.Text)
+		return cmp.Or(s.Func, method, s.Called.Text, s.Notes[note.MayPay])
 	}
 	earlier := 0
 	for _, other := range s.In.Sites[:s.Index] {

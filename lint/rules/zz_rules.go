@@ -35,6 +35,8 @@ var (
 	exampleIncomplete string
 	//go:embed testdata/key-minted-per-attempt.txtar
 	exampleKeyMintedPerAttempt string
+	//go:embed testdata/lost-message.txtar
+	examplelostMessage string
 	//go:embed testdata/missing-idempotency-key.txtar
 	exampleMissingIdempotencyKey string
 	//go:embed testdata/network-in-tx.txtar
@@ -97,6 +99,7 @@ func All() []evctl.Rule {
 		with(HandlerIgnoresIdempotencyKey, exampleHandlerIgnoresIdempotencyKey),
 		with(Incomplete, exampleIncomplete),
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
+		with(lostMessage, examplelostMessage),
 		with(MissingIdempotencyKey, exampleMissingIdempotencyKey),
 		with(NetworkInTx, exampleNetworkInTx),
 		with(NotAnalysed, exampleNotAnalysed),
@@ -138,6 +141,7 @@ func checks() []check {
 		checkHandlerIgnoresIdempotencyKey,
 		checkIncomplete,
 		checkKeyMintedPerAttempt,
+		checkLostMessage,
 		checkMissingIdempotencyKey,
 		checkNetworkInTx,
 		checkNotAnalysed,

@@ -27,6 +27,8 @@ type Scope struct {
 
 	// Code is an earlier analysis. Services use it unless the check makes its own.
 	Code Code
+	// Folders, if not nil, are the only ones whose lint findings are read from a check of everything.
+	Folders []string
 	// FixedModules limits the analysis to lint, and to the modules that Code has read.
 	FixedModules bool
 	// Breaks returns compat's findings for an RFC rule, if Rules leaves compat out.

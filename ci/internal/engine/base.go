@@ -4,10 +4,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/registries"
@@ -37,7 +39,7 @@ type baseAnswer struct {
 func (b *baseBranch) findings(ctx context.Context, open []evctl.Finding, added ...string) ([]evctl.Finding, error) {
 	scope := b.scopeOf(open)
 	added = slices.Sorted(slices.Values(added))
-	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%q %#v %q %q", scope.Rules.Only, scope.Versions, scope.Code.Unread, added)}
+	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%q %#v %q %q %q", scope.Rules.Only, scope.Versions, scope.Code.Unread, scope.Folders, added)}
 	answer, known := b.answers[question]
 	if !known {
 		answer.found, answer.err = b.check(ctx, scope, added)
@@ -80,8 +82,26 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 		All:       true, Subjects: subjects, Versions: versions,
 		Unreleased: in.Scope.Unreleased, AfterMerge: in.Scope.AfterMerge,
 		Tolerant: true, // a change that repairs a schema inherits that schema's breaks
-		Code:     b.own.Code, FixedModules: true,
+		Code:     b.own.Code, FixedModules: true, Folders: b.foldersOf(open),
 	}
+}
+
+// foldersOf returns the folders in which the base branch may have lint's findings among the open ones:
+// their own, and those from which the change removes a file.
+func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
+	c, folders := b.own.Input.Change, []string{}
+	for _, f := range open {
+		if finding.Family(f) == "lint" {
+			folders = append(folders, path.Dir(f.Position.File))
+		}
+	}
+	for file := range c.Paths {
+		if change.IsGo(file) && !change.Exists(c.Head.Files, file) {
+			folders = append(folders, path.Dir(file))
+		}
+	}
+	slices.Sort(folders)
+	return slices.Compact(folders)
 }
 
 func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, err error) {

@@ -35,6 +35,9 @@ type analysis struct {
 	edited []string
 	events []string // whose schema or consumer's contract changed
 	unread []string // modules that are left out
+	// focus is the part of the result that is read, except in the modules of services. Nil stands for all of it.
+	focus      *lint.Focus
+	ofServices []string // go.mod files
 	// mayMatchNothing allows a pattern that matches no package.
 	mayMatchNothing bool
 	projectOf       func(file string) (project, error) // nil if payloads are not compared
@@ -64,6 +67,9 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		}
 		o := a.options(module)
 		o.Messages = a.followsMessages(ctx, module)
+		if !slices.Contains(a.ofServices, path.Join(module, "go.mod")) {
+			o.Focus = a.focus
+		}
 		result, err := lint.Run(ctx, o)
 		switch {
 		case errors.Is(err, golang.ErrNoModule):
@@ -198,6 +204,9 @@ func (a *analysis) reported() int {
 // uncovered adds the counts and the list of what the analysis did not cover.
 func (a *analysis) uncovered(f *report.Family) {
 	for _, p := range a.places {
+		if p.Kind == lint.HeldBack && a.changed != nil && !slices.Contains(a.affected, path.Dir(p.Position.File)) {
+			continue // like the findings there
+		}
 		f.Counts[string(p.Kind)]++
 		label := strings.TrimSuffix(strings.ReplaceAll(string(p.Kind), "-", " "), "s")
 		f.Uncovered = append(f.Uncovered, evctl.Related{Position: p.Position, Message: label + ": " + p.Text})

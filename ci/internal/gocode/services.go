@@ -12,8 +12,10 @@ import (
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint"
 )
 
 // ReachesServices reports whether the RFC's rules have or can get an analysis of the Go code.
@@ -45,7 +47,11 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	}
 	var unread []string
 	if !l.Scope.All {
-		if unread, err = l.unaffected(ctx, modules, modulesOf(judged, l.Change.Head.Files, modules)); err != nil {
+		var files []string
+		for _, one := range judged {
+			files = append(files, one.File)
+		}
+		if unread, err = l.unaffected(ctx, modules, modulesOf(files, l.Change.Head.Files, modules)); err != nil {
 			return false, err
 		}
 	}
@@ -62,6 +68,26 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	}
 	l.out.Code.Lint = a.forServices()
 	return true, nil
+}
+
+// narrowProofs limits an analysis to the findings that the check reports. The RFC's rules read all findings and
+// facts of a module with a contract, also with one that only the base branch or its configuration has.
+func (l linter) narrowProofs(a *analysis, modules []string) {
+	if l.Scope.Has(check.Services) && (l.Scope.Rules.Family("rfc") || l.Scope.Rules.Family("contract")) {
+		sides := []fs.FS{l.Change.Head.Files}
+		if l.Change.HasBase() {
+			sides = append(sides, l.Change.Base.Files)
+		}
+		for _, side := range sides {
+			files, err := services.Files(l.Policy.Config, side)
+			if err != nil || l.Policy.ConfigChanged {
+				return
+			}
+			a.ofServices = append(a.ofServices, modulesOf(files, side, modules)...)
+		}
+	}
+	reportsAll := a.changed == nil && l.Scope.Folders == nil
+	a.focus = &lint.Focus{All: reportsAll || len(a.events) > 0, Folders: l.Scope.Folders} // the users of an event are known only later
 }
 
 // AnalyseAll analyses the Go modules of the work tree for the RFC's rules; nil if there are none.
@@ -81,12 +107,12 @@ func (a *analysis) forServices() *service.Lint {
 	return &service.Lint{Findings: a.findings, Folders: a.folders, Facts: codefacts.Seal(a.facts)}
 }
 
-// modulesOf returns the go.mod files of the modules that may hold the code of services.
-func modulesOf(judged []contracts.Service, files fs.FS, modules []string) []string {
+// modulesOf returns the go.mod files of the modules that may hold the code of the services with some contracts.
+func modulesOf(contractFiles []string, files fs.FS, modules []string) []string {
 	out := []string{}
-	for _, one := range judged {
-		root := RootOf(files, one.File)
-		if c, err := service.Parse(one.File, discover.Read(files, one.File)); err != nil ||
+	for _, file := range contractFiles {
+		root := RootOf(files, file)
+		if c, err := service.Parse(file, discover.Read(files, file)); err != nil ||
 			slices.ContainsFunc(c.Spec.Retries.Go.Packages, func(pattern string) bool { return strings.HasPrefix(pattern, "../") }) {
 			root = "."
 		}

@@ -20,6 +20,7 @@ const (
 	Receives   = "receives"   // the slots of the channel whose value the site binds, one per line
 	Library    = "library"    // the uncatalogued library function that the site calls
 	MayStore   = "may-store"  // the same, if its name says that it writes to a database
+	MayPay     = "may-pay"    // the same, if it may send HTTP and its name is about money
 	Unread     = "unread"     // the function that the site calls, of a dependency that is too large
 	Unfollowed = "unfollowed" // the name of a callee that may publish and was not resolved
 )

@@ -1,6 +1,9 @@
 package note
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Notes that the rules about idempotency keys read. A flag has the value "true".
 const (
@@ -30,4 +33,11 @@ const RequestID = "RequestId"
 func IsKeyHeader(name string) bool {
 	name = strings.ToLower(name)
 	return strings.Contains(name, "idempoten") && !strings.Contains(name, "replay")
+}
+
+// IsAboutMoney reports whether the full name of a function, with its import path, speaks of payments.
+func IsAboutMoney(name string) bool {
+	name = strings.ReplaceAll(strings.ToLower(name), "payload", "")
+	return slices.ContainsFunc([]string{"pay", "charge", "refund", "debit", "withdraw", "billing", "bank", "wallet", "transactiongateway"},
+		func(word string) bool { return strings.Contains(name, word) })
 }

@@ -26,6 +26,9 @@ const (
 // Durable is "no" if the broker forgets a message that nobody listens for.
 const Durable = "durable"
 
+// Cumulative is set on a call that acknowledges all earlier messages of a partition.
+const Cumulative = "cumulative"
+
 // Phone is the text of the part that marks a message as addressed to a phone.
 const Phone = "phone number"
 

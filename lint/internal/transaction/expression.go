@@ -174,6 +174,8 @@ func (r *run) assign(to *wiring.Node, v value) {
 					old = nil
 				}
 				r.set(cell{t, to.Name}, union(old, v))
+			case t.kind == unknown:
+				delete(t.fields, to.Name)
 			case t.kind == derived && to.Sort != wiring.Data && (r.held(0, v) != nil || v.all(pool)): // session.Statement.ConnPool = tx
 				for t.kind == derived && t.text != "" && len(t.from) == 1 {
 					t = t.from[0]

@@ -37,14 +37,14 @@ type Index struct {
 	funcs      map[string]*link.Func // by key; methods also by receiver and name
 	code       map[string]*wiring.Node
 	sites      map[*link.Func]map[evctl.Position]*link.Site
-	runs       map[*link.Func]outcome
+	runs       map[runKey]outcome
 	leaking    []outcome // see leak
 	lookalikes *relay.Lookalikes
 }
 
 // New indexes a program.
 func New(p *link.Program) *Index {
-	return &Index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[*link.Func]outcome{}}
+	return &Index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[runKey]outcome{}}
 }
 
 // function returns the function with a key, with the type arguments of a site's target if there is one.

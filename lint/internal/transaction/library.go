@@ -165,7 +165,7 @@ func (r *run) write(c call, e *link.Effect, result value) value {
 		}
 	case strings.Contains(e.Func, "Conn)") && c.site.Iface == nil: // a connection may be in a transaction
 		h = anything()
-	case c.site.Shape && c.site.Iface != nil && !callsLibrary(c.site) && !h.all(pool): // may take one from the context
+	case c.site.Shape && c.site.Iface != nil && !callsLibrary(c.site) && !h.every(func(t *thing) bool { return t.kind == pool || t.began }): // may take one from the context
 		h = anything()
 	}
 	hooks := slices.DeleteFunc(slices.Clone(c.site.Targets), func(t link.Target) bool { return !t.Tx || c.site.Notes["hooks"] == "" })
@@ -197,12 +197,26 @@ func (r *run) begin(c call, e *link.Effect) value {
 	if outer := r.held(0, append(c.args, c.recv)...); outer != nil {
 		return r.make(thing{kind: derived, from: outer, savepoint: true})
 	}
+	for _, t := range r.handle(c.starter(e)) {
+		if t.kind == unknown {
+			t.kind, t.given, t.fields = outside, true, map[string]value{}
+		}
+		t.began = t.kind == outside
+	}
 	u := &use{effect: e}
 	r.record(u, r.top)
 	t := r.make(thing{kind: tx, begin: u})
 	r.set(cell{t[0], openCell}, text("true"))
 	r.begun = append(r.begun, t[0])
 	return t
+}
+
+// starter returns the handle on which a call begins a transaction. That of a function follows the context.
+func (c call) starter(e *link.Effect) value {
+	if c.recv == nil && e.Kind == catalog.RunTx && len(c.args) > 2 {
+		return c.args[1]
+	}
+	return c.recv
 }
 
 func inSavepoint(v value) bool {

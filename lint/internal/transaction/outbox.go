@@ -33,7 +33,7 @@ type Pair struct {
 func (x *Index) Pairs() (pairs []Pair) {
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			if p, ok := x.linked(s); ok {
+			if p, ok := x.linked(s); ok && x.program.Asks(f) {
 				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
 					pairs = append(pairs, x.ifOutbox(p.ifWrite()))
 				}
@@ -278,11 +278,11 @@ func judge(write, row *use, f *frame) Pair {
 		p.given = !row.handle.every((*thing).isOwn)
 		p.State, p.Reason = Safe, fmt.Sprintf("the outbox row and the write of %s are in %s", p.Write.Object(), row.transaction())
 	case row.handle.every((*thing).isPool):
-		p.OnPool, p.assumed = p.Row, !row.handle.all(pool) && !write.handle.every((*thing).isOwn)
+		p.OnPool, p.assumed = p.Row, row.handle.mayShare(write.handle)
 	case !row.handle.all(tx):
 		p.State, p.Reason = Undecided, fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Sink)
 	case write.handle.every((*thing).isPool):
-		p.OnPool, p.assumed = p.Write, !write.handle.all(pool) && !row.handle.every((*thing).isOwn)
+		p.OnPool, p.assumed = p.Write, write.handle.mayShare(row.handle)
 	case !write.handle.apart(row.handle):
 		p.State, p.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of the outbox insert", p.Write.Object(), p.Write.Sink)
 	}

@@ -69,12 +69,19 @@ type exit struct {
 	failed  bool
 }
 
+// A runKey has the limit, so that an outcome does not depend on which runs came before.
+type runKey struct {
+	fn    *link.Func
+	limit int
+}
+
 // run returns the outcome of a function whose parameters and receiver come from outside.
 func (x *Index) run(f *link.Func, limit int) outcome {
-	if r := x.runs[f]; !r.complete() && r.limit < limit {
-		x.runs[f] = x.start(f, false, limit).outcome
+	key := runKey{f, limit}
+	if _, done := x.runs[key]; !done {
+		x.runs[key] = x.start(f, false, limit).outcome
 	}
-	return x.runs[f]
+	return x.runs[key]
 }
 
 // start runs a function. The second parameter of an inbox's handler is pavedroad's transaction.

@@ -85,7 +85,7 @@ func lift(inner *link.Effect, f *frame) *link.Effect {
 		}
 	}
 	for _, e := range f.site.Effects {
-		if e.Next != nil && e.At() == inner.At() && inner.SQL.Kind == effects.Param {
+		if inner.SQL.Kind == effects.Param && e.Next != nil && e.At() == inner.At() {
 			return e
 		}
 	}
@@ -101,8 +101,11 @@ func (u *use) isLent() bool {
 	return len(u.handle) > 0 && u.handle.every(func(t *thing) bool { return t.lent })
 }
 
-// isPool reports whether a thing is a pool, or is taken for one because it is kept from before the run.
-func (t *thing) isPool() bool { return t.kind == pool || t.kind == outside && !t.given }
+// isPool reports whether a thing is a pool, or is taken for one because it is kept from before the run or has begun a transaction.
+func (t *thing) isPool() bool { return t.kind == pool || t.kind == outside && (!t.given || t.began) }
+
+// mayBeTx reports whether a thing is taken for a pool, but is a transaction if a caller gives one: its begin is then a savepoint.
+func (t *thing) mayBeTx() bool { return t.began && t.given }
 
 // isOwn reports whether a thing is a transaction that the run began.
 func (t *thing) isOwn() bool { return t.begin != nil || t.lent }
@@ -114,6 +117,11 @@ func (v value) every(is func(*thing) bool) bool {
 // apart reports whether a handle surely is none of the transactions of another.
 func (v value) apart(other value) bool {
 	return v.every(func(t *thing) bool { return t.isPool() || t.isOwn() && other.every((*thing).isOwn) && !other.has(t) })
+}
+
+// mayShare reports whether a caller could put a handle that is taken for a pool into the transaction of another.
+func (v value) mayShare(other value) bool {
+	return !v.all(pool) && !other.every((*thing).isOwn) || slices.ContainsFunc(v, (*thing).mayBeTx)
 }
 
 // joiner returns a function that gives a use the handles of all that one call of f has on its table. They may be

@@ -37,6 +37,7 @@ type thing struct {
 	refusal *Refusal // in dropCell
 
 	given     bool // an outside thing comes from a parameter, and so may be a caller's transaction
+	began     bool // an outside thing has begun a transaction, and so is taken for a pool
 	begin     *use // of a transaction that the run began
 	lent      bool // pavedroad commits the transaction
 	savepoint bool // its commit leaves the transaction open
@@ -139,6 +140,13 @@ func (r *run) field(t *thing, name string) value {
 		return t.from.each(func(original *thing) value { return r.field(original, name) })
 	case t.kind == outside:
 		t.fields[name] = r.outside(t.given)
+		t.fields[name][0].began = t.began // client.Order, in ent
+		return t.fields[name]
+	case t.kind == unknown && t.born == 0: // no scope; two reads of a field give one thing
+		if t.fields == nil {
+			t.fields = map[string]value{}
+		}
+		t.fields[name] = anything()
 		return t.fields[name]
 	case t.kind == tx || t.kind == pool || t.kind == derived:
 		return r.make(thing{kind: derived, text: name, from: value{t}, wrote: t.wrote})
@@ -209,7 +217,7 @@ func (r *run) handle(v value) value {
 			return r.handle(own)
 		case t.kind == derived || t.kind == object && t.from != nil && t.from[0].kind != object:
 			return r.handle(t.from)
-		case t.kind == tx || t.kind == pool || t.kind == outside:
+		case t.kind == tx || t.kind == pool || t.kind == outside || t.kind == unknown: // it may yet begin a transaction
 			return value{t}
 		}
 		return anything()

@@ -1,0 +1,99 @@
+package lint
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/load"
+)
+
+// A Focus says which part of a result its caller reads. The costly proofs are made for that part alone,
+// and give the same findings there. Findings elsewhere may be missing or wrong, and Result.Facts holds only payloads.
+type Focus struct {
+	// All asks for the findings of all packages. Otherwise they are those in Result.Affected and in Folders,
+	// and those whose call chains pass through the package of a file of Options.Changed.
+	All     bool
+	Folders []string // relative to the root
+}
+
+// A demand is what a judgement has to cover.
+type demand struct {
+	Facts   bool
+	All     bool
+	Folders []string // whose functions are proved
+	Touched []string // folders; the functions that lead into them are proved
+}
+
+func (o Options) demand(loaded load.Result) demand {
+	changesModule := slices.ContainsFunc(o.Changed, func(file string) bool { return path.Ext(file) != ".go" })
+	if o.Focus == nil || o.Focus.All || changesModule {
+		return demand{Facts: o.Focus == nil, All: true}
+	}
+	d := demand{Folders: union(o.affected(loaded, nil), o.Focus.Folders)}
+	for _, file := range o.Changed {
+		d.Touched = union(d.Touched, []string{path.Dir(file)})
+	}
+	return d
+}
+
+// covers reports whether a stored judgement holds all that is demanded.
+func (j judgement) covers(d demand) bool {
+	isDemanded := func(folder string) bool { return d.All || slices.Contains(d.Folders, folder) }
+	isNew := func(folder string) bool { return !slices.Contains(j.Demand.Touched, folder) }
+	lacksProofs := len(j.Unproved) > 0 && (slices.ContainsFunc(j.Unproved, isDemanded) || slices.ContainsFunc(d.Touched, isNew))
+	return !lacksProofs && (j.Demand.Facts || !d.Facts)
+}
+
+// limit restricts the proofs of a program to the judgement's demand, and records the folders of those that are left out.
+func (j *judgement) limit(p *link.Program) {
+	if j.Demand.All {
+		return
+	}
+	leading := leadingInto(p, j.Demand.Touched)
+	p.Asked = func(f *link.Func) bool {
+		folder := path.Dir(f.Pos.File)
+		asked := slices.Contains(j.Demand.Folders, folder) || leading[declarationOf(f)]
+		if !asked && !slices.Contains(j.Unproved, folder) {
+			j.Unproved = append(j.Unproved, folder)
+		}
+		return asked
+	}
+}
+
+// leadingInto returns the declarations that may reach an effect through a function in one of the folders.
+func leadingInto(p *link.Program, folders []string) map[string]bool {
+	seen, leading := map[*link.Func]bool{}, map[string]bool{}
+	var visit func(*link.Func)
+	visit = func(f *link.Func) {
+		if !seen[f] {
+			seen[f], leading[declarationOf(f)] = true, true
+			for _, call := range f.Callers {
+				visit(call.In)
+			}
+		}
+	}
+	inside := map[*link.Func]bool{}
+	for _, f := range p.Funcs {
+		inside[f] = slices.Contains(folders, path.Dir(f.Pos.File))
+	}
+	passesInside := func(e *link.Effect) bool {
+		for e != nil && !inside[e.Site.In] {
+			e = e.Next
+		}
+		return e != nil
+	}
+	for _, f := range p.Funcs {
+		if slices.ContainsFunc(f.Effects, passesInside) {
+			visit(f)
+		}
+	}
+	return leading
+}
+
+// declarationOf returns the key of a function or, for a closure, of the declaration around it.
+func declarationOf(f *link.Func) string {
+	key, _, _ := strings.Cut(f.Key, "$")
+	return key
+}
