@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/text/projectname"
 )
 
 // MaxList bounds a list of consumers, in bytes.
@@ -161,6 +162,6 @@ func isNamed(ctx context.Context, folder, name string) bool {
 	}
 	address = strings.ToLower(filepath.ToSlash(address))
 	address = strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
-	name = strings.ToLower(name)
+	name = strings.ToLower(projectname.Repository(name))
 	return strings.HasSuffix(address, "/"+name) || strings.HasSuffix(address, ":"+name)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/text/projectname"
 )
 
 // consumers lists who declares to read what, also the subjects of others.
@@ -23,8 +24,15 @@ func (s *source) consumers(ctx context.Context) error {
 		return err
 	}
 	s.knowsConsumers = len(declared.Unread) == 0
-	s.notes = append(s.notes, decide.UnreadContracts(declared)...)
+	for _, note := range decide.UnreadContracts(declared) {
+		if !slices.Contains(s.report.Notes, note) {
+			s.notes = append(s.notes, note)
+		}
+	}
 	for _, c := range declared.Consumers {
+		if !s.project.Holds(c.Position.File) {
+			continue
+		}
 		joined := c.Subject != "" && len(c.Versions) == 0
 		entry := dashboard.Consumer{
 			Repository: s.name, Service: c.Service, Owner: c.Owner, Topic: c.Topic, Group: c.Group,
@@ -41,22 +49,35 @@ func (s *source) consumers(ctx context.Context) error {
 // keepLastKnown copies from the last report the consumers of services that cannot be read today.
 func keepLastKnown(d, last *dashboard.Dashboard) {
 	today := d.Consumers
-	for i, r := range d.Repositories {
-		if !r.ConsumersUnread {
-			continue
+	kept := make([][]string, len(d.Repositories))
+	for _, c := range last.Consumers {
+		isCurrent := func(now dashboard.Consumer) bool {
+			return now.Service == c.Service && areOfOneRepository(now.Repository, c.Repository)
 		}
-		var kept []string
-		for _, c := range last.Consumers {
-			isCurrent := func(now dashboard.Consumer) bool { return now.Repository == r.Name && now.Service == c.Service }
-			if c.Repository == r.Name && !c.Derived && !slices.ContainsFunc(today, isCurrent) {
-				d.Consumers = append(d.Consumers, c)
-				kept = append(kept, c.Service)
-			}
-		}
-		if len(kept) > 0 {
-			d.Repositories[i].Notes = append(r.Notes, "keeps its last known consumers: "+strings.Join(distinct(kept), ", "))
+		if i := unreadEntry(d.Repositories, c.Repository); i >= 0 && !c.Derived && !slices.ContainsFunc(today, isCurrent) {
+			d.Consumers = append(d.Consumers, c)
+			kept[i] = append(kept[i], c.Service)
 		}
 	}
+	for i, r := range d.Repositories {
+		if len(kept[i]) > 0 {
+			d.Repositories[i].Notes = append(r.Notes, "keeps its last known consumers: "+strings.Join(distinct(kept[i]), ", "))
+		}
+	}
+}
+
+// unreadEntry returns the index of a project whose consumers cannot be read today, or -1. If the list
+// lacks the project, as after a failed clone, any such entry of the same repository stands for it.
+func unreadEntry(list []dashboard.Repository, name string) int {
+	isListed := slices.ContainsFunc(list, func(r dashboard.Repository) bool { return r.Name == name })
+	return slices.IndexFunc(list, func(r dashboard.Repository) bool {
+		standsForIt := r.Name == name || !isListed && areOfOneRepository(r.Name, name)
+		return standsForIt && r.ConsumersUnread
+	})
+}
+
+func areOfOneRepository(a, b string) bool {
+	return projectname.Repository(a) == projectname.Repository(b)
 }
 
 // A match compares a declaration with the schemas of one repository.

@@ -11,11 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
-	"github.com/bmatcuk/doublestar/v4"
-
-	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
@@ -23,7 +19,6 @@ import (
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // FleetOptions configure [RunFleet]. Dir is the platform group's repository.
@@ -35,8 +30,8 @@ type FleetOptions struct {
 
 // A fleet is the state of one run over the clones.
 type fleet struct {
-	names     map[string]string         // by folder
-	producers map[string]*config.Config // of the repositories with schemas, by name
+	projects  map[string]platform.Project // by their folder on disk
+	producers map[string]*config.Config   // of the repositories with schemas, by name
 }
 
 // RunFleet clones and checks the repositories in fleet.yaml, and writes the reports. A repository
@@ -60,7 +55,7 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 		o.ConfigFile = "" // or it would replace each repository's configuration
 	}
 	o.Offline = true // a repository must not choose where the job's credentials go
-	o.fleet = &fleet{names: map[string]string{}, producers: map[string]*config.Config{}}
+	o.fleet = &fleet{projects: map[string]platform.Project{}, producers: map[string]*config.Config{}}
 
 	folder, err := os.MkdirTemp("", "evctl-fleet-")
 	if err != nil {
@@ -98,40 +93,13 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 		if o.DownloadModules {
 			platform.DownloadModules(ctx, clone)
 		}
-		project := projectIn(clone)
-		o.fleet.names[project] = m.Name
-		clones = append(clones, project)
+		for _, project := range m.Projects(clone) {
+			dir := filepath.Join(clone, project.Folder)
+			o.fleet.projects[dir] = project
+			clones = append(clones, dir)
+		}
 	}
 	return clones, unread, failure
-}
-
-// projectIn returns the folder of a clone's only configuration, or else its root.
-func projectIn(clone string) string {
-	found := configFiles(clone)
-	if len(found) != 1 {
-		return clone
-	}
-	return filepath.Join(clone, path.Dir(found[0]))
-}
-
-func configFiles(folder string) (found []string) {
-	for _, name := range discover.ConfigNames() {
-		files, _ := doublestar.Glob(os.DirFS(folder), "**/"+name, doublestar.WithNoFollow()) // the pattern is valid
-		found = append(found, files...)
-	}
-	return found
-}
-
-// explainEmptyRoot replaces the error about a clone with nothing to check, if the clone has several projects.
-func explainEmptyRoot(clone string, err error) error {
-	found := configFiles(clone)
-	if len(found) < 2 {
-		return err
-	}
-	return &ci.UsageError{
-		Err:  fmt.Errorf("the fleet checks one project in each repository, and this one has %d: %s", len(found), strings.Join(found, ", ")),
-		Hint: "join the projects in one evctl.yaml at the root, or remove the repository from " + platform.ListFile,
-	}
 }
 
 // enrol makes a repository's consumers those of the contracts in its clone, also in folders with a

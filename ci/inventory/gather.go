@@ -55,7 +55,7 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 			return dashboard.Dashboard{}, err
 		}
 		if o.fleet != nil {
-			source = o.fleet.names[source] // the clone's folder is temporary
+			source = o.fleet.projects[source].Name // the clone's folder is temporary
 		}
 		if failure != nil {
 			failures = append(failures, fmt.Errorf("%s: %w", source, failure))

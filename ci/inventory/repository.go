@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -25,6 +26,7 @@ import (
 type source struct {
 	Options
 	lacksLists bool              // enrol has removed places of consumers
+	project    platform.Project  // zero outside of a fleet
 	group      *group            // nil if there is none
 	policy     *dashboard.Policy // the repository's own
 	config     *config.Config
@@ -50,12 +52,10 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	defer repo.Close()
 	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: os.DirFS(repo.Root())}
 	if o.fleet != nil {
-		s.name = o.fleet.names[dir]
+		s.project = o.fleet.projects[dir]
+		s.name = s.project.Name
 	}
 	failure := s.judge(ctx, dir)
-	if o.fleet != nil && errors.Is(failure, config.ErrNothing) {
-		failure = explainEmptyRoot(dir, failure)
-	}
 	if ctx.Err() != nil {
 		return s.out, nil, ctx.Err()
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // services judges every contract, and reads the numbers that its metrics tell.
@@ -21,7 +22,7 @@ func (s *source) services(ctx context.Context) error {
 		return fmt.Errorf("check the contracts: %w", err)
 	}
 	if n := len(result.Invalid); n > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("%d errors in contracts or the files that they share", n))
+		s.notes = append(s.notes, textfmt.Count(n, "error", "errors")+" in contracts or the files that they share")
 	}
 	s.origin, s.fixes = s.repo.Origin(ctx), map[string]string{}
 	s.unreadable(result)

@@ -1,0 +1,93 @@
+package platform
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/text/projectname"
+)
+
+// A Project is the part of a repository that one configuration checks.
+type Project struct {
+	Name   string
+	Folder string // relative to the root
+
+	all []string // the folders of the repository's projects
+}
+
+// Projects returns a project for each configuration in a member's clone. A root without one is a
+// project too if there is no other, or if a contract would otherwise go unchecked.
+func (m Member) Projects(clone string) (projects []Project) {
+	folders := foldersWith(clone, discover.ConfigNames()...)
+	if len(folders) == 0 || !slices.Contains(folders, ".") && hasStrayContract(clone, folders) {
+		folders = slices.Insert(folders, 0, ".")
+	}
+	if len(folders) == 1 {
+		return []Project{{Name: m.Name, Folder: folders[0]}}
+	}
+	for _, folder := range folders {
+		projects = append(projects, Project{projectname.Of(m.Name, folder), folder, folders})
+	}
+	return projects
+}
+
+// hasStrayContract reports whether a contract is outside the folders, and no configuration in them lists it.
+// The checks of the projects report the files that cannot be read.
+func hasStrayContract(clone string, folders []string) bool {
+	files := os.DirFS(clone)
+	stray, _ := services.Files(config.Default(), files)
+	for _, folder := range folders {
+		if cfg, err := config.Load(filepath.Join(clone, folder), ""); err == nil {
+			listed, _ := services.Files(cfg, files)
+			stray = slices.DeleteFunc(stray, func(file string) bool { return slices.Contains(listed, file) })
+		}
+	}
+	return len(stray) > 0
+}
+
+// Holds reports whether the project is the nearest one above a file of the repository. The first
+// project holds the files that have none above them, and a repository's only project holds all.
+func (p Project) Holds(file string) bool {
+	if len(p.all) == 0 {
+		return true
+	}
+	for folder := file; folder != path.Dir(folder); {
+		if folder = path.Dir(folder); slices.Contains(p.all, folder) {
+			return folder == p.Folder
+		}
+	}
+	return p.Folder == p.all[0]
+}
+
+// DownloadModules downloads the dependencies of the Go modules in a clone. A failure stops
+// nothing: the check reports the code that it cannot analyse as lint/incomplete.
+func DownloadModules(ctx context.Context, clone string) {
+	for _, folder := range foldersWith(clone, "go.mod") {
+		_ = exec.CommandContext(ctx, "go", "-C", filepath.Join(clone, folder), "mod", "download").Run()
+	}
+}
+
+// foldersWith returns the sorted folders of a clone that have a file with one of the names. It leaves
+// out the code of others, and test data.
+func foldersWith(clone string, names ...string) (folders []string) {
+	skipped := []string{".git", "vendor", "third_party", "testdata", "node_modules"}
+	_ = fs.WalkDir(os.DirFS(clone), ".", func(file string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() && slices.Contains(skipped, entry.Name()) {
+			return fs.SkipDir
+		}
+		if slices.Contains(names, entry.Name()) {
+			folders = append(folders, path.Dir(file))
+		}
+		return nil
+	})
+	slices.Sort(folders)
+	return slices.Compact(folders)
+}
