@@ -81,6 +81,10 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	if err != nil {
 		return err
 	}
+	if filed.Earlier {
+		escape.Linef(a.stdout, "%s is already filed for this finding and is pending, so nothing was added", filed.ID)
+		return nil
+	}
 	escape.Linef(a.stdout, "%s is filed in %s, pending", filed.ID, conf.Exceptions.File)
 	if len(filed.Waives.Operations) > 1 {
 		escape.Linef(a.stdout, "it covers %d operations of %s", len(filed.Waives.Operations), filed.Waives.Service)

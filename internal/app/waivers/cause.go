@@ -41,6 +41,20 @@ func forCause(filing exceptions.Filing, fingerprint string, checked *report.Repo
 	return filing
 }
 
+// pendingFor returns the id of a pending exception if every finding with the fingerprint has one, and otherwise "".
+func pendingFor(fingerprint string, checked *report.Report) (id string) {
+	for _, f := range checked.Findings {
+		if f.ID() != fingerprint {
+			continue
+		}
+		if f.Accepted != nil || f.Exception == nil || exceptions.Decision(f.Exception.State) != exceptions.Pending {
+			return ""
+		}
+		id = f.Exception.ID
+	}
+	return id
+}
+
 // addBreaks extends the filing for a break to the others of its cause, such as the removal and the
 // addition that make up a rename.
 func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl.Finding) {

@@ -66,7 +66,11 @@ func (s Store) Read() (*exceptions.File, error) {
 }
 
 // Add files a pending exception for the cause of the finding with a fingerprint, which must be in the report.
+// If a pending exception covers the finding already, Add returns that one.
 func (s Store) Add(filing exceptions.Filing, fingerprint string, checked *report.Report, now time.Time) (Filed, error) {
+	if id := pendingFor(fingerprint, checked); id != "" {
+		return Filed{ID: id, Earlier: true}, nil
+	}
 	return s.add(forCause(filing, fingerprint, checked), now)
 }
 
@@ -79,15 +83,16 @@ func (s Store) Renew(file *exceptions.File, filing exceptions.Filing, now time.T
 	return s.add(filing, now)
 }
 
-// Filed is a new exception.
+// Filed is a pending exception.
 type Filed struct {
-	ID     string
-	Waives exceptions.Description
+	ID      string
+	Waives  exceptions.Description
+	Earlier bool // the file had it already
 }
 
 func (s Store) add(filing exceptions.Filing, now time.Time) (Filed, error) {
 	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
-	return Filed{id, filing.Waives}, s.classify(err)
+	return Filed{ID: id, Waives: filing.Waives}, s.classify(err)
 }
 
 // Close ends one exception today.
