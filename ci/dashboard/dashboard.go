@@ -80,7 +80,8 @@ type Exception struct {
 	Renewals int  `json:"renewals,omitempty"` // how often it was renewed before
 	Findings int  `json:"findings"`           // that it waives today
 	// Unapproved says that the approver is none of the group's, so the exception waives nothing.
-	Unapproved bool `json:"unapproved,omitempty"`
+	Unapproved bool   `json:"unapproved,omitempty"`
+	Renews     string `json:"renews,omitempty"` // the id of the exception that this one follows
 }
 
 // An Event is a step in the life of an exception, as git tells it.

@@ -18,13 +18,17 @@ const (
 	stateSoon       = "expires soon" // within exceptions.WarningDays
 	stateWaiting    = "waiting"
 	stateActive     = "active"
+	stateRenewed    = "renewed" // replaced by a renewal that is in effect
 	stateDenied     = "denied"
 	stateClosed     = "closed"
 )
 
-// states lists stateUnapproved only where the group's approvers were applied.
+// states lists stateUnapproved only where the group's approvers were applied, and stateRenewed only if there is a renewal.
 func (d *Dashboard) states() []string {
 	all := []string{stateExpired, stateOverdue, stateSoon, stateWaiting, stateActive, stateDenied, stateClosed}
+	if slices.ContainsFunc(d.Exceptions, func(e Exception) bool { return e.Renews != "" }) {
+		all = slices.Insert(all, slices.Index(all, stateDenied), stateRenewed)
+	}
 	if d.Group != nil || slices.ContainsFunc(d.Exceptions, func(e Exception) bool { return e.Unapproved }) {
 		return slices.Insert(all, 1, stateUnapproved)
 	}
@@ -83,7 +87,33 @@ func (r exceptionRow) Description() string {
 }
 
 // Open reports whether somebody still owes something: a decision or the debt.
-func (r exceptionRow) Open() bool { return r.State != stateDenied && r.State != stateClosed }
+func (r exceptionRow) Open() bool {
+	return r.State != stateRenewed && r.State != stateDenied && r.State != stateClosed
+}
+
+// markRenewed gives the state renewed to the open exceptions that a renewal has replaced, directly or
+// through earlier renewals. The state depends on the day and the group's approvers, so no report stores it.
+func markRenewed(rows []exceptionRow) {
+	type key struct{ repository, id string }
+	byID := map[key]*exceptionRow{}
+	for i, r := range rows {
+		byID[key{r.Repository, r.ID}] = &rows[i]
+	}
+	renewed := map[*exceptionRow]bool{}
+	for _, r := range rows {
+		if r.State != stateActive && r.State != stateSoon || r.Renews == "" {
+			continue
+		}
+		for old := byID[key{r.Repository, r.Renews}]; old != nil && !renewed[old]; old = byID[key{r.Repository, old.Renews}] {
+			renewed[old] = true
+		}
+	}
+	for r := range renewed {
+		if r.Open() {
+			r.State, r.Tone, r.HasLeft = stateRenewed, mute, false
+		}
+	}
+}
 
 // exceptionRows lists the exceptions, the most urgent first: expired, overdue,
 // then by last day.
@@ -92,6 +122,7 @@ func (d *Dashboard) exceptionRows() []exceptionRow {
 	for i, e := range d.Exceptions {
 		rows[i] = e.row(d.Day)
 	}
+	markRenewed(rows)
 	rank := map[string]int{}
 	for i, s := range d.states() {
 		rank[s] = i
@@ -211,7 +242,7 @@ func ageChart(rows []exceptionRow) chart {
 			columns[ageBucket(r.Age)].Count++
 		}
 	}
-	return chart{"age", "Age of open exceptions", "Exceptions that are neither denied nor closed, by days since they were filed.", columns}
+	return chart{"age", "Age of open exceptions", "Exceptions that are not renewed, denied or closed, by days since they were filed.", columns}
 }
 
 func ageColumns() []column {

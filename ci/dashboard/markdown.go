@@ -22,18 +22,18 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	if warning := p.Incomplete(); warning != "" {
 		b.line("\n**%s**", warning)
 	}
+	b.line("\n## Totals\n")
+	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
+		return []string{escape.Markdown(p.Tiles[i].Label), "**" + escape.Markdown(p.Tiles[i].Value) + "**", escape.Markdown(p.Tiles[i].Detail)}
+	})
 	b.section("Success metrics", len(p.Goals), "")
 	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
 		g := p.Goals[i]
 		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
 	})
+	b.exceptions(&p)
 	b.fleet(&p)
 	b.services(&p)
-	b.line("\n## Totals\n")
-	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
-		return []string{escape.Markdown(p.Tiles[i].Label), "**" + escape.Markdown(p.Tiles[i].Value) + "**", escape.Markdown(p.Tiles[i].Detail)}
-	})
-	b.exceptions(&p)
 	b.debt(&p)
 	b.accepted(&p)
 	b.exemptions(&p)

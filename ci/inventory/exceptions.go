@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/exceptions"
+	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // exceptions lists what the exceptions file holds.
@@ -32,7 +33,7 @@ func (s *source) exceptions(context.Context) error {
 		return err
 	}
 	if n := len(file.Faults()); n > 0 {
-		s.notes = append(s.notes, fmt.Sprintf("%s has %d errors; invalid entries are not shown", name, n))
+		s.notes = append(s.notes, fmt.Sprintf("%s has %s; invalid entries are not shown", name, textfmt.Count(n, "error", "errors")))
 	}
 	for _, row := range file.Described(s.report.Findings).List(s.Now, calendar) {
 		s.out.Exceptions = append(s.out.Exceptions, s.exception(row))
@@ -46,7 +47,7 @@ func (s *source) exception(row exceptions.Row) dashboard.Exception {
 		Repository: s.name, ID: row.ID, Rules: row.Rules, Covers: words(row.Match), Waives: row.Waives, Reason: row.Reason, Owner: row.Owner,
 		Approver: row.Approver, URL: row.URL, Decision: string(row.Decision),
 		Filed: dashboard.DayOf(row.FiledAt), Decided: dashboard.DayOf(row.DecidedAt), Expires: dashboard.DayOf(row.ExpiresAt), Closed: dashboard.DayOf(row.ClosedAt),
-		Took: &took, Renewals: row.Renewals, Findings: waived(s.report.Findings, row.ID),
+		Took: &took, Renews: row.Renews, Renewals: row.Renewals, Findings: waived(s.report.Findings, row.ID),
 	}
 }
 

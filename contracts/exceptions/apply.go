@@ -31,7 +31,7 @@ type Run struct {
 func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 	states := make([]evctl.ExceptionState, len(f.Exceptions))
 	problems := make([][]evctl.Finding, len(f.Exceptions))
-	renewed := map[string]bool{}
+	var valid []string
 	for i := range f.Exceptions {
 		e := &f.Exceptions[i]
 		problems[i] = e.problems(run)
@@ -41,10 +41,11 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 		if e.Decision == Approved {
 			states[i].Expires = format(e.ExpiresAt)
 		}
-		if waives && e.Renews != "" {
-			renewed[e.Renews] = true
+		if waives {
+			valid = append(valid, e.ID)
 		}
 	}
+	renewed := f.replacedBy(valid)
 	out := slices.Clone(findings)
 	used := f.mark(out, states)
 	out = append(out, f.faults...)
@@ -56,6 +57,23 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 		}
 	}
 	return out
+}
+
+// replacedBy returns the ids of the exceptions that the valid ones renew, directly or through earlier renewals.
+func (f *File) replacedBy(valid []string) map[string]bool {
+	renews := map[string]string{}
+	for _, e := range f.Exceptions {
+		if e.Renews != "" {
+			renews[e.ID] = e.Renews
+		}
+	}
+	replaced := map[string]bool{}
+	for _, id := range valid {
+		for id = renews[id]; id != "" && !replaced[id]; id = renews[id] {
+			replaced[id] = true
+		}
+	}
+	return replaced
 }
 
 // Holds reports whether the exception with an id is valid, approved and

@@ -14,19 +14,26 @@ type Row struct {
 	DaysLeft int       // until the last day; of an approved or expired exception only
 	Due      time.Time // the last day for the decision
 	// Took counts the business days from filing to the decision or, while
-	// there is none, to today.
+	// there is none, to the day of closing or today.
 	Took     int
-	Renewals int // how often the waiver was renewed before
+	Renewals int  // how often the waiver was renewed before
+	Renewed  bool // an approved renewal has replaced it
 }
 
 // List returns the valid exceptions in the order of the file.
 func (f *File) List(now time.Time, calendar Calendar) []Row {
 	rows := make([]Row, 0, len(f.Exceptions))
 	renewals := map[string]int{}
+	var valid []string
 	for _, e := range f.Exceptions {
 		row := Row{Exception: e, State: e.State(now), Due: calendar.Due(e.FiledAt), Took: calendar.BusinessDays(e.FiledAt, now)}
 		if e.Decision != Pending && !now.Before(e.DecidedAt) {
 			row.Took = calendar.BusinessDays(e.FiledAt, e.DecidedAt)
+		} else if row.State == Closed {
+			row.Took = calendar.BusinessDays(e.FiledAt, e.ClosedAt)
+		}
+		if row.State == string(Approved) {
+			valid = append(valid, e.ID)
 		}
 		if row.State == string(Approved) || row.State == Expired {
 			row.DaysLeft = daysLeft(e.ExpiresAt, now)
@@ -36,6 +43,10 @@ func (f *File) List(now time.Time, calendar Calendar) []Row {
 			row.Renewals = renewals[e.ID]
 		}
 		rows = append(rows, row)
+	}
+	renewed := f.replacedBy(valid)
+	for i := range rows {
+		rows[i].Renewed = renewed[rows[i].ID]
 	}
 	return rows
 }
@@ -51,7 +62,7 @@ func (r Row) NeedsAction() bool {
 	case string(Pending):
 		return r.Overdue()
 	case string(Approved), Expired:
-		return r.DaysLeft <= WarningDays
+		return r.DaysLeft <= WarningDays && !r.Renewed
 	}
 	return false
 }

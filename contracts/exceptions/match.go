@@ -123,18 +123,24 @@ func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	return m
 }
 
-// better chooses between two exceptions: one that waives, or else the earlier.
+// better chooses between two exceptions: the one that waives for longer, or else the earlier.
 // An a of -1 stands for none.
 func (m matcher) better(a, b int) int {
 	switch {
-	case a < 0:
+	case a < 0, m.waivesUntil(b) > m.waivesUntil(a):
 		return b
-	case m.states[a].Waives == m.states[b].Waives:
-		return min(a, b)
-	case m.states[a].Waives:
+	case m.waivesUntil(a) > m.waivesUntil(b):
 		return a
 	}
-	return b
+	return min(a, b)
+}
+
+// waivesUntil returns the last day of an exception as YYYY-MM-DD, or "" if it waives nothing.
+func (m matcher) waivesUntil(i int) string {
+	if !m.states[i].Waives {
+		return ""
+	}
+	return m.states[i].Expires
 }
 
 // mark sets a finding's exception. If none covers the finding, it says why an

@@ -74,6 +74,8 @@ func nextEvent(row exceptions.Row) string {
 		return "decision was due " + due
 	case row.State == string(exceptions.Pending):
 		return "decision due " + due
+	case row.Renewed && row.State != exceptions.Closed:
+		return "renewed"
 	case row.State == string(exceptions.Approved):
 		return fmt.Sprintf("expires %s, in %d days", expires, row.DaysLeft)
 	case row.State == exceptions.Expired:
