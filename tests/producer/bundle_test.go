@@ -1,6 +1,9 @@
 package producer
 
 import (
+	"bytes"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -56,5 +59,43 @@ func TestBundleHasTheSchemasOfListedTopics(t *testing.T) {
 	_, value := confluentForms()["prefix"](&evctl.Schema{ID: uint32(registered.ID)}, nil, p.format.encode(t, whole, event(nil)))
 	if err := v.ValidateForTopic(envelope.Writer(), eventTopic, nil, value); err != nil {
 		t.Error(err)
+	}
+}
+
+// Git calls the schema order.paid, and serializers register it under the topic's name.
+func TestTopicSubjectIsKnownByContent(t *testing.T) {
+	p := project{evctltest.Path(t), t.TempDir(), layouts()[2], formats()[1]}
+	url := servertest.Start(t, p.evctl, "--data", t.TempDir())
+	schema := p.format.schemas(nil)[paid]
+	p.create(t, map[string]string{paid: schema}, "url: '"+url+"'")
+	config := string(must(os.ReadFile(filepath.Join(p.dir, "evctl.yaml"))))
+	p.write(t, "evctl.yaml", strings.Replace(config, "pay*", plainTopic, 1))
+
+	client := must(sr.NewClient(sr.URLs(url)))
+	register := func(name string, schema sr.Schema, valid bool) record {
+		registered := must(client.CreateSchema(t.Context(), plainTopic+"-value", schema))
+		_, value := confluentForms()["prefix"](&evctl.Schema{ID: uint32(registered.ID)}, nil, []byte("\x06EUR"))
+		return record{name: name, topic: plainTopic, value: value, valid: valid}
+	}
+	metadata := &sr.SchemaMetadata{Properties: map[string]string{"owner": "shop"}}
+	records := []record{
+		register("as in git", sr.Schema{Schema: schema}, true),
+		register("with a second id", sr.Schema{Schema: schema, SchemaMetadata: metadata}, true),
+		register("not in git", sr.Schema{Schema: strings.Replace(schema, `"string"`, `"bytes"`, 1)}, false),
+	}
+	if bytes.Equal(records[0].value, records[1].value) {
+		t.Fatal("the metadata gave no second id")
+	}
+	p.run(t, 0, p.evctl, "bundle", "-o", "contracts.zip")
+	p.run(t, 0, p.evctl, "bundle", "-o", "contracts.zip", "--check")
+	bundle := must(envelope.FromBundle(must(os.ReadFile(filepath.Join(p.dir, "contracts.zip")))))
+	entries := entryPoints(t, must(envelope.NewValidator(t.Context(), bundle, bundle.Options())), records)
+	entries["command"] = command(t, p, records)
+	for name, entry := range entries {
+		for _, r := range records {
+			if err := entry(r); (err == nil) != r.valid {
+				t.Errorf("%s: %s: got %v, want valid = %t", name, r.name, err, r.valid)
+			}
+		}
 	}
 }

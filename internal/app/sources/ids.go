@@ -20,6 +20,7 @@ import (
 type idResolver struct {
 	*dir.Registry
 	remote Remote
+	topics topicRegistry
 	host   string
 }
 
@@ -47,6 +48,33 @@ func (r idResolver) Called(ctx context.Context, header wire.Name) (schemas []*ev
 		} else if len(schemas) == before {
 			remote.Registry = r.host
 			schemas = append(schemas, remote)
+		}
+	}
+	ofTopics, err := r.calledInTopics(ctx, header)
+	for _, local := range ofTopics {
+		if !slices.ContainsFunc(schemas, func(s *evctl.Schema) bool { return s.SchemaRef == local.SchemaRef }) {
+			schemas = append(schemas, local)
+		}
+	}
+	return schemas, err
+}
+
+// calledInTopics returns the versions of a topic's subject that a serializer has registered
+// under the topic's name, with the header's id.
+func (r idResolver) calledInTopics(ctx context.Context, header wire.Name) (schemas []*evctl.Schema, _ error) {
+	registered, err := r.topics.byHeader(ctx, header)
+	if err != nil {
+		return nil, err
+	}
+	for _, remote := range registered {
+		locals, err := r.Registry.Versions(ctx, remote.Subject)
+		if err != nil {
+			return nil, err
+		}
+		for _, local := range locals {
+			if sameschema.Same(ctx, local, remote) {
+				schemas = append(schemas, local)
+			}
 		}
 	}
 	return schemas, nil
@@ -98,9 +126,7 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 	for i, local := range locals {
 		if remote := cmp.Or(matchContent(ctx, local, remotes), matchContent(ctx, local, deleted)); remote != nil {
 			matched[remote] = true
-			withIDs := *local
-			withIDs.ID, withIDs.GUID, withIDs.GlueID = remote.ID, remote.GUID, remote.GlueID
-			locals[i] = &withIDs
+			locals[i] = withIDs(local, remote)
 		}
 	}
 	for _, remote := range slices.Concat(remotes, deleted) {
@@ -109,7 +135,59 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 			locals = append(locals, remote)
 		}
 	}
-	return locals, nil
+	return p.addTopicIDs(ctx, subject, locals)
+}
+
+// addTopicIDs adds the ids that a subject's versions have under the names of its topics.
+// A schema holds one id, so each further id gets a copy that only this id finds.
+func (p idPrefetcher) addTopicIDs(ctx context.Context, subject string, versions []*evctl.Schema) ([]*evctl.Schema, error) {
+	registered, err := p.topics.versions(ctx, func(s string) bool { return s == subject })
+	if err != nil {
+		return nil, err
+	}
+	for _, remote := range registered {
+		if slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return SameIDs(v, remote) }) {
+			continue
+		}
+		var taken *evctl.Schema // the latest version with this content, if that has another id
+		for i, v := range versions {
+			switch {
+			case v.Registry == bundlefile.RemoteOnly || !sameschema.Same(ctx, v, remote):
+			case HasID(v):
+				taken = v
+			default:
+				versions[i] = withIDs(v, remote)
+			}
+		}
+		if taken != nil {
+			versions = appendRemoteOnly(versions, withIDs(taken, remote))
+		}
+	}
+	return versions, nil
+}
+
+// appendRemoteOnly adds a version that only its id finds, under a number that is free among those.
+func appendRemoteOnly(versions []*evctl.Schema, added *evctl.Schema) []*evctl.Schema {
+	added.Registry = bundlefile.RemoteOnly
+	for slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return v.SchemaRef == added.SchemaRef }) {
+		added.Version++
+	}
+	return append(versions, added)
+}
+
+// withIDs returns a copy of a local version with the ids of a remote one.
+func withIDs(local, remote *evctl.Schema) *evctl.Schema {
+	named := *local
+	named.ID, named.GUID, named.GlueID = remote.ID, remote.GUID, remote.GlueID
+	return &named
+}
+
+// HasID reports whether a remote registry has given the version an id.
+func HasID(v *evctl.Schema) bool { return v.ID != 0 || v.GlueID != "" }
+
+// SameIDs reports whether two versions have the same ids in the remote registry.
+func SameIDs(a, b *evctl.Schema) bool {
+	return a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID
 }
 
 // matchContent returns the remote version with the content of local, or nil. Among

@@ -25,6 +25,8 @@ type Store struct {
 	// without a remote registry.
 	Prefetching Listable
 	Close       func() error
+
+	topics topicRegistry
 }
 
 // OpenStore opens the configured registries. The caller must call Close.
@@ -48,7 +50,10 @@ func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, 
 	}
 	store := &Store{Local: local, Source: local, Close: close}
 	if remote != nil {
-		resolver := idResolver{local, remote, Host(cfg.Registry)}
+		if store.topics, err = openTopics(cfg); err != nil {
+			return nil, errors.Join(err, close())
+		}
+		resolver := idResolver{local, remote, store.topics, Host(cfg.Registry)}
 		store.Source, store.Prefetching = resolver, idPrefetcher{resolver}
 	}
 	return store, nil
@@ -62,7 +67,7 @@ func RemoteOnly(cfg *config.Config) (Listable, error) {
 		return nil, err
 	}
 	empty, err := dir.Open(nil, dir.Layout{})
-	return idResolver{empty, remote, Host(cfg.Registry)}, err
+	return idResolver{Registry: empty, remote: remote, host: Host(cfg.Registry)}, err
 }
 
 // LocalVersions returns every local version, with its ids where a remote registry has it.

@@ -54,8 +54,8 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 		versions[i] = &named
 	}
 	if cfg.Registry.Remote() {
-		warnings = append(warnings, idWarnings(versions)...)
-		ofTopics, err := topicVersions(ctx, cfg, versions)
+		warnings = append(warnings, idWarnings(ctx, versions)...)
+		ofTopics, err := topicVersions(ctx, store, versions)
 		if err != nil {
 			return nil, nil, err
 		}

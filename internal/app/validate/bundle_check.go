@@ -98,7 +98,7 @@ func (c bundleComparison) difference(ctx context.Context, got, want *evctl.Schem
 		return "is missing"
 	case !sameschema.SameText(got, want):
 		return "has changed"
-	case c.withIDs && !sameIDs(got, want):
+	case c.withIDs && !sources.SameIDs(got, want):
 		return "has another id in the remote registry"
 	case c.isSuperseded(ctx, want):
 		// The commit of the next version changes which state of its references the registry shows.
@@ -110,10 +110,6 @@ func (c bundleComparison) difference(ctx context.Context, got, want *evctl.Schem
 		return "has a reference that has changed"
 	}
 	return ""
-}
-
-func sameIDs(a, b *evctl.Schema) bool {
-	return a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID
 }
 
 // isSuperseded reports whether a version is an earlier content of a file edited in place.
