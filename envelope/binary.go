@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -52,9 +53,17 @@ func (j *fullValidator) binaryPayload(ctx context.Context, store *schemaStore, c
 	name, found := c.bytes.fault(data, j.role.reads, j.options.MaxBytes)
 	said, err := j.checkHeaderName(ctx, store, name, payload, "/payload", found == nil)
 	if err == nil && said != differs && found != nil {
-		j.report(rules.PayloadValid, payload, "/payload"+found.Path(), "bytes", "%s: %v", ref, found)
+		j.report(rules.PayloadValid, payload, "/payload"+found.Path(), "bytes", "%s: %v%s", ref, found, c.messageHint(name.Format))
 	}
 	return err
+}
+
+// messageHint names the message that bytes were read as, if neither a header nor the user chose it.
+func (c *compiledSchema) messageHint(format wire.Format) string {
+	if format != wire.Bare || c.schema.Message != "" || !c.bytes.described().hasSiblings {
+		return ""
+	}
+	return fmt.Sprintf("; read as %s, the file's first message: to choose another, set message in subject.yaml", c.bytes.described().typeID)
 }
 
 // fault returns what is wrong with a payload: nil if data are valid as they are,

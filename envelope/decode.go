@@ -16,6 +16,8 @@ import (
 type description struct {
 	typeID []byte      // equals eventFields.payloadType for a nested payload of this type
 	event  *eventCodec // nil unless the type has the fields event_id, event_type and payload
+
+	hasSiblings bool // the type is a message, and its .proto file declares others at the top level
 }
 
 // An eventCodec reads whole events in Avro or Protobuf.

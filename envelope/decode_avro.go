@@ -32,7 +32,7 @@ func describeAvro(schema *evctl.Schema) *description {
 	if !event.declared.has(namingFields) {
 		event = nil
 	}
-	return &description{avroTypeID(root), event}
+	return &description{typeID: avroTypeID(root), event: event}
 }
 
 // avroTypeID hashes the structure of a type. The names of types are left out, because a

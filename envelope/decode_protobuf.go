@@ -30,7 +30,8 @@ func describeMessage(m protobuf.Message) *description {
 	if !event.declared.has(namingFields) {
 		event = nil
 	}
-	return &description{[]byte(m.Descriptor.Name()), event}
+	hasSiblings := m.Descriptor.ParentFile().Messages().Len() > 1
+	return &description{typeID: []byte(m.Descriptor.Name()), event: event, hasSiblings: hasSiblings}
 }
 
 // A messageField is a field of the envelope in a Protobuf message.

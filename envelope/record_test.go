@@ -220,3 +220,20 @@ func TestUnknownIDIsNotCountedAsValid(t *testing.T) {
 		t.Errorf("got %v and result %q", err, got.Result())
 	}
 }
+
+// A .proto file often declares helper messages before the one that its topic holds.
+func TestErrorNamesTheAssumedMessage(t *testing.T) {
+	const hint = "read as Value, the file's first message"
+	r := &memoryRegistry{}
+	const file = `syntax = "proto3"; message Value { string text = 1; }`
+	r.register("several", evctl.Protobuf, file+` message Item { int64 id = 1; }`)
+	r.register("chosen", evctl.Protobuf, file+` message Item { int64 id = 1; }`).Message = "Value"
+	r.register("single", evctl.Protobuf, file)
+	for subject, wantsHint := range map[string]bool{"several": true, "chosen": false, "single": false} {
+		v := newValidator(t, r, envelope.Options{Topics: map[string]envelope.TopicOptions{"items": {Subject: subject}}})
+		err := v.ValidateForTopic(envelope.Writer(), "items", nil, []byte("\x08\x01"))
+		if err == nil || strings.Contains(err.Error(), hint) != wantsHint {
+			t.Errorf("%s: got %v, want an error with a hint: %t", subject, err, wantsHint)
+		}
+	}
+}
