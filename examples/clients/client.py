@@ -5,10 +5,11 @@ import http.client
 import json
 import socket
 import threading
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-Headers = Sequence[tuple[str, bytes | str | None]]
+HeaderValue = bytes | str | None
+Headers = Sequence[tuple[str, HeaderValue]] | Mapping[str, HeaderValue] | None  # as confluent-kafka takes them
 Verdict = dict[str, Any]  # "valid", and "faults" or "error" if that is false
 
 
@@ -95,7 +96,8 @@ class _UnixConnection(http.client.HTTPConnection):
 
 
 def _encode(record: Record) -> dict[str, object]:
-    headers = [{"key": key, "value": _base64(value)} for key, value in record.headers]
+    pairs = record.headers.items() if isinstance(record.headers, Mapping) else record.headers or ()
+    headers = [{"key": key, "value": _base64(value)} for key, value in pairs]
     return {"topic": record.topic, "headers": headers, "value": _base64(record.value)}
 
 

@@ -12,7 +12,8 @@ def decode(text: str) -> bytes | None:
 
 def parse(text: str) -> client.Record:
     topic, value, *headers = text.split(",")
-    return client.Record(topic, decode(value), list(zip(headers[::2], map(decode, headers[1::2]), strict=True)))
+    # A dict or None, as confluent-kafka takes headers. serializers.py passes lists.
+    return client.Record(topic, decode(value), dict(zip(headers[::2], map(decode, headers[1::2]), strict=True)) or None)
 
 
 def rule(verdict: client.Verdict) -> str:

@@ -72,7 +72,7 @@ def with_unknown_id(record: client.Record) -> client.Record:
         assert isinstance(data, bytes)
         return data[:2] + b"\x7f\x7f\x7f" + data[5:]
 
-    if record.headers:
+    if isinstance(record.headers, list) and record.headers:
         return record._replace(headers=[(key, spoil(value)) for key, value in record.headers])
     return record._replace(value=spoil(record.value))
 
