@@ -81,7 +81,11 @@ func (v *Validator) AcceptsCloudEvents() bool { return v.current.Load().options.
 // Validate validates an event as its producer. Call it with the exact bytes that go
 // into the outbox, before the insert. The error is an *InvalidError, which refers to
 // those bytes. Options.Topics does not apply, so the envelope is always required.
-func (v *Validator) Validate(event []byte) error { return v.ValidateAs(Role{}, event) }
+func (v *Validator) Validate(event []byte) error {
+	c := v.current.Load()
+	r := recordReader{Checker: c, rule: &c.topics.unlisted} // eventReader would copy a Role, which costs 5% of a small event
+	return v.validateAndObserve(&r, nil, nil, event)
+}
 
 // ValidateAs validates an event in the given role. It returns an error only if a
 // finding has severity Error and Options.Mode is Enforce.
