@@ -1,11 +1,12 @@
 #!/bin/sh
-# Builds the files of a release: an archive for each platform, with completions
-# and man pages, a .deb and a container image for each Linux platform, and checksums.txt.
+# Builds the files of a release: for each platform an archive with completions and man pages,
+# a wheel and an npm package; for Linux also a .deb and container images; and checksums.txt.
 #
 #   packaging/dist.sh [FOLDER]      default: dist
 #
 # VERSION (default: git describe) and PLATFORMS (OS/ARCH …) may be set. Needs
 # tar, gzip and, for Windows, zip. The nfpm on PATH is used, or else go runs it.
+# The image for CI jobs needs mmdebstrap and Debian's packages. CI_IMAGE=no leaves that image out.
 set -eu
 mkdir -p "${1:-dist}"
 out=$(cd "${1:-dist}" && pwd)
@@ -13,6 +14,10 @@ cd "$(dirname "$0")/.."
 tag=${VERSION:-$(git describe --tags --match 'v[0-9]*' --dirty 2>/dev/null || echo "v0.0.0-0.g$(git rev-parse --short HEAD)")}
 version=${tag#v}
 : "${PLATFORMS:=linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64}"
+if [ "${CI_IMAGE:-}" != no ] && ! command -v mmdebstrap >/dev/null; then
+	echo "dist: the image for CI jobs is left out: it needs mmdebstrap" >&2
+	CI_IMAGE=no
+fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export CGO_ENABLED=0
@@ -25,6 +30,9 @@ sha256() { if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum 
 package() {
 	if command -v nfpm >/dev/null; then nfpm package "$@"; else go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.47.0 package "$@"; fi
 }
+image() { "$work/host/image" -binary "$binary" -license LICENSE -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" "$@"; }
+# Packages are only unpacked, which needs neither root nor an emulator for another processor.
+debian_with_git() { mmdebstrap --quiet --mode=chrootless --variant=extract --architectures="$arch" --include=git,dash,coreutils,grep,sed bookworm "$1"; }
 
 # The files that are the same on every platform are written by the host's binary.
 build "$work/host"
@@ -34,7 +42,7 @@ for shell in bash zsh fish; do "$work/host/evctl" completion "$shell" >"$work/co
 "$work/host/evctl" man "$work/common/man"
 gzip -9n "$work"/common/man/*.1
 
-go -C packaging/image build -o "$work/host/image" .
+go -C packaging build -o "$work/host/" ./...
 config=$PWD/packaging/nfpm.yaml
 for platform in $PLATFORMS; do
 	os=${platform%/*} arch=${platform#*/}
@@ -46,18 +54,26 @@ for platform in $PLATFORMS; do
 	else
 		(export GOOS="$os" GOARCH="$arch" && build "$work/$name")
 	fi
+	binary=$work/$name/evctl
 	if [ "$os" = windows ]; then
+		binary=$binary.exe
 		(cd "$work" && zip -qr "release/$name.zip" "$name")
 	else
 		tar -C "$work" -czf "$work/release/$name.tar.gz" "$name"
 	fi
+	"$work/host/wheel" -binary "$binary" -license LICENSE -platform "$platform" -version "$version" -time "$SOURCE_DATE_EPOCH" -out "$work/release"
+	sh packaging/npm.sh "$binary" LICENSE "$platform" "$version" "$work/release/$name.npm.tgz"
 	if [ "$os" = linux ]; then
 		(cd "$work/$name" && export VERSION="$version" ARCH="$arch" && package --config "$config" --target "$work/release/$name.deb" >/dev/null)
-		"$work/host/image" -binary "$work/$name/evctl" -license LICENSE -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" >"$work/release/$name.image.tar"
+		image >"$work/release/$name.image.tar"
+	fi
+	if [ "$os" = linux ] && [ "${CI_IMAGE:-}" != no ]; then
+		debian_with_git "$work/debian-$arch.tar"
+		image -base "$work/debian-$arch.tar" >"$work/release/$name.ci-image.tar"
 	fi
 done
 
 # The previous release is replaced only by a complete one.
-(cd "$work/release" && sha256 evctl_* >checksums.txt)
-rm -f "$out"/evctl_*
+(cd "$work/release" && sha256 evctl[_-]* >checksums.txt)
+rm -f "$out"/evctl[_-]*
 mv "$work"/release/* "$out"

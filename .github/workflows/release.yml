@@ -25,6 +25,7 @@ jobs:
         with:
           go-version: "1.26"
           cache: false
+      - run: sudo apt-get update && sudo apt-get install -y mmdebstrap debian-archive-keyring
       - run: make dist VERSION="$GITHUB_REF_NAME"
       - name: Publish
         env:

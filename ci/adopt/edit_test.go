@@ -10,6 +10,7 @@ func TestHookIsAddedToTheManagersFile(t *testing.T) {
 	const command = "    evctl:\n      run: evctl check --staged\n"
 	const hook = "pre-commit:\n  commands:\n" + command
 	const repo = "- repo: https://github.com/evctl/evctl\n  rev: \"v1.0.0\"\n  hooks:\n    - id: evctl\n"
+	const addToHook = "evctl check --staged || exit"
 	const husky8 = "#!/usr/bin/env sh\n. \"$(dirname -- \"$0\")/_/husky.sh\"\n"
 	crlf := strings.NewReplacer("\n", "\r\n").Replace
 	for name, test := range map[string]struct{ file, before, after string }{ // without after, a note is wanted
@@ -30,6 +31,7 @@ func TestHookIsAddedToTheManagersFile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := &Survey{Root: t.TempDir(), options: Options{EditHooks: true}}
 			write(t, s.Root, test.file, test.before)
+			write(t, s.Root, "go.mod", "module shop\n")
 			s.Framework = s.hookManager()
 			p := s.Plan("v1.0.0")
 			if test.after == "" {
@@ -49,6 +51,31 @@ func TestHookIsAddedToTheManagersFile(t *testing.T) {
 				t.Errorf("a second plan has edits %+v, notes %+v", again.Edits, again.Notes)
 			}
 		})
+	}
+}
+
+func TestHookNeedsNoGo(t *testing.T) {
+	const withPackage = `{"optionalDependencies": {"@evctl/cli-linux-x64": "file:evctl.npm.tgz"}}`
+	for _, test := range []struct{ manifest, file, text, want string }{
+		{"{}", preCommitFile, "repos:\n- repo: meta\n", "entry: evctl check --staged\n      language: system\n"},
+		{withPackage, preCommitFile, "repos:\n- repo: meta\n", "entry: node_modules/.bin/evctl check --staged\n"},
+		{withPackage, "lefthook.yml", "colors: false\n", "run: node_modules/.bin/evctl check --staged\n"},
+		{withPackage, ".husky/pre-commit", "npm test\n", "node_modules/.bin/evctl check --staged || exit\n"},
+	} {
+		s := &Survey{Root: t.TempDir(), options: Options{EditHooks: true}}
+		write(t, s.Root, "package.json", test.manifest)
+		write(t, s.Root, test.file, test.text)
+		s.Framework = s.hookManager()
+		p := s.Plan("v1.0.0")
+		if len(p.Edits) != 1 || !strings.Contains(p.Edits[0].Text, test.want) {
+			t.Fatalf("%s: edits %+v, want %q", test.file, p.Edits, test.want)
+		}
+		if _, err := s.Write(p); err != nil {
+			t.Fatal(err)
+		}
+		if again := s.Plan("v1.0.0"); len(again.Edits) > 0 {
+			t.Errorf("%s: a second plan has edits %+v", test.file, again.Edits)
+		}
 	}
 }
 

@@ -12,22 +12,43 @@ import (
 )
 
 const (
-	hookLine = "evctl check --staged"
-	// addToHook keeps the exit code, which a later line of the hook would replace.
-	addToHook     = hookLine + " || exit"
 	hookPurpose   = "checks what a commit touches"
 	preCommitFile = ".pre-commit-config.yaml"
 )
 
-// localPreCommitEntry runs the evctl on PATH.
+// localPreCommitEntry runs an evctl that is installed already.
 const localPreCommitEntry = `- repo: local
   hooks:
     - id: evctl
       name: evctl check
-      entry: ` + hookLine + `
+      entry: %s
       language: system
       pass_filenames: false
       always_run: true`
+
+// usesNPMPackage reports whether the repository installs evctl through its package.json.
+func (s *Survey) usesNPMPackage() bool {
+	manifest, _ := os.ReadFile(s.absolute("package.json"))
+	return strings.Contains(string(manifest), `"@evctl/cli-`)
+}
+
+// hookLine names the npm package's binary by its path, because only some hook managers put that folder on PATH.
+func (s *Survey) hookLine() string {
+	if s.usesNPMPackage() {
+		return "node_modules/.bin/evctl check --staged"
+	}
+	return "evctl check --staged"
+}
+
+// addToHook keeps the exit code, which a later line of the hook would replace.
+func (s *Survey) addToHook() string { return s.hookLine() + " || exit" }
+
+func (s *Survey) hookScript() string {
+	if s.usesNPMPackage() {
+		return "#!/bin/sh\nexec " + s.hookLine() + "\n"
+	}
+	return templates.Hook()
+}
 
 // hookManager names the tool that manages the hooks, or "". Of several, the installed one counts.
 func (s *Survey) hookManager() string {
@@ -66,7 +87,7 @@ func (s *Survey) planHook(p *Plan, ref string) {
 	case "husky":
 		s.planHusky(p)
 	default:
-		s.offer(p, File{s.hookIn(s.HooksDir), templates.Hook(), 0o755, hookPurpose + "; skip once with git commit -n"}, addToHook)
+		s.offer(p, File{s.hookIn(s.HooksDir), s.hookScript(), 0o755, hookPurpose + "; skip once with git commit -n"}, s.addToHook())
 	}
 }
 
@@ -81,8 +102,10 @@ func (s *Survey) hookIn(folder string) string {
 
 func (s *Survey) planPreCommit(p *Plan, ref string) {
 	entry := fmt.Sprintf("- repo: https://github.com/evctl/evctl\n  rev: %q\n  hooks:\n    - id: evctl", ref)
-	if ref == pin.Unknown { // a rev that does not exist would stop the team's other hooks too
-		entry = localPreCommitEntry
+	// That entry compiles evctl, which suits only a team that has Go. A rev that does not exist would stop the team's other hooks too.
+	compiles := s.first("go.mod", "go.work") != "" && ref != pin.Unknown
+	if !compiles {
+		entry = fmt.Sprintf(localPreCommitEntry, s.hookLine())
 	}
 	manual := Note{preCommitFile, indented(entry, "  "), "add the hook below repos:"}
 	s.editOrAsk(p, manual, "("+namesHook+"|"+runsEvctl+")", func(text string) (string, bool) {
@@ -91,7 +114,9 @@ func (s *Survey) planPreCommit(p *Plan, ref string) {
 }
 
 func (s *Survey) planLefthook(p *Plan) {
-	const step, entry = uncommented + `\bevctl +check\b`, "evctl:\n  run: " + hookLine
+	const step = uncommented + `\bevctl +check\b`
+	hookLine := s.hookLine()
+	entry := "evctl:\n  run: " + hookLine
 	manual := Note{Path: s.lefthookFile(), Why: "add the command to the hook pre-commit"}
 	switch filepath.Ext(manual.Path) {
 	case ".toml":
@@ -115,14 +140,14 @@ func (s *Survey) planHusky(p *Plan) {
 		hook = s.hookIn(project + ".husky")
 	}
 	if !exists(s.absolute(hook)) {
-		p.Files = append(p.Files, File{hook, hookLine + "\n", 0o755, hookPurpose + ", through husky"})
+		p.Files = append(p.Files, File{hook, s.hookLine() + "\n", 0o755, hookPurpose + ", through husky"})
 		return
 	}
-	s.editOrAsk(p, Note{hook, addToHook, addLine}, runsEvctl, func(text string) (string, bool) {
+	s.editOrAsk(p, Note{hook, s.addToHook(), addLine}, runsEvctl, func(text string) (string, bool) {
 		preamble := regexp.MustCompile(`^(#!.*sh\b.*\n)?(\s*\. .*husky\.sh.*\n)?`).FindString(text)
 		commands := text[len(preamble):]
 		isShell := !strings.HasPrefix(commands, "#!")
-		return preamble + addToHook + "\n" + commands, isShell
+		return preamble + s.addToHook() + "\n" + commands, isShell
 	})
 }
 

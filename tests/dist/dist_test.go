@@ -35,21 +35,25 @@ func run(t *testing.T, code int, env []string, args ...string) string {
 	return string(out)
 }
 
-func TestRelease(t *testing.T) {
-	for _, tool := range []string{"nfpm", "dpkg-deb", "curl"} {
+func need(t *testing.T, tools ...string) {
+	for _, tool := range tools {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("needs %s on PATH; .ci/run installs it", tool)
 		}
 	}
+}
+
+func TestRelease(t *testing.T) {
+	need(t, "nfpm", "dpkg-deb", "curl")
 	releases := t.TempDir()
 	dist := filepath.Join(releases, tag)
-	env := []string{"VERSION=" + tag, "PLATFORMS=" + runtime.GOOS + "/" + runtime.GOARCH}
+	env := []string{"VERSION=" + tag, "PLATFORMS=" + runtime.GOOS + "/" + runtime.GOARCH, "CI_IMAGE=no"}
 	run(t, 0, env, "sh", "../../packaging/dist.sh", dist)
 	path := func(file string) string { return filepath.Join(dist, file) }
 
 	t.Run("checksums", func(t *testing.T) {
 		list := read(t, path("checksums.txt"))
-		for _, file := range []string{name + ".tar.gz", name + ".deb", name + ".image.tar"} {
+		for _, file := range []string{name + ".tar.gz", name + ".deb", name + ".image.tar", name + ".npm.tgz", wheelIn(t, dist)} {
 			if line := fmt.Sprintf("%x  %s\n", sha256.Sum256([]byte(read(t, path(file)))), file); !strings.Contains(list, line) {
 				t.Errorf("checksums.txt lacks %s", line)
 			}
@@ -70,6 +74,8 @@ func TestRelease(t *testing.T) {
 		installed(t, filepath.Join(dir, "usr"), "bin/evctl", "share/doc/evctl/copyright", "share/man/man1/evctl-check.1.gz",
 			"share/bash-completion/completions/evctl", "share/zsh/vendor-completions/_evctl", "share/fish/vendor_completions.d/evctl.fish")
 	})
+	t.Run("wheel", func(t *testing.T) { checkWheel(t, path(wheelIn(t, dist))) })
+	t.Run("npm", func(t *testing.T) { checkNPM(t, path(name+".npm.tgz")) })
 	t.Run("image", func(t *testing.T) { checkImage(t, path(name+".image.tar")) })
 	t.Run("the image is reproducible", func(t *testing.T) {
 		again := t.TempDir()

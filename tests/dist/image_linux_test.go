@@ -16,11 +16,7 @@ import (
 
 // checkImage has skopeo and umoci read the image, and runs its command with nothing but its files.
 func checkImage(t *testing.T, archive string) {
-	for _, tool := range []string{"skopeo", "umoci"} {
-		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("needs %s on PATH; .ci/run installs it", tool)
-		}
-	}
+	need(t, "skopeo", "umoci")
 	dir := t.TempDir()
 	run(t, 0, nil, "skopeo", "copy", "docker-archive:"+archive, "dir:"+dir+"/docker")
 	run(t, 0, nil, "skopeo", "copy", "oci-archive:"+archive, "oci:"+dir+"/oci:test")
@@ -84,7 +80,7 @@ func checkRegistryServer(t *testing.T, command imageCommand, args []string) {
 // checkValidationServer runs the sidecar of docs/guides/serve.md, and its probe.
 func checkValidationServer(t *testing.T, command imageCommand, root string) {
 	run(t, 0, nil, root+"/usr/bin/evctl", "-C", "../..", "bundle", "-o", root+"/var/lib/evctl/contracts.zip")
-	address := start(t, command([]string{"validate", "--serve", "127.0.0.1:0", "--bundle", "contracts.zip", "--refresh", "1m"}))
+	address := start(t, command([]string{"serve", "--listen", "127.0.0.1:0", "--bundle", "contracts.zip", "--refresh", "1m"}))
 	event, _, _ := strings.Cut(read(t, "../../examples/events/orders.ndjson"), "\n")
 	broken := strings.Replace(event, `"USD"`, "7", 1)
 	for body, want := range map[string]int{event: http.StatusOK, broken: http.StatusUnprocessableEntity} {
@@ -94,7 +90,7 @@ func checkValidationServer(t *testing.T, command imageCommand, root string) {
 		}
 		response.Body.Close()
 	}
-	out, err := command([]string{"validate", "--health", address}).CombinedOutput()
+	out, err := command([]string{"serve", "--health", address}).CombinedOutput()
 	if err != nil || !strings.Contains(string(out), `"events":2,"invalid":1`) {
 		t.Errorf("the probe: %s, %v", out, err)
 	}

@@ -1,0 +1,6 @@
+// The programs that write the container images and the wheels; nothing imports them.
+module github.com/evctl/evctl/packaging
+
+go 1.26.0
+
+require golang.org/x/crypto/x509roots/fallback v0.0.0-20261202032733-168022f7de66
