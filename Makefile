@@ -4,38 +4,86 @@ export CGO_ENABLED = 0
 # Runs a command beside the PostgreSQL that its tests share.
 WITH_POSTGRES = go run ./internal/devtools/pgtest/withpostgres
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-archive bench-archive test-replay bench-replay test-rebuild test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long failover bench-outbox
+# No target names a file.
+.PHONY: $(shell sed -n 's/^\([a-z-]*\):.*/\1/p' Makefile)
 
-install: ## put evctl into $(go env GOPATH)/bin
-	go install -ldflags '-s -w' ./cmd/evctl
+# Lists the targets that have a description, under the titles that start with ##@.
+help:
+	@awk -F ':[^#]*## ' '/^##@/ { printf "%s%s:\n", gap, substr($$0, 5); gap = "\n" } /^[a-z-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
+
+##@ Daily
 
 build: ## bin/evctl
 	go build -o bin/evctl ./cmd/evctl
 
-dist: ## archives, Debian packages, container images and checksums in dist/; VERSION and PLATFORMS may be set
+quick: ## vet and test the packages that differ from main, or from BASE, and their importers
+	@$(WITH_POSTGRES) sh tests/quick.sh
+
+check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself; ONLY=files or ONLY=analysis runs one half
+	@sh tests/check.sh $(ONLY)
+
+test: ## all tests that Go and git can run; the rest is listed as skipped
+	@$(WITH_POSTGRES) sh tests/test.sh
+
+docs: ## rule lists, rule pages, command reference
+	go generate ./...
+	go test -vet=off ./ci -run TestRulePages -update
+	go run ./cmd/evctl reference > docs/commands.md
+
+##@ Install and try
+
+install: ## put evctl into $(go env GOPATH)/bin
+	go install -ldflags '-s -w' ./cmd/evctl
+
+demo: build ## three pull requests: one passes, one is stopped, one accepts a break
+	@sh examples/demo.sh bin/evctl
+
+demo-live: ## the example services on PostgreSQL and Kafka, with a handler and the relays killed at the worst moments
+	@go -C tests run ./live/cmd/live demo $(ARGS)
+
+##@ Release
+
+dist: ## archives, wheels, npm and Debian packages, and container images in dist/; VERSION and PLATFORMS may be set
 	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
 
 cross: ## compile for macOS and Windows; make test only type-checks them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/evctl
 
-check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself; ONLY=files or ONLY=analysis runs one half
-	@sh tests/check.sh $(ONLY)
+api: ## list deliberate additions to the API in api/supported.txt
+	@go -C tests/tools run ./apicheck -C ../.. -write . golangci
 
 check-api: ## compare the exported Go API with the lists in api/
 	@go -C tests/tools run ./apicheck -C ../.. . golangci
 
-api: ## list deliberate additions to the API in api/supported.txt
-	@go -C tests/tools run ./apicheck -C ../.. -write . golangci
-
-quick: ## vet and test the packages that differ from main, or from BASE, and their importers
-	@$(WITH_POSTGRES) sh tests/quick.sh
-
-test: ## all tests that Go and git can run; the rest is listed as skipped
-	@$(WITH_POSTGRES) sh tests/test.sh
+##@ Longer tests
 
 race: ## the library, the servers, the probe, ci and all that starts goroutines, under the race detector; needs a C compiler
 	@$(WITH_POSTGRES) sh tests/test.sh race
+
+verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; EVCTL_CORPUS names their folder
+	@sh tests/released/verdicts.sh
+
+fuzz: ## each fuzz target for FUZZTIME (default 30s)
+	@sh tests/fuzz.sh $${FUZZTIME:-30s}
+
+fuzz-long: ## millions of comparisons of the compiled validator with the libraries; takes hours
+	cd tests && EVCTL_DOCUMENTS=2000 go test ./validator -run TestProgramsAgree -rapid.checks=10000 -timeout 12h -v
+
+laws: ## each law of JSON Schema compatibility for LAWS (default 20,000) generated schemas; takes an hour
+	cd tests && go test ./jsonschema/laws -run Test -rapid.checks=$${LAWS:-20000} -timeout 12h -v
+
+soak: ## the same under ten minutes of load, with 100 kills; for example ARGS='-duration 1m -kills 10 -seed 2 -no-dedup'
+	@go -C tests run ./live/cmd/live soak $(ARGS)
+
+probe-trials: ## probe each server with one defect 20 times, a race 100 times, and the example services 50 times
+	EVCTL_PROBE_RUNS=20 go -C tests test -tags trials -count=1 -timeout 30m -v ./probe
+	EVCTL_PROBE_RUNS=50 go -C tests test -count=1 -timeout 30m ./probe/examples
+
+server-trials: ## the registry server under races on 1,000 subjects and 100 crashes of each kind; takes minutes
+	go -C tests test -count=1 -timeout 60m -v ./server -subjects 1000 -kills 100
+
+##@ Tests beside other programs
 
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh
@@ -43,14 +91,11 @@ test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven 
 test-archive: ## evctl archive on moto, an S3 emulator, and its files in pyarrow; pip brings both
 	@sh tests/archive/peers.sh
 
-test-rebuild: ## billing, rebuilt from an archive as docs/guides/rebuild.md says, on a real Kafka broker
-	@sh tests/kafka/broker.sh ./rebuild
-
 test-replay: ## topic to archive to topic on a real Kafka broker, with 20 kills each of evctl archive and evctl replay
 	@sh tests/kafka/broker.sh -timeout 30m -run 'BrokerKills|BrokerDeleted' ./replay
 
-bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate limit and its memory; RECORDS=200000 is smaller
-	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay
+test-rebuild: ## billing, rebuilt from an archive as docs/guides/rebuild.md says, on a real Kafka broker
+	@sh tests/kafka/broker.sh ./rebuild
 
 test-debezium: ## the ledger example's connector in Kafka Connect with Debezium; Maven brings them, Java runs them
 	cd tests && go test -tags debezium -count 1 -v -run 'TestLedgerConnector|TestLostSlot' ./debezium
@@ -70,26 +115,10 @@ test-clients: ## evctl registry serve with the Go, Python and Node clients, whic
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .
 
-demo: build ## three pull requests: one passes, one is stopped, one accepts a break
-	@sh examples/demo.sh bin/evctl
+test-ci-image: ## a job in the image for CI; needs root and mmdebstrap, which downloads Debian's packages
+	cd tests && go test -tags peers -count 1 -v -run TestCIImage ./dist
 
-demo-live: ## the example services on PostgreSQL and Kafka, with a handler and the relays killed at the worst moments
-	@go -C tests run ./live/cmd/live demo $(ARGS)
-
-soak: ## the same under ten minutes of load, with 100 kills; for example ARGS='-duration 1m -kills 10 -seed 2 -no-dedup'
-	@go -C tests run ./live/cmd/live soak $(ARGS)
-
-probe-trials: ## probe each server with one defect 20 times, a race 100 times, and the example services 50 times
-	EVCTL_PROBE_RUNS=20 go -C tests test -tags trials -count=1 -timeout 30m -v ./probe
-	EVCTL_PROBE_RUNS=50 go -C tests test -count=1 -timeout 30m ./probe/examples
-
-server-trials: ## the registry server under races on 1,000 subjects and 100 crashes of each kind; takes minutes
-	go -C tests test -count=1 -timeout 60m -v ./server -subjects 1000 -kills 100
-
-docs: ## rule lists, rule pages, command reference
-	go generate ./...
-	go test -vet=off ./ci -run TestRulePages -update
-	go run ./cmd/evctl reference > docs/commands.md
+##@ Benchmarks and measurements
 
 bench: ## ratios against peers, for benchstat
 	go test -run '^$$' -bench FullAll -benchtime 1x ./compat/jsonschema
@@ -97,6 +126,9 @@ bench: ## ratios against peers, for benchstat
 
 bench-archive: ## evctl archive beside kcat and zstd on a real Kafka broker, and its memory at ten times the records; ARGS='-records 100000' is smaller
 	@sh tests/kafka/broker.sh -timeout 60m -run Broker ./archive $(ARGS)
+
+bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate limit and its memory; RECORDS=200000 is smaller
+	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay
 
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh
@@ -117,9 +149,6 @@ bench-outbox: ## the outbox's size over time at the highest insert rate, with th
 bench-server: ## the registry server beside a bare handler and the command in EVCTL_BENCH_PEER, and with ten times the subjects
 	go -C tests test -run '^$$' -bench . -benchtime 1x ./server
 
-verdicts: ## fail on a changed verdict in the JSON Schema suite or the peers' cases; EVCTL_CORPUS names their folder
-	@sh tests/released/verdicts.sh
-
 corpus: ## measure against the corpus; EVCTL_CORPUS is the absolute path of its folder
 	@: "$${EVCTL_CORPUS:?name the folder of the corpus}"
 	go test -tags corpus -count 1 -timeout 60m -v -run Corpus ./...
@@ -128,12 +157,3 @@ corpus: ## measure against the corpus; EVCTL_CORPUS is the absolute path of its 
 lint-corpus: ## check the recall of evctl lint on labelled repositories, which tests/lint/fetch.sh gets; EVCTL_LINT_PEERS=1 adds go vet and staticcheck
 	cd tests && go test -tags corpus -count 1 -timeout 60m -v -run CorpusLint ./lint
 	cd tests && go test -tags corpus -count 1 -v -run Corpus ./sqltext
-
-laws: ## each law of JSON Schema compatibility for LAWS (default 20,000) generated schemas; takes an hour
-	cd tests && go test ./jsonschema/laws -run Test -rapid.checks=$${LAWS:-20000} -timeout 12h -v
-
-fuzz-long: ## millions of comparisons of the compiled validator with the libraries; takes hours
-	cd tests && EVCTL_DOCUMENTS=2000 go test ./validator -run TestProgramsAgree -rapid.checks=10000 -timeout 12h -v
-
-fuzz: ## each fuzz target for FUZZTIME (default 30s)
-	@sh tests/fuzz.sh $${FUZZTIME:-30s}
