@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/help"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -57,6 +58,9 @@ Without a configuration, evctl searches the repository for schemas.`,
 	formatFlag(c, &f.formats)
 	witnessFlag(c, &f.witness)
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the check: error, warning, info or never (default: as configured, error)")
+	help.GroupFlags(c, "What to check:", "against", "staged", "all", "offline", "only", "skip")
+	help.GroupFlags(c, "What fails:", "fail-on", "new", "baseline")
+	help.GroupFlags(c, "Output:", "format", "comment", "witness")
 	complete(c, "only", completeFamilies)
 	complete(c, "skip", completeFamilies)
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/memory"
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 type compatFlags struct {
@@ -46,7 +47,7 @@ its contract publishes must be compatible with the published versions, and it mu
 be able to read the events that it consumes. The exit code is 0 for yes, 1 for no,
 and 3 if the check could not run.`,
 		Example: `  evctl compat old.avsc new.avsc
-  evctl compat events/order.paid@3 schemas/events/order.paid/4.json --mode BACKWARD
+  evctl compat events/order.paid@3 order.paid/4.json --compatibility BACKWARD
   evctl compat events/order.paid proposed.avsc
   evctl compat main:asyncapi.yaml asyncapi.yaml
   evctl compat --batch cases.ndjson > answers.ndjson
@@ -76,6 +77,7 @@ and 3 if the check could not run.`,
 	witnessFlag(c, &f.witness)
 	f.semantics.flags(c)
 	f.deploy.flags(c)
+	help.GroupFlags(c, "Deployment:", "can-i-deploy", "against", "offline")
 	return c
 }
 

@@ -59,8 +59,9 @@ func (a *app) adminCommand(c *cobra.Command, formats []string, run func(*deadlet
 
 func newDeadLettersList(a *app) *cobra.Command {
 	c := &cobra.Command{
-		Use:   "ls URL [GROUP...]",
-		Short: "List dead letters grouped by reason, or the members of groups",
+		Use:     "ls URL [GROUP...]",
+		Aliases: []string{"list"},
+		Short:   "List dead letters grouped by reason, or the members of groups",
 		Example: `  evctl dead-letters ls https://billing.internal
   evctl dead-letters ls https://billing.internal g3fa41c07
   evctl dead-letters ls https://billing.internal --discarded --format quarantine`,
@@ -95,8 +96,9 @@ func newDeadLettersChange(a *app, action, short, long string) *cobra.Command {
 	}
 	c.Flags().BoolVar(&change.DryRun, "dry-run", false, "print the chosen dead letters, and change nothing")
 	if action == "discard" {
-		c.Example += ` --why "a test order"`
-		c.Flags().StringVar(&change.Why, "why", "", "the reason, as `TEXT`; required")
+		c.Example += ` --reason "a test order"`
+		c.Flags().StringVar(&change.Why, "reason", "", "why the events are discarded, as `TEXT`; required")
+		aliasFlag(c, "reason", "why")
 	}
 	return a.adminCommand(c, []string{"text", "json"}, func(client *deadletters.Client, s deadletters.Selection, o deadletters.Output) error {
 		change.Selection = s

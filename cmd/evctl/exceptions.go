@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/waivers"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -29,22 +30,29 @@ func newExceptions(a *app) *cobra.Command {
 }
 
 func newExceptionsList(a *app) *cobra.Command {
-	due := false
+	var due bool
+	var outputs []string
 	c := &cobra.Command{
-		Use:   "ls",
-		Short: "List exceptions and accepted breaks with their states",
+		Use:     "ls",
+		Aliases: []string{"list"},
+		Short:   "List exceptions and accepted breaks with their states",
 		Long: `List the exceptions and, in a second table, the accepted breaks with their
 authors from git. With --due, list only those that need action: pending for
 more than five business days, expired, or expiring within 14 days.`,
-		Example: "  evctl exceptions ls\n  evctl exceptions ls --due",
+		Example: "  evctl exceptions ls\n  evctl exceptions ls --due -f json",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsList(cmd.Context(), due) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsList(cmd.Context(), due, outputs) },
 	}
 	c.Flags().BoolVar(&due, "due", false, "list only the exceptions that need action")
+	formatFlagOf(c, &outputs, formats.Exceptions().Names())
 	return c
 }
 
-func (a *app) exceptionsList(ctx context.Context, due bool) error {
+func (a *app) exceptionsList(ctx context.Context, due bool, outputs []string) error {
+	targets, err := formats.Exceptions().Parse(outputs)
+	if err != nil {
+		return err
+	}
 	conf, err := a.load()
 	if err != nil {
 		return err
@@ -73,13 +81,8 @@ func (a *app) exceptionsList(ctx context.Context, due bool) error {
 	if len(rows)+len(breaks) == 0 {
 		fmt.Fprintln(a.stderr, none)
 	}
-	if err := waivers.WriteList(a.stdout, rows); err != nil {
-		return err
-	}
-	if len(rows) > 0 && len(breaks) > 0 {
-		fmt.Fprintln(a.stdout)
-	}
-	if err := waivers.WriteBreaks(a.stdout, breaks); err != nil {
+	listing := waivers.Listing{Exceptions: rows, Breaks: breaks}
+	if err := formats.Exceptions().Write(a.stdout, a.dir, targets, listing, a.style()); err != nil {
 		return err
 	}
 	faults := append(file.Faults(), malformed...)

@@ -17,19 +17,26 @@ type decideFlags struct {
 func newExceptionsDecide(a *app) *cobra.Command {
 	var f decideFlags
 	c := &cobra.Command{
-		Use:   "decide ID",
-		Short: "Approve or deny a pending exception or accepted break",
+		Use:     "decide ID",
+		Aliases: []string{"approve", "deny"},
+		Short:   "Approve or deny a pending exception or accepted break",
 		Long: `Record a decision on the pending exception or accepted break ID.
 
 An approval takes effect once it is merged into the base branch. The approver
 must be in org.approvers on that branch and must not be the exception's owner.
 Without --expires, the exception gets the date that was asked for, or else the
 latest allowed: the end of the second calendar quarter after the current one.
-An accepted break never expires.`,
+An accepted break never expires.
+
+evctl exceptions approve and evctl exceptions deny imply the flag of that name.`,
 		Example: `  evctl exceptions decide EX-2026-014 --approve --approver @platform --expires 2027-03-31
   evctl exceptions decide EX-2026-014 --deny --approver @platform`,
 		Args: takes(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error { return a.exceptionsDecide(args[0], f) },
+		RunE: func(cmd *cobra.Command, args []string) error {
+			f.approve = f.approve || cmd.CalledAs() == "approve"
+			f.deny = f.deny || cmd.CalledAs() == "deny"
+			return a.exceptionsDecide(args[0], f)
+		},
 	}
 	c.ValidArgsFunction = a.completePending
 	c.Flags().BoolVar(&f.approve, "approve", false, "approve the exception: waive the finding until the expiry date")

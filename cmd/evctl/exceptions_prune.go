@@ -9,11 +9,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci"
+	"github.com/evctl/evctl/internal/app/waivers"
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
 func newExceptionsPrune(a *app) *cobra.Command {
-	remove, against := false, ""
+	var options waivers.PruneOptions
+	var against string
 	c := &cobra.Command{
 		Use:   "prune",
 		Short: "Close expired and unused exceptions",
@@ -24,16 +26,17 @@ not be merged yet; evctl exceptions close ends it at once.
 With --remove, delete them from the file instead, along with denied and closed
 exceptions. A comment replaces each deleted entry, so that its id is not reused.
 Comments and other entries are not changed.`,
-		Example: "  evctl exceptions prune\n  evctl exceptions prune --remove",
+		Example: "  evctl exceptions prune --dry-run\n  evctl exceptions prune --remove",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsPrune(cmd.Context(), remove, against) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.exceptionsPrune(cmd.Context(), options, against) },
 	}
-	c.Flags().BoolVar(&remove, "remove", false, "delete the entries instead of closing them")
+	c.Flags().BoolVar(&options.Remove, "remove", false, "delete the entries instead of closing them")
+	c.Flags().BoolVar(&options.DryRun, "dry-run", false, "list the entries, and change nothing")
 	c.Flags().StringVar(&against, "against", "", "use `REF` as the base branch, as in evctl check")
 	return c
 }
 
-func (a *app) exceptionsPrune(ctx context.Context, remove bool, against string) error {
+func (a *app) exceptionsPrune(ctx context.Context, options waivers.PruneOptions, against string) error {
 	conf, err := a.load()
 	if err != nil {
 		return err
@@ -45,16 +48,12 @@ func (a *app) exceptionsPrune(ctx context.Context, remove bool, against string) 
 	if err := cmp.Or(err, ctx.Err()); err != nil { // after an incomplete check, exceptions only seem unused
 		return err
 	}
-	pruned, err := exceptionStore(conf).Prune(r.Findings, remove, now)
+	pruned, err := exceptionStore(conf).Prune(r.Findings, options, now)
 	if err != nil {
 		return err
 	}
 	for _, p := range pruned {
-		what := "closed"
-		if p.Removed {
-			what = "removed"
-		}
-		escape.Linef(a.stdout, "%s %s: %s", what, p.ID, p.Why)
+		escape.Linef(a.stdout, "%s %s: %s", options.Action(p), p.ID, p.Why)
 	}
 	if len(pruned) == 0 {
 		fmt.Fprintln(a.stderr, "nothing to prune")

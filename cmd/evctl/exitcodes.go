@@ -16,7 +16,11 @@ const exitCodes = `evctl exits with one of these codes:
        not be written. This is never a pass
   130  interrupted
 
-Data goes to standard output; errors and progress to standard error.`
+Data goes to standard output; errors and progress to standard error.
+
+--timeout is five minutes by default. These commands have no limit unless it is
+given: validate, serve, archive, replay, compat --batch, fleet run, registry
+serve, registry import, outbox republish and outbox recover.`
 
 func newExitCodes(a *app) *cobra.Command {
 	c := &cobra.Command{Use: "exit-codes", Short: "Describe the exit codes"}

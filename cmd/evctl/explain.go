@@ -16,8 +16,9 @@ func newExplain(a *app) *cobra.Command {
 	var plan string
 	var base baseFlags
 	c := &cobra.Command{
-		Use:   "explain [RULE|ID]",
-		Short: "Explain a rule or a finding, and how to fix it",
+		Use:     "explain [RULE|ID]",
+		Aliases: []string{"rules"},
+		Short:   "Explain a rule or a finding, and how to fix it",
 		Example: `  evctl explain                      # list all rules
   evctl explain compat/probable-rename
   evctl explain 7c1f0a9be2d4         # a finding, by its fingerprint

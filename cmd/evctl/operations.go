@@ -40,8 +40,9 @@ func newOperationsList(a *app) *cobra.Command {
 	var format string
 	formats := []string{"text", "json"}
 	c := &cobra.Command{
-		Use:   "ls",
-		Short: "List the stuck operations with their last error",
+		Use:     "ls",
+		Aliases: []string{"list"},
+		Short:   "List the stuck operations with their last error",
 		Long: `List the stuck operations with their last error.
 
 An operation is queued if it waits for a person, and retrying while the resolver has
@@ -104,7 +105,7 @@ func newOperationsSettle(a *app) *cobra.Command {
 No attempt runs afterwards. Then complete or undo the operation's effects by hand:
 the command changes no table of the service, and calls no other system. A client's
 retry gets --status and --body, or without them 422 idempotency_key_expired.`,
-		Example: `  evctl operations settle 0192f3a4-7c1e-7b2a-9d55-3f6e8a1b2c4d --database postgres://orders@localhost/orders --status 402 --why "refunded"`,
+		Example: `  evctl operations settle 0192f3a4-7c1e-7b2a-9d55-3f6e8a1b2c4d --database postgres://orders@localhost/orders --status 402 --reason "refunded"`,
 		Args:    takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			a.noCheck, id.Key, s.Body, s.By = true, args[0], []byte(body), cmp.Or(s.By, os.Getenv("USER"), os.Getenv("USERNAME"))
@@ -116,7 +117,8 @@ retry gets --status and --body, or without them 422 idempotency_key_expired.`,
 		},
 	}
 	operationFlags(c, &database, &id)
-	c.Flags().StringVar(&s.Why, "why", "", "the reason, as `TEXT`; required")
+	c.Flags().StringVar(&s.Why, "reason", "", "why the operation is settled, as `TEXT`; required")
+	aliasFlag(c, "reason", "why")
 	c.Flags().StringVar(&s.By, "by", "", "the `NAME` to record (default: $USER)")
 	c.Flags().IntVar(&s.Status, "status", 0, "the HTTP status `N` to store as the response")
 	c.Flags().StringVar(&body, "body", "", "the `JSON` body of that response")

@@ -9,7 +9,6 @@ import (
 
 	"github.com/mattn/go-isatty"
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/evctl/evctl/internal/app/library"
 	"github.com/evctl/evctl/internal/app/topics"
@@ -29,15 +28,11 @@ type republishFlags struct {
 func (f *republishFlags) add(c *cobra.Command) {
 	outboxFlags(c, &f.database)
 	c.Flags().StringVar(&f.broker.Address, "brokers", "", "publish to the Kafka brokers at `HOST:PORT,…`, with the TLS and SASL settings of validate")
-	c.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
-		if name == "broker" { // the released spelling
-			name = "brokers"
-		}
-		return pflag.NormalizedName(name)
-	})
 	c.Flags().StringArrayVar(&f.topics, "topic", nil, "for a table that is not the library's: the `[AGGREGATETYPE=]TOPIC` to which the connector routes rows; repeatable")
-	c.Flags().StringVar(&f.since, "since", "", "publish the rows inserted from this `TIME` on, such as 2026-03-01T09:30:00Z or 2h (ago)")
+	c.Flags().StringVar(&f.since, "from", "", "publish the rows inserted from this `TIME` on, such as 2026-03-01T09:30:00Z or 2h (ago)")
 	c.Flags().BoolVar(&f.options.AllowPruned, "allow-pruned", false, "publish the rows that are left, even if the pruner may have passed that time")
+	aliasFlag(c, "brokers", "broker")
+	aliasFlag(c, "from", "since")
 }
 
 func (f *republishFlags) resolve(a *app) (err error) {
@@ -58,7 +53,7 @@ func (f *republishFlags) progress(time.Duration) string {
 func newOutboxRepublish(a *app) *cobra.Command {
 	var f republishFlags
 	c := &cobra.Command{
-		Use:   "republish --since TIME",
+		Use:   "republish --from TIME",
 		Short: "Publish the rows since a time again, in order",
 		Long: `Publish the rows since a time again, in order.
 
@@ -67,11 +62,11 @@ get the topic, key, partition and id header that the connector gives them, and
 consumers skip the repeats. Give a time before the first event that the topic may
 lack, by more than the longest transaction. A time that is too early only repeats
 events. Nothing is published if the pruner may have passed it.`,
-		Example: "  evctl outbox republish --database postgres://ledger@localhost/ledger --brokers localhost:9092 --since 2026-03-01T09:30:00Z",
+		Example: "  evctl outbox republish --database postgres://ledger@localhost/ledger --brokers localhost:9092 --from 2026-03-01T09:30:00Z",
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if f.since == "" {
-				return usage("give a time before the first event that the topic may lack", "--since is missing")
+				return usage("give a time before the first event that the topic may lack", "--from is missing")
 			}
 			if err := f.resolve(a); err != nil {
 				return err
@@ -98,14 +93,14 @@ func newOutboxRecover(a *app) *cobra.Command {
 		Long: `Recover from a lost replication slot, or take over on a promoted standby.
 
 Stop the connector first. The command prints its plan and asks for a confirmation.
-Then it closes writes (with --epoch), creates the slot, republishes the rows since
---since, and opens writes in the new epoch. Start the connector only after it has
+Then it closes writes (with --epoch), creates the slot, republishes the rows from
+the time --from on, and opens writes in the new epoch. Start the connector only after it has
 succeeded. If it is interrupted, run it again: the database remembers the plan.
 
-With a slot, --since must be before the connector first failed. A time that is too
+With a slot, --from must be before the connector first failed. A time that is too
 early only repeats events; one that is too late leaves a gap.`,
-		Example: `  evctl outbox recover --database postgres://ledger@localhost/ledger --brokers localhost:9092 --slot ledger_outbox --since 6h
-  evctl outbox recover --database postgres://ledger@promoted/ledger --brokers localhost:9092 --slot ledger_outbox --since 6h --epoch 2
+		Example: `  evctl outbox recover --database postgres://ledger@localhost/ledger --brokers localhost:9092 --slot ledger_outbox --from 6h
+  evctl outbox recover --database postgres://ledger@promoted/ledger --brokers localhost:9092 --slot ledger_outbox --from 6h --epoch 2
   evctl outbox recover --database postgres://orders@promoted/orders --relay --epoch 2 --yes`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -131,7 +126,7 @@ early only repeats events; one that is too late leaves a gap.`,
 		},
 	}
 	f.add(c)
-	c.Flags().BoolVar(&options.Skip, "skip", false, "let a later --since replace the time of an unfinished recovery, and give up the events between")
+	c.Flags().BoolVar(&options.Skip, "skip", false, "let a later --from replace the time of an unfinished recovery, and give up the events between")
 	c.Flags().StringVar(&options.Slot, "slot", "", "the `NAME` of the connector's replication slot")
 	c.Flags().BoolVar(&options.Relay, "relay", false, "a relay publishes the outbox, so only the epoch changes")
 	c.Flags().Int64Var(&options.Epoch, "epoch", 0, "after a failover: the epoch `N` in which the promoted standby is to write")

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/probe"
+	"github.com/evctl/evctl/internal/output/help"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
 
@@ -42,7 +43,7 @@ Bearer tokens of two tenants come from ` + probe.TokenEnv + ` and
 The exit code is 1 if a test failed, and 3 if the run ended early, or if the repeat
 or the race of an operation is inconclusive.`,
 		Example: `  evctl probe http://localhost:8080/orders --body order.json --id /order_id
-  evctl probe http://localhost:8080 --plan      # with a contract; sends nothing
+  evctl probe http://localhost:8080 --dry-run   # with a contract; sends nothing
   evctl probe http://localhost:8080 --stub 127.0.0.1:9090 --restart ./restart.sh
   evctl probe kafka://localhost:9092 --restart ./restart.sh   # the consumers of the contract`,
 		Args: takes(1, 1),
@@ -59,18 +60,18 @@ or the race of an operation is inconclusive.`,
 	}
 	flags, o := c.Flags(), &f.operation
 	flags.StringVar(&f.Contract, "contract", "", "probe the operations of this `FILE` (default: contract.yaml)")
-	flags.StringVar(&f.Evidence, "evidence", "", "with a contract: write the evidence to `FILE` (default: probe.evidence)")
-	flags.StringVar(&o.Body, "body", "", "one operation: the template `FILE` of its body")
-	flags.StringVar(&o.Method, "method", "POST", "one operation: its `METHOD`")
-	flags.StringArrayVarP(&o.Headers, "header", "H", nil, "one operation: also send this `HEADER`, such as 'X-API-Key: {{secret KEY}}'; may be repeated")
-	flags.StringVar(&o.ID, "id", "", "one operation: the JSON `POINTER` to the new resource's id in the response")
-	flags.StringVar(&o.CountGet, "count-get", "", "one operation: count effects with a GET of `URL[#POINTER]` that gives a number or an array")
-	flags.StringVar(&o.CountSQL, "count-sql", "", "one operation: count effects with this read-only PostgreSQL `QUERY`")
-	flags.StringVar(&o.Mutate, "mutate", "", "one operation: the JSON `POINTER` to a value that stays valid when changed, to be changed first")
-	flags.StringArrayVar(&o.Volatile, "volatile", nil, "one operation: a `VALUE` that may differ between retries, such as /sent_at or ?trace; may be repeated")
-	flags.StringVar(&o.BusinessError, "business-error", "", "one operation: the template `FILE` of a body that is always refused")
-	flags.StringArrayVar(&o.StallHeaders, "stall-header", nil, "one operation: a `HEADER` that makes the handler slow")
-	flags.DurationVar(&o.TTL, "ttl", engine.DefaultTTL, "one operation: how long the service keeps keys")
+	flags.StringVar(&f.Evidence, "evidence", "", "write the evidence to `FILE` (default: probe.evidence)")
+	flags.StringVar(&o.Body, "body", "", "the template `FILE` of the body")
+	flags.StringVar(&o.Method, "method", "POST", "the HTTP `METHOD`")
+	flags.StringArrayVarP(&o.Headers, "header", "H", nil, "also send this `HEADER`, such as 'X-API-Key: {{secret KEY}}'; may be repeated")
+	flags.StringVar(&o.ID, "id", "", "the JSON `POINTER` to the new resource's id in the response")
+	flags.StringVar(&o.CountGet, "count-get", "", "count effects with a GET of `URL[#POINTER]` that gives a number or an array")
+	flags.StringVar(&o.CountSQL, "count-sql", "", "count effects with this read-only PostgreSQL `QUERY`")
+	flags.StringVar(&o.Mutate, "mutate", "", "the JSON `POINTER` to a value that stays valid when changed, to be changed first")
+	flags.StringArrayVar(&o.Volatile, "volatile", nil, "a `VALUE` that may differ between retries, such as /sent_at or ?trace; may be repeated")
+	flags.StringVar(&o.BusinessError, "business-error", "", "the template `FILE` of a body that is always refused")
+	flags.StringArrayVar(&o.StallHeaders, "stall-header", nil, "a `HEADER` that makes the handler slow")
+	flags.DurationVar(&o.TTL, "ttl", engine.DefaultTTL, "how long the service keeps keys")
 	flags.DurationVar(&f.Lease, "lease", 0, "how long a crashed request holds its key (default: as in the contract, or 30s)")
 	flags.StringVar(&f.Stub, "stub", "", "stand in for the service's vendor at this `ADDRESS`, such as 127.0.0.1:9090")
 	flags.StringVar(&f.Restart, "restart", "", "the shell `COMMAND` that kills the service and starts it again")
@@ -79,20 +80,30 @@ or the race of an operation is inconclusive.`,
 	flags.DurationVar(&f.KeyAge, "key-age", engine.DefaultKeyAge, "repeat a request after this `DURATION`, at most half the TTL, to test retention")
 	flags.IntVar(&f.OtherKeys, "other-keys", engine.DefaultOtherKeys, "repeat a request after up to `N` operations with other keys")
 	flags.IntVar(&f.MaxEffects, "max-effects", 0, "stop before the requests can have more than `N` effects (default: probe.maxEffects, or enough for all tests)")
-	flags.BoolVar(&f.PlanOnly, "plan", false, "print the requests and the budget, as text or json, and send nothing")
+	flags.BoolVar(&f.PlanOnly, "dry-run", false, "print the requests and the budget, as text or json, and send nothing")
 	flags.BoolVar(&f.Strict, "strict", false, "treat inconclusive tests as errors")
 	formatFlagOf(c, &f.formats, formats.Probe().Names())
+	aliasFlag(c, "dry-run", "plan")
+	help.GroupFlags(c, "The operations of a contract:", contractFlags()...)
+	help.GroupFlags(c, "One operation:", append(singleOperationFlags(), "body", "method")...)
+	help.GroupFlags(c, "Tests:", "only", "stub", "restart", "lease", "rounds", "key-age", "other-keys", "max-effects")
 	complete(c, "only", fixed(probe.TestIDs()...))
 	return c
 }
 
+func contractFlags() []string { return []string{"contract", "evidence"} }
+
+func singleOperationFlags() []string {
+	return []string{"header", "id", "count-get", "count-sql", "mutate", "volatile", "business-error", "stall-header", "ttl"}
+}
+
 // chooseMode refuses flags of the mode that is not in use.
 func (f *probeFlags) chooseMode(changed func(flag string) bool) error {
-	foreign := []string{"header", "id", "count-get", "count-sql", "mutate", "volatile", "business-error", "stall-header", "ttl"}
+	foreign := singleOperationFlags()
 	message := "--%s describes one operation, and needs --body or --method"
 	if changed("body") || changed("method") {
 		f.Single = &f.operation
-		foreign, message = []string{"contract", "evidence"}, "--%s is for a contract, and cannot be combined with --body or --method"
+		foreign, message = contractFlags(), "--%s is for a contract, and cannot be combined with --body or --method"
 	}
 	if i := slices.IndexFunc(foreign, changed); i >= 0 {
 		return usage("run evctl probe --help", message, foreign[i])

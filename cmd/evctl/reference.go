@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 func newReference(a *app) *cobra.Command {
@@ -39,9 +41,10 @@ func describe(w io.Writer, c *cobra.Command) {
 	if c.HasExample() {
 		fmt.Fprintf(w, "\n```sh\n%s\n```\n", strings.ReplaceAll(strings.TrimPrefix(c.Example, "  "), "\n  ", "\n"))
 	}
-	flags := c.LocalFlags().FlagUsages()
-	if flags != "" {
-		fmt.Fprintf(w, "\n```text\n%s```\n", flags)
+	var flags strings.Builder
+	help.WriteFlags(&flags, c, 110)
+	if flags.Len() > 0 {
+		fmt.Fprintf(w, "\n```text%s```\n", &flags)
 	}
 	for _, below := range c.Commands() {
 		if below.IsAvailableCommand() && below.Name() != "help" {

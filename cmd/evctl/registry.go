@@ -5,8 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/subjects"
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 func newRegistry(a *app) *cobra.Command {
@@ -17,23 +19,31 @@ func newRegistry(a *app) *cobra.Command {
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	addGroup(c, "repository", "Schemas in this repository:", newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a))
-	addGroup(c, "remote", "A remote registry:", newRegistryPull(a), newRegistryPush(a))
-	addGroup(c, "server", "The registry server:", a.withEnvironment(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))...)
+	help.GroupCommands(c, "Schemas in this repository:", newRegistryList(a), newRegistryGet(a), newRegistryNew(a), newRegistryFreeze(a), newRegistryRetire(a))
+	help.GroupCommands(c, "A remote registry:", newRegistryPull(a), newRegistryPush(a))
+	help.GroupCommands(c, "The registry server:", a.withEnvironment(newRegistryServe(a), newRegistryAddUser(a), newRegistryBackup(a), newRegistryRestore(a), newRegistryImport(a))...)
 	return c
 }
 
 func newRegistryList(a *app) *cobra.Command {
-	return &cobra.Command{
+	var outputs []string
+	c := &cobra.Command{
 		Use:     "ls",
+		Aliases: []string{"list"},
 		Short:   "List subjects with their versions, compatibility mode and owner",
-		Example: "  evctl registry ls",
+		Example: "  evctl registry ls\n  evctl registry ls -f json",
 		Args:    takes(0, 0),
-		RunE:    func(cmd *cobra.Command, _ []string) error { return a.registryList(cmd.Context()) },
+		RunE:    func(cmd *cobra.Command, _ []string) error { return a.registryList(cmd.Context(), outputs) },
 	}
+	formatFlagOf(c, &outputs, formats.Subjects().Names())
+	return c
 }
 
-func (a *app) registryList(ctx context.Context) error {
+func (a *app) registryList(ctx context.Context, outputs []string) error {
+	targets, err := formats.Subjects().Parse(outputs)
+	if err != nil {
+		return err
+	}
 	conf, err := a.load()
 	if err != nil {
 		return err
@@ -43,7 +53,11 @@ func (a *app) registryList(ctx context.Context) error {
 		return err
 	}
 	defer closing()
-	return subjects.WriteList(ctx, a.stdout, conf, registry)
+	list, err := subjects.List(ctx, conf, registry)
+	if err != nil {
+		return err
+	}
+	return formats.Subjects().Write(a.stdout, a.dir, targets, list, a.style())
 }
 
 func newRegistryGet(a *app) *cobra.Command {

@@ -13,7 +13,7 @@ func newRegistryBackup(a *app) *cobra.Command {
 		Short: "Write the registry server's store to a file",
 		Long: `Write a consistent copy of the registry server's store to FILE, or for - to standard
 output. The server may be running.`,
-		Example: "  evctl registry backup registry.backup\n  evctl registry backup --store postgres://evctl@db/registry - | gzip > registry.backup.gz",
+		Example: "  evctl registry backup registry.backup\n  evctl registry backup --database postgres://evctl@db/registry - | gzip > registry.backup.gz",
 		Args:    takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			location, err := store.location(a, cmd)

@@ -33,7 +33,7 @@ An import from another product sets that profile, which keeps the old registry's
 whole registry if the store is empty, otherwise for the imported subjects. A stored profile stays.
 
 Credentials come from EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, or EVCTL_REGISTRY_TOKEN.`,
-		Example: "  evctl registry import https://registry.example.com\n  evctl registry import http://localhost:8081 --store postgres://evctl@db/registry",
+		Example: "  evctl registry import https://registry.example.com\n  evctl registry import http://localhost:8081 --database postgres://evctl@db/registry",
 		Args:    takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			location, err := store.location(a, cmd)

@@ -19,11 +19,11 @@ func newRegistryNew(a *app) *cobra.Command {
 		Short: "Create a subject with its directory, settings and first version",
 		Long: `Create a subject with its directory, settings and first version, below registry.dir.
 If evctl.yaml names no place for schemas, the subject is created in schemas/events.`,
-		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --format protobuf",
+		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --type protobuf",
 		Args:    takes(1, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			known := []string{string(evctl.JSON), string(evctl.Avro), string(evctl.Protobuf)}
-			if err := among("format", format, known); err != nil {
+			if err := among("type", format, known); err != nil {
 				return err
 			}
 			conf, err := a.load()
@@ -47,8 +47,10 @@ If evctl.yaml names no place for schemas, the subject is created in schemas/even
 			return nil
 		},
 	}
-	c.Flags().StringVarP(&format, "format", "f", "json", "schema `FORMAT`: json, avro or protobuf")
+	c.Flags().StringVar(&format, "type", "json", "the schema's `LANGUAGE`: json, avro or protobuf")
+	c.Flags().StringVarP(&format, "format", "f", "json", "the released spelling of --type")
+	hideFlags(c, "format")
 	c.Flags().StringVar(&owner, "owner", "", "team or person that owns the subject, such as @payments")
-	complete(c, "format", fixed("json", "avro", "protobuf"))
+	complete(c, "type", fixed("json", "avro", "protobuf"))
 	return c
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/serve"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 func newRegistryServe(a *app) *cobra.Command {
@@ -27,7 +28,7 @@ an incompatible schema with the path, the reason and an event that breaks. A web
 An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 		Example: `  evctl registry serve
   evctl registry serve --data /var/lib/evctl --compatibility BACKWARD
-  evctl registry serve --store postgres://evctl@db/registry --listen :8081 --users users.yaml --tls-cert cert.pem --tls-key key.pem`,
+  evctl registry serve --database postgres://evctl@db/registry --listen :8081 --users users.yaml`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			parsed, err := evctl.ParseMode(mode)
@@ -62,10 +63,17 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.StringVar(&policy, "policy", "lenient", "`POLICY` for undeclared fields: lenient or strict")
 	flags.StringVar(&profile, "profile", profiles[0], "`PROFILE` where clients set none: handwritten, or generated to refuse only what fails on the wire")
 	flags.IntVar(&o.Server.RateLimit, "rate-limit", 100_000, "allow each user, or else each address, `N` requests per second; 0 means no limit")
+	help.GroupFlags(c, "Compatibility:", "compatibility", "policy", "profile")
+	help.GroupFlags(c, "Who may connect:", append(accessFlags(), "rate-limit")...)
 	complete(c, "compatibility", fixed(modes...))
 	complete(c, "policy", fixed(policies...))
 	complete(c, "profile", fixed(profiles...))
 	return c
+}
+
+// accessFlags are those of serverFlags that say who may call a server.
+func accessFlags() []string {
+	return []string{"users", "oidc-issuer", "oidc-audience", "no-auth", "tls-cert", "tls-key", "tls-client-ca", "audit"}
 }
 
 // serverFlags adds the flags that say where a server listens, and who may call it.
@@ -101,8 +109,9 @@ type storeFlags struct{ data, url string }
 
 func (s *storeFlags) add(c *cobra.Command) {
 	c.Flags().StringVar(&s.data, "data", "evctl-registry", "the `DIR` of the server's SQLite database")
-	c.Flags().StringVar(&s.url, "store", "", "a postgres:// `URL`, in place of --data; the password may be in $PGPASSWORD")
-	oneChoice(c, "data", "store")
+	c.Flags().StringVar(&s.url, "database", "", "a postgres:// `URL`, in place of --data; the password may be in $PGPASSWORD")
+	aliasFlag(c, "database", "store")
+	oneChoice(c, "data", "database")
 }
 
 // location never quotes the URL, which may hold a password.
@@ -111,10 +120,10 @@ func (s *storeFlags) location(a *app, cmd *cobra.Command) (string, error) {
 	url, hasData := s.url, cmd.Flags().Changed("data")
 	switch {
 	case hasData && url != "":
-		return "", usage("remove one of them", "--data and --store name two stores")
+		return "", usage("remove one of them", "--data and --database name two stores")
 	case s.data == "" || strings.Contains(s.data, "://"):
-		return "", usage("pass a PostgreSQL URL with --store", "--data must be a directory")
-	case url == "" && !cmd.Flags().Changed("store"):
+		return "", usage("pass a PostgreSQL URL with --database", "--data must be a directory")
+	case url == "" && !cmd.Flags().Changed("database"):
 		return a.path(s.data), nil
 	case !strings.HasPrefix(url, "postgres://") && !strings.HasPrefix(url, "postgresql://"):
 		return "", usage("write postgres://USER@HOST/DATABASE, or pass a directory with --data", "the store is not a postgres:// URL")

@@ -14,6 +14,16 @@ func variableOf(flag string) string {
 	return "EVCTL_REGISTRY_" + strings.ToUpper(strings.ReplaceAll(flag, "-", "_"))
 }
 
+// variableInUse returns the flag's variable, or that of a released spelling if only that one is set.
+func variableInUse(f *pflag.Flag) string {
+	for _, name := range append([]string{f.Name}, f.Annotations[aliasKey]...) {
+		if os.Getenv(variableOf(name)) != "" {
+			return variableOf(name)
+		}
+	}
+	return variableOf(f.Name)
+}
+
 // withEnvironment lets the commands take each flag that the command line lacks from its variable.
 func (a *app) withEnvironment(commands ...*cobra.Command) []*cobra.Command {
 	for _, c := range commands {
@@ -46,7 +56,8 @@ func setFromEnvironment(flags *pflag.FlagSet) error {
 		}
 	})
 	for _, f := range open {
-		values := []string{os.Getenv(variableOf(f.Name))}
+		variable := variableInUse(f)
+		values := []string{os.Getenv(variable)}
 		if _, repeatable := f.Value.(pflag.SliceValue); repeatable {
 			values = strings.Split(values[0], "\n")
 		}
@@ -55,7 +66,7 @@ func setFromEnvironment(flags *pflag.FlagSet) error {
 				continue
 			}
 			if err := flags.Set(f.Name, value); err != nil {
-				return usage("correct or unset the variable", "$%s: %s", variableOf(f.Name), err)
+				return usage("correct or unset the variable", "$%s: %s", variable, err)
 			}
 		}
 	}

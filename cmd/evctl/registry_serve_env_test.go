@@ -16,6 +16,7 @@ func TestServerFlagsFromTheEnvironment(t *testing.T) {
 		{"serve", "RATE_LIMIT=many", "", "$EVCTL_REGISTRY_RATE_LIMIT: invalid argument"},
 		{"serve --rate-limit 1", "RATE_LIMIT=many", "rate-limit", "1"},
 		{"backup", "STORE=postgres://db", "store", "postgres://db"},
+		{"backup", "DATABASE=postgres://db", "database", "postgres://db"},
 		{"restore --data d", "STORE=postgres://db", "store", ""},
 		{"import --store postgres://db", "DATA=d", "data", "evctl-registry"},
 		{"add-user", "READ=a*\r\nb c\n", "read", "[a*,b c]"},

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/app/replay"
 	"github.com/evctl/evctl/internal/app/serve"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 type replayFlags struct {
@@ -88,12 +89,15 @@ An address other than loopback needs --users, --tls-client-ca or --no-auth.`,
 	flags.BoolVar(&f.serve, "serve", false, "run as a server until interrupted")
 	flags.StringSliceVar(&f.topics, "topic", nil, "with --serve, a source `TOPIC` that callers may name; may be repeated")
 	serverFlags(c, &f.server, "127.0.0.1:8082")
+	help.GroupFlags(c, "The archive:", "archive", "archive-only", "skip-holes", "assume-complete")
+	help.GroupFlags(c, "The archive of a Kafka Connect sink:", "assume-ordered", "assume-reconfigured", "accept-changed-headers", "header-converter", "inserted-headers", "sink-only-headers")
+	help.GroupFlags(c, "The server:", append(accessFlags(), "serve", "listen", "topic")...)
 	return c
 }
 
 // prepareReplay checks the flags, and reads the configuration if there is one.
 func (a *app) prepareReplay(cmd *cobra.Command, f *replayFlags) (err error) {
-	wrong, why := []string{"topic", "listen", "users", "oidc-issuer", "oidc-audience", "no-auth", "tls-cert", "tls-key", "tls-client-ca", "audit"}, "needs"
+	wrong, why := append([]string{"topic", "listen"}, accessFlags()...), "needs"
 	if f.serve {
 		wrong, why = []string{"partitions", "skip-holes", "assume-reconfigured", "dry-run", "format"}, "has no effect with"
 	}

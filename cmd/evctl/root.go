@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/internal/output/help"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -16,9 +17,9 @@ func newRoot(a *app) *cobra.Command {
 	root := &cobra.Command{
 		Use:   "evctl",
 		Short: "Check event contracts: schemas, events and the code that publishes them",
-		Example: `  evctl check                           # check the changes since the base branch
-  evctl compat old.json new.json        # check two schemas for compatibility
-  evctl explain compat/probable-rename  # explain a rule and how to fix its findings`,
+		Example: `  evctl init                            # set up a repository
+  evctl check                           # check the changes of this branch
+  evctl explain compat/probable-rename  # explain a rule and its fix`,
 		Args:              noSuchCommand,
 		RunE:              a.versionOrHelp,
 		SilenceErrors:     true,
@@ -28,9 +29,9 @@ func newRoot(a *app) *cobra.Command {
 	}
 	flags := root.PersistentFlags()
 	flags.StringVarP(&a.dir, "dir", "C", "", "run as if started in `DIR`")
-	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: evctl.yaml, searched for up to the repository root)")
-	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "stop with exit code 3 after this long; 0 means no limit, the default for validate, archive, replay, serve, import, fleet run and --batch")
-	flags.StringVar(&a.color, "color", "auto", "when to use color: auto, always or never")
+	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: the nearest evctl.yaml)")
+	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "exit with 3 after this `DURATION`; 0 means no limit, which is the default for servers and streams")
+	flags.StringVar(&a.color, "color", "auto", "`WHEN` to use color: auto, always or never")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "print only findings")
 	flags.BoolVarP(&a.verbose, "verbose", "v", false, "also print details, waived findings and notes")
 	root.Flags().Bool("version", false, "print the version")
@@ -51,22 +52,17 @@ func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
 }
 
 func (a *app) addCommands(root *cobra.Command) {
-	addGroup(root, "gate", "Checks and reports:", newCheck(a), newAccept(a), newLint(a), newRFC(a), newProbe(a), newReport(a), newFleet(a), newExplain(a), newExceptions(a), newInit(a))
-	addGroup(root, "schemas", "Schemas and events:", newCompat(a), newDiff(a), newConsumers(a), newValidate(a), newArchive(a), newReplay(a), newRegistry(a), newBundle(a), newContracts(a))
-	addGroup(root, "oncall", "On call:", newDeadLetters(a), newOperations(a), newOutbox(a))
-	addGroup(root, "more", "Other commands:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
+	const others = "Other commands:"
+	help.GroupCommands(root, "Pull requests and hooks:", newInit(a), newCheck(a), newAccept(a), newExplain(a), newLint(a))
+	help.GroupCommands(root, "Schemas:", newCompat(a), newDiff(a), newConsumers(a), newRegistry(a))
+	help.GroupCommands(root, "Events and producers:", newValidate(a), newBundle(a), newServe(a))
+	help.GroupCommands(root, "Exceptions and the standard:", newExceptions(a), newReport(a), newFleet(a), newRFC(a), newContracts(a), newProbe(a))
+	help.GroupCommands(root, "Operations:", newDeadLetters(a), newOperations(a), newOutbox(a), newArchive(a), newReplay(a))
+	help.GroupCommands(root, others, newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))
 	root.SetHelpCommand(newHelp())
-	root.SetHelpCommandGroupID("more")
-}
-
-// addGroup adds commands that the parent's help lists under one title.
-func addGroup(parent *cobra.Command, id, title string, commands ...*cobra.Command) {
-	parent.AddGroup(&cobra.Group{ID: id, Title: title})
-	for _, c := range commands {
-		c.GroupID = id
-	}
-	parent.AddCommand(commands...)
+	root.SetHelpCommandGroupID(others)
+	root.SetHelpFunc(func(c *cobra.Command, _ []string) { help.Write(a.stdout, c, a.helpWidth()) })
 }
 
 // start checks the global flags; from here on errors are the command's.

@@ -2,12 +2,14 @@ package main
 
 import (
 	"cmp"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/output/help"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -26,17 +28,29 @@ var (
 
 func (s *semantics) flags(c *cobra.Command) {
 	flags := c.Flags()
-	flags.StringVar(&s.mode, "mode", "", "compatibility `MODE`: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL] (default: as configured, or FULL_ALL)")
+	flags.StringVar(&s.mode, "compatibility", "", "compatibility `MODE`: NONE, BACKWARD[_ALL], FORWARD[_ALL] or FULL[_ALL] (default: as configured, or FULL_ALL)")
 	flags.StringVar(&s.policy, "policy", "", "`POLICY` for undeclared fields: lenient or strict (default: as configured, or lenient)")
-	flags.StringVar(&s.formats, "formats", "", "how to treat JSON Schema's format keyword: annotate (ignore it) or assert (enforce it)")
+	flags.BoolFunc("assert-formats", "enforce JSON Schema's format keyword; =false ignores it (default: as configured, or ignore)", s.setAssertFormats)
+	flags.StringVar(&s.formats, "formats", "", "the released form of --assert-formats: annotate or assert")
 	flags.StringVar(&s.draft, "draft", "", "`DRAFT` to assume for a JSON Schema without $schema: "+strings.Join(drafts, ", "))
-	flags.StringVar(&s.level, "level", "", "Protobuf compatibility level: wire, wire_json or source")
+	flags.StringVar(&s.level, "level", "", "Protobuf compatibility `LEVEL`: wire, wire_json or source")
 	flags.StringVar(&s.message, "message", "", "full `NAME` of the Protobuf message to compare (default: the first)")
-	complete(c, "mode", fixed(modes...))
+	complete(c, "compatibility", fixed(modes...))
 	complete(c, "policy", fixed(policies...))
-	complete(c, "formats", fixed(asserts...))
 	complete(c, "draft", fixed(drafts...))
 	complete(c, "level", fixed(levels...))
+	aliasFlag(c, "compatibility", "mode")
+	hideFlags(c, "formats")
+	help.GroupFlags(c, "What counts as compatible:", "compatibility", "policy", "assert-formats", "draft", "level", "message")
+}
+
+func (s *semantics) setAssertFormats(value string) error {
+	assert, err := strconv.ParseBool(value)
+	s.formats = "annotate"
+	if assert {
+		s.formats = "assert"
+	}
+	return err
 }
 
 // overrides validates the flags.
@@ -45,7 +59,7 @@ func (s *semantics) overrides() (decide.Overrides, error) {
 	if s.mode != "" {
 		mode, err := evctl.ParseMode(s.mode)
 		if err != nil {
-			return o, usage("--mode FULL_ALL is the default", "--mode: %s", err)
+			return o, usage("--compatibility FULL_ALL is the default", "--compatibility: %s", err)
 		}
 		o.Mode = &mode
 	}

@@ -4,6 +4,7 @@ import (
 	"io"
 	"os"
 
+	"github.com/charmbracelet/x/term"
 	"github.com/mattn/go-isatty"
 
 	"github.com/evctl/evctl/ci/report"
@@ -14,11 +15,26 @@ func isTerminal(w io.Writer) bool { return isTTY(w) && os.Getenv("TERM") != "dum
 
 // isTTY reports whether w is a terminal of any kind.
 func isTTY(w io.Writer) bool {
+	f, ok := fileOf(w)
+	return ok && isatty.IsTerminal(f.Fd())
+}
+
+func fileOf(w io.Writer) (*os.File, bool) {
 	if checked, ok := w.(*checkedWriter); ok {
 		w = checked.Writer
 	}
 	f, ok := w.(*os.File)
-	return ok && isatty.IsTerminal(f.Fd())
+	return f, ok
+}
+
+// helpWidth is the width of the terminal, up to a length of line that reads well. Without a terminal it is 80.
+func (a *app) helpWidth() int {
+	if f, ok := fileOf(a.stdout); ok {
+		if width, _, err := term.GetSize(f.Fd()); err == nil && width > 0 {
+			return min(width, 100)
+		}
+	}
+	return 80
 }
 
 // style is how standard output is to look. --color decides over NO_COLOR, and

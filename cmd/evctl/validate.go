@@ -18,7 +18,7 @@ import (
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/partitions"
 	"github.com/evctl/evctl/internal/app/validate"
-	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/help"
 )
 
 type validateFlags struct {
@@ -63,17 +63,7 @@ scram-sha-512, oauthbearer, aws-msk-iam), _USER, _PASSWORD, _TOKEN or _TOKEN_FIL
 EVCTL_KAFKA_PROPERTIES names a client.properties file for the remaining settings.
 
 With --fork-of, each side is an outbox (a postgres:// URL), a topic, an archive or a
-dump. Two databases are also compared by their idempotency keys.
-
-With --serve, evctl validates records for programs in any language, with the schemas
-of the configuration or of --bundle. Over HTTP, POST /v1/validate?topic=TOPIC takes one
-record and POST /v1/validate/batch takes several; /healthz and /metrics are for
-monitoring. The same address also takes one event per line, or frames with a 4-byte
-length prefix. See examples/clients.
-
-A Unix socket accepts the server's user and those of --allow-uid. TCP is limited to
-loopback unless --tls-client-ca is set. Slow clients are disconnected. On an interrupt,
-requests in progress are still answered.`,
+dump. Two databases are also compared by their idempotency keys.`,
 		Example: `  evctl validate testdata/events/*.ndjson
   evctl validate archive/ 'exports/2026-*/**.ndjson.zst' --sample 100
   kcat -C -t orders -e -f '%s\n' | evctl validate -
@@ -82,8 +72,6 @@ requests in progress are still answered.`,
   evctl validate --subject orders-value records.ndjson
   evctl validate --source outbox outbox.ndjson
   evctl validate --as reader --reader events/order.paid@2 events.ndjson
-  evctl validate --serve unix:/run/evctl.sock --refresh 1m
-  evctl validate --serve 127.0.0.1:8090 --bundle contracts.zip
   evctl validate --fork-of eu.ndjson us.ndjson      # two dumps of one stream
   evctl validate --fork-of postgres://old/ledger postgres://new/ledger --format json`,
 		Args: func(cmd *cobra.Command, args []string) error {
@@ -107,8 +95,7 @@ requests in progress are still answered.`,
 		},
 	}
 	flags := c.Flags()
-	flags.StringVar(&f.As, "as", "writer", "apply the policy for a `writer` or for a reader")
-	flags.StringVar(&f.Reader, "reader", "", "with --as reader, the schema `REF` to read with (default: the one each event names)")
+	f.addRoleFlags(c, a)
 	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope, and the data of CloudEvents, against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
 	flags.StringVar(&f.Source, "source", "topic", "where the events come from: `topic` (redeliveries are allowed) or outbox")
 	formatFlag(c, &f.formats)
@@ -125,30 +112,33 @@ requests in progress are still answered.`,
 	summaryFlag(c, &f.summary)
 	flags.StringVar(&f.Options.Messages.File, "proto", "", "the .proto `FILE` or descriptor set that defines the Protobuf message type")
 	flags.StringVar(&f.Options.Messages.Name, "message", "", "with --proto, the full `NAME` of the message type, such as shop.Event")
-	flags.StringVar(&f.Service.Address, "serve", "", "run as a server at this `ADDRESS` until interrupted: unix:PATH or 127.0.0.1:PORT")
-	flags.IntSliceVar(&f.Service.Users, "allow-uid", nil, "ids of other `USERS` that may connect to the Unix socket (Linux)")
-	flags.StringVar(&f.Service.TLS.Certificate, "tls-cert", "", "serve TLS on TCP with the certificate in this PEM `FILE`")
-	flags.StringVar(&f.Service.TLS.Key, "tls-key", "", "the PEM `FILE` with the private key of --tls-cert")
-	flags.StringVar(&f.Service.TLS.ClientCA, "tls-client-ca", "", "require client certificates signed by a CA in this PEM `FILE`")
-	flags.DurationVar(&f.Service.Refresh, "refresh", 0, "reload the schemas every `DURATION`, such as 1m (default: load them once)")
-	flags.StringVar(&f.Service.Bundle, "bundle", "", "serve the schemas and settings in this `FILE` of evctl bundle, and read no configuration")
-	flags.DurationVar(&f.Service.FetchTimeout, "fetch-timeout", 0, "with --serve, ask the remote registry for an unknown schema id or version, and wait at most `DURATION`, such as 2s")
-	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "with --serve, fail at start-up if the latest version of a subject cannot be loaded")
-	flags.StringVar(&f.health, "health", "", "print the counters of the server at this local `ADDRESS`, and fail if it does not respond")
-	flags.BoolVar(&f.offline, "offline", false, "do not contact the remote registry to resolve the schema ids in wire headers")
+	flags.StringVar(&f.Service.Address, "serve", "", "the released form of evctl serve --listen")
+	hideFlags(c, append(f.addServerFlags(c), "serve")...)
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails: error, warning, info or never (default: as configured, or error)")
-	complete(c, "as", fixed("writer", "reader"))
-	complete(c, "reader", a.completeRefs)
+	help.GroupFlags(c, "Schemas:", "subject", "as", "reader", "proto", "message", "offline")
+	help.GroupFlags(c, "Which events:", "from", "to", "group", "offset", "limit", "sample")
+	help.GroupFlags(c, "Order of events:", "source", "unordered", "fork-of")
+	help.GroupFlags(c, "The archive of a Kafka Connect sink:", "header-converter", "inserted-headers", "sink-only-headers")
 	complete(c, "subject", a.completeRefs)
 	complete(c, "source", fixed("topic", "outbox"))
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c
 }
 
+// addRoleFlags adds the flags that choose the schemas, for evctl validate and evctl serve.
+func (f *validateFlags) addRoleFlags(c *cobra.Command, a *app) {
+	flags := c.Flags()
+	flags.StringVar(&f.As, "as", "writer", "apply the policy for a `writer` or for a reader")
+	flags.StringVar(&f.Reader, "reader", "", "with --as reader, the schema `REF` to read with (default: the one each event names)")
+	flags.BoolVar(&f.offline, "offline", false, "do not contact the remote registry to resolve the schema ids in wire headers")
+	complete(c, "as", fixed("writer", "reader"))
+	complete(c, "reader", a.completeRefs)
+}
+
 func headerFlags(c *cobra.Command, s *partitions.HeaderSettings) {
-	c.Flags().StringVar(&s.Converter, "header-converter", "", "for a sink's archive: the `NAME` of its header.converter, which is simple, string or bytes")
-	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "for a sink's archive: leave out the headers with these `NAMES` that its transforms append to every record; or none")
-	c.Flags().StringSliceVar(&s.SinkOnly, "sink-only-headers", nil, "for a sink's archive: leave out all headers with these `NAMES`, which no producer sends")
+	c.Flags().StringVar(&s.Converter, "header-converter", "", "the `NAME` of the sink's header.converter, which is simple, string or bytes")
+	c.Flags().StringSliceVar(&s.Inserted, "inserted-headers", nil, "leave out the headers with these `NAMES` that the sink's transforms append to every record; or none")
+	c.Flags().StringSliceVar(&s.SinkOnly, "sink-only-headers", nil, "leave out all headers with these `NAMES`, which no producer sends")
 	complete(c, "header-converter", fixed(partitions.HeaderConverters()...))
 }
 
@@ -192,21 +182,6 @@ func (a *app) validate(ctx context.Context, f validateFlags) error {
 		return errFindings
 	}
 	return err
-}
-
-func (a *app) serve(ctx context.Context, f validateFlags) error {
-	conf, err := a.prepareValidation(&f)
-	if err != nil {
-		return err
-	}
-	f.Service.Grace = grace / 2
-	f.Service.Ready = func(at string) {
-		if !a.quiet {
-			escape.Linef(a.stderr, "serving at %s", at)
-		}
-	}
-	f.Service.Failed = func(err error) { escape.Linef(a.stderr, "evctl: %v", err) }
-	return validate.Serve(ctx, conf, f.Service)
 }
 
 // prepareValidation parses the flags and returns the configuration with the flags applied,

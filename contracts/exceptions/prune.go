@@ -30,6 +30,17 @@ func Remove(path string, unused map[string]bool, now time.Time, resolve func(str
 	return change(path, pruner{unused: unused, now: now, resolve: resolve, remove: true})
 }
 
+// Prunable returns what [Close] would return, or [Remove] if remove is set, and changes nothing.
+func Prunable(path string, unused map[string]bool, remove bool, now time.Time, resolve func(string) (string, bool)) ([]Pruned, error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	p := pruner{unused: unused, now: now, resolve: resolve, remove: remove}
+	_, pruned, err := p.prune(path, string(text))
+	return pruned, err
+}
+
 // CloseOne closes an exception in the file named path, whatever its state is.
 func CloseOne(path, id string, now time.Time, resolve func(string) (string, bool)) error {
 	closed, err := change(path, pruner{only: id, now: now, resolve: resolve})

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Validates Kafka records through {@code evctl validate --serve ADDRESS}. Thread-safe. Needs only Java 17. */
+/** Validates Kafka records through {@code evctl serve}. Thread-safe. Needs only Java 17. */
 public final class Client {
     public record Header(String key, byte[] value) {}
 

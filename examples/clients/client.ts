@@ -1,4 +1,4 @@
-// Validates Kafka records through `evctl validate --serve ADDRESS`. Needs only Node.js 20.
+// Validates Kafka records through `evctl serve`. Needs only Node.js 20.
 import { Agent, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 

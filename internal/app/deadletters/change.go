@@ -34,7 +34,7 @@ type outcome struct {
 // fails. It reports whether none failed, and no replay or force left its aggregate held up.
 func (c *Client) Change(ctx context.Context, change Change, o Output) (clean bool, err error) {
 	if change.Action == "discard" && !change.DryRun && strings.TrimSpace(change.Why) == "" {
-		return false, usage.Errorf(`add --why "TEXT"; it is recorded with your name, and is the reason in the quarantine entry`, "a discard needs a reason")
+		return false, usage.Errorf(`add --reason "TEXT"; it is recorded with your name, and is the reason in the quarantine entry`, "a discard needs a reason")
 	}
 	letters, err := c.choose(ctx, change.Selection, "open")
 	if err != nil {

@@ -28,7 +28,7 @@ func Probe() Set[*ProbeResult] {
 	return set
 }
 
-// ProbePlan returns the formats of evctl probe --plan.
+// ProbePlan returns the formats of evctl probe --dry-run.
 func ProbePlan() Set[probe.Plan] {
 	return newSet(output.Table[writer[probe.Plan]]{
 		{Name: "text", Write: planText},

@@ -38,7 +38,7 @@ func (d Database) Operations(ctx context.Context, settled bool) (list []idempote
 // since an attempt may reach another recovery point until the settlement has its lock.
 func (d Database) Resolve(ctx context.Context, id idempotency.OperationID, s *idempotency.Settlement) (o idempotency.StuckOperation, err error) {
 	if s != nil && s.Check() != nil {
-		return o, usage.Wrap(s.Check(), "see --why, --by, --status and --body in evctl operations settle --help")
+		return o, usage.Wrap(s.Check(), "see --reason, --by, --status and --body in evctl operations settle --help")
 	}
 	other := func(o idempotency.StuckOperation) bool {
 		return o.Key != id.Key || cmp.Or(id.Tenant, o.Tenant) != o.Tenant || cmp.Or(id.Operation, o.Operation) != o.Operation

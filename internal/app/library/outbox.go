@@ -108,7 +108,7 @@ func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) er
 	case server != nil && server.Code == "42501":
 		return usage.Wrap(err, "repeat with a role that has the right: fence and recover need the owner of the tables, and a slot needs REPLICATION")
 	case errors.Is(err, outbox.ErrPruned):
-		return usage.Wrap(err, "give a later --since (with --skip in an unfinished recovery), if the topics have the events before it; --allow-pruned publishes what is left")
+		return usage.Wrap(err, "give a later --from (with --skip in an unfinished recovery), if the topics have the events before it; --allow-pruned publishes what is left")
 	case errors.Is(err, outbox.ErrNoTopic):
 		return usage.Wrap(err, "add --topic AGGREGATETYPE=TOPIC, as the connector routes the rows")
 	case errors.Is(err, outbox.ErrRefused):

@@ -28,7 +28,7 @@ func (j *Job) fetchAPI(ctx context.Context, c contract, written service.Spec) er
 	at := c.Position("spec", "openapi")
 	switch {
 	case j.request.PlanOnly && c.API.State != service.Present && !slices.ContainsFunc(c.Operations(), func(o openapi.Operation) bool { return o.Method != "" }):
-		return fmt.Errorf("%s: --plan sends nothing, so it cannot read the document; name a saved copy, or plan after the first run", at)
+		return fmt.Errorf("%s: --dry-run sends nothing, so it cannot read the document; name a saved copy, or plan after the first run", at)
 	case j.request.PlanOnly:
 		return nil
 	}

@@ -5,49 +5,78 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// WriteList writes a table of all subjects with their versions, compatibility
-// mode and owner.
-func WriteList(ctx context.Context, w io.Writer, conf *config.Config, registry *dir.Registry) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "SUBJECT\tFORMAT\tVERSIONS\tMODE\tOWNER")
+// A Subject is one line of the list.
+type Subject struct {
+	Name     string       `json:"subject"`
+	Format   evctl.Format `json:"format"` // of the latest version
+	Versions []int        `json:"versions"`
+	Retired  []int        `json:"retired,omitempty"` // among Versions
+	Mode     string       `json:"compatibility"`
+	Owner    string       `json:"owner,omitempty"`
+}
+
+// List returns all subjects of a registry.
+func List(ctx context.Context, conf *config.Config, registry *dir.Registry) ([]Subject, error) {
+	list := []Subject{}
 	for _, name := range registry.Subjects() {
 		versions, err := registry.Versions(ctx, name)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		settings := registry.Settings(name)
 		mode := conf.Mode(name)
 		if settings.Mode != nil {
 			mode = *settings.Mode
 		}
-		escape.Row(table, name, latestFormat(versions), versionNumbers(versions), mode, settings.Owner)
+		subject := Subject{Name: name, Versions: []int{}, Mode: mode.String(), Owner: settings.Owner}
+		for _, v := range versions {
+			subject.Format = v.Format
+			subject.Versions = append(subject.Versions, v.Version)
+			if v.Retired {
+				subject.Retired = append(subject.Retired, v.Version)
+			}
+		}
+		list = append(list, subject)
+	}
+	return list, nil
+}
+
+// WriteText writes the list as a table.
+func WriteText(w io.Writer, list []Subject) error {
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "SUBJECT\tFORMAT\tVERSIONS\tMODE\tOWNER")
+	for _, s := range list {
+		escape.Row(table, s.Name, s.Format, s.versionNumbers(), s.Mode, s.Owner)
 	}
 	return table.Flush()
 }
 
-func latestFormat(versions []*evctl.Schema) evctl.Format {
-	if len(versions) == 0 {
-		return ""
-	}
-	return versions[len(versions)-1].Format
+// WriteJSON writes the list as one document.
+func WriteJSON(w io.Writer, list []Subject) error {
+	return output.JSON(w, struct {
+		Version  int       `json:"version"`
+		Subjects []Subject `json:"subjects"`
+	}{1, list})
 }
 
 // versionNumbers lists the versions, with retired ones in parentheses.
-func versionNumbers(versions []*evctl.Schema) string {
+func (s Subject) versionNumbers() string {
 	var numbers []string
-	for _, v := range versions {
-		number := strconv.Itoa(v.Version)
-		if v.Retired {
+	for _, version := range s.Versions {
+		number := strconv.Itoa(version)
+		if slices.Contains(s.Retired, version) {
 			number = "(" + number + ")"
 		}
 		numbers = append(numbers, number)

@@ -33,9 +33,22 @@ func CheckFlags(isSet func(flag string) bool) error {
 	case i < 0:
 		return nil
 	case mode == "":
-		return usage.Errorf("add --serve ADDRESS", "--%s requires --serve", ignored[i])
+		return usage.Errorf("run evctl serve --help", "--%s is a flag of evctl serve", ignored[i])
 	}
 	return usage.Errorf("remove one of the two flags", "--%s cannot be used with --%s", ignored[i], mode)
+}
+
+// CheckServerFlags is [CheckFlags] for evctl serve, which is the mode --serve unless --health is given.
+func CheckServerFlags(isSet func(flag string) bool) error {
+	if isSet("health") && isSet("listen") {
+		return usage.Errorf("remove one of the two flags", "--listen cannot be used with --health")
+	}
+	return CheckFlags(func(flag string) bool {
+		if flag == "serve" {
+			return !isSet("health")
+		}
+		return isSet(flag)
+	})
 }
 
 // Parse checks the values of the flags, completes Options and Service from them, and

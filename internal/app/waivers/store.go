@@ -135,20 +135,41 @@ func (s Store) DecideAccepted(id string, ruling exceptions.Ruling, now time.Time
 	return true, usage.Wrap(err, "")
 }
 
+// PruneOptions are the flags of evctl exceptions prune.
+type PruneOptions struct{ Remove, DryRun bool }
+
+// Action says what happened to an exception, or what would.
+func (o PruneOptions) Action(p exceptions.Pruned) string {
+	switch {
+	case o.DryRun && p.Removed:
+		return "would remove"
+	case o.DryRun:
+		return "would close"
+	case p.Removed:
+		return "removed"
+	}
+	return "closed"
+}
+
 // Prune closes or removes the exceptions that are expired or unused. The
 // findings must come from a check of the whole repository.
-func (s Store) Prune(findings []evctl.Finding, remove bool, now time.Time) ([]exceptions.Pruned, error) {
+func (s Store) Prune(findings []evctl.Finding, o PruneOptions, now time.Time) ([]exceptions.Pruned, error) {
 	unused := map[string]bool{}
 	for _, f := range findings {
 		if f.Rule == rules.Unused.ID && path.Dir(f.Position.File) != accepted.Folder(s.Config) {
 			unused[f.Subject] = true
 		}
 	}
-	prune := exceptions.Close
-	if remove {
-		prune = exceptions.Remove
+	var pruned []exceptions.Pruned
+	var err error
+	switch {
+	case o.DryRun:
+		pruned, err = exceptions.Prunable(s.path(), unused, o.Remove, now, s.ResolveRule)
+	case o.Remove:
+		pruned, err = exceptions.Remove(s.path(), unused, now, s.ResolveRule)
+	default:
+		pruned, err = exceptions.Close(s.path(), unused, now, s.ResolveRule)
 	}
-	pruned, err := prune(s.path(), unused, now, s.ResolveRule)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, s.classify(s.fileError(err))
 	}

@@ -50,7 +50,7 @@ func TestCommands(t *testing.T) {
 	s.exec(`CREATE ROLE guest LOGIN`)
 	run(2, "fence --epoch 2 --database "+url+"&user=guest", "the owner of the tables")
 	run(2, "fence", "--epoch is missing")
-	run(2, "republish BROKER", "--since is missing")
+	run(2, "republish BROKER", "--from is missing")
 	run(2, "republish --since 1h", "want --broker")
 	run(2, "recover --slot cdc", "needs a broker")
 
