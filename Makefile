@@ -28,7 +28,7 @@ test: ## all tests that Go and git can run; the rest is listed as skipped
 docs: ## rule lists, rule pages, command reference
 	go generate ./...
 	go test -vet=off ./ci -run TestRulePages -update
-	go run ./cmd/evctl reference > docs/commands.md
+	go run ./cmd/evctl reference > docs/reference/commands.md
 
 ##@ Install and try
 
@@ -94,7 +94,7 @@ test-archive: ## evctl archive on moto, an S3 emulator, and its files in pyarrow
 test-replay: ## topic to archive to topic on a real Kafka broker, with 20 kills each of evctl archive and evctl replay
 	@sh tests/kafka/broker.sh -timeout 30m -run 'BrokerKills|BrokerDeleted' ./replay
 
-test-rebuild: ## billing, rebuilt from an archive as docs/guides/rebuild.md says, on a real Kafka broker
+test-rebuild: ## billing, rebuilt from an archive as docs/operations/rebuild.md says, on a real Kafka broker
 	@sh tests/kafka/broker.sh ./rebuild
 
 test-debezium: ## the ledger example's connector in Kafka Connect with Debezium; Maven brings them, Java runs them

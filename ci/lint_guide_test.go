@@ -16,7 +16,7 @@ func TestSinksOfTheGuides(t *testing.T) {
 	t.Setenv("GOWORK", "off")
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	example := func(guide, pattern string) string {
-		text, err := os.ReadFile("../docs/guides/" + guide)
+		text, err := os.ReadFile("../docs/reference/" + guide)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -1,6 +1,6 @@
 // Package golangci makes evctl's lint rules a linter of golangci-lint, by its
 // module plugin system: name this module in .custom-gcl.yml, run `golangci-lint
-// custom`, and enable the linter evctl in .golangci.yml. docs/guides/lint.md
+// custom`, and enable the linter evctl in .golangci.yml. docs/reference/lint.md
 // shows both files.
 //
 // It judges one package at a time and sees what this imports, as `go vet
@@ -114,7 +114,7 @@ func (l *linter) GetLoadMode() string { return register.LoadModeTypesInfo }
 func (l *linter) BuildAnalyzers() ([]*analysis.Analyzer, error) {
 	return []*analysis.Analyzer{{
 		Name: "evctl", Doc: "checks code that writes state and publishes events",
-		URL: "https://github.com/evctl/evctl/blob/main/docs/guides/lint.md",
+		URL: "https://github.com/evctl/evctl/blob/main/docs/reference/lint.md",
 		Run: l.run, FactTypes: []analysis.Fact{new(summary)},
 	}}, nil
 }

@@ -15,7 +15,7 @@ func newReference(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:     "reference",
 		Short:   "Print the help of all commands as one Markdown page",
-		Example: "  evctl reference > docs/commands.md",
+		Example: "  evctl reference > docs/reference/commands.md",
 		Hidden:  true,
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -15,7 +15,7 @@ var con002 = evctl.Rule{
 A redelivery then repeats the effect, or a crash loses it. Insert the event id into an inbox in the same transaction,
 and commit the offset afterwards. A consumer has effects unless it declares sideEffecting: false.
 
-For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
+For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) does this.
 The clause is inconclusive while a write of its handler cannot be followed to the inbox's transaction.
 
 In any language, test P-31 of the probe shows whether one transaction wrote the inbox and the effect.

@@ -28,7 +28,7 @@ high-water mark with ` + "`pruned: never`" + `, does not expire and needs no ret
 file, set ` + "`redelivery`" + ` to how long messages can be redelivered. The window must also cover replayWindow.
 It is read from the statement that prunes the inbox if the Go code or a routine of the database has one, as for REC-013.
 
-With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md), the retention is read from the
+With [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md), the retention is read from the
 options or their default, and the clause fails if nothing calls Run, which prunes.
 
 - Clause: CON-003, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))

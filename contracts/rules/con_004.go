@@ -18,7 +18,7 @@ misses every duplicate.
 Make the event id NOT NULL and unique, alone or with the consumer's name. If the column is not called ` + "`event_id`" + ` or
 ` + "`message_id`" + `, name it in ` + "`dedupe.column`" + `.
 
-The table of [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) satisfies the clause.
+The table of [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
 
 - Clause: CON-004, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#consumers))

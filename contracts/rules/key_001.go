@@ -40,7 +40,7 @@ It is also inconclusive if its request goes to
 code that is not followed, or if a route that reads no key fits several operations: the prefixes of route groups are not known.
 The pass is only declared if no route fits, if the code that reads the key may serve another operation, or if the code was not analysed.
 
-For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md).
+For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md).
 
 - Clause: KEY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract, Go code

@@ -27,7 +27,7 @@ without Go code. Go code must register all four under literal names with the Pro
 then optional. In any language, test P-26 of the probe reads ` + "`metrics.scrape`" + ` before and after a replay, and an analyzer that
 declares OBS-001 in its SARIF serves in place of the file.
 
-Serving the metrics of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md)
+Serving the metrics of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md)
 counts as a registration. The clause does not apply if OpenAPI and the Go code show no mutating operation, and the
 contract names no metrics file and no call with an effect.
 

@@ -26,7 +26,7 @@ For Go, this rule reports the results of ` + "`evctl lint`" + `. For other langu
 analyzer declares one of these rules and reports no result for it. Or let test P-25 of the probe show that each event
 type enters the outbox in the transaction of its effect. With none of these, the verdict is inconclusive. It is also inconclusive while lint leaves a publish or an outbox insert undecided.
 
-For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
 provides the table, the insert and the relay.
 
 - Clause: OBX-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))

@@ -23,7 +23,7 @@ A record that is written only in the transaction of its effect needs none of the
 either kind, so the verdict is inconclusive until the contract says ` + "`shape: single_tx` or `shape: lifecycle`" + `.
 If an operation has a side effect in another service, such a table counts as a lifecycle.
 
-The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
+The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
 
 - Clause: REC-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))

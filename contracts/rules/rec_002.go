@@ -23,7 +23,7 @@ Partition by a hash of the key, or not at all. If the columns have unusual names
 together with the tenant if it has one. With ` + "`mode: webhook`" + `, it must be unique by the column, alone or with the ` + "`sender`" + `.
 A column that is GENERATED ALWAYS AS IDENTITY cannot hold an id from a request, and fails; a webhook's column with a computed default, such as a serial or a random UUID, is inconclusive.
 
-The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) satisfies the clause.
+The table of [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) satisfies the clause.
 If the code calls pavedroad.Migrate, the table is read from the library's migrations.
 
 - Clause: REC-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))

@@ -21,7 +21,7 @@ A crash or failover separates the record from the effect, and a retry repeats th
 Only best-effort operations that move no money may use a separate store.
 
 For Go and PostgreSQL, the middleware of
-[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) does this.
 The clause fails if a wrapped handler writes outside the middleware's transaction, and is inconclusive while a write
 cannot be followed to that transaction. A named step runs in that transaction. The clause also fails if a refusal drops
 a write after a recovery point, or if a resumed attempt repeats one.

@@ -18,7 +18,7 @@ those of low confidence. Only the tests P-05 and P-06 prove it.
 ` + probeDoc + `
 
 For Go and PostgreSQL, the middleware of
-[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) does this.
 
 - Clause: REC-010, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))
 - Inputs: running service, evidence file, Go code, SARIF

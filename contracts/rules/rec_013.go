@@ -31,7 +31,7 @@ the end, owner and version of the lease. Without a
 constant interval, an analyzer that declares REC-013 in its SARIF settles the clause. A statement that prunes cannot show that
 application code deletes no record sooner.
 
-With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md), the TTL is read from
+With [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md), the TTL is read from
 the options or their default, and the clause fails if nothing calls Run, which prunes.
 
 - Clause: REC-013, DEFAULT ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-records))

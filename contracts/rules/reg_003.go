@@ -21,7 +21,7 @@ max.message.bytes (1048588 by default), and move rows that cannot be sent to a d
 A constraint of the outbox such as CHECK (octet_length(payload::text) <= 262144) counts as validation. Its column must be
 named payload, event, envelope, body, data, message or value.
 
-Insert of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) validates each event.
+Insert of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) validates each event.
 
 - Clause: REG-003, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#supporting-clauses))
 - Inputs: contract, topics, migrations, Go code, SARIF

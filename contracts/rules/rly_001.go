@@ -17,7 +17,7 @@ var rly001 = evctl.Rule{
 
 Parallel relays then publish the events of one aggregate out of order. Lock a bucket of aggregates instead.
 
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) satisfies the clause if the code runs it.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) satisfies the clause if the code runs it.
 
 - Clause: RLY-001, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
 - Inputs: contract, Go code, SARIF

@@ -17,7 +17,7 @@ var rly002 = evctl.Rule{
 
 The first loses events, and the second fills the disk. Delete rows after the broker acknowledges them.
 
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) satisfies the clause if the code runs it.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) satisfies the clause if the code runs it.
 
 - Clause: RLY-002, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
 - Inputs: contract, Go code, SARIF

@@ -13,7 +13,7 @@ var rly003 = evctl.Rule{
 
 A row that commits late has a lower position and is never published. Select unsent rows instead.
 
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) satisfies the clause if the code runs it.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) satisfies the clause if the code runs it.
 
 - Clause: RLY-003, DESIGN ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
 - Inputs: contract, Go code, SARIF

@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
-const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/guides/probe.md) runs the tests and writes the file that\n" +
+const probeDoc = "[`evctl probe`](https://github.com/evctl/evctl/blob/main/docs/reference/probe.md) runs the tests and writes the file that\n" +
 	"`probe.evidence` names. `evctl rfc` shows the clause as not proven, without a finding, if that file is missing, inconclusive,\n" +
 	"older than `probe.maxAge` (default 30d) or made before the service last changed. A failure stands until a pass replaces it."
 

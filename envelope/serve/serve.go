@@ -6,7 +6,7 @@
 //
 //   - HTTP/1.1: POST /v1/validate takes one record and POST /v1/validate/batch takes
 //     several, with their topics and headers. GET /healthz returns [Health], and
-//     GET /metrics calls Options.Metrics. docs/guides/serve.md describes the requests.
+//     GET /metrics calls Options.Metrics. docs/reference/serve.md describes the requests.
 //   - Lines: one event per line, and one [Verdict] per line.
 //   - Frames: each event and each verdict has a 4-byte big-endian length prefix. A
 //     verdict of length 0 means valid. The first frame must be shorter than 16 MiB, so

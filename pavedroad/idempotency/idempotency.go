@@ -15,7 +15,7 @@
 //
 // A handler that calls another service is a sequence of [Step] and [Call]. Each commits a recovery point.
 //
-// See https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md.
+// See https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md.
 package idempotency
 
 import (

@@ -50,7 +50,7 @@ func (c *Consumer[Tx]) force(ctx context.Context, id int64) error  { return c.Fo
 // Consumers of one Name must share their tables, so each shard or tenant needs an Admin of its own.
 // Admin panics if their schemas differ, but cannot tell databases apart.
 //
-// See https://github.com/evctl/evctl/blob/main/docs/guides/dead-letters.md.
+// See https://github.com/evctl/evctl/blob/main/docs/operations/dead-letters.md.
 func Admin(operator func(*http.Request) string, consumers ...Administered) http.Handler {
 	if operator == nil || len(consumers) == 0 {
 		panic("inbox: Admin needs a function that names the operator, and a consumer")

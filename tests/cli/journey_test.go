@@ -31,7 +31,7 @@ const (
 	protoCost  = "syntax = \"proto3\";\npackage acme;\n\nmessage Cost {\n  string id = 1;\n}\n"
 )
 
-// TestJourney follows docs/guides/remote-registry.md on evctl registry serve. EVCTL_TEST_REGISTRY
+// TestJourney follows docs/reference/remote-registry.md on evctl registry serve. EVCTL_TEST_REGISTRY
 // names another empty registry to use, and EVCTL_TEST_PYTHON a Python that has confluent-kafka.
 func TestJourney(t *testing.T) {
 	t.Parallel()

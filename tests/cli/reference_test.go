@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// docs/commands.md is what evctl says of itself.
+// docs/reference/commands.md is what evctl says of itself.
 func TestReferenceIsFresh(t *testing.T) {
 	t.Parallel()
 	got, err := exec.Command(filepath.Join(bin, "evctl"), "reference").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	const page = "../../docs/commands.md"
+	const page = "../../docs/reference/commands.md"
 	if *update {
 		if err := os.WriteFile(page, got, 0o644); err != nil {
 			t.Fatal(err)

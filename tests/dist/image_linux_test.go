@@ -77,7 +77,7 @@ func checkRegistryServer(t *testing.T, command imageCommand, args []string) {
 	response.Body.Close()
 }
 
-// checkValidationServer runs the sidecar of docs/guides/serve.md, and its probe.
+// checkValidationServer runs the sidecar of docs/reference/serve.md, and its probe.
 func checkValidationServer(t *testing.T, command imageCommand, root string) {
 	run(t, 0, nil, root+"/usr/bin/evctl", "-C", "../..", "bundle", "-o", root+"/var/lib/evctl/contracts.zip")
 	address := start(t, command([]string{"serve", "--listen", "127.0.0.1:0", "--bundle", "contracts.zip", "--refresh", "1m"}))

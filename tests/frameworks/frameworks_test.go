@@ -269,7 +269,7 @@ func TestWrapTakesNoFailureForSuccess(t *testing.T) {
 
 func TestTheGuideShowsTheRecipes(t *testing.T) {
 	source := string(must(os.ReadFile("routers.go"))) + string(must(os.ReadFile("stores.go")))
-	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(string(must(os.ReadFile("../../docs/guides/frameworks.md"))), -1)
+	blocks := regexp.MustCompile("(?s)```go\n(.*?)```").FindAllStringSubmatch(string(must(os.ReadFile("../../docs/library/frameworks.md"))), -1)
 	for _, block := range blocks {
 		if !strings.Contains(source, block[1]) {
 			t.Errorf("this code of the guide is not tested:\n%s", block[1])

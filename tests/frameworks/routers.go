@@ -1,4 +1,4 @@
-// Package frameworks holds the recipes of docs/guides/frameworks.md, and tests each router with
+// Package frameworks holds the recipes of docs/library/frameworks.md, and tests each router with
 // each database library. It is a module of its own, so that no other module requires a framework.
 package frameworks
 

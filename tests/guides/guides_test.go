@@ -84,13 +84,15 @@ func (b block) fault() string {
 
 // guides returns the pages for users.
 func guides(t *testing.T) []page {
-	globs := []string{"README.md", "CHANGELOG.md", "docs/tutorial.md", "docs/limits.md", "docs/performance.md", "docs/guides/*", "examples/*/README.md"}
+	globs := []string{"README.md", "CHANGELOG.md", "docs/performance.md", "docs/manual/*", "docs/library/*", "docs/registry-server/*",
+		"docs/operations/*", "docs/reference/*", "tests/live/README.md", "examples/*/README.md"}
 	all := pages(t)
 	var list []page
 	for _, glob := range globs {
 		before := len(list)
 		for _, p := range all {
-			if matched, _ := path.Match(glob, p.name); matched {
+			isHelpText := p.name == "docs/reference/commands.md" // the command's own tests parse its examples
+			if matched, _ := path.Match(glob, p.name); matched && !isHelpText {
 				list = append(list, p)
 			}
 		}

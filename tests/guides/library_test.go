@@ -42,7 +42,7 @@ func TestGoFilesCompile(t *testing.T) {
 }
 
 func TestModulesThatAnImportAdds(t *testing.T) {
-	rows := regexp.MustCompile("(?m)^\\| `([a-z/]+)` \\| (\\d+) \\|").FindAllStringSubmatch(read(t, "docs/guides/paved-road.md"), -1)
+	rows := regexp.MustCompile("(?m)^\\| `([a-z/]+)` \\| (\\d+) \\|").FindAllStringSubmatch(read(t, "docs/library/README.md"), -1)
 	if len(rows) == 0 {
 		t.Fatal("the guide has no table of modules")
 	}

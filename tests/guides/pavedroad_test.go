@@ -22,7 +22,7 @@ import (
 
 // The program of the library's first guide runs as printed, except for its port.
 func TestThePavedRoadLeadsToAConsumedEvent(t *testing.T) {
-	const guide = "docs/guides/paved-road.md"
+	const guide = "docs/library/README.md"
 	url, dir := pgtest.Shared(t).Database(t), newModule(t)
 	address, release, err := loopback.Reserve()
 	check(t, err)

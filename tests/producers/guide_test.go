@@ -29,7 +29,7 @@ func TestGuideShowsTheTestedConfiguration(t *testing.T) {
 }
 
 func guideBlocks(language string) (blocks []string) {
-	guide := string(must(os.ReadFile("../../docs/guides/kafka-clients.md")))
+	guide := string(must(os.ReadFile("../../docs/reference/kafka-clients.md")))
 	for _, match := range regexp.MustCompile("(?s)```"+language+"[^\n]*\n(.*?)```").FindAllStringSubmatch(guide, -1) {
 		blocks = append(blocks, match[1])
 	}

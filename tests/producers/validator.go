@@ -1,4 +1,4 @@
-// Package producers holds the recipes of docs/guides/kafka-clients.md that need no cgo. It is a
+// Package producers holds the recipes of docs/reference/kafka-clients.md that need no cgo. It is a
 // module of its own, so that no other module requires these Kafka clients.
 package producers
 

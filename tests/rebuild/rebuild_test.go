@@ -1,4 +1,4 @@
-// Package rebuild runs docs/guides/rebuild.md: on kfake, or with the tag broker on a real one.
+// Package rebuild runs docs/operations/rebuild.md: on kfake, or with the tag broker on a real one.
 package rebuild
 
 import (
@@ -127,7 +127,7 @@ func newWorld(t *testing.T) *world {
 		t.Skip("install PostgreSQL's client programs")
 	}
 	w := &world{T: t, dir: t.TempDir()}
-	guide, err := os.ReadFile("../../docs/guides/rebuild.md")
+	guide, err := os.ReadFile("../../docs/operations/rebuild.md")
 	check(t, err)
 	for _, block := range regexp.MustCompile("(?ms)^```(\\w+) ?(\\S*)\n(.*?)^```").FindAllStringSubmatch(string(guide), -1) {
 		if block[2] != "" {

@@ -22,7 +22,7 @@ import (
 // An event is its aggregate, version, epoch and id, then ! if the handler fails or ? for a stub.
 // The live consumer discards its first dead letter.
 func TestSwitchAfterADiscard(t *testing.T) {
-	guide, err := os.ReadFile("../../docs/guides/rebuild.md")
+	guide, err := os.ReadFile("../../docs/operations/rebuild.md")
 	check(t, err)
 	switchOver := string(regexp.MustCompile("(?s)```sql switch.sql\n(.*?)```").FindSubmatch(guide)[1])
 	const (

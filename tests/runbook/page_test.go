@@ -11,7 +11,7 @@ import (
 	"github.com/goccy/go-yaml"
 )
 
-const address = "https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#"
+const address = "https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#"
 
 // A section is a part of the runbook, with the rules of the alerts that it names.
 type section struct {
@@ -27,7 +27,7 @@ type rule struct {
 
 // readPage fails unless each alert is in one section and links to it, and each section has an alert.
 func readPage(t *testing.T) (sections []section) {
-	page, err := os.ReadFile("../../docs/guides/runbook.md")
+	page, err := os.ReadFile("../../docs/operations/runbook.md")
 	check(t, err)
 	rules := readRules(t)
 	for _, text := range strings.Split(string(page), "\n## ")[1:] {

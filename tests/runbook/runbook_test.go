@@ -1,4 +1,4 @@
-// Package runbook runs docs/guides/runbook.md. For each section it makes the alerts fire, runs the
+// Package runbook runs docs/operations/runbook.md. For each section it makes the alerts fire, runs the
 // section's commands, and waits for the alerts to end.
 package runbook
 

@@ -7,22 +7,22 @@ groups:
         for: 5m
         annotations:
           summary: An operation has started and is overdue.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#stuck-operations
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#stuck-operations
       - alert: LedgerOperationsQueued
         expr: max(idempotency_queued_operations{job="ledger"}) > 0
         annotations:
           summary: An operation waits for a person.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#stuck-operations
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#stuck-operations
       - alert: LedgerKeysReused
         expr: sum(increase(idempotency_fingerprint_mismatch_total{job="ledger"}[15m])) > 0
         annotations:
           summary: A client sends different requests with one key.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#a-client-misuses-keys
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#a-client-misuses-keys
       - alert: LedgerOutcomesUnknown
         expr: sum(increase(ops_unknown_outcome_total{job="ledger"}[15m])) > 10
         annotations:
           summary: Requests fail after a possible effect.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#unknown-outcomes
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#unknown-outcomes
   - name: ledger-debezium
     rules:
       - alert: LedgerSlotBehind
@@ -30,7 +30,7 @@ groups:
         for: 5m
         annotations:
           summary: Debezium is behind or its slot is gone. A slot that lags fills the database's disk.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#the-slot-is-behind
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#the-slot-is-behind
   - name: ledger-relay
     rules:
       - alert: LedgerOutboxBehind
@@ -38,4 +38,4 @@ groups:
         for: 2m
         annotations:
           summary: An event has waited for more than a minute. Check the relay and the broker.
-          runbook_url: https://github.com/evctl/evctl/blob/main/docs/guides/runbook.md#the-outbox-is-behind
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#the-outbox-is-behind

@@ -98,7 +98,7 @@ func (s service) run(script string) string {
 
 // guide returns the commands of the guide: those that start the service, and those of evctl.
 func guide() (start, commands string) {
-	block := regexp.MustCompile("(?s)```sh\n(.*?\n)(evctl .*?)```").FindSubmatch(must(os.ReadFile(root + "/docs/guides/any-language.md")))
+	block := regexp.MustCompile("(?s)```sh\n(.*?\n)(evctl .*?)```").FindSubmatch(must(os.ReadFile(root + "/docs/reference/any-language.md")))
 	return string(block[1]), string(block[2])
 }
 
