@@ -84,7 +84,7 @@ func (b block) fault() string {
 
 // guides returns the pages for users.
 func guides(t *testing.T) []page {
-	globs := []string{"README.md", "CHANGELOG.md", "docs/performance.md", "docs/manual/*", "docs/library/*", "docs/registry-server/*",
+	globs := []string{"README.md", "CHANGELOG.md", "docs/upgrading.md", "docs/performance.md", "docs/manual/*", "docs/library/*", "docs/registry-server/*",
 		"docs/operations/*", "docs/reference/*", "tests/live/README.md", "examples/*/README.md"}
 	all := pages(t)
 	var list []page

@@ -53,7 +53,7 @@ func TestLinks(t *testing.T) {
 			if !exists {
 				t.Errorf("%s: %s leads to no file or heading", p.name, link)
 			}
-			if p.name == "README.md" {
+			if path.Base(p.name) == "README.md" {
 				indexed = append(indexed, file)
 			}
 		}
@@ -70,8 +70,35 @@ func TestLinks(t *testing.T) {
 		}
 	}
 	for _, p := range all {
-		if folder := path.Dir(p.name); (folder == "docs" || folder == "docs/guides") && !slices.Contains(indexed, p.name) {
-			t.Errorf("the README does not link to %s", p.name)
+		// The pages in docs/guides only forward the links that released binaries print.
+		needsIndex := strings.HasPrefix(p.name, "docs/") && !strings.HasPrefix(p.name, "docs/rules/") && path.Dir(p.name) != "docs/guides"
+		if needsIndex && !slices.Contains(indexed, p.name) {
+			t.Errorf("no README links to %s", p.name)
+		}
+	}
+}
+
+func TestLinksOfReleasedBinaries(t *testing.T) {
+	s := newSite(files(t), pages(t))
+	for _, link := range strings.Fields(read(t, "tests/guides/testdata/released-links.txt")) {
+		if _, exists := s.follow("", "/"+link); !exists {
+			t.Errorf("%s leads to no file or heading", link)
+		}
+	}
+}
+
+func TestManualPagesStartWithAnExampleAndEndWithErrors(t *testing.T) {
+	heading := regexp.MustCompile(`(?m)^## .*`)
+	for _, p := range pages(t) {
+		if path.Dir(p.name) != "docs/manual" {
+			continue
+		}
+		if !slices.ContainsFunc(p.blocks, func(b block) bool { return b.kind == "console" }) {
+			t.Errorf("%s has no example that is run", p.name)
+		}
+		headings := heading.FindAllString(read(t, p.name), -1)
+		if len(headings) == 0 || !strings.HasSuffix(strings.ToLower(headings[len(headings)-1]), "common errors") {
+			t.Errorf("%s does not end with its common errors", p.name)
 		}
 	}
 }
