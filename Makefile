@@ -25,10 +25,12 @@ check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh ge
 test: ## all tests that Go and git can run; the rest is listed as skipped
 	@$(WITH_POSTGRES) sh tests/test.sh
 
-docs: ## rule lists, rule pages, command reference
+docs: ## rule lists, rule pages, the reference of commands, evctl.yaml and contract.yaml
 	go generate ./...
 	go test -vet=off ./ci -run TestRulePages -update
 	go run ./cmd/evctl reference > docs/reference/commands.md
+	go run ./internal/devtools/schemadoc ci/config/evctl.schema.json > docs/reference/configuration.md
+	go run ./internal/devtools/schemadoc contracts/contract.schema.json > docs/reference/contract.md
 
 ##@ Install and try
 
@@ -45,6 +47,9 @@ demo-live: ## the example services on PostgreSQL and Kafka, with a handler and t
 
 dist: ## archives, wheels, npm and Debian packages, and container images in dist/; VERSION and PLATFORMS may be set
 	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
+
+pictures: build ## the pictures of the README, from real output; needs Chromium, cmark-gfm and a font with emoji
+	sh tests/pictures/draw.sh bin/evctl docs/pictures
 
 cross: ## compile for macOS and Windows; make test only type-checks them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl

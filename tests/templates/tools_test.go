@@ -85,7 +85,7 @@ func TestShellcheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/packaging/npm.sh", source+"/.ci/run",
-		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh")
+		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh", source+"/tests/pictures/draw.sh")
 	if out, err := run(t, ".", nil, need(t, "shellcheck"), scripts...); err != nil {
 		t.Errorf("%v\n%s", err, out)
 	}
