@@ -1,4 +1,4 @@
-// Package contracts judges services by the idempotency and retry RFC: it finds
+// Package contracts judges services by the idempotency and retry standard: it finds
 // the contracts of a repository, loads what they refer to, and asks every rule
 // about every service.
 //
@@ -26,8 +26,15 @@
 //
 // internal/rfc/probe tests a running service over HTTP, and knows no contract and no finding.
 // internal/app/probe builds its input from flags or a contract. A failed test is a finding of the
-// RFC rule whose clause it tests, and the same rule reads the evidence later. The probe and the
+// rule whose clause it tests, and the same rule reads the evidence later. The probe and the
 // OpenAPI rules take the answers that the standard allows from internal/rfc/refusal.
+//
+// A service's first contract is also applied to the base branch, so adding the contract makes no
+// failure new. An operation that keeps its method and path under another operationId is not new.
+// Operations with the same name and route in several documents count as one, and each document must
+// pass. If operations share an id, a failed test under that id counts for each of them, and a pass
+// counts for none. Text and Markdown show a fault once if more than three operations share it.
+// Exceptions, the baseline and the other formats keep one finding for each operation.
 package contracts
 
 import _ "embed" // the schema

@@ -16,6 +16,16 @@ import (
 )
 
 // CloudEvents are the options for events in the format CloudEvents 1.0.
+//
+// Validate and ValidateAs take the structured and batched modes. The JSON pointers of a batch start
+// with the event's index, and an empty batch is valid. ValidateForTopic also takes the binary mode,
+// in which a record without a value is a tombstone: its attributes are checked, and its schema must
+// be known. An event in the [Envelope] is never read as a CloudEvent.
+//
+// For a JSON Schema, datacontenttype must be absent, */json or *+json, and absent data is checked
+// as null. Avro or Protobuf data without a wire header must not have the content type of JSON, XML,
+// text or the other binary format. The pointer of a finding in the data starts with /data in every
+// mode. Mode Sample validates every structured CloudEvent.
 type CloudEvents struct {
 	// Accept makes a CloudEvent valid if its attributes and its data are. Without it,
 	// a CloudEvent is invalid, because it lacks the fields of the envelope.

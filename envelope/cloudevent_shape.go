@@ -8,6 +8,15 @@ import (
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
+// A JSON Schema that declares specversion describes the whole CloudEvent. The exception is a schema
+// without data, when the data has a specversion of its own. A schema that declares neither member
+// describes the data.
+//
+// If --subject, --reader or a schema id names a schema of the whole event, a structured event is
+// checked as a plain record, whatever the option Accept says. Otherwise the attributes and ids are
+// checked too. In binary mode every attribute is then a string, and content-type is left out unless
+// the schema declares datacontenttype.
+
 // A shape holds the member names that a JSON Schema declares at its top level, in its
 // member data, and in its items. It tells which part of a CloudEvent the schema describes.
 type shape struct{ top, data, items []string }

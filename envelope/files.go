@@ -34,6 +34,8 @@ var _ evctl.Source = (*Files)(nil)
 //
 // A subject that cannot be read is an error of [Files.Versions] only. A folder in another
 // layout is an error of FromFS: use evctl bundle and [FromBundle] for it.
+//
+// FromFS does not read evctl.yaml, so import-roots, exclude and registry ids also need a bundle.
 func FromFS(fsys fs.FS) (*Files, error) {
 	contents, err := embedded.Read(fsys)
 	if err != nil {

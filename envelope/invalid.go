@@ -28,6 +28,8 @@ type InvalidError struct {
 // Findings returns all violations, sorted by position. Path is a JSON pointer into the
 // event, and Position refers to the event's bytes. Messages may quote values of the
 // event, unless Options.Redact is set.
+//
+// In an Avro or Protobuf event, positions refer to the JSON form of the event.
 func (e *InvalidError) Findings() []evctl.Finding {
 	if found := e.found.Load(); found != nil {
 		return *found

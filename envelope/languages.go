@@ -20,6 +20,9 @@ import (
 	protofile "github.com/evctl/evctl/internal/schema/protobuf"
 )
 
+// The Avro and Protobuf parsers are included by default, because a missing opt-in would be noticed
+// only in production.
+
 // compileBinary prepares a schema in Avro or Protobuf.
 func compileBinary(schema *evctl.Schema) (*codec, error) {
 	if schema.Format == evctl.Avro {

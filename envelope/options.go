@@ -96,6 +96,10 @@ type Role struct {
 
 // Writer returns the producer's role. The event must be valid and, under the lenient
 // policy, contain only fields that its schema declares.
+//
+// In a union whose branches a constant tells apart, the declared fields are those of the event's
+// own branch. Under both policies, an x-extensible-enum allows only its listed values. The list
+// restricts only values of the JSON types that appear in it.
 func Writer() Role { return Role{} }
 
 // Reader returns the role of a consumer that reads with the given schema. Under the

@@ -13,6 +13,11 @@ import (
 
 // TopicOptions say which records a topic may hold besides events. With the zero value,
 // every record must be an event.
+//
+// A plain Protobuf record without a wire header is read as the message that subject.yaml names, or
+// else as the file's first message. Protobuf has no end marker, so a message that is cut between
+// two optional fields is still valid. If the source has registry ids, an Avro value that starts
+// like a wire header is read as having one.
 type TopicOptions struct {
 	// Plain allows records without the envelope. Such a record is validated against the
 	// schema that its wire header names, or else against Subject.

@@ -16,6 +16,18 @@ import (
 // A Validator validates records against schemas that it loaded and compiled when it was
 // created. It does no I/O except in a refresh and under Options.FetchTimeout, and is safe
 // for concurrent use.
+//
+// A valid event is checked in one pass over its bytes, without allocating. Members may come in any
+// order, but the schema's order is fastest. These cases are slower:
+//
+//   - Parts of a schema such as unevaluatedItems, dynamic references and look-arounds use a
+//     general-purpose validator.
+//   - An event that violates a rule set to warning or off may have to be parsed.
+//   - CloudEvents, compressed records and events whose type is the subject of the whole event's
+//     schema are parsed or copied first. So is a Protobuf event whose nested payload has a JSON
+//     Schema.
+//   - Asserted formats allocate, except for the usual spellings of dates, times, durations, UUIDs,
+//     IPv4 addresses, host names, e-mail addresses and URIs.
 type Validator struct {
 	current  atomic.Pointer[Checker]
 	updating sync.Mutex // held while current is replaced

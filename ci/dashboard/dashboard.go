@@ -105,7 +105,7 @@ type Debt struct {
 	Since      Day    `json:"since"`
 }
 
-// A Service is how one service stands to the clauses of the RFC.
+// A Service is how one service stands to the clauses of the standard.
 type Service struct {
 	Repository string    `json:"repository"`
 	Name       string    `json:"name"`

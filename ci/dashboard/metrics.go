@@ -10,7 +10,7 @@ import (
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
-// A goal is one of the RFC's success metrics and where it stands.
+// A goal is one of the standard's success metrics and where it stands.
 type goal struct {
 	ID     string `json:"id"`
 	Name   string `json:"name"`
@@ -79,7 +79,7 @@ func (d *Dashboard) withSilent(g goal, covered map[serviceKey]bool) goal {
 	return withGaps(g, gap(silent, "service lacks data", "services lack data"), d.repositoryGap())
 }
 
-// goals are the success metrics in the order of the RFC. What is not known says
+// goals are the success metrics in the order of the standard. What is not known says
 // what is missing.
 func (d *Dashboard) goals() []goal {
 	return []goal{

@@ -1,4 +1,4 @@
-// Package rules holds the rules of the idempotency and retry RFC, one a file:
+// Package rules holds the rules of the idempotency and retry standard, one a file:
 // the rule, its page, and the check that judges one service by it. Start with
 // [All] and [Checks]. Loading services, severities and waivers are the work of
 // package contracts.

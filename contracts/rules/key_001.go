@@ -42,6 +42,27 @@ The pass is only declared if no route fits, if the code that reads the key may s
 
 For Go and PostgreSQL, wrap the handler with [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md).
 
+A middleware covers a route if one of these holds on every path through the program:
+
+- The route's router, or a router that it is a group of, has the middleware when the route is added. With echo.Echo,
+  gorilla/mux and go-zero, the call of Use may come later.
+- The middleware wraps the handler, or is an argument of the route.
+- Every handler or router that leads to the route's router is covered, as with Mount.
+
+evctl follows variables, struct fields, closures, the repository's functions, loops over a whole slice literal or over
+variadic arguments, and library handlers such as http.StripPrefix. The middleware may compare the method with constants.
+It must read the key with r.Header.Get, itself or in a helper that takes the request. The operation is undecided if:
+
+- the middleware or router comes from a map, a channel, a package variable's initializer or a function with goto;
+- a branch, another loop or an early return may leave the middleware out;
+- a library applies the middleware, as chi's middleware.Maybe and an alice chain do;
+- the middleware skips requests by path or by another condition, or writes before it reads the key;
+- a missing key may pass the middleware's test, as with ` + "`len(key) > 255`" + ` or a regular expression alone;
+- the key is optional, or is taken from a context, from the header map, or under a configured name;
+- the refusal is in a helper that takes no request.
+
+To settle the clause, refuse every request without a key, or wrap the handler itself.
+
 - Clause: KEY-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#idempotency-keys))
 - Inputs: OpenAPI, contract, Go code
 - Confidence: exact for the document, heuristic for the code`,

@@ -11,6 +11,14 @@ import (
 )
 
 // This file tells which rules a SARIF run checked, and whether it checked them completely.
+//
+// A run passes nothing if it has a notification of level warning or error, a result of kind open or
+// review, a result without a rule, results in other files, or no member results. The same holds if
+// the run was killed: by a signal, or with an exit code below 0 or above 127. The failures of such
+// a run still count.
+//
+// A suppressed result is ignored, unless the suppression is rejected or under review. A rule that
+// is switched off is ignored too, and so is a run that the analyzer marks as failed.
 
 // enabledRules returns the rules that a run declares and does not switch off.
 func enabledRules(run *jsondoc.Node) (ids []string) {

@@ -1,4 +1,4 @@
-// Package standard lists the clauses of the idempotency and retry RFC and of the
+// Package standard lists the clauses of the idempotency and retry standard and of the
 // designs around it: those that a rule checks, and those that only a test of the
 // running service can prove. Call [Clauses]. The standard is docs/standard.md; the
 // rules are in contracts/rules.

@@ -1,4 +1,4 @@
-// Package verdict is what the RFC's rules answer with: one [Verdict] for each
+// Package verdict is what the standard's rules answer with: one [Verdict] for each
 // clause and each thing it speaks of, with the place it rests on. Rules write
 // to a [Sheet]. The package judges nothing.
 package verdict

@@ -7,6 +7,16 @@
 // events; or [Unpack], and [Messages] for length-delimited Protobuf, or [Parquet].
 // The package judges no event; package envelope does not import it, so that a
 // producer carries no decompressor.
+//
+// Each binary record is converted to JSON. A payload of bytes or text that holds a JSON object
+// becomes that object.
+//
+//   - In Avro and Parquet, timestamps and dates become RFC 3339 strings, and bytes become base64.
+//     An occurred_at of a timestamp type is cut to milliseconds. A null field is absent at any
+//     depth, but nulls in lists and maps remain. An Avro union becomes the value of its branch.
+//   - A Protobuf message becomes ProtoJSON with its declared field names, with integers as numbers
+//     and times in milliseconds. Unset and undeclared fields are omitted. A payload that is a
+//     message becomes plain ProtoJSON, in which 64-bit integers are strings.
 package records
 
 import (

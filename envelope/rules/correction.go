@@ -11,5 +11,9 @@ var Correction = evctl.Rule{
 The quarantine list names a correction in ` + "`replaced_by`" + `, which a replay sends in the event's place. Unless the
 correction has the same aggregate, version and epoch, the replay stops there. Publish the correction, or
 fix ` + "`replaced_by`" + `. If no correction will come, remove ` + "`replaced_by`" + `: a replay then sends a stub. If the correction is in
-another file, validate both files in one run.`,
+another file, validate both files in one run.
+
+The correction may come before or after the quarantined event, in any input of the run. If the correction is itself
+quarantined, the last correction of the chain counts. If a run leaves events unread, a missing correction gets only a note.
+A stub for an event that has ` + "`replaced_by`" + ` is also reported here.`,
 }

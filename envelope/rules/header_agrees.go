@@ -17,5 +17,8 @@ The header may instead identify a schema of the whole event, with the envelope's
 against that schema too. For a record without an envelope, the header must identify a version of the topic's subject.
 
 A mismatch is expected if the events were mirrored from a cluster with a different registry. In that case, set the rule
-to off.`,
+to off.
+
+If the schemas are in git and ` + "`envelope.topics`" + ` lists the topic by its full name, the header may also name a schema that a
+serializer registered for the topic, such as orders-value. That schema must have the same content as a version of the subject.`,
 }

@@ -10,5 +10,8 @@ var VersionGap = evctl.Rule{
 
 Within an epoch, the versions of an aggregate are consecutive. Consumers rely on this to detect a lost event, and wait
 when one is missing. The first version in a stream may be any number, because a stream can start anywhere. Find the
-missing events in the outbox or its archive, and publish them again.`,
+missing events in the outbox or its archive, and publish them again.
+
+A correction of a quarantined event is published late. A gap after a correction is therefore only a warning if the input
+lacks the aggregate's earlier events.`,
 }

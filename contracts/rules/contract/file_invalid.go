@@ -9,7 +9,7 @@ var FileInvalid = evctl.Rule{
 	Doc: `A file that a contract names cannot be parsed.
 
 The OpenAPI document, metrics file, topics file or mesh configuration is invalid, or exceeds a limit on size, depth or
-expansion. Every RFC clause that needs the file gets the verdict "error". This finding reports their common cause once,
+expansion. Every clause that needs the file gets the verdict "error". This finding reports their common cause once,
 at the position of the parse error.
 
 Fix the file. OpenAPI 3.0 and 3.1 are supported. References to other documents are not followed, and nothing is fetched.`,

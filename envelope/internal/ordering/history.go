@@ -1,5 +1,13 @@
 // Package ordering remembers the events of a stream in bounded memory, and tells how each
 // event relates to the earlier ones: in order, repeated, late, after a gap or in conflict.
+//
+// An aggregate is identified by its type and id. An event without writer_epoch has epoch 1, so a
+// service can move to envelope version 2 one event at a time.
+//
+// The history holds hashes with a random key for each run, so collisions cannot be crafted. A
+// content hash has 64 bits, so a difference between two events is missed with probability 2^-64.
+// Hashes of ids and aggregates have 128 bits: among a million of them, a collision occurs in one of
+// 10^27 runs.
 package ordering
 
 // An aggregate is the entry that a stream keeps for each (type, id).

@@ -1,5 +1,9 @@
 // Package platform reads and writes the platform group's repository: the list of the fleet's
 // repositories, the nightly job, and its reports. Package ci/inventory checks the fleet.
+//
+// If a repository has several evctl.yaml files, the reports list each project like a repository,
+// such as acme/shop:services/orders. The root is checked with the defaults if the repository has no
+// evctl.yaml, or has a contract outside all projects.
 package platform
 
 import (

@@ -1,5 +1,20 @@
 // Package propose infers a contract for each service of a repository from its code, OpenAPI
 // documents, migrations, connectors and mesh files. What no file states is left as a comment.
+//
+// In Go, a service is a module with a main package. A module is split if several of its folders
+// have both a main package and migrations or an OpenAPI document. Outside Go modules, a service is
+// a folder with an OpenAPI document, or a folder with a build manifest and a web framework, a
+// broker's client or migrations. Manifests are read as text, and no build tool runs. A project that
+// another project depends on is a library, and its files count for the services that use it.
+// Generated clients, vendored code, tests, fixtures, mocks and examples are skipped.
+//
+// Outside Go, routes are found by patterns, which miss computed routes. A prefix that another file
+// adds is found only in FastAPI, Flask, Express and NestJS, and only if the router is imported and
+// mounted once. A schema.sql or structure.sql stands in for migrations that are not plain SQL.
+//
+// In Go code, constant topics become publishes and consumes, with the outbox or inbox table that
+// the same code uses. A Debezium connector that captures the outbox gives via: cdc. The only file
+// of KafkaTopic resources becomes org.topics in a new evctl.yaml.
 package propose
 
 import (

@@ -18,6 +18,22 @@ import (
 	"github.com/evctl/evctl/internal/kafka"
 )
 
+// The files of a Kafka Connect sink are read as follows:
+//
+//   - Folders that are a number or a time may divide a partition. A range that the sink wrote twice
+//     counts as redeliveries. A file whose offsets do not rise is damaged. Confluent's folder
+//     tombstone/ is skipped, with a note.
+//   - Aiven's CSV has no header row, so its fields are told apart by their form. JSON has no type
+//     for bytes, so the first 1,000 rows of a file decide whether its strings are base64.
+//   - In a .bin file, only values with a wire header may contain line breaks.
+//   - A sink may write several files of one partition in turns. Their events are checked for
+//     conflicts and reused ids, but not for gaps, late versions or stale writers. To find late
+//     records, the last file of each folder is read twice.
+//
+// Aiven's sink has limits of its own. Its CSV needs ByteArrayConverter, and fails at a null header.
+// If the first record of a file has no headers, its Avro fails at a later header, and its Parquet
+// drops the later headers.
+
 func (a archived) name() string { return fmt.Sprintf("%s/%d", a.Topic, a.Number) }
 
 // first returns the address of the first file; a partition that has only marks has its name.

@@ -12,6 +12,9 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
+// The findings of a dead letter name the original record and the exception. The order of dead
+// letters is not checked.
+
 // deadLetterHeaders name the topic, partition, offset and cause, as Spring for Apache Kafka
 // and Kafka Connect write them. Spring's numbers are big-endian bytes, Connect's are text.
 var deadLetterHeaders = [...][4]string{

@@ -14,6 +14,21 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
+// Two dump files may come in either order: if the first has the later epoch, only a fork is an
+// error. Two addresses of one database are refused, and so is an old primary that was rewound to
+// follow the new one. An outbox is read in one read-only transaction, with its dead letters, event
+// ids and idempotency keys.
+//
+// Of an archive or an outbox with several topics, only the topics of the other side are compared.
+// The new side may have a replicator's prefix, as in eu.orders. If the topics cannot be matched and
+// the new side has more of them, an event may have arrived in the wrong topic, so the run counts
+// merged-topics. Files of no known layout count as part of their side.
+//
+// A key that both databases have from different runs of its request has "repeated" in the JSON
+// report. In the JSON report, the old event of a fork is among the lost events, with "replaced".
+// Two resumed runs with the same outcome differ only in the end of their lease. evctl operations
+// retry erases that time until the next attempt, so such a key is listed even if it was replicated.
+
 // runForks compares the old side of a failover with the new one.
 func (r *Request) runForks(ctx context.Context, cfg *config.Config) (out report.Report, err error) {
 	if len(r.Args) != 1 {

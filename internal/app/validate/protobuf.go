@@ -10,6 +10,10 @@ import (
 
 // protobufReader reads length-delimited Protobuf messages, which may be compressed.
 // The format has no magic bytes, so it is recognized by the file name.
+//
+// Imports are searched for in the directory of the .proto file and in its parents. A message that
+// cannot be decoded is a finding. A length over max-bytes or a truncated file ends the run with an
+// error that gives the offset.
 type protobufReader struct{}
 
 func protobufExtensions() []string { return []string{".binpb", ".pb"} }

@@ -17,6 +17,18 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
+// In a directory, a file is read if it has the extension of an input format. It is also read if it
+// starts like such a format, and is compressed or has no extension, as Firehose names its files.
+// The report counts the skipped files.
+//
+// A folder such as event_type=order.paid/ supplies that field of the envelope. Other partition
+// columns are removed from Avro and Parquet rows.
+//
+// The first record of a file decides whether the file is a wrapped dump. A finding then has the
+// line of the wrapper and the column within the event. The wrappers of Kafka Connect, SNS and
+// EventBridge are also removed from the records of a topic. In the output of kcat without -J, a
+// binary value is cut at a line break that a wire header follows.
+
 // readers lists the input formats. The first reader that accepts a file reads it;
 // jsonReader accepts every file and must be last.
 func readers() []reader {

@@ -15,6 +15,22 @@ import (
 	"github.com/evctl/evctl/internal/kafka"
 )
 
+// Producers set the times of records, so an old record can follow a newer one. A run with --to
+// therefore reads each partition to its end. Records outside the time range are not counted, and
+// leave no gap in the versions. Tombstones are counted and skipped, but an empty value is a
+// finding. An unknown topic gives exit code 2, and brokers that are unreachable or reject the user
+// give 3.
+//
+// With a consumer group:
+//
+//   - If a process is killed or cannot write its report, the next run checks its events again.
+//   - A partition that moves to another process is checked again from the committed offset, and
+//     only that process counts it. All processes exit when the group reaches the end of the range.
+//   - With --to, the committed offset stays before the first later record, so that the next run
+//     checks that record.
+//   - If the range starts after the group's offset, a note counts the skipped offsets. An offset
+//     beyond the end of its partition is an error.
+
 // CommitTime limits the commit of a group's offsets after the report, also after an interrupt.
 const CommitTime = 10 * time.Second
 

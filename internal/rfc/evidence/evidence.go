@@ -1,5 +1,5 @@
 // Package evidence reads and writes the files in which a test of a running service records
-// its results for the RFC's rules, and holds the rule by which all evidence ages: a pass ends
+// its results for the standard's rules, and holds the rule by which all evidence ages: a pass ends
 // when the service's [State] changes or its time is over, and a failure stands until a pass
 // replaces it. It has no third-party imports, because services link it through pavedroad/inbox/inboxtest.
 package evidence

@@ -12,6 +12,12 @@ import (
 	"github.com/evctl/evctl/internal/git"
 )
 
+// A SARIF log is about its revisionId, or else about the commit that brought the file. That is the
+// first commit with the same content, so a new layout or name renews nothing. A log with a time and
+// no revision is not about a commit that was authored after that time. A squash merge makes one
+// commit of a log and of later changes, so a log with a revision or a time must then be renewed.
+// For a log with neither, the history cannot show the order, and the pass counts.
+
 // A history is the repository that holds a tree.
 type history struct {
 	*git.Repo

@@ -42,6 +42,24 @@ func TreeOf(ctx context.Context, root string, files fs.FS) Tree {
 // A State identifies a service's code, configuration, dependencies, contract and API: a digest for
 // each entry of its folder and each part outside, by its path from that folder. It is the same
 // in a work tree, a commit and any clone.
+//
+// A change of these parts ends a pass, and can also correct a failure:
+//
+//   - the contract's folder, the nearest build around it, and the files that the contract names;
+//   - what their manifests name by a relative path, and the workspace modules that they name;
+//   - what their Dockerfile copies by name, and the folders that their tsconfig files name.
+//
+// A change of these parts ends a pass, but corrects no failure:
+//
+//   - the files of each folder further up, such as a shared lock file, with gradle, buildSrc,
+//     build-logic, .mvn and the folders that a tsconfig file there names;
+//   - the context of "COPY . .", if the Dockerfile shows that the context is wider than its folder;
+//   - files and folders with the name of the build's folder, and configuration files with that name
+//     as a word, such as deploy/values-orders.yaml.
+//
+// Modules and names are searched down to five folders below the root. A submodule counts by its
+// commit. Ignored files, untracked binaries, other services, tests, documents, logs, reports and
+// the settings of evctl, git and editors are left out.
 type State map[string]string
 
 // Changes returns the sorted paths in which two states differ.

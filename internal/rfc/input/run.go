@@ -1,4 +1,4 @@
-// Package input holds what package contracts reads for the RFC's rules, in the models of
+// Package input holds what package contracts reads for the standard's rules, in the models of
 // internal parsers.
 package input
 

@@ -1,5 +1,9 @@
 // Package mesh reads how often proxies and gRPC channels repeat a mutating request, and their budgets and timeouts:
 // Istio, Envoy, the Gateway API, Envoy Gateway, Linkerd and gRPC service configs.
+//
+// A file is recognized by its content, so any list under retries in a contract takes any of these
+// kinds. If a route may mean several Istio installations or several Gateways of one name, the one
+// that retries most counts. An ExtensionRef filter is undecided.
 package mesh
 
 import (

@@ -8,6 +8,18 @@ import (
 	"strings"
 )
 
+// The probe reads the new rows of the effect, the record, the inbox and the outbox in a loop. A row
+// belongs to the operation if it holds the key, the {{ref}}, a fixture or the id in the response.
+// The test passes if, in ten rounds, the rows have the same xmin, the record holds the response,
+// and no snapshot shows a further transaction. It fails if one snapshot shows the effect without a
+// write to the record or the inbox, or an event without a write to the effect. Anything else is
+// undecided, including a compressed or encrypted response in the record.
+//
+// A later write that only clears the record's lease and updates its timestamps is no further
+// transaction. A savepoint has its own xmin, so commit times are compared if the database tracks
+// them. A state that ends between two reads in every round is missed. So is an event that a path
+// without tables also writes.
+
 const (
 	unnamedRows = "no new row of %s holds the key, the {{ref}} or the id of the operation; put {{ref}} in a value that is stored there"
 	otherIDs    = "%s and %s never showed the same transaction; if a savepoint is the cause, set track_commit_timestamp in the test database"

@@ -11,6 +11,12 @@
 //	{{int LO HI}}     a random integer
 //	{{fixture.NAME}}  a value that a setup request captured
 //	{{secret NAME}}   an environment variable, removed from all output
+//
+// A success is a 2xx or a 303, plain or in gzip. A test is undecided if the environment could
+// explain the response: another redirect, HTML (except with 409, 417 or 422), a timeout, throttling
+// or bad TLS. A failed test, and a throttled round of a race, run again with new keys. Each request
+// is sent once, on its own connection. P-06 holds back the last byte of both requests, and sends
+// these bytes together. A best-effort operation skips P-20, P-20b, P-21b and P-27.
 package probe
 
 import (

@@ -10,6 +10,18 @@ import (
 	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
+// P-03 changes one digit or letter of each value in a JSON body, a form and the query. Of any other
+// body it changes only the end. It also lowers a JSON string that has both cases, unless the string
+// has @ or a colon. It swaps two elements of each array: a replay is then undecided for an array of
+// strings, and fails for any other array. A 500 in place of a refusal fails if a new key succeeds.
+// A changed request under a running key may get 422 or 409, because the standard gives the two no
+// order.
+//
+// P-03b tries 2^53+1 and 2^53 in up to three integers. The test is skipped if the response shows
+// that the service rounds the value. If the second integer gets the replay, the test is skipped
+// with a warning: the replay is right for a handler that reads both integers as one number, as
+// JavaScript does.
+
 // reused sends a changed request under the key of first, which must be refused. control returns a request
 // like it with a new key. If that is refused too, the change itself is invalid, and reused returns false.
 func (t *trial) reused(first *exchange, changed call, what string, control func() message) (valid bool) {

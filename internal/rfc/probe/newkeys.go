@@ -10,6 +10,11 @@ import (
 	"github.com/evctl/evctl/internal/rfc/refusal"
 )
 
+// In P-22b the service may execute the second request, or refuse it for a business reason. A replay
+// fails, and so does a POST that gets the first 201 again without an effect. Another success
+// without an effect passes, as when an order is cancelled twice. It is undecided for a POST that
+// gets the first status and has no placeholder in its path.
+
 // The lengths of a key that the standard allows, and that of a UUID.
 const shortestKey, longestKey, uuidLength = 16, 64, 36
 

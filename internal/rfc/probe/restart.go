@@ -8,6 +8,10 @@ import (
 	"time"
 )
 
+// P-27 can miss a short gap between two commits, so its result states how many operations were
+// interrupted. A key that still gets 409 five seconds after its lease fails the test. P-20, P-20b
+// and P-27 are undecided if they see no interruption, for which they send OPTIONS requests.
+
 // afterRestart (P-20).
 func afterRestart(t *trial) {
 	c := t.complete()

@@ -3,6 +3,35 @@
 //
 // Statements are parsed by PostgreSQL's own grammar, which runs as WebAssembly and takes
 // seconds to load. It is loaded only for a text that the cache does not hold.
+//
+// One migration tool is detected for each folder:
+//
+//   - With sqitch.plan, the deploy scripts are applied in the plan's order.
+//   - With one Liquibase changelog that only includes SQL files below the folder, without contexts
+//     or labels, these files are applied in the changelog's order.
+//   - With Flyway, the newest baseline is applied, then the later versions, the repeatable
+//     migrations and the callbacks of migrate.
+//   - Otherwise the SQL files are applied in order of version. The down files and sections of
+//     goose, golang-migrate, sql-migrate, dbmate, tern, Atlas, Prisma, Diesel, node-pg-migrate,
+//     db-migrate, Postgrator, yoyo, MyBatis and Play are left out.
+//
+// Statements that only read or write rows are skipped, and so are psql's session commands. A table
+// or publication is undecided if one of these names it:
+//
+//   - a file that does not parse, is not SQL, would not be run by Flyway, or is a down migration
+//     without its up migration;
+//   - a down section in a folder with the conventions of several tools;
+//   - a file in a subfolder for another database, or a definition that Flyway or Liquibase may skip
+//     by a condition;
+//   - the first argument of a function that no migration defines, except for pg_partman's
+//     create_parent;
+//   - a statement that is rolled back or not understood, a change of a publication that PostgreSQL
+//     refuses, or a DO INSTEAD rule;
+//   - a DO block that changes it conditionally, or that builds statements at run time.
+//
+// All tables are undecided after psql's \i or \if, a \connect between definitions, a change of an
+// object with a computed name, or a Git LFS pointer. The same holds with any other Liquibase
+// changelog that includes single files.
 package sqlschema
 
 import (
