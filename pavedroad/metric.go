@@ -20,6 +20,8 @@ const (
 )
 
 // A Metric has one series for each combination of its labels, and at least one.
+//
+// A metric has at most 1,000 series. Further series are counted under the label value "other".
 type Metric struct {
 	Name, Help string
 	Kind       Kind

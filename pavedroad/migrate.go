@@ -112,6 +112,14 @@ func Pending[Tx any](ctx context.Context, db DB[Tx], parts ...Part) (string, err
 // An upgrade that would keep requests waiting stays [Pending], with a warning to slog's default
 // logger: one that must index a large table, or gets no lock within the session's lock_timeout,
 // or else 1.5 s. So does one that the role may not apply. A part works meanwhile as it did before the upgrade.
+//
+// Each call tries once, and replicas that start together share the attempt. If handlers are always
+// running, allow a wait above the slowest handler: add lock_timeout=10s to the URL of the pool that
+// migrates, or set lock_timeout before the SQL. Requests may then wait as long. For a table above 64 MB,
+// the migration's comment has the statements that build its indexes concurrently. Run those first.
+//
+// A process that serves several sets of tables through its search_path needs all of them migrated before
+// it starts.
 func Migrate[Tx any](ctx context.Context, db DB[Tx], parts ...Part) error {
 	list, err := migrationsOf(parts)
 	if err != nil {

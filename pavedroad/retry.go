@@ -7,7 +7,7 @@ import (
 )
 
 // A RetryPolicy says how a relay or a consumer treats an event that keeps failing. The event's
-// aggregate steps aside, so that all others go on. The event is retried after as long a time as
+// aggregate is parked, so that all others go on. The event is retried after as long a time as
 // it has been failing, and in the end becomes a dead letter. The zero value holds the defaults.
 type RetryPolicy struct {
 	// MaxAttempts is the number of failures that make a dead letter. The default is 70, which

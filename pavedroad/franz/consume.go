@@ -49,6 +49,11 @@ type ConsumeOptions struct {
 // Consume leaves the group and returns nil when ctx has ended and all calls have returned.
 // It does the same after an error of handle that matches [inbox.ErrTooOld], and returns that error
 // with the record's origin. Any other error means invalid options.
+//
+// Offsets are committed every 100 ms, at a rebalance and at shutdown. A partition is not fetched while 1
+// MiB of its records wait. Every 15 s, Consume warns of each call that has run for 30 s, and asks the
+// cluster for its topics and offsets. If that request fails, Consume logs "the consumer cannot read"
+// with the cause, and keeps trying.
 func Consume(ctx context.Context, options ConsumeOptions, handle func(ctx context.Context, value []byte) error) error {
 	return consume(ctx, options, 1, func(ctx context.Context, records []inbox.Record) (int, error) {
 		r := records[0]

@@ -22,6 +22,13 @@ type Metrics struct {
 }
 
 // Collect implements [pavedroad.Source]. It asks the brokers for the lag, which is +Inf if they do not tell within 2 s.
+//
+// The gauges are:
+//
+//   - consumer_lag_records{group,topic}: offsets that the group has not committed. Every instance
+//     reports the whole group, so aggregate with max. Transaction markers count, and a partition without
+//     a commit counts from its start.
+//   - consumer_delivery_age_seconds{group}: the age of this instance's oldest running call.
 func (m *Metrics) Collect(ctx context.Context) []pavedroad.Metric {
 	lag := pavedroad.Metric{Name: "consumer_lag_records", Help: "Offsets that the whole group has yet to commit.",
 		Kind: pavedroad.Gauge, Labels: []string{"group", "topic"}}

@@ -29,6 +29,39 @@ type handler struct {
 // After an error the client gets 500, or the handler's own response if that is a failure which
 // is never stored. The response is buffered, and the handler's context does not end when the
 // client goes away.
+//
+// A key may be in double quotes. A request that has used a key is also recognised under any other
+// operation's name. One name is one operation, so the routes of two hosts need different names.
+//
+// The fingerprint of a request covers its method, path, query and body. For JSON it ignores white space,
+// the order of members and Options.VolatileFields, but 1 and 1.0 differ. For a form it ignores the order
+// of different fields and the multipart boundary. Other processes see the fingerprint only after the
+// first commit. Until then they answer a different request with 409 instead of 422.
+//
+// A replay has the stored body and the handler's headers, without Set-Cookie, Date, trailers and
+// connection headers. A stored gzip body is decompressed for a client that does not accept gzip.
+//
+// An error is application/problem+json with one of these codes. Each 409 and 503 has Retry-After.
+//
+//   - 400 idempotency_key_missing: the request has no key.
+//   - 400 idempotency_key_malformed: the key is invalid, is sent twice, or is a UUIDv7 over 5 minutes in
+//     the future.
+//   - 400 request_incomplete: the body cannot be read.
+//   - 400 idempotency_scope_invalid: the tenant is not valid UTF-8, has a NUL, or is too long for an
+//     index.
+//   - 401 unauthenticated: Options.Tenant returned "".
+//   - 409 idempotency_key_in_progress: another attempt is running.
+//   - 413 request_too_large: the body exceeds Options.MaxRequestBytes.
+//   - 415 protocol_unsupported: the request is gRPC, gRPC-Web or a Connect stream, whose failures have
+//     the status 200.
+//   - 422 idempotency_key_reused: the key was used for a different request.
+//   - 422 idempotency_key_expired: the key is older than the TTL.
+//   - 500 internal_error: the handler failed, panicked, sent nothing, or exceeded
+//     Options.MaxResponseBytes.
+//   - 503 transaction_conflict: the transaction met a serialization failure or a deadlock.
+//   - 503 deadline_exceeded: the handler failed after its deadline.
+//   - 503 idempotency_store_unavailable: the database failed, or had no free connection for 5 seconds.
+//   - 503 idempotency_outcome_unknown: the request failed at COMMIT or after a recovery point.
 func (m *Middleware[Tx]) Handle(operation string, handle func(http.ResponseWriter, *http.Request) error) http.Handler {
 	if operation == "" || !storable(operation) {
 		panic("idempotency: an operation needs a name, in UTF-8")

@@ -34,6 +34,10 @@ type responseView struct {
 // Lookup returns the handler for GET /operations/{key}, which tells a client what became of a key
 // of its tenant. The key is the last segment of the path. The answer holds the stored responses,
 // so put Lookup behind an authorization that may read them all.
+//
+// The answer lists each operation of the key with its status (in_progress, completed or expired), and
+// with the stored status code, Location and JSON body. 404 means that nothing is committed. A request
+// may still be running, so the client must keep its key.
 func (m *Middleware[Tx]) Lookup() http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Cache-Control", "no-store")

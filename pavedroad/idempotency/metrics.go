@@ -74,6 +74,30 @@ func (c *counts) stuckByAge() (stuck [3]int64) {
 }
 
 // Collect implements [pavedroad.Source], without a query.
+//
+// The metrics, with their labels in braces, are:
+//
+//   - idempotency_requests_total{operation,client,key}: requests, whose key is valid, missing or
+//     malformed.
+//   - idempotency_replay_total{operation,client}: replays.
+//   - idempotency_fingerprint_mismatch_total{operation,client}: keys reused for a different request.
+//   - idempotency_expired_key_rejections_total{operation,client}: expired keys.
+//   - idempotency_conflict_409_total{operation}: keys in progress.
+//   - idempotency_takeover_total{operation}: operations resumed by a retry or by the resolver.
+//   - idempotency_key_age_at_request_seconds: a histogram of the ages of UUIDv7 keys.
+//   - idempotency_stuck_in_progress{age_bucket}: unfinished operations older than Options.StuckAfter,
+//     aged minutes, hours or days.
+//   - idempotency_queued_operations: operations that wait for a person.
+//   - ops_unknown_outcome_total{operation}: attempts that ended in idempotency_outcome_unknown.
+//   - idempotency_dropped_writes_total{operation}: refusals that rolled writes back after a recovery
+//     point.
+//   - dup_detector_suspected_duplicates_total{effect}: requests that succeeded again under another key
+//     within ten minutes, in any replica.
+//   - dup_detector_uncompared_total{effect}: successes that were not compared, because the table
+//     idempotency_recent was out of reach.
+//
+// The gauges of stuck and queued operations need [Middleware.Run]. Every replica reports the whole
+// table, so aggregate them with max.
 func (m *Middleware[Tx]) Collect(context.Context) []pavedroad.Metric {
 	c := &m.counts
 	stuck := pavedroad.Metric{Name: "idempotency_stuck_in_progress", Help: "Operations that have been unfinished for too long, in the whole table.",

@@ -80,6 +80,14 @@ func (m *Middleware[Tx]) lockOperation(ctx context.Context) (*operation[Tx], err
 //
 // The middleware ends the transaction: the handler must not commit it or roll it back. The
 // handler should not use the pool meanwhile, since that waits for a second connection.
+//
+// The handler may set its own search_path or role with SET LOCAL. If it commits all the same, the
+// middleware logs an error and still stores a successful response. After any other ending the operation
+// is never resumed, because its writes would repeat: [Settle] it.
+//
+// The deadline of the handler's context is the end of the lease, or the request's deadline if that is
+// earlier. If a process freezes inside the transaction, PostgreSQL ends the transaction a second after
+// the lease.
 func (m *Middleware[Tx]) Tx(ctx context.Context) (tx Tx, err error) {
 	op, err := m.lockOperation(ctx)
 	if err != nil {
@@ -113,6 +121,11 @@ func (op *operation[Tx]) lend(ctx context.Context) error {
 //
 // It fails if a resumed attempt has written under a point that an earlier attempt committed,
 // unless the handler has decoded the state with [Middleware.RecoveryPoint].
+//
+// A repeat that changes no row passes that check. If the handler writes after a recovery point and then
+// refuses without [KeepWrites], the refusal is stored and the write is rolled back. The middleware logs
+// an error and counts idempotency_dropped_writes_total. Both checks read PostgreSQL's row counters. With
+// track_counts off, or after a failed statement, any use of [Middleware.Tx] counts as a write.
 func (m *Middleware[Tx]) Checkpoint(ctx context.Context, point string, state any) error {
 	op, err := m.lockOperation(ctx)
 	if err != nil {

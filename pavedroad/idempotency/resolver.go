@@ -49,6 +49,15 @@ const (
 // Run resumes stuck operations, queues those that keep failing, counts both, and prunes old records, until ctx ends. Then it
 // waits for the handlers that it started and returns nil. It logs errors and tries again.
 // Any number of processes may run it at once.
+//
+// The first recovery point stores the request's method, URL, body, Content-Type, Content-Encoding,
+// Accept, Accept-Language and Traceparent. Completion erases them. The resolver's request has no other
+// header.
+//
+// A client's retries do not count towards Options.MaxAttempts. Without Options.Routes no attempt is
+// counted, so an operation is queued only when its TTL ends. An unfinished operation is never pruned.
+// Pruning erases the response of a key that is no UUIDv7, but keeps the row: deleting that row would let
+// the key run again.
 func (m *Middleware[Tx]) Run(ctx context.Context) error {
 	interval := min(max(m.options.StuckAfter/2, time.Millisecond), 30*time.Second)
 	var loops errgroup.Group

@@ -21,6 +21,19 @@ import (
 // An error of do rolls the step back, and no further step runs. If it is the first step, the handler
 // may refuse the request. After a later step has failed, the client gets 503 whatever the handler
 // answers, and the operation stays unfinished. So a later step reports a refusal in its result.
+//
+// The client also gets 503, and the operation stays unfinished, if one of these happens after a commit:
+//
+//   - The handler does not reach the steps of an earlier attempt, under their names and in their order.
+//   - The handler answers with a status that is never stored, such as 400 or 404.
+//   - A step returns a result after a failed statement. To report a violated constraint, use ON CONFLICT
+//     or a savepoint.
+//   - Two steps run at the same time, or have one name. In a loop, add the item's id to the name.
+//   - The handler uses [Middleware.Tx] between steps, or refuses after a write outside a step.
+//
+// A result that comes back from JSON as another value fails its step, so return a plain struct rather
+// than a vendor's type. A Step costs one commit, and a [Call] two. Each commit stores all results so
+// far, so keep results small.
 func Step[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, do func(ctx context.Context, tx Tx) (Result, error)) (Result, error) {
 	return runStep(ctx, m, step{Name: name}, func(op *operation[Tx]) (none Result, err error) {
 		if op.err = op.lend(ctx); op.err != nil {

@@ -145,6 +145,10 @@ func (s Settlement) Check() error {
 
 // Settle ends an operation without its handler. No attempt can commit afterwards, and none is started.
 // The stored request is erased, and [Settled] has the last recovery state. Settle changes no table of the service.
+//
+// Settle and [Retry] refuse an operation on which an attempt is working. After the TTL every retry gets
+// 422, so Settle refuses a response. If the settlement has a response, the recovery state is erased when
+// the record is pruned.
 func Settle[Tx any](ctx context.Context, db pavedroad.DB[Tx], id OperationID, s Settlement) error {
 	if err := s.Check(); err != nil {
 		return fmt.Errorf("idempotency: %w", err)

@@ -58,6 +58,8 @@ type Transport struct {
 }
 
 // Collect implements [pavedroad.Source], without a query.
+//
+// The metric rpc_attempts_total counts the attempts, with the labels callee and retry.
 func (t *Transport) Collect(context.Context) []pavedroad.Metric {
 	return []pavedroad.Metric{t.attempts().Metric("rpc_attempts_total", "Attempts of requests with a key, by whether they are retries.", "callee", "retry")}
 }
@@ -73,6 +75,9 @@ func (t *Transport) attempts() *meter.Counter {
 
 // An UnknownOutcomeError means that an operation may or may not have taken effect. Repeat
 // the request with Key, or look up its result. Do not report a failure or use a new key.
+//
+// The outcome is unknown when the attempts run out, when the key has expired, or when a retry gets a
+// status that is never stored, such as 401.
 type UnknownOutcomeError struct {
 	Key        string
 	StatusCode int   // of the last attempt, or 0 if it had no response

@@ -51,6 +51,29 @@ func (c *Consumer[Tx]) force(ctx context.Context, id int64) error  { return c.Fo
 // Admin panics if their schemas differ, but cannot tell databases apart.
 //
 // See https://github.com/evctl/evctl/blob/main/docs/operations/dead-letters.md.
+//
+// The routes are relative to the mount point, and each takes ?consumer=NAME:
+//
+//   - GET /?status=OPEN&limit=100&after= answers {consumers, items, next}. status is OPEN, DISCARDED or
+//     one status. limit is at most 1000, and after is the next of the previous page.
+//   - GET /{id} answers the dead letter with its record in base64, or with its discard.
+//   - POST /{id}/replay and POST /{id}/force answer {result, dead_letter, held_up_by}. held_up_by is the
+//     dead letter for which the aggregate waits now.
+//   - POST /{id}/discard takes {"why": "…"} and answers likewise. result is discarded or
+//     already_discarded, and copies has the records that were discarded too.
+//
+// An error is application/problem+json with a code: invalid_request or consumer_required (400),
+// unauthenticated (401), cross_site (403), not_found or no_route (404), method_not_allowed (405),
+// not_applied or discarded (409), or failed (503).
+//
+// Two operators may act at once: an event is applied or discarded once, and the slower operator is told
+// which. If the caller goes away, the API finishes its request for up to 5 minutes.
+//
+// A discard through the API also discards the waiting records with the same event id, epoch and version.
+// [Consumer.Discard] instead takes such a copy for a repair, and applies it. A copy that arrives after
+// the discard is stale, unless the order is AnyOrder or its version is still missing. A discard yields
+// no quarantine entry if the entry could remove an applied event, as for a forked or malformed record,
+// or one with the id of another event.
 func Admin(operator func(*http.Request) string, consumers ...Administered) http.Handler {
 	if operator == nil || len(consumers) == 0 {
 		panic("inbox: Admin needs a function that names the operator, and a consumer")

@@ -40,6 +40,11 @@ func NewBatch[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx con
 // Consecutive records share a transaction while each is a duplicate or its aggregate's next event.
 // So a setting that the handler changes in the transaction also holds for the following events, and the
 // handler runs again for an event if a later one fails. Any other record gets a call of Handle.
+//
+// The events of a transaction also share now() and deferred constraints. A transaction that outlasts
+// Options.IdleTimeout, or half of the time to the deadline of ctx, is repeated event by event. Instances
+// lock aggregates in one order, but rows that several partitions write can deadlock. A deadlock costs
+// the database's deadlock_timeout and a split of the batch.
 func (c *Consumer[Tx]) HandleBatch(ctx context.Context, records []Record) (handled int, err error) {
 	c.retrier.noteDeadline(ctx)
 	items := make([]*item, len(records))

@@ -20,7 +20,7 @@ const (
 	Parked    Status = "parked"    // waits behind an earlier event; applied after that one
 	Stale     Status = "stale"     // another event has taken its version, or its epoch has ended
 	Malformed Status = "malformed" // names no aggregate and version
-	Retrying  Status = "retrying"  // the handler failed, and the aggregate has stepped aside until the next attempt
+	Retrying  Status = "retrying"  // the handler failed, and the aggregate is parked until the next attempt
 	Forked    Status = "forked"    // is applied, but its epoch reuses a version that an earlier epoch has applied
 
 	discarded Status = "discarded" // kept so that a redelivery is recognised

@@ -41,6 +41,8 @@ func (c *Consumer[Tx]) Discard(ctx context.Context, id int64) error {
 }
 
 // DiscardAs is [Consumer.Discard], and records who asked for it and why. [Admin] lists these records.
+//
+// These records are never pruned. The bytes of the event are deleted after Options.Retention.
 func (c *Consumer[Tx]) DiscardAs(ctx context.Context, id int64, who, why string) error {
 	_, err := c.discard(ctx, id, who, why, false)
 	return err

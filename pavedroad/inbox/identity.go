@@ -16,6 +16,10 @@ import (
 // DerivedKey returns the idempotency key for a call that a handler makes to another system. It is
 // the same for every attempt, and differs by consumer, event and step. It is a UUID without a
 // time, so it can be sent however old the event is. It panics unless ctx is a handler's.
+//
+// With the handler's context, idempotency.Transport also sends a key that starts with the event's id,
+// however old the event is. Keep such a key for a call that already uses it, because a new key would
+// repeat the effect.
 func DerivedKey(ctx context.Context, step string) string {
 	e, ok := handling.From(ctx)
 	if !ok {

@@ -5,7 +5,7 @@
 // the broker's offset only after Handle has returned nil, as pavedroad/franz does. A record
 // that cannot be applied is stored as a [DeadLetter], and holds up its own aggregate only.
 // [Consumer.HandleBatch] does the same for the records of a poll, in one transaction.
-// Package inboxtest tests a consumer, and writes the evidence that the RFC's rules read.
+// Package inboxtest tests a consumer, and writes the evidence that the standard's rules read.
 package inbox
 
 import (
@@ -95,6 +95,17 @@ type Consumer[Tx any] struct {
 // error, a json.UnmarshalTypeError, or an SQL error of class 22 (data exception) or 23 (constraint
 // violation) other than a foreign key's. After any other error the event is retried, as
 // Options.Retries says. Mark the failure of a whole system with [pavedroad.Outage].
+//
+// The handler may set its own search_path, and its own role with SET LOCAL ROLE. After a serialization
+// failure or a deadlock the handler runs again, and no attempt is used up. If the database has an
+// idle_in_transaction_session_timeout below Options.IdleTimeout, that timeout holds, and exceeding it
+// uses up an attempt.
+//
+// Within one Name, an aggregate's type and id mean one aggregate, whatever the topic. After a restart,
+// only Options.Types tell the Consumers of one Name apart, so give each handler its own Name, or Types
+// that no other has. A stored event that reached a Consumer of its type is never skipped by another. It
+// is retried until a Consumer reads the type, or until it is discarded. Replay and Force refuse it in
+// other Consumers.
 func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.Context, tx Tx, e *envelope.Envelope) error) *Consumer[Tx] {
 	if options.Name == "" || min(options.Retention, options.IdleTimeout) < 0 || !retry.Policy(options.Retries).Valid() {
 		panic("inbox: Options need a Name, and a Retention, IdleTimeout and Retries that are not negative")
@@ -121,6 +132,25 @@ func New[Tx any](db pavedroad.DB[Tx], options Options, handler func(ctx context.
 // A record that keeps failing is stored too, and retried in the background: by [Consumer.Run], or
 // else by a goroutine that ends when no record waits or the pool is closed. The handler's context
 // then has the values of ctx, unless another Consumer has taken the record over, as after a restart.
+//
+// A failing record is stored after 3 attempts or 3 s. It is stored at its first failure if it violates a
+// foreign key, or if another aggregate is already being retried. An instance retries one aggregate at a
+// time. A retry has as much time as the deadline of ctx gave, or else 5 minutes. When a retry is 5 s
+// overdue, any Consumer of that Name that reads the type takes it over. A Consumer keeps the context
+// values of 100,000 waiting records. After a restart without Run, retries resume with the first record
+// that arrives.
+//
+// Glue's compression is undone, up to 8 MiB. An envelope in Avro or Protobuf is malformed. Identical
+// malformed records share one dead letter.
+//
+// A correction has a new id, and the aggregate, version and epoch of a faulty event. It may arrive any
+// number of versions later. If the faulty event is still retried, the correction is parked, and becomes
+// stale if a retry succeeds. An event of a later epoch is no correction: it is applied as a fork, and
+// sets the aggregate back to its version.
+//
+// A replay's stub for a quarantined event advances the aggregate's version, whatever the options are. It
+// removes the event from the aggregate's queue, and the event is a duplicate from then on. Any producer
+// of the topic can write a stub, so each stub is logged as a warning and counted.
 func (c *Consumer[Tx]) Handle(ctx context.Context, value []byte) error {
 	r := parse(value)
 	r.origin = originOf(ctx)

@@ -16,6 +16,13 @@ const (
 )
 
 // Collect implements [pavedroad.Source]. The gauges come from the database, and are +Inf if it does not answer.
+//
+// Each metric has the label consumer:
+//
+//   - inbox_events_total{result}: applied, duplicate, failed (an attempt), quarantined (a stub), or the
+//     status with which a record was stored.
+//   - inbox_retrying_aggregates: aggregates whose first event is retried later.
+//   - inbox_dead_letters{status}: records with any other status.
 func (c *Consumer[Tx]) Collect(ctx context.Context) []pavedroad.Metric {
 	counts, err := c.Count(ctx)
 	gauge := func(status Status, labels ...string) pavedroad.Series {

@@ -74,6 +74,10 @@ func (d Difference) drift() Drift {
 // latter, Reconcile ranges over producer a second time. No clock of the producer is used.
 //
 // Reconcile holds no transaction meanwhile. It keeps 8 bytes for each aggregate, and the differences.
+//
+// Only last versions are compared. So with Increasing or AnyOrder, or after a forced gap, the loss of an
+// earlier event goes unnoticed. A discarded dead event counts as applied. Versions say nothing about
+// effects, so compare totals too.
 func (c *Consumer[Tx]) Reconcile(ctx context.Context, aggregateType string, grace time.Duration, producer iter.Seq2[Position, error]) ([]Difference, error) {
 	r := &reconciliation[Tx]{Consumer: c, kind: aggregateType, seed: maphash.MakeSeed()}
 	err := r.compareListed(ctx, producer)

@@ -15,10 +15,12 @@ const (
 	pruneBatch  = 5000
 )
 
-// Run retries the aggregates that have stepped aside, until ctx ends; it then returns nil. At once
+// Run retries the events that are stored for a later attempt, until ctx ends; it then returns nil. At once
 // and then each minute, it deletes the event ids and the discarded dead letters that are older than
 // Options.Retention, and finishes replays that were interrupted. Errors go to the logger.
 // Every instance may call Run.
+//
+// Run never deletes versions, open dead letters, or the event ids that open dead letters have.
 func (c *Consumer[Tx]) Run(ctx context.Context) error {
 	c.held.ofRun.Store(new(context.WithoutCancel(ctx)))
 	c.retrier.addRuns(1)

@@ -14,6 +14,11 @@ import (
 // are pruned, and its aggregate's version does not tell. That is so with [AnyOrder], and for an epoch that
 // reuses a version. An event beyond its aggregate's version is new however old it is, so no policy
 // affects a first run or a rebuild.
+//
+// An event is too old only if it was made, and its aggregate was first seen, before the oldest id that
+// is kept. The later of occurred_at and the time in a UUIDv7 counts, and the producer's clock may be an
+// hour ahead. A longer retention does not help afterwards, because the ids are gone. The inbox cannot
+// protect effects from before its first run.
 type TooOldPolicy int
 
 // The policies.

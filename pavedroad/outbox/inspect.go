@@ -39,6 +39,22 @@ const (
 )
 
 // Inspect measures and judges an outbox and the replication slots of its server. It changes nothing.
+//
+// The checks are:
+//
+//   - publisher: an error if the server is a standby, or if no publication has the outbox.
+//   - epoch: a warning if a row has a higher epoch than the database. An error if an older epoch follows
+//     such a row, or if a fence has closed writes. This check reads each row.
+//   - recovery: an error if a recovery has not finished.
+//   - oldest_row: with a relay, an error above 60 s.
+//   - dead_letters: an error if there is any.
+//   - slot, for each slot of the server: a warning if it is inactive or retains over 5 GB, and an error
+//     above 25 GB. An error too if the connector's slot is missing, inactive, unreserved or lost.
+//   - wal_cap: a warning if there are slots, but no max_slot_wal_keep_size.
+//   - heartbeat: a warning without the table. An error if the newest time in its first timestamp column
+//     is over 60 s old.
+//
+// Inspect reads no rows of a service's own outbox table, and with a slot needs no such table.
 func Inspect[Tx any](ctx context.Context, db pavedroad.DB[Tx], options InspectOptions) ([]Check, error) {
 	if options.Relay && options.Slot != "" {
 		return nil, failed(refuse("an outbox has a slot or a relay, not both"))

@@ -61,6 +61,13 @@ const (
 //
 // After an error tx cannot commit, even if the caller ignores the error. For an invalid
 // or oversized event, the error wraps an [*envelope.InvalidError].
+//
+// A validator in the mode Observe or Sample lets invalid events through, unless they are oversized or
+// the inbox would store them as malformed. Insert refuses a version that the table already has. A
+// transaction that was rolled back may be repeated with the same envelope.
+//
+// tx may have any isolation level and search_path, but cannot use PREPARE TRANSACTION. If tx has set a
+// role that cannot write the outbox, Insert writes as the connection's own role.
 func (o *Outbox[Tx]) Insert(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
 	return o.failOn(ctx, tx, o.insert(ctx, tx, topic, e, false))
 }
@@ -71,6 +78,10 @@ func (o *Outbox[Tx]) Insert(ctx context.Context, tx Tx, topic string, e *envelop
 // The faulty event stays in the outbox, and the correction is published after the aggregate's
 // present events. A consumer in which the faulty event is dead applies the correction in its
 // place when that event is discarded.
+//
+// Correct does not check that the faulty event exists. Each call is a further correction, also a repeat
+// after a commit with an unknown outcome. In the correction's row, the column aggregate_version holds a
+// random negative number, which avoids the unique key. The envelope has the real version.
 func (o *Outbox[Tx]) Correct(ctx context.Context, tx Tx, topic string, e *envelope.Envelope) error {
 	if e != nil {
 		e.EventID = envelope.NewEventID()

@@ -34,6 +34,21 @@ type RecoverOptions struct {
 // The database records the recovery before its first step. After an interruption, another call finishes
 // it, and publishes from the recorded time again. Recover uses two connections, and needs the owner
 // of the tables, with the right to create slots.
+//
+// Recover checks its rights, and that the topics exist, before it closes writes. It refuses an active
+// slot, and fails at once beside another recovery or [Republish]. It creates the slot with the plugin
+// pgoutput. PostgreSQL waits for open transactions when it creates a slot, so each row is either
+// published again or in the slot.
+//
+// The last step adds the constraint outbox_epoch_N, which refuses events below epoch N. Without that
+// constraint the epoch is 1. Recover refuses an epoch that began before the last promotion. Where the
+// server's timeline cannot be read, it refuses any epoch that it has begun before. An empty outbox does
+// not show the epoch of its writers, and a writer that stays below the new epoch stops. To move a
+// service from a configured epoch to [Outbox.Epoch], first recover with an epoch above the configured
+// one.
+//
+// The record of a recovery is the comment of the table outbox_buckets, or the end of the comment of a
+// service's own table. Delete the record only to abandon a mistaken recovery.
 func Recover[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publisher, options RecoverOptions) error {
 	if options.Confirm == nil {
 		return failed(refuse("RecoverOptions.Confirm is nil"))

@@ -32,6 +32,29 @@ type RelayOptions struct {
 
 // A Relay moves events from the outbox to a broker. Any number of relays may share a
 // database. Each uses up to three connections.
+//
+// Aggregates hash to 16 buckets. A relay claims the buckets of a batch with SKIP LOCKED, so one relay at
+// a time publishes an aggregate. The claim ends with the relay's connection, and the batch is then
+// published again. A relay keeps no position, so it finds a row that commits late. It sends an
+// aggregate's next event only after the previous one is acknowledged, so throughput comes from many
+// aggregates. After a failure a copy of an event can follow newer events, but the first copies are in
+// order.
+//
+// A commit wakes the relay with NOTIFY. PostgreSQL commits notifying transactions one at a time, so only
+// one of several concurrent writers notifies. The relay finds the other rows by polling: 5 ms after any
+// activity, and then at doubling intervals up to RelayOptions.Sweep. Behind a pooler, or with a driver
+// other than pgx, the relay only polls.
+//
+// An event that fails twice while the broker stores others moves to outbox_dead_letters and is retried
+// later. The later events of its aggregate follow it there. A failure uses up an attempt only if the
+// broker has stored another event since the previous failure, and the error is no [pavedroad.Outage].
+// While the broker stores nothing else, the event stays in the outbox, and each attempt may hold up a
+// new event for RelayOptions.PublishTimeout.
+//
+// Topics with recent failures are sent after the others, in batches of their own. A topic or partition
+// that does not answer holds up the relay once for PublishTimeout, and then for a tenth of that time in
+// each batch that has new events for it. The [Publisher] must serve two calls at once, or a retry that
+// hangs holds up the outbox.
 type Relay struct {
 	db        database
 	publisher Publisher

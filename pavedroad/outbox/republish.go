@@ -36,6 +36,18 @@ type RepublishOptions struct {
 // Republish publishes the events of an outbox with change data capture again, in the order of
 // each aggregate, and returns how many the broker has acknowledged. It changes nothing in the
 // database. It stops at an event that the broker does not store, so no later event of its aggregate overtakes.
+//
+// Republish reads the whole table in one snapshot, which holds up vacuum meanwhile. It needs the right
+// to read the tables and their sequence. A publisher that is no [OrderedPublisher] gets one event of an
+// aggregate in each call, which is slow for a busy aggregate.
+//
+// The pruner deletes by age, so the outbox is complete from the time of its first row. An earlier time
+// gives [ErrPruned], unless no row was ever removed. The database cannot tell a pruned row from a quiet
+// period, so an emptied table gives that error too.
+//
+// The rows of a service's own table go out in the order of the envelope's writer_epoch and
+// aggregate_version, with the text of payload as the value. Such a table never shows that no row was
+// removed.
 func Republish[Tx any](ctx context.Context, db pavedroad.DB[Tx], publisher Publisher, options RepublishOptions) (events int64, err error) {
 	if publisher == nil || options.Since.IsZero() {
 		return 0, failed(refuse("republishing needs a publisher, and the time to start at"))

@@ -108,7 +108,7 @@ func (r *Relay) prune(ctx context.Context) error {
 	return cmp.Or(err, r.db.pruneEventIDs(ctx))
 }
 
-// Retry tries to publish the dead letters and the aggregates that have stepped aside now, in order
+// Retry tries to publish the dead letters and the parked aggregates now, in order
 // for each aggregate. An event that is rejected again stays a dead letter, which is no error.
 // Retry leaves the work to another relay that is already doing it.
 func (r *Relay) Retry(ctx context.Context) error {

@@ -17,7 +17,7 @@ type Status struct {
 	OldestAge time.Duration
 	// DeadLetters counts the events that were rejected or failed too often, and those that wait for them.
 	DeadLetters int64
-	// Retrying counts the aggregates that have stepped aside and have attempts left.
+	// Retrying counts the parked aggregates that have attempts left.
 	Retrying int64
 }
 
@@ -59,9 +59,18 @@ func statusOf(ctx context.Context, q driver.Querier, counts string) (status Stat
 
 // Collect implements [pavedroad.Source] with the gauges of [Outbox.Status]. They are +Inf if the
 // database does not answer, so that an unknown age raises the alert.
+//
+// The gauges are:
+//
+//   - outbox_oldest_unpublished_age_seconds, which includes dead letters.
+//   - outbox_retrying_aggregates: aggregates whose first event is retried later.
+//   - outbox_dead_letters: dead letters, and the events parked behind them.
 func (o *Outbox[Tx]) Collect(ctx context.Context) []pavedroad.Metric { return o.own.gauges(ctx) }
 
 // Collect implements [pavedroad.Source] with the gauges of [Outbox.Collect], and the relay's counters.
+//
+// outbox_published_total counts acknowledged events. outbox_publish_errors_total counts failed and
+// rejected attempts, by topic.
 func (r *Relay) Collect(ctx context.Context) []pavedroad.Metric {
 	return append(r.db.gauges(ctx),
 		r.published.Metric("outbox_published_total", "Events that the broker has acknowledged."),

@@ -7,6 +7,36 @@
 //
 // Its parts are under internal: rest (routes and rights), catalog (the semantics), schematext (the
 // text, print and GUID of a schema), store and ui.
+//
+// # Guarantees
+//
+//   - A change is answered after its commit is on disk, even if PostgreSQL's synchronous_commit is off.
+//   - A version is stored only if the subject's versions, config, mode and references are still those
+//     that it was compared with, on any number of servers.
+//   - An id is never given to other content. Imported ids raise their context's counter to at most 2³⁰,
+//     so that no import uses up the ids.
+//   - A reference to version -1 is stored with the number that the version had then.
+//
+// # Verdicts
+//
+// Only the top level of a JSON Schema, and the first message of a Protobuf file, count as an event. The
+// server does not compare unused definitions, and lets other messages be removed. Only a schema that the
+// registry lacks is validated, so the producers of an imported schema keep working. Comparisons skip
+// imported versions that are not valid schemas. A subject whose config names no level inherits the level
+// of its context.
+//
+// An unknown Protobuf option is kept in the text, and left out of format=serialized. A descriptor that
+// cannot be printed, such as one with default = inf, may be refused.
+//
+// # Rights
+//
+// Lists show only what the user may read, and an id or a GUID is found only through such a subject. An
+// alias needs the right on both names. Submitting references, and format=resolved, need the right to
+// read all that the references lead to.
+//
+// Without authentication, the server refuses a browser's writes from other origins, and Host headers
+// other than localhost or an IP address. Limits on anonymous clients go by the connection's address, so
+// all clients behind a proxy share one limit.
 package server
 
 import (

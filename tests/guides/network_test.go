@@ -20,7 +20,7 @@ func (s *stage) withoutNetwork(b block) string {
 	check(s.T, err)
 	const library = "github.com/evctl/evctl"
 	get := fmt.Sprintf("$ go mod edit -require %[1]s@v0.0.0 -replace '%[1]s=%[2]s' && cp '%[2]s/go.sum' . && go list -mod=mod %[1]s", library, source)
-	return strings.NewReplacer("$ go get "+library, get, "$ go mod tidy", "$ go list -mod=mod ./...").Replace(text)
+	return strings.NewReplacer("$ GOPRIVATE=github.com/evctl go get "+library, get, "$ go mod tidy", "$ go list -mod=mod ./...").Replace(text)
 }
 
 // startRegistry returns the address of a new registry with the Avro subject orders-value.

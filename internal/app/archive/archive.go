@@ -4,6 +4,13 @@
 // A file's name holds its offsets and times, so the listing shows where to resume and what is
 // missing. Each run leaves a mark outside the partition's folder, so a deleted last file is a hole
 // too. Before it copies, a run compares the archive's last records with the topic's.
+//
+// That comparison covers up to 1,000 offsets. If retention has taken those offsets, only the topic's id
+// is compared. Expiry leaves no hole, because a mark is older than the files behind it. Deleting the
+// oldest files together with their marks looks like expiry, so a run cannot report that loss.
+//
+// The members of a group share out the partitions, and commit no offsets. If a member dies, the others
+// take over its partitions after 15 seconds.
 package archive
 
 import (

@@ -54,6 +54,11 @@ func (r *run) result() (Result, error) {
 
 // Handler serves POST /v1/replays and GET /v1/replays/{id} for replays of the topics. It asks
 // package access for the rights, with topic names for subjects. Runs end with ctx.
+//
+// The statuses 400, 422 and 503 stand for the exit codes 2, 1 and 3. A POST waits 25 seconds for the
+// plan, and then answers 202 with an estimate of 0. The quarantine list and the contracts are read again
+// for each request. After a restart, a replay's status comes from its target: COMPLETED then means that
+// each partition has reached the end that the source had at the latest run that wrote to it.
 func (c Cluster) Handler(ctx context.Context, topics []string, log *slog.Logger) http.Handler {
 	a := &api{ctx: ctx, cluster: c, topics: topics, log: log, wait: 25 * time.Second, running: map[string]*run{}, ended: map[string]Result{}}
 	mux := http.NewServeMux()

@@ -2,7 +2,7 @@ package replay
 
 import "github.com/evctl/evctl/internal/app/partitions"
 
-// checkpointVersion is that of a stored format, which docs/operations/replay.md describes.
+// checkpointVersion is that of a stored format, which docs/reference/archive-format.md describes.
 const checkpointVersion = 1
 
 // A checkpoint is the state of a partition's replay. A copy is a snapshot: its maps and its lists are never changed in place.

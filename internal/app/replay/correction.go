@@ -37,6 +37,11 @@ func (j *Job) newSearch(home *part) *search {
 }
 
 // correct puts a correction into r, the record of event e, and reports false if the target has the correction already.
+//
+// The correction gets the event's source headers, and its own record is left out. A correction whose
+// event is outside the time range stays where it is. One from another partition also stays there, as a
+// redelivery. A correction must have the event's aggregate and version. If the event has no valid ones,
+// the correction must have the event's key.
 func (c *copier) correct(ctx context.Context, r *kafka.Record, e event, id string) (send bool, err error) {
 	at, own := e.place(*r, c.quarantine.cloud), e.trace(*r, c.quarantine.cloud)
 	without := "remove replaced_by for a stub, and run again"

@@ -28,6 +28,15 @@ func (e openEnd) remedy() string {
 
 // openEnds returns the open ends of what is left to copy of a sequence. Only the marks of evctl archive,
 // or a topic that has all its records, show that no file is missing at an end.
+//
+// These ends are open in an archive without marks:
+//
+//   - the start, if the request has no source.from and the partition does not begin at offset 0;
+//   - the end, with --archive-only;
+//   - the end, if a compacted topic is read behind the last file, and that file ends before source.to;
+//   - the start, if the first files of Confluent's sink lack the files of headers that other files have.
+//
+// With marks, the end is open under --archive-only if the last record is earlier than source.to.
 func (j *Job) openEnds(ctx context.Context, p *part, all []piece) (ends []openEnd, err error) {
 	own := p.archive != nil && p.archive.Layout == partitions.Own
 	marked, hasBeginning := own && !p.archive.Unbounded(), own && p.archive.Expired() == 0

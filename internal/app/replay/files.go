@@ -14,6 +14,11 @@ const whole = "; evctl archive keeps whole records"
 
 // filePieces returns the files of a partition. It leaves out a file that is in doubt if the topic has the
 // file's records. It measures every file of a sink, because a rewritten file may end behind later ones.
+//
+// The rows of a file without offsets are counted from its first offset. If the count may be too low, the
+// topic is read instead, unless it is compacted. Records may repeat where the two sources meet. The
+// topic is also read in place of a file that lacks the keys or headers that other files have. Where that
+// is not possible, missing keys are refused, and missing headers are a hole or an open end.
 func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err error) {
 	a, standIn := p.archive, p.topicFrom() // the topic stands in for files from this offset on
 	if j.compacted {
@@ -61,6 +66,12 @@ func (j *Job) filePieces(ctx context.Context, p *part) (pieces []piece, err erro
 }
 
 // checkCount refuses a file without offsets whose rows cannot be counted in place of offsets.
+//
+// A sink may put a late record into the open file of an earlier folder, and that record can make up the
+// count for a missing file. --assume-ordered states that there is no such record. That holds if the sink
+// keeps a partition in one folder, chooses folders by the wall clock, or closes its file when the folder
+// changes. Confluent's sink closes the file with rotate.interval.ms, unless
+// rotate.file.on.partition.change is off.
 func (j *Job) checkCount(p *part, s piece) error {
 	switch name := p.archive.Address(s.files[0]); {
 	case s.first < p.saved.known():

@@ -98,6 +98,9 @@ func (j *Job) beginsEarly(ctx context.Context, p *part, pieces []piece) (bool, e
 }
 
 // passedOver returns a hole if the source has records that earlier runs could not read, and have gone past.
+//
+// A replay never goes back, so this happens when --archive is added to a partition that has begun.
+// --skip-holes is then needed until the partition has got a further record.
 func (j *Job) passedOver(p *part) []hole {
 	first := p.oldest()
 	upTo := func(next int64, format string) []hole {
@@ -124,6 +127,8 @@ func (j *Job) expired(p *part, h hole) bool {
 }
 
 // refuseHoles only warns with --skip-holes.
+//
+// A loss that evctl archive --accept-loss has recorded is only a warning too.
 func (j *Job) refuseHoles(holes []hole) error {
 	// The largest come first, so that a missing file stands out among transaction markers.
 	slices.SortStableFunc(holes, func(a, b hole) int { return cmp.Compare(b.next-b.first, a.next-a.first) })

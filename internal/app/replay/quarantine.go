@@ -44,6 +44,11 @@ func newScreen(list *quarantine.List) *screen {
 
 // screen reports whether a record of the time range is sent, and turns that of a listed event
 // into its stub or its correction.
+//
+// Where a record's id is not certain, its key, value and headers are searched for the listed ids. A
+// match stops the partition only if the record has no id at all. Otherwise the record is replayed and
+// counted, with a warning. Of a tombstone, only the headers are searched. An event whose id comes only
+// from a header can have a correction, but no stub.
 func (c *copier) screen(ctx context.Context, r *kafka.Record) (send bool, err error) {
 	s := c.quarantine
 	if len(s.watched) == 0 {

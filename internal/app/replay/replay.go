@@ -5,6 +5,13 @@
 //
 // A run writes each partition in transactions under its own transactional id, which fences an
 // earlier run. The last record of a transaction carries the checkpoint.
+//
+// A record gets the present time in the target, because retention would delete an old record at once. A
+// consumer that reads uncommitted records also gets those of aborted transactions, as redeliveries.
+//
+// A partition of the target is refused if its last record is not a replay's, if it has another topic or
+// time range, or if retention has deleted all its records. If another producer writes to a partition
+// during a run, the run commits nothing behind that record.
 package replay
 
 import (

@@ -26,6 +26,10 @@ func (j *Job) checkSeams(ctx context.Context) error {
 }
 
 // checkArchive passes over a damaged file, which stops its partition if the run needs it.
+//
+// The comparison refuses a header that a sink has changed, as its default converter turns 007 into 7.
+// --accept-changed-headers passes such a header, unless the header holds the event's id and the
+// quarantine list has entries.
 func (j *Job) checkArchive(ctx context.Context, p *part) error {
 	if p.archive == nil {
 		return nil

@@ -49,6 +49,10 @@ func measure(ctx context.Context, a *partitions.Partition, files ...partitions.F
 
 // checkHeaderSettings refuses a target that earlier runs have written with other settings, which may have been wrong.
 // A run without a converter has copied only headers that need none.
+//
+// --assume-reconfigured is needed until each partition has got a further record. A run on the older
+// files alone stops at a quarantined event whose correction lies behind the change of settings. That run
+// then needs the topic too, or older files whose headers are rewritten in the newer form.
 func (j *Job) checkHeaderSettings() error {
 	for _, p := range j.parts {
 		before := p.saved.HeaderSettings
