@@ -28,4 +28,15 @@
 //
 // Outside the decidable part, or over budget, the verdict is undecided, names the keyword and the
 // path, and does not pass.
+//
+// The key of a cached verdict is a hash of both schemas, their references, the settings and the
+// build of evctl. Undecided verdicts are never cached.
+//
+// A change that breaks both directions is one finding with the direction FULL, and its sides hold
+// the message, versions and witness of each direction. A keyword that is both narrowed and widened
+// is reported under the rule for narrowing. A finding that breaks several versions has the witness
+// for the newest. A batch instead lists one reason for each direction and version.
+//
+// A break in a referenced subject is reported at the reference, and the witness records that
+// reference as via.
 package compat

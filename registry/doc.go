@@ -8,4 +8,8 @@
 //
 // The package opens no connection and judges no compatibility; the rules of
 // the family registry/ stand in registry/rules.
+//
+// Under a mode without _ALL, the latest version of each side is compared. If a change gives a
+// subject another remote name, the gate compares the subject under both names. If a change names
+// another registry, the gate compares every subject with that registry.
 package registry

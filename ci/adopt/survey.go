@@ -4,6 +4,11 @@
 // missing, and [Survey.Write] to write them. By default, no existing file is changed;
 // the plan says what to add to it by hand. The package reports no finding: the
 // caller runs ci.Try with the configuration.
+//
+// Test data is whatever lies in a folder such as test, fixtures, src/integrationTest or Shop.Tests,
+// except below src/main. Buf's categories FILE and PACKAGE do not become the level source: buf
+// breaking already protects generated code, and a renamed message breaks no event. A .proto file
+// that no buf.yaml covers counts as wire_json.
 package adopt
 
 import (

@@ -5,6 +5,12 @@
 // added, removed and changed, element by element and in words; whether that
 // hurts is the Decider's verdict, never a guess of this package. Of JSON Schema,
 // whose keywords work together, it is asked about each change by itself.
+//
+// An addition or modification is judged against the new version without that change. A removal is
+// judged against the old version without the removed element. No change is marked as breaking in a
+// direction in which the versions are compatible. In another direction, two changes that cancel out
+// may both be marked. If several changes together cause an error, no change is marked as
+// compatible.
 package changelog
 
 import (

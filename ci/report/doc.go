@@ -12,4 +12,7 @@
 // fingerprint. Text, Markdown, annotations and reviewdog show the two as one
 // fault, and the summary counts one, whatever the format; JSON, SARIF, JUnit and
 // Code Quality list both.
+//
+// Text output shows control and bidirectional characters as escapes. GitHub's log commands get a
+// backslash. Markdown escapes markup and HTML, and sets mentions, URLs and issue numbers as code.
 package report

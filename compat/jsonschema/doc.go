@@ -34,4 +34,9 @@
 // A witness is checked against as much of each schema as its member names can reach
 // (internal/schema/jsonschema/extract.go); what is left out cannot be looked at. The library's own
 // compiler compiles that part.
+//
+// Lengths and counts of 1,000,000,000 or more are treated as equal, because evctl reads no event
+// that large. A writer is assumed to allow some event if that depends only on a missing schema, an
+// unsupported pattern or a format. Unsupported patterns, and asserted formats that differ, are
+// tested on sample strings.
 package jsonschema

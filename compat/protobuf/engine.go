@@ -23,6 +23,9 @@
 // too, by name.
 //
 // The package knows no mode. A [Series] compares one version with many.
+//
+// Other precautions cover a changed package, method or json_format, and a JSON name or form that
+// only readers without the schema notice.
 package protobuf
 
 import (

@@ -11,5 +11,7 @@ var FieldCardinalityChanged = evctl.Rule{
 In binary Protobuf, a reader of a single value keeps only the last item of a list,
 and reads nothing from a packed list of numbers. In JSON, no reader accepts an array
 for a single value. Add a field with a new number and name for the list, and write
-both fields until every consumer has upgraded.`,
+both fields until every consumer has upgraded.
+
+At the level ` + "`wire`" + `, one value may become a list if a list of one item has the same bytes.`,
 }

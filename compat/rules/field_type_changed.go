@@ -11,5 +11,9 @@ var FieldTypeChanged = evctl.Rule{
 The reader fails on every event that contains the element. Keep the old field, add a
 new field of the new type, and write both until every consumer has upgraded. Some
 changes are safe in one direction, such as widening an integer or adding a type to a
-union; the finding names the direction that breaks.`,
+union; the finding names the direction that breaks.
+
+In Protobuf, an enum may become a number and a message may become bytes at the level ` + "`wire`" + `,
+because the bytes are the same. A smaller number type is an error at every level, because
+large values are truncated.`,
 }

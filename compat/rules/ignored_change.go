@@ -15,5 +15,8 @@ vanishes while another of its type appears may be a rename, which loses the valu
 A definition that the top level does not lead to may be the schema of an event.
 
 Check the readers, or undo the change. Only the newest published version is looked at,
-so later changes do not repeat the warning.`,
+so later changes do not repeat the warning.
+
+` + "`evctl diff`" + ` lists each of these changes, and marks a keyword, rule or definition as
+ignored.`,
 }

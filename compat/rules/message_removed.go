@@ -15,7 +15,11 @@ Unless the subject names its message, a file may hold several: in Protobuf, Avro
 and Avro protocols, every top-level message or record that nothing else in the file
 uses; in a JSON Schema whose top level accepts every event, every definition that no
 remaining one uses. Such a message or definition is reported for the change that
-removes it, and not if it only gets another name.`,
+removes it, and not if it only gets another name.
+
+Between two plain Protobuf files, a deleted top-level message is only a warning. So is a
+definition of JSON Schema that reappears under another name. Moving a definition from
+` + "`definitions`" + ` to ` + "`$defs`" + ` is no finding.`,
 }
 
 // OtherEvent is the key of a finding about a whole definition, or a whole Protobuf message

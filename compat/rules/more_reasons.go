@@ -17,5 +17,8 @@ The searches for renames and for removed fields that consumers read have limits 
 which very large or recursive schemas can reach.
 
 A severity, an exception or a baseline entry for a listed finding does not cover this
-one. An exception or an accepted break for this rule covers every change that is not listed.`,
+one. An exception or an accepted break for this rule covers every change that is not listed.
+
+A baseline entry for this rule does not apply to a change. A pull request inherits the
+finding only for those versions for which the base branch has it too.`,
 }

@@ -10,5 +10,8 @@ var ReservationRemoved = evctl.Rule{
 
 Old events may use it for a field or value that was removed. A new field that reuses
 it reads the old data as its own, often without an error. Never remove a
-reservation.`,
+reservation.
+
+A name that is no longer reserved passes at the level ` + "`wire`" + `, because the binary encoding
+carries no names.`,
 }

@@ -11,5 +11,13 @@ var Undecided = evctl.Rule{
 The schema uses a feature that the comparison does not support, or exceeds its
 limits. An undecided comparison never passes. The finding gives the location.
 Simplify that part of the schema, keep it as published, or accept the change after a
-manual review.`,
+manual review.
+
+In JSON Schema, the causes are a changed reference that does not resolve, a back-reference
+or look-behind in a pattern, and a changed ` + "`contentSchema`" + `. ` + "`unevaluatedProperties`" + ` or
+` + "`unevaluatedItems`" + ` beside an unresolved reference is decided only if the enclosing schema is
+unchanged.
+
+A large union may exhaust the budget. Branches are cheapest to compare if they differ by
+type, or by a required property with ` + "`const`" + `. Fifty branches without either usually fit.`,
 }

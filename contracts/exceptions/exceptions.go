@@ -8,6 +8,11 @@
 // one is shown beside it and changes nothing. The package decides nothing about
 // schemas and reads no clock: the caller passes the time and the base branch's
 // copy of the file.
+//
+// An entry with a fingerprint, but without breaks and values, does not record which break was
+// approved. It covers the first break that is merged under it. Git's history tells a second break
+// apart, except in a shallow clone. A long value is stored as its start and a digest. An entry that
+// has only an excerpt covers every value with that excerpt.
 package exceptions
 
 import (

@@ -8,4 +8,8 @@
 //
 // Only [Registry.Register] writes. There is no dry run: Glue checks only the
 // versions that it keeps.
+//
+// Versions in the state AVAILABLE count as published. Glue checks a new version only against the
+// versions from the schema's checkpoint on. The gate also checks the earlier versions, because
+// their events may still exist.
 package glue

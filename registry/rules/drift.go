@@ -19,5 +19,12 @@ rollback to earlier content, or after the registry has deleted that version.
 
 A version file that the registry would give another number is reported too, since events
 name a version by its number. That is an error if the numbers agreed until then. Give the
-file the name that the finding says, and list the numbers that it skips under gaps.`,
+file the name that the finding says, and list the numbers that it skips under gaps.
+
+A wrong number is only a warning before a subject's first push, after an accepted edit, and
+in AWS Glue.
+
+If the registry has soft-deleted git's latest version, add a version with the content that
+producers should use. If an accepted change edited or removed the registry's latest version,
+the finding prints the command that deletes that version.`,
 }

@@ -14,5 +14,8 @@ the new events: publish both until every consumer has moved. If the change is
 compatible, give it the next minor version instead.
 
 The same holds for ` + "`order.v2.json`" + ` beside ` + "`order.v1.json`" + ` or ` + "`order.json`" + ` if one is edited in place,
-and for a ` + "`latest`" + ` file that becomes the copy of another major version.`,
+and for a ` + "`latest`" + ` file that becomes the copy of another major version.
+
+A backport, such as ` + "`1.0.1`" + ` after ` + "`1.1.0`" + `, is compared with all published versions. Once the
+backport is merged, the later versions get higher numbers.`,
 }

@@ -19,5 +19,13 @@ published versions are all invalid is a warning too: it is compared with nothing
 
 A file that only its content shows to be a contract is a warning until a path covers
 it: JSON Schema without ` + "`$schema`" + `, Avro in a .json file, an AsyncAPI document or
-message, or an EventBridge schema.`,
+message, or an EventBridge schema.
+
+A file ending in ` + "`.schema`" + ` is read like a .json file. evctl does not recognise files by
+content in folders named ` + "`test`" + `, ` + "`tests`" + `, ` + "`fixtures`" + `, ` + "`mocks`" + ` or ` + "`snapshots`" + `. It also skips
+a JSON Schema that the OpenAPI document of an HTTP API refers to, if that document is in the
+same folder or above. A path can still cover these files.
+
+Below a ` + "`.jsonschema-tools.yaml`" + `, the file ` + "`current`" + ` is the source of the versions, and is
+not compared. An edit of that file which changes no version is reported by this rule.`,
 }

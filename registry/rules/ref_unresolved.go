@@ -12,5 +12,9 @@ A reference can name a version (` + "`" + `events/money@2` + "`" + `), a path, o
 a schema in the repository. evctl never fetches a schema, so a reference means the same
 offline and in the future. Add the missing file, or correct the reference. A Protobuf
 import that only supplies options may be missing. If the target belongs to a dependency,
-list its origin under external in evctl.yaml: it is then compared by name only.`,
+list its origin under external in evctl.yaml: it is then compared by name only.
+
+A path into a git submodule needs no entry under external. A new Avro name from a submodule
+needs one, and so does a Protobuf package that differs from its folder. ` + "`evctl compat`" + ` has
+no base branch, so it needs an entry for every outside reference.`,
 }

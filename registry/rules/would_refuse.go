@@ -15,5 +15,8 @@ and, where there is one, shows an event that breaks a reader that rejects unknow
 Some versions fit no registry: files that refer to each other, references in AWS Glue, and
 a reference to a version that the registry has passed over. A version that follows or refers
 to such a version cannot be registered either. Nor can a subject whose remote name is
-that of a subject with other versions, or one that the registry cannot take.`,
+that of a subject with other versions, or one that the registry cannot take.
+
+The registry cannot be asked about a version whose references it does not have yet. AWS Glue
+cannot be asked at all.`,
 }

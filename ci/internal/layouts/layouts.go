@@ -1,5 +1,9 @@
 // Package layouts finds the places that a project's schemas had in the past, so that a deleted
 // version is recognised after its folder or its configuration has moved.
+//
+// The history follows a project that one commit moves, and leaves out the subjects of other
+// configurations. A copy is a new project. A project that one commit has split off has the history
+// of all subjects of its origin.
 package layouts
 
 //lint:file-ignore SA1019 dir.FormerLayout is deprecated for users of the library, and kept for the gate

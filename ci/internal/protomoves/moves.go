@@ -1,5 +1,8 @@
 // Package protomoves follows Protobuf messages between files in git's history, also across a
 // deletion. A message is known by its full name, wherever it is declared.
+//
+// A name without a package returns only within its folder. Findings name the earlier versions by
+// the former subject's numbers.
 package protomoves
 
 import (

@@ -3,6 +3,9 @@
 //
 // Published is the tip of the base branch, or the tags that published.tags names, joined with the
 // remote registry if one is configured. That registry and origin's tags are never asked offline.
+//
+// If origin has a release that the clone lacks, the check cannot run. If origin does not answer,
+// the check adds a note.
 package registries
 
 import (

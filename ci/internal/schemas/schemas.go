@@ -4,6 +4,10 @@
 // internal/app/decide answers each compatibility question. A published state that never loaded
 // is skipped, and the states of that version that did load are compared instead. Files named
 // latest or current are aliases, which are compared unless they equal a version.
+//
+// An alias that equals no version is compared as the next version of the highest major version. The
+// alias's published contents since the newest version count too, even after its file is deleted,
+// unless they break the versions. Pushes and bundles leave aliases out.
 package schemas
 
 import (

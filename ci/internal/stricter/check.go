@@ -3,6 +3,9 @@
 // A change that edits the policy is checked under both, and what either check finds counts. So
 // the stricter policy decides, also where two values have no order. A service whose contract the
 // change deletes or weakens is checked under the base branch's contract too.
+//
+// For that check, inputs that the change moves are followed, and inputs that it deletes are read
+// from the base branch. The declaration of a new operation applies at once.
 package stricter
 
 import (

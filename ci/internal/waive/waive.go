@@ -7,6 +7,15 @@
 // The stages share the base branch's findings. If that branch cannot be checked, every break
 // counts as new for accepted breaks, and inheritance adds a note and inherits nothing. The other
 // stages fail, because they would otherwise waive too much.
+//
+// An inherited finding names the first commit that published the break, or else the last commit
+// that changed the line. For a subject with many old breaks, it may name the commit after the
+// newest broken version.
+//
+// A merged break is blocked only by a consumer that lists an older version, replays, or has its
+// declaration edited by the change. Once an entry and its break are both merged, neither a consumer
+// nor a new list of approvers undoes the entry. An approval of a removal, an edit or a version file
+// ends when the subject's files move.
 package waive
 
 import (

@@ -14,4 +14,12 @@
 //
 // Where a tag tells branches apart (see package tags), each case of the tag has a
 // location of its own, without the branches that the case rules out.
+//
+// A name is known at a location if any subschema that applies there mentions the name, even under
+// not. The mention may be in properties, patternProperties, required, a dependency keyword, or an
+// object in const or enum. Every name is known in three cases:
+//
+//   - additionalProperties is a schema other than true, {} and false.
+//   - A branch allows objects, but uses none of these keywords.
+//   - The location is at or below a schema that is missing.
 package lenient

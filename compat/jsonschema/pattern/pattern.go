@@ -8,6 +8,9 @@
 // literal. What no finite automaton does (back-references) and what this one
 // does not (look-behind, inline flags) is an error of type *[Unsupported]. There
 // are no captures.
+//
+// All Unicode properties of ECMA-262 are supported. Categories and scripts follow Go's version of
+// Unicode. Derived properties and emoji follow Unicode 17.
 package pattern
 
 import (

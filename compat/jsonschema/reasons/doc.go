@@ -9,4 +9,9 @@
 // share one search, so most of them are answered from its memory.
 //
 // [Locate] finds the place in the other schema that speaks of the same values.
+//
+// Two branches are matched if they have the same tag, reference, type or condition, or if each is
+// the only branch besides null. Other branches are matched by order or by shared properties. A
+// change inside matched branches is reported at its keyword. Any other change is reported for the
+// whole union or condition.
 package reasons

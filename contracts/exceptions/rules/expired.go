@@ -15,5 +15,7 @@ A schema break that is merged cannot be undone. Its exception fails only ` + "`-
 ` + "`evctl accept --all --reason TEXT`" + `. Then close the exception with ` + "`evctl exceptions prune`" + `.
 
 For other findings, fix the finding and delete the entry. If you need more time, file a renewal with its own id and reason:
-` + "`evctl exceptions add --renews ID`" + `. Do not change the date of the old exception.`,
+` + "`evctl exceptions add --renews ID`" + `. Do not change the date of the old exception.
+
+A change that touches an unfixed finding fails, even if the change deletes the expired exception.`,
 }

@@ -12,5 +12,8 @@ Otherwise a change could waive its own findings. An approval takes effect once i
 extending or re-approving an existing exception counts as a new approval; editing its reason or link does not.
 
 Merge the exception first, in a separate change that the approvers review. If the approvers already review every change
-to the exceptions file, you can set ` + "`exceptions.same-change: allow`" + `. That setting is also read from the base branch.`,
+to the exceptions file, you can set ` + "`exceptions.same-change: allow`" + `. That setting is also read from the base branch.
+
+On the base branch itself, ` + "`evctl check --all`" + ` and scheduled jobs count every committed
+approval, including one in the last commit.`,
 }

@@ -5,6 +5,22 @@
 //
 // Push is the only command that writes to a remote registry. It registers only what is committed
 // on the default branch, or released, and passes the check.
+//
+// The check before a push runs the families parse, schema, compat, registry and exception. Accepted
+// breaks, exceptions and the baseline count, but an inherited finding fails. A loosened setting
+// that fails the check holds back every subject. Versions are then registered by these rules:
+//
+//   - References go first. A referenced file that is no subject is registered under its path or its
+//     Avro name. Avro IDL becomes one self-contained schema.
+//   - Versions older than one that the registry has are skipped. Of a file edited in place, only
+//     the current content is registered.
+//   - A soft-deleted version is registered again only if both sides share a later version. An old
+//     schema that a producer has registered again does not count as later.
+//   - Subjects with the same versions may share a remote name. Each version is then registered
+//     once, and must pass the check of every such subject.
+//
+// Pull writes remote-name for a name under {record}, and for a name that is too long to escape. It
+// skips a subject whose name or format cannot be read, and the subjects that refer to that subject.
 package publish
 
 import (

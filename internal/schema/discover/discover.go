@@ -3,6 +3,16 @@
 // use it, so they agree. It parses no more than that needs, and knows no git.
 //
 // Only files that declare themselves as schemas are subjects without a configuration.
+//
+// These files are recognised by their content alone:
+//
+//   - JSON Schema without $schema has type with enum, or has schemas under a top-level properties,
+//     $defs, definitions, items, oneOf, anyOf or allOf.
+//   - JSON Schema with a custom $schema has the type object, and schemas under properties.
+//   - Avro in a .json file is a protocol, a named type, or a union, array or map of a named type.
+//   - An AsyncAPI document has asyncapi with a version. A message has a payload that is a schema.
+//   - An EventBridge schema is OpenAPI with x-amazon-events extensions, or with EventBridge's names
+//     and no paths.
 package discover
 
 import (

@@ -8,6 +8,10 @@
 // registry/dir makes each sent message a subject that is edited in place, so no engine or command
 // knows about documents. Schema.Extract maps lines back to the files, and internal/app/decide
 // moves findings there.
+//
+// Traits are merged in their order. A trait overrides the message in AsyncAPI 2, and the message
+// overrides a trait in AsyncAPI 3. A trait at a URL counts as one optional header. Keywords beside
+// $ref count from draft 2019-09 on. In OpenAPI 3.0, nullable beside type allows null.
 package eventdoc
 
 import (

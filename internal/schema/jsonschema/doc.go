@@ -30,4 +30,20 @@
 // References resolve only to the text itself, the schema's Refs and the
 // official metaschemas. The package reads no file and opens no connection. It
 // decides nothing about compatibility.
+//
+// Unless a draft is configured, the draft of a schema without $schema is inferred for each version:
+//
+//   - It is 2020-12 if the schema uses a keyword newer than draft 7, or has both $defs and
+//     constraints beside a $ref.
+//   - It is draft 4 if a bound is a boolean, and otherwise draft 7.
+//   - A list in items limits the draft to 2019-09, and an $id with a fragment limits it to 7.
+//   - A referenced file has the draft of the referring schema, unless its keywords need another.
+//
+// If a custom $schema is among the schema's references, the metaschema's draft and $vocabulary
+// apply. Keywords of an omitted vocabulary are ignored, and format-assertion asserts formats. For
+// any other custom $schema, the draft is inferred.
+//
+// Each draft's own definition of a format applies. Content is checked from draft 7 on, and only for
+// base64 and application/json. Draft 4 says that 1.0 is no integer, but most JSON libraries treat 1
+// and 1.0 alike, so an event could change its type in transit.
 package jsonschema

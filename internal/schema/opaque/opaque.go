@@ -1,4 +1,8 @@
 // Package opaque keeps opaque types, which serve comparison only, away from events and registries.
+//
+// A comparison cannot see a change behind an unchanged name, or a conflict between a new property
+// and an opaque schema in the same allOf. In a witness, {} or {"URL": "..."} stands for the value
+// of an opaque type. Validators report such a subject's records as envelope/payload-unchecked.
 package opaque
 
 import (

@@ -3,6 +3,11 @@
 //
 // Converted text keeps every key and value on its source line, so positions in
 // it are positions in the file.
+//
+// In YAML a column can be off by one or two, and in IDL it is approximate. Expanded text points to
+// its alias or mapping. YAML keys are strings, and so are yes, no and dates. The values .inf and
+// .nan are errors, because JSON has no such numbers. Avro files may have comments, as in Avro for
+// Java. UTF-32 is an error.
 package schemafile
 
 import (

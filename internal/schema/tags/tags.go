@@ -7,6 +7,9 @@
 // no known names: see [State]. If the tag refutes the whole schema, nothing is left out.
 //
 // Call [Candidates.Add] for each list of values, then [Candidates.Choose].
+//
+// Tag values are strings, numbers, booleans or null, and may stand behind $ref and allOf. If
+// several members could be the tag, the member with the most different lists of values comes first.
 package tags
 
 import (
