@@ -54,7 +54,7 @@ func TestModulesThatAnImportAdds(t *testing.T) {
 		if row[2] != modules {
 			t.Errorf("%s adds %s modules, and the guide says %s", row[1], modules, row[2])
 		}
-		if row[1] == "pavedroad/outbox" && !strings.Contains(readme, modules+" other modules") {
+		if row[1] == "envelope" && !strings.Contains(readme, modules+" other modules") {
 			t.Errorf("the README does not say that its example adds %s other modules", modules)
 		}
 	}
