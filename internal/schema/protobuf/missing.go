@@ -85,7 +85,7 @@ func (u *unit) visibleExtensions(file *descriptorpb.FileDescriptorProto) map[pro
 
 // blameImports replaces the problems of linking with one for each missing import
 // that may declare an unknown type. Other problems may only follow from those. An opaque
-// import is not to blame: the type's name is probably misspelt.
+// import is not to blame, nor one that supplies options: the type's name is probably misspelt.
 func (u *unit) blameImports(j job, file *descriptorpb.FileDescriptorProto, p *problems) {
 	all, blamed := p.list, map[string]bool{}
 	for i, problem := range all {
@@ -95,11 +95,14 @@ func (u *unit) blameImports(j job, file *descriptorpb.FileDescriptorProto, p *pr
 		}
 		t := u.describeUnknown(name, file)
 		u.unknown = append(u.unknown, t)
+		looksMisspelt := t.IsLocal && !t.Fits
 		for _, m := range u.missing {
 			switch {
 			case blamed[m.path] || !slices.Contains(t.Imports, m.path):
 			case slices.Contains(j.opaque, m.path):
 				all[i].Message = fmt.Sprintf("%s; if a dependency declares the type, add %q to external in evctl.yaml", problem.Message, t.Name)
+			case looksMisspelt && u.takesOptionsFrom(m.path):
+				all[i].Message = fmt.Sprintf("%s; correct the name, import its file, or supply %q if that file declares the type", problem.Message, m.path)
 			default:
 				blamed[m.path] = true
 				p.atImport(j.tree.file, m.via, Problem{Import: m.path, Message: fmt.Sprintf(
@@ -110,6 +113,11 @@ func (u *unit) blameImports(j job, file *descriptorpb.FileDescriptorProto, p *pr
 	if len(blamed) > 0 {
 		p.list = p.list[len(all):]
 	}
+}
+
+// takesOptionsFrom reports whether a missing import is named like an option that the file uses.
+func (u *unit) takesOptionsFrom(path string) bool {
+	return slices.ContainsFunc(u.dropped, func(option string) bool { return sharedWords(path, option) > 0 })
 }
 
 // unknownType returns the type that a message of the linker calls unknown.
