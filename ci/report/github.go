@@ -17,22 +17,23 @@ const maxAnnotations = 10
 // GitHub writes workflow commands that annotate a pull request, errors first.
 // Of a kind with more findings than GitHub shows, the last annotation says how
 // many are left out. Findings that are waived are not annotated, except the
-// breaks that the change accepts, which are the first notices.
+// breaks that the change accepts, which are the first notices. One change to
+// a shared file or an enum gets one annotation.
 func GitHub(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	ex := excerpts{source: style.Source}
-	findings := oncePerEnum(r.Findings)
+	problems := byEnum(byChange(r.Findings))
 	for _, severity := range []evctl.Severity{evctl.Error, evctl.Warning, evctl.Info} {
-		all := slices.DeleteFunc(slices.Clone(findings), func(f evctl.Finding) bool {
-			return level(f) != severity || settled(f)
+		all := slices.DeleteFunc(slices.Clone(problems), func(p problem) bool {
+			return level(p.Finding) != severity || settled(p.Finding)
 		})
-		slices.SortStableFunc(all, func(a, b evctl.Finding) int { return rank(a) - rank(b) })
+		slices.SortStableFunc(all, func(a, b problem) int { return rank(a.Finding) - rank(b.Finding) })
 		shown := all
 		if len(all) > maxAnnotations {
 			shown = all[:maxAnnotations-1]
 		}
-		for _, f := range shown {
-			annotate(&b, &ex, f)
+		for _, p := range shown {
+			annotate(&b, &ex, p)
 		}
 		if n := len(all) - len(shown); n > 0 {
 			fmt.Fprintf(&b, "::%s title=evctl::%d more of this kind are left out here, see the summary of the job\n", command(severity), n)
@@ -40,18 +41,6 @@ func GitHub(w io.Writer, r *Report, style Style) error {
 	}
 	_, err := io.WriteString(w, b.String())
 	return err
-}
-
-// oncePerEnum keeps the values of one enum from using up the annotations.
-func oncePerEnum(findings []evctl.Finding) (leads []evctl.Finding) {
-	problems := make([]problem, len(findings))
-	for i, f := range findings {
-		problems[i].Finding = f
-	}
-	for _, p := range byEnum(problems) {
-		leads = append(leads, p.lead())
-	}
-	return leads
 }
 
 func command(s evctl.Severity) string {
@@ -64,7 +53,12 @@ func command(s evctl.Severity) string {
 	return "notice"
 }
 
-func annotate(b *strings.Builder, ex *excerpts, f evctl.Finding) {
+func annotate(b *strings.Builder, ex *excerpts, problem problem) {
+	f := problem.lead()
+	text := told(f)
+	if importers := problem.importers(false); importers != "" {
+		text += "\nused by: " + escape.Line(importers)
+	}
 	var properties []string
 	set := func(name string, value any) {
 		if text := fmt.Sprint(value); text != "" && text != "0" {
@@ -79,5 +73,5 @@ func annotate(b *strings.Builder, ex *excerpts, f evctl.Finding) {
 		set("endColumn", ex.character(p.File, p.Line, p.EndColumn))
 	}
 	set("title", "evctl "+f.Rule)
-	fmt.Fprintf(b, "::%s %s::%s\n", command(level(f)), strings.Join(properties, ","), escape.Command(told(f)))
+	fmt.Fprintf(b, "::%s %s::%s\n", command(level(f)), strings.Join(properties, ","), escape.Command(text))
 }

@@ -55,3 +55,21 @@ func TestImportersOfOneChange(t *testing.T) {
 		}
 	}
 }
+
+func TestOneChangeGetsOneAnnotation(t *testing.T) {
+	r := sharedChange(func(f []evctl.Finding) { f[8].Consumers = []string{"billing"} })
+	got := write(t, GitHub, r, Style{})
+	if strings.Count(got, "::error") != 1 || !strings.Contains(got, "used by: s9 (hits billing), s1,") {
+		t.Errorf("got\n%s", got)
+	}
+}
+
+func TestAnImporterNamesTheSectionWithItsBreak(t *testing.T) {
+	r := sharedChange(func([]evctl.Finding) {})
+	r.Subjects = []SubjectChange{{Subject: "s1", Kind: Changed}, {Subject: "s2", Kind: Changed}}
+	got := write(t, Markdown, r, Style{})
+	first, second, _ := strings.Cut(got, "`s2`")
+	if strings.Contains(first, "are under") || !strings.Contains(second, "are under `s1`.") {
+		t.Errorf("got\n%s", got)
+	}
+}

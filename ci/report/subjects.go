@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/text/alike"
 )
 
 // A SubjectChange is what a change does to one subject.
@@ -58,6 +59,7 @@ type section struct {
 	SubjectChange
 	standing standing
 	problems []problem
+	listedIn []string // the names of the other sections that show a problem of this subject
 }
 
 // sectionsOf sorts the problems under the changed subjects, gravest first. A problem that many
@@ -78,6 +80,12 @@ func sectionsOf(r *Report, problems []problem) []*section {
 		s := cmp.Or(bySubject[schemaSubject(p.Finding)], other)
 		s.problems = append(s.problems, p)
 		s.standing = min(s.standing, standingOf(p.findings()))
+		for _, f := range p.findings() {
+			importer := bySubject[schemaSubject(f)]
+			if importer != nil && importer != s && !slices.Contains(importer.listedIn, s.name()) {
+				importer.listedIn = append(importer.listedIn, s.name())
+			}
+		}
 	}
 	if len(other.problems) > 0 {
 		sections = append(sections, other)
@@ -96,11 +104,19 @@ func schemaSubject(f evctl.Finding) string {
 	return ""
 }
 
-func (s *section) heading() string {
+// name returns the section's name in Markdown.
+func (s *section) name() string {
 	if s.Subject == "" {
 		return "Other findings"
 	}
-	name := escape.Code(s.Subject)
+	return escape.Code(s.Subject)
+}
+
+func (s *section) heading() string {
+	name := s.name()
+	if s.Subject == "" {
+		return name
+	}
 	if s.Kind != Changed {
 		name += " (" + string(s.Kind) + ")"
 	}
@@ -127,6 +143,9 @@ func (s *section) markdown(style Style, room int) string {
 	fmt.Fprintf(&b, "#### %s\n\n", s.heading())
 	if s.Kind == Changed {
 		s.writeChanges(&b, room/2)
+	}
+	if len(s.listedIn) > 0 {
+		fmt.Fprintf(&b, "The findings that it shares are under %s.\n\n", alike.Names(s.listedIn, func(name string) string { return name }, style.Verbose))
 	}
 	markdownFindings(&b, s.problems, style, room-b.Len())
 	return b.String()
