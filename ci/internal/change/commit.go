@@ -35,7 +35,9 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
 	err := c.findBase(ctx, o)
 	lacking, _ := errors.AsType[*git.Error](err)
-	isCutOff := lacking != nil && c.Repo.IsShallow() && (lacking.Missing == git.FullHistory || lacking.Missing == git.BaseBranch)
+	lacksBranch := lacking != nil && lacking.Missing == git.BaseBranch
+	lacksHistory := lacking != nil && lacking.Missing == git.FullHistory && c.Repo.IsShallow()
+	isCutOff := lacksBranch || lacksHistory
 	if !isCutOff && (err != nil || !c.HasBase()) {
 		return err
 	}

@@ -16,7 +16,7 @@ import (
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
-// AllowForClone replaces the findings that a shallow, partial or sparse clone may have caused
+// AllowForClone replaces the findings that an incomplete clone may have caused
 // with one note. It is for the hook alone, since the pull request's check decides.
 func AllowForClone(ctx context.Context, c *change.Change, r *report.Report) {
 	lacksHistory := git.HasGaps(c.Repo) || c.BaseReplaced
@@ -26,8 +26,9 @@ func AllowForClone(ctx context.Context, c *change.Change, r *report.Report) {
 		return lacksHistory && needsHistory(f) || lacksFiles && needsAllFiles(f) || lacksCode && needsAllCode(f)
 	})
 	lacksSchemas := (lacksHistory || lacksFiles) && slices.ContainsFunc(r.Families, hasContracts)
-	if lacksSchemas || lacksCode {
-		r.Incomplete = "compared only what this " + kindOfClone(c) + " clone has; the pull request's check compares the rest"
+	comparedNothing := c.BaseReplaced && len(c.Edits) == 0
+	if lacksSchemas || lacksCode || comparedNothing {
+		r.Incomplete = extentOfComparison(c) + "; the pull request's check compares the rest"
 	}
 }
 
@@ -35,14 +36,16 @@ func hasContracts(f report.Family) bool {
 	return f.Counts["subjects"]+f.Counts["schemas"]+f.Counts["contracts"]+f.Counts["events"]+f.Counts["unchecked-files"] > 0
 }
 
-func kindOfClone(c *change.Change) string {
+func extentOfComparison(c *change.Change) string {
 	switch {
 	case c.Repo.IsShallow():
-		return "shallow"
+		return "compared only what this shallow clone has"
 	case git.IsPartial(c.Repo):
-		return "partial"
+		return "compared only what this partial clone has"
+	case c.BaseReplaced:
+		return "compared only with HEAD, because this clone has no base branch (evctl check says how to get it)"
 	}
-	return "sparse"
+	return "compared only what this sparse clone has"
 }
 
 // needsHistory reports whether a finding rests on version numbers, which a shortened history shifts.
