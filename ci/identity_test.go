@@ -244,6 +244,36 @@ func playSettledBreak(t *testing.T, seed int) {
 	expect(ExitFindings, "a repeat after a revert")
 }
 
+// Git merges one side's move of a file with the other side's edit, so the gate must too.
+func TestABranchThatIsBehindAMove(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	moved, broken := first.clone(), first.broken(0, 0)
+	moved.file = "events/shop/order.proto"
+	moved.inner = append(moved.inner, fieldModel{"note", "string", 60, false})
+	for name, models := range map[string]struct{ main, change eventModel }{"main moves": {moved, broken}, "the change moves": {broken, moved}} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/**/{subject}.proto'}]\n")
+			propose := func(branch string, m eventModel) {
+				r.git("checkout", "-qB", branch, "main")
+				r.commitModel(m)
+				if m.file == broken.file {
+					r.accept()
+					r.commit()
+				}
+			}
+			propose("change", models.change)
+			propose("colleague", models.main)
+			r.git("branch", "-f", "main")
+			r.git("checkout", "-q", "change")
+			found := r.must().Findings
+			if len(found) != 1 || found[0].Accepted == nil || found[0].Subject != "order" {
+				t.Errorf("want only the accepted break of order, got %v", found)
+			}
+		})
+	}
+}
+
 func TestAPublishedSubjectKeepsItsName(t *testing.T) {
 	const config = "version: 1\nschemas: [{path: '**/{subject}.avsc'}]\n"
 	first, second := []string{"b/paid.avsc", avroRecord("A", "int", "")}, []string{"a/paid.avsc", paid}

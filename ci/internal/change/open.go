@@ -87,8 +87,7 @@ func (c *Change) readSnapshots(ctx context.Context) (edits []git.Change, _ error
 		return nil, err
 	}
 	c.Ancestor.Files = git.Files{Tree: ancestor}
-	c.Head.Files, err = merge(ctx, c.Repo, c.Head.Files, base, ancestor, edits)
-	return edits, err
+	return c.merge(ctx, base, ancestor, edits)
 }
 
 // findBase sets Ref, and the commits of Base and Ancestor.

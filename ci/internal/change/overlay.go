@@ -2,17 +2,12 @@ package change
 
 import (
 	"bytes"
-	"context"
 	"errors"
 	"io"
 	"io/fs"
 	"path"
 	"slices"
 	"strings"
-
-	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/schema/discover"
-	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
 // An Overlay is a file system with our files, except for those that are taken from theirs.
@@ -20,7 +15,7 @@ type Overlay struct {
 	ours, theirs fs.FS
 	takes        map[string]bool   // files that come from theirs, or are gone there
 	folders      map[string]bool   // that hold such files
-	texts        map[string][]byte // policy files that both sides changed, merged
+	texts        map[string][]byte // files that both sides changed, merged
 }
 
 // NewOverlay returns an overlay that has taken no file yet.
@@ -33,51 +28,6 @@ var (
 	_ fs.ReadFileFS = (*Overlay)(nil)
 )
 
-// merge joins ours with what theirs changed since the ancestor, except for the
-// files that ours changed too. Of these, schemas and evctl's own files are merged line by line.
-func merge(ctx context.Context, repo *git.Repo, ours fs.FS, theirs, ancestor *git.Tree, changes []git.Change) (fs.FS, error) {
-	m := NewOverlay(ours, git.Files{Tree: theirs})
-	mine := map[string]bool{}
-	for _, c := range changes {
-		mine[c.Path], mine[c.Old] = true, true
-		if _, schema := schemafile.FormatOf(c.Path); !schema && discover.OwnName(c.Path) == "" {
-			continue
-		}
-		our := discover.Read(ours, c.Path)
-		old := discover.Read(git.Files{Tree: ancestor}, c.Path)
-		their := discover.Read(m.theirs, c.Path)
-		if our == nil || their == nil || bytes.Equal(old, their) {
-			continue
-		}
-		text, err := git.MergeText(ctx, repo, our, old, their)
-		if err != nil {
-			return nil, err
-		}
-		if text != nil {
-			m.texts[c.Path] = text
-		}
-	}
-	for _, side := range []struct{ from, to *git.Tree }{{theirs, ancestor}, {ancestor, theirs}} {
-		err := fs.WalkDir(side.from, ".", func(name string, d fs.DirEntry, err error) error {
-			if err != nil || d.IsDir() || mine[name] {
-				return err
-			}
-			blob, _ := side.from.Blob(name)
-			if other, ok := side.to.Blob(name); !ok || other != blob {
-				m.Take(name)
-			}
-			return nil
-		})
-		if err != nil {
-			return nil, err
-		}
-	}
-	if len(m.takes)+len(m.texts) == 0 {
-		return ours, nil
-	}
-	return m, nil
-}
-
 // Take makes a file theirs, or removes the file if they lack it.
 func (m *Overlay) Take(name string) {
 	m.takes[name] = true
@@ -89,11 +39,11 @@ func (m *Overlay) Take(name string) {
 // Open implements fs.FS.
 func (m *Overlay) Open(name string) (fs.File, error) {
 	switch {
+	case m.texts[name] != nil:
+		info, err := fs.Stat(m.side(name), name)
+		return mergedFile{info, bytes.NewReader(m.texts[name])}, err
 	case m.takes[name]:
 		return m.theirs.Open(name)
-	case m.texts[name] != nil:
-		info, err := fs.Stat(m.ours, name)
-		return mergedFile{info, bytes.NewReader(m.texts[name])}, err
 	case m.folders[name]:
 		entries, err := m.ReadDir(name)
 		if err != nil {
@@ -187,7 +137,7 @@ func optional(entries []fs.DirEntry, err error) ([]fs.DirEntry, error) {
 	return entries, err
 }
 
-// mergedFile is our file with the merged text, and its own description.
+// mergedFile is a file with the merged text, and its own description.
 type mergedFile struct {
 	fs.FileInfo
 	text *bytes.Reader
