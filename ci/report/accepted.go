@@ -56,9 +56,10 @@ func reason(a *evctl.AcceptedBreak) string {
 
 const acceptCommand = "evctl accept --reason TEXT"
 
-// offersAccept reports whether the run fails on a finding that evctl accept would settle.
-func (s Style) offersAccept(findings ...evctl.Finding) bool {
-	return s.Exceptions && slices.ContainsFunc(findings, func(f evctl.Finding) bool {
+// offersAccept reports whether the run fails on a problem that evctl accept would settle.
+func (s Style) offersAccept(problems ...problem) bool {
+	return s.Exceptions && slices.ContainsFunc(problems, func(p problem) bool {
+		f := p.lead()
 		return f.Digest != "" && len(f.Consumers) == 0 && !f.Waived() && s.fails(f.Severity)
 	})
 }

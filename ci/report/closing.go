@@ -27,7 +27,7 @@ func (t *text) closing(r *Report, problems []problem) {
 	for _, file := range r.Unstaged {
 		t.line(t.ink.dim("an accepted break is not staged: "), "git add ", escape.Line(t.path(file)))
 	}
-	if len(r.Unstaged) == 0 && t.style.offersAccept(r.Findings...) {
+	if len(r.Unstaged) == 0 && t.style.offersAccept(problems...) {
 		t.line(t.ink.dim("if the break is intended: "), acceptCommand)
 	}
 	switch id := firstRule(problems); {

@@ -48,7 +48,7 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
 	foot := markdownExemptions(r, style, limit/4) + markdownFoot(r, style, limit/8)
-	if style.offersAccept(r.Findings...) {
+	if style.offersAccept(problems...) {
 		foot = "If the break is intended: `" + acceptCommand + "`\n" + foot
 	}
 	problems = slices.DeleteFunc(problems, func(p problem) bool { return settled(p.Finding) })
@@ -129,7 +129,7 @@ func markdownEssentials(p problem, style Style) string {
 		lines = append(lines, line{label: "causes", text: c.lead().Message})
 		lines = append(lines, essentials(evidence(c.lead()))...)
 	}
-	if commands, more := p.filings(style); commands != nil && !style.offersAccept(p.Finding) {
+	if commands, more := p.filings(style); commands != nil && !style.offersAccept(p) {
 		lines = append(lines, line{label: "except", text: strings.Join(append(commands, more), "\n")})
 	}
 	var b strings.Builder

@@ -73,3 +73,18 @@ func TestAnImporterNamesTheSectionWithItsBreak(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 }
+
+func TestAcceptIsNotOfferedWhereAnImporterHitsAConsumer(t *testing.T) {
+	r := sharedChange(func(findings []evctl.Finding) {
+		for i := range findings {
+			findings[i].Digest = "d"
+		}
+		findings[8].Consumers = []string{"billing"}
+	})
+	for _, w := range []Writer{Text, Markdown} {
+		got := write(t, w, r, Style{Exceptions: true, Brief: true})
+		if strings.Contains(got, acceptCommand) {
+			t.Errorf("got\n%s", got)
+		}
+	}
+}

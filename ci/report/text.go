@@ -124,7 +124,7 @@ func (t *text) story(f evctl.Finding, lines []line) {
 func (t *text) details(p problem, lines []line) {
 	f := p.Finding
 	t.story(f, lines)
-	if t.style.Quiet && t.style.offersAccept(f) { // no closing line offers it
+	if t.style.Quiet && t.style.offersAccept(p) { // no closing line offers it
 		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
 	if commands, more := p.filings(t.style); commands != nil {
