@@ -274,6 +274,36 @@ func TestABranchThatIsBehindAMove(t *testing.T) {
 	}
 }
 
+func TestABranchDoesNotAnswerForARenameOnTheBase(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}.proto'}]\n")
+	r.branch("change").edit(first.file, "// 0", "// new").commit()
+	r.git("checkout", "-q", "main")
+	r.git("mv", first.file, "events/placed.proto")
+	r.commit().git("checkout", "-q", "change")
+	if found := names(r.must()); len(found) > 0 {
+		t.Errorf("a new comment gives %v", found)
+	}
+	r.edit(first.file, "int32 total", "string total").git("add", "-u")
+	if f := find(t, r.must(staged), "compat/field-type-changed"); f.Subject != "placed" {
+		t.Errorf("the hook finds the break in %s", f.Subject)
+	}
+}
+
+func TestAMergeConflictIsNamed(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}.proto'}]\n")
+	r.branch("change").edit(first.file, "message Item {", "message Item { optional bool ours = 8;").commit()
+	r.git("checkout", "-q", "main")
+	r.edit(first.file, "message Item {", "message Item { optional bool theirs = 9;").commit()
+	r.git("checkout", "-q", "change")
+	if notes := strings.Join(r.must().Notes, "\n"); !strings.Contains(notes, first.file+" conflicts with main") {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
 func TestAPublishedSubjectKeepsItsName(t *testing.T) {
 	const config = "version: 1\nschemas: [{path: '**/{subject}.avsc'}]\n"
 	first, second := []string{"b/paid.avsc", avroRecord("A", "int", "")}, []string{"a/paid.avsc", paid}

@@ -42,9 +42,11 @@ type Change struct {
 	Paths      map[string]bool   // the old and new paths of Edits
 	Moves      map[string]string // from old paths to new ones
 	Submodules []string          // that the change adds, removes or moves
+	Conflicts  []string          // files whose merge with Base has conflicts; Head has them unmerged
 
-	undone *Change                  // what the work tree has and Head lacks; see Undo
-	links  func() map[string]string // from each symbolic link to its target
+	baseMoves map[string]string        // from paths in the work tree to those after the merge
+	undone    *Change                  // what the work tree has and Head lacks; see Undo
+	links     func() map[string]string // from each symbolic link to its target
 }
 
 // None returns a change that edits nothing in a folder without git.

@@ -24,6 +24,9 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 		return c, err
 	}
 	touched := c.WithEdits(staged).Paths
+	for from, to := range c.baseMoves {
+		touched[to] = touched[from]
+	}
 	edits := slices.DeleteFunc(slices.Clone(c.Edits), func(e git.Change) bool { return !touched[e.Path] && !touched[e.Old] })
 	commit := c.WithEdits(edits)
 	commit.Moves = c.Moves

@@ -21,8 +21,8 @@ func (c *Change) merge(ctx context.Context, base, ancestor *git.Tree, edits []gi
 	if err := takeUnedited(merged, base, ancestor, edits); err != nil {
 		return nil, err
 	}
-	baseMoves, err := c.movesOfBase(ctx, edits)
-	if err != nil {
+	var err error
+	if c.baseMoves, err = c.movesOfBase(ctx, edits); err != nil {
 		return nil, err
 	}
 	edits = slices.Clone(edits)
@@ -36,9 +36,9 @@ func (c *Change) merge(ctx context.Context, base, ancestor *git.Tree, edits []gi
 		if !Exists(c.Base.Files, origin) {
 			onBase = e.Path // both sides may have made the same move
 		}
-		if moved := baseMoves[origin]; moved != "" && e.Kind == git.Modified {
+		if moved := c.baseMoves[origin]; moved != "" && e.Kind == git.Modified {
 			target, onBase = moved, moved
-			edits[i] = git.Change{Kind: git.Renamed, Path: moved, Old: origin}
+			edits[i].Path = moved
 			merged.Take(origin)
 			merged.texts[target] = own
 		}
@@ -51,9 +51,11 @@ func (c *Change) merge(ctx context.Context, base, ancestor *git.Tree, edits []gi
 		if err != nil {
 			return nil, err
 		}
-		if text != nil {
-			merged.texts[target] = text
+		if text == nil {
+			c.Conflicts = append(c.Conflicts, e.Path)
+			continue
 		}
+		merged.texts[target] = text
 	}
 	if len(merged.takes)+len(merged.texts) > 0 {
 		c.Head.Files = merged

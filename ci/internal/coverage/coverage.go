@@ -40,6 +40,9 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files), ancestor: discover.NewFinder(in.Change.Ancestor.Files)}
 	c.classifyFiles(ctx)
 	c.noteOpaque(ctx)
+	for _, file := range in.Change.Conflicts {
+		out.Notef("%s conflicts with %s, whose later edits therefore count as undone; resolve the conflict first", file, in.Change.Ref)
+	}
 	out.Findings = append(out.Findings, c.changedPins()...)
 
 	excluded := func(g check.Gap) bool {
