@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/internal/facts"
+	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
 )
@@ -79,7 +80,7 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	if d.Facts {
 		j.Facts = facts.Collect(program, library)
 	}
-	j.Facts.Payloads = slices.DeleteFunc(facts.Payloads(slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
+	j.Facts.Payloads = slices.DeleteFunc(payload.Collect(program, slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
 		return !slices.Contains(j.Folders, path.Dir(p.Position.File)) // a dependency answers for its own events
 	})
 	j.Findings, j.Uncovered = judge(program, o.Confidence)

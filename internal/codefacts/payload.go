@@ -21,11 +21,12 @@ type Payload struct {
 
 	// Message is set for the body of a broker's message. Only the schemas tell its event, and
 	// whether they describe the body or the member of it that holds Inner.
-	Message bool
-	Names   [][]string // event types or topics that may name the event, the most specific first
-	NamedBy string     // the member of a producer's body that holds the first of Names, if one does
-	Member  string
-	Inner   *Payload
+	Message  bool
+	Names    [][]string // event types or topics that may name the event, the most specific first
+	NamedBy  string     // the member of a producer's body that holds the first of Names, if one does
+	Settings []string   // what a producer's topic is called in its configuration, if it is no constant
+	Member   string
+	Inner    *Payload
 }
 
 // A Shape is how encoding/json treats a Go type.

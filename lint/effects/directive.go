@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/internal/payload"
+	"github.com/evctl/evctl/lint/internal/gotype"
 )
 
 // A Directive is a comment by which code tells lint something, //evctl:VERB and
@@ -74,7 +74,7 @@ func (s *summarizer) directives(file *ast.File) {
 	declares, ends := map[*ast.CommentGroup]bool{}, map[*ast.CommentGroup]int{}
 	onType := map[*ast.CommentGroup]bool{}
 	ast.Inspect(file, func(n ast.Node) bool {
-		for doc := range payload.TypeDocs(n) {
+		for doc := range gotype.TypeDocs(n) {
 			onType[doc] = true
 		}
 		switch n := n.(type) {

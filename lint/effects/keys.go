@@ -90,6 +90,13 @@ func takesToken(t types.Type, operation string) bool {
 
 // lineage returns the encoded graph of a declaration's values.
 func (w *walker) lineage(decl *ast.FuncDecl) []byte {
+	if slices.Contains(w.out.Skipped, w.fn.Key) {
+		return nil
+	}
+	return w.lineageSource().Build(w.fn.Key, w.sig, decl.Body).Encode()
+}
+
+func (w *walker) lineageSource() *lineage.Source {
 	if w.source == nil {
 		w.source = &lineage.Source{Fset: w.pkg.Fset, Info: w.info(), Own: w.Own, Literals: w.summarizer.literals,
 			Lookup: func(call *ast.CallExpr) (e catalog.Entry) {
@@ -104,9 +111,9 @@ func (w *walker) lineage(decl *ast.FuncDecl) []byte {
 				body, _ := w.countingLoop(loop)
 				return body != nil
 			}}
+		if w.pkg.Events {
+			w.source.Types = w.described
+		}
 	}
-	if slices.Contains(w.out.Skipped, w.fn.Key) {
-		return nil
-	}
-	return w.source.Build(w.fn.Key, w.sig, decl.Body).Encode()
+	return w.source
 }

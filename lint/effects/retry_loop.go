@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -49,6 +50,55 @@ func (w *walker) noteRetries(loop ast.Stmt, first int) {
 			site.Notes = notes
 		}
 	}
+}
+
+// placeRetries notes the position of each loop that ends on success, on the sites in the loop and in its literals.
+func (w *walker) placeRetries(decl *ast.FuncDecl) {
+	funcs := []*Func{w.fn}
+	for i := len(w.out.Funcs) - 1; i >= 0 && strings.HasPrefix(w.out.Funcs[i].Key, w.fn.Key+"$"); i-- {
+		funcs = append(funcs, w.out.Funcs[i])
+	}
+	for n := range ast.Preorder(decl.Body) { // an inner loop comes later, and wins
+		var body *ast.BlockStmt
+		switch loop := n.(type) {
+		case *ast.ForStmt:
+			body = loop.Body
+		case *ast.RangeStmt:
+			t := w.info().TypeOf(loop.X)
+			if _, counts := t.(*types.Basic); counts || isTypeNamed(elem(t), "time", "Duration") {
+				body = loop.Body
+			}
+		}
+		if body == nil || !w.endsOnSuccess(body) {
+			continue
+		}
+		at := w.position(n.Pos())
+		for _, f := range funcs {
+			for i := range f.Sites {
+				if site := &f.Sites[i]; w.covers(body, site) {
+					notes := map[string]string{}
+					maps.Copy(notes, site.Notes) // the catalogue shares its notes
+					notes[note.RetryLoop], site.Notes = fmt.Sprint(at.Line, ":", at.Column), notes
+				}
+			}
+		}
+	}
+}
+
+// endsOnSuccess recognizes `if err == nil { return }`, and `if err != nil { continue }` before a final return or break.
+func (w *walker) endsOnSuccess(body *ast.BlockStmt) bool {
+	return slices.ContainsFunc(body.List, func(s ast.Stmt) bool {
+		test, ok := s.(*ast.IfStmt)
+		if !ok {
+			return false
+		}
+		yes, no := w.condition(test.Cond)
+		if and, ok := test.Cond.(*ast.BinaryExpr); ok && and.Op == token.LAND { // err == nil && status < 500
+			_, no = w.condition(and.X)
+		}
+		otherwise, _ := test.Else.(*ast.BlockStmt)
+		return no.failed && leavesLoop(test.Body) || yes.failed && !leavesLoop(test.Body) && (leavesLoop(body) || otherwise != nil && leavesLoop(otherwise))
+	})
 }
 
 // countingLoop returns the body and the header of a loop, or nil if the loop

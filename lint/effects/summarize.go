@@ -9,8 +9,8 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/internal/lineage"
-	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/load"
 )
@@ -34,12 +34,13 @@ func Summarize(p *load.Package, c Config) *Package {
 	s.Own = func(path string) bool { return c.Own(path) || s.isDependency(path) }
 	s.out.Dependency = s.isDependency(p.Path)
 	s.addImports(p.Types)
+	s.described = gotype.New(p, c.Catalog, s.position)
 	for _, file := range p.Files {
 		s.file(file)
 	}
 	s.types()
 	s.named()
-	s.out.Payloads, s.out.Fields = payload.Summarize(p, c.Catalog, s.position)
+	s.out.Payloads, s.out.Fields = s.described.Encode()
 	s.out.Flows = compact(s.out.Flows)
 	s.markDependency()
 	return s.out
@@ -47,17 +48,18 @@ func Summarize(p *load.Package, c Config) *Package {
 
 type summarizer struct {
 	Config
-	pkg      *load.Package
-	out      *Package
-	sinks    sinks
-	source   *lineage.Source
-	imported map[string]*types.Package  // all that the package imports, directly or not
-	seen     map[string]bool            // interfaces and library functions that are noted
-	literals map[*ast.FuncLit]string    // keys of those that are summarised
-	results  map[string][]Flow          // what calls may return, by function and site
-	methods  map[string][]catalog.Entry // of libraries that are not there, by name, once asked for
-	shapes   map[types.Type]wiring.Shape
-	wired    map[nested]bool
+	pkg       *load.Package
+	out       *Package
+	sinks     sinks
+	source    *lineage.Source
+	described *gotype.Describer
+	imported  map[string]*types.Package  // all that the package imports, directly or not
+	seen      map[string]bool            // interfaces and library functions that are noted
+	literals  map[*ast.FuncLit]string    // keys of those that are summarised
+	results   map[string][]Flow          // what calls may return, by function and site
+	methods   map[string][]catalog.Entry // of libraries that are not there, by name, once asked for
+	shapes    map[types.Type]wiring.Shape
+	wired     map[nested]bool
 }
 
 func (s *summarizer) addImports(p *types.Package) {
@@ -128,7 +130,7 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 		w.env[s.pkg.Info.Defs[decl.Recv.List[0].Names[0]]] = Value{Kind: Recv, Text: f.Recv}
 	}
 	w.body(decl.Type, decl.Body)
-	w.tag(decl)
+	w.placeRetries(decl)
 	w.wire(decl)
 	f.Lineage = w.lineage(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
@@ -166,7 +168,8 @@ func (s *summarizer) variables(decl *ast.GenDecl, generated bool) {
 			}
 		}
 		f.Body = *w.steps
-		if f.Wiring = w.wireInitial(spec); len(f.Sites)+len(f.Wiring) > 0 {
+		if f.Wiring = w.wireInitial(spec); len(f.Sites)+len(f.Wiring) > 0 || s.pkg.Events && !generated {
+			f.Lineage = w.lineageSource().BuildVariables(f.Key, spec).Encode()
 			s.out.Funcs = append(s.out.Funcs, f)
 		}
 	}

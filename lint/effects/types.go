@@ -123,3 +123,8 @@ func isDouble(n *types.Named, s *summarizer) bool {
 	file := strings.ToLower(filepath.Base(s.pkg.Fset.PositionFor(n.Obj().Pos(), false).Filename))
 	return strings.Contains(file, "mock") || strings.HasSuffix(file, "_test.go")
 }
+
+func isTypeNamed(t types.Type, pkg, name string) bool {
+	n := named(t)
+	return n != nil && n.Obj().Name() == name && pkgPath(n.Obj()) == pkg
+}

@@ -40,8 +40,7 @@ func (k *checker) addKeys() {
 }
 
 func (k *checker) hasEvents() bool {
-	return k.byPath[note.EnvelopePackage] != nil ||
-		k.config.Messaging != nil && slices.ContainsFunc(k.units, func(u *unit) bool { return !u.Standard && k.config.Messaging(u.ImportPath) })
+	return k.byPath[note.EnvelopePackage] != nil || k.config.Messaging != nil
 }
 
 // imports returns the listed packages that one imports directly.

@@ -50,7 +50,7 @@ type Package struct {
 	Matched bool   // it matches a pattern; else the matching ones import it
 	Key     string // see [Config.Cached]
 	Clean   bool   // it type-checks
-	Events  bool   // some package of the build imports evctl's envelope, or a client by [Config.Messaging]
+	Events  bool   // some package of the build imports evctl's envelope, or [Config.Messaging] is set
 	Faults  Faults
 	// Own reports whether a package that it imports, directly or not, is the
 	// repository's own.

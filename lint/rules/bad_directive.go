@@ -7,7 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/text/suggest"
-	"github.com/evctl/evctl/lint/internal/payload"
+	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -19,7 +19,7 @@ var BadDirective = evctl.Rule{
 
 ` + "`//evctl:ignore RULE EX-…`" + ` names the exception for a finding, and ` + "`//evctl:ignore RULE REASON`" + ` says why it is harmless.
 ` + "`//evctl:publish`" + `, ` + "`//evctl:outbox`" + ` and ` + "`//evctl:store`" + ` go
-in the doc comment of a function or an interface method and declare what a call to it does. ` + "`" + payload.Usage + "`" + `
+in the doc comment of a function or an interface method and declare what a call to it does. ` + "`" + gotype.Usage + "`" + `
 goes in the doc comment of a type, and must name a schema of the repository. An invalid directive looks
 as if it works: an unrecognized publisher hides every dual write that uses it.
 
@@ -53,8 +53,8 @@ func fault(d *link.Directive) (message, remedy string) {
 	case verb == "ignore":
 		return ignoreFault(d)
 	case verb == "event":
-		if _, err := payload.ParseDirective(strings.Join(words, " ")); err != nil {
-			return "//evctl:event " + err.Error(), "write " + payload.Usage
+		if _, err := gotype.ParseDirective(strings.Join(words, " ")); err != nil {
+			return "//evctl:event " + err.Error(), "write " + gotype.Usage
 		} else if !d.OnType {
 			return "//evctl:event is not in the doc comment of a type", "move the directive into the doc comment of the payload's type"
 		}

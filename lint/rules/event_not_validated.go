@@ -2,16 +2,9 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/syntax/sqltext"
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
-	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/relay"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -39,8 +32,8 @@ func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Con
 			continue
 		}
 		for _, s := range f.Sites {
-			i := slices.IndexFunc(s.Effects, insertsEvent)
-			if i < 0 || x.AnyHolds(s, tag.Validated) {
+			i := slices.IndexFunc(s.Effects, provenance.InsertsEvent)
+			if i < 0 || x.Validated(s) {
 				continue
 			}
 			e := s.Effects[i]
@@ -50,22 +43,4 @@ func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Con
 			report(finding, min(e.Confidence, link.Medium))
 		}
 	}
-}
-
-// insertsEvent reports whether an effect's site is the innermost handwritten call that adds an event to an outbox.
-func insertsEvent(e *link.Effect) bool {
-	if e.Kind != catalog.Outbox || paved.Note(e.At(), note.Role) == note.RoleInsert || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
-		return false
-	}
-	mentions := func(text string, words ...string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
-	}
-	if relay.IsOwnTable(e.Table) {
-		return false
-	}
-	if statement, ok := provenance.StatementOf(e.Site, "select"); ok && !strings.ContainsAny(statement.Text, "$?@") {
-		return false // copies stored rows
-	}
-	method := e.Sink[strings.LastIndexByte(e.Sink, '.')+1:]
-	return e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && (e.At().Site.Has(catalog.Publish) || mentions(e.Table, "outbox") && mentions(method, "Create", "Insert", "PutItem"))
 }

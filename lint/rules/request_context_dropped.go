@@ -8,7 +8,6 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -89,9 +88,7 @@ func dropsContext(x *provenance.Index, s *link.Site) bool {
 	case "http.Get", "http.Head", "http.Post", "http.PostForm", "http.Client.Get", "http.Client.Head", "http.Client.Post", "http.Client.PostForm":
 		return s.Site.Has(catalog.Send) || s.Site.Has(catalog.Mutate)
 	case "http.NewRequest":
-		return s.In.Has(catalog.Send) && !provenance.Summary(x.Declaration(s.In)).Has(tag.Rebinds)
+		return s.In.Has(catalog.Send) && !x.Rebinds(s.In)
 	}
-	// A context is the first argument. One that may come from a parameter is only a default.
-	tags := provenance.Tags(s, 0)
-	return tags.Has(tag.Background) && len(tags.Only(tag.Param, tag.Part)) == 0
+	return x.Background(x.Argument(s, 0))
 }

@@ -3,7 +3,6 @@ package rules
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -17,7 +16,7 @@ Among 77,000 ids, two have the same 32-bit hash with a probability of one half. 
 other or deadlock, and ` + "`pg_try_advisory_lock`" + ` fails for an id that nobody has locked.
 
 Use ` + "`hashtextextended(id, 0)`" + `, a 64-bit hash in Go, or a ` + "`bigint`" + ` id. The hash of a constant names a single lock and is
-not reported.`,
+not reported. A key that lint cannot follow, such as one from a channel, is undecided.`,
 }
 
 const (
@@ -31,7 +30,13 @@ func checkShortLockKey(p *link.Program, report func(evctl.Finding, link.Confiden
 	x := provenance.New(p)
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if !locksByShortKey(x, s) {
+			short, lost := locksByShortKey(x, s)
+			if !short && lost {
+				p.Answers = append(p.Answers, link.Answer{Question: lockQuestion, Position: s.Pos, Subject: f.Subject(),
+					Reason: f.Name + " takes an advisory lock whose key could not be followed, and may be a 32-bit hash",
+					Remedy: "compute the key where the lock is taken, or pass it as an argument"})
+			}
+			if !short {
 				continue
 			}
 			finding := shortLockKey.At(s.Pos, "%s takes an advisory lock with a 32-bit hash as its key, so unrelated ids share a lock", f.Name)
@@ -42,27 +47,33 @@ func checkShortLockKey(p *link.Program, report func(evctl.Finding, link.Confiden
 	}
 }
 
-func locksByShortKey(x *provenance.Index, s *link.Site) bool {
+// lockQuestion asks whether the key of an advisory lock has 64 bits.
+const lockQuestion link.Question = "lock"
+
+// locksByShortKey also reports whether a key could not be followed.
+func locksByShortKey(x *provenance.Index, s *link.Site) (short, lost bool) {
 	statement, ok := provenance.StatementOf(s, "advisory")
 	if !ok {
-		return false
+		return false, false
 	}
 	for _, lock := range x.Pattern(advisoryLock).FindAllStringSubmatchIndex(statement.Text, -1) {
 		key := statement.Text[lock[2]:lock[3]]
 		placeholders := x.Pattern(sqlPlaceholder).FindAllStringIndex(key, -1)
 		variable := len(placeholders) == 0 // a column
 		for _, at := range placeholders {
-			arg := statement.Argument(lock[2] + at[0])
-			if x.Holds(s, arg, tag.Hash32) {
-				return true
+			arg := x.Argument(s, statement.Argument(lock[2]+at[0]))
+			hashed, followed := x.Hash32(arg)
+			if hashed {
+				return true, false
 			}
-			variable = variable || x.Constant(s.In, provenance.Tags(s, arg)) == ""
+			lost = lost || !followed
+			variable = variable || x.Constant(arg) == ""
 		}
 		for _, hash := range x.Pattern(shortHash).FindAllStringSubmatch(key, -1) {
 			if variable && hash[1] == "" {
-				return true
+				return true, false
 			}
 		}
 	}
-	return false
+	return false, lost
 }

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -64,8 +62,8 @@ func checkUnorderedRowLocks(p *link.Program, report func(evctl.Finding, link.Con
 				if !ok || !inTx(s) && !f.InTx || e.Arg >= 0 {
 					continue
 				}
-				lock.covers = lock.covers || slices.ContainsFunc(lock.keys, func(k lockKey) bool { return x.Holds(s, k.arg, tag.Sorted) })
-				first := conflictingLock(held, lock)
+				lock.covers = lock.covers || slices.ContainsFunc(lock.keys, func(k lockKey) bool { return x.Sorted(s, k.arg) })
+				first := conflictingLock(x, held, lock)
 				held = append(held, lock)
 				if first == nil {
 					continue
@@ -145,19 +143,19 @@ func outerArgument(chain []*link.Effect, arg int) int {
 
 // conflictingLock returns a held lock on another row of the table whose order with lock depends on the input.
 // In a loop over input, that is the lock itself.
-func conflictingLock(held []rowLock, lock rowLock) *link.Effect {
+func conflictingLock(x *provenance.Index, held []rowLock, lock rowLock) *link.Effect {
 	s := lock.Site
 	held = slices.DeleteFunc(slices.Clone(held), func(h rowLock) bool { return !s.Turn.Has(h.Site.Index) || h.table != lock.table && h.table != "" })
-	if lock.covers || slices.ContainsFunc(held, func(h rowLock) bool { return h.covers && !guardsOneRow(h, append(held, lock)) }) {
+	if lock.covers || slices.ContainsFunc(held, func(h rowLock) bool { return h.covers && !guardsOneRow(x, h, append(held, lock)) }) {
 		return nil
 	}
 	beginsInLoop := slices.ContainsFunc(s.In.Sites, func(b *link.Site) bool { return b.InLoop && b.Site.Has(catalog.Begin) })
 	for _, key := range lock.keys {
-		id, tags := keyIdentity(s, key.arg), provenance.Tags(s, key.arg)
+		id := x.Identity(s, key.arg)
 		if id == "" {
 			continue
 		}
-		if s.InLoop && !beginsInLoop && tags.Has(tag.Item) && len(tags.Only(tag.Param, tag.Part)) > 0 {
+		if s.InLoop && !beginsInLoop && x.IsItem(s, key.arg) {
 			return lock.Effect
 		}
 		var first *link.Effect
@@ -166,10 +164,10 @@ func conflictingLock(held []rowLock, lock rowLock) *link.Effect {
 			if i < 0 {
 				continue
 			}
-			if other := keyIdentity(h.Site, h.keys[i].arg); other == id {
+			if other := x.Identity(h.Site, h.keys[i].arg); other == id {
 				first = nil // the row is locked already
 				break
-			} else if other != "" && first == nil && fromInput(s, key.arg) && fromInput(h.Site, h.keys[i].arg) {
+			} else if other != "" && first == nil && x.FromInput(s, key.arg) && x.FromInput(h.Site, h.keys[i].arg) {
 				first = h.Effect
 			}
 		}
@@ -181,37 +179,14 @@ func conflictingLock(held []rowLock, lock rowLock) *link.Effect {
 }
 
 // guardsOneRow reports whether h is an advisory lock on the key of one of the rows, which does not order the others.
-func guardsOneRow(h rowLock, locks []rowLock) bool {
+func guardsOneRow(x *provenance.Index, h rowLock, locks []rowLock) bool {
 	for i := 0; h.table == "" && i < len(h.Site.Args); i++ {
 		for _, lock := range locks {
-			id := keyIdentity(h.Site, i)
-			if id != "" && !provenance.Tags(h.Site, i).Has(tag.Sorted) && slices.ContainsFunc(lock.keys, func(k lockKey) bool { return keyIdentity(lock.Site, k.arg) == id }) {
+			id := x.Identity(h.Site, i)
+			if id != "" && !x.Sorted(h.Site, i) && slices.ContainsFunc(lock.keys, func(k lockKey) bool { return x.Identity(lock.Site, k.arg) == id }) {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// fromInput excludes keys that were read from the database, which often name the row that is already locked.
-func fromInput(s *link.Site, arg int) bool {
-	v := s.Args[arg]
-	return len(provenance.Tags(s, arg).Only(tag.Param, tag.Part)) > 0 && len(provenance.Tags(s, arg).Only(tag.Call)) == 0 ||
-		v.Kind == effects.Field && v.Base != nil && v.Base.Kind != effects.Result && !strings.HasSuffix(v.Text, ".ID")
-}
-
-// keyIdentity returns text that is equal for equal arguments; it is empty for a constant or an unknown value.
-func keyIdentity(s *link.Site, arg int) string {
-	if ids := provenance.Tags(s, arg).Values(tag.ID); len(ids) == 1 {
-		return ids[0]
-	}
-	id := ""
-	for v := &s.Args[arg]; v != nil && v.Kind != effects.Unknown && v.Kind != effects.Const; v = v.Base {
-		name := v.Text[strings.LastIndexByte(v.Text, '.')+1:]
-		if v.Kind == effects.Result || v.Kind == effects.Local {
-			name = fmt.Sprint(v.Index, v.Text)
-		}
-		id = strings.TrimSuffix(name+"."+id, ".")
-	}
-	return id
 }

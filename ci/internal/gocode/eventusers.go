@@ -25,7 +25,7 @@ import (
 
 // eventUsers returns the event types whose schema or consumer's contract is among the changed files, and
 // the Go files that may use them. It searches text, and loads no module. The name of an event may come
-// from a dependency, so each file that imports the envelope or a broker's client counts.
+// from a dependency, so each file that imports the envelope or a broker's client, or names an outbox, counts.
 func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events, users []string, err error) {
 	var schemas, roots []string
 	for file := range changed {
@@ -62,7 +62,7 @@ func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events
 		text := string(discover.Read(l.Change.Head.Files, file))
 		has := func(part string) bool { return strings.Contains(text, part) }
 		marksEvent := has("//evctl:event") && slices.ContainsFunc(events, has)
-		if marksEvent || has(`"github.com/evctl/evctl/envelope"`) || imports(text, isClient) {
+		if marksEvent || has("outbox") || has("Outbox") || has(`"github.com/evctl/evctl/envelope"`) || imports(text, isClient) {
 			users = append(users, file)
 		}
 	}

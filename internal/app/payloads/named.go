@@ -1,10 +1,12 @@
 package payloads
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -48,6 +50,47 @@ func (c *Checker) eventsOf(lists [][]string) []string {
 		}
 	}
 	return nil
+}
+
+// namesakes returns the one subject that has the words of a producer's Go type or of its topic's
+// setting, as order.created has those of OrderCreatedEvent and of ORDER_CREATED_TOPIC, or nil.
+func (c *Checker) namesakes(p codefacts.Payload) []string {
+	if p.Consumer || p.NamedBy != "" {
+		return nil
+	}
+	names := p.Settings
+	if typed := cmp.Or(p.Inner, &p); typed.Shapes != nil {
+		shape, _ := typed.Resolve(typed.Shape)
+		names = append(slices.Clip(names), shape.Type[strings.LastIndexByte(shape.Type, '.')+1:])
+	}
+	for _, name := range names {
+		words := eventWords(name)
+		if len(words) < 2 { // an entity, such as Order, is a part of many events
+			continue
+		}
+		subjects := slices.DeleteFunc(slices.Clone(c.registry.Subjects()), func(s string) bool { return !slices.Equal(eventWords(s), words) })
+		if len(subjects) == 1 {
+			return subjects
+		}
+	}
+	return nil
+}
+
+// eventWords returns the words of a name in lower case, without those that any event or topic may have.
+func eventWords(name string) []string {
+	var spaced strings.Builder
+	previous := ' '
+	for _, r := range name {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			spaced.WriteByte(' ')
+		}
+		spaced.WriteRune(unicode.ToLower(r))
+		previous = r
+	}
+	words := strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.DeleteFunc(words, func(word string) bool {
+		return slices.Contains([]string{"event", "payload", "topic", "queue", "subject", "name", "value", "kafka", "nats", "rabbitmq"}, word)
+	})
 }
 
 // described returns the part of a message that its schemas describe: the payload in

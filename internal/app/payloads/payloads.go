@@ -37,6 +37,7 @@ type Result struct {
 	Findings []evctl.Finding   // lint/undecided among them
 	Proof    string            // set if there is no finding
 	Reads    []Read            // of a consumer, sorted
+	Unnamed  string            // the Go type, if the result is undecided only because nothing names its event
 	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
 }
 
@@ -61,7 +62,16 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		return Result{Payload: p}
 	} else if p.Message {
 		if p.Events = c.eventsOf(p.Names); p.Events == nil && p.Unknown == "" {
+			p.Events = c.namesakes(p)
+		}
+		if p.Events == nil && p.Unknown == "" {
 			p.Unknown = "no constant event type or topic names one schema for the message"
+			r := unknown(p)
+			if typed := cmp.Or(p.Inner, &p); typed.Shapes != nil {
+				shape, _ := typed.Resolve(typed.Shape)
+				r.Unnamed = shape.Type
+			}
+			return r
 		}
 	}
 	if p.Unknown != "" {

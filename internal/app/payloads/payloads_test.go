@@ -55,7 +55,7 @@ func unpack(t *testing.T, archive *txtar.Archive) string {
 
 // A comment "want WORD …" lists what its line must get: safe, undecided, or the kind of each error.
 func TestForms(t *testing.T) {
-	for _, name := range []string{"forms", "dependency", "messages"} {
+	for _, name := range []string{"forms", "dependency", "messages", "outbox"} {
 		t.Run(name, func(t *testing.T) { testForms(t, "testdata/"+name+".txtar") })
 	}
 }

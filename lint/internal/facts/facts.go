@@ -6,8 +6,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/internal/provenance"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -33,13 +31,4 @@ func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 	found.Routes = routes(p)
 	sorted.Add(found)
 	return sorted
-}
-
-// Payloads returns the Go types that the packages write as events or read from them.
-func Payloads(packages []*effects.Package) []codefacts.Payload {
-	var encoded []payload.Package
-	for _, p := range packages {
-		encoded = append(encoded, payload.Package{Path: p.Path, Terms: p.Payloads, Fields: p.Fields})
-	}
-	return payload.Collect(encoded)
 }

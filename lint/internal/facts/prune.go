@@ -8,7 +8,6 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -38,12 +37,12 @@ func pruneAt(x *provenance.Index, s *link.Site) (codefacts.Prune, bool) {
 		return codefacts.Prune{}, false
 	}
 	interval := age(x, statement.Text, func(offset int) string {
-		return x.Constant(s.In, provenance.Tags(s, statement.Argument(offset)))
+		return x.Constant(x.Argument(s, statement.Argument(offset)))
 	})
 	return codefacts.Prune{Position: s.Pos, Function: s.In.Subject(), Table: read.Table, Interval: interval, Constant: interval > 0}, true
 }
 
-// age returns the one interval of a statement, or 0. bound returns the constant tag of the placeholder at an offset.
+// age returns the one interval of a statement, or 0. bound returns the constant of the placeholder at an offset.
 func age(x *provenance.Index, text string, bound func(offset int) string) time.Duration {
 	spans, cutoffs := x.Pattern(span).FindAllStringSubmatchIndex(text, 2), x.Pattern(cutoff).FindAllStringSubmatchIndex(text, 2)
 	if len(spans) == 0 && len(cutoffs) == 1 {
@@ -72,21 +71,21 @@ func age(x *provenance.Index, text string, bound func(offset int) string) time.D
 		return d
 	}
 	factor := group(1)
-	if strings.HasPrefix(factor, tag.Duration) { // d.Seconds() * interval '1 second'
+	if strings.HasPrefix(factor, provenance.Duration) { // d.Seconds() * interval '1 second'
 		return quantity(x, factor, "")
 	}
-	n, _ := strconv.Atoi(strings.TrimPrefix(factor, tag.Constant))
+	n, _ := strconv.Atoi(factor)
 	return time.Duration(n) * d
 }
 
-// quantity reads a duration tag, or text such as "1 day 12 hours" followed by an optional unit. It returns 0 for anything else.
+// quantity reads a constant duration, or text such as "1 day 12 hours" followed by an optional unit. It returns 0 for anything else.
 func quantity(x *provenance.Index, text, unit string) time.Duration {
-	if nanoseconds, ok := strings.CutPrefix(text, tag.Duration); ok {
+	if nanoseconds, ok := strings.CutPrefix(text, provenance.Duration); ok {
 		n, _ := strconv.ParseInt(nanoseconds, 10, 64)
 		return time.Duration(n)
 	}
 	var sum time.Duration
-	for rest := strings.ToLower(strings.TrimPrefix(text, tag.Constant)) + " " + unit; rest != ""; {
+	for rest := strings.ToLower(text) + " " + unit; rest != ""; {
 		m := x.Pattern(amount).FindStringSubmatch(rest)
 		if m == nil {
 			return 0

@@ -10,8 +10,8 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/provenance"
-	"github.com/evctl/evctl/lint/internal/tag"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -21,11 +21,11 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 	loops := map[string]int{}
 	for _, s := range f.Sites {
 		retry := codefacts.Retry{Position: s.Pos, Function: f.Subject()}
-		if limit, ok := delegates(s); ok {
-			retry.Attempts, retry.Calls = attempts(x.Constant(f, limit)), calls(p, nil, s)
+		if limit, ok := delegates(x, s); ok {
+			retry.Attempts, retry.Calls = limit, calls(p, nil, s)
 			out = append(out, retry)
 		}
-		place := s.Notes[tag.Loop]
+		place := s.Notes[note.RetryLoop]
 		if place == "" || repeatsParameter(s) && len(f.Callers) > 0 {
 			continue
 		}
@@ -33,7 +33,7 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 			line, column, _ := strings.Cut(place, ":")
 			retry.Position.Line, _ = strconv.Atoi(line)
 			retry.Position.Column, _ = strconv.Atoi(column)
-			retry.Attempts, retry.Calls = attempts(x.Constant(f, tag.Parse(s.Notes[tag.LoopLimit]))), nil
+			retry.Attempts, retry.Calls = x.Turns(x.Root(f), place), nil
 			loops[place], out = len(out), append(out, retry)
 		}
 		out[loops[place]].Calls = calls(p, out[loops[place]].Calls, s)
@@ -41,41 +41,27 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 	return out
 }
 
-func attempts(constant string) int {
-	n, _ := strconv.Atoi(strings.TrimPrefix(constant, tag.Constant))
-	return max(n, 0)
-}
-
 // repeatsParameter reports whether a site is the call in a retry helper, which counts where the helper is called.
 func repeatsParameter(s *link.Site) bool {
-	return s.Notes[tag.Loop] != "" && s.Called.Kind == effects.Param && s.Called.Of == ""
+	return s.Notes[note.RetryLoop] != "" && s.Called.Kind == effects.Param && s.Called.Of == ""
 }
 
-// delegates reports whether a site calls a library, client or helper that retries, and returns the tags of its limit.
-func delegates(s *link.Site) (limit tag.Set, ok bool) {
+// delegates reports whether a site calls a library, client or helper that retries, and returns its attempts or 0.
+func delegates(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
 	if s.Site.Has(catalog.Retry) || s.Site.Has(catalog.RetrySend) || s.Notes["retry"] == "true" {
-		options := tag.Parse(s.Notes[tag.Receiver])
-		for i := range s.Args {
-			options = options.With(provenance.Tags(s, i)...)
-		}
-		for _, n := range options.Values(tag.Attempts) {
-			limit = limit.With(tag.Constant + n)
-		}
-		return limit, true
+		return x.Attempts(s), true
 	}
 	for _, t := range s.Targets {
 		i := slices.IndexFunc(t.Sites, repeatsParameter)
 		if i < 0 || t.Arg >= 0 {
 			continue
 		}
-		limit = tag.Parse(t.Sites[i].Notes[tag.LoopLimit])
-		if params := limit.Values(tag.Param); len(limit) == 1 && len(params) == 1 {
-			arg, _ := strconv.Atoi(params[0])
-			limit = provenance.Tags(s, arg)
+		if call, ok := x.CallAt(s); ok {
+			attempts = x.Turns(x.Enter(call, t.Key), t.Sites[i].Notes[note.RetryLoop])
 		}
-		return limit, true
+		return attempts, true
 	}
-	return nil, false
+	return 0, false
 }
 
 // calls appends the remote calls that a site leads to.

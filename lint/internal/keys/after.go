@@ -1,7 +1,6 @@
 package keys
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
@@ -11,9 +10,9 @@ import (
 // after returns a part of a value that a call may have changed.
 func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
 	before, call := q.value(f, n.In[0], path), n.In[1]
-	callees, s, name := q.callees(f, call), f.sites[call], f.Graph[call].Text
+	callees, s, name := q.callees(f, call), f.Sites[call], f.Graph[call].Text
 	for _, callee := range callees {
-		if exit := callee.find(lineage.Exit, callee.key, n.Index); exit > 0 {
+		if exit := callee.Find(lineage.Exit, callee.Key, n.Index); exit > 0 {
 			out = out.or(q.settle(callee, end, q.value(callee, exit, path)))
 		} else {
 			out = out.or(before)
@@ -33,7 +32,7 @@ func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
 		return one(unseen, "")
 	case searches(path):
 		return before
-	case fills(name):
+	case f.Graph[call].Fills():
 		return q.filled(f, n, before)
 	case before.below(Empty):
 		return q.result(f, call, 0, "")
@@ -45,18 +44,11 @@ func (q *query) after(f *frame, n lineage.Node, path string) (out origins) {
 	return before
 }
 
-// fills reports whether a function is named for writing its input into its last arguments.
-func fills(name string) bool {
-	name = name[strings.LastIndexByte(name, '.')+1:]
-	return slices.Contains([]string{"Read", "ReadFull", "ReadAtLeast", "BodyParser"}, name) ||
-		slices.ContainsFunc([]string{"Scan", "StructScan", "Decode", "Unmarshal", "Bind", "ShouldBind"}, func(verb string) bool { return strings.HasPrefix(name, verb) })
-}
-
 // filled returns what a call such as Scan or Decode leaves in an argument. The earlier
 // value remains possible, because the input may lack a row or a field.
 func (q *query) filled(f *frame, n lineage.Node, before origins) (out origins) {
 	call := f.Graph[n.In[1]]
-	class, s := lineage.Class(call.Index), f.sites[n.In[1]]
+	class, s := lineage.Class(call.Index), f.Sites[n.In[1]]
 	switch rows := f.Graph[call.In[0]]; {
 	case strings.HasSuffix(call.Text, ".Scan") && rows.Op == lineage.Result && q.write(f, rows.In[0]) != nil:
 		return q.row(f, rows.In[0], n.Index-1)

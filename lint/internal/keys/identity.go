@@ -55,7 +55,7 @@ func fromRequest(s *link.Site) origins {
 // onlyReads reports whether a call sends a GET request, or is an RPC that is named for reading.
 // The response to any other request may be new at each attempt.
 func (q *query) onlyReads(f *frame, call int) bool {
-	s := f.sites[call]
+	s := f.Sites[call]
 	if s.Site.Has(catalog.RPC) {
 		name := cmp.Or(s.Roles[catalog.Path].Text, f.Graph[call].Text)
 		return slices.ContainsFunc([]string{"Get", "List", "Find", "Lookup", "Search", "Describe", "Fetch", "Read", "Query"}, func(verb string) bool {
@@ -63,8 +63,8 @@ func (q *query) onlyReads(f *frame, call int) bool {
 		})
 	}
 	method := s.Notes["method"]
-	for ; method == "" && f != nil && f.sites[call] != nil; f, call = f.caller, f.call {
-		s = f.sites[call]
+	for ; method == "" && f != nil && f.Sites[call] != nil; f, call = f.Caller, f.Call {
+		s = f.Sites[call]
 		for _, before := range s.In.Sites[:s.Index+1] { // the last request that was built
 			for _, e := range before.Effects {
 				if e.Kind != catalog.Request {
@@ -96,24 +96,24 @@ func coarsens(g lineage.Graph, call lineage.Node) bool {
 // arguments in each turn, while nothing that the key is made of changes.
 func (q *query) sharedInLoop() bool {
 	return slices.ContainsFunc(q.route, func(call source) bool {
-		f := call.frame
-		loops := f.Graph.Loops(call.node)
+		f := call.Frame
+		loops := f.Graph.Loops(call.Node)
 		if len(loops) == 0 {
 			return false
 		}
 		key := 0 // the last node that lets the key change
 		for part := range q.known {
-			switch reads := part.frame.reads(part.node); {
+			switch fresh := reads(part.Frame, part.Node); {
 			case searches(part.path):
-			case part.frame == f && (reads || f.Graph[part.node].Op == lineage.Element):
-				key = max(key, part.node)
-			case reads && part.frame.above < f.above:
+			case part.Frame == f && (fresh || f.Graph[part.Node].Op == lineage.Element):
+				key = max(key, part.Node)
+			case fresh && part.Frame.Above < f.Above:
 				return false
-			case reads:
-				key = max(key, part.in(f))
+			case fresh:
+				key = max(key, within(f, part.source))
 			}
 		}
-		s, seen := f.sites[call.node], map[int]bool{}
+		s, seen := f.Sites[call.Node], map[int]bool{}
 		retried := s != nil && s.Notes[note.RetryLoop] != ""
 		var differs func(node int) bool
 		differs = func(node int) bool {
@@ -122,21 +122,21 @@ func (q *query) sharedInLoop() bool {
 			}
 			seen[node] = true
 			n := f.Graph[node]
-			changes := n.Op == lineage.Element || !retried && (n.Op == lineage.Unknown || f.reads(node))
+			changes := n.Op == lineage.Element || !retried && (n.Op == lineage.Unknown || reads(f, node))
 			return changes && slices.ContainsFunc(loops, func(loop int) bool { return key < loop && loop < node }) || slices.ContainsFunc(n.In, differs)
 		}
-		return differs(call.node)
+		return differs(call.Node)
 	})
 }
 
 // reads reports whether a node may be another value each time although its inputs are the same.
-func (f *frame) reads(node int) bool {
+func reads(f *frame, node int) bool {
 	n := f.Graph[node]
 	if n.Op != lineage.Result && n.Op != lineage.After {
 		return false
 	}
 	call := n.In[len(n.In)-1]
-	s := f.sites[call]
+	s := f.Sites[call]
 	if s != nil && len(s.Targets) > 0 && !s.Targets[0].Library {
 		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind != catalog.SetKey })
 	}

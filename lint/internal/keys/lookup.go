@@ -18,12 +18,12 @@ func (q *query) findsAgain(key Origin) bool {
 
 // sameStore reports whether two calls use the cache, or a table that is not known to differ.
 func sameStore(read, write source) bool {
-	r, w := read.effect(), write.effect()
+	r, w := effectOf(read), effectOf(write)
 	if r == nil || w == nil || inCache(r) != inCache(w) {
 		return false
 	}
 	return inCache(r) || r.Table == "" || w.Table == "" || r.Table == w.Table ||
-		strings.Contains(strings.ToLower(read.frame.sites[read.node].Roles[catalog.SQL].Text), "join "+w.Table)
+		strings.Contains(strings.ToLower(read.Frame.Sites[read.Node].Roles[catalog.SQL].Text), "join "+w.Table)
 }
 
 func inCache(e *link.Effect) bool {
@@ -31,10 +31,10 @@ func inCache(e *link.Effect) bool {
 }
 
 // effect returns what a call does to a store, as the outermost caller knows it, or nil.
-func (s source) effect() (found *link.Effect) {
-	at := s.frame.sites[s.node]
-	for ; s.frame != nil && s.frame.sites[s.node] != nil; s = (source{s.frame.caller, s.frame.call}) {
-		for _, e := range s.frame.sites[s.node].Effects {
+func effectOf(s source) (found *link.Effect) {
+	at := s.Frame.Sites[s.Node]
+	for ; s.Frame != nil && s.Frame.Sites[s.Node] != nil; s = (source{Frame: s.Frame.Caller, Node: s.Frame.Call}) {
+		for _, e := range s.Frame.Sites[s.Node].Effects {
 			if e.At() == at && (found == nil || found.Table == "") && (stores(e) || inCache(e) || e.Kind == catalog.Read || e.Kind == catalog.Query) {
 				found = e
 			}
@@ -45,22 +45,22 @@ func (s source) effect() (found *link.Effect) {
 
 // sameRow reports whether a write is given a value that selects the row of a lookup, or that the lookup returned.
 func (q *query) sameRow(lookup, write source) bool {
-	selects, written := q.apart(), q.apart()
-	for _, in := range lookup.arguments() {
-		if !selects.value(lookup.frame, in, "").below(Fresh) {
+	selects, written := q.query(), q.query()
+	for _, in := range arguments(lookup) {
+		if !selects.value(lookup.Frame, in, "").below(Fresh) {
 			return false
 		}
 	}
-	hasText := write.frame.sites[write.node].Roles[catalog.SQL].Kind != ""
-	for _, in := range write.arguments() {
-		values := written.value(write.frame, in, "")
+	hasText := write.Frame.Sites[write.Node].Roles[catalog.SQL].Kind != ""
+	for _, in := range arguments(write) {
+		values := written.value(write.Frame, in, "")
 		isKey := hasText && !values.below(Fresh) // an ORM gets the key as a part of the row
 		if !isKey && slices.ContainsFunc(values, func(o Origin) bool { return o.isRead() && o.call == lookup }) {
 			return true
 		}
 	}
 	for a := range selects.known {
-		if op := a.frame.Graph[a.node].Op; op != lineage.Param && op != lineage.Result && op != lineage.After && op != lineage.Element {
+		if op := a.Frame.Graph[a.Node].Op; op != lineage.Param && op != lineage.Result && op != lineage.After && op != lineage.Element {
 			continue
 		}
 		for b := range written.known {
@@ -73,11 +73,11 @@ func (q *query) sameRow(lookup, write source) bool {
 }
 
 // arguments returns the nodes that a call and the calls that it is chained to are given, contexts aside.
-func (s source) arguments() (nodes []int) {
-	g := s.frame.Graph
-	for call := g[s.node]; ; call = g[g[call.In[0]].In[0]] {
+func arguments(s source) (nodes []int) {
+	g := s.Frame.Graph
+	for call := g[s.Node]; ; call = g[g[call.In[0]].In[0]] {
 		for i, in := range call.In[1:] {
-			if i+2 == len(call.In) && g[in].Op == lineage.Mix && g[in].Text == "" { // variadic
+			if i+2 == len(call.In) && g[in].Op == lineage.Mix && !g[in].Is(lineage.Sum) { // variadic
 				nodes = append(nodes, g[in].In...)
 			} else {
 				nodes = append(nodes, in)
@@ -87,11 +87,4 @@ func (s source) arguments() (nodes []int) {
 			return slices.DeleteFunc(nodes, func(in int) bool { return g[in].Holds == lineage.Context })
 		}
 	}
-}
-
-// apart returns a new query in the same frames, whose known values are those that it is asked for.
-func (q *query) apart() *query {
-	other := q.query()
-	other.frames = q.frames
-	return other
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/trace"
 )
 
 // A Kind says where a key comes from. A mixture of two values has the greater kind.
@@ -53,17 +54,14 @@ func (o Origin) MadeAt(call evctl.Position) bool {
 }
 
 // A source identifies one generation of a fresh value.
-type source struct {
-	frame *frame
-	node  int
-}
+type source = trace.Ref
 
-// in returns the node of a frame that is or leads to the source, or 0 if the source lies outside.
-func (s source) in(f *frame) int {
-	for s.frame != nil && s.frame != f {
-		s = source{s.frame.caller, s.frame.call}
+// within returns the node of a frame that is or leads to the source, or 0 if the source lies outside.
+func within(f *frame, s source) int {
+	for s.Frame != nil && s.Frame != f {
+		s = source{Frame: s.Frame.Caller, Node: s.Frame.Call}
 	}
-	return s.node
+	return s.Node
 }
 
 // origins are the alternatives for one value. None means that a cycle is being evaluated.
@@ -103,7 +101,7 @@ func (a origins) chosen() origins {
 }
 
 // isRead reports whether a value is read from a store.
-func (o Origin) isRead() bool { return o.Kind == Stable && o.call.frame != nil }
+func (o Origin) isRead() bool { return o.Kind == Stable && o.call.Frame != nil }
 
 // and returns the alternatives for a mixture of two values.
 func (a origins) and(b origins) origins {

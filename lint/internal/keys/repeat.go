@@ -15,17 +15,17 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 	write := q.followArguments(e)
 	var sums []source
 	for part := range q.known {
-		switch n := part.frame.Graph[part.node]; {
-		case n.Op == lineage.Mix && n.Text == lineage.Sum:
+		switch n := part.Frame.Graph[part.Node]; {
+		case n.Is(lineage.Sum):
 			sums = append(sums, part.source)
-		case n.Op == lineage.Result && addsDecimals(part.frame.Graph[n.In[0]]):
-			sums = append(sums, source{part.frame, n.In[0]})
+		case n.Op == lineage.Result && addsDecimals(part.Frame.Graph[n.In[0]]):
+			sums = append(sums, source{Frame: part.Frame, Node: n.In[0]})
 		}
 	}
 	stored := func(o Origin) bool { return o.isRead() && sameStore(o.call, write) }
 	return slices.ContainsFunc(sums, func(sum source) bool {
-		in := sum.frame.Graph[sum.node].In
-		old, amount := q.value(sum.frame, in[0], ""), q.value(sum.frame, in[1], "")
+		in := sum.Frame.Graph[sum.Node].In
+		old, amount := q.value(sum.Frame, in[0], ""), q.value(sum.Frame, in[1], "")
 		if !slices.ContainsFunc(old, stored) {
 			old, amount = amount, old
 		}
@@ -39,10 +39,10 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 	q := t.rowQuery()
 	q.followArguments(e)
 	for part := range q.known {
-		g := part.frame.Graph
-		if n := g[part.node]; n.Op == lineage.Result {
+		g := part.Frame.Graph
+		if n := g[part.Node]; n.Op == lineage.Result {
 			if call := g[n.In[0]]; strings.HasSuffix(call.Text, ".Expr") && len(call.In) > 1 && g[call.In[1]].Op == lineage.Const {
-				out = append(out, [2]string{columnOf(g, part.node), g[call.In[1]].Text})
+				out = append(out, [2]string{columnOf(g, part.Node), g[call.In[1]].Text})
 			}
 		}
 	}
@@ -51,8 +51,10 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 
 // columnOf returns the constant that names a value: its key in a map, or the argument before it in an update of one column.
 func columnOf(g lineage.Graph, value int) string {
-	for _, n := range g[value:] {
+	for node, n := range g {
 		switch i := slices.Index(n.In, value); {
+		case n.Op == lineage.Box && i == 0:
+			value = node
 		case n.Op == lineage.Part && i == 0:
 			return n.Text
 		case n.Op == lineage.Call && i == 2 && strings.Contains(n.Text, "Update") && g[n.In[1]].Op == lineage.Const:
@@ -66,7 +68,7 @@ func columnOf(g lineage.Graph, value int) string {
 // that it has read from the table of that write.
 func (t *Tracer) ReadsState(e *link.Effect) bool {
 	q := t.rowQuery()
-	f := q.frame(frame{declaration: t.declaration(e.Site.In)})
+	f := q.Root(e.Site.In)
 	for node, n := range f.Graph {
 		if n.Op != lineage.Field || n.Text != "Status" && n.Text != "State" {
 			continue
@@ -88,8 +90,8 @@ func (t *Tracer) rowQuery() *query {
 func (q *query) followArguments(e *link.Effect) source {
 	write, ok := q.reach(e)
 	if ok {
-		for _, in := range write.arguments() {
-			q.value(write.frame, in, "")
+		for _, in := range arguments(write) {
+			q.value(write.Frame, in, "")
 		}
 	}
 	return write
@@ -103,14 +105,14 @@ func (t *Tracer) SetsID(e *link.Effect) bool {
 	if !ok {
 		return false
 	}
-	stable := slices.ContainsFunc(write.arguments(), func(in int) bool {
-		found := q.value(write.frame, in, id)
+	stable := slices.ContainsFunc(arguments(write), func(in int) bool {
+		found := q.value(write.Frame, in, id)
 		return len(found) > 0 && !slices.ContainsFunc(found, func(o Origin) bool { return o.Kind != Stable })
 	})
 	for part := range q.known {
-		n := part.frame.Graph[part.node]
+		n := part.Frame.Graph[part.Node]
 		if n.Op == lineage.Update {
-			n = part.frame.Graph[n.In[1]]
+			n = part.Frame.Graph[n.In[1]]
 		}
 		if part.path == id && n.Op == lineage.Part && n.Text == "ID" {
 			return stable
@@ -127,23 +129,23 @@ func addsDecimals(call lineage.Node) bool {
 
 // reach returns the call at the end of an effect, in the frame that the effect's path leads to.
 func (q *query) reach(e *link.Effect) (source, bool) {
-	f := q.frame(frame{declaration: q.declaration(e.Site.In)})
+	f := q.Root(e.Site.In)
 	for ; e.Next != nil; e = e.Next {
-		call, ok := f.calls[e.Site]
-		if d := q.declaration(e.Next.Site.In); ok && e.Arg < 0 {
-			f = q.enter(f, call, e.Next.Site.In)
-		} else if d != f.declaration {
-			f = q.frame(frame{declaration: d})
+		call, ok := f.Calls[e.Site]
+		if d := q.Declaration(e.Next.Site.In.Key); ok && e.Arg < 0 {
+			f = q.Enter(source{Frame: f, Node: call}, e.Next.Site.In.Key)
+		} else if d != f.Declaration {
+			f = q.Root(e.Next.Site.In)
 		}
 	}
-	call, ok := f.calls[e.Site]
-	return source{f, call}, ok
+	call, ok := f.Calls[e.Site]
+	return source{Frame: f, Node: call}, ok
 }
 
 // CountsRows reports whether a function on the way to a write asks how many rows a statement has changed.
 func (t *Tracer) CountsRows(e *link.Effect) bool {
 	return slices.ContainsFunc(append(e.Through(), e.Site.In), func(f *link.Func) bool {
-		return slices.ContainsFunc(t.declaration(f).Graph, func(n lineage.Node) bool {
+		return slices.ContainsFunc(t.Declaration(f.Key).Graph, func(n lineage.Node) bool {
 			return strings.HasSuffix(n.Text, "RowsAffected") || strings.HasSuffix(n.Text, "UpsertedCount") || strings.HasSuffix(n.Text, "LastInsertId")
 		})
 	})

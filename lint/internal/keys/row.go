@@ -16,17 +16,17 @@ const anyColumn = -1
 // a write is stored state only if a repeat is known to return it again.
 func (q *query) row(f *frame, call, column int) origins {
 	name := f.Graph[call].Text
-	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{call: source{f, call}}}}
+	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{call: source{Frame: f, Node: call}}}}
 	e := q.write(f, call)
 	switch {
-	case e == nil && computes(f.sites[call].Roles[catalog.SQL].Text):
+	case e == nil && computes(f.Sites[call].Roles[catalog.SQL].Text):
 		return one(Doubtful, "a query that counts rows or generates a value")
 	case e == nil || strings.HasSuffix(name, ".FirstOrCreate"):
 		return read
-	case q.inserts(f, call) && (f.sites[call].InTx || f.sites[call].In.InTx):
+	case q.inserts(f, call) && (f.Sites[call].InTx || f.Sites[call].In.InTx):
 		return one(Doubtful, "a row that is inserted in a transaction of this attempt")
 	case q.inserts(f, call):
-		return origins{{Kind: made, Text: "a row that this attempt inserts", writes: []source{{f, call}}}}
+		return origins{{Kind: made, Text: "a row that this attempt inserts", writes: []source{{Frame: f, Node: call}}}}
 	case keeps(q.program.Role(e, catalog.SQL).Text, column):
 		return read
 	}
@@ -36,13 +36,13 @@ func (q *query) row(f *frame, call, column int) origins {
 // write returns the write that a call into a library makes, or nil. If the statement is
 // a parameter, the effect is that of the caller that knows it.
 func (q *query) write(f *frame, call int) *link.Effect {
-	s := f.sites[call]
+	s := f.Sites[call]
 	if s == nil || len(s.Site.Effects) == 0 {
 		return nil
 	}
 	for _, e := range s.Effects {
-		for g := f; e.SQL.Kind != "" && g.caller != nil && g.caller.sites[g.call] != nil; g = g.caller {
-			above := g.caller.sites[g.call].Effects
+		for g := f; e.SQL.Kind != "" && g.Caller != nil && g.Caller.Sites[g.Call] != nil; g = g.Caller {
+			above := g.Caller.Sites[g.Call].Effects
 			if i := slices.IndexFunc(above, func(o *link.Effect) bool { return o.At() == s }); i >= 0 {
 				e = above[i]
 			}

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,7 +19,7 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 	if q.noKey || values.below(Fresh) {
 		return values
 	}
-	stored, s := q.aside().stored(f, call, true), f.sites[call]
+	stored, s := q.aside().stored(f, call, true), f.Sites[call]
 	retried := s != nil && (s.Notes[note.RetryLoop] != "" || s.Notes["retry"] != "" || s.In.Retried)
 	return values.each(func(o *Origin) {
 		if o.Kind != Fresh {
@@ -35,7 +36,7 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 				return
 			}
 		}
-		at := o.source.in(f)
+		at := within(f, o.source)
 		o.Spans = o.Spans || retried && (at == 0 || f.Graph[at].Depth < f.Graph[call].Depth)
 	})
 }
@@ -45,7 +46,7 @@ func (q *query) settle(f *frame, call int, values origins) origins {
 // a known implementation; else Doubtful. With outermost, transactions of the callers count too.
 func (q *query) stored(f *frame, before int, outermost bool) (out origins) {
 	for call := range f.Graph {
-		s := f.sites[call]
+		s := f.Sites[call]
 		if s == nil || before != end && call >= before {
 			continue
 		}
@@ -53,18 +54,18 @@ func (q *query) stored(f *frame, before int, outermost bool) (out origins) {
 		if len(written) == 0 {
 			continue
 		}
-		run := f.runner(s, before)
+		run := runner(f, s, before)
 		if run != nil && (run.How == effects.Go || run.How == effects.Deferred && before != end) {
 			continue
 		}
-		open := run != nil && (run.InTx || outermost && run.In.InTx) && !f.commits(call, before)
-		if at := f.sites[before]; open && at != nil && (run.InTx && at.InTx || run.In.HeldTx) {
+		open := run != nil && (run.InTx || outermost && run.In.InTx) && !commits(f, call, before)
+		if at := f.Sites[before]; open && at != nil && (run.InTx && at.InTx || run.In.HeldTx) {
 			continue // a rollback would lose the value
 		}
 		out = out.or(written.each(func(o *Origin) {
 			switch {
 			case o.Kind != Stable:
-			case run == nil || !f.Graph.Between(o.source.in(f), call, before):
+			case run == nil || !f.Graph.Between(within(f, o.source), call, before):
 				o.Kind, o.Text = Doubtful, somePaths
 			case open:
 				o.Kind, o.Text = Doubtful, ", stored in a transaction that may not have committed"
@@ -78,7 +79,7 @@ const somePaths = ", stored on some paths only"
 
 // written returns the fresh values that one call writes.
 func (q *query) written(f *frame, call int) (out origins) {
-	s, callees := f.sites[call], q.callees(f, call)
+	s, callees := f.Sites[call], q.callees(f, call)
 	kind, text := Stable, ", stored before the call"
 	switch i := slices.IndexFunc(s.Effects, stores); {
 	case s.Iface != nil && len(s.Targets)+len(s.Effects) == 0:
@@ -100,7 +101,7 @@ func (q *query) written(f *frame, call int) (out origins) {
 		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	out = q.operands(f, call, "").without(func(o Origin) bool { return o.Kind != Fresh })
-	return out.each(func(o *Origin) { o.Kind, o.Text, o.call = kind, text, source{f, call} })
+	return out.each(func(o *Origin) { o.Kind, o.Text, o.call = kind, text, source{Frame: f, Node: call} })
 }
 
 func stores(e *link.Effect) bool {
@@ -109,13 +110,13 @@ func stores(e *link.Effect) bool {
 
 // runner returns a site itself or, if it stands in a literal that does not contain the later
 // call, the site that runs the literal. It returns nil if there is no such site.
-func (f *frame) runner(s *link.Site, before int) *link.Site {
-	key := f.key
-	if at := f.sites[before]; at != nil {
+func runner(f *frame, s *link.Site, before int) *link.Site {
+	key := f.Key
+	if at := f.Sites[before]; at != nil {
 		key = at.In.Key
 	}
-	for range maxCalls {
-		if s.In.Outer == "" || f.encloses(s.In.Key, key) || s.How != effects.Now {
+	for range trace.MaxCalls {
+		if s.In.Outer == "" || encloses(f, s.In.Key, key) || s.How != effects.Now {
 			return s
 		}
 		if len(s.In.Callers) != 1 || s.In.Callers[0].In.Key != s.In.Outer {
@@ -127,15 +128,15 @@ func (f *frame) runner(s *link.Site, before int) *link.Site {
 }
 
 // encloses reports whether a function of the declaration is or contains another.
-func (d *declaration) encloses(outer, inner string) bool {
-	return outer == inner || slices.ContainsFunc(d.funcs, func(f *link.Func) bool {
-		return f.Key == inner && f.Outer != "" && d.encloses(outer, f.Outer)
+func encloses(d *frame, outer, inner string) bool {
+	return outer == inner || slices.ContainsFunc(d.Funcs, func(f *link.Func) bool {
+		return f.Key == inner && f.Outer != "" && encloses(d, outer, f.Outer)
 	})
 }
 
 // commits reports whether every path between two calls commits a transaction that began earlier.
-func (f *frame) commits(from, to int) bool {
-	for call, s := range f.sites {
+func commits(f *frame, from, to int) bool {
+	for call, s := range f.Sites {
 		does := func(kind catalog.Effect) bool {
 			return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == kind })
 		}
@@ -150,10 +151,10 @@ func (f *frame) commits(from, to int) bool {
 // generates, before it next sends anything.
 func (t *Tracer) Stores(made *link.Site) bool {
 	q := t.query()
-	f, before := q.frame(frame{declaration: t.declaration(made.In), key: made.In.Key}), end
+	f, before := q.Frame(frame{Declaration: t.Declaration(made.In.Key), Key: made.In.Key}), end
 	for _, s := range slices.Backward(made.In.Sites[made.Index+1:]) {
 		if slices.ContainsFunc(s.Effects, sends) && !slices.ContainsFunc(s.Effects, stores) {
-			before = f.calls[s]
+			before = f.Calls[s]
 		}
 	}
 	return slices.ContainsFunc(q.stored(f, before, true), func(o Origin) bool { return o.Kind != Unknown && o.MadeAt(made.Pos) })

@@ -8,12 +8,12 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
 // Limits of one query. What lies beyond them is Unknown.
 const (
-	maxCalls  = 10     // callers or callees in a row
 	maxSearch = 4      // callers in a row that may have put a key into a value
 	maxPath   = 200    // bytes of nested field names
 	maxSteps  = 50_000 // values
@@ -30,19 +30,13 @@ func searches(path string) bool { return strings.HasSuffix(path, anyKey) }
 
 // A Tracer follows the keys of requests to their origins.
 type Tracer struct {
-	program      *link.Program
-	funcs        map[string][]*link.Func // by the key of their declaration
-	declarations map[string]*declaration
+	trace.Walk
+	program *link.Program
 }
 
-// NewTracer indexes a program.
+// NewTracer returns the tracer of a program's keys.
 func NewTracer(p *link.Program) *Tracer {
-	t := &Tracer{program: p, funcs: map[string][]*link.Func{}, declarations: map[string]*declaration{}}
-	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
-		key, _, _ := strings.Cut(f.Key, "$")
-		t.funcs[key] = append(t.funcs[key], f)
-	}
-	return t
+	return &Tracer{trace.Walk{Tracer: trace.Of(p), Reach: trace.AllCallers}, p}
 }
 
 type query struct {
@@ -51,20 +45,19 @@ type query struct {
 	context bool // a context can carry the key
 	flat    bool // the receiver ignores a key in a nested field
 	noKey   bool // the values are no key, so the search for calls that store them, which can be long, is left out
-	frames  map[frame]*frame
 	known   map[selection]origins
 	route   []source // the calls that lead to the request
 	stores  *query
 }
 
 func (t *Tracer) query() *query {
-	return &query{Tracer: t, frames: map[frame]*frame{}, known: map[selection]origins{}}
+	return &query{Tracer: t, known: map[selection]origins{}}
 }
 
 // aside returns the query for the values that calls store, which are no parts of the key.
 func (q *query) aside() *query {
 	if q.stores == nil {
-		q.stores = q.apart()
+		q.stores = q.query()
 		q.stores.stores = q.stores
 	}
 	return q.stores
@@ -82,7 +75,7 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	q.isKey = isKey
 	q.context = e.Kind == catalog.RPC || e.Described().Notes[note.Context] != ""
 	q.flat = e.Described().Notes[note.Keyed] != ""
-	found := q.follow(q.frame(frame{declaration: t.declaration(e.Site.In)}), e).seen()
+	found := q.follow(q.Root(e.Site.In), e).seen()
 	return found.each(func(o *Origin) {
 		if o.Kind == made && q.findsAgain(*o) {
 			o.Kind = Stable
@@ -101,20 +94,20 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 }
 
 func (q *query) follow(f *frame, e *link.Effect) (out origins) {
-	call, ok := f.calls[e.Site]
+	call, ok := f.Calls[e.Site]
 	if ok {
-		q.route = append(q.route, source{f, call})
+		q.route = append(q.route, source{Frame: f, Node: call})
 	}
 	if e.Next != nil {
 		callee := e.Next.Site.In
-		switch d := q.declaration(callee); {
+		switch d := q.Declaration(callee.Key); {
 		case len(d.Graph) == 0 && ok: // the method of a library or a generated client
-		case d == f.declaration && (e.Arg >= 0 || !ok):
+		case d == f.Declaration && (e.Arg >= 0 || !ok):
 			return q.follow(f, e.Next)
 		case e.Arg >= 0 || !ok:
-			return q.follow(q.frame(frame{declaration: d}), e.Next)
+			return q.follow(q.Root(callee), e.Next)
 		default:
-			return q.settle(f, call, q.follow(q.enter(f, call, callee), e.Next))
+			return q.settle(f, call, q.follow(q.Enter(source{Frame: f, Node: call}, callee.Key), e.Next))
 		}
 	}
 	if !ok || slices.ContainsFunc(e.Site.Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 }) {
@@ -148,7 +141,7 @@ func opaque(path, text string) origins {
 
 // value returns the origins of a part of a node.
 func (q *query) value(f *frame, node int, path string) origins {
-	n, key := f.Graph[node], selection{source{f, node}, path}
+	n, key := f.Graph[node], selection{source{Frame: f, Node: node}, path}
 	if out, ok := q.known[key]; ok {
 		return out
 	}
@@ -190,7 +183,9 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 		return one(setting, n.Text)
 	case lineage.Param:
 		return q.param(f, n, path)
-	case lineage.Mix:
+	case lineage.Box:
+		return q.value(f, n.In[0], path)
+	case lineage.Mix, lineage.Func: // an option is what it sets
 		for _, in := range n.In {
 			out = out.and(q.value(f, in, path))
 		}
@@ -214,6 +209,14 @@ func (q *query) evaluate(f *frame, node int, path string) (out origins) {
 		}
 		return out
 	case lineage.Element:
+		if n.Is(lineage.Yielded) || n.Is(lineage.YieldedSecond) {
+			for _, yielded := range q.Yields(source{Frame: f, Node: node}) {
+				out = out.or(q.value(yielded.Frame, yielded.Node, path))
+			}
+			if out != nil {
+				return out
+			}
+		}
 		return q.value(f, n.In[0], path).replace(Absent, func() origins {
 			if searches(path) && n.Holds != "" && n.Holds != lineage.Scalar || !searches(path) {
 				return opaque(path, "a collection that is filled elsewhere")
@@ -276,19 +279,19 @@ func (q *query) part(f *frame, n lineage.Node, path string) (origins, bool) {
 }
 
 func (q *query) result(f *frame, call, index int, path string) (out origins) {
-	n, s := f.Graph[call], f.sites[call]
+	n, s := f.Graph[call], f.Sites[call]
 	has := func(effects ...catalog.Effect) bool { return s != nil && slices.ContainsFunc(effects, s.Site.Has) }
 	class := lineage.Class(n.Index)
 	if class == lineage.Random || class == lineage.Clock || has(catalog.NewID, catalog.NewOrderedID) {
 		if searches(path) {
 			return one(Absent, "")
 		}
-		return origins{{Kind: Fresh, Text: n.Text, Position: f.position(call), source: source{f, call}}}
+		return origins{{Kind: Fresh, Text: n.Text, Position: f.Position(n.At), source: source{Frame: f, Node: call}}}
 	}
 	for _, callee := range q.callees(f, call) {
-		returned := q.value(callee, callee.find(lineage.Return, callee.key, index), path)
+		returned := q.value(callee, callee.Find(lineage.Return, callee.Key, index), path)
 		out = out.or(q.settle(callee, end, returned).each(func(o *Origin) {
-			o.Calls = append(slices.Clip(o.Calls), f.position(call))
+			o.Calls = append(slices.Clip(o.Calls), f.Position(n.At))
 		}))
 	}
 	switch {
@@ -322,7 +325,7 @@ func (q *query) result(f *frame, call, index int, path string) (out origins) {
 	return q.operands(f, call, path).each(func(o *Origin) {
 		exact := class == lineage.Pure || has(catalog.DeriveID)
 		switch {
-		case o.Kind == Fresh && lineage.Class(o.source.frame.Graph[o.source.node].Index) == lineage.Clock && coarsens(f.Graph, n):
+		case o.Kind == Fresh && lineage.Class(o.source.Frame.Graph[o.source.Node].Index) == lineage.Clock && coarsens(f.Graph, n):
 			*o = Origin{Kind: Periodic, Text: o.Text}
 		case (o.Kind < Stable || o.Kind == Fresh) && !exact || o.Kind == Absent && path != "":
 			*o = Origin{Kind: Unknown, Text: "the result of " + n.Text}

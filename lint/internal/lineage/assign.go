@@ -16,6 +16,7 @@ func (b *builder) assignAll(lhs, rhs []ast.Expr, op token.Token) {
 		if op != token.ASSIGN && op != token.DEFINE {
 			values[i] = b.operation(op, e, b.value(e), values[i])
 		}
+		values[i] = b.convert(values[i], b.typeOf(rhs, i), b.Info.TypeOf(e))
 		switch e := e.(type) {
 		case *ast.Ident:
 			delete(b.aliases, b.object(e))
@@ -99,6 +100,8 @@ func (b *builder) assign(lhs ast.Expr, value int) {
 	case *ast.Ident:
 		if v := b.object(e); b.aliases[v] != nil {
 			b.assign(b.aliases[v], value)
+		} else if v != nil && isGlobal(v) {
+			b.vars[v] = b.store(v, value)
 		} else if v != nil {
 			if b.vars[v] = value; b.elements[v] != nil {
 				b.update(b.elements[v], b.add(Node{Op: Part, In: []int{value, 0}}))
@@ -107,10 +110,21 @@ func (b *builder) assign(lhs ast.Expr, value int) {
 	case *ast.StarExpr:
 		b.assign(e.X, value)
 	case *ast.SelectorExpr:
-		b.update(e.X, b.field(b.Info.TypeOf(e.X), e.Sel.Name, value))
+		if s := b.Info.Selections[e]; s != nil {
+			b.update(e.X, b.field(declaring(s), e.Sel.Name, value, e.Pos()))
+		} else if v := b.object(e); v != nil && isGlobal(v) {
+			b.store(v, value)
+		} else {
+			b.update(e.X, b.field(nil, e.Sel.Name, value, e.Pos()))
+		}
 	case *ast.IndexExpr:
 		b.update(e.X, b.part(e.Index, value))
 	}
+}
+
+func (b *builder) store(global types.Object, value int) int {
+	b.add(Node{Op: Store, Key: globalKey(global), In: []int{value}})
+	return value
 }
 
 func (b *builder) update(holder ast.Expr, part int) {

@@ -1,6 +1,8 @@
 package lineage
 
-import "go/ast"
+import (
+	"go/ast"
+)
 
 // An escape says how far a statement jumps. A return that gives an error is none.
 type escape int
@@ -13,9 +15,10 @@ const (
 
 // within adds a Block or Loop around the nodes of a walk. What follows a walk that may
 // jump away is a Block too.
-func (b *builder) within(op Op, walk func()) {
+func (b *builder) within(op Op, walk func()) (node int) {
 	outer, open := b.escape, len(b.blocks)
-	b.escape, b.blocks = stays, append(b.blocks, b.add(Node{Op: op}))
+	node = b.add(Node{Op: op})
+	b.escape, b.blocks = stays, append(b.blocks, node)
 	walk()
 	b.endBlocks(open)
 	if op == Loop && b.escape == leavesTurn {
@@ -25,6 +28,7 @@ func (b *builder) within(op Op, walk func()) {
 		b.blocks = append(b.blocks, b.add(Node{Op: Block}))
 	}
 	b.escape = max(b.escape, outer)
+	return node
 }
 
 // endBlocks ends all blocks but the first ones.

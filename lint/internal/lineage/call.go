@@ -12,12 +12,7 @@ import (
 
 // call adds a call and what it may do to its operands. It returns the first result.
 func (b *builder) call(e *ast.CallExpr) int {
-	fun := ast.Unparen(e.Fun)
-	if index, ok := fun.(*ast.IndexListExpr); ok {
-		fun = index.X
-	} else if index, ok := fun.(*ast.IndexExpr); ok && b.Info.Types[index.Index].IsType() {
-		fun = index.X
-	}
+	fun := b.uninstantiated(e.Fun)
 	callee := b.object(fun)
 	if _, builtin := callee.(*types.Builtin); builtin || b.Info.Types[e.Fun].IsType() {
 		return b.builtin(lastName(fun), e)
@@ -30,11 +25,20 @@ func (b *builder) call(e *ast.CallExpr) int {
 		}
 		operands[0], pos = selector.X, selector.Sel.Pos()
 	}
-	at := b.Fset.PositionFor(pos, false)
-	n := Node{Op: Call, Text: lastName(fun), In: b.values(operands, 0), Line: at.Line, Column: at.Column, Depth: b.depth}
-	if lit, ok := fun.(*ast.FuncLit); ok && b.Literals[lit] == "" {
-		return b.typed(e, Node{Op: Unknown, Text: "a function literal"})
+	n := Node{Op: Call, Text: lastName(fun), At: b.place(pos), Start: b.place(e.Pos()), Depth: b.depth, Guard: b.guard}
+	receiver := 0
+	if f == nil || operands[0] != fun {
+		receiver = b.value(operands[0])
 	}
+	if f != nil {
+		n.Key, n.With = FuncKey(f), b.typeArguments(fun, f)
+	} else if operands[0] != fun { // of a package that is missing
+		n.Key = n.Text
+	}
+	if f != nil && b.Types != nil {
+		n.Role = b.Types.CallRole(e, f)
+	}
+	n.In = append([]int{receiver}, b.arguments(e, f)...)
 	library := f != nil && f.Pkg() != nil && !b.Own(f.Pkg().Path())
 	if library {
 		n.Text, n.Index = f.Pkg().Name()+"."+f.Name(), int(b.class(f, operands))
@@ -55,12 +59,12 @@ func (b *builder) call(e *ast.CallExpr) int {
 		return 0
 	}
 	if name, ok := strings.CutPrefix(lastName(fun), "Get"); ok && f != nil && len(e.Args) == 0 && isMessage(f) {
-		return b.typed(e, Node{Op: Field, Text: name, In: n.In})
+		return b.typed(e, Node{Op: Field, Text: name, In: n.In[:1]})
 	}
 	sets := (library || callee == nil || isAbstract(f) && f.Signature().Results().Len() == 0) && b.setKey(e, operands, n.In)
 	if sig, ok := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature); ok && sig.Variadic() && len(n.In) >= sig.Params().Len() {
 		last := sig.Params().Len()
-		n.In = append(n.In[:last:last], b.add(Node{Op: Mix, In: n.In[last:]}))
+		n.In = append(n.In[:last:last], b.add(Node{Op: Mix, Index: int(listForm(e, List)), In: n.In[last:]}))
 	}
 	if sets {
 		n.Index = int(Pure)
@@ -72,12 +76,15 @@ func (b *builder) call(e *ast.CallExpr) int {
 			continue
 		}
 		t := b.Info.TypeOf(operand)
+		if _, isAddress := operand.(*ast.UnaryExpr); !isAddress && b.hasRole(target) { // the bytes of a message are only read
+			continue
+		}
 		if i == 0 && f != nil && f.Signature().Recv() != nil {
 			t = f.Signature().Recv().Type()
 		}
 		switch {
 		case library && (i == 0 || isWriter(paramType(f.Type(), i-1))):
-			b.assign(target, b.add(Node{Op: Mix, In: n.In}))
+			b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: n.In, With: []int{call}}))
 		case isReference(t):
 			b.assign(target, b.typed(operand, Node{Op: After, Index: i, In: []int{b.value(target), call}}))
 		}
@@ -87,6 +94,43 @@ func (b *builder) call(e *ast.CallExpr) int {
 		t = tuple.At(0).Type()
 	}
 	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(t)})
+}
+
+// arguments adds the arguments of a call. Their types are kept unless they are only printed.
+func (b *builder) arguments(e *ast.CallExpr, f *types.Func) []int {
+	nodes := b.values(e.Args, 0)
+	sig, _ := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature)
+	if f != nil {
+		sig = f.Origin().Signature()
+	}
+	if sig == nil || f != nil && f.Pkg() != nil && slices.Contains([]string{"fmt", "log", "log/slog"}, f.Pkg().Path()) {
+		return nodes
+	}
+	for i := range nodes {
+		to := paramType(sig, i)
+		if last := sig.Params().Len() - 1; sig.Variadic() && i >= last && !e.Ellipsis.IsValid() {
+			to = elementType(paramType(sig, last))
+		}
+		from := b.typeOf(e.Args, i)
+		if _, isStruct := underlying(from).(*types.Struct); isStruct && isAbstract(f) { // its implementation may be missing
+			to = types.Universe.Lookup("any").Type()
+		}
+		nodes[i] = b.convert(nodes[i], from, to)
+	}
+	return nodes
+}
+
+func (b *builder) hasRole(field ast.Expr) bool {
+	v := b.object(field)
+	return b.Types != nil && v != nil && b.Types.FieldRole(v) != ""
+}
+
+// listForm returns the form of the variadic arguments of a call.
+func listForm(e *ast.CallExpr, single Form) Form {
+	if e.Ellipsis.IsValid() {
+		return Joined
+	}
+	return single
 }
 
 // address describes a value that another process does not get again.
@@ -117,7 +161,24 @@ func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	if name == "make" || name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType() {
 		return 0
 	}
-	mixed := b.add(Node{Op: Mix, In: b.values(e.Args, 0)})
+	in, form := b.values(e.Args, 0), Blend
+	converts := b.Info.Types[e.Fun].IsType()
+	switch {
+	case len(in) == 0:
+	case converts, name == "new", name == "copy":
+		form = Copy
+		in[0] = b.convert(in[0], b.typeOf(e.Args, 0), b.Info.TypeOf(e))
+	case name == "append":
+		if form = listForm(e, Appended); form == Joined && b.graph.Plain(in[0]) == 0 {
+			form = Copy
+		}
+		for i := 1; i < len(in) && form == Appended; i++ {
+			in[i] = b.convert(in[i], b.typeOf(e.Args, i), elementType(b.Info.TypeOf(e)))
+		}
+	case name == "min", name == "max":
+		form = Ordered
+	}
+	mixed := b.add(Node{Op: Mix, Index: int(form), In: in})
 	if name == "uintptr" && len(e.Args) == 1 && b.Info.TypeOf(e.Args[0]) == types.Typ[types.UnsafePointer] {
 		return b.add(Node{Op: Unknown, Text: address})
 	}

@@ -1,33 +1,65 @@
 // Package lineage records what each value of a declaration is made of. Package effects
-// stores the graph in a function's summary, and package keys follows it across calls.
+// stores the graph in a function's summary, and package trace follows it across calls.
 package lineage
 
-import "github.com/evctl/evctl/lint/internal/varint"
+import (
+	"slices"
+	"strconv"
+	"strings"
+)
 
 // An Op says how a node's value follows from its inputs.
 type Op int
 
 // The operations. In holds the inputs.
 const (
-	Zero    Op = iota // a zero value
-	Unknown           // Text says what is not followed
-	Const             // Text
-	Global            // a value that many operations share, such as a package variable; Text describes it
-	Param             // operand Index of the function with the key Text; operand 0 is the receiver
-	Mix               // all inputs together; Text is Sum if they are numbers that are added or subtracted
-	Either            // one of the inputs
-	Default           // one of the inputs, chosen by a test that a value is not empty
-	Field             // field or map entry Text of In[0]
-	Element           // an element of In[0]
-	Part              // In[0] as field, entry or header Text, or under the name In[1]
-	Update            // In[0] with the Part In[1]
-	Call              // the function Text at Line and Column; In[0] is the receiver or the called value
-	Result            // result Index of the Call In[0]
-	After             // In[0] after it was operand Index of the Call In[1]
-	Return            // result Index of the function with the key Text
-	Exit              // operand Index of the function with the key Text, when the function returns
-	Block             // no value: the nodes from here to Index may be skipped
-	Loop              // no value: the nodes from here to Index may be skipped or repeated
+	Zero      Op = iota // a zero value
+	Unknown             // Text says what is not followed
+	Const               // Text
+	Global              // a value that many operations share, such as a package variable; Text describes it
+	Param               // operand Index of the function with the key Text; operand 0 is the receiver
+	Mix                 // all inputs together, in the Form Index
+	Either              // one of the inputs
+	Default             // one of the inputs, chosen by a test that a value is not empty
+	Field               // field or map entry Text of In[0]
+	Element             // an element of In[0], got in the Form Index; Text is its index or its variable
+	Part                // In[0] as field, entry or header Text, or under the name In[1]
+	Update              // In[0] with the Part In[1]
+	Call                // the function Text at Line and Column; In[0] is the receiver or the called value
+	Result              // result Index of the Call In[0]
+	After               // In[0] after it was operand Index of the Call In[1]
+	Return              // result Index of the function with the key Text
+	Exit                // operand Index of the function with the key Text, when the function returns
+	Block               // no value: the nodes from here to Index may be skipped
+	Loop                // no value: the nodes from here to Index may be skipped or repeated; With are its limit and its start
+	Box                 // In[0] in an interface; its type has the name Key and the shape Index, or is the TypeParam With[0]
+	TypeParam           // type parameter Index of the function with the key Text
+	Func                // the function with the key Text; In is its receiver or, for a literal, the Exit nodes
+	Store               // no value: In[0] is put into the package variable Key, or else into a channel
+	Guard               // no value: With[0] is one of the constants in Text, which are separated by NUL
+)
+
+// A Form says how a Mix is made of its inputs, or how an Element is got.
+type Form int
+
+// The forms.
+const (
+	Blend    Form = iota // in any other way
+	Record               // a struct or a map of its Part nodes
+	Embedded             // the Part In[0], whose value In[1] has promoted fields
+	List                 // a list of the inputs
+	Appended             // the list In[0], followed by the other inputs
+	Joined               // the lists in the inputs
+	Copy                 // the last input, converted or copied
+	Concat               // the texts in the inputs
+	Sum                  // numbers that are added or subtracted
+	Ordered              // the inputs are compared by size
+	Written              // a writer after the Call With[0]
+
+	Ranged        // by a range loop
+	Received      // from a channel
+	Yielded       // as the first value of an iterator
+	YieldedSecond // as its second value
 )
 
 // A Class says what a call returns if the repository and the catalogue do not.
@@ -49,48 +81,87 @@ const (
 	Carrier = "*" // a library's type with a place for a key, such as headers
 )
 
-// Sum is the Text of a Mix that adds or subtracts.
-const Sum = "+"
+// Duration is the Key of a Const that is a time.Duration.
+const Duration = "time.Duration"
 
 // A Node is one value. Nodes are numbered in source order, and node 0 is a Zero.
 type Node struct {
-	Op           Op
-	Text         string
-	Index        int
-	In           []int
-	Holds        string // by the value's type: its field for an idempotency key, or one of the constants
-	Line, Column int
-	Depth        int // of a Call: the number of loops and function literals around it
+	Op    Op
+	Text  string
+	Index int
+	In    []int
+	With  []int // nodes that are no ingredients; of a Call or a Func, the type arguments
+	// Key names the variable of a Global, the repository's struct of a Field or a Part, and the
+	// function of a Call. It is empty for the call of a function value.
+	Key   string
+	Role  string // of a Call, a Field or a Part, as [Types] tells it
+	Holds string // by the value's type: its field for an idempotency key, or one of the constants
+	At    Place  // of a Call: that of its site
+	Start Place  // of the expression or the loop, where a report may need it
+	Depth int    // of a Call: the number of loops and function literals around it
+	Guard int    // of a Call, a Func or a Guard: the innermost Guard that holds there
+}
+
+// A Place is a position in the file of a declaration.
+type Place struct{ Line, Column int }
+
+// Is reports whether a node is a Mix or an Element of a form.
+func (n *Node) Is(form Form) bool { return (n.Op == Mix || n.Op == Element) && Form(n.Index) == form }
+
+// Name returns the last word of the function that a Call names.
+func (n *Node) Name() string { return n.Text[strings.LastIndexByte(n.Text, '.')+1:] }
+
+// Fills reports whether a Call is named for writing its input into its last arguments.
+func (n *Node) Fills() bool {
+	name := n.Name()
+	return slices.Contains([]string{"Read", "ReadFull", "ReadAtLeast", "BodyParser"}, name) ||
+		slices.ContainsFunc([]string{"Scan", "StructScan", "Decode", "Unmarshal", "Bind", "ShouldBind"}, func(verb string) bool { return strings.HasPrefix(name, verb) })
 }
 
 // A Graph holds the values of a declaration and its function literals.
 type Graph []Node
 
-// Encode returns the compact form that a summary holds.
-func (g Graph) Encode() []byte {
-	w := varint.Writer{Data: make([]byte, 0, 12*len(g))}
-	for _, n := range g {
-		w.Number(int(n.Op), n.Index, n.Line, n.Column, n.Depth, len(n.In))
-		w.Number(n.In...)
-		w.Text(n.Text)
-		w.Text(n.Holds)
+// Plain returns the node that another is a conversion or a later state of.
+func (g Graph) Plain(node int) int {
+	for {
+		switch n := &g[node]; {
+		case n.Op == Box, n.Op == After:
+			node = n.In[0]
+		case n.Is(Copy):
+			node = n.In[len(n.In)-1]
+		default:
+			return node
+		}
 	}
-	return w.Data
 }
 
-// Decode is the inverse of [Graph.Encode]. It returns nil for truncated data.
-func Decode(data []byte) (g Graph) {
-	r := varint.Reader{Data: data}
-	number := func() int { return r.Number(varint.Max) }
-	for len(r.Data) > 0 {
-		n := Node{Op: Op(number()), Index: number(), Line: number(), Column: number(), Depth: number()}
-		for range r.Length() {
-			n.In = append(n.In, number())
-		}
-		if n.Text, n.Holds = r.Text(), r.Text(); r.Broken {
-			return nil
-		}
-		g = append(g, n)
+// Identity returns a text that is equal for the nodes of one variable, field or element.
+// It is empty for a constant.
+func (g Graph) Identity(node int) string {
+	node = g.Plain(node)
+	switch n := &g[node]; {
+	case n.Op == Zero, n.Op == Const:
+		return ""
+	case n.Op == Global:
+		return n.Key
+	case n.Op == Update:
+		return g.Identity(n.In[0])
+	case n.Op == Field, n.Op == Element && n.Is(Blend):
+		return g.Identity(n.In[0]) + "." + n.Text
 	}
-	return g
+	return strconv.Itoa(node)
+}
+
+// MadeOf reports whether a node, or one that it is made of within the declaration, passes a test.
+func (g Graph) MadeOf(node int, test func(*Node) bool) bool {
+	seen := map[int]bool{}
+	var visit func(node int) bool
+	visit = func(node int) bool {
+		if node = g.Plain(node); seen[node] {
+			return false
+		}
+		seen[node] = true
+		return test(&g[node]) || slices.ContainsFunc(g[node].In, visit)
+	}
+	return visit(node)
 }

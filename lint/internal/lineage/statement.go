@@ -18,6 +18,7 @@ type Source struct {
 	Literals map[*ast.FuncLit]string // keys of the function literals
 	Lookup   func(*ast.CallExpr) catalog.Entry
 	Counts   func(loop ast.Stmt) bool // whether a loop counts turns instead of taking items
+	Types    Types                    // nil if no events are looked for
 
 	holds map[types.Type]string
 }
@@ -27,17 +28,20 @@ type variables map[types.Object]int
 
 type builder struct {
 	*Source
-	graph    Graph
-	vars     variables
-	aliases  map[types.Object]ast.Expr // what a pointer, map or encoder refers to
-	elements map[types.Object]ast.Expr // the collection that a pointer or map is an element of
-	sources  map[types.Object]ast.Expr // what a pointer or map was declared with
-	receiver types.Object
-	fn       *function
-	jumps    []variables // at the break and continue statements of the innermost loop or switch
-	depth    int
-	blocks   []int  // the Block and Loop nodes that have not ended
-	escape   escape // of the innermost block so far
+	key        string // of the declaration
+	graph      Graph
+	vars       variables
+	aliases    map[types.Object]ast.Expr // what a pointer, map or encoder refers to
+	elements   map[types.Object]ast.Expr // the collection that a pointer or map is an element of
+	sources    map[types.Object]ast.Expr // what a pointer or map was declared with
+	receiver   types.Object
+	fn         *function
+	jumps      []variables // at the break and continue statements of the innermost loop or switch
+	depth      int
+	blocks     []int                       // the Block and Loop nodes that have not ended
+	escape     escape                      // of the innermost block so far
+	guard      int                         // the innermost Guard that holds
+	equalities map[*ast.BinaryExpr][]guard // what holds if the operands are equal
 }
 
 type function struct {
@@ -52,13 +56,35 @@ type function struct {
 
 // Build returns the graph of a declaration with the given key.
 func (s *Source) Build(key string, sig *types.Signature, body *ast.BlockStmt) Graph {
+	b := s.builder(key)
+	b.receiver = sig.Recv()
+	b.function(key, sig, body)
+	return b.graph
+}
+
+// BuildVariables returns the graph of the initial values of package variables.
+func (s *Source) BuildVariables(key string, spec *ast.ValueSpec) Graph {
+	b := s.builder(key)
+	b.declare(spec)
+	return b.graph
+}
+
+func (s *Source) builder(key string) *builder {
 	if s.holds == nil {
 		s.holds = map[types.Type]string{}
 	}
-	b := &builder{Source: s, graph: make(Graph, 1, 64), vars: variables{}, receiver: sig.Recv()}
-	b.aliases, b.elements, b.sources = map[types.Object]ast.Expr{}, map[types.Object]ast.Expr{}, map[types.Object]ast.Expr{}
-	b.function(key, sig, body)
-	return b.graph
+	return &builder{
+		Source: s, key: key, graph: make(Graph, 1, 64), vars: variables{}, equalities: map[*ast.BinaryExpr][]guard{},
+		aliases: map[types.Object]ast.Expr{}, elements: map[types.Object]ast.Expr{}, sources: map[types.Object]ast.Expr{},
+	}
+}
+
+func (b *builder) declare(spec *ast.ValueSpec) {
+	var names []ast.Expr
+	for _, name := range spec.Names {
+		names = append(names, name)
+	}
+	b.assignAll(names, spec.Values, token.DEFINE)
 }
 
 func (b *builder) add(n Node) int {
@@ -120,13 +146,16 @@ func (b *builder) leave() {
 }
 
 func (b *builder) statements(list []ast.Stmt) {
-	start := b.vars
+	start, guard := b.vars, b.guard
 	for _, s := range list {
-		if _, labeled := s.(*ast.LabeledStmt); labeled && b.vars == nil {
-			b.vars = maps.Clone(start)
+		if _, labeled := s.(*ast.LabeledStmt); labeled { // goto may come here from anywhere
+			if b.guard = guard; b.vars == nil {
+				b.vars = maps.Clone(start)
+			}
 		}
 		b.statement(s)
 	}
+	b.guard = guard
 }
 
 func (b *builder) statement(s ast.Stmt) {
@@ -145,7 +174,7 @@ func (b *builder) statement(s ast.Stmt) {
 	case *ast.DeferStmt:
 		b.value(s.Call)
 	case *ast.SendStmt:
-		b.value(s.Value)
+		b.add(Node{Op: Store, In: []int{b.value(s.Value)}})
 	case *ast.IncDecStmt:
 		b.assign(s.X, b.add(Node{Op: Unknown, Text: "the counter " + types.ExprString(s.X)}))
 	case *ast.AssignStmt:
@@ -153,11 +182,7 @@ func (b *builder) statement(s ast.Stmt) {
 	case *ast.DeclStmt:
 		for _, spec := range s.Decl.(*ast.GenDecl).Specs {
 			if spec, ok := spec.(*ast.ValueSpec); ok {
-				var names []ast.Expr
-				for _, name := range spec.Names {
-					names = append(names, name)
-				}
-				b.assignAll(names, spec.Values, token.DEFINE)
+				b.declare(spec)
 			}
 		}
 	case *ast.ReturnStmt:
@@ -172,30 +197,9 @@ func (b *builder) statement(s ast.Stmt) {
 	case *ast.IfStmt:
 		b.branch(s)
 	case *ast.ForStmt:
-		b.statement(s.Init)
-		b.within(Loop, func() {
-			if step, ok := s.Post.(*ast.IncDecStmt); ok && !b.Counts(s) { // an index stands for its item
-				b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
-			} else if b.Counts(s) {
-				b.statement(s.Post)
-			}
-			b.loop(s.Body, func() { b.value(s.Cond) })
-		})
+		b.forLoop(s)
 	case *ast.RangeStmt:
-		n := Node{Op: Element, In: []int{b.value(s.X)}}
-		if b.Counts(s) {
-			n = Node{Op: Unknown, Text: "the counter of a loop"}
-		}
-		b.within(Loop, func() {
-			item := b.add(n)
-			b.loop(s.Body, func() {
-				b.assign(s.Key, item)
-				b.assign(s.Value, item)
-				if v := b.newReference(s.Value); v != nil {
-					b.elements[v], b.sources[v] = b.referent(s.X), s.X
-				}
-			})
-		})
+		b.rangeLoop(s)
 	case *ast.SwitchStmt:
 		b.statement(s.Init)
 		b.cases(s.Body, s.Tag)
@@ -217,6 +221,9 @@ func (b *builder) returns(s *ast.ReturnStmt) {
 	for i := range b.fn.results {
 		if len(s.Results) == 0 {
 			values[i] = b.vars[b.fn.sig.Results().At(i)]
+		}
+		if values[i] != 0 || !b.fails(s) {
+			values[i] = b.convert(values[i], b.typeOf(s.Results, i), b.fn.sig.Results().At(i).Type())
 		}
 		if values[i] != 0 || len(values) == 1 && !b.fn.excused { // a zero beside an error is not used
 			b.fn.results[i] = append(b.fn.results[i], values[i])
@@ -253,11 +260,14 @@ func (b *builder) branch(s *ast.IfStmt) {
 	}
 	b.fn.excused = excused || tested != nil && empty != isError(b.Info.TypeOf(tested))
 	b.fn.failed = failed || tested != nil && !empty && isError(b.Info.TypeOf(tested))
-	b.within(Block, func() { b.statements(s.Body.List) })
+	b.guarded(b.implied(s.Cond, true), func() { b.statements(s.Body.List) })
 	b.fn.excused, b.fn.failed = excused, failed
 	b.vars, other = other, b.vars
 	if s.Else != nil {
-		b.within(Block, func() { b.statement(s.Else) })
+		b.guarded(b.implied(s.Cond, false), func() { b.statement(s.Else) })
+	}
+	if other == nil { // the body has left
+		b.assume(b.implied(s.Cond, false))
 	}
 	b.vars = b.join(op, other, b.vars)
 }
@@ -295,6 +305,60 @@ func mentions(body ast.Node, x ast.Expr) bool {
 	return false
 }
 
+func (b *builder) forLoop(s *ast.ForStmt) {
+	b.statement(s.Init)
+	var bounds []int
+	step, steps := s.Post.(*ast.IncDecStmt)
+	cond, _ := s.Cond.(*ast.BinaryExpr)
+	if steps && step.Tok == token.INC && cond != nil && (cond.Op == token.LSS || cond.Op == token.LEQ) && b.Counts(s) {
+		bounds = []int{b.value(cond.Y), b.value(cond.X)}
+	}
+	loop := b.within(Loop, func() {
+		if b.Counts(s) {
+			b.statement(s.Post)
+		} else if steps { // an index stands for its item
+			b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
+		}
+		b.loop(s.Body, func() { b.value(s.Cond) })
+	})
+	n := &b.graph[loop]
+	if n.Start, n.With = b.place(s.Pos()), bounds; bounds != nil {
+		n.Text = cond.Op.String()
+	}
+}
+
+func (b *builder) rangeLoop(s *ast.RangeStmt) {
+	over := b.value(s.X)
+	key := Node{Op: Element, Index: int(Ranged), Text: lastName(s.Value), In: []int{over}}
+	var bounds []int
+	switch underlying(b.Info.TypeOf(s.X)).(type) {
+	case *types.Chan:
+		key.Index = int(Received)
+	case *types.Signature:
+		key.Index = int(Yielded)
+	case *types.Basic:
+		bounds = []int{over}
+	}
+	if b.Counts(s) {
+		key = Node{Op: Unknown, Text: "the counter of a loop"}
+	}
+	loop := b.within(Loop, func() {
+		first := b.add(key)
+		second := first
+		if key.Is(Yielded) {
+			second = b.add(Node{Op: Element, Index: int(YieldedSecond), In: key.In})
+		}
+		b.loop(s.Body, func() {
+			b.assign(s.Key, first)
+			b.assign(s.Value, second)
+			if v := b.newReference(s.Value); v != nil {
+				b.elements[v], b.sources[v] = b.referent(s.X), s.X
+			}
+		})
+	})
+	b.graph[loop].Start, b.graph[loop].With = b.place(s.Pos()), bounds
+}
+
 // loop walks a body once. A variable that the body assigns starts with either its
 // earlier value or that of the previous turn.
 func (b *builder) loop(body *ast.BlockStmt, start func()) {
@@ -322,7 +386,10 @@ func (b *builder) loop(body *ast.BlockStmt, start func()) {
 }
 
 func (b *builder) cases(body *ast.BlockStmt, subject ast.Expr) {
-	value := b.value(subject)
+	value, entered := -1, false // entered: the clause before falls through
+	if subject != nil {
+		value = b.value(subject)
+	}
 	jumps, before, complete := b.jumps, b.vars, false
 	b.jumps = nil
 	for _, clause := range body.List {
@@ -335,7 +402,12 @@ func (b *builder) cases(body *ast.BlockStmt, subject ast.Expr) {
 				}
 			}
 			b.values(c.List, len(c.List))
-			b.within(Block, func() { b.statements(c.Body) })
+			var guards []guard
+			if !entered {
+				guards = b.selects(c, value)
+			}
+			b.guarded(guards, func() { b.statements(c.Body) })
+			entered = fallsThrough(c)
 			complete = complete || c.List == nil
 		case *ast.CommClause:
 			b.statement(c.Comm)

@@ -46,9 +46,16 @@ func (b *builder) value(e ast.Expr) int {
 		return 0
 	}
 	if text, ok := b.constant(e); ok && text != "" {
-		return b.add(Node{Op: Const, Text: text[:min(len(text), maxText)]})
+		n := Node{Op: Const, Text: text[:min(len(text), maxText)]}
+		if isNamed(b.Info.TypeOf(e), "time", "Duration") {
+			n.Key = Duration
+		}
+		return b.add(n)
 	} else if ok || b.Info.Types[e].IsNil() {
 		return 0
+	}
+	if f, ok := b.object(b.uninstantiated(e)).(*types.Func); ok {
+		return b.funcValue(b.uninstantiated(e), f)
 	}
 	switch e := e.(type) {
 	case *ast.ParenExpr:
@@ -61,7 +68,7 @@ func (b *builder) value(e ast.Expr) int {
 		return b.value(e.X)
 	case *ast.UnaryExpr:
 		if e.Op == token.ARROW {
-			return b.typed(e, Node{Op: Element, In: []int{b.value(e.X)}})
+			return b.typed(e, Node{Op: Element, Index: int(Received), In: []int{b.value(e.X)}})
 		}
 		return b.value(e.X)
 	case *ast.BinaryExpr:
@@ -71,13 +78,16 @@ func (b *builder) value(e ast.Expr) int {
 		} else {
 			in[1] = b.value(e.Y)
 		}
+		if e.Op == token.EQL || e.Op == token.NEQ {
+			b.equalities[e] = append(b.equals(in[0], e.Y), b.equals(in[1], e.X)...)
+		}
 		return b.operation(e.Op, e, in...)
 	case *ast.IndexExpr:
 		if name, ok := b.entry(e); ok {
 			return b.typed(e, Node{Op: Field, Text: name, In: []int{b.value(e.X)}})
 		}
 		b.value(e.Index)
-		return b.typed(e, Node{Op: Element, In: []int{b.value(e.X)}})
+		return b.typed(e, Node{Op: Element, Text: types.ExprString(e.Index), In: []int{b.value(e.X)}})
 	case *ast.CompositeLit:
 		return b.literal(e)
 	case *ast.CallExpr:
@@ -86,16 +96,20 @@ func (b *builder) value(e ast.Expr) int {
 		if sig, ok := b.Info.TypeOf(e).(*types.Signature); ok {
 			b.depth++
 			defer func() { b.depth-- }()
-			return b.add(Node{Op: Mix, In: b.function(b.Literals[e], sig, e.Body)}) // an option is what it sets
+			key := b.literalKey(e)
+			return b.add(Node{Op: Func, Text: key, In: b.function(key, sig, e.Body), Guard: b.guard})
 		}
 	case *ast.SelectorExpr:
-		if sel := b.Info.Selections[e]; sel != nil && sel.Kind() != types.FieldVal {
-			return b.value(e.X)
-		} else if sel != nil || b.object(e) == nil {
+		if sel := b.Info.Selections[e]; sel != nil || b.object(e) == nil {
 			if b.isRoute(e) {
 				return b.route()
 			}
-			return b.typed(e, Node{Op: Field, Text: e.Sel.Name, In: []int{b.value(e.X)}})
+			n := Node{Op: Field, Text: e.Sel.Name}
+			if sel != nil {
+				n = b.member(Field, declaring(sel), sel.Obj(), e.Pos())
+			}
+			n.In = []int{b.value(e.X)}
+			return b.typed(e, n)
 		}
 	}
 	v, ok := b.object(e).(*types.Var)
@@ -103,10 +117,10 @@ func (b *builder) value(e ast.Expr) int {
 	case !ok:
 		return 0
 	case isGlobal(v) && v.Pkg().Name() == "rand":
-		at := b.Fset.PositionFor(e.End()-token.Pos(len(v.Name())), false)
-		return b.add(Node{Op: Result, In: []int{b.add(Node{Op: Call, Text: "rand." + v.Name(), Index: int(Random), In: []int{0}, Line: at.Line, Column: at.Column, Depth: b.depth})}})
+		at := b.place(e.End() - token.Pos(len(v.Name())))
+		return b.add(Node{Op: Result, In: []int{b.add(Node{Op: Call, Text: "rand." + v.Name(), Key: globalKey(v), Index: int(Random), In: []int{0}, At: at, Depth: b.depth})}})
 	case isGlobal(v):
-		return b.typed(e, Node{Op: Global, Text: "the package variable " + v.Name()})
+		return b.typed(e, Node{Op: Global, Text: "the package variable " + v.Name(), Key: globalKey(v)})
 	case b.aliases[v] != nil:
 		return b.value(b.aliases[v])
 	}
@@ -115,12 +129,18 @@ func (b *builder) value(e ast.Expr) int {
 
 // operation adds the result of a binary operator, which has the type of e.
 func (b *builder) operation(op token.Token, e ast.Expr, in ...int) int {
-	n := Node{Op: Mix, In: in}
-	if t, ok := underlying(b.Info.TypeOf(e)).(*types.Basic); ok && t.Info()&types.IsNumeric != 0 &&
-		slices.Contains([]token.Token{token.ADD, token.SUB, token.ADD_ASSIGN, token.SUB_ASSIGN}, op) {
-		n.Text = Sum
+	form := Blend
+	switch op {
+	case token.LSS, token.GTR, token.LEQ, token.GEQ:
+		form = Ordered
+	case token.ADD, token.SUB, token.ADD_ASSIGN, token.SUB_ASSIGN:
+		if t := b.Info.TypeOf(e); isText(t) {
+			form = Concat
+		} else if b.holdsOf(t) == Scalar {
+			form = Sum
+		}
 	}
-	return b.add(n)
+	return b.add(Node{Op: Mix, Index: int(form), In: in})
 }
 
 // isRoute reports whether a field or method gives a part of a request that different operations may share.
@@ -164,38 +184,48 @@ func (b *builder) entry(e *ast.IndexExpr) (string, bool) {
 }
 
 func (b *builder) literal(e *ast.CompositeLit) int {
-	fields, _ := underlying(b.Info.TypeOf(e)).(*types.Struct)
-	var parts []int
+	t := b.Info.TypeOf(e)
+	fields, _ := underlying(t).(*types.Struct)
+	n := Node{Op: Mix, Index: int(Record), Start: b.place(e.Pos())}
 	for i, element := range e.Elts {
-		kv, keyed := element.(*ast.KeyValueExpr)
-		switch {
-		case keyed && (fields != nil || b.Info.TypeOf(kv.Key) == nil):
-			parts = append(parts, b.field(b.Info.TypeOf(e), lastName(kv.Key), b.value(kv.Value)))
-		case keyed:
-			parts = append(parts, b.part(kv.Key, b.value(kv.Value)))
-		case fields != nil && i < fields.NumFields():
-			parts = append(parts, b.field(b.Info.TypeOf(e), fields.Field(i).Name(), b.value(element)))
-		default:
-			parts = append(parts, b.value(element))
+		var key ast.Expr
+		if kv, ok := element.(*ast.KeyValueExpr); ok {
+			key, element = kv.Key, kv.Value
 		}
+		value, from := b.value(element), b.Info.TypeOf(element)
+		switch {
+		case key != nil && (fields != nil || b.Info.TypeOf(key) == nil):
+			value = b.field(t, lastName(key), b.convert(value, from, b.Info.TypeOf(key)), e.Pos())
+		case key != nil:
+			value = b.part(key, b.convert(value, from, elementType(t)))
+		case fields != nil && i < fields.NumFields():
+			value = b.field(t, fields.Field(i).Name(), b.convert(value, from, fields.Field(i).Type()), e.Pos())
+		default:
+			value, n.Index = b.convert(value, from, elementType(t)), int(List)
+		}
+		n.In = append(n.In, value)
 	}
-	if len(parts) == 0 {
+	if len(n.In) == 0 {
 		return 0
 	}
-	return b.add(Node{Op: Mix, In: parts})
+	return b.add(n)
 }
 
 // field adds a struct's field. Holds is the field's name on the wire, or for an id its
 // name with that of the struct. An embedded struct has no name.
-func (b *builder) field(owner types.Type, name string, value int) int {
+func (b *builder) field(owner types.Type, name string, value int, at token.Pos) int {
 	n := Node{Op: Part, Text: name, In: []int{value}}
 	fields, _ := underlying(owner).(*types.Struct)
 	for i := 0; fields != nil && i < fields.NumFields(); i++ {
-		if f := fields.Field(i); f.Name() == name && f.Embedded() {
-			return b.add(Node{Op: Mix, In: []int{b.add(n), value}})
-		} else if f.Name() == name {
-			n.Holds = wireName(fields.Tag(i))
+		f := fields.Field(i)
+		if f.Name() != name {
+			continue
 		}
+		n = b.member(Part, owner, f, at)
+		if n.In = []int{value}; f.Embedded() {
+			return b.add(Node{Op: Mix, Index: int(Embedded), In: []int{b.add(n), value}})
+		}
+		n.Holds = wireName(fields.Tag(i))
 	}
 	if t := named(owner); t != nil && strings.EqualFold(name, "id") {
 		n.Holds = t.Obj().Name() + "." + name
@@ -206,7 +236,7 @@ func (b *builder) field(owner types.Type, name string, value int) int {
 // part adds a map's entry or a header.
 func (b *builder) part(name ast.Expr, value int) int {
 	if text, ok := b.constant(name); ok {
-		return b.add(Node{Op: Part, Text: text, In: []int{value}})
+		return b.add(Node{Op: Part, Text: text, In: []int{value}, Start: b.place(name.Pos())})
 	}
 	return b.add(Node{Op: Part, In: []int{value, b.value(name)}})
 }

@@ -17,7 +17,7 @@ const (
 	Instead    = "instead"    // the method that does the same with a key
 	Idempotent = "idempotent" // flag: a second call changes nothing more
 	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
-	RetryLoop  = "retry-loop" // flag: a loop runs the site again after a failure
+	RetryLoop  = "retry-loop" // a loop runs the site again after a failure: LINE:COLUMN of one that ends on success, or "true"
 
 	PaymentValue = "payment-value" // the payment function that the site uses as a value
 )

@@ -1,243 +1,233 @@
 package payload
 
 import (
-	"cmp"
-	"fmt"
-	"go/types"
-	"reflect"
 	"slices"
+	"strconv"
 	"strings"
-	"unicode"
-
-	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/gotype"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// A shaper turns Go types into shapes by the rules of encoding/json.
-type shaper struct {
-	shapes []codefacts.Shape
-	known  typeutil.Map
-	locate func(*types.Var, *codefacts.Field)
+const behindInterface = "the payload's Go type is behind an interface"
+
+// typed returns a payload with the type of a value in an interface, and the origin of the value, which may be open.
+func (q query) typed(v trace.Value, consumer bool) (found codefacts.Payload, box trace.Value) {
+	found.Consumer = consumer
+	if box = q.box(v); !box.Is(lineage.Box) {
+		found.Unknown = behindInterface
+		return found, box
+	}
+	var waits trace.Value
+	if found.Shape, waits = q.shapeOf(&found.Shapes, box, consumer, 0); waits.Open {
+		return found, waits
+	}
+	return found, box
 }
 
-// shape returns the index of a type's shape.
-func (s *shaper) shape(t types.Type) int {
-	t = types.Unalias(t)
-	if i, ok := s.known.At(t).(int); ok {
-		return i
+// box returns the origin of a value in an interface. Of several with one struct type, it returns the first.
+func (q query) box(v trace.Value) trace.Value {
+	all := origins(q.walk, v)
+	isOther := func(v trace.Value) bool {
+		return !v.Is(lineage.Box) || q.shape(v).Writes == codefacts.Map || q.shape(v).Name != q.shape(all[0]).Name || v.Type.Def().Key != all[0].Type.Def().Key
 	}
-	i := len(s.shapes)
-	s.known.Set(t, i)
-	s.shapes = append(s.shapes, codefacts.Shape{})
-	out := s.plain(t)
-	out.Type, out.Name = typeKey(t), "struct"
-	if _, anonymous := t.(*types.Struct); !anonymous {
-		out.Name = types.TypeString(t, (*types.Package).Name)
+	if all[0].Type.Def().Key != "" && !slices.ContainsFunc(all, isOther) {
+		return all[0]
 	}
-	switch pointer := types.NewPointer(t); {
-	case types.IsInterface(t):
-	case typeKey(deref(t)) == "time.Time":
-		out.Writes, out.Reads = codefacts.String, codefacts.String
-	default:
-		switch {
-		case has(t, "MarshalJSON") || has(pointer, "MarshalJSON"):
-			out.Writes = codefacts.Opaque
-		case has(t, "MarshalText"):
-			out.Writes = codefacts.String
-		case has(pointer, "MarshalText") && out.Writes != codefacts.String: // called only if the value is addressable
-			out.Writes = codefacts.Opaque
-		}
-		switch {
-		case has(pointer, "UnmarshalJSON"):
-			out.Reads = codefacts.Opaque
-		case has(pointer, "UnmarshalText"):
-			out.Reads = codefacts.String
-		}
-	}
-	s.shapes[i] = out
-	return i
+	return only(all)
 }
 
-// plain returns the shape of a type without its methods.
-func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
-	switch u := t.Underlying().(type) {
-	case *types.Basic:
-		switch {
-		case typeKey(t) == "encoding/json.Number":
-			return codefacts.Shape{Writes: codefacts.Number, Reads: codefacts.Several}
-		case u.Info()&types.IsBoolean != 0:
-			out.Writes = codefacts.Boolean
-		case u.Info()&(types.IsInteger|types.IsFloat) != 0:
-			out.Writes = codefacts.Number
-		case u.Info()&types.IsString != 0:
-			out.Writes = codefacts.String
+// types returns a Box for each type that a value in an interface may have, if there are several, or if
+// only the stores of a field tell them. It returns nil unless all are known.
+func (q query) types(v trace.Value) (boxes []trace.Ref) {
+	if box := q.box(v); v.Frame == nil || box.Open || box.Is(lineage.Box) || q.walk.Only.Frame != nil {
+		return nil
+	}
+	for _, origin := range origins(q.everywhere(), v) {
+		if !origin.Is(lineage.Box) {
+			return nil
 		}
-	case *types.Pointer:
-		out = codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Slice:
-		if elem := types.NewPointer(u.Elem()); isByte(u.Elem()) && !has(elem, "MarshalJSON") && !has(elem, "MarshalText") {
-			return codefacts.Shape{Writes: codefacts.String, Reads: codefacts.Several, Nullable: true}
-		}
-		out = codefacts.Shape{Writes: codefacts.Array, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Array:
-		out = codefacts.Shape{Writes: codefacts.Array, Elem: s.shape(u.Elem())}
-	case *types.Map:
-		out = codefacts.Shape{Writes: codefacts.Map, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Struct:
-		members, complete := members(u)
-		for _, m := range members {
-			f := codefacts.Field{Name: m.name, Go: m.Name(), Shape: s.member(m)}
-			s.locate(m.Origin(), &f)
-			out.Fields = append(out.Fields, f)
-		}
-		if complete {
-			out.Writes = codefacts.Struct
+		if !slices.ContainsFunc(boxes, origin.Type.SameNode) {
+			boxes = append(boxes, origin.Type)
 		}
 	}
-	out.Reads = out.Writes
-	return out
+	return boxes
 }
 
-// member returns the shape of a field. The option "string" quotes a scalar, also behind one pointer.
-func (s *shaper) member(m member) int {
-	t := deref(m.Type())
-	if _, scalar := t.Underlying().(*types.Basic); !m.quoted || !scalar {
-		return s.shape(m.Type())
+// each asks a question for each of some types. The answers wait for no caller.
+func (q query) each(boxes []trace.Ref, ask func(query) trace.Value) (waits trace.Value) {
+	for _, box := range boxes {
+		one := query{q.collector, q.everywhere()}
+		one.walk.Only = box
+		ask(one)
 	}
-	i := s.shape(t)
-	quoted := s.shapes[i]
-	for _, kind := range []*codefacts.JSONKind{&quoted.Writes, &quoted.Reads} {
-		if *kind != codefacts.Opaque {
-			*kind = codefacts.String
-		}
+	return waits
+}
+
+// table returns the table with the shape of a Box.
+func (c *collector) table(box trace.Value) *gotype.Table {
+	return c.tables[c.packages[box.Type.Frame.Func.Key]]
+}
+
+// shape returns the shape of a Box. It is opaque in a package that was summarised without its types.
+func (c *collector) shape(box trace.Value) codefacts.Shape {
+	if shapes, i := c.table(box).Shapes, box.Type.Def().Index; i < len(shapes) {
+		return shapes[i]
 	}
-	quoted.Nullable = t != types.Unalias(m.Type())
-	s.shapes = append(s.shapes, quoted)
-	return len(s.shapes) - 1
+	return codefacts.Shape{Name: box.Type.Def().Key}
 }
 
-type member struct {
-	*types.Var
-	name           string
-	tagged, quoted bool
-}
+// maxNesting bounds the maps within each other whose keys are compared.
+const maxNesting = 6
 
-// members returns the fields that a struct is encoded with. Of several with one name the least
-// deeply embedded wins, then the tagged one; a tie hides all. The list is not complete
-// if an embedded type is missing.
-func members(root *types.Struct) (out []member, complete bool) {
-	complete = true
-	visited, taken := map[types.Type]bool{}, map[string]bool{}
-	for level := []types.Type{root}; len(level) > 0; {
-		var found []member
-		var next []types.Type
-		for _, t := range level {
-			if visited[t] {
-				continue
+// shapeOf adds the shape of a Box to a list, and returns its index. A map with constant keys is written like a struct.
+func (q query) shapeOf(list *[]codefacts.Shape, box trace.Value, consumer bool, depth int) (index int, waits trace.Value) {
+	table, shape := q.table(box), q.shape(box)
+	index = q.copyShape(list, table, box.Type.Def().Index, map[int]int{})
+	if consumer || shape.Writes != codefacts.Map || depth == maxNesting {
+		return index, waits
+	}
+	entries, waits := q.entries(whole(box.In(0)))
+	if entries == nil {
+		return index, waits
+	}
+	written := codefacts.Shape{Type: shape.Type, Name: shape.Name, Writes: codefacts.Struct}
+	for _, entry := range entries {
+		key := entry.Def().Text
+		f := codefacts.Field{Name: key, Go: key, Shape: (*list)[index].Elem, Position: start(entry)}
+		if (*list)[f.Shape].Writes == codefacts.Opaque {
+			value := q.box(whole(box.In(0)).Field(key))
+			if waits = value; value.Is(lineage.Box) {
+				f.Shape, waits = q.shapeOf(list, value, false, depth+1)
 			}
-			visited[t] = true
-			twice := slices.Contains(level[slices.Index(level, t)+1:], t)
-			fields := t.Underlying().(*types.Struct)
-			for i := range fields.NumFields() {
-				f, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get("json")
-				inner := deref(f.Type())
-				_, isStruct := inner.Underlying().(*types.Struct)
-				options := strings.Split(tag, ",")
-				name := validName(options[0])
-				switch {
-				case tag == "-":
-				case f.Embedded() && inner.Underlying() == types.Typ[types.Invalid]:
-					complete = false
-				case f.Embedded() && isStruct && name == "":
-					next = append(next, inner)
-				case f.Exported() || f.Embedded() && isStruct:
-					m := member{f, cmp.Or(name, f.Name()), name != "", slices.Contains(options[1:], "string")}
-					if found = append(found, m); twice {
-						found = append(found, m)
-					}
+			if waits.Open {
+				return index, waits
+			}
+		}
+		written.Fields = append(written.Fields, f)
+	}
+	*list = append(*list, written)
+	return len(*list) - 1, trace.Value{}
+}
+
+// entries returns a Part for each key of a map, or nil unless all keys are constants that the code shows.
+func (q query) entries(v trace.Value) (parts []trace.Ref, waits trace.Value) {
+	w := q.walk
+	w.Unbox = true
+	seen := map[trace.Ref]bool{}
+	for work := []trace.Value{v}; len(work) > 0; work = work[1:] {
+		for _, origin := range w.Origins(work[0]) {
+			var added []int
+			switch n := origin.Def(); {
+			case origin.Open:
+				return nil, origin
+			case seen[origin.Ref], n.Op == lineage.Zero:
+			case n.Op == lineage.After && slices.Contains([]string{gotype.Encodes, gotype.Spends, gotype.Sends}, kindOf(origin.Maker())):
+			case origin.Is(lineage.Update):
+				added, work = n.In[1:], append(work, whole(origin.In(0)))
+			case origin.Is(lineage.Mix) && n.Is(lineage.Record):
+				added = n.In
+			default:
+				return nil, waits
+			}
+			seen[origin.Ref] = true
+			for _, node := range added {
+				part := origin.To(node)
+				if len(part.Def().In) > 1 {
+					return nil, waits
 				}
-			}
-		}
-		rivals, tagged := map[string]int{}, map[string]int{}
-		for _, m := range found {
-			if rivals[m.name]++; m.tagged {
-				tagged[m.name]++
-			}
-		}
-		for _, m := range found {
-			if !taken[m.name] && (rivals[m.name] == 1 || m.tagged && tagged[m.name] == 1) {
-				out = append(out, m)
-			}
-		}
-		for name := range rivals {
-			taken[name] = true
-		}
-		level = next
-	}
-	return out, complete
-}
-
-// validName returns the name of a tag, or "" if encoding/json ignores it.
-func validName(name string) string {
-	if strings.ContainsFunc(name, func(c rune) bool {
-		return !strings.ContainsRune("!#$%&()*+-./:;<=>?@[]^_{|}~ ", c) && !unicode.IsLetter(c) && !unicode.IsDigit(c)
-	}) {
-		return ""
-	}
-	return name
-}
-
-// has reports whether a type has one of the methods that encoding/json calls.
-func has(t types.Type, method string) bool {
-	found, _, _ := types.LookupFieldOrMethod(t, false, nil, method)
-	f, ok := found.(*types.Func)
-	return ok && f.Signature().Params().Len()+f.Signature().Results().Len() == 2
-}
-
-func isByte(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Kind() == types.Uint8
-}
-
-// deref removes one unnamed pointer.
-func deref(t types.Type) types.Type {
-	if p, ok := types.Unalias(t).(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	return types.Unalias(t)
-}
-
-// typeKey returns the import path and name of a named type, or "".
-func typeKey(t types.Type) string {
-	if n, ok := t.(*types.Named); ok && n.Obj().Pkg() != nil {
-		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
-	}
-	return ""
-}
-
-// fieldKeys names the fields that the types of a package declare. Positions do not survive an
-// import, so the declaring package lists them under these names.
-func fieldKeys(p *types.Package) map[*types.Var]string {
-	keys := map[*types.Var]string{}
-	var visit func(t types.Type, key string)
-	visit = func(t types.Type, key string) {
-		switch t := t.(type) {
-		case interface{ Elem() types.Type }:
-			visit(t.Elem(), key)
-		case *types.Struct:
-			for f := range t.Fields() {
-				if f.Pkg() == p && keys[f] == "" && (f.Exported() || f.Embedded()) {
-					keys[f] = fmt.Sprint(key, ".", f.Name())
-					visit(f.Type(), keys[f])
+				if !slices.ContainsFunc(parts, func(old trace.Ref) bool { return old.Def().Text == part.Def().Text }) {
+					parts = append(parts, part)
 				}
 			}
 		}
 	}
-	for _, name := range p.Scope().Names() {
-		if t, ok := p.Scope().Lookup(name).(*types.TypeName); ok {
-			visit(t.Type().Underlying(), name)
+	return parts, waits
+}
+
+// copyShape adds a shape of a table to a list, with those that it refers to, and returns its new index.
+func (c *collector) copyShape(list *[]codefacts.Shape, from *gotype.Table, i int, copied map[int]int) int {
+	if index, ok := copied[i]; ok {
+		return index
+	}
+	index := len(*list)
+	copied[i], *list = index, append(*list, codefacts.Shape{})
+	if i >= len(from.Shapes) {
+		return index
+	}
+	shape := from.Shapes[i]
+	hasElements := func(kind codefacts.JSONKind) bool {
+		return kind == codefacts.Pointer || kind == codefacts.Array || kind == codefacts.Map
+	}
+	if hasElements(shape.Writes) || hasElements(shape.Reads) {
+		shape.Elem = c.copyShape(list, from, shape.Elem, copied)
+	}
+	for j := range shape.Fields {
+		gotype.Locate(&shape.Fields[j], c.fields)
+	}
+	shape.Fields = slices.Clone(shape.Fields)
+	for j, f := range shape.Fields {
+		shape.Fields[j].Shape = c.copyShape(list, from, f.Shape, copied)
+	}
+	(*list)[index] = shape
+	return index
+}
+
+// fieldNamed returns the field of a shape that has one of some JSON names, ignoring case and separators.
+func fieldNamed(p codefacts.Payload, names ...string) (codefacts.Field, bool) {
+	shape, _ := p.Resolve(p.Shape)
+	for _, name := range names {
+		for _, f := range shape.Fields {
+			if strings.EqualFold(strings.ReplaceAll(strings.ReplaceAll(f.Name, "_", ""), "-", ""), name) {
+				return f, true
+			}
 		}
 	}
-	return keys
+	return codefacts.Field{}, false
+}
+
+func typeMember(p codefacts.Payload) (codefacts.Field, bool) {
+	return fieldNamed(p, "eventtype", "eventname", "type", "event")
+}
+
+// carrier returns the field in which a team's own envelope would hold the payload.
+func carrier(p codefacts.Payload) (codefacts.Field, bool) {
+	for _, name := range []string{"payload", "data", "body", "detail", "event"} {
+		if f, ok := fieldNamed(p, name); ok {
+			if _, kind := p.Resolve(f.Shape); kind == codefacts.Struct || kind == codefacts.Map || kind == codefacts.Opaque {
+				return f, true
+			}
+		}
+	}
+	return codefacts.Field{}, false
+}
+
+// isOwnEnvelope reports whether a type is an event's envelope even where no broker is in sight.
+func isOwnEnvelope(p codefacts.Payload) bool {
+	if !isStruct(p) {
+		return false
+	}
+	_, typed := fieldNamed(p, "eventtype")
+	_, carries := fieldNamed(p, "payload")
+	shape, _ := p.Resolve(p.Shape)
+	return typed && carries && shape.Type != gotype.Envelope
+}
+
+func isStruct(p codefacts.Payload) bool {
+	if p.Shapes == nil {
+		return false
+	}
+	_, kind := p.Resolve(p.Shape)
+	return kind == codefacts.Struct
+}
+
+// inner returns the payload that a field's own type gives.
+func inner(outer codefacts.Payload, f codefacts.Field) *codefacts.Payload {
+	in := &codefacts.Payload{Consumer: outer.Consumer, Shapes: outer.Shapes, Shape: f.Shape}
+	if _, kind := outer.Resolve(f.Shape); kind == codefacts.Opaque {
+		in.Shapes, in.Unknown = nil, "the Go type in the envelope's "+strconv.Quote(f.Name)+" could not be followed"
+	}
+	return in
 }

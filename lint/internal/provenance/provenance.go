@@ -1,46 +1,27 @@
-// Package provenance follows the tags of an argument across calls: into the
-// functions that return it, and to the callers that pass it.
+// Package provenance tells the properties of an argument that rules ask for: whether it is constant,
+// validated, sorted or a short hash.
 package provenance
 
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/evctl/evctl/lint/internal/tag"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
-)
-
-// Limits of the calls that are followed.
-const (
-	maxCallers = 8
-	maxCallees = 3
 )
 
 // An Index answers questions about the arguments of one program.
 type Index struct {
-	declarations map[string]*link.Func
-	instances    map[string][]*link.Func // by key: a generic function once for each list of type arguments
-	answers      map[question]bool
-	patterns     map[string]*regexp.Regexp
+	*trace.Tracer
+	patterns map[string]*regexp.Regexp
 }
 
-type question struct {
-	site *link.Site
-	arg  int
-	tag  string
-}
-
-// New indexes a program.
+// New returns the index of a program.
 func New(p *link.Program) *Index {
-	x := &Index{declarations: map[string]*link.Func{}, instances: map[string][]*link.Func{}, answers: map[question]bool{}, patterns: map[string]*regexp.Regexp{}}
-	for _, f := range p.Funcs {
-		if f.Outer == "" {
-			x.declarations[f.Key], x.instances[f.Key] = f, append(x.instances[f.Key], f)
-		}
-	}
-	return x
+	return &Index{trace.Of(p), map[string]*regexp.Regexp{}}
 }
 
 // Pattern compiles a regular expression on first use, so that none is compiled before main.
@@ -51,107 +32,150 @@ func (x *Index) Pattern(expr string) *regexp.Regexp {
 	return x.patterns[expr]
 }
 
-// Tags returns the tags that an argument has within its function.
-func Tags(s *link.Site, arg int) tag.Set { return tag.Parse(s.Notes[tag.Argument(arg)]) }
+// Argument returns an argument of a site, or the zero Ref.
+func (x *Index) Argument(s *link.Site, i int) trace.Ref {
+	call, ok := x.CallAt(s)
+	if !ok {
+		return trace.Ref{}
+	}
+	return call.Argument(i)
+}
 
-// Summary returns the tags of a function and its results.
-func Summary(f *link.Func) tag.Set {
-	for _, s := range slices.Backward(f.Sites) {
-		if note := s.Notes[tag.Summary]; note != "" {
-			return tag.Parse(note)
+func (x *Index) walk(reach trace.Reach) trace.Walk {
+	return trace.Walk{Tracer: x.Tracer, Reach: reach, Unbox: true}
+}
+
+// ingredients returns what an origin is computed from: the inputs of an operation, or the operands of a call.
+func ingredients(v trace.Value) (out []trace.Value) {
+	from := v.Ref
+	switch v.Def().Op {
+	case lineage.Result:
+		from = v.Maker()
+	case lineage.Mix, lineage.Update, lineage.Part:
+	default:
+		return nil
+	}
+	for i := range from.Def().In {
+		if in := from.In(i); in.Def().Holds != lineage.Context {
+			out = append(out, trace.Value{Ref: in})
 		}
 	}
-	return nil
+	return out
 }
 
-// Declaration returns the declared function that is or contains f.
-func (x *Index) Declaration(f *link.Func) *link.Func {
-	if key, _, literal := strings.Cut(f.Key, "$"); literal && x.declarations[key] != nil {
-		return x.declarations[key]
+// origins returns what a value may be. The field of a struct that no caller shows is what the program stores in it.
+func origins(w trace.Walk, v trace.Value) (out []trace.Value) {
+	stored := w
+	stored.Reach = trace.AllStores
+	for _, origin := range w.Origins(v) {
+		if origin.Def().Op == lineage.Param && len(origin.Path) > 0 && !origin.Open {
+			out = append(out, stored.Origins(origin)...)
+		} else {
+			out = append(out, origin)
+		}
 	}
-	return f
+	return out
 }
 
-// Callers returns the sites that call the declaration around f with their own arguments, and
-// with any type arguments.
-func (x *Index) Callers(f *link.Func) (callers []*link.Site) {
-	for _, f := range x.instances[x.Declaration(f).Key] {
-		for _, s := range f.Callers {
-			if slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 }) {
-				callers = append(callers, s)
+// maxIngredients bounds the values that one question looks at.
+const maxIngredients = 2_000
+
+// madeOf reports whether a value is computed from one that passes a test, and whether all of it could be followed.
+func madeOf(w trace.Walk, r trace.Ref, test func(trace.Value) bool) (found, followed bool) {
+	w.Stop, followed = test, true
+	seen := map[trace.Ref]bool{}
+	for work := []trace.Value{{Ref: r}}; len(work) > 0; work = work[1:] {
+		if seen[work[0].Ref] {
+			continue
+		}
+		if seen[work[0].Ref] = true; len(seen) > maxIngredients {
+			return false, false
+		}
+		for _, origin := range origins(w, work[0]) {
+			if test(origin) {
+				return true, true
 			}
+			isRequest := origin.Def().Op == lineage.Param && origin.Def().Holds != lineage.Scalar // of a handler in a table
+			work, followed = append(work, ingredients(origin)...), followed && (!origin.Lost || isRequest)
 		}
 	}
-	return callers
+	return false, followed
 }
 
-// Holds reports whether an argument has a tag: in its function, from a callee, or from every caller.
-func (x *Index) Holds(s *link.Site, arg int, name string) bool {
-	q := question{s, arg, name}
-	if answer, ok := x.answers[q]; ok {
-		return answer
+// Hash32 reports whether a value may be computed from a 32-bit hash, and whether all of it could be followed.
+func (x *Index) Hash32(r trace.Ref) (hashed, followed bool) {
+	if r.Frame == nil { // the statement is only prepared, or passed on
+		return false, true
 	}
-	x.answers[q] = false // ends recursion
-	tags := Tags(s, arg)
-	params := tags.Values(tag.Param)
-	if name == tag.Sorted {
-		params = append(params, tags.Values(tag.Part)...)
-	}
-	x.answers[q] = x.fromCallees(s.In, tags, name, 0) || slices.ContainsFunc(params, func(param string) bool {
-		i, _ := strconv.Atoi(param)
-		callers := x.Callers(s.In)
-		return len(callers) > 0 && !slices.ContainsFunc(callers, func(c *link.Site) bool { return !x.Holds(c, i, name) })
+	return madeOf(x.walk(trace.AllCallers), r, func(v trace.Value) bool {
+		call := v.Maker().Def()
+		isHash := strings.HasPrefix(call.Key, "hash/crc32.") || strings.HasPrefix(call.Key, "hash/adler32.") || call.Name() == "Sum32"
+		return isHash && v.Def().Op == lineage.Result
 	})
-	return x.answers[q]
 }
 
-// AnyHolds reports whether some argument of a site has a tag.
-func (x *Index) AnyHolds(s *link.Site, name string) bool {
-	for i := range s.Args {
-		if x.Holds(s, i, name) {
-			return true
+// Background reports whether a value is a context that derives from context.Background or context.TODO, and from no other.
+func (x *Index) Background(r trace.Ref) bool {
+	found, seen := false, map[trace.Ref]bool{}
+	for work := []trace.Ref{r}; len(work) > 0; work = work[1:] {
+		for _, origin := range x.walk(trace.Bound).Origins(trace.Value{Ref: work[0]}) {
+			call := origin.Maker()
+			switch key := call.Def().Key; {
+			case origin.Is(lineage.Zero), seen[origin.Ref]:
+			case !origin.Is(lineage.Result) || origin.Def().Holds != lineage.Context:
+				return false
+			case key == "context.Background", key == "context.TODO":
+				found = true
+			default:
+				work = append(work, call.In(1)) // the parent
+			}
+			seen[origin.Ref] = true
 		}
-	}
-	return false
-}
-
-func (x *Index) fromCallees(f *link.Func, tags tag.Set, name string, depth int) bool {
-	if tags.Has(name) || depth == maxCallees {
-		return tags.Has(name)
-	}
-	places := tags.Values(tag.Call)
-	if len(places) == 0 {
-		return false
-	}
-	for _, s := range slices.Concat(f.Sites, x.Declaration(f).Sites) {
-		if slices.Contains(places, tag.Place(s.Pos.Line, s.Pos.Column)) && slices.ContainsFunc(s.Targets, func(t link.Target) bool {
-			return x.fromCallees(t.Func, Summary(t.Func), name, depth+1)
-		}) {
-			return true
-		}
-	}
-	return false
-}
-
-// Constant returns the tag of the one constant or duration that a value of f is for all callers, or "".
-func (x *Index) Constant(f *link.Func, tags tag.Set) string { return x.constant(f, tags, 0) }
-
-func (x *Index) constant(f *link.Func, tags tag.Set, depth int) string {
-	if len(tags) != 1 || depth == maxCallers {
-		return ""
-	}
-	param, isParam := strings.CutPrefix(tags[0], tag.Param)
-	if !isParam {
-		return tags.Only(tag.Constant, tag.Duration).String()
-	}
-	i, _ := strconv.Atoi(param)
-	found := ""
-	for _, c := range x.Callers(f) {
-		value := x.constant(c.In, Tags(c, i), depth+1)
-		if value == "" || found != "" && value != found {
-			return ""
-		}
-		found = value
 	}
 	return found
+}
+
+// Rebinds reports whether the declaration around a function gives an HTTP request another context.
+func (x *Index) Rebinds(f *link.Func) bool {
+	return slices.ContainsFunc(x.Root(f).Graph, func(n lineage.Node) bool {
+		return n.Key == "net/http.Request.WithContext" || n.Key == "net/http.Request.Clone"
+	})
+}
+
+// Identity returns a text that is equal for equal arguments of one declaration, or for structs with
+// an equal field ID. It is empty for a constant.
+func (x *Index) Identity(s *link.Site, arg int) string {
+	r := x.Argument(s, arg)
+	if r.Frame == nil {
+		return ""
+	}
+	g := r.Frame.Graph
+	if n := &g[g.Plain(r.Node)]; n.Is(lineage.Record) {
+		if i := slices.IndexFunc(n.In, func(part int) bool { return g[part].Text == "ID" }); i >= 0 {
+			return g.Identity(g[n.In[i]].In[0])
+		}
+	}
+	return g.Identity(r.Node)
+}
+
+// uses reports whether an argument is made, within its declaration, of a node that passes a test.
+func (x *Index) uses(s *link.Site, arg int, test func(*lineage.Node) bool) bool {
+	r := x.Argument(s, arg)
+	return r.Frame != nil && r.Frame.MadeOf(r.Node, test)
+}
+
+func isParameter(n *lineage.Node) bool { return n.Op == lineage.Param && n.Index > 0 }
+
+// IsItem reports whether an argument comes from an item of a range loop, and from a parameter.
+func (x *Index) IsItem(s *link.Site, arg int) bool {
+	return x.uses(s, arg, func(n *lineage.Node) bool { return n.Is(lineage.Ranged) }) && x.uses(s, arg, isParameter)
+}
+
+// FromInput reports whether an argument comes from a parameter and from no call of the repository or
+// of a store. A key that was read from the database often names a row that is locked already.
+func (x *Index) FromInput(s *link.Site, arg int) bool {
+	isRead := func(n *lineage.Node) bool { return n.Op == lineage.Call && lineage.Class(n.Index) == lineage.Opaque }
+	v := s.Args[arg]
+	isField := v.Kind == effects.Field && v.Base != nil && v.Base.Kind != effects.Result && !strings.HasSuffix(v.Text, ".ID")
+	return isField || x.uses(s, arg, isParameter) && !x.uses(s, arg, isRead)
 }

@@ -12,8 +12,9 @@ import (
 
 // A Statement is constant text that a site passes, read as SQL.
 type Statement struct {
-	Text  string // lower case, without comments
-	first int    // index of the argument for $1
+	Text    string // lower case, without comments
+	spelled string // as the code has it
+	first   int    // index of the argument for $1
 }
 
 // StatementOf returns the first constant argument of a site that contains a keyword, or the text
@@ -46,7 +47,7 @@ func statement(v effects.Value, keyword string, first int) (Statement, bool) {
 		return Statement{}, false
 	}
 	text = cutAll(cutAll(text, "--", "\n"), "/*", "*/")
-	return Statement{text, first}, strings.Contains(text, keyword)
+	return Statement{text, v.Text, first}, strings.Contains(text, keyword)
 }
 
 func prepared(s *link.Site) *link.Site {

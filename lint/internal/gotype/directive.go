@@ -1,4 +1,4 @@
-package payload
+package gotype
 
 import (
 	"errors"
@@ -60,7 +60,7 @@ func TypeDocs(n ast.Node) iter.Seq2[*ast.CommentGroup, *ast.TypeSpec] {
 
 // declared notes the types of a file that name their events. Rule lint/bad-directive reports
 // the directives that are left out.
-func (s *summarizer) declared(file *ast.File) {
+func (d *Describer) declared(file *ast.File) {
 	for _, group := range file.Comments {
 		for _, c := range group.List {
 			words, ok := strings.CutPrefix(c.Text, "//evctl:event")
@@ -70,9 +70,9 @@ func (s *summarizer) declared(file *ast.File) {
 			p, err := ParseDirective(words)
 			for n := range ast.Preorder(file) {
 				for doc, spec := range TypeDocs(n) {
-					if t := s.Info.Defs[spec.Name]; doc == group && err == nil && t != nil {
-						p.Position, p.Function, p.Shape = s.position(c.Pos()), s.Path+"."+t.Name(), s.shape(t.Type())
-						s.out.Declared = append(s.out.Declared, p)
+					if t := d.Info.Defs[spec.Name]; doc == group && err == nil && t != nil {
+						p.Position, p.Function, p.Shape = d.position(c.Pos()), d.Path+"."+t.Name(), d.shape(t.Type())
+						d.directives = append(d.directives, p)
 					}
 				}
 			}

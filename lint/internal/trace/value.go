@@ -1,0 +1,114 @@
+package trace
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+)
+
+// A Value is a node, or a part of one.
+type Value struct {
+	Ref
+	Path []Step // selects the part, the outermost step first
+	Type Ref    // of a Box: the Box that has its type
+	Open bool   // the node is a parameter, and a caller would tell more
+	Lost bool   // a limit or a function that is not known ends the trace here
+}
+
+// A Step selects a field, the entry of a map, or an element.
+type Step struct {
+	Name string // of an element: "[]" and its index or variable
+	Role string // if the name is empty, selects the field that has the role
+	At   Ref    // the Field or Element in the code, if there is one
+}
+
+const element = "[]"
+
+func (s Step) isField() bool { return !strings.HasPrefix(s.Name, element) }
+
+// selects reports whether a step is that to a Part, and whether it surely is.
+func (s Step) selects(part *lineage.Node) (may, surely bool) {
+	if s.Name == "" {
+		return part.Role == s.Role, part.Role == s.Role
+	}
+	computed := len(part.In) > 1
+	return computed || !s.isField() || part.Text == s.Name, !computed && part.Text == s.Name
+}
+
+// Is reports whether a value is a whole node with an operation.
+func (v Value) Is(op lineage.Op) bool { return v.Def().Op == op && len(v.Path) == 0 && !v.Lost }
+
+// Select returns a part of a value.
+func (v Value) Select(s Step) Value { return Value{Ref: v.Ref, Path: append(slices.Clip(v.Path), s)} }
+
+// Field returns a field or an entry of a value.
+func (v Value) Field(name string) Value { return v.Select(Step{Name: name}) }
+
+// Elements returns any element of a value.
+func (v Value) Elements() Value { return v.Field(element) }
+
+// Last returns the last step of the path, or the zero Step.
+func (v Value) Last() Step {
+	if len(v.Path) == 0 {
+		return Step{}
+	}
+	return v.Path[len(v.Path)-1]
+}
+
+// Same reports whether two values are the same part of one node.
+func (v Value) Same(other Value) bool { return v.key() == other.key() }
+
+type valueKey struct {
+	Ref
+	path string
+}
+
+func (v Value) key() valueKey {
+	key := valueKey{Ref: v.Ref}
+	for _, s := range v.Path {
+		if s.Role != "" {
+			key.path += "\x01" + s.Role
+		} else {
+			key.path += "\x00" + s.Name
+		}
+	}
+	return key
+}
+
+// A Reach says what a walk does at a parameter whose caller is not given.
+type Reach int
+
+// The reaches.
+const (
+	Bound      Reach = iota // it ends, with an open value
+	AllCallers              // it goes on in each caller
+	AllStores               // the same, but a field is whatever the program stores in that field
+)
+
+// A Walk is a way to follow values.
+type Walk struct {
+	*Tracer
+	Context *Context
+	Reach   Reach
+	Unbox   bool             // it goes on to the value in an interface
+	Only    Ref              // a Box: where it is one of several origins, it is the only one
+	Stop    func(Value) bool // it also ends at these values; may be nil
+}
+
+// Limits of one question, with those that it raises.
+const (
+	maxSteps = 20_000
+	maxDepth = 12
+	maxPath  = 8
+)
+
+// begin starts a question, and returns the function that ends it.
+func (t *Tracer) begin() (end func()) {
+	if t.depth++; t.depth == 1 {
+		t.steps = 0
+	}
+	return func() { t.depth-- }
+}
+
+func (t *Tracer) exhausted() bool { return t.steps > maxSteps || t.depth > maxDepth }
