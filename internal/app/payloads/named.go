@@ -3,6 +3,7 @@ package payloads
 import (
 	"cmp"
 	"context"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -53,7 +54,7 @@ func (c *Checker) eventsOf(lists [][]string) []string {
 }
 
 // namesakes returns the one subject that has the words of a producer's Go type or of its topic's
-// setting, as order.created has those of OrderCreatedEvent and of ORDER_CREATED_TOPIC, or nil.
+// setting, as order.created has those of OrderCreatedEvent, of order.Created and of ORDER_CREATED_TOPIC, or nil.
 func (c *Checker) namesakes(p codefacts.Payload) []string {
 	if p.Consumer || p.NamedBy != "" {
 		return nil
@@ -61,7 +62,7 @@ func (c *Checker) namesakes(p codefacts.Payload) []string {
 	names := p.Settings
 	if typed := cmp.Or(p.Inner, &p); typed.Shapes != nil {
 		shape, _ := typed.Resolve(typed.Shape)
-		names = append(slices.Clip(names), shape.Type[strings.LastIndexByte(shape.Type, '.')+1:])
+		names = append(slices.Clip(names), shape.Type[strings.LastIndexByte(shape.Type, '.')+1:], path.Base(shape.Type))
 	}
 	for _, name := range names {
 		words := eventWords(name)
@@ -110,7 +111,7 @@ func (c *Checker) described(p codefacts.Payload, views []view) codefacts.Payload
 		p.Unknown = root.Name + " has no name of the schema of " + event + ", and may be an envelope or another event"
 	case wrapped >= 0:
 		p.Unknown = root.Name + " does not fit " + event + ", and may be an envelope with the event in " + strconv.Quote(root.Fields[wrapped].Name)
-	case p.NamedBy != "" && !c.confirmed(p, views):
+	case p.NamedBy != "" && !c.confirmed(p, views) && !renamesOne(root, p.NamedBy, views):
 		p.Unknown = root.Name + " does not fit " + event + ", and may be a record about that event: no topic confirms its " + strconv.Quote(p.NamedBy)
 	}
 	return p
@@ -126,6 +127,15 @@ func (c *Checker) confirmed(p codefacts.Payload, views []view) bool {
 	return slices.ContainsFunc(topics, func(topic string) bool {
 		return slices.Contains(c.subjects[topic], p.Events[0]) || topic+"-value" == p.Events[0]
 	})
+}
+
+// renamesOne reports whether a struct has the names of the newest schema, with the member that names
+// the event, except that one of them is replaced.
+func renamesOne(s codefacts.Shape, member string, views []view) bool {
+	newest := views[len(views)-1]
+	names := newest.Facts(newest.at).Names
+	unlisted := slices.DeleteFunc(slices.Clone(s.Fields), func(f codefacts.Field) bool { return slices.Contains(names, f.Name) })
+	return slices.Contains(names, member) && len(s.Fields) == len(names) && len(unlisted) == 1
 }
 
 // mayHold reports whether a field takes any JSON, or has a struct with names of the schemas

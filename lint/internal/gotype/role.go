@@ -138,6 +138,10 @@ func (d *Describer) library(e *ast.CallExpr, f *types.Func, own bool) Call {
 	case own && abstract:
 		return d.offer(e, f)
 	case own:
+	case isLikeJSON(f.Pkg().Path()) && n > 0 && slices.Contains([]string{"Marshal", "MarshalIndent", "MarshalString", "MarshalToString"}, f.Name()):
+		return Call{Encodes, 1, 0}
+	case isLikeJSON(f.Pkg().Path()) && n == 2 && strings.HasPrefix(f.Name(), "Unmarshal"):
+		return Call{Decodes, 1, 2}
 	case d.isBody(f):
 		return Call{Kind: Body}
 	case f.Pkg().Name() == "aws" && (f.Name() == "String" || f.Name() == "ToString"):
@@ -149,6 +153,11 @@ func (d *Describer) library(e *ast.CallExpr, f *types.Func, own bool) Call {
 		return Call{DecodesOther, n - 1, n}
 	}
 	return Call{}
+}
+
+// isLikeJSON reports whether a library replaces encoding/json, with the same names and tags.
+func isLikeJSON(path string) bool {
+	return slices.Contains([]string{"github.com/bytedance/sonic", "github.com/goccy/go-json", "github.com/json-iterator/go", "github.com/segmentio/encoding/json"}, path)
 }
 
 func (d *Describer) publish(e *ast.CallExpr, sig *types.Signature, entry catalog.Entry, topic int) Call {
