@@ -244,6 +244,66 @@ func playSettledBreak(t *testing.T, seed int) {
 	expect(ExitFindings, "a repeat after a revert")
 }
 
+// Git merges one side's move of a file with the other side's edit, so the gate must too.
+func TestABranchThatIsBehindAMove(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	moved, broken := first.clone(), first.broken(0, 0)
+	moved.file = "events/shop/order.proto"
+	moved.inner = append(moved.inner, fieldModel{"note", "string", 60, false})
+	for name, models := range map[string]struct{ main, change eventModel }{"main moves": {moved, broken}, "the change moves": {broken, moved}} {
+		t.Run(name, func(t *testing.T) {
+			r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/**/{subject}.proto'}]\n")
+			propose := func(branch string, m eventModel) {
+				r.git("checkout", "-qB", branch, "main")
+				r.commitModel(m)
+				if m.file == broken.file {
+					r.accept()
+					r.commit()
+				}
+			}
+			propose("change", models.change)
+			propose("colleague", models.main)
+			r.git("branch", "-f", "main")
+			r.git("checkout", "-q", "change")
+			found := r.must().Findings
+			if len(found) != 1 || found[0].Accepted == nil || found[0].Subject != "order" {
+				t.Errorf("want only the accepted break of order, got %v", found)
+			}
+		})
+	}
+}
+
+func TestABranchDoesNotAnswerForARenameOnTheBase(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}.proto'}]\n")
+	r.branch("change").edit(first.file, "// 0", "// new").commit()
+	r.git("checkout", "-q", "main")
+	r.git("mv", first.file, "events/placed.proto")
+	r.commit().git("checkout", "-q", "change")
+	if found := names(r.must()); len(found) > 0 {
+		t.Errorf("a new comment gives %v", found)
+	}
+	r.edit(first.file, "int32 total", "string total").git("add", "-u")
+	if f := find(t, r.must(staged), "compat/field-type-changed"); f.Subject != "placed" {
+		t.Errorf("the hook finds the break in %s", f.Subject)
+	}
+}
+
+func TestAMergeConflictIsNamed(t *testing.T) {
+	t.Parallel()
+	first := firstModel(".proto")
+	r := newRepo(t).commitModel(first, "evctl.yaml", "version: 1\nschemas: [{path: 'events/{subject}.proto'}]\n")
+	r.branch("change").edit(first.file, "message Item {", "message Item { optional bool ours = 8;").commit()
+	r.git("checkout", "-q", "main")
+	r.edit(first.file, "message Item {", "message Item { optional bool theirs = 9;").commit()
+	r.git("checkout", "-q", "change")
+	if notes := strings.Join(r.must().Notes, "\n"); !strings.Contains(notes, first.file+" conflicts with main") {
+		t.Errorf("the notes are %q", notes)
+	}
+}
+
 func TestAPublishedSubjectKeepsItsName(t *testing.T) {
 	const config = "version: 1\nschemas: [{path: '**/{subject}.avsc'}]\n"
 	first, second := []string{"b/paid.avsc", avroRecord("A", "int", "")}, []string{"a/paid.avsc", paid}

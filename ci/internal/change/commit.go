@@ -24,6 +24,9 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 		return c, err
 	}
 	touched := c.WithEdits(staged).Paths
+	for from, to := range c.baseMoves {
+		touched[to] = touched[from]
+	}
 	edits := slices.DeleteFunc(slices.Clone(c.Edits), func(e git.Change) bool { return !touched[e.Path] && !touched[e.Old] })
 	commit := c.WithEdits(edits)
 	commit.Moves = c.Moves
@@ -35,7 +38,9 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
 	err := c.findBase(ctx, o)
 	lacking, _ := errors.AsType[*git.Error](err)
-	isCutOff := lacking != nil && c.Repo.IsShallow() && (lacking.Missing == git.FullHistory || lacking.Missing == git.BaseBranch)
+	lacksBranch := lacking != nil && lacking.Missing == git.BaseBranch
+	lacksHistory := lacking != nil && lacking.Missing == git.FullHistory && c.Repo.IsShallow()
+	isCutOff := lacksBranch || lacksHistory
 	if !isCutOff && (err != nil || !c.HasBase()) {
 		return err
 	}

@@ -1,10 +1,13 @@
 package payloads
 
 import (
+	"cmp"
 	"context"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -50,6 +53,47 @@ func (c *Checker) eventsOf(lists [][]string) []string {
 	return nil
 }
 
+// namesakes returns the one subject that has the words of a producer's Go type or of its topic's
+// setting, as order.created has those of OrderCreatedEvent, of order.Created and of ORDER_CREATED_TOPIC, or nil.
+func (c *Checker) namesakes(p codefacts.Payload) []string {
+	if p.Consumer || p.NamedBy != "" {
+		return nil
+	}
+	names := p.Settings
+	if typed := cmp.Or(p.Inner, &p); typed.Shapes != nil {
+		shape, _ := typed.Resolve(typed.Shape)
+		names = append(slices.Clip(names), shape.Type[strings.LastIndexByte(shape.Type, '.')+1:], path.Base(shape.Type))
+	}
+	for _, name := range names {
+		words := eventWords(name)
+		if len(words) < 2 { // an entity, such as Order, is a part of many events
+			continue
+		}
+		subjects := slices.DeleteFunc(slices.Clone(c.registry.Subjects()), func(s string) bool { return !slices.Equal(eventWords(s), words) })
+		if len(subjects) == 1 {
+			return subjects
+		}
+	}
+	return nil
+}
+
+// eventWords returns the words of a name in lower case, without those that any event or topic may have.
+func eventWords(name string) []string {
+	var spaced strings.Builder
+	previous := ' '
+	for _, r := range name {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			spaced.WriteByte(' ')
+		}
+		spaced.WriteRune(unicode.ToLower(r))
+		previous = r
+	}
+	words := strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	return slices.DeleteFunc(words, func(word string) bool {
+		return slices.Contains([]string{"event", "payload", "topic", "queue", "subject", "name", "value", "kafka", "nats", "rabbitmq"}, word)
+	})
+}
+
 // described returns the part of a message that its schemas describe: the payload in
 // a team's own envelope, unless they list the envelope's member too.
 func (c *Checker) described(p codefacts.Payload, views []view) codefacts.Payload {
@@ -67,7 +111,7 @@ func (c *Checker) described(p codefacts.Payload, views []view) codefacts.Payload
 		p.Unknown = root.Name + " has no name of the schema of " + event + ", and may be an envelope or another event"
 	case wrapped >= 0:
 		p.Unknown = root.Name + " does not fit " + event + ", and may be an envelope with the event in " + strconv.Quote(root.Fields[wrapped].Name)
-	case p.NamedBy != "" && !c.confirmed(p, views):
+	case p.NamedBy != "" && !c.confirmed(p, views) && !renamesOne(root, p.NamedBy, views):
 		p.Unknown = root.Name + " does not fit " + event + ", and may be a record about that event: no topic confirms its " + strconv.Quote(p.NamedBy)
 	}
 	return p
@@ -83,6 +127,15 @@ func (c *Checker) confirmed(p codefacts.Payload, views []view) bool {
 	return slices.ContainsFunc(topics, func(topic string) bool {
 		return slices.Contains(c.subjects[topic], p.Events[0]) || topic+"-value" == p.Events[0]
 	})
+}
+
+// renamesOne reports whether a struct has the names of the newest schema, with the member that names
+// the event, except that one of them is replaced.
+func renamesOne(s codefacts.Shape, member string, views []view) bool {
+	newest := views[len(views)-1]
+	names := newest.Facts(newest.at).Names
+	unlisted := slices.DeleteFunc(slices.Clone(s.Fields), func(f codefacts.Field) bool { return slices.Contains(names, f.Name) })
+	return slices.Contains(names, member) && len(s.Fields) == len(names) && len(unlisted) == 1
 }
 
 // mayHold reports whether a field takes any JSON, or has a struct with names of the schemas
