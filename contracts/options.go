@@ -27,7 +27,7 @@ type Options struct {
 	Touched func(files []string) bool
 
 	Topics  string    // the organisation's file of topics, relative to the root
-	Adopted time.Time // the day the RFC took effect; zero means that nothing is put off
+	Adopted time.Time // the day the standard took effect; zero means that nothing is put off
 	Now     time.Time
 	Strict  bool // an inconclusive verdict is an error
 

@@ -69,7 +69,7 @@ func (s *Survey) writeOrg(b *strings.Builder) {
 		return
 	}
 	fmt.Fprintf(b, `# adopted: from this day on services have two quarters for what moves money and
-# four for the rest, before what breaks the RFC is an error.
+# four for the rest, before what breaks the standard is an error.
 org:
   adopted: %s
   # approvers: ["@platform"]

@@ -156,7 +156,7 @@ type Org struct {
 	Calendar   string   `yaml:"calendar"`
 	Regions    []string `yaml:"regions"`
 	Quarantine string   `yaml:"quarantine"`
-	Adopted    string   `yaml:"adopted"`   // the day the RFC took effect, YYYY-MM-DD
+	Adopted    string   `yaml:"adopted"`   // the day the standard took effect, YYYY-MM-DD
 	Approvers  []string `yaml:"approvers"` // who may decide exceptions
 	Replay     string   `yaml:"replay"`
 	// ReplayRequests are globs of files that each request one replay.

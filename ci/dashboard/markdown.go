@@ -111,7 +111,7 @@ func (b *markdown) fleet(p *page) {
 		t := p.Teams[i]
 		return []any{t.Owner, t.Services, share(t.Operations.Comply, t.Operations.Total, "–"), t.Fails, t.Waived, t.NotActed, t.Unreadable}
 	})
-	b.list("Differences from the group's policy", []string{"repository", "differences"}, len(p.Differing), func(i int) []any {
+	b.list("Differences from the group's settings", []string{"repository", "differences"}, len(p.Differing), func(i int) []any {
 		return []any{p.Differing[i].Name, strings.Join(p.Differing[i].Lines, "; ")}
 	})
 }

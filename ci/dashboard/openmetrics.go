@@ -120,7 +120,7 @@ func (m *metrics) conformance(p *page) {
 			m.sample(float64(row.Operations.Unclassified), "repository", row.Repository, "service", row.Name)
 		}
 	}
-	m.family("evctl_goal_met", "Success metrics of the RFC: 1 if met; 0 if not yet met, missed or at risk; absent if unknown.")
+	m.family("evctl_goal_met", "Success metrics of the standard: 1 if met; 0 if not yet met, missed or at risk; absent if unknown.")
 	for _, g := range p.Goals {
 		switch g.State {
 		case "met":

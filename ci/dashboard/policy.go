@@ -12,7 +12,7 @@ type Policy struct {
 	Calendar  string   `json:"calendar,omitempty"` // identifies the business days; empty means Monday to Friday
 }
 
-// A differingRow is a repository that does not keep to the group's policy.
+// A differingRow is a repository that does not keep to the group's settings.
 type differingRow struct {
 	Name  string
 	Lines []string

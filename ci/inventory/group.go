@@ -117,7 +117,7 @@ func (s *source) configure(dir string) (err error) {
 	return err
 }
 
-// options are those of the gate, under the group's policy.
+// options are those of the gate, under the group's settings.
 func (s *source) options() ci.Options {
 	o := ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build}
 	o.PartialConsumers = s.lacksLists

@@ -31,7 +31,7 @@ func newFleetInit(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "init REPOSITORY…",
 		Short: "Write the platform group's repository: list, policy and nightly job",
-		Long: `Write the list of repositories (fleet.yaml), the platform group's policy (platform.yaml)
+		Long: `Write the list of repositories (fleet.yaml), the platform group's settings (platform.yaml)
 and a nightly job into the current directory. Each argument is an address or a
 directory that git clone takes. No existing file is changed.`,
 		Example: "  evctl fleet init --approver @acme/platform https://github.com/acme/orders",

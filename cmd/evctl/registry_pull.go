@@ -16,7 +16,7 @@ func newRegistryPull(a *app) *cobra.Command {
 		Use:   "pull",
 		Short: "Write the remote registry's subjects into this repository",
 		Long: `Write the remote registry's subjects, versions, references and compatibility modes
-into the embedded layout, with the registry's version numbers and subject names.
+into numbered files, with the registry's version numbers and subject names.
 A second pull adds only what is new, and says where the repository's numbers differ.
 No version file is changed or removed. If the registry cannot be read to the end,
 nothing is written.`,

@@ -23,7 +23,7 @@ are not compared with them. evctl check accepts the retirement only if no contra
 lists the versions and their events can no longer be delivered or replayed.
 Otherwise it requires an exception.
 
-Outside the embedded registry, the file is evctl.subjects/SUBJECT/subject.yaml,
+Outside registry.dir, the file is evctl.subjects/SUBJECT/subject.yaml,
 beside evctl.yaml. evctl registry ls lists the version numbers.`,
 		Example: `  evctl registry retire order.paid 1 2 --reason "all consumers read 3" --evidence https://lag.example.com/order.paid
   evctl registry retire order.paid 1 --reason "partner moved" --exception EX-2026-014`,

@@ -24,7 +24,7 @@ func newReport(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "report [REPO|RUN.json]…",
 		Short: "Write a dashboard of exceptions, known debt, conformance and schemas",
-		Long: `Write a dashboard for one or more repositories: the RFC's success metrics;
+		Long: `Write a dashboard for one or more repositories: the standard's success metrics;
 services by the seven requirements, with findings and fixes; exceptions; baseline
 findings; and schemas. The HTML output is one self-contained file.
 

@@ -22,7 +22,7 @@ func newRFC(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "rfc [SERVICE]…",
 		Short: "Check services against the idempotency and retry standard",
-		Long: `Check services against the idempotency and retry standard (the RFC), and print
+		Long: `Check services against the idempotency and retry standard, and print
 its seven requirements, the failures and the next step. -v prints every verdict.
 By default, every service with a contract.yaml in the repository is checked.`,
 		Example: `  evctl rfc                        # all services

@@ -20,7 +20,7 @@ import (
 // changes what exists: if the folder is there, the error wraps fs.ErrExist.
 func New(root string, layout Layout, name string, format evctl.Format, owner string) ([]string, error) {
 	if layout.Dir == "" {
-		return nil, errors.New("no embedded registry is configured: want registry.dir in evctl.yaml")
+		return nil, errors.New("no folder for numbered files is configured: want registry.dir in evctl.yaml")
 	}
 	if !discover.IsLegal(name) || strings.Contains(name, "/") || len(name) > discover.MaxName {
 		return nil, fmt.Errorf("subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", name)

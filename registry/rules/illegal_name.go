@@ -10,7 +10,7 @@ var IllegalName = evctl.Rule{
 
 Subject names become folders, topics, URLs and parts of schema refs. Use letters,
 digits, ` + "`" + `.` + "`" + `, ` + "`" + `_` + "`" + ` and ` + "`" + `-` + "`" + `, start with a letter or digit, and stay within 200 characters.
-Two folders of the embedded layout must not differ only in case, because some file systems
+Two subjects' folders below registry.dir must not differ only in case, because some file systems
 cannot hold both. Rename the folder, or correct the subject in evctl.yaml. A name that a
 pattern takes from a file's path is made valid, and is not reported.`,
 }

@@ -9,6 +9,6 @@ var RefOutsideRoot = evctl.Rule{
 	Doc: `A schema refers to a file outside the folders that it may use.
 
 References stay inside the repository. They also stay inside ` + "`" + `root` + "`" + `, if the schema's
-path declares one, and inside the embedded registry, which is bundled for producers.
+path declares one, and inside registry.dir, which is bundled for producers.
 Move the file there, or list its folder under ` + "`" + `import-roots` + "`" + ` in evctl.yaml.`,
 }

@@ -167,7 +167,7 @@ func (c *classifier) classifyOwn(file, name string) (g check.Gap, isGap bool) {
 		isGap = file != c.Policy.Config.File && (path.Dir(file) == path.Dir(c.Policy.Config.File) || !slices.Contains(discover.ConfigNames(), path.Base(file)))
 		isGap = isGap && !c.isOtherConfig(file)
 	case "subject.yaml":
-		g.Remedy = "keep one subject.yaml, in the subject's folder of the embedded registry, or for other layouts in " + c.Policy.Config.SubjectsDir() + "/SUBJECT"
+		g.Remedy = "keep one subject.yaml, in the subject's folder below registry.dir, or for other layouts in " + c.Policy.Config.SubjectsDir() + "/SUBJECT"
 		isGap = c.Policy.SubjectSettings == policy.HeadSide // the base branch's policy may give the subject another name
 	case "contract.yaml":
 		theirs := slices.ContainsFunc(c.Policy.Config.Consumers, func(place string) bool { return strings.HasPrefix(file, place+"/") })

@@ -78,7 +78,7 @@ func (w *Waiver) noteOverdue(known *baseline.File) {
 	}
 	known.Mark(overdue)
 	if n := len(finding.Filter(overdue, evctl.Finding.Waived)); n > 0 {
-		w.out.Notef("the baseline no longer covers %s: after the due date, only an exception does", text.Count(n, "RFC finding", "RFC findings"))
+		w.out.Notef("the baseline no longer covers %s: after the due date, only an exception does", text.Count(n, "violation of the standard", "violations of the standard"))
 	}
 }
 

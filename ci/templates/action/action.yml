@@ -1,7 +1,7 @@
 # Installs evctl, fetches the history and the Go modules that it reads, and runs
 # evctl check, evctl report if `report` names a folder, or evctl registry push.
 name: evctl
-description: Check event contracts - schemas, envelopes, Go code and RFC rules - and show the event that breaks.
+description: Check event contracts - schemas, envelopes, Go code and the retry standard - and show the event that breaks.
 inputs:
   args:
     description: More arguments for the evctl command.

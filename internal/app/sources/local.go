@@ -109,7 +109,7 @@ func Embedded(cfg *config.Config) (dir.Layout, error) {
 	switch {
 	case layout.Dir != "":
 	case hasLocal(cfg):
-		return layout, usage.Errorf("create the file where a path under schemas matches it, or "+EmbedHint, "the configuration has no folder for the embedded layout")
+		return layout, usage.Errorf("create the file where a path under schemas matches it, or "+EmbedHint, "the configuration has no folder for numbered files")
 	default:
 		layout.Dir, layout.Name = path.Join(path.Dir(cfg.File), "schemas"), cmp.Or(layout.Name, "events")
 	}

@@ -1,4 +1,4 @@
-# The platform group's policy. In the fleet's report, each key that is set here
+# The platform group's settings. In the fleet's report, each key that is set here
 # replaces that of every repository.
 version: 1
 org:
