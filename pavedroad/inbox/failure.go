@@ -157,7 +157,7 @@ func (s *step[Tx]) fail(ctx context.Context, r *record) error {
 		s.trouble.aside || s.othersAside && f.kind == transient {
 		s.result, wait = asideError{f.err}, sql.NullFloat64{Float64: v.Wait.Seconds(), Valid: true}
 		if !s.trouble.aside || !s.trouble.of(r) {
-			s.warn(r, "inbox: an aggregate is parked, and its event will be retried", "error", v.Reason)
+			s.warn(r, "inbox: an event failed, and its aggregate is retried later", "error", v.Reason)
 		}
 		if err := s.write(ctx, r, Parked, v.Reason); err != nil {
 			return err

@@ -38,7 +38,7 @@ func (c *Consumer[Tx]) Collect(ctx context.Context) []pavedroad.Metric {
 	return []pavedroad.Metric{
 		c.results.Metric("inbox_events_total", "Events by result: applied, duplicate, failed, quarantined, or the status of a dead letter.", "consumer", "result"),
 		letters,
-		{Name: "inbox_retrying_aggregates", Help: "Aggregates that have stepped aside and are retried.", Kind: pavedroad.Gauge,
+		{Name: "inbox_retrying_aggregates", Help: "Aggregates whose next event has failed and is retried.", Kind: pavedroad.Gauge,
 			Labels: []string{"consumer"}, Series: []pavedroad.Series{gauge(Retrying, c.options.Name)}},
 	}
 }

@@ -69,7 +69,7 @@ func (foreignError) Error() string {
 func (s *step[Tx]) handOver(ctx context.Context, r *record) error {
 	const reason = "it waits for a Consumer whose Types have its type"
 	s.waits = true
-	s.warn(r, "inbox: an aggregate is parked", "error", reason)
+	s.warn(r, "inbox: an aggregate is retried later", "error", reason)
 	if err := s.write(ctx, r, Parked, reason); err != nil {
 		return err
 	}

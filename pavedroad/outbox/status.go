@@ -88,6 +88,6 @@ func (db database) gauges(ctx context.Context) []pavedroad.Metric {
 	return []pavedroad.Metric{
 		gauge("outbox_oldest_unpublished_age_seconds", "The age of the oldest event that no relay has published.", s.OldestAge.Seconds()),
 		gauge("outbox_dead_letters", "Dead letters, and the events that wait for them.", float64(s.DeadLetters)),
-		gauge("outbox_retrying_aggregates", "Aggregates that have stepped aside and are retried.", float64(s.Retrying)),
+		gauge("outbox_retrying_aggregates", "Aggregates whose next event has failed and is retried.", float64(s.Retrying)),
 	}
 }
