@@ -95,6 +95,9 @@ func (m *Overlay) ReadDir(name string) ([]fs.DirEntry, error) {
 	if err != nil {
 		return nil, err
 	}
+	theirs = slices.DeleteFunc(slices.Clone(theirs), func(e fs.DirEntry) bool { // reading a folder for each side doubles the work at each level
+		return m.folders[path.Join(name, e.Name())] && slices.ContainsFunc(ours, func(o fs.DirEntry) bool { return o.Name() == e.Name() })
+	})
 	entries := m.keep(name, ours, false)
 	for _, e := range m.keep(name, theirs, true) {
 		if !slices.ContainsFunc(entries, func(o fs.DirEntry) bool { return o.Name() == e.Name() }) {
