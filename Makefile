@@ -4,7 +4,7 @@ export CGO_ENABLED = 0
 # Runs a command beside the PostgreSQL that its tests share.
 WITH_POSTGRES = go run ./internal/devtools/pgtest/withpostgres
 
-.PHONY: install build dist cross check check-api api quick test race test-broker test-archive bench-archive test-replay bench-replay test-rebuild test-debezium test-glue test-registry test-clients test-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long failover bench-outbox
+.PHONY: install build dist cross check check-api api quick test race test-broker test-archive bench-archive test-replay bench-replay test-rebuild test-debezium test-glue test-registry test-clients test-catalog test-jvm-catalog demo demo-live soak probe-trials server-trials docs bench bench-proto bench-lint bench-scale bench-pavedroad bench-server verdicts corpus lint-corpus laws fuzz fuzz-long failover bench-outbox
 
 install: ## put evctl into $(go env GOPATH)/bin
 	go install -ldflags '-s -w' ./cmd/evctl
@@ -69,6 +69,9 @@ test-clients: ## evctl registry serve with the Go, Python and Node clients, whic
 
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .
+
+test-jvm-catalog: ## the catalogue of Java and Kotlin frameworks against their jars, which Maven downloads
+	go test -tags jars -count 1 -timeout 30m -v ./lint/jvm/internal/frameworks
 
 demo: build ## three pull requests: one passes, one is stopped, one accepts a break
 	@sh examples/demo.sh bin/evctl

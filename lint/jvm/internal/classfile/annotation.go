@@ -1,0 +1,73 @@
+package classfile
+
+import (
+	"fmt"
+	"strconv"
+)
+
+// maxNesting bounds the arrays and annotations inside an annotation.
+const maxNesting = 32
+
+// An Annotation has the elements that the source gives it, without defaults. A value is a
+// string, the name of a class or of an enum constant, or a small number; true is "1".
+type Annotation struct {
+	Type   string
+	Values map[string][]string
+}
+
+// Value returns the first value of the first of the elements that is set, or "".
+func (a Annotation) Value(elements ...string) string {
+	for _, element := range elements {
+		if values := a.Values[element]; len(values) > 0 {
+			return values[0]
+		}
+	}
+	return ""
+}
+
+func (p pool) annotations(r *reader) (all []Annotation) {
+	for range r.count() {
+		all = append(all, p.annotation(r, 0))
+	}
+	return all
+}
+
+func (p pool) annotation(r *reader, depth int) Annotation {
+	var a Annotation
+	a.Type, _ = cutType(p.text(r, r.u2()))
+	for range r.count() {
+		if a.Values == nil {
+			a.Values = map[string][]string{}
+		}
+		name := p.text(r, r.u2())
+		a.Values[name] = p.appendValues(nil, r, depth)
+	}
+	return a
+}
+
+func (p pool) appendValues(values []string, r *reader, depth int) []string {
+	if depth > maxNesting {
+		r.fail(fmt.Errorf("an annotation is nested more than %d levels deep", maxNesting))
+	}
+	switch tag := r.u1(); tag {
+	case 's':
+		return append(values, p.text(r, r.u2()))
+	case 'e':
+		r.u2() // the type of the enum
+		return append(values, p.text(r, r.u2()))
+	case 'c':
+		name, _ := cutType(p.text(r, r.u2()))
+		return append(values, name)
+	case 'B', 'C', 'D', 'F', 'I', 'J', 'S', 'Z':
+		return append(values, strconv.Itoa(int(p.any(r, r.u2()).second)))
+	case '@':
+		p.annotation(r, depth+1)
+	case '[':
+		for range r.count() {
+			values = p.appendValues(values, r, depth+1)
+		}
+	default:
+		r.fail(fmt.Errorf("an annotation has a value of the unknown kind %d", tag))
+	}
+	return values
+}

@@ -1,0 +1,187 @@
+// Package classfile reads the class files of the Java virtual machine: declarations,
+// annotations and instructions. A damaged file gives an error, and never a panic.
+package classfile
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// MaxSize is the size in bytes of the largest class file that is read.
+const MaxSize = 16 << 20
+
+// Flags are the access flags of a class or a method.
+type Flags uint16
+
+// The flags that the analysis uses.
+const (
+	Public    Flags = 0x0001
+	Private   Flags = 0x0002
+	Protected Flags = 0x0004
+	Static    Flags = 0x0008
+	Bridge    Flags = 0x0040
+	Interface Flags = 0x0200
+	Abstract  Flags = 0x0400
+	Synthetic Flags = 0x1000
+)
+
+// Has reports whether any of the given flags is set.
+func (f Flags) Has(flags Flags) bool { return f&flags != 0 }
+
+// A Class is one class file. Names are in the JVM's form: com/example/Outer$Inner.
+type Class struct {
+	Name        string
+	Flags       Flags
+	Supertypes  []string // the superclass, then the interfaces
+	Signature   string   // the supertypes with their type arguments
+	Source      string   // the name of the source file, without folders
+	Local       bool     // declared in a method, or anonymous
+	Annotations []Annotation
+	Methods     []*Method
+
+	pool       pool
+	bootstraps [][]int // the pool indexes of each bootstrap method and its arguments
+	inlined    []lineRange
+}
+
+// A Method is a method or a constructor.
+type Method struct {
+	Class       *Class
+	Name        string
+	Descriptor  string
+	Flags       Flags
+	Annotations []Annotation // with those of its parameters
+
+	code []byte // the Code attribute
+}
+
+// HasCode reports whether the method has a body.
+func (m *Method) HasCode() bool { return m.code != nil }
+
+// Parse reads a class file. The class keeps a reference to data.
+func Parse(data []byte) (*Class, error) {
+	if len(data) > MaxSize {
+		return nil, fmt.Errorf("it is larger than %d MiB", MaxSize>>20)
+	}
+	r := &reader{data: data}
+	if r.u4() != 0xCAFEBABE {
+		return nil, errors.New("it is not a class file")
+	}
+	r.bytes(4) // the version: an unknown constant or instruction is an error of its own
+	c := &Class{pool: readPool(r)}
+	c.Flags = Flags(r.u2())
+	c.Name = c.pool.class(r, r.u2())
+	if super := r.u2(); super != 0 {
+		c.Supertypes = append(c.Supertypes, c.pool.class(r, super))
+	}
+	for range r.count() {
+		c.Supertypes = append(c.Supertypes, c.pool.class(r, r.u2()))
+	}
+	for range r.count() { // the fields
+		r.bytes(6)
+		c.attributes(r, func(string, *reader) {})
+	}
+	for range r.count() {
+		c.Methods = append(c.Methods, c.readMethod(r))
+	}
+	c.attributes(r, c.readAttribute)
+	if r.err != nil {
+		return nil, r.err
+	}
+	return c, nil
+}
+
+// attributes calls read with the name and the content of each attribute.
+func (c *Class) attributes(r *reader, read func(name string, content *reader)) {
+	for range r.count() {
+		name := c.pool.text(r, r.u2())
+		content := &reader{data: r.bytes(r.u4())}
+		read(name, content)
+		r.fail(content.err)
+	}
+}
+
+func (c *Class) readAttribute(name string, r *reader) {
+	switch name {
+	case "SourceFile":
+		c.Source = c.pool.text(r, r.u2())
+	case "Signature":
+		c.Signature = c.pool.text(r, r.u2())
+	case "EnclosingMethod":
+		c.Local = true
+	case "SourceDebugExtension":
+		c.inlined = readInlinedLines(string(r.data))
+	case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
+		c.Annotations = append(c.Annotations, c.pool.annotations(r)...)
+	case "BootstrapMethods":
+		for range r.count() {
+			indexes := []int{r.u2()}
+			for range r.count() {
+				indexes = append(indexes, r.u2())
+			}
+			c.bootstraps = append(c.bootstraps, indexes)
+		}
+	}
+}
+
+func (c *Class) readMethod(r *reader) *Method {
+	m := &Method{Class: c, Flags: Flags(r.u2())}
+	m.Name = c.pool.text(r, r.u2())
+	m.Descriptor = c.pool.text(r, r.u2())
+	c.attributes(r, func(name string, r *reader) {
+		switch name {
+		case "Code":
+			m.code = r.data
+		case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
+			m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
+		case "RuntimeVisibleParameterAnnotations":
+			for range r.u1() {
+				m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
+			}
+		}
+	})
+	return m
+}
+
+// maxParameters is the JVM's own limit.
+const maxParameters = 255
+
+// Types returns the types of the parameters and of the result in a method's descriptor. A class
+// has its name, a primitive type its letter, and an array is "[".
+func Types(descriptor string) (parameters []string, result string) {
+	list, rest, _ := strings.Cut(strings.TrimPrefix(descriptor, "("), ")")
+	for list != "" && len(parameters) < maxParameters {
+		var parameter string
+		parameter, list = cutType(list)
+		parameters = append(parameters, parameter)
+	}
+	result, _ = cutType(rest)
+	return parameters, result
+}
+
+func cutType(descriptor string) (name, rest string) {
+	element := strings.TrimLeft(descriptor, "[")
+	switch {
+	case element == "":
+	case element[0] == 'L':
+		name, rest, _ = strings.Cut(element[1:], ";")
+	default:
+		name, rest = element[:1], element[1:]
+	}
+	if len(element) < len(descriptor) {
+		name = "["
+	}
+	return name, rest
+}
+
+// Slots returns how many places a value of a type takes on the stack and among the local variables.
+func Slots(typ string) int {
+	switch typ {
+	case "V":
+		return 0
+	case "J", "D":
+		return 2
+	}
+	return 1
+}

@@ -1,0 +1,131 @@
+package classfile
+
+import (
+	"errors"
+	"fmt"
+)
+
+// An Op is a group of opcodes that the analysis treats alike.
+type Op uint8
+
+// The groups. An instruction takes Pop slots from the stack, and leaves Push.
+const (
+	Other     Op = iota
+	String       // pushes the constant Text
+	ClassName    // pushes the class literal Text
+	Load         // of the variable Local
+	Store        // into the variable Local
+	Shuffle      // dup and swap: Text lists the popped slots that it pushes, 0 being the deepest
+	GetField     // Member; a static field pops nothing
+	PutField     // Member
+	New          // of the class Text
+	Cast         // to the class Text
+	Invoke       // Member, by virtual dispatch
+	Special      // Member: a constructor, a private method or one of the superclass
+	Function     // Member, which is static
+	Lambda       // creates a function that calls Member
+	Concat       // joins strings by the recipe Text, in which \x01 stands for an argument
+	Branch       // goes to one of Targets, or on
+	Jump         // goes to one of Targets; those of a switch begin with its default
+	Return
+	Throw
+)
+
+// An Instruction is one instruction of a method.
+type Instruction struct {
+	Op        Op
+	Pop, Push int
+	Line      int // 0 if the class has no line numbers
+	Local     int
+	Text      string
+	Member    Member
+	Targets   []int     // indexes of instructions
+	Site      *CallSite // of Lambda and Concat
+}
+
+// A CallSite describes an invokedynamic instruction.
+type CallSite struct {
+	Descriptor string // the captured values, and the type of the result
+	Name       string // of the method that a lambda implements
+	Signature  string // the descriptor of that method, with the type arguments filled in
+	Call       Op     // how the lambda calls its Member
+}
+
+// A Handler catches the exceptions of the instructions from Start to before End.
+type Handler struct {
+	Start, End, Target int
+}
+
+// Code is the body of a method.
+type Code struct {
+	Instructions []Instruction
+	Handlers     []Handler
+}
+
+// The JVM's limit on the bytes of a method, and ours on its exception table.
+const (
+	maxCode     = 1<<16 - 1
+	maxHandlers = 2000
+)
+
+// Code decodes the body of a method that has one.
+func (m *Method) Code() (Code, error) {
+	r := &reader{data: m.code}
+	r.bytes(4) // the sizes of the stack and of the variables
+	body := &reader{data: r.bytes(r.u4())}
+	if len(body.data) > maxCode {
+		return Code{}, errors.New("a method is longer than the JVM allows")
+	}
+	code := Code{Instructions: make([]Instruction, 0, len(body.data)/2)}
+	indexes := make([]int, len(body.data)+1) // of the instruction at each offset, plus 1
+	for body.at < len(body.data) && body.err == nil {
+		indexes[body.at] = len(code.Instructions) + 1
+		code.Instructions = append(code.Instructions, m.Class.decode(body))
+	}
+	r.fail(body.err)
+	indexes[len(body.data)] = len(code.Instructions) + 1
+	index := func(offset int) int {
+		if offset < 0 || offset >= len(indexes) || indexes[offset] == 0 {
+			r.fail(fmt.Errorf("no instruction begins at offset %d", offset))
+			return 0
+		}
+		return indexes[offset] - 1
+	}
+	for _, in := range code.Instructions {
+		for i, offset := range in.Targets {
+			in.Targets[i] = index(offset)
+		}
+	}
+	for i := range r.count() {
+		if i == maxHandlers {
+			r.fail(fmt.Errorf("it has more than %d exception handlers", maxHandlers))
+		}
+		code.Handlers = append(code.Handlers, Handler{Start: index(r.u2()), End: index(r.u2()), Target: index(r.u2())})
+		r.u2() // the class of the exception
+	}
+	m.Class.attributes(r, func(name string, table *reader) {
+		if name == "LineNumberTable" {
+			m.Class.readLines(table, code.Instructions, indexes[:len(body.data)])
+		}
+	})
+	if r.err != nil {
+		return Code{}, fmt.Errorf("method %s: %w", m.Name, r.err)
+	}
+	for i := 1; i < len(code.Instructions); i++ {
+		if code.Instructions[i].Line == 0 {
+			code.Instructions[i].Line = code.Instructions[i-1].Line
+		}
+	}
+	return code, nil
+}
+
+// readLines gives its line to each instruction that begins one.
+func (c *Class) readLines(r *reader, instructions []Instruction, indexes []int) {
+	for range r.count() {
+		offset := r.u2()
+		line := r.u2()
+		if offset < len(indexes) && indexes[offset] > 0 {
+			instructions[indexes[offset]-1].Line = c.sourceLine(line)
+		}
+	}
+}

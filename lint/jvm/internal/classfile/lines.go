@@ -1,0 +1,38 @@
+package classfile
+
+import (
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A lineRange is the lines that Kotlin gives to inlined code, beyond the end of the file.
+type lineRange struct {
+	first, count int
+	call         int // the line that calls the inline function
+}
+
+// readInlinedLines reads the stratum KotlinDebug of a source map (JSR 45).
+func readInlinedLines(sourceMap string) (ranges []lineRange) {
+	_, stratum, _ := strings.Cut(sourceMap, "*S KotlinDebug")
+	entry := regexp.MustCompile(`(?m)^(\d+)(?:#\d+)?(?:,(\d+))?:(\d+)(?:,(\d+))?$`)
+	number := func(digits string) int {
+		n, _ := strconv.Atoi(digits) // an absent count is 1
+		return max(n, 1)
+	}
+	for _, m := range entry.FindAllStringSubmatch(stratum, -1) {
+		ranges = append(ranges, lineRange{first: number(m[3]), count: number(m[2]) * number(m[4]), call: number(m[1])})
+	}
+	slices.SortFunc(ranges, func(a, b lineRange) int { return a.first - b.first })
+	return ranges
+}
+
+// sourceLine returns the line of the class's own file for a line of the class file.
+func (c *Class) sourceLine(line int) int {
+	after, _ := slices.BinarySearchFunc(c.inlined, line+1, func(r lineRange, line int) int { return r.first - line })
+	if after > 0 && line-c.inlined[after-1].first < c.inlined[after-1].count {
+		return c.inlined[after-1].call
+	}
+	return line
+}

@@ -1,0 +1,234 @@
+package classfile
+
+import (
+	"fmt"
+	"strings"
+)
+
+// shapes has three digits for each opcode: the slots that it pops, those that it pushes, and
+// the bytes of its operands. Dashes mark an opcode that decode reads by itself.
+const shapes = "" +
+	"000 010 010 010 010 010 010 010 010 020 020 010 010 010 020 020 " + // 0x00 constants
+	"011 012 --- --- 022 --- --- --- --- --- --- --- --- --- --- --- " + // 0x10 constants, loads
+	"--- --- --- --- --- --- --- --- --- --- --- --- --- --- 210 220 " + // 0x20 loads
+	"210 220 210 210 210 210 --- --- --- --- --- --- --- --- --- --- " + // 0x30 array loads, stores
+	"--- --- --- --- --- --- --- --- --- --- --- --- --- --- --- 300 " + // 0x40 stores
+	"400 300 400 300 300 300 300 100 200 --- --- --- --- --- --- --- " + // 0x50 array stores, stack
+	"210 420 210 420 210 420 210 420 210 420 210 420 210 420 210 420 " + // 0x60 arithmetic
+	"210 420 210 420 110 220 110 220 210 320 210 320 210 320 210 420 " + // 0x70 arithmetic, shifts
+	"210 420 210 420 002 120 110 120 210 210 220 110 120 120 210 220 " + // 0x80 logic, conversions
+	"210 110 110 110 410 210 210 410 410 --- --- --- --- --- --- --- " + // 0x90 comparisons, branches
+	"--- --- --- --- --- --- --- --- --- --- --- --- --- --- --- --- " + // 0xa0 branches, returns
+	"--- --- --- --- --- --- --- --- --- --- --- --- 111 112 110 --- " + // 0xb0 members, arrays
+	"--- 112 100 100 " //                                                   0xc0 types, monitors
+
+// The opcodes that decode reads by itself, and the ends of their ranges.
+const (
+	opLdc, opLdcWide                 = 0x12, 0x13
+	opLoad, opLoad0, opLastLoad      = 0x15, 0x1a, 0x2d
+	opStore, opStore0, opLastStore   = 0x36, 0x3b, 0x4e
+	opDup, opSwap                    = 0x59, 0x5f
+	opIncrement                      = 0x84
+	opIf, opIfCompare, opLastIf      = 0x99, 0x9f, 0xa6
+	opGoto, opJsr, opRet             = 0xa7, 0xa8, 0xa9
+	opTableSwitch, opLookupSwitch    = 0xaa, 0xab
+	opReturn, opReturnVoid           = 0xac, 0xb1
+	opGetStatic, opPutStatic         = 0xb2, 0xb3
+	opGetField, opPutField           = 0xb4, 0xb5
+	opVirtual, opSpecial, opStatic   = 0xb6, 0xb7, 0xb8
+	opInterface, opDynamic           = 0xb9, 0xba
+	opNew, opThrow, opCast           = 0xbb, 0xbf, 0xc0
+	opWide, opMultiArray             = 0xc4, 0xc5
+	opIfNull, opIfNonNull, opFarGoto = 0xc6, 0xc7, 0xc8
+)
+
+// decode reads one instruction. Its Targets are offsets.
+func (c *Class) decode(r *reader) Instruction {
+	start := r.at
+	op := r.u1()
+	if op < len(shapes)/4 && shapes[op*4] != '-' {
+		shape := shapes[op*4:]
+		r.bytes(int(shape[2] - '0'))
+		return Instruction{Pop: int(shape[0] - '0'), Push: int(shape[1] - '0')}
+	}
+	switch {
+	case op == opLdc:
+		return c.loadConstant(r, r.u1())
+	case op == opLdcWide:
+		return c.loadConstant(r, r.u2())
+	case op <= opLastStore:
+		return variable(r, op, 1)
+	case op <= opSwap:
+		order := [...]string{"00", "101", "2012", "0101", "12012", "230123", "10"}[op-opDup]
+		return Instruction{Op: Shuffle, Text: order, Pop: [...]int{1, 2, 3, 2, 3, 4, 2}[op-opDup]}
+	case op < opIfCompare, op == opIfNull, op == opIfNonNull:
+		return Instruction{Op: Branch, Pop: 1, Targets: []int{start + r.s2()}}
+	case op <= opLastIf:
+		return Instruction{Op: Branch, Pop: 2, Targets: []int{start + r.s2()}}
+	case op == opGoto:
+		return Instruction{Op: Jump, Targets: []int{start + r.s2()}}
+	case op == opFarGoto:
+		return Instruction{Op: Jump, Targets: []int{start + r.s4()}}
+	case op == opJsr: // a finally block of Java 5 or older
+		return Instruction{Op: Branch, Targets: []int{start + r.s2()}}
+	case op == opRet:
+		r.u1()
+		return Instruction{Op: Jump}
+	case op <= opLookupSwitch:
+		return Instruction{Op: Jump, Pop: 1, Targets: switchTargets(r, op, start)}
+	case op <= opReturnVoid:
+		return Instruction{Op: Return, Pop: [...]int{1, 2, 1, 2, 1, 0}[op-opReturn]}
+	case op <= opPutField:
+		return field(op, c.pool.member(r, r.u2()))
+	case op <= opInterface:
+		return c.invoke(r, op)
+	case op == opDynamic:
+		return c.invokeDynamic(r)
+	case op == opNew:
+		return Instruction{Op: New, Push: 1, Text: c.pool.class(r, r.u2())}
+	case op == opThrow:
+		return Instruction{Op: Throw, Pop: 1}
+	case op == opCast:
+		return Instruction{Op: Cast, Pop: 1, Push: 1, Text: c.pool.class(r, r.u2())}
+	case op == opWide:
+		return wide(r)
+	case op == opMultiArray:
+		r.u2()
+		return Instruction{Pop: r.u1(), Push: 1}
+	}
+	r.fail(fmt.Errorf("unknown opcode %#x", op))
+	return Instruction{}
+}
+
+func (c *Class) loadConstant(r *reader, index int) Instruction {
+	switch value := c.pool.any(r, index); value.tag {
+	case tagString:
+		return Instruction{Op: String, Push: 1, Text: c.pool.text(r, int(value.first))}
+	case tagClass:
+		return Instruction{Op: ClassName, Push: 1, Text: c.pool.text(r, int(value.first))}
+	}
+	return Instruction{Push: 1}
+}
+
+// variable reads a load or a store. The operand, if there is one, has the given size.
+func variable(r *reader, op, size int) Instruction {
+	first := opLoad
+	if op >= opStore {
+		first = opStore
+	}
+	kind, local := op-first, 0 // the kinds are int, long, float, double and reference
+	if short := kind - (opLoad0 - opLoad); short >= 0 {
+		kind, local = short/4, short%4
+	} else {
+		local = r.unsigned(size)
+	}
+	slots := 1 + kind%2
+	if first == opStore {
+		return Instruction{Op: Store, Pop: slots, Local: local}
+	}
+	return Instruction{Op: Load, Push: slots, Local: local}
+}
+
+func wide(r *reader) Instruction {
+	switch op := r.u1(); {
+	case op >= opLoad && op < opLoad0, op >= opStore && op < opStore0:
+		return variable(r, op, 2)
+	case op == opIncrement:
+		r.bytes(4)
+	case op == opRet:
+		r.bytes(2)
+		return Instruction{Op: Jump}
+	default:
+		r.fail(fmt.Errorf("opcode %#x cannot be wide", op))
+	}
+	return Instruction{}
+}
+
+func switchTargets(r *reader, op, start int) []int {
+	r.bytes(-r.at & 3) // padding
+	targets := []int{start + r.s4()}
+	cases := r.s4()
+	if op == opTableSwitch {
+		cases = r.s4() - cases + 1
+	}
+	for range r.times(cases) {
+		if op == opLookupSwitch {
+			r.s4()
+		}
+		targets = append(targets, start+r.s4())
+	}
+	return targets
+}
+
+func field(op int, m Member) Instruction {
+	typ, _ := cutType(m.Descriptor)
+	in := Instruction{Op: GetField, Member: m, Text: typ, Push: Slots(typ)}
+	if op == opPutStatic || op == opPutField {
+		in.Op, in.Pop, in.Push = PutField, in.Push, 0
+	}
+	if op >= opGetField {
+		in.Pop++
+	}
+	return in
+}
+
+// call returns an instruction that takes the parameters of a descriptor, and leaves its result.
+func call(op Op, descriptor string) Instruction {
+	parameters, result := Types(descriptor)
+	in := Instruction{Op: op, Push: Slots(result)}
+	for _, parameter := range parameters {
+		in.Pop += Slots(parameter)
+	}
+	return in
+}
+
+func (c *Class) invoke(r *reader, op int) Instruction {
+	m := c.pool.member(r, r.u2())
+	in := call([...]Op{Invoke, Special, Function, Invoke}[op-opVirtual], m.Descriptor)
+	in.Member = m
+	if op != opStatic {
+		in.Pop++
+	}
+	if op == opInterface {
+		r.bytes(2)
+	}
+	return in
+}
+
+// The kinds of method handles that do not dispatch.
+const (
+	handleStatic      = 6
+	handleSpecial     = 7
+	handleConstructor = 8
+)
+
+func (c *Class) invokeDynamic(r *reader) Instruction {
+	site := c.pool.at(r, r.u2(), tagInvokeDynamic, tagInvokeDynamic)
+	r.bytes(2)
+	named := c.pool.nameAndType(r, int(site.second))
+	if int(site.first) >= len(c.bootstraps) {
+		r.fail(fmt.Errorf("bootstrap method %d is missing", site.first))
+		return Instruction{}
+	}
+	indexes := c.bootstraps[site.first]
+	handle := func(i int) constant { return c.pool.at(r, indexes[i], tagMethodHandle, tagMethodHandle) }
+	bootstrap := c.pool.member(r, int(handle(0).second))
+	in := call(Other, named.Descriptor)
+	in.Site = &CallSite{Descriptor: named.Descriptor, Name: named.Name, Call: Invoke}
+	switch {
+	case bootstrap.Name == "makeConcatWithConstants" && len(indexes) > 1:
+		in.Op = Concat
+		in.Text = c.loadConstant(r, indexes[1]).Text
+	case strings.HasSuffix(bootstrap.Owner, "/LambdaMetafactory") && len(indexes) > 3:
+		in.Op = Lambda
+		in.Member = c.pool.member(r, int(handle(2).second))
+		in.Site.Signature = c.pool.text(r, int(c.pool.any(r, indexes[3]).first))
+		switch handle(2).first {
+		case handleStatic, handleConstructor:
+			in.Site.Call = Function
+		case handleSpecial:
+			in.Site.Call = Special
+		}
+	}
+	return in
+}

@@ -1,0 +1,262 @@
+package flow
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// An invocation is a call instruction with its values.
+type invocation struct {
+	classfile.Member
+	op       classfile.Op
+	receiver value // of a static method: its first argument, as in a Kotlin extension
+	args     []value
+	all      []value // with the receiver
+}
+
+func newInvocation(op classfile.Op, m classfile.Member, values []value) invocation {
+	in := invocation{Member: m, op: op, args: values, all: values}
+	if len(values) > 0 {
+		in.receiver = values[0]
+	}
+	if op != classfile.Function && len(values) > 0 {
+		in.args = values[1:]
+	}
+	return in
+}
+
+func (in invocation) signature() signature { return signature{in.Name, in.Descriptor} }
+
+// text returns the first string among the receiver and the arguments.
+func (in invocation) text() string {
+	for _, v := range in.all {
+		if v.text != "" {
+			return v.text
+		}
+	}
+	return ""
+}
+
+// call returns a call with the invocation's names. One that is given a collection counts as a loop.
+func (in invocation) call(kind Kind) *Call {
+	isCollection := func(v value) bool {
+		return slices.Contains([]string{"java/util/List", "java/util/Collection", "java/util/Set", "java/lang/Iterable", "java/util/ArrayList"}, v.typ)
+	}
+	return &Call{Kind: kind, Label: label(in.Owner, in.Name), Topic: in.text(), self: in.receiver.self, InLoop: slices.ContainsFunc(in.args, isCollection)}
+}
+
+// invoke reads a call, and returns its result. The call may open or close the scope of its frame.
+func (r *reader) invoke(in invocation, at place, current **scope) value {
+	_, typ := classfile.Types(in.Descriptor)
+	owner := r.class(in.Owner, r.module)
+	declared := r.resolve(owner, in.signature())
+	hasCode := declared.Method != nil && declared.HasCode()
+	var result value
+	switch {
+	case in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V", in.Name == "<init>" && in.receiver.function != nil:
+	case in.op == classfile.Invoke && in.receiver.function != nil && in.receiver.function.typ == in.Owner && in.receiver.function.lambda != nil:
+		result = r.run(in.receiver.function, nil, at)
+	case hasCode && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
+		at.ownLines = hasOwnLines(declared.Method) && declared.class.Source == r.routine.Class.Source
+		result, _ = r.splice(declared, in.all, at)
+	default:
+		result = r.dispatch(in, owner, declared, at, current)
+	}
+	return result.as(typ)
+}
+
+// dispatch reads a call of a method that the code or the catalogue has.
+func (r *reader) dispatch(in invocation, owner *project.Class, declared method, at place, current **scope) value {
+	if owner == nil && in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt") && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner) && len(in.all) > 0 {
+		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
+	}
+	effect, describedBy := r.effect(in.Owner, in.Name, r.module)
+	configured := r.catalog.IsDeclared(describedBy, in.Name)
+	if configured {
+		r.Called[describedBy+"."+in.Name] = true
+	}
+	var targets []*Routine
+	if !configured && !r.isImplementedByFramework(declared) {
+		targets = r.implementations(in, owner)
+	}
+	if len(targets) > 0 {
+		return r.callOwn(in, targets, at)
+	}
+	if effect == "" {
+		effect = r.inferEffect(&in, owner, declared)
+	}
+	return r.callLibrary(in, effect, declared, at, current)
+}
+
+// isImplementedByFramework reports whether an annotation has a framework implement a method.
+// A class that implements it too only stands in for that in tests.
+func (r *reader) isImplementedByFramework(m method) bool {
+	if m.Method == nil || m.HasCode() {
+		return false
+	}
+	_, publishes := r.annotation(m.class.Annotations, frameworks.Publisher, r.module)
+	_, stores := r.annotation(m.class.Annotations, frameworks.Repository, r.module)
+	return publishes || stores
+}
+
+// implementations returns the routines that a call may run. The body of a catalogued class in a jar does not count.
+func (r *reader) implementations(in invocation, owner *project.Class) (targets []*Routine) {
+	if owner == nil {
+		return nil
+	}
+	receivers := []*project.Class{owner}
+	if created := r.class(in.receiver.typ, r.module); in.op == classfile.Invoke && in.receiver.exact && created != nil {
+		receivers[0] = created
+	} else if in.op == classfile.Invoke {
+		receivers = r.receivers(owner, r.module)
+	}
+	r.work += len(receivers)
+	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.field != ""} // a decorator calls another bean
+	for _, class := range receivers {
+		m := r.bridged(class, r.resolve(class, in.signature()))
+		if m.Method == nil || !m.HasCode() || seen[m.Method] || !r.accepts(m, in.args) || r.catalog.Effect(m.class.Name, m.Name) != "" && m.class.Module == nil {
+			continue
+		}
+		seen[m.Method] = true
+		targets = append(targets, r.Program.routine(m))
+	}
+	return targets
+}
+
+// accepts reports whether a method takes the arguments whose classes are known, as one of several generic handlers may not.
+func (r *reader) accepts(m method, args []value) bool {
+	types, _ := classfile.Types(m.Descriptor)
+	for i, typ := range types[:min(len(types), len(args))] {
+		known := args[i].exact && r.class(args[i].typ, r.module) != nil && r.class(typ, r.module) != nil
+		if known && !r.isSubtype(args[i].typ, typ, r.module) {
+			return false
+		}
+	}
+	return true
+}
+
+// callOwn reads a call of routines, and the closures that it passes.
+func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result value) {
+	call := in.call(Invoke)
+	call.Several = len(targets) > 1
+	how := joins
+	for _, t := range targets {
+		if in.Name != "<init>" {
+			r.change(in.receiver.as(in.Owner), t.changes, methodName(in.Name), at)
+		}
+		result.loaded = result.loaded || t.returnsLoaded || in.receiver.loaded && in.op == classfile.Invoke
+		how = cmp.Or(how, t.wraps)
+		if !call.self || !t.boundary.byProxy {
+			how = cmp.Or(how, t.boundary.propagation)
+		}
+		switch {
+		case t.complete && t.raises > 0 && len(t.Calls) == t.raisingCalls && t.raises <= len(in.args):
+			t.replaced = true
+			r.raise(in, in.args[t.raises-1], at)
+		case !t.complete || len(t.Calls) > 0:
+			call.Targets = append(call.Targets, t)
+		}
+	}
+	if call.Targets != nil {
+		result.result = r.add(call, at)
+	} else if in.receiver.field != "" && at.handlers != nil {
+		r.follow(nil, at.handlers)
+	}
+	r.runAll(in.args, value{}, r.scoped(in, at, how), false)
+	return result
+}
+
+// scoped returns the place of the closures that a call runs with a propagation.
+func (r *reader) scoped(in invocation, at place, how propagation) place {
+	if how == joins {
+		return at
+	}
+	passesParameter := slices.ContainsFunc(in.args, func(v value) bool { return v.param > 0 || v.function != nil })
+	if passesParameter && r.takesFunction() {
+		r.routine.wraps = cmp.Or(r.routine.wraps, how)
+	}
+	at.scope = &scope{outer: at.scope, propagation: how}
+	if how == requires || how == requiresNew {
+		r.follow(nil, at.handlers) // an exception rolls back all that the closure has written
+	}
+	at.handlers = nil
+	return at
+}
+
+// takesFunction reports whether a parameter of the routine may be a closure.
+func (r *reader) takesFunction() bool {
+	types, _ := classfile.Types(r.routine.method.Descriptor)
+	return slices.ContainsFunc(types, func(typ string) bool {
+		class := r.class(typ, r.module)
+		return hasAnyPrefix(typ, "java/util/function/", "kotlin/jvm/functions/", "java/lang/Runnable", "java/util/concurrent/Callable") ||
+			class != nil && class.Flags.Has(classfile.Interface)
+	})
+}
+
+// callLibrary reads a call of code that is not read. Its result is made of its receiver.
+func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
+	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
+	inner := at
+	switch effect {
+	case frameworks.Publish, frameworks.PublishAsync:
+		result = value{result: r.add(in.call(Publish), at)}
+		result.result.Awaited = effect == frameworks.Publish
+	case frameworks.Outbox:
+		r.add(in.call(Outbox), at)
+	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
+		result = r.callStore(in, effect, declared, at)
+	case mayPublish:
+		r.add(in.call(MayPublish), at)
+	case mayWrite:
+		r.add(in.call(MayWrite), at)
+	case frameworks.Raise:
+		if len(in.args) > 0 {
+			r.raise(in, in.args[0], at)
+		}
+	case frameworks.Await:
+		if in.receiver.result != nil {
+			r.follow(nil, at.handlers)
+			in.receiver.result.Awaited, in.receiver.result.fails = true, r.current
+		}
+	case frameworks.Begin:
+		*current = &scope{outer: at.scope, propagation: requires, explicit: true}
+	case frameworks.End:
+		if at.scope != nil && at.scope.explicit {
+			*current = at.scope.outer
+		}
+	case frameworks.WrapTx:
+		r.routine.boundary = boundary{propagation: requires}
+	case frameworks.RunTx:
+		inner = r.scoped(in, at, requires)
+	case frameworks.RunApart:
+		inner = r.scoped(in, at, leaves)
+	default:
+		inner.inLoop = true
+		r.callUnknown(in, &result, at)
+	}
+	returned := r.runAll(in.args, in.receiver, inner, effect == frameworks.OnFailure)
+	result.loaded = result.loaded || returned.loaded
+	result.result = cmp.Or(result.result, returned.result)
+	return result
+}
+
+// callUnknown notes what a call without an effect does to strings, to entities and to the control flow.
+func (r *reader) callUnknown(in invocation, result *value, at place) {
+	switch {
+	case in.Name == "append" && len(in.args) == 1:
+		*result = concatenate(in.receiver.text+"\x01", in.args)
+	case in.Name == "registerSynchronization":
+		r.scoped(in, at, afterCommit) // the callback may run a parameter
+	case in.receiver.field != "" && strings.HasPrefix(in.Owner, "java/util/"):
+		if beginsWith(in.Name, "add remove clear put") {
+			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
+		}
+	case in.receiver.field != "" && at.handlers != nil:
+		r.follow(nil, at.handlers) // a collaborator may throw
+	}
+}

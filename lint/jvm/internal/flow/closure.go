@@ -1,0 +1,130 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// A closure is code that is passed as a value: a lambda, a method reference, or an object with callbacks.
+type closure struct {
+	typ      string
+	lambda   *classfile.Instruction
+	captured []value
+	class    *project.Class // of an object
+	line     int
+	used     bool
+}
+
+func (r *reader) lambda(in *classfile.Instruction, captured []value, line int) value {
+	_, typ := classfile.Types(in.Site.Descriptor)
+	return r.track(&closure{typ: typ, lambda: in, captured: captured, line: line})
+}
+
+// instance returns a new object, which is a closure if its class is local or has callbacks.
+func (r *reader) instance(name string, at place) value {
+	class := r.class(name, r.module)
+	if class != nil {
+		r.create(name, at)
+	}
+	if class == nil || len(r.callbacks(class)) == 0 {
+		return value{typ: name, exact: true}
+	}
+	return r.track(&closure{typ: name, class: class, line: at.line, used: !class.Local})
+}
+
+func (r *reader) track(c *closure) value {
+	r.closures = append(r.closures, c)
+	return value{typ: c.typ, exact: c.class != nil, function: c}
+}
+
+// callbacks returns the methods that a library may call on an object that it is given.
+func (r *reader) callbacks(class *project.Class) (methods []*classfile.Method) {
+	if r.isSubtype(class.Name, "kotlin/coroutines/jvm/internal/ContinuationImpl", r.module) {
+		return nil // it only resumes the function that creates it
+	}
+	isTask := r.isSubtype(class.Name, "java/lang/Runnable", r.module) || r.isSubtype(class.Name, "java/util/concurrent/Callable", r.module)
+	hook, _ := r.effect(class.Name, "afterCompletion", r.module)
+	if !class.Local && !isTask && hook == "" {
+		return nil
+	}
+	for _, m := range class.Methods {
+		switch {
+		case !m.HasCode() || isHelper(m) || m.Flags.Has(classfile.Static|classfile.Private) || m.Name == "<init>":
+		case m.Name == "invokeSuspend":
+			return []*classfile.Method{m}
+		case !isTask || m.Name == "run" || m.Name == "call":
+			methods = append(methods, m)
+		}
+	}
+	return methods
+}
+
+// runAll reads the closures among the arguments of a call as alternatives.
+func (r *reader) runAll(args []value, given value, at place, onFailure bool) (result value) {
+	start, end := r.current, target{jumps: []int{r.current}}
+	for _, arg := range args {
+		if arg.function == nil {
+			continue
+		}
+		if r.current = start; onFailure {
+			r.beginHandler()
+		}
+		result = result.merge(r.run(arg.function, &given, at))
+		end.jumps = append(end.jumps, r.current)
+	}
+	if len(end.jumps) > 1 {
+		r.arrive(&end)
+	}
+	return result
+}
+
+// beginHandler continues in a block that only a failure of the current block's call leads to.
+func (r *reader) beginHandler() { r.arrive(&target{catches: []int{r.current}}) }
+
+// run reads a closure into the routine. Its parameters are loaded entities if given is one.
+func (r *reader) run(c *closure, given *value, at place) (result value) {
+	c.used = true
+	if at.nesting++; at.nesting > maxNesting || r.work > maxWork {
+		r.routine.TooLong = true
+		return value{}
+	}
+	loaded := given != nil && given.loaded
+	if c.lambda != nil {
+		args := slices.Clone(c.captured)
+		types, _ := classfile.Types(c.lambda.Site.Signature)
+		for _, typ := range types {
+			args = append(args, value{typ: typ, loaded: loaded})
+		}
+		at.line = c.line
+		at = r.enterCallback(c.typ, c.lambda.Site.Name, at)
+		return r.invoke(newInvocation(c.lambda.Site.Call, c.lambda.Member, args), at, &at.scope)
+	}
+	start, end := r.current, target{jumps: []int{r.current}}
+	for _, m := range r.callbacks(c.class) {
+		r.current = start
+		inner := r.enterCallback(c.typ, m.Name, at)
+		if c.class.Local {
+			inner.ownLines = c.class.Source == r.routine.Class.Source
+			result, _ = r.splice(method{m, c.class}, []value{{typ: c.typ}, {loaded: loaded}}, inner)
+		} else {
+			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(method{m, c.class})}}, inner)
+		}
+		end.jumps = append(end.jumps, r.current)
+	}
+	r.arrive(&end)
+	return result
+}
+
+// enterCallback returns the place of a callback that the catalogue may know by its name.
+func (r *reader) enterCallback(typ, name string, at place) place {
+	switch effect, _ := r.effect(typ, name, r.module); effect {
+	case frameworks.AfterCommit:
+		at.scope = &scope{outer: at.scope, propagation: afterCommit}
+	case frameworks.OnFailure:
+		r.beginHandler()
+	}
+	return at
+}

@@ -1,0 +1,235 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// A hierarchy finds classes, their supertypes and the methods that a call may reach.
+type hierarchy struct {
+	catalog  *frameworks.Catalog
+	classes  map[string][]*project.Class // several modules may have a class of one name
+	subtypes map[string][]*project.Class // at any depth, without local classes
+	lineages map[*project.Class][]ancestor
+	members  map[*project.Class]map[signature]*classfile.Method
+}
+
+// An ancestor is a class or one of its supertypes.
+type ancestor struct {
+	name  string
+	class *project.Class // nil if it was not read
+}
+
+type signature struct{ name, descriptor string }
+
+// A method is a method with its origin. The zero value stands for none.
+type method struct {
+	*classfile.Method
+	class *project.Class
+}
+
+// maxAncestors bounds the supertypes of a class.
+const maxAncestors = 200
+
+func newHierarchy(classes []*project.Class, catalog *frameworks.Catalog) *hierarchy {
+	h := &hierarchy{
+		catalog: catalog, classes: map[string][]*project.Class{}, subtypes: map[string][]*project.Class{},
+		lineages: map[*project.Class][]ancestor{}, members: map[*project.Class]map[signature]*classfile.Method{},
+	}
+	for _, class := range classes {
+		h.classes[class.Name] = append(h.classes[class.Name], class)
+	}
+	for _, class := range classes {
+		for _, super := range h.lineage(class)[1:] {
+			if super.class != nil && !class.Local {
+				h.subtypes[super.name] = append(h.subtypes[super.name], class)
+			}
+		}
+	}
+	return h
+}
+
+// class returns the class that a name means in a module, or nil.
+func (h *hierarchy) class(name string, from *project.Module) (best *project.Class) {
+	for _, class := range h.classes[name] {
+		switch {
+		case class.Module == from:
+			return class
+		case best == nil || !from.Sees(best.Module) && from.Sees(class.Module):
+			best = class
+		}
+	}
+	return best
+}
+
+// lineage returns a class, its superclasses, and then their interfaces.
+func (h *hierarchy) lineage(class *project.Class) []ancestor {
+	if known := h.lineages[class]; known != nil {
+		return known
+	}
+	var all []ancestor
+	var add func(a ancestor)
+	add = func(a ancestor) {
+		if len(all) == maxAncestors || slices.Contains(all, a) {
+			return
+		}
+		all = append(all, a)
+		if a.class != nil {
+			for _, super := range a.class.Supertypes {
+				add(ancestor{super, h.class(super, a.class.Module)})
+			}
+		}
+	}
+	add(ancestor{class.Name, class})
+	h.lineages[class] = all
+	return all
+}
+
+// ancestors is lineage for a name, whose class may not have been read.
+func (h *hierarchy) ancestors(name string, from *project.Module) []ancestor {
+	if class := h.class(name, from); class != nil {
+		return h.lineage(class)
+	}
+	return []ancestor{{name: name}}
+}
+
+func (h *hierarchy) isSubtype(name, super string, from *project.Module) bool {
+	return super == object || slices.ContainsFunc(h.ancestors(name, from), func(a ancestor) bool { return a.name == super })
+}
+
+const object = "java/lang/Object"
+
+// declared returns the method of a class itself, or nil.
+func (h *hierarchy) declared(class *project.Class, s signature) *classfile.Method {
+	if class == nil {
+		return nil
+	}
+	if h.members[class] == nil {
+		h.members[class] = map[signature]*classfile.Method{}
+		for _, m := range class.Methods {
+			h.members[class][signature{m.Name, m.Descriptor}] = m
+		}
+	}
+	return h.members[class][s]
+}
+
+// resolve returns the method that a class declares or inherits, with a body if one has it.
+func (h *hierarchy) resolve(class *project.Class, s signature) (abstract method) {
+	if class == nil {
+		return method{}
+	}
+	for _, a := range h.lineage(class) {
+		switch m := h.declared(a.class, s); {
+		case m == nil:
+		case m.HasCode():
+			return method{m, a.class}
+		case abstract.Method == nil:
+			abstract = method{m, a.class}
+		}
+	}
+	return abstract
+}
+
+// bridged returns the method that a bridge calls in a class, or else the method itself.
+func (h *hierarchy) bridged(class *project.Class, m method) method {
+	if m.Method == nil || !m.Flags.Has(classfile.Bridge) {
+		return m
+	}
+	code, _ := m.Code() // a damaged bridge is reported when it is read
+	for _, in := range code.Instructions {
+		if in.Member.Name == m.Name && in.Member.Descriptor != m.Descriptor {
+			return h.resolve(class, signature{m.Name, in.Member.Descriptor})
+		}
+	}
+	return m
+}
+
+// receivers returns a type and its subtypes. Those of other applications count only if there are no others.
+func (h *hierarchy) receivers(owner *project.Class, from *project.Module) []*project.Class {
+	var near, far []*project.Class
+	for _, class := range h.subtypes[owner.Name] {
+		switch {
+		case !slices.Contains(h.lineage(class), ancestor{owner.Name, owner}):
+		case from.RunsWith(class.Module):
+			near = append(near, class)
+		default:
+			far = append(far, class)
+		}
+	}
+	if near == nil && owner.Flags.Has(classfile.Abstract) {
+		near = far
+	}
+	return append(near, owner)
+}
+
+// effect returns what the catalogue says of a method of a type or of its supertypes, and of which type.
+func (h *hierarchy) effect(owner, name string, from *project.Module) (frameworks.Effect, string) {
+	for _, a := range h.ancestors(owner, from) {
+		if effect := h.catalog.Effect(a.name, name); effect != "" {
+			return effect, a.name
+		}
+	}
+	return "", ""
+}
+
+// maxMetaAnnotations bounds how deep annotations of annotations are followed.
+const maxMetaAnnotations = 2
+
+// annotation returns the annotation with a role, which may be on another annotation.
+func (h *hierarchy) annotation(list []classfile.Annotation, role frameworks.Role, from *project.Module) (classfile.Annotation, bool) {
+	for range maxMetaAnnotations + 1 {
+		var meta []classfile.Annotation
+		for _, a := range list {
+			if h.catalog.Has(a.Type, role) {
+				return a, true
+			}
+			if class := h.class(a.Type, from); class != nil && len(meta) < maxAncestors {
+				meta = append(meta, class.Annotations...)
+			}
+		}
+		list = meta
+	}
+	return classfile.Annotation{}, false
+}
+
+// classAnnotation returns the annotation with a role that a type has or inherits.
+func (h *hierarchy) classAnnotation(name string, role frameworks.Role, from *project.Module) (classfile.Annotation, bool) {
+	for _, a := range h.ancestors(name, from) {
+		if a.class == nil {
+			continue
+		}
+		if found, ok := h.annotation(a.class.Annotations, role, from); ok {
+			return found, true
+		}
+	}
+	return classfile.Annotation{}, false
+}
+
+// methodAnnotation returns the annotation with a role that a method has, or one that it overrides.
+func (h *hierarchy) methodAnnotation(m method, role frameworks.Role) (classfile.Annotation, bool) {
+	if m.Method == nil {
+		return classfile.Annotation{}, false
+	}
+	for _, a := range h.lineage(m.class) {
+		if overridden := h.declared(a.class, signature{m.Name, m.Descriptor}); overridden != nil {
+			if found, ok := h.annotation(overridden.Annotations, role, m.class.Module); ok {
+				return found, true
+			}
+		}
+	}
+	return classfile.Annotation{}, false
+}
+
+func (h *hierarchy) methodHas(m method, role frameworks.Role) bool {
+	_, ok := h.methodAnnotation(m, role)
+	return ok
+}
+
+// is reports whether a type has a role, by a supertype or by an annotation.
+func (h *hierarchy) is(name string, role frameworks.Role, from *project.Module) bool {
+	_, annotated := h.classAnnotation(name, role, from)
+	return annotated || slices.ContainsFunc(h.ancestors(name, from), func(a ancestor) bool { return h.catalog.Has(a.name, role) })
+}

@@ -1,0 +1,118 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// The effects of calls that cannot be followed.
+const (
+	mayPublish frameworks.Effect = "may-publish"
+	mayWrite   frameworks.Effect = "may-write"
+)
+
+// readVerbs begin the names of methods that change nothing.
+const readVerbs = "find get read query search stream count exists select list page load fetch lock is has to"
+
+// inferEffect returns the effect of a method that has no body and that the catalogue does not
+// list. If a subtype gives it the effect, that type becomes the invocation's owner.
+func (r *reader) inferEffect(in *invocation, owner *project.Class, declared method) frameworks.Effect {
+	if isPlatform(in.Owner) || in.Name == "<init>" || slices.Contains([]string{"toString", "equals", "hashCode", "getClass"}, in.Name) {
+		return ""
+	}
+	types := []string{in.Owner}
+	if owner != nil {
+		for _, class := range r.receivers(owner, r.module) {
+			types = append(types, class.Name)
+		}
+	}
+	for _, typ := range types {
+		if effect := r.frameworkEffect(typ, in.Name, r.resolve(r.class(typ, r.module), in.signature())); effect != "" {
+			in.Owner = typ
+			return effect
+		}
+	}
+	return r.guessEffect(*in, declared)
+}
+
+// frameworkEffect returns the effect of a method that a framework implements, or "".
+func (r *reader) frameworkEffect(typ, name string, declared method) frameworks.Effect {
+	effect, _ := r.effect(typ, name, r.module)
+	switch {
+	case effect != "":
+		return effect
+	case r.is(typ, frameworks.Publisher, r.module):
+		return frameworks.Publish
+	case r.methodHas(declared, frameworks.Modifying):
+		return frameworks.Execute
+	case r.methodHas(declared, frameworks.Statement) && repositoryEffect(name) == frameworks.Delete:
+		return frameworks.Execute
+	case r.methodHas(declared, frameworks.Statement):
+		return frameworks.Query
+	case r.is(typ, frameworks.Repository, r.module):
+		return repositoryEffect(name)
+	case r.is(typ, frameworks.Client, r.module) || r.methodHas(declared, frameworks.Client):
+		return frameworks.None
+	}
+	return ""
+}
+
+// repositoryEffect returns what the name of a repository's method says.
+func repositoryEffect(name string) frameworks.Effect {
+	switch {
+	case beginsWith(name, readVerbs):
+		return frameworks.Read
+	case beginsWith(name, "save store upsert merge persist"):
+		return frameworks.Save
+	case beginsWith(name, "insert create add"):
+		return frameworks.Insert
+	case beginsWith(name, "update set mark increment decrement modify"):
+		return frameworks.Update
+	case beginsWith(name, "delete remove"):
+		return frameworks.Delete
+	case beginsWith(name, "flush lambda"):
+		return frameworks.None
+	}
+	return mayWrite
+}
+
+// guessEffect returns what a call that cannot be followed may do. A bean of the same organisation
+// may do anything. In other libraries, only a name raises the doubt.
+func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
+	holder := in.Owner
+	if declared.Method == nil { // inherited from a class that was not read
+		ancestors := r.ancestors(in.Owner, r.module)
+		i := slices.IndexFunc(ancestors, func(a ancestor) bool { return a.class == nil && !isPlatform(a.name) })
+		if i < 0 {
+			return ""
+		}
+		holder = ancestors[i].name
+	}
+	name := simpleName(holder)
+	isBean := in.op != classfile.Function && (in.receiver.field != "" || in.receiver.self)
+	isOwn := declared.Method != nil || organisation(holder) == organisation(r.routine.Class.Name)
+	switch {
+	case isOwn && isBean && mentions(name, "repository repo dao mapper store"):
+		effect := repositoryEffect(in.Name)
+		if mentions(name, "mapper") && (effect == mayWrite || declared.Method == nil) {
+			return "" // it may map objects, and not rows
+		}
+		if declared.Method == nil && effect != frameworks.Read {
+			return mayWrite
+		}
+		return effect
+	case beginsWith(in.Name, readVerbs):
+		return ""
+	case isOwn && isBean, soundsLikePublish(name, in.Name) && r.catalog.Types[holder] == nil:
+		return mayPublish
+	}
+	return ""
+}
+
+func soundsLikePublish(class, method string) bool {
+	isBroker := mentions(class, "kafka pulsar rocket nats producer publisher queue topic bus broker event events")
+	return beginsWith(method, "publish produce enqueue") || isBroker && mentions(method, "send emit dispatch")
+}

@@ -1,0 +1,91 @@
+package flow
+
+import (
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+)
+
+// ClassName returns the name of a class as its source has it, with slashes after the package
+// and the outer classes. A class that the compiler has named counts as the one around it.
+func ClassName(name string) string {
+	parts := strings.Split(path.Base(name), "$")
+	end := 1 + slices.IndexFunc(append(parts[1:], ""), func(part string) bool {
+		return part == "" || !unicode.IsUpper(rune(part[0])) || part == "DefaultImpls" || part == "Companion"
+	})
+	return path.Join(path.Dir(name), strings.Join(parts[:end], "/"))
+}
+
+func simpleName(class string) string { return path.Base(ClassName(class)) }
+
+// methodName removes what Kotlin appends to a name, such as the module of an internal function.
+func methodName(name string) string {
+	switch name {
+	case "<init>":
+		return "constructor"
+	case "<clinit>":
+		return "initializer"
+	}
+	if i := strings.IndexAny(name, "$-"); i > 0 {
+		return name[:i]
+	}
+	return name
+}
+
+func label(class, method string) string { return simpleName(class) + "." + methodName(method) }
+
+// isHelper reports whether the compiler has made a method out of a part of another.
+func isHelper(m *classfile.Method) bool {
+	return m.Flags.Has(classfile.Synthetic|classfile.Bridge) || hasOwnLines(m)
+}
+
+// hasOwnLines reports whether a helper holds the statements of a lambda or a method.
+func hasOwnLines(m *classfile.Method) bool {
+	return strings.HasPrefix(m.Name, "lambda$") || strings.Contains(m.Name, "$lambda") || strings.HasSuffix(m.Name, "$suspendImpl")
+}
+
+// words splits a name in camel case, and returns its words in lower case.
+func words(name string) (all []string) {
+	start := 0
+	for i, r := range name {
+		if i > start && unicode.IsUpper(r) && !unicode.IsUpper(rune(name[i-1])) {
+			all = append(all, strings.ToLower(name[start:i]))
+			start = i
+		}
+	}
+	return append(all, strings.ToLower(name[start:]))
+}
+
+// beginsWith reports whether the first word of a name is in a list.
+func beginsWith(name, list string) bool { return slices.Contains(strings.Fields(list), words(name)[0]) }
+
+// mentions reports whether any word of a name is in a list.
+func mentions(name, list string) bool {
+	return slices.ContainsFunc(words(name), func(word string) bool { return slices.Contains(strings.Fields(list), word) })
+}
+
+func hasAnyPrefix(name string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+}
+
+// isPlatform reports whether a class belongs to the language or to a library of streams.
+func isPlatform(class string) bool {
+	return !strings.Contains(class, "/") && len(class) <= 1 ||
+		hasAnyPrefix(class, "java/", "javax/", "jakarta/", "kotlin/", "kotlinx/", "reactor/core/", "io/smallrye/mutiny/", "io/reactivex/", "io/micrometer/")
+}
+
+// organisation returns the start of a class's package that names its owner, such as com/example.
+func organisation(class string) string {
+	parts := strings.Split(path.Dir(class), "/")
+	length := 2
+	if len(parts) > 1 && slices.Contains([]string{"github", "gitlab", "co", "com", "gov", "org", "ac"}, parts[1]) {
+		length = 3
+	}
+	if len(parts[0]) > 3 { // not a domain name
+		length = 1
+	}
+	return strings.Join(parts[:min(length, len(parts))], "/")
+}

@@ -1,0 +1,175 @@
+// Package flow turns the methods of class files into routines: graphs of the calls that may
+// write, publish or lead to either. Lambdas and the compilers' helper methods become part of
+// the routine that uses them. It also finds the transactions in which each routine runs.
+package flow
+
+import (
+	"context"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// A Program is the routines of a project's sources, and those that they reach.
+type Program struct {
+	Routines []*Routine
+	Faults   []project.Fault
+	Outboxes []string        // the tables of the entities that are named for an outbox
+	Called   map[string]bool // the configured methods that the code calls, as owner.name
+
+	*hierarchy
+	routines  map[*classfile.Method]*Routine
+	waiting   []*Routine // whose code is not read yet
+	depth     int        // of the routines that are being read
+	listeners map[string][]listener
+	tables    map[string]string // by the simple name of an entity, in lower case
+}
+
+// A Routine is a method as its source shows it.
+type Routine struct {
+	Class   *project.Class
+	Name    string // as in the source
+	Line    int
+	Blocks  []Block // the first is the entry
+	Calls   []*Call
+	Callers []*Call
+	TooLong bool // it exceeds a limit, and was read in part
+	// AfterCommit is set for a listener that the framework calls after the commit.
+	AfterCommit bool
+	// Contexts are the transactions in which its code may run, each with a call that leads to it; nil for an entry point.
+	Contexts map[TxState]*Call
+
+	method   *classfile.Method
+	boundary boundary
+	listens  bool // to application events
+	summary
+}
+
+// A summary is what the callers of a routine need to know while they are read.
+type summary struct {
+	complete      bool
+	wraps         propagation // how it runs the functions that it is given
+	returnsLoaded bool
+	changes       []string // the fields of its receiver that it changes
+	raises        int      // the parameter, from 1, that it passes on as an application event
+	raisingCalls  int      // the calls that this adds
+	replaced      bool     // it does nothing else, so a caller raises the event in its place
+}
+
+// A Block is a node of a routine's control-flow graph.
+type Block struct {
+	Call        *Call // nil where paths only meet or part
+	Next, Catch []int
+}
+
+// A Kind says what a call does.
+type Kind int
+
+// The kinds.
+const (
+	Invoke     Kind = iota // runs one of its targets
+	Store                  // runs a statement
+	Change                 // changes a loaded entity, which is a write if a transaction is open
+	Publish                // hands a message to a broker
+	Outbox                 // stores a message in the current transaction
+	Defer                  // raises an event for its targets, which run after the commit
+	Create                 // creates an event for such targets
+	Guess                  // raises an event of an unknown type, which its targets may receive
+	MayPublish             // was not followed
+	MayWrite
+)
+
+// A Call is a place where a routine may have an effect.
+type Call struct {
+	Kind      Kind
+	In        *Routine
+	Line      int
+	Label     string // Class.method
+	Topic     string // the first constant among the arguments
+	Targets   []*Routine
+	Several   bool // it has several implementations, of which Targets leaves out those without calls
+	InLoop    bool
+	Awaited   bool // the code waits until the result is there
+	Swallowed bool // the routine may catch its failure and return
+
+	Verb    sqltext.Verb // of Store and Change
+	Table   string
+	Clauses string // those of the statement from SET or WHERE on
+
+	scope *scope
+	self  bool // the receiver is this
+	fails int  // the block in which its failure is thrown
+}
+
+// maxDepth bounds the calls that are read for the sake of a caller. Deeper ones are read later.
+const maxDepth = 100
+
+// Read reads the methods of the classes that have a source.
+func Read(ctx context.Context, classes []*project.Class, catalog *frameworks.Catalog) (*Program, error) {
+	p := &Program{hierarchy: newHierarchy(classes, catalog), routines: map[*classfile.Method]*Routine{}, Called: map[string]bool{}}
+	p.indexEntities(classes)
+	p.indexListeners(classes)
+	for _, class := range classes {
+		if ctx.Err() != nil {
+			return nil, ctx.Err()
+		}
+		for _, m := range class.Methods {
+			if class.Source != nil && !class.Local && m.HasCode() && !isHelper(m) {
+				p.routine(method{m, class})
+			}
+		}
+		for ; len(p.waiting) > 0; p.waiting = p.waiting[1:] {
+			p.read(p.waiting[0])
+		}
+	}
+	p.findCallers()
+	p.findContexts()
+	return p, nil
+}
+
+// findCallers also empties the routines that all their callers have replaced.
+func (p *Program) findCallers() {
+	called := map[*Routine]bool{}
+	for _, r := range p.Routines {
+		for _, c := range r.Calls {
+			for _, target := range c.Targets {
+				called[target] = true
+			}
+		}
+	}
+	for _, r := range p.Routines {
+		if r.replaced && !called[r] {
+			r.Calls, r.Blocks = nil, nil
+		}
+		for _, c := range r.Calls {
+			for _, target := range c.Targets {
+				target.Callers = append(target.Callers, c)
+			}
+		}
+	}
+}
+
+// routine returns the routine of a method, and reads it if it is new.
+func (p *Program) routine(m method) *Routine {
+	if r := p.routines[m.Method]; r != nil {
+		return r
+	}
+	r := &Routine{Class: m.class, Name: methodName(m.Name), method: m.Method, boundary: p.boundaryOf(m), Contexts: map[TxState]*Call{}}
+	p.routines[m.Method] = r
+	p.Routines = append(p.Routines, r)
+	if p.depth < maxDepth {
+		p.read(r)
+	} else {
+		p.waiting = append(p.waiting, r)
+	}
+	return r
+}
+
+func (p *Program) read(r *Routine) {
+	p.depth++
+	newReader(p, r).readMethod()
+	p.depth--
+	r.complete = true
+}

@@ -1,0 +1,211 @@
+package project
+
+import (
+	"archive/zip"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+)
+
+// The limits of one jar.
+const (
+	maxJarClasses = 100_000
+	maxJarSize    = 256 << 20 // of its classes, unpacked
+)
+
+// readClasses reads the classes of a module, and sets the states of its sources. It drops a class
+// whose source is gone.
+func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
+	sources := map[string][]*Source{} // by package and file name
+	for _, s := range m.Sources {
+		key := path.Join(s.pkg, path.Base(s.File))
+		sources[key] = append(sources[key], s)
+	}
+	generated := map[string]bool{} // by file name
+	walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
+		generated[path.Base(name)] = true
+	})
+	folders := append([]string{"target/classes", "build/classes/*/main"}, configured...)
+	var outdated []*Class
+	walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
+		class, written := p.readClass(files, name, d)
+		if class == nil {
+			return
+		}
+		m.Classes++
+		c := &Class{Class: class, File: name, Module: m}
+		candidates := sources[path.Join(path.Dir(class.Name), sourceName(class))]
+		if len(candidates) == 0 && (generated[sourceName(class)] || class.Local) { // an inlined lambda names the library's source
+			p.Classes = append(p.Classes, c)
+		}
+		if len(candidates) == 0 {
+			return
+		}
+		c.Source = candidates[0]
+		if written.Before(c.Source.modified) {
+			c.Source.State = max(c.Source.State, Stale)
+			outdated = append(outdated, c)
+		} else {
+			c.Source.State = Fresh
+			p.Classes = append(p.Classes, c)
+		}
+	})
+	for _, c := range outdated { // the old class of a fresh source is a leftover
+		if c.Source.State == Stale {
+			c.Source = nil
+			p.Classes = append(p.Classes, c)
+		}
+	}
+}
+
+// readClass returns nil for a file that is not a class, or is damaged.
+func (p *Project) readClass(files fs.FS, name string, d fs.DirEntry) (class *classfile.Class, written time.Time) {
+	if path.Ext(name) != ".class" {
+		return nil, written
+	}
+	info, err := d.Info()
+	if err == nil {
+		class, err = parse(files, name)
+	}
+	if err != nil {
+		p.Faults = append(p.Faults, Fault{name, causeOf(err)})
+		return nil, written
+	}
+	return class, info.ModTime()
+}
+
+// sourceName returns the name of a class's source file, also if it was compiled without one.
+func sourceName(class *classfile.Class) string {
+	if class.Source != "" {
+		return path.Base(class.Source)
+	}
+	outer, _, _ := strings.Cut(path.Base(class.Name), "$")
+	return outer + ".java"
+}
+
+// walk visits, once, each file in the folders that match some globs below a module.
+func walk(files fs.FS, module string, globs []string, visit func(name string, d fs.DirEntry)) {
+	below, err := fs.Sub(files, module)
+	if err != nil {
+		return
+	}
+	var folders []string
+	for _, glob := range globs {
+		matches, _ := fs.Glob(below, path.Clean(glob)) // the configuration has checked the pattern
+		folders = append(folders, matches...)
+	}
+	slices.Sort(folders)
+	for _, folder := range slices.Compact(folders) {
+		_ = fs.WalkDir(files, path.Join(module, folder), func(name string, d fs.DirEntry, err error) error {
+			if err == nil && !d.IsDir() { // the sources of a folder that cannot be listed stay uncompiled
+				visit(name, d)
+			}
+			return nil
+		})
+	}
+}
+
+func (p *Project) readJars(root, pattern string) {
+	glob := filepath.FromSlash(pattern)
+	if rest, inHome := strings.CutPrefix(pattern, "~/"); inHome {
+		home, _ := os.UserHomeDir() // without one, nothing matches
+		glob = filepath.Join(home, rest)
+	}
+	var jars []string
+	if filepath.IsAbs(glob) {
+		jars, _ = filepath.Glob(glob)
+	} else {
+		jars, _ = filepath.Glob(filepath.Join(escape(root), glob))
+	}
+	if len(jars) == 0 {
+		p.Faults = append(p.Faults, Fault{pattern, "no jar matches this entry of lint.jvm.jars"})
+	}
+	for _, jar := range jars {
+		name := filepath.ToSlash(strings.TrimPrefix(jar, root+string(filepath.Separator)))
+		if err := p.readJar(jar, name); err != nil {
+			p.Faults = append(p.Faults, Fault{name, causeOf(err)})
+		}
+	}
+}
+
+// escape makes a glob that matches only the given path.
+func escape(name string) string {
+	return strings.NewReplacer("[", "[[]", "*", "[*]", "?", "[?]").Replace(name)
+}
+
+// readJar reads what it can, and returns the first error.
+func (p *Project) readJar(file, name string) (first error) {
+	jar, err := zip.OpenReader(file)
+	if err != nil {
+		return err
+	}
+	defer jar.Close()
+	var size uint64
+	entries := slices.DeleteFunc(slices.Clone(jar.File), func(entry *zip.File) bool {
+		return path.Ext(entry.Name) != ".class" || strings.HasPrefix(entry.Name, "META-INF/")
+	})
+	for _, entry := range entries {
+		size += min(entry.UncompressedSize64, maxJarSize+1) // archive/zip refuses an entry that is larger than it says
+	}
+	if len(entries) > maxJarClasses || size > maxJarSize {
+		return fmt.Errorf("it holds more than %d classes or %d MiB of them", maxJarClasses, maxJarSize>>20)
+	}
+	for _, entry := range entries {
+		class, err := parse(jar, entry.Name)
+		if err == nil {
+			p.Classes = append(p.Classes, &Class{Class: class, File: name})
+		} else if first == nil {
+			first = fmt.Errorf("%s: %s", entry.Name, causeOf(err))
+		}
+	}
+	return first
+}
+
+func parse(files fs.FS, name string) (*classfile.Class, error) {
+	data, err := readFile(files, name)
+	if err != nil {
+		return nil, err
+	}
+	return classfile.Parse(data)
+}
+
+// readFile reads a regular file that is no larger than a class may be.
+func readFile(files fs.FS, name string) ([]byte, error) {
+	info, err := fs.Stat(files, name)
+	switch {
+	case err != nil:
+		return nil, err
+	case !info.Mode().IsRegular():
+		return nil, errors.New("it is not a regular file")
+	case info.Size() > classfile.MaxSize:
+		return nil, fmt.Errorf("it is larger than %d MiB", classfile.MaxSize>>20)
+	}
+	file, err := files.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	data := make([]byte, info.Size())
+	if _, err := io.ReadFull(file, data); err != nil {
+		return nil, err
+	}
+	_, err = io.Copy(io.Discard, file) // a jar checks its entry at the end
+	return data, err
+}
+
+// causeOf returns the message of an error without the file's name.
+func causeOf(err error) string {
+	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
+		return pathError.Err.Error()
+	}
+	return err.Error()
+}

@@ -1,0 +1,83 @@
+// Package jvm finds dual writes in the class files of Java and Kotlin code. Call [Run].
+// It needs no JVM, and never runs a build.
+//
+// It finds the modules and their classes (internal/project, internal/classfile), and reads each
+// method into a graph of calls (internal/flow) by a catalogue of frameworks (internal/frameworks).
+// The graphs become summaries for lint/link, which pairs writes with publishes as it does for Go.
+// A transaction belongs to the thread and has no handle, so internal/flow passes it down the
+// calls, and this package decides by it which rule a pair breaks.
+package jvm
+
+import (
+	"context"
+	"os"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/jvm/internal/flow"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Options say what to analyse.
+type Options struct {
+	Root       string                 // folder that positions are relative to, absolute
+	Classes    []string               // globs of further folders of class files, relative to each module
+	Jars       []string               // globs of jars whose code is followed
+	Skips      func(file string) bool // the sources to leave out; may be nil
+	Sinks      []catalog.Sink         // those for which IsSink is false are ignored
+	Confidence link.Confidence        // least that is reported as an error
+	// Required makes code that could not be read an error of lint/incomplete, and not a note.
+	Required bool
+}
+
+// A Result is what was found, and what was read.
+type Result struct {
+	Findings   []evctl.Finding // sorted
+	Safe       []link.Answer
+	Directives []*link.Directive
+	Modules    []string // their folders
+	Analysed   []string // the sources with fresh classes
+	Unanalysed []string // the other sources of the modules
+	Unused     []int    // the indexes of the sinks that no code calls
+}
+
+// IsSource reports whether a file is Java or Kotlin code that is not part of a test.
+func IsSource(file string) bool { return project.IsSource(file) }
+
+// IsBuildFile reports whether a file describes a Maven or Gradle build.
+func IsBuildFile(file string) bool { return project.IsBuildFile(file) }
+
+// Run analyses the Maven and Gradle modules below the root. A file that it cannot read is a finding.
+func Run(ctx context.Context, o Options) (Result, error) {
+	files := os.DirFS(o.Root)
+	p := project.Find(files, o.Skips)
+	if len(p.Modules) == 0 {
+		return Result{}, nil
+	}
+	if err := p.Read(ctx, files, project.Layout{Root: o.Root, Classes: o.Classes, Jars: o.Jars}); err != nil {
+		return Result{}, err
+	}
+	known, err := frameworks.Load()
+	if err != nil {
+		return Result{}, err
+	}
+	if err := declareSinks(known, o.Sinks); err != nil {
+		return Result{}, err
+	}
+	program, err := flow.Read(ctx, p.Classes, known)
+	if err != nil {
+		return Result{}, err
+	}
+	j := newJudge(program, p.Sources, o.Confidence)
+	r := Result{Findings: j.findings(), Safe: j.safe(), Directives: j.Program.Directives}
+	r.addCoverage(p, program, o.Required)
+	if len(r.Unanalysed) == 0 {
+		r.Unused = unusedSinks(o.Sinks, program.Called)
+	}
+	evctl.SortFindings(r.Findings)
+	r.Findings = slices.CompactFunc(r.Findings, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() })
+	return r, nil
+}

@@ -1,0 +1,138 @@
+package jvm
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/jvm/internal/flow"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+const notStored = "nothing stores the event, so a crash or a failed send loses it"
+
+// A cause is what the transactions do that raise the events of a listener.
+type cause struct {
+	raise     *link.Site   // in a transaction with a write and without an outbox row
+	write     *link.Effect // of that transaction
+	row       *link.Effect // of another transaction
+	raised    bool
+	uncertain bool // a call may raise the event, or may write
+}
+
+// judgeListeners judges each publish of a listener that runs after the commit, once, at the listener.
+func (j *judge) judgeListeners() {
+	met := map[evctl.Position]bool{}
+	for _, m := range j.Meets() {
+		met[m.Publish.Site.Pos] = true
+	}
+	for _, f := range j.Program.Funcs {
+		r := j.routine(f)
+		if !r.AfterCommit || !j.sends[r] {
+			continue
+		}
+		why := j.causeOf(r)
+		for _, publish := range effectsOf(f, isPublish) {
+			if at := publish.Site.Pos; !j.judged[at] && !met[at] {
+				j.judged[at] = true
+				j.judgeListener(r, publish, why)
+			}
+		}
+		for _, e := range effectsOf(f, j.mayPublish) {
+			if why.write != nil && !j.judged[e.Site.Pos] {
+				reason := fmt.Sprintf("%s runs after the write of %s commits, and may publish (%s); it was not followed", display(r), why.write.Object(), e.Sink)
+				j.answer(link.PublishQuestion, e.Site, false, reason, declareCall, e.Chain()...)
+			}
+		}
+	}
+}
+
+func (j *judge) mayPublish(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayPublish }
+
+func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, why cause) {
+	at := publish.Site
+	does := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
+	hasRegistry := r.Class.Module.HasEventRegistry()
+	waits := j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }) && !j.anyCall(publish, isAsynchronous)
+	lapse := "does not wait for the broker"
+	if waits && j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Swallowed }) {
+		waits, lapse = false, "catches the failure"
+	}
+	switch {
+	case hasRegistry && waits:
+		j.answer(link.PublishQuestion, at, true, does+" and waits for the broker; Spring Modulith's registry keeps the event until then", "")
+	case hasRegistry:
+		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", does, lapse)
+		f.Remedy = "wait for the result of the send, with join() or get(), and let its exception leave the listener"
+		j.report(f, publish, publish)
+	case why.write != nil:
+		f := rules.DualWrite.At(at.Pos, "%s of the write of %s (%s): %s", does, why.write.Object(), why.write.Sink, notStored)
+		f.Related = []evctl.Related{
+			{Position: why.write.Site.Pos, Message: "the write, in " + display(j.routine(why.write.Site.In))},
+			{Position: why.raise.Pos, Message: "raises the event"},
+		}
+		f.Remedy = frameworkOf(r).listenerRemedy()
+		j.report(f, publish, publish)
+	case why.row != nil:
+		j.answer(link.PublishQuestion, at, true, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", does, why.row.Sink), "")
+	case why.uncertain || !why.raised:
+		j.answer(link.PublishQuestion, at, false, does+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
+	default:
+		j.answer(link.PublishQuestion, at, true, does+" of transactions that write nothing", "")
+	}
+}
+
+// isAsynchronous reports whether a call returns before its target has run.
+func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches(target) && !c.Awaited }
+
+// causeOf looks for writes beside each call that raises a listener's event or, if none is seen, creates it.
+func (j *judge) causeOf(listener *flow.Routine) (why cause) {
+	kind := flow.Create
+	if slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer }) {
+		kind = flow.Defer
+	}
+	for _, c := range listener.Callers {
+		why.uncertain = why.uncertain || c.Kind == flow.Guess || kind == flow.Create
+		if raise := j.siteOf(c); c.Kind == kind && raise != nil {
+			why.raised = true
+			j.findWrite(&why, raise)
+		}
+	}
+	return why
+}
+
+// findWrite searches the routine of a call that raises an event, and then its callers.
+func (j *judge) findWrite(why *cause, raise *link.Site) {
+	seen := map[*link.Site]bool{}
+	for work := []*link.Site{raise}; len(work) > 0 && why.write == nil; work = work[1:] {
+		s := work[0]
+		if seen[s] {
+			continue
+		}
+		seen[s] = true
+		beside := func(passes func(*link.Effect) bool) []*link.Effect {
+			return effectsOf(s.In, func(e *link.Effect) bool {
+				return passes(e) && (e.Site == s || e.Site.Before.Has(s.Index) || s.Before.Has(e.Site.Index))
+			})
+		}
+		rows, writes := beside(j.isRow), beside((*link.Effect).IsWrite)
+		why.uncertain = why.uncertain || beside(func(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }) != nil
+		switch {
+		case rows != nil:
+			why.row = rows[0]
+		case writes != nil:
+			why.raise, why.write = raise, writes[0]
+		default:
+			work = append(work, s.In.Callers...)
+		}
+	}
+}
+
+// siteOf returns nil for a call without an effect.
+func (j *judge) siteOf(c *flow.Call) *link.Site {
+	if i := slices.Index(j.calls[c.In], c); i >= 0 && j.funcs[c.In] != nil {
+		return j.funcs[c.In].Sites[i]
+	}
+	return nil
+}

@@ -1,0 +1,125 @@
+package jvm
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/jvm/internal/flow"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// relayedTables returns the tables that are named for messages and that a relay empties: it reads
+// rows, publishes in a loop, and changes no other table. Each step may be in another method.
+func relayedTables(p *link.Program) (tables []string) {
+	holdsMessages := regexp.MustCompile(`event|message|msg|notification|publication|outgoing|outbound`)
+	for _, f := range p.Funcs {
+		writes := effectsOf(f, (*link.Effect).IsWrite)
+		if len(writes) == 0 || !holdsMessages.MatchString(writes[0].Table) {
+			continue
+		}
+		table := writes[0].Table
+		isState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
+		publishes := effectsOf(f, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
+		feeds := func(read *link.Effect) bool {
+			return read.Kind == catalog.Read && read.Table == table && !strings.HasSuffix(read.Sink, "ById") &&
+				slices.ContainsFunc(publishes, func(publish *link.Effect) bool { return precedes(read, publish) })
+		}
+		if !slices.ContainsFunc(writes, isState) && effectsOf(f, feeds) != nil {
+			tables = append(tables, table)
+		}
+	}
+	return tables
+}
+
+// isRow reports whether an effect adds a row to an outbox.
+func (j *judge) isRow(e *link.Effect) bool {
+	return e.Kind == catalog.Outbox && (e.Verb == sqltext.Insert || e.Verb == sqltext.Merge || j.call(e.At()).Verb == sqltext.Unknown && e.At().Has(catalog.Outbox))
+}
+
+// judgeOutboxes judges each outbox row in the lowest function that writes state beside it.
+func (j *judge) judgeOutboxes() {
+	for _, f := range j.Program.Funcs {
+		judged := map[*link.Site]bool{}
+		for _, row := range effectsOf(f, j.isRow) {
+			if writes := writesBeside(row); len(writes) > 0 && !judged[row.Site] && !isPairedBelow(row) {
+				judged[row.Site] = true
+				j.judgeRow(row, writes)
+			}
+		}
+	}
+}
+
+// writesBeside returns the writes of state that may happen with an effect, through other calls of its function.
+func writesBeside(e *link.Effect) []*link.Effect {
+	return effectsOf(e.Site.In, func(write *link.Effect) bool { return write.IsWrite() && link.Together(write, e) })
+}
+
+func isPairedBelow(row *link.Effect) bool {
+	for e := row.Next; e != nil; e = e.Next {
+		if !e.Site.In.Dependency && len(writesBeside(e)) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// judgeRow requires that, for every caller, a row shares its transaction with one of the writes.
+func (j *judge) judgeRow(row *link.Effect, writes []*link.Effect) {
+	r, write := j.routine(row.Site.In), writes[0]
+	for _, state := range []flow.TxState{flow.NoTx, flow.OpenTx} {
+		caller, runs := r.Contexts[state]
+		shares := func(write *link.Effect) bool { return j.share(write, row, state) }
+		if !runs || slices.ContainsFunc(writes, shares) {
+			continue
+		}
+		f := rules.OutboxWrongHandle.At(row.Site.Pos, "%s writes the outbox (%s) and %s (%s) in separate transactions", display(r), row.Sink, write.Object(), write.Sink)
+		f.Remedy = "write both in one transaction: remove REQUIRES_NEW, NOT_SUPPORTED or the asynchronous call on the way to either"
+		if state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx {
+			f.Message += ": no transaction is open, so each commits alone"
+			f.Remedy = "annotate " + display(r) + " with @Transactional"
+			if j.explainCaller(&f, r, caller) {
+				j.answer(link.OutboxQuestion, row.Site, false, f.Message+", unless the library that calls it begins one", f.Remedy, slices.Concat(write.Chain(), row.Chain())...)
+				return
+			}
+		}
+		j.report(f, row, write, row)
+		return
+	}
+	j.answer(link.OutboxQuestion, row.Site, true, fmt.Sprintf("%s writes the outbox (%s) in the transaction of its state", display(r), row.Sink), "")
+}
+
+// maxCallers bounds the calls that a finding shows of the way from an entry point.
+const maxCallers = 16
+
+// explainCaller adds the calls that lead to a routine without a transaction. It reports
+// whether they begin in a method that an unknown library may call.
+func (j *judge) explainCaller(f *evctl.Finding, r *flow.Routine, caller *flow.Call) (unknown bool) {
+	for range maxCallers {
+		if caller == nil {
+			return j.flow.MayBeCalledBack(r)
+		}
+		if caller.Kind == flow.Guess {
+			return true
+		}
+		message := display(caller.In) + " calls " + display(r) + " without a transaction"
+		if caller.Bypasses(r) {
+			message += ": a call on this bypasses Spring's proxy, so @Transactional has no effect"
+			f.Remedy = "annotate " + display(caller.In) + " with @Transactional, or move " + r.Name + " to another bean"
+		}
+		if caller.In.Class.Source != nil {
+			f.Related = append(f.Related, evctl.Related{Position: position(caller.In, caller.Line), Message: message})
+		}
+		next, inherited := caller.In.Contexts[flow.NoTx]
+		if !inherited {
+			return false
+		}
+		r, caller = caller.In, next
+	}
+	return false
+}

@@ -1,0 +1,62 @@
+package jvm
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+)
+
+// IsSink reports whether a sink names a JVM method, as com.example.bus.Bus.emit does, and no Go function.
+func IsSink(s catalog.Sink) bool {
+	return regexp.MustCompile(`^([a-z_]\w*\.)+([A-Z][\w$]*\.)+\w+$`).MatchString(s.Match)
+}
+
+// CheckSink returns an error if a sink of a JVM method has an effect that only Go code can have.
+func CheckSink(s catalog.Sink) error {
+	if IsSink(s) && sinkEffect(s) == "" {
+		return fmt.Errorf("effect %q is not known for Java and Kotlin: want one of publish, write, read, query, outbox, run-tx or run", s.Effect)
+	}
+	return nil
+}
+
+func sinkEffect(s catalog.Sink) frameworks.Effect {
+	return map[catalog.Effect]frameworks.Effect{
+		"": frameworks.Publish, catalog.Publish: frameworks.Publish, catalog.Write: frameworks.Save, catalog.Read: frameworks.Read,
+		catalog.Query: frameworks.Execute, catalog.Outbox: frameworks.Outbox, catalog.RunTx: frameworks.RunTx, catalog.Run: frameworks.None,
+	}[catalog.Effect(s.Effect)]
+}
+
+// sinkMethod returns the class of a sink in the JVM's form, and the name of its method.
+func sinkMethod(s catalog.Sink) (class, method string) {
+	dot := strings.LastIndexByte(s.Match, '.')
+	outer := regexp.MustCompile(`\.[A-Z]`).FindStringIndex(s.Match)[0] + 1
+	return strings.ReplaceAll(s.Match[:outer], ".", "/") + strings.ReplaceAll(s.Match[outer:dot], ".", "$"), s.Match[dot+1:]
+}
+
+func declareSinks(known *frameworks.Catalog, sinks []catalog.Sink) error {
+	for _, s := range sinks {
+		if err := CheckSink(s); err != nil {
+			return err
+		}
+		if IsSink(s) {
+			class, method := sinkMethod(s)
+			known.Declare(class, method, sinkEffect(s))
+		}
+	}
+	return nil
+}
+
+func unusedSinks(sinks []catalog.Sink, called map[string]bool) (indexes []int) {
+	for i, s := range sinks {
+		if !IsSink(s) {
+			continue
+		}
+		if class, method := sinkMethod(s); !called[class+"."+method] {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
+}

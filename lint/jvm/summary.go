@@ -1,0 +1,166 @@
+package jvm
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/jvm/internal/flow"
+)
+
+// A summary is a program in the form that link takes, without the routines that reach no effect.
+type summary struct {
+	effects.Package
+	keys     map[*flow.Routine]string
+	routines map[string]*flow.Routine       // by key
+	calls    map[*flow.Routine][]*flow.Call // by the index of their sites
+	sends    map[*flow.Routine]bool         // it may lead to a publish
+}
+
+func summarize(p *flow.Program) *summary {
+	s := &summary{keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
+	s.Outboxes = p.Outboxes
+	s.sends = leadingTo(p, func(c *flow.Call) bool { return c.Kind == flow.Publish || c.Kind == flow.MayPublish })
+	acts := leadingTo(p, func(c *flow.Call) bool { return c.Kind != flow.Invoke })
+	for i, r := range p.Routines {
+		if acts[r] {
+			// link shows the part between the last slash and the dot, and drops the part after $.
+			s.keys[r] = fmt.Sprintf("%s.%s$%d", flow.ClassName(r.Class.Name), r.Name, i)
+			s.routines[s.keys[r]] = r
+		}
+	}
+	for _, r := range p.Routines {
+		if acts[r] {
+			s.Funcs = append(s.Funcs, s.function(r))
+		}
+	}
+	return s
+}
+
+// leadingTo returns the routines that have a call which passes a test, and their callers at any depth.
+func leadingTo(p *flow.Program, passes func(*flow.Call) bool) map[*flow.Routine]bool {
+	found := map[*flow.Routine]bool{}
+	work := slices.DeleteFunc(slices.Clone(p.Routines), func(r *flow.Routine) bool { return !slices.ContainsFunc(r.Calls, passes) })
+	for ; len(work) > 0; work = work[1:] {
+		if found[work[0]] {
+			continue
+		}
+		found[work[0]] = true
+		for _, c := range work[0].Callers {
+			if c.Kind == flow.Invoke {
+				work = append(work, c.In)
+			}
+		}
+	}
+	return found
+}
+
+func (s *summary) function(r *flow.Routine) *effects.Func {
+	f := &effects.Func{Key: s.keys[r], Name: r.Name, Recv: r.Class.Name, Pos: position(r, r.Line), Dependency: r.Class.Source == nil}
+	for _, b := range r.Blocks {
+		block := effects.Block{Site: -1, Next: b.Next, Catch: b.Catch}
+		if site, ok := s.site(b.Call); ok {
+			block.Site = len(f.Sites)
+			f.Sites = append(f.Sites, site)
+			s.calls[r] = append(s.calls[r], b.Call)
+		}
+		f.Blocks = append(f.Blocks, block)
+	}
+	return f
+}
+
+// site describes a call to link, unless it has no effect.
+func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
+	if c == nil {
+		return site, false
+	}
+	site = effects.Site{Pos: position(c.In, c.Line), Func: c.Label, InLoop: c.InLoop}
+	sends := slices.ContainsFunc(c.Targets, func(t *flow.Routine) bool { return s.sends[t] })
+	switch c.Kind {
+	case flow.Invoke:
+		return site, s.aim(&site, c)
+	case flow.Store, flow.Change:
+		site.Effects = []catalog.Effect{catalog.Query}
+		site.Roles = map[catalog.Role]effects.Value{catalog.SQL: {Kind: effects.Const, Text: statement(c)}}
+		site.Notes = map[string]string{note.Rows: c.Table}
+		return site, c.Kind == flow.Store || isWrittenAtCommit(c)
+	case flow.Publish:
+		site.Effects = []catalog.Effect{catalog.Publish}
+	case flow.Outbox:
+		site.Effects = []catalog.Effect{catalog.Outbox}
+	case flow.Defer:
+		if sends && c.In.Class.Module.HasEventRegistry() {
+			site.Effects = []catalog.Effect{catalog.Outbox}
+		}
+	case flow.Guess:
+		site.Notes = map[string]string{note.Library: c.Label}
+		return site, sends
+	case flow.MayPublish:
+		site.Notes = map[string]string{note.Library: c.Label}
+	case flow.MayWrite:
+		site.Notes = map[string]string{note.MayStore: c.Label}
+	}
+	return site, true
+}
+
+// aim gives a site the targets that have effects, and reports whether there is one.
+// Several targets become the implementations of an interface that only this site calls.
+func (s *summary) aim(site *effects.Site, c *flow.Call) bool {
+	targets := slices.DeleteFunc(slices.Clone(c.Targets), func(t *flow.Routine) bool { return s.keys[t] == "" })
+	if len(targets) == 0 || !c.Several {
+		site.Func = s.keys[c.Targets[0]]
+		return len(targets) > 0
+	}
+	owner, name, _ := strings.Cut(c.Label, ".")
+	site.Func, site.Method = "", name+"()"
+	site.Iface = &effects.Ref{Name: fmt.Sprintf("%d/%s", len(s.Types), owner)}
+	for _, t := range targets {
+		typ := &effects.Type{Name: fmt.Sprint("type ", len(s.Types)), Methods: []effects.Method{{Sig: site.Method, Func: s.keys[t]}}}
+		s.Types = append(s.Types, typ)
+		s.Flows = append(s.Flows, effects.Flow{Into: *site.Iface, From: &effects.Ref{Name: typ.Name}})
+	}
+	return true
+}
+
+// isWrittenAtCommit reports whether the change of an entity is a write of its own: a
+// transaction may be open, and the routine does not save the entity by a call.
+func isWrittenAtCommit(change *flow.Call) bool {
+	saves := func(c *flow.Call) bool { return c.Kind == flow.Store && c.Verb.Writes() && c.Table == change.Table }
+	return change.MayRunIn(flow.OpenTx) && !slices.ContainsFunc(change.In.Calls, saves)
+}
+
+// statement writes a call as SQL, from which link reads the verb, the table and the columns.
+func statement(c *flow.Call) string {
+	verb := map[sqltext.Verb]string{
+		sqltext.Select: "select * from", sqltext.Insert: "insert into", sqltext.Update: "update", sqltext.Delete: "delete from", sqltext.Merge: "merge into",
+	}[c.Verb]
+	if verb == "" {
+		return ""
+	}
+	if c.Table == "" {
+		return verb + " ?"
+	}
+	return fmt.Sprintf("%s %q %s", verb, c.Table, c.Clauses)
+}
+
+func position(r *flow.Routine, line int) evctl.Position {
+	if r.Class.Source == nil {
+		return evctl.Position{File: r.Class.File}
+	}
+	return evctl.Position{File: r.Class.Source.File, Line: cmp.Or(line, r.Line)}
+}
+
+// subject names a routine in findings: com.example.shop.Checkout.place.
+func subject(r *flow.Routine) string {
+	return strings.ReplaceAll(flow.ClassName(r.Class.Name), "/", ".") + "." + r.Name
+}
+
+// display names a routine in messages: Checkout.place.
+func display(r *flow.Routine) string { return path.Base(flow.ClassName(r.Class.Name)) + "." + r.Name }
