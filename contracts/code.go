@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
@@ -53,6 +54,11 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 	for _, f := range lint.Findings {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
+	}
+	for folder, code := range index { // a contract may stand beside its Java or Kotlin code
+		if build := buildFolder(fsys, folder, contracts); build != folder {
+			code.Findings = append(code.Findings, jvmFindingsBeside(folder, build, lint.Findings)...)
+		}
 	}
 	for _, p := range facts.Prunes {
 		add(path.Dir(p.Position.File), func(c *input.Code) { c.Prunes = append(c.Prunes, p) })
@@ -104,6 +110,32 @@ func codeFolder(fsys fs.FS, folder string, contracts map[string]int) (code, modu
 			return folder, ""
 		}
 	}
+}
+
+// buildFolder returns the nearest Maven or Gradle build that holds a contract's folder
+// and no other contract, or else the folder.
+func buildFolder(fsys fs.FS, folder string, contracts map[string]int) string {
+	for dir := folder; contracts[dir] == 1; dir = path.Dir(dir) {
+		for _, name := range []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"} {
+			if _, err := fs.Stat(fsys, path.Join(dir, name)); err == nil {
+				return dir
+			}
+		}
+		if dir == path.Dir(dir) {
+			break
+		}
+	}
+	return folder
+}
+
+// jvmFindingsBeside returns the findings about Java and Kotlin that are in a build and outside a folder.
+func jvmFindingsBeside(folder, build string, all []evctl.Finding) []evctl.Finding {
+	isBelow := func(file, dir string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") }
+	return slices.DeleteFunc(slices.Clone(all), func(f evctl.Finding) bool {
+		file := f.Position.File
+		isJVM := path.Ext(file) == ".java" || path.Ext(file) == ".kt"
+		return !isJVM || !isBelow(file, build) || isBelow(file, folder)
+	})
 }
 
 // upwards visits a folder and its parents.

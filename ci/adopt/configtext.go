@@ -42,6 +42,7 @@ asyncapi: {messages: all}
 # envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
 
 `)
+	s.writeJVM(&b)
 	s.writeOrg(&b)
 	b.WriteString(`# exceptions: {file: evctl.exceptions.yaml, same-change: deny}
 
@@ -174,6 +175,7 @@ func (s *Survey) Lines() []string {
 	if len(lines) == 0 {
 		lines = append(lines, "no schema yet: evctl registry new SUBJECT starts one")
 	}
+	lines = append(lines, s.jvmLines()...)
 	var facts []string
 	for _, fact := range []struct{ label, value string }{
 		{"configuration", s.ConfigFile}, {"owners", s.Codeowners}, {"hooks through", s.Framework}, {"hosted on", s.Host},

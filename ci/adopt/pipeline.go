@@ -18,18 +18,18 @@ const gitLabFile = ".gitlab-ci.yml"
 func (s *Survey) planPipeline(p *Plan, ref string) {
 	switch s.Host {
 	case "github":
-		workflow := File{".github/workflows/evctl.yml", templates.Workflow(ref), 0o644, "checks pull requests"}
+		workflow := File{".github/workflows/evctl.yml", s.offerCompileStep(templates.Workflow(ref), 1), 0o644, "checks pull requests"}
 		if s.branch != "" {
 			workflow.Text = strings.Replace(workflow.Text, "[main, master]", "["+word(s.branch)+"]", 1)
 			workflow.Why += ", and pushes to " + s.branch
 		}
 		s.offer(p, workflow, "")
-		s.offer(p, File{".github/workflows/evctl-nightly.yml", templates.Nightly(ref), 0o644, "checks everything once a night, with a dashboard"}, "")
+		s.offer(p, File{".github/workflows/evctl-nightly.yml", s.offerCompileStep(templates.Nightly(ref), 2), 0o644, "checks everything once a night, with a dashboard"}, "")
 	case "gitlab":
 		const file = ".gitlab/evctl.gitlab-ci.yml"
 		stage := chooseStage(s.stages(gitLabFile, map[string]bool{}))
 		jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
-		s.offer(p, File{file, jobs, 0o644, "checks merge requests, and everything once a night, in the stage " + stage}, "")
+		s.offer(p, File{file, s.offerCompileJob(stage) + jobs, 0o644, "checks merge requests, and everything once a night, in the stage " + stage}, "")
 		s.ask(p, Note{gitLabFile, "include:\n  - local: " + file, "include the jobs"}, uncommented+regexp.QuoteMeta(file))
 	}
 }

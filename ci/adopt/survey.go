@@ -38,6 +38,7 @@ type Survey struct {
 	options  Options
 	branch   string // the default branch; empty if it is not known
 	releases string // a glob of the tags that look like releases; empty if there are none
+	compile  string // the command that compiles the Java and Kotlin code; empty if there is none
 	schemas  *schemaPlan
 	services *propose.Result
 }
@@ -73,6 +74,7 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	s.Framework = s.hookManager()
 	s.branch = git.DefaultBranch(ctx, repo)
 	files := git.WithoutIgnored(ctx, s.Root, os.DirFS(s.Root))
+	s.compile = compileCommand(files)
 	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/internal/text/suggest"
+	"github.com/evctl/evctl/lint/jvm"
 )
 
 // check judges the values that their types let through.
@@ -46,7 +47,7 @@ func (c *Config) check() error {
 			return c.errorAt(choice.places, "unknown value %q%s", choice.value, hint)
 		}
 	}
-	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkExternal(), c.checkPublished(), c.checkSinks(), c.checkKafka(), c.checkRest())
+	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkExternal(), c.checkPublished(), c.checkLint(), c.checkKafka(), c.checkRest())
 }
 
 func (c *Config) checkExternal() error {
@@ -131,13 +132,14 @@ func (c *Config) checkPublished() error {
 	return nil
 }
 
-func (c *Config) checkSinks() error {
+func (c *Config) checkLint() error {
 	for i, s := range c.Lint.Sinks {
-		if _, err := s.Entry(); err != nil {
+		_, err := s.Entry()
+		if err = cmp.Or(err, jvm.CheckSink(s)); err != nil {
 			return c.errorAt([]any{"lint", "sinks", i}, "%v", err)
 		}
 	}
-	return nil
+	return c.checkJVM()
 }
 
 func (c *Config) checkRest() error {

@@ -142,11 +142,12 @@ type CloudEvents struct {
 	AggregateAttribute string `yaml:"aggregate-attribute"` // empty: subject
 }
 
-// Lint says which Go code to analyse.
+// Lint says which code to analyse.
 type Lint struct {
 	Packages      []string       `yaml:"packages"`
 	MinConfidence string         `yaml:"min-confidence"` // low, medium, high
 	Sinks         []catalog.Sink `yaml:"sinks"`          // what functions do that evctl does not know
+	JVM           JVM            `yaml:"jvm"`
 }
 
 // Org is what holds for the whole organisation. Topics, Calendar, Quarantine

@@ -61,7 +61,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 			TLS:  KafkaTLS{true, "services/orders/ca.pem", "/run/secrets/cert.pem", "/run/secrets/key.pem"},
 			SASL: SASL{Mechanism: "oauthbearer", TokenFile: "services/orders/token", Extensions: map[string]string{"logicalCluster": "lkc-1"}},
 		},
-		Lint: Lint{[]string{"./cmd/..."}, "high", []catalog.Sink{
+		Lint: Lint{Packages: []string{"./cmd/..."}, MinConfidence: "high", Sinks: []catalog.Sink{
 			{Match: "acme.Publish"},
 			{Match: "(*acme.Store).Put", Effect: "write", Args: map[catalog.Role]catalog.Argument{catalog.Tx: catalog.Receiver, catalog.Value: 1}},
 		}},
@@ -119,6 +119,9 @@ func TestParseNamesThePlaceOfAFault(t *testing.T) {
 		"version: 1\nlint: {sinks: [{match: acme.F, effect: publsh}]}":                     `evctl.yaml:2:16: unknown effect "publsh": did you mean "publish"?`,
 		"version: 1\nlint: {sinks: [{match: Emit}]}":                                       `evctl.yaml:2:16: match "Emit", want a function like example.com/bus.Emit or (*example.com/bus.Client).Emit`,
 		"version: 1\nlint: {sinks: [{match: acme.F, args: {topic: first}}]}":               `evctl.yaml:2:46: "first" is not a valid argument: want a zero-based index or recv`,
+		"version: 1\nlint: {sinks: [{match: com.acme.Bus.emit, effect: ack}]}":             `evctl.yaml:2:16: effect "ack" is not known for Java and Kotlin: want one of publish, write, read, query, outbox, run-tx or run`,
+		"version: 1\nlint: {jvm: {classes: [../out]}}":                                     `evctl.yaml:2:24: "../out" leaves its folder: want a relative path without ..`,
+		"version: 1\nlint: {jvm: {jars: [\"[\"]}}":                                         `evctl.yaml:2:21: "[" is not a valid glob`,
 		"version: 1\nsemantics: {policy: lenien}":                                          `evctl.yaml:2:13: unknown value "lenien": did you mean "lenient"?`,
 		"version: 1\nsemantics: {protobuf: xml}":                                           `evctl.yaml:2:13: unknown value "xml": want one of wire, wire_json, source`,
 		"version: 1\ncompatibility: FULLL":                                                 `evctl.yaml:2:16: unknown compatibility mode "FULLL": want NONE, BACKWARD, FORWARD or FULL, each but NONE also with _ALL`,

@@ -55,7 +55,7 @@ func (s Style) notes(r *Report) []string {
 func checked(families []Family) string {
 	counts := map[string]int{}
 	for _, f := range families {
-		for _, name := range []string{"subjects", "schemas", "events", "packages", "services"} {
+		for _, name := range []string{"subjects", "schemas", "events", "packages", "source-files", "services"} {
 			if f.Counts[name] > counts[name] {
 				counts[name] = f.Counts[name]
 			}

@@ -22,11 +22,14 @@ func newLint(a *app) *cobra.Command {
 	var f lintFlags
 	c := &cobra.Command{
 		Use:   "lint [PACKAGES]",
-		Short: "Check Go code that writes state and publishes events",
+		Short: "Check code that writes state and publishes events",
 		Long: `Check the Go modules of the repository for dual writes, publishes inside
 transactions, calls without an idempotency key, and related mistakes. The
 analysis follows calls through interfaces, closures and packages, and reports how
-many calls it could not follow. It compiles nothing and downloads nothing.`,
+many calls it could not follow. It compiles nothing and downloads nothing.
+
+Java and Kotlin are checked for dual writes in the class files of Maven and Gradle
+builds (preview): compile first.`,
 		Example: `  evctl lint                           # ./... of each module
   evctl lint ./internal/orders/...
   evctl lint --staged --changed        # in a hook: packages that the commit changes

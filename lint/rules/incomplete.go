@@ -23,6 +23,9 @@ This rule also reports each package that does not type-check, at its first error
 the package or imports it, or if the base branch's package type-checks; otherwise as a warning. Such a package is
 analysed as far as possible, and findings in the rest of it can be missed.
 
+With ` + "`lint.jvm.enabled`" + `, a Java or Kotlin source without a fresh class is an error of this rule: compile first. So is a
+class file or a jar that cannot be read, which is a warning without that key.
+
 A function that exceeds a limit of the analysis is a warning too: more than 2,000 calls, more than 200 levels of
 nesting, or a cycle of calls that is too long to follow.`,
 }

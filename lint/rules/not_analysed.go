@@ -10,11 +10,15 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// NotAnalysed is a file of another language that uses a broker's client.
+// NotAnalysed is a source file that lint has not read.
 var NotAnalysed = evctl.Rule{
 	ID:       "lint/not-analysed",
 	Severity: evctl.Info,
-	Doc: `A Java, Kotlin, Python, TypeScript or JavaScript file uses a broker's client, and lint reads only Go.
+	Doc: `A source file was not analysed: lint does not read its language, or it is not compiled.
+
+Lint reads Go, and [the class files of Java and Kotlin](https://github.com/evctl/evctl/blob/main/docs/guides/java-kotlin.md).
+` + "`evctl lint`" + ` names each Java or Kotlin source without a fresh class. Where no classes are read, as in the hook, Java
+and Kotlin are treated like Python, TypeScript and JavaScript: a file is named if it uses a broker's client.
 
 A dual write in such a file is not found. The summary names the changed files, or all of them in a run over the whole
 repository, and lint shows no tick. Tests are left out. A file is recognized by its imports, so a file that publishes
@@ -74,8 +78,11 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 			if i < 0 {
 				continue
 			}
-			f := NotAnalysed.At(evctl.Position{File: file, Line: number}, "this %s file uses %s and was not analysed: lint reads only Go", language, names[i])
+			f := NotAnalysed.At(evctl.Position{File: file, Line: number}, "this %s file uses %s and was not analysed", language, names[i])
 			f.Subject, f.Remedy = file, "review its writes and publishes manually"
+			if strings.HasPrefix(clients, jvmClients) {
+				f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check (docs/guides/java-kotlin.md)"
+			}
 			return f, true
 		}
 	}

@@ -44,11 +44,20 @@ type Result struct {
 	consumers *consumers.Declared // nil until somebody asks
 }
 
-// Code is the outcome of an analysis of Go code.
+// Code is the outcome of an analysis of code.
 type Code struct {
 	Lint   *service.Lint // nil if no code was analysed
 	Unread []string      // modules that the analysis leaves out
 	Broken []string      // packages that do not type-check
+	JVM    JVM
+}
+
+// JVM is the outcome of an analysis of Java and Kotlin code.
+type JVM struct {
+	Findings  []evctl.Finding
+	Inherited []evctl.Finding // those that the base branch is taken to have
+	Files     []string        // that were analysed, or reported as not analysed
+	Partial   bool            // some were not analysed
 }
 
 // NewResult returns the result of a check that has looked at nothing yet.
@@ -114,7 +123,7 @@ func (r *Result) NameOwners(findings []evctl.Finding) {
 func (r *Result) IsComplete(rule string) bool {
 	name, _, _ := strings.Cut(rule, "/")
 	family := r.Families[name]
-	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped {
+	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && r.Code.JVM.Partial {
 		return false
 	}
 	looked := family.State == report.LookedAt || family.State == report.Cached

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/internal/registries"
 	"github.com/evctl/evctl/contracts/service"
 )
@@ -66,7 +67,7 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 		slices.Sort(versions[subject])
 		versions[subject] = slices.Compact(versions[subject])
 	}
-	if families["rfc"] && b.own.Code.Lint != nil {
+	if families["rfc"] && gocode.ForServices(b.own) != nil {
 		families["lint"] = true // some RFC rules report lint's findings
 	}
 

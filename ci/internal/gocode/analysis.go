@@ -21,6 +21,7 @@ import (
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint"
+	"github.com/evctl/evctl/lint/jvm"
 	"github.com/evctl/evctl/lint/link"
 	golang "github.com/evctl/evctl/lint/load"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -162,7 +163,7 @@ func (a *analysis) checkSinks(modules []string) {
 	for i, sink := range a.config.Lint.Sinks {
 		fault, there := a.sinks[sink.Match]
 		elsewhere := !there && a.options(".").MayDeclare(sink.Match, a.unread, modules)
-		if there && fault == "" || elsewhere {
+		if there && fault == "" || elsewhere || jvm.IsSink(sink) {
 			continue
 		}
 		if !there {

@@ -14,7 +14,7 @@ import (
 )
 
 // OtherLanguages names the changed files, and with --all every file, that use a broker's
-// client and are not Go. It comes after Lint, whose counts it completes.
+// client and that lint has not read. It comes after Lint and LintJVM, whose counts it completes.
 func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) {
 	if !in.Scope.Rules.Family("lint") {
 		return nil
@@ -23,8 +23,12 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 	if in.Scope.All {
 		files = ownFiles(in.Change.Unignored)
 	}
+	compiled := map[string]bool{}
+	for _, file := range out.Code.JVM.Files {
+		compiled[file] = true
+	}
 	var names []string
-	for _, file := range files {
+	for _, file := range slices.DeleteFunc(files, func(file string) bool { return compiled[file] }) {
 		f, ok := lintrules.OtherLanguage(file, func() []byte { return discover.Read(in.Change.Head.Files, file) })
 		if ok && !slices.ContainsFunc(strings.Split(file, "/")[:strings.Count(file, "/")], isOutside) {
 			found = append(found, f)
@@ -36,15 +40,20 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 		return nil
 	}
 	family := out.Families["lint"]
-	family.Counts["unanalysed-files"] = len(found)
+	family.Counts["unanalysed-files"] += len(found)
 	if family.State == report.NotConfigured {
 		family.State = report.NotLookedAt
 	}
-	const maxListed = 5
-	list := strings.Join(names[:min(len(names), maxListed)], ", ")
-	if len(names) > maxListed {
-		list += fmt.Sprintf(" and %d more (-v lists them)", len(names)-maxListed)
-	}
-	out.Notes = append(out.Notes, "uses a broker's client and was not analysed, because lint reads only Go: "+list)
+	out.Notes = append(out.Notes, "uses a broker's client and was not analysed: "+listed(names))
 	return found
+}
+
+// listed names the first few files.
+func listed(files []string) string {
+	const maxListed = 5
+	list := strings.Join(files[:min(len(files), maxListed)], ", ")
+	if len(files) > maxListed {
+		list += fmt.Sprintf(" and %d more (-v lists them)", len(files)-maxListed)
+	}
+	return list
 }

@@ -90,8 +90,17 @@ func (l linter) narrowProofs(a *analysis, modules []string) {
 	a.focus = &lint.Focus{All: reportsAll || len(a.events) > 0, Folders: l.Scope.Folders} // the users of an event are known only later
 }
 
-// AnalyseAll analyses the Go modules of the work tree for the RFC's rules; nil if there are none.
+// AnalyseAll analyses the code of the work tree for the RFC's rules; nil if there is none.
 func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
+	code, err := analyseGo(ctx, cfg, files)
+	if err != nil || !cfg.Lint.JVM.Enabled {
+		return code, err
+	}
+	a, _, err := analyseJVM(ctx, cfg)
+	return withJVM(code, a.findings), err
+}
+
+func analyseGo(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
 	modules, err := Modules(files)
 	if err != nil || len(modules) == 0 {
 		return nil, err

@@ -66,6 +66,10 @@ func configDirections() map[string]direction {
 		"lint.packages":       dropped(losesPackages),
 		"lint.min-confidence": ordered("high", "medium", "low"),
 		"lint.sinks":          typed(sinksDirection),
+		"lint.jvm.enabled":    ordered("false", "true"),
+		"lint.jvm.classes":    neutral, // a source without a class is a finding
+		"lint.jvm.jars":       dropped(func(*change.Change, string, []string) bool { return true }),
+		"lint.jvm.exclude":    typed(jvmExcludeDirection),
 
 		"contracts": dropped(losesFiles),
 		"consumers": dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) }),
@@ -239,6 +243,20 @@ func sinksDirection(_ *change.Change, was, is []catalog.Sink) (out []loosening) 
 	for _, sink := range is {
 		adds := sink.Effect == "" || sink.Effect == string(catalog.Publish) || sink.Effect == string(catalog.Write)
 		out = append(out, loosenedIf(!adds && !has(was, sink), "without that entry for "+sink.Match, "with "+sink.Match+" as "+sink.Effect)...)
+	}
+	return out
+}
+
+// jvmExcludeDirection refuses a new glob that hides a source of the base branch.
+func jvmExcludeDirection(c *change.Change, was, is []string) (out []loosening) {
+	if slices.Equal(was, is) {
+		return nil
+	}
+	sources, _ := discover.Glob(c.Base.Files, []string{"**/*.java", "**/*.kt"})
+	sources = slices.DeleteFunc(sources, config.JVM{Exclude: was}.Excludes)
+	for _, glob := range is {
+		hides := slices.ContainsFunc(sources, config.JVM{Exclude: []string{glob}}.Excludes)
+		out = append(out, loosenedIf(hides, "without "+glob, "with "+glob)...)
 	}
 	return out
 }

@@ -39,7 +39,7 @@ func (o *opener) requireInput() error {
 		}
 	}
 	if o.Scope.Rules.Family("lint") {
-		if modules, err := gocode.Modules(o.Change.Head.Files); err != nil || len(modules) > 0 {
+		if modules, err := gocode.Modules(o.Change.Head.Files); err != nil || len(modules) > 0 || o.Policy.Config.Lint.JVM.Enabled {
 			return err
 		}
 	}

@@ -36,7 +36,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 		c.skipServices(report.NotLookedAt, "no contract or file that it names changed")
 		return nil, nil
 	}
-	o := contracts.Options{Now: c.Now, Exceptions: c.Policy.Exceptions, Waivers: out.ExceptionRun(), Lint: c.out.Code.Lint, Cache: c.Cache}
+	o := contracts.Options{Now: c.Now, Exceptions: c.Policy.Exceptions, Waivers: out.ExceptionRun(), Lint: gocode.ForServices(out), Cache: c.Cache}
 	o.Moved, o.Compat = c.Scope.MovedInputs, c.Scope.Breaks
 	if c.Change.HasBase() {
 		o.Base = c.Change.Base.Files
@@ -57,7 +57,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	}
 	again, err := gocode.AnalyseForServices(ctx, in, out, result.Services)
 	if again {
-		o.Lint = out.Code.Lint
+		o.Lint = gocode.ForServices(out)
 		result, err = services.Check(ctx, c.Policy.Config, c.Change.Head.Files, registry, o)
 	}
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
 )
@@ -19,8 +20,8 @@ func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding
 	}
 	named := check.Selection{Only: slices.Concat(asked.Only, asked.Skip)}
 	unreported := map[string]evctl.Finding{}
-	if c.out.Code.Lint != nil {
-		for _, f := range c.out.Code.Lint.Findings {
+	if code := gocode.ForServices(c.out); code != nil {
+		for _, f := range code.Findings {
 			unreported[f.ID()] = f
 		}
 	}

@@ -1,0 +1,175 @@
+package gocode
+
+import (
+	"bytes"
+	"context"
+	"io/fs"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint/jvm"
+	"github.com/evctl/evctl/lint/link"
+	lintrules "github.com/evctl/evctl/lint/rules"
+)
+
+// LintJVM analyses the class files of the work tree, and sets out.Code.JVM. It comes after Lint,
+// whose counts it completes. No other state has classes: the hook leaves the code to CI, and the
+// base branch is taken to have the findings that lead through no changed file.
+func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
+	l := linter{in, out}
+	reports := in.Scope.Rules.Family("lint")
+	switch {
+	case in.Scope.FixedModules:
+		out.Code.JVM.Findings = out.Code.JVM.Inherited
+		return slices.Clone(out.Code.JVM.Inherited), nil
+	case !reports && !analysesWithoutLint(in) || !l.asksForJVM() || in.Change.Head.Commit != "":
+		return nil, nil
+	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput):
+		l.skipJVM()
+		return nil, nil
+	}
+	a, result, err := analyseJVM(ctx, in.Policy.Config)
+	if err != nil || len(result.Modules) == 0 {
+		return nil, err
+	}
+	a.checkExceptions(in.Policy.Exceptions)
+	out.Code.JVM = check.JVM{
+		Findings:  slices.Clone(a.findings),
+		Inherited: finding.Filter(a.findings, func(f evctl.Finding) bool { return !l.leadsThroughChange(f) }),
+		Files:     slices.Concat(result.Analysed, result.Unanalysed),
+		Partial:   len(result.Unanalysed) > 0,
+	}
+	if !reports {
+		return nil, nil
+	}
+	if l.isNarrowed() {
+		l.narrowJVM(a, &result)
+	}
+	found := l.coverCode(a)
+	l.countJVM(result)
+	a.answers(out.Families["lint"], found)
+	return found, nil
+}
+
+// asksForJVM reports whether the configuration asks for JVM code, or the command is lint without patterns of Go packages.
+func (l linter) asksForJVM() bool {
+	settings := l.Policy.Config.Lint
+	return settings.JVM.Enabled || !l.Scope.Has(check.Schemas) && slices.Equal(settings.Packages, []string{"./..."})
+}
+
+// isNarrowed reports whether only what the change affects is reported.
+func (l linter) isNarrowed() bool { return !l.Scope.All && !l.Policy.LintChanged }
+
+func isJVMInput(file string) bool { return jvm.IsSource(file) || jvm.IsBuildFile(file) }
+
+// skipJVM says why a repository's JVM code is not analysed, unless Go code has a state of its own.
+func (l linter) skipJVM() {
+	if l.out.Families["lint"].State != report.NotConfigured || !HasJVM(l.Change.Unignored) {
+		return
+	}
+	why := "no Java or Kotlin code changed"
+	if l.Change.Staged {
+		why = "Java and Kotlin are left to CI"
+	}
+	l.out.Families.Skipped("lint", report.NotLookedAt, why)
+}
+
+// HasJVM reports whether there is a Maven or Gradle build.
+func HasJVM(files fs.FS) bool { return slices.ContainsFunc(ownFiles(files), jvm.IsBuildFile) }
+
+func analyseJVM(ctx context.Context, cfg *config.Config) (*analysis, jvm.Result, error) {
+	a, settings := &analysis{config: cfg}, cfg.Lint.JVM
+	result, err := jvm.Run(ctx, jvm.Options{
+		Root: cfg.Root, Classes: settings.Classes, Jars: settings.Jars, Skips: settings.Excludes,
+		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled,
+	})
+	a.findings, a.safe, a.directives = result.Findings, result.Safe, result.Directives
+	for _, i := range result.Unused {
+		match := cfg.Lint.Sinks[i].Match
+		f := lintrules.Incomplete.At(cfg.Position("lint", "sinks", i), "no Java or Kotlin code calls %s", match)
+		f.Subject, f.Confidence = match, link.High.String()
+		f.Remedy = "write the package, the class or interface that the code calls, and the method"
+		a.findings = append(a.findings, f)
+	}
+	return a, result, err
+}
+
+// leadsThroughChange reports whether a changed file holds a place of a finding, or may have caused it.
+func (l linter) leadsThroughChange(f evctl.Finding) bool {
+	isChanged := func(r evctl.Related) bool { return l.Change.Paths[r.File] }
+	return l.Change.Paths[f.Position.File] || slices.ContainsFunc(f.Related, isChanged) || l.Change.Touches(l.losesModulith)
+}
+
+// losesModulith reports whether a changed build file may have lost Spring Modulith's registry.
+func (l linter) losesModulith(file string) bool {
+	mentions := func(side fs.FS) int { return bytes.Count(discover.Read(side, file), []byte("modulith")) }
+	return jvm.IsBuildFile(file) && mentions(l.Change.Head.Files) < mentions(l.Change.Ancestor.Files)
+}
+
+// narrowJVM keeps what the change answers for. What was not read counts if it is in a changed module, or in none.
+func (l linter) narrowJVM(a *analysis, result *jvm.Result) {
+	moduleOf := func(file string) string {
+		module := change.Nearest(file, func(folder string) bool { return slices.Contains(result.Modules, folder) })
+		if !slices.Contains(result.Modules, module) {
+			return ""
+		}
+		return module
+	}
+	touched := map[string]bool{"": true}
+	for file := range l.Change.Paths {
+		touched[moduleOf(file)] = touched[moduleOf(file)] || isJVMInput(file)
+	}
+	a.findings = finding.Filter(a.findings, func(f evctl.Finding) bool {
+		isGap := f.Rule == lintrules.Incomplete.ID || f.Rule == lintrules.NotAnalysed.ID
+		return l.leadsThroughChange(f) || isGap && touched[moduleOf(f.Position.File)]
+	})
+	a.safe = slices.DeleteFunc(a.safe, func(s link.Answer) bool { return !l.Change.Paths[s.Position.File] })
+	isElsewhere := func(file string) bool { return !touched[moduleOf(file)] }
+	result.Analysed = slices.DeleteFunc(result.Analysed, isElsewhere)
+	result.Unanalysed = slices.DeleteFunc(result.Unanalysed, isElsewhere)
+}
+
+func (l linter) countJVM(result jvm.Result) {
+	family := l.out.Families["lint"]
+	if len(result.Analysed) > 0 {
+		note := family.Note
+		if family.State != report.LookedAt {
+			note = ""
+		}
+		l.out.Families.Saw("lint", "source-files", len(result.Analysed))
+		family.Note = note
+	} else if family.State == report.NotConfigured {
+		family.State = report.NotLookedAt
+	}
+	if len(result.Unanalysed) > 0 {
+		family.Counts["unanalysed-files"] += len(result.Unanalysed)
+		l.out.Notef("has no fresh class, or could not be read, and was not analysed; compile first: %s", listed(result.Unanalysed))
+	}
+}
+
+// withJVM adds the findings about JVM code to an analysis of Go code, which may be nil. The folders
+// stay those of Go: a finding fails a clause, but a clean analysis of three rules passes none.
+func withJVM(code *service.Lint, found []evctl.Finding) *service.Lint {
+	found = finding.Filter(found, func(f evctl.Finding) bool { return f.Rule != lintrules.Incomplete.ID })
+	if len(found) == 0 {
+		return code
+	}
+	var both service.Lint
+	if code != nil {
+		both = *code
+	}
+	both.Findings = slices.Concat(both.Findings, found)
+	return &both
+}
+
+// ForServices returns what a check has found in code of any language, or nil.
+func ForServices(out *check.Result) *service.Lint {
+	return withJVM(out.Code.Lint, out.Code.JVM.Findings)
+}
