@@ -94,7 +94,8 @@ func (q query) produced(state trace.Ref) (waits trace.Value) {
 	}
 	event, eventWaits := q.constant(roleOf(envelope, gotype.EventType))
 	version, versionWaits := text(q.walk, roleOf(envelope, gotype.Version), 0)
-	if waits = firstOpen(body, eventWaits, versionWaits); waits.Open {
+	waits = firstOpen(body, eventWaits, versionWaits)
+	if hopeless := !isJSON && !body.Open && len(waits.Path) > 0; waits.Open && !hopeless { // each further caller would repeat the finding
 		return waits
 	}
 	if event != "" {
@@ -106,5 +107,5 @@ func (q query) produced(state trace.Ref) (waits trace.Value) {
 		found.Version, _ = strconv.Atoi(version)
 	}
 	q.note(found, q.firstDraft(state))
-	return waits
+	return trace.Value{}
 }
