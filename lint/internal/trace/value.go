@@ -98,7 +98,7 @@ type Walk struct {
 
 // Limits of one question, with those that it raises.
 const (
-	maxSteps = 20_000
+	maxSteps = 3_000
 	maxDepth = 12
 	maxPath  = 8
 )
