@@ -120,6 +120,9 @@ test-clients: ## evctl registry serve with the Go, Python and Node clients, whic
 test-catalog: ## the lint catalogue against 130 libraries, which it downloads: minutes the first time
 	cd tests/catalog && go test -v .
 
+test-jvm-catalog: ## the catalogue of Java and Kotlin frameworks against their jars, which Maven downloads
+	go test -tags jars -count 1 -timeout 30m -v ./lint/jvm/internal/frameworks
+
 test-ci-image: ## a job in the image for CI; needs root and mmdebstrap, which downloads Debian's packages
 	cd tests && go test -tags peers -count 1 -v -run TestCIImage ./dist
 
