@@ -36,6 +36,9 @@ func newJudge(p *flow.Program, sources []*project.Source, least link.Confidence)
 	for _, f := range slices.Concat(j.Program.Funcs, j.Dependencies) {
 		j.funcs[j.routine(f)] = f
 	}
+	for _, key := range j.Program.Skipped {
+		j.routines[key].TooLong = true
+	}
 	return j
 }
 

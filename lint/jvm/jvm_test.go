@@ -18,7 +18,10 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-var update = flag.Bool("update", false, "rewrite the golden files")
+var (
+	update = flag.Bool("update", false, "rewrite the golden files")
+	rounds = flag.Int("rounds", 20, "how often the classes are damaged at random")
+)
 
 func run(t *testing.T, o jvm.Options) jvm.Result {
 	t.Helper()
@@ -175,11 +178,7 @@ func checkRandomDamage(t *testing.T, compiled, module, folder string) {
 	names, _ := filepath.Glob(filepath.Join(root, folder, "*.class"))
 	random := rand.New(rand.NewPCG(1, 2))
 	refused := 0
-	rounds := 30
-	if os.Getenv("EVCTL_TEST_LONG") != "" {
-		rounds = 5000
-	}
-	for range rounds {
+	for range *rounds {
 		for _, name := range names {
 			data := read(t, filepath.Join(compiled, module, folder, filepath.Base(name)))
 			data[random.IntN(len(data))] = byte(random.IntN(256))

@@ -3,6 +3,7 @@
 package classfile
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"strings"
@@ -59,7 +60,7 @@ type Method struct {
 // HasCode reports whether the method has a body.
 func (m *Method) HasCode() bool { return m.code != nil }
 
-// Parse reads a class file. The class keeps a reference to data.
+// Parse reads a class file.
 func Parse(data []byte) (*Class, error) {
 	if len(data) > MaxSize {
 		return nil, fmt.Errorf("it is larger than %d MiB", MaxSize>>20)
@@ -132,7 +133,7 @@ func (c *Class) readMethod(r *reader) *Method {
 	c.attributes(r, func(name string, r *reader) {
 		switch name {
 		case "Code":
-			m.code = r.data
+			m.code = bytes.Clone(r.data)
 		case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
 			m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
 		case "RuntimeVisibleParameterAnnotations":
