@@ -110,6 +110,9 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	return site, true
 }
 
+// maxTargets bounds the implementations with effects that one call leads to. A call with more is not followed.
+const maxTargets = 16
+
 // aim gives a site the targets that have effects, and reports whether there is one.
 // Several targets become the implementations of an interface that only this site calls.
 func (s *summary) aim(site *effects.Site, c *flow.Call) bool {
@@ -117,6 +120,13 @@ func (s *summary) aim(site *effects.Site, c *flow.Call) bool {
 	if len(targets) == 0 || !c.Several {
 		site.Func = s.keys[c.Targets[0]]
 		return len(targets) > 0
+	}
+	if len(targets) > maxTargets {
+		site.Notes = map[string]string{note.MayStore: c.Label}
+		if slices.ContainsFunc(targets, func(t *flow.Routine) bool { return s.sends[t] }) {
+			site.Notes = map[string]string{note.Library: c.Label}
+		}
+		return true
 	}
 	owner, name, _ := strings.Cut(c.Label, ".")
 	site.Func, site.Method = "", name+"()"
