@@ -38,7 +38,9 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 			case s.message != nil:
 				findings = append(findings, current.removedMessage(s)...)
 			default:
-				findings = append(findings, base.removed(name))
+				removal := base.removed(name)
+				removal.Related = current.heirNotes(name)
+				findings = append(findings, removal)
 			}
 			continue
 		}

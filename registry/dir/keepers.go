@@ -3,12 +3,14 @@ package dir
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io/fs"
 	"maps"
 	"math"
 	"path"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
@@ -122,6 +124,26 @@ func (r *Registry) adoptKeepers(k keepers) {
 	k = maps.Clone(k)
 	maps.DeleteFunc(k, func(name, _ string) bool { return r.contested[name] == nil })
 	r.setKeepers(k)
+}
+
+// heirNotes names the files that can take a name once the file that kept it is gone.
+func (r *Registry) heirNotes(name string) (notes []evctl.Related) {
+	if r.keepers[name] == "" {
+		return nil
+	}
+	for _, other := range r.Subjects() {
+		s := r.subjects[other]
+		if !s.renamed || !s.inPlace() {
+			continue
+		}
+		file := s.firstFile()
+		if c, _ := r.claim(file, false); c.legal(c.subject) == name {
+			message := fmt.Sprintf("after the merge this file can take the name %s, with its settings and consumers; "+
+				"to keep the name %s, put %s first under schemas in evctl.yaml", name, s.name, s.entryAt(file))
+			notes = append(notes, evctl.Related{Position: evctl.Position{File: file}, Message: message})
+		}
+	}
+	return notes
 }
 
 func (s *subject) firstFile() string {

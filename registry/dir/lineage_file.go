@@ -19,6 +19,7 @@ type fileLineage struct {
 	commits   git.History // from where the subject's versions count
 	subject   *subject
 	revisions []git.Revision // oldest first
+	rivals    []removal      // deleted files that claimed the subject's name beside its own file
 }
 
 // inPlaceRevisions returns the revisions of every file that held a subject edited in place, oldest
@@ -55,10 +56,45 @@ func (l *fileLineage) consider(ctx context.Context, gone removal) error {
 	if gone.version != "" {
 		return nil
 	}
-	if gone.subject != l.subject.name && !l.replaces(gone) {
+	if l.replaces(gone) {
+		return l.add(ctx, gone)
+	}
+	if gone.subject != l.subject.name {
 		return nil
 	}
+	if isRivals, err := l.belongsToRival(ctx, gone); isRivals || err != nil {
+		return err
+	}
 	return l.add(ctx, gone)
+}
+
+// belongsToRival reports whether a deleted file is in the past of a rival: it was gone before the
+// subject's first file came, and the rival had the name by then.
+func (l *fileLineage) belongsToRival(ctx context.Context, gone removal) (bool, error) {
+	if len(l.rivals) == 0 {
+		return false, nil
+	}
+	positions, err := l.history.commitPositions(ctx)
+	if err != nil {
+		return false, err
+	}
+	arrival := positions[l.revisions[0].Commit]
+	if positions[gone.Commit] > arrival {
+		return false, nil
+	}
+	for _, rival := range l.rivals {
+		revisions, err := l.commits.Before(rival.Step).Revisions(ctx, rival.file)
+		if err != nil {
+			return false, err
+		}
+		hadName := func(revision git.Revision) bool {
+			return positions[revision.Commit] < arrival && path.Base(revision.Path) == path.Base(rival.file)
+		}
+		if slices.ContainsFunc(revisions, hadName) {
+			return true, nil
+		}
+	}
+	return false, nil
 }
 
 // replaces reports whether the commit that deleted a file added one of the subject's files in
@@ -116,9 +152,11 @@ func (l *fileLineage) add(ctx context.Context, gone removal) error {
 	if err != nil {
 		return err
 	}
-	_, err = fs.Lstat(files, holder)
-	holderExisted := err == nil
-	if holderExisted || !wasSchema(files, gone) {
+	if !wasSchema(files, gone) {
+		return nil
+	}
+	if _, err := fs.Lstat(files, holder); err == nil {
+		l.rivals = append(l.rivals, gone)
 		return nil
 	}
 	earlier, err := l.commits.Before(gone.Step).Revisions(ctx, gone.file)

@@ -203,10 +203,11 @@ func (c *comparer) compareMoved(ctx context.Context, name string, former []*evct
 	return found, nil
 }
 
-// withoutRemovals drops the removal of a subject whose types have all moved. m may be nil.
+// withoutRemovals drops the removal of a subject whose types have all moved, unless the
+// finding points at a file that can take the subject's name. m may be nil.
 func (m *movedTypes) withoutRemovals(found []evctl.Finding) []evctl.Finding {
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		return m != nil && f.Rule == registryrules.SubjectRemoved.ID && m.emptied[f.Subject]
+		return m != nil && f.Rule == registryrules.SubjectRemoved.ID && m.emptied[f.Subject] && len(f.Related) == 0
 	})
 }
 
