@@ -186,6 +186,10 @@ func playSettledBreak(t *testing.T, seed int) {
 	ending, kind, byException := []string{".json", ".avsc", ".proto"}[seed%3], seed/3%7, random.IntN(3) == 0
 	base := firstModel(ending)
 	config := "version: 1\nschemas: [{path: 'events/{subject...}" + ending + "'}]\n"
+	hasTwin := !byException && seed%2 == 0
+	if hasTwin {
+		config = "version: 1\nschemas: [{path: '**/{subject}" + ending + "'}]\n"
+	}
 	if byException {
 		config += "org: {approvers: ['@platform']}\n"
 	}
@@ -225,6 +229,9 @@ func playSettledBreak(t *testing.T, seed int) {
 		base = base.edited(random)
 		r.commitModel(base, onMain...)
 	}
+	if hasTwin {
+		r.commit("billing/order"+ending, unrelatedSchema(ending))
+	}
 	propose(base.broken(kind, 1), entry...)
 	expect(ExitFindings, "another break")
 
@@ -239,9 +246,28 @@ func playSettledBreak(t *testing.T, seed int) {
 		propose(base)
 		merge()
 	}
+	if hasTwin { // the rename leaves the subject's name to the twin
+		base.file = "events/placed" + ending
+		unbroken.file = base.file
+		propose(base)
+		r.accept()
+		r.commit()
+		merge()
+		r.commit()
+		expect(ExitClean, "main, a commit after the rename", all)
+	}
 	r.commitModel(unbroken)
 	propose(base)
 	expect(ExitFindings, "a repeat after a revert")
+}
+
+// unrelatedSchema returns a schema that is compatible with no eventModel.
+func unrelatedSchema(ending string) string {
+	return map[string]string{
+		".json":  `{"type": "object", "required": ["invoice"], "properties": {"invoice": {"type": "string"}}}`,
+		".avsc":  avroRecord("Invoice", "string", ""),
+		".proto": `syntax = "proto3"; package billing; message Invoice { string id = 1; }`,
+	}[ending]
 }
 
 // Git merges one side's move of a file with the other side's edit, so the gate must too.

@@ -10,6 +10,7 @@
 //
 // A published break keeps the identities that it has had: a later edit of its element is compared
 // with the version before that edit, and is a break of its own if it is not compatible.
+// Likewise, the removal of a subject keeps those that it had before compatible edits of the subject.
 package identity
 
 import (

@@ -10,16 +10,20 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/delta"
 	"github.com/evctl/evctl/internal/schema/protobuf"
+	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // A Tracer finds the versions between which a break lies. A finding has only their numbers,
 // which several states may share, so the tracer compares single states again.
 type Tracer struct {
 	Questions map[string][]decide.Question // by subject: those that gave the findings
-	Compare   func(context.Context, decide.Question) (decide.Answer, error)
-	Compiler  *protobuf.Compiler
+	// History returns a question whose old versions are the published states of a subject.
+	History  func(ctx context.Context, subject string) (decide.Question, error)
+	Compare  func(context.Context, decide.Question) (decide.Answer, error)
+	Compiler *protobuf.Compiler
 
 	comparisons map[comparisonKey]*comparison
 	graphs      map[*evctl.Schema]*delta.Graph
@@ -34,7 +38,7 @@ type comparisonKey struct {
 // A comparison holds what one state breaks of another.
 type comparison struct {
 	comparisonKey
-	invalid       bool
+	verdict       evctl.Verdict
 	byFingerprint map[string][]evctl.Finding
 	byElement     map[string][]evctl.Finding
 	pair          *delta.Pair // nil until a value is needed
@@ -82,14 +86,18 @@ func (t *Tracer) Match(ctx context.Context, f evctl.Finding, recorded Identity) 
 func (t *Tracer) Forms(ctx context.Context, f evctl.Finding) iter.Seq[Form] {
 	return func(yield func(Form) bool) {
 		form, found := t.locate(ctx, f)
-		if !found || !yield(form) || form.in == nil {
+		if !found || !yield(form) {
+			return
+		}
+		if form.in == nil {
+			t.earlierRemovals(ctx, f)(yield)
 			return
 		}
 		q, broken := form.in.question, form.in.old
 		later := q.Old[slices.Index(q.Old, broken)+1:]
 		for _, state := range slices.Backward(later) {
 			c := t.compare(ctx, q, broken, state)
-			if c.invalid {
+			if c.verdict == evctl.Invalid {
 				continue
 			}
 			earlier := slices.Clone(c.byElement[KeyOf(form.Finding).Element])
@@ -100,6 +108,39 @@ func (t *Tracer) Forms(ctx context.Context, f evctl.Finding) iter.Seq[Form] {
 			samePlace := slices.IndexFunc(earlier, func(was evctl.Finding) bool { return was.ID() == form.ID() })
 			form = Form{earlier[max(samePlace, 0)], c}
 			if !yield(form) {
+				return
+			}
+		}
+	}
+}
+
+// Origin returns the state that brought a break; nil for a removal or an edit.
+func (t *Tracer) Origin(ctx context.Context, f evctl.Finding) (origin *evctl.Schema) {
+	for form := range t.Forms(ctx, f) {
+		if form.in == nil {
+			return nil
+		}
+		origin = form.in.new
+	}
+	return origin
+}
+
+// earlierRemovals yields the removal of a subject as it was before each of the last compatible edits.
+// The digest of a removal is that of the content which it removes.
+func (t *Tracer) earlierRemovals(ctx context.Context, f evctl.Finding) iter.Seq[Form] {
+	return func(yield func(Form) bool) {
+		if f.Rule != registryrules.SubjectRemoved.ID {
+			return
+		}
+		q, err := t.History(ctx, f.Subject)
+		t.err = cmp.Or(t.err, err)
+		for _, state := range slices.Backward(q.Old) {
+			if q.New != nil && t.compare(ctx, &q, state, q.New).verdict != evctl.Compatible {
+				return
+			}
+			q.New = state
+			f.Digest = contentdigest.Sum(contentdigest.Of(ctx, t.Compiler, state).At(contentdigest.Place{}))
+			if !yield(Form{Finding: f}) {
 				return
 			}
 		}
@@ -144,7 +185,7 @@ func (t *Tracer) compare(ctx context.Context, asked *decide.Question, old, new *
 	q.Remote, q.ListStrict = nil, false
 	answer, err := t.Compare(ctx, q)
 	t.err = cmp.Or(t.err, err)
-	c := &comparison{key, answer.Verdict == evctl.Invalid, map[string][]evctl.Finding{}, map[string][]evctl.Finding{}, nil}
+	c := &comparison{key, answer.Verdict, map[string][]evctl.Finding{}, map[string][]evctl.Finding{}, nil}
 	for _, f := range answer.Findings {
 		element := KeyOf(f).Element
 		c.byElement[element] = append(c.byElement[element], f)

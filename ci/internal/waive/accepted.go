@@ -110,7 +110,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 	}
 	for i, f := range found {
 		if f.Digest != "" && subjects[f.Subject] {
-			breaks = append(breaks, accepted.Break{Finding: &found[i], Subjects: w.namesOf(ctx, f.Subject)})
+			breaks = append(breaks, accepted.Break{Finding: &found[i], Subjects: w.namesOf(ctx, f)})
 			if isTouched(f) {
 				touched = append(touched, f)
 			}

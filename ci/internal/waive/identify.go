@@ -39,7 +39,7 @@ func (w *Waiver) recognize(ctx context.Context) error {
 }
 
 func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records recordSet) {
-	names := w.namesOf(ctx, f.Subject)
+	names := w.namesOf(ctx, *f)
 	addForm(f, *f, names)
 	for _, r := range records.withKeyOf(*f, names) {
 		if !r.fits(*f) || r.source == fromException { // only the identity keeps an exception from a repeat

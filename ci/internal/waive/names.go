@@ -6,37 +6,87 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// namesOf returns a subject's name, and those that it may have had: under the former paths of its
-// file, or under a layout that takes more or less of the path. Another subject's name is never among them.
-func (w *Waiver) namesOf(ctx context.Context, subject string) []string {
-	if known := w.names[subject]; known != nil {
-		return known
+// subjectNames are the names under which records may know the breaks of a subject.
+type subjectNames struct {
+	own       []string       // its name, and former ones that no other subject has
+	isShared  bool           // a former path of its file gives another subject's name
+	revisions []git.Revision // of its file, oldest first
+}
+
+// namesOf returns the name of a break's subject, and those that the subject may have had.
+// Another subject's name is among them only if the break was published under that name.
+func (w *Waiver) namesOf(ctx context.Context, f evctl.Finding) []string {
+	names, known := w.names[f.Subject]
+	if !known {
+		names = w.findNames(ctx, f.Subject)
+		w.names[f.Subject] = names
 	}
+	if !names.isShared {
+		return names.own
+	}
+	return appendNew(names.own, w.publishedAs(ctx, f, names.revisions), "")
+}
+
+// findNames returns a subject's names under the former paths of its file, and under a layout
+// that takes more or less of the path.
+func (w *Waiver) findNames(ctx context.Context, subject string) subjectNames {
 	head := w.Registries.Head
 	if w.subjects == nil {
 		w.subjects = head.Subjects()
 	}
-	names := []string{subject}
-	for _, file := range w.filesOf(ctx, subject) {
+	isOthers := func(name string) bool {
+		_, isTaken := slices.BinarySearch(w.subjects, name)
+		return isTaken && name != subject
+	}
+	files, revisions := w.filesOf(ctx, subject)
+	names := subjectNames{own: []string{subject}, revisions: revisions}
+	for _, file := range files {
 		claimed, _ := head.SubjectOf(file)
+		names.isShared = names.isShared || isOthers(claimed)
 		for _, name := range append(namesInPath(file, subject), claimed) {
-			_, isTaken := slices.BinarySearch(w.subjects, name)
-			if name != "" && !isTaken && !slices.Contains(names, name) {
-				names = append(names, name)
+			if !isOthers(name) {
+				names.own = appendNew(names.own, name, "")
 			}
 		}
 	}
-	w.names[subject] = names
 	return names
 }
 
+// publishedAs returns the name that a break's subject had in the commit that brought the break.
+// It is empty if the break is not merged, or the clone lacks that commit.
+func (w *Waiver) publishedAs(ctx context.Context, f evctl.Finding, revisions []git.Revision) string {
+	origin := w.tracer.Origin(ctx, f)
+	if origin == nil {
+		return ""
+	}
+	states, _ := w.Registries.Published.States(ctx, f.Subject) // the comparison has reported the error
+	at := slices.IndexFunc(states, func(state dir.State) bool { return state.Same(origin) })
+	if at < 0 || states[at].Commit == "" {
+		return ""
+	}
+	commit := states[at].Commit
+	then, err := dir.Published(ctx, w.Change.Repo, commit, w.Policy.PublishedLayout())
+	if err != nil {
+		return ""
+	}
+	for _, revision := range slices.Backward(revisions) {
+		if revision.Commit == commit || git.Precedes(ctx, w.Change.Repo, revision.Commit, commit) {
+			name, _ := then.SubjectOf(revision.Path)
+			return name
+		}
+	}
+	return ""
+}
+
 // filesOf returns the paths that a subject's file has had; of version files, those of the newest.
-func (w *Waiver) filesOf(ctx context.Context, subject string) []string {
-	var files []string
+// It also returns the file's revisions, if a move can have changed the subject's name.
+func (w *Waiver) filesOf(ctx context.Context, subject string) (files []string, revisions []git.Revision) {
 	for _, registry := range []*dir.Registry{w.Registries.Head, w.Registries.Published} {
 		states, _ := registry.States(ctx, subject) // the comparison has reported the error
 		if len(states) > 0 && states[len(states)-1].Extract == nil {
@@ -45,13 +95,13 @@ func (w *Waiver) filesOf(ctx context.Context, subject string) []string {
 	}
 	followsMoves := w.Registries.Head.InPlace(subject) || strings.Contains(subject, "/")
 	if len(files) == 0 || !followsMoves {
-		return files
+		return files, nil
 	}
-	revisions, _ := w.Change.Repo.FirstParentHistory(ctx, w.Change.Base.Commit, files[len(files)-1], "") // a shallow clone has none
+	revisions, _ = w.Change.Repo.FirstParentHistory(ctx, w.Change.Base.Commit, files[len(files)-1], "") // a shallow clone has none
 	for _, revision := range revisions {
 		files = append(files, revision.Path)
 	}
-	return slices.Compact(files)
+	return slices.Compact(files), revisions
 }
 
 // namesInPath returns the names that end like a file's path, or like its folder and the subject.

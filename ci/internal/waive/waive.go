@@ -25,8 +25,8 @@ type Waiver struct {
 	*check.Input
 	out      *check.Result
 	tracer   *identity.Tracer
-	subjects []string            // all, sorted; nil until namesOf needs them
-	names    map[string][]string // see namesOf
+	subjects []string                // all, sorted; nil until findNames needs them
+	names    map[string]subjectNames // by subject
 
 	WriteBaseline bool // write or shrink the baseline
 	InheritInfo   bool // also inherit the findings of severity info that fail no check
@@ -41,8 +41,20 @@ func New(result *check.Result) *Waiver {
 	compare := func(ctx context.Context, q decide.Question) (decide.Answer, error) {
 		return schemas.Compare(ctx, tools, q)
 	}
-	tracer := &identity.Tracer{Questions: result.Questions, Compare: compare, Compiler: tools.Compiler}
-	return &Waiver{Input: result.Input, out: result, tracer: tracer, names: map[string][]string{}}
+	w := &Waiver{Input: result.Input, out: result, names: map[string]subjectNames{}}
+	w.tracer = &identity.Tracer{Questions: result.Questions, History: w.history, Compare: compare, Compiler: tools.Compiler}
+	return w
+}
+
+// history returns a question whose old versions are the published states of a subject.
+func (w *Waiver) history(ctx context.Context, subject string) (decide.Question, error) {
+	published := w.Registries.Published
+	q := decide.NewQuestion(w.Policy.Config, subject, published.Settings(subject))
+	states, err := published.States(ctx, subject)
+	for _, state := range states {
+		q.Old = append(q.Old, state.Schema)
+	}
+	return q, err
 }
 
 // A Stage marks, adds or removes findings.
