@@ -43,9 +43,9 @@ func TestANameThatPassesToAnotherFile(t *testing.T) {
 		t.Run("the first file is "+name, func(t *testing.T) {
 			r := withTwin(t).branch("leave")
 			r.git(leave...)
-			related := find(t, r.must(), "registry/subject-removed").Related
-			if len(related) != 1 || !strings.Contains(related[0].Message, `{path: "billing/paid.avsc", subject: "billing/paid"}`) {
-				t.Errorf("the removal does not say how the second file keeps its name: %v", related)
+			remedy := find(t, r.must(), "registry/subject-removed").Remedy
+			if !strings.Contains(remedy, `{path: "billing/paid.avsc", subject: "billing/paid"}`) {
+				t.Errorf("the removal does not say how the second file keeps its name: %s", remedy)
 			}
 			if out := r.land().commit().must(all); code(out, nil) != ExitClean {
 				t.Errorf("main has %v", names(out))

@@ -38,9 +38,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 			case s.message != nil:
 				findings = append(findings, current.removedMessage(s)...)
 			default:
-				removal := base.removed(name)
-				removal.Related = current.heirNotes(name)
-				findings = append(findings, removal)
+				findings = append(findings, current.withHeirs(base.removed(name)))
 			}
 			continue
 		}

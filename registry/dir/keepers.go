@@ -126,24 +126,25 @@ func (r *Registry) adoptKeepers(k keepers) {
 	r.setKeepers(k)
 }
 
-// heirNotes names the files that can take a name once the file that kept it is gone.
-func (r *Registry) heirNotes(name string) (notes []evctl.Related) {
-	if r.keepers[name] == "" {
-		return nil
+// withHeirs adds to the removal of a subject the files that can take its name once the keeper is gone.
+func (r *Registry) withHeirs(removal evctl.Finding) evctl.Finding {
+	if r.keepers[removal.Subject] == "" {
+		return removal
 	}
-	for _, other := range r.Subjects() {
-		s := r.subjects[other]
+	for _, name := range r.Subjects() {
+		s := r.subjects[name]
 		if !s.renamed || !s.inPlace() {
 			continue
 		}
 		file := s.firstFile()
-		if c, _ := r.claim(file, false); c.legal(c.subject) == name {
-			message := fmt.Sprintf("after the merge this file can take the name %s, with its settings and consumers; "+
-				"to keep the name %s, put %s first under schemas in evctl.yaml", name, s.name, s.entryAt(file))
-			notes = append(notes, evctl.Related{Position: evctl.Position{File: file}, Message: message})
+		if c, _ := r.claim(file, false); c.legal(c.subject) != removal.Subject {
+			continue
 		}
+		removal.Message += fmt.Sprintf("; after the merge, %s can take its name", file)
+		removal.Remedy = fmt.Sprintf("to keep %s as %s, put %s first under schemas in evctl.yaml; ", file, name, s.entryAt(file)) + removal.Remedy
+		removal.Related = append(removal.Related, evctl.Related{Position: evctl.Position{File: file}, Message: "this file also maps to " + removal.Subject})
 	}
-	return notes
+	return removal
 }
 
 func (s *subject) firstFile() string {
