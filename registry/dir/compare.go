@@ -38,7 +38,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 			case s.message != nil:
 				findings = append(findings, current.removedMessage(s)...)
 			default:
-				findings = append(findings, base.removed(name))
+				findings = append(findings, current.withHeirs(base.removed(name)))
 			}
 			continue
 		}

@@ -3,12 +3,14 @@ package dir
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io/fs"
 	"maps"
 	"math"
 	"path"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
@@ -122,6 +124,27 @@ func (r *Registry) adoptKeepers(k keepers) {
 	k = maps.Clone(k)
 	maps.DeleteFunc(k, func(name, _ string) bool { return r.contested[name] == nil })
 	r.setKeepers(k)
+}
+
+// withHeirs adds to the removal of a subject the files that can take its name once the keeper is gone.
+func (r *Registry) withHeirs(removal evctl.Finding) evctl.Finding {
+	if r.keepers[removal.Subject] == "" {
+		return removal
+	}
+	for _, name := range r.Subjects() {
+		s := r.subjects[name]
+		if !s.renamed || !s.inPlace() {
+			continue
+		}
+		file := s.firstFile()
+		if c, _ := r.claim(file, false); c.legal(c.subject) != removal.Subject {
+			continue
+		}
+		removal.Message += fmt.Sprintf("; after the merge, %s can take its name", file)
+		removal.Remedy = fmt.Sprintf("to keep %s as %s, put %s first under schemas in evctl.yaml; ", file, name, s.entryAt(file)) + removal.Remedy
+		removal.Related = append(removal.Related, evctl.Related{Position: evctl.Position{File: file}, Message: "this file also maps to " + removal.Subject})
+	}
+	return removal
 }
 
 func (s *subject) firstFile() string {
