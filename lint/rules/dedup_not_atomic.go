@@ -29,7 +29,13 @@ For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/mai
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
 in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
 A write whose transaction cannot be followed is undecided. So are a write outside it on an error path, and a handler
-that commits or rolls back the library's transaction.`,
+that commits or rolls back the library's transaction.
+
+A write in a goroutine is undecided too, unless the write is outside the transaction and the handler waits for it.
+` + "`Wrap`" + ` covers the router that it is given, with its groups and mounted routers. If lint cannot tell a route's router or
+method, a write outside the transaction is undecided.
+
+While a write is undecided, the clauses that rest on it cannot pass: OBX-001, REC-005, CON-002 and LCK-001.`,
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {

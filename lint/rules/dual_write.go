@@ -27,16 +27,107 @@ provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
 Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
-through interfaces and closures. These cases are safe: a publish that happens only when the write failed, or the
-reverse; a relay that publishes rows and then marks them or saves its position; a publish after the commit of an outbox
-row; unrelated worker loops; an SMS; caches and search indexes. Where only a name suggests such a case, the call is
-` + "`lint/undecided`" + `.
+through interfaces and closures. A caller that adds a write of its own to such a function has a finding too.
 
 A broadcast over Redis Pub/Sub is a warning: Redis stores no such message, so its loss is often accepted.
 A pair in generated code, such as an ent mutation with a hook, is reported at the calls of that code.
 
 Confidence is *high* if every call is to a concrete function, *medium* if all implementations of an interface have the
-same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.`,
+same effect, and *low* if they differ. ` + "`lint.min-confidence`" + ` sets the lowest level reported.
+
+## Verdicts
+
+When a function writes and publishes, lint rates each publish safe, unsafe or undecided. If the function has several
+writes, the worst verdict counts. An undecided publish is reported as ` + "`lint/undecided`" + `.
+
+| The code | Verdict |
+|---|---|
+| The publish runs only if the write failed or was rolled back, or the reverse. | safe |
+| The write and the publish are on different branches. Two tests of one unchanged local value count as one test. | safe |
+| A helper takes one step only when it returns an error, and the caller then skips the other step. | safe |
+| The steps are not in the same worker loop. A worker loop consumes messages or waits for shutdown, and otherwise ends only on failure. | safe |
+| A relay publishes rows, and then deletes them or sets a column that its query filters on. | safe |
+| A relay publishes the rows above a position in order, and then saves that position. | safe |
+| The write goes to an outbox, or was committed with an outbox row. Lint does not check that the row and the publish carry the same event. | safe |
+| The write goes to a catalogued cache or search index, or the transaction is read-only. | safe |
+| Only a name suggests that the code is a relay, an outbox, a cache, an inbox, a rate limit or a counter. | undecided |
+| One step handles the failure of a third call, or an error that a function returns after its write. The other step runs too. | undecided |
+| A helper takes one step only when it fails. The helper runs after the other step, or reports its failure with ` + "`false`" + ` or ` + "`nil`" + `. | undecided |
+| One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |
+| SQL runs a ` + "`DO`" + ` block or a function that is not built in, except in a query that returns a table's rows. | undecided |
+| A query's text is not a constant, unless every text that lint finds for the query only reads. | undecided |
+| One step depends on a function that tests the other step's error, and lint cannot tell what the result means. Lint understands the package's own functions and a library's ` + "`Is…`" + ` functions. | undecided |
+| A loop, here or in a callee, calls a list of functions. One function writes and another publishes. | undecided |
+| The steps are under opposite tests of a field, a call's result or a variable that other code may change. | undecided |
+| The message is a request or a reply through a broker, such as NATS ` + "`Request`" + ` and ` + "`Respond`" + `. | undecided |
+| ` + "`main`" + ` calls one function that writes and one that publishes, and passes only constants. | undecided |
+| A transaction is open, and lint finds no write in it. | undecided |
+| Lint cannot follow one step, such as a method of an interface that nothing implements, or ` + "`Insert`" + ` of an uncatalogued database library. | undecided |
+| Anything else. This includes a write in a branch on ` + "`sql.ErrNoRows`" + ` that goes on to the publish, and a loop that ends at ` + "`io.EOF`" + `. | unsafe |
+
+Lint recognizes an outbox by its library, by a [declared effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md),
+or by its name together with a relay that drains it. Code that reaches a broker publishes, even if its type is named
+` + "`Outbox`" + ` or ` + "`Mock`" + `. An SNS message with a ` + "`PhoneNumber`" + ` is an SMS, and does not count as a publish.
+
+The fingerprint of a finding depends on the callee, and on the constants and the repository's types among the arguments.
+A call that moves within its function keeps its fingerprint, and a call with another topic gets a new one.
+An exception that matches by subject covers every call in the function.
+
+## Indirect publishes
+
+| The code | What lint does |
+|---|---|
+| stores a function in a field, variable, slice or map, directly or through a constructor or an option | It resolves a call to every function stored there. A field is tracked per type, not per instance. |
+| looks up a handler in a map | It compares constant keys. If the key is unknown and only some handlers publish, confidence is low. |
+| queues a closure without data parameters, such as an after-commit hook or a pool's job | It counts the publish where the closure is queued, outside the transaction. |
+| sends on a channel | It counts a publish if a receiver uses the value and then publishes. A wake-up signal, or a row id for an outbox relay, does not count. |
+| writes a GORM model | It follows the model's ` + "`Before…`" + ` and ` + "`After…`" + ` hooks in the statement's transaction, except with ` + "`UpdateColumn`" + ` and ` + "`SkipHooks`" + `. |
+
+A call that lint cannot follow is counted in the report if its name suggests a publish. Examples are ` + "`Publish`" + ` or ` + "`Enqueue`" + `
+of an uncatalogued library, a stored function named ` + "`onEvent`" + `, and a send on a channel named ` + "`events`" + ` with no known receiver.
+
+## Dependencies
+
+A call into a dependency is undecided in these cases:
+
+- The dependency both writes and publishes in that call.
+- The package is too large to read, and the call stands beside a write or a publish.
+- The function has a name like ` + "`Send`" + `, its package publishes elsewhere, and the call stands beside a write.
+
+A handler's write is undecided if a consumer framework publishes after the handler.
+
+## Middleware
+
+If a middleware publishes and a handler behind it writes, that is a dual write. The finding stands at the handler's write,
+once for each middleware. Lint follows ` + "`Use`" + `, ` + "`With`" + `, groups, mounted routers, per-route lists, slices and plain wrappers
+in the catalogued routers, such as chi, echo, gin and gorilla/mux.
+
+| The middleware | Verdict |
+|---|---|
+| publishes to report the handler's error | not reported |
+| publishes as it refuses the request: on an error path before the handler or, in gin, beside an ` + "`Abort…`" + ` | not reported |
+| publishes on any other error path | undecided |
+| covers routes that are not known, or a route whose handler is not known | undecided |
+| gets a value from other handlers, as with ` + "`c.Set(\"event\", e)`" + `, but none from this handler | undecided |
+
+## Redis and Valkey
+
+` + "`XADD`" + ` and ` + "`PUBLISH`" + ` are publishes in go-redis, redigo, rueidis and valkey-go. What a push onto a list means depends on
+the module's other uses of the same key:
+
+| The module | The push is |
+|---|---|
+| pops the list, or never reads or trims it | a publish, with medium confidence |
+| reads the list, and trims it where it pushes | a cache write |
+| only reads or only trims the list, takes batches from it, or uses keys that cannot be compared | undecided beside a write |
+
+These calls are also undecided beside a write:
+
+- a function named ` + "`Enqueue…`" + `, ` + "`Publish…`" + ` or ` + "`Produce…`" + ` that reaches no known broker or store;
+- ` + "`Do`" + ` with an unknown command;
+- a script that is unknown, or that sends or pushes;
+- ` + "`ZADD`" + ` on a key from which the module takes members;
+- a move onto a list that the module pops.`,
 }
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {

@@ -39,14 +39,54 @@ A payment is an error: an SDK call that moves money, an RPC such as ` + "`Create
 The rest are notes, which ` + "`-v`" + ` lists: many POST requests only read, or are safe to repeat. A severity in ` + "`evctl.yaml`" + `
 applies to all three.
 
-The key must reach the call itself, through its parameters, options or headers. A payment's key must come from a parameter or
-from stored state. A key that is random, read from the clock or constant is an error, also if it is mixed with an id or
-passed by every caller. A random key that spans the retries of one run is a warning; so is a key from the current day or month.
-A random key or the id of a new row is safe if the code first looks for a stored key, and commits the new one to the same row on every path to the call.
-A key from a memory address, or from the response to a request that does not only read, is undecided.
+The key must reach the call itself, through its parameters, options or headers. A key that is set on another value, or after
+the call, does not count. A request that moves no money may carry any key.
 
 The rule skips read and sign-in paths (` + "`/search`" + `, ` + "`/oauth2/token`" + `) and services that take no key: chat, SMS and mail.
-For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.`,
+For generated clients, and for wrappers that are given an SDK's parameters, it checks their callers instead.
+
+## Verdicts
+
+Lint follows a payment's key backwards from the call, through variables, fields, helpers, callers, function values, options and iterators.
+
+| The payment's key | Verdict |
+|---|---|
+| comes from a parameter, the request or stored state, even if it is hashed or has a constant prefix | safe |
+| is looked up in a store; if none is found, a random key or a new row is committed on every path to the call | safe |
+| is missing or constant | error |
+| is random or read from the clock, even if it is mixed with an id or passed by every caller | error |
+| is random, but spans the retries of one run or is only a fallback | warning |
+| is a constant that callers pass, or holds the current day or month | warning |
+| is missing on some paths, or depends on a counter, a context value or a call that lint cannot read | undecided |
+| is a parameter, and the function is also called through a value that lint cannot follow, such as one in a channel | undecided |
+| is stored, but lint cannot prove the lookup and the commit | undecided |
+| is the id of a row that each attempt inserts, or a column that the statement changes | undecided |
+| is the same for the different payments of a loop, or is only the request's method and path | undecided |
+| holds an attempt count, a client address, a trace id or ` + "`X-Request-Id`" + ` | undecided |
+| comes from a memory address, or from the response to a request that does more than read | undecided |
+| may be added only by a ` + "`RoundTripper`" + ` or a gRPC interceptor | undecided |
+
+If only a function's name, such as ` + "`CreatePayout`" + `, shows that a request is a payment, an error becomes a warning.
+A call such as ` + "`Charge`" + ` is undecided if it goes through an interface or a function field that nothing in the module implements.
+
+A Stripe call that the catalogue does not list is undecided unless it has a safe key. Lint skips such a call if its name
+says that it reads, sets an object's state, or makes a session, a link, a token or a payment method.
+
+Lint recognizes a payment of an uncatalogued SDK only by its name. [Declare](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md)
+such a call with the effect ` + "`mutate`" + `.
+
+## Where the key goes
+
+| Call | Key |
+|---|---|
+| Stripe: package functions, ` + "`client.API`" + `, ` + "`stripe.Client`" + ` | ` + "`SetIdempotencyKey`" + `, or ` + "`IdempotencyKey`" + ` in the call's parameters |
+| Adyen | ` + "`IdempotencyKey`" + ` on the input, or ` + "`common.WithIdempotencyKey`" + ` |
+| PayPal (` + "`plutov/paypal`" + `) | the request id argument of the ` + "`…WithPaypalRequestId`" + ` methods |
+| Razorpay | ` + "`X-Refund-Idempotency`" + ` or ` + "`X-Transfer-Idempotency`" + ` in the extra headers |
+| Square | ` + "`IdempotencyKey`" + ` in the request |
+| AWS operations with a client token | ` + "`ClientToken`" + `, ` + "`ClientRequestToken`" + ` or ` + "`IdempotencyToken`" + ` |
+| gRPC | a metadata pair, or a request field such as ` + "`idempotency_key`" + ` or ` + "`request_id`" + ` |
+| HTTP | a header, form value or body field such as ` + "`Idempotency-Key`" + ` |`,
 }
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {

@@ -23,8 +23,38 @@ the transaction waits for it.
 Write both through the transaction: pass ` + "`tx`" + `, or the context that holds it, to every function that writes, and insert the
 row before the commit.
 
-The transaction is followed through parameters, fields, closures and contexts. An insert whose transaction cannot be
-followed is undecided. So is one in a goroutine, and a write outside the transaction that only looks like an outbox insert.`,
+Lint follows the transaction through parameters, fields, closures and ` + "`context.WithValue`" + `. That covers sqlc's ` + "`WithTx`" + `,
+GORM's sessions and your own unit of work. If a function receives its handle or its context, every caller must pass the transaction.
+
+## Verdicts
+
+| The outbox row and the write | Verdict |
+|---|---|
+| use one transaction, or a savepoint in it | safe |
+| use the pool or two transactions, or the row follows the commit | error |
+| use a transaction and the handle that began it, unless every caller passes a transaction as that handle | error |
+| use another handle from a map, a slice or unknown code, or use a transaction on some paths only | undecided |
+| use one transaction, but one of them runs in a goroutine or may follow the commit | undecided |
+| are apart because a stored closure, such as an after-commit hook, inserts the row | undecided |
+| share a transaction, but the function has a second write outside it that has no outbox row of its own | undecided |
+
+A caller's write outside the transaction is a separate step, and is not reported. An insert with no write beside it gets no verdict.
+
+## Inserts that look like outbox inserts
+
+An insert that only looks like an outbox insert is safe in the write's transaction, and undecided outside it. The signs are:
+
+- A relay publishes the table.
+- The table, its columns or the function are named for events, or the insert stores a value of a type named ` + "`…Event`" + `.
+- The module has an outbox, and lint cannot tell which table the SQL names.
+- The package, type or function is named for an outbox, and the function has no known outbox insert.
+
+A table that is an outbox only by such a name may really hold state. An insert into another outbox outside that table's
+transaction is therefore undecided. To decide these cases, [declare](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md)
+the function with ` + "`//evctl:outbox`" + ` or ` + "`//evctl:store`" + `.
+
+If an outbox shows none of these signs and its relay is in another module, its inserts are not checked.
+Declare the function that inserts with ` + "`//evctl:outbox`" + `.`,
 }
 
 // passTransaction is what decides a write whose handle could not be followed.

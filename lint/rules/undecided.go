@@ -23,8 +23,33 @@ another rule; or undecided. The message says what could not be followed. An erro
 In a changed file the finding is a warning, even if the base branch or the baseline has it. A run over the whole
 repository reports those in other files as notes. Lint shows no tick while a call is undecided.
 
-Follow the remedy, which is often to declare a [sink](https://github.com/evctl/evctl/blob/main/docs/guides/sinks.md).
-If a review shows that the code is correct, file an exception.`,
+Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/guides/sinks.md).
+If a review shows that the code is correct, file an exception.
+
+The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.
+
+## Payloads
+
+The rule also reports a payload that lint cannot [compare with its schema](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
+The finding is a warning if the call or the type is in a changed file. A call whose type is unknown is also a warning if the
+change alters the JSON of any type: a field of a struct with JSON tags, a named type's definition, or a method such as ` + "`MarshalJSON`" + `.
+
+A directive such as ` + "`//evctl:event order.paid`" + ` on the payload's type decides these cases:
+
+- The event type is not a constant, or the handler is chosen from a table.
+- Nothing names the message's event. Lint reports the type once, and lists its other calls below the finding.
+- The struct does not fit the schema and may be something else. Either it shares no name with the schema, or an unlisted
+  member may hold the event, or only its own ` + "`event_type`" + ` names the event, as in a dead-letter record.
+
+These cases are undecided too:
+
+- The value is an interface, a ` + "`json.RawMessage`" + ` or a type with its own ` + "`MarshalJSON`" + ` or ` + "`UnmarshalJSON`" + `, unless the schema allows any object there.
+- The schema lists properties, and the value is a map that has a computed key or that a library fills.
+- Lint does not find the body of an outbox insert.
+- A body goes to a table of handlers, a channel, a database or other code that lint does not follow, even if the body is also decoded.
+- A message goes to an interface such as ` + "`Publish(topic, body)`" + `, and lint finds no implementation.
+- The event's schema is Avro or Protobuf, or is not in the repository.
+- The encoder is not ` + "`encoding/json`" + `, or the bytes were encoded elsewhere, as in a relay. Name the event on the type, and file an exception for the call.`,
 }
 
 // checkUndecided must come after the checks that add answers.
