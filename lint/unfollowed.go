@@ -23,7 +23,7 @@ func unfollowed(p *link.Program) (out []link.Answer) {
 				out = append(out, link.Answer{
 					Question: link.PublishQuestion, Position: s.Pos, Subject: f.Subject(),
 					Reason: fmt.Sprintf("%s in %s may publish and was not followed", name, f.Name),
-					Remedy: "declare what the call does with a sink or a directive (docs/guides/sinks.md)",
+					Remedy: "declare what the call does in lint.sinks or with a directive (docs/reference/sinks.md)",
 				})
 			}
 		}

@@ -30,8 +30,8 @@ type verdict struct {
 
 const (
 	useOutbox     = "insert the event into an outbox in the transaction of the write; if the two may disagree, file an exception"
-	declareCall   = "declare what the call does with a sink or a directive (docs/guides/sinks.md)"
-	declareOutbox = "if a relay elsewhere drains the table, declare the function that writes it with //evctl:outbox (docs/guides/sinks.md)"
+	declareCall   = "declare what the call does in lint.sinks or with a directive (docs/reference/sinks.md)"
+	declareOutbox = "if a relay elsewhere drains the table, declare the function that writes it with //evctl:outbox (docs/reference/sinks.md)"
 )
 
 // or returns the worse of two verdicts or, if both are unsafe, the one with the surer write.

@@ -23,7 +23,7 @@ other's uncommitted insert.
 Add a unique constraint on the key and use ` + "`INSERT … ON CONFLICT DO NOTHING`" + `. If no row is inserted, another request
 came first. An earlier lookup can save work, but does not prevent the race.
 For Go and PostgreSQL, the middleware of
-[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) does this.
 
 If the insert is in the same transaction as the work, or the key is a column of the new record itself, a unique constraint
 makes the code correct. The code does not show whether that constraint exists, so such cases are reported with low
@@ -42,7 +42,7 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
 			f.Name, look.Sink, insert.Sink), look, insert)
 		finding.Path = insert.Sink
-		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
+		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
 		sure := min(look.Confidence, insert.Confidence, link.Medium) // a constraint may stand behind it
 		if insert.InTx || inTx(insert.Site) || isWork(insert) {
 			sure = link.Low

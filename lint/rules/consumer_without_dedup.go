@@ -31,7 +31,7 @@ A constant step, as in n = n + 1, is not reported: lint cannot tell it from a ve
 An insert that is given the row's id or an idempotency key has low confidence, unless the consumer generates that value:
 a unique index probably refuses the duplicate. So has a consumer that tests the state of a row and changes that row.
 
-For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) provides the inbox.
+For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) provides the inbox.
 The consumer of pavedroad/franz does not deduplicate by itself: give it the Handle method of an inbox.`,
 }
 
@@ -64,7 +64,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		finding := f.About(ConsumerWithoutDedup.At(effect.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)",
 			f.Name, effect.Sink), effect, ack)
 		finding.Path = effect.Sink
-		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
+		finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
 		sure := effect.Confidence
 		if !plain[f] && (c.keyRefuses(f, effect) || c.stateRefuses(effect) || followsTransition(effect)) {
 			sure = link.Low

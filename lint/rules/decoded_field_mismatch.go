@@ -15,7 +15,7 @@ A misspelled tag is no error for ` + "`encoding/json`" + `: the field keeps its 
 type fails every event that has it. Names match in any letter case, as they do in ` + "`encoding/json`" + `.
 
 Correct the field. If the payload is not meant to fill it, tag it ` + "`json:\"-\"`" + `. If the producer has added it, update the
-schemas first. See [Go types](https://github.com/evctl/evctl/blob/main/docs/guides/go-types.md).`,
+schemas first. See [Go types](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).`,
 }
 
 // checkDecodedFieldMismatch reports nothing: lint has no schemas, so the gate compares its facts.

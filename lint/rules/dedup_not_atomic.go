@@ -24,7 +24,7 @@ mark, and both do the work.
 
 Insert the message id into an inbox table in the transaction that does the work. A unique constraint then rejects the
 duplicate.
-For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) does this.
+For Go and PostgreSQL, [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) does this.
 
 The rule also reports a handler of pavedroad/inbox or pavedroad/idempotency that writes through the connection pool or
 in a transaction of its own. The library's record then commits apart from the work. Use the library's transaction.
@@ -49,7 +49,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 			finding := f.About(DedupNotAtomic.At(mark.Site.Pos, "%s checks for a duplicate message (%s), does the work (%s), and marks the message as handled in a separate step (%s)",
 				f.Name, look.Sink, work.Sink, mark.Sink), look, work, mark)
 			finding.Path = mark.Sink
-			finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
+			finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
 			report(finding, min(look.Confidence, work.Confidence, mark.Confidence))
 		}
 	}

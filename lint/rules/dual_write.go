@@ -22,7 +22,7 @@ only reverses the problem, and retrying both steps publishes twice. The failure 
 and rarely in tests.
 
 Insert the event into an outbox table in the transaction that writes the state, and let a relay publish it.
-For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
 provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
@@ -137,7 +137,7 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 		}
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Sink, m.Publish.Sink)
-		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		if isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, func(e *link.Effect) bool { return !isBroadcast(e) }) {
 			f.Severity = evctl.Warning
 		}

@@ -27,7 +27,7 @@ retry and creates a duplicate.
 Read ` + "`Idempotency-Key`" + ` from the request, insert it into a table in the transaction that creates the resource, and answer
 a retry with the stored response. A middleware that does this for a group of routes is enough.
 For Go and PostgreSQL, the middleware of
-[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md) does this.
+[pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) does this.
 
 The finding is a warning if the route, the handler or the table names an order, a booking, a payment or the like. Otherwise
 it is a note, which ` + "`-v`" + ` lists: a unique name often stops a second user or group. Set the rule's severity in
@@ -79,7 +79,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Sink), e)
 				finding.Severity, finding.Path, finding.Routes = severity, e.Sink, r.Patterns()
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
-				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
+				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
 				if used {
 					finding.Remedy = "pass the handler through the middleware's Handle"
 				}

@@ -22,7 +22,7 @@ not bring that message back: the next commit covers it. Each outage of the datab
 franz-go and confluent-kafka-go commit what they have returned by default, so there the next poll counts as a commit.
 
 Retry the write, stop the consumer, seek back to the message, or store the message as a dead letter before going on.
-[pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) retries and keeps dead letters.
+[pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) retries and keeps dead letters.
 
 The failure is followed through helpers and callbacks. In a consumer that writes nothing, a failed publish or request counts.
 The rule does not report a message that is skipped because it does not decode, an error that the code singles out with

@@ -15,7 +15,7 @@ While one relay holds an aggregate's first event, a second relay skips that row 
 aggregate. Consumers receive the two out of order.
 
 Hash each aggregate to a bucket, claim a row of a bucket table with ` + "`SKIP LOCKED`" + `, and read that bucket's events in order.
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) works this way.
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) works this way.
 A query is not reported if it is limited to a bucket, runs under an advisory lock, or excludes rows that have an
 earlier event with ` + "`NOT EXISTS`" + `. Neither is a statement that deletes or archives rows and returns no payload.
 If no consumer depends on the order, ignore the finding.`,
@@ -27,7 +27,7 @@ func checkOutboxSkipLocked(p *link.Program, report func(evctl.Finding, link.Conf
 		finding := f.About(outboxSkipLocked.At(e.Site.Pos, "%s takes rows of %s with SKIP LOCKED, so two relays can publish an aggregate's events out of order",
 			f.Name, e.Table), e)
 		finding.Path = e.Table
-		finding.Remedy = "claim a bucket with SKIP LOCKED, then read its rows in order; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		finding.Remedy = "claim a bucket with SKIP LOCKED, then read its rows in order; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		report(finding, e.Confidence)
 	}
 }

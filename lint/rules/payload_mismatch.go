@@ -16,7 +16,7 @@ tag changes no schema, so no compatibility check sees it. After the deploy the v
 consumers read an empty field.
 
 Correct the field, or add a schema version that has it and name that version in the envelope.
-See [Go types](https://github.com/evctl/evctl/blob/main/docs/guides/go-types.md).
+See [Go types](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
 
 ## How lint finds the payload
 

@@ -17,7 +17,7 @@ responds, so a slow broker slows the database.
 
 Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
 the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
-For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md)
+For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
 provides the table, the insert and the relay.
 
 The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and
@@ -37,7 +37,7 @@ func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 		if m.Write != nil {
 			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Sink + ")"
 		}
-		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		report(m.About(f), m.Confidence())
 	}
 }

@@ -27,8 +27,8 @@ after the key expires, a replay repeats the work. A key that is deleted after th
 
 Store the key in a database table with a unique constraint, and insert it in the transaction that does the work. A cache
 in front of that table is fine.
-For Go and PostgreSQL, [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md)
-does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/guides/inbox.md) for messages.`,
+For Go and PostgreSQL, [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md)
+does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blob/main/docs/library/inbox.md) for messages.`,
 }
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -37,7 +37,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 			if guard := consumerGuard(f); guard != nil {
 				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Sink), guard)
 				finding.Path, finding.Key = guard.Sink, codefacts.ConsumerKey+finding.Key
-				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/guides/inbox.md)"
+				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
 				report(finding, guard.Confidence)
 			}
 			continue
@@ -51,7 +51,7 @@ func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, 
 		}
 		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Sink), guard)
 		finding.Path = guard.Sink
-		finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/guides/idempotency.md)"
+		finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
 		report(finding, sure)
 	}
 }

@@ -15,7 +15,7 @@ var refusalDropsWrites = evctl.Rule{
 A payout debits an account, calls ` + "`Checkpoint`" + `, is declined by the bank, credits the money back and answers 402.
 The debit stays, the credit is rolled back, and the 402 is final.
 
-Make each write a [named step](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md#calls-to-other-services),
+Make each write a [named step](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md#calls-to-other-services),
 or call ` + "`idempotency.KeepWrites`" + ` before the refusal. A status that is not known is undecided after such a write.`,
 }
 

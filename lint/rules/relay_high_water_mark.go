@@ -16,7 +16,7 @@ row 7, the relay moves past 7 and never publishes it.
 
 Select the rows that are still pending, and delete or mark each one after the broker confirms it. A query that also
 filters on a pending state, or that waits for older transactions with ` + "`pg_snapshot_xmin`" + `, is not reported.
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) selects pending rows.`,
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) selects pending rows.`,
 }
 
 func checkRelayHighWaterMark(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -25,7 +25,7 @@ func checkRelayHighWaterMark(p *link.Program, report func(evctl.Finding, link.Co
 		finding := f.About(relayHighWaterMark.At(c.Read.Site.Pos, "%s reads %s above the last published %s, so the relay skips a row that commits late",
 			f.Name, c.Read.Table, c.Column), c.Read)
 		finding.Path = c.Read.Table
-		finding.Remedy = "select the pending rows, and delete or mark each one after publishing it; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		finding.Remedy = "select the pending rows, and delete or mark each one after publishing it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		report(finding, c.Read.Confidence)
 	}
 }

@@ -22,7 +22,7 @@ match it, so the finding has low confidence.
 
 Publish, wait for the broker's confirmation, and then mark the row. If marking fails, the event is sent twice, which is
 harmless to consumers that deduplicate by event id.
-The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/guides/outbox.md) works this way.`,
+The relay of [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md) works this way.`,
 }
 
 func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -36,7 +36,7 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		}
 		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Sink, why, publish.Sink), publish, mark)
 		finding.Path = mark.Sink
-		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/guides/outbox.md)"
+		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		sure := min(mark.Confidence, publish.Confidence)
 		if relay.MayMiss(mark, publish) {
 			sure = link.Low

@@ -13,7 +13,7 @@ var resumeRepeatsWrites = evctl.Rule{
 Every attempt enters the handler at the top. When the call after a ` + "`Checkpoint`" + ` fails, the retry makes the write again.
 The library refuses to commit it twice, so the operation cannot finish. No test shows this while the callee answers.
 
-Make the write a [named step](https://github.com/evctl/evctl/blob/main/docs/guides/idempotency.md#calls-to-other-services).
+Make the write a [named step](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md#calls-to-other-services).
 The rule trusts a write that depends on the result of ` + "`RecoveryPoint`" + `, and a handler that decodes its saved state.`,
 }
 

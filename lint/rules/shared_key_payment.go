@@ -95,7 +95,7 @@ func unfollowedPayments(p *link.Program) (out []link.Answer) {
 			} else if name := foreignPayment(p.ForeignCallee(s)); name != "" && !f.Generated && !has(s, catalog.Mutate) {
 				out = append(out, link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: f.Subject(),
 					Reason: name + " is named like a payment, and its SDK is not in the catalogue, so its idempotency key was not checked",
-					Remedy: "declare the call with a sink (docs/guides/sinks.md), or review its key and file an exception"})
+					Remedy: "declare the call with a sink (docs/reference/sinks.md), or review its key and file an exception"})
 			}
 			if !f.Generated && !f.Library && len(f.Callers) > 0 && slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
 				return e.Kind == catalog.Mutate && takesKey(e) && isPayment(p, e) && e.Described().Notes[note.Idempotent] == "" && isGivenParams(p, e)

@@ -23,7 +23,7 @@ another rule; or undecided. The message says what could not be followed. An erro
 In a changed file the finding is a warning, even if the base branch or the baseline has it. A run over the whole
 repository reports those in other files as notes. Lint shows no tick while a call is undecided.
 
-Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/guides/sinks.md).
+Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).
 If a review shows that the code is correct, file an exception.
 
 The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.

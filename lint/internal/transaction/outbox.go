@@ -147,7 +147,7 @@ func (p Pair) ifWrite() Pair {
 		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Sink, p.Write.Func))
 	}
 	p.Verdict = Verdict{Undecided, fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
-		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/guides/sinks.md)"}
+		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)"}
 	return p
 }
 

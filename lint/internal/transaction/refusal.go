@@ -102,7 +102,7 @@ func (r *run) turns(loop *wiring.Node) bool {
 	return r.either(func() bool { return r.block(loop.Kids) }, func() bool { return true })
 }
 
-// isStored follows the table in docs/guides/idempotency.md.
+// isStored follows the table in docs/library/idempotency.md.
 func isStored(status int) bool {
 	return status/100 == 4 && !slices.Contains([]int{400, 401, 403, 404, 405, 408, 413, 415, 425, 429, 499}, status)
 }

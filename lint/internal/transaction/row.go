@@ -39,7 +39,7 @@ func (x *Index) ifOutbox(p Pair) Pair {
 		return p
 	}
 	p.Verdict = Verdict{Undecided, fmt.Sprintf("%s; it is not known to share a transaction with the write of %s", why, p.Write.Object()),
-		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/guides/sinks.md)"}
+		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)"}
 	return p
 }
 
