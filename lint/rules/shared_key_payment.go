@@ -33,7 +33,7 @@ func missingKey(e *link.Effect, severity evctl.Severity) keyVerdict {
 	case notes[note.Instead] != "":
 		v.remedy = "call " + notes[note.Instead] + " with a key that identifies the operation and is the same on every attempt"
 	case notes[note.NoKey] != "":
-		v.remedy = "the SDK takes no key for this call: store the attempt under a unique id first, ask the vendor for the outcome before any repeat, and then file an exception (docs/guides/exceptions.md)"
+		v.remedy = "the SDK takes no key for this call: store the attempt under a unique id first, ask the vendor for the outcome before any repeat, and then file an exception (docs/reference/exceptions.md)"
 	case notes[note.KeyName] != "":
 		v.remedy = "send a key that identifies the operation and is the same on every attempt, as " + notes[note.KeyName]
 	}

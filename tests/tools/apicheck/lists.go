@@ -104,10 +104,10 @@ func (ls lists) unlisted(current features) []string {
 }
 
 // update makes the unreleased lines match the current API. It never drops a released
-// line, so it cannot hide an incompatible change.
+// line, so it cannot hide an incompatible change. A line stays in the list that has it.
 func (ls lists) update(current features) {
 	for _, l := range []list{ls.supported, ls.notRecommended} {
-		maps.DeleteFunc(l.released, func(_ string, released bool) bool { return !released })
+		maps.DeleteFunc(l.released, func(feature string, released bool) bool { return !released && !current[feature] })
 	}
 	for feature := range current {
 		if l := ls.tierOf(feature); !leaks(feature) && !l.has(feature) {
