@@ -147,7 +147,7 @@ var homes = map[string][]string{
 	"github.com/prometheus":                 {"envelope/prommetrics", "pavedroad/pavedroadprom", "pavedroad/idempotency/idempotencyprom", "internal/app/validate"},
 	"go.opentelemetry.io":                   {"envelope/otelmetrics", "pavedroad/internal/traceparent", "pavedroad/internal/tracing"},
 	"github.com/klauspost/compress":         {"envelope/records", "internal/app/partitions"},
-	"github.com/spf13/cobra":                {"cmd/evctl"},
+	"github.com/spf13/cobra":                {"cmd/evctl", "internal/output/help"},
 	"github.com/charmbracelet/lipgloss":     {"ci/report"},
 }
 
