@@ -23,7 +23,6 @@ func TestCIImage(t *testing.T) {
 	run(t, 0, []string{"VERSION=" + tag, "PLATFORMS=linux/" + runtime.GOARCH}, "sh", "../../packaging/dist.sh", dir)
 	run(t, 0, nil, "skopeo", "copy", "oci-archive:"+filepath.Join(dir, name+".ci-image.tar"), "oci:"+dir+"/oci:test")
 	run(t, 0, nil, "umoci", "raw", "unpack", "--image", dir+"/oci:test", root)
-	run(t, 0, nil, "sh", "-c", `mkdir -p "$0/dev" && mknod -m 666 "$0/dev/null" c 1 3 && mknod "$0/dev/urandom" c 1 9`, root) // a runtime's duty
 
 	const script = `git init -q -b main /tmp/shop && cd /tmp/shop && echo "$0" >paid.avsc && git add -A &&
 		git -c user.name=a -c user.email=a@example.com commit -qm first && sed -i s/long/string/ paid.avsc && evctl check`
