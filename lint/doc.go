@@ -24,11 +24,12 @@
 // (lint/internal/wiring). lint/internal/cover runs it symbolically to prove that a middleware
 // covers a route, and that a request without the key never reaches the next handler; what it does
 // not follow proves nothing. lint/internal/transaction runs the same wiring to find the
-// transaction of each write. lint/internal/lineage records where values come from, and
-// lint/internal/keys follows a key through that record. lint/internal/payload finds the types of
-// payloads, which internal/app/payloads compares with their schemas.
+// transaction of each write.
 //
-// Properties of arguments (validated, sorted, a constant duration) are tags in a site's notes
-// (lint/internal/tag), which lint/internal/provenance follows across calls. Pruning statements and
-// retries leave lint as plain data for the RFC rules (internal/codefacts).
+// lint/internal/lineage records where the values of a function come from, and lint/internal/trace
+// follows those records across calls. Three analyses ask the tracer: lint/internal/keys about
+// idempotency keys, lint/internal/provenance about arguments (validated, sorted, a constant
+// duration), and lint/internal/payload about the types of payloads, which internal/app/payloads
+// compares with their schemas. Pruning statements and retries leave lint as plain data for the
+// RFC rules (internal/codefacts).
 package lint

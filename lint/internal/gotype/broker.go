@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
@@ -46,7 +47,7 @@ func (b *brokers) isBody(member types.Object) bool { return b.bodiesOf(member.Pk
 
 // hasBody reports whether a type is a message, or holds one at most depth levels down.
 func (b *brokers) hasBody(t types.Type, depth int) bool {
-	switch t := deref(t).Underlying().(type) {
+	switch t := lineage.Deref(t).Underlying().(type) {
 	case *types.Slice:
 		return depth > 0 && b.hasBody(t.Elem(), depth-1)
 	case *types.Struct:
@@ -63,7 +64,7 @@ func mentions(name string, words ...string) bool {
 
 // holdsBytes reports whether a type is text or bytes, a method that returns them, or sarama's Encoder.
 func holdsBytes(t types.Type) bool {
-	switch u := deref(t).Underlying().(type) {
+	switch u := lineage.Deref(t).Underlying().(type) {
 	case *types.Slice:
 		return isByte(u.Elem())
 	case *types.Basic:
@@ -71,5 +72,5 @@ func holdsBytes(t types.Type) bool {
 	case *types.Signature:
 		return u.Params().Len() == 0 && u.Results().Len() == 1 && holdsBytes(u.Results().At(0).Type())
 	}
-	return strings.HasSuffix(typeKey(deref(t)), ".Encoder")
+	return strings.HasSuffix(typeKey(lineage.Deref(t)), ".Encoder")
 }

@@ -184,7 +184,7 @@ func (d *Describer) offer(e *ast.CallExpr, f *types.Func) (c Call) {
 	hasBytes := false
 	for i, arg := range e.Args {
 		t := d.typeOf(arg)
-		_, isStruct := deref(t).Underlying().(*types.Struct)
+		_, isStruct := lineage.Deref(t).Underlying().(*types.Struct)
 		abstract, _ := t.Underlying().(*types.Interface)
 		switch {
 		case d.hasBody(t, 3): // examined where it is built
@@ -226,6 +226,6 @@ func (d *Describer) typeOf(e ast.Expr) types.Type {
 }
 
 func isBytes(t types.Type) bool {
-	slice, ok := deref(t).Underlying().(*types.Slice)
+	slice, ok := lineage.Deref(t).Underlying().(*types.Slice)
 	return ok && isByte(slice.Elem())
 }

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/tools/go/types/typeutil"
 
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
 // A shaper turns Go types into shapes by the rules of encoding/json.
@@ -37,7 +38,7 @@ func (s *shaper) shape(t types.Type) int {
 	}
 	switch pointer := types.NewPointer(t); {
 	case types.IsInterface(t):
-	case typeKey(deref(t)) == "time.Time":
+	case typeKey(lineage.Deref(t)) == "time.Time":
 		out.Writes, out.Reads = codefacts.String, codefacts.String
 	default:
 		switch {
@@ -101,7 +102,7 @@ func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
 
 // member returns the shape of a field. The option "string" quotes a scalar, also behind one pointer.
 func (s *shaper) member(m member) int {
-	t := deref(m.Type())
+	t := lineage.Deref(m.Type())
 	if _, scalar := t.Underlying().(*types.Basic); !m.quoted || !scalar {
 		return s.shape(m.Type())
 	}
@@ -141,7 +142,7 @@ func members(root *types.Struct) (out []member, complete bool) {
 			fields := t.Underlying().(*types.Struct)
 			for i := range fields.NumFields() {
 				f, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get("json")
-				inner := deref(f.Type())
+				inner := lineage.Deref(f.Type())
 				_, isStruct := inner.Underlying().(*types.Struct)
 				options := strings.Split(tag, ",")
 				name := validName(options[0])
@@ -198,14 +199,6 @@ func has(t types.Type, method string) bool {
 func isByte(t types.Type) bool {
 	b, ok := t.Underlying().(*types.Basic)
 	return ok && b.Kind() == types.Uint8
-}
-
-// deref removes one unnamed pointer.
-func deref(t types.Type) types.Type {
-	if p, ok := types.Unalias(t).(*types.Pointer); ok {
-		t = p.Elem()
-	}
-	return types.Unalias(t)
 }
 
 // typeKey returns the import path and name of a named type, or "".

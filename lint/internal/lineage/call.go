@@ -151,7 +151,7 @@ func (b *builder) printsAddress(e ast.Expr) bool {
 	switch t.Underlying().(type) {
 	case *types.Chan, *types.Signature, *types.Pointer:
 		_, isBasic := underlying(t).(*types.Basic)
-		return (isBasic || elem(t) == types.Unalias(t)) && types.NewMethodSet(t).Len() == 0
+		return (isBasic || Deref(t) == types.Unalias(t)) && types.NewMethodSet(t).Len() == 0
 	}
 	return false
 }

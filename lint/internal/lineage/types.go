@@ -24,7 +24,7 @@ func (b *builder) convert(value int, from, to types.Type) int {
 }
 
 func (b *builder) box(value int, t types.Type) int {
-	if p, ok := elem(t).(*types.TypeParam); ok {
+	if p, ok := Deref(t).(*types.TypeParam); ok {
 		param := b.add(Node{Op: TypeParam, Text: b.key, Index: p.Index()})
 		return b.add(Node{Op: Box, In: []int{value}, With: []int{param}})
 	}

@@ -290,7 +290,8 @@ func lastName(e ast.Expr) string {
 	return ""
 }
 
-func elem(t types.Type) types.Type {
+// Deref returns the type behind a pointer, or else the type itself, without aliases.
+func Deref(t types.Type) types.Type {
 	if p, ok := types.Unalias(t).(*types.Pointer); ok {
 		t = p.Elem()
 	}
@@ -302,11 +303,11 @@ func underlying(t types.Type) types.Type {
 	if t == nil {
 		return nil
 	}
-	return elem(t).Underlying()
+	return Deref(t).Underlying()
 }
 
 func named(t types.Type) *types.Named {
-	n, _ := elem(t).(*types.Named)
+	n, _ := Deref(t).(*types.Named)
 	return n
 }
 
