@@ -103,6 +103,9 @@ type Finding struct {
 	// Cause is the message of a finding about an operation, without the operation. Reports for
 	// people show the findings of one rule and service with the same cause as one.
 	Cause string `json:"-"`
+	// UnnamedType is the Go type of a message whose event nothing names. Reports for people
+	// show the findings about one type as one.
+	UnnamedType string `json:"-"`
 	// SharedBy lists the operations of a finding about a parameter or response that several share.
 	SharedBy []string `json:"-"`
 }

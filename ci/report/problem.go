@@ -13,7 +13,7 @@ import (
 // findings that the same edit causes.
 type problem struct {
 	evctl.Finding
-	repeats []evctl.Finding // the same change in other subjects that import its file, other values of the enum, or the same cause in other operations
+	repeats []evctl.Finding // the same change in other subjects that import its file, other values of the enum, the same cause in other operations, or other messages of the type
 	caused  []problem       // by a rename
 	further []problem       // other breaks at the same place
 }
@@ -28,9 +28,9 @@ func (p problem) findings() []evctl.Finding {
 }
 
 // problemsOf groups the findings of one change to a shared file or an enum, those of one cause in many operations,
-// those of one place, and those that a rename causes under that rename. The summary counts the open and the accepted findings by problem.
+// those of one unnamed type or of one place, and those that a rename causes under that rename. The summary counts the open and the accepted findings by problem.
 func problemsOf(r *Report) ([]problem, Summary) {
-	all := byCause(byEnum(byChange(r.Findings)))
+	all := byType(byCause(byEnum(byChange(r.Findings))))
 	renames := map[string][]*problem{} // by file
 	for i, p := range all {
 		if p.Rule == renameRule && len(renames[p.Position.File]) < maxGroups {

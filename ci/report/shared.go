@@ -158,6 +158,8 @@ func (p problem) filings(style Style) (commands []string, more string) {
 		others := "importers"
 		if p.enumValues() != nil {
 			others = "other values"
+		} else if p.UnnamedType != "" {
+			others = "other messages"
 		}
 		return commands, fmt.Sprintf("and %d more for the %s (-v lists them)", len(p.repeats), others)
 	}

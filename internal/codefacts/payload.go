@@ -11,6 +11,7 @@ type Payload struct {
 	Position evctl.Position   // of the call or the directive
 	Via      []evctl.Position // the other calls that it depends on
 	Function string           // that holds the position
+	Chain    []string         // the functions on the way to it; an earlier release may have reported it in any of them
 	Consumer bool
 	Declared bool     // by //evctl:event
 	Events   []string // one; for a consumer, all that can reach the call; nil if not known

@@ -38,11 +38,7 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 		id    string
 		field evctl.Position
 	}
-	type unnamedType struct {
-		name              string
-		consumer, changed bool // a call in a changed file is a warning, and another may be a note
-	}
-	seen, firstOfType := map[fact]bool{}, map[unnamedType]int{}
+	seen := map[fact]bool{}
 	for _, result := range results {
 		p := result.Payload
 		for _, f := range result.Findings {
@@ -63,19 +59,10 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 					return err
 				}
 			}
-			if !reported || seen[key] {
-				continue
+			if reported && !seen[key] {
+				seen[key] = true
+				a.payloads = append(a.payloads, f)
 			}
-			seen[key] = true
-			if result.Unnamed != "" && f.Ignore == nil { // one directive on the type decides all its calls
-				unnamed := unnamedType{result.Unnamed, p.Consumer, l.Change.Paths[f.Position.File]}
-				if i, ok := firstOfType[unnamed]; ok {
-					a.payloads[i].Related = append(a.payloads[i].Related, evctl.Related{Position: f.Position, Message: "another message of " + unnamed.name})
-					continue
-				}
-				firstOfType[unnamed] = len(a.payloads)
-			}
-			a.payloads = append(a.payloads, f)
 		}
 		if result.Proof != "" {
 			a.safe = append(a.safe, link.Answer{Question: link.PayloadQuestion, Position: p.Position, Subject: p.Function, Safe: true, Reason: result.Proof})

@@ -37,7 +37,6 @@ type Result struct {
 	Findings []evctl.Finding   // lint/undecided among them
 	Proof    string            // set if there is no finding
 	Reads    []Read            // of a consumer, sorted
-	Unnamed  string            // the Go type, if the result is undecided only because nothing names its event
 	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
 }
 
@@ -69,7 +68,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			r := unknown(p)
 			if typed := cmp.Or(p.Inner, &p); typed.Shapes != nil {
 				shape, _ := typed.Resolve(typed.Shape)
-				r.Unnamed = shape.Type
+				r.Findings[0].UnnamedType = shape.Type
 			}
 			return r
 		}
@@ -207,5 +206,21 @@ func (r *Result) add(rule evctl.Rule, at place, kind, message, remedy string) *e
 }
 
 func (r *Result) undecided(at place, reason, remedy string) {
-	r.add(rules.Undecided, at, at.path, "undecided: "+reason, remedy).Path = string(link.PayloadQuestion)
+	f := r.add(rules.Undecided, at, at.path, "undecided: "+reason, remedy)
+	f.Path = string(link.PayloadQuestion)
+	addFormer(f, r.Payload.Chain)
+}
+
+// addFormer gives a finding the fingerprints that it would have in the other functions of its chain.
+// These cover only the calls that the base branch has.
+func addFormer(f *evctl.Finding, chain []string) {
+	for _, function := range chain {
+		if function == f.Subject {
+			continue
+		}
+		former := evctl.Finding{Rule: f.Rule, Subject: function, Path: f.Path}
+		f.Site = f.ID()
+		f.FormerIDs = append(f.FormerIDs, former.ID())
+		f.FormerSubjects = append(f.FormerSubjects, function)
+	}
 }

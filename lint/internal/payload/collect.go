@@ -100,14 +100,15 @@ func (q query) note(found codefacts.Payload, at trace.Ref) {
 }
 
 // placed completes a payload with its position: that of a node or, with outermost, of the outermost call
-// that is known. The payload is left out if a directive on its type tells more.
+// that is known and in no dependency. The payload is left out if a directive on its type tells more.
 func (q query) placed(found codefacts.Payload, at trace.Ref, outermost bool) []codefacts.Payload {
 	found.Via = []evctl.Position{start(at)}
+	found.Chain = slices.Concat(found.Chain, []string{q.function(at.Frame.Func)}, q.callers())
 	for _, caller := range q.walk.Context.Chain() {
 		if call := cmp.Or(caller.Call, caller.Taker); call.Frame != nil {
 			found.Via = append(found.Via, start(call))
 		}
-		if caller.Call.Frame != nil && outermost {
+		if outermost && caller.Call.Frame != nil && !caller.Call.Frame.Func.Dependency {
 			at = caller.Call
 		}
 	}
@@ -116,6 +117,16 @@ func (q query) placed(found codefacts.Payload, at trace.Ref, outermost bool) []c
 		return nil
 	}
 	return []codefacts.Payload{found}
+}
+
+// callers returns the names of the functions that the query has chosen as callers.
+func (q query) callers() (names []string) {
+	for _, caller := range q.walk.Context.Chain() {
+		if caller.Call.Frame != nil {
+			names = append(names, q.function(caller.Call.Frame.Func))
+		}
+	}
+	return names
 }
 
 func start(r trace.Ref) evctl.Position {

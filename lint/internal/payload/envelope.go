@@ -92,11 +92,12 @@ func (q query) produced(state trace.Ref) (waits trace.Value) {
 	if isJSON {
 		found, body = q.typed(value, false)
 	}
-	event, eventWaits := q.constant(roleOf(envelope, gotype.EventType))
-	version, versionWaits := text(q.walk, roleOf(envelope, gotype.Version), 0)
-	waits = firstOpen(body, eventWaits, versionWaits)
-	if hopeless := !isJSON && !body.Open && len(waits.Path) > 0; waits.Open && !hopeless { // each further caller would repeat the finding
-		return waits
+	event, version, nameWaits := q.eventOf(envelope)
+	if waits = firstOpen(body, nameWaits); waits.Open {
+		if callerMayDecide := isJSON || body.Open || len(waits.Path) == 0; callerMayDecide {
+			return waits
+		}
+		found.Chain = q.namers(envelope) // each of them would only repeat the finding
 	}
 	if event != "" {
 		found.Events = []string{event}
@@ -108,4 +109,22 @@ func (q query) produced(state trace.Ref) (waits trace.Value) {
 	}
 	q.note(found, q.firstDraft(state))
 	return trace.Value{}
+}
+
+// eventOf returns the constant event type and version of an envelope, unless a further caller must tell.
+func (q query) eventOf(envelope trace.Value) (event, version string, waits trace.Value) {
+	event, eventWaits := q.constant(roleOf(envelope, gotype.EventType))
+	version, versionWaits := text(q.walk, roleOf(envelope, gotype.Version), 0)
+	return event, version, firstOpen(eventWaits, versionWaits)
+}
+
+// namers returns the callers that pass on the event type or the version of an envelope.
+func (q query) namers(envelope trace.Value) (names []string) {
+	q.walk.Search(func(w trace.Walk) trace.Value {
+		further := query{q.collector, w}
+		names = append(names, further.callers()...)
+		_, _, waits := further.eventOf(envelope)
+		return waits
+	})
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
