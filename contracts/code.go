@@ -16,9 +16,9 @@ import (
 
 // assignCode gives each service lint's results for its code, in linear time.
 func assignCode(fsys fs.FS, org *service.Org, o Options) {
-	contracts := map[string]int{} // at or below each folder
+	contracts := input.Layout{}
 	for _, s := range org.Fleet {
-		upwards(s.Resolve("."), func(dir string) { contracts[dir]++ })
+		contracts.Add(s.Resolve("."))
 	}
 	var lint service.Lint
 	if org.Lint != nil {
@@ -38,7 +38,7 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 	index := map[string]*input.Code{}
 	for _, s := range org.Fleet {
-		folder, module := codeFolder(fsys, s.Resolve("."), contracts)
+		folder, module := contracts.CodeFolder(fsys, s.Resolve("."))
 		hidden.Of(s).Code.Folder = folder
 		index[folder] = &input.Code{Folder: folder, Analysed: analysed[folder], Unread: module != "" && !analysed[module]}
 		if module != "" && module != folder { // a finding about the module concerns all its services
@@ -94,27 +94,9 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 }
 
-// codeFolder returns the Go module of a contract's folder or, if contracts share the module,
-// the largest folder that holds no other contract. Outside a module it returns the folder,
-// and module is empty.
-func codeFolder(fsys fs.FS, folder string, contracts map[string]int) (code, module string) {
-	widest := folder
-	for dir := folder; ; dir = path.Dir(dir) {
-		if contracts[dir] == 1 {
-			widest = dir
-		}
-		if _, err := fs.Stat(fsys, path.Join(dir, "go.mod")); err == nil {
-			return widest, dir
-		}
-		if dir == path.Dir(dir) {
-			return folder, ""
-		}
-	}
-}
-
 // buildFolder returns the nearest Maven or Gradle build that holds a contract's folder
 // and no other contract, or else the folder.
-func buildFolder(fsys fs.FS, folder string, contracts map[string]int) string {
+func buildFolder(fsys fs.FS, folder string, contracts input.Layout) string {
 	for dir := folder; contracts[dir] == 1; dir = path.Dir(dir) {
 		for _, name := range []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"} {
 			if _, err := fs.Stat(fsys, path.Join(dir, name)); err == nil {

@@ -10,40 +10,59 @@ import (
 )
 
 // A Focus says which part of a result its caller reads. The costly proofs are made for that part alone,
-// and give the same findings there. Findings elsewhere may be missing or wrong, and Result.Facts holds only payloads.
+// and give the same findings there. Findings elsewhere may be missing or wrong.
 type Focus struct {
-	// All asks for the findings of all packages. Otherwise they are those in Result.Affected and in Folders,
+	// All asks for the findings of all packages. Otherwise they are those in Result.Affected, in Folders and Below,
 	// and those whose call chains pass through the package of a file of Options.Changed.
 	All     bool
 	Folders []string // relative to the root
+	// Below are like Folders, with all folders below them. Unless a package is there, Result.Facts holds only payloads.
+	Below []string
 }
 
 // A demand is what a judgement has to cover.
 type demand struct {
-	Facts   bool
+	Facts   bool // of a build without a package in Below, too
 	All     bool
 	Folders []string // whose functions are proved
+	Below   []string // like Folders, with all folders below them
 	Touched []string // folders; the functions that lead into them are proved
 }
 
 func (o Options) demand(loaded load.Result) demand {
 	changesModule := slices.ContainsFunc(o.Changed, func(file string) bool { return path.Ext(file) != ".go" })
-	if o.Focus == nil || o.Focus.All || changesModule {
-		return demand{Facts: o.Focus == nil, All: true}
+	switch {
+	case o.Focus == nil:
+		return demand{Facts: true, All: true}
+	case o.Focus.All || changesModule:
+		return demand{All: true, Below: o.Focus.Below}
 	}
-	d := demand{Folders: union(o.affected(loaded, nil), o.Focus.Folders)}
+	d := demand{Folders: union(o.affected(loaded, nil), o.Focus.Folders), Below: o.Focus.Below}
 	for _, file := range o.Changed {
 		d.Touched = union(d.Touched, []string{path.Dir(file)})
 	}
 	return d
 }
 
+// includes reports whether all functions of a folder are to be proved.
+func (d demand) includes(folder string) bool {
+	return d.All || slices.Contains(d.Folders, folder) || d.isBelow(folder)
+}
+
+func (d demand) isBelow(folder string) bool {
+	return slices.ContainsFunc(d.Below, func(top string) bool { return top == "." || strings.HasPrefix(folder+"/", top+"/") })
+}
+
+// needsFacts reports whether the facts of a build with some folders are read.
+func (d demand) needsFacts(folders []string) bool {
+	return d.Facts || slices.ContainsFunc(folders, d.isBelow)
+}
+
 // covers reports whether a stored judgement holds all that is demanded.
 func (j judgement) covers(d demand) bool {
-	isDemanded := func(folder string) bool { return d.All || slices.Contains(d.Folders, folder) }
 	isNew := func(folder string) bool { return !slices.Contains(j.Demand.Touched, folder) }
-	lacksProofs := len(j.Unproved) > 0 && (slices.ContainsFunc(j.Unproved, isDemanded) || slices.ContainsFunc(d.Touched, isNew))
-	return !lacksProofs && (j.Demand.Facts || !d.Facts)
+	lacksProofs := len(j.Unproved) > 0 && (slices.ContainsFunc(j.Unproved, d.includes) || slices.ContainsFunc(d.Touched, isNew))
+	return !lacksProofs && (j.Demand.needsFacts(j.Folders) || !d.needsFacts(j.Folders))
 }
 
 // limit restricts the proofs of a program to the judgement's demand, and records the folders of those that are left out.
@@ -54,7 +73,7 @@ func (j *judgement) limit(p *link.Program) {
 	leading := leadingInto(p, j.Demand.Touched)
 	p.Asked = func(f *link.Func) bool {
 		folder := path.Dir(f.Pos.File)
-		asked := slices.Contains(j.Demand.Folders, folder) || leading[declarationOf(f)]
+		asked := j.Demand.includes(folder) || leading[declarationOf(f)]
 		if !asked && !slices.Contains(j.Unproved, folder) {
 			j.Unproved = append(j.Unproved, folder)
 		}

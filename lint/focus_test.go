@@ -59,6 +59,19 @@ func TestFocusReportsWhatAFullRunReports(t *testing.T) {
 			t.Errorf("%s: %d proofs of %d, want fewer", changed, len(focused.Safe), len(full.Safe))
 		}
 	}
+	for _, below := range []string{"docs", "unit", "."} {
+		focused := run(lint.Options{Focus: &lint.Focus{Below: []string{below}}})
+		isElsewhere := func(f evctl.Finding) bool { return below != "." && path.Dir(f.Position.File) != below }
+		got := slices.DeleteFunc(focused.Findings, isElsewhere)
+		want := slices.DeleteFunc(slices.Clone(full.Findings), isElsewhere)
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("below %s: got %v, want %v", below, got, want)
+		}
+		hasCode := below != "docs"
+		if hasFacts := reflect.DeepEqual(focused.Facts, full.Facts); hasFacts != hasCode {
+			t.Errorf("below %s: has the facts of a full run: %t, want %t", below, hasFacts, hasCode)
+		}
+	}
 	if after := run(lint.Options{}); len(after.Findings) != len(full.Findings) || len(after.Safe) != len(full.Safe) {
 		t.Errorf("a full run after the focused ones has %d findings and %d proofs, want %d and %d", len(after.Findings), len(after.Safe), len(full.Findings), len(full.Safe))
 	}

@@ -77,7 +77,7 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	}
 	slices.Sort(j.Folders)
 	j.limit(program)
-	if d.Facts {
+	if d.needsFacts(j.Folders) {
 		j.Facts = facts.Collect(program, library)
 	}
 	j.Facts.Payloads = slices.DeleteFunc(payload.Collect(program, slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {

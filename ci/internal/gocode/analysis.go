@@ -36,9 +36,8 @@ type analysis struct {
 	edited []string
 	events []string // whose schema or consumer's contract changed
 	unread []string // modules that are left out
-	// focus is the part of the result that is read, except in the modules of services. Nil stands for all of it.
-	focus      *lint.Focus
-	ofServices []string // go.mod files
+	// focus is the part of the result that is read. Nil stands for all of it.
+	focus *lint.Focus
 	// mayMatchNothing allows a pattern that matches no package.
 	mayMatchNothing bool
 	projectOf       func(file string) (project, error) // nil if payloads are not compared
@@ -68,9 +67,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		}
 		o := a.options(module)
 		o.Messages = a.followsMessages(ctx, module)
-		if !slices.Contains(a.ofServices, path.Join(module, "go.mod")) {
-			o.Focus = a.focus
-		}
+		o.Focus = a.focus
 		result, err := lint.Run(ctx, o)
 		switch {
 		case errors.Is(err, golang.ErrNoModule):

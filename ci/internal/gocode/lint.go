@@ -66,7 +66,7 @@ func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
 			return nil, nil
 		}
 	}
-	l.narrowProofs(a, modules)
+	l.narrowProofs(a)
 	if err := l.analyse(ctx, modules, a); err != nil {
 		return nil, err
 	}

@@ -3,9 +3,9 @@ package gocode
 import (
 	"context"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/lint"
 )
 
@@ -47,11 +47,16 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	}
 	var unread []string
 	if !l.Scope.All {
-		var files []string
-		for _, one := range judged {
-			files = append(files, one.File)
+		files, err := services.Files(l.Policy.Config, l.Change.Head.Files)
+		if err != nil {
+			return false, err
 		}
-		if unread, err = l.unaffected(ctx, modules, modulesOf(files, l.Change.Head.Files, modules)); err != nil {
+		folders := l.codeFolders(files, l.Change.Head.Files)
+		read := []string{}
+		for _, one := range judged {
+			read = append(read, modulesOf(folders[one.File], l.Change.Head.Files, modules)...)
+		}
+		if unread, err = l.unaffected(ctx, modules, read); err != nil {
 			return false, err
 		}
 	}
@@ -62,7 +67,7 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 		}
 	}
 	l.out.Code.Unread = unread
-	a := &analysis{}
+	a := &analysis{focus: l.focusOfServices()}
 	if err := l.analyse(ctx, modules, a); err != nil || a.packages == 0 && l.Scope.Rules.Family("lint") {
 		return false, err
 	}
@@ -70,24 +75,61 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	return true, nil
 }
 
-// narrowProofs limits an analysis to the findings that the check reports. The RFC's rules read all findings and
-// facts of a module with a contract, also with one that only the base branch or its configuration has.
-func (l linter) narrowProofs(a *analysis, modules []string) {
-	if l.Scope.Has(check.Services) && (l.Scope.Rules.Family("rfc") || l.Scope.Rules.Family("contract")) {
-		sides := []fs.FS{l.Change.Head.Files}
-		if l.Change.HasBase() {
-			sides = append(sides, l.Change.Base.Files)
-		}
-		for _, side := range sides {
-			files, err := services.Files(l.Policy.Config, side)
-			if err != nil || l.Policy.ConfigChanged {
-				return
-			}
-			a.ofServices = append(a.ofServices, modulesOf(files, side, modules)...)
-		}
+// narrowProofs limits an analysis to what the check reports, and what the RFC's rules read.
+func (l linter) narrowProofs(a *analysis) {
+	if a.focus = l.focusOfServices(); a.focus == nil {
+		return
 	}
 	reportsAll := a.changed == nil && l.Scope.Folders == nil
-	a.focus = &lint.Focus{All: reportsAll || len(a.events) > 0, Folders: l.Scope.Folders} // the users of an event are known only later
+	a.focus.All = reportsAll || len(a.events) > 0 // the users of an event are known only later
+	a.focus.Folders = l.Scope.Folders
+}
+
+// focusOfServices returns the code that the RFC's rules read, also for a contract that only the base branch has.
+// It returns nil if the contracts are not known, as under the base branch's configuration.
+func (l linter) focusOfServices() *lint.Focus {
+	focus := &lint.Focus{}
+	if !l.Scope.Has(check.Services) || !l.Scope.Rules.Family("rfc") && !l.Scope.Rules.Family("contract") {
+		return focus
+	}
+	sides := []fs.FS{l.Change.Head.Files}
+	if l.Change.HasBase() {
+		sides = append(sides, l.Change.Base.Files)
+	}
+	for _, side := range sides {
+		files, err := services.Files(l.Policy.Config, side)
+		if err != nil || l.Policy.ConfigChanged {
+			return nil
+		}
+		focus.Below = change.Union(focus.Below, slices.Collect(maps.Values(l.codeFolders(files, side))))
+	}
+	return focus
+}
+
+// codeFolders returns, for each of the contracts of one side, a folder that holds all code of the service.
+// If a contract changes, the check mixes the contracts of both sides, and a service may get its whole module.
+func (l linter) codeFolders(contractFiles []string, files fs.FS) map[string]string {
+	folders := map[string]string{}
+	for _, file := range contractFiles {
+		folders[file] = "."
+	}
+	declared, _, _ := contracts.Declared(files, contractFiles) // the check of services reports an error
+	layout := input.Layout{}
+	for _, c := range declared {
+		layout.Add(path.Dir(c.File))
+	}
+	mixed := slices.ContainsFunc(contractFiles, func(file string) bool { return l.Change.Paths[file] })
+	leadsUp := func(pattern string) bool { return !fs.ValidPath(path.Clean(pattern)) }
+	for _, c := range declared {
+		switch {
+		case slices.ContainsFunc(c.Spec.Retries.Go.Packages, leadsUp):
+		case mixed:
+			folders[c.File] = RootOf(files, c.File)
+		default:
+			folders[c.File], _ = layout.CodeFolder(files, path.Dir(c.File))
+		}
+	}
+	return folders
 }
 
 // AnalyseAll analyses the code of the work tree for the RFC's rules; nil if there is none.
@@ -116,19 +158,12 @@ func (a *analysis) forServices() *service.Lint {
 	return &service.Lint{Findings: a.findings, Folders: a.folders, Facts: codefacts.Seal(a.facts)}
 }
 
-// modulesOf returns the go.mod files of the modules that may hold the code of the services with some contracts.
-func modulesOf(contractFiles []string, files fs.FS, modules []string) []string {
-	out := []string{}
-	for _, file := range contractFiles {
-		root := RootOf(files, file)
-		if c, err := service.Parse(file, discover.Read(files, file)); err != nil ||
-			slices.ContainsFunc(c.Spec.Retries.Go.Packages, func(pattern string) bool { return strings.HasPrefix(pattern, "../") }) {
-			root = "."
-		}
-		for _, module := range modules {
-			if root == "." || module == root || strings.HasPrefix(module, root+"/") {
-				out = append(out, path.Join(module, "go.mod"))
-			}
+// modulesOf returns the go.mod files of the modules that may hold code at or below a folder.
+func modulesOf(folder string, files fs.FS, modules []string) (out []string) {
+	root := RootOf(files, path.Join(folder, "go.mod"))
+	for _, module := range modules {
+		if module == root || change.IsBelow(module, folder) {
+			out = append(out, path.Join(module, "go.mod"))
 		}
 	}
 	return out

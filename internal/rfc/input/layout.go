@@ -1,0 +1,35 @@
+package input
+
+import (
+	"io/fs"
+	"path"
+)
+
+// A Layout counts the contracts at or below each folder.
+type Layout map[string]int
+
+// Add counts a contract in a folder.
+func (l Layout) Add(folder string) {
+	l[folder]++
+	if parent := path.Dir(folder); parent != folder {
+		l.Add(parent)
+	}
+}
+
+// CodeFolder returns the Go module of a contract's folder or, if contracts share the module,
+// the largest folder that holds no other contract. Outside a module it returns the folder,
+// and module is empty.
+func (l Layout) CodeFolder(fsys fs.FS, folder string) (code, module string) {
+	widest := folder
+	for dir := folder; ; dir = path.Dir(dir) {
+		if l[dir] == 1 {
+			widest = dir
+		}
+		if _, err := fs.Stat(fsys, path.Join(dir, "go.mod")); err == nil {
+			return widest, dir
+		}
+		if dir == path.Dir(dir) {
+			return folder, ""
+		}
+	}
+}
