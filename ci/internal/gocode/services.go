@@ -86,7 +86,8 @@ func (l linter) narrowProofs(a *analysis) {
 }
 
 // focusOfServices returns the code that the RFC's rules read, also for a contract that only the base branch has.
-// It returns nil if the contracts are not known, as under the base branch's configuration.
+// It returns nil if that code is not known: under the base branch's configuration, and for a changed contract,
+// whose service may have moved.
 func (l linter) focusOfServices() *lint.Focus {
 	focus := &lint.Focus{}
 	if !l.Scope.Has(check.Services) || !l.Scope.Rules.Family("rfc") && !l.Scope.Rules.Family("contract") {
@@ -98,12 +99,16 @@ func (l linter) focusOfServices() *lint.Focus {
 	}
 	for _, side := range sides {
 		files, err := services.Files(l.Policy.Config, side)
-		if err != nil || l.Policy.ConfigChanged {
+		if err != nil || l.Policy.ConfigChanged || l.changesAny(files) {
 			return nil
 		}
 		focus.Below = change.Union(focus.Below, slices.Collect(maps.Values(l.codeFolders(files, side))))
 	}
 	return focus
+}
+
+func (l linter) changesAny(files []string) bool {
+	return slices.ContainsFunc(files, func(file string) bool { return l.Change.Paths[file] })
 }
 
 // codeFolders returns, for each of the contracts of one side, a folder that holds all code of the service.
@@ -118,7 +123,7 @@ func (l linter) codeFolders(contractFiles []string, files fs.FS) map[string]stri
 	for _, c := range declared {
 		layout.Add(path.Dir(c.File))
 	}
-	mixed := slices.ContainsFunc(contractFiles, func(file string) bool { return l.Change.Paths[file] })
+	mixed := l.changesAny(contractFiles)
 	leadsUp := func(pattern string) bool { return !fs.ValidPath(path.Clean(pattern)) }
 	for _, c := range declared {
 		switch {
