@@ -51,6 +51,7 @@ type Method struct {
 	Class       *Class
 	Name        string
 	Descriptor  string
+	Signature   string // the descriptor with its type arguments, if it has any
 	Flags       Flags
 	Annotations []Annotation // with those of its parameters
 
@@ -134,6 +135,8 @@ func (c *Class) readMethod(r *reader) *Method {
 		switch name {
 		case "Code":
 			m.code = bytes.Clone(r.data)
+		case "Signature":
+			m.Signature = c.pool.text(r, r.u2())
 		case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
 			m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
 		case "RuntimeVisibleParameterAnnotations":

@@ -72,6 +72,7 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 
 // dispatch reads a call of a method that the code or the catalogue has.
 func (r *reader) dispatch(in invocation, owner *project.Class, declared method, at place, current **scope) value {
+	runsStatement := owner == nil && r.takesUnknownWrite(in)
 	if owner == nil && in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt") && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner) && len(in.all) > 0 {
 		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
 	}
@@ -86,6 +87,9 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 	}
 	if len(targets) > 0 {
 		return r.callOwn(in, targets, at)
+	}
+	if effect == "" && runsStatement {
+		effect = frameworks.Execute
 	}
 	if effect == "" {
 		effect = r.inferEffect(&in, owner, declared)

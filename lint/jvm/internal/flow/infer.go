@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"regexp"
 	"slices"
 
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
@@ -36,6 +37,18 @@ func (r *reader) inferEffect(in *invocation, owner *project.Class, declared meth
 		}
 	}
 	return r.guessEffect(*in, declared)
+}
+
+// writeStatement matches the start of a statement that changes rows, and little prose.
+var writeStatement = regexp.MustCompile(`(?i)^\s*((insert|merge)\s+into|delete\s+from|update\s+\S+(\s+\w+)?\s+set)\s`)
+
+// takesUnknownWrite reports whether a library that the catalogue does not list is given a statement that changes rows.
+func (r *reader) takesUnknownWrite(in invocation) bool {
+	if isPlatform(in.Owner) || in.Name == "<init>" || r.catalog.Types[in.Owner] != nil {
+		return false
+	}
+	isStatement := func(v value) bool { return v.typ == "java/lang/String" && writeStatement.MatchString(v.text) }
+	return slices.ContainsFunc(in.args, isStatement) && !mentions(simpleName(in.Owner), "log logger klogger")
 }
 
 // frameworkEffect returns the effect of a method that a framework implements, or "".

@@ -70,7 +70,7 @@ func (r *reader) readMethod() {
 	if !m.Flags.Has(classfile.Static) {
 		args = append(args, value{typ: m.class.Name, self: true})
 	}
-	parameters, result := classfile.Types(m.Descriptor)
+	parameters, _ := classfile.Types(m.Descriptor)
 	for i, typ := range parameters {
 		args = append(args, value{typ: typ, param: i + 1})
 	}
@@ -80,10 +80,7 @@ func (r *reader) readMethod() {
 	returned, last := r.splice(m, args, place{ownLines: true})
 	r.routine.returnsLoaded = returned.loaded
 	r.markSwallowed()
-	if result != "V" && last != 0 && r.methodHas(m, frameworks.SendsResult) && !r.methodHas(m, frameworks.Reply) {
-		sender, _ := r.methodAnnotation(m, frameworks.SendsResult)
-		r.add(&Call{Kind: Publish, Label: "@" + simpleName(sender.Type)}, place{line: last, scope: &scope{propagation: leaves}})
-	}
+	r.sendResult(m, returned, last)
 	for i := 0; i < len(r.closures); i++ { // one that is returned or stored runs at another time
 		if c := r.closures[i]; !c.used {
 			r.current = 0

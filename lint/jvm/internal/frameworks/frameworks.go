@@ -66,6 +66,7 @@ const (
 	Publisher      Role = "publisher"       // each abstract method publishes
 	SendsResult    Role = "sends-result"
 	Reply          Role = "reply" // the result goes to a client, and not to a broker
+	Bean           Role = "bean"  // Spring Cloud Stream sends the results of the function that the method returns
 	Entity         Role = "entity"
 	Table          Role = "table"
 	Repository     Role = "repository" // its abstract methods do what their names or statements say

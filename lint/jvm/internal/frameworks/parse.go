@@ -49,7 +49,7 @@ func (p *parser) open(names []string) {
 
 func (p *parser) addRole(role Role) error {
 	roles := []Role{Transactional, InTransaction, Async, Listener, TxListener, ModuleListener, Lifecycle, Externalized, OutboxEvent,
-		Publisher, SendsResult, Reply, Entity, Table, Repository, Statement, Modifying, Client}
+		Publisher, SendsResult, Reply, Bean, Entity, Table, Repository, Statement, Modifying, Client}
 	if !slices.Contains(roles, role) {
 		return fmt.Errorf("unknown role %q", role)
 	}

@@ -38,9 +38,21 @@ func (m *Module) HasEventRegistry() bool {
 		store = strings.TrimPrefix(strings.TrimPrefix(store, "starter-"), "events-")
 		return slices.Contains([]string{"jdbc", "jpa", "mongodb", "neo4j"}, store)
 	}
+	return m.runsWithLibrary(isRegistry)
+}
+
+// HasCloudStream reports whether an application that holds the module declares Spring Cloud Stream.
+func (m *Module) HasCloudStream() bool {
+	return m.runsWithLibrary(func(dependency string) bool {
+		return strings.Contains(dependency, "cloud-stream") || strings.Contains(dependency, "cloud-starter-stream")
+	})
+}
+
+// runsWithLibrary reports whether an application that holds the module has a dependency that passes a test.
+func (m *Module) runsWithLibrary(passes func(dependency string) bool) bool {
 	return m != nil && slices.ContainsFunc(m.users, func(user *Module) bool {
 		for seen := range user.sees {
-			if slices.ContainsFunc(seen.dependencies, isRegistry) {
+			if slices.ContainsFunc(seen.dependencies, passes) {
 				return true
 			}
 		}

@@ -1,0 +1,57 @@
+package flow
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+)
+
+const streamLabel = "Cloud Stream's output binding"
+
+// sendResult ends a method with the publish of its result, if a framework sends that. The line is that of the last return.
+func (r *reader) sendResult(m method, returned value, line int) {
+	_, result := classfile.Types(m.Descriptor)
+	if result == "V" || line == 0 {
+		return
+	}
+	at := place{line: line, nesting: 1, scope: &scope{propagation: leaves}}
+	sender, isSent := r.methodAnnotation(m, frameworks.SendsResult)
+	switch {
+	case isSent && !r.methodHas(m, frameworks.Reply):
+		r.add(&Call{Kind: Publish, Label: "@" + simpleName(sender.Type)}, at)
+	case returnsNothing(m):
+	case returned.function != nil && isStreamFunction(result) && r.methodHas(m, frameworks.Bean):
+		r.current, at.line = 0, returned.function.line
+		r.run(returned.function, nil, at)
+		call := &Call{Kind: MayPublish, Label: streamLabel} // a parent or a starter may bring Cloud Stream
+		if r.module.HasCloudStream() {
+			call.Kind = Publish
+		}
+		r.sendAfterCalls(call, at)
+	case m.Name == "apply" && slices.ContainsFunc(m.class.Supertypes, isStreamFunction) && r.module.HasCloudStream():
+		r.sendAfterCalls(&Call{Kind: MayPublish, Label: streamLabel}, at)
+	}
+}
+
+// sendAfterCalls adds the send unless the function has no calls, and so only converts a value.
+func (r *reader) sendAfterCalls(send *Call, at place) {
+	if len(r.routine.Calls) > 0 {
+		r.add(send, at)
+	}
+}
+
+// isStreamFunction reports whether Spring Cloud Stream can bind the results of a bean of a type.
+func isStreamFunction(typ string) bool {
+	name, isJava := strings.CutPrefix(typ, "java/util/function/")
+	return isJava && slices.Contains([]string{"Function", "BiFunction", "UnaryOperator", "Supplier"}, name) ||
+		strings.HasPrefix(typ, "kotlin/jvm/functions/")
+}
+
+// returnsNothing reports whether the last type argument of a method's result stands for no value, as in Function<Flux<Order>, Mono<Void>>.
+func returnsNothing(m method) bool {
+	last := strings.TrimRight(m.Signature, ">;")
+	suspendsForNothing := strings.Contains(m.Signature, "/Continuation<-Lkotlin/Unit;>")
+	return strings.HasSuffix(last, "Ljava/lang/Void") || strings.HasSuffix(last, "Lkotlin/Unit") || suspendsForNothing
+}
