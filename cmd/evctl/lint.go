@@ -72,7 +72,7 @@ func (a *app) lint(ctx context.Context, packages []string, f lintFlags) error {
 	if len(packages) > 0 {
 		conf.Lint.Packages = packages
 	}
-	memory.LimitForAnalysis()
+	memory.LimitForLint(conf.Root)
 	start := time.Now()
 	done := a.progress("analysing")
 	r, err := ci.Lint(ctx, ci.Options{Config: conf, Against: f.against, Staged: f.staged, Changed: f.changed, New: f.onlyNew, Tool: tool()})

@@ -71,6 +71,9 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+	for _, class := range p.Classes {
+		class.DropCode()
+	}
 	j := newJudge(program, p.Sources, o.Confidence)
 	r := Result{Findings: j.findings(), Safe: j.safe(), Directives: j.Program.Directives}
 	r.addCoverage(p, program, o.Required)

@@ -5,9 +5,11 @@ package memory
 import (
 	"math"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"slices"
 )
 
 // TuneForShortRun trades memory for about a fifth of the run time.
@@ -24,11 +26,37 @@ func TuneForStream() {
 	}
 }
 
+// The soft limits of the analyses.
+const (
+	classesLimit  = 420 << 20
+	analysisLimit = 800 << 20
+)
+
 // LimitForAnalysis sets the soft memory limit of commands that analyze Go code.
 func LimitForAnalysis() {
 	if os.Getenv("GOMEMLIMIT") == "" {
-		limitWhileItFits(800 << 20)
+		limitWhileItFits([]int64{analysisLimit})
 	}
+}
+
+// LimitForLint is LimitForAnalysis, with a lower limit first if the root is that of a Maven or
+// Gradle build and of no Go module: the analysis of class files keeps less than that of Go code.
+func LimitForLint(root string) {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		limitWhileItFits(lintLimits(root))
+	}
+}
+
+func lintLimits(root string) []int64 {
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(root, name))
+		return err == nil
+	}
+	builds := []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"}
+	if slices.ContainsFunc(builds, has) && !has("go.mod") {
+		return []int64{classesLimit, analysisLimit}
+	}
+	return []int64{analysisLimit}
 }
 
 // TuneForCheck is LimitForAnalysis with no collection below 256 MiB. The check of a
@@ -46,16 +74,19 @@ func TuneForCheck() {
 	}, struct{}{})
 }
 
-// limitWhileItFits sets the soft limit, and lifts it once the live heap takes three
-// quarters of it: the collector would then run nearly all the time. It checks
+// limitWhileItFits sets the first soft limit, and gives it up for the next or for none once the
+// live heap takes three quarters of it: the collector would then run nearly all the time. It checks
 // again after each collection.
-func limitWhileItFits(limit int64) {
-	if liveHeap() > limit*3/4 {
+func limitWhileItFits(limits []int64) {
+	for len(limits) > 0 && liveHeap() > limits[0]*3/4 {
+		limits = limits[1:]
+	}
+	if len(limits) == 0 {
 		debug.SetMemoryLimit(math.MaxInt64)
 		return
 	}
-	debug.SetMemoryLimit(limit)
-	runtime.AddCleanup(new(*byte), limitWhileItFits, limit)
+	debug.SetMemoryLimit(limits[0])
+	runtime.AddCleanup(new(*byte), limitWhileItFits, limits)
 }
 
 // TuneForServer is TuneForShortRun while the heap is small. A larger one grows by 256 MiB, or by

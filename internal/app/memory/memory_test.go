@@ -1,6 +1,8 @@
 package memory
 
 import (
+	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"testing"
@@ -18,5 +20,20 @@ func TestTuneForCheckEndsWithTheFirstCollection(t *testing.T) {
 	}
 	if percent := debug.SetGCPercent(100); percent != 300 {
 		t.Errorf("GOGC is %d, want 300", percent)
+	}
+}
+
+func TestLimitForLintIsLowerForClassesAlone(t *testing.T) {
+	root := t.TempDir()
+	for _, step := range []struct {
+		file string
+		want int64
+	}{{"README.md", analysisLimit}, {"pom.xml", classesLimit}, {"go.mod", analysisLimit}} {
+		if err := os.WriteFile(filepath.Join(root, step.file), nil, 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if got := lintLimits(root)[0]; got != step.want {
+			t.Errorf("with %s, the limit is %d, want %d", step.file, got, step.want)
+		}
 	}
 }

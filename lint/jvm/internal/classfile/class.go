@@ -61,6 +61,14 @@ type Method struct {
 // HasCode reports whether the method has a body.
 func (m *Method) HasCode() bool { return m.code != nil }
 
+// DropCode frees the bodies of the methods and their constants. The declarations stay.
+func (c *Class) DropCode() {
+	c.pool, c.bootstraps = nil, nil
+	for _, m := range c.Methods {
+		m.code = nil
+	}
+}
+
 // Parse reads a class file.
 func Parse(data []byte) (*Class, error) {
 	if len(data) > MaxSize {
