@@ -58,7 +58,9 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 	hasCode := declared.Method != nil && declared.HasCode()
 	var result value
 	switch {
-	case in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V", in.Name == "<init>" && in.receiver.function != nil:
+	case in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V":
+	case in.Name == "<init>" && in.receiver.function != nil:
+		r.capture(in.receiver.function, declared, in.all)
 	case in.op == classfile.Invoke && in.receiver.function != nil && in.receiver.function.typ == in.Owner && in.receiver.function.lambda != nil:
 		result = r.run(in.receiver.function, nil, at)
 	case hasCode && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
@@ -73,7 +75,7 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 // dispatch reads a call of a method that the code or the catalogue has.
 func (r *reader) dispatch(in invocation, owner *project.Class, declared method, at place, current **scope) value {
 	runsStatement := owner == nil && r.takesUnknownWrite(in)
-	if owner == nil && in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt") && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner) && len(in.all) > 0 {
+	if owner == nil && !runsStatement && in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt") && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner) && len(in.all) > 0 {
 		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
 	}
 	effect, describedBy := r.effect(in.Owner, in.Name, r.module)
@@ -237,6 +239,8 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 		r.routine.boundary = boundary{propagation: requires}
 	case frameworks.RunTx:
 		inner = r.scoped(in, at, requires)
+	case frameworks.Register:
+		return result
 	case frameworks.RunApart:
 		inner = r.scoped(in, at, leaves)
 	default:

@@ -13,7 +13,8 @@ type closure struct {
 	typ      string
 	lambda   *classfile.Instruction
 	captured []value
-	class    *project.Class // of an object
+	class    *project.Class    // of an object
+	texts    map[string]string // the strings that an object has captured, by field
 	line     int
 	used     bool
 }
@@ -38,6 +39,23 @@ func (r *reader) instance(name string, at place) value {
 func (r *reader) track(c *closure) value {
 	r.closures = append(r.closures, c)
 	return value{typ: c.typ, exact: c.class != nil, function: c}
+}
+
+// capture notes the strings that the constructor of a closure's object stores in its fields.
+func (r *reader) capture(c *closure, constructor method, args []value) {
+	if constructor.Method == nil || !constructor.HasCode() {
+		return
+	}
+	variables := &frame{state: &state{}, method: constructor}
+	variables.bind(args)
+	code, _ := constructor.Code() // a damaged constructor captures nothing
+	r.work += len(code.Instructions)
+	c.texts = map[string]string{}
+	for i, in := range code.Instructions {
+		if i > 0 && in.Op == classfile.PutField && code.Instructions[i-1].Op == classfile.Load {
+			c.texts[in.Member.Name] = variables.load(code.Instructions[i-1].Local).text
+		}
+	}
 }
 
 // callbacks returns the methods that a library may call on an object that it is given.
@@ -108,7 +126,7 @@ func (r *reader) run(c *closure, given *value, at place) (result value) {
 		inner := r.enterCallback(c.typ, m.Name, at)
 		if c.class.Local {
 			inner.ownLines = c.class.Source == r.routine.Class.Source
-			result, _ = r.splice(method{m, c.class}, []value{{typ: c.typ}, {loaded: loaded}}, inner)
+			result, _ = r.splice(method{m, c.class}, []value{{typ: c.typ, body: c}, {loaded: loaded}}, inner)
 		} else {
 			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(method{m, c.class})}}, inner)
 		}

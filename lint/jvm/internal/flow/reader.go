@@ -306,7 +306,10 @@ func (f *frame) step(in *classfile.Instruction) {
 	case classfile.Cast:
 		v = popped[0].as(in.Text)
 	case classfile.New:
-		v = f.instance(in.Text, f.place())
+		v = value{typ: in.Text, exact: true}
+		if !f.class.Local || in.Text != f.class.Name { // a closure that copies itself is read once
+			v = f.instance(in.Text, f.place())
+		}
 	case classfile.GetField:
 		v = f.getField(in, popped)
 	case classfile.PutField:
@@ -365,6 +368,8 @@ func (f *frame) getField(in *classfile.Instruction, popped []value) value {
 		return value{typ: in.Text}
 	case strings.HasPrefix(name, "this$"):
 		return value{typ: in.Text, self: true}
+	case popped[0].body != nil:
+		return value{typ: in.Text, text: popped[0].body.texts[name]}
 	case popped[0].self:
 		return value{typ: in.Text, field: name}
 	}

@@ -13,7 +13,8 @@ type value struct {
 	param    int    // the routine's parameter that it is, from 1
 	loaded   bool   // it is or holds the result of a read
 	function *closure
-	result   *Call // whose result it is or is made of
+	body     *closure // it is this, in the code of that object
+	result   *Call    // whose result it is or is made of
 }
 
 // merge returns what is known where two paths meet.

@@ -43,6 +43,7 @@ const (
 	RunTx        Effect = "run-tx"       // runs its function in the current transaction, or a new one
 	WrapTx       Effect = "wrap-tx"      // puts the reactive pipeline of the calling method into a transaction
 	RunApart     Effect = "run-apart"    // runs its function outside of the current transaction
+	Register     Effect = "register"     // keeps its function, which runs at another time
 	AfterCommit  Effect = "after-commit" // of a callback: it runs after the commit
 	OnFailure    Effect = "on-failure"   // runs its function, or is called, if something has failed
 	Raise        Effect = "raise"        // calls the listeners of an application event

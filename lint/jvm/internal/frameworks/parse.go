@@ -61,7 +61,7 @@ func (p *parser) addRole(role Role) error {
 
 func (p *parser) addMethods(effect Effect, patterns []string) error {
 	effects := []Effect{None, Publish, PublishAsync, Outbox, Save, Insert, Update, Delete, Read, Execute, Query, Begin, End,
-		RunTx, WrapTx, RunApart, AfterCommit, OnFailure, Raise, Await}
+		RunTx, WrapTx, RunApart, Register, AfterCommit, OnFailure, Raise, Await}
 	if !slices.Contains(effects, effect) {
 		return fmt.Errorf("unknown effect %q", effect)
 	}
