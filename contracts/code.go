@@ -56,7 +56,9 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
 	}
 	for folder, code := range index { // a contract may stand beside its Java or Kotlin code
-		if build := buildFolder(fsys, folder, contracts); build != folder {
+		build := buildFolder(fsys, folder, contracts)
+		code.JVMOutbox = slices.ContainsFunc(facts.JVMOutboxes, func(file string) bool { return isBelow(file, build) })
+		if build != folder {
 			code.Findings = append(code.Findings, jvmFindingsBeside(folder, build, lint.Findings)...)
 		}
 	}
@@ -112,13 +114,14 @@ func buildFolder(fsys fs.FS, folder string, contracts input.Layout) string {
 
 // jvmFindingsBeside returns the findings about Java and Kotlin that are in a build and outside a folder.
 func jvmFindingsBeside(folder, build string, all []evctl.Finding) []evctl.Finding {
-	isBelow := func(file, dir string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") }
 	return slices.DeleteFunc(slices.Clone(all), func(f evctl.Finding) bool {
 		file := f.Position.File
 		isJVM := path.Ext(file) == ".java" || path.Ext(file) == ".kt"
 		return !isJVM || !isBelow(file, build) || isBelow(file, folder)
 	})
 }
+
+func isBelow(file, dir string) bool { return dir == "." || strings.HasPrefix(file, dir+"/") }
 
 // upwards visits a folder and its parents.
 func upwards(dir string, visit func(string)) {

@@ -42,9 +42,9 @@ func checkObx001(s *target, v *verdict.Sheet) {
 		}
 	}
 	codeView{clause: "OBX-001", defect: "dual write", applies: len(s.Spec.Publishes) > 0, required: true, undeclared: codefacts.Publishes,
-		outside: storedEvents(s),
-		proofs:  []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
-		rules:   []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
+		outside: storedEvents(s), jvmOutbox: s.read.Code.JVMOutbox,
+		proofs: []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
+		rules:  []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
 }
 
 // storedEvents returns the verdict of the tests on each published event type. An operation or a

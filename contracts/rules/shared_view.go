@@ -22,6 +22,7 @@ type codeView struct {
 	required       bool                      // without an analysis the verdict is inconclusive, and so a finding
 	undeclared     codefacts.InteractionKind // code that does this makes the clause apply although the contract is silent
 	missing        string                    // why a clean analysis is no pass
+	jvmOutbox      bool                      // Java or Kotlin code has an outbox, which passes the clause if there is no finding
 	asWarning      bool                      // the clause is no more severe than lint's warning, which stands for it
 	outside        []verdict.Verdict         // of tests of the running service; they settle the clause where no code is analysed
 	only           func(evctl.Finding) bool  // nil keeps every finding of the rules
@@ -101,6 +102,8 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		v.NotConfigured(at, "%s", w.missing)
 	case code.Analysed:
 		v.PassRead(at, "the analysis of Go code found no %s", w.defect)
+	case w.jvmOutbox && !hasGoCode(s):
+		v.PassRead(at, "the analysis of Java and Kotlin code found an outbox, and no %s", w.defect)
 	case looked:
 		v.PassRead(at, "the analyzer in spec.evidence found no %s", w.defect).Lasts(report.Time, evidence.DefaultAge)
 	case report.Outdated != "":

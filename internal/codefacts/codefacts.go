@@ -19,6 +19,10 @@ type Facts struct {
 	Library      []Use
 	Routes       []Route
 	Payloads     []Payload // in no order, and several for one position
+
+	// JVMOutboxes are the files of Java and Kotlin code that write an outbox in the
+	// transaction of their state. There are none unless all such code was analysed.
+	JVMOutboxes []string
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule

@@ -57,6 +57,7 @@ type JVM struct {
 	Findings  []evctl.Finding
 	Inherited []evctl.Finding // those that the base branch is taken to have
 	Files     []string        // that were analysed, or reported as not analysed
+	Outboxes  []string        // see codefacts.Facts.JVMOutboxes
 	Partial   bool            // some were not analysed
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint/jvm"
 	"github.com/evctl/evctl/lint/link"
@@ -44,6 +45,7 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		Findings:  slices.Clone(a.findings),
 		Inherited: finding.Filter(a.findings, func(f evctl.Finding) bool { return !l.leadsThroughChange(f) }),
 		Files:     slices.Concat(result.Analysed, result.Unanalysed),
+		Outboxes:  provedOutboxes(result),
 		Partial:   len(result.Unanalysed) > 0,
 	}
 	if !reports {
@@ -154,11 +156,25 @@ func (l linter) countJVM(result jvm.Result) {
 	}
 }
 
-// withJVM adds the findings about JVM code to an analysis of Go code, which may be nil. The folders
-// stay those of Go: a finding fails a clause, but a clean analysis of three rules passes none.
-func withJVM(code *service.Lint, found []evctl.Finding) *service.Lint {
+// provedOutboxes returns the files that write an outbox in the transaction of their state, or nil if any code was not analysed.
+func provedOutboxes(result jvm.Result) (files []string) {
+	isGap := func(f evctl.Finding) bool { return f.Rule == lintrules.Incomplete.ID }
+	if len(result.Unanalysed) > 0 || slices.ContainsFunc(result.Findings, isGap) {
+		return nil
+	}
+	for _, a := range result.Safe {
+		if a.Question == link.OutboxQuestion {
+			files = append(files, a.Position.File)
+		}
+	}
+	return files
+}
+
+// withJVM adds the findings and the outboxes of JVM code to an analysis of Go code, which may be nil.
+// The folders stay those of Go: the absence of findings alone passes no clause.
+func withJVM(code *service.Lint, found []evctl.Finding, outboxes []string) *service.Lint {
 	found = finding.Filter(found, func(f evctl.Finding) bool { return f.Rule != lintrules.Incomplete.ID })
-	if len(found) == 0 {
+	if len(found) == 0 && len(outboxes) == 0 {
 		return code
 	}
 	var both service.Lint
@@ -166,10 +182,13 @@ func withJVM(code *service.Lint, found []evctl.Finding) *service.Lint {
 		both = *code
 	}
 	both.Findings = slices.Concat(both.Findings, found)
+	facts := codefacts.Open(both.Facts)
+	facts.JVMOutboxes = outboxes
+	both.Facts = codefacts.Seal(facts)
 	return &both
 }
 
 // ForServices returns what a check has found in code of any language, or nil.
 func ForServices(out *check.Result) *service.Lint {
-	return withJVM(out.Code.Lint, out.Code.JVM.Findings)
+	return withJVM(out.Code.Lint, out.Code.JVM.Findings, out.Code.JVM.Outboxes)
 }

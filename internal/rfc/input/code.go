@@ -10,8 +10,10 @@ type Code struct {
 	Folder   string // holds the code; relative to the root
 	Analysed bool
 	Unread   bool // the folder is in a Go module of which no package was analysed
-	Findings []evctl.Finding
-	Prunes   []codefacts.Prune
+	// JVMOutbox is set if all Java and Kotlin code was analysed, and that of the service writes an outbox in the transaction of its state.
+	JVMOutbox bool
+	Findings  []evctl.Finding
+	Prunes    []codefacts.Prune
 
 	Interactions []codefacts.Interaction
 	Library      []codefacts.Use
