@@ -29,7 +29,8 @@ func TestDemoPassesStopsAndAccepts(t *testing.T) {
 	if got := rules(passes); got != nil {
 		t.Errorf("the first pull request has the findings %v", got)
 	}
-	want := []string{"compat/type-widened", "envelope/occurred-at-utc", "lint/dual-write", "lint/missing-idempotency-key", "rfc/rty-001"}
+	// The second pull request publishes bytes from an unknown caller, so its payload is undecided.
+	want := []string{"compat/type-widened", "envelope/occurred-at-utc", "lint/dual-write", "lint/missing-idempotency-key", "lint/undecided", "rfc/rty-001"}
 	if got := rules(stopped); !slices.Equal(got, want) {
 		t.Errorf("got the findings %v, want %v\n%s", got, want, out)
 	}
