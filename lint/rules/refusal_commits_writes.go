@@ -17,7 +17,7 @@ Under ` + "`Wrap`" + `, a stored refusal commits the handler's writes. A handler
 422 keeps the debit.
 
 Replace ` + "`Wrap`" + ` with ` + "`Handle`" + `, under which a refusal rolls back. Call ` + "`idempotency.KeepWrites`" + ` before a refusal whose writes
-must stay. See [Move from Wrap](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md#move-from-wrap).
+must stay. See [Move from Wrap](https://github.com/evctl/evctl/blob/main/docs/upgrading.md#move-from-wrap).
 
 A refusal is not reported if it tests the result of the only write, such as a failed insert or an update of no row.
 In a loop, the write of an earlier item counts. A status that is not known, such as one from a map or a field, is undecided after a write.`,
@@ -25,7 +25,7 @@ In a loop, the write of an earlier item counts. A status that is not known, such
 
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, h := range proofsOf(p).handlers {
-		const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/library/idempotency.md#move-from-wrap)`
+		const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/upgrading.md#move-from-wrap)`
 		switch r := h.found.Refusal; {
 		case r == nil || !h.Deprecated:
 		case r.Doubt != "":
