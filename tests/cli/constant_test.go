@@ -123,6 +123,8 @@ func decisions(ts *testscript.TestScript, program string, args []string) []byte 
 // withoutProse removes messages, and what only repeats them or tells of the build and its cache.
 func withoutProse(value any) any {
 	switch value := value.(type) {
+	case string: // the note on an unreadable contract quotes the message of its first finding
+		return regexp.MustCompile(`(cannot be read \(line \d+): .*`).ReplaceAllString(value, "$1")
 	case []any:
 		for i := range value {
 			value[i] = withoutProse(value[i])

@@ -89,8 +89,8 @@ func TestLintKnowsTheModelFromItsBreaches(t *testing.T) {
 		t.Errorf("the example breaks %v", found)
 	}
 	put(t, "testdata/broken.go", filepath.Join(dir, "examples/outbox/orders/broken.go"))
-	// The published bytes come from no Go type, so their schema is undecided.
-	if diff := cmp.Diff([]string{"lint/undecided", "lint/dual-write", "lint/event-not-validated", "lint/outbox-wrong-handle"}, lint()); diff != "" {
+	// The published bytes and those of the outbox row come from no Go type, so their schema is undecided.
+	if diff := cmp.Diff([]string{"lint/undecided", "lint/dual-write", "lint/undecided", "lint/event-not-validated", "lint/outbox-wrong-handle"}, lint()); diff != "" {
 		t.Errorf("breaches: %s", diff)
 	}
 }
