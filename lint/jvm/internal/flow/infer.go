@@ -1,8 +1,8 @@
 package flow
 
 import (
-	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
@@ -39,15 +39,27 @@ func (r *reader) inferEffect(in *invocation, owner *project.Class, declared meth
 	return r.guessEffect(*in, declared)
 }
 
-// writeStatement matches the start of a statement that changes rows, and little prose.
-var writeStatement = regexp.MustCompile(`(?i)^\s*((insert|merge)\s+into|delete\s+from|update\s+\S+(\s+\w+)?\s+set)\s`)
+// startsWriteStatement reports whether a text starts like an SQL statement that changes rows.
+func startsWriteStatement(text string) bool {
+	var words [4]string
+	copy(words[:], strings.Fields(strings.ToLower(text)))
+	switch words[0] {
+	case "insert", "merge":
+		return words[1] == "into"
+	case "delete":
+		return words[1] == "from"
+	case "update":
+		return words[2] == "set" || words[3] == "set" // the table may have an alias
+	}
+	return false
+}
 
 // takesUnknownWrite reports whether a library that the catalogue does not list is given a statement that changes rows.
 func (r *reader) takesUnknownWrite(in invocation) bool {
 	if isPlatform(in.Owner) || in.Name == "<init>" || r.catalog.Types[in.Owner] != nil {
 		return false
 	}
-	isStatement := func(v value) bool { return v.typ == "java/lang/String" && writeStatement.MatchString(v.text) }
+	isStatement := func(v value) bool { return v.typ == "java/lang/String" && startsWriteStatement(v.text) }
 	return slices.ContainsFunc(in.args, isStatement) && !mentions(simpleName(in.Owner), "log logger klogger")
 }
 
