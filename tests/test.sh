@@ -48,10 +48,6 @@ all() {
 	run "the recipe for confluent-kafka-go" tests/producers/confluent -count=1 ./...
 }
 
-# The engines of SQLite and of the SQL parser are many times slower with the detector, and contain
-# no code of evctl.
-detector='-race -gcflags=modernc.org/...=-race=false -gcflags=github.com/tetratelabs/wazero/...=-race=false'
-
 # select_for_race sets what runs under the race detector:
 #   whole   all tests of the library, the servers, the probe, the gate, and each package that starts a goroutine
 #   partly  the packages in which only test files start goroutines, and in names, the tests of those files
@@ -74,12 +70,12 @@ select_for_race() {
 	names=${names#|}
 }
 
-# shellcheck disable=SC2086 # lists of flags and packages
+# shellcheck disable=SC2086 # lists of packages
 build_race() {
 	export CGO_ENABLED=1
 	select_for_race
-	go list $detector -export -test ./cmd/evctl $whole $partly >/dev/null
-	go -C tests list $detector -export -test $peers >/dev/null
+	go list -race -export -test ./cmd/evctl $whole $partly >/dev/null
+	go -C tests list -race -export -test $peers >/dev/null
 }
 
 # Only the command reaches the goroutines of archive and replay. The tests themselves need no
@@ -94,12 +90,12 @@ race_topic_commands() {
 }
 
 # The command that the tests start has the detector too.
-# shellcheck disable=SC2086 # lists of flags and packages
+# shellcheck disable=SC2086 # lists of packages
 race() {
 	export CGO_ENABLED=1 EVCTL_TEST_SAMPLE=1
 	# Reports go to files, since a test may kill a process or ignore its output.
 	export GORACE="log_path=$work/race atexit_sleep_ms=0"
-	go build $detector -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
+	go build -race -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
 
 	select_for_race
 	# The engine's budget has a clock, so the tests that spend all of it are left to `make test`.
@@ -109,9 +105,9 @@ race() {
 	# Without cgo, the go commands that tests run find their packages in the build cache.
 	test_env="$test_env CGO_ENABLED=0"
 	skip="^Test($clocked|$long)\$"
-	run "concurrent packages, under the race detector" . $detector -skip "$skip" $whole
-	run "concurrent tests of other packages, under the race detector" . $detector -skip "$skip" -run "^($names)\$" $partly
-	run "beside peers and servers, under the race detector" tests $detector -count=1 $peers
+	run "concurrent packages, under the race detector" . -race -skip "$skip" $whole
+	run "concurrent tests of other packages, under the race detector" . -race -skip "$skip" -run "^($names)\$" $partly
+	run "beside peers and servers, under the race detector" tests -race -count=1 $peers
 	race_topic_commands
 
 	for report in "$work"/race.*; do
