@@ -66,9 +66,9 @@ func (s Store) Read() (*exceptions.File, error) {
 }
 
 // Add files a pending exception for the cause of the finding with a fingerprint, which must be in the report.
-// If a pending exception covers the finding already, Add returns that one.
+// If a pending exception covers the finding already, and asks for the same, Add returns that one.
 func (s Store) Add(filing exceptions.Filing, fingerprint string, checked *report.Report, now time.Time) (Filed, error) {
-	if id := pendingFor(fingerprint, checked); id != "" {
+	if id := pendingFor(fingerprint, checked); id != "" && s.asksTheSame(id, filing) {
 		return Filed{ID: id, Earlier: true}, nil
 	}
 	return s.add(forCause(filing, fingerprint, checked), now)
@@ -81,6 +81,18 @@ func (s Store) Renew(file *exceptions.File, filing exceptions.Filing, now time.T
 		return Filed{}, usage.Wrap(err, "")
 	}
 	return s.add(filing, now)
+}
+
+// asksTheSame reports whether an entry has the filing's reason, owner, link and end date, so that nothing is lost without the filing.
+func (s Store) asksTheSame(id string, filing exceptions.Filing) bool {
+	file, err := s.Read()
+	if err != nil {
+		return false
+	}
+	return slices.ContainsFunc(file.Exceptions, func(e exceptions.Exception) bool {
+		sameText := e.Reason == filing.Reason && e.Owner == filing.Owner && e.URL == filing.URL
+		return e.ID == id && sameText && e.ExpiresAt.Equal(filing.ExpiresAt)
+	})
 }
 
 // Filed is a pending exception.
