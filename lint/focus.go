@@ -109,8 +109,11 @@ func onPathsThrough(p *link.Program, folders []string) map[string]bool {
 		if slices.ContainsFunc(f.Effects, passesInside) {
 			visit(f)
 		}
-		for i := 0; inside[f] && i < len(f.Effects); i++ {
-			for _, callee := range handleTakers(f.Effects[i]) {
+		if !inside[f] {
+			continue
+		}
+		for _, e := range f.Effects {
+			for _, callee := range handleTakers(e) {
 				onPath[declarationOf(callee)] = true
 			}
 		}

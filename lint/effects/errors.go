@@ -135,7 +135,7 @@ func (w *walker) isFailure(e ast.Expr, wantsError bool) bool {
 			return false
 		}
 		if strings.HasPrefix(name, "Wrap") || strings.HasPrefix(name, "With") || name == "Join" {
-			return slices.ContainsFunc(e.Args, func(arg ast.Expr) bool { return w.isFailure(arg, true) && isError(w.info().TypeOf(arg)) })
+			return w.passesError(e)
 		}
 		return strings.HasPrefix(strings.ToLower(name), "new") || name == "Errorf" || name == "Error"
 	case *ast.SelectorExpr:
@@ -145,6 +145,14 @@ func (w *walker) isFailure(e ast.Expr, wantsError bool) bool {
 		return isVar && (slices.Contains(w.nonNil, types.Object(v)) || w.isGlobal(v) && e.Name != "err")
 	}
 	return false
+}
+
+// passesError reports whether an expression is a call that is passed an error which is surely not nil.
+func (w *walker) passesError(e ast.Expr) bool {
+	call, isCall := ast.Unparen(e).(*ast.CallExpr)
+	return isCall && slices.ContainsFunc(call.Args, func(arg ast.Expr) bool {
+		return isError(w.info().TypeOf(arg)) && w.isFailure(arg, true)
+	})
 }
 
 // errorOf returns the sites whose error an expression is; ok is false if it is neither

@@ -94,6 +94,7 @@ type Step struct {
 	Error  bool  `json:",omitempty"` // an Exit may return an error
 	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
 	Fails  bool  `json:",omitempty"` // an Exit surely returns an error or, without Error, false or nil
+	Passes bool  `json:",omitempty"` // an Exit returns the result of a call that is passed an error which is not nil
 	Stops  bool  `json:",omitempty"` // an Exit panics or ends the program
 	Breaks bool  `json:",omitempty"` // a Leave ends the loop
 }

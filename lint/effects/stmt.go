@@ -250,7 +250,9 @@ func (w *walker) returns(s *ast.ReturnStmt) {
 		exit.Fails = slices.Contains(w.nonNil, types.Object(results.At(results.Len()-1)))
 	}
 	if len(s.Results) > 0 {
-		exit.Fails = w.isFailure(s.Results[len(s.Results)-1], exit.Error)
+		last := s.Results[len(s.Results)-1]
+		exit.Fails = w.isFailure(last, exit.Error)
+		exit.Passes = w.passesError(last)
 	}
 	for i, e := range s.Results {
 		v := w.expr(e)

@@ -246,16 +246,22 @@ const (
 // pathOf returns the path of two effects. An effect that a callee has only when it fails
 // counts like one on an error path of the function.
 func pathOf(a, b *Effect) path {
-	handlesFailure := func(e, other *Effect) bool {
-		mayGuard := e.failing == negative && !e.IsWrite() && other.Site.Turn.Has(e.Site.Index)
-		return mayGuard || e.failing == refusal || e.failing == errorResult && e.Site.Turn.Has(other.Site.Index)
-	}
-	switch path := pathOfSites(a, b); {
-	case path != common || a.Site == b.Site:
+	if path := pathOfSites(a, b); path != common || a.Site == b.Site {
 		return path
-	case a.excludes(b) || b.excludes(a):
+	}
+	return min(a.pathByFailure(b), b.pathByFailure(a))
+}
+
+// pathByFailure returns the path of two effects by how the call of the first ends whenever it has that effect.
+func (e *Effect) pathByFailure(other *Effect) path {
+	comesFirst := other.Site.Turn.Has(e.Site.Index)
+	comesLast := e.Site.Turn.Has(other.Site.Index)
+	excludes := e.excludes(other)
+	mayGuard := e.failing == negative && !e.IsWrite() && comesFirst
+	switch {
+	case excludes && e.failing == errorResult:
 		return exclusive
-	case handlesFailure(a, b) || handlesFailure(b, a):
+	case excludes, mayGuard, e.failing == refusal, e.failing >= likelyError && comesLast:
 		return onFailure
 	}
 	return common

@@ -85,6 +85,7 @@ const (
 	anyEnding   failure = iota
 	negative            // with false or nil, which may or may not tell of a failure
 	refusal             // with false or nil, after an error
+	likelyError         // with what a function makes of an error, which may be nil
 	errorResult         // with an error
 )
 
@@ -97,10 +98,11 @@ func (e *Effect) failure() failure {
 	if s.endings == nil {
 		s.endings = &[2]failure{s.ending(false), s.ending(true)}
 	}
-	if e.failing == errorResult {
-		return s.endings[1]
+	always, afterFailure := s.endings[0], s.endings[1]
+	if e.failing >= likelyError {
+		return max(always, min(e.failing, afterFailure))
 	}
-	return s.endings[0]
+	return always
 }
 
 // ending returns how the function ends on all paths from a site, or on all from its failure.
@@ -112,6 +114,8 @@ func (s *Site) ending(failed bool) failure {
 		}
 		switch exits = true; {
 		case at.Error && (at.Fails || failed && !at.Again && slices.Contains(at.Failed, s.Index)):
+		case at.Error && at.Passes:
+			least = min(least, likelyError)
 		case at.Fails && len(s.Arms) > 0:
 			least = min(least, refusal)
 		case at.Fails && endsOtherwise(s.In.Body):
@@ -135,7 +139,7 @@ func (s *Site) succeeded(arm effects.Arm) bool { return slices.Contains(arm.Succ
 // excludes reports whether an effect happens only if its call fails, and that failure leads to
 // another effect in no turn of its own.
 func (e *Effect) excludes(other *Effect) bool {
-	if e.failing != errorResult || !other.Site.Turn.Has(e.Site.Index) {
+	if e.failing < likelyError || !other.Site.Turn.Has(e.Site.Index) {
 		return false
 	}
 	reached := false

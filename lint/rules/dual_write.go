@@ -53,6 +53,7 @@ writes, the worst verdict counts. An undecided publish is reported as ` + "`lint
 | Only a name suggests that the code is a relay, an outbox, a cache, an inbox, a rate limit or a counter. | undecided |
 | One step handles the failure of a third call, or an error that a function returns after its write. The other step runs too. | undecided |
 | A helper takes one step only when it fails. The helper runs after the other step, or reports its failure with ` + "`false`" + ` or ` + "`nil`" + `. | undecided |
+| A helper takes one step only when it fails, and returns what another function makes of the error, as in ` + "`return h.reject(err)`" + `. | undecided |
 | One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |
 | SQL runs a ` + "`DO`" + ` block or a function that is not built in, except in a query that returns a table's rows. | undecided |
 | A query's text is not a constant, unless every text that lint finds for the query only reads. | undecided |

@@ -109,8 +109,11 @@ func (w Walk) Callers(f *Frame, key string) []*Context {
 // sitesOf returns the sites that call the function with a key with their own arguments.
 func sitesOf(funcs []*link.Func, key string) (out []*link.Site) {
 	for _, f := range funcs {
-		for i := 0; f.Key == key && i < len(f.Callers); i++ {
-			if s := f.Callers[i]; slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 }) {
+		if f.Key != key {
+			continue
+		}
+		for _, s := range f.Callers {
+			if slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 }) {
 				out = append(out, s)
 			}
 		}
