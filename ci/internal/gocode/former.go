@@ -18,7 +18,8 @@ import (
 func (l linter) editsCode(a *analysis) bool { return l.Change.HasBase() && len(a.edited) > 0 }
 
 // former analyses some modules as they were before the change, with the proofs of some folders.
-// Without folders, the cached result of an earlier check will do.
+// Without folders, the cached result of an earlier check will do. Unlike Result.BaseFindings, with which it
+// shares lint's cache, it can leave out all proofs, and it returns the payloads.
 func (l linter) former(ctx context.Context, a *analysis, modules, folders []string) (_ *analysis, err error) {
 	undone := *l.Input
 	undone.Change = l.Change.Undo(nil)
@@ -52,13 +53,31 @@ func (l linter) causedElsewhere(ctx context.Context, a *analysis) ([]evctl.Findi
 		if err != nil {
 			return nil, err
 		}
-		severities := map[string]evctl.Severity{}
-		for _, f := range before.findings {
-			severities[f.ID()] = max(severities[f.ID()], f.Severity)
-		}
-		caused = finding.Filter(caused, func(f evctl.Finding) bool { return f.Severity > severities[f.ID()] })
+		caused = increased(caused, before.findings)
 	}
 	return caused, nil
+}
+
+// increased returns all occurrences of each fingerprint that has become more frequent at some severity.
+// Inheritance then tells the new occurrences from the old ones.
+func increased(now, before []evctl.Finding) []evctl.Finding {
+	type kind struct {
+		id       string
+		severity evctl.Severity
+	}
+	unmatched := map[kind]int{}
+	for _, f := range before {
+		unmatched[kind{f.ID(), f.Severity}]++
+	}
+	grew := map[string]bool{}
+	for _, f := range now {
+		k := kind{f.ID(), f.Severity}
+		unmatched[k]--
+		if unmatched[k] < 0 {
+			grew[k.id] = true
+		}
+	}
+	return finding.Filter(now, func(f evctl.Finding) bool { return grew[f.ID()] })
 }
 
 // countsElsewhere reports whether a finding far from the change is worth an analysis of the former code.

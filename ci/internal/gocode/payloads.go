@@ -44,11 +44,11 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 	seen := map[fact]bool{}
 	for _, result := range results {
 		p := result.Payload
+		_, edited := l.editedField(p) // the publisher need not import the type
 		for _, f := range result.Findings {
 			key := fact{f.ID(), f.Position}
 			reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
 			if f.Rule != lintrules.Undecided.ID {
-				_, edited := l.editedField(p) // the publisher need not import the type
 				reported = reported || edited
 				if f.Related == nil { // about the whole type, whichever call shows it
 					key.field = evctl.Position{}

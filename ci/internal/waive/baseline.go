@@ -59,6 +59,9 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 	}
 	counts.Mark(found)
 	w.noteOverdue(counts)
+	if err := w.markWorsenedInBaseline(ctx); err != nil {
+		return err
+	}
 	for i, f := range found {
 		// An entry for the unlisted reasons of one version says nothing about the next.
 		unlisted := f.Rule == compatrules.MoreReasons.ID && (!w.Scope.All || w.Change.Paths[f.Position.File])

@@ -39,6 +39,7 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 		w.out.Notef("all findings count as new, because the base branch could not be checked: %v", err)
 		return nil
 	}
+	w.markWorsened(old)
 
 	index := finding.NewIndex(old).Beside(found)
 	var inherited []inheritance
