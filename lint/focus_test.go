@@ -1,13 +1,10 @@
 package lint_test
 
 import (
-	"os"
 	"path"
 	"reflect"
 	"slices"
 	"testing"
-
-	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint"
@@ -19,18 +16,9 @@ func TestFocusReportsWhatAFullRunReports(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
-	archive, err := txtar.ParseFile("testdata/transactions.txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := txtar.FS(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, files); err != nil {
-		t.Fatal(err)
-	}
+	extractArchive(t, "testdata/transactions.txtar", dir)
+	extractArchive(t, "testdata/costly.txtar", dir)
 	run := func(o lint.Options) lint.Result {
 		o.Root = dir
 		r, err := lint.Run(t.Context(), o)

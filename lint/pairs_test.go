@@ -25,18 +25,8 @@ func TestWritesInTransactionsHaveAnswers(t *testing.T) {
 func checkAnswers(t *testing.T, file string, questions []link.Question, rules ...string) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
-	archive, err := txtar.ParseFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := txtar.FS(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, files); err != nil {
-		t.Fatal(err)
-	}
+	archive := extractArchive(t, file, dir)
 	r, err := lint.Run(t.Context(), lint.Options{Root: dir, Confidence: link.Medium, NoCache: true})
 	if err != nil || len(r.Broken) > 0 {
 		t.Fatal(err, r.Broken)
@@ -67,4 +57,21 @@ func checkAnswers(t *testing.T, file string, questions []link.Question, rules ..
 			}
 		}
 	}
+}
+
+// extractArchive writes the files of an archive to a folder.
+func extractArchive(t *testing.T, file, dir string) *txtar.Archive {
+	t.Helper()
+	archive, err := txtar.ParseFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := txtar.FS(archive)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		t.Fatal(err)
+	}
+	return archive
 }

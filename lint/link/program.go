@@ -26,7 +26,7 @@ type Program struct {
 	Directives []*Directive
 	// Answers are what linking and the rules have found safe or left undecided, in no order.
 	Answers []Answer
-	// Asked limits the proofs of transactions, the costliest step, to the functions that it accepts. Nil accepts all.
+	// Asked accepts the functions whose transactions must be proved, which is the costliest step. Nil accepts all.
 	Asked func(*Func) bool
 
 	shared        map[reflect.Type]any // see Shared
@@ -272,7 +272,7 @@ func (p *Program) drain() {
 	}
 }
 
-// Asks reports whether the transactions of a function are to be proved.
+// Asks reports whether the transactions of a function must be proved.
 func (p *Program) Asks(f *Func) bool { return p.Asked == nil || p.Asked(f) }
 
 // Has reports whether the function itself has a site with the effect.

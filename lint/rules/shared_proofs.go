@@ -26,7 +26,7 @@ func proofsOf(p *link.Program) proofs {
 		out := proofs{pairs: x.Pairs()}
 		for _, h := range paved.New(p).Handlers(func(s *link.Site) paved.Cover { return isRecorded(facts.RouteOf(p, s)) }) {
 			proved := provedHandler{Handler: h}
-			if h.Func != nil && p.Asks(h.Func) {
+			if h.Func != nil && x.Proves(h.Func) {
 				proved.found = x.Handler(h)
 			}
 			out.handlers = append(out.handlers, proved)

@@ -50,7 +50,8 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 			reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
 			if f.Rule != lintrules.Undecided.ID {
 				reported = reported || edited
-				if f.Related == nil { // about the whole type, whichever call shows it
+				isAboutType := f.Position == p.Position && f.Rule != lintrules.ReadNotDeclared.ID
+				if isAboutType { // whichever call shows it
 					key.field = evctl.Position{}
 				}
 			} else if at, changed := l.changedType(p, retagged); changed {

@@ -75,13 +75,15 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	return true, nil
 }
 
-// narrowProofs limits an analysis to what the check reports, and what the RFC's rules read.
+// narrowProofs limits the analyses of the hook and of the base branch to what the check reports, and what the
+// RFC's rules read. A pull request proves all code, because a change can cause a fault in any package.
 func (l linter) narrowProofs(a *analysis) {
 	if a.focus = l.focusOfServices(); a.focus == nil {
 		return
 	}
-	reportsAll := a.changed == nil && l.Scope.Folders == nil
-	a.focus.All = reportsAll || len(a.events) > 0 // the users of an event are known only later
+	isHook := l.Change.Staged && a.changed != nil
+	isBaseBranch := l.Scope.Folders != nil
+	a.focus.All = !isHook && !isBaseBranch || len(a.events) > 0 // the users of an event are known only later
 	a.focus.Folders = l.Scope.Folders
 }
 

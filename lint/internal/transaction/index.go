@@ -38,6 +38,7 @@ type Index struct {
 	code       map[string]*wiring.Node
 	sites      map[*link.Func]map[evctl.Position]*link.Site
 	runs       map[runKey]outcome
+	spent      int       // steps of the runs that may find an error
 	leaking    []outcome // see leak
 	lookalikes *relay.Lookalikes
 }
@@ -46,6 +47,13 @@ type Index struct {
 func New(p *link.Program) *Index {
 	return &Index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[runKey]outcome{}}
 }
+
+// freeSteps is the work up to which a program is proved whole. Most services need a small part of it.
+const freeSteps = 1_000_000
+
+// Proves reports whether a function is to be searched for errors. A change can cause one in any
+// package that it wires, so the functions that nobody asks for are left out only of a costly program.
+func (x *Index) Proves(f *link.Func) bool { return x.spent < freeSteps || x.program.Asks(f) }
 
 // function returns the function with a key, with the type arguments of a site's target if there is one.
 func (x *Index) function(key string, s *link.Site) *link.Func {

@@ -33,7 +33,7 @@ type Pair struct {
 func (x *Index) Pairs() (pairs []Pair) {
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			if p, ok := x.linked(s); ok && x.program.Asks(f) {
+			if p, ok := x.linked(s); ok && x.provesPair(p, f) {
 				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
 					pairs = append(pairs, x.ifOutbox(p.ifWrite()))
 				}
@@ -42,6 +42,14 @@ func (x *Index) Pairs() (pairs []Pair) {
 		pairs = append(pairs, x.postponed(f)...)
 	}
 	return pairs
+}
+
+// provesPair is like Proves. A row that only looks like an outbox insert gives no error, and must be asked for.
+func (x *Index) provesPair(p Pair, f *link.Func) bool {
+	if inserts(p.Row) {
+		return x.Proves(f)
+	}
+	return x.program.Asks(f)
 }
 
 // linked returns the pair that linking shows at a site, undecided.

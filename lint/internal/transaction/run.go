@@ -100,8 +100,14 @@ func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
 	}
 	if x.body(f) == nil {
 		r.steps = limit
-	} else if results := r.enter(r.root, x.body(f), r.outside(false), args); f.Outer != "" {
+		return r
+	}
+	results := r.enter(r.root, x.body(f), r.outside(false), args)
+	if f.Outer != "" {
 		r.handOn(f.Pos, results...)
+	}
+	if limit == maxSteps {
+		x.spent += r.steps
 	}
 	return r
 }
