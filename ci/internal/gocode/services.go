@@ -83,7 +83,8 @@ func (l linter) narrowProofs(a *analysis) {
 	}
 	isHook := l.Change.Staged && a.changed != nil
 	isBaseBranch := l.Scope.Folders != nil
-	a.focus.All = !isHook && !isBaseBranch || len(a.events) > 0 // the users of an event are known only later
+	isNarrowed := isHook || isBaseBranch
+	a.focus.All = !isNarrowed || len(a.events) > 0 // the users of an event are known only later
 	a.focus.Folders = l.Scope.Folders
 }
 
