@@ -18,18 +18,8 @@ func TestFacts(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
 	const file = "testdata/facts.txtar"
-	archive, err := txtar.ParseFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	files, err := txtar.FS(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, files); err != nil {
-		t.Fatal(err)
-	}
+	archive := extractArchive(t, file, dir)
 	r, err := lint.Run(t.Context(), lint.Options{Root: dir, NoCache: true})
 	if err != nil || len(r.Broken) > 0 {
 		t.Fatal(err, r.Broken)
