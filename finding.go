@@ -45,7 +45,7 @@ type Finding struct {
 	// they name what fails: "header", or the handler. A long value
 	// is named by its start and a digest of the whole. An exception can be limited to them.
 	Values []string `json:"values,omitempty"`
-	// Excerpts hold the form in which exceptions of release da1e29a name a value, where it differs.
+	// Excerpts hold the form in which exceptions of release 0.2 name a value, where it differs.
 	Excerpts map[string]string `json:"-"`
 	// Digest identifies the new content at the place of a break. Only a finding that
 	// evctl accept can record has one.

@@ -13,6 +13,8 @@ import (
 
 // OpenRegistry opens the configured registry in the work tree. Files that are edited
 // in place also have the versions in HEAD's history. The caller must call close.
+//
+// Deprecated: Use [dir.Open], or run `evctl registry get` for versions in the history.
 func OpenRegistry(ctx context.Context, cfg *config.Config) (r *dir.Registry, close func() error, err error) {
 	r, close, err = sources.OpenLocal(ctx, cfg)
 	return r, close, publicError(err)
@@ -20,11 +22,15 @@ func OpenRegistry(ctx context.Context, cfg *config.Config) (r *dir.Registry, clo
 
 // Freeze records in evctl.lock the versions, up to HEAD, of the files that are edited
 // in place, and returns their number.
+//
+// Deprecated: Run `evctl registry freeze`.
 func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 	return public(sources.Freeze(ctx, cfg))
 }
 
 // Layout returns the schema locations that the configuration lists.
+//
+// Deprecated: Build a [dir.Layout].
 func Layout(cfg *config.Config) dir.Layout { return sources.Layout(cfg) }
 
 // Resolve loads a schema and its references. The name is one of:
@@ -35,6 +41,8 @@ func Layout(cfg *config.Config) dir.Layout { return sources.Layout(cfg) }
 //	events:order.paid@3     a version in the configured remote registry
 //
 // An invalid or unknown name is a [*UsageError].
+//
+// Deprecated: Run `evctl registry get`, or use package registry.
 func Resolve(ctx context.Context, cfg *config.Config, workDir, name string) (*evctl.Schema, error) {
 	return public(sources.Resolve(ctx, cfg, workDir, name))
 }

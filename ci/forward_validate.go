@@ -72,6 +72,8 @@ type MessageType struct {
 // Validate checks each input, as a separate stream, against the envelope rules and
 // the schemas of the configured registry. Without a configuration or a registry it
 // checks only the envelope, and adds a note that says so.
+//
+// Deprecated: Run `evctl validate`, or use [envelope.NewValidator].
 func Validate(ctx context.Context, cfg *config.Config, v Validation) (report.Report, error) {
 	inputs := make([]validate.Input, len(v.Inputs))
 	for i, input := range v.Inputs {
@@ -84,12 +86,16 @@ func Validate(ctx context.Context, cfg *config.Config, v Validation) (report.Rep
 // to the event files below it, including Protobuf files if messages is set; a glob
 // expands to its matches; "-" is kept. Names are relative to dir, which is empty for
 // the working directory.
+//
+// Deprecated: Run `evctl validate`.
 func EventFiles(dir string, args []string, messages MessageType) ([]string, error) {
 	return public(validate.EventFiles(dir, args, validate.MessageType(messages)))
 }
 
 // Forks compares two dumps of one stream and reports the aggregate versions that
 // differ. The dumps may be in any format that [Validate] reads.
+//
+// Deprecated: Run `evctl validate --fork-of`.
 func Forks(ctx context.Context, cfg *config.Config, first, second Events, messages MessageType) (out report.Report, err error) {
 	return public(validate.Forks(ctx, cfg, validate.Input(first), validate.Input(second), validate.MessageType(messages)))
 }
@@ -106,6 +112,8 @@ type Topic struct {
 
 // ParseTopic parses kafka://HOST:PORT,…/TOPIC. It returns false if the text does not
 // start with kafka://.
+//
+// Deprecated: Run `evctl validate`.
 func ParseTopic(text string) (t Topic, is bool, err error) {
 	topic, is, err := topics.Parse(text)
 	return Topic(topic), is, publicError(err)
@@ -113,12 +121,16 @@ func ParseTopic(text string) (t Topic, is bool, err error) {
 
 // ParseTime parses an RFC 3339 time, a date, or a duration before now such as 24h.
 // Empty text is the zero time.
+//
+// Deprecated: Run `evctl validate`.
 func ParseTime(text string, now time.Time) (time.Time, error) {
 	return public(topics.ParseTime(text, now))
 }
 
 // ValidateTopic checks the partitions of a topic concurrently, each as a separate
 // stream. The limit applies to each partition.
+//
+// Deprecated: Run `evctl validate`.
 func ValidateTopic(ctx context.Context, cfg *config.Config, topic Topic, v Validation) (report.Report, error) {
 	return public(validate.Partitions(ctx, cfg, topics.Topic(topic), v.options()))
 }
@@ -143,6 +155,8 @@ type TLSFiles struct {
 }
 
 // Serve validates the events that clients send, until ctx is done.
+//
+// Deprecated: Run `evctl serve`, or use package envelope/serve.
 func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	service := validate.Service{
 		Role: s.Role, Address: s.Address, Users: s.Users, TLS: tlsfiles.Files(s.TLS),
@@ -156,12 +170,16 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 
 // Bundle writes the repository's schemas and the validation settings into one
 // archive for [envelope.FromBundle]. With a remote registry it includes the schema ids.
+//
+// Deprecated: Run `evctl bundle`.
 func Bundle(ctx context.Context, cfg *config.Config) (bundle []byte, err error) {
 	bundle, _, err = validate.Bundle(ctx, cfg, "")
 	return bundle, publicError(err)
 }
 
 // Plans describes how the payloads of a subject, or of one version, are validated.
+//
+// Deprecated: Run `evctl explain --plan`.
 func Plans(ctx context.Context, cfg *config.Config, name string) (plans []envelope.Plan, err error) {
 	return public(validate.Plans(ctx, cfg, name))
 }

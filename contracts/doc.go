@@ -1,6 +1,6 @@
-// Package contracts judges services by the idempotency and retry standard: it finds
-// the contracts of a repository, loads what they refer to, and asks every rule
-// about every service.
+// Package contracts is internal to evctl: it checks services against the idempotency and
+// retry standard. The package finds a repository's contracts, loads the files that they
+// name, and applies every rule to every service.
 //
 // Call [Check]; its [Result] holds one verdict for each rule and each thing it
 // speaks of, and [Result.Findings] makes findings of those that need

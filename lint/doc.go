@@ -1,6 +1,6 @@
-// Package lint judges Go code that writes state and publishes events: dual
-// writes, publishes inside of transactions, mutating calls without an
-// idempotency key. Call [Run].
+// Package lint is internal to evctl: it checks Go code that writes state and publishes
+// events. The package finds dual writes, publishes inside transactions, and mutating calls
+// without an idempotency key. Call [Run].
 //
 // It loads the code (lint/load), summarises one package at a time what its
 // functions do (lint/effects, by the words of lint/catalog), joins the

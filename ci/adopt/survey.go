@@ -1,4 +1,5 @@
-// Package adopt brings evctl into a repository: what `evctl init` does.
+// Package adopt is internal to evctl: it surveys a repository and plans the files that
+// `evctl init` writes.
 //
 // Call [Look], show the [Survey], then [Survey.Plan] for the files that are
 // missing, and [Survey.Write] to write them. By default, no existing file is changed;

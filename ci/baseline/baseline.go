@@ -1,6 +1,6 @@
-// Package baseline keeps evctl.baseline.yaml: the findings that were there when
-// a repository adopted the gate. They are known debt, reported as known and
-// never as passed, and the file can only shrink.
+// Package baseline is internal to evctl: it reads and writes evctl.baseline.yaml, the
+// findings that a repository had when it adopted the gate. They are known debt, reported
+// as known and never as passed, and the file can only shrink.
 //
 // [Parse] reads a file, [File.Honoured] leaves what counts in a change,
 // [File.Mark] marks findings; [First] makes the first file and [File.Shrink]

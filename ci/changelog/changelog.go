@@ -1,5 +1,5 @@
-// Package changelog lists what differs between two versions of a schema and
-// which of it breaks whom.
+// Package changelog is internal to evctl: it lists the differences between two versions of
+// a schema, and the readers that each difference breaks.
 //
 // Call [Compare] with the two schemas and a Decider. The list says what was
 // added, removed and changed, element by element and in words; whether that

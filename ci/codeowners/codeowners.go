@@ -1,5 +1,5 @@
-// Package codeowners tells who owns a file by the repository's CODEOWNERS, as
-// GitHub and GitLab read it: the last pattern that matches decides.
+// Package codeowners is internal to evctl: it finds the owners of a file in CODEOWNERS. As
+// on GitHub and GitLab, the last matching pattern decides.
 //
 // Call [Load] or [Parse], then [Owners.Of]. GitLab's sections are read as one
 // list, their default owners are passed over.

@@ -1,5 +1,5 @@
-// Package conformance shows how services stand against the RFC: by its seven
-// requirements, then clause by clause, with all verdicts and what they rest on.
+// Package conformance is internal to evctl: it reports how services conform to the RFC, by
+// requirement and by clause, with each verdict and its basis.
 //
 // Build a [Report] with [New] and hand it to a writer; [Lookup] finds one by the
 // name a user types. The package judges nothing.

@@ -1,6 +1,6 @@
-// Package consumers knows who reads which events, as service contracts declare:
-// those of the repository, and those in the places that the configuration lists
-// under consumers.
+// Package consumers is internal to evctl: it lists the consumers of each event. Service
+// contracts declare the consumers, in the repository and in the places that the
+// configuration lists under consumers.
 //
 // Call [Read], then [Declared.Of] for one subject. [NewTable] lays out what a
 // proposed schema would do to each. What a change breaks compat/impact decides.

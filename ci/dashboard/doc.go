@@ -1,7 +1,6 @@
-// Package dashboard is what the platform group looks at: exceptions, known
-// debt, conformance, success metrics and schemas of one repository or of many,
-// as one value, and the writers that turn it into a web page, JSON, Markdown or
-// OpenMetrics.
+// Package dashboard is internal to evctl: it holds the dashboard's data, and writes the
+// data as a web page, JSON, Markdown or OpenMetrics. A dashboard shows the exceptions,
+// known debt, conformance, success metrics and schemas of one repository or of many.
 //
 // Gather a [Dashboard] for each repository (ci/inventory does), [Join] them and
 // hand the result to a writer; [Lookup] finds one by the name a user types. A

@@ -41,7 +41,7 @@ type Step struct {
 	Alone      int            `json:"alone,omitempty"` // of those, the ones that wait for nothing else
 }
 
-// steps returns those of the card. A report of da1e29a has none, and its findings stand for them:
+// steps returns those of the card. A report of release 0.2 has none, and its findings stand for them:
 // each may hold back every operation that does not comply.
 func (s Service) steps() []Step {
 	if s.Steps != nil {
@@ -76,7 +76,7 @@ func distinctSteps(steps []Step) (distinct []Step) {
 	return distinct
 }
 
-// causeOf returns a finding's cause. In a report of da1e29a, the outcome of its clause tells.
+// causeOf returns a finding's cause. In a report of release 0.2, the outcome of its clause tells.
 func (s Service) causeOf(f Finding) Cause {
 	i := slices.IndexFunc(s.Verdicts, func(v Verdict) bool { return v.Clause == f.Clause })
 	switch {

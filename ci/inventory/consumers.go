@@ -19,6 +19,7 @@ import (
 
 // consumers lists who declares to read what, also the subjects of others.
 func (s *source) consumers(ctx context.Context) error {
+	//lint:ignore SA1019 deprecated only for programs outside evctl
 	declared, err := ci.Consumers(ctx, s.config, s.Offline)
 	if err != nil {
 		return err

@@ -279,7 +279,7 @@ func outcome(f evctl.Finding) dashboard.Outcome {
 		return dashboard.Waived
 	case f.Outcome == string(dashboard.Inconclusive):
 		return dashboard.Inconclusive
-	case f.Outcome == "" && strings.HasPrefix(f.Message, "inconclusive: "): // as da1e29a and older releases stored it
+	case f.Outcome == "" && strings.HasPrefix(f.Message, "inconclusive: "): // as 0.2 and older releases stored it
 		return dashboard.Inconclusive
 	case f.Severity == evctl.Error:
 		return dashboard.Fail

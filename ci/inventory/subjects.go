@@ -16,10 +16,12 @@ import (
 
 // subjects lists the event types of the registry.
 func (s *source) subjects(ctx context.Context) (err error) {
+	//lint:ignore SA1019 deprecated only for programs outside evctl
 	layout := ci.Layout(s.config)
 	if layout.Dir == "" && len(layout.Patterns) == 0 {
 		return nil
 	}
+	//lint:ignore SA1019 deprecated only for programs outside evctl
 	registry, closeRegistry, err := ci.OpenRegistry(ctx, s.config)
 	if err != nil {
 		return fmt.Errorf("open the registry: %w", err)

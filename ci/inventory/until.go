@@ -39,7 +39,7 @@ func dateCard(card *dashboard.Card, verdicts []verdict.Verdict) {
 	}
 }
 
-// dateProofs gives last days to a report of da1e29a, which has none: its tests ran on its day at the latest.
+// dateProofs gives last days to a report of release 0.2, which has none: its tests ran on its day at the latest.
 func dateProofs(d *dashboard.Dashboard) {
 	until := dashboard.DayOf(d.Day.Time().Add(evidence.DefaultAge))
 	for _, s := range d.Services {

@@ -1,6 +1,6 @@
-// Package tally counts what a bulk validation judged: events by type and version,
-// findings by rule, and both over time. It shows them as a table, as JSON, or as a
-// page with plots.
+// Package tally is internal to evctl: it counts the events of a bulk validation by type
+// and version, the findings by rule, and both over time. It shows them as a table, as
+// JSON, or as a page with plots.
 //
 // Have [Tally.Event] told of each event, then call Table, JSON or HTML.
 package tally

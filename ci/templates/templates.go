@@ -1,6 +1,6 @@
-// Package templates holds the files that carry evctl into a repository: a
-// git hook, GitHub workflows and the composite action they call, a GitLab job.
-// `evctl init` writes them through [Hook], [Workflow], [Nightly] and [GitLab].
+// Package templates is internal to evctl: it holds the templates of the git hook, the
+// GitHub workflows with their composite action, and the GitLab job. `evctl init` writes
+// them through [Hook], [Workflow], [Nightly] and [GitLab].
 //
 // They are plain files, so that they can be read, linted and copied as they
 // are; the package fills in one thing, the ref that pins evctl.

@@ -1,6 +1,6 @@
-// Package webpage holds what the pages that evctl writes have in common: their
-// look, and that each is one file which makes no request. Its policy allows
-// exactly its own style and script.
+// Package webpage is internal to evctl: it gives evctl's web pages their common style and
+// frame. Each page is one file that makes no request. Its policy allows exactly its own
+// style and script.
 //
 // Hand an [Assets] to a template, which puts its parts where they belong.
 package webpage

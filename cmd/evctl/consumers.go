@@ -59,6 +59,7 @@ func (a *app) consumers(ctx context.Context, subject, file string, values []stri
 		return err
 	}
 	a.warnUnreadContracts(ctx, conf)
+	//lint:ignore SA1019 deprecated only for programs outside evctl
 	table, err := ci.ReadersOf(ctx, conf, a.workDir(), subject, file)
 	if err != nil {
 		return err
@@ -82,6 +83,7 @@ func (a *app) consumers(ctx context.Context, subject, file string, values []stri
 // warnUnreadContracts names the contracts whose consumers are missing from a result.
 // Other errors are left to the command, which reads the same files.
 func (a *app) warnUnreadContracts(ctx context.Context, conf *config.Config) {
+	//lint:ignore SA1019 deprecated only for programs outside evctl
 	if declared, err := ci.Consumers(ctx, conf, true); err == nil {
 		for _, note := range decide.UnreadContracts(declared) {
 			escape.Linef(a.stderr, "evctl: %s", note)

@@ -1,6 +1,5 @@
-// Package avro decides whether a reader with one Avro schema reads what a
-// writer with another has written, by the resolution rules of the
-// specification, 1.12.
+// Package avro is internal to evctl: it decides whether one Avro schema can read data
+// written with another, by the resolution rules of specification 1.12.
 //
 // [Engine.Compare] answers for two versions: every incompatibility is a finding
 // of its own, with the places in both schemas and a datum, in Avro's JSON

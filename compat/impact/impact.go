@@ -1,4 +1,5 @@
-// Package impact tells which of the declared consumers a change hits.
+// Package impact is internal to evctl: it finds the declared consumers that a change
+// breaks.
 //
 // Call [Judge] with a change, what a Decider found about it, and the consumers of
 // the subject. Consumers come from service contracts, which this package does

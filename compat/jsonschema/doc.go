@@ -1,6 +1,6 @@
-// Package jsonschema decides whether a reader with one JSON Schema can read
-// every event that a writer with another one writes, for drafts 4 to 2020-12
-// and both policies, and proves a "no" with an event.
+// Package jsonschema is internal to evctl: it decides whether one JSON Schema accepts
+// every event written with another. The package covers drafts 4 to 2020-12 and both
+// policies, and proves a "no" with an event.
 //
 // Call [New] once, [Engine.Compare] for a pair of versions and
 // [Engine.Renames] for what the pair does to names; [Engine.Sift] tells which

@@ -198,6 +198,6 @@ func exclusiveMark(p *compile.Part) string {
 	return ""
 }
 
-// maxQuote bounds what a message quotes of a schema, in characters. Exceptions of da1e29a
+// maxQuote bounds what a message quotes of a schema, in characters. Exceptions of release 0.2
 // hold excerpts of this length.
 const maxQuote = 80

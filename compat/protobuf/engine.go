@@ -1,5 +1,5 @@
-// Package protobuf compares two versions of a Protobuf schema: can a reader
-// with one read what a writer with the other wrote?
+// Package protobuf is internal to evctl: it decides whether one version of a Protobuf
+// schema can read messages written with another.
 //
 // Call [New] and [Engine.Compare]. A change has four answers:
 //

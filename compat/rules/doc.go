@@ -1,7 +1,7 @@
-// Package rules holds the rules of the family compat/: what a new version of an
-// event type can do to those who read and write the other versions. One file a
-// rule; its archive in testdata is its test and the example on its page. Call
-// [All] for the list; package compat judges by them.
+// Package rules is internal to evctl: it holds the compat/ rules, which report how a new
+// version breaks the readers and writers of other versions. One file a rule; its archive
+// in testdata is its test and the example on its page. Call [All] for the list; package
+// compat judges by them.
 package rules
 
 //go:generate go run ../../internal/devtools/rulegen

@@ -1,5 +1,5 @@
-// Package exceptions reads evctl.exceptions.yaml, the file of filed, decided
-// and expiring waivers, and applies it to findings.
+// Package exceptions is internal to evctl: it reads the waivers in evctl.exceptions.yaml
+// and applies them to findings. A waiver is filed, is decided, and expires.
 //
 // Call [Parse], then [File.Apply] and [File.List]. [Add] files an exception,
 // [Decide] notes what the approvers said, [Close] and [Remove] end it; they

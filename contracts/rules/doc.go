@@ -1,7 +1,6 @@
-// Package rules holds the rules of the idempotency and retry standard, one a file:
-// the rule, its page, and the check that judges one service by it. Start with
-// [All] and [Checks]. Loading services, severities and waivers are the work of
-// package contracts.
+// Package rules is internal to evctl: it holds the rules of the idempotency and retry
+// standard. Each file has one rule, its page and its check. Start with [All] and [Checks].
+// Loading services, severities and waivers are the work of package contracts.
 package rules
 
 import (

@@ -114,7 +114,7 @@ const keylessRule = "lint/handler-ignores-idempotency-key"
 // A keylessHandler is lint's finding about a handler that reads no key.
 type keylessHandler struct {
 	evctl.Finding
-	formerItem string // of the verdict that release da1e29a gave for it; empty for a route that it did not read
+	formerItem string // of the verdict that release 0.2 gave for it; empty for a route that it did not read
 }
 
 // handlerBlame maps keyless handlers to the names of operations.
@@ -160,7 +160,7 @@ func blameHandlers(s *target) handlerBlame {
 	return b
 }
 
-// keylessHandlers returns the handlers of the service that read no key. Release da1e29a gave
+// keylessHandlers returns the handlers of the service that read no key. Release 0.2 gave
 // each operation the first handler left whose route was a suffix of its path, or the reverse.
 // It read only a constant path that starts with a slash.
 func keylessHandlers(s *target, endpoints []service.Endpoint) (handlers []*keylessHandler) {

@@ -75,7 +75,7 @@ func (s *Service) outdated(ctx context.Context, tree evidence.Tree, file string,
 		now, err := tree.State(folder, f.Inputs)
 		return stale(f.State.Changes(now), err)
 	}
-	// A file of da1e29a has a digest of the code alone. Git tells the rest, if the clone has the history.
+	// A file of release 0.2 has a digest of the code alone. Git tells the rest, if the clone has the history.
 	if source, err := evidence.Digest(s.fsys, folder); err != nil || source != f.Source {
 		return stale([]string{"the code or the migrations have"}, err)
 	}

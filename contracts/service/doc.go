@@ -1,5 +1,6 @@
-// Package service reads a service's contract (contract.yaml) and the files it
-// names: OpenAPI, metrics, mesh and client configuration, topics.
+// Package service is internal to evctl: it reads a service's contract.yaml and the files
+// that the contract names. These files describe the OpenAPI, metrics, mesh, clients and
+// topics.
 //
 // Call [Load] for one service with all its inputs, or [Parse] for the contract
 // alone. A contract is read strictly: unknown keys are errors with the key that

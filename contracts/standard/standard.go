@@ -1,7 +1,7 @@
-// Package standard lists the clauses of the idempotency and retry standard and of the
-// designs around it: those that a rule checks, and those that only a test of the
-// running service can prove. Call [Clauses]. The standard is docs/standard.md; the
-// rules are in contracts/rules.
+// Package standard is internal to evctl: it lists the clauses of the idempotency and retry
+// standard and of the related designs. A rule checks some clauses, and only a test of the
+// running service can prove the others. Call [Clauses]. The standard is docs/standard.md;
+// the rules are in contracts/rules.
 package standard
 
 import (

@@ -1,6 +1,6 @@
-// Package verdict is what the standard's rules answer with: one [Verdict] for each
-// clause and each thing it speaks of, with the place it rests on. Rules write
-// to a [Sheet]. The package judges nothing.
+// Package verdict is internal to evctl: it holds the results of the standard's rules.
+// There is one [Verdict] for each clause and item, with the position of its evidence.
+// Rules write to a [Sheet]. The package judges nothing.
 package verdict
 
 import (

@@ -1,6 +1,6 @@
-// Package avro checks that bytes are a datum of an Avro schema, without
-// decoding them: lengths, UTF-8, union branches, enum symbols, depth, and that
-// the datum ends where the bytes do.
+// Package avro is internal to evctl: it checks that bytes are a datum of an Avro schema,
+// without decoding them. The check covers lengths, UTF-8, union branches, enum symbols,
+// depth and trailing bytes.
 //
 // Call [Compile] once a schema, then [Program.Check] for each datum; it builds
 // no value and does not allocate where it finds nothing. It does not resolve

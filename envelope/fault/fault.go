@@ -1,5 +1,5 @@
-// Package fault says where in a message its bytes break their schema. The
-// packages that check bytes return a [Fault]; this one checks nothing.
+// Package fault is internal to evctl: it describes where a message violates its schema.
+// The packages that check bytes return a [Fault]; this one checks nothing.
 package fault
 
 import (

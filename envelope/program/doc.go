@@ -1,6 +1,6 @@
-// Package program compiles JSON Schemas into programs that validate a document
-// straight from its bytes: one pass, no maps, no reflection, no allocation while
-// the document is valid.
+// Package program is internal to evctl: it compiles JSON Schemas into programs that
+// validate a document's bytes. A program makes one pass, uses no maps or reflection, and
+// allocates nothing while the document is valid.
 //
 // Call [Compile] once for a schema and a [Half] of the policy, then
 // [Program.Validate] for each document. Whoever validates a part of a text takes

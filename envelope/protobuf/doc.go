@@ -1,5 +1,6 @@
-// Package protobuf checks that bytes are a message of a Protobuf schema, without
-// decoding them: tags, lengths, UTF-8, enum values, required fields, depth.
+// Package protobuf is internal to evctl: it checks that bytes are a message of a Protobuf
+// schema, without decoding them. The check covers tags, lengths, UTF-8, enum values,
+// required fields and depth.
 //
 // Call [Compile] once a message, then [Program.Check] for each; it builds no
 // value and does not allocate where it finds nothing. Extensions are known by

@@ -1,7 +1,7 @@
-// Package records opens what holds events: a plain file, a compressed
-// one, or an Avro object container file, told by its first bytes and not by its
-// name. The records of a container are read as lines of JSON, so that line 7 of
-// a.avro is its seventh record.
+// Package records is internal to evctl: it opens plain files, compressed files and Avro
+// object container files of events. A file's first bytes decide its kind, and its name
+// does not. The records of a container are read as lines of JSON, so that line 7 of a.avro
+// is its seventh record.
 //
 // Call [Open] and hand its Reader to envelope.Checker.Read, which cuts it into
 // events; or [Unpack], and [Messages] for length-delimited Protobuf, or [Parquet].

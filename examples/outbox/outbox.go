@@ -1,5 +1,5 @@
-// Package outbox writes an event in the transaction of the change that it tells
-// of, and only if it is valid.
+// Package outbox is internal to evctl: it is an example that writes an event, if valid, in
+// the transaction of the change that the event describes.
 //
 // Call [Outbox.Write] with the transaction, as [SQL] or [PGX] makes it an [Exec],
 // after the statement that locks the row of the aggregate. It sends nothing:

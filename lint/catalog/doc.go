@@ -1,6 +1,6 @@
-// Package catalog says, as data, which API call does what to the outside: it
-// writes, publishes, commits, acknowledges. It knows libraries, not the code
-// that uses them, and it judges nothing.
+// Package catalog is internal to evctl: it lists, as data, the library calls that write,
+// publish, commit or acknowledge. It knows libraries, not the code that uses them, and it
+// judges nothing.
 //
 // Call [Default] for the libraries it ships with, then [Catalog.With] for the
 // sinks of a configuration, and [Catalog.Lookup] for each callee.

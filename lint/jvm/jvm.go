@@ -1,5 +1,5 @@
-// Package jvm finds dual writes in the class files of Java and Kotlin code. Call [Run].
-// It needs no JVM, and never runs a build.
+// Package jvm is internal to evctl: it finds dual writes in the class files of Java and
+// Kotlin code. Call [Run]. It needs no JVM, and never runs a build.
 //
 // It finds the modules and their classes (internal/project, internal/classfile), and reads each
 // method into a graph of calls (internal/flow) by a catalogue of frameworks (internal/frameworks).

@@ -1,7 +1,7 @@
-// Package link joins the summaries of packages into one program: it finds who
-// implements which interface, what each call may lead to, in which order, and
-// inside of which transaction. Call [Join], then look at [Program.Funcs] and
-// at [Program.Meets].
+// Package link is internal to evctl: it joins the summaries of packages into one program.
+// The package finds the implementations of each interface, and the effects of each call
+// with their order and transaction. Call [Join], then look at [Program.Funcs] and at
+// [Program.Meets].
 //
 // An interface is resolved by the values that the program puts into it, and
 // where none are seen, by the types that fit it; what stands for another in

@@ -20,7 +20,7 @@ type Meet struct {
 	call       string // tells the call from the others of its function
 	carried    bool   // both effects are in the generated code that it calls
 	again      bool   // a callee has a meet of the same publish
-	first      *Meet  // that meet, or the one in generated code, whose finding stood for this one in releases up to da1e29a
+	first      *Meet  // that meet, or the one in generated code, whose finding stood for this one in releases up to 0.2
 	group      *group
 	middleware *Func          // that publishes, around the function
 	route      evctl.Position // where both are registered, if known

@@ -84,7 +84,7 @@ func (g *group) addFormer(finding *evctl.Finding, subject string) {
 }
 
 // A group is the meets of a function and its closures that one rule reports. Releases
-// up to da1e29a made one finding of a group, and named it by one write and one publish.
+// up to 0.2 made one finding of a group, and named it by one write and one publish.
 type group struct {
 	size   int
 	calls  map[string]int

@@ -1,6 +1,6 @@
-// Package load type-checks the Go code of a repository from source, without
-// compiling anything: packages of the repository, and dependencies that lead
-// to a library with effects, whole; all others without their function bodies.
+// Package load is internal to evctl: it type-checks a repository's Go code from source,
+// without compiling. The repository's packages, and dependencies that lead to a library
+// with effects, are checked whole. All other packages are checked without function bodies.
 // Call [Load].
 //
 // It asks `go list` which files belong to which package, reads the files

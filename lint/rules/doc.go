@@ -1,7 +1,7 @@
-// Package rules holds what can be wrong with code that writes state and
-// publishes events: one rule a file, with its check and the archive that tests
-// it. Package lint runs the checks; [All] lists the rules for explain, the
-// pages and the reports, [Checks] what judges each of them.
+// Package rules is internal to evctl: it holds the rules for code that writes state and
+// publishes events. Each rule has one file with its check, and an archive as its test.
+// Package lint runs the checks; [All] lists the rules for explain, the pages and the
+// reports, [Checks] what judges each of them.
 package rules
 
 import (

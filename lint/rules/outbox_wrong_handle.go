@@ -87,7 +87,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 		}
 		finding.Path = astray.Sink
 		finding.Remedy = "write both through the same transaction"
-		if earlier, ok := first[f]; ok { // releases up to da1e29a made one finding of a function
+		if earlier, ok := first[f]; ok { // releases up to 0.2 made one finding of a function
 			finding.Key += "|" + callKey(astray.Site)
 			finding.Site, finding.FormerIDs, finding.FormerPaths = finding.ID(), []string{earlier.ID()}, []string{earlier.Path}
 		} else {

@@ -30,7 +30,7 @@ func testRenamedRoute[Tx any](f *fixture[Tx]) {
 	charge := func(key string) error { charges[key] = true; return nil }
 	wrapped := f.service(Options{}).phased(func(_ *http.Request, key string) error { charge(key); return io.EOF })
 	renamed := f.paying("pay", charge)
-	for _, earlier := range []string{"SELECT", "UPDATE idempotency_keys SET content = NULL"} { // the second is a record of da1e29a
+	for _, earlier := range []string{"SELECT", "UPDATE idempotency_keys SET content = NULL"} { // the second is a record of release 0.2
 		retried, resolved := NewKey(), NewKey()
 		wrapped.post(retried).want(f, unknown)
 		wrapped.post(resolved).want(f, unknown)

@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// Release da1e29a stored a name as the path spells it.
+// Release 0.2 stored a name as the path spells it.
 func TestStoredIllegalNamesStillMatch(t *testing.T) {
 	r, err := Open(fstest.MapFS{
 		"order+paid.avsc": {Data: []byte(`"string"`)},

@@ -161,7 +161,7 @@ func TestAPullThatRestoresEveryNamePasses(t *testing.T) {
 	w.run(0, "git switch -qc topic && evctl registry pull && evctl check", `remote name orders`)
 }
 
-// The files are those that release da1e29a wrote: numbered from 1, and without the remote name.
+// The files are those that release 0.2 wrote: numbered from 1, and without the remote name.
 func TestARepositoryOfAnEarlierPullIsToldWhatDiffers(t *testing.T) {
 	t.Parallel()
 	w := newWorkspace(t, serveRegistry(t))

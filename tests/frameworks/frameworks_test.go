@@ -229,7 +229,7 @@ func TestRecipesKeepTheErrorMapping(t *testing.T) {
 	}
 }
 
-// Services of da1e29a use Wrap through the usual adapters.
+// Services of release 0.2 use Wrap through the usual adapters.
 func TestWrapTakesNoFailureForSuccess(t *testing.T) {
 	s := newShop(t)
 	keys := newKeys(pavedroad.FromPGX(s.pool))

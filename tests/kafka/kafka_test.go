@@ -2,6 +2,8 @@
 // Tests only.
 package kafka
 
+//lint:file-ignore SA1019 the deprecated functions of ci are released, and must keep working
+
 import (
 	"context"
 	"crypto/md5"

@@ -1,5 +1,7 @@
 package records
 
+//lint:file-ignore SA1019 the deprecated functions of ci are released, and must keep working
+
 import (
 	"bytes"
 	"compress/gzip"

@@ -1,5 +1,5 @@
-// Package sample makes up dashboards of any size, for tests and benchmarks of
-// what is drawn from them: call [Fleet]. Tests only.
+// Package sample is internal to evctl: it generates dashboards of any size for tests and
+// benchmarks. Call [Fleet].
 package sample
 
 import (

@@ -1,6 +1,6 @@
-// Package compile turns JSON Schema documents into formulas of package logic.
-// All that drafts 4 to 2020-12 differ in ends here: spelling, $id and $anchor,
-// static and dynamic references, and the unevaluated keywords, which become
+// Package compile is internal to evctl: it turns JSON Schema documents into formulas of
+// package logic. All that drafts 4 to 2020-12 differ in ends here: spelling, $id and
+// $anchor, static and dynamic references, and the unevaluated keywords, which become
 // ordinary statements about the names and items that are left over.
 //
 // [Parse] a text once, and call [Compile] once for each policy and side. The [Schema] it

@@ -1,6 +1,6 @@
-// Package decimal computes with the numbers of JSON as they are written: no
-// rounding, no float64. It also finds a number in a range of JSON Schema's
-// number keywords, or proves that there is none.
+// Package decimal is internal to evctl: it computes with JSON numbers exactly, without
+// rounding or float64. It also finds a number in a range of JSON Schema's number keywords,
+// or proves that there is none.
 //
 // Call [Parse] for a literal and [Range.Find] for a witness. The package knows
 // no schemas, does not divide, and has no fractions but decimal ones.

@@ -1,7 +1,7 @@
-// Package lenient turns the lenient policy into plain schemas: a producer
-// writes only names that its schema knows, and a consumer drops those that its
-// schema does not know, so the question is whether close(W) lies within
-// view(R), two rewritten formulas compared strictly.
+// Package lenient is internal to evctl: it reduces the lenient policy to a strict
+// comparison. A producer writes only names that its schema knows, and a consumer drops the
+// names that its schema does not know. So the question is whether close(W) lies within
+// view(R), two rewritten formulas.
 //
 // Call [New] with the two roots, [Lens.Close] for the writer's half and
 // [Lens.View] for the reader's, at the [Place] where its schema applies.

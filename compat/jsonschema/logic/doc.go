@@ -1,5 +1,6 @@
-// Package logic holds schemas as formulas: one table of hash-consed nodes, in
-// which equal sub-schemas of any number of documents are one node.
+// Package logic is internal to evctl: it represents schemas as formulas. The formulas
+// share one table of hash-consed nodes, in which equal sub-schemas of any number of
+// documents are one node.
 //
 // A [Lit] is a node or its negation. Inner nodes are And and OneOf; everything
 // else a schema says is an atom about one value: its type, a bound, or "every

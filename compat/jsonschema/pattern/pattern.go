@@ -1,7 +1,7 @@
-// Package pattern turns the regular expressions of JSON Schema, which are those
-// of ECMA-262 with the u flag, into automata: to match in linear time, and to
-// find the shortest string that matches some patterns and not others, or prove
-// that there is none.
+// Package pattern is internal to evctl: it compiles the regular expressions of JSON Schema
+// (ECMA-262 with the u flag) into automata. The automata match in linear time, and find
+// the shortest string that matches some patterns and not others, or prove that there is
+// none.
 //
 // Call [Compile], then [Pattern.Match] or [Shortest]. A pattern is searched
 // for, not anchored. As in browsers, braces and brackets that open nothing are

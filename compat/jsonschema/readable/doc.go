@@ -1,6 +1,6 @@
-// Package readable turns a witness that a search found, the smallest and barest,
-// into one that people recognise: where a schema declares examples or a default,
-// or names a format, the event shows them.
+// Package readable is internal to evctl: it turns a minimal witness into an event that
+// people recognise. The event shows the examples, defaults and formats that the schema
+// declares.
 //
 // Call [NewEditor], and [Editor.Improve] with an event and what it proves; the
 // event it returns proves the same, by the engine's own evaluation, and breaks no

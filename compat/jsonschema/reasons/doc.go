@@ -1,5 +1,5 @@
-// Package reasons finds every independent reason why a reader rejects what a
-// writer writes, where package search finds one event.
+// Package reasons is internal to evctl: it finds every independent reason why a reader
+// rejects a writer's events. Package search finds only one event.
 //
 // [Walk] goes through the reader's schema from the top and asks of each
 // statement whether some event of the writer breaks it: if none does, the

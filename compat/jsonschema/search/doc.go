@@ -1,5 +1,5 @@
-// Package search finds a value that satisfies formulas of package logic, or
-// proves that there is none.
+// Package search is internal to evctl: it finds a value that satisfies formulas of package
+// logic, or proves that there is none.
 //
 // Make a [Search] with [New] for the questions that share a table, and ask
 // [Search.Find]: for a writer W and a reader R the question is {W, ¬R}. The

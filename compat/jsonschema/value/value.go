@@ -1,5 +1,6 @@
-// Package value holds JSON values the way JSON Schema compares them: 1 and 1.0
-// are one number, the order of an object's members does not matter.
+// Package value is internal to evctl: it represents JSON values with the equality of JSON
+// Schema. So 1 and 1.0 are one number, and the order of an object's members does not
+// matter.
 //
 // Make values with [Of] from parsed text, or with [Null], [Bool], [Number],
 // [String], [Array] and [Object]. Values are immutable, and so small that

@@ -1,5 +1,5 @@
-// Package schema holds the rules of the family schema/: what is odd about one
-// schema by itself, whatever came before it. Call All for the list; package
+// Package schema is internal to evctl: it holds the schema/ rules, which report likely
+// mistakes in one schema, regardless of earlier versions. Call All for the list; package
 // compat reports them for the new version.
 package schema
 

@@ -1,6 +1,6 @@
-// Package rules holds the rules about exceptions themselves, one a file: what
-// makes a waiver void, and what about it somebody should know. Start with [All].
-// The judging is in package exceptions.
+// Package rules is internal to evctl: it holds the rules that report an exception which is
+// void or needs attention. Each rule has one file. Start with [All]. The judging is in
+// package exceptions.
 package rules
 
 //go:generate go run ../../../internal/devtools/rulegen

@@ -1,5 +1,5 @@
-// Package contract holds the rules about contracts themselves, one a file: what
-// makes one unreadable, and what it names and does not have. Start with [All].
+// Package contract is internal to evctl: it holds the rules that report an unreadable
+// contract or a broken reference in a contract. Each rule has one file. Start with [All].
 // The judging is in package contracts.
 package contract
 

@@ -1,5 +1,5 @@
-// Package orders is a service that carries its contracts with it, and writes an
-// event with each change of an order.
+// Package orders is internal to evctl: it is an example service that embeds its contracts,
+// and writes an event with each change of an order.
 package orders
 
 import (

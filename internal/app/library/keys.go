@@ -16,7 +16,7 @@ type keyRow struct {
 	created int64  // in microseconds
 	point   string // the recovery point with its state, or empty
 	run     string // tells apart two runs that have the same version
-	erased  bool   // run lacks the end of the lease, after an operator's retry or a completion by da1e29a
+	erased  bool   // run lacks the end of the lease, after an operator's retry or a completion by release 0.2
 	aged    bool   // the pruner deletes the row if it is completed and timed, or leaves a tombstone if it is only completed
 	timed   bool
 	// tombstone tells the pruner's work from a settlement, which has the same status but stores headers.

@@ -71,7 +71,7 @@ func (p *puller) needsName(ctx context.Context, s *pulled) bool {
 	return len(s.held) == 0 || sources.RecordName(ctx, s.held[len(s.held)-1]) != sources.RecordName(ctx, s.added[len(s.added)-1])
 }
 
-// pulledWithoutRemoteName reports whether a subject was pulled without its remote name, as release da1e29a
+// pulledWithoutRemoteName reports whether a subject was pulled without its remote name, as release 0.2
 // did under {record}. plain are the versions of the remote subject that the folder is named after.
 func (m *matcher) pulledWithoutRemoteName(ctx context.Context, local, plain []*evctl.Schema) bool {
 	return slices.ContainsFunc(local, func(v *evctl.Schema) bool {

@@ -44,7 +44,7 @@ type File struct {
 	Folder  string    `json:"folder,omitempty"` // of the service, relative to the file's; empty means that of the contract
 	Source  string    `json:"source"`           // the [Digest] of Folder
 	Inputs  []string  `json:"inputs,omitempty"` // further files and folders that State covers, relative to Folder
-	State   State     `json:"state,omitempty"`  // of the service in Folder; da1e29a wrote none
+	State   State     `json:"state,omitempty"`  // of the service in Folder; release 0.2 wrote none
 	Results []Result  `json:"results"`
 
 	Observed []Observation `json:"observed,omitempty"`

@@ -20,7 +20,7 @@ const maxWhole, lead = 80, 30
 // Set records the new value on a finding.
 func Set(f *evctl.Finding, value string) { SetQuoted(f, value, value) }
 
-// SetQuoted is Set for a value that exceptions of da1e29a name by an excerpt.
+// SetQuoted is Set for a value that exceptions of release 0.2 name by an excerpt.
 func SetQuoted(f *evctl.Finding, value, excerpt string) {
 	if utf8.RuneCountInString(value) > maxWhole {
 		sum := sha256.Sum256([]byte(value))
@@ -41,7 +41,7 @@ func Listed(list []string, f evctl.Finding, value string) bool {
 	return slices.ContainsFunc(list, func(stored string) bool { return stored == value || storedAs(stored, excerpt) })
 }
 
-// storedAs reports whether da1e29a could have stored an excerpt in that form. That release cut
+// storedAs reports whether release 0.2 could have stored an excerpt in that form. That release cut
 // the excerpt out of a message, with these effects:
 //   - The end of the old value precedes it, if the old value contains " to ".
 //   - It ends early at ", which " or " (breaks ".
