@@ -55,11 +55,20 @@ var changes = []struct {
 
 	{"function added", edit{"m.go", "", "func Create() {}"}, "unlisted", false},
 	{"field added", edit{"m.go", "Name string", "Name, Owner string"}, "unlisted", false},
-	{"package added", edit{"extra/extra.go", "", "package extra"}, "unlisted", false},
 	{"field added to a package that is not recommended", edit{"engine/engine.go", "rows []int", "rows []int; Name string"}, "unlisted", false},
 	{"opaque internal type exposed", edit{"m.go", "", "var Token cache.Token"}, "unlisted", false},
 	{"exposed internal method added", edit{"internal/files/cache/cache.go", "", "func (Cache) Put() {}"}, "internal", false},
 	{"internal type newly exposed", edit{"m.go", "", "var Stats cache.Stats"}, "internal unlisted", false},
+
+	{"package added", edit{"extra/extra.go", "", "package extra"}, "frozen", false},
+	{"not recommended: function added", edit{"engine/engine.go", "", "func New() {}"}, "frozen", false},
+	{"not recommended: method added", edit{"engine/engine.go", "", "func (Table) Sort() {}"}, "frozen", false},
+	{"not recommended: type added", edit{"engine/engine.go", "", "type Row struct{}"}, "frozen", false},
+	{"not recommended: variable added", edit{"engine/engine.go", "", "var New = func() {}"}, "frozen", false},
+	{"not recommended: constant added", edit{"engine/engine.go", "", "const Max = 1"}, "unlisted", false},
+	{"not recommended: rule added", edit{"engine/rule.go", "", `package engine; import "example.com/m"; var Empty m.Rule`}, "unlisted", false},
+	{"not recommended: first sentence changed", edit{"engine/engine.go", "is internal", "is fast. It is internal"}, "unmarked", false},
+	{"not recommended: comment detached", edit{"engine/engine.go", "tables.", "tables.\n"}, "unmarked", false},
 }
 
 func TestChanges(t *testing.T) {
@@ -70,7 +79,7 @@ func TestChanges(t *testing.T) {
 			root := checkout(t)
 			c.apply(t, root)
 			expect(t, root, false, c.want)
-			// Writing the list accepts additions to importable packages, and nothing else.
+			// Writing the list accepts the additions that a tier allows, and nothing else.
 			expect(t, root, true, strings.TrimSpace(strings.TrimSuffix(c.want, "unlisted")))
 
 			report := apidiff.Changes(released, rootPackage(t, root))
@@ -88,6 +97,29 @@ func TestUnreleasedExportCanBeWithdrawn(t *testing.T) {
 	expect(t, root, false, "")
 	edit{"m.go", "func Create() {}", ""}.apply(t, root)
 	expect(t, root, false, "stale")
+	expect(t, root, true, "")
+}
+
+func TestUnreleasedLinePermitsNoGrowth(t *testing.T) {
+	root := checkout(t)
+	edit{"engine/engine.go", "", "func New() {}"}.apply(t, root)
+	edit{notRecommendedFile, "", "pkg m/engine, func New()" + unreleasedMark}.apply(t, root)
+	expect(t, root, false, "frozen")
+}
+
+func TestRefusedGrowthIsNotWritten(t *testing.T) {
+	root := checkout(t)
+	edit{"engine/engine.go", "", "func New() {}"}.apply(t, root)
+	expect(t, root, true, "frozen")
+	edit{"engine/engine.go", "func New", "func create"}.apply(t, root)
+	expect(t, root, false, "")
+}
+
+func TestPackageForUsersCanBeAdded(t *testing.T) {
+	root := checkout(t)
+	edit{"extra/extra.go", "", "package extra; func New() {}"}.apply(t, root)
+	edit{supportedFile, "", "pkg m/extra" + unreleasedMark}.apply(t, root)
+	expect(t, root, false, "unlisted")
 	expect(t, root, true, "")
 }
 

@@ -19,12 +19,18 @@ type features map[string]bool
 
 const comparableSuffix = " is comparable"
 
+// An api holds the importable packages and their features.
+type api struct {
+	features features
+	packages map[string]*packages.Package // by the package's line in a list
+}
+
 // loadAPI returns the features of the importable packages of the modules. The
 // paths of all modules must be at or below the path of the first.
-func loadAPI(root string, modules []string) (features, error) {
+func loadAPI(root string, modules []string) (*api, error) {
 	var all []*packages.Package
 	for _, dir := range modules {
-		config := &packages.Config{Dir: filepath.Join(root, dir), Mode: packages.NeedName | packages.NeedTypes | packages.NeedModule}
+		config := &packages.Config{Dir: filepath.Join(root, dir), Mode: packages.NeedName | packages.NeedFiles | packages.NeedTypes | packages.NeedModule}
 		loaded, err := packages.Load(config, "./...")
 		if err != nil {
 			return nil, err
@@ -44,12 +50,14 @@ func loadAPI(root string, modules []string) (features, error) {
 		return nil, err
 	}
 	w := &walker{module: all[0].Module.Path, moved: moved, features: features{}, seen: map[*types.TypeName]bool{}}
+	importable := map[string]*packages.Package{}
 	for _, p := range all {
 		if p.Name != "main" && !isInternal(p.PkgPath) {
 			w.addPackage(p.Types)
+			importable["pkg "+w.shortPath(p.Types)] = p
 		}
 	}
-	return w.features, nil
+	return &api{w.features, importable}, nil
 }
 
 func isInternal(importPath string) bool {

@@ -80,12 +80,13 @@ func readLists(root string) (ls lists, err error) {
 	return ls, err
 }
 
-// tierOf returns the list that a feature belongs in. A new package is supported.
+// tierOf returns the list that a feature belongs in. A package is supported only if
+// that list has the package's line.
 func (ls lists) tierOf(feature string) list {
-	if pkg, _, _ := strings.Cut(feature, ","); ls.notRecommended.has(pkg) || isInternal(pkg) {
-		return ls.notRecommended
+	if pkg, _, _ := strings.Cut(feature, ","); ls.supported.has(pkg) {
+		return ls.supported
 	}
-	return ls.supported
+	return ls.notRecommended
 }
 
 // leaks reports whether a feature lets a client look inside an internal type. A struct
@@ -131,7 +132,7 @@ func (ls lists) compare(current features) (problems []string) {
 	for _, feature := range ls.unlisted(current) {
 		if leaks(feature) {
 			problems = append(problems, "internal (an exported signature exposes it; use an exported or opaque type, or unexport the member): "+feature)
-		} else {
+		} else if !ls.refuses(feature) {
 			problems = append(problems, "unlisted (unexport it, or run make api if it is for users): "+feature)
 		}
 	}

@@ -1,10 +1,11 @@
 // Apicheck compares the exported Go API with the lists in api/. It fails if a
 // released declaration was removed or changed, or if a declaration is not listed.
-// docs/api.md states the policy.
+// It also fails if the tier "not recommended" grows, or if a package of that tier
+// does not say that it is internal. docs/api.md states the policy.
 //
 //	apicheck [-C ROOT] [-write] MODULE_DIR...
 //
-// With -write, it first updates the unreleased lines of the lists.
+// With -write, it first updates the unreleased lines of the lists, unless that tier grew.
 package main
 
 import (
@@ -42,13 +43,19 @@ func run(root string, modules []string, write bool) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	if write {
-		listed.update(current)
+	growth := listed.growth(current.features)
+	if write && len(growth) == 0 {
+		listed.update(current.features)
 		for file, l := range map[string]list{supportedFile: listed.supported, notRecommendedFile: listed.notRecommended} {
 			if err := os.WriteFile(filepath.Join(root, file), l.format(), 0o644); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return listed.compare(current), nil
+	problems := listed.compare(current.features)
+	for _, feature := range growth {
+		problems = append(problems, growthProblem(feature))
+	}
+	unmarked, err := checkComments(listed.notRecommended, current.packages)
+	return append(problems, unmarked...), err
 }
