@@ -1,6 +1,7 @@
 #!/bin/sh
 # Builds the files of a release: for each platform an archive with completions and man pages,
 # a wheel and an npm package; for Linux also a .deb and container images; and checksums.txt.
+# Each archive, package and image has the licence notices of all that its binary links.
 #
 #   packaging/dist.sh [FOLDER]      default: dist
 #
@@ -30,7 +31,7 @@ sha256() { if command -v sha256sum >/dev/null; then sha256sum "$@"; else shasum 
 package() {
 	if command -v nfpm >/dev/null; then nfpm package "$@"; else go run github.com/goreleaser/nfpm/v2/cmd/nfpm@v2.47.0 package "$@"; fi
 }
-image() { "$work/host/image" -binary "$binary" -license LICENSE -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" "$@"; }
+image() { "$work/host/image" -binary "$binary" -license LICENSE -notices "$work/image-notices" -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" "$@"; }
 # Packages are only unpacked, which needs neither root nor an emulator for another processor.
 debian_with_git() { mmdebstrap --quiet --mode=chrootless --variant=extract --architectures="$arch" --include=git,dash,coreutils,grep,sed bookworm "$1"; }
 
@@ -49,6 +50,9 @@ for platform in $PLATFORMS; do
 	name=evctl_${version}_${os}_$arch
 	echo "dist: $name" >&2
 	cp -R "$work/common" "$work/$name"
+	notices=$work/$name/THIRD-PARTY-NOTICES.txt
+	GOOS=$os GOARCH=$arch "$work/host/notices" ./cmd/evctl >"$notices"
+	cat third_party/sqlparser/NOTICE.md >>"$notices"
 	if [ "$platform" = "$(go env GOOS)/$(go env GOARCH)" ]; then
 		cp "$work"/host/evctl* "$work/$name"
 	else
@@ -61,10 +65,11 @@ for platform in $PLATFORMS; do
 	else
 		tar -C "$work" -czf "$work/release/$name.tar.gz" "$name"
 	fi
-	"$work/host/wheel" -binary "$binary" -license LICENSE -platform "$platform" -version "$version" -time "$SOURCE_DATE_EPOCH" -out "$work/release"
-	sh packaging/npm.sh "$binary" LICENSE "$platform" "$version" "$work/release/$name.npm.tgz"
+	"$work/host/wheel" -binary "$binary" -license LICENSE -notices "$notices" -platform "$platform" -version "$version" -time "$SOURCE_DATE_EPOCH" -out "$work/release"
+	sh packaging/npm.sh "$binary" LICENSE "$notices" "$platform" "$version" "$work/release/$name.npm.tgz"
 	if [ "$os" = linux ]; then
 		(cd "$work/$name" && export VERSION="$version" ARCH="$arch" && package --config "$config" --target "$work/release/$name.deb" >/dev/null)
+		cat "$notices" third_party/caroots/NOTICE.md >"$work/image-notices"
 		image >"$work/release/$name.image.tar"
 	fi
 	if [ "$os" = linux ] && [ "${CI_IMAGE:-}" != no ]; then

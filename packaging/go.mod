@@ -1,4 +1,4 @@
-// The programs that write the container images and the wheels; nothing imports them.
+// The programs that write the container images, the wheels and the licence notices; nothing imports them.
 module github.com/evctl/evctl/packaging
 
 go 1.26.0

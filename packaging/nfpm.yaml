@@ -16,3 +16,4 @@ contents:
   - {src: completions/evctl.fish, dst: /usr/share/fish/vendor_completions.d/evctl.fish}
   - {src: man/*.1.gz, dst: /usr/share/man/man1/}
   - {src: LICENSE, dst: /usr/share/doc/evctl/copyright}
+  - {src: THIRD-PARTY-NOTICES.txt, dst: /usr/share/doc/evctl/THIRD-PARTY-NOTICES.txt}

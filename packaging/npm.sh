@@ -2,9 +2,9 @@
 # Writes an npm package whose only command is the evctl binary. The package has no install script.
 # Each platform has a name of its own, so that one package.json can list them all as optional.
 #
-#   packaging/npm.sh BINARY LICENSE OS/ARCH VERSION FILE
+#   packaging/npm.sh BINARY LICENSE NOTICES OS/ARCH VERSION FILE
 set -eu
-binary=$1 license=$2 os=${3%/*} cpu=${3#*/} version=$4 file=$5
+binary=$1 license=$2 notices=$3 os=${4%/*} cpu=${4#*/} version=$5 file=$6
 [ "$os" != windows ] || os=win32
 [ "$cpu" != amd64 ] || cpu=x64
 
@@ -13,6 +13,7 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$work/package/bin"
 cp "$binary" "$work/package/bin"
 cp "$license" "$work/package/LICENSE"
+cp "$notices" "$work/package/THIRD-PARTY-NOTICES.txt"
 cat >"$work/package/package.json" <<END
 {
   "name": "@evctl/cli-$os-$cpu",

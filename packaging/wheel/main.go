@@ -1,6 +1,6 @@
 // Command wheel writes a Python wheel whose only file is the evctl binary. pip installs the binary as a script.
 //
-//	wheel -binary FILE -license FILE -platform OS/ARCH -version VERSION -time SECONDS -out DIR
+//	wheel -binary FILE -license FILE -notices FILE -platform OS/ARCH -version VERSION -time SECONDS -out DIR
 package main
 
 import (
@@ -20,9 +20,9 @@ import (
 )
 
 type wheel struct {
-	binary, license   string // files
-	platform, version string
-	created           time.Time
+	binary, license, notices string // files
+	platform, version        string
+	created                  time.Time
 }
 
 type file struct {
@@ -36,6 +36,7 @@ func main() {
 	var w wheel
 	flag.StringVar(&w.binary, "binary", "", "the static evctl")
 	flag.StringVar(&w.license, "license", "", "the licence file")
+	flag.StringVar(&w.notices, "notices", "", "the file of third-party notices")
 	flag.StringVar(&w.platform, "platform", "", "the binary's GOOS/GOARCH")
 	version := flag.String("version", "", "the release, without v")
 	seconds := flag.Int64("time", 0, "the Unix time of the files")
@@ -107,6 +108,10 @@ func (w wheel) files(tags []string) ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
+	notices, err := os.ReadFile(w.notices)
+	if err != nil {
+		return nil, err
+	}
 	format := "Wheel-Version: 1.0\nGenerator: evctl\nRoot-Is-Purelib: false\n"
 	for _, tag := range tags {
 		format += "Tag: py3-none-" + tag + "\n"
@@ -115,6 +120,7 @@ func (w wheel) files(tags []string) ([]file, error) {
 	files := []file{
 		{"evctl-" + w.version + ".data/scripts/" + filepath.Base(w.binary), 0o755, binary},
 		{info + "LICENSE", 0o644, license},
+		{info + "THIRD-PARTY-NOTICES.txt", 0o644, notices},
 		{info + "METADATA", 0o644, fmt.Appendf(nil, metadata, w.version)},
 		{info + "WHEEL", 0o644, []byte(format)},
 	}

@@ -23,6 +23,7 @@ func TestCIImage(t *testing.T) {
 	run(t, 0, []string{"VERSION=" + tag, "PLATFORMS=linux/" + runtime.GOARCH}, "sh", "../../packaging/dist.sh", dir)
 	run(t, 0, nil, "skopeo", "copy", "oci-archive:"+filepath.Join(dir, name+".ci-image.tar"), "oci:"+dir+"/oci:test")
 	run(t, 0, nil, "umoci", "raw", "unpack", "--image", dir+"/oci:test", root)
+	checkImageNotices(t, root)
 
 	const script = `git init -q -b main /tmp/shop && cd /tmp/shop && echo "$0" >paid.avsc && git add -A &&
 		git -c user.name=a -c user.email=a@example.com commit -qm first && sed -i s/long/string/ paid.avsc && evctl check`

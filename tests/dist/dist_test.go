@@ -74,6 +74,7 @@ func TestRelease(t *testing.T) {
 		installed(t, filepath.Join(dir, "usr"), "bin/evctl", "share/doc/evctl/copyright", "share/man/man1/evctl-check.1.gz",
 			"share/bash-completion/completions/evctl", "share/zsh/vendor-completions/_evctl", "share/fish/vendor_completions.d/evctl.fish")
 	})
+	t.Run("notices", func(t *testing.T) { checkPackagedNotices(t, dist) })
 	t.Run("wheel", func(t *testing.T) { checkWheel(t, path(wheelIn(t, dist))) })
 	t.Run("npm", func(t *testing.T) { checkNPM(t, path(name+".npm.tgz")) })
 	t.Run("image", func(t *testing.T) { checkImage(t, path(name+".image.tar")) })
@@ -131,6 +132,16 @@ func read(t *testing.T, file string) string {
 		t.Fatal(err)
 	}
 	return string(text)
+}
+
+func write(t *testing.T, file, text string) {
+	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(file, []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // installed checks that dir holds the files, and that the binary knows its

@@ -43,6 +43,7 @@ func checkImage(t *testing.T, archive string) {
 	if roots := read(t, root+"/etc/ssl/certs/ca-certificates.crt"); strings.Count(roots, "BEGIN") < 50 || !x509.NewCertPool().AppendCertsFromPEM([]byte(roots)) {
 		t.Error("the image lacks the CA roots")
 	}
+	checkImageNotices(t, root)
 	command := func(args []string, env ...string) *exec.Cmd {
 		return &exec.Cmd{
 			Path: image.Config.Entrypoint[0], Args: append(image.Config.Entrypoint, args...),
@@ -52,6 +53,14 @@ func checkImage(t *testing.T, archive string) {
 
 	t.Run("registry server", func(t *testing.T) { checkRegistryServer(t, command, image.Config.Cmd) })
 	t.Run("validation server", func(t *testing.T) { checkValidationServer(t, command, root) })
+}
+
+func checkImageNotices(t *testing.T, root string) {
+	notices := read(t, root+"/usr/share/doc/evctl/"+noticesFile)
+	checkNotices(t, notices, root+"/usr/bin/evctl")
+	if !strings.Contains(notices, read(t, "../../third_party/caroots/NOTICE.md")) {
+		t.Error("the image lacks the notice of the CA roots")
+	}
 }
 
 // An imageCommand prepares a run of the image's entry point.
