@@ -24,7 +24,9 @@ jobs:
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
+          check-latest: true # as for govulncheck
           cache: false
+      - run: sh packaging/notes.sh "$GITHUB_REF_NAME" CHANGELOG.md >"$RUNNER_TEMP/notes.md"
       - run: sudo apt-get update && sudo apt-get install -y mmdebstrap debian-archive-keyring
       - run: make dist VERSION="$GITHUB_REF_NAME"
       - name: Publish
@@ -32,4 +34,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           case $GITHUB_REF_NAME in *-*) prerelease=true ;; *) prerelease=false ;; esac
-          gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --prerelease="$prerelease" --notes-file CHANGELOG.md
+          gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --prerelease="$prerelease" --notes-file "$RUNNER_TEMP/notes.md"
