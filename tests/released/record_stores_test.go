@@ -115,3 +115,16 @@ func recordTables(t *testing.T) {
 	dump(t, url, filepath.Join(dir, "tables.sql"))
 	check(t, pack("tables.txtar", dir, "The tables of the library, and those of the service in tables_test.go."))
 }
+
+func recordSteps(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	s := newCourier(t, url, true)
+	must(s.pool.Exec(t.Context(), `CREATE TABLE pickups (n SERIAL, id TEXT, step TEXT, vendor_key TEXT)`))
+	for _, p := range pickups {
+		s.want(p.stop, s.order(p.stop, "client").Code, "503")
+		s.want(p.stop, s.order(p.stop, "resolver").Code, "503")
+	}
+	dir := t.TempDir()
+	dump(t, url, filepath.Join(dir, "steps.sql"))
+	check(t, pack("steps.txtar", dir, "The tables of the library, with the unfinished operations of steps_test.go."))
+}

@@ -23,6 +23,7 @@ import (
 
 	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
+	"github.com/evctl/evctl/tests/server/servertest"
 )
 
 var release = flag.String("release", "", "the name of the release that this checkout is")
@@ -35,9 +36,7 @@ var release = flag.String("release", "", "the name of the release that this chec
 // Then copy the scripts of the release before, adapt them, and run the package's tests at that
 // commit, which confirms that the expectations are those of the release.
 //
-// Release da1e29a is older than this test. It was recorded and confirmed in its own source tree,
-// with copies of this folder, tests/evctltest, tests/live and the packages of internal/devtools that they import.
-// So was 4e6945d, with a copy of this folder.
+// To record an earlier commit, copy this folder into a checkout of that commit, and run the test there.
 func TestRecord(t *testing.T) {
 	if *release == "" {
 		t.Fatal("name the release with -release")
@@ -46,6 +45,7 @@ func TestRecord(t *testing.T) {
 	for name, record := range map[string]func(*testing.T){
 		"commands": recordCommands, "rules": recordRules, "repository": recordRepository,
 		"registry": recordRegistry, "tables": recordTables, "examples": recordExamples, "archive": recordArchive,
+		"steps": recordSteps,
 	} {
 		t.Run(name, record)
 	}
@@ -126,9 +126,13 @@ func recordRules(t *testing.T) {
 }
 
 func recordRepository(t *testing.T) {
+	registry := servertest.Start(t, binary, "--data="+t.TempDir())
 	testscript.Run(t, testscript.Params{
 		Files: []string{"testdata/record-repository.txtar"},
-		Setup: func(env *testscript.Env) error { env.Setenv("EVCTL", binary); return enterRepository(env) },
+		Setup: func(env *testscript.Env) error {
+			env.Setenv("REGISTRY", registry)
+			return enterRepository(env)
+		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits,
 			"pack": func(ts *testscript.TestScript, _ bool, _ []string) {

@@ -2,10 +2,11 @@
 // results, never wording. A folder of testdata holds what one release offered and wrote:
 //
 //	commands.txt, rules.txt  its commands, flags and rule ids
-//	repository.txtar         a repository with its configuration, lock, baseline, exceptions, accepted breaks, bundles and reports
+//	repository.txtar         a repository with its configuration, lock, baseline, exceptions, accepted breaks, bundles, reports and fleet
 //	scripts/                 what evctl must make of that repository
 //	registry.txtar           the server's stores, backup and users file, and the answers that the server gave
 //	tables.txtar             the library's tables, with a row in each state
+//	steps.txtar              the library's tables, with unfinished operations of named steps
 //	archive.txtar            the archive of a topic, and the checkpoints of a replay
 //	examples.txtar           its example services, with the evidence of the probe and of inboxtest
 //

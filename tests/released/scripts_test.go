@@ -23,7 +23,7 @@ func TestStoredFiles(t *testing.T) {
 		testscript.Run(t, testscript.Params{
 			Dir:   filepath.Join(filepath.Dir(file), "scripts"),
 			Setup: func(env *testscript.Env) error { return errors.Join(unpack(file, env.WorkDir), enterRepository(env)) },
-			Cmds:  map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "includes": includes, "bundle": bundle},
+			Cmds:  map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "includes": includes, "bundle": bundle, "admits": admits},
 		})
 	})
 }
@@ -32,6 +32,7 @@ func TestStoredFiles(t *testing.T) {
 func enterRepository(env *testscript.Env) error {
 	env.Cd = env.WorkDir + "/rel"
 	env.Vars = append(env.Vars, isolation()...)
+	env.Setenv("EVCTL", binary)
 	for _, args := range [][]string{
 		{"git", "init", "-b", "main"},
 		{"git", "add", ".", ":!evctl.lock", ":!evctl.*.yaml"},
@@ -98,4 +99,27 @@ func bundle(ts *testscript.TestScript, neg bool, args []string) {
 		"registry": options.Registry, "max-bytes": options.MaxBytes, "draft": options.Semantics.Draft,
 		"versions": len(versions), "valid": valid[true], "invalid": valid[false],
 	}))
+}
+
+// admits FILE TOPIC [VALUE] checks that a producer with the bundle may send a record. The value
+// has the escapes of a Go string. A record without a value is a tombstone.
+func admits(ts *testscript.TestScript, neg bool, args []string) {
+	if len(args) < 2 || len(args) > 3 {
+		ts.Fatalf("usage: admits FILE TOPIC [VALUE]")
+	}
+	var value []byte
+	if len(args) == 3 {
+		escaped := strings.ReplaceAll(args[2], `"`, `\"`)
+		text, err := strconv.Unquote(`"` + escaped + `"`)
+		ts.Check(err)
+		value = []byte(text)
+	}
+	files, err := envelope.FromBundle([]byte(ts.ReadFile(args[0])))
+	ts.Check(err)
+	validator, err := envelope.NewValidator(context.Background(), files, files.Options())
+	ts.Check(err)
+	err = validator.ValidateForTopic(envelope.Writer(), args[1], nil, value)
+	if refused := err != nil; refused != neg {
+		ts.Fatalf("the validator returned %v", err)
+	}
 }
