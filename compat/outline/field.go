@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // Knowledge says what a schema knows of a field.
@@ -99,7 +101,7 @@ func (s *Schema) Beside(tokens []string) []string {
 func Pointer(tokens []string) string {
 	var b strings.Builder
 	for _, token := range tokens {
-		b.WriteString("/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(token))
+		b.WriteString("/" + jsondoc.EscapePointer(token))
 	}
 	return b.String()
 }

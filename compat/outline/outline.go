@@ -1,6 +1,6 @@
-// Package outline lays a schema out as the places of an event that it speaks
-// of, whatever its language, so that a field that somebody reads can be followed
-// through the text.
+// Package outline is internal to evctl: it lists the places in an event that a schema of
+// any format describes. With that list, a field that a consumer reads can be followed
+// through the schema's text.
 //
 // The engines build a [Schema]; call [Schema.Follow] to see what a read touches,
 // [Schema.Find] for the part that a finding's path points at, and [Schema.Field]
@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Schema is the outline of one version.
@@ -129,7 +130,7 @@ func Tokens(pointer string) []string {
 	}
 	tokens := strings.Split(pointer[1:], "/")
 	for i, token := range tokens {
-		tokens[i] = strings.ReplaceAll(strings.ReplaceAll(token, "~1", "/"), "~0", "~")
+		tokens[i] = jsondoc.UnescapePointer(token)
 	}
 	return tokens
 }

@@ -38,6 +38,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // Options set access control and limits. The zero value selects the defaults.
@@ -149,9 +150,7 @@ func accept(ctx context.Context, l net.Listener) (net.Conn, error) {
 		if !ok || !errno.Temporary() && !slices.Contains([]syscall.Errno{syscall.ENFILE, syscall.ENOBUFS, syscall.ENOMEM}, errno) {
 			return conn, err
 		}
-		select {
-		case <-time.After(acceptPause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, acceptPause) {
 			return nil, ctx.Err()
 		}
 	}

@@ -3,7 +3,6 @@ package kafka
 import (
 	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/evctl/evctl/internal/files/cafile"
 	"github.com/evctl/evctl/internal/oauth"
 )
 
@@ -165,8 +165,9 @@ func (s Settings) transport() (*tls.Config, error) {
 		if err != nil {
 			return nil, fmt.Errorf("read Kafka CA file: %w", err)
 		}
-		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read Kafka CA file: %s contains no PEM certificates", cmp.Or(s.CA, s.Properties))
+		config.RootCAs, err = cafile.Parse(cmp.Or(s.CA, s.Properties), pem, cafile.FileOnly)
+		if err != nil {
+			return nil, fmt.Errorf("read Kafka CA file: %w", err)
 		}
 	}
 	if (s.Cert+s.certPEM == "") != (s.Key+s.keyPEM == "") {

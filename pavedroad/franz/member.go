@@ -10,6 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/inbox"
 )
 
@@ -47,7 +48,7 @@ func (m *member) run(ctx context.Context, client *kgo.Client) {
 	var background sync.WaitGroup
 	background.Go(func() { m.monitor(ctx, client) })
 	background.Go(func() {
-		for wait := commitInterval; sleep(ctx, wait); {
+		for wait := commitInterval; sleep.For(ctx, wait); {
 			if wait = commitInterval; !m.commit(client) {
 				wait = commitRetry
 			}
@@ -150,13 +151,4 @@ func (m *member) commit(client *kgo.Client) bool {
 		p.uncommitted.CompareAndSwap(records[i], nil)
 	}
 	return true
-}
-
-// sleep reports whether d passed before ctx ended.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
-	return ctx.Err() == nil
 }

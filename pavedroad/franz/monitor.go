@@ -12,6 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 const (
@@ -23,7 +25,7 @@ const (
 
 // monitor logs why the member stands still, until ctx ends. The client retries most failures in silence.
 func (m *member) monitor(ctx context.Context, client *kgo.Client) {
-	for wait := firstCheck; sleep(ctx, wait); wait = checkInterval {
+	for wait := firstCheck; sleep.For(ctx, wait); wait = checkInterval {
 		m.logSlowDeliveries()
 		_, err := lagWithin(ctx, client, checkTimeout)
 		err = errors.Join(err, m.connects.takeFailure(err != nil))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/inbox"
 	"github.com/evctl/evctl/pavedroad/internal/traceparent"
 )
@@ -75,7 +76,7 @@ func (p *partition) run(running context.Context) {
 			return
 		}
 		p.member.log.Error("franz: a record failed and will be delivered again", "topic", r.Topic, "partition", r.Partition, "offset", r.Offset, "error", err)
-		sleep(running, delay/2+rand.N(delay/2))
+		sleep.For(running, delay/2+rand.N(delay/2))
 		delay = min(2*delay, maxRedelivery)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 )
 
@@ -70,22 +71,12 @@ func (m *Middleware[Tx]) Run(ctx context.Context) error {
 				} else {
 					wait = interval
 				}
-				sleep(ctx, wait)
+				sleep.For(ctx, wait)
 			}
 			return nil
 		})
 	}
 	return loops.Wait()
-}
-
-// sleep reports whether the whole time has passed.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 func (m *Middleware[Tx]) count(ctx context.Context) error {

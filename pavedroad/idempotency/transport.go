@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/handling"
 	"github.com/evctl/evctl/pavedroad/internal/meter"
@@ -147,7 +148,7 @@ func (t *Transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if attempt >= cmp.Or(t.MaxAttempts, 3) || r.Context().Err() != nil || wait > time.Until(horizon) || !t.charge(retryCost) {
 			return nil, unknown
 		}
-		if !sleep(r.Context(), wait) {
+		if !sleep.For(r.Context(), wait) {
 			unknown.Err = errors.Join(unknown.Err, r.Context().Err())
 			return nil, unknown
 		}

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 	"github.com/evctl/evctl/pavedroad/internal/tracing"
 )
 
@@ -111,7 +111,7 @@ func (c *Consumer[Tx]) sweepHeld(ctx context.Context, s session[Tx]) error {
 // renewHeld keeps the retries of held records from looking abandoned while they wait for a slow
 // one, until ctx ends.
 func (c *Consumer[Tx]) renewHeld(ctx context.Context) {
-	for retry.Sleep(ctx, renewInterval, nil); ctx.Err() == nil; retry.Sleep(ctx, renewInterval, nil) {
+	for sleep.For(ctx, renewInterval) {
 		err := c.own(ctx, func(s session[Tx]) error {
 			list, err := c.listAside(ctx, s.q)
 			if err != nil {

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/handling"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 const reconcileBatch = 1000
@@ -85,7 +85,7 @@ func (c *Consumer[Tx]) Reconcile(ctx context.Context, aggregateType string, grac
 		err = r.findUnlisted(ctx)
 	}
 	if err == nil && len(r.lagging)+len(r.leading) > 0 {
-		retry.Sleep(ctx, grace, nil)
+		sleep.For(ctx, grace)
 		if err = r.readConsumerAgain(ctx); err == nil {
 			err = r.readProducerAgain(producer)
 		}

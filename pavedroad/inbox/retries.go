@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
@@ -78,7 +79,7 @@ func (c *Consumer[Tx]) retryLoop(ctx context.Context, ends func(idle bool) bool)
 		if ends(!waiting) {
 			return
 		}
-		retry.Sleep(ctx, wait, c.retrier.wake)
+		sleep.UntilWoken(ctx, wait, c.retrier.wake)
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 const (
@@ -28,7 +28,7 @@ func (c *Consumer[Tx]) Run(ctx context.Context) error {
 	var retries sync.WaitGroup
 	defer retries.Wait()
 	retries.Go(func() { c.retryLoop(ctx, func(bool) bool { return false }) })
-	for ; ctx.Err() == nil; retry.Sleep(ctx, runInterval, nil) {
+	for ; ctx.Err() == nil; sleep.For(ctx, runInterval) {
 		if err := errors.Join(c.prune(ctx), c.resume(ctx)); err != nil && ctx.Err() == nil {
 			c.log.Error("inbox: maintenance failed", "error", err)
 		}

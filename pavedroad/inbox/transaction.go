@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 const (
@@ -106,7 +106,7 @@ func (c *Consumer[Tx]) locked(ctx context.Context, a aggregate, by trigger, do f
 			continue
 		case running && driver.IsConflict(err) && (conflicts < maxConflicts || s.attempted == nil && conflicts < maxLockConflicts):
 			conflicts++
-			retry.Sleep(ctx, rand.N(time.Millisecond<<min(conflicts, 7)), nil)
+			sleep.For(ctx, rand.N(time.Millisecond<<min(conflicts, 7)))
 			continue
 		case s.attempted == nil || errors.Is(ctx.Err(), context.Canceled):
 			return err

@@ -7,9 +7,9 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // PrunerOptions configure a Pruner. The zero value holds the defaults.
@@ -60,7 +60,7 @@ func (p *Pruner) Run(ctx context.Context) error {
 			p.options.Logger.WarnContext(ctx, "outbox: pruning failed", "error", err)
 		}
 		if err != nil || deleted < batchEvents {
-			retry.Sleep(ctx, pruneInterval, nil)
+			sleep.For(ctx, pruneInterval)
 		}
 	}
 	return nil

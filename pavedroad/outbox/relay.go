@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/meter"
@@ -112,12 +113,12 @@ func (r *Relay) Run(ctx context.Context) error {
 		switch {
 		case err != nil:
 			r.warn(ctx, "outbox: relaying failed", err)
-			retry.Sleep(ctx, backoff, nil)
+			sleep.For(ctx, backoff)
 			backoff = min(2*backoff, maxPause)
 		case p.incomplete && p.removed == 0: // another relay is at work
-			retry.Sleep(ctx, min(minBackoff, r.options.Sweep), nil)
+			sleep.For(ctx, min(minBackoff, r.options.Sweep))
 		case p.incomplete:
-		case retry.Sleep(ctx, min(poll, r.options.Sweep), wake):
+		case sleep.UntilWoken(ctx, min(poll, r.options.Sweep), wake):
 			poll = minPoll
 		default:
 			poll = min(2*poll, r.options.Sweep)
@@ -147,7 +148,7 @@ func (r *Relay) listen(ctx context.Context, wake chan<- struct{}) {
 			return
 		}
 		r.warn(ctx, "outbox: listening for commits failed", err)
-		retry.Sleep(ctx, backoff, nil)
+		sleep.For(ctx, backoff)
 	}
 }
 

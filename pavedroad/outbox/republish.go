@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
-	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
 
 // ErrPruned is wrapped, with [ErrRefused], if events that are to be published again may have left the outbox.
@@ -215,7 +215,7 @@ func deliver(ctx context.Context, publisher Publisher, messages []Message) error
 			again = append(again, messages[i])
 		}
 		if messages = again; len(messages) > 0 {
-			retry.Sleep(ctx, time.Duration(attempt)*minBackoff, nil)
+			sleep.For(ctx, time.Duration(attempt)*minBackoff)
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/internal/driver"
 	"github.com/evctl/evctl/pavedroad/internal/retry"
 )
@@ -78,7 +79,7 @@ func (r *Relay) schedule(ctx context.Context, q driver.Querier, failures []failu
 func (r *Relay) retryLoop(ctx context.Context) {
 	poll, round := r.options.Sweep, time.Now().Add(r.options.RetryInterval)
 	for {
-		if retry.Sleep(ctx, min(poll, time.Until(round)), r.parked) {
+		if sleep.UntilWoken(ctx, min(poll, time.Until(round)), r.parked) {
 			poll = minPoll
 		}
 		if ctx.Err() != nil {

@@ -12,18 +12,17 @@ package confluent
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/sr"
 
+	"github.com/evctl/evctl/internal/files/cafile"
 	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/registry"
 )
@@ -87,7 +86,7 @@ const placeholder = "http://registry.invalid"
 
 // Open makes a client. It connects to nothing yet. The error is the caller's:
 // an address or a file that cannot be used.
-func Open(c Config) (*Registry, error) { return openWith(c, sleep) }
+func Open(c Config) (*Registry, error) { return openWith(c, sleepWithinDeadline) }
 
 func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Registry, error) {
 	if c.Timeout == 0 {
@@ -108,7 +107,7 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
-	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep}
+	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleepWithinDeadline}
 	client, err := sr.NewClient(
 		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
 		sr.HTTPClient(&http.Client{
@@ -146,16 +145,9 @@ func transport(c Config) (*http.Transport, error) {
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
 	if c.CA != "" {
-		pem, err := os.ReadFile(c.CA)
+		pool, err := cafile.Read(c.CA, cafile.FileAndSystem)
 		if err != nil {
 			return nil, fmt.Errorf("read the registry's CA: %w", err)
-		}
-		pool, err := x509.SystemCertPool()
-		if err != nil {
-			pool = x509.NewCertPool()
-		}
-		if !pool.AppendCertsFromPEM(pem) {
-			return nil, fmt.Errorf("read the registry's CA: %s contains no PEM certificates", c.CA)
 		}
 		t.TLSClientConfig.RootCAs = pool
 	}

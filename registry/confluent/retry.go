@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/oauth"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // Limits of one request.
@@ -173,17 +174,10 @@ func retryAfter(resp *http.Response) (time.Duration, bool) {
 	return min(max(at.Sub(now), 0), math.MaxUint32*time.Second), true
 }
 
-// sleep waits, unless the context would end before.
-func sleep(ctx context.Context, d time.Duration) bool {
+// sleepWithinDeadline waits, unless the context would end before.
+func sleepWithinDeadline(ctx context.Context, d time.Duration) bool {
 	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < d {
 		return false
 	}
-	timer := time.NewTimer(d)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
+	return sleep.For(ctx, d)
 }

@@ -59,7 +59,7 @@ func TestRateLimit(t *testing.T) {
 func TestSleepBeyondTheDeadline(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if sleep(ctx, time.Hour) || ctx.Err() != nil {
+	if sleepWithinDeadline(ctx, time.Hour) || ctx.Err() != nil {
 		t.Error("a pause beyond the deadline was started")
 	}
 }

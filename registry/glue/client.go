@@ -20,6 +20,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -83,9 +84,7 @@ func (c *client) call(ctx context.Context, operation string, in, out any) error 
 			return err
 		}
 		pause, _ := c.retryer.RetryDelay(attempt, err) // 0 if it fails
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return context.Cause(ctx)
 		}
 	}

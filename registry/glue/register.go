@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // Bounds on waiting for Glue to check a version, or to finish another writer's call.
@@ -57,9 +58,7 @@ func (r *Registry) Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mo
 		case time.Now().After(deadline):
 			return 0, "", cmp.Or(err, fmt.Errorf("AWS Glue, registry %s: the version is still %q after %s", r.config.Registry, state.Status, maxWait))
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if !sleep.For(ctx, pause) {
 			return 0, "", context.Cause(ctx)
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )
 
@@ -162,7 +163,7 @@ func (c *Client) post(ctx context.Context, service *Process, path string, fields
 		if unknown, ok := errors.AsType[*idempotency.UnknownOutcomeError](err); ok && ctx.Err() == nil {
 			c.unknown.Add(1)
 			request.Header.Set("Idempotency-Key", unknown.Key)
-			sleep(ctx, 200*time.Millisecond)
+			sleep.For(ctx, 200*time.Millisecond)
 			continue
 		} else if err != nil {
 			return a, err

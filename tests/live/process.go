@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/devtools/loopback"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // A Process is a program that listens at a fixed address, and can be killed and started again.
@@ -85,7 +86,7 @@ func (s *System) reserveAddrs(n int) ([]string, error) {
 
 // poll calls done until it returns true or an error.
 func poll(ctx context.Context, what string, limit time.Duration, done func() (bool, error)) error {
-	for end := time.Now().Add(limit); time.Now().Before(end); sleep(ctx, 50*time.Millisecond) {
+	for end := time.Now().Add(limit); time.Now().Before(end); sleep.For(ctx, 50*time.Millisecond) {
 		if ok, err := done(); ok || err != nil {
 			return err
 		}
@@ -94,11 +95,4 @@ func poll(ctx context.Context, what string, limit time.Duration, done func() (bo
 		}
 	}
 	return fmt.Errorf("waited %v for %s", limit, what)
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // A Plan describes a soak.
@@ -95,7 +97,7 @@ func (s *System) Soak(ctx context.Context, client *Client, plan Plan) (*Report, 
 	group.Go(func() (err error) {
 		defer close(done)
 		if err = s.killAll(running, plan, client, kills); err == nil {
-			sleep(running, time.Until(began.Add(plan.Duration)))
+			sleep.For(running, time.Until(began.Add(plan.Duration)))
 		}
 		return err
 	})
@@ -130,7 +132,7 @@ func (s *System) killAll(ctx context.Context, plan Plan, client *Client, counts 
 			random.Shuffle(len(targets), func(a, b int) { targets[a], targets[b] = targets[b], targets[a] })
 		}
 		t, when := targets[i%len(targets)], "at a random moment"
-		sleep(ctx, time.Until(began.Add(interval*time.Duration(i+1)-time.Duration(random.Float64()*float64(interval/2)))))
+		sleep.For(ctx, time.Until(began.Add(interval*time.Duration(i+1)-time.Duration(random.Float64()*float64(interval/2)))))
 		if err := errors.Join(ctx.Err(), s.failure()); err != nil {
 			return err
 		}
@@ -142,7 +144,7 @@ func (s *System) killAll(ctx context.Context, plan Plan, client *Client, counts 
 		}
 		counts.all[t.kind]++
 		fmt.Fprintf(plan.Progress, "%6v  %6d answered  kill %d/%d: %s, %s\n", time.Since(began).Round(time.Second), client.answered.Load(), i+1, plan.Kills, t.name, when)
-		sleep(ctx, time.Duration(random.Float64()*float64(min(interval/4, time.Second))))
+		sleep.For(ctx, time.Duration(random.Float64()*float64(min(interval/4, time.Second))))
 		if err := t.start(ctx); err != nil {
 			return err
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text/newvalue"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
@@ -44,7 +45,7 @@ func (p *Policy) guardFinding(key string, l loosening) evctl.Finding {
 	if l.below != "" {
 		keys = append(keys, l.below)
 		setting = "severity of " + l.below
-		pointer = pointer + "/" + strings.ReplaceAll(l.below, "/", "~1")
+		pointer = pointer + "/" + jsondoc.EscapePointer(l.below)
 	}
 	at := p.Written.Position(keys...)
 	at.File = cmp.Or(at.File, p.Base.File)

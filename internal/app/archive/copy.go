@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/internal/text"
 )
 
@@ -138,10 +139,7 @@ func (r *run) await(ctx context.Context, all []partition) {
 				r.each(ctx, []partition{p}, r.copyPartition)
 				lacking = 0
 			default:
-				select {
-				case <-ctx.Done():
-				case <-time.After(lookEvery):
-				}
+				sleep.For(ctx, lookEvery)
 			}
 		}
 	}

@@ -7,20 +7,19 @@ import (
 	"cmp"
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"regexp"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/cafile"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -119,10 +118,11 @@ func NewClient(address string, getenv func(string) string) (*Client, error) {
 func tlsConfig(getenv func(string) string) (*tls.Config, error) {
 	config := &tls.Config{}
 	if file := getenv(envCA); file != "" {
-		config.RootCAs = x509.NewCertPool()
-		if text, _ := os.ReadFile(file); !config.RootCAs.AppendCertsFromPEM(text) {
+		roots, err := cafile.Read(file, cafile.FileOnly)
+		if err != nil {
 			return nil, usage.Errorf("", "%s does not name a readable PEM file with a certificate", envCA)
 		}
+		config.RootCAs = roots
 	}
 	if cert, key := getenv(envCert), getenv(envKey); cert+key != "" {
 		pair, err := tls.LoadX509KeyPair(cert, cmp.Or(key, cert))

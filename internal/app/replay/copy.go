@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/kafka"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // commitEvery bounds the work that a killed run loses.
@@ -116,9 +117,7 @@ func (c *copier) release(ctx context.Context, now time.Time) error {
 		}
 	}
 	if wait > time.Millisecond {
-		select {
-		case <-time.After(time.Until(now.Add(wait))):
-		case <-ctx.Done():
+		if !sleep.For(ctx, time.Until(now.Add(wait))) {
 			return context.Cause(ctx)
 		}
 	}

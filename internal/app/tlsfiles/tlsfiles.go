@@ -6,8 +6,9 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
+
+	"github.com/evctl/evctl/internal/files/cafile"
 )
 
 // Files are the paths of PEM files; the zero value disables TLS.
@@ -48,12 +49,7 @@ func (f Files) Config(clients tls.ClientAuthType, failed func(error)) (*tls.Conf
 }
 
 func (f Files) readClientCA() (*x509.CertPool, error) {
-	text, err := os.ReadFile(f.ClientCA)
-	pool := x509.NewCertPool()
-	if err == nil && !pool.AppendCertsFromPEM(text) {
-		err = fmt.Errorf("%s contains no PEM certificate", f.ClientCA)
-	}
-	return pool, err
+	return cafile.Read(f.ClientCA, cafile.FileOnly)
 }
 
 // reloading returns a function that loads a value again, or else returns the last one that loaded.

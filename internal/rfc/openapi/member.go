@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Presence is what a schema says of a member.
@@ -51,7 +53,7 @@ func (r *reader) presence(schema *yaml.Node, path []string, depth int) Presence 
 	if r.left--; r.left < 0 || depth > MaxDepth {
 		return Undescribed
 	}
-	keywords, name := r.indexed(schema), strings.NewReplacer("~1", "/", "~0", "~").Replace(path[0])
+	keywords, name := r.indexed(schema), jsondoc.UnescapePointer(path[0])
 	var all []Presence
 	switch _, notIndex := strconv.Atoi(name); {
 	case r.indexed(keywords["properties"])[name] != nil:

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/rfc/refusal"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // omitted stands for a value that an outline does not keep.
@@ -113,7 +114,7 @@ func (o Operation) memberOutline(pointer string) object {
 		schema["additionalProperties"] = false
 	case Described:
 		for _, token := range slices.Backward(strings.Split(pointer, "/")[1:]) {
-			schema = object{"properties": object{strings.NewReplacer("~1", "/", "~0", "~").Replace(token): schema}}
+			schema = object{"properties": object{jsondoc.UnescapePointer(token): schema}}
 		}
 	}
 	return schema

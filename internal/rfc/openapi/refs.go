@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/syntax/yamltree"
 )
 
@@ -132,7 +133,7 @@ func (r *reader) lookUp(at *yaml.Node, pointer string) *yaml.Node {
 		if decoded, err := url.PathUnescape(token); err == nil {
 			token = decoded
 		}
-		if at = r.child(at, strings.NewReplacer("~1", "/", "~0", "~").Replace(token)); at == nil {
+		if at = r.child(at, jsondoc.UnescapePointer(token)); at == nil {
 			return nil
 		}
 	}

@@ -17,6 +17,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 const (
@@ -135,7 +137,7 @@ func (c client) do(ctx context.Context, pause time.Duration, exchanges ...*excha
 		}
 	}
 	if len(exchanges) > 1 {
-		sleep(ctx, max(pause, min(time.Since(start), c.timeout/4))) // connecting took at least two round trips
+		sleep.For(ctx, max(pause, min(time.Since(start), c.timeout/4))) // connecting took at least two round trips
 	}
 	for i, conn := range conns {
 		_, _ = conn.Write(rest[i]) // a server may answer before it has read everything; reading shows a broken connection
@@ -213,11 +215,4 @@ func transportError(ctx context.Context, err error) error {
 		return errClosed
 	}
 	return errors.New("the answer is not HTTP/1.1")
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 func (c Counter) set() bool { return c.Get != "" || c.Query != "" }
@@ -87,7 +89,7 @@ func (t *trial) added(c call, expected int) int {
 func (t *trial) awaitWork(o *target) {
 	if o.lag > 0 && t.waited != t.report.Spent {
 		t.waited = t.report.Spent
-		sleep(t.ctx, o.lag*5/4+t.Waits.Stall)
+		sleep.For(t.ctx, o.lag*5/4+t.Waits.Stall)
 	}
 }
 

@@ -24,7 +24,7 @@ func decode(text []byte) (value any) {
 // locate returns the value at a JSON pointer, or nil.
 func locate(value any, pointer string) any {
 	for _, token := range strings.Split(pointer, "/")[1:] {
-		token = strings.NewReplacer("~1", "/", "~0", "~").Replace(token)
+		token = jsondoc.UnescapePointer(token)
 		switch parent := value.(type) {
 		case map[string]any:
 			value = parent[token]

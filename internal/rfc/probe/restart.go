@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/http"
 	"time"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // P-27 can miss a short gap between two commits, so its result states how many operations were
@@ -61,7 +63,7 @@ func crashInFlight(t *trial) {
 			for ; sent < crashCalls && series.Err() == nil; sent++ {
 				e := firsts[sent]
 				t.pending.Go(func() { t.client.do(t.ctx, 0, e) })
-				sleep(series, interval)
+				sleep.For(series, interval)
 			}
 		})
 		t.sleep(2 * interval)
@@ -144,10 +146,10 @@ func (t *trial) watch(ctx context.Context, m message) <-chan time.Time {
 	if conn, err := t.client.connect(ctx, m.url, 0); err == nil {
 		until(func() { _, _ = io.Copy(io.Discard, conn) })
 	}
-	sleep(ctx, t.Waits.Stall) // for the service to accept the connection
+	sleep.For(ctx, t.Waits.Stall) // for the service to accept the connection
 	until(func() {
 		for t.client.answers(ctx, m) {
-			sleep(ctx, t.Waits.Poll)
+			sleep.For(ctx, t.Waits.Poll)
 		}
 	})
 	return down
@@ -164,7 +166,7 @@ func (t *trial) awaitService(m message) {
 	ctx, cancel := context.WithTimeout(t.ctx, t.Waits.Startup)
 	defer cancel()
 	for !t.decided() && !t.client.answers(ctx, m) {
-		if sleep(ctx, t.Waits.Poll); ctx.Err() != nil {
+		if !sleep.For(ctx, t.Waits.Poll) {
 			t.inconclusive("the service did not answer within %s of the restart", t.Waits.Startup)
 		}
 	}

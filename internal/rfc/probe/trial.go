@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/rfc/refusal"
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // A trial is one run of one test. The first verdict stands, and nothing is sent after it,
@@ -80,7 +81,7 @@ func (t *trial) expect(e *exchange, what string, want refusal.Answer) {
 
 func (t *trial) sleep(d time.Duration) {
 	if !t.decided() {
-		sleep(t.ctx, d)
+		sleep.For(t.ctx, d)
 	}
 }
 

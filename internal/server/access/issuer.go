@@ -21,6 +21,8 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	urlpassword "github.com/evctl/evctl/internal/text/password"
+
+	"github.com/evctl/evctl/internal/sleep"
 )
 
 // Limits of the requests to an issuer.
@@ -174,10 +176,8 @@ func (i *issuer) fetch() (*oidc.StaticKeySet, error) {
 func (i *issuer) watch(ctx context.Context) {
 	for {
 		i.refresh()
-		select {
-		case <-ctx.Done():
+		if !sleep.For(ctx, maxKeyAge) {
 			return
-		case <-time.After(maxKeyAge):
 		}
 	}
 }

@@ -8,7 +8,6 @@ package retry
 
 import (
 	"cmp"
-	"context"
 	sqldriver "database/sql/driver"
 	"errors"
 	"fmt"
@@ -103,18 +102,7 @@ func Usable(tables ...string) string {
 	return strings.Join(terms, " AND ")
 }
 
-// Sleep waits for d, the end of ctx or a signal on wake, and reports whether it was the signal.
-func Sleep(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
-	select {
-	case <-wake:
-		return true
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-	return false
-}
-
-// Wake ends a Sleep on a channel with a buffer of one, now or when it starts.
+// Wake ends a sleep.UntilWoken on a channel with a buffer of one, now or when it starts.
 func Wake(wake chan<- struct{}) {
 	select {
 	case wake <- struct{}{}:
