@@ -22,8 +22,11 @@ quick: ## vet and test the packages that differ from main, or from BASE, and the
 check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh generated files, evctl on itself; ONLY=files or ONLY=analysis runs one half
 	@sh tests/check.sh $(ONLY)
 
-test: ## all tests that Go and git can run; the rest is listed as skipped
-	@$(WITH_POSTGRES) sh tests/test.sh
+test: ## the four uses and every rule, in about five minutes; needs only Go and git
+	@sh tests/test.sh short
+
+test-all: ## all tests; one that needs a missing program is listed as skipped
+	@$(WITH_POSTGRES) sh tests/test.sh all
 
 docs: ## rule lists, rule pages, the reference of commands, evctl.yaml and contract.yaml
 	go generate ./...
@@ -51,7 +54,7 @@ dist: ## archives, wheels, npm and Debian packages, and container images in dist
 pictures: build ## the pictures of the README, from real output; needs Chromium, cmark-gfm and a font with emoji
 	sh tests/pictures/draw.sh bin/evctl docs/pictures
 
-cross: ## compile for macOS and Windows; make test only type-checks them
+cross: ## compile for macOS and Windows; make test-all only type-checks them
 	GOOS=darwin GOARCH=arm64 go build -o /dev/null ./cmd/evctl
 	GOOS=windows GOARCH=amd64 go build -o /dev/null ./cmd/evctl
 
@@ -130,7 +133,7 @@ test-ci-image: ## a job in the image for CI; needs root and mmdebstrap, which do
 
 bench: ## ratios against peers, for benchstat
 	go test -run '^$$' -bench FullAll -benchtime 1x ./compat/jsonschema
-	cd tests && go test -run '^$$' -bench . -count 6 ./...
+	cd tests && go test -tags bench -run '^$$' -bench . -count 6 ./...
 
 bench-archive: ## evctl archive beside kcat and zstd on a real Kafka broker, and its memory at ten times the records; ARGS='-records 100000' is smaller
 	@sh tests/kafka/broker.sh -timeout 60m -run Broker ./archive $(ARGS)

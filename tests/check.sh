@@ -7,7 +7,7 @@ export GOGC=400 # for the compiler and the linker
 complain() { printf 'check: %s\n' "$*" >&2; fail=1; }
 
 modules=". tests tests/frameworks tests/producers tests/tools golangci packaging $(dirname examples/*/go.mod)"
-tags=broker,clients,corpus,debezium,jars,peers,record,trials # these only add tests
+tags=bench,broker,clients,corpus,debezium,jars,peers,record,trials # these only add tests
 check_module() { # DIR [ARGUMENT OF env…]
 	module=$1
 	shift

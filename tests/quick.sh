@@ -1,7 +1,7 @@
 #!/bin/sh
 # What `make quick` runs: vet and tests of the packages, in all modules, whose files
 # differ from the merge base with BASE (default main), committed or not, and of the
-# packages that import them. Tests that only start the command are left to `make test`.
+# packages that import them. Tests that only start the command are left to `make test-all`.
 # With -n, it lists the packages and runs nothing.
 set -eu
 base=$(git merge-base "${BASE:-main}" HEAD)

@@ -1,6 +1,6 @@
 #!/bin/sh
-# What `make test` runs, and with the argument race, `make race`. A test that needs
-# more than Go and git skips and says how to get it; with EVCTL_STRICT=1 a skip is a
+# What `make test` (short), `make test-all` (all) and `make race` (race) run. A test that
+# needs more than Go and git skips and says how to get it; with EVCTL_STRICT=1 a skip is a
 # failure. The argument race-build only compiles what `make race` needs.
 set -eu
 sum=$(cd tests/tools && go tool -n gotestsum)
@@ -31,12 +31,48 @@ print_times() {
 	cat "$work/stages"
 }
 
+# Only `make test-all` runs these tests. The first ones spend the engine's whole budget, which has
+# a clock. The others take long, and start no goroutine that other tests do not.
+clocked='Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble'
+long='Incidents|KeyOfRoutes|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
+
+# The packages of the four uses, and those that run the rules' archives. The list is short
+# because linking a test binary often costs more than its tests.
+short_packages='. ./cmd/evctl ./internal/git
+	./ci ./ci/adopt ./ci/baseline ./ci/config ./ci/report ./ci/dashboard ./ci/inventory ./ci/tally
+	./compat ./compat/avro ./compat/jsonschema ./compat/protobuf ./registry ./registry/dir ./lint
+	./envelope ./envelope/rules ./envelope/program ./envelope/avro ./envelope/protobuf ./envelope/wire
+	./contracts ./contracts/rules ./contracts/exceptions ./contracts/exceptions/rules'
+
+# The scripts in tests/cli/testdata that play the four uses.
+short_scripts='init|check|check-output|accept|baseline|lint|lint-changed|hook|lint-hook|bundle|validate|exceptions.*|report'
+
+# shellcheck disable=SC2086 # a list of packages
+short() {
+	export EVCTL_TEST_SAMPLE=1
+	go build -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
+	large='Large|LockOf100000Versions|HostileSizes|FocusReportsWhatAFullRunReports|ASettledBreakStaysSettled'
+	run "the four uses and every rule" . -skip "^Test($clocked|$long|$large)\$" $short_packages
+	run "the command" tests -count=1 -run "^TestScripts\$/^($short_scripts)\$" ./cli
+}
+
+print_left_out() {
+	cat <<-END
+		== left out
+		- four in five of the gate's scenarios, most scripts of the command, and tests of size
+		- the library on PostgreSQL, the servers, the probe, archive and replay
+		- remote registries, lint for Java and Kotlin, and most internal packages' own tests
+		- the tests of earlier releases, guides and packages, and those beside other programs
+		To run everything: make test-all
+	END
+}
+
 # The tests of all modules, built as the command is.
 all() {
 	go build -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
 	run "the packages" . ./...
 	# The tag purego would do the same, but recompile all that imports package crypto.
-	run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program
+	run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program ./envelope/rules
 	# The test cache does not see the command change. These tests often wait, so one more package runs at a time.
 	run "the command, beside peers and servers" tests -count=1 -p $(($(getconf _NPROCESSORS_ONLN) + 1)) ./...
 	run "the recipes for frameworks" tests/frameworks ./...
@@ -79,7 +115,7 @@ build_race() {
 }
 
 # Only the command reaches the goroutines of archive and replay. The tests themselves need no
-# detector, so they use the packages that `make test` has compiled.
+# detector, so they use the packages that `make test-all` has compiled.
 race_topic_commands() {
 	export CGO_ENABLED=0
 	set -- CopiesWhatIsNew GroupSharesPartitions ArchiveThenTopic StatusOfPartitionsWithoutRecords
@@ -98,10 +134,6 @@ race() {
 	go build -race -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
 
 	select_for_race
-	# The engine's budget has a clock, so the tests that spend all of it are left to `make test`.
-	clocked='Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble'
-	# So are these, which take minutes here and start no goroutine that other tests do not.
-	long='Incidents|KeyOfRoutes|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
 	# Without cgo, the go commands that tests run find their packages in the build cache.
 	test_env="$test_env CGO_ENABLED=0"
 	skip="^Test($clocked|$long)\$"
@@ -115,14 +147,15 @@ race() {
 	done
 }
 
-case ${1:-all} in
+case ${1:-} in
+short) short ;;
 all) all ;;
 race) race ;;
 race-build)
 	build_race
 	exit
 	;;
-*) echo "usage: $0 [race | race-build]" >&2 && exit 2 ;;
+*) echo "usage: $0 short | all | race | race-build" >&2 && exit 2 ;;
 esac
 
 print_times
@@ -132,4 +165,5 @@ if [ "${EVCTL_STRICT:-}" = 1 ] && [ "$skipped" -gt 0 ]; then
 	echo "EVCTL_STRICT=1: a skip is a failure" >&2
 	fail=1
 fi
+[ "$1" != short ] || print_left_out
 exit "$fail"

@@ -52,7 +52,7 @@ func goTool(t *testing.T, args ...string) string {
 // archivesKeepOutcomes runs the archives of all rules, and a sample of the gate's scenarios.
 func archivesKeepOutcomes(t *testing.T, overlay string) {
 	out := goTool(t, "test", "-overlay", overlay, noInlining, "-vet=off", "-v", "-run", `^Test(\w*Rules|\w*Archives|Schema|Parse|Scenarios|Incidents)$`,
-		"./ci", "./compat", "./contracts/rules", "./contracts/exceptions/rules", "./envelope", "./lint", "./registry", "-constant-messages")
+		"./ci", "./compat", "./contracts/rules", "./contracts/exceptions/rules", "./envelope/rules", "./lint", "./registry", "-constant-messages")
 	for _, rule := range ci.Rules() {
 		if _, name, _ := strings.Cut(rule.ID, "/"); !regexp.MustCompile(`--- PASS: \w+/` + name + ` `).MatchString(out) {
 			t.Errorf("the archive of %s did not run", rule.ID)

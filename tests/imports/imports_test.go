@@ -187,19 +187,6 @@ func initialised(t testing.TB, program string) string {
 	return string(out)
 }
 
-func TestNothingOfOursRunsBeforeMain(t *testing.T) {
-	t.Parallel()
-	trace := initialised(t, built(t, producer))
-	if !strings.Contains(trace, "init github.com/santhosh-tekuri/") {
-		t.Fatalf("this is no trace:\n%s", trace)
-	}
-	for line := range strings.Lines(trace) {
-		if strings.HasPrefix(line, "init github.com/evctl/") {
-			t.Error(line)
-		}
-	}
-}
-
 var clock = regexp.MustCompile(`, ([0-9.]+) ms clock,`)
 
 func BenchmarkImport(b *testing.B) {

@@ -4,12 +4,14 @@ import (
 	"errors"
 	"fmt"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/tests/evctltest"
 )
 
 // largeRepository is how many files a large repository has.
@@ -18,6 +20,11 @@ const largeRepository = 50_000
 // Benchmark runs the bare program and evctl in turns, and reports the median of
 // how many times longer evctl takes.
 func Benchmark(b *testing.B) {
+	evctl := evctltest.Path(b)
+	bare := filepath.Join(b.TempDir(), "bare")
+	if err := buildBare(bare); err != nil {
+		b.Fatal(err)
+	}
 	s := gittest.New(b)
 	s.Repo("empty")
 	s.Git("empty", "commit", "-q", "--allow-empty", "-m", "nothing yet")

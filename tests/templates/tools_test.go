@@ -84,7 +84,8 @@ func TestShellcheck(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/packaging/npm.sh", source+"/.ci/run",
+	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/packaging/npm.sh", source+"/packaging/notes.sh",
+		source+"/.ci/run", source+"/tests/smoke.sh",
 		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh", source+"/tests/pictures/draw.sh")
 	if out, err := run(t, ".", nil, need(t, "shellcheck"), scripts...); err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/program"
 )
 
 // A peer judges one event; it returns whether the event is valid.
@@ -100,24 +101,6 @@ func cpu() time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// BenchmarkEvents measures all peers in turns, in computing time, so that other
-// work on the machine disturbs them alike. It reports the median, ns/event, of
-// this package and how many times that its peers take, from their medians and
-// from their least disturbed rounds (min).
-func BenchmarkEvents(b *testing.B) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	peers := append(schemaPeers(b), structPeers()...)
-	for _, layout := range []string{"compact", "spaced", "shuffled", "bad"} {
-		b.Run(layout, func(b *testing.B) {
-			events, valid := benchEvents(layout, 500), 500
-			if layout == "bad" {
-				valid = 0
-			}
-			race(b, peers, events, ajvEvents(b, events, valid)...)
-		})
-	}
-}
-
 // BenchmarkFirstViolation measures how many times as long an event with a fault
 // takes as a valid one, in rounds that are long enough to collect their errors.
 func BenchmarkFirstViolation(b *testing.B) {
@@ -199,10 +182,12 @@ func (p peer) run(events [][]byte, times int) {
 
 // The peers agree with the validator on every layout, but for what they do not
 // look at, or the benchmarks would compare apples and pears.
-func TestPeersOfTheBenchmarkAgree(t *testing.T) {
+func TestPeersOfTheBenchmarkAgree(t *testing.T) { requireAgreement(t, schemaPeers(t)) }
+
+func requireAgreement(t testing.TB, peers []peer) {
 	for _, layout := range []string{"compact", "spaced", "shuffled", "bad"} {
 		for i, event := range benchEvents(layout, 100) {
-			for _, p := range append(schemaPeers(t), structPeers()...) {
+			for _, p := range peers {
 				lax := p.name == "touch" || layout == "bad" && !slices.Contains([]string{"evctl", "v5", "v6"}, p.name)
 				if got := p.judge(event); got != (layout != "bad") && !lax {
 					t.Fatalf("%s, %s %d: %v\n%s", p.name, layout, i, got, event)
@@ -231,6 +216,12 @@ func BenchmarkCompile(b *testing.B) {
 			c.MustCompile("s.json")
 		}
 	})
+}
+
+func compileBoth(b *testing.B, s *evctl.Schema) {
+	if _, err := program.Compile(s, evctl.Semantics{}, program.Writer); err != nil {
+		b.Fatal(err)
+	}
 }
 
 func must[T any](v T, err error) T {

@@ -1,5 +1,5 @@
-// Package sample shortens long lists of similar test cases in the builds that repeat the
-// plain build's tests: with the race detector, and with constant messages. Tests only.
+// Package sample shortens long lists of similar test cases in `make test`, and in the builds that
+// repeat the plain build's tests: with the race detector, and with constant messages. Tests only.
 package sample
 
 import "os"

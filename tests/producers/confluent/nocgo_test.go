@@ -5,5 +5,5 @@ package confluent
 import "testing"
 
 func TestRecipe(t *testing.T) {
-	t.Skip("confluent-kafka-go needs cgo: install a C compiler and run make test")
+	t.Skip("confluent-kafka-go needs cgo: install a C compiler and run make test-all")
 }

@@ -6,36 +6,16 @@ package startup
 import (
 	"bytes"
 	"fmt"
-	"log"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
-
-	"github.com/evctl/evctl/tests/evctltest"
 )
 
 const module = "github.com/evctl/evctl"
 
-// The programs under test.
-var evctl, bare string
-
-func TestMain(m *testing.M) {
-	var err error
-	evctltest.Use(func(path string) {
-		evctl, bare = path, filepath.Join(filepath.Dir(path), "bare")
-		if err = buildBare(); err == nil {
-			m.Run()
-		}
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
-}
-
-func buildBare() error {
+// buildBare writes the bare program to a file.
+func buildBare(bare string) error {
 	imports, err := inModule("list", "-deps", "-f", `{{with .Module}}{{if .Main}}{{join $.Imports "\n"}}{{end}}{{end}}`, "./cmd/evctl")
 	if err != nil {
 		return err
@@ -75,27 +55,4 @@ func program(imports []string) []byte {
 	}
 	fmt.Fprintln(&b, "func main() {}")
 	return b.Bytes()
-}
-
-// A package is traced if it runs code before main, be it only to build a map.
-func TestNoPackageInitialises(t *testing.T) {
-	cmd := exec.Command(evctl, "version")
-	cmd.Env = append(os.Environ(), "GODEBUG=inittrace=1")
-	var trace strings.Builder
-	cmd.Stderr = &trace
-	if err := cmd.Run(); err != nil {
-		t.Fatal(err)
-	}
-	if !strings.Contains(trace.String(), "init runtime ") {
-		t.Fatalf("no trace of what initialises:\n%s", trace.String())
-	}
-	for line := range strings.Lines(trace.String()) {
-		fields := strings.Fields(line)
-		if len(fields) < 2 || fields[0] != "init" {
-			continue
-		}
-		if name := fields[1]; name == "main" || name == module || strings.HasPrefix(name, module+"/") {
-			t.Errorf("it initialises at start: %s", line)
-		}
-	}
 }

@@ -1,4 +1,4 @@
-package envelope_test
+package rules_test
 
 import (
 	"bytes"
@@ -11,7 +11,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"testing/iotest"
 
 	"github.com/evctl/evctl"
@@ -23,7 +22,7 @@ import (
 )
 
 func TestRules(t *testing.T) {
-	ruletest.Run(t, "rules/testdata", rules.All(), checkArchive)
+	ruletest.Run(t, "testdata", rules.All(), checkArchive)
 }
 
 // checkArchive reads an archive as a user's files: schemas/ is the registry, command
@@ -84,10 +83,7 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 
 // runCommand runs evctl validate on a copy of the files, for the rules that need several inputs.
 func runCommand(t *testing.T, args []string, files map[string][]byte) []evctl.Finding {
-	fsys := fstest.MapFS{}
-	for name, text := range files {
-		fsys[name] = &fstest.MapFile{Data: text}
-	}
+	fsys := ruletest.Below("", files)
 	r := validate.Request{Dir: t.TempDir(), Args: args[len(args)-1:], Open: func(name string) (io.ReadCloser, error) { return fsys.Open(name) }}
 	if args[0] == "--fork-of" {
 		r.ForkOf = args[1]
@@ -104,12 +100,7 @@ func runCommand(t *testing.T, args []string, files map[string][]byte) []evctl.Fi
 
 // source returns nil if the archive has no schemas.
 func source(t testing.TB, files map[string][]byte) evctl.Source {
-	fsys := fstest.MapFS{}
-	for name, text := range files {
-		if below, ok := strings.CutPrefix(name, "schemas/"); ok {
-			fsys[below] = &fstest.MapFile{Data: text}
-		}
-	}
+	fsys := ruletest.Below("schemas/", files)
 	if len(fsys) == 0 {
 		return nil
 	}
