@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	gojq "github.com/itchyny/gojq/cli"
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/evctl/evctl/tests/evctltest"
@@ -22,11 +23,20 @@ var update = flag.Bool("update", false, "rewrite the output that scripts compare
 // bin is the directory of the evctl binary under test.
 var bin string
 
+// TestMain gives the scripts a jq that is written in Go, so that none need be installed.
 func TestMain(m *testing.M) {
+	testscript.Main(withBinary{m}, map[string]func(){"jq": func() { os.Exit(gojq.Run()) }})
+}
+
+// withBinary runs the tests while the evctl binary exists.
+type withBinary struct{ tests *testing.M }
+
+func (w withBinary) Run() (code int) {
 	evctltest.Use(func(path string) {
 		bin = filepath.Dir(path)
-		m.Run()
+		code = w.tests.Run()
 	})
+	return code
 }
 
 func TestScripts(t *testing.T) {
