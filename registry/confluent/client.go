@@ -107,7 +107,7 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
-	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleepWithinDeadline}
+	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep}
 	client, err := sr.NewClient(
 		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
 		sr.HTTPClient(&http.Client{
