@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -31,6 +32,12 @@ type Result struct {
 	// Questions holds, by subject, the comparisons that gave findings.
 	Questions map[string][]decide.Question
 
+	// Services holds the verdicts on the services that were judged.
+	Services []contracts.Service
+	// Revealed holds, by fingerprint, the overdue failures that a fix brings into view, each
+	// with the base branch's failure that was fixed. They are inherited.
+	Revealed map[string][]evctl.Finding
+
 	// Introduced holds the fingerprints for which the change answers, whatever the base branch
 	// has. They are never baselined, inherited or hidden.
 	Introduced map[string]bool
@@ -40,6 +47,8 @@ type Result struct {
 	// BaseFindings checks the base branch under the same policy, as far as is needed to tell
 	// whether it has the open findings. The added files are taken from the change.
 	BaseFindings func(ctx context.Context, open []evctl.Finding, added ...string) ([]evctl.Finding, error)
+	// BaseServices returns the verdicts of the same check as BaseFindings.
+	BaseServices func(ctx context.Context, open []evctl.Finding, added ...string) ([]contracts.Service, error)
 
 	consumers *consumers.Declared // nil until somebody asks
 }
@@ -50,6 +59,8 @@ type Code struct {
 	Unread []string      // modules that the analysis leaves out
 	Broken []string      // packages that do not type-check
 	JVM    JVM
+
+	FirstSchemas []string // the lines in which init lists the published types without a schema
 }
 
 // JVM is the outcome of an analysis of Java and Kotlin code.
@@ -69,6 +80,7 @@ func NewResult(in *Input) *Result {
 		Notes:          slices.Clone(in.Policy.Notes),
 		Code:           in.Scope.Code,
 		Questions:      map[string][]decide.Question{},
+		Revealed:       map[string][]evctl.Finding{},
 		Introduced:     map[string]bool{},
 		UsedExceptions: map[string]bool{},
 	}

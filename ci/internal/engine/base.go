@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/internal/registries"
+	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 )
 
@@ -32,21 +33,33 @@ type baseQuestion struct {
 }
 
 type baseAnswer struct {
-	found []evctl.Finding
-	err   error
+	found    []evctl.Finding
+	services []contracts.Service
+	err      error
 }
 
 // findings implements check.Result.BaseFindings.
 func (b *baseBranch) findings(ctx context.Context, open []evctl.Finding, added ...string) ([]evctl.Finding, error) {
+	answer := b.ask(ctx, open, added)
+	return slices.Clone(answer.found), answer.err
+}
+
+// services implements check.Result.BaseServices.
+func (b *baseBranch) services(ctx context.Context, open []evctl.Finding, added ...string) ([]contracts.Service, error) {
+	answer := b.ask(ctx, open, added)
+	return answer.services, answer.err
+}
+
+func (b *baseBranch) ask(ctx context.Context, open []evctl.Finding, added []string) baseAnswer {
 	scope := b.scopeOf(open)
 	added = slices.Sorted(slices.Values(added))
 	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%q %#v %q %q %q", scope.Rules.Only, scope.Versions, scope.Code.Unread, scope.Folders, added)}
 	answer, known := b.answers[question]
 	if !known {
-		answer.found, answer.err = b.check(ctx, scope, added)
+		answer.found, answer.services, answer.err = b.check(ctx, scope, added)
 		b.answers[question] = answer
 	}
-	return slices.Clone(answer.found), answer.err
+	return answer
 }
 
 // scopeOf returns the least scope in which a check would find the open findings.
@@ -105,11 +118,13 @@ func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
 	return slices.Compact(folders)
 }
 
-func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, err error) {
+func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, _ []contracts.Service, err error) {
 	own := b.own.Input
+	declared := addedDeclarations(own.Change)
+	added = slices.Concat(added, slices.Sorted(maps.Keys(declared)))
 	in := &check.Input{Tools: own.Tools, Change: own.Change.Undo(added), Policy: own.Policy, Scope: scope}
 	if in.Registries, err = registries.Undo(own, in.Change.Head.Files, scope.Subjects); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if slices.ContainsFunc(scope.Subjects, own.Registries.MeetsOtherVersions) { // else the answers so far are reused
 		in.Registries.Remote = own.Registries.FormerRemote
@@ -117,7 +132,9 @@ func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []strin
 	}
 	result, err := b.engine.CheckInput(ctx, in)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return own.Policy.FollowOperations(own.Change, result.Findings)
+	found := slices.DeleteFunc(result.Findings, declared.isFaultOf)
+	found, err = own.Policy.FollowOperations(own.Change, found)
+	return found, result.Services, err
 }

@@ -73,6 +73,7 @@ func (e *Engine) newResult(in *check.Input) *check.Result {
 	result := check.NewResult(in)
 	base := &baseBranch{engine: e, own: result, answers: map[baseQuestion]baseAnswer{}}
 	result.BaseFindings = base.findings
+	result.BaseServices = base.services
 	return result
 }
 

@@ -66,6 +66,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	if err := c.limitRollout(ctx, result); err != nil {
 		return nil, err
 	}
+	out.Services = result.Services
 	c.sawServices(result)
 	refused, err := c.reviewUnkeyed(result)
 	return slices.Concat(result.Findings(), c.unreportedViews(result), refused), err

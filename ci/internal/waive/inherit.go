@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -42,6 +43,7 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	w.markWorsened(old)
 
 	index := finding.NewIndex(old).Beside(found)
+	revealed := maps.Clone(w.out.Revealed)
 	var inherited []inheritance
 	kept := make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
@@ -50,6 +52,10 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 			continue
 		}
 		was, onBase := index.Take(f)
+		if fixed := revealed[f.ID()]; !onBase && len(fixed) > 0 {
+			was, onBase = fixed[0], true
+			revealed[f.ID()] = fixed[1:]
+		}
 		if !onBase && w.mayBeBroken(f) {
 			f.Severity = w.Policy.Config.Severity(f.Rule, evctl.Error)
 		}
