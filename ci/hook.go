@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/coverage"
@@ -29,6 +30,9 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 	}
 	defer branch.Repo.Close()
 	out, err := checkNextCommit(ctx, o, branch)
+	if errors.Is(err, config.ErrNothing) {
+		return report.New(o.Tool, report.Against{Kind: "none"}, nil, nil), nil
+	}
 	if ctx.Err() == nil && isDueToClone(err, branch.Repo) {
 		out = report.New(o.Tool, report.Against{Kind: "none"}, nil, nil)
 		out.Incomplete = "this commit was not checked, because the clone is incomplete: " + err.Error()

@@ -30,6 +30,7 @@ type Options struct {
 	WriteBaseline bool     // write or shrink the baseline; judges everything
 	WholeEvents   bool     // show witnesses in their envelope
 	ListChanges   bool     // of [Run]: fill the report's Subjects and AffectsContracts
+	NoForecast    bool     // of [Try]: do not try the gate on the last schema commits
 	Identify      bool     // set the Identity of each break, for an exception to record
 
 	// PartialConsumers says that the caller has left lists of consumers out of Config.

@@ -32,9 +32,10 @@ type Trial struct {
 	// Subjects counts the subjects with a schema to compare. It is set even if the check cannot run.
 	Subjects int
 
-	baseline string // the file
-	written  bool
-	opaque   int // subjects that use a type from outside the repository
+	baseline     string // the file
+	written      bool
+	firstSchemas []string // lines on the published Go types that have no schema
+	opaque       int      // subjects that use a type from outside the repository
 }
 
 // Lines says in a few lines how the trial ended.
@@ -84,7 +85,7 @@ func (t Trial) Lines() []string {
 		}
 		lines = append(lines, last)
 	}
-	return lines
+	return append(lines, t.firstSchemas...)
 }
 
 // Try checks everything, and tries the gate on the last schema commits. If the base branch has
@@ -101,15 +102,19 @@ func Try(ctx context.Context, o Options) (t Trial, err error) {
 		return t, publicError(err)
 	}
 	defer g.close()
+	g.engine.Tools.ListTypes = true
 	out, waiver, err := g.judge(ctx, g.scope)
 	if err != nil {
 		return t, withHints(err)
 	}
 	t = Trial{Report: out, Subjects: t.Subjects, opaque: t.opaque, baseline: g.policy.Config.BaselineFile(), written: write}
+	t.firstSchemas = g.firstSchemas
 	if t.Known, err = waiver.FirstBaseline(ctx, &t.Report, write); err != nil {
 		return t, publicError(err)
 	}
-	t.Commits, t.Stopped = g.replay(ctx, waiver.Registries.Head)
+	if !o.NoForecast {
+		t.Commits, t.Stopped = g.replay(ctx, waiver.Registries.Head)
+	}
 	return t, ctx.Err()
 }
 

@@ -19,6 +19,7 @@ func (s *Survey) config() string {
 	var b strings.Builder
 	b.WriteString("# Configuration of evctl; evctl config verify checks it, and\n" +
 		"# evctl schema config prints its JSON Schema for editors.\nversion: 1\n\n")
+	s.writeGitURL(&b)
 	s.writeRegistry(&b)
 	s.writeLayouts(&b)
 	s.writeOrigins(&b)
@@ -37,6 +38,12 @@ compatibility: FULL_ALL
 # all: every message of an AsyncAPI document is compared. sent: only those under
 # subscribe (AsyncAPI 2) or send (AsyncAPI 3).
 asyncapi: {messages: all}
+
+# The event type order.shipped finds the subject OrderShipped or order-shipped.
+match-event-types: true
+
+# A committed file of evctl bundle must hold the current schemas.
+bundles: ["**/*.zip"]
 
 # Samples of events, checked against the envelope and their schemas.
 # envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
@@ -132,7 +139,7 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 	for _, glob := range layout.Exclude {
 		fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
 	}
-	b.WriteString("\n")
+	b.WriteString("# strict: that holds for AsyncAPI documents too. lenient: they only get a warning.\ncoverage: strict\n\n")
 }
 
 // Lines describes the survey, one fact a line.

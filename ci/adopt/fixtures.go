@@ -29,7 +29,7 @@ const testFolder = `(?:^|/)(` +
 	`)$`
 
 // excludeFixtures excludes the folders of tests, also those that hold no schema yet. A glob
-// covers all folders of one name, unless it would hide a schema that is no fixture.
+// covers like folders, unless it would hide a schema that is no fixture.
 func (p *schemaPlan) excludeFixtures(schemas []string) {
 	if len(schemas) == 0 {
 		return
@@ -46,12 +46,28 @@ func (p *schemaPlan) excludeFixtures(schemas []string) {
 		if p.layout.Excludes(folder) {
 			continue
 		}
-		glob := "**/" + config.Literal(pattern.FindStringSubmatch(folder)[1])
+		glob := fixtureGlob(folder, pattern.FindStringSubmatch(folder)[1], folders)
 		if slices.ContainsFunc(kept, dir.Layout{Exclude: []string{glob}}.Excludes) {
 			glob = config.Literal(folder)
 		}
 		p.excludeGlob(glob, fixtureReason)
 	}
+}
+
+// fixtureGlob returns a glob for a folder of tests that no later package of main sources can match.
+// A plain word, such as test, is therefore bound to its place.
+func fixtureGlob(folder, name string, all []string) string {
+	if strings.ContainsAny(name, "/.") || strings.HasPrefix(name, "__") {
+		return "**/" + config.Literal(name)
+	}
+	projects := path.Dir(path.Dir(folder))
+	isSibling := func(other string) bool {
+		return other != folder && path.Base(other) == name && path.Dir(path.Dir(other)) == projects
+	}
+	if projects != "." && path.Base(projects) != "src" && slices.ContainsFunc(all, isSibling) {
+		return path.Join(config.Literal(projects), "*", config.Literal(name))
+	}
+	return config.Literal(folder)
 }
 
 // testFolders returns the outermost folders that match. Below src/main a folder names
@@ -69,7 +85,7 @@ func (p *schemaPlan) testFolders(pattern *regexp.Regexp, schemas []string) (fold
 		case pattern.MatchString(folder) && !subjects[folder]:
 			folders = append(folders, folder)
 			return fs.SkipDir
-		case discover.ForeignFolder(folder+"/") != "", strings.HasSuffix("/"+folder, "/src/main"):
+		case discover.ForeignFolder(folder+"/") != "", discover.IsMainSource(folder + "/"):
 			return fs.SkipDir
 		}
 		return nil

@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -79,8 +80,18 @@ func (s *Survey) planHook(p *Plan, ref string) {
 	case "husky":
 		s.planHusky(p, command)
 	default:
-		s.offer(p, File{s.hookIn(s.HooksDir), script, 0o755, hookPurpose + "; skip once with git commit -n"}, command+keepExitCode)
+		s.planGitHook(p, command, script)
 	}
+}
+
+func (s *Survey) planGitHook(p *Plan, command, script string) {
+	hook := s.hookIn(s.HooksDir)
+	if !s.isOutside(hook) {
+		s.offer(p, File{hook, script, 0o755, hookPurpose + "; skip once with git commit -n"}, command+keepExitCode)
+		return
+	}
+	line := fmt.Sprintf("[ ! -f %s ] || %s", cmp.Or(s.ConfigFile, "evctl.yaml"), command+keepExitCode)
+	s.ask(p, Note{hook, line, "no hook is written outside the repository; for one, put this line in that executable shell script"}, runsEvctl)
 }
 
 // hookIn returns the path of the hook in an absolute folder, from the root if possible.
@@ -93,7 +104,7 @@ func (s *Survey) hookIn(folder string) string {
 }
 
 func (s *Survey) planPreCommit(p *Plan, command, ref string) {
-	entry := fmt.Sprintf("- repo: https://github.com/evctl/evctl\n  rev: %q\n  hooks:\n    - id: evctl", ref)
+	entry := fmt.Sprintf("- repo: %s\n  rev: %q\n  hooks:\n    - id: evctl", cmp.Or(s.gitURL, pin.Upstream), ref)
 	// That entry compiles evctl, which suits only a team that has Go. A rev that does not exist would stop the team's other hooks too.
 	compiles := s.first("go.mod", "go.work") != "" && ref != pin.Unknown
 	if !compiles {

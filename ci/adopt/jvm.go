@@ -72,7 +72,7 @@ func (s *Survey) offerCompileStep(workflow string, jobs int) string {
 }
 
 // offerCompileJob returns a commented GitLab job, whose classes reach evctl's jobs as artifacts.
-func (s *Survey) offerCompileJob(stage string) string {
+func (s *Survey) offerCompileJob(stage string, hasRules bool) string {
 	if s.compile == "" {
 		return ""
 	}
@@ -80,15 +80,18 @@ func (s *Survey) offerCompileJob(stage string) string {
 	if strings.Contains(s.compile, "mvn") {
 		image = "maven:3-eclipse-temurin-21"
 	}
+	rules := "" // the job must start no pipeline of its own
+	if hasRules {
+		rules = "\n#   rules: [!reference [evctl, rules], !reference [evctl-nightly, rules]]"
+	}
 	return fmt.Sprintf(`# With lint.jvm.enabled in evctl.yaml, compile first: uncomment this job, and add
 # "needs: [evctl-compile]" to the jobs that run evctl check and evctl report. Artifacts are
 # older than the checkout, so begin their scripts with: find . -name '*.class' -exec touch {} +
 # evctl-compile:
 #   stage: %s
-#   image: %s
-#   rules: [{when: always}]
+#   image: %s%s
 #   script: [%q]
 #   artifacts: {paths: ["**/target/classes", "**/target/generated-sources", "**/build/classes", "**/build/generated"]}
 
-`, word(stage), image, s.compile)
+`, word(stage), image, rules, s.compile)
 }

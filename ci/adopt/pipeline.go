@@ -1,37 +1,86 @@
 package adopt
 
 import (
-	"cmp"
 	"os"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/ci/internal/gitlab"
 	"github.com/evctl/evctl/ci/templates"
-	"github.com/evctl/evctl/internal/schema/discover"
-	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
-const gitLabFile = ".gitlab-ci.yml"
+const (
+	workflowFile   = ".github/workflows/evctl.yml"
+	nightlyFile    = ".github/workflows/evctl-nightly.yml"
+	gitLabFile     = gitlab.File
+	gitLabJobsFile = ".gitlab/evctl.gitlab-ci.yml"
+)
 
 func (s *Survey) planPipeline(p *Plan, ref string) {
 	switch s.Host {
 	case "github":
-		workflow := File{".github/workflows/evctl.yml", s.offerCompileStep(templates.Workflow(ref), 1), 0o644, "checks pull requests"}
+		workflow := File{workflowFile, s.offerCompileStep(templates.Workflow(ref), 1), 0o644, "checks pull requests"}
 		if s.branch != "" {
 			workflow.Text = strings.Replace(workflow.Text, "[main, master]", "["+word(s.branch)+"]", 1)
 			workflow.Why += ", and pushes to " + s.branch
 		}
 		s.offer(p, workflow, "")
-		s.offer(p, File{".github/workflows/evctl-nightly.yml", s.offerCompileStep(templates.Nightly(ref), 2), 0o644, "checks everything once a night, with a dashboard"}, "")
+		s.offer(p, File{nightlyFile, s.offerCompileStep(templates.Nightly(ref), 2), 0o644, "checks everything once a night, with a dashboard"}, "")
 	case "gitlab":
-		const file = ".gitlab/evctl.gitlab-ci.yml"
-		stage := chooseStage(s.stages(gitLabFile, map[string]bool{}))
-		jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
-		s.offer(p, File{file, s.offerCompileJob(stage) + jobs, 0o644, "checks merge requests, and everything once a night, in the stage " + stage}, "")
-		s.ask(p, Note{gitLabFile, "include:\n  - local: " + file, "include the jobs"}, uncommented+regexp.QuoteMeta(file))
+		s.planGitLab(p, ref)
+	default:
+		if !s.keepsChoices() || s.options.Jobs {
+			p.Notes = append(p.Notes, Note{"CI", "evctl check", "no job is written, because neither GitHub nor GitLab was found; in a full clone, let your job run"})
+		}
 	}
+}
+
+func (s *Survey) planGitLab(p *Plan, ref string) {
+	team := gitlab.Read(os.DirFS(s.Root), gitLabJobsFile)
+	stage, place := chooseStage(team.Stages()), team.Place()
+	jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
+	jobs, pipelines := placeJob(jobs, place)
+	jobs = s.offerCompileJob(stage, place.Requests || place.Branches) + jobs
+	s.offer(p, File{gitLabJobsFile, jobs, 0o644, "checks changes in " + pipelines + ", and everything once a night, in the stage " + stage}, "")
+
+	include := Note{gitLabFile, "include:\n  - local: " + gitLabJobsFile, "include the jobs"}
+	if s.hasStep(gitLabFile, "include:") {
+		include.Why = "add the entry to your list of includes; a second key include would replace the first"
+	} else if s.first(gitLabFile) == "" {
+		include.Why = "include the jobs; if you use Auto DevOps, include its template too"
+	}
+	s.ask(p, include, uncommented+regexp.QuoteMeta(gitLabJobsFile))
+	if place.Unsure && s.first(gitLabJobsFile) == "" {
+		why := "your includes or rules may start some. If your tests run there and the job evctl does not, replace its rules or except with"
+		p.Notes = append(p.Notes, Note{"merge request pipelines", requestRules, why})
+	}
+}
+
+const requestRules = `rules:
+  - if: $CI_PIPELINE_SOURCE == "merge_request_event"
+  - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH`
+
+// checkRules matches the rules of the job evctl in the template, which are for merge request pipelines.
+var checkRules = regexp.MustCompile(`(\nevctl:\n.*\n)(  rules:\n)((?:    .*\n)+)(    - if: .*) == \$CI_DEFAULT_BRANCH\n`)
+
+// placeJob makes the job evctl run in the team's pipelines, and names those.
+func placeJob(jobs string, place gitlab.Place) (text, pipelines string) {
+	parts := checkRules.FindStringSubmatch(jobs)
+	head, key, requests, branches := parts[1], parts[2], parts[3], parts[4]+"\n"
+	rules := ""
+	switch {
+	case place.Requests && place.Branches:
+		rules, pipelines = key+requests+branches, "merge request and branch pipelines"
+	case place.Requests:
+		return jobs, "merge request pipelines"
+	case place.Branches:
+		rules, pipelines = key+branches, "branch pipelines"
+	default:
+		rules, pipelines = "  except: [schedules, tags]\n", "branch pipelines, or where an included workflow puts your jobs"
+	}
+	return strings.Replace(jobs, parts[0], head+rules, 1), pipelines
 }
 
 // word returns a name as a YAML string, which is in quotes if it could be a number.
@@ -40,37 +89,6 @@ func word(name string) string {
 		return strconv.Quote(name)
 	}
 	return scalar(name)
-}
-
-// stages returns the stages of a GitLab pipeline: the file's own, or else those of its last
-// local include that has some.
-func (s *Survey) stages(file string, seen map[string]bool) (stages []string) {
-	if seen[file] {
-		return nil
-	}
-	seen[file] = true
-	files := os.DirFS(s.Root)
-	docs, err := yamldoc.ParseAll(file, discover.Read(files, file))
-	if err != nil || len(docs) == 0 {
-		return nil
-	}
-	pipeline := docs[len(docs)-1].Root() // a header with inputs may come first
-	for _, stage := range pipeline.Get("stages").Items() {
-		stages = append(stages, stage.Text())
-	}
-	var included []string
-	includes := pipeline.Get("include")
-	for _, include := range append(includes.Items(), includes) { // a list, or one entry
-		glob := cmp.Or(include.Get("local").Text(), include.Text())
-		matches, _ := discover.Glob(files, []string{strings.TrimPrefix(glob, "/")})
-		included = append(included, matches...)
-	}
-	for _, other := range slices.Backward(included) {
-		if len(stages) == 0 {
-			stages = s.stages(other, seen)
-		}
-	}
-	return stages
 }
 
 // chooseStage prefers GitLab's default, then a stage of checks, then the first one.

@@ -23,7 +23,7 @@ type Plan struct {
 
 // A File is a file to write.
 type File struct {
-	Path string // relative to the root, or absolute for a hook outside it
+	Path string // relative to the root, or absolute for a hook in a git folder elsewhere
 	Text string
 	Mode fs.FileMode
 	Why  string // one line
@@ -45,11 +45,13 @@ func (s *Survey) Plan(ref string) Plan {
 	} else {
 		p.Files = append(p.Files, File{"evctl.yaml", s.config(), 0o644, "what to check, and how"})
 	}
-	s.planContracts(&p)
-	s.planHook(&p, ref)
-	s.planPipeline(&p, ref)
+	s.planPart(&p, "--contracts", s.options.Contracts, s.planContracts)
+	s.planPart(&p, "--hook", s.options.Hook, func(part *Plan) { s.planHook(part, ref) })
+	s.planPart(&p, "--jobs", s.options.Jobs, func(part *Plan) { s.planPipeline(part, ref) })
 	p.Pinned = slices.ContainsFunc(slices.Concat(p.Files, p.Edits), func(f File) bool { return strings.Contains(f.Text, ref) }) ||
 		slices.ContainsFunc(p.Notes, func(n Note) bool { return strings.Contains(n.Add, ref) })
+	s.planCopy(&p)
+	s.confine(&p)
 	return p
 }
 

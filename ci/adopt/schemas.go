@@ -23,6 +23,7 @@ type schemaPlan struct {
 	repo      *git.Repo // open only while the plan is made
 	finder    *discover.Finder
 	series    []*series
+	inPlace   []editedGroup
 	layout    dir.Layout
 	buf       bufPlan
 	reasons   map[string]string // for each entry of layout.Exclude
@@ -42,13 +43,14 @@ const (
 
 // planSchemas chooses paths that cover every schema of the repository and nothing else.
 func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan, error) {
-	found, err := discover.Scan(files)
+	found, err := discover.ScanWithMain(files)
 	if err != nil {
 		return nil, err
 	}
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
 	p.layout.AllMessages = true
 	finder := discover.NewFinder(files)
+	finder.SearchMain = true
 	p.documents = slices.DeleteFunc(slices.Concat(found.Others, found.Numbered), func(file string) bool { return !finder.Kind(file).HasMessages() })
 	p.repo, p.finder = repo, finder
 	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
@@ -58,6 +60,8 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 	schemas := slices.Concat(found.Schemas, slices.DeleteFunc(slices.Concat(found.Numbered, undeclared), func(file string) bool {
 		return discover.ContentOf(files, file) != discover.Schema
 	}))
+	p.excludeHelm(found)
+	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
 	p.excludeFixtures(slices.Concat(schemas, p.documents))
 	p.excludeTemplates(schemas)
 	p.buf = planBuf(files, slices.DeleteFunc(slices.Clone(schemas), p.layout.Excludes))
@@ -67,8 +71,9 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 	schemas = slices.DeleteFunc(schemas, p.layout.Excludes)
 	schemas = p.chooseRegistry(schemas)
 	p.chooseSeries(ctx, schemas)
+	rest := p.chooseInPlace(ctx, schemas)
 	for _, names := range []naming{byName, withFolders, withEndings} {
-		p.choosePatterns(schemas, names)
+		p.choosePatterns(rest, names)
 		if names == byName && p.placesOfVersions() > 1 { // later versions of unrelated subjects could join without a clash
 			continue
 		}
@@ -112,7 +117,32 @@ func (p *schemaPlan) excludeTemplates(schemas []string) {
 		parts := strings.Split(path.Dir(file), "/")
 		at := slices.IndexFunc(parts, func(name string) bool { return strings.Contains(strings.ToLower(name), "template") })
 		if at >= 0 && !p.layout.Excludes(file) && discover.ContentOf(p.files, file) == discover.Malformed {
-			p.exclude(path.Join(parts[:at+1]...), "templates, not valid schemas")
+			place := path.Join(parts[:at+1]...)
+			isHidden := func(other string) bool { return isWithin(other, place) && discover.IsMainSource(other) }
+			if slices.ContainsFunc(schemas, isHidden) {
+				place = file
+			}
+			p.exclude(place, "templates, not valid schemas")
+		}
+	}
+}
+
+// excludeHelm excludes the schemas of charts, and those of later charts beside them.
+func (p *schemaPlan) excludeHelm(found discover.Result) {
+	for _, file := range found.Others {
+		if path.Base(file) != "Chart.yaml" {
+			continue
+		}
+		chart := path.Dir(file)
+		siblings := path.Join(config.Literal(path.Dir(chart)), "*", discover.HelmSchema)
+		isHidden := func(schema string) bool {
+			return dir.Layout{Exclude: []string{siblings}}.Excludes(schema) && !discover.IsHelmSchema(p.files, schema)
+		}
+		const reason = "the values of a Helm chart"
+		if path.Dir(chart) == "." || slices.ContainsFunc(found.Schemas, isHidden) {
+			p.exclude(path.Join(chart, discover.HelmSchema), reason)
+		} else {
+			p.excludeGlob(siblings, reason)
 		}
 	}
 }
@@ -163,6 +193,9 @@ func (p *schemaPlan) hasLegalFolders(root string) bool {
 // folder.
 func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	p.layout.Patterns, p.counts = nil, map[string]int{}
+	for _, group := range p.inPlace {
+		p.addInPlace(group, names)
+	}
 	series, schemas := p.seriesPatterns(schemas, names)
 	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
 	type key struct{ top, ending string }
@@ -263,7 +296,7 @@ func (p *schemaPlan) excludeOthers(schemas []string) error {
 		role, _ := registry.Role(file)
 		switch folder := discover.ForeignFolder(file); {
 		case role != dir.Member && role != dir.Skipped || wanted[file] || discover.OwnName(file) != "":
-		case folder != "":
+		case folder != "" && !discover.IsMainPackage(folder):
 			p.exclude(folder, "not the repository's own schemas")
 		case d.Type()&fs.ModeSymlink != 0:
 			p.exclude(file, "a symbolic link")

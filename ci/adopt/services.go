@@ -49,7 +49,8 @@ func (s *Survey) proposesContracts() bool { return s.services != nil && len(s.se
 
 // Enrollment says in a few lines what the proposed contracts will stop. It is empty if there are none.
 func (s *Survey) Enrollment() []string {
-	if !s.proposesContracts() {
+	isDeclined := s.keepsChoices() && !s.options.Contracts
+	if !s.proposesContracts() || isDeclined {
 		return nil
 	}
 	return []string{

@@ -40,8 +40,12 @@ type Survey struct {
 	HooksDir   string         // absolute, where git looks for hooks
 	Framework  string         // pre-commit, husky, lefthook, or "" for plain git
 	Host       string         // github, gitlab, or ""
+	Committed  bool           // HEAD has ConfigFile
 
 	options  Options
+	gitDir   string // absolute
+	origin   string // the remote's address
+	gitURL   string // of the company's copy of evctl; may be empty
 	branch   string // the default branch; empty if it is not known
 	releases string // a glob of the tags that look like releases; empty if there are none
 	compile  string // the command that compiles the Java and Kotlin code; empty if there is none
@@ -53,6 +57,13 @@ type Survey struct {
 type Options struct {
 	NoContracts bool // search for no service, and plan no contract
 	EditHooks   bool // add the hook to the existing file of a hook manager
+
+	// KeepChoices plans no file of the work tree once the configuration is committed,
+	// except for the parts that Contracts, Jobs and Hook ask for.
+	KeepChoices           bool
+	Contracts, Jobs, Hook bool
+
+	GitURL string // the copy of evctl to name, also in the jobs and hooks that exist
 }
 
 // Look surveys the repository that dir lies in.
@@ -69,13 +80,21 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	if s.HooksDir, err = repo.HooksDir(ctx); err != nil {
 		return nil, err
 	}
+	if s.gitDir, err = git.CommonDir(ctx, repo); err != nil {
+		return nil, err
+	}
 	tags, err := git.TagNames(ctx, repo)
 	if err != nil {
 		return nil, err
 	}
 	s.releases = releaseGlob(tags)
-	s.Host = host(s.Root, repo.Origin(ctx))
+	s.origin = repo.Origin(ctx)
+	s.Host = host(s.Root, s.origin)
 	s.ConfigFile = s.first(discover.ConfigNames()...)
+	s.Committed = isCommitted(ctx, repo, s.ConfigFile)
+	if s.gitURL, err = s.chooseGitURL(); err != nil {
+		return nil, err
+	}
 	s.Codeowners = s.first(".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
 	s.Framework = s.hookManager()
 	s.branch = git.DefaultBranch(ctx, repo)

@@ -52,12 +52,8 @@ func avroName(s *evctl.Schema) string {
 
 // edited reports whether one of the versions changed after it was committed. Missing history shows no edit.
 func (p *schemaPlan) edited(ctx context.Context, layout dir.Layout, versions []*evctl.Schema) bool {
-	head, err := p.repo.Head(ctx)
-	if err != nil {
-		return false
-	}
-	published, err := dir.Published(ctx, p.repo, head, layout)
-	if err != nil {
+	published := p.published(ctx, layout)
+	if published == nil {
 		return false
 	}
 	for _, v := range versions {
@@ -66,4 +62,17 @@ func (p *schemaPlan) edited(ctx context.Context, layout dir.Layout, versions []*
 		}
 	}
 	return false
+}
+
+// published returns the committed schemas with their history, or nil.
+func (p *schemaPlan) published(ctx context.Context, layout dir.Layout) *dir.Registry {
+	head, err := p.repo.Head(ctx)
+	if err != nil {
+		return nil
+	}
+	published, err := dir.Published(ctx, p.repo, head, layout)
+	if err != nil {
+		return nil
+	}
+	return published
 }

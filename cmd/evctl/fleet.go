@@ -33,7 +33,7 @@ func newFleetInit(a *app) *cobra.Command {
 		Short: "Write the platform group's repository: list, policy and nightly job",
 		Long: `Write the list of repositories (fleet.yaml), the platform group's settings (platform.yaml)
 and a nightly job into the current directory. Each argument is an address or a
-directory that git clone takes. No existing file is changed.`,
+directory that git clone takes. Only --git-url changes an existing file.`,
 		Example: "  evctl fleet init --approver @acme/platform https://github.com/acme/orders",
 		Args:    cobra.ArbitraryArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -55,6 +55,7 @@ directory that git clone takes. No existing file is changed.`,
 	c.Flags().StringArrayVar(&s.Approvers, "approver", nil, "a `NAME` that may approve exceptions; repeatable")
 	c.Flags().StringVar(&s.CI, "ci", "", "the `SYSTEM` that runs the job: github or gitlab (default: by the address of origin)")
 	c.Flags().StringVar(&s.Ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary)")
+	gitURLFlag(c, &s.GitURL)
 	complete(c, "ci", fixed(systems...))
 	return c
 }

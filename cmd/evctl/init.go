@@ -22,37 +22,53 @@ import (
 )
 
 type initFlags struct {
-	dryRun, noContracts bool
-	url, ref            string
+	adopt.Options
+	dryRun   bool
+	url, ref string
 }
 
 func newInit(a *app) *cobra.Command {
-	var f initFlags
+	f := initFlags{Options: adopt.Options{EditHooks: true, KeepChoices: true}}
 	c := &cobra.Command{
 		Use:   "init",
 		Short: "Set up evctl in a repository: configuration, hook, workflow",
 		Long: `Find the repository's schemas and services, write a configuration, service contracts,
 a git hook and a CI workflow, and run evctl check --all. Findings that the base branch
 already has are recorded in a first baseline. On a terminal, init asks before it
-writes contracts. The hook is added to the file of pre-commit, husky or lefthook; no
-other existing file is changed.`,
-		Example: "  evctl init --dry-run\n  evctl init\n  evctl init --no-contracts",
+writes contracts. The hook is added to the file of pre-commit, husky or lefthook. Only
+--git-url changes other existing files.
+
+Once the configuration is committed, a plain init writes only the hook of your clone.
+--contracts, --jobs and --hook write the other files that are missing.`,
+		Example: "  evctl init --dry-run\n  evctl init\n  evctl init --no-contracts\n  evctl init --git-url https://github.com/acme/evctl",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.adopt(cmd.Context(), f) },
 	}
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "list the files that would be written, without writing them")
-	c.Flags().BoolVar(&f.noContracts, "no-contracts", false, "write no service contracts, and do not ask")
+	c.Flags().BoolVar(&f.NoContracts, "no-contracts", false, "write no service contracts, and do not ask")
 	c.Flags().StringVar(&f.url, "registry", "", "add the Confluent-compatible registry at this `URL`, and find the subjects in it")
-	c.Flags().StringVar(&f.ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary)")
+	c.Flags().StringVar(&f.ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary); implies --jobs")
+	c.Flags().BoolVar(&f.Contracts, "contracts", false, "write the missing service contracts, also with a committed configuration")
+	c.Flags().BoolVar(&f.Jobs, "jobs", false, "write the missing CI jobs, also with a committed configuration")
+	c.Flags().BoolVar(&f.Hook, "hook", false, "add the hook to the team's shared hooks, also with a committed configuration")
+	gitURLFlag(c, &f.GitURL)
 	return c
 }
 
+func gitURLFlag(c *cobra.Command, address *string) {
+	c.Flags().StringVar(address, "git-url", "", "the git `URL` of your company's copy of evctl, for new and existing jobs and hooks (for new ones also $EVCTL_GIT_URL)")
+}
+
 func (a *app) adopt(ctx context.Context, f initFlags) error {
+	if f.Contracts && f.NoContracts {
+		return usage("remove one of them", "--contracts and --no-contracts contradict each other")
+	}
+	f.Jobs = f.Jobs || f.ref != ""
 	version, err := pin.Choose(f.ref, buildInfo())
 	if err != nil {
 		return err
 	}
-	survey, err := adopt.LookWith(ctx, a.workDir(), adopt.Options{NoContracts: f.noContracts, EditHooks: true})
+	survey, err := adopt.LookWith(ctx, a.workDir(), f.Options)
 	if err != nil {
 		return err
 	}
@@ -60,7 +76,7 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	a.printFacts(survey.Lines())
 	enrollment := survey.Enrollment()
 	a.printFacts(enrollment)
-	if len(enrollment) > 0 && !f.dryRun && !a.agrees("Write the service contracts?") {
+	if len(enrollment) > 0 && !f.dryRun && !f.Contracts && !a.agrees("Write the service contracts?") {
 		survey.DeclineContracts()
 	}
 	if err := ctx.Err(); err != nil {
@@ -89,7 +105,7 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	if plan.Pinned && version.Warning != "" {
 		fmt.Fprintln(a.stdout, "\nwarning:", version.Warning)
 	}
-	return a.tryOut(ctx, survey.Root, plan, f.dryRun)
+	return a.tryOut(ctx, survey, plan, f.dryRun)
 }
 
 // agrees asks a question on a terminal. Elsewhere, as for an empty line, the answer is yes.
@@ -104,17 +120,19 @@ func (a *app) agrees(question string) bool {
 }
 
 // tryOut checks everything with the planned configuration, or the existing one. A
-// gate that cannot run yet, as before the first commit, is not an error.
-func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan, dryRun bool) error {
+// gate that cannot run yet, as before the first commit, is not an error. The check
+// uses no cache, because that lies outside the repository.
+func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan, dryRun bool) error {
 	fmt.Fprintln(a.stdout, "\nevctl check --all says:")
 	conf, err := a.load()
 	if len(plan.Files) > 0 && plan.Files[0].Path == "evctl.yaml" {
-		conf, err = sources.ParseConfig(ctx, root, plan.Files[0].Path, plan.Files[0].Text)
+		conf, err = sources.ParseConfig(ctx, survey.Root, plan.Files[0].Path, plan.Files[0].Text)
 	}
 	var trial ci.Trial
 	if err == nil {
 		done := a.progress("checking")
-		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: !dryRun, Offline: true, Tool: tool(), Cache: cache(), Build: build()})
+		writes := !dryRun && !survey.Committed
+		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: true, Tool: tool()})
 		done()
 	}
 	if _, unwritten := errors.AsType[*atomicfile.Error](err); unwritten || ctx.Err() != nil {
@@ -128,6 +146,9 @@ func (a *app) tryOut(ctx context.Context, root string, plan adopt.Plan, dryRun b
 		return nil
 	}
 	a.printFacts(trial.Lines())
+	if trial.Known > 0 && survey.Committed {
+		a.printFacts([]string{"until then they fail that check; to record them, run", "  evctl check --baseline write"})
+	}
 	return nil
 }
 

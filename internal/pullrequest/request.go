@@ -28,7 +28,7 @@ type Request struct {
 func Current() *Request { return cmp.Or(gitLab(), gitHub()) }
 
 func gitLab() *Request {
-	number := os.Getenv("CI_MERGE_REQUEST_IID")
+	number := cmp.Or(os.Getenv("CI_MERGE_REQUEST_IID"), requestOfBranch())
 	if number == "" {
 		return nil
 	}
@@ -43,6 +43,16 @@ func gitLab() *Request {
 		updateMethod: http.MethodPut,
 		hint:         "set " + tokenVariable + " to an access token with the scope api; a fork's pipeline has none",
 	}
+}
+
+// requestOfBranch returns the number of the only open merge request of a branch pipeline, or "".
+func requestOfBranch() string {
+	number, isOwn := strings.CutPrefix(os.Getenv("CI_OPEN_MERGE_REQUESTS"), os.Getenv("CI_PROJECT_PATH")+"!")
+	isDefault := os.Getenv("CI_COMMIT_BRANCH") == os.Getenv("CI_DEFAULT_BRANCH") // whose check covers one push only
+	if !isOwn || isDefault || strings.Contains(number, ",") {
+		return ""
+	}
+	return number
 }
 
 func gitHub() *Request {

@@ -153,6 +153,15 @@ func TestWaivedFindingsOpenNoAlerts(t *testing.T) {
 	}
 }
 
+func TestLaterStepsCanCallEvctl(t *testing.T) {
+	s := newServer(t)
+	s.github(push("refs/heads/main", s.tip, s.change("main", "main", "long")), "check", false)
+	folder := strings.TrimSpace(read(t, s.Path("temp/path")))
+	if log, code := s.script(variables{"ADDED": folder}, `PATH=$ADDED evctl --version`); code != 0 {
+		t.Errorf("exit code %d\n%s", code, log)
+	}
+}
+
 // A githubJob is the result of a job.
 type githubJob struct {
 	log, sarif string
@@ -227,7 +236,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 	}
 	runner := map[string]string{"GITHUB_ACTIONS": "true", "GITHUB_EVENT_NAME": e.name, "GITHUB_REF": e.ref, "GITHUB_SHA": e.sha,
 		"GITHUB_BASE_REF": e.baseRef, "GITHUB_EVENT_PATH": temp + "/event.json", "GITHUB_WORKSPACE": s.Path("work"), "RUNNER_TEMP": temp,
-		"GITHUB_ACTION_PATH": folder, "GITHUB_OUTPUT": temp + "/output", "GITHUB_STEP_SUMMARY": temp + "/summary"}
+		"GITHUB_ACTION_PATH": folder, "GITHUB_PATH": temp + "/path", "GITHUB_OUTPUT": temp + "/output", "GITHUB_STEP_SUMMARY": temp + "/summary"}
 
 	for _, step := range definition.Runs.Steps {
 		if job.code != 0 && !strings.Contains(step.If, "always()") || step.If != "" && !isTrue(evaluate(t, step.If, values)) {

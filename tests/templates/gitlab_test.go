@@ -74,6 +74,18 @@ func TestGitLabEvents(t *testing.T) {
 	}
 }
 
+func TestABranchPipelineFindsItsBaseAndItsRequest(t *testing.T) {
+	s := newServer(t)
+	f := newForge(t, true)
+	sha := s.change("topic", "main", "string")
+	v := onMain("push", s.Git("origin", "rev-parse", sha+"~1"), sha)
+	maps.Copy(v, variables{"CI_COMMIT_BRANCH": "topic", "CI_PROJECT_ID": "1", "CI_PROJECT_PATH": "shop/orders",
+		"CI_OPEN_MERGE_REQUESTS": "shop/orders!1", "EVCTL_COMMENT_TOKEN": "dummy"})
+	_, log, code := s.gitlab(v, "evctl")
+	verdict(t, "string", log, code)
+	f.want(t, "`paid`: breaking", log)
+}
+
 func TestGitLabDownloadsGoModulesIntoItsCache(t *testing.T) {
 	s := newServer(t)
 	dependency := s.addModule()
@@ -114,7 +126,8 @@ func (s *server) gitlab(v variables, name string) (jobs []string, log string, co
 	if v["GIT_DEPTH"] != "0" {
 		s.Fatal("the job does not clone the whole history")
 	}
-	s.checkout(v["CI_COMMIT_SHA"], "+refs/heads/*:refs/remotes/origin/*", "+"+v["CI_COMMIT_SHA"]+":refs/pipelines/1")
+	branch := cmp.Or(v["CI_COMMIT_BRANCH"], "*") // a branch pipeline may get no other branch
+	s.checkout(v["CI_COMMIT_SHA"], "+refs/heads/"+branch+":refs/remotes/origin/"+branch, "+"+v["CI_COMMIT_SHA"]+":refs/pipelines/1")
 	s.Write("work", ".evctl-cache/go/pkg/mod/other/broken.avsc", "{")
 
 	log, code = s.script(v, strings.Join(slices.Concat(shared.Before, pipeline[name].Script), "\n"))

@@ -58,18 +58,28 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 		return missed("replace it with a regular file in one of these formats", "%s", reason)
 	case role == dir.Stray && discover.ContentOf(files, file) != discover.Other:
 		kind := discover.KindOf(file, discover.Read(files, file))
-		return check.Gap{Family: "compat", Cause: reason, Remedy: "rename the file", Guessed: kind != discover.None && kind != discover.JSONSchema}, true
-	case !c.inScope(file) || c.isSample(file):
+		return check.Gap{Family: "compat", Cause: reason, Remedy: "rename the file", Guessed: kind != discover.None && kind != discover.JSONSchema && c.isGuess(kind)}, true
+	case !c.inScope(file) || c.isSample(file) || discover.IsHelmSchema(files, file):
 		return g, false
 	}
 	if kind := c.head.Kind(file); kind != discover.None {
 		cause := fmt.Sprintf("it is %s, and no path in the configuration covers it", kind)
-		return check.Gap{Family: "compat", Cause: cause, Remedy: c.howToCover(file, kind), Guessed: kind != discover.Declared}, true
+		return check.Gap{Family: "compat", Cause: cause, Remedy: c.howToCover(file, kind), Guessed: c.isGuess(kind)}, true
 	}
 	if c.isOtherLanguage(file) {
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}
 	return g, false
+}
+
+func (c *classifier) isStrict() bool { return c.Policy.Config.Coverage == "strict" }
+
+// isGuess reports whether an uncovered file of a kind gets only a warning.
+func (c *classifier) isGuess(kind discover.Kind) bool {
+	if kind == discover.AsyncAPI {
+		return !c.isStrict()
+	}
+	return kind != discover.Declared
 }
 
 // lacksGenerated reports whether the change edits a generator's source, and no version beside it.
@@ -145,8 +155,10 @@ func (c *classifier) exclusion(file string) string {
 	if role, _ := c.Registries.Head.Role(file); role != dir.Unclaimed {
 		return ""
 	}
-	if folder := discover.ForeignFolder(c.relative(file)); folder != "" {
-		return path.Base(folder) + " folders are not searched"
+	foreign := discover.ForeignFolder(c.relative(file))
+	isSearched := foreign == "" || c.isStrict() && discover.IsMainPackage(foreign)
+	if !isSearched {
+		return path.Base(foreign) + " folders are not searched"
 	}
 	for folder := path.Dir(file); folder != path.Dir(c.Policy.Config.File) && folder != "."; folder = path.Dir(folder) {
 		for _, name := range discover.ConfigNames() {

@@ -38,6 +38,7 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 		}
 	}
 	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files), ancestor: discover.NewFinder(in.Change.Ancestor.Files)}
+	c.head.SearchMain = c.isStrict()
 	c.classifyFiles(ctx)
 	c.noteOpaque(ctx)
 	for _, file := range in.Change.Conflicts {

@@ -64,6 +64,9 @@ runs:
     - if: steps.release.outputs.installed != 'true' && steps.binary.outputs.cache-hit != 'true'
       shell: bash
       run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -o "$RUNNER_TEMP/evctl-action/" ./cmd/evctl
+    # Later steps of the job can call evctl.
+    - shell: bash
+      run: echo "$RUNNER_TEMP/evctl-action" >>"$GITHUB_PATH"
     # Parsed migrations: a run that changes none does not start the SQL parser.
     - if: inputs.push != 'true'
       id: migrations

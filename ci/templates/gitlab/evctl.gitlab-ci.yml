@@ -48,6 +48,11 @@
     - evctl --version
     # Tags may say what is published, and a runner may reuse an older clone.
     - git fetch --quiet --prune origin "+refs/tags/*:refs/tags/*"
+    # A branch is compared with the default branch, which the runner does not fetch.
+    - |
+      if [ -n "${CI_COMMIT_BRANCH:-}" ] && [ "$CI_COMMIT_BRANCH" != "$CI_DEFAULT_BRANCH" ]; then
+        git fetch --quiet origin "+refs/heads/$CI_DEFAULT_BRANCH:refs/remotes/origin/$CI_DEFAULT_BRANCH"
+      fi
     # Commits that the clone may lack: the base of a fork's merge request, and
     # the commit that a force push replaced. evctl check fails if it needs a missing one.
     - |
@@ -66,6 +71,9 @@
   after_script:
     - mv "$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID" .evctl-cache
 
+# This job must run in the same kind of pipeline as your tests: if a merge request has a
+# pipeline of its own, only that one guards the merge. If you change the kind, delete
+# this file and run evctl init --jobs.
 evctl:
   extends: .evctl
   rules:

@@ -1,4 +1,4 @@
-// Package pin chooses the version of evctl that the files of evctl init run: a
+// Package pin chooses the copy and the version of evctl that the files of evctl init run: a
 // release or a commit, never a branch.
 package pin
 
@@ -43,9 +43,9 @@ func Choose(asked string, build *debug.BuildInfo) (Pin, error) {
 	case commit != "":
 		return Pin{Ref: commit}, nil
 	case short != nil:
-		return Pin{short[1], "this evctl knows only the start of its commit id: for GitHub Actions, replace " + short[1] + " with all 40 digits (init --pin writes them)"}, nil
+		return Pin{short[1], "this evctl knows only the start of its commit id: for GitHub Actions, replace " + short[1] + " with all 40 digits"}, nil
 	}
-	return Pin{Unknown, "this evctl knows neither its release nor its commit: nothing runs until you replace " + Unknown + " with one (init --pin writes it)"}, nil
+	return Pin{Unknown, "this evctl knows neither its release nor its commit: nothing runs until you replace " + Unknown + " with one"}, nil
 }
 
 func isRelease(version string) bool {

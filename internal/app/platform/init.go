@@ -13,6 +13,7 @@ import (
 	"text/template"
 
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output/escape"
@@ -21,6 +22,8 @@ import (
 //go:embed templates
 var templates embed.FS
 
+const scriptFile = "fleet.sh"
+
 // A Setup describes the repository that [Init] writes.
 type Setup struct {
 	Dir          string
@@ -28,6 +31,7 @@ type Setup struct {
 	Approvers    []string
 	CI           string // github or gitlab; empty follows the addresses
 	Ref          string // of evctl, which the job installs
+	GitURL       string // of the company's copy of evctl; may be empty
 }
 
 // Init writes the files that the platform group's repository lacks, and prints the next steps.
@@ -38,6 +42,10 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 	if _, err := config.Parse(PolicyFile, []byte(render(PolicyFile, s))); err != nil {
 		return err
 	}
+	gitURL, err := pin.ChooseURL(s.GitURL)
+	if err != nil {
+		return err
+	}
 	host, name := s.home(ctx)
 	isGitLab := s.CI == "gitlab" || s.CI == "" && strings.Contains(host, "gitlab")
 	type file struct{ path, template string }
@@ -46,22 +54,37 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 		job = file{".gitlab-ci.yml", "gitlab.yml"}
 		if s.has(job.path) && !s.has(ListFile) {
 			job.path = ".gitlab/evctl-fleet.gitlab-ci.yml"
-			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n", job.path)
+			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n  (if the file has the key include, add only the entry)\n", job.path)
 		}
 	}
-	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {"fleet.sh", "fleet.sh"}, {".gitignore", "gitignore"}, job} {
+	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {scriptFile, scriptFile}, {".gitignore", "gitignore"}, job} {
+		text, isNew := pin.Redirect(render(f.template, s), gitURL, ""), true
 		if s.has(f.path) {
+			text, isNew = s.redirected(f.path)
+		}
+		if !isNew {
 			fmt.Fprintf(out, "kept %s as it is\n", f.path)
 			continue
 		}
-		if err := writeFile(filepath.Join(s.Dir, f.path), []byte(render(f.template, s))); err != nil {
+		if err := writeFile(filepath.Join(s.Dir, f.path), []byte(text)); err != nil {
 			return err
 		}
 		fmt.Fprintln(out, "wrote", f.path)
 	}
 	next := map[string]any{"GitLab": isGitLab, "Address": escape.Line(listAddress(host, name, isGitLab))}
-	_, err := io.WriteString(out, render("next.txt", next))
+	script, _ := os.ReadFile(filepath.Join(s.Dir, scriptFile))
+	if gitURL == "" && strings.Contains(string(script), pin.Upstream+"}") {
+		next["Upstream"] = pin.Upstream
+	}
+	_, err = io.WriteString(out, render("next.txt", next))
 	return err
+}
+
+// redirected returns an existing file with the address that the user named, and whether that changes the file.
+func (s Setup) redirected(file string) (text string, changed bool) {
+	old, err := os.ReadFile(filepath.Join(s.Dir, file))
+	text = pin.Redirect(string(old), s.GitURL, "")
+	return text, err == nil && text != string(old)
 }
 
 func (s Setup) has(file string) bool {
@@ -73,10 +96,10 @@ func (s Setup) has(file string) bool {
 func (s Setup) home(ctx context.Context) (host, name string) {
 	if repo, err := git.Open(ctx, s.Dir); err == nil {
 		defer repo.Close()
-		host, name = split(repo.Origin(ctx))
+		host, name = pin.Split(repo.Origin(ctx))
 	}
 	if host == "" {
-		host, _ = split(s.Repositories[0])
+		host, _ = pin.Split(s.Repositories[0])
 		name = "OWNER/REPOSITORY"
 	}
 	return host, name

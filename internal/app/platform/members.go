@@ -9,12 +9,12 @@ package platform
 import (
 	"errors"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/password"
@@ -56,7 +56,7 @@ func membersOf(addresses []string) (members []Member, _ error) {
 		return nil, errors.New("no repository is listed: add the addresses that git clone takes")
 	}
 	for i, address := range addresses {
-		_, name := split(address)
+		_, name := pin.Split(address)
 		switch {
 		case password.InHTTP(address):
 			return nil, fmt.Errorf("the address of repository %d contains credentials: put the token in EVCTL_FLEET_TOKEN", i+1)
@@ -68,16 +68,4 @@ func membersOf(addresses []string) (members []Member, _ error) {
 		members = append(members, Member{name, address})
 	}
 	return members, nil
-}
-
-// split returns the server and the name of a repository. A folder has no server.
-func split(address string) (host, name string) {
-	address = strings.TrimSuffix(strings.TrimRight(address, "/"), ".git")
-	if strings.Contains(address, "@") && !strings.Contains(address, "://") {
-		address = "ssh://" + strings.Replace(address, ":", "/", 1) // git@host:owner/name
-	}
-	if u, err := url.Parse(address); err == nil && u.Host != "" {
-		return u.Hostname(), strings.Trim(u.Path, "/")
-	}
-	return "", filepath.Base(address)
 }

@@ -40,13 +40,19 @@ type Result struct {
 }
 
 // Scan searches all folders of fsys. A folder that cannot be read is skipped.
-func Scan(fsys fs.FS) (Result, error) {
+func Scan(fsys fs.FS) (Result, error) { return scan(fsys, false) }
+
+// ScanWithMain is [Scan], and also searches the folders for which [IsMainPackage] holds.
+func ScanWithMain(fsys fs.FS) (Result, error) { return scan(fsys, true) }
+
+func scan(fsys fs.FS, searchMain bool) (Result, error) {
 	var r Result
 	err := fs.WalkDir(fsys, ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission):
 		case err != nil:
 			return err
+		case d.IsDir() && searchMain && IsMainPackage(file):
 		case d.IsDir() && file != "." && isForeign(d.Name()):
 			return fs.SkipDir
 		case !d.Type().IsRegular():

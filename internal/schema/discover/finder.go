@@ -13,6 +13,8 @@ import (
 // A Finder tells the kinds of a repository's files, from their contents and their
 // places. It is not safe for concurrent use.
 type Finder struct {
+	SearchMain bool // no folder of the main sources is one of tests
+
 	fsys     fs.FS
 	searched map[string]bool // folders whose OpenAPI documents were followed
 	apiParts map[string]bool // those documents, and the files that they refer to
@@ -31,7 +33,11 @@ func (f *Finder) Kind(file string) Kind {
 	if declared {
 		return Declared
 	}
-	if isFixture(file) || OwnName(file) != "" {
+	place := file
+	if f.SearchMain {
+		place = AboveMain(file)
+	}
+	if isFixture(place) || OwnName(file) != "" {
 		return None
 	}
 	kind := KindOf(file, raw)

@@ -1,0 +1,105 @@
+package adopt
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// An editedGroup is files such as NAME/v1.json below one top folder, which the team edits in place.
+type editedGroup struct {
+	files []string
+	mixed bool // other files below that folder are versions
+}
+
+// chooseInPlace takes the numbered files that are no versions, and returns the other schemas.
+func (p *schemaPlan) chooseInPlace(ctx context.Context, schemas []string) []string {
+	byTop := map[string][]string{}
+	for _, file := range schemas {
+		if top, _, ok := strings.Cut(file, "/"); ok && discover.NamesVersion(file) {
+			byTop[top] = append(byTop[top], file)
+		}
+	}
+	rest := slices.Clone(schemas)
+	for _, top := range slices.Sorted(maps.Keys(byTop)) {
+		if group := p.editedAmong(ctx, byTop[top]); len(group.files) > 0 {
+			p.inPlace = append(p.inPlace, group)
+			rest = slices.DeleteFunc(rest, func(file string) bool { return slices.Contains(group.files, file) })
+		}
+	}
+	return rest
+}
+
+// editedAmong finds the folders whose short series of plain numbers was edited. A single file
+// without edits shows nothing, and goes with the edited ones unless another folder has versions.
+func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group editedGroup) {
+	base := discover.CommonFolder(discover.Folders(files))
+	glob := path.Join(config.Literal(base), "{subject...}/{version}")
+	layout := dir.Layout{Patterns: []dir.Pattern{{Path: glob, Subject: "{subject}"}}, Exclude: p.layout.Exclude}
+	byFolder := map[string][]string{}
+	for _, file := range files {
+		byFolder[path.Dir(file)] = append(byFolder[path.Dir(file)], file)
+	}
+	published := p.published(ctx, layout)
+	if published == nil {
+		return group
+	}
+	wasEdited := func(file string) bool {
+		subject, _ := published.SubjectOf(file)
+		states, _ := published.Revisions(ctx, subject, versionOf(file).Parts[0])
+		return len(states) > 1
+	}
+	hasDots := func(file string) bool { return !versionOf(file).Plain() }
+	var single []string
+	for _, folder := range slices.Sorted(maps.Keys(byFolder)) {
+		switch own := byFolder[folder]; {
+		case len(own) >= longSeries || slices.ContainsFunc(own, hasDots):
+			group.mixed = true
+		case slices.ContainsFunc(own, wasEdited):
+			group.files = append(group.files, own...)
+		case len(own) == 1:
+			single = append(single, own...)
+		default:
+			group.mixed = true
+		}
+	}
+	if len(group.files) > 0 && !group.mixed {
+		group.files = append(group.files, single...)
+	}
+	return group
+}
+
+func versionOf(file string) discover.Version {
+	version, _ := discover.ParseVersion(discover.Stem(path.Base(file)))
+	return version
+}
+
+// addInPlace names each file's subject NAME.v1. One pattern covers later files too, if it cannot match a version.
+func (p *schemaPlan) addInPlace(group editedGroup, names naming) {
+	base := discover.CommonFolder(discover.Folders(group.files))
+	for _, file := range group.files {
+		folder, name := path.Dir(file), path.Base(file)
+		subject := strings.TrimPrefix(folder, base+"/") + ".v" + versionOf(file).String()
+		pattern := dir.Pattern{Path: config.Literal(file), Subject: discover.LegalName(subject)}
+		if !group.mixed && base != "." && strings.HasPrefix(name, "v") {
+			pattern.Path = config.Literal(base) + "/{subject...}/v{major}" + path.Ext(name)
+			pattern.Subject = "{subject}.v{major}"
+		}
+		if names >= withFolders && base != "." {
+			pattern.Subject = path.Join(discover.LegalName(base), pattern.Subject)
+		}
+		if names == withEndings {
+			pattern.Subject += path.Ext(name)
+		}
+		if p.counts[pattern.Path] == 0 {
+			p.layout.Patterns = append(p.layout.Patterns, pattern)
+		}
+		p.counts[pattern.Path]++
+	}
+}
