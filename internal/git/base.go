@@ -23,7 +23,7 @@ type Base struct {
 }
 
 // BaseRef finds the base of the current change: the target of the pull or
-// merge request that CI names in its environment (GitHub, GitLab), else the
+// merge request that CI names in its environment, else the
 // default branch as CI or the clone knows it, else main or master.
 func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 	head, err := r.Head(ctx)
@@ -46,6 +46,13 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 	if !ok {
 		return Base{}, r.noBase(ctx, name)
 	}
+	if base.Ref == base.Branch && refs.current != base.Branch { // the remote may have another name than origin
+		fresh, err := r.BaseAt(ctx, base.Ref)
+		if err != nil {
+			return Base{}, err
+		}
+		base.Ref, base.Commit = fresh.Ref, fresh.Commit
+	}
 	// A later push may have moved the branch past the commit that the job checked out.
 	started := job.runsFor(base.Branch, head)
 	switch onIt := refs.current == base.Branch || refs.current == "" && (base.Commit == head || started); {
@@ -63,7 +70,7 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 func (r *Repo) targetBase(ctx context.Context, head string, j job) (Base, error) {
 	branch := j.target.value
 	var found []Base
-	for _, ref := range []string{"origin/" + branch, j.targetCommit, branch} {
+	for _, ref := range []string{"origin/" + branch, j.targetCommit} {
 		commit, ok, err := r.lookup(ctx, ref)
 		if err != nil {
 			return Base{}, err
@@ -73,9 +80,13 @@ func (r *Repo) targetBase(ctx context.Context, head string, j job) (Base, error)
 		}
 	}
 	if len(found) == 0 {
+		if base, err := r.BaseAt(ctx, branch); err == nil {
+			base.Branch, base.Source = branch, j.target.source
+			return base, nil
+		}
 		return Base{}, &Error{BaseBranch, "the clone has no origin/" + branch + ", the base that " + j.target.source + " names", r.fetchHint(ctx, "origin/"+branch)}
 	}
-	if len(found) > 1 && found[1].Ref == j.targetCommit {
+	if len(found) > 1 {
 		tip, named := found[0].Commit, found[1].Commit
 		if tip != named && (r.contains(ctx, named, tip) || r.contains(ctx, tip, head)) {
 			return found[1], nil

@@ -53,17 +53,17 @@ func (r *Repo) remember(ref, commit string) {
 	r.commits.Store(commit, commit)
 }
 
-// MergeBase returns the best common ancestor of HEAD and ref.
+// MergeBase returns the best common ancestor of HEAD and ref; see [Repo.BaseAt].
 func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	head, err := r.Head(ctx)
 	if err != nil {
 		return "", err
 	}
-	other, err := r.Resolve(ctx, ref)
+	other, err := r.BaseAt(ctx, ref)
 	if err != nil {
 		return "", err
 	}
-	commit, err := r.line(ctx, "merge-base", head, other)
+	commit, err := r.line(ctx, "merge-base", head, other.Commit)
 	switch {
 	case err == nil:
 		r.remember(commit, commit)

@@ -24,7 +24,7 @@ type setting struct{ value, source string }
 
 func variable(name string) setting { return setting{os.Getenv(name), name} }
 
-// job reads the environment of GitLab CI or GitHub Actions, unless the job runs
+// job reads the environment of the CI system, unless the job runs
 // for another repository than this one.
 func (r *Repo) job() job {
 	var j job
@@ -34,10 +34,33 @@ func (r *Repo) job() job {
 	if j.target.value == "" && j.defaultBranch.value == "" && r.inside(os.Getenv("GITHUB_WORKSPACE")) {
 		j = githubJob()
 	}
+	if j.target.value == "" {
+		j.target = r.otherTarget()
+	}
 	if strings.Trim(j.before.value, "0") == "" {
 		j.before = setting{}
 	}
 	return j
+}
+
+// otherTarget returns the target of a pull request in Jenkins, Azure Pipelines, Bitbucket Pipelines or Buildkite.
+func (r *Repo) otherTarget() setting {
+	for _, system := range []struct{ target, workspace string }{
+		{"CHANGE_TARGET", "WORKSPACE"},
+		{"SYSTEM_PULLREQUEST_TARGETBRANCH", "PIPELINE_WORKSPACE"},
+		{"BITBUCKET_PR_DESTINATION_BRANCH", "BITBUCKET_CLONE_DIR"},
+		{"BUILDKITE_PULL_REQUEST_BASE_BRANCH", "BUILDKITE_BUILD_CHECKOUT_PATH"},
+	} {
+		branch := strings.TrimPrefix(os.Getenv(system.target), "refs/heads/")
+		workspace := os.Getenv(system.workspace)
+		if _, err := os.Stat(workspace); err != nil {
+			workspace = "" // a container has the agent's variables, and the clone at another path
+		}
+		if branch != "" && r.inside(workspace) {
+			return setting{branch, system.target}
+		}
+	}
+	return setting{}
 }
 
 // IsScheduled reports whether a schedule of GitHub Actions or GitLab CI started this process.

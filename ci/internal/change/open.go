@@ -93,10 +93,11 @@ func (c *Change) readSnapshots(ctx context.Context) (edits []git.Change, _ error
 // findBase sets Ref, and the commits of Base and Ancestor.
 func (c *Change) findBase(ctx context.Context, o Options) (err error) {
 	if ref, exact := strings.CutPrefix(o.Against, "="); ref != "" {
-		c.Ref = ref
-		if c.Base.Commit, err = c.Repo.Resolve(ctx, ref); err != nil {
+		base, err := c.Repo.BaseAt(ctx, ref)
+		if err != nil {
 			return err
 		}
+		c.Ref, c.Base.Commit = base.Ref, base.Commit
 		c.Ancestor.Commit = c.Base.Commit
 		if !exact {
 			c.Ancestor.Commit, err = c.Repo.MergeBase(ctx, c.Base.Commit)

@@ -1,0 +1,61 @@
+package git
+
+import (
+	"context"
+	"slices"
+	"strings"
+)
+
+// BaseAt returns the base that a ref names. A local branch gives way to the remote's branch of
+// that name if the remote has commits that the local branch lacks: a fetch in a reused
+// clone moves only the remote's.
+func (r *Repo) BaseAt(ctx context.Context, ref string) (Base, error) {
+	name, steps := ref, ""
+	if i := strings.IndexAny(ref, "~^"); i >= 0 {
+		name, steps = ref[:i], ref[i:]
+	}
+	branch := strings.TrimPrefix(name, "refs/heads/")
+	target := ref
+	if remote := r.remoteBranch(ctx, branch); remote != "" {
+		switch local := "refs/heads/" + branch; {
+		case !r.has(ctx, name):
+			target = remote + steps
+		case r.has(ctx, local) && !r.contains(ctx, local, remote):
+			target = remote + steps
+			ref = strings.TrimPrefix(target, "refs/remotes/")
+		}
+	}
+	commit, err := r.Resolve(ctx, target)
+	return Base{Ref: ref, Commit: commit}, err
+}
+
+// remoteBranch returns the full name of a branch's copy from a remote, or "". The remote that
+// the branch tracks comes first, then origin, and then the only remote that has the branch.
+func (r *Repo) remoteBranch(ctx context.Context, branch string) string {
+	commit, _ := r.commits.Load(branch)
+	isCommit := commit == branch || branch == "HEAD"
+	if isCommit || strings.ContainsAny(branch, "*?[") {
+		return ""
+	}
+	// If git fails here, so does the caller's next command.
+	listed, _ := r.line(ctx, "for-each-ref", "--format=%(refname)", "refs/remotes/*/"+branch)
+	copies := strings.Fields(listed)
+	switch len(copies) {
+	case 0:
+		return ""
+	case 1:
+		return copies[0]
+	}
+	tracked, _ := r.line(ctx, "for-each-ref", "--format=%(upstream)", "refs/heads/"+branch)
+	for _, ref := range []string{tracked, "refs/remotes/origin/" + branch} {
+		if slices.Contains(copies, ref) {
+			return ref
+		}
+	}
+	return ""
+}
+
+func (r *Repo) has(ctx context.Context, ref string) bool {
+	_, ok, _ := r.lookup(ctx, ref)
+	return ok
+}

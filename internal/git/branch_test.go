@@ -1,0 +1,55 @@
+package git
+
+import "testing"
+
+func TestBaseIsNeverBehindItsRemote(t *testing.T) {
+	s := newSandbox(t)
+	s.Repo("a")
+	first, second := s.Commit("a", "file", "1"), s.Commit("a", "file", "2")
+	s.Git("a", "checkout", "-q", "-b", "topic", first)
+	other := s.Commit("a", "file", "3")
+	for _, c := range []struct{ name, ref, local, remote, tip, want string }{
+		{"behind", "main", first, "origin", second, second},
+		{"ahead", "main", second, "origin", first, second},
+		{"diverged", "main", other, "origin", second, second},
+		{"full name", "refs/heads/main", first, "origin", second, second},
+		{"parent", "main~1", first, "origin", second, first},
+		{"another remote", "main", first, "company", second, second},
+		{"a commit", first, first, "origin", second, first},
+	} {
+		remote := "refs/remotes/" + c.remote + "/main"
+		s.Git("a", "update-ref", "refs/heads/main", c.local)
+		s.Git("a", "update-ref", remote, c.tip)
+		if got := must(s.open("a").BaseAt(t.Context(), c.ref))(t); got.Commit != c.want {
+			t.Errorf("%s: got %+v, want %s", c.name, got, c.want)
+		}
+		if got := must(s.open("a").BaseRef(t.Context()))(t); got.Commit != c.tip {
+			t.Errorf("%s, by default: got %+v, want %s", c.name, got, c.tip)
+		}
+		s.Git("a", "update-ref", "-d", remote)
+	}
+}
+
+func TestTargetsOfOtherSystems(t *testing.T) {
+	s := newSandbox(t)
+	s.Repo("a")
+	release := s.Commit("a", "file", "1")
+	s.Git("a", "update-ref", "refs/remotes/origin/release/1", release)
+	for name, value := range map[string]string{
+		"CHANGE_TARGET":                      "release/1",
+		"SYSTEM_PULLREQUEST_TARGETBRANCH":    "refs/heads/release/1",
+		"BITBUCKET_PR_DESTINATION_BRANCH":    "release/1",
+		"BUILDKITE_PULL_REQUEST_BASE_BRANCH": "release/1",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv(name, value)
+			if got := must(s.open("a").BaseRef(t.Context()))(t); got.Ref != "origin/release/1" || got.Source != name {
+				t.Errorf("got %+v", got)
+			}
+			t.Setenv(name, "unfetched")
+			if got, err := s.open("a").BaseRef(t.Context()); err == nil {
+				t.Errorf("got %+v for a branch that the clone lacks", got)
+			}
+		})
+	}
+}
