@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -133,13 +134,17 @@ func (d deployment) publishedNow(ctx context.Context) (evctl.Source, error) {
 	return registry.Join(git, d.Registries.Remote), nil
 }
 
+func (d deployment) eventTypes() *eventtype.Index {
+	return sources.EventTypes(d.Policy.Config, d.Registries.CheckedOut())
+}
+
 // checkContract asks what is wrong with the contract itself.
 func (d deployment) checkContract(ctx context.Context, source evctl.Source, name string) ([]evctl.Finding, error) {
 	o := contracts.Options{Now: d.Now, Services: []string{name}, Whole: true}
 	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.CheckedOut(), &o); err != nil {
 		return nil, err
 	}
-	o.Source, o.Validate = source, nil
+	o.Source, o.Validate = d.eventTypes().Source(source), nil
 	result, err := contracts.Check(ctx, d.Change.Head.Files, o)
 	if errors.Is(err, contracts.ErrUnknownService) {
 		return nil, &UsageError{err, "evctl rfc lists the services of this repository"}
@@ -159,7 +164,7 @@ func (d deployment) checkPublished(ctx context.Context) ([]evctl.Finding, error)
 	return append(compared, registered...), err
 }
 
-// publishedBy lists the event types that the contract of a service publishes.
+// publishedBy lists the subjects that the contract of a service publishes.
 func (g *gate) publishedBy(ctx context.Context, service string) ([]string, error) {
 	declared, err := g.localContracts(ctx)
 	if err != nil {
@@ -178,7 +183,9 @@ func (g *gate) publishedBy(ctx context.Context, service string) ([]string, error
 // checkConsumed judges whether the service reads what is published.
 func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []consumers.Consumer) ([]evctl.Finding, error) {
 	var found []evctl.Finding
+	types := d.eventTypes()
 	for _, c := range list {
+		c.Subject = types.Subject(c.Subject)
 		published, err := now.Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err

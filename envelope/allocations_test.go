@@ -163,3 +163,17 @@ func TestSerializedRecordsTakeNoMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestFindingASubjectTakesNoMemory(t *testing.T) {
+	files, options := otherNames(t)
+	v := newValidator(t, files, options)
+	for _, name := range []string{"order.paid", "order.refunded"} {
+		event := eventOfType(name, `{"id":"a"}`)
+		for _, role := range []envelope.Role{envelope.Writer(), envelope.Reader(evctl.SchemaRef{Subject: name})} {
+			var err error
+			if n := testing.AllocsPerRun(100, func() { err = v.ValidateAs(role, event) }); n > 0 || err != nil {
+				t.Errorf("%s as %s: %v allocations, %v", name, role, n, err)
+			}
+		}
+	}
+}

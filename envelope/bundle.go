@@ -27,6 +27,9 @@ type bundled struct {
 	Names         map[string]called         `json:"names,omitempty"` // by schema ref
 	CloudEvents   bool                      `json:"cloudEvents,omitempty"`
 	Topics        map[string]TopicOptions   `json:"topics,omitempty"`
+
+	EventTypes      map[string]string `json:"eventTypes,omitempty"`
+	MatchEventTypes bool              `json:"matchEventTypes,omitempty"`
 }
 
 // called is what a registry calls a version.
@@ -43,21 +46,24 @@ func bundle(o Options, named []*evctl.Schema) bundled {
 			names[v.SchemaRef.String()] = name
 		}
 	}
-	return bundled{s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names, o.CloudEvents.Accept, o.Topics}
+	return bundled{
+		s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names, o.CloudEvents.Accept, o.Topics,
+		o.EventTypes, o.MatchEventTypes,
+	}
 }
 
 func (b bundled) options() Options {
 	return Options{
 		Semantics: evctl.Semantics{Policy: b.Policy, AssertFormats: b.AssertFormats, Draft: b.Draft, Level: b.Level},
 		Policies:  b.Policies, Registry: b.Registry, Version: b.Version, MaxBytes: b.MaxBytes, Rules: b.Rules,
-		CloudEvents: CloudEvents{Accept: b.CloudEvents}, Topics: b.Topics,
+		CloudEvents: CloudEvents{Accept: b.CloudEvents}, Topics: b.Topics, EventTypes: b.EventTypes, MatchEventTypes: b.MatchEventTypes,
 	}
 }
 
 // BundleSchemas writes versions from any source, with their references and registry ids, to
 // one file that a program can embed. The bundle includes the options Semantics, Policies,
-// Registry, Version, MaxBytes, Rules, Topics and CloudEvents.Accept, and a checksum. The
-// same input always gives the same bytes.
+// Registry, Version, MaxBytes, Rules, Topics, EventTypes, MatchEventTypes and CloudEvents.Accept,
+// and a checksum. The same input always gives the same bytes.
 func BundleSchemas(versions []*evctl.Schema, o Options) ([]byte, error) {
 	return writeBundle(bundlefile.Bundle{Versions: versions}, bundle(o, versions))
 }

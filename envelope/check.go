@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -77,8 +78,9 @@ type fullValidator struct {
 	options Options
 	role    Role
 	file    string
-	given   evctl.SchemaRef // the schema of a CloudEvent's data instead of its type; may be zero
-	header  *wireHeader     // of an event in the envelope; may be nil
+	given   evctl.SchemaRef  // the schema of a CloudEvent's data instead of its type; may be zero
+	header  *wireHeader      // of an event in the envelope; may be nil
+	types   *eventtype.Index // may be nil
 	result
 }
 
@@ -112,14 +114,14 @@ func (j *fullValidator) unreadable(ctx context.Context, store *schemaStore, h *w
 
 // envelope validates j.event as an event in the envelope.
 func (j *fullValidator) envelope(ctx context.Context, store *schemaStore, h *wireHeader) error {
-	j.header = h
+	j.header, j.types = h, store.types()
 	j.version = max(versionOf(j.event), j.options.Version)
-	if t := j.event.Get("event_type"); t != nil && t.Kind == jsondoc.String && isEventType(t.Text) {
+	if t := j.event.Get("event_type"); t != nil && t.Kind == jsondoc.String && eventtype.IsLegal(t.Text) {
 		j.subject = t.Text
 	}
-	j.result.ref = j.ref()
 	j.fields()
 	err := j.payload(ctx, store)
+	j.result.ref = store.resolve(j.ref())
 	if err == nil {
 		err = j.checkHeader(ctx, store, h)
 	}

@@ -166,7 +166,7 @@ func (d *dataCheck) wholeEvent(c *compiledSchema) {
 // binaryData validates Avro or Protobuf with k. The message indexes of a wire header may
 // select any message of the file only if nothing else names the subject.
 func (j *fullValidator) binaryData(k *fullValidator, c *compiledSchema, frame wire.Frame) {
-	if frame.Format != wire.Bare && c.bytes.indexes != nil && (j.cloud.by != byWireHeader || c.subject() == j.event.TextOf("type")) {
+	if frame.Format != wire.Bare && c.bytes.indexes != nil && (j.cloud.by != byWireHeader || c.subject() == j.types.Subject(j.event.TextOf("type"))) {
 		if _, err := c.bytes.message(frame.Format, frame.Payload); err != nil {
 			k.add(rules.PayloadValid.At(k.start(), "%s: %v", c.schema.SchemaRef, err))
 			return

@@ -39,6 +39,7 @@ func (j *fullValidator) dataSchemas(ctx context.Context, store *schemaStore, h *
 	if h != nil {
 		s.header = *h
 	}
+	j.types = store.types()
 	j.result.ref.Subject = j.event.TextOf("type")
 	if store.empty() {
 		j.report(rules.PayloadUnchecked, j.event, "", "", "the data was not checked: no registry is configured")
@@ -121,7 +122,7 @@ func (s *schemaSearch) byDataSchema(ctx context.Context) (bool, error) {
 		return false, err
 	case c.schema != nil:
 		s.found, s.by = c, byDataSchema
-	case s.role.names() && s.role.with.Subject == ref.Subject: // a reader may not know a newer version
+	case s.role.names() && s.store.sameSubject(s.role.with.Subject, ref.Subject): // a reader may not know a newer version
 		s.found, err = s.store.schemaFor(ctx, s.role.with)
 	case c.newest > 0:
 		return s.unknown("dataschema", "%s is not registered; the latest version is %d", ref, c.newest)
@@ -202,7 +203,8 @@ func (s *schemaSearch) settle(ctx context.Context) (bool, error) {
 	found := s.found.schema
 	if found == nil {
 		if kind := s.event.TextOf("type"); kind != "" {
-			return s.unknown("type", "no schema is known for the CloudEvent: type %s is no subject, and no dataschema or wire header names a registered schema", quote(kind))
+			return s.unknown("type", "no schema is known for the CloudEvent: type %s is no subject, and no dataschema or wire header names a registered schema%s",
+				quote(kind), s.store.types().Advice(kind))
 		}
 		return s.unknown("", "no schema is known for the CloudEvent")
 	}

@@ -11,7 +11,7 @@ import (
 // and all required in version 2.
 type Envelope struct {
 	EventID          string    `json:"event_id"`             // version 7 UUID; generated once, kept when the event is resent
-	EventType        string    `json:"event_type"`           // order.paid: the subject of the schema
+	EventType        string    `json:"event_type"`           // order.paid: names the subject of the schema
 	SchemaVersion    int64     `json:"schema_version"`       // from 1
 	SchemaRef        string    `json:"schema_ref,omitempty"` // version 2: registry/event_type@schema_version
 	AggregateType    string    `json:"aggregate_type"`

@@ -77,7 +77,7 @@ func (p *fastValidator) find(home *schemaStore, ref, subject []byte, version int
 	}
 	for i := range home.indexes {
 		if s := &home.indexes[i]; s.registry == string(registry) {
-			return s.find(subject, version)
+			return s.find(home.types(), subject, version)
 		}
 	}
 	return nil
@@ -162,9 +162,9 @@ func (r *reading) whole(i int) int {
 	}
 	c := r.byNow()
 	switch {
-	case c == nil || r.with != nil && string(r.written(eventType)) != c.schema.Subject:
+	case c == nil || r.with != nil && !r.home.isNameOf(c, r.written(eventType)):
 		return r.m.Fail(r.start[eventType], rules.SchemaKnown.ID)
-	case !c.legal:
+	case !r.home.isTypeOf(c, r.written(eventType)):
 		r.unsure = true
 		return -1
 	case !r.agreed && !r.agrees():
@@ -205,14 +205,16 @@ func (p *fastValidator) minds(version int) evctl.Severity {
 // agrees reports whether the schema_ref, if there is one, repeats registry, type
 // and version.
 func (r *reading) agrees() bool {
-	if r.seen&(1<<schemaRef) == 0 {
-		return true
-	}
-	registry, rest, ok := bytes.Cut(r.said(schemaRef), []byte("/"))
-	if !ok || len(registry) == 0 || bytes.IndexByte(registry, '@') >= 0 || r.options.Registry != "" && string(registry) != r.options.Registry {
+	return r.seen&(1<<schemaRef) == 0 || r.repeats(r.said(schemaRef), r.written(eventType), r.number(schemaVersion))
+}
+
+// repeats reports whether a schema_ref consists of an accepted registry, the type and the version.
+func (p *fastValidator) repeats(ref, name []byte, version int64) bool {
+	registry, rest, ok := bytes.Cut(ref, []byte("/"))
+	if !ok || len(registry) == 0 || bytes.IndexByte(registry, '@') >= 0 || p.options.Registry != "" && string(registry) != p.options.Registry {
 		return false
 	}
-	rest, ok = bytes.CutPrefix(rest, r.written(eventType))
+	rest, ok = bytes.CutPrefix(rest, name)
 	var digits [20]byte
-	return ok && len(rest) > 0 && rest[0] == '@' && string(rest[1:]) == string(strconv.AppendInt(digits[:0], r.number(schemaVersion), 10))
+	return ok && len(rest) > 0 && rest[0] == '@' && string(rest[1:]) == string(strconv.AppendInt(digits[:0], version, 10))
 }

@@ -133,12 +133,12 @@ func (r *recordReader) fastBinaryEvent(event *eventCodec, data []byte) *compiled
 	if !f.regular || r.role.names() || !r.fast.acceptsFields(&f, data) {
 		return nil
 	}
-	ref := f.text(data, schemaRef)
-	c := r.fast.find(r.store, ref, f.text(data, eventType), f.version)
+	ref, name := f.text(data, schemaRef), f.text(data, eventType)
+	c := r.fast.find(r.store, ref, name, f.version)
 	switch {
-	case c == nil || c.err != nil || !c.legal || c.bytes == nil && c.describesEnvelope():
+	case c == nil || c.err != nil || !r.store.isTypeOf(c, name) || c.bytes == nil && c.describesEnvelope():
 		return nil
-	case f.seen.has(1<<schemaRef) && !r.fast.refers(ref, c):
+	case f.seen.has(1<<schemaRef) && !r.fast.repeats(ref, name, f.version):
 		return nil
 	case !r.acceptsPayload(c, &f, f.text(data, payload)):
 		return nil

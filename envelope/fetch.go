@@ -45,7 +45,8 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 	case key.name.Format != wire.Bare:
 		return c.store.asksRegistry
 	}
-	return len(v.initial.subjects) == 0 || slices.Contains(v.initial.subjects, key.ref.Subject)
+	subjects := c.store.types().Subjects(v.initial.subjects)
+	return len(subjects) == 0 || slices.Contains(subjects, key.ref.Subject)
 }
 
 // awaitFetch starts or joins the fetch of a schema. It returns nil once the source has

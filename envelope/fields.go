@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -148,9 +149,9 @@ func (j *fullValidator) eventID(name string, value *jsondoc.Node) {
 }
 
 func (j *fullValidator) eventType(name string, value *jsondoc.Node) {
-	if !isEventType(value.Text) {
+	if !eventtype.IsLegal(value.Text) {
 		j.reportField(rules.EventTypeName, name, value,
-			"event_type is %s, want a dot-separated lower-case name such as order.paid", j.show(value))
+			"event_type is %s, want a dot-separated lower-case name such as order.paid%s", j.show(value), j.types.AdviceForSubject(value.Text))
 	}
 }
 

@@ -172,7 +172,7 @@ func (j *fullValidator) checkHeader(ctx context.Context, store *schemaStore, h *
 // against the schema that the event names. It reports an unknown name only if all is
 // set.
 func (j *fullValidator) checkHeaderName(ctx context.Context, store *schemaStore, name wire.Name, at *jsondoc.Node, path string, all bool) (agreement, error) {
-	ref := j.eventRef()
+	ref := store.resolve(j.eventRef())
 	if name.Format == wire.Bare || store.empty() || ref.Subject == "" || ref.Version == 0 {
 		return agrees, nil
 	}

@@ -37,7 +37,8 @@ func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
 // load reads and compiles the subjects, or all that the source lists. An error means that the
 // source as a whole has failed.
 func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []string) (_ *loadedSchemas, err error) {
-	loaded := &loadedSchemas{unread: map[string]error{}}
+	loaded := &loadedSchemas{unread: map[string]error{}, typeSettings: c.options.typeSettings(source)}
+	subjects = loaded.typeSettings.Index(localSubjects(source)).Subjects(subjects)
 	if len(subjects) == 0 {
 		loaded.problems = skippedFiles(source)
 		if subjects, err = subjectsOf(ctx, source); err != nil {
@@ -143,7 +144,9 @@ func sameDocument(a, b *evctl.Schema) bool {
 
 // unregistered returns a problem for each subject of Options.Topics that the source lacks.
 func (t *topicTable) unregistered(loaded *loadedSchemas) (problems []LoadProblem) {
+	types := loaded.types()
 	for _, ref := range t.subjects {
+		ref.Subject = types.Subject(ref.Subject)
 		matches := func(c *compiledSchema) bool {
 			hasVersion := ref.Version == 0 || ref.Version == c.schema.Version
 			return hasVersion && c.subject() == ref.Subject && !c.isRemoteOnly()

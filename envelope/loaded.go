@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 )
 
 // loadedSchemas are all that a Validator knows. A refresh or a fetch derives a new value, and
@@ -19,6 +20,8 @@ type loadedSchemas struct {
 	unread     map[string]error                // the subjects that the source failed to return
 	problems   []LoadProblem
 	superseded []evctl.SchemaRef // see LoadReport
+
+	typeSettings eventtype.Settings
 }
 
 // addSubject adds ascending versions. Only the latest can be a problem, since nobody can
@@ -101,6 +104,7 @@ func (s *loadedSchemas) seal(options Options, asksRegistry bool) *schemaStore {
 	l := newSchemaStore(nil, options)
 	l.loaded, l.asksRegistry = s, asksRegistry
 	l.directory.list = nil
+	l.typeIndex.Store(s.types())
 	l.byHeader = headerIndex{map[uint32][]*compiledSchema{}, map[wire.Name][]*compiledSchema{}}
 
 	ascending := slices.Clone(s.versions)
@@ -125,7 +129,7 @@ func (s *loadedSchemas) seal(options Options, asksRegistry bool) *schemaStore {
 // addVersion must be called in ascending order. A deleted version is the latest only if the
 // subject has no other.
 func (l *schemaStore) addVersion(c *compiledSchema) {
-	for _, registry := range []string{"", c.schema.Registry} {
+	for _, registry := range []string{"", cmp.Or(c.schema.Registry, bundlefile.DefaultRegistry)} {
 		ref := evctl.SchemaRef{Registry: registry, Subject: c.subject()}
 		if latest := l.compiled[ref]; latest == nil || latest.deleted || !c.deleted {
 			l.compiled[ref] = c

@@ -180,11 +180,7 @@ func (l *schemaStore) versions(ctx context.Context) (all []*evctl.Schema, err er
 			}
 		}
 	}
-	var subjects []string
-	if lister, ok := l.source.(evctl.Lister); ok {
-		subjects = lister.Subjects()
-	}
-	for _, subject := range subjects {
+	for _, subject := range localSubjects(l.source) {
 		versions, err := l.source.Versions(ctx, subject)
 		if err != nil {
 			return nil, fmt.Errorf("get versions of %s: %w", subject, err)

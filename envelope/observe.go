@@ -22,7 +22,7 @@ const (
 
 // A Judgement is the result of validating one event.
 type Judgement struct {
-	Subject string        // the event type or a plain record's subject, if it is registered; safe to use as a metric label
+	Subject string        // the subject of the event type or of a plain record, if it is registered; safe to use as a metric label
 	Err     error         // an *InvalidError, or nil
 	Refused bool          // Err was returned to the caller
 	Elapsed time.Duration // time taken to validate the event
@@ -97,8 +97,9 @@ func (r *recordReader) typeOf(schemaID, value []byte) string {
 	return r.store.registered(string(name))
 }
 
-// registered returns the subject if a Validator's source has it, or else "".
-func (l *schemaStore) registered(subject string) string {
+// registered returns the subject of a type if a Validator's source has it, or else "".
+func (l *schemaStore) registered(name string) string {
+	subject := l.types().Subject(name)
 	if l.compiled[evctl.SchemaRef{Subject: subject}] == nil && l.loaded.unread[subject] == nil {
 		return ""
 	}

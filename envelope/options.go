@@ -32,6 +32,11 @@ type Options struct {
 	// in * is a prefix, and the longest match applies. The key "*" also matches records
 	// whose topic is not known.
 	Topics map[string]TopicOptions
+	// EventTypes holds the subject of each event type that is not a subject's name.
+	EventTypes map[string]string
+	// MatchEventTypes lets any other type find the only subject with the same words: order.shipped
+	// finds OrderShipped or order-shipped. A bundle's EventTypes and MatchEventTypes always apply.
+	MatchEventTypes bool
 	// Rules changes severities, by rule id. Off drops the finding.
 	Rules map[string]evctl.Severity
 	// Mode selects what a Validator does with an invalid event.

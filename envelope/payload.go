@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -25,11 +26,17 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 		return nil
 	}
 	if j.role.names() && j.role.with.Subject != j.subject {
+		if err := store.listRemoteSubjects(ctx); err != nil {
+			return err
+		}
+	}
+	if j.role.names() && !store.sameSubject(j.role.with.Subject, j.subject) {
 		at := j.event.Get("event_type")
 		if at == nil {
 			at = j.event
 		}
-		j.report(rules.SchemaKnown, at, "/event_type", "", "the event has type %s, but the reader's schema is for %s", quote(j.subject), ref.Subject)
+		j.report(rules.SchemaKnown, at, "/event_type", "", "the event has type %s, but the reader's schema is for %s%s",
+			quote(j.subject), ref.Subject, store.types().Advice(j.subject))
 		return nil
 	}
 	c, err := j.schemaFor(ctx, store, ref)
@@ -37,7 +44,7 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 		return err
 	}
 	if c.schema == nil {
-		j.notRegistered(ref, c.newest)
+		j.notRegistered(store, ref, c.newest)
 		return nil
 	}
 	return j.payloadBy(ctx, store, c, payload)
@@ -47,7 +54,7 @@ func (j *fullValidator) payload(ctx context.Context, store *schemaStore) error {
 func (j *fullValidator) schemaFor(ctx context.Context, store *schemaStore, ref evctl.SchemaRef) (*compiledSchema, error) {
 	c, err := store.schemaFor(ctx, ref)
 	if err == nil && (c.schema == nil || c.unread) {
-		j.missingSchema = schemaKey{ref: ref}
+		j.missingSchema = schemaKey{ref: store.resolve(ref)}
 	}
 	return c, err
 }
@@ -75,7 +82,7 @@ func (j *fullValidator) eventRef() evctl.SchemaRef {
 // names reports whether the role judges by a schema of its own.
 func (r Role) names() bool { return r.reads && r.with.Subject != "" }
 
-func (j *fullValidator) notRegistered(ref evctl.SchemaRef, newest int) {
+func (j *fullValidator) notRegistered(store *schemaStore, ref evctl.SchemaRef, newest int) {
 	j.unregistered = true
 	name := "schema_version"
 	if newest == 0 {
@@ -87,10 +94,15 @@ func (j *fullValidator) notRegistered(ref evctl.SchemaRef, newest int) {
 		path = ""
 	}
 	if newest > 0 {
-		j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the latest version is %d", ref, newest)
+		j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the latest version is %d", store.resolve(ref), newest)
 		return
 	}
-	j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the subject has no versions", ref)
+	advice := store.types().Advice(ref.Subject)
+	isKnown := advice == "" && len(store.types().Candidates(ref.Subject)) == 1
+	if isKnown && ref.Registry != "" && j.options.Registry == "" {
+		advice = " in that registry: correct schema_ref, or registry.name in evctl.yaml, whose default is " + bundlefile.DefaultRegistry
+	}
+	j.report(rules.SchemaKnown, at, path, "", "%s is not registered; the subject has no versions%s", store.resolve(ref), advice)
 }
 
 func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *compiledSchema, payload *jsondoc.Node) error {

@@ -196,7 +196,7 @@ func (r *recordReader) expects(schema *evctl.Schema) bool {
 	if r.role.reads {
 		want = r.expected().Subject
 	}
-	return want == "" || want == schema.Subject
+	return want == "" || r.store.sameSubject(want, schema.Subject)
 }
 
 // allowsMessage reports whether a plain record may be the selected message of a .proto file.

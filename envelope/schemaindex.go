@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 )
 
 // A schemaIndex looks up the compiled schemas of one registry without allocating.
@@ -44,8 +45,11 @@ func newSchemaIndex(refs []evctl.SchemaRef, compiled map[evctl.SchemaRef]*compil
 }
 
 // find returns nil for a type or version that is not there.
-func (s *schemaIndex) find(subject []byte, version int64) *compiledSchema {
-	versions := s.versions[string(subject)]
+func (s *schemaIndex) find(types *eventtype.Index, name []byte, version int64) *compiledSchema {
+	versions := s.versions[string(name)]
+	if versions == nil {
+		versions = s.versions[types.Find(name)]
+	}
 	if i := version - 1; i < int64(len(versions)) && int64(versions[i].schema.Version) == version {
 		return versions[i] // none is missing
 	}

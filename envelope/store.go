@@ -5,10 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/opaque"
 )
@@ -43,7 +46,7 @@ type compiledSchema struct {
 	reader func() (*jsonschema.Validator, error)
 }
 
-// subject is the event type of the compiled schema; empty if there is none.
+// subject returns the subject of the compiled schema; empty if there is none.
 func (c *compiledSchema) subject() string {
 	if c == nil || c.schema == nil {
 		return ""
@@ -60,7 +63,7 @@ func (c *compiledSchema) accepts(role Role, text []byte) bool {
 }
 
 func newCompiledSchema(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {
-	c := &compiledSchema{schema: schema, legal: isEventType(schema.Subject), ref: []byte(schema.SchemaRef.String())}
+	c := &compiledSchema{schema: schema, legal: eventtype.IsLegal(schema.Subject), ref: []byte(schema.SchemaRef.String())}
 	c.names = sync.OnceValue(func() []wire.Name { return namesOf(c) })
 	c.id = sync.OnceValue(func() string { return absoluteID(schema) })
 	c.shape = sync.OnceValue(func() shape { return shapeOf(schema, semantics) })
@@ -109,6 +112,11 @@ type schemaStore struct {
 	loaded       *loadedSchemas // of a Validator; nil in other stores
 	byHeader     headerIndex    // likewise
 
+	typeSettings eventtype.Settings
+	typeIndex    atomic.Pointer[eventtype.Index]
+	listing      sync.Mutex
+	listed       bool // see listRemoteSubjects
+
 	mu       sync.RWMutex
 	compiled map[evctl.SchemaRef]*compiledSchema
 	absent   map[evctl.SchemaRef]*compiledSchema
@@ -124,13 +132,33 @@ func newSchemaStore(source evctl.Source, options Options) *schemaStore {
 	}
 	l.directory = &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all, ask: idResolverOf(source)}
 	l.asksRegistry = l.directory.ask != nil
+	l.typeSettings = options.typeSettings(source)
+	l.typeIndex.Store(l.typeSettings.Index(localSubjects(source)))
 	return l
 }
 
 // empty reports whether there is nothing to judge payloads by.
 func (l *schemaStore) empty() bool { return l.source == nil && !l.sealed }
 
+// schemaFor returns the schema of a ref, whose subject may be an event type.
 func (l *schemaStore) schemaFor(ctx context.Context, ref evctl.SchemaRef) (*compiledSchema, error) {
+	c, err := l.schemaOfSubject(ctx, l.resolve(ref))
+	if err != nil || l.sealed || c.schema != nil || c.newest > 0 {
+		return c, err
+	}
+	if err := l.listRemoteSubjects(ctx); err != nil {
+		return nil, err
+	}
+	return l.schemaOfSubject(ctx, l.resolve(ref))
+}
+
+// resolve replaces an event type in a ref with its subject.
+func (l *schemaStore) resolve(ref evctl.SchemaRef) evctl.SchemaRef {
+	ref.Subject = l.types().Subject(ref.Subject)
+	return ref
+}
+
+func (l *schemaStore) schemaOfSubject(ctx context.Context, ref evctl.SchemaRef) (*compiledSchema, error) {
 	l.mu.RLock()
 	c := l.compiled[ref]
 	if c == nil {
@@ -164,7 +192,7 @@ func (l *schemaStore) missing(ref evctl.SchemaRef) *compiledSchema {
 }
 
 func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiledSchema, error) {
-	schema, err := l.source.Get(ctx, ref)
+	schema, err := l.get(ctx, ref)
 	if err == nil {
 		c := compile(schema, l.semantics(schema.Subject))
 		l.compiled[ref] = c
@@ -177,7 +205,7 @@ func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiled
 	if ref.Version != 0 {
 		newest := ref
 		newest.Version = 0
-		switch schema, err := l.source.Get(ctx, newest); {
+		switch schema, err := l.get(ctx, newest); {
 		case err == nil:
 			c.newest = schema.Version
 		case !errors.Is(err, evctl.ErrNotFound):
@@ -189,6 +217,20 @@ func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiled
 	}
 	l.absent[ref] = c
 	return c, nil
+}
+
+// get asks the source. A registry without a name answers to the default name.
+func (l *schemaStore) get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
+	schema, err := l.source.Get(ctx, ref)
+	_, isLocal := l.source.(evctl.Lister)
+	if !isLocal || ref.Registry != bundlefile.DefaultRegistry || !errors.Is(err, evctl.ErrNotFound) {
+		return schema, err
+	}
+	ref.Registry = ""
+	if schema, err = l.source.Get(ctx, ref); err == nil && schema.Registry != "" {
+		return nil, evctl.ErrNotFound
+	}
+	return schema, err
 }
 
 // seal ends all fetching.

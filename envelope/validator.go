@@ -55,7 +55,8 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 		return nil, err
 	}
 	fetches := options.FetchTimeout > 0
-	c.store = new(loadedSchemas).seal(c.options, fetches && c.store.asksRegistry)
+	none := &loadedSchemas{typeSettings: c.store.typeSettings}
+	c.store = none.seal(c.options, fetches && c.store.asksRegistry)
 	v := &Validator{initial: &initialSource{source, slices.Clone(subjects)}, fetches: &fetchLimiter{}}
 	v.current.Store(c)
 

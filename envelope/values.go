@@ -40,18 +40,6 @@ func groups(s, set string, sizes ...int) bool {
 	return true
 }
 
-// isEventType reports whether s is two or more dotted parts, each of a-z, 0-9
-// and _, and starting with a letter.
-func isEventType(s string) bool {
-	parts := strings.Split(s, ".")
-	for _, part := range parts {
-		if part == "" || part[0] < 'a' || part[0] > 'z' || !only(part, "abcdefghijklmnopqrstuvwxyz0123456789_") {
-			return false
-		}
-	}
-	return len(parts) > 1
-}
-
 // parseTimestamp reads a time in timestampLayout that stands in the calendar.
 func parseTimestamp(s string) (time.Time, error) {
 	t, err := time.Parse(timestampLayout, s)

@@ -51,6 +51,7 @@ func (l *schemaStore) snapshot() *schemaStore {
 		}
 	}
 	s.seal()
+	s.typeIndex.Store(l.types())
 	s.directory, s.named = l.directory, l.named // what was asked for once is known
 	s.asksRegistry = l.asksRegistry
 	return s
@@ -80,7 +81,7 @@ func (s *stream) validateBatch(ctx context.Context, b *batch) {
 func (s *stream) loadedSchemas() (known *schemaStore, with *compiledSchema) {
 	known, role := s.compiled.store(), s.checker.options.Role
 	if role.names() {
-		with = known.compiled[role.with]
+		with = known.compiled[known.resolve(role.with)]
 	}
 	if len(known.compiled) == 0 || role.names() && with == nil {
 		return nil, nil
@@ -118,7 +119,7 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 		return false
 	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
-		e.result.ref = evctl.SchemaRef{Subject: string(r.written(eventType)), Version: int(r.number(schemaVersion))}
+		e.result.ref = evctl.SchemaRef{Subject: with.subject(), Version: int(r.number(schemaVersion))}
 	}
 	if e.result.usedSchema = r.usedSchema; s.Times {
 		e.occurred = timeOf(r.written(occurredAt))

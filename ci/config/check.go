@@ -35,6 +35,7 @@ func (c *Config) check() error {
 		{cmp.Or(c.Semantics.Draft, "7"), "4 6 7 2019-09 2020-12", []any{"semantics", "draft"}},
 		{string(c.Semantics.Protobuf), "wire wire_json source", []any{"semantics", "protobuf"}},
 		{c.AsyncAPI.Messages, "sent all", []any{"asyncapi", "messages"}},
+		{cmp.Or(c.Coverage, "lenient"), "lenient strict", []any{"coverage"}},
 		{c.Lint.MinConfidence, "low medium high", []any{"lint", "min-confidence"}},
 		{c.Exceptions.SameChange, "deny allow", []any{"exceptions", "same-change"}},
 		{cmp.Or(c.Kafka.SASL.mechanism(), bearer), mechanisms, []any{"kafka", "sasl", "mechanism"}}, // or none
@@ -47,7 +48,17 @@ func (c *Config) check() error {
 			return c.errorAt(choice.places, "unknown value %q%s", choice.value, hint)
 		}
 	}
-	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkExternal(), c.checkPublished(), c.checkLint(), c.checkKafka(), c.checkRest())
+	return errors.Join(c.checkRegistry(), c.checkLayouts(), c.checkExternal(), c.checkPublished(), c.checkLint(), c.checkKafka(), c.checkEventTypes(), c.checkRest())
+}
+
+func (c *Config) checkEventTypes() error {
+	for _, name := range slices.Sorted(maps.Keys(c.EventTypes)) {
+		subject := c.EventTypes[name]
+		if name == "" || subject == "" || strings.ContainsAny(name+subject, "@*") {
+			return c.errorAt([]any{"event-types", name}, "found %q: %q, want one event type and its subject, without a version, such as order.shipped: Shipment", name, subject)
+		}
+	}
+	return nil
 }
 
 func (c *Config) checkExternal() error {
@@ -168,6 +179,11 @@ func (c *Config) checkRest() error {
 	for i, glob := range c.Envelope.Events {
 		if !doublestar.ValidatePattern(glob) {
 			return c.errorAt([]any{"envelope", "events", i}, "%q is not a valid glob", glob)
+		}
+	}
+	for i, glob := range c.Bundles {
+		if glob == "" || !doublestar.ValidatePattern(glob) {
+			return c.errorAt([]any{"bundles", i}, "%q is not a valid glob", glob)
 		}
 	}
 	if _, err := time.Parse(time.DateOnly, c.Org.Adopted); c.Org.Adopted != "" && err != nil {

@@ -49,6 +49,15 @@ type Config struct {
 	Rules  map[string]evctl.Severity `yaml:"rules"`
 	FailOn FailOn                    `yaml:"fail-on"`
 
+	// EventTypes and MatchEventTypes join event types with subjects of other names; see envelope.Options.
+	EventTypes      map[string]string `yaml:"event-types"`
+	MatchEventTypes bool              `yaml:"match-event-types"`
+	// Bundles are globs of the committed bundles, which must hold the current schemas.
+	Bundles []string `yaml:"bundles"`
+
+	Coverage string `yaml:"coverage"` // lenient, strict; empty means lenient
+	GitURL   string `yaml:"git-url"`  // the copy of evctl that init names in jobs and hooks
+
 	Root string `yaml:"-"` // the repository's root, absolute
 	File string `yaml:"-"` // relative to Root; empty without a file
 

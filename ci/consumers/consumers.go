@@ -28,6 +28,9 @@ type Consumer struct {
 	Replays  bool             `json:"replays,omitempty"`
 	Window   service.Duration `json:"-"` // how far back its replays reach, as far as the contract says it
 
+	// EventType is the declared name, if Subject is this repository's other name for it.
+	EventType string `json:"eventType,omitempty"`
+
 	Position evctl.Position `json:"declared"` // of the versions in its contract
 
 	Own    bool `json:"-"` // a contract of this repository declares it

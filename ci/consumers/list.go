@@ -101,6 +101,7 @@ func (l lister) consumer(n *jsondoc.Node) (Consumer, error) {
 	if c.Service == "" || cmp.Or(c.Subject, c.Topic) == "" {
 		return c, l.wrong(n, "a consumer must have a service and a subject or topic")
 	}
+	c.Subject = cmp.Or(text("eventType"), c.Subject) // each repository has its own subject for a type
 	c.repository = text("repository")
 	c.Replays = isTrue(n.Get("replays"))
 	if n.Get("mismatches") != nil {

@@ -37,7 +37,7 @@ func (s *source) consumers(ctx context.Context) error {
 		joined := c.Subject != "" && len(c.Versions) == 0
 		entry := dashboard.Consumer{
 			Repository: s.name, Service: c.Service, Owner: c.Owner, Topic: c.Topic, Group: c.Group,
-			Subject: c.Subject, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
+			Subject: cmp.Or(c.EventType, c.Subject), Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
 		}
 		if c.Window.Set {
 			entry.ReplayWindow = c.Window.String()

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/app/sources"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -61,10 +62,16 @@ func topics(contract *service.Contract) (published, consumed []string) {
 
 // adopt gives subjects without an owner that of the service that publishes them.
 func (s *source) adopt(contract *service.Contract) {
+	var names []string
+	for _, subject := range s.out.Subjects {
+		names = append(names, subject.Name)
+	}
+	types := sources.TypeSettings(s.config).Index(names)
 	for _, p := range contract.Spec.Publishes {
+		published := types.Subjects(p.Events)
 		for i := range s.out.Subjects {
 			subject := &s.out.Subjects[i]
-			if subject.Owner == "" && slices.Contains(p.Events, subject.Name) {
+			if subject.Owner == "" && slices.Contains(published, subject.Name) {
 				subject.Owner = contract.Metadata.Owner
 			}
 		}

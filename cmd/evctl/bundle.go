@@ -28,7 +28,10 @@ Each version is compiled, and those that cannot validate events are named.
 
 If a remote registry is configured, the bundle includes its schema ids and GUIDs. The
 same schemas, ids and settings always give the same bytes. A bundle that was modified
-fails to load.`,
+fails to load.
+
+evctl check reports a committed bundle whose schemas are stale, if the file ends in .zip
+or is listed under bundles in evctl.yaml.`,
 		Example: `  evctl bundle -o internal/contracts/contracts.zip
   evctl bundle -o internal/contracts/contracts.zip --check`,
 		Args: takes(0, 0),
@@ -76,7 +79,7 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 
 func (f bundleFlags) write(a *app, bundle []byte) error {
 	if f.out == "-" {
-		_, err := a.stdout.Write(bundle)
+		_, err := a.data().Write(bundle)
 		return err
 	}
 	if err := atomicfile.Write(a.path(f.out), bundle, 0o644); err != nil {
@@ -90,9 +93,5 @@ func (f bundleFlags) printStale(w io.Writer, stale []string) {
 	for _, part := range stale {
 		fmt.Fprintf(w, "  %s\n", escape.Line(part))
 	}
-	command := "evctl bundle -o " + f.out // never --offline, which would drop the ids
-	if f.base != "" {
-		command += " --base " + f.base
-	}
-	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", command)
+	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", escape.Line(validate.BundleCommand(f.out, f.base)))
 }

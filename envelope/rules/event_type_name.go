@@ -8,8 +8,8 @@ var EventTypeName = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The event type is not a dot-separated lower-case name.
 
-The event type is the name of the subject that holds the event's schema, and appears in topics, metrics and dead
+The event type names the subject that holds the event's schema, and appears in topics, metrics and dead
 letters. It has two or more parts separated by dots: the domain, then what happened, as in order.paid. Each part starts
-with a letter and consists of lower-case letters, digits and underscores. Rename the type in the producer and in the
-registry together.`,
+with a letter and consists of lower-case letters, digits and underscores. Rename the type in the producer. The subject
+can keep its name: event-types in evctl.yaml joins the two.`,
 }

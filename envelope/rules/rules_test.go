@@ -33,6 +33,9 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 	if command := strings.Fields(string(files["command"])); slices.Contains(command, "archive/") || slices.Contains(command, "old.ndjson") {
 		return runCommand(t, command[2:], files)
 	}
+	if string(files["command"]) == "evctl check\n" {
+		return checkBundle(t, files)
+	}
 	if there, ok := files["there.ndjson"]; ok { // --fork-of there.ndjson
 		first := envelope.Dump{Name: "there.ndjson", Read: bytes.NewReader(there)}
 		second := envelope.Dump{Name: "events.ndjson", Read: bytes.NewReader(files["events.ndjson"])}
@@ -79,6 +82,22 @@ func checkArchive(t *testing.T, files map[string][]byte) []evctl.Finding {
 		}
 	}
 	return findings
+}
+
+// checkBundle compares the schemas with a bundle that has only the first version of order.paid.
+func checkBundle(t *testing.T, files map[string][]byte) []evctl.Finding {
+	cfg := config.Default()
+	cfg.Root, cfg.Registry = t.TempDir(), config.Registry{Name: "events", Dir: "schemas"}
+	if err := os.CopyFS(cfg.Root, ruletest.Below("", files)); err != nil {
+		t.Fatal(err)
+	}
+	const first = "schemas/events/order.paid/1.json"
+	old := source(t, map[string][]byte{first: files[first]}).(*envelope.Files)
+	stale, err := validate.StaleVersions(t.Context(), cfg, "", old)
+	if err != nil || len(stale) == 0 {
+		t.Fatalf("got %v, %v", stale, err)
+	}
+	return []evctl.Finding{validate.StaleFinding(cfg, "contracts.zip", "origin/main", stale)}
 }
 
 // runCommand runs evctl validate on a copy of the files, for the rules that need several inputs.

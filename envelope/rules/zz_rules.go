@@ -13,6 +13,8 @@ var (
 	exampleAggregateIDString string
 	//go:embed testdata/archive-incomplete.txtar
 	exampleArchiveIncomplete string
+	//go:embed testdata/bundle-stale.txtar
+	exampleBundleStale string
 	//go:embed testdata/cloudevent-attribute.txtar
 	exampleCloudeventAttribute string
 	//go:embed testdata/correction.txtar
@@ -94,6 +96,7 @@ func All() []evctl.Rule {
 	return []evctl.Rule{
 		with(AggregateIDString, exampleAggregateIDString),
 		with(ArchiveIncomplete, exampleArchiveIncomplete),
+		with(BundleStale, exampleBundleStale),
 		with(CloudeventAttribute, exampleCloudeventAttribute),
 		with(Correction, exampleCorrection),
 		with(CountFromOne, exampleCountFromOne),

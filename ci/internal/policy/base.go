@@ -126,6 +126,7 @@ func (p *Policy) withPlaces(c *change.Change, cfg config.Config) *config.Config 
 	if !change.Exists(now, cfg.Org.Topics) {
 		cfg.Org.Topics = own.Org.Topics
 	}
+	p.joinTypes(c, &cfg)
 	cfg.File, cfg.Exceptions.File = own.File, own.Exceptions.File
 	return &cfg
 }

@@ -50,6 +50,15 @@ func configDirections() map[string]direction {
 
 		"asyncapi.messages": ordered("sent", "all"),
 
+		"coverage": typed(func(_ *change.Change, was, is string) []loosening {
+			return loosenedIf(was == "strict" && is != was, was, show(is))
+		}),
+		"git-url": neutral, // only init reads it
+		"bundles": dropped(losesFiles),
+
+		"event-types":       bySubject,
+		"match-event-types": ordered("false", "true"),
+
 		"envelope.version": changedOnceSet,
 		"envelope.max-bytes": typed(func(_ *change.Change, was, is int) []loosening {
 			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
@@ -116,7 +125,7 @@ func subjectDirections() map[string]subjectKey {
 func neutral(*change.Change, any, any) []loosening { return nil }
 
 // bySubject is a key whose effect is compared for each subject, together with other
-// keys: see LoosenedModes, MarkUncovered and dir.Compare.
+// keys: see LoosenedModes, MarkUncovered, loosenedTypes and dir.Compare.
 func bySubject(*change.Change, any, any) []loosening { return nil }
 
 // changed is a key whose values have no order.

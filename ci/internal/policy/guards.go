@@ -33,7 +33,7 @@ func (p *Policy) LoosenedKeys(c *change.Change) (found []evctl.Finding) {
 			found = append(found, p.guardFinding(key, l))
 		}
 	}
-	return found
+	return append(found, p.loosenedTypes(c)...)
 }
 
 func (p *Policy) guardFinding(key string, l loosening) evctl.Finding {

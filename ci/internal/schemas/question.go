@@ -22,7 +22,7 @@ func Compare(ctx context.Context, tools check.Tools, q decide.Question) (decide.
 	}
 	digestBreaks(ctx, tools.Compiler, q, answer.Findings)
 	if tools.WholeEvents {
-		decide.Enclose(answer.Findings, slices.Concat(q.Old, q.Remote), q.New)
+		q.Enclose(answer.Findings)
 	}
 	return answer, nil
 }

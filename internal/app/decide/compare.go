@@ -77,7 +77,7 @@ func Compare(ctx context.Context, decider evctl.Decider, r Request) (report.Repo
 	if answer.Verdict != evctl.Compatible && !HasError(answer.Findings) {
 		out.Notes = append(out.Notes, "no finding is an error, because the configuration lowers its rule")
 	}
-	if r.WholeEvents && !Enclose(out.Findings, q.Old, q.New) {
+	if r.WholeEvents && !q.Enclose(out.Findings) {
 		out.Notes = append(out.Notes, "some events are shown without an envelope: the payload must be an object or bytes, and the subject a name like order.paid")
 	}
 	return out, q.Change, nil

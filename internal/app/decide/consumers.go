@@ -24,7 +24,7 @@ import (
 // to the default pattern, which may also match other tools' files.
 func GuessesContracts(cfg *config.Config) bool { return cfg.Position("contracts") == cfg.Position() }
 
-// ReadConsumers reads the consumers that contracts declare, and joins those of whole topics with
+// ReadConsumers reads the consumers that contracts declare, and joins event types and whole topics with
 // the subjects of the registries. The default is the registry in s.Files.
 func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.Registry) (*consumers.Declared, error) {
 	s.Guess = GuessesContracts(s.Config)
@@ -33,8 +33,13 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 	if errors.As(err, &missing) {
 		err = usage.Wrap(err, "check out that repository first, or remove it from consumers")
 	}
-	if err != nil || len(declared.Of("")) == 0 {
+	if err != nil {
 		return declared, sources.WithOfflineHint(err)
+	}
+	hasDeclarations := len(declared.Consumers)+len(declared.Contracts) > 0
+	joinsTypes := hasDeclarations && sources.EventTypes(s.Config, nil).Joins()
+	if !joinsTypes && len(declared.Of("")) == 0 {
+		return declared, nil
 	}
 	registries = slices.DeleteFunc(registries, func(r *dir.Registry) bool { return r == nil })
 	if len(registries) == 0 {
@@ -44,6 +49,7 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 		}
 		registries = append(registries, local)
 	}
+	nameSubjects(declared, s.Config, registries)
 	carried := SubjectsByTopic(declared, registries...)
 	declared.Join(carried)
 	declared.Unjoined = unjoined(declared, carried, registries[0])
@@ -84,6 +90,7 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 	}
 	list := declared.Consumers
 	if subject != "" {
+		subject = subjectOf(ctx, cfg, subject)
 		list = declared.Of(subject)
 	}
 	table := consumers.NewTable(subject, list, past)

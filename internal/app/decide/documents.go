@@ -152,7 +152,7 @@ func (d *documents) compare(ctx context.Context, decider evctl.Decider, r Reques
 			return report.Report{}, q.Change, err
 		}
 		if r.WholeEvents {
-			Enclose(answer.Findings, q.Old, q.New)
+			q.Enclose(answer.Findings)
 		}
 		all.Verdict, schemas = worse(all.Verdict, answer.Verdict), schemas+len(q.Old)+1
 		findings = append(findings, named(q.New.Subject, answer.Findings)...)

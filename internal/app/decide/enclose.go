@@ -35,6 +35,13 @@ func Enclose(findings []evctl.Finding, old []*evctl.Schema, new *evctl.Schema) (
 	return all
 }
 
+// Enclose is the function [Enclose] for the question's versions and event type.
+func (q Question) Enclose(findings []evctl.Finding) (all bool) {
+	named := *q.New
+	named.Subject = q.types.Index([]string{named.Subject}).Type(named.Subject)
+	return Enclose(findings, slices.Concat(q.Old, q.Remote), &named)
+}
+
 // writerOf returns the version that wrote a finding's witness: the new one, or the
 // newest that it breaks. An unnumbered version gets the next number.
 func writerOf(f evctl.Finding, old []*evctl.Schema, new *evctl.Schema) evctl.SchemaRef {

@@ -18,6 +18,8 @@ import (
 	"github.com/evctl/evctl/compat/impact"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/compat/rules/parse"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -38,12 +40,15 @@ type Question struct {
 	// Remote holds the versions that only a remote registry has; see JoinRemote.
 	Remote         []*evctl.Schema
 	remoteIsLatest bool // the registry's latest version is among them
+
+	types eventtype.Settings
 }
 
 // NewQuestion returns a question without schemas, with the subject's settings over
 // those of the configuration. The rule names in cfg must be resolved.
 func NewQuestion(cfg *config.Config, subject string, settings dir.Settings) Question {
 	q := Question{ClosedReaders: settings.Closed, Severities: cfg.Rules}
+	q.types = sources.TypeSettings(cfg)
 	q.Mode, q.Semantics = cfg.Mode(subject), cfg.Semantics.Evctl()
 	if settings.Mode != nil {
 		q.Mode = *settings.Mode

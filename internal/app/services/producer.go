@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/rfc/consumed"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -21,11 +23,12 @@ type Producer struct {
 	Source evctl.Source
 	Topics map[string][]string // the subjects of each topic
 	field  func(context.Context, *evctl.Schema, string) contracts.Field
+	types  *eventtype.Index
 }
 
 // NewProducer returns the producer of a registry's subjects.
 func NewProducer(cfg *config.Config, declared *consumers.Declared, registry *dir.Registry) Producer {
-	return Producer{registry, decide.SubjectsByTopic(declared, registry), fields(cfg.Semantics.Evctl())}
+	return Producer{registry, decide.SubjectsByTopic(declared, registry), fields(cfg.Semantics.Evctl()), sources.EventTypes(cfg, registry)}
 }
 
 // OpenProducer reads a work tree that has schemas. The caller must call close.
@@ -47,6 +50,8 @@ func OpenProducer(ctx context.Context, cfg *config.Config) (p Producer, close fu
 type Match struct {
 	Found  bool // the producer has the subject or, if the declaration names none, the topic
 	Faults []consumed.Fault
+
+	Subject string // the producer's name for a declared type that it has
 }
 
 // Match compares a declaration with the producer. A declaration about another producer's events has no fault.
@@ -55,7 +60,9 @@ func (p Producer) Match(ctx context.Context, c consumers.Consumer) (Match, error
 	if c.Subject == "" {
 		return Match{Found: len(carried) > 0}, nil
 	}
-	published, err := p.Source.Versions(ctx, c.Subject)
+	name := cmp.Or(c.EventType, c.Subject)
+	subject := p.types.Subject(name)
+	published, err := p.Source.Versions(ctx, subject)
 	if err != nil {
 		return Match{}, err
 	}
@@ -65,11 +72,14 @@ func (p Producer) Match(ctx context.Context, c consumers.Consumer) (Match, error
 			field := p.field(ctx, s, name)
 			return field.Known, field.Beside
 		}
-		return Match{Found: true, Faults: append(declared.VersionFaults(), declared.FieldFaults(lookUp)...)}, nil
+		return Match{Found: true, Subject: subject, Faults: append(declared.VersionFaults(), declared.FieldFaults(lookUp)...)}, nil
+	}
+	if len(p.types.Candidates(name)) > 1 {
+		return Match{Faults: []consumed.Fault{{Key: name, Message: name + " is ambiguous" + p.types.Advice(name)}}}, nil
 	}
 	if len(carried) == 0 || slices.Contains(carried, c.Subject) {
 		return Match{}, nil
 	}
 	message := fmt.Sprintf("%s is no event type of that topic, want one of %s", c.Subject, strings.Join(carried, ", "))
-	return Match{Faults: []consumed.Fault{{Key: c.Subject, Message: message}}}, nil
+	return Match{Faults: []consumed.Fault{{Key: c.Subject, Message: message + p.types.Advice(name)}}}, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
@@ -34,8 +35,10 @@ func Check(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *dir.Re
 func Complete(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *dir.Registry, o *contracts.Options) error {
 	o.Validate = sampleValidator(ctx, cfg, registry, fsys)
 	if registry != nil {
-		o.Source, o.Field = registry, fields(cfg.Semantics.Evctl())
-		o.Mode = func(subject string) evctl.Mode {
+		types := sources.EventTypes(cfg, registry)
+		o.Source, o.Field = types.Source(registry), fields(cfg.Semantics.Evctl())
+		o.Mode = func(event string) evctl.Mode {
+			subject := types.Subject(event)
 			return decide.NewQuestion(cfg, subject, registry.Settings(subject)).Mode
 		}
 	}

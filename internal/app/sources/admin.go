@@ -65,11 +65,11 @@ func (confluentBackend) admin(c config.Registry, name string) Admin {
 
 func (a confluentAdmin) SetMode(mode evctl.Mode) string {
 	return fmt.Sprintf(`%s -X PUT -H 'Content-Type: application/json' -d '{"compatibility":"%s"}' %s`,
-		a.curl, strings.Replace(mode.String(), "_ALL", "_TRANSITIVE", 1), shellWord(a.base+"/config/"+a.name))
+		a.curl, strings.Replace(mode.String(), "_ALL", "_TRANSITIVE", 1), ShellWord(a.base+"/config/"+a.name))
 }
 
 func (a confluentAdmin) Delete(version int) string {
-	return a.curl + " -X DELETE " + shellWord(fmt.Sprintf("%s/subjects/%s/versions/%d", a.base, a.name, version))
+	return a.curl + " -X DELETE " + ShellWord(fmt.Sprintf("%s/subjects/%s/versions/%d", a.base, a.name, version))
 }
 
 func (confluentAdmin) Restore(was evctl.Mode) evctl.Mode {
@@ -81,9 +81,9 @@ func (confluentAdmin) Restore(was evctl.Mode) evctl.Mode {
 type glueAdmin string
 
 func (glueBackend) admin(c config.Registry, name string) Admin {
-	options := "--schema-id " + shellWord("RegistryName="+cmp.Or(c.Glue.Registry, c.Name)+",SchemaName="+name)
+	options := "--schema-id " + ShellWord("RegistryName="+cmp.Or(c.Glue.Registry, c.Name)+",SchemaName="+name)
 	if c.Glue.Region != "" {
-		options += " --region " + shellWord(c.Glue.Region)
+		options += " --region " + ShellWord(c.Glue.Region)
 	}
 	return glueAdmin(options)
 }
@@ -98,8 +98,8 @@ func (a glueAdmin) Delete(version int) string {
 
 func (glueAdmin) Restore(was evctl.Mode) evctl.Mode { return was }
 
-// shellWord quotes text for a POSIX shell, if it needs quotes.
-func shellWord(text string) string {
+// ShellWord quotes text for a POSIX shell, if it needs quotes.
+func ShellWord(text string) string {
 	if strings.Trim(strings.ToLower(text), "abcdefghijklmnopqrstuvwxyz0123456789-_./:,=%@") == "" {
 		return text
 	}

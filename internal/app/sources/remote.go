@@ -37,6 +37,8 @@ type Remote interface {
 	// Mode returns a subject's compatibility mode and the registry's own name for it.
 	// A mode that evctl does not know is an error with a name; for no mode, see [IsNoMode].
 	Mode(ctx context.Context, subject string) (mode evctl.Mode, name string, err error)
+	// Subjects lists the subjects that fit the subject name template, by our names.
+	Subjects(ctx context.Context) ([]string, error)
 	// RemoteSubjects lists all subjects by the registry's own names, sorted, whether or
 	// not they fit the subject name template.
 	RemoteSubjects(ctx context.Context) ([]string, error)

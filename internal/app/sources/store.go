@@ -61,13 +61,22 @@ func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, 
 
 // RemoteOnly returns the remote registry as the source of a configuration without local
 // schemas, or nil if there is none.
-func RemoteOnly(cfg *config.Config) (Listable, error) {
+func RemoteOnly(cfg *config.Config) (evctl.Source, error) {
 	remote, err := OpenRemote(cfg.Registry)
 	if remote == nil || err != nil {
 		return nil, err
 	}
 	empty, err := dir.Open(nil, dir.Layout{})
-	return idResolver{Registry: empty, remote: remote, host: Host(cfg.Registry)}, err
+	return remoteSource{idResolver{Registry: empty, remote: remote, host: Host(cfg.Registry)}}, err
+}
+
+// A remoteSource is an idResolver without local schemas.
+type remoteSource struct{ idResolver }
+
+// Subjects lists the remote registry's subjects, among which an event type may find its own.
+func (s remoteSource) Subjects(ctx context.Context) ([]string, error) {
+	subjects, err := s.remote.Subjects(ctx)
+	return subjects, WithOfflineHint(err)
 }
 
 // LocalVersions returns every local version, with its ids where a remote registry has it.

@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
@@ -50,11 +51,11 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	}
 	for i, v := range versions {
 		named := *v
-		named.Registry = cmp.Or(v.Registry, "events") // a schema_ref needs a registry
+		named.Registry = cmp.Or(v.Registry, bundlefile.DefaultRegistry)
 		versions[i] = &named
 	}
 	if cfg.Registry.Remote() {
-		warnings = append(warnings, idWarnings(ctx, versions)...)
+		warnings = append(warnings, idWarnings(ctx, versions, sources.EventTypes(cfg, store.Local))...)
 		ofTopics, err := topicVersions(ctx, store, versions)
 		if err != nil {
 			return nil, nil, err

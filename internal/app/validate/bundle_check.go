@@ -42,7 +42,13 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 		return nil, err
 	}
 	c := bundleComparison{workTree: workTree, withIDs: cfg.Registry.Remote()}
-	stale := c.compare(ctx, got, want)
+	var stale []string
+	if !reflect.DeepEqual(got.Options(), want.Options()) {
+		stale = append(stale, "the validation settings have changed")
+	}
+	for _, v := range c.compare(ctx, got, bundledVersions(ctx, want)) {
+		stale = append(stale, v.Message)
+	}
 	stored := remoteOnlyNames(data)
 	for _, name := range remoteOnlyNames(fresh) {
 		if !slices.Contains(stored, name) {
@@ -68,25 +74,27 @@ type bundleComparison struct {
 	withIDs  bool
 }
 
-func (c bundleComparison) compare(ctx context.Context, got, want *envelope.Files) (stale []string) {
-	if !reflect.DeepEqual(got.Options(), want.Options()) {
-		stale = append(stale, "the validation settings have changed")
-	}
-	for _, v := range bundledVersions(ctx, want) {
-		stored, _ := got.Get(ctx, v.SchemaRef)
+// A StaleVersion is a difference between a bundle and the registry.
+type StaleVersion struct{ Subject, Message string }
+
+func (c bundleComparison) compare(ctx context.Context, got *envelope.Files, want []*evctl.Schema) (stale []StaleVersion) {
+	wanted := map[string]bool{}
+	for _, v := range want {
+		wanted[versionName(v)] = true
+		stored, _ := got.Get(ctx, evctl.SchemaRef{Subject: v.Subject, Version: v.Version})
 		if difference := c.difference(ctx, stored, v); difference != "" {
-			stale = append(stale, versionName(v)+" "+difference)
+			stale = append(stale, StaleVersion{v.Subject, versionName(v) + " " + difference})
 		}
 	}
 	for _, v := range bundledVersions(ctx, got) {
-		if _, err := want.Get(ctx, v.SchemaRef); err == nil {
+		if wanted[versionName(v)] {
 			continue
 		}
 		line := versionName(v) + " is not in the registry"
 		if c.workTree.InPlace(v.Subject) {
 			line += "; a merge makes one version of a branch's edits, so on a branch pass --base"
 		}
-		stale = append(stale, line)
+		stale = append(stale, StaleVersion{v.Subject, line})
 	}
 	return stale
 }

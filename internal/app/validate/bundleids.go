@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/schema/sameschema"
 )
 
@@ -25,7 +26,7 @@ func topicVersions(ctx context.Context, store *sources.Store, bundled []*evctl.S
 }
 
 // idWarnings says where the remote registry's ids or numbers do not fit the bundled versions.
-func idWarnings(ctx context.Context, versions []*evctl.Schema) (warnings []string) {
+func idWarnings(ctx context.Context, versions []*evctl.Schema, types *eventtype.Index) (warnings []string) {
 	if !slices.ContainsFunc(versions, sources.HasID) {
 		return []string{"the remote registry has no subject of this repository, so the bundle has no schema ids for them, and records with an id may fail; " +
 			`run evctl registry push, or set registry.subject-name, such as "{subject}-value"`}
@@ -34,7 +35,7 @@ func idWarnings(ctx context.Context, versions []*evctl.Schema) (warnings []strin
 	var ambiguous []string
 	for _, v := range versions {
 		name := versionName(v)
-		mayBeEventType := strings.Contains(v.Subject, ".")
+		mayBeEventType := strings.Contains(types.Type(v.Subject), ".")
 		if seen[name] != nil && mayBeEventType && !sameschema.Same(ctx, seen[name], v) {
 			ambiguous = append(ambiguous, name)
 		}

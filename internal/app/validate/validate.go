@@ -99,7 +99,9 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if source == nil && o.Subject.Subject != "" {
 		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
 	}
+	types := sources.EventTypes(cfg, store.Local)
 	for _, ref := range []evctl.SchemaRef{o.Role.Schema(), o.Subject} {
+		ref.Subject = types.Subject(ref.Subject)
 		if err := requireSchema(ctx, source, ref); err != nil {
 			return report.Report{}, err
 		}
@@ -134,7 +136,7 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 }
 
 // schemasOf returns nil if no registry is configured.
-func schemasOf(cfg *config.Config, store *sources.Store) (sources.Listable, error) {
+func schemasOf(cfg *config.Config, store *sources.Store) (evctl.Source, error) {
 	if store.Source != nil {
 		return store.Source, nil
 	}
@@ -214,7 +216,7 @@ func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Option
 	cloud := cfg.Envelope.CloudEvents
 	options := envelope.Options{
 		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, Version: cfg.Envelope.Version,
-		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules,
+		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules, EventTypes: cfg.EventTypes, MatchEventTypes: cfg.MatchEventTypes,
 		CloudEvents: envelope.CloudEvents{
 			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
 		},

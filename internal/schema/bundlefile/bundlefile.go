@@ -33,6 +33,9 @@ const (
 // that of another local version.
 const RemoteOnly = "(remote)"
 
+// DefaultRegistry is what a bundle and a schema_ref call a registry that has no name.
+const DefaultRegistry = "events"
+
 // A Bundle is the content of the file.
 type Bundle struct {
 	Options  []byte
