@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/rfc/consumed"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 )
 
 // A Field says what a schema knows of a field that somebody reads.
@@ -36,7 +37,7 @@ func checkConsumed(ctx context.Context, c *service.Contract, o Options) ([]evctl
 				return nil, err
 			}
 			if len(published) == 0 && o.Whole {
-				found = append(found, unknown(c, event, []any{"spec", "consumes", i, "events", event}, "consumes"))
+				found = append(found, o.unknown(c, event, []any{"spec", "consumes", i, "events", event}, "consumes"))
 			}
 			if len(published) > 0 {
 				j := &consumption{Contract: c, options: o, entry: i, event: event, published: published}
@@ -57,7 +58,7 @@ func checkConsumed(ctx context.Context, c *service.Contract, o Options) ([]evctl
 				return nil, err
 			}
 			if len(published) == 0 {
-				found = append(found, unknown(c, event, []any{"spec", "publishes", i, "events", k}, "publishes"))
+				found = append(found, o.unknown(c, event, []any{"spec", "publishes", i, "events", k}, "publishes"))
 			}
 		}
 	}
@@ -67,17 +68,20 @@ func checkConsumed(ctx context.Context, c *service.Contract, o Options) ([]evctl
 // eventFaults returns a function that lists the errors of compat/ about an event type, and what
 // the contracts get wrong about it.
 func eventFaults(ctx context.Context, contracts []*service.Contract, o Options) func(string) ([]evctl.Finding, error) {
-	readers := map[string][]consumption{}
+	types := eventtype.IndexOf(o.Source)
+	readers := map[string][]consumption{} // by subject
 	for _, c := range contracts {
 		for i, s := range c.Spec.Consumes {
 			for event := range s.Events {
-				readers[event] = append(readers[event], consumption{Contract: c, options: o, entry: i, event: event})
+				subject := types.Subject(event)
+				readers[subject] = append(readers[subject], consumption{Contract: c, options: o, entry: i, event: event})
 			}
 		}
 	}
 	compat := sync.OnceValues(o.Compat)
 	return func(event string) (found []evctl.Finding, err error) {
-		for _, j := range readers[event] {
+		subject := types.Subject(event)
+		for _, j := range readers[subject] {
 			if j.published, err = o.Source.Versions(ctx, event); err != nil {
 				return nil, err
 			}
@@ -90,7 +94,9 @@ func eventFaults(ctx context.Context, contracts []*service.Contract, o Options) 
 			return found, nil
 		}
 		breaks, err := compat()
-		breaks = slices.DeleteFunc(slices.Clone(breaks), func(f evctl.Finding) bool { return f.Subject != event || f.Severity < evctl.Error || f.Accepted != nil })
+		breaks = slices.DeleteFunc(slices.Clone(breaks), func(f evctl.Finding) bool {
+			return f.Subject != subject || f.Severity < evctl.Error || f.Accepted != nil
+		})
 		return append(breaks, found...), err
 	}
 }
@@ -102,8 +108,9 @@ func silent(c *service.Contract, list, topic string, i int) evctl.Finding {
 	return f
 }
 
-func unknown(c *service.Contract, event string, keys []any, verb string) evctl.Finding {
+func (o Options) unknown(c *service.Contract, event string, keys []any, verb string) evctl.Finding {
 	f := contract.EventUnknown.At(c.Position(keys...), "%s %s %s, which was not found in any registry that was queried", c.Metadata.Name, verb, event)
+	f.Message += eventtype.IndexOf(o.Source).Advice(event)
 	f.Subject, f.Key = c.Metadata.Name, event
 	return f
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/input"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 )
 
 // Options say what to judge, and by what besides the services' own files. The
@@ -71,7 +72,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	run := hidden.Of(org)
 	*run = input.Run{
 		Now: o.Now, Files: fsys, Tree: evidence.TreeOf(ctx, o.Root, fsys), Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
-		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions,
+		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions, Types: eventtype.IndexOf(o.Source),
 	}
 	if o.Lint != nil {
 		run.Code = codefacts.Open(o.Lint.Facts)

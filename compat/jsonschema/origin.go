@@ -54,7 +54,7 @@ func (c *cause) undeclared(f *evctl.Finding) bool {
 			f.Remedy = fmt.Sprintf("leave %q undeclared: the published schema allows other values under that name", name)
 		}
 		if required, _ := object.Find("required", name); c.sem.Policy == evctl.Strict && i == len(writer) && object.Has("properties") && required == nil {
-			f.Remedy += "; or use the lenient policy, under which writers write only what they declare"
+			f.Remedy += "; or first merge a switch to the lenient policy, under which writers write only what they declare"
 		}
 		return true
 	}

@@ -33,9 +33,12 @@ func (c *cause) remedy(rule string) string {
 	case rules.FieldTypeChanged.ID:
 		return "leave the type as published and " + c.newProperty()
 	case rules.PropertyRemoved.ID:
+		if slices.Contains(c.dirs, evctl.Forward) { // published readers reject an open object's events
+			return fmt.Sprintf("keep %q declared", c.Name)
+		}
 		return fmt.Sprintf("keep %q declared, or allow additional properties", c.Name)
 	case rules.PropertyAdded.ID:
-		return "the published schema rejects undeclared properties: use the lenient policy, or a new subject"
+		return "the published schema rejects undeclared properties: use a new subject, or first merge a switch to the lenient policy"
 	}
 	return c.leave()
 }

@@ -51,7 +51,7 @@ var remedies = [...]string{
 	search.Budget:    tellApart,
 	search.Cancelled: tellApart,
 	search.Reference: "publish the referenced schema in the registry, or put it below $defs",
-	search.Pattern:   "write the pattern without look-behind and back-references, or leave it as published",
+	search.Pattern:   "leave the pattern as published, or accept the change; a comparison needs both versions without look-behind and back-references",
 	search.Format:    "leave the format as published, or set semantics.formats to annotate",
 	search.Large:     "lower the count, or leave it as published: a witness is limited to 2 MiB and 20000 members or items",
 	search.Nesting:   "reduce the nesting of the schema, or accept the change",

@@ -156,7 +156,7 @@ func (s *sharing) message(keyword string) string {
 func (s *sharing) remedy() string {
 	remedy := fmt.Sprintf("keep %q declared in branch %d", s.name, s.branch+1)
 	if s.added {
-		remedy = "use a name that no branch declares"
+		remedy = "declare the property outside the union, under a name that no branch declares"
 	}
 	switch {
 	case s.tag != "":

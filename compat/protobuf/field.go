@@ -182,7 +182,7 @@ func (c *comparer) validation(p *place, o, n protoreflect.FieldDescriptor) {
 		return
 	}
 	is := fieldOf(rules.StringValidationChanged, o, n)
-	is.remedy = "keep the syntax, or declare bytes for values that may not be UTF-8"
+	is.remedy = "keep the syntax, or add a bytes field with a new number for values that may not be UTF-8"
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
 		m := dynamicpb.NewMessage(p.end(dir, true))

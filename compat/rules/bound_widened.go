@@ -9,5 +9,6 @@ var BoundWidened = evctl.Rule{
 	Doc: `The new schema allows numbers that published readers reject.
 
 Old readers fail on the first number beyond the old bound. Keep the keyword as
-published, or retire the versions that have the old bound.`,
+published, and put the new data
+in a new optional property.`,
 }

@@ -9,5 +9,6 @@ var ContainsWidened = evctl.Rule{
 	Doc: `The new schema is less strict than published readers about which items an array must contain.
 
 Old readers fail on the first array with too few or too many matching items. Keep
-the keyword as published, or retire the versions that require it.`,
+the keyword as published, and put the new data
+in a new optional property.`,
 }

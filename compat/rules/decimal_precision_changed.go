@@ -10,6 +10,5 @@ var DecimalPrecisionChanged = evctl.Rule{
 
 By the Avro specification, two decimals match only if precision and scale are
 equal. Some libraries refuse the data; others read it and may get more digits than
-they have room for, such as in a database column that was sized by the schema. Add
-a field with the new precision.`,
+they have room for, such as in a database column that was sized by the schema. Add a field with a default and the new precision.`,
 }

@@ -10,5 +10,5 @@ var DecimalScaleChanged = evctl.Rule{
 
 By the Avro specification, two decimals match only if precision and scale are
 equal. A library that reads the bytes anyway applies its own scale, and amounts
-are off by powers of ten. Add a field with the new scale.`,
+are off by powers of ten. Add a field with a default and the new scale.`,
 }

@@ -9,5 +9,6 @@ var FixedSizeChanged = evctl.Rule{
 	Doc: `The size of a fixed type changed.
 
 A reader takes exactly as many bytes as its schema says, so schema resolution refuses
-the type. Add a field of a new fixed type, or use bytes if the length may vary.`,
+the type. Keep the type, and add a field with a default:
+of a new fixed type, or of bytes if the length may vary.`,
 }

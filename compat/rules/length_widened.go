@@ -9,6 +9,6 @@ var LengthWidened = evctl.Rule{
 	Doc: `The new schema allows string lengths that published readers reject.
 
 Old readers fail on the first string outside the old limits, which they often copy
-into a database column. Keep the keyword as published, or retire the versions that
-have the old limits.`,
+into a database column. Keep the keyword as published, and put the new data
+in a new optional property.`,
 }

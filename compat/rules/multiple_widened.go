@@ -9,5 +9,6 @@ var MultipleWidened = evctl.Rule{
 	Doc: `The new schema allows numbers that are not the multiples that published readers require.
 
 For example, a reader that requires whole cents rejects a tenth of a cent. Keep
-` + "`multipleOf`" + ` as published, or retire the versions that require the larger step.`,
+` + "`multipleOf`" + ` as published, and put the new data
+in a new optional property.`,
 }

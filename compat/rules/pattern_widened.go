@@ -8,6 +8,6 @@ var PatternWidened = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema allows strings that do not match the pattern of published readers.
 
-Old readers fail on the first such string. Keep the keyword as published, or retire
-the versions that require the old pattern.`,
+Old readers fail on the first such string. Keep the keyword as published, and put the new data
+in a new optional property.`,
 }

@@ -9,5 +9,5 @@ var RequiredFieldRemoved = evctl.Rule{
 	Doc: `A field that published readers require was removed or made optional.
 
 Old readers fail on the first event without the field. Keep writing the field until
-every consumer has upgraded, then retire the versions that require it.`,
+every consumer has upgraded, then remove it and record the break with ` + "`evctl accept`" + `.`,
 }

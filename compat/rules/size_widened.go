@@ -9,7 +9,8 @@ var SizeWidened = evctl.Rule{
 	Doc: `The new schema allows array or object sizes that published readers reject.
 
 Old readers fail on the first event outside the old limits. Keep the keyword as
-published, or retire the versions that have the old limits.
+published, and put the new data
+in a new optional property.
 
 Under the lenient policy, a new optional property can cause this together with
 ` + "`minProperties`" + `: old readers drop the property before they count.`,

@@ -10,8 +10,8 @@ var Undecided = evctl.Rule{
 
 The schema uses a feature that the comparison does not support, or exceeds its
 limits. An undecided comparison never passes. The finding gives the location.
-Simplify that part of the schema, keep it as published, or accept the change after a
-manual review.
+Keep that part of the schema as published, or accept the change after a manual
+review. Simplifying it helps only if the published versions do not have the cause.
 
 In JSON Schema, the causes are a changed reference that does not resolve, a back-reference
 or look-behind in a pattern, and a changed ` + "`contentSchema`" + `. ` + "`unevaluatedProperties`" + ` or

@@ -14,8 +14,8 @@ its name: producers do not write it, and consumers drop it. In a ` + "`oneOf`" +
 a name that one branch declares is known in all branches, unless a property with a
 different constant in each tells them apart. An open branch that does not declare
 the name allows any value for it, and a closed branch allows none. The change
-therefore narrows or widens what the branch already allowed. Use a name that no
-branch declares, or declare the property outside the union from the first version on.
+therefore narrows or widens what the branch already allowed. Use a name that no branch declares, and declare it outside the union. Inside a
+branch, even a new name can change which events match exactly one branch.
 
 A constant tells branches apart only in events that have it. If the branches have
 one that is optional, require it.

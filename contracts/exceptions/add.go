@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/evctl/evctl/internal/output/words"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
@@ -28,7 +29,7 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 	case old == nil:
 		return filing, fmt.Errorf("there is no valid exception %s", filing.Renews)
 	case old.Decision != Approved:
-		return filing, fmt.Errorf("%s is %s: only an approved exception can be renewed", old.ID, old.Decision)
+		return filing, fmt.Errorf("%s is %s: only an approved exception can be renewed", old.ID, words.State(old.Decision))
 	}
 	filing.Rules, filing.Match, filing.Waives = old.Rules, old.Match, old.Waives
 	return filing, nil

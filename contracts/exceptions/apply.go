@@ -120,7 +120,7 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []evctl.Finding {
 	switch {
 	case e.Decision == Pending && state.State != Closed && run.Calendar.overdue(e, run.Now):
-		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is still pending; the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
+		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is still waiting; the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
 	case state.State != string(Approved) && state.State != Expired:
 		return nil
 	}

@@ -61,7 +61,7 @@ func samples(s *target, v *verdict.Sheet, p service.Publication, at evctl.Positi
 			return
 		}
 		for _, e := range events {
-			if !published(p, e.Root) {
+			if !published(s, p, e.Root) {
 				continue
 			}
 			looked++
@@ -123,9 +123,9 @@ func validSample(s *target, v *verdict.Sheet, file string, at evctl.Position) bo
 }
 
 // published reports whether an event is one that the publication names.
-func published(p service.Publication, event *jsondoc.Node) bool {
+func published(s *target, p service.Publication, event *jsondoc.Node) bool {
 	kind := event.Get("event_type")
-	return len(p.Events) == 0 || kind == nil || slices.Contains(p.Events, kind.Text)
+	return len(p.Events) == 0 || kind == nil || slices.Contains(s.run.Types.Subjects(p.Events), s.run.Types.Subject(kind.Text))
 }
 
 var fields = []string{"schema_ref", "writer_epoch", "origin_region"}

@@ -3,6 +3,7 @@ package rules
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // Exc001 asks that waivers are filed.
@@ -37,7 +38,7 @@ func checkExc001(s *target, v *verdict.Sheet) {
 		case wrong:
 			v.Pass(about.Position, "the exception is filed")
 		case filed:
-			v.Pass(row.Position, "filed by %s, %s", row.Owner, row.State)
+			v.Pass(row.Position, "filed by %s, %s", row.Owner, words.State(row.State))
 		default:
 			v.Fail(at, "waiver %s is not in the exceptions file; file it with evctl exceptions add", id)
 		}

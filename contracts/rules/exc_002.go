@@ -18,7 +18,7 @@ var Exc002 = evctl.Rule{
 Teams bypass a process that does not answer. Approvers must decide within five business days, counted by the calendar in
 ` + "`org.calendar`" + ` (default: Monday to Friday).
 
-Decide with ` + "`evctl exceptions decide`" + `. An exception that is still pending is reported by ` + "`exception/overdue`" + `, and this
+Decide with ` + "`evctl exceptions decide`" + `. An exception that is still waiting is reported by ` + "`exception/overdue`" + `, and this
 rule refers to that finding. An exception that was decided late remains a warning while the contract lists it.
 
 - Clause: EXC-002, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#exceptions))
@@ -39,7 +39,7 @@ func checkExc002(s *target, v *verdict.Sheet) {
 		case !row.Overdue():
 			v.Pass(row.Position, "%d business days", row.Took)
 		case row.Decision == exceptions.Pending:
-			v.Fail(row.Position, "%s is still pending after %d business days, want at most 5", id, row.Took).View("exception/overdue")
+			v.Fail(row.Position, "%s is still waiting after %d business days, want at most 5", id, row.Took).View("exception/overdue")
 		default:
 			v.Fail(row.Position, "%s was decided on %s, %d business days after it was filed, want at most 5", id, row.DecidedAt.Format(time.DateOnly), row.Took)
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // Exc003 asks that exceptions end.
@@ -42,7 +43,7 @@ func checkExc003(s *target, v *verdict.Sheet) {
 		case !filed:
 			v.NotApplicable(s.Position("spec", "waivers", i), "the exception is missing or invalid; see EXC-001")
 		case row.State != string(exceptions.Approved):
-			v.NotApplicable(row.Position, "the exception is %s and waives nothing", row.State)
+			v.NotApplicable(row.Position, "the exception is %s and waives nothing", words.State(row.State))
 		default:
 			v.Pass(row.Position, "valid until %s", row.ExpiresAt.Format(time.DateOnly))
 		}

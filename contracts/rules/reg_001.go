@@ -39,7 +39,7 @@ func checkReg001(s *target, v *verdict.Sheet) {
 			case s.Org.Subjects == nil:
 				v.NotConfigured(at, "no registry is configured")
 			case subject.Versions == 0:
-				v.Fail(at, "event type %s has no schema in the registry; register one under that name", event)
+				v.Fail(at, "event type %s has no schema in the registry; register one under that name%s", event, s.run.Types.Advice(event))
 			case subject.Mode != evctl.FullAll:
 				v.Fail(at, "compatibility of %s is %s, want FULL_ALL", event, subject.Mode)
 			default:

@@ -16,7 +16,7 @@ The transaction holds its locks and its connection until the call returns, so a 
 The remote effect is not undone if the transaction rolls back, and is repeated if the transaction is retried.
 
 Make the call before the transaction begins or after it commits. If the call must happen whenever the state is stored,
-use the outbox.`,
+insert a validated event into the outbox.`,
 }
 
 func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidence)) {

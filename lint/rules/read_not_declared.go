@@ -19,7 +19,7 @@ See [Go types](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.
 
 A consumer's contract is the nearest one in a folder above its code. If there is none, lint looks in the same module for a
 contract whose folder has no Go code.
-` + "`evctl init`" + ` fills the contract's ` + "`events`" + ` and ` + "`reads`" + ` from the decoded fields.`,
+` + "`evctl init --contracts`" + ` fills the contract's ` + "`events`" + ` and ` + "`reads`" + ` from the decoded fields.`,
 }
 
 // checkReadNotDeclared reports nothing: lint has no contracts, so the gate compares its facts.

@@ -24,6 +24,8 @@ In a changed file the finding is a warning, even if the base branch or the basel
 repository reports those in other files as notes. Lint shows no tick while a call is undecided.
 
 Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).
+Add a directive without other edits to its file: the change then inherits what the directive shows in old code.
+As with any inherited finding, ` + "`evctl check --all`" + ` counts it until it is fixed.
 If a review shows that the code is correct, file an exception.
 
 The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.

@@ -34,9 +34,9 @@ type Result struct {
 
 	// Services holds the verdicts on the services that were judged.
 	Services []contracts.Service
-	// Revealed holds, by fingerprint, the overdue failures that a fix brings into view, each
-	// with the base branch's failure that was fixed. They are inherited.
-	Revealed map[string][]evctl.Finding
+	// Revealed returns the failures outside a rollout period that a fix brings into view, each at
+	// the base branch's failure that was fixed. It is nil if no service was compared with that branch.
+	Revealed func(context.Context) ([]evctl.Finding, error)
 
 	// Introduced holds the fingerprints for which the change answers, whatever the base branch
 	// has. They are never baselined, inherited or hidden.
@@ -80,7 +80,6 @@ func NewResult(in *Input) *Result {
 		Notes:          slices.Clone(in.Policy.Notes),
 		Code:           in.Scope.Code,
 		Questions:      map[string][]decide.Question{},
-		Revealed:       map[string][]evctl.Finding{},
 		Introduced:     map[string]bool{},
 		UsedExceptions: map[string]bool{},
 	}

@@ -121,8 +121,8 @@ func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
 func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, _ []contracts.Service, err error) {
 	own := b.own.Input
 	declared := addedDeclarations(own.Change)
-	added = slices.Concat(added, slices.Sorted(maps.Keys(declared)))
 	in := &check.Input{Tools: own.Tools, Change: own.Change.Undo(added), Policy: own.Policy, Scope: scope}
+	in.Change.Ancestor.Files = declared.onAncestor(own.Change)
 	if in.Registries, err = registries.Undo(own, in.Change.Head.Files, scope.Subjects); err != nil {
 		return nil, nil, err
 	}

@@ -31,7 +31,7 @@ func addedDeclarations(c *change.Change) declarations {
 		if err != nil || !effectDirective.Match(now) {
 			continue
 		}
-		was, err := fs.ReadFile(c.Base.Files, file)
+		was, err := fs.ReadFile(c.Ancestor.Files, file)
 		if err != nil {
 			continue
 		}
@@ -40,6 +40,18 @@ func addedDeclarations(c *change.Change) declarations {
 		}
 	}
 	return declared
+}
+
+// onAncestor returns the code that a change started from, with the declarations.
+func (d declarations) onAncestor(c *change.Change) fs.FS {
+	if len(d) == 0 {
+		return c.Ancestor.Files
+	}
+	files := change.NewOverlay(c.Ancestor.Files, c.Head.Files)
+	for file := range d {
+		files.Take(file)
+	}
+	return files
 }
 
 // addedComments returns the numbers of the added lines, or nil unless the edit adds an effect

@@ -2,6 +2,7 @@ package servicecheck
 
 import (
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 
@@ -33,11 +34,11 @@ func buildsOn(clause, other string) bool {
 }
 
 // revealed returns, for each fresh failure that a fix brings into view, the failure that was fixed.
-func (c checker) revealed(before, after []contracts.Service, fresh []*verdict.Verdict) map[*verdict.Verdict]verdict.Verdict {
+func (c checker) revealed(before []contracts.Service, fresh []*verdict.Verdict) map[*verdict.Verdict]verdict.Verdict {
 	repairs := map[string]*repair{}
 	for _, v := range fresh {
 		if repairs[v.Service] == nil {
-			repairs[v.Service] = newRepair(c, verdictsOf(before, v.Service), verdictsOf(after, v.Service))
+			repairs[v.Service] = newRepair(c, verdictsOf(before, v.Service), verdictsOf(c.out.Services, v.Service))
 		}
 	}
 	fixes := map[*verdict.Verdict]verdict.Verdict{}
@@ -180,7 +181,11 @@ func (r *repair) mayHaveHad(v verdict.Verdict) bool {
 
 // addsLine reports whether the change writes a line. A line that only moves is old.
 func (r *repair) addsLine(at evctl.Position) bool {
-	text, err := fs.ReadFile(r.Change.Head.Files, at.File)
+	analysed := os.DirFS(r.Policy.Config.Root) // lint reads the work tree, not its merge with the base branch
+	if r.Change.Staged {
+		analysed = r.Change.Head.Files
+	}
+	text, err := fs.ReadFile(analysed, at.File)
 	lines := strings.Split(string(text), "\n")
 	if err != nil || !r.Change.Paths[at.File] || at.Line < 1 || at.Line > len(lines) {
 		return false

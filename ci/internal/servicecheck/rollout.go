@@ -3,80 +3,82 @@ package servicecheck
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/policy"
-	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
 // limitRollout ends the rollout period for the failures that the base branch does not
 // have, and that no fix reveals: the period is for old debt only.
-func (c checker) limitRollout(ctx context.Context, result contracts.Result) error {
+func (c checker) limitRollout(ctx context.Context) error {
 	if !c.Change.HasBase() || len(c.Change.Paths) == 0 {
 		return nil
 	}
+	isNew := map[*verdict.Verdict]bool{}
+	c.out.Revealed = func(ctx context.Context) ([]evctl.Finding, error) { return c.revealedErrors(ctx, isNew) }
+	fresh, fixes, err := c.freshFailures(ctx, func(v *verdict.Verdict) bool { return v.Due != "" })
+	for _, v := range fresh {
+		if fixed, isDebt := fixes[v]; isDebt {
+			v.Message += "; existing debt that the fix of " + fixed.Clause + " brings into view"
+			continue
+		}
+		v.Severity, v.Due = evctl.Error, ""
+		v.Message += "; the rollout period does not cover a new failure"
+		isNew[v] = true
+	}
+	return err
+}
+
+// revealedErrors implements check.Result.Revealed. It leaves out the failures that are known to be new.
+func (c checker) revealedErrors(ctx context.Context, isNew map[*verdict.Verdict]bool) (found []evctl.Finding, _ error) {
+	hasNoTime := func(v *verdict.Verdict) bool { return v.Outcome == verdict.Fail && v.Due == "" && !isNew[v] }
+	fresh, fixes, err := c.freshFailures(ctx, hasNoTime)
+	for _, v := range fresh {
+		if fixed, isDebt := fixes[v]; isDebt {
+			f, _ := v.Finding()
+			f.Position = fixed.Position
+			found = append(found, f)
+		}
+	}
+	return found, err
+}
+
+// freshFailures returns the selected failures that the base branch does not report and, for those
+// that a fix brings into view, the failure that was fixed.
+func (c checker) freshFailures(ctx context.Context, selects func(*verdict.Verdict) bool) (fresh []*verdict.Verdict, fixes map[*verdict.Verdict]verdict.Verdict, _ error) {
 	var verdicts []*verdict.Verdict
-	var postponed []evctl.Finding
-	for _, service := range result.Services {
+	var open []evctl.Finding
+	for _, service := range c.out.Services {
 		for i := range service.Verdicts {
-			if v := &service.Verdicts[i]; v.Due != "" || v.Overdue != "" {
-				if f, ok := v.Finding(); ok {
-					verdicts = append(verdicts, v)
-					postponed = append(postponed, f)
-				}
+			v := &service.Verdicts[i]
+			if f, ok := v.Finding(); ok && selects(v) {
+				verdicts = append(verdicts, v)
+				open = append(open, f)
 			}
 		}
 	}
-	if len(postponed) == 0 {
-		return nil
+	if len(open) == 0 {
+		return nil, nil, nil
 	}
 	added, err := c.addedContracts()
 	if err != nil {
-		return err
+		return nil, nil, err
 	}
-	old, err := c.out.BaseFindings(ctx, postponed, added...)
-	hasTime := func(v *verdict.Verdict) bool { return v.Due != "" }
-	if err != nil && !slices.ContainsFunc(verdicts, hasTime) {
-		return ctx.Err() // overdue failures are errors already
-	}
+	old, err := c.out.BaseFindings(ctx, open, added...)
 	if err != nil {
-		return fmt.Errorf("check the base branch for failures that the rollout period covers: %w", err)
+		return nil, nil, fmt.Errorf("check the base branch for failures that the rollout period covers: %w", err)
 	}
 	debt := finding.NewIndex(byOperation(finding.Filter(old, finding.IsFailure)))
-	var fresh []*verdict.Verdict
 	for i, v := range verdicts {
-		if _, has := debt.Take(postponed[i]); !has {
+		if _, has := debt.Take(open[i]); !has {
 			fresh = append(fresh, v)
 		}
 	}
-	before, err := c.out.BaseServices(ctx, postponed, added...)
-	if err != nil {
-		return err
-	}
-	c.gradeFresh(fresh, c.revealed(before, result.Services, fresh))
-	return nil
-}
-
-// gradeFresh makes errors of the failures that the base branch does not report, unless a fix reveals them.
-func (c checker) gradeFresh(fresh []*verdict.Verdict, fixes map[*verdict.Verdict]verdict.Verdict) {
-	for _, v := range fresh {
-		fixed, isDebt := fixes[v]
-		switch {
-		case isDebt && v.Overdue != "":
-			f, _ := v.Finding()
-			was := evctl.Finding{Rule: fixed.Rule, Position: fixed.Position}
-			c.out.Revealed[f.ID()] = append(c.out.Revealed[f.ID()], was)
-		case isDebt:
-			v.Message += "; existing debt that the fix of " + fixed.Clause + " brings into view"
-		case v.Due != "":
-			v.Severity, v.Due = evctl.Error, ""
-			v.Message += "; the rollout period does not cover a new failure"
-		}
-	}
+	before, err := c.out.BaseServices(ctx, open, added...)
+	return fresh, c.revealed(before, fresh), err
 }
 
 // byOperation repeats a finding that several operations share for each of them, as the verdicts do.

@@ -63,10 +63,10 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	if err != nil {
 		return nil, err
 	}
-	if err := c.limitRollout(ctx, result); err != nil {
+	out.Services = result.Services
+	if err := c.limitRollout(ctx); err != nil {
 		return nil, err
 	}
-	out.Services = result.Services
 	c.sawServices(result)
 	refused, err := c.reviewUnkeyed(result)
 	return slices.Concat(result.Findings(), c.unreportedViews(result), refused), err

@@ -6,7 +6,7 @@ import "github.com/evctl/evctl"
 var Overdue = evctl.Rule{
 	ID:       "exception/overdue",
 	Severity: evctl.Warning,
-	Doc: `An exception has been pending for more than five business days.
+	Doc: `An exception has been waiting for more than five business days.
 
 Its owner is blocked until someone decides. The standard requires a decision within five business days. The filing day,
 weekends and the holidays in ` + "`org.calendar`" + ` do not count.

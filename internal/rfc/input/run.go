@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 )
 
 // A Run holds what is the same for all services. service.Org carries one;
@@ -27,6 +28,8 @@ type Run struct {
 	// Validate checks a file of events as evctl validate does; without a registry, only their envelopes.
 	Validate func(file string) ([]evctl.Finding, error)
 
+	// Types finds the subject of an event type, and may be nil.
+	Types *eventtype.Index
 	// EventFaults returns the errors of compat/ and the findings of contract/ about an event type.
 	EventFaults func(eventType string) ([]evctl.Finding, error)
 
