@@ -24,6 +24,8 @@ type gate struct {
 	change  *change.Change
 	policy  *policy.Policy // without accepted breaks; see policyFor
 	scope   check.Scope
+
+	firstSchemas []string // of the last judgement; see check.Code
 }
 
 // openGate prepares a check of every part of a repository. The caller must call close.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/bundles"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/stricter"
@@ -54,6 +55,7 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	if err != nil {
 		return out, nil, err
 	}
+	g.firstSchemas = own.Code.FirstSchemas
 	base, err := stricter.CheckUnderBase(ctx, g.engine, own)
 	if err != nil {
 		return out, nil, err
@@ -61,6 +63,7 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	if err := stricter.AddLoosenings(own, base); err != nil {
 		return out, nil, err
 	}
+	bundles.Check(ctx, own)
 	own.Grade()
 	stricter.Join(own, base)
 	own.NameOwners(own.Findings)

@@ -36,6 +36,9 @@ type Shape struct {
 	Name          string // for people
 	Writes, Reads JSONKind
 	Nullable      bool
+	Integer       bool    // a number never has a fraction
+	Format        string  // of a string, as JSON Schema names it
+	Broken        bool    // the type or that of its elements does not compile
 	Elem          int     // of a pointer, an array or a map
 	Fields        []Field // of a struct
 }
@@ -44,6 +47,7 @@ type Shape struct {
 type Field struct {
 	Name     string // in JSON
 	Go       string
+	Optional bool // some values are written without the member
 	Shape    int
 	Position evctl.Position // zero outside the repository
 	Key      string         // import path, a space, and the name under which that package lists the position

@@ -31,6 +31,7 @@ type Tools struct {
 	WholeEvents bool // witnesses are shown in their envelope
 
 	PartialConsumers bool // the caller has left lists of consumers out
+	ListTypes        bool // Code.FirstSchemas is wanted
 }
 
 // An Input holds the arguments of one check, and the registries that follow from them.

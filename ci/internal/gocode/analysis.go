@@ -41,6 +41,7 @@ type analysis struct {
 	// mayMatchNothing allows a pattern that matches no package.
 	mayMatchNothing bool
 	projectOf       func(file string) (project, error) // nil if payloads are not compared
+	allMessages     bool                               // messages are followed even where there is no schema
 
 	modules           []string
 	moduleOf          map[string]string // by the id of a finding: the module whose analysis has made it
@@ -69,7 +70,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 			continue
 		}
 		o := a.options(module)
-		o.Messages = a.followsMessages(ctx, module)
+		o.Messages = a.allMessages || a.followsMessages(ctx, module)
 		o.Focus = a.focus
 		result, err := lint.Run(ctx, o)
 		switch {

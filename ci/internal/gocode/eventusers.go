@@ -55,13 +55,14 @@ func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events
 		return nil, nil, err
 	}
 	isClient := known.Messaging()
+	hasOtherNames := sources.EventTypes(l.Policy.Config, nil).Joins()
 	for _, file := range ownFiles(l.Change.Head.Files) {
 		if !change.IsCode(file) || !slices.ContainsFunc(roots, func(root string) bool { return change.IsBelow(file, root) }) {
 			continue
 		}
 		text := string(discover.Read(l.Change.Head.Files, file))
 		has := func(part string) bool { return strings.Contains(text, part) }
-		marksEvent := has("//evctl:event") && slices.ContainsFunc(events, has)
+		marksEvent := has("//evctl:event") && (hasOtherNames || slices.ContainsFunc(events, has))
 		if marksEvent || has("outbox") || has("Outbox") || has(`"github.com/evctl/evctl/envelope"`) || imports(text, isClient) {
 			users = append(users, file)
 		}

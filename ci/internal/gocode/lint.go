@@ -74,6 +74,9 @@ func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
 	if err := l.checkPayloads(ctx, a); err != nil {
 		return nil, err
 	}
+	if l.out.Code.FirstSchemas, err = l.firstSchemas(ctx, a); err != nil {
+		return nil, err
+	}
 	if a.caused, err = l.causedElsewhere(ctx, a); err != nil {
 		return nil, err
 	}
@@ -100,6 +103,7 @@ func (l linter) modules() ([]string, error) {
 // analyse runs an analysis on the modules that are not left out.
 func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err error) {
 	a.config = l.Policy.Config
+	a.allMessages = l.ListTypes
 	a.unread = l.out.Code.Unread
 	a.mayMatchNothing = !l.Scope.Has(check.Paths)
 	if a.overlay, err = l.overlay(ctx); err != nil {

@@ -132,7 +132,7 @@ func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Resu
 			continue
 		}
 		events := result.Payload.Events
-		if len(a.events) > 0 && (events == nil || slices.ContainsFunc(events, func(e string) bool { return slices.Contains(a.events, e) })) {
+		if len(a.events) > 0 && (events == nil || slices.ContainsFunc(a.events, result.IsAbout)) {
 			a.affected = change.Union(a.affected, []string{path.Dir(p.Position.File)})
 		}
 		results = append(results, result)

@@ -59,6 +59,7 @@ func (l linter) projects(ctx context.Context) func(file string) (project, error)
 			return p, err
 		}
 		p.checker = payloads.New(registry, cfg.Semantics.Evctl())
+		p.checker.Types = sources.EventTypes(cfg, registry)
 		p.hasSchemas = len(registry.Subjects()) > 0 || cfg.Registry.Remote()
 		p.owners = sync.OnceValues(func() (func(string) []*service.Contract, error) { return contractsByCode(cfg, l.Change.Head.Files) })
 		opened[name] = p

@@ -41,6 +41,9 @@ func (c *Checker) eventsOf(lists [][]string) []string {
 			if subjects == nil {
 				subjects = c.subjects[name+"-value"]
 			}
+			if subjects == nil {
+				subjects = c.Types.Candidates(name)
+			}
 			if len(subjects) == 1 {
 				events = append(events, subjects[0])
 			}
@@ -121,7 +124,7 @@ func (c *Checker) confirmed(p codefacts.Payload, views []view) bool {
 		return lists(views, p.NamedBy)
 	}
 	return slices.ContainsFunc(topics, func(topic string) bool {
-		return slices.Contains(c.subjects[topic], p.Events[0]) || topic+"-value" == p.Events[0]
+		return slices.Contains(c.subjects[topic], p.Events[0]) || topic+"-value" == p.Events[0] || c.Types.Subject(topic) == p.Events[0]
 	})
 }
 

@@ -1,5 +1,6 @@
 // Package payloads compares the Go types that lint finds as the payloads of events with
-// the events' schemas, and the fields that consumers decode with their contracts.
+// the events' schemas, and the fields that consumers decode with their contracts. It also writes
+// the first schema of a type that has none.
 package payloads
 
 import (
@@ -11,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint/link"
@@ -20,6 +22,8 @@ import (
 
 // A Checker compares payloads with the schemas of one registry.
 type Checker struct {
+	Types *eventtype.Index // finds the subject of an event type; may be nil
+
 	registry  *dir.Registry
 	semantics evctl.Semantics
 	views     map[*evctl.Schema]view
@@ -39,6 +43,13 @@ type Result struct {
 	Reads    []Read            // of a consumer, sorted
 	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
 	Unnamed  bool              // the type is known, and nothing names its event
+
+	types *eventtype.Index
+}
+
+// IsAbout reports whether the payload has an event type or a subject.
+func (r *Result) IsAbout(name string) bool {
+	return slices.Contains(r.Payload.Events, r.types.Subject(name))
 }
 
 // Unchecked returns the result for a payload that cannot be compared.
@@ -74,7 +85,8 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	if p.Unknown != "" {
 		return unknown(p)
 	}
-	r := Result{Payload: p}
+	p.Events = c.Types.Subjects(p.Events)
+	r := Result{Payload: p, types: c.Types}
 	var views []view
 	for _, event := range p.Events {
 		views = append(views, c.versions(ctx, &r, event)...)
@@ -108,6 +120,10 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or validate the encoded event in a test and file an exception")
 		case p.Consumer:
 			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
+		case p.Declared && p.Version == 0 && m.kind == "name":
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, c.newNameRemedy(views[len(views)-1].schema))
+		case p.Declared && p.Version == 0:
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "restore the field, or change the schema too; evctl check then says whom the change breaks")
 		default:
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "correct the Go type, or add a schema version that fits it and name that version")
 		}
@@ -120,6 +136,15 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		r.Proof = fmt.Sprintf("the names and JSON types that %s %s are those of %s", root.Name, w.verb(), w.against)
 	}
 	return r
+}
+
+// newNameRemedy is for a type that follows the newest schema, and writes a name that this schema lacks.
+func (c *Checker) newNameRemedy(newest *evctl.Schema) string {
+	file := newest.File
+	if !c.registry.InPlace(newest.Subject) {
+		file = "a copy of " + file + " with the next version number"
+	}
+	return `give a renamed field its old JSON name; add a new field to "properties", and not to "required", in ` + file
 }
 
 // compare walks a consumer's type with all views, and a producer's with the last.
@@ -144,7 +169,7 @@ func (c *Checker) versions(ctx context.Context, r *Result, event string) (views 
 	}
 	named := slices.DeleteFunc(slices.Clone(all), func(s *evctl.Schema) bool { return p.Version > 0 && s.Version != p.Version })
 	if len(named) == 0 {
-		message := fmt.Sprintf("the repository has no schema of %s%s", event, suggest.Hint(event, c.registry.Subjects()))
+		message := fmt.Sprintf("the repository has no schema of %s%s", event, cmp.Or(c.Types.Advice(event), suggest.Hint(event, c.registry.Subjects())))
 		if len(all) > 0 {
 			message = fmt.Sprintf("%s has no version %d: its newest is %d", event, p.Version, all[len(all)-1].Version)
 		}

@@ -2,6 +2,7 @@ package payloads
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,10 +16,11 @@ import (
 func (r *Result) CheckReads(owners []*service.Contract) {
 	for _, read := range r.Reads {
 		for _, c := range owners {
-			at, listed := omission(c, read)
+			at, listed := r.omission(c, read)
 			field, what, key := place{path: read.Path, position: read.position}, read.Path+" of "+read.Event, "reads"
 			if !listed {
-				field, what, key = place{path: read.Event}, read.Event, "events"
+				event := r.types.Type(read.Event)
+				field, what, key = place{path: event}, event, "events"
 			}
 			switch {
 			case at == evctl.Position{}:
@@ -36,11 +38,12 @@ func (r *Result) CheckReads(owners []*service.Contract) {
 
 // omission returns where a contract lists the reads of an event without a field, or else where it lists
 // the events of all its topics without the event, or else nothing.
-func omission(c *service.Contract, read Read) (at evctl.Position, listed bool) {
+func (r *Result) omission(c *service.Contract, read Read) (at evctl.Position, listed bool) {
 	complete := len(c.Spec.Consumes) > 0
 	for i, s := range c.Spec.Consumes {
 		complete = complete && len(s.Events) > 0
-		if _, consumes := s.Events[read.Event]; !consumes {
+		subjects := r.types.Subjects(slices.Collect(maps.Keys(s.Events)))
+		if !slices.Contains(subjects, read.Event) {
 			continue
 		}
 		if len(s.Reads) == 0 || slices.ContainsFunc(s.Reads, func(declared string) bool { return overlap(declared, read.Path) }) {

@@ -1,4 +1,5 @@
-// Package subjects lists the subjects of a repository for evctl registry ls.
+// Package subjects lists the subjects of a repository for evctl registry ls, and creates a subject
+// from a Go type for evctl registry new.
 package subjects
 
 import (
@@ -8,12 +9,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -55,7 +56,7 @@ func List(ctx context.Context, conf *config.Config, registry *dir.Registry) ([]S
 
 // WriteText writes the list as a table.
 func WriteText(w io.Writer, list []Subject) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	table := wrap.NewTable(w)
 	fmt.Fprintln(table, "SUBJECT\tFORMAT\tVERSIONS\tMODE\tOWNER")
 	for _, s := range list {
 		escape.Row(table, s.Name, s.Format, s.versionNumbers(), s.Mode, s.Owner)

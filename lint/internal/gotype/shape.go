@@ -40,6 +40,7 @@ func (s *shaper) shape(t types.Type) int {
 	case types.IsInterface(t):
 	case typeKey(lineage.Deref(t)) == "time.Time":
 		out.Writes, out.Reads = codefacts.String, codefacts.String
+		out.Format = "date-time"
 	default:
 		switch {
 		case has(t, "MarshalJSON") || has(pointer, "MarshalJSON"):
@@ -56,6 +57,7 @@ func (s *shaper) shape(t types.Type) int {
 			out.Reads = codefacts.String
 		}
 	}
+	out.Broken = isBroken(t)
 	s.shapes[i] = out
 	return i
 }
@@ -71,6 +73,7 @@ func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
 			out.Writes = codefacts.Boolean
 		case u.Info()&(types.IsInteger|types.IsFloat) != 0:
 			out.Writes = codefacts.Number
+			out.Integer = u.Info()&types.IsInteger != 0
 		case u.Info()&types.IsString != 0:
 			out.Writes = codefacts.String
 		}
@@ -88,7 +91,7 @@ func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
 	case *types.Struct:
 		members, complete := members(u)
 		for _, m := range members {
-			f := codefacts.Field{Name: m.name, Go: m.Name(), Shape: s.member(m)}
+			f := codefacts.Field{Name: m.name, Go: m.Name(), Shape: s.member(m), Optional: m.optional}
 			s.locate(m.Origin(), &f)
 			out.Fields = append(out.Fields, f)
 		}
@@ -122,6 +125,7 @@ type member struct {
 	*types.Var
 	name           string
 	tagged, quoted bool
+	optional       bool
 }
 
 // members returns the fields that a struct is encoded with. Of several with one name the least
@@ -130,6 +134,7 @@ type member struct {
 func members(root *types.Struct) (out []member, complete bool) {
 	complete = true
 	visited, taken := map[types.Type]bool{}, map[string]bool{}
+	mayBeNil := map[types.Type]bool{} // structs that are embedded through a pointer
 	for level := []types.Type{root}; len(level) > 0; {
 		var found []member
 		var next []types.Type
@@ -152,8 +157,11 @@ func members(root *types.Struct) (out []member, complete bool) {
 					complete = false
 				case f.Embedded() && isStruct && name == "":
 					next = append(next, inner)
+					isPointer := inner != types.Unalias(f.Type())
+					mayBeNil[inner] = mayBeNil[inner] || mayBeNil[t] || isPointer
 				case f.Exported() || f.Embedded() && isStruct:
-					m := member{f, cmp.Or(name, f.Name()), name != "", slices.Contains(options[1:], "string")}
+					optional := mayBeNil[t] || mayOmit(f.Type(), options[1:])
+					m := member{f, cmp.Or(name, f.Name()), name != "", slices.Contains(options[1:], "string"), optional}
 					if found = append(found, m); twice {
 						found = append(found, m)
 					}
@@ -177,6 +185,19 @@ func members(root *types.Struct) (out []member, complete bool) {
 		level = next
 	}
 	return out, complete
+}
+
+// mayOmit reports whether the options of a tag drop some values of a type. A struct is never empty.
+func mayOmit(t types.Type, options []string) bool {
+	_, isStruct := t.Underlying().(*types.Struct)
+	return slices.Contains(options, "omitzero") || slices.Contains(options, "omitempty") && !isStruct
+}
+
+func isBroken(t types.Type) bool {
+	if container, ok := t.(interface{ Elem() types.Type }); ok {
+		return isBroken(container.Elem())
+	}
+	return t.Underlying() == types.Typ[types.Invalid]
 }
 
 // validName returns the name of a tag, or "" if encoding/json ignores it.

@@ -1,0 +1,128 @@
+package subjects
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/lint"
+	"github.com/evctl/evctl/lint/load"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// Created says what FromType has done.
+type Created struct {
+	Files []string // written or edited, relative to the root
+	Notes []string
+}
+
+// FromType creates a subject whose first version describes a Go type, and marks the type with
+// the directive that makes lint compare the two. It refuses bad input before it writes a file.
+func FromType(ctx context.Context, cfg *config.Config, subject, goType, owner string) (c Created, err error) {
+	files := sources.WorkTree(ctx, cfg)
+	existing, err := dir.Open(files, sources.Layout(cfg))
+	if err != nil {
+		return c, usage.Wrap(err, "evctl config verify")
+	}
+	if err := checkName(cfg, subject, existing); err != nil {
+		return c, err
+	}
+	disk := os.DirFS(cfg.Root) // with the files that git ignores, which must not be overwritten either
+	at, err := placeFor(ctx, cfg, disk, existing, subject)
+	if err != nil {
+		return c, err
+	}
+	declared, err := findType(cfg, files, goType)
+	if err != nil {
+		return c, err
+	}
+	marked := declared.marked(disk, subject)
+	payload, err := declared.payload(ctx, cfg, marked, subject)
+	if err != nil {
+		return c, err
+	}
+	schema, open := payloads.Schema(payload, subject)
+	edits := append(at.config, marked, edit{at.schema, string(schema)}) // the schema last, so that a failed run can be repeated
+	if owner != "" && !exists(disk, at.settings) {
+		edits = append(edits, edit{at.settings, fmt.Sprintf("owner: %q\n", owner)})
+	}
+	for _, e := range edits {
+		if err := e.write(cfg.Root); err != nil {
+			return c, err
+		}
+		c.Files = append(c.Files, e.file)
+	}
+	for _, part := range open {
+		c.Notes = append(c.Notes, fmt.Sprintf("left open: %s, because the JSON of %s is not known", part.Path, part.Type))
+	}
+	c.Notes = append(c.Notes, fmt.Sprintf("%s is marked with //evctl:event; commit these files together", declared.name))
+	return c, nil
+}
+
+func checkName(cfg *config.Config, subject string, existing *dir.Registry) error {
+	if !discover.IsLegal(subject) || strings.Contains(subject, "/") || len(subject) > discover.MaxName {
+		return usage.Errorf("name it like its event type, such as order.paid",
+			"subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", subject)
+	}
+	if named := sources.EventTypes(cfg, existing).Subject(subject); slices.Contains(existing.Subjects(), named) {
+		return usage.Errorf("with //evctl:event "+subject+" above the Go type, evctl lint says what the schema's next version needs",
+			"subject %s already exists", named)
+	}
+	return nil
+}
+
+// payload returns the type as a later check will see it: lint reads the module with the marked file.
+func (d declaration) payload(ctx context.Context, cfg *config.Config, marked edit, subject string) (p codefacts.Payload, err error) {
+	if d.module == "" {
+		return p, usage.Errorf("create one with go mod init", "%s is in no Go module", d.file)
+	}
+	result, err := lint.Run(ctx, lint.Options{
+		Root: cfg.Root, Dir: filepath.Join(cfg.Root, d.module), Packages: cfg.Lint.Packages, Sinks: cfg.Lint.Sinks,
+		Overlay: map[string][]byte{filepath.Join(cfg.Root, marked.file): []byte(marked.text)}, Messages: true, Focus: &lint.Focus{},
+	})
+	if err != nil && !errors.Is(err, load.ErrNoPackage) { // a pattern may be for another module
+		return p, err
+	}
+	all := codefacts.Open(result.Facts).Payloads
+	i := slices.IndexFunc(all, func(p codefacts.Payload) bool {
+		isType := slices.Contains([]string{d.name, "_"}, lastName(p.Function)) && p.Position.File == marked.file
+		return isType && p.Declared && !p.Consumer && p.Events[0] == subject
+	})
+	if i < 0 {
+		return p, usage.Errorf("evctl lint -v lists the code that is left out; see also lint.packages in evctl.yaml", "%s: lint does not read %s", d.file, d.name)
+	}
+	p = all[i]
+	fields, _, _ := p.Parts()
+	if slices.ContainsFunc(fields, func(f codefacts.Field) bool { return p.Shapes[f.Shape].Broken }) {
+		return p, usage.Errorf("run go mod download in its module, and make the package compile", "%s: the type of a field in %s cannot be found", d.file, d.name)
+	}
+	if _, kind := p.Resolve(p.Shape); kind == codefacts.Opaque {
+		return p, usage.Errorf("name the struct that is encoded in its place, or write the schema by hand",
+			"%s: nothing is known about the JSON of %s: it is an interface, has its own marshaler, or does not compile", d.file, d.name)
+	}
+	return p, nil
+}
+
+func (e edit) write(root string) error {
+	file := filepath.Join(root, e.file)
+	mode := fs.FileMode(0o644)
+	if info, err := os.Stat(file); err == nil {
+		mode = info.Mode().Perm()
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return atomicfile.Failed(e.file, err)
+	}
+	return atomicfile.Write(file, []byte(e.text), mode)
+}
