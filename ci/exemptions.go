@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // listExceptions adds to a report the exceptions that the change files, edits or relies on.
@@ -63,11 +64,12 @@ func exceptionTitle(e exceptions.Exception, now time.Time) string {
 		rules += " anywhere in " + cmp.Or(m.Service, m.Subject)
 	}
 	state, lastDay := e.State(now), e.ExpiresAt.Format(time.DateOnly)
+	name := words.State(state)
 	switch {
 	case state == string(exceptions.Approved):
-		state += " until " + lastDay
+		name += " until " + lastDay
 	case state == string(exceptions.Pending) && !e.ExpiresAt.IsZero():
-		state += ", requested until " + lastDay
+		name += ", requested until " + lastDay
 	}
-	return fmt.Sprintf("%s for %s is %s", e.ID, rules, state)
+	return fmt.Sprintf("%s for %s is %s", e.ID, rules, name)
 }

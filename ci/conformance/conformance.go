@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // A Report is the standard with what was found of it.
@@ -145,7 +146,7 @@ func said(v verdict.Verdict) string {
 		text += " (see " + v.Views + ")"
 	}
 	if v.Waiver != nil {
-		text += " (" + v.Waiver.ID + " " + v.Waiver.State + ")"
+		text += " (" + v.Waiver.ID + " " + words.State(v.Waiver.State) + ")"
 	}
 	return text
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 //go:embed page.html
@@ -22,7 +23,7 @@ func HTML(w io.Writer, r *Report, style Style) error {
 		"place": func(p evctl.Position) string { return place(p, style) },
 		"about": func(v verdict.Verdict) string { return escape.Line(about(v)) },
 		"said":  func(v verdict.Verdict) string { return escape.Line(said(v)) },
-		"clean": escape.Line, "summary": summary, "url": report.RuleURL,
+		"name":  words.State[verdict.Outcome], "clean": escape.Line, "summary": summary, "url": report.RuleURL,
 		"standings": standings, "sections": sections, "state": state, "next": next, "outcome": outcome,
 		"class": func(outcome any) string { return strings.ReplaceAll(fmt.Sprint(outcome), " ", "-") },
 	}).Parse(page)

@@ -58,7 +58,7 @@ func junitCase(v verdict.Verdict, style Style) output.Case {
 	case v.Outcome == verdict.Pass || v.Outcome == verdict.Warn || v.Outcome == verdict.Fail:
 		c.Output = outcome(v) + ": " + text
 	default:
-		c.Skipped = &output.Outcome{Message: string(v.Outcome) + ": " + text}
+		c.Skipped = &output.Outcome{Message: outcome(v) + ": " + text}
 	}
 	return c
 }

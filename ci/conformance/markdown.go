@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // Markdown writes what needs attention, the standing of each service, and the clauses.
@@ -20,7 +21,7 @@ func Markdown(w io.Writer, r *Report, style Style) error {
 	for _, c := range r.Clauses {
 		for _, v := range shown(c.Verdicts, style) {
 			if needsAttention(v.Outcome) {
-				fmt.Fprintf(&b, "- **%s** [%s](%s) %s: %s, %s\n", v.Outcome, c.ID, report.RuleURL(c.Rule),
+				fmt.Fprintf(&b, "- **%s** [%s](%s) %s: %s, %s\n", outcome(v), c.ID, report.RuleURL(c.Rule),
 					escape.Markdown(about(v)), escape.Markdown(said(v)), escape.Markdown(place(v.Position, style)))
 			}
 		}
@@ -51,5 +52,5 @@ func clauseOutcome(c Clause) string {
 			}
 		}
 	}
-	return string(c.Outcome)
+	return words.State(c.Outcome)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // These limits keep the overview on one screen.
@@ -40,7 +41,7 @@ func textOverview(b *strings.Builder, r *Report, style Style) {
 		textFailures(b, c, style)
 	}
 	if ids := unproven(r); len(ids) > 0 {
-		fmt.Fprintf(b, "%s: not proven by a test of the running service\n", strings.Join(ids, ", "))
+		fmt.Fprintf(b, "%s: no evidence yet from a test of the running service\n", strings.Join(ids, ", "))
 	}
 	if name, step := nextStep(services); step.Clause != "" {
 		fmt.Fprintf(b, "Next step for %s: %s (evctl explain %s)\n", escape.Line(name), escape.Line(step.Next), step.Clause)
@@ -66,7 +67,7 @@ func (s standing) numbersByState() string {
 	var parts []string
 	for _, state := range []standard.State{standard.Fails, standard.NotKnown, standard.Holds, standard.NotApplicable} {
 		if len(numbers[state]) > 0 {
-			parts = append(parts, string(state)+": "+strings.Join(numbers[state], ", "))
+			parts = append(parts, words.State(state)+": "+strings.Join(numbers[state], ", "))
 		}
 	}
 	return strings.Join(parts, "; ")

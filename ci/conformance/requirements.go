@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // A standing is how one service stands against the seven requirements.
@@ -59,7 +60,7 @@ func state(s requirement.Status) string {
 	case s.Waived:
 		return "fails, waived"
 	}
-	return string(s.State)
+	return words.State(s.State)
 }
 
 // next is the one step that would change a state.
@@ -75,7 +76,7 @@ func outcome(v verdict.Verdict) string {
 	if v.Outcome == verdict.Pass {
 		return "pass, " + string(cmp.Or(v.Basis, verdict.Declared))
 	}
-	return string(v.Outcome)
+	return words.State(v.Outcome)
 }
 
 // A section holds the clauses of one requirement, or the supporting ones.

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // Text writes the seven requirements of each service, the failures and the next step. Verbose
@@ -60,7 +61,7 @@ func textClauses(b *strings.Builder, clauses []Clause, style Style) {
 }
 
 func textHeading(b *strings.Builder, c Clause) {
-	fmt.Fprintf(b, "%s  %-8s  %-14s  %s\n", c.ID, c.Level, c.Outcome, c.Title)
+	fmt.Fprintf(b, "%s  %-8s  %-15s  %s\n", c.ID, c.Level, words.State(c.Outcome), c.Title)
 }
 
 func textStanding(b *strings.Builder, s standing, rows []row) {
@@ -72,12 +73,12 @@ func textStanding(b *strings.Builder, s standing, rows []row) {
 }
 
 func textVerdict(b *strings.Builder, v verdict.Verdict, style Style) {
-	fmt.Fprintf(b, "  %-14s  %s: %s  %s\n", outcome(v), escape.Line(about(v)), escape.Line(said(v)), place(v.Position, style))
+	fmt.Fprintf(b, "  %-15s  %s: %s  %s\n", outcome(v), escape.Line(about(v)), escape.Line(said(v)), place(v.Position, style))
 	if !style.Verbose {
 		return
 	}
 	for _, e := range v.Evidence {
-		fmt.Fprintf(b, "  %-14s  %s  %s\n", "", escape.Line(e.Message), place(e.Position, style))
+		fmt.Fprintf(b, "  %-15s  %s  %s\n", "  see", escape.Line(e.Message), place(e.Position, style))
 	}
 }
 
@@ -115,10 +116,15 @@ func textMissing(b *strings.Builder, r *Report, style Style) {
 
 // summary counts verdicts, and the operations that comply.
 func summary(r *Report) string {
+	counts := map[string]int{}
+	for o, n := range r.Counts {
+		counts[words.State(o)] += n
+	}
 	var parts []string
 	for _, o := range verdict.Outcomes() {
-		if n := r.Counts[o]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, o))
+		if name := words.State(o); counts[name] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[name], name))
+			delete(counts, name)
 		}
 	}
 	verdicts := cmp.Or(strings.Join(parts, ", "), "no verdict")
@@ -135,6 +141,6 @@ func summary(r *Report) string {
 	if len(operations) == 0 {
 		return services + ": " + verdicts
 	}
-	return fmt.Sprintf("%s: %s; operations: %d complying, %d failing, %d not known", services, verdicts,
+	return fmt.Sprintf("%s: %s; operations: %d complying, %d failing, %d with no evidence yet", services, verdicts,
 		operations[standard.Holds], operations[standard.Fails], operations[standard.NotKnown])
 }

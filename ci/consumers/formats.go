@@ -6,12 +6,12 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // Text writes the table, and for each row what a proposed schema does. The
@@ -21,7 +21,7 @@ func Text(w io.Writer, t *Table) error {
 		_, err := fmt.Fprintln(w, escape.Line(t.nobody()))
 		return err
 	}
-	tabs := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	tabs := wrap.NewTable(w)
 	head := strings.ToUpper(strings.Join(t.columns(), "\t"))
 	if t.Proposed != "" {
 		head += "\tWITH " + escape.Line(t.Proposed)

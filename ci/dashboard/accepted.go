@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -65,7 +66,7 @@ func (p page) AcceptedCount() string {
 	text := textfmt.Count(counts["accepted"]+counts["approved"], "accepted break", "accepted breaks")
 	for _, state := range []string{"pending", "denied"} {
 		if counts[state] > 0 {
-			text += fmt.Sprintf(", %d %s", counts[state], state)
+			text += fmt.Sprintf(", %d %s", counts[state], words.State(state))
 		}
 	}
 	return text
@@ -78,7 +79,7 @@ func (b *markdown) accepted(p *page) {
 	b.line("\n## Accepted breaks\n\n%s. An accepted break is intended, and is not debt.\n", p.AcceptedCount())
 	b.table([]string{"entry", "state", "subjects", "findings", "author", "date", "reason", "repository"}, len(p.Breaks), func(i int) []string {
 		r := p.Breaks[i]
-		cells := []string{r.ID, r.State, r.Names, strconv.Itoa(r.Findings), or(r.Author, "–"), or(string(r.Day), "–"), strings.Join(strings.Fields(r.Reason), " "), r.Repository}
+		cells := []string{r.ID, words.State(r.State), r.Names, strconv.Itoa(r.Findings), or(r.Author, "–"), or(string(r.Day), "–"), strings.Join(strings.Fields(r.Reason), " "), r.Repository}
 		for i, cell := range cells {
 			cells[i] = escape.Markdown(cell)
 		}

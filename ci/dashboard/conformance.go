@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/output/words"
 )
 
 // look is how an outcome is shown: a mark, never without the word.
@@ -89,4 +90,19 @@ func (d *Dashboard) conformance() (c conformance) {
 		c.ByClause = append(c.ByClause, clauses[id].close())
 	}
 	return c
+}
+
+// shownOutcomes returns one outcome for each name that people see.
+func shownOutcomes() []Outcome {
+	return slices.DeleteFunc(outcomes(), func(o Outcome) bool { return o == NotProven || o == NotConfigured })
+}
+
+// Shown counts the outcomes that people see under the name of o.
+func (s standing) Shown(o Outcome) (n int) {
+	for other, count := range s.Counts {
+		if words.State(other) == words.State(o) {
+			n += count
+		}
+	}
+	return n
 }

@@ -2,11 +2,13 @@ package dashboard
 
 import (
 	_ "embed" // the page, its style and its script
+	"fmt"
 	"html/template"
 	"io"
 	"strings"
 
 	"github.com/evctl/evctl/ci/webpage"
+	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -25,6 +27,7 @@ var pageJS string
 func HTML(w io.Writer, d *Dashboard) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": textfmt.Count, "debts": newDebtTable, "short": short,
+		"name": func(state any) string { return words.State(fmt.Sprint(state)) },
 	}).Parse(pageHTML)
 	if err != nil {
 		return err

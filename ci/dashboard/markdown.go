@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -29,7 +30,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.section("Success metrics", len(p.Goals), "")
 	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
 		g := p.Goals[i]
-		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(g.State), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
+		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(words.State(g.State)), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
 	})
 	b.exceptions(&p)
 	b.fleet(&p)
@@ -184,7 +185,7 @@ func (r exceptionRow) lastDay() string {
 }
 
 func (r exceptionRow) decision() string {
-	parts := []string{r.Decision}
+	parts := []string{words.State(r.Decision)}
 	if r.Took != nil {
 		parts = append(parts, textfmt.Count(*r.Took, "business day", "business days"))
 	}
@@ -215,12 +216,12 @@ func (b *markdown) conformance(p *page) {
 	b.section("Conformance", len(c.Services), "No service contract was checked.")
 	head := []string{"", "pass"}
 	for _, o := range p.Outcomes[1:] {
-		head = append(head, string(o))
+		head = append(head, words.State(o))
 	}
 	row := func(s standing) []string {
 		cells := []string{escape.Markdown(s.Name)}
 		for _, o := range p.Outcomes {
-			cells = append(cells, strconv.Itoa(s.Counts[o]))
+			cells = append(cells, strconv.Itoa(s.Shown(o)))
 		}
 		return cells
 	}

@@ -98,7 +98,7 @@ func (d *Dashboard) decisions() goal {
 	}
 	inTime, decided := decidedInTime(rows)
 	g := goal{ID: "decisions", Name: "Exceptions decided in time", Target: fmt.Sprintf("within %d business days", DecisionLimit),
-		Value: share(inTime, decided+late, ""), Detail: gap(late, "pending decision is overdue", "pending decisions are overdue")}
+		Value: share(inTime, decided+late, ""), Detail: gap(late, "decision is overdue", "decisions are overdue")}
 	if decided+late == 0 {
 		return unknown(g, "no exception with a filing date has been decided")
 	}
@@ -145,7 +145,7 @@ func (d *Dashboard) coverage(g goal, money bool) goal {
 		g.Detail = failing + "; the deadline was " + string(due)
 		g = met(g, false)
 	}
-	return withGaps(g, gap(sum.Unknown(), "is not known", "are not known"), gap(sum.Unclassified, "operation is unclassified", "operations are unclassified"),
+	return withGaps(g, gap(sum.Unknown(), "has no evidence yet", "have no evidence yet"), gap(sum.Unclassified, "operation is unclassified", "operations are unclassified"),
 		gap(unlisted, "service lists no operations", "services list no operations"), d.repositoryGap())
 }
 

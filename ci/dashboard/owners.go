@@ -59,8 +59,8 @@ func (p *page) summary() []tile {
 	tiles := []tile{
 		{Label: "operations comply", Value: share(all.Operations.Comply, all.Operations.Total, "0"), Href: "#services", Tone: note},
 		count(all.Fails, textfmt.Plural(all.Fails, "requirement fails", "requirements fail"), "#findings", bad),
-		count(all.NotActed, "with no evidence yet", "#owners", warn),
-		count(all.Unreadable, "evctl cannot read", "#owners", note),
+		count(all.NotActed, textfmt.Plural(all.NotActed, "requirement has", "requirements have")+" no evidence yet", "#owners", warn),
+		count(all.Unreadable, textfmt.Plural(all.Unreadable, "requirement has", "requirements have")+" input that evctl cannot read", "#owners", note),
 		p.judgedTile(),
 	}
 	tiles[4].Label, tiles[4].Value = "repositories checked", tiles[4].Value+" of "+strconv.Itoa(len(p.Sources))

@@ -77,7 +77,7 @@ func newPage(d *Dashboard) page {
 		Expiry: expiryChart(rows, d.Day), Decisions: decisionChart(rows), Ages: ageChart(rows),
 		DebtAge: d.debtChart(), DebtOwners: d.sumDebt(func(e Debt) string { return or(e.Owner, noOwner) }),
 		DebtRules: d.sumDebt(func(e Debt) string { return e.Rule }), Conformance: d.conformance(), Goals: d.goals(),
-		States: d.states(), Buckets: ageColumns(), Outcomes: outcomes(),
+		States: d.states(), Buckets: ageColumns(), Outcomes: shownOutcomes(),
 		Requirements: requirement.All(), Rows: d.serviceRows(), Breaks: d.acceptedRows(),
 	}
 	unjudged := map[string]bool{}
@@ -187,7 +187,7 @@ func (p *page) tiles() []tile {
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
 		{"Expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
-		{"Pending decisions", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
+		{"Waiting for a decision", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
 		{"Open exceptions", strconv.Itoa(p.openExceptions()), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
 		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
 		p.judgedTile(),

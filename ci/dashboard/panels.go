@@ -61,7 +61,7 @@ func (p page) moneyPanel() panel {
 	var entries []panelEntry
 	for _, r := range rows {
 		if c := r.Money; c.Comply < c.Total {
-			detail := fmt.Sprintf("%s: %d failing, %d not known", or(r.Owner, r.Repository), c.Fail, c.Unknown())
+			detail := fmt.Sprintf("%s: %d failing, %d with no evidence yet", or(r.Owner, r.Repository), c.Fail, c.Unknown())
 			entries = append(entries, panelEntry{r.Name, share(c.Comply, c.Total, ""), detail})
 		}
 	}

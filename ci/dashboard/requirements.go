@@ -108,7 +108,7 @@ func (d *Dashboard) serviceRows() []serviceRow {
 // absence says why a repository has no services.
 func (r Repository) absence() (string, Finding) {
 	label, f := "no contract", Finding{State: standard.NotKnown, Cause: NotActed,
-		Message: "the repository has no service contract", Fix: "Run evctl init, or write a contract.yaml for each service."}
+		Message: "the repository has no service contract", Fix: "Run evctl init --contracts, or write a contract.yaml for each service."}
 	switch {
 	case r.Unjudged != "":
 		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."

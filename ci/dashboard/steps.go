@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -21,13 +22,13 @@ const (
 
 // label words a state that is not known by its cause.
 func label(state standard.State, cause Cause) (string, tone) {
-	switch {
-	case state == standard.NotKnown && cause == NotActed:
-		return "no evidence yet", warn
-	case state == standard.NotKnown && cause == Unreadable:
+	if state == standard.NotKnown && cause == Unreadable {
 		return "evctl cannot read", mute
 	}
-	return string(state), toneOf(state)
+	if state == standard.NotKnown && cause == NotActed {
+		return words.NoEvidence, warn
+	}
+	return words.State(state), toneOf(state)
 }
 
 // A Step is one thing that keeps operations of a service from complying.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -44,8 +45,12 @@ func counted(counts map[string]int) string {
 		if name == "unresolved-publish-calls" || name == "unresolved-write-calls" { // JSON keeps them; those that matter are undecided
 			continue
 		}
-		words := strings.ReplaceAll(name, "-", " ")
-		parts = append(parts, textfmt.Count(counts[name], strings.TrimSuffix(words, "s"), words))
+		if name == "undecided-verdicts" {
+			parts = append(parts, textfmt.Count(counts[name], "verdict", "verdicts")+" with "+words.NoEvidence)
+			continue
+		}
+		plural := strings.ReplaceAll(name, "-", " ")
+		parts = append(parts, textfmt.Count(counts[name], strings.TrimSuffix(plural, "s"), plural))
 	}
 	return strings.Join(parts, ", ")
 }

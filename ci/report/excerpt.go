@@ -15,6 +15,7 @@ import (
 type excerpts struct {
 	source func(file string) ([]byte, error)
 	files  map[string][][]byte
+	width  int // of the terminal, or 0
 }
 
 // line returns line number n of a file, without its end.
@@ -68,13 +69,24 @@ func (e *excerpts) at(p evctl.Position) (source, marks string, ok bool) {
 	if p.EndLine == 0 || p.EndLine == p.Line {
 		end = max(start, min(p.EndColumn-1, len(line)))
 	}
-	source, marks = window(line, start, end)
+	source, marks = window(line, start, end, e.width)
 	return source, marks, true
 }
 
 // window cuts a line to what stands around a range of it, in bytes, and marks
-// the range below.
-func window(line string, start, end int) (source, marks string) {
+// the range below. On a terminal the result fits behind a label or a line number.
+func window(line string, start, end, width int) (source, marks string) {
+	const gutter, leastContext = labelWidth + 2, 8
+	for less := 0; ; less++ {
+		source, marks = around(line, start, end, before-less, after-less)
+		fits := width == 0 || gutter+lipgloss.Width(source) <= width
+		if fits || before-less == leastContext {
+			return source, marks
+		}
+	}
+}
+
+func around(line string, start, end, before, after int) (source, marks string) {
 	left, dotsLeft := tail(line[:start], before)
 	middle, dotsMiddle := head(line[start:end], after)
 	right, dotsRight := "", dotsMiddle

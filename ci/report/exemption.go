@@ -22,7 +22,7 @@ const (
 // An Exemption is a decision that a reviewer should see, whether or not the check passes.
 type Exemption struct {
 	Kind     ExemptionKind  `json:"kind"`
-	Title    string         `json:"title"`  // such as "EX-2026-014 for rfc/key-001 is pending"
+	Title    string         `json:"title"`  // such as "EX-2026-014 for rfc/key-001 is waiting"
 	Covers   string         `json:"covers"` // in words
 	Reason   string         `json:"reason,omitempty"`
 	Position evctl.Position `json:"location"`

@@ -26,7 +26,8 @@ const openRows = 5
 // Markdown writes a comment for a pull request, at most MaxComment bytes long:
 // errors first, then the breaks that the change accepts; five findings open and
 // the rest folded. It says how many findings it left out. If the report lists
-// subjects, each has a section with its changes and its findings.
+// subjects, each has a section with its findings and its other changes. Without
+// Style.Verbose, a break that several places repeat is shown and counted once.
 func Markdown(w io.Writer, r *Report, style Style) error {
 	return markdown(w, r, style, MaxComment)
 }
@@ -40,6 +41,10 @@ func StepSummary(w io.Writer, r *Report, style Style) error {
 func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	var b strings.Builder
 	problems, summary := problemsOf(r)
+	if !style.Verbose {
+		problems = byProperty(problems)
+		summary = r.Summary.countedOnce(problems)
+	}
 	fmt.Fprintf(&b, "### evctl: %s\n\n", strings.Join(append([]string{headline(summary)}, asides(summary)...), " · "))
 	if r.Answer != "" {
 		fmt.Fprintf(&b, "**%s %s**\n\n", escape.Markdown(r.Question), r.Answer)
@@ -97,6 +102,12 @@ func markdownFinding(p problem, style Style) string {
 	if place := f.Position.String(); place != "" {
 		fmt.Fprintf(&b, "<br>%s", markdownPlace(f.Position, style.Blob))
 	}
+	if style.isBrief() && titleSaysWhoBreaks(f) && len(f.Breaks) > 0 {
+		fmt.Fprintf(&b, ", against %s %s", textfmt.Plural(len(f.Breaks), "version", "versions"), numbers(f.Breaks))
+	}
+	if len(p.elsewhere) > 0 {
+		fmt.Fprintf(&b, "<br>%s", p.otherPlaces(func(other evctl.Finding) string { return markdownPlace(other.Position, style.Blob) }))
+	}
 	for _, l := range p.members(style.Verbose) {
 		fmt.Fprintf(&b, "<br>%s %s", l.label, escape.Markdown(l.text))
 	}
@@ -122,9 +133,18 @@ func markdownFinding(p problem, style Style) string {
 	return b.String()
 }
 
-// markdownEssentials lists the event, the consumers and the fix or reason of a problem, unfolded.
+// titleSaysWhoBreaks reports whether the line "breaks" would repeat the title. With two sides, that line tells the events apart.
+func titleSaysWhoBreaks(f evctl.Finding) bool { return unreadable(f) && f.Sides == nil }
+
+// maxOpenEvent is the longest event that is shown without a fold, in bytes.
+const maxOpenEvent = 100
+
+// markdownEssentials lists the event, the consumers and the fix or reason of a problem. Only long events are folded.
 func markdownEssentials(p problem, style Style) string {
 	lines := essentials(story(p.lead()))
+	if titleSaysWhoBreaks(p.Finding) {
+		lines = without(lines, "breaks")
+	}
 	for _, c := range p.listed(style.Verbose) {
 		lines = append(lines, line{label: "causes", text: c.lead().Message})
 		lines = append(lines, essentials(evidence(c.lead()))...)
@@ -142,7 +162,12 @@ func markdownEssentials(p problem, style Style) string {
 				parts[i] = escape.Code(part)
 			}
 		}
-		fmt.Fprintf(&b, "  - **%s** %s\n", l.label, strings.Join(parts, "<br>"))
+		text := strings.Join(parts, "<br>")
+		isEvent := slices.Contains([]string{"event", "writes", "reads"}, l.label)
+		if isEvent && len(l.text) > maxOpenEvent {
+			text = fmt.Sprintf("<details><summary>%d bytes</summary>%s</details>", len(l.text), text)
+		}
+		fmt.Fprintf(&b, "  - **%s** %s\n", l.label, text)
 	}
 	return b.String()
 }

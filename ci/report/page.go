@@ -3,9 +3,11 @@ package report
 import (
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/internal/rulepage"
 )
 
@@ -14,23 +16,35 @@ import (
 func Page(w io.Writer, rule evctl.Rule, style Style) error {
 	var b strings.Builder
 	ink := newInk(w, style)
-	fence := false
-	for line := range strings.Lines(rulepage.Render(rule)) {
-		line = strings.TrimSuffix(line, "\n")
+	fence, isReport := false, false
+	width := wrap.Width(w)
+	lines := strings.Split(strings.TrimSuffix(rulepage.Render(rule), "\n"), "\n")
+	for i := 0; i < len(lines); i++ {
+		line := lines[i]
 		switch {
 		case strings.HasPrefix(line, "```"):
-			fence = !fence
+			fence, isReport = !fence, line == "```text"
 			line = ink.dim(line)
+		case isReport:
+			line = wrap.Line(ink.accent(line), width)
 		case fence:
 			line = ink.accent(line)
 		case strings.HasPrefix(line, "#"):
 			line = ink.bold(line)
+		case width > 0 && line != "":
+			for ; i+1 < len(lines) && !startsBlock.MatchString(lines[i+1]); i++ {
+				line += " " + strings.TrimSpace(lines[i+1])
+			}
+			line = wrap.After("", line, width)
 		}
 		b.WriteString(line + "\n")
 	}
-	_, err := io.WriteString(w, b.String())
+	_, err := io.WriteString(wrap.Raw(w), b.String()) // code is not wrapped
 	return err
 }
+
+// startsBlock matches a line of Markdown that does not continue a paragraph.
+var startsBlock = regexp.MustCompile("^ *($|```|[#|]|- |\\d+\\. )")
 
 // Rules lists rules by family: id, severity and summary, a line each.
 func Rules(w io.Writer, rules []evctl.Rule, style Style) error {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/output/words"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -13,15 +14,16 @@ import (
 // findings that the same edit causes.
 type problem struct {
 	evctl.Finding
-	repeats []evctl.Finding // the same change in other subjects that import its file, other values of the enum, the same cause in other operations, or other messages of the type
-	caused  []problem       // by a rename
-	further []problem       // other breaks at the same place
+	repeats   []evctl.Finding // the same change in other subjects that import its file, other values of the enum, the same cause in other operations, or other messages of the type
+	caused    []problem       // by a rename
+	further   []problem       // other breaks at the same place
+	elsewhere []problem       // the same break in other branches or subjects, or the same fault in other events
 }
 
 // findings returns all that the problem stands for, its own finding first.
 func (p problem) findings() []evctl.Finding {
 	all := append([]evctl.Finding{p.Finding}, p.repeats...)
-	for _, c := range p.listed(true) {
+	for _, c := range slices.Concat(p.listed(true), p.elsewhere) {
 		all = append(all, c.findings()...)
 	}
 	return all
@@ -52,16 +54,20 @@ func problemsOf(r *Report) ([]problem, Summary) {
 		}
 	}
 	problems = byPlace(problems)
+	return problems, r.Summary.countedOnce(problems)
+}
+
+// countedOnce returns the summary with one finding for each problem.
+func (s Summary) countedOnce(problems []problem) Summary {
 	var grouped Summary
 	for _, p := range problems {
 		for _, f := range p.findings()[1:] {
 			grouped.add(f)
 		}
 	}
-	s := r.Summary
 	s.Error, s.Warning, s.Info = s.Error-grouped.Error, s.Warning-grouped.Warning, s.Info-grouped.Info
 	s.Accepted -= grouped.Accepted
-	return problems, s
+	return s
 }
 
 // SameCause returns the findings that text and Markdown show as one entry with the finding
@@ -125,6 +131,10 @@ func (p problem) title() string {
 		}
 	}
 	title := p.lead().Message
+	isProbeTest := strings.HasPrefix(p.Key, "P-") // which ran, and so is inconclusive
+	if p.Outcome == "inconclusive" && !isProbeTest {
+		title = strings.Replace(title, p.Outcome, words.NoEvidence, 1)
+	}
 	switch {
 	case backward && forward:
 		return title + ": old and new readers cannot read each other's events"

@@ -151,6 +151,9 @@ func (p problem) filings(style Style) (commands []string, more string) {
 		return nil, ""
 	}
 	commands = []string{filing(p.Finding)}
+	for _, other := range p.elsewhere {
+		commands = append(commands, filing(other.Finding))
+	}
 	if p.Cause != "" || p.Digest != "" { // one exception lists all operations, or all breaks
 		return commands, ""
 	}

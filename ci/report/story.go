@@ -245,7 +245,7 @@ func waivers(f evctl.Finding) []line {
 		add("waived", "by %s until %s", e.ID, e.Expires)
 		return lines
 	case e.State == "pending":
-		add("waived", "not yet: %s is pending", e.ID)
+		add("waived", "not yet: %s is waiting", e.ID)
 	case e.State == "approved":
 		add("waived", "not yet: the approval of %s is not in force", e.ID)
 	case e.State == "expired" && f.Digest != "":

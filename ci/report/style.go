@@ -21,7 +21,8 @@ type Style struct {
 	// Hook makes text silent unless a finding needs attention, or the report is incomplete.
 	Hook bool
 	// Pointers puts a finding's path before its message: for events, where
-	// the place alone says little.
+	// the place alone says little. Without Verbose, text also shows the many
+	// findings of one rule at one field as one.
 	Pointers bool
 	// Exceptions offers to accept the breaks, and to file an exception for each finding.
 	Exceptions bool

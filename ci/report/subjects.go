@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output/escape"
+	textfmt "github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/alike"
 )
 
@@ -59,7 +60,8 @@ type section struct {
 	SubjectChange
 	standing standing
 	problems []problem
-	listedIn []string // the names of the other sections that show a problem of this subject
+	stated   []evctl.Finding // the subject's findings that any section shows
+	listedIn []string        // the names of the other sections that show a problem of this subject
 }
 
 // sectionsOf sorts the problems under the changed subjects, gravest first. A problem that many
@@ -82,6 +84,9 @@ func sectionsOf(r *Report, problems []problem) []*section {
 		s.standing = min(s.standing, standingOf(p.findings()))
 		for _, f := range p.findings() {
 			importer := bySubject[schemaSubject(f)]
+			if importer != nil {
+				importer.stated = append(importer.stated, f)
+			}
 			if importer != nil && importer != s && !slices.Contains(importer.listedIn, s.name()) {
 				importer.listedIn = append(importer.listedIn, s.name())
 			}
@@ -141,20 +146,21 @@ func (s *section) heading() string {
 func (s *section) markdown(style Style, room int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "#### %s\n\n", s.heading())
+	var changes strings.Builder
 	if s.Kind == Changed {
-		s.writeChanges(&b, room/2)
+		s.writeChanges(&changes, room/2)
 	}
 	if len(s.listedIn) > 0 {
 		fmt.Fprintf(&b, "The findings that it shares are under %s.\n\n", alike.Names(s.listedIn, func(name string) string { return name }, style.Verbose))
 	}
-	markdownFindings(&b, s.problems, style, room-b.Len())
-	return b.String()
+	markdownFindings(&b, s.problems, style, room-b.Len()-changes.Len())
+	return b.String() + changes.String()
 }
 
 // maxChanges is how many changes of one subject Markdown lists.
 const maxChanges = 30
 
-// writeChanges writes a table of the changes, the breaking ones first.
+// writeChanges writes a table of the changes that no finding states, the breaking ones first.
 func (s *section) writeChanges(b *strings.Builder, room int) {
 	all := Changelog{}
 	isInvalid := false
@@ -172,13 +178,25 @@ func (s *section) writeChanges(b *strings.Builder, room int) {
 	} else if len(all.Changes) == 0 {
 		b.WriteString("Its fields are unchanged.\n\n")
 	}
-	if len(all.Changes) == 0 {
-		return
+	total := len(all.Changes)
+	all.Changes = slices.DeleteFunc(all.Changes, func(c Change) bool { return slices.ContainsFunc(s.stated, c.isStatedBy) })
+	switch n := len(all.Changes); {
+	case n == 0:
+	case n == total:
+		writeChangeTable(b, &all, room)
+	default:
+		fmt.Fprintf(b, "<details><summary>%s</summary>\n\n", textfmt.Count(n, "other change", "other changes"))
+		writeChangeTable(b, &all, room)
+		b.WriteString("</details>\n\n")
 	}
+}
+
+func writeChangeTable(b *strings.Builder, all *Changelog, room int) {
 	b.WriteString("| change | against the previous version |\n|---|---|\n")
 	breaking, rest := all.parts()
 	for i, c := range append(breaking, rest...) {
-		row := fmt.Sprintf("| %s | %s |\n", escape.Markdown(cut(c.Summary)), c.effect(len(all.Elsewhere) == 0))
+		effect := cmp.Or(c.effect(len(all.Elsewhere) == 0), "may be part of a break")
+		row := fmt.Sprintf("| %s | %s |\n", escape.Markdown(cut(c.Summary)), effect)
 		if i == maxChanges || b.Len()+len(row) > room {
 			fmt.Fprintf(b, "| … and %d more, which `evctl diff BRANCH` lists | |\n", len(all.Changes)-i)
 			break

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // Text writes the report for people. The first line of a finding is always
@@ -27,11 +29,16 @@ func Text(w io.Writer, r *Report, style Style) error {
 	if style.isSilent(r) {
 		return writeIncomplete(w, r)
 	}
-	t := text{style: style, ink: newInk(w, style), excerpts: excerpts{source: style.Source}, old: excerpts{source: style.Old}}
+	t := text{style: style, ink: newInk(w, style), width: wrap.Width(w)}
+	t.excerpts = excerpts{source: style.Source, width: t.width}
+	t.old = excerpts{source: style.Old, width: t.width}
 	shown := 0
 	counted := *r
 	var problems []problem
 	problems, counted.Summary = problemsOf(r)
+	if style.Pointers && !style.Verbose {
+		problems = byField(problems)
+	}
 	for _, p := range problems {
 		if t.shows(p.Finding) {
 			t.problem(p)
@@ -63,6 +70,7 @@ type text struct {
 	b        strings.Builder
 	style    Style
 	ink      ink
+	width    int // of the terminal, or 0
 	excerpts excerpts
 	old      excerpts // of published versions
 }
@@ -86,7 +94,10 @@ func (t *text) problem(p problem) {
 		t.excerpt(&t.excerpts, f.Position, func(marks string) string { return t.ink.severity(level(f), marks) })
 	}
 	for _, l := range p.members(t.style.Verbose) {
-		t.line("   ", t.label(l.label), " ", escape.Line(l.text))
+		t.afterLabel(l.label, escape.Line(l.text))
+	}
+	if len(p.elsewhere) > 0 {
+		t.afterLabel("occurs", p.otherPlaces(func(other evctl.Finding) string { return strings.TrimSuffix(t.place(other), ": ") }))
 	}
 	switch {
 	case t.style.Details:
@@ -154,7 +165,17 @@ func (t *text) path(file string) string {
 // maxStory bounds what text shows of one line of a story, in bytes.
 const maxStory = 2000
 
-func (t *text) label(name string) string { return t.ink.dim(fmt.Sprintf("%-7s", name)) }
+var yamlLine = regexp.MustCompile(`^( |- |#|[\w-]+: )`)
+
+// afterLabel writes escaped text. A further line that looks like YAML is not wrapped.
+func (t *text) afterLabel(label, text string) {
+	prefix := "   " + t.ink.dim(fmt.Sprintf("%-7s", label)) + " "
+	if label == "" && yamlLine.MatchString(text) {
+		t.line(prefix, text)
+		return
+	}
+	t.line(wrap.After(prefix, text, t.width))
+}
 
 func (t *text) labelled(label, text string) {
 	for i, part := range strings.Split(strings.TrimRight(text, "\n"), "\n") {
@@ -164,7 +185,7 @@ func (t *text) labelled(label, text string) {
 		if len(part) > maxStory {
 			part = strings.ToValidUTF8(part[:maxStory], "") + " … (-f json has all of it)"
 		}
-		t.line("   ", t.label(label), " ", escape.Line(part))
+		t.afterLabel(label, escape.Line(part))
 	}
 }
 
@@ -198,8 +219,9 @@ func (t *text) mark(l line, s evctl.Severity) {
 	if l.mark == nil {
 		return
 	}
-	source, marks := window(l.text, l.mark.start, l.mark.end)
-	if utf8.RuneCountInString(l.text) > wide {
+	source, marks := window(l.text, l.mark.start, l.mark.end, t.width)
+	isWrapped := t.width > 0 && labelWidth+lipgloss.Width(show(l.text)) > t.width
+	if isWrapped || utf8.RuneCountInString(l.text) > wide {
 		t.labelled("", source)
 	} else {
 		marks = strings.Repeat(" ", lipgloss.Width(show(l.text[:l.mark.start]))) + strings.TrimLeft(marks, " ")

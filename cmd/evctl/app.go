@@ -9,7 +9,7 @@ import (
 // app holds what all commands share: streams and global flags.
 type app struct {
 	stdin          io.Reader
-	stdout, stderr io.Writer
+	stdout, stderr io.Writer // wrap text on a terminal; see data
 
 	inputs []string // arguments and variables, whose passwords no error may print
 

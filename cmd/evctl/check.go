@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -17,6 +18,7 @@ import (
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/output/help"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -196,7 +198,9 @@ func (a *app) showing(line func(elapsed time.Duration) string) (done func()) {
 				return
 			case <-time.After(500 * time.Millisecond):
 				elapsed := time.Since(start)
-				fmt.Fprintf(a.stderr, "\r%s, %.1fs \x1b[K", escape.Line(line(elapsed)), elapsed.Seconds())
+				status := fmt.Sprintf("%s, %.1fs", escape.Line(line(elapsed)), elapsed.Seconds())
+				firstLine, _, _ := strings.Cut(wrap.After("", status, wrap.Width(a.stderr)-1), "\n") // only one line can be redrawn
+				fmt.Fprintf(a.stderr, "\r%s \x1b[K", firstLine)
 			}
 		}
 	}()

@@ -167,5 +167,5 @@ func (a *app) batch(ctx context.Context, file string) error {
 	}
 	defer in.Close()
 	defer memory.TuneForBatch()()
-	return compat.New().Batch(ctx, in, a.stdout)
+	return compat.New().Batch(ctx, in, a.data())
 }

@@ -19,11 +19,11 @@ The script for bash requires version 2 of the bash-completion package.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			switch root := cmd.Root(); args[0] {
 			case "zsh":
-				return root.GenZshCompletion(a.stdout)
+				return root.GenZshCompletion(a.data())
 			case "fish":
-				return root.GenFishCompletion(a.stdout, true)
+				return root.GenFishCompletion(a.data(), true)
 			default:
-				return root.GenBashCompletionV2(a.stdout, true)
+				return root.GenBashCompletionV2(a.data(), true)
 			}
 		},
 	}

@@ -37,7 +37,7 @@ func newExceptionsList(a *app) *cobra.Command {
 		Aliases: []string{"list"},
 		Short:   "List exceptions and accepted breaks with their states",
 		Long: `List the exceptions and, in a second table, the accepted breaks with their
-authors from git. With --due, list only those that need action: pending for
+authors from git. With --due, list only those that need action: waiting for
 more than five business days, expired, or expiring within 14 days.`,
 		Example: "  evctl exceptions ls\n  evctl exceptions ls --due -f json",
 		Args:    takes(0, 0),

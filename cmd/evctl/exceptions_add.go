@@ -21,7 +21,7 @@ func newExceptionsAdd(a *app) *cobra.Command {
 		Use:   "add [ID]",
 		Short: "Request an exception for one finding; it waives nothing until it is approved",
 		Long: `Request an exception for the finding whose fingerprint is ID. The exception is
-pending until an approver decides on it (evctl exceptions decide). It records
+waiting until an approver decides on it (evctl exceptions decide). It records
 the published versions that the finding breaks and the new value, and covers
 no others. If other operations of the service fail for the same cause, the one
 exception lists them all.
@@ -82,10 +82,10 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 		return err
 	}
 	if filed.Earlier {
-		escape.Linef(a.stdout, "%s is already filed for this finding and is pending, so nothing was added", filed.ID)
+		escape.Linef(a.stdout, "%s is already filed for this finding and is waiting, so nothing was added", filed.ID)
 		return nil
 	}
-	escape.Linef(a.stdout, "%s is filed in %s, pending", filed.ID, conf.Exceptions.File)
+	escape.Linef(a.stdout, "%s is filed in %s, waiting", filed.ID, conf.Exceptions.File)
 	if len(filed.Waives.Operations) > 1 {
 		escape.Linef(a.stdout, "it covers %d operations of %s", len(filed.Waives.Operations), filed.Waives.Service)
 	}

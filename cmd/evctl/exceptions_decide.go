@@ -19,8 +19,8 @@ func newExceptionsDecide(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "decide ID",
 		Aliases: []string{"approve", "deny"},
-		Short:   "Approve or deny a pending exception or accepted break",
-		Long: `Record a decision on the pending exception or accepted break ID.
+		Short:   "Approve or deny a waiting exception or accepted break",
+		Long: `Record a decision on the waiting exception or accepted break ID.
 
 An approval takes effect once it is merged into the base branch. The approver
 must be in org.approvers on that branch and must not be the exception's owner.

@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -112,7 +113,7 @@ func (w *checkedWriter) Write(p []byte) (int, error) {
 }
 
 func writeError(w io.Writer) error {
-	if checked, ok := w.(*checkedWriter); ok {
+	if checked, ok := wrap.Raw(w).(*checkedWriter); ok {
 		return checked.err
 	}
 	return nil

@@ -20,6 +20,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/lint/unit"
 )
 
@@ -52,7 +53,10 @@ func main() {
 // run executes one command line and returns its exit code. A defect of ours
 // means that nothing was judged; Go's own exit code for it would blame the caller.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) (code int) {
-	a := &app{stdin: stdin, stdout: &checkedWriter{Writer: stdout}, stderr: stderr, release: func() {}, inputs: append(os.Environ(), args...)}
+	text := &wrap.Writer{To: &checkedWriter{Writer: stdout}, Width: terminalWidth(stdout)}
+	defer text.Flush()
+	notes := &wrap.Writer{To: stderr, Width: terminalWidth(stderr), Prompts: true}
+	a := &app{stdin: stdin, stdout: text, stderr: notes, release: func() {}, inputs: append(os.Environ(), args...)}
 	defer func() {
 		a.release()
 		if defect := recover(); defect != nil {

@@ -54,7 +54,7 @@ migrations that a database lacks; it changes nothing.`,
 			if text == "" {
 				fmt.Fprintln(a.stderr, "the database is up to date")
 			}
-			_, err = io.WriteString(a.stdout, text)
+			_, err = io.WriteString(a.data(), text)
 			return err
 		},
 	}

@@ -22,7 +22,7 @@ func newReference(a *app) *cobra.Command {
 			var b bytes.Buffer
 			fmt.Fprintf(&b, "# Commands\n\nWritten by `evctl reference`; do not edit.\n")
 			describe(&b, cmd.Root())
-			_, err := a.stdout.Write(b.Bytes())
+			_, err := a.data().Write(b.Bytes())
 			return err
 		},
 	}

@@ -76,7 +76,7 @@ func newRegistryGet(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = a.stdout.Write(schema.Text)
+			_, err = a.data().Write(schema.Text)
 			return err
 		},
 	}

@@ -39,7 +39,7 @@ write, admin.`,
 			u.Name = args[0]
 			token, err := serve.AddUser(a.path(file), u)
 			if err == nil && token != "" {
-				fmt.Fprintln(a.stdout, token)
+				fmt.Fprintln(a.data(), token)
 			}
 			return err
 		},

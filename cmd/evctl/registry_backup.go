@@ -20,7 +20,7 @@ output. The server may be running.`,
 			if err != nil {
 				return err
 			}
-			return serve.Backup(cmd.Context(), location, a.pathOrStream(args[0]), a.stdout)
+			return serve.Backup(cmd.Context(), location, a.pathOrStream(args[0]), a.data())
 		},
 	}
 	store.add(c)

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/internal/app/serve"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/output/help"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 func newRegistryServe(a *app) *cobra.Command {
@@ -95,7 +96,7 @@ func (a *app) prepareServer(ctx context.Context, o *serve.Options) {
 	for _, file := range []*string{&o.Server.Users, &o.Audit, &o.TLS.Certificate, &o.TLS.Key, &o.TLS.ClientCA} {
 		*file = a.pathOrStream(*file)
 	}
-	o.Stdout, o.Stderr = a.stdout, a.stderr
+	o.Stdout, o.Stderr = a.data(), wrap.Raw(a.stderr)
 	o.Ready = func(url string) {
 		extendGrace(ctx, serve.DrainTimeout)
 		if !a.quiet {

@@ -28,7 +28,7 @@ By default, every service with a contract.yaml in the repository is checked.`,
 		Example: `  evctl rfc                        # all services
   evctl rfc orders -v              # every clause and operation
   evctl rfc orders -q              # only what needs attention
-  evctl rfc --explain-missing      # list the inputs that inconclusive clauses need
+  evctl rfc --explain-missing      # list the inputs of clauses with no evidence yet
   evctl rfc --strict -f junit=rfc.xml -f html=rfc.html`,
 		Args: takes(0, unlimited),
 		RunE: func(cmd *cobra.Command, args []string) error { return a.rfc(cmd.Context(), args, f) },
@@ -36,7 +36,7 @@ By default, every service with a contract.yaml in the repository is checked.`,
 	flags := c.Flags()
 	formatFlagOf(c, &f.formats, formats.RFC().Names())
 	flags.BoolVar(&f.missing, "explain-missing", false, "list the inputs to add for clauses that could not be checked")
-	flags.BoolVar(&f.strict, "strict", false, "treat inconclusive verdicts as errors")
+	flags.BoolVar(&f.strict, "strict", false, "treat warnings of \"no evidence yet\" as errors")
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the run: error, warning, info or never (default: fail-on in evctl.yaml, or error)")
 	complete(c, "fail-on", fixed("error", "warning", "info", "never"))
 	return c

@@ -53,7 +53,7 @@ func newSchema(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			_, err = a.stdout.Write(text)
+			_, err = a.data().Write(text)
 			return err
 		},
 	}

@@ -33,7 +33,7 @@ requests in progress are still answered.`,
 				return err
 			}
 			if cmd.Flags().Changed("health") {
-				return validate.Health(cmd.Context(), f.health, a.stdout)
+				return validate.Health(cmd.Context(), f.health, a.data())
 			}
 			return a.serve(cmd.Context(), f)
 		},

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"io"
 	"os"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // isTerminal reports whether w is a terminal that understands escapes.
@@ -20,6 +22,7 @@ func isTTY(w io.Writer) bool {
 }
 
 func fileOf(w io.Writer) (*os.File, bool) {
+	w = wrap.Raw(w)
 	if checked, ok := w.(*checkedWriter); ok {
 		w = checked.Writer
 	}
@@ -27,15 +30,21 @@ func fileOf(w io.Writer) (*os.File, bool) {
 	return f, ok
 }
 
-// helpWidth is the width of the terminal, up to a length of line that reads well. Without a terminal it is 80.
-func (a *app) helpWidth() int {
-	if f, ok := fileOf(a.stdout); ok {
-		if width, _, err := term.GetSize(f.Fd()); err == nil && width > 0 {
-			return min(width, 100)
+// terminalWidth returns the columns of a terminal, or 0 for any other writer.
+func terminalWidth(w io.Writer) int {
+	if f, ok := fileOf(w); ok {
+		if width, _, err := term.GetSize(f.Fd()); err == nil {
+			return width
 		}
 	}
-	return 80
+	return 0
 }
+
+// helpWidth is the width of the terminal, up to a length of line that reads well. Without a terminal it is 80.
+func (a *app) helpWidth() int { return min(cmp.Or(wrap.Width(a.stdout), 80), 100) }
+
+// data is standard output for what a program reads or a user saves. It is never wrapped.
+func (a *app) data() io.Writer { return wrap.Raw(a.stdout) }
 
 // style is how standard output is to look. --color decides over NO_COLOR, and
 // that over CLICOLOR_FORCE and CLICOLOR.

@@ -86,7 +86,7 @@ dump. Two databases are also compared by their idempotency keys.`,
 				return err
 			}
 			if cmd.Flags().Changed("health") {
-				return validate.Health(cmd.Context(), f.health, a.stdout)
+				return validate.Health(cmd.Context(), f.health, a.data())
 			}
 			if f.Service.Address != "" {
 				return a.serve(cmd.Context(), f)

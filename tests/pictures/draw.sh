@@ -32,6 +32,7 @@ commit_all() {
 # Chromium's sandbox does not start as root or in most containers, and these pages are our own.
 screenshot() { # NAME WIDTH,HEIGHT
 	chromium --headless --no-sandbox --disable-gpu --disable-background-networking --hide-scrollbars \
+		--disable-component-update --disable-sync --disable-quic --no-first-run \
 		--host-resolver-rules='MAP * ~NOTFOUND' --user-data-dir="$work/profile" \
 		--window-size="$2" --screenshot="$work/$1.png" "file://$work/$1.html" >"$work/log" 2>&1 ||
 		{ cat "$work/log" >&2 && exit 1; }
@@ -66,7 +67,7 @@ draw_pull_request() {
 	[ "$code" -eq 1 ] || { echo "pictures: evctl check exited $code, want 1" >&2 && exit 1; }
 	cmark-gfm --unsafe --extension table "$work/comment.md" >"$work/comment.html"
 	sed "/<!-- comment -->/r $work/comment.html" "$root/tests/pictures/comment.html" >"$work/pull-request.html"
-	screenshot pull-request 800,460
+	screenshot pull-request 800,356
 }
 
 # add_service copies the test service under a name, breaks one rule, and files an exception.
@@ -96,7 +97,7 @@ draw_dashboard() {
 
 	cd "$work"
 	"$evctl" report --as-of 2026-12-14 -o dashboard.html orders billing payouts shipping
-	screenshot dashboard 1100,526
+	screenshot dashboard 1100,580
 }
 
 draw_pull_request

@@ -5,13 +5,13 @@
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
     <testcase classname="requirements" name="2. Idempotency records">
-      <skipped message="not known: REC-005: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
+      <skipped message="no evidence yet: REC-005: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
     </testcase>
     <testcase classname="requirements" name="3. Calls to other systems">
-      <skipped message="not known: DRV-001: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
+      <skipped message="no evidence yet: DRV-001: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
     </testcase>
     <testcase classname="requirements" name="4. Retries">
-      <skipped message="not known: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>
+      <skipped message="no evidence yet: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>
     </testcase>
     <testcase classname="requirements" name="5. Publishing events">
       <skipped message="not applicable"></skipped>
@@ -20,7 +20,7 @@
       <failure message="fails: CON-002: consumer of jobs declares no dedupe"></failure>
     </testcase>
     <testcase classname="requirements" name="7. Metrics">
-      <skipped message="not known: OBS-001: gone.txt cannot be read"></skipped>
+      <skipped message="no evidence yet: OBS-001: gone.txt cannot be read"></skipped>
     </testcase>
     <testcase classname="requirements" name="operation pay">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
@@ -74,7 +74,7 @@
       <skipped message="not applicable: shop/contract.yaml:10:3: the fingerprint check is disabled for no client"></skipped>
     </testcase>
     <testcase classname="rfc/key-013" name="KEY-013 shop app\x1b[31m|`x`">
-      <skipped message="inconclusive: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryHorizon"></skipped>
     </testcase>
     <testcase classname="rfc/key-014" name="KEY-014 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -83,10 +83,10 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-001" name="REC-001 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
     </testcase>
     <testcase classname="rfc/rec-002" name="REC-002 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
     </testcase>
     <testcase classname="rfc/rec-004" name="REC-004 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -95,7 +95,7 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-005" name="REC-005 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
     </testcase>
     <testcase classname="rfc/rec-010" name="REC-010 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -104,10 +104,10 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-013" name="REC-013 shop">
-      <skipped message="not configured: shop/contract.yaml:10:3: no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or list in spec.evidence the SARIF of an analyzer that checks REC-013"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: no statement that prunes the records was found; delete them by age in a function of the database or in Go code, or list in spec.evidence the SARIF of an analyzer that checks REC-013"></skipped>
     </testcase>
     <testcase classname="rfc/drv-001" name="DRV-001 shop">
-      <skipped message="not configured: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
     </testcase>
     <testcase classname="rfc/drv-003" name="DRV-003 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
@@ -122,10 +122,10 @@
       <system-out>pass, declared: shop/contract.yaml:8:3: only the layers that create an idempotency key retry</system-out>
     </testcase>
     <testcase classname="rfc/rty-007" name="RTY-007 shop app\x1b[31m|`x`">
-      <skipped message="not configured: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryBudget"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:9:13: client app\x1b[31m|`x` declares no retryBudget"></skipped>
     </testcase>
     <testcase classname="rfc/rty-008" name="RTY-008 shop">
-      <skipped message="not configured: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks RTY-008"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:6:3: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks RTY-008"></skipped>
     </testcase>
     <testcase classname="rfc/env-002" name="ENV-002 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: the service publishes no events"></skipped>
@@ -164,19 +164,19 @@
       <system-out>warn: shop/contract.yaml:11:123: consumer of late keeps dedupe records for 7d, but the topic keeps events for 7d plus one open segment; want 8d</system-out>
     </testcase>
     <testcase classname="rfc/con-004" name="CON-004 shop late">
-      <skipped message="not configured: shop/contract.yaml:11:101: the contract names no table"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:11:101: the contract names no table"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop jobs">
-      <skipped message="not proven: shop/contract.yaml:11:14: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:11:14: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/con-011" name="CON-011 shop late">
-      <skipped message="not proven: shop/contract.yaml:11:50: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:11:50: run evctl probe kafka://BROKER, and name its file in fullReplayTest.evidence"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop jobs">
-      <skipped message="not proven: shop/contract.yaml:11:14: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:11:14: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
     </testcase>
     <testcase classname="rfc/dlq-001" name="DLQ-001 shop late">
-      <skipped message="not proven: shop/contract.yaml:11:50: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:11:50: the probe sends no poison event; list in spec.evidence the SARIF of an analyzer that checks DLQ-001"></skipped>
     </testcase>
     <testcase classname="rfc/rpl-001" name="RPL-001 shop">
       <skipped message="not applicable: shop/contract.yaml:4:1: org.replay-requests lists no request for the service&#39;s topics"></skipped>

@@ -154,7 +154,7 @@ func (r Requirement) status(clause func(id string) Status, lead []*verdict.Verdi
 			if s.Verdict != nil && s.Verdict.Outcome != verdict.Pass {
 				reason = s.Verdict.Message
 			}
-			s.Unproven, s.Next = true, "not proven: "+reason
+			s.Unproven, s.Next = true, reason
 		}
 		status, proven = worse(status, s), proven || s.State == standard.Holds
 	}

@@ -8,11 +8,11 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
@@ -25,7 +25,7 @@ type Output struct {
 func (o Output) json(value any) error {
 	text, err := json.Marshal(value)
 	if err == nil {
-		_, err = fmt.Fprintln(o.Data, escape.JSON(string(text)))
+		_, err = fmt.Fprintln(wrap.Raw(o.Data), escape.JSON(string(text)))
 	}
 	return err
 }
@@ -45,7 +45,7 @@ func (c *Client) List(ctx context.Context, s Selection, discarded bool, o Output
 		letters, err = c.list(ctx, s.Consumer, status)
 	}
 	grouped := len(s.Targets) == 0 && !discarded
-	table := tabwriter.NewWriter(o.Data, 0, 0, 2, ' ', 0)
+	table := wrap.NewTable(o.Data)
 	switch {
 	case err != nil:
 		return err
@@ -100,7 +100,7 @@ type entries map[string]bool
 func (e entries) add(w io.Writer, l letter) (err error) {
 	if entry := l.entry(); entry != "" && !e[entry] {
 		e[entry] = true
-		_, err = io.WriteString(w, entry)
+		_, err = io.WriteString(wrap.Raw(w), entry)
 	}
 	return err
 }
@@ -119,7 +119,7 @@ func (c *Client) Show(ctx context.Context, consumer, target string, o Output) er
 	}
 	field := func(name, value string) {
 		for line := range strings.Lines(value) { // the indent keeps a line of a value from passing for a field
-			escape.Linef(o.Data, "%-13s %s", name, strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "  "))
+			escape.Linef(wrap.Raw(o.Data), "%-13s %s", name, strings.ReplaceAll(strings.TrimSuffix(line, "\n"), "\t", "  "))
 			name = ""
 		}
 	}

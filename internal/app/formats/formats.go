@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // A Set is the formats of a result of type T.
@@ -53,13 +54,18 @@ func (s Set[T]) Parse(values []string) ([]output.Target, error) {
 
 // Write writes the result to targets that were parsed for this set. Relative
 // files are relative to dir. Style describes stdout; files get no terminal
-// escapes. GitHub annotations also append to the summary of the workflow step.
+// escapes, and only text on stdout is wrapped.
+// GitHub annotations also append to the summary of the workflow step.
 func (s Set[T]) Write(stdout io.Writer, dir string, targets []output.Target, result T, style report.Style) error {
 	var buffered bytes.Buffer
 	err := output.Write(&buffered, dir, targets, func(w io.Writer, t output.Target) error {
 		style := style
 		if t.File != "" {
 			style.Color, style.Links, style.Details = false, false, style.Verbose
+		} else if t.Format == "text" {
+			text := &wrap.Writer{To: w, Width: wrap.Width(stdout)}
+			defer text.Flush() // into memory, which cannot fail
+			w = text
 		}
 		if slices.Contains(s.own, t.Format) {
 			return s.write(w, t.Format, result, style)
@@ -74,7 +80,7 @@ func (s Set[T]) Write(stdout io.Writer, dir string, targets []output.Target, res
 	if err != nil {
 		return err
 	}
-	_, err = buffered.WriteTo(stdout)
+	_, err = buffered.WriteTo(wrap.Raw(stdout))
 	return err
 }
 

@@ -9,13 +9,13 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )
@@ -98,11 +98,11 @@ func WriteOperations(w io.Writer, list []idempotency.StuckOperation, asJSON bool
 	if asJSON {
 		text, err := json.Marshal(map[string]any{"operations": list})
 		if err == nil {
-			_, err = fmt.Fprintln(w, escape.JSON(string(text)))
+			_, err = fmt.Fprintln(wrap.Raw(w), escape.JSON(string(text)))
 		}
 		return err
 	}
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	table := wrap.NewTable(w)
 	for i, o := range list {
 		state, since, last := "retrying", o.CreatedAt, "LAST ERROR"
 		text, _, _ := strings.Cut(cmp.Or(o.LastError, "none recorded: the process stopped, or migration idempotency/0003 was missing"), "\n")

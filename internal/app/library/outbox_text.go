@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/wrap"
 	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
@@ -18,7 +19,7 @@ func WriteChecks(w io.Writer, checks []outbox.Check, asJSON bool) error {
 	if asJSON {
 		text, err := json.MarshalIndent(map[string]any{"checks": checks}, "", "  ")
 		if err == nil {
-			_, err = io.WriteString(w, escape.JSON(string(text))+"\n")
+			_, err = io.WriteString(wrap.Raw(w), escape.JSON(string(text))+"\n")
 		}
 		return err
 	}

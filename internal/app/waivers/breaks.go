@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -17,6 +16,8 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // A Break is an accepted break in a listing.
@@ -66,12 +67,12 @@ func Overdue(breaks []Break, now time.Time, calendar exceptions.Calendar) []Brea
 
 // writeBreaks writes breaks as a table, or nothing if there are none.
 func writeBreaks(w io.Writer, breaks []Break) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	table := wrap.NewTable(w)
 	if len(breaks) > 0 {
 		escape.Row(table, "ACCEPTED BREAK", "STATE", "SUBJECTS", "FINDINGS", "AUTHOR", "DATE", "REASON")
 	}
 	for _, b := range breaks {
-		escape.Row(table, b.ID, b.State(), subjectCell(b.Subjects()), strconv.Itoa(len(b.Records)), cmp.Or(b.Author, "-"), b.AcceptedAt, strings.Join(strings.Fields(b.Reason), " "))
+		escape.Row(table, b.ID, words.State(b.State()), subjectCell(b.Subjects()), strconv.Itoa(len(b.Records)), cmp.Or(b.Author, "-"), b.AcceptedAt, strings.Join(strings.Fields(b.Reason), " "))
 	}
 	return table.Flush()
 }

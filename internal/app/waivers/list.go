@@ -6,12 +6,13 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/output/escape"
+	"github.com/evctl/evctl/internal/output/words"
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // Describe completes the exceptions that store no description. It calls check, for the findings of the
@@ -43,12 +44,12 @@ func Due(rows []exceptions.Row) []exceptions.Row {
 
 // writeList writes rows as a table, or nothing if there are no rows.
 func writeList(w io.Writer, rows []exceptions.Row) error {
-	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	table := wrap.NewTable(w)
 	if len(rows) > 0 {
 		fmt.Fprintln(table, "ID\tSTATE\tRULES\tMATCHES\tOWNER\tNEXT\tWAIVES")
 	}
 	for _, row := range rows {
-		escape.Row(table, row.ID, row.State, strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row), cmp.Or(row.Waives.String(), "-"))
+		escape.Row(table, row.ID, words.State(row.State), strings.Join(row.Rules, ","), scope(row.Match), row.Owner, nextEvent(row), cmp.Or(row.Waives.String(), "-"))
 	}
 	return table.Flush()
 }

@@ -1,7 +1,7 @@
 // Package help writes the help of a command for a terminal of a given width.
 //
 // Commands are listed in the order of [GroupCommands], and flags under the titles of [GroupFlags].
-// Usage lines, examples and indented paragraphs are not wrapped, so that a reader can copy them.
+// Usage lines, examples and indented paragraphs are left to the writer; see package wrap.
 package help
 
 import (
@@ -13,6 +13,8 @@ import (
 
 	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
+
+	"github.com/evctl/evctl/internal/output/wrap"
 )
 
 // Write writes the help of a command in lines of at most width columns.
@@ -65,7 +67,7 @@ func (p page) description(text string) {
 	for i, paragraph := range paragraphs {
 		hasIndentedLine := strings.Contains("\n"+paragraph, "\n ")
 		if !hasIndentedLine {
-			paragraphs[i] = strings.Join(wrap(paragraph, p.width), "\n")
+			paragraphs[i] = wrap.After("", strings.Join(strings.Fields(paragraph), " "), p.width)
 		}
 	}
 	fmt.Fprintln(p.w, strings.Join(paragraphs, "\n\n"))
@@ -81,9 +83,7 @@ func (p page) usage(c *cobra.Command) {
 	}
 }
 
-// minTextWidth is the narrowest column of descriptions. With less room, a description starts below its name.
-const minTextWidth = 30
-
+// table starts each description below its name if there is no room beside it.
 func (p page) table(s section) {
 	if len(s.rows) == 0 {
 		return
@@ -91,7 +91,7 @@ func (p page) table(s section) {
 	p.title(s.title)
 	longest := slices.MaxFunc(s.rows, func(a, b row) int { return ansi.StringWidth(a.name) - ansi.StringWidth(b.name) })
 	column := ansi.StringWidth("  " + longest.name + "  ")
-	isNarrow := p.width-column < minTextWidth
+	isNarrow := p.width-column < wrap.MinColumn
 	if isNarrow {
 		column = 8
 	}
@@ -101,24 +101,7 @@ func (p page) table(s section) {
 			fmt.Fprintln(p.w, start)
 			start = ""
 		}
-		for _, line := range wrap(r.text, p.width-column) {
-			padding := strings.Repeat(" ", column-ansi.StringWidth(start))
-			fmt.Fprintln(p.w, start+padding+line)
-			start = ""
-		}
+		padding := strings.Repeat(" ", column-ansi.StringWidth(start))
+		fmt.Fprintln(p.w, wrap.After(start+padding, r.text, p.width))
 	}
-}
-
-// wrap breaks lines at spaces only. The usual wrappers also break at hyphens, which would split a flag.
-func wrap(text string, width int) []string {
-	var lines []string
-	for _, word := range strings.Fields(text) {
-		last := len(lines) - 1
-		if last >= 0 && ansi.StringWidth(lines[last]+" "+word) <= width {
-			lines[last] += " " + word
-		} else {
-			lines = append(lines, word)
-		}
-	}
-	return lines
 }

@@ -257,7 +257,7 @@ func TestUnseenIsNotProven(t *testing.T) {
 // TestAPassNeedsAnObservation has services whose defect looks from outside like a correct design or like other traffic.
 func TestAPassNeedsAnObservation(t *testing.T) {
 	t.Parallel()
-	const open = "(not proven|inconclusive)"
+	const open = "no evidence yet"
 	for name, test := range map[string]struct {
 		only, reason string
 		want         map[string]string
