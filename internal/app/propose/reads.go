@@ -37,6 +37,7 @@ func (p *proposer) decoded(ctx context.Context, consumers []codefacts.Payload) (
 	}
 	defer func() { _ = closeRegistry() }() // it was only read
 	checker := payloads.New(registry, cfg.Semantics.Evctl())
+	checker.Types = sources.EventTypes(cfg, registry)
 	reads, followed := map[string][]string{}, true
 	for _, c := range consumers {
 		result := checker.Check(ctx, c)
@@ -53,7 +54,7 @@ func (p *proposer) decoded(ctx context.Context, consumers []codefacts.Payload) (
 				versions = append(versions, strconv.Itoa(v.Version))
 			}
 		}
-		keys := fmt.Sprintf(", events: {%q: [%s]}", event, strings.Join(versions, ", "))
+		keys := fmt.Sprintf(", events: {%q: [%s]}", checker.Types.Type(event), strings.Join(versions, ", "))
 		if fields := slices.Compact(slices.Sorted(slices.Values(reads[event]))); followed && !slices.Contains(fields, `""`) {
 			keys += ", reads: [" + strings.Join(fields, ", ") + "]"
 		}
