@@ -24,6 +24,7 @@ func (l linter) former(ctx context.Context, a *analysis, modules, folders []stri
 	undone := *l.Input
 	undone.Change = l.Change.Undo(nil)
 	before := &analysis{config: a.config, unread: a.unread, projectOf: a.projectOf, mayMatchNothing: true, focus: &lint.Focus{Folders: folders}}
+	before.allMessages = a.allMessages // another value would miss the cache
 	if before.overlay, err = (linter{Input: &undone}).overlay(ctx); err != nil {
 		return nil, err
 	}
