@@ -225,6 +225,8 @@ type Consumer struct {
 	Derived bool `json:"derived,omitempty"`
 	// Mismatches say where the declaration does not fit its producer; nil if it was not compared.
 	Mismatches []string `json:"mismatches,omitzero"`
+	// EventType is the declared name, if the subject has another.
+	EventType string `json:"eventType,omitempty"`
 }
 
 // Join puts dashboards of several repositories together, sorted, as of a day.
