@@ -69,7 +69,9 @@ func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Resu
 	if err != nil {
 		return nil, err
 	}
-	d := deployment{result.Input, result, g.engine, g.options.Against}
+	registries := result.Input.Registries
+	types := sources.EventTypes(p.Config, registries.CheckedOut()).WithRemote(ctx, registries.Remote)
+	d := deployment{result.Input, result, g.engine, g.options.Against, types}
 	if result.Findings, err = d.check(ctx, service); err != nil {
 		return nil, err
 	}
@@ -83,6 +85,7 @@ type deployment struct {
 	out     *check.Result
 	engine  *engine.Engine
 	against string // see Options
+	types   *eventtype.Index
 }
 
 func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, error) {
@@ -134,17 +137,13 @@ func (d deployment) publishedNow(ctx context.Context) (evctl.Source, error) {
 	return registry.Join(git, d.Registries.Remote), nil
 }
 
-func (d deployment) eventTypes() *eventtype.Index {
-	return sources.EventTypes(d.Policy.Config, d.Registries.CheckedOut())
-}
-
 // checkContract asks what is wrong with the contract itself.
 func (d deployment) checkContract(ctx context.Context, source evctl.Source, name string) ([]evctl.Finding, error) {
 	o := contracts.Options{Now: d.Now, Services: []string{name}, Whole: true}
 	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.CheckedOut(), &o); err != nil {
 		return nil, err
 	}
-	o.Source, o.Validate = d.eventTypes().Source(source), nil
+	o.Source, o.Validate = d.types.Source(source), nil
 	result, err := contracts.Check(ctx, d.Change.Head.Files, o)
 	if errors.Is(err, contracts.ErrUnknownService) {
 		return nil, &UsageError{err, "evctl rfc lists the services of this repository"}
@@ -183,9 +182,8 @@ func (g *gate) publishedBy(ctx context.Context, service string) ([]string, error
 // checkConsumed judges whether the service reads what is published.
 func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []consumers.Consumer) ([]evctl.Finding, error) {
 	var found []evctl.Finding
-	types := d.eventTypes()
 	for _, c := range list {
-		c.Subject = types.Subject(c.Subject)
+		c.Subject = d.types.Subject(c.Subject)
 		published, err := now.Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err

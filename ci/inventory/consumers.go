@@ -37,7 +37,7 @@ func (s *source) consumers(ctx context.Context) error {
 		joined := c.Subject != "" && len(c.Versions) == 0
 		entry := dashboard.Consumer{
 			Repository: s.name, Service: c.Service, Owner: c.Owner, Topic: c.Topic, Group: c.Group,
-			Subject: cmp.Or(c.EventType, c.Subject), Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
+			Subject: c.Subject, EventType: c.EventType, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
 		}
 		if c.Window.Set {
 			entry.ReplayWindow = c.Window.String()
@@ -101,6 +101,7 @@ func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error
 	for i, c := range d.Consumers {
 		d.Consumers[i].Mismatches = noteMismatches(d, c, matches[i])
 		if c.Subject != "" {
+			nameSubject(&d.Consumers[i], matches[i])
 			continue
 		}
 		c.Derived, c.Mismatches = true, nil
@@ -113,6 +114,22 @@ func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error
 	return errors.Join(failures...)
 }
 
+// nameSubject gives a consumer the producer's subject for its event type.
+func nameSubject(c *dashboard.Consumer, matches []match) {
+	if subject := bestMatch(matches).Subject; subject != "" && subject != c.Subject {
+		c.EventType = cmp.Or(c.EventType, c.Subject)
+		c.Subject = subject
+	}
+}
+
+// bestMatch returns the zero match if there is none.
+func bestMatch(matches []match) match {
+	if len(matches) == 0 {
+		return match{}
+	}
+	return slices.MaxFunc(matches, func(a, b match) int { return a.rank() - b.rank() })
+}
+
 // matchAll adds to matches[i] what one repository says of list[i].
 func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboard.Consumer, matches [][]match) error {
 	producer, close, err := services.OpenProducer(ctx, f.producers[repository])
@@ -121,7 +138,7 @@ func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboar
 	}
 	defer close()
 	for i, c := range list {
-		m, err := producer.Match(ctx, consumers.Consumer{Topic: c.Topic, Subject: c.Subject, Versions: c.Versions, Reads: c.Reads})
+		m, err := producer.Match(ctx, consumers.Consumer{Topic: c.Topic, Subject: cmp.Or(c.EventType, c.Subject), Versions: c.Versions, Reads: c.Reads})
 		if err != nil {
 			return err
 		}
@@ -135,11 +152,9 @@ func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboar
 // noteMismatches returns the faults of the best match, and notes them for both repositories.
 func noteMismatches(d *dashboard.Dashboard, c dashboard.Consumer, matches []match) []string {
 	messages := []string{}
-	var best match
+	best := bestMatch(matches)
 	if len(matches) == 0 {
 		messages = append(messages, "no repository that the fleet has read has a schema for "+cmp.Or(c.Subject, "that topic"))
-	} else {
-		best = slices.MaxFunc(matches, func(a, b match) int { return a.rank() - b.rank() })
 	}
 	for _, fault := range best.Faults {
 		messages = append(messages, fault.Message)

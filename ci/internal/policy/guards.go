@@ -43,8 +43,12 @@ func (p *Policy) guardFinding(key string, l loosening) evctl.Finding {
 	}
 	setting, pointer := key, "/"+strings.ReplaceAll(key, ".", "/")
 	if l.below != "" {
+		what := "severity of "
+		if key == "event-types" {
+			what = "subject of "
+		}
 		keys = append(keys, l.below)
-		setting = "severity of " + l.below
+		setting = what + l.below
 		pointer = pointer + "/" + jsondoc.EscapePointer(l.below)
 	}
 	at := p.Written.Position(keys...)

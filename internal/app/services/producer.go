@@ -63,6 +63,13 @@ func (p Producer) Match(ctx context.Context, c consumers.Consumer) (Match, error
 	name := cmp.Or(c.EventType, c.Subject)
 	subject := p.types.Subject(name)
 	published, err := p.Source.Versions(ctx, subject)
+	if err == nil && len(published) == 0 {
+		p.types = p.types.WithRemote(ctx, p.Source)
+	}
+	if matched := p.types.Subject(name); matched != subject {
+		subject = matched
+		published, err = p.Source.Versions(ctx, subject)
+	}
 	if err != nil {
 		return Match{}, err
 	}

@@ -24,6 +24,7 @@ type Settings struct {
 // type names the subject with its own name.
 type Index struct {
 	settings Settings
+	subjects []string
 	named    map[string][]string // one subject for each subject's name and each listed type
 	byWords  map[string][]string // the subjects whose names are no legal types, by their dotted words
 }
@@ -31,7 +32,7 @@ type Index struct {
 // Index returns the index of the subjects, which may repeat.
 func (s Settings) Index(subjects []string) *Index {
 	s.Types = maps.Clone(s.Types)
-	x := &Index{settings: s, named: map[string][]string{}, byWords: map[string][]string{}}
+	x := &Index{settings: s, subjects: slices.Clone(subjects), named: map[string][]string{}, byWords: map[string][]string{}}
 	for name, subject := range s.Types {
 		x.named[name] = []string{subject}
 	}
@@ -43,6 +44,22 @@ func (s Settings) Index(subjects []string) *Index {
 		}
 	}
 	return x
+}
+
+// WithRemote returns an index that also matches the subjects of a source which lists them over
+// a network. If the source cannot list them, its subjects keep only their own names.
+func (x *Index) WithRemote(ctx context.Context, source evctl.Source) *Index {
+	remote, ok := source.(interface {
+		Subjects(context.Context) ([]string, error)
+	})
+	if !ok || x == nil || !x.settings.Match {
+		return x
+	}
+	subjects, err := remote.Subjects(ctx)
+	if err != nil {
+		return x
+	}
+	return x.settings.Index(slices.Concat(x.subjects, subjects))
 }
 
 // Joins reports whether a type can name a subject with another name.
