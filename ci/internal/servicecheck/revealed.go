@@ -8,8 +8,11 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
+	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // buildsOn reports whether a clause is about the mechanism that another clause asks for.
@@ -34,11 +37,15 @@ func buildsOn(clause, other string) bool {
 }
 
 // revealed returns, for each fresh failure that a fix brings into view, the failure that was fixed.
-func (c checker) revealed(before []contracts.Service, fresh []*verdict.Verdict) map[*verdict.Verdict]verdict.Verdict {
+func (c checker) revealed(before []contracts.Service, old []evctl.Finding, fresh []*verdict.Verdict) map[*verdict.Verdict]verdict.Verdict {
+	var code []evctl.Finding
+	if lint := gocode.ForServices(c.out); lint != nil {
+		code = lint.Findings
+	}
 	repairs := map[string]*repair{}
 	for _, v := range fresh {
 		if repairs[v.Service] == nil {
-			repairs[v.Service] = newRepair(c, verdictsOf(before, v.Service), verdictsOf(c.out.Services, v.Service))
+			repairs[v.Service] = newRepair(c, c.verdictsOf(before, old, v.Service), c.verdictsOf(c.out.Services, code, v.Service))
 		}
 	}
 	fixes := map[*verdict.Verdict]verdict.Verdict{}
@@ -55,13 +62,23 @@ func (c checker) revealed(before []contracts.Service, fresh []*verdict.Verdict) 
 	return fixes
 }
 
-func verdictsOf(services []contracts.Service, name string) []verdict.Verdict {
-	for _, s := range services {
-		if s.Name == name {
-			return s.Verdicts
+// verdictsOf returns the verdicts on a service. A publish that lint leaves undecided counts as a
+// dual write, because its fix is the same.
+func (c checker) verdictsOf(services []contracts.Service, found []evctl.Finding, name string) []verdict.Verdict {
+	i := slices.IndexFunc(services, func(s contracts.Service) bool { return s.Name == name })
+	if i < 0 {
+		return nil
+	}
+	verdicts := slices.Clone(services[i].Verdicts)
+	root := gocode.RootOf(c.Change.Head.Files, services[i].File)
+	aboutPublish := []string{codefacts.PublishQuestion, lintrules.DualWrite.ID, lintrules.PublishInTx.ID}
+	for _, f := range found {
+		isUndecided := f.Rule == lintrules.Undecided.ID && slices.Contains(aboutPublish, f.Path)
+		if isUndecided && change.IsBelow(f.Position.File, root) {
+			verdicts = append(verdicts, verdict.Verdict{Clause: "OBX-001", Item: f.Subject, Outcome: verdict.Fail, Position: f.Position})
 		}
 	}
-	return nil
+	return verdicts
 }
 
 // A repair is what a change fixes in one service.
@@ -80,13 +97,11 @@ func newRepair(c checker, before, after []verdict.Verdict) *repair {
 	for _, v := range after {
 		if fails(v) {
 			r.gain[v.Clause]--
-		}
-		if isFault(v) {
 			remaining[fault{v.Clause, v.Item, v.Key, v.Views}]++
 		}
 	}
 	for _, v := range before {
-		if !isFault(v) {
+		if !fails(v) {
 			continue
 		}
 		r.gain[v.Clause]++
@@ -100,9 +115,6 @@ func newRepair(c checker, before, after []verdict.Verdict) *repair {
 }
 
 func fails(v verdict.Verdict) bool { return v.Outcome == verdict.Fail || v.Outcome == verdict.Waived }
-
-// isFault also counts a call that lint leaves undecided, whose fix is the same.
-func isFault(v verdict.Verdict) bool { return fails(v) || v.Views == "lint/undecided" }
 
 // take returns the fixed failure that hid v. In code, one fix covers one failure of each clause.
 func (r *repair) take(v verdict.Verdict, sameItem bool) (verdict.Verdict, bool) {
@@ -123,7 +135,7 @@ func (r *repair) take(v verdict.Verdict, sameItem bool) (verdict.Verdict, bool) 
 func (r *repair) hid(fixed, v verdict.Verdict) bool {
 	switch {
 	case fixed.Clause == v.Clause: // lint's error gives way to a lesser fault
-		return fixed.Item == v.Item && fixed.Views != "" && fails(fixed)
+		return fixed.Item == v.Item && fixed.Views != ""
 	case r.gain[fixed.Clause] <= 0:
 		return false
 	case repeatsEvent(fixed, v):
@@ -167,7 +179,8 @@ func (r *repair) kept(v verdict.Verdict) bool {
 // mayHaveHad reports whether the base branch has the item of v, or leaves open which items the clause has.
 func (r *repair) mayHaveHad(v verdict.Verdict) bool {
 	return slices.ContainsFunc(r.before, func(was verdict.Verdict) bool {
-		isOpen := was.Outcome == verdict.NotConfigured || was.Outcome == verdict.Inconclusive
+		listsNone := was.Outcome == verdict.NotApplicable && was.Item == ""
+		isOpen := was.Outcome == verdict.NotConfigured || was.Outcome == verdict.Inconclusive || listsNone
 		if was.Item == v.Item {
 			return true
 		}

@@ -78,7 +78,7 @@ func (c checker) freshFailures(ctx context.Context, selects func(*verdict.Verdic
 		}
 	}
 	before, err := c.out.BaseServices(ctx, open, added...)
-	return fresh, c.revealed(before, fresh), err
+	return fresh, c.revealed(before, old, fresh), err
 }
 
 // byOperation repeats a finding that several operations share for each of them, as the verdicts do.
