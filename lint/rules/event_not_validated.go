@@ -22,6 +22,7 @@ function or type with "validate" or "validator" in its name also counts if it re
 a helper, or in every caller. Validating the request that the event is built from does not count. Insert of
 pavedroad/outbox validates by itself.
 
+Validating a plain string or number does not count either: pass the struct or its encoded bytes.
 In a repository without schemas the finding is a note, which ` + "`-v`" + ` lists.`,
 }
 
