@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/ci/templates"
+	"github.com/evctl/evctl/tests/cijob"
 )
 
 type step struct {
@@ -218,7 +219,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		"github.server_url": "https://github.com", "github.event.repository.visibility": "public"}
 	maps.Copy(values, s.contexts)
 	for name, input := range definition.Inputs {
-		values["inputs."+name] = interpolate(t, input.Default, values)
+		values["inputs."+name] = cijob.Interpolate(t, input.Default, values)
 	}
 	var payload map[string]any
 	if err := json.Unmarshal([]byte(e.payload), &payload); err != nil {
@@ -226,7 +227,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 	}
 	flatten(values, "github.event", payload)
 	for name, value := range with {
-		values["inputs."+name] = interpolate(t, fmt.Sprint(value), values)
+		values["inputs."+name] = cijob.Interpolate(t, fmt.Sprint(value), values)
 	}
 	s.Write("temp", "event.json", e.payload)
 	// A copy of the action without evctl's source keeps the source's hash cheap.
@@ -239,7 +240,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		"GITHUB_ACTION_PATH": folder, "GITHUB_PATH": temp + "/path", "GITHUB_OUTPUT": temp + "/output", "GITHUB_STEP_SUMMARY": temp + "/summary"}
 
 	for _, step := range definition.Runs.Steps {
-		if job.code != 0 && !strings.Contains(step.If, "always()") || step.If != "" && !isTrue(evaluate(t, step.If, values)) {
+		if job.code != 0 && !strings.Contains(step.If, "always()") || step.If != "" && !cijob.IsTrue(cijob.Evaluate(t, step.If, values)) {
 			continue
 		}
 		switch uses, _, _ := strings.Cut(step.Uses, "@"); uses {
@@ -248,19 +249,19 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 			if step.ID != "binary" { // any other cache is empty
 				continue
 			}
-			path := interpolate(t, step.With["path"].(string), values)
+			path := cijob.Interpolate(t, step.With["path"].(string), values)
 			s.script(map[string]string{"FROM": evctl, "TO": filepath.Clean(path)}, `mkdir -p "$TO"; ln -s "$FROM" "$TO"`)
 			values["steps."+step.ID+".outputs.cache-hit"] = "true"
 		case "github/codeql-action/upload-sarif":
-			text, _ := os.ReadFile(interpolate(t, step.With["sarif_file"].(string), values))
+			text, _ := os.ReadFile(cijob.Interpolate(t, step.With["sarif_file"].(string), values))
 			job.sarif = string(text)
 		case "":
 			env := maps.Clone(runner)
 			for name, value := range step.Env {
-				env[name] = interpolate(t, value, values)
+				env[name] = cijob.Interpolate(t, value, values)
 			}
 			s.Write("temp", "output", "")
-			log, code := s.script(env, interpolate(t, step.Run, values))
+			log, code := s.script(env, cijob.Interpolate(t, step.Run, values))
 			job.log, job.code = job.log+log, code
 			for line := range strings.Lines(read(t, temp+"/output")) {
 				name, value, _ := strings.Cut(strings.TrimSpace(line), "=")

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/ci/templates"
+	"github.com/evctl/evctl/tests/cijob"
 )
 
 // variables are the predefined variables of a pipeline, by GitLab's reference.
@@ -74,8 +75,31 @@ func TestGitLabEvents(t *testing.T) {
 	}
 }
 
-func TestABranchPipelineFindsItsBaseAndItsRequest(t *testing.T) {
+// newBranchServer has the jobs that init writes for a team with only branch pipelines.
+func newBranchServer(t *testing.T) *server {
 	s := newServer(t)
+	s.Repo("team")
+	s.Commit("team", ".gitlab-ci.yml", "tests: {script: [make test]}\n")
+	if out, err := run(t, s.Path("team"), nil, evctl, "init"); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	s.jobs = read(t, s.Path("team", ".gitlab/evctl.gitlab-ci.yml"))
+	return s
+}
+
+func TestABranchPipelineTakesTheNamedBase(t *testing.T) {
+	s := newBranchServer(t)
+	s.change("develop", "main", "long")
+	s.Git("origin", "checkout", "-q", "-b", "topic")
+	sha := s.Commit("origin", "paid.avsc", record("long", note+`,{"name":"tax","type":"string","default":""}`))
+	v := onMain("push", zero, sha)
+	v["CI_COMMIT_BRANCH"], v["EVCTL_BASE_BRANCH"] = "topic", "develop"
+	_, log, code := s.gitlab(v, "evctl")
+	verdict(t, "string", log, code)
+}
+
+func TestABranchPipelineFindsItsBaseAndItsRequest(t *testing.T) {
+	s := newBranchServer(t)
 	f := newForge(t, true)
 	sha := s.change("topic", "main", "string")
 	v := onMain("push", s.Git("origin", "rev-parse", sha+"~1"), sha)
@@ -98,31 +122,19 @@ func TestGitLabDownloadsGoModulesIntoItsCache(t *testing.T) {
 // gitlab lists the jobs of a pipeline and runs one, with a restored cache that
 // holds a broken schema. It adds the variables that the job gets to v.
 func (s *server) gitlab(v variables, name string) (jobs []string, log string, code int) {
-	pipeline := parse[map[string]struct {
-		Variables variables
-		Rules     []struct {
-			If        string
-			Variables variables
-		}
-		Script []string
-		Before []string `yaml:"before_script"`
-		After  []string `yaml:"after_script"`
-	}](s.t, templates.GitLab("main"))
-	shared := pipeline[".evctl"]
-	for key, value := range shared.Variables {
-		v[key] = cmp.Or(v[key], value) // the project's variables override the file's
-	}
 	v["PATH"] = cmp.Or(v["PATH"], pathWithEvctl())
 	maps.Copy(v, variables{"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_JOB_ID": "7", "CI_BUILDS_DIR": s.Dir, "CI_PROJECT_DIR": s.Path("work")})
-	for _, job := range slices.Sorted(maps.Keys(pipeline)) {
-		for _, rule := range pipeline[job].Rules {
-			if isTrue(evaluate(s.t, rule.If, v)) {
-				jobs = append(jobs, job)
-				maps.Copy(v, rule.Variables)
-				break
-			}
+	var chosen cijob.Job
+	for _, job := range cijob.GitLab(s.t, cmp.Or(s.jobs, templates.GitLab("main")), v) {
+		jobs = append(jobs, job.Name)
+		if job.Name == name {
+			chosen = job
 		}
 	}
+	if chosen.Name == "" {
+		return jobs, "the pipeline has no job " + name, -1
+	}
+	maps.Copy(v, chosen.Variables)
 	if v["GIT_DEPTH"] != "0" {
 		s.Fatal("the job does not clone the whole history")
 	}
@@ -130,8 +142,8 @@ func (s *server) gitlab(v variables, name string) (jobs []string, log string, co
 	s.checkout(v["CI_COMMIT_SHA"], "+refs/heads/"+branch+":refs/remotes/origin/"+branch, "+"+v["CI_COMMIT_SHA"]+":refs/pipelines/1")
 	s.Write("work", ".evctl-cache/go/pkg/mod/other/broken.avsc", "{")
 
-	log, code = s.script(v, strings.Join(slices.Concat(shared.Before, pipeline[name].Script), "\n"))
-	s.script(v, strings.Join(shared.After, "\n"))
+	log, code = s.script(v, chosen.Script)
+	s.script(v, chosen.After)
 	if _, err := os.Stat(s.Path("work", ".evctl-cache/go/pkg/mod/other")); err != nil {
 		s.Errorf("the cache is not put back: %v", err)
 	}

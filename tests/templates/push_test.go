@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr/srfake"
 
 	"github.com/evctl/evctl/ci/templates"
+	"github.com/evctl/evctl/tests/cijob"
 )
 
 // mergeRegistry commits a configuration with an empty remote registry to the default branch.
@@ -33,7 +34,7 @@ func TestGitHubPushesAfterAMerge(t *testing.T) {
 	}](t, templates.Workflow("main")).Jobs["push"].If
 	for setting, want := range map[string]bool{"push true": true, "push ": false, "pull_request true": false, "merge_group true": false} {
 		event, enabled, _ := strings.Cut(setting, " ")
-		if isTrue(evaluate(t, condition, map[string]string{"github.event_name": event, "vars.EVCTL_PUSH": enabled})) != want {
+		if cijob.IsTrue(cijob.Evaluate(t, condition, map[string]string{"github.event_name": event, "vars.EVCTL_PUSH": enabled})) != want {
 			t.Errorf("%s: want %t", setting, want)
 		}
 	}

@@ -40,6 +40,7 @@ const (
 // in place, so that a check needs the history.
 type server struct {
 	contexts map[string]string // values of GitHub's expressions that differ from a public repository's
+	jobs     string            // the text of the GitLab jobs, if it is not the template's
 	gittest.Sandbox
 	t   *testing.T
 	tip string // of main, before the event
