@@ -47,7 +47,7 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 		return Base{}, r.noBase(ctx, name)
 	}
 	if base.Ref == base.Branch && refs.current != base.Branch { // the remote may have another name than origin
-		fresh, err := r.BaseAt(ctx, base.Ref)
+		fresh, err := BaseAt(ctx, r, base.Ref)
 		if err != nil {
 			return Base{}, err
 		}
@@ -80,7 +80,7 @@ func (r *Repo) targetBase(ctx context.Context, head string, j job) (Base, error)
 		}
 	}
 	if len(found) == 0 {
-		if base, err := r.BaseAt(ctx, branch); err == nil {
+		if base, err := BaseAt(ctx, r, branch); err == nil {
 			base.Branch, base.Source = branch, j.target.source
 			return base, nil
 		}

@@ -9,7 +9,7 @@ import (
 // BaseAt returns the base that a ref names. A local branch gives way to the remote's branch of
 // that name if the remote has commits that the local branch lacks: a fetch in a reused
 // clone moves only the remote's.
-func (r *Repo) BaseAt(ctx context.Context, ref string) (Base, error) {
+func BaseAt(ctx context.Context, r *Repo, ref string) (Base, error) {
 	name, steps := ref, ""
 	if i := strings.IndexAny(ref, "~^"); i >= 0 {
 		name, steps = ref[:i], ref[i:]

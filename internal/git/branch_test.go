@@ -20,7 +20,7 @@ func TestBaseIsNeverBehindItsRemote(t *testing.T) {
 		remote := "refs/remotes/" + c.remote + "/main"
 		s.Git("a", "update-ref", "refs/heads/main", c.local)
 		s.Git("a", "update-ref", remote, c.tip)
-		if got := must(s.open("a").BaseAt(t.Context(), c.ref))(t); got.Commit != c.want {
+		if got := must(BaseAt(t.Context(), s.open("a"), c.ref))(t); got.Commit != c.want {
 			t.Errorf("%s: got %+v, want %s", c.name, got, c.want)
 		}
 		if got := must(s.open("a").BaseRef(t.Context()))(t); got.Commit != c.tip {

@@ -53,13 +53,13 @@ func (r *Repo) remember(ref, commit string) {
 	r.commits.Store(commit, commit)
 }
 
-// MergeBase returns the best common ancestor of HEAD and ref; see [Repo.BaseAt].
+// MergeBase returns the best common ancestor of HEAD and ref; see [BaseAt].
 func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	head, err := r.Head(ctx)
 	if err != nil {
 		return "", err
 	}
-	other, err := r.BaseAt(ctx, ref)
+	other, err := BaseAt(ctx, r, ref)
 	if err != nil {
 		return "", err
 	}

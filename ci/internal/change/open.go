@@ -93,7 +93,7 @@ func (c *Change) readSnapshots(ctx context.Context) (edits []git.Change, _ error
 // findBase sets Ref, and the commits of Base and Ancestor.
 func (c *Change) findBase(ctx context.Context, o Options) (err error) {
 	if ref, exact := strings.CutPrefix(o.Against, "="); ref != "" {
-		base, err := c.Repo.BaseAt(ctx, ref)
+		base, err := git.BaseAt(ctx, c.Repo, ref)
 		if err != nil {
 			return err
 		}
