@@ -68,11 +68,12 @@ func (s *Survey) writeSemantics(b *strings.Builder) {
 	fmt.Fprintf(b, "semantics: {policy: lenient, protobuf: %s}\n", s.schemas.buf.level)
 }
 
-// writeOrg offers approvers. Where contracts are proposed, it also sets the day
+// writeOrg offers approvers. Where contracts exist or are proposed, it also sets the day
 // of adoption, so that nobody's services fail from one day to the next.
 func (s *Survey) writeOrg(b *strings.Builder) {
 	b.WriteString("# Who may decide exceptions; the file is worth an entry in CODEOWNERS.\n")
-	if !s.proposesContracts() {
+	hasContracts := s.services != nil && len(s.services.Existing) > 0
+	if !hasContracts && !s.proposesContracts() {
 		b.WriteString("# org: {approvers: [\"@platform\"]}\n")
 		return
 	}

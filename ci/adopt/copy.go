@@ -38,10 +38,12 @@ func (s *Survey) planCopy(p *Plan) {
 	if s.options.GitURL == "" {
 		return
 	}
-	for _, file := range []string{workflowFile, nightlyFile, gitLabJobsFile, preCommitFile, s.hookIn(s.HooksDir)} {
+	files := []string{workflowFile, nightlyFile, gitLabJobsFile, preCommitFile, s.hookIn(s.HooksDir)}
+	for _, file := range files {
 		s.planAddress(p, file, s.redirect)
 	}
-	if s.ConfigFile != "" {
+	refusesKey := func(file string) bool { return pin.IsEarlier(string(discover.Read(os.DirFS(s.Root), file))) }
+	if s.ConfigFile != "" && !slices.ContainsFunc(files, refusesKey) {
 		s.planAddress(p, s.ConfigFile, func(text string) string { return s.withGitURL(p, text) })
 	}
 }

@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -52,8 +54,7 @@ func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group edi
 	}
 	wasEdited := func(file string) bool {
 		subject, _ := published.SubjectOf(file)
-		states, _ := published.Revisions(ctx, subject, versionOf(file).Parts[0])
-		return len(states) > 1
+		return hasEdits(ctx, published, subject, versionOf(file).Parts[0])
 	}
 	hasDots := func(file string) bool { return !versionOf(file).Plain() }
 	var single []string
@@ -73,6 +74,22 @@ func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group edi
 		group.files = append(group.files, single...)
 	}
 	return group
+}
+
+// hasEdits reports whether the history of a version's file changes more than descriptions and comments.
+func hasEdits(ctx context.Context, published *dir.Registry, subject string, version int) bool {
+	states, _ := published.Revisions(ctx, subject, version)
+	if len(states) < 2 {
+		return false
+	}
+	compiler := new(protobuf.Compiler)
+	digests := map[string]bool{}
+	for _, state := range states {
+		if state.Schema != nil {
+			digests[contentdigest.Of(ctx, compiler, state.Schema).At(contentdigest.Place{})] = true
+		}
+	}
+	return len(digests) > 1
 }
 
 func versionOf(file string) discover.Version {

@@ -39,6 +39,11 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 
 func (s *Survey) planGitLab(p *Plan, ref string) {
 	team := gitlab.Read(os.DirFS(s.Root), gitLabJobsFile)
+	if team.Err != nil && s.first(gitLabJobsFile) == "" {
+		why := "no job is written, because the pipeline cannot be read: " + team.Err.Error() + "; correct the file, and run"
+		p.Notes = append(p.Notes, Note{gitLabFile, "evctl init --jobs", why})
+		return
+	}
 	stage, place := chooseStage(team.Stages()), team.Place()
 	jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
 	jobs, pipelines := placeJob(jobs, place)
@@ -52,15 +57,39 @@ func (s *Survey) planGitLab(p *Plan, ref string) {
 		include.Why = "include the jobs; if you use Auto DevOps, include its template too"
 	}
 	s.ask(p, include, uncommented+regexp.QuoteMeta(gitLabJobsFile))
-	if place.Unsure && s.first(gitLabJobsFile) == "" {
-		why := "your includes or rules may start some. If your tests run there and the job evctl does not, replace its rules or except with"
-		p.Notes = append(p.Notes, Note{"merge request pipelines", requestRules, why})
-	}
+	p.Notes = append(p.Notes, s.notesOn(place)...)
 }
 
-const requestRules = `rules:
-  - if: $CI_PIPELINE_SOURCE == "merge_request_event"
-  - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH`
+// notesOn tells the team where the job evctl may fail to guard a merge.
+func (s *Survey) notesOn(place gitlab.Place) (notes []Note) {
+	if s.first(gitLabJobsFile) != "" {
+		asksForRequests := s.hasStep(gitLabJobsFile, uncommented+"merge_request_event")
+		if asksForRequests && !place.Requests && !place.Unsure {
+			why := "starts merge request pipelines without your own jobs, which then guard no merge; delete this file, and run"
+			notes = append(notes, Note{gitLabJobsFile, "evctl init --jobs", why})
+		}
+		return notes
+	}
+	if place.OnlyAfterMerge {
+		return []Note{{Path: gitLabFile, Why: "its workflow allows no pipeline before a merge, so evctl stops no merge request"}}
+	}
+	if !place.Requests {
+		why := "are compared with the default branch; if you merge into another, name it in the CI/CD variable EVCTL_BASE_BRANCH"
+		notes = append(notes, Note{Path: "branch pipelines", Why: why})
+	}
+	if place.Unsure {
+		why := "your includes or rules may start some, and evctl stops no merge whose pipeline lacks the job evctl. " +
+			"If your tests run there and that job does not, replace its rules or except with"
+		notes = append(notes, Note{"merge request pipelines", requestRules(), why})
+	}
+	return notes
+}
+
+// requestRules returns the rules of the job evctl in the template.
+func requestRules() string {
+	parts := checkRules.FindStringSubmatch(templates.GitLab(""))
+	return strings.TrimPrefix(parts[0], parts[1])
+}
 
 // checkRules matches the rules of the job evctl in the template, which are for merge request pipelines.
 var checkRules = regexp.MustCompile(`(\nevctl:\n.*\n)(  rules:\n)((?:    .*\n)+)(    - if: .*) == \$CI_DEFAULT_BRANCH\n`)

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -57,11 +58,34 @@ func TestTheGitLabJobRunsWhereTheTeamsJobsDo(t *testing.T) {
 				got = append(got, "branches")
 			}
 		}
-		if p.Notes[len(p.Notes)-1].Add == requestRules {
+		if p.Notes[len(p.Notes)-1].Add == requestRules() {
 			got = append(got, "note")
 		}
 		if name, want, _ := strings.Cut(f.Name, ": "); strings.Join(got, " ") != want {
 			t.Errorf("%s: got %v, want %s", name, got, want)
+		}
+	}
+}
+
+func TestInitSaysWhereTheGitLabJobGuardsNothing(t *testing.T) {
+	for _, c := range []struct {
+		pipeline, jobs, note string
+		files                int
+	}{
+		{"a: [", "", "cannot be read: .gitlab-ci.yml:", 0},
+		{"workflow: {rules: [{if: $CI_COMMIT_TAG}]}\ntest: {script: a}", "", "no pipeline before a merge", 1},
+		{"test: {script: a}", "", "EVCTL_BASE_BRANCH", 1},
+		{"test: {script: a}", templates.GitLab("v1.0.0"), "without your own jobs", 0},
+	} {
+		s := &Survey{Root: t.TempDir(), Host: "gitlab"}
+		write(t, s.Root, gitLabFile, c.pipeline)
+		if c.jobs != "" {
+			write(t, s.Root, gitLabJobsFile, c.jobs)
+		}
+		var p Plan
+		s.planPipeline(&p, "v1.0.0")
+		if len(p.Files) != c.files || !strings.Contains(p.Notes[len(p.Notes)-1].Why, c.note) {
+			t.Errorf("%s: got %d files and %v, want %d and %q", c.pipeline, len(p.Files), p.Notes, c.files, c.note)
 		}
 	}
 }

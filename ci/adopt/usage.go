@@ -57,7 +57,7 @@ func (p *schemaPlan) edited(ctx context.Context, layout dir.Layout, versions []*
 		return false
 	}
 	for _, v := range versions {
-		if states, _ := published.Revisions(ctx, v.Subject, v.Version); len(states) > 1 {
+		if hasEdits(ctx, published, v.Subject, v.Version) {
 			return true
 		}
 	}

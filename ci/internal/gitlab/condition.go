@@ -75,6 +75,8 @@ func (e event) evaluateTokens(tokens []string) answer {
 		return e.equal(tokens[0], "null").not()
 	case n == 3 && tokens[1] == "==":
 		return e.equal(tokens[0], tokens[2])
+	case n == 3 && tokens[1] == "=~": // a pattern is taken to need some text
+		return min(maybe, e.equal(tokens[0], "null").not())
 	case n == 3 && tokens[1] == "!=":
 		return e.equal(tokens[0], tokens[2]).not()
 	}

@@ -18,6 +18,8 @@ const File = ".gitlab-ci.yml"
 
 // A Config is File with its local includes.
 type Config struct {
+	Err error // of the first local file that is no valid YAML
+
 	files   []yamldoc.Node  // an earlier file overrides a later one
 	jobs    map[string]bool // true if no include above the job has a condition
 	partial bool            // some file could not be read, or counts only under a condition
@@ -39,7 +41,7 @@ func (c *Config) read(files fs.FS, file string, isCertain bool, seen map[string]
 	seen[file] = true
 	docs, err := yamldoc.ParseAll(file, discover.Read(files, file))
 	if err != nil || len(docs) == 0 {
-		c.partial = true
+		c.partial, c.Err = true, cmp.Or(c.Err, err)
 		return
 	}
 	root := docs[len(docs)-1].Root() // a header with inputs may come first
@@ -116,6 +118,7 @@ func (c *Config) inherited(job, key string) (value yamldoc.Node, known bool) {
 type Place struct {
 	Requests, Branches bool
 	Unsure             bool // a merge request may have a pipeline without the added job
+	OnlyAfterMerge     bool // the workflow allows no pipeline before a merge
 }
 
 // Place returns the pipelines that the team has already. A team without jobs gets branch
@@ -124,12 +127,14 @@ func (c *Config) Place() Place {
 	requestJobs, branchJobs := c.someJobRuns(request()), c.someJobRuns(branch())
 	requests, branches := c.workflowAllows(request()), c.workflowAllows(branch())
 	switch {
+	case requests == no && branches == no:
+		return Place{Branches: true, OnlyAfterMerge: true}
 	case requests == no || requestJobs == no:
 		return Place{Branches: true}
 	case requestJobs == yes, min(branches, branchJobs) == no:
 		fallsBack := requests == maybe && branches != no && branchJobs == yes
 		return Place{Requests: true, Branches: fallsBack}
-	case c.partial && c.hasPlainJob():
+	case c.partial:
 		return Place{Unsure: true}
 	}
 	return Place{Branches: true, Unsure: true}

@@ -46,15 +46,6 @@ func (c *Config) hasAny(job string, keys ...string) bool {
 	})
 }
 
-func (c *Config) hasPlainJob() bool {
-	for job := range c.jobs {
-		if c.startsPipelines(job) && !c.hasAny(job, "rules", "only", "except") {
-			return true
-		}
-	}
-	return false
-}
-
 func (c *Config) jobRuns(job string, e event) answer {
 	rules, known := c.inherited(job, "rules")
 	if !known {

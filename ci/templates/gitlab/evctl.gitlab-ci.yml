@@ -48,10 +48,14 @@
     - evctl --version
     # Tags may say what is published, and a runner may reuse an older clone.
     - git fetch --quiet --prune origin "+refs/tags/*:refs/tags/*"
-    # A branch is compared with the default branch, which the runner does not fetch.
+    # A branch is compared with EVCTL_BASE_BRANCH, or else the default branch. The runner fetches neither.
     - |
+      against=
       if [ -n "${CI_COMMIT_BRANCH:-}" ] && [ "$CI_COMMIT_BRANCH" != "$CI_DEFAULT_BRANCH" ]; then
-        git fetch --quiet origin "+refs/heads/$CI_DEFAULT_BRANCH:refs/remotes/origin/$CI_DEFAULT_BRANCH"
+        base=${EVCTL_BASE_BRANCH:-$CI_DEFAULT_BRANCH}
+        [ "$base" != "$CI_COMMIT_BRANCH" ] || base=$CI_DEFAULT_BRANCH
+        git fetch --quiet origin "+refs/heads/$base:refs/remotes/origin/$base"
+        [ "$base" = "$CI_DEFAULT_BRANCH" ] || against=--against=origin/$base
       fi
     # Commits that the clone may lack: the base of a fork's merge request, and
     # the commit that a force push replaced. evctl check fails if it needs a missing one.
@@ -84,7 +88,7 @@ evctl:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
-    - evctl check --comment -f text -f markdown=evctl-summary.md -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-}
+    - evctl check --comment -f text -f markdown=evctl-summary.md -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-} $against
   artifacts:
     when: always # a job that fails has the most to show
     expire_in: 30 days

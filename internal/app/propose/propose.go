@@ -40,6 +40,7 @@ import (
 // A Result is what can be proposed for a repository.
 type Result struct {
 	Contracts []Contract
+	Existing  []string // the files of the contracts that the repository has
 	Notes     []Note
 	Documents []string // OpenAPI
 	Topics    string   // the only file of Kafka topics, or ""
@@ -70,6 +71,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}}
 	p.Notes = v.unread
 	p.Documents = v.documents
+	p.Existing = v.contracts
 	if len(v.topics) == 1 {
 		if org := new(service.Org); org.LoadTopics(files, v.topics[0]) == nil && org.Fault == nil {
 			p.Topics = v.topics[0]
