@@ -65,9 +65,22 @@ func (o Options) fetchCommand(importPath string) string {
 		command = "mod tidy" // go.mod does not require it
 	} else if o.read(filepath.Join(o.Dir, "vendor", "modules.txt")) != nil {
 		command = "mod vendor"
+	} else if !o.hasChecksum(importPath) {
+		command = "mod tidy" // go mod download does not add the checksum
 	}
 	if dir := o.relative(o.Dir); dir != "." {
 		return "go -C " + dir + " " + command
 	}
 	return "go " + command
+}
+
+// hasChecksum reports whether go.sum lists the code of a module that may hold a package.
+func (o Options) hasChecksum(importPath string) bool {
+	for line := range strings.Lines(string(o.read(filepath.Join(o.Dir, "go.sum")))) {
+		module, rest, _ := strings.Cut(line, " ")
+		if strings.HasPrefix(importPath+"/", module+"/") && !strings.Contains(rest, "/go.mod ") {
+			return true
+		}
+	}
+	return false
 }

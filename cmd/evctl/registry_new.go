@@ -43,6 +43,9 @@ is added there.`,
 			if err != nil {
 				return err
 			}
+			if err := subjects.CheckNamesake(cmd.Context(), conf, args[0]); err != nil {
+				return err
+			}
 			layout, err := sources.Embedded(conf)
 			if err != nil {
 				return err

@@ -17,7 +17,7 @@ Without the library's types, its calls are recognized only by name, and calls th
 evctl reads the module cache or the vendor directory and downloads nothing.
 
 Run ` + "`go mod download`" + ` before ` + "`evctl lint`" + ` (in CI, restore the module cache), or vendor the dependencies. No C compiler
-is needed: cgo files are read but not compiled.
+is needed: cgo files are read but not compiled. If go.sum lacks the library, run ` + "`go mod tidy`" + ` and commit go.sum.
 
 This rule also reports each package that does not type-check, at its first error: as an error if changed code is in
 the package or imports it, or if the base branch's package type-checks; otherwise as a warning. Such a package is

@@ -18,6 +18,9 @@ consumers read an empty field.
 Correct the field, or add a schema version that has it and name that version in the envelope.
 See [Go types](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
 
+A type may leave out optional names. If a type with ` + "`//evctl:event`" + ` stops writing a name that its schema version
+still has, that change gets a warning. Keep the field, or remove the field from the schema too.
+
 Lint compares names and JSON types by the rules of ` + "`encoding/json`" + `. It follows nested structs, slices and maps, and the
 schema's ` + "`$ref`" + `, ` + "`allOf`" + ` and alternatives.
 A map whose keys are all constants is compared like a struct. Lint treats the libraries sonic, go-json, jsoniter and

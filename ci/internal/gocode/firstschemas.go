@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/app/subjects"
 	"github.com/evctl/evctl/internal/codefacts"
 )
@@ -22,5 +23,9 @@ func (l linter) firstSchemas(ctx context.Context, a *analysis) ([]string, error)
 	if err != nil {
 		return nil, err
 	}
-	return subjects.Advice(l.Policy.Config, l.Change.Unignored, project.checker.Lacking(ctx, own)), nil
+	lines := subjects.Advice(l.Policy.Config, l.Change.Unignored, project.checker.Lacking(ctx, own))
+	if len(a.broken) > 0 || slices.ContainsFunc(a.findings, finding.BlocksAnalysis) {
+		lines = append(lines, "published Go types may be missing here; fix what lint/incomplete reports, then list them:", "  evctl init --dry-run")
+	}
+	return lines, nil
 }

@@ -93,8 +93,9 @@ func (l linter) countsElsewhere(f evctl.Finding) bool {
 	return l.Policy.Config.Severity(f.Rule, f.Severity) >= evctl.Warning
 }
 
-// nameByFormerFields compares again each payload whose event nothing names, if the change edits its type.
-func (l linter) nameByFormerFields(ctx context.Context, a *analysis, results []payloads.Result) error {
+// compareWithFormer compares edited types with their former fields. Those fields may tell an event
+// that nothing names, or show that a type with a directive has lost an optional name.
+func (l linter) compareWithFormer(ctx context.Context, a *analysis, results []payloads.Result, retagged func() map[jsonPart]string) error {
 	mismatched := map[string]bool{} // the Go types that already fail under the name of an event
 	for _, r := range results {
 		for _, f := range r.Findings {
@@ -102,6 +103,10 @@ func (l linter) nameByFormerFields(ctx context.Context, a *analysis, results []p
 		}
 	}
 	isEdited := func(r payloads.Result) bool {
+		if r.Partial && r.Payload.Declared {
+			_, changed := l.changedType(r.Payload, retagged)
+			return changed || l.Change.Paths[r.Payload.Position.File]
+		}
 		_, edited := l.editedField(r.Payload)
 		return r.Unnamed && !r.Payload.Consumer && edited && !mismatched[r.Findings[0].UnnamedType]
 	}
@@ -120,7 +125,11 @@ func (l linter) nameByFormerFields(ctx context.Context, a *analysis, results []p
 		if err != nil {
 			return err
 		}
-		results[i] = project.checker.CheckEdited(ctx, result, before.facts.Payloads)
+		if result.Unnamed {
+			results[i] = project.checker.CheckEdited(ctx, result, before.facts.Payloads)
+		} else {
+			results[i] = project.checker.CheckLost(ctx, result, before.facts.Payloads, a.facts.Payloads)
+		}
 	}
 	return nil
 }

@@ -29,11 +29,11 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 	if err != nil {
 		return err
 	}
-	if err := l.nameByFormerFields(ctx, a, results); err != nil {
+	retagged := sync.OnceValue(func() map[jsonPart]string { return l.retagged() })
+	if err := l.compareWithFormer(ctx, a, results, retagged); err != nil {
 		return err
 	}
 	ignores := link.Program{Directives: a.directives}
-	retagged := sync.OnceValue(func() map[jsonPart]string { return l.retagged() })
 	affected := func(at evctl.Position) bool {
 		return a.changed == nil || slices.Contains(a.affected, path.Dir(at.File))
 	}

@@ -1,6 +1,7 @@
 package payloads
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -13,16 +14,16 @@ import (
 
 // A Lack is a published payload that has no schema.
 type Lack struct {
-	Payload codefacts.Payload
-	Shape   codefacts.Shape // to write the schema from; zero unless that is a named type whose JSON is known
-	Subject string          // a name for the schema, which no other type has
+	Payload  codefacts.Payload
+	Shape    codefacts.Shape // to write the schema from; zero unless that is a named type whose JSON is known
+	Subject  string          // a name for the schema, which no other type has
+	Envelope string          // the name of the team's own type around Shape, which the schema will not cover
 }
 
-// Lacking returns the producers' payloads that no subject describes, each pair of type and subject once.
+// Lacking returns the producers' payloads that no subject describes. A type may repeat.
 func (c *Checker) Lacking(ctx context.Context, all []codefacts.Payload) (lacks []Lack) {
 	all = slices.DeleteFunc(slices.Clone(all), func(p codefacts.Payload) bool { return p.Consumer })
 	owners := c.nameOwners(all)
-	listed := map[[2]string]bool{}
 	for _, p := range all {
 		if c.hasSchema(ctx, p) {
 			continue
@@ -38,10 +39,10 @@ func (c *Checker) Lacking(ctx context.Context, all []codefacts.Payload) (lacks [
 		}
 		lack.Subject = freeSubject(lack, owners)
 		owners[lack.Subject] = lack.Shape.Type
-		if key := [2]string{lack.Subject, lack.Shape.Type}; !listed[key] {
-			listed[key] = true
-			lacks = append(lacks, lack)
+		if outer := namedShape(p); outer.Type != lack.Shape.Type {
+			lack.Envelope, _, _ = strings.Cut(cmp.Or(outer.Name, "a type without a name"), "[")
 		}
+		lacks = append(lacks, lack)
 	}
 	return lacks
 }
@@ -130,7 +131,8 @@ func freeSubject(lack Lack, owners map[string]string) string {
 
 // eventTypeFor makes order.item_added from OrderItemAddedEvent, and order.event from Order.
 func eventTypeFor(goName string) string {
-	words := eventWords(goName)
+	spaced := strings.Join(eventtype.Words(goName), " ") // eventWords does not see where an acronym ends
+	words := eventWords(spaced)
 	if len(words) == 1 {
 		words = append(words, "event")
 	}

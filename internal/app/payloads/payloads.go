@@ -43,6 +43,7 @@ type Result struct {
 	Reads    []Read            // of a consumer, sorted
 	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
 	Unnamed  bool              // the type is known, and nothing names its event
+	Partial  bool              // a producer's type fits the schema, and leaves out optional names
 
 	types *eventtype.Index
 }
@@ -132,19 +133,28 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	if r.Reads = slices.Compact(w.reads); !p.Consumer {
 		r.Reads = nil
 	}
+	r.Partial = !p.Consumer && !w.failed() && len(w.absent) > 0
+	relation := "are those of"
+	if r.Partial {
+		relation = "are some of those of"
+	}
 	if root, _ := p.Resolve(p.Shape); len(r.Findings) == 0 {
-		r.Proof = fmt.Sprintf("the names and JSON types that %s %s are those of %s", root.Name, w.verb(), w.against)
+		r.Proof = fmt.Sprintf("the names and JSON types that %s %s %s %s", root.Name, w.verb(), relation, w.against)
 	}
 	return r
 }
 
 // newNameRemedy is for a type that follows the newest schema, and writes a name that this schema lacks.
 func (c *Checker) newNameRemedy(newest *evctl.Schema) string {
-	file := newest.File
-	if !c.registry.InPlace(newest.Subject) {
-		file = "a copy of " + file + " with the next version number"
+	return `give a renamed field its old JSON name; add a new field to "properties", and not to "required", in ` + c.nextFile(newest)
+}
+
+// nextFile says where the version after a schema is written.
+func (c *Checker) nextFile(s *evctl.Schema) string {
+	if c.registry.InPlace(s.Subject) {
+		return s.File
 	}
-	return `give a renamed field its old JSON name; add a new field to "properties", and not to "required", in ` + file
+	return "a copy of " + s.File + " with the next version number"
 }
 
 // compare walks a consumer's type with all views, and a producer's with the last.

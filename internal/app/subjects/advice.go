@@ -3,12 +3,12 @@ package subjects
 import (
 	"fmt"
 	"io/fs"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -16,10 +16,10 @@ import (
 // Advice returns the lines in which init lists the payloads without a schema: a command for
 // each type that FromType takes, and the positions of the others.
 func Advice(cfg *config.Config, files fs.FS, lacks []payloads.Lack) (lines []string) {
-	var names, commands, others []string
+	var names, commands, envelopes, others []string
 	for _, lack := range lacks {
 		if lack.Shape.Type != "" {
-			names = append(names, lastName(lack.Shape.Type))
+			names = appendNew(names, lastName(lack.Shape.Type))
 		}
 	}
 	var all []declaration
@@ -28,13 +28,17 @@ func Advice(cfg *config.Config, files fs.FS, lacks []payloads.Lack) (lines []str
 	}
 	for _, lack := range lacks {
 		if goType := spellingOf(lack, all); goType != "" {
-			commands = append(commands, fmt.Sprintf("  evctl registry new %s --from-type %s", lack.Subject, shellWord(goType)))
+			commands = appendNew(commands, fmt.Sprintf("  evctl registry new %s --from-type %s", lack.Subject, sources.ShellWord(goType)))
+			envelopes = appendNew(envelopes, lack.Envelope)
 		} else {
 			others = append(others, lack.Payload.Position.String())
 		}
 	}
 	if commands != nil {
 		lines = append([]string{"published Go types without a schema; each command writes one:"}, commands...)
+	}
+	if envelopes != nil {
+		lines = append(lines, "these schemas do not cover your envelope, so a renamed field passes in "+strings.Join(envelopes, ", "))
 	}
 	if others != nil {
 		lines = append(lines, "published without a schema, and not as the JSON of a named type of this project:")
@@ -58,12 +62,10 @@ func spellingOf(lack payloads.Lack, all []declaration) string {
 	return ""
 }
 
-var plainWord = regexp.MustCompile(`^[\w./-]+$`)
-
-// shellWord quotes a word for a POSIX shell, if it needs quotes.
-func shellWord(word string) string {
-	if plainWord.MatchString(word) {
-		return word
+// appendNew appends an item unless the item is empty or in the list.
+func appendNew(list []string, item string) []string {
+	if item == "" || slices.Contains(list, item) {
+		return list
 	}
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+	return append(list, item)
 }

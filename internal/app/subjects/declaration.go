@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
@@ -149,7 +150,7 @@ func findType(cfg *config.Config, files fs.FS, goType string) (d declaration, er
 	var choices []string
 	for _, other := range namesakes {
 		if name := other.spelling(namesakes); name != "" {
-			choices = append(choices, "--from-type "+shellWord(name))
+			choices = append(choices, "--from-type "+sources.ShellWord(name))
 		}
 	}
 	hint := "use " + strings.Join(choices, " or ")

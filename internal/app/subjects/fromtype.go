@@ -76,9 +76,24 @@ func checkName(cfg *config.Config, subject string, existing *dir.Registry) error
 		return usage.Errorf("name it like its event type, such as order.paid",
 			"subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", subject)
 	}
+	return checkFree(cfg, subject, existing, "with //evctl:event "+subject+" above the Go type, evctl lint says what the schema's next version needs")
+}
+
+// CheckNamesake refuses a new subject that would take its event type from an existing subject.
+func CheckNamesake(ctx context.Context, cfg *config.Config, subject string) error {
+	if !sources.EventTypes(cfg, nil).Joins() {
+		return nil
+	}
+	existing, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+	if err != nil {
+		return usage.Wrap(err, "evctl config verify")
+	}
+	return checkFree(cfg, subject, existing, "to change its schema, add a new version to that subject")
+}
+
+func checkFree(cfg *config.Config, subject string, existing *dir.Registry, hint string) error {
 	if named := sources.EventTypes(cfg, existing).Subject(subject); slices.Contains(existing.Subjects(), named) {
-		return usage.Errorf("with //evctl:event "+subject+" above the Go type, evctl lint says what the schema's next version needs",
-			"subject %s already exists", named)
+		return usage.Errorf(hint, "subject %s already exists", named)
 	}
 	return nil
 }

@@ -24,8 +24,11 @@ func IsLegal[Text string | []byte](name Text) bool {
 	return hasDot && !atStart
 }
 
-// dottedWords returns the words of a name in lower case: sms.sent.v2 for SMSSentV2.
-func dottedWords(name string) string {
+// dottedWords returns sms.sent.v2 for SMSSentV2.
+func dottedWords(name string) string { return strings.Join(Words(name), ".") }
+
+// Words returns the words of a name in lower case. An acronym is one word.
+func Words(name string) []string {
 	var spaced strings.Builder
 	letters := []rune(" " + name + " ")
 	for i := 1; i < len(letters)-1; i++ {
@@ -36,5 +39,5 @@ func dottedWords(name string) string {
 		spaced.WriteRune(unicode.ToLower(letters[i]))
 	}
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	return strings.Join(strings.FieldsFunc(spaced.String(), isSeparator), ".")
+	return strings.FieldsFunc(spaced.String(), isSeparator)
 }
