@@ -22,6 +22,7 @@ func byField(all []problem) (problems []problem) {
 
 type eventField struct {
 	rule, subject, path, key string
+	message                  string
 	severity                 evctl.Severity
 	waived                   bool
 }
@@ -35,6 +36,9 @@ func fieldOf(f evctl.Finding) eventField {
 	}
 	if isAboutSchema || f.Path == "" { // the key names a missing field; in other findings it names an aggregate
 		field.key = f.Key
+	}
+	if f.Rule == "envelope/schema-known" && f.Key == "" { // only the message names a CloudEvent's unknown type
+		field.message = f.Message
 	}
 	return field
 }

@@ -60,20 +60,19 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	for _, warning := range warnings {
-		fmt.Fprintf(a.stderr, "evctl: warning: %s\n", escape.Line(warning))
-	}
+	f.warn(a.stderr, warnings)
 	if f.requireAll && validate.HasProblems(ctx, bundle) {
 		return errFindings
 	}
 	if !f.check {
 		return f.write(a, bundle)
 	}
-	stale, err := validate.StaleParts(ctx, conf, a.path(f.out), bundle)
-	if err != nil || len(stale) == 0 {
+	verdict, err := validate.CheckBundle(ctx, conf, a.path(f.out), f.base, bundle)
+	f.warn(a.stderr, verdict.Warnings)
+	if err != nil || len(verdict.Stale) == 0 {
 		return err
 	}
-	f.printStale(a.stderr, stale)
+	f.printStale(a.stderr, verdict)
 	return errFindings
 }
 
@@ -88,10 +87,16 @@ func (f bundleFlags) write(a *app, bundle []byte) error {
 	return nil
 }
 
-func (f bundleFlags) printStale(w io.Writer, stale []string) {
+func (bundleFlags) warn(w io.Writer, warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintf(w, "evctl: warning: %s\n", escape.Line(warning))
+	}
+}
+
+func (f bundleFlags) printStale(w io.Writer, verdict validate.BundleVerdict) {
 	fmt.Fprintf(w, "evctl: %s is stale:\n", f.out)
-	for _, part := range stale {
+	for _, part := range verdict.Stale {
 		fmt.Fprintf(w, "  %s\n", escape.Line(part))
 	}
-	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", escape.Line(validate.BundleCommand(f.out, f.base)))
+	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", escape.Line(validate.BundleCommand(f.out, verdict.Base)))
 }

@@ -4,6 +4,7 @@ package bundles
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -20,6 +21,7 @@ func Check(ctx context.Context, out *check.Result) {
 	if !c.inScope() {
 		return
 	}
+	c.base = c.branchBase(ctx)
 	for _, file := range c.candidates(ctx) {
 		bundle, err := c.open(file)
 		if err == nil && bundle != nil {
@@ -33,7 +35,8 @@ func Check(ctx context.Context, out *check.Result) {
 
 type checker struct {
 	*check.Input
-	out *check.Result
+	out  *check.Result
+	base string // the result of branchBase
 }
 
 func (c checker) inScope() bool {
@@ -42,34 +45,51 @@ func (c checker) inScope() bool {
 	if !isWanted || !isWorkTree || !policy.HasRegistry(c.Policy.Config) {
 		return false
 	}
-	return c.Scope.All || len(c.Registries.Touched) > 0 || c.Change.Touches(c.isListed)
+	return c.Scope.All || len(c.Registries.Touched) > 0 || c.editsTypes() || c.Change.Touches(c.isListed)
 }
 
-// isConfigured reports whether the configuration has the key bundles. Without the key the base
-// branch never fails, since an upgrade of evctl must not turn it red.
+// isConfigured reports whether the configuration has the key bundles.
 func (c checker) isConfigured() bool { return c.Policy.Config.Bundles != nil }
 
 func (c checker) check(ctx context.Context, file string, bundle *envelope.Files) error {
-	base := c.branchBase(ctx)
-	stale, err := validate.StaleVersions(ctx, c.Policy.Config, base, bundle)
+	stale, err := validate.StaleVersions(ctx, c.Policy.Config, c.base, bundle)
 	if err != nil {
 		return err
 	}
-	if len(stale) == 0 || !c.isConfigured() && c.fitsRebase(ctx, bundle) {
-		c.out.Families.Saw("envelope", "bundles", 1)
-		return nil
+	rebased := stale
+	if c.base != "" {
+		if rebased, err = validate.StaleVersions(ctx, c.Policy.Config, c.branchTip(ctx), bundle); err != nil {
+			return err
+		}
 	}
-	f := validate.StaleFinding(c.Policy.Config, file, base, stale)
-	if base != "" && c.isBehind(file) {
-		f.Remedy = "merge " + base + " into this branch; then " + f.Remedy
-	}
-	mayFail := c.isConfigured() || base != ""
-	if mayFail && c.answersFor(file, stale) {
-		c.report(f)
-	} else {
-		c.out.Notef("%s: %s; %s", file, f.Message, f.Remedy)
+	c.out.Families.Saw("envelope", "bundles", 1)
+	options := bundle.Options()
+	lacksTypes := c.editsTypes() && !c.hasTypes(options.EventTypes, options.MatchEventTypes)
+	isFresh := len(stale) == 0 || len(rebased) == 0 && !c.isConfigured() // older setups count each commit
+	switch {
+	case lacksTypes:
+		c.reportStale(file, []validate.StaleVersion{{Message: "event-types or match-event-types has changed"}}, true)
+	case !isFresh:
+		c.reportStale(file, stale, c.Change.Paths[file] || c.touchesAny(stale))
+	case c.touchesAny(stale) || c.touchesAny(rebased):
+		c.report(validate.NumberingFinding(c.Policy.Config, file, c.base))
 	}
 	return nil
+}
+
+// editsTypes reports whether the change edits a key that joins event types with subjects.
+func (c checker) editsTypes() bool {
+	base := c.Policy.Base
+	return c.Policy.ConfigChanged && base != nil && !c.hasTypes(base.EventTypes, base.MatchEventTypes)
+}
+
+func (c checker) hasTypes(types map[string]string, match bool) bool {
+	return maps.Equal(types, c.Policy.Config.EventTypes) && match == c.Policy.Config.MatchEventTypes
+}
+
+func (c checker) touchesAny(stale []validate.StaleVersion) bool {
+	isTouched := func(v validate.StaleVersion) bool { return slices.Contains(c.Registries.Touched, v.Subject) }
+	return slices.ContainsFunc(stale, isTouched)
 }
 
 // branchBase returns the ref that the change will be merged into, or "" on the base branch.
@@ -81,24 +101,43 @@ func (c checker) branchBase(ctx context.Context) string {
 	return c.Change.Ref
 }
 
-// fitsRebase reports whether a bundle is fresh if each commit of the branch is published.
-func (c checker) fitsRebase(ctx context.Context, bundle *envelope.Files) bool {
-	stale, err := validate.StaleVersions(ctx, c.Policy.Config, "", bundle)
-	return err == nil && len(stale) == 0
+// branchTip returns the branch's last commit if CI checked out a merge into the base, and "" otherwise.
+func (c checker) branchTip(ctx context.Context) string {
+	parent, err := c.Change.Repo.Resolve(ctx, "HEAD^1")
+	if err != nil || parent != c.Change.Ancestor.Commit {
+		return ""
+	}
+	tip, _ := c.Change.Repo.Resolve(ctx, "HEAD^2") // empty unless HEAD is a merge
+	return tip
 }
 
-// answersFor reports whether the check covers the bundle's file or a stale subject.
-func (c checker) answersFor(file string, stale []validate.StaleVersion) bool {
-	isTouched := func(v validate.StaleVersion) bool { return slices.Contains(c.Registries.Touched, v.Subject) }
-	coversAll := c.isConfigured() && c.Scope.All && !c.Scope.New
-	return coversAll || c.Change.Paths[file] || slices.ContainsFunc(stale, isTouched)
+// fails reports whether a fault is a finding. Without the key bundles the base branch never
+// fails, since an upgrade of evctl must not turn it red.
+func (c checker) fails(byChange bool) bool {
+	if !c.isConfigured() {
+		return byChange && c.base != ""
+	}
+	return byChange || c.Scope.All && !c.Scope.New
+}
+
+func (c checker) reportStale(file string, stale []validate.StaleVersion, byChange bool) {
+	f := validate.StaleFinding(c.Policy.Config, file, c.base, stale)
+	if c.base != "" && c.isBehind(file) {
+		f.Remedy = "merge " + c.base + " into this branch; then " + f.Remedy
+	}
+	if c.fails(byChange) {
+		c.report(f)
+	} else {
+		c.out.Notef("%s: %s; %s", file, f.Message, f.Remedy)
+	}
 }
 
 // reportUnchecked fails a change that edits the file, and is a note otherwise.
 func (c checker) reportUnchecked(file string, cause error) {
 	f := rules.BundleStale.At(evctl.Position{File: file}, "the bundle was not checked: %v", cause)
 	f.Key = file
-	if c.isConfigured() && c.Change.Paths[file] {
+	if isEdited := c.Change.Paths[file]; isEdited && c.fails(isEdited) {
+		c.out.Families.Saw("envelope", "bundles", 1)
 		c.report(f)
 	} else {
 		c.out.Notef("%s: %s", file, f.Message)
@@ -106,7 +145,6 @@ func (c checker) reportUnchecked(file string, cause error) {
 }
 
 func (c checker) report(f evctl.Finding) {
-	c.out.Families.Saw("envelope", "bundles", 1)
 	c.out.Introduced[f.ID()] = true
 	c.out.Findings = append(c.out.Findings, f)
 }

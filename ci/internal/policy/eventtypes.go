@@ -9,7 +9,23 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry/rules"
 )
+
+// TakenTypes reports each new subject that takes an event type from a published one. The registries may be nil.
+func (p *Policy) TakenTypes(published, head *dir.Registry) (found []evctl.Finding) {
+	if p.Base == nil || published == nil || head == nil {
+		return nil
+	}
+	before, now := sources.EventTypes(p.Base, published), sources.EventTypes(p.Written, head)
+	for _, t := range before.Takeovers(now) {
+		at := head.SettingsPosition(t.By, "")
+		f := rules.SubjectClaimedTwice.At(at, "with the new subject %s, events of the type %s no longer find the subject %s", t.By, t.Type, t.From)
+		f.Subject, f.Key, f.Remedy = t.By, t.Type, t.Remedy
+		found = append(found, f)
+	}
+	return found
+}
 
 // redirectedTypes returns the listed event types that the change takes from a subject which
 // stays. The consumers of such a type would no longer guard that subject.

@@ -32,6 +32,7 @@ func AddLoosenings(own, base *check.Result) error {
 		own.Families.Saw("exception", "settings", len(settings))
 	}
 	own.Findings = slices.Concat(own.Findings, settings, in.Policy.LoosenedModes(in.Registries.Published))
+	own.Findings = append(own.Findings, in.Policy.TakenTypes(in.Registries.Published, in.Registries.Head)...)
 
 	if !in.Change.HasBase() || !in.Scope.Rules.Family("contract") {
 		return nil

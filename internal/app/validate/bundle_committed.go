@@ -44,6 +44,23 @@ func StaleFinding(cfg *config.Config, file, base string, stale []StaleVersion) e
 	if len(stale) > 1 {
 		f.Message += ", and " + text.Count(len(stale)-1, "more version differs", "more versions differ")
 	}
+	f.Key, f.Remedy = file, rewriteAdvice(cfg, file, base)
+	return f
+}
+
+// numberingWarning includes the advice, since a report shows a warning's remedy only with -v.
+const numberingWarning = "the branch edits a schema in several commits, so a rebase merge gives other version numbers than a merge or a squash; " +
+	"if you merge by rebasing, squash those commits first"
+
+// NumberingFinding warns of a bundle that only some kinds of merge leave fresh.
+func NumberingFinding(cfg *config.Config, file, base string) evctl.Finding {
+	f := rules.BundleStale.At(evctl.Position{File: file}, numberingWarning)
+	f.Severity, f.Key = evctl.Warning, file+" numbering"
+	f.Remedy = "squash those commits; then " + rewriteAdvice(cfg, file, base)
+	return f
+}
+
+func rewriteAdvice(cfg *config.Config, file, base string) string {
 	folder, name := path.Split(cfg.File)
 	output, err := filepath.Rel(cfg.Path(path.Clean(folder)), cfg.Path(file))
 	if err != nil {
@@ -53,11 +70,11 @@ func StaleFinding(cfg *config.Config, file, base string, stale []StaleVersion) e
 	if name != "" && !slices.Contains(discover.ConfigNames(), name) {
 		command += " --config " + sources.ShellWord(name)
 	}
-	f.Key, f.Remedy = file, fmt.Sprintf("run %s, and commit the file", command)
+	advice := fmt.Sprintf("run %s, and commit the file", command)
 	if folder != "" {
-		f.Remedy = "in " + folder + ", " + f.Remedy
+		return "in " + folder + ", " + advice
 	}
-	return f
+	return advice
 }
 
 // BundleCommand returns the command that writes a bundle again. It never has --offline, which would drop the ids.

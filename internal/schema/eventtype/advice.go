@@ -19,12 +19,12 @@ func (x *Index) Advice(name string) string {
 		return fmt.Sprintf("; the type matches the subjects %s; to choose the first, %s", strings.Join(subjects, " and "), x.setting(name, subjects[0]))
 	case len(subjects) == 1 && x.named[subjects[0]] == nil:
 		return fmt.Sprintf("; event-types in evctl.yaml gives %s the subject %s, and evctl registry ls lists the subjects", name, subjects[0])
-	case len(subjects) == 1:
+	case len(subjects) == 1, len(x.byWords) == 0:
 		return ""
 	}
 	switch nearest := x.nearest(name); len(nearest) {
 	case 0:
-		return ""
+		return "; if the type means a subject that evctl registry ls lists, " + x.setting(name, "SUBJECT")
 	case 1:
 		return fmt.Sprintf("; if the type means the subject %s, %s", nearest[0], x.setting(name, nearest[0]))
 	default:
@@ -47,7 +47,7 @@ func (x *Index) AdviceForSubject(subject string) string {
 	return "; to give that subject such a type, " + x.setting(name, subject)
 }
 
-// nearest returns the subjects of byWords that share the most words with a type, sorted.
+// nearest returns the subjects of byWords that share the most words with a type, and at least one, sorted.
 func (x *Index) nearest(name string) (nearest []string) {
 	dotted := dottedWords(name)
 	if subjects := x.byWords[dotted]; subjects != nil {
@@ -64,7 +64,7 @@ func (x *Index) nearest(name string) (nearest []string) {
 		if shared > most {
 			nearest, most = nil, shared
 		}
-		if shared == most {
+		if shared == most && shared > 0 {
 			nearest = append(nearest, subjects...)
 		}
 	}
