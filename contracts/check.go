@@ -36,6 +36,9 @@ type Service struct {
 	// Unclassified names the mutating operations that the contract does not list.
 	Unclassified []string
 	Unkeyed      []Unkeyed `json:"-"`
+
+	ValidatesEvents bool `json:"-"` // the Go code validates the event of at least one outbox insert
+	HasRelay        bool `json:"-"` // the Go code reads an outbox to publish its rows
 }
 
 // ErrUnknownService says that no contract has a name that Options ask for.
@@ -214,6 +217,7 @@ func addExternalFindings(s *service.Service, rule evctl.Rule, sheet *verdict.She
 // judge asks every rule about one service.
 func judge(s *service.Service, o Options) Service {
 	out := Service{Name: s.Metadata.Name, Owner: s.Metadata.Owner, File: s.File, Unkeyed: unkeyed(s, o)}
+	out.ValidatesEvents, out.HasRelay = outboxParts(s)
 	checks, causeOf := rules.Checks(), causes(s)
 	for i, rule := range rules.All() {
 		var sheet verdict.Sheet

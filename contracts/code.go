@@ -129,3 +129,12 @@ func upwards(dir string, visit func(string)) {
 		dir = path.Dir(dir)
 	}
 }
+
+// outboxParts reports whether a service's code validates any event, and whether the code has a relay.
+func outboxParts(s *service.Service) (validates, relays bool) {
+	for _, i := range hidden.Of(s).Code.Interactions {
+		validates = validates || i.Validated
+		relays = relays || i.Kind == codefacts.Relays
+	}
+	return validates, relays
+}

@@ -22,6 +22,7 @@ only reverses the problem, and retrying both steps publishes twice. The failure 
 and rarely in tests.
 
 Insert the event into an outbox table in the transaction that writes the state, and let a relay publish it.
+Validate the event before the insert, as ` + "`lint/event-not-validated`" + ` describes.
 For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
 provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.

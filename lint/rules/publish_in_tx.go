@@ -17,6 +17,7 @@ responds, so a slow broker slows the database.
 
 Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
 the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
+Validate the event before the insert, as ` + "`lint/event-not-validated`" + ` describes.
 For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
 provides the table, the insert and the relay.
 

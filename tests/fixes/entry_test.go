@@ -24,7 +24,7 @@ import (
 //	debt RULE   wants a warning with a due date, also in the hook and on main
 //	known RULE  wants an inherited finding, which check --all counts
 //	fails RULE  wants an error, because the change is more than a fix
-//	stays       allows the rule's finding to remain as a note or a warning
+//	stays       allows the rule's finding to remain as a note or a warning, or a merge to have fixed it
 //	alone       gives a compat entry a repository of its own
 //	# TEXT      is a comment
 type entry struct {
@@ -84,11 +84,11 @@ func (e *entry) parse(t *testing.T, sections map[string]string, name string) {
 			e.fix = append(e.fix, edit{command: strings.Fields(rest)})
 		case "like":
 			e.parse(t, sections, rest)
-			e.debt = nil
+			e.debt, e.errors = nil, nil
 		case "init":
 			e.setup, e.fix = append(e.setup, e.fix...), nil
 		case "merge":
-			e.merged, e.fix = e.fix, nil
+			e.merged, e.fix = append(e.merged, e.fix...), nil
 		case "debt":
 			e.debt = append(e.debt, rest)
 		case "known":

@@ -43,7 +43,8 @@ func fixCode(r repo, e *entry) {
 	r.run("git", "cat-file", "-e", "HEAD:contract.yaml")
 	isOther := func(f finding) bool { return f.Rule != e.rule }
 	before := slices.DeleteFunc(r.check("--all", "--only", "lint").Findings, isOther)
-	if len(before) == 0 {
+	isLaterStep := e.stays && e.merged != nil
+	if len(before) == 0 && !isLaterStep {
 		r.Fatalf("the example has no finding of %s", e.rule)
 	}
 

@@ -34,9 +34,6 @@ type Result struct {
 
 	// Services holds the verdicts on the services that were judged.
 	Services []contracts.Service
-	// Revealed returns the failures outside a rollout period that a fix brings into view, each at
-	// the base branch's failure that was fixed. It is nil if no service was compared with that branch.
-	Revealed func(context.Context) ([]evctl.Finding, error)
 
 	// Introduced holds the fingerprints for which the change answers, whatever the base branch
 	// has. They are never baselined, inherited or hidden.

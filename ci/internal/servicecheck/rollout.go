@@ -8,77 +8,67 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/policy"
+	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
 )
 
-// limitRollout ends the rollout period for the failures that the base branch does not
-// have, and that no fix reveals: the period is for old debt only.
+// limitRollout ends the rollout period for the duties that the base branch does not
+// miss: the period is for old debt only.
 func (c checker) limitRollout(ctx context.Context) error {
 	if !c.Change.HasBase() || len(c.Change.Paths) == 0 {
 		return nil
 	}
-	isNew := map[*verdict.Verdict]bool{}
-	c.out.Revealed = func(ctx context.Context) ([]evctl.Finding, error) { return c.revealedErrors(ctx, isNew) }
-	fresh, fixes, err := c.freshFailures(ctx, func(v *verdict.Verdict) bool { return v.Due != "" })
-	for _, v := range fresh {
-		if fixed, isDebt := fixes[v]; isDebt {
-			v.Message += "; existing debt that the fix of " + fixed.Clause + " brings into view"
-			continue
-		}
-		v.Severity, v.Due = evctl.Error, ""
-		v.Message += "; the rollout period does not cover a new failure"
-		isNew[v] = true
-	}
-	return err
-}
-
-// revealedErrors implements check.Result.Revealed. It leaves out the failures that are known to be new.
-func (c checker) revealedErrors(ctx context.Context, isNew map[*verdict.Verdict]bool) (found []evctl.Finding, _ error) {
-	hasNoTime := func(v *verdict.Verdict) bool { return v.Outcome == verdict.Fail && v.Due == "" && !isNew[v] }
-	fresh, fixes, err := c.freshFailures(ctx, hasNoTime)
-	for _, v := range fresh {
-		if fixed, isDebt := fixes[v]; isDebt {
-			f, _ := v.Finding()
-			f.Position = fixed.Position
-			found = append(found, f)
-		}
-	}
-	return found, err
-}
-
-// freshFailures returns the selected failures that the base branch does not report and, for those
-// that a fix brings into view, the failure that was fixed.
-func (c checker) freshFailures(ctx context.Context, selects func(*verdict.Verdict) bool) (fresh []*verdict.Verdict, fixes map[*verdict.Verdict]verdict.Verdict, _ error) {
 	var verdicts []*verdict.Verdict
 	var open []evctl.Finding
 	for _, service := range c.out.Services {
 		for i := range service.Verdicts {
 			v := &service.Verdicts[i]
-			if f, ok := v.Finding(); ok && selects(v) {
+			if f, ok := v.Finding(); ok && v.Due != "" {
 				verdicts = append(verdicts, v)
 				open = append(open, f)
 			}
 		}
 	}
 	if len(open) == 0 {
-		return nil, nil, nil
+		return nil
 	}
 	added, err := c.addedContracts()
 	if err != nil {
-		return nil, nil, err
+		return err
 	}
 	old, err := c.out.BaseFindings(ctx, open, added...)
 	if err != nil {
-		return nil, nil, fmt.Errorf("check the base branch for failures that the rollout period covers: %w", err)
-	}
-	debt := finding.NewIndex(byOperation(finding.Filter(old, finding.IsFailure)))
-	for i, v := range verdicts {
-		if _, has := debt.Take(open[i]); !has {
-			fresh = append(fresh, v)
-		}
+		return fmt.Errorf("check the base branch for failures that the rollout period covers: %w", err)
 	}
 	before, err := c.out.BaseServices(ctx, open, added...)
-	return fresh, c.revealed(before, old, fresh), err
+	if err != nil {
+		return err
+	}
+	debt := finding.NewIndex(byOperation(finding.Filter(old, finding.IsFailure)))
+	causes := c.codeFindings()
+	for i, v := range verdicts {
+		if _, has := debt.Take(open[i]); has {
+			continue
+		}
+		base, isJudged := serviceNamed(before, v.Service)
+		head, _ := serviceNamed(c.out.Services, v.Service)
+		if isJudged && c.isRevealed(*v, causes[v.Repeats], base, head) {
+			v.Message += "; existing debt, because the base branch misses this duty too"
+			continue
+		}
+		v.Severity, v.Due = evctl.Error, ""
+		v.Message += "; the rollout period does not cover a new failure"
+	}
+	return nil
+}
+
+func serviceNamed(services []contracts.Service, name string) (contracts.Service, bool) {
+	for _, s := range services {
+		if s.Name == name {
+			return s, true
+		}
+	}
+	return contracts.Service{}, false
 }
 
 // byOperation repeats a finding that several operations share for each of them, as the verdicts do.

@@ -19,12 +19,7 @@ func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding
 		return nil
 	}
 	named := check.Selection{Only: slices.Concat(asked.Only, asked.Skip)}
-	unreported := map[string]evctl.Finding{}
-	if code := gocode.ForServices(c.out); code != nil {
-		for _, f := range code.Findings {
-			unreported[f.ID()] = f
-		}
-	}
+	unreported := c.codeFindings()
 	for _, s := range result.Services {
 		for _, v := range s.Verdicts {
 			if v.Views == "" || named.Rule(v.Views) || !asked.Rule(v.Rule) || v.Outcome == verdict.Waived {
@@ -52,4 +47,15 @@ func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding
 		}
 	}
 	return found
+}
+
+// codeFindings returns the lint findings that verdicts may restate, by fingerprint.
+func (c checker) codeFindings() map[string]evctl.Finding {
+	byID := map[string]evctl.Finding{}
+	if code := gocode.ForServices(c.out); code != nil {
+		for _, f := range code.Findings {
+			byID[f.ID()] = f
+		}
+	}
+	return byID
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -43,7 +42,6 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	w.markWorsened(old)
 
 	index := finding.NewIndex(old).Beside(found)
-	revealed := sync.OnceValue(func() finding.Index { return w.revealed(ctx) })
 	var inherited []inheritance
 	kept := make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
@@ -52,9 +50,6 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 			continue
 		}
 		was, onBase := index.Take(f)
-		if !onBase && finding.IsFailure(f) {
-			was, onBase = revealed().Take(f)
-		}
 		if !onBase && w.mayBeBroken(f) {
 			f.Severity = w.Policy.Config.Severity(f.Rule, evctl.Error)
 		}
@@ -70,15 +65,6 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	}
 	w.out.Findings = kept
 	return w.markInherited(ctx, inherited)
-}
-
-// revealed indexes the failures that the base branch hides behind one that the change fixes.
-func (w *Waiver) revealed(ctx context.Context) finding.Index {
-	if w.out.Revealed == nil {
-		return finding.NewIndex(nil)
-	}
-	found, _ := w.out.Revealed(ctx) // without them, every failure counts as new
-	return finding.NewIndex(found)
 }
 
 // inheritable reports whether a finding would pass if the base branch had it too.

@@ -8,6 +8,9 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/provenance"
 	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -39,6 +42,7 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 				if found.Name == "" && e.Next != nil || e.Next != nil && wholeConstant(p.Role(e.Next, catalog.Topic)) != "" {
 					continue
 				}
+				found.Validated = found.Outbox && isValidated(p, e)
 				switch {
 				case e.Kind == catalog.Fetch:
 					found.Kind, found.Tables = codefacts.Consumes, written(f)
@@ -69,6 +73,16 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 		out = append(out, codefacts.Interaction{Position: read.At().Pos, Kind: codefacts.Relays})
 	}
 	return out
+}
+
+// isValidated reports whether an effect inserts a validated event into an outbox.
+func isValidated(p *link.Program, e *link.Effect) bool {
+	for step := e; step != nil; step = step.Next {
+		if provenance.InsertsEvent(step) {
+			return provenance.New(p).Validated(step.Site)
+		}
+	}
+	return paved.Note(e.At(), note.Role) == note.RoleInsert
 }
 
 func isConsumer(i codefacts.Interaction) bool { return i.Kind == codefacts.Consumes }
