@@ -213,3 +213,21 @@ func BenchmarkHistory(b *testing.B) {
 		})
 	}
 }
+
+// The engine compiles equal texts once, under the name of the first file.
+func TestAFileWithAnothersTextKeepsItsOwnFindings(t *testing.T) {
+	engine := New()
+	for _, file := range []string{"drafted.json", "sent.json"} {
+		old, next := schemaOf(`{"type": "string"}`), schemaOf(`{"type": "integer"}`)
+		old.File, next.File = file, file
+		got, err := engine.Compare(t.Context(), old, next, both, evctl.Semantics{})
+		if err != nil || len(got.Findings) == 0 {
+			t.Fatalf("%s: got %v, %v", file, got, err)
+		}
+		for _, f := range got.Findings {
+			if f.Imported || strings.Count(f.Origin, file) != 2 {
+				t.Errorf("%s: imported is %t, and the origin %q", file, f.Imported, f.Origin)
+			}
+		}
+	}
+}

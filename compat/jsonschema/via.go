@@ -40,13 +40,17 @@ func (c *cause) through(f *evctl.Finding) {
 // identify names the reader's sub-schema and the writer's in whichever documents they
 // stand, so that the names do not depend on the references that lead there.
 func (c *cause) identify(f *evctl.Finding) {
-	reader := site{fileOf(c.Part.Doc, c.r.Root.Doc, c.reader), c.Part.Pointer()}
+	reads, writes := c.old, c.new // c.reader and c.writer may be other files with the same text
+	if c.direction == evctl.Backward {
+		reads, writes = writes, reads
+	}
+	reader := site{fileOf(c.Part.Doc, c.r.Root.Doc, reads), c.Part.Pointer()}
 	if i := strings.LastIndex(reader.pointer, "/"+c.Part.Keyword); i >= 0 {
 		reader.pointer = reader.pointer[:i]
 	}
 	var writer site
 	for _, s := range c.there.Sites() { // the last, in the reader's file if there is one
-		if file := fileOf(s.Doc, c.w.Root.Doc, c.writer); file == reader.file || writer.file != reader.file {
+		if file := fileOf(s.Doc, c.w.Root.Doc, writes); file == reader.file || writer.file != reader.file {
 			writer = site{file, s.Pointer()}
 		}
 	}
