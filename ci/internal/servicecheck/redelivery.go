@@ -7,21 +7,21 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/contracts/verdict"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// repeatedPublish reports whether a finding is about an old consumer that repeats the outbox insert
-// of a function that had a dual write. A redelivery repeated the former publish too.
-func (c checker) repeatedPublish(f evctl.Finding, function string) bool {
-	isInsert := func(step evctl.Related) bool { return strings.Contains(strings.ToLower(step.Message), "outbox") }
-	if f.Rule != lintrules.ConsumerWithoutDedup.ID || !slices.ContainsFunc(f.Related, isInsert) {
+// repeatedPublish reports whether a finding is about an old consumer that reaches the code of a
+// former dual write. A redelivery repeated that publish too.
+func (c checker) repeatedPublish(f evctl.Finding, dualWrite verdict.Verdict) bool {
+	if f.Rule != lintrules.ConsumerWithoutDedup.ID {
 		return false
 	}
-	callsFunction := func(step evctl.Related) bool {
-		_, name, _ := strings.Cut(step.Message, ".") // calls PACKAGE.NAME
-		return strings.HasSuffix(function, "."+name)
+	if f.Subject == dualWrite.Item {
+		return true
 	}
-	return f.Subject == function || slices.ContainsFunc(f.Related, callsFunction) && c.isOldLine(f.Position)
+	inSameFile := func(step evctl.Related) bool { return step.Position.File == dualWrite.Position.File }
+	return slices.ContainsFunc(f.Related, inSameFile) && c.isOldLine(f.Position)
 }
 
 // isOldLine reports whether the change adds no copy of a line to its file.

@@ -33,7 +33,7 @@ func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, base, head c
 		return !base.HasRelay
 	}
 	for _, was := range base.Verdicts {
-		if was.Clause == "OBX-001" && isFixed(was, head) && c.repeatedPublish(cause, was.Item) {
+		if was.Clause == "OBX-001" && isFixed(was, head) && c.repeatedPublish(cause, was) {
 			return true
 		}
 		sameItem := v.Item == was.Item || v.Item == ""
