@@ -68,9 +68,13 @@ func (c checker) check(ctx context.Context, file string, bundle *envelope.Files)
 	isFresh := len(stale) == 0 || len(rebased) == 0 && !c.isConfigured() // older setups count each commit
 	switch {
 	case lacksTypes:
-		c.reportStale(file, []validate.StaleVersion{{Message: "event-types or match-event-types has changed"}}, true)
+		c.reportStale(c.staleFinding(file, []validate.StaleVersion{{Message: "event-types or match-event-types has changed"}}), true)
 	case !isFresh:
-		c.reportStale(file, stale, c.Change.Paths[file] || c.touchesAny(stale))
+		f := c.staleFinding(file, stale)
+		if len(rebased) == 0 { // two lasting branches number their versions differently, so no bundle fits both
+			f.Remedy += "; if this branch lasts, as develop does, remove the bundle from git and write it in your build"
+		}
+		c.reportStale(f, c.Change.Paths[file] || c.touchesAny(stale))
 	case c.touchesAny(stale) || c.touchesAny(rebased):
 		c.report(validate.NumberingFinding(c.Policy.Config, file, c.base))
 	}
@@ -120,15 +124,19 @@ func (c checker) fails(byChange bool) bool {
 	return byChange || c.Scope.All && !c.Scope.New
 }
 
-func (c checker) reportStale(file string, stale []validate.StaleVersion, byChange bool) {
+func (c checker) staleFinding(file string, stale []validate.StaleVersion) evctl.Finding {
 	f := validate.StaleFinding(c.Policy.Config, file, c.base, stale)
 	if c.base != "" && c.isBehind(file) {
 		f.Remedy = "merge " + c.base + " into this branch; then " + f.Remedy
 	}
+	return f
+}
+
+func (c checker) reportStale(f evctl.Finding, byChange bool) {
 	if c.fails(byChange) {
 		c.report(f)
 	} else {
-		c.out.Notef("%s: %s; %s", file, f.Message, f.Remedy)
+		c.out.Notef("%s: %s; %s", f.Position.File, f.Message, f.Remedy)
 	}
 }
 
