@@ -53,7 +53,7 @@ type layer struct {
 var layers = []layer{
 	{"cmd", "cmd", "gate app results pavedroad compat envelope registry lint contracts rfc schema output files git text"},
 	{"examples", "examples", "envelope"},
-	{"gate", "ci", "app results compat envelope registry lint contracts rfc codefacts schema syntax files git text"},
+	{"gate", "ci", "app results compat envelope registry lint contracts rfc codefacts schema syntax output files git text"},
 	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc server kafka bucket codefacts schema syntax output files git text pullrequest sleep"},
 	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage",
 		"compat envelope registry lint contracts server rulepage schema syntax output git text"},
@@ -63,7 +63,7 @@ var layers = []layer{
 	{"envelope", "envelope", "schema syntax text sleep"},
 	{"registry", "registry", "server oauth schema syntax output files git text sleep"},
 	{"lint", "lint", "codefacts syntax output files text"},
-	{"contracts", "contracts", "rfc codefacts schema syntax files git hidden text"},
+	{"contracts", "contracts", "rfc codefacts schema syntax output files git hidden text"},
 
 	{"rfc", "internal/rfc", "codefacts schema syntax output files git text sleep"},
 	{"server", "internal/server", "syntax files text sleep"},
