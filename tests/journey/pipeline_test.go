@@ -84,12 +84,13 @@ func runJobs(ts *testscript.TestScript, wantStopped bool, jobs []cijob.Job) {
 	fmt.Fprint(ts.Stdout(), logs.String())
 }
 
-// checkout gives a job the repository as GitLab's runner does, without a local branch.
+// checkout gives a job the repository as GitLab's runner does, without a local branch, and restores the cache.
 const checkout = `git init -q -b unborn "$CI_PROJECT_DIR"
 cd "$CI_PROJECT_DIR"
 git remote add origin "$CI_PROJECT_URL"
 git fetch -q origin
 git checkout -q --detach "$CI_COMMIT_SHA"
+ln -s "$EVCTL_CACHE" .evctl-cache
 `
 
 func runJob(ts *testscript.TestScript, job cijob.Job) error {
