@@ -123,7 +123,8 @@ func decisions(ts *testscript.TestScript, program string, args []string) []byte 
 // withoutProse removes messages, and what only repeats them or tells of the build and its cache.
 func withoutProse(value any) any {
 	switch value := value.(type) {
-	case string: // the note on an unreadable contract quotes the message of its first finding
+	case string: // the notes on a stale bundle and on an unreadable contract quote the message of a finding
+		value = regexp.MustCompile(`^(\S+\.zip): [^;]*`).ReplaceAllString(value, "$1")
 		return regexp.MustCompile(`(cannot be read \(line \d+): .*`).ReplaceAllString(value, "$1")
 	case []any:
 		for i := range value {
