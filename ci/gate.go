@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -15,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // A gate holds the values that a caller's options stand for.
@@ -65,7 +65,7 @@ func openGateForCode(ctx context.Context, o Options) (*gate, error) {
 		if o.Staged || o.New || o.Changed {
 			return nil, err
 		}
-		c = change.None(os.DirFS(o.Config.Root))
+		c = change.None(confined.Dir(o.Config.Root))
 	}
 	return newGate(o, c, scope)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"os"
 	"time"
 
 	"github.com/evctl/evctl"
@@ -14,6 +13,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -25,7 +25,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		return result, &UsageError{Err: err}
 	}
 	cfg := o.Config
-	fsys := os.DirFS(cfg.Root)
+	fsys := confined.Dir(cfg.Root)
 	files, err := services.Files(cfg, fsys)
 	if err != nil {
 		return result, err
@@ -79,7 +79,7 @@ func Conformance(ctx context.Context, cfg *config.Config, services []string, str
 // VerifyContracts looks at the contracts of the work tree alone, and returns
 // how many there are and what is wrong with them.
 func VerifyContracts(ctx context.Context, cfg *config.Config) (int, []evctl.Finding, error) {
-	return services.Verify(ctx, cfg, os.DirFS(cfg.Root))
+	return services.Verify(ctx, cfg, confined.Dir(cfg.Root))
 }
 
 // Calendar reads the organisation's calendar below fsys, the repository's root.

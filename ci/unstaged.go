@@ -1,12 +1,12 @@
 package ci
 
 import (
-	"os"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // unstagedEntries returns the files of the accepted breaks that only the work tree has, and
@@ -16,7 +16,7 @@ func unstagedEntries(result *check.Result) (files []string) {
 	if !in.Change.Staged || len(result.Findings) == 0 {
 		return nil
 	}
-	written, err := accepted.Read(os.DirFS(in.Change.Repo.Root()), accepted.Folder(in.Policy.Config))
+	written, err := accepted.Read(confined.Dir(in.Change.Repo.Root()), accepted.Folder(in.Policy.Config))
 	if err != nil {
 		return nil // the verdict does not depend on the work tree
 	}

@@ -1,12 +1,14 @@
 package lint
 
 import (
+	"fmt"
 	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
 	"github.com/evctl/evctl/lint/rules"
@@ -44,6 +46,9 @@ func (o Options) broken(b load.Broken) evctl.Finding {
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
 	f.Subject, f.Remedy = b.Path, "fix the compile error"
+	if err := confined.Check(o.Root, at.Filename); err != nil {
+		f.Message, f.Remedy = fmt.Sprintf("%s %s: %v", b.Path, how, err), "keep the file in the repository"
+	}
 	if _, rest, ok := strings.Cut(message, "could not import "); ok && !strings.Contains(message, "import cycle") { // go/types has no error codes
 		importPath, _, _ := strings.Cut(rest, " ")
 		o.nameFetchCommand(&f, importPath)

@@ -5,12 +5,12 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/payload"
 	"github.com/evctl/evctl/lint/link"
@@ -41,7 +41,7 @@ func (m module) judgement(keys []string, loaded load.Result, salt string, d dema
 	}
 	var library fs.FS
 	if loaded.LibraryDir != "" {
-		library = os.DirFS(loaded.LibraryDir)
+		library = confined.Dir(loaded.LibraryDir)
 		names, _ := fs.Glob(library, facts.Migrations) // the pattern is valid
 		for _, name := range names {
 			text, err := fs.ReadFile(library, name)

@@ -86,7 +86,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	}
 	m := module{o, known, sinks, facts, o.sources()}
 	config := load.Config{
-		Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
+		Root: o.Root, Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
 		Cached: facts.get, Faults: facts.faultsOf, Salt: o.salt(),
 		Acts: known.Changing(), Known: func(path string) bool { _, ok := known.Module(path); return ok },
 	}

@@ -8,12 +8,12 @@ import (
 	"go/types"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -77,7 +77,7 @@ func isHidden(name string) bool { return strings.HasPrefix(name, ".") || strings
 func (o Options) read(name string) []byte {
 	text, ok := o.Overlay[name]
 	if !ok {
-		text, _ = os.ReadFile(name)
+		text, _ = confined.ReadFile(o.Root, name)
 	}
 	return text
 }

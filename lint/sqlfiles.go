@@ -2,12 +2,12 @@ package lint
 
 import (
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/rules"
 )
@@ -25,7 +25,7 @@ func withoutEmptied(findings []evctl.Finding, root string) []evctl.Finding {
 		case d.IsDir() && name != root && slices.Contains([]string{".git", "vendor", "node_modules", "testdata"}, d.Name()):
 			return fs.SkipDir
 		case d.Type().IsRegular() && strings.EqualFold(filepath.Ext(name), ".sql"):
-			text, _ := os.ReadFile(name)
+			text, _ := confined.ReadFile(root, name)
 			findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool { return applies(f) && sqltext.Removes(string(text), f.Path) })
 		}
 		return nil

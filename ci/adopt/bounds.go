@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -46,7 +47,7 @@ func (s *Survey) planPart(p *Plan, flag string, asked bool, plan func(*Plan)) {
 	p.Notes = append(p.Notes, part.Notes...)
 }
 
-// confine takes the files that lie outside the repository out of the plan.
+// confine takes the files that lie outside the repository out of the plan, and names the links that were not read.
 func (s *Survey) confine(p *Plan) {
 	isOutside := func(f File) bool { return s.isOutside(f.Path) }
 	for _, f := range slices.Concat(p.Files, p.Edits) {
@@ -56,6 +57,11 @@ func (s *Survey) confine(p *Plan) {
 	}
 	p.Files = slices.DeleteFunc(p.Files, isOutside)
 	p.Edits = slices.DeleteFunc(p.Edits, isOutside)
+	for _, file := range []string{"package.json", ".gitlab-ci.yml", ".pre-commit-config.yaml", s.lefthookFile(), s.ConfigFile} {
+		if err := confined.Check(s.Root, s.absolute(file)); err != nil {
+			p.Notes = append(p.Notes, Note{Path: file, Why: "not read, because " + err.Error()})
+		}
+	}
 }
 
 func (s *Survey) isOutside(file string) bool {

@@ -2,12 +2,12 @@ package adopt
 
 import (
 	"cmp"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/app/pin"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -17,7 +17,7 @@ var gitURLLine = regexp.MustCompile(`(?m)^git-url: *\S*`)
 // chooseGitURL returns the address of the company's copy of evctl, or "".
 func (s *Survey) chooseGitURL() (string, error) {
 	configured := ""
-	if doc, err := yamldoc.Parse(s.ConfigFile, discover.Read(os.DirFS(s.Root), s.ConfigFile)); err == nil {
+	if doc, err := yamldoc.Parse(s.ConfigFile, discover.Read(confined.Dir(s.Root), s.ConfigFile)); err == nil {
 		configured = doc.Root().Get("git-url").Text()
 	}
 	return pin.ChooseURL(cmp.Or(s.options.GitURL, configured))
@@ -42,7 +42,7 @@ func (s *Survey) planCopy(p *Plan) {
 	for _, file := range files {
 		s.planAddress(p, file, s.redirect)
 	}
-	refusesKey := func(file string) bool { return pin.IsEarlier(string(discover.Read(os.DirFS(s.Root), file))) }
+	refusesKey := func(file string) bool { return pin.IsEarlier(string(discover.Read(confined.Dir(s.Root), file))) }
 	if s.ConfigFile != "" && !slices.ContainsFunc(files, refusesKey) {
 		s.planAddress(p, s.ConfigFile, func(text string) string { return s.withGitURL(p, text) })
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -16,7 +17,7 @@ func (s *Survey) edited(file string, edit func(text string) (string, bool)) (Fil
 	if err != nil || !info.Mode().IsRegular() {
 		return File{}, false
 	}
-	raw, err := os.ReadFile(s.absolute(file))
+	raw, err := confined.ReadFile(s.Root, s.absolute(file))
 	if err != nil || !utf8.Valid(raw) {
 		return File{}, false
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/app/pin"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 const (
@@ -34,7 +35,7 @@ const keepExitCode = " || exit"
 // package is named by its path, because only some hook managers put that folder on PATH.
 func (s *Survey) hook() (command, script string) {
 	command = "evctl check --staged"
-	manifest, _ := os.ReadFile(s.absolute("package.json"))
+	manifest, _ := confined.ReadFile(s.Root, s.absolute("package.json"))
 	if !strings.Contains(string(manifest), `"@evctl/cli-`) {
 		return command, templates.Hook()
 	}

@@ -1,7 +1,6 @@
 package adopt
 
 import (
-	"os"
 	"regexp"
 	"slices"
 	"strconv"
@@ -9,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl/ci/internal/gitlab"
 	"github.com/evctl/evctl/ci/templates"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 const (
@@ -38,7 +38,7 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 }
 
 func (s *Survey) planGitLab(p *Plan, ref string) {
-	team := gitlab.Read(os.DirFS(s.Root), gitLabJobsFile)
+	team := gitlab.Read(confined.Dir(s.Root), gitLabJobsFile)
 	if team.Err != nil && s.first(gitLabJobsFile) == "" {
 		why := "no job is written, because the pipeline cannot be read: " + team.Err.Error() + "; correct the file, and run"
 		p.Notes = append(p.Notes, Note{gitLabFile, "evctl init --jobs", why})

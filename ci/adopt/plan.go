@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // A Plan is what to write, and what to add by hand.
@@ -80,7 +81,7 @@ func (s *Survey) ask(p *Plan, n Note, step string) {
 
 // hasStep reports whether the start of a line of the file matches the pattern of a step.
 func (s *Survey) hasStep(file, step string) bool {
-	text, err := os.ReadFile(s.absolute(file))
+	text, err := confined.ReadFile(s.Root, s.absolute(file))
 	return err == nil && regexp.MustCompile(`(?m)^`+step).Match(text)
 }
 

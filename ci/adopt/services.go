@@ -3,17 +3,17 @@ package adopt
 import (
 	"context"
 	"io/fs"
-	"os"
 	"time"
 
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/internal/app/propose"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/text"
 )
 
 // findServices infers the contracts that the repository lacks.
 func (s *Survey) findServices(ctx context.Context, files fs.FS) error {
-	owners, ownersErr := codeowners.Load(os.DirFS(s.Root))
+	owners, ownersErr := codeowners.Load(confined.Dir(s.Root))
 	found, err := propose.Contracts(ctx, s.Root, files, func(file string) string {
 		if of := owners.Of(file); len(of) > 0 {
 			return of[0]

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/app/propose"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
@@ -98,7 +99,7 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	s.Codeowners = s.first(".github/CODEOWNERS", "CODEOWNERS", "docs/CODEOWNERS", ".gitlab/CODEOWNERS")
 	s.Framework = s.hookManager()
 	s.branch = git.DefaultBranch(ctx, repo)
-	files := git.WithoutIgnored(ctx, s.Root, os.DirFS(s.Root))
+	files := git.WithoutIgnored(ctx, s.Root, confined.Dir(s.Root))
 	s.compile = compileCommand(files)
 	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/password"
 	"github.com/evctl/evctl/internal/text/suggest"
@@ -229,32 +230,40 @@ func (c *Config) Verify(rules []evctl.Rule, fsys fs.FS) error {
 		{&c.Org.Quarantine, []any{"org", "quarantine"}},
 		{&c.Org.Replay, []any{"org", "replay"}},
 	}, append(c.Kafka.certificates(), places(c.ImportRoots, "import-roots")...)...) {
-		if *p.path != "" && !c.exists(fsys, *p.path) {
-			faults = append(faults, c.errorAt(p.keys, "%s does not exist", *p.path))
+		if *p.path != "" {
+			faults = append(faults, c.verifyPath(fsys, *p.path, p.keys...))
 		}
 	}
 	for i, dir := range c.Consumers {
-		if !isAddress(dir) && !c.exists(fsys, dir) {
-			faults = append(faults, c.errorAt([]any{"consumers", i}, "%s does not exist", dir))
+		if !isAddress(dir) {
+			faults = append(faults, c.verifyPath(fsys, dir, "consumers", i))
 		}
 	}
 	for i, glob := range c.Envelope.Events {
-		if found, err := doublestar.Glob(fsys, glob); err != nil || len(found) == 0 {
+		if _, err := fs.Stat(fsys, glob); confined.Refused(err) {
+			faults = append(faults, c.errorAt([]any{"envelope", "events", i}, "%v", err))
+		} else if found, err := doublestar.Glob(fsys, glob); err != nil || len(found) == 0 {
 			faults = append(faults, c.errorAt([]any{"envelope", "events", i}, "%s matches no file", glob))
 		}
 	}
 	return errors.Join(faults...)
 }
 
-// exists looks below fsys, which is the repository's root, or where the path leads
+// verifyPath looks below fsys, which is the repository's root, or where the path leads
 // from there.
-func (c *Config) exists(fsys fs.FS, file string) bool {
+func (c *Config) verifyPath(fsys fs.FS, file string, keys ...any) (err error) {
 	if fs.ValidPath(file) {
-		_, err := fs.Stat(fsys, file)
-		return err == nil
+		_, err = fs.Stat(fsys, file)
+	} else {
+		_, err = os.Stat(c.Path(file))
 	}
-	_, err := os.Stat(c.Path(file))
-	return err == nil
+	switch {
+	case confined.Refused(err):
+		return c.errorAt(keys, "%v", err)
+	case err != nil:
+		return c.errorAt(keys, "%s does not exist", file)
+	}
+	return nil
 }
 
 // isNameTemplate reports whether a text has known placeholders only, each at most once.

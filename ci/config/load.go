@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
@@ -26,18 +27,20 @@ func Load(dir, file string) (*Config, error) {
 	if dir, err = filepath.EvalSymlinks(dir); err != nil {
 		return nil, err
 	}
-	root := repository(dir)
+	root, _ := confined.Repository(dir)
 	if file != "" && !filepath.IsAbs(file) {
 		file = filepath.Join(dir, file)
 	}
+	read := os.ReadFile // a named file may be anywhere
 	if file == "" {
 		file = lookUp(dir, root)
+		read = func(file string) ([]byte, error) { return confined.ReadFile(root, file) }
 	}
-	files := git.WithoutIgnored(context.Background(), root, os.DirFS(root))
+	files := git.WithoutIgnored(context.Background(), root, confined.Dir(root))
 	if file == "" {
 		return Discover(root, files)
 	}
-	text, err := os.ReadFile(file)
+	text, err := read(file)
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration: %w", err)
 	}
@@ -53,24 +56,12 @@ func Load(dir, file string) (*Config, error) {
 	return c, c.Fill(files)
 }
 
-// repository is the nearest folder from dir upwards that holds .git, a folder
-// or, in a worktree or submodule, a file; dir itself if there is none.
-func repository(dir string) string {
-	for at := dir; ; at = filepath.Dir(at) {
-		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
-			return at
-		}
-		if filepath.Dir(at) == at {
-			return dir
-		}
-	}
-}
-
 func lookUp(dir, root string) string {
 	for at := dir; ; at = filepath.Dir(at) {
 		for _, name := range discover.ConfigNames() {
 			file := filepath.Join(at, name)
-			if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+			isRefused := confined.Check(root, file) != nil // Load names the link
+			if info, err := os.Stat(file); isRefused || err == nil && info.Mode().IsRegular() {
 				return file
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -96,10 +97,12 @@ func (d *Declared) readList(ctx context.Context, s Sources, name string, text []
 func readFile(s Sources, file string) ([]byte, error) {
 	from, name := s.Files, file
 	if !fs.ValidPath(file) {
-		from, name = os.DirFS(filepath.Join(s.Config.Root, filepath.FromSlash(path.Dir(file)))), path.Base(file)
+		from, name = confined.Dir(filepath.Join(s.Config.Root, filepath.FromSlash(path.Dir(file)))), path.Base(file)
 	}
 	info, err := fs.Stat(from, name)
 	switch {
+	case confined.Refused(err):
+		return nil, &PlaceError{file, linkOut}
 	case err != nil || !info.Mode().IsRegular():
 		return nil, &PlaceError{file, "no such file"}
 	case info.Size() > MaxList:
@@ -107,6 +110,8 @@ func readFile(s Sources, file string) ([]byte, error) {
 	}
 	return fs.ReadFile(from, name)
 }
+
+const linkOut = "a symbolic link leads out of the repository (name its target under consumers instead)"
 
 // A PlaceError is a place under consumers that cannot be read.
 type PlaceError struct{ Place, Why string }
@@ -121,10 +126,13 @@ func (d *Declared) readFolder(cfg *config.Config, fsys fs.FS, folder string) err
 	from, below, prefix := fsys, folder, ""
 	if !isFolder(fsys, folder) { // not in git, or outside of it
 		disk := filepath.Join(cfg.Root, filepath.FromSlash(folder))
+		if confined.Check(cfg.Root, disk) != nil {
+			return &PlaceError{folder, linkOut}
+		}
 		if info, err := os.Stat(disk); err != nil || !info.IsDir() {
 			return &PlaceError{folder, "not a directory of contracts"}
 		}
-		from, below, prefix = os.DirFS(disk), ".", folder
+		from, below, prefix = confined.Dir(disk), ".", folder
 	}
 	files, err := contracts.FilesBelow(from, below)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
@@ -55,10 +56,10 @@ func readGroup(ctx context.Context, sources []string, o Options) (*group, error)
 	if err != nil {
 		return nil, err
 	}
-	files := os.DirFS(filepath.Dir(file))
+	files := confined.Dir(filepath.Dir(file))
 	if repo, err := git.Open(ctx, filepath.Dir(file), git.Offline); err == nil { // paths are relative to its root
 		defer repo.Close()
-		files = os.DirFS(repo.Root())
+		files = confined.Dir(repo.Root())
 	}
 	g := &group{Policy: *policyOf(cfg, files), file: file}
 	if cfg.Org.Calendar != "" {
@@ -92,6 +93,9 @@ func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {
 func (s *source) configure(dir string) (err error) {
 	g := s.group
 	if g == nil {
+		if err := confined.Check(dir, filepath.Join(dir, s.ConfigFile)); err != nil { // the file of each team
+			return err
+		}
 		if s.config, err = config.Load(dir, s.ConfigFile); err == nil {
 			s.policy = policyOf(s.config, s.files)
 		}

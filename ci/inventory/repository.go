@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"net/url"
-	"os"
 	"path"
 	"path/filepath"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/platform"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -50,7 +50,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		return unjudged(dir, err), err, nil
 	}
 	defer repo.Close()
-	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: os.DirFS(repo.Root())}
+	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: confined.Dir(repo.Root())}
 	if o.fleet != nil {
 		s.project = o.fleet.projects[dir]
 		s.name = s.project.Name

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -36,7 +37,7 @@ func newConfig(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			root := os.DirFS(conf.Root)
+			root := confined.Dir(conf.Root)
 			if err := conf.Verify(ci.Rules(), root); err != nil {
 				return &usageError{err: err}
 			}

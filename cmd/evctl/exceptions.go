@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,6 +13,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/waivers"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
@@ -61,7 +61,7 @@ func (a *app) exceptionsList(ctx context.Context, due bool, outputs []string) er
 	if err != nil {
 		return err
 	}
-	calendar, err := ci.Calendar(conf, os.DirFS(conf.Root))
+	calendar, err := ci.Calendar(conf, confined.Dir(conf.Root))
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/rfc/metrics"
@@ -206,11 +207,13 @@ func (s *Service) exists(name string, keys ...any) bool {
 		return false
 	}
 	s.Files = append(s.Files, file)
-	if _, err := fs.Stat(s.fsys, file); err != nil {
+	_, err := fs.Stat(s.fsys, file)
+	if confined.Refused(err) {
+		s.fault(Missing, name, s.Position(keys...), "%v", err)
+	} else if err != nil {
 		s.fault(Missing, name, s.Position(keys...), "%s does not exist", name)
-		return false
 	}
-	return true
+	return err == nil
 }
 
 func (s *Service) fault(kind FaultKind, key string, at evctl.Position, message string, args ...any) {

@@ -4,9 +4,10 @@ import (
 	"encoding/hex"
 	"fmt"
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // Files is a Tree whose symbolic links can be read.
@@ -15,7 +16,7 @@ type Files struct{ *Tree }
 var _ fs.ReadLinkFS = Files{}
 
 // WorkTree returns the files that are checked out in the tree's repository, without hidden submodules.
-func (t Files) WorkTree() fs.FS { return Visible(t.repo, os.DirFS(t.repo.root)) }
+func (t Files) WorkTree() fs.FS { return Visible(t.repo, confined.Dir(t.repo.root)) }
 
 // Len returns the number of files.
 func (t Files) Len() int { return len(t.files) }

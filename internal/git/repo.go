@@ -18,11 +18,12 @@ package git
 import (
 	"context"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
+
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // A Repo is an open repository. It is safe for concurrent use.
@@ -46,10 +47,9 @@ type Repo struct {
 	logMu sync.Mutex
 	logs  []*log // see HistoryOf
 
-	mu       sync.Mutex
-	objects  *process // cat-file; nil until an object is read
-	worktree *os.Root
-	closed   bool
+	mu      sync.Mutex
+	objects *process // cat-file; nil until an object is read
+	closed  bool
 
 	hiddenSubmodules []string // see HideSubmodules
 }
@@ -129,19 +129,10 @@ func (r *Repo) Worktree() (fs.FS, error) {
 	if r.bare {
 		return nil, &Error{Missing: Worktree, Message: r.root + " is a bare repository", Hint: "git worktree add DIR"}
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.worktree == nil {
-		root, err := os.OpenRoot(r.root)
-		if err != nil {
-			return nil, err
-		}
-		r.worktree = root
-	}
-	return r.worktree.FS(), nil
+	return confined.Dir(r.root), nil
 }
 
-// Close ends the long-lived git processes. File systems of the repository
+// Close ends the long-lived git processes. Trees of the repository
 // cannot be read afterwards.
 func (r *Repo) Close() error {
 	r.edits.close()
@@ -149,9 +140,6 @@ func (r *Repo) Close() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.closed = true
-	if r.worktree != nil {
-		r.worktree.Close()
-	}
 	if r.objects == nil {
 		return nil
 	}

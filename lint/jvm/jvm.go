@@ -10,10 +10,10 @@ package jvm
 
 import (
 	"context"
-	"os"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
@@ -52,7 +52,7 @@ func IsBuildFile(file string) bool { return project.IsBuildFile(file) }
 
 // Run analyses the Maven and Gradle modules below the root. A file that it cannot read is a finding.
 func Run(ctx context.Context, o Options) (Result, error) {
-	files := os.DirFS(o.Root)
+	files := confined.Dir(o.Root)
 	p := project.Find(files, o.Skips)
 	if len(p.Modules) == 0 {
 		return Result{}, nil

@@ -17,6 +17,8 @@ import (
 	"sync"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // A checker type-checks packages, each after those it imports.
@@ -151,7 +153,7 @@ func (k *checker) parse(fset *token.FileSet, u *unit, errs *[]error) []*ast.File
 		src, ok := u.sources[name]
 		var err error
 		if !ok {
-			src, err = k.config.read(name)
+			src, err = k.readSource(u, name)
 		}
 		if err == nil && (!u.visited() || u.cached) {
 			src = outline(src, "{}")
@@ -198,7 +200,7 @@ func (c Config) read(name string) ([]byte, error) {
 		}
 		return text, nil
 	}
-	return os.ReadFile(name)
+	return confined.ReadFile(c.root(), name)
 }
 
 // note records a package of which nothing could be analysed.

@@ -60,7 +60,7 @@ func (k *checker) imports(u *unit) []*unit {
 func (k *checker) addFiles(u *unit, whole, shown hash.Hash) {
 	u.sources = map[string][]byte{}
 	for _, name := range u.files() {
-		text, err := k.config.read(name)
+		text, err := k.readSource(u, name)
 		if err != nil {
 			fmt.Fprintln(io.MultiWriter(whole, shown), err)
 			continue

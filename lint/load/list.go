@@ -2,6 +2,7 @@ package load
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -97,6 +98,9 @@ func Folders(ctx context.Context, c Config) ([]string, error) {
 }
 
 func ask(ctx context.Context, c Config, tool string, flags ...string) ([]*listed, error) {
+	if err := c.checkModuleFiles(); err != nil {
+		return nil, err
+	}
 	args := append([]string{"list", "-e"}, flags...)
 	if len(c.Tags) > 0 {
 		args = append(args, "-tags="+strings.Join(c.Tags, ","))
@@ -118,7 +122,7 @@ func ask(ctx context.Context, c Config, tool string, flags ...string) ([]*listed
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {
-		return nil, listError(ctx, err, stderr.String())
+		return nil, cmp.Or(c.checkOtherModules(), listError(ctx, err, stderr.String()))
 	}
 	return decode(&stdout)
 }

@@ -14,6 +14,7 @@ import (
 
 // Config says what to load.
 type Config struct {
+	Root       string            // of the repository, absolute: no symbolic link is followed out of it; empty: Dir
 	Dir        string            // a folder of the main module, absolute
 	Patterns   []string          // as go list takes them
 	Tags       []string          // build tags

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 )
@@ -133,7 +134,7 @@ func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 	for _, base := range slices.Sorted(maps.Keys(bases)) {
 		err := fs.WalkDir(r.fsys, base, func(file string, entry fs.DirEntry, err error) error {
 			switch _, _, embedded := r.layout.embedded(file); {
-			case err != nil && file == base:
+			case err != nil && file == base && !confined.Refused(err):
 				if _, err := fs.ReadLink(r.fsys, base); err == nil {
 					return nil // a commit's links cannot be followed
 				}
@@ -160,7 +161,10 @@ func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 		if walked[folder] {
 			continue
 		}
-		entries, _ := fs.ReadDir(r.fsys, folder) // a literal path that leads nowhere is unmatched
+		entries, err := fs.ReadDir(r.fsys, folder)
+		if confined.Refused(err) { // a literal path that leads nowhere is only unmatched
+			return err
+		}
 		for _, entry := range entries {
 			file := path.Join(folder, entry.Name())
 			if _, _, embedded := r.layout.embedded(file); !entry.IsDir() && !embedded {

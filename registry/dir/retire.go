@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/files/filelock"
 )
 
@@ -46,7 +47,7 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 		return "", err
 	}
 	defer unlock()
-	text, err := os.ReadFile(target)
+	text, err := confined.ReadFile(root, target)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", err
 	}

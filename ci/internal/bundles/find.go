@@ -6,13 +6,13 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"slices"
 
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -60,7 +60,7 @@ func (c checker) inOtherProject(file string) bool {
 
 // open returns nil unless the file is a bundle with a subject of this repository.
 func (c checker) open(file string) (*envelope.Files, error) {
-	data, err := bundlefile.Find(os.DirFS(c.Policy.Config.Root), file)
+	data, err := bundlefile.Find(confined.Dir(c.Policy.Config.Root), file)
 	if errors.Is(err, fs.ErrNotExist) { // the base branch may have added the file
 		data, err = bundlefile.Find(c.Change.Head.Files, file)
 	}

@@ -3,10 +3,10 @@ package change
 import (
 	"context"
 	"io/fs"
-	"os"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/registry/dir"
@@ -26,7 +26,7 @@ func (c *Change) hideSubmodules(ctx context.Context, layout dir.Layout) {
 	if !isCommit || c.Repo.IsBare() || !commit.Has(".gitmodules") {
 		return
 	}
-	workTree := git.WithoutIgnored(ctx, c.Repo.Root(), os.DirFS(c.Repo.Root()))
+	workTree := git.WithoutIgnored(ctx, c.Repo.Root(), confined.Dir(c.Repo.Root()))
 	var folders []string
 	for folder := range commit.Tracked(".").Submodules {
 		if entries, _ := fs.ReadDir(workTree, folder); len(entries) > 0 && !slices.Contains(moved, folder) {

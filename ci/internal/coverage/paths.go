@@ -2,9 +2,11 @@ package coverage
 
 import (
 	"errors"
+	"io/fs"
 
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
@@ -16,7 +18,11 @@ func (c *classifier) unmatchedPaths() []check.Gap {
 	var gaps []check.Gap
 	add := func(family, glob string, keys ...any) {
 		if at := c.Policy.Config.Position(keys...); at != c.Policy.Config.Position() && !c.Change.Staged {
-			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: "the path matches no file", Remedy: "correct the path, or remove it"})
+			cause := "the path matches no file"
+			if _, err := fs.Stat(c.Change.Head.Files, glob); confined.Refused(err) {
+				cause = err.Error()
+			}
+			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: cause, Remedy: "correct the path, or remove it"})
 		}
 	}
 	for _, i := range c.Registries.Head.Unmatched() {

@@ -6,13 +6,13 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
@@ -25,7 +25,7 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 	if _, err := fs.Lstat(c.Change.Head.Files, folder); err != nil && !c.Change.Staged {
 		return g, false // removed
 	}
-	files := os.DirFS(c.Policy.Config.Root) // neither commits nor the index list its files
+	files := confined.Dir(c.Policy.Config.Root) // neither commits nor the index list its files
 	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
 		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, folder)); way != "" {
 			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)

@@ -2,12 +2,12 @@ package servicecheck
 
 import (
 	"io/fs"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/files/confined"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
@@ -26,7 +26,7 @@ func (c checker) repeatedPublish(f evctl.Finding, dualWrite verdict.Verdict) boo
 
 // isOldLine reports whether the change adds no copy of a line to its file.
 func (c checker) isOldLine(at evctl.Position) bool {
-	analysed := os.DirFS(c.Policy.Config.Root) // lint reads the work tree, not its merge with the base branch
+	var analysed fs.FS = confined.Dir(c.Policy.Config.Root) // lint reads the work tree, not its merge with the base branch
 	if c.Change.Staged {
 		analysed = c.Change.Head.Files
 	}

@@ -16,7 +16,9 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/files/filelock"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 )
@@ -25,7 +27,7 @@ import (
 func RecordsOf(findings []evctl.Finding) []Record {
 	var records []Record
 	for _, f := range findings {
-		records = append(records, Record{f.ID(), f.Rule, f.Subject, exceptionfile.ScopeOf(f).Breaks, f.Digest, f.Identity})
+		records = append(records, Record{f.ID(), f.Rule, f.Subject, match.ScopeOf(f).Breaks, f.Digest, f.Identity})
 	}
 	slices.SortFunc(records, func(a, b Record) int {
 		return cmp.Or(strings.Compare(a.Subject, b.Subject), strings.Compare(a.Rule, b.Rule), strings.Compare(a.String(), b.String()))
@@ -86,7 +88,7 @@ func Decide(cfg *config.Config, e *Entry, ruling exceptions.Ruling, now time.Tim
 		return err
 	}
 	defer unlock()
-	old, err := os.ReadFile(cfg.Path(e.File))
+	old, err := confined.ReadFile(cfg.Root, cfg.Path(e.File))
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -58,7 +58,7 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 
 // WorkTreeConsumers is ReadConsumers for the work tree.
 func WorkTreeConsumers(ctx context.Context, cfg *config.Config, offline bool) (*consumers.Declared, error) {
-	s := consumers.Sources{Config: cfg, Files: os.DirFS(cfg.Root), Offline: offline, Now: time.Now()}
+	s := consumers.Sources{Config: cfg, Files: confined.Dir(cfg.Root), Offline: offline, Now: time.Now()}
 	if !offline && slices.ContainsFunc(cfg.Consumers, consumers.IsAddress) {
 		s.Base = baseConfig(ctx, cfg)
 	}
@@ -84,7 +84,7 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 	if err != nil {
 		return nil, err
 	}
-	past, err := consumers.ReadPast(cfg, os.DirFS(cfg.Root), declared)
+	past, err := consumers.ReadPast(cfg, confined.Dir(cfg.Root), declared)
 	if err != nil {
 		return nil, err
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -107,7 +107,7 @@ func openLocal(ctx context.Context, cfg *config.Config) (*dir.Registry, func() e
 	if cfg.HasPlaces() || !cfg.Registry.Remote() {
 		return sources.OpenLocalOn(ctx, cfg, branchPoint(ctx, cfg))
 	}
-	empty, err := dir.Open(os.DirFS(cfg.Root), dir.Layout{})
+	empty, err := dir.Open(confined.Dir(cfg.Root), dir.Layout{})
 	return empty, func() error { return nil }, err
 }
 

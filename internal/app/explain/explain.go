@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
@@ -59,7 +59,7 @@ func Find(cfg *config.Config, fingerprint string, check func(all bool) (report.R
 // recorded names the accepted break that records a fingerprint, or returns "". An entry
 // outlasts findings that end with their merge, such as a removal.
 func recorded(cfg *config.Config, fingerprint string) string {
-	set, err := accepted.Read(os.DirFS(cfg.Root), accepted.Folder(cfg))
+	set, err := accepted.Read(confined.Dir(cfg.Root), accepted.Folder(cfg))
 	if err != nil {
 		return ""
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"os"
 	"os/exec"
 	"path"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/projectname"
 )
@@ -43,7 +43,7 @@ func (m Member) Projects(clone string) (projects []Project) {
 // hasStrayContract reports whether a contract is outside the folders, and no configuration in them lists it.
 // The checks of the projects report the files that cannot be read.
 func hasStrayContract(clone string, folders []string) bool {
-	files := os.DirFS(clone)
+	files := confined.Dir(clone)
 	stray, _ := services.Files(config.Default(), files)
 	for _, folder := range folders {
 		if cfg, err := config.Load(filepath.Join(clone, folder), ""); err == nil {
@@ -72,6 +72,9 @@ func (p Project) Holds(file string) bool {
 // needs the go command and there is none. The check reports a missing dependency as lint/incomplete.
 func DownloadModules(ctx context.Context, clone string) error {
 	for _, folder := range foldersWith(clone, "go.mod") {
+		if confined.Check(clone, filepath.Join(clone, folder, "go.mod")) != nil {
+			continue // the check names the link
+		}
 		err := exec.CommandContext(ctx, "go", "-C", filepath.Join(clone, folder), "mod", "download").Run()
 		if errors.Is(err, exec.ErrNotFound) {
 			return errors.New("cannot analyse its Go code: no go command in PATH; install Go, or use an image that has it")
@@ -84,7 +87,7 @@ func DownloadModules(ctx context.Context, clone string) error {
 // out the code of others, test data, and CI jobs, of which one is named evctl.yml.
 func foldersWith(clone string, names ...string) (folders []string) {
 	skipped := []string{".git", ".github", ".gitlab", "vendor", "third_party", "testdata", "node_modules"}
-	_ = fs.WalkDir(os.DirFS(clone), ".", func(file string, entry fs.DirEntry, err error) error {
+	_ = fs.WalkDir(confined.Dir(clone), ".", func(file string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() && slices.Contains(skipped, entry.Name()) {
 			return fs.SkipDir
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -72,7 +73,7 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 		fmt.Fprintln(out, "wrote", f.path)
 	}
 	next := map[string]any{"GitLab": isGitLab, "Address": escape.Line(listAddress(host, name, isGitLab))}
-	script, _ := os.ReadFile(filepath.Join(s.Dir, scriptFile))
+	script, _ := confined.ReadFile(s.Dir, filepath.Join(s.Dir, scriptFile))
 	if gitURL == "" && strings.Contains(string(script), pin.Upstream+"}") {
 		next["Upstream"] = pin.Upstream
 	}
@@ -82,7 +83,7 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 
 // redirected returns an existing file with the address that the user named, and whether that changes the file.
 func (s Setup) redirected(file string) (text string, changed bool) {
-	old, err := os.ReadFile(filepath.Join(s.Dir, file))
+	old, err := confined.ReadFile(s.Dir, filepath.Join(s.Dir, file))
 	text = pin.Redirect(string(old), s.GitURL, "")
 	return text, err == nil && text != string(old)
 }

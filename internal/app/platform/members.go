@@ -9,13 +9,13 @@ package platform
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/password"
 )
@@ -34,7 +34,10 @@ type Member struct {
 
 // Members reads the list of repositories in a folder.
 func Members(dir string) ([]Member, error) {
-	text, err := os.ReadFile(filepath.Join(dir, ListFile))
+	text, err := confined.ReadFile(dir, filepath.Join(dir, ListFile))
+	if confined.Refused(err) {
+		return nil, usage.Wrap(err, "")
+	}
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl fleet init REPOSITORY…")
 	}

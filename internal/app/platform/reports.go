@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/output"
 )
 
@@ -22,7 +23,7 @@ const reportFile = "fleet.json"
 // Before the first run, the result is empty.
 func LastReport(folder string) (last dashboard.Dashboard, err error) {
 	file := filepath.Join(folder, reportFile)
-	text, err := os.ReadFile(file)
+	text, err := confined.ReadFile(folder, file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return last, nil
 	}

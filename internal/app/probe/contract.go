@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/openapi"
@@ -38,19 +39,18 @@ func (j *Job) fromContract(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	j.folder = filepath.Dir(file)
+	root := repositoryOf(j.folder)
+	if err := confined.Check(root, file); err != nil && j.request.Contract == "" {
+		return err
+	}
 	text, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("%s does not exist; name a contract with --contract, or probe one operation with --body", name)
 	} else if err != nil {
 		return err
 	}
-	j.folder = filepath.Dir(file)
-	root, err := os.OpenRoot(repositoryOf(j.folder)) // no link leads a body out of the repository
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	relative, err := filepath.Rel(root.Name(), file)
+	relative, err := filepath.Rel(root, file)
 	if err != nil {
 		return err
 	}
@@ -58,14 +58,14 @@ func (j *Job) fromContract(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	c := contract{files: git.WithoutIgnored(ctx, root.Name(), root.FS()), base: strings.TrimRight(j.request.URL, "/")}
+	c := contract{files: git.WithoutIgnored(ctx, root, confined.Dir(root)), base: strings.TrimRight(j.request.URL, "/")}
 	if c.Service, err = service.Load(ctx, c.files, parsed, &service.Org{}); err != nil {
 		return err
 	}
 	j.service, j.config.MaxEffects = c.Metadata.Name, cmp.Or(j.request.MaxEffects, c.Spec.Probe.MaxEffects)
 	if j.kind == evidence.FullReplay {
 		store, err := j.addConsumers(c)
-		return errors.Join(err, j.addBroker(c), j.addDatabase(c, store), j.chooseEvidence(c, root.Name()))
+		return errors.Join(err, j.addBroker(c), j.addDatabase(c, store), j.chooseEvidence(c, root))
 	}
 	if err := errors.Join(j.addTargets(c), j.addIdentities(c)); err != nil {
 		return err
@@ -77,7 +77,7 @@ func (j *Job) fromContract(ctx context.Context) error {
 		return err
 	}
 	j.config.Metrics = c.metricsURL()
-	return errors.Join(j.addOperations(c), j.addDatabase(c, c.Spec.Idempotency.Record.Store), j.chooseEvidence(c, root.Name()))
+	return errors.Join(j.addOperations(c), j.addDatabase(c, c.Spec.Idempotency.Record.Store), j.chooseEvidence(c, root))
 }
 
 // repositoryOf returns the nearest folder upwards with a configuration or a git repository, else dir.

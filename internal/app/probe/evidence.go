@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/internal/rfc/openapi"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
@@ -53,7 +54,7 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 	for _, file := range c.Files {
 		j.inputs = append(j.inputs, evidence.Relative(c.Resolve("."), file))
 	}
-	if _, err := evidence.Digest(os.DirFS(j.folder), "."); err != nil {
+	if _, err := evidence.Digest(confined.Dir(j.folder), "."); err != nil {
 		return fmt.Errorf("evidence is tied to the source beside %s: %w", c.File, err)
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -20,6 +19,7 @@ import (
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -46,7 +46,7 @@ func (p *puller) folderOf(ctx context.Context, s *pulled) (folder, error) {
 	if discover.OwnName(name) != settingsName {
 		name = path.Join(p.root(), s.name, settingsName)
 	}
-	before, err := os.ReadFile(filepath.Join(p.cfg.Root, filepath.FromSlash(name)))
+	before, err := confined.ReadFile(p.cfg.Root, filepath.Join(p.cfg.Root, filepath.FromSlash(name)))
 	if err != nil && !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, syscall.ENOTDIR) { // writeFolders names a file in the way
 		return f, err
 	}

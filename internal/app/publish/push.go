@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -13,6 +12,7 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -39,7 +39,7 @@ func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Find
 	if err != nil {
 		return Result{}, err
 	}
-	entries, err := accepted.Read(os.DirFS(cfg.Root), accepted.Folder(cfg))
+	entries, err := accepted.Read(confined.Dir(cfg.Root), accepted.Folder(cfg))
 	if err != nil {
 		return Result{}, err
 	}

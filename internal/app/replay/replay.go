@@ -135,7 +135,7 @@ func (c Cluster) job(source Source, target string) (*Job, error) {
 	var list *quarantine.List
 	var err error
 	if c.Config != nil {
-		if list, err = quarantine.Load(c.Config.Path(c.Config.Org.Quarantine), c.Config.Org.Quarantine); err != nil {
+		if list, err = quarantine.Load(c.Config.Root, c.Config.Path(c.Config.Org.Quarantine), c.Config.Org.Quarantine); err != nil {
 			return nil, usage.Wrap(err, "")
 		}
 	}

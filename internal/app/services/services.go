@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/validate"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -61,11 +62,12 @@ func Files(cfg *config.Config, fsys fs.FS) ([]string, error) {
 
 func configure(o *contracts.Options, cfg *config.Config, fsys fs.FS) (err error) {
 	o.Root, o.Globs, o.Guess, o.Others = cfg.Root, cfg.Contracts, decide.GuessesContracts(cfg), cfg.Consumers
+	o.Waivers.ServiceOf = OfCode(cfg, fsys)
 	o.Topics, o.Replay, o.Quarantine, o.Regions = cfg.Org.Topics, cfg.Org.Replay, cfg.Org.Quarantine, cfg.Org.Regions
-	if o.Judged, err = discover.Glob(fsys, cfg.Envelope.Events); err != nil {
+	if o.Judged, err = glob(fsys, cfg.Envelope.Events); err != nil {
 		return err
 	}
-	if o.ReplayRequests, err = discover.Glob(fsys, cfg.Org.ReplayRequests); err != nil {
+	if o.ReplayRequests, err = glob(fsys, cfg.Org.ReplayRequests); err != nil {
 		return err
 	}
 	if cfg.Org.Adopted != "" {
@@ -83,4 +85,14 @@ func sampleValidator(ctx context.Context, cfg *config.Config, registry *dir.Regi
 		}
 		return result.Findings, err
 	}
+}
+
+// glob fails if the fixed part of a pattern leads out of the repository, where [discover.Glob] finds nothing.
+func glob(fsys fs.FS, patterns []string) ([]string, error) {
+	for _, pattern := range patterns {
+		if _, err := fs.Stat(fsys, pattern); confined.Refused(err) {
+			return nil, err
+		}
+	}
+	return discover.Glob(fsys, patterns)
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -17,7 +17,7 @@ func ReadFile(ctx context.Context, root, file string, staged bool) ([]byte, erro
 		return nil, fmt.Errorf("%s: %w", file, fs.ErrNotExist)
 	}
 	if !staged {
-		return os.ReadFile(filepath.Join(root, filepath.FromSlash(file)))
+		return confined.ReadFile(root, filepath.Join(root, filepath.FromSlash(file)))
 	}
 	repo, err := git.Open(ctx, root, git.Offline)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry/dir"
@@ -113,7 +114,11 @@ func atFile(ctx context.Context, cfg *config.Config, workDir, name string, use f
 	if local := filepath.ToSlash(filepath.Clean(name)); fs.ValidPath(local) {
 		root, rel = workDir, local // positions show the name that was typed
 	}
-	return use(place{os.DirFS(root), rel, nil})
+	repository, inRepository := confined.Repository(root)
+	if !inRepository || confined.Check(repository, filepath.Join(root, rel)) != nil {
+		return use(place{os.DirFS(root), rel, nil}) // the user named a file outside
+	}
+	return use(place{confined.Dir(root), rel, nil})
 }
 
 // readInRepository loads a file as the version that it is, or else as a standalone schema.

@@ -5,9 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -16,9 +16,9 @@ import (
 // embedded layout alone is read as it is, since it needs no git.
 func WorkTree(ctx context.Context, cfg *config.Config) fs.FS {
 	if len(cfg.Schemas) == 0 {
-		return os.DirFS(cfg.Root)
+		return confined.Dir(cfg.Root)
 	}
-	return git.WithoutIgnored(ctx, cfg.Root, os.DirFS(cfg.Root))
+	return git.WithoutIgnored(ctx, cfg.Root, confined.Dir(cfg.Root))
 }
 
 // VerifyLayout reports the schema paths that are invalid or match no file.
@@ -57,5 +57,5 @@ func ParseConfig(ctx context.Context, root, file, text string) (*config.Config, 
 		return nil, err
 	}
 	cfg.Root = root
-	return cfg, cfg.Fill(git.WithoutIgnored(ctx, root, os.DirFS(root)))
+	return cfg, cfg.Fill(git.WithoutIgnored(ctx, root, confined.Dir(root)))
 }

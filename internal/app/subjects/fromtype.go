@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/load"
@@ -39,7 +40,7 @@ func FromType(ctx context.Context, cfg *config.Config, subject, goType, owner st
 	if err := checkName(cfg, subject, existing); err != nil {
 		return c, err
 	}
-	disk := os.DirFS(cfg.Root) // with the files that git ignores, which must not be overwritten either
+	disk := confined.Dir(cfg.Root) // with the files that git ignores, which must not be overwritten either
 	at, err := placeFor(ctx, cfg, disk, existing, subject)
 	if err != nil {
 		return c, err

@@ -22,7 +22,7 @@ func (s sightings) add(seen envelope.Sighting) {
 
 // loadQuarantine reads the list that the configuration names, if any.
 func (r *run) loadQuarantine(cfg *config.Config) (err error) {
-	if r.listed, err = quarantine.Load(cfg.Path(cfg.Org.Quarantine), cfg.Org.Quarantine); err != nil {
+	if r.listed, err = quarantine.Load(cfg.Root, cfg.Path(cfg.Org.Quarantine), cfg.Org.Quarantine); err != nil {
 		return err
 	}
 	replacedBy := map[string]string{}

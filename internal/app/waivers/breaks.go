@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/accepted"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/output/words"
@@ -29,7 +29,7 @@ type Break struct {
 // ReadBreaks returns the accepted breaks of the work tree, oldest first, and what is
 // wrong with the malformed entries.
 func ReadBreaks(cfg *config.Config) (breaks []Break, faults []evctl.Finding, err error) {
-	set, err := accepted.Read(os.DirFS(cfg.Root), accepted.Folder(cfg))
+	set, err := accepted.Read(confined.Dir(cfg.Root), accepted.Folder(cfg))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -21,6 +20,7 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 )
 
 // A Store is the exceptions file of a repository. Its methods return usage
@@ -34,6 +34,9 @@ type Store struct {
 func (s Store) path() string {
 	return filepath.Join(s.Config.Root, filepath.FromSlash(s.Config.Exceptions.File))
 }
+
+// checkLinks must precede each call that gives package exceptions the path.
+func (s Store) checkLinks() error { return s.classify(confined.Check(s.Config.Root, s.path())) }
 
 // fileError prefixes err with the configured name of the file instead of its
 // absolute path.
@@ -57,7 +60,7 @@ func (s Store) classify(err error) error {
 
 // Read parses the file. A missing file is empty.
 func (s Store) Read() (*exceptions.File, error) {
-	text, err := os.ReadFile(s.path())
+	text, err := confined.ReadFile(s.Config.Root, s.path())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, usage.Errorf("", "read %w", s.fileError(err))
 	}
@@ -103,12 +106,18 @@ type Filed struct {
 }
 
 func (s Store) add(filing exceptions.Filing, now time.Time) (Filed, error) {
+	if err := s.checkLinks(); err != nil {
+		return Filed{}, err
+	}
 	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
 	return Filed{ID: id, Waives: filing.Waives}, s.classify(err)
 }
 
 // Close ends one exception today.
 func (s Store) Close(id string, now time.Time) error {
+	if err := s.checkLinks(); err != nil {
+		return err
+	}
 	if err := exceptions.CloseOne(s.path(), id, now, s.ResolveRule); err != nil {
 		return s.classify(s.fileError(err))
 	}
@@ -118,6 +127,9 @@ func (s Store) Close(id string, now time.Time) error {
 // Decide approves or denies a pending exception. The approver must be one of
 // the configured approvers.
 func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (exceptions.Exception, error) {
+	if err := s.checkLinks(); err != nil {
+		return exceptions.Exception{}, err
+	}
 	ruling.Approvers = s.Config.Org.Approvers
 	decided, err := exceptions.Decide(s.path(), id, ruling, now, s.ResolveRule)
 	if err != nil {
@@ -129,7 +141,7 @@ func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (excep
 // DecideAccepted approves or denies the pending accepted break with an id, and reports
 // whether there is an accepted break with that id.
 func (s Store) DecideAccepted(id string, ruling exceptions.Ruling, now time.Time) (bool, error) {
-	set, err := accepted.Read(os.DirFS(s.Config.Root), accepted.Folder(s.Config))
+	set, err := accepted.Read(confined.Dir(s.Config.Root), accepted.Folder(s.Config))
 	if err != nil {
 		return false, usage.Wrap(err, "")
 	}
@@ -166,6 +178,9 @@ func (o PruneOptions) Action(p exceptions.Pruned) string {
 // Prune closes or removes the exceptions that are expired or unused. The
 // findings must come from a check of the whole repository.
 func (s Store) Prune(findings []evctl.Finding, o PruneOptions, now time.Time) ([]exceptions.Pruned, error) {
+	if err := s.checkLinks(); err != nil {
+		return nil, err
+	}
 	unused := map[string]bool{}
 	for _, f := range findings {
 		if f.Rule == rules.Unused.ID && path.Dir(f.Position.File) != accepted.Folder(s.Config) {

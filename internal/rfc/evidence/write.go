@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -48,7 +49,7 @@ func (f *File) stamp(ctx context.Context, dir string) (err error) {
 	if dir, err = filepath.EvalSymlinks(dir); err != nil {
 		return err
 	}
-	if f.Source, err = Digest(os.DirFS(dir), "."); err != nil {
+	if f.Source, err = Digest(confined.Dir(dir), "."); err != nil {
 		return err
 	}
 	root := dir
@@ -61,7 +62,7 @@ func (f *File) stamp(ctx context.Context, dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	w, err := TreeOf(ctx, root, os.DirFS(root)).walk(filepath.ToSlash(folder), f.Inputs)
+	w, err := TreeOf(ctx, root, confined.Dir(root)).walk(filepath.ToSlash(folder), f.Inputs)
 	f.State, f.Inputs = w.state(), w.inputs
 	return err
 }

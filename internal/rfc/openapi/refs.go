@@ -11,6 +11,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/syntax/yamltree"
 )
@@ -67,6 +68,8 @@ func (r *reader) own(s *source, node *yaml.Node) {
 
 func readFile(files fs.FS, name string) ([]byte, error) {
 	switch info, err := fs.Stat(files, name); {
+	case confined.Refused(err):
+		return nil, err
 	case err != nil || !info.Mode().IsRegular():
 		return nil, fmt.Errorf("%s: no such file", name)
 	case info.Size() > MaxBytes:

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/guid"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -53,13 +53,13 @@ type List struct {
 	last    map[string]string // see Correction
 }
 
-// Load reads the file at path, and calls it name in positions. An empty path gives
-// an empty list. A file that is missing or wrong gives a *yamldoc.Error.
-func Load(path, name string) (*List, error) {
+// Load reads the file at path for the repository at root, and calls it name in positions.
+// An empty path gives an empty list. A file that is missing or wrong gives a *yamldoc.Error.
+func Load(root, path, name string) (*List, error) {
 	if path == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(path)
+	text, err := confined.ReadFile(root, path)
 	if err != nil {
 		return nil, unreadable(name, err)
 	}

@@ -31,7 +31,7 @@ func TestFaults(t *testing.T) {
 			t.Errorf("%q: got %v, want %s", text, err, want)
 		}
 	}
-	if _, err := Load(filepath.Join(t.TempDir(), "q.yaml"), "q.yaml"); err == nil || !strings.Contains(err.Error(), "q.yaml:1:1: cannot read") {
+	if _, err := Load(".", filepath.Join(t.TempDir(), "q.yaml"), "q.yaml"); err == nil || !strings.Contains(err.Error(), "q.yaml:1:1: cannot read") {
 		t.Errorf("a missing file: %v", err)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
 
@@ -31,12 +32,12 @@ func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 		sources[key] = append(sources[key], s)
 	}
 	generated := map[string]bool{} // by file name
-	walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
+	p.walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
 		generated[path.Base(name)] = true
 	})
 	folders := append([]string{"target/classes", "build/classes/*/main"}, configured...)
 	var outdated []*Class
-	walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
+	p.walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
 		class, written := p.readClass(files, name, d)
 		if class == nil {
 			return
@@ -93,7 +94,7 @@ func sourceName(class *classfile.Class) string {
 }
 
 // walk visits, once, each file in the folders that match some globs below a module.
-func walk(files fs.FS, module string, globs []string, visit func(name string, d fs.DirEntry)) {
+func (p *Project) walk(files fs.FS, module string, globs []string, visit func(name string, d fs.DirEntry)) {
 	below, err := fs.Sub(files, module)
 	if err != nil {
 		return
@@ -102,6 +103,9 @@ func walk(files fs.FS, module string, globs []string, visit func(name string, d 
 	for _, glob := range globs {
 		matches, _ := fs.Glob(below, path.Clean(glob)) // the configuration has checked the pattern
 		folders = append(folders, matches...)
+		for above := path.Clean(glob); above != path.Dir(above); above = path.Dir(above) {
+			p.addRefused(below, module, above)
+		}
 	}
 	slices.Sort(folders)
 	for _, folder := range slices.Compact(folders) {
@@ -111,6 +115,20 @@ func walk(files fs.FS, module string, globs []string, visit func(name string, d 
 			}
 			return nil
 		})
+	}
+}
+
+// addRefused adds a fault for each link out of the repository that matches a glob. [fs.Glob] hides that error.
+func (p *Project) addRefused(below fs.FS, module, glob string) {
+	names, _ := fs.Glob(below, glob)
+	for _, name := range append(names, glob) {
+		_, err := fs.Stat(below, name)
+		if _, unreached := fs.Lstat(below, name); unreached != nil || !confined.Refused(err) {
+			continue
+		}
+		if fault := (Fault{path.Join(module, name), causeOf(err)}); !slices.Contains(p.Faults, fault) {
+			p.Faults = append(p.Faults, fault)
+		}
 	}
 }
 
@@ -131,7 +149,11 @@ func (p *Project) readJars(root, pattern string) {
 	}
 	for _, jar := range jars {
 		name := filepath.ToSlash(strings.TrimPrefix(jar, root+string(filepath.Separator)))
-		if err := p.readJar(jar, name); err != nil {
+		err := confined.Check(root, jar)
+		if err == nil {
+			err = p.readJar(jar, name)
+		}
+		if err != nil {
 			p.Faults = append(p.Faults, Fault{name, causeOf(err)})
 		}
 	}

@@ -1,0 +1,51 @@
+package load
+
+import (
+	"cmp"
+	"go/scanner"
+	"go/token"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/evctl/evctl/internal/files/confined"
+)
+
+func (c Config) root() string { return cmp.Or(c.Root, c.Dir) }
+
+// readSource reads a Go file. The toolchain and the module cache are not confined, wherever they are.
+func (k *checker) readSource(u *unit, name string) ([]byte, error) {
+	text, err := k.config.read(name)
+	if !confined.Refused(err) {
+		return text, err
+	}
+	isDownloaded := u.Module != nil && u.Module.Replace == nil && u.Module.Version != "" && u.Module.Dir != ""
+	if u.Standard || isDownloaded {
+		return os.ReadFile(name)
+	}
+	return nil, scanner.ErrorList{{Pos: token.Position{Filename: name}, Msg: err.Error()}}
+}
+
+// checkModuleFiles refuses the links that the go command would follow, and quote in an error.
+func (c Config) checkModuleFiles() (err error) {
+	names := []string{"go.work", "go.work.sum", "go.mod", "go.sum", "vendor/modules.txt"}
+	for dir := c.Dir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		for _, name := range names {
+			err = cmp.Or(err, confined.Check(c.root(), filepath.Join(dir, name)))
+		}
+		if _, missing := c.read(filepath.Join(dir, "go.mod")); missing == nil {
+			names = names[:2] // above the module, only a workspace counts
+		}
+	}
+	return err
+}
+
+// checkOtherModules does the same for the modules that a workspace or a replace directive may name.
+func (c Config) checkOtherModules() error {
+	return fs.WalkDir(confined.Dir(c.root()), ".", func(name string, _ fs.DirEntry, _ error) error {
+		if base := filepath.Base(name); base != "go.mod" && base != "go.sum" {
+			return nil
+		}
+		return confined.Check(c.root(), filepath.Join(c.root(), name))
+	})
+}
