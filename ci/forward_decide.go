@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // NamesSubject reports whether an argument is a subject with all its versions, and
@@ -64,7 +65,7 @@ func ReadersOf(ctx context.Context, cfg *config.Config, workDir, subject, propos
 }
 
 func withoutInherited(found, onBase []evctl.Finding) []evctl.Finding {
-	index := finding.NewIndex(onBase).Beside(found)
+	index := match.NewIndex(onBase).Beside(found)
 	return finding.Filter(found, func(f evctl.Finding) bool {
 		_, inherited := index.Take(f)
 		return !inherited

@@ -194,6 +194,17 @@ func playSettledBreak(t *testing.T, seed int) {
 		config += "org: {approvers: ['@platform']}\n"
 	}
 	r := newRepo(t).commitModel(base, "evctl.yaml", config)
+	known, hasCode := firstCode(), seed%4 == 0 // lint is slow
+	if hasCode {
+		r.writeCode(known).commit().must(all, writeBaseline)
+		r.commit()
+	}
+	refactor := func() {
+		if hasCode {
+			known = known.refactored(random.IntN(4))
+			r.writeCode(known).commit()
+		}
+	}
 	expect := func(want int, when string, options ...func(*Options)) {
 		t.Helper()
 		out := r.must(options...)
@@ -207,6 +218,7 @@ func playSettledBreak(t *testing.T, seed int) {
 		r.commitModel(m, more...)
 	}
 	merge := func() {
+		refactor()
 		expect(ExitClean, "the pull request")
 		r.git("checkout", "-q", "main")
 		r.git("merge", "-q", "--no-commit", []string{"--no-ff", "--squash"}[random.IntN(2)], "change")
@@ -228,6 +240,7 @@ func playSettledBreak(t *testing.T, seed int) {
 	for range 3 {
 		base = base.edited(random)
 		r.commitModel(base, onMain...)
+		refactor()
 	}
 	if hasTwin {
 		r.commit("billing/order"+ending, unrelatedSchema(ending))

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/internal/policy"
+	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/services"
@@ -40,6 +41,9 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		return result, err
 	}
 	inputs.Waivers = exceptions.Run{Now: o.Now, Base: inputs.Exceptions, Approvers: o.policy().ApproversOf(cfg), All: true}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	inputs.Waivers.Trace = renames.InWorkTree(ctx, cfg, inputs.Exceptions)
 	if inputs.Waivers.Calendar, err = o.policy().CalendarOf(cfg, fsys); err != nil {
 		return result, publicError(err)
 	}

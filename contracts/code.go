@@ -56,7 +56,7 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
 	}
 	for folder, code := range index { // a contract may stand beside its Java or Kotlin code
-		build := buildFolder(fsys, folder, contracts)
+		build := contracts.BuildFolder(fsys, folder)
 		code.JVMOutbox = slices.ContainsFunc(facts.JVMOutboxes, func(file string) bool { return isBelow(file, build) })
 		if build != folder {
 			code.Findings = append(code.Findings, jvmFindingsBeside(folder, build, lint.Findings)...)
@@ -94,22 +94,6 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 			s.Files = append(s.Files, u.Position.File)
 		}
 	}
-}
-
-// buildFolder returns the nearest Maven or Gradle build that holds a contract's folder
-// and no other contract, or else the folder.
-func buildFolder(fsys fs.FS, folder string, contracts input.Layout) string {
-	for dir := folder; contracts[dir] == 1; dir = path.Dir(dir) {
-		for _, name := range []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"} {
-			if _, err := fs.Stat(fsys, path.Join(dir, name)); err == nil {
-				return dir
-			}
-		}
-		if dir == path.Dir(dir) {
-			break
-		}
-	}
-	return folder
 }
 
 // jvmFindingsBeside returns the findings about Java and Kotlin that are in a build and outside a folder.

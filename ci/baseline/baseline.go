@@ -10,15 +10,14 @@
 package baseline
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -98,13 +97,8 @@ func union(a, b []int) []int {
 	return slices.Compact(all)
 }
 
-// covers reports whether the entry knows all versions that a finding breaks. A
-// fingerprint leaves versions out, so a second break at the same place has it too.
-func (e *Entry) covers(f evctl.Finding) bool {
-	if f.Recorded[e.Identity] {
-		return true
-	}
-	return !slices.ContainsFunc(f.Breaks, func(version int) bool { return !slices.Contains(e.Breaks, version) })
+func (e Entry) record() match.Record {
+	return match.Record{Kind: match.Baseline, Fingerprint: e.ID, Scope: match.Scope{Breaks: e.Breaks, Identity: e.Identity}}
 }
 
 // Honoured returns the part of f, a change's copy, that counts beside the base
@@ -138,18 +132,13 @@ func (f *File) Mark(findings []evctl.Finding) {
 		if findings[i].Waived() || findings[i].Overdue != "" {
 			continue
 		}
-		for _, id := range fingerprints(findings[i]) {
-			if e := known[id]; e != nil && e.covers(findings[i]) {
+		for _, id := range match.Names(findings[i]) {
+			if e := known[id]; e != nil && e.record().Covers(findings[i]) {
 				findings[i].Baseline = &evctl.BaselineState{Since: e.Since, Owner: e.Owner}
 				break
 			}
 		}
 	}
-}
-
-// fingerprints returns all names under which an entry may list a finding.
-func fingerprints(f evctl.Finding) []string {
-	return slices.Concat([]string{f.ID(), f.Site}, f.FormerIDs, slices.Sorted(maps.Keys(f.Recorded)))
 }
 
 // First returns the first baseline of a repository: every finding that is not
@@ -162,7 +151,7 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 		if f.Waived() || f.Overdue != "" || family == "parse" || family == "exception" {
 			continue
 		}
-		entries = append(entries, Entry{cmp.Or(f.Site, f.ID()), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly), f.Identity})
+		entries = append(entries, Entry{match.Site(f), f.Rule, f.Subject, f.Path, f.Breaks, owner(f.Position.File), today.UTC().Format(time.DateOnly), f.Identity})
 	}
 	return newFile(entries)
 }
@@ -173,8 +162,8 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 func (f *File) Shrink(findings []evctl.Finding, complete func(rule string) bool) *File {
 	there := map[string]bool{}
 	for _, found := range findings {
-		for _, id := range fingerprints(found) {
-			there[id] = id != ""
+		for _, id := range match.Names(found) {
+			there[id] = true
 		}
 	}
 	return &File{slices.DeleteFunc(slices.Clone(f.Entries), func(e Entry) bool { return !there[e.ID] && !there[e.Identity] && complete(e.Rule) })}

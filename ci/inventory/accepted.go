@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/internal/app/waivers"
+	matcher "github.com/evctl/evctl/internal/match"
 )
 
 // accepted lists the entries of evctl accept.
@@ -60,7 +61,7 @@ func acceptedIDs(findings []evctl.Finding) map[string]bool {
 	ids := map[string]bool{}
 	for _, f := range findings {
 		if f.Accepted != nil {
-			for _, id := range append([]string{f.ID()}, f.FormerIDs...) {
+			for _, id := range matcher.Names(f) {
 				ids[id] = true
 			}
 		}

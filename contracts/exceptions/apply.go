@@ -23,6 +23,11 @@ type Run struct {
 	// Complete reports whether the run would have found every finding of the
 	// rule; only then can an exception be unused.
 	Complete func(rule string) bool
+	// ServiceOf returns the service whose code a file is, or "". If it is nil, an exception for a
+	// service covers no finding about code.
+	ServiceOf func(file string) string
+	// Trace gives findings the names that their code has had. It may be nil.
+	Trace func([]evctl.Finding)
 }
 
 // Apply returns the findings, each with the exception that speaks of it, and
@@ -47,7 +52,10 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 	}
 	renewed := f.replacedBy(valid)
 	out := slices.Clone(findings)
-	used := f.mark(out, states)
+	if run.Trace != nil {
+		run.Trace(out)
+	}
+	used := f.mark(out, states, run)
 	out = append(out, f.faults...)
 	for i := range f.Exceptions {
 		e := &f.Exceptions[i]

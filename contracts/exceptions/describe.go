@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // A Description tells people what an exception waives. Only the rules and the match decide.
@@ -92,9 +93,13 @@ func (d Description) within(m Match) Description {
 // Described returns a copy of the file in which each exception is described by the findings
 // that it matches. An exception without such a finding keeps its stored description.
 func (f *File) Described(findings []evctl.Finding) *File {
-	byTarget := map[target][]int{}
+	byTarget := map[match.Target][]int{}
 	for i := range findings {
-		for _, t := range targetsOf(&findings[i]) {
+		service := "" // of code: the check has found it out if an exception names it
+		if state := findings[i].Exception; state != nil && f.Find(state.ID) != nil {
+			service = f.Find(state.ID).Match.Service
+		}
+		for _, t := range match.Targets(findings[i], service) {
 			byTarget[t] = append(byTarget[t], i)
 		}
 	}

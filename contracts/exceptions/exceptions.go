@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
@@ -82,8 +83,8 @@ type Match struct {
 	Identity string `yaml:"identity"`
 }
 
-func (m Match) scope() exceptionfile.Scope {
-	return exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}
+func (m Match) scope() match.Scope {
+	return match.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}
 }
 
 func (m Match) stored() exceptionfile.Match {

@@ -7,14 +7,11 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/match"
 )
 
-// A target selects findings of one rule by fingerprint, subject or path. An empty field matches any value.
-type target struct{ rule, fingerprint, subject, path string }
-
 // targets returns what the exception names. A closed one names nothing.
-func (e *Exception) targets() []target {
+func (e *Exception) targets() []match.Target {
 	m := e.Match
 	if !e.ClosedAt.IsZero() {
 		return nil
@@ -23,51 +20,29 @@ func (e *Exception) targets() []target {
 	if len(m.Operations) > 0 {
 		paths = slices.DeleteFunc(slices.Clone(m.Operations), func(op string) bool { return op == "" || m.Path != "" && op != m.Path })
 	}
-	var out []target
+	var out []match.Target
 	for _, rule := range e.Rules {
 		for identity := range strings.FieldsSeq(m.Identity) {
-			out = append(out, target{rule: rule, fingerprint: identity})
+			out = append(out, match.Target{Rule: rule, Name: identity})
 		}
 		if m.Fingerprint != "" {
-			out = append(out, target{rule: rule, fingerprint: m.Fingerprint})
+			out = append(out, match.Target{Rule: rule, Name: m.Fingerprint})
 			continue
 		}
 		for _, path := range paths {
-			out = append(out, target{rule: rule, subject: cmp.Or(m.Service, m.Subject), path: path})
+			out = append(out, match.Target{Rule: rule, Subject: cmp.Or(m.Service, m.Subject), Path: path})
+			if m.Service != "" {
+				out = append(out, match.Target{Rule: rule, Service: m.Service, Path: path})
+			}
 		}
 	}
 	return out
 }
 
-// targetsOf returns the targets that name a finding.
-func targetsOf(f *evctl.Finding) []target {
-	targets := []target{{f.Rule, f.ID(), "", ""}, {f.Rule, "", f.Subject, f.Path}, {f.Rule, "", f.Subject, ""}, {f.Rule, "", "", f.Path}, {f.Rule, "", "", ""}}
-	for _, id := range exceptionfile.OtherNames(*f) {
-		targets = append(targets, target{rule: f.Rule, fingerprint: id})
-	}
-	if f.Site != "" {
-		targets = append(targets, target{rule: f.Rule, fingerprint: f.Site})
-	}
-	for _, path := range f.FormerPaths {
-		targets = append(targets, target{f.Rule, "", f.Subject, path}, target{f.Rule, "", "", path})
-	}
-	for _, subject := range f.FormerSubjects {
-		for _, path := range append([]string{"", f.Path}, f.FormerPaths...) {
-			targets = append(targets, target{f.Rule, "", subject, path})
-		}
-	}
-	if f.FormerRule != "" {
-		former := *f
-		former.Rule, former.FormerRule = f.FormerRule, ""
-		targets = append(targets, targetsOf(&former)...)
-	}
-	return targets
-}
-
 // A group holds the exceptions with one target and one scope. They cover the
 // same findings, so a finding is compared with the group once.
 type group struct {
-	scope   exceptionfile.Scope
+	scope   match.Scope
 	members []int // into File.Exceptions
 	best    int   // the member to show
 	used    bool
@@ -77,19 +52,24 @@ type group struct {
 type matcher struct {
 	file   *File
 	states []evctl.ExceptionState // of each exception
-	groups map[target][]*group
+	groups map[match.Target][]*group
 }
 
 // mark sets the exception of each finding that one covers, and reports for each
 // exception whether it covers any.
-func (f *File) mark(findings []evctl.Finding, states []evctl.ExceptionState) []bool {
+func (f *File) mark(findings []evctl.Finding, states []evctl.ExceptionState, run Run) []bool {
 	used := make([]bool, len(f.Exceptions))
 	if len(findings) == 0 {
 		return used
 	}
 	m := newMatcher(f, states)
+	namesService := slices.ContainsFunc(f.Exceptions, func(e Exception) bool { return e.Match.Service != "" })
 	for i := range findings {
-		m.mark(&findings[i])
+		service := ""
+		if namesService && run.ServiceOf != nil && strings.HasPrefix(findings[i].Rule, "lint/") {
+			service = run.ServiceOf(findings[i].Position.File)
+		}
+		m.mark(&findings[i], service)
 	}
 	for _, groups := range m.groups {
 		for _, g := range groups {
@@ -103,10 +83,10 @@ func (f *File) mark(findings []evctl.Finding, states []evctl.ExceptionState) []b
 
 func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	type key struct {
-		target
+		match.Target
 		scope string
 	}
-	m := matcher{f, states, map[target][]*group{}}
+	m := matcher{f, states, map[match.Target][]*group{}}
 	byKey := map[key]*group{}
 	for i := range f.Exceptions {
 		scope := f.Exceptions[i].Match.scope()
@@ -145,12 +125,12 @@ func (m matcher) waivesUntil(i int) string {
 
 // mark sets a finding's exception. If none covers the finding, it says why an
 // exception with its target, or the one that the code names, does not.
-func (m matcher) mark(f *evctl.Finding) {
+func (m matcher) mark(f *evctl.Finding, service string) {
 	best, miss, why := -1, m.file.Find(f.Exempt), "its rules and match do not name it, and //evctl:ignore cannot widen them"
 	if miss != nil && !miss.ClosedAt.IsZero() {
 		why = "it is closed"
 	}
-	for _, t := range targetsOf(f) {
+	for _, t := range match.Targets(*f, service) {
 		for _, g := range m.groups[t] {
 			if excess := g.scope.Excess(*f); excess != "" {
 				miss, why = &m.file.Exceptions[g.best], excess

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/effects"
 )
 
@@ -61,6 +62,7 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	own := finding
 	own.Key = m.call
 	finding.Site = own.ID()
+	finding.FormerIDs = append(finding.FormerIDs, codefacts.Spell(own))
 	if m.group.size > 1 {
 		finding.Key = own.Key
 	}
@@ -76,7 +78,7 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 func (g *group) addFormer(finding *evctl.Finding, subject string) {
 	for _, former := range g.former {
 		former.Rule, former.Subject = finding.Rule, subject
-		finding.FormerIDs = append(finding.FormerIDs, former.ID())
+		finding.FormerIDs = append(finding.FormerIDs, former.ID(), codefacts.Spell(former))
 		if !slices.Contains(finding.FormerPaths, former.Path) {
 			finding.FormerPaths = append(finding.FormerPaths, former.Path)
 		}

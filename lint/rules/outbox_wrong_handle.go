@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -89,7 +90,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 		finding.Remedy = "write both through the same transaction"
 		if earlier, ok := first[f]; ok { // releases up to 0.2 made one finding of a function
 			finding.Key += "|" + callKey(astray.Site)
-			finding.Site, finding.FormerIDs, finding.FormerPaths = finding.ID(), []string{earlier.ID()}, []string{earlier.Path}
+			finding.Site, finding.FormerIDs, finding.FormerPaths = finding.ID(), []string{earlier.ID(), codefacts.Spell(earlier)}, []string{earlier.Path}
 		} else {
 			first[f] = finding
 		}

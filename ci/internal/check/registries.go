@@ -76,3 +76,6 @@ func (r *Registries) Draft(ctx context.Context, v *evctl.Schema) *evctl.Schema {
 	}
 	return versions[len(versions)-1]
 }
+
+// Pair returns Head and Published, which are linked already.
+func (r Registries) Pair() sources.Pair { return sources.Pair{Current: r.Head, Published: r.Published} }

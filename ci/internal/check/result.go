@@ -8,6 +8,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
@@ -47,6 +48,9 @@ type Result struct {
 	// BaseServices returns the verdicts of the same check as BaseFindings.
 	BaseServices func(ctx context.Context, open []evctl.Finding, added ...string) ([]contracts.Service, error)
 
+	// Renames finds the names that code has had.
+	Renames *renames.Tracer
+
 	consumers *consumers.Declared // nil until somebody asks
 }
 
@@ -79,6 +83,10 @@ func NewResult(in *Input) *Result {
 		Questions:      map[string][]decide.Question{},
 		Introduced:     map[string]bool{},
 		UsedExceptions: map[string]bool{},
+		Renames: &renames.Tracer{
+			Change: in.Change, Config: in.Policy.Config, Exceptions: in.Policy.Exceptions,
+			NoHistory: in.Change.Staged && !in.Scope.All || in.Scope.FixedModules, // a hook inherits, and the base branch needs no waivers
+		},
 	}
 }
 
@@ -140,9 +148,10 @@ func (r *Result) IsComplete(rule string) bool {
 }
 
 // ExceptionRun returns what exceptions are judged by, including whether they are in use.
-func (r *Result) ExceptionRun() exceptions.Run {
+func (r *Result) ExceptionRun(ctx context.Context) exceptions.Run {
 	run := r.Input.Policy.ExceptionRun
 	run.Complete, run.Used = r.IsComplete, r.UsedExceptions
+	run.Trace = func(found []evctl.Finding) { r.Renames.Trace(ctx, found) }
 	return run
 }
 

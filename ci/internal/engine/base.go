@@ -14,8 +14,10 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/internal/registries"
+	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // A baseBranch finds the base branch's findings under the policy of one check, at most once
@@ -70,7 +72,7 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 	for _, f := range open {
 		family := finding.Family(f)
 		families[family] = true
-		if finding.IsSchemaFamily(family) && in.Registries.Published != nil {
+		if match.IsSchemaFamily(family) && in.Registries.Published != nil {
 			versions[f.Subject] = append(versions[f.Subject], finding.BrokenVersions(f)...)
 		}
 	}
@@ -101,7 +103,7 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 }
 
 // foldersOf returns the folders in which the base branch may have lint's findings among the open ones:
-// their own, and those from which the change removes a file.
+// their own, and those from which the change removes a file or moves code.
 func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
 	c, folders := b.own.Input.Change, []string{}
 	for _, f := range open {
@@ -114,8 +116,10 @@ func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
 			folders = append(folders, path.Dir(file))
 		}
 	}
-	slices.Sort(folders)
-	return slices.Compact(folders)
+	if len(folders) == 0 {
+		return folders
+	}
+	return b.own.Renames.OfChange().WithOrigins(folders)
 }
 
 func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []string) (_ []evctl.Finding, _ []contracts.Service, err error) {
@@ -135,6 +139,17 @@ func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []strin
 		return nil, nil, err
 	}
 	found := slices.DeleteFunc(result.Findings, declared.isFaultOf)
+	b.followCode(found)
 	found, err = own.Policy.FollowOperations(own.Change, found)
 	return found, result.Services, err
+}
+
+// followCode gives the base branch's findings the names that their code has after the change.
+func (b *baseBranch) followCode(found []evctl.Finding) {
+	own := match.NewIndex(b.own.Findings)
+	for i, f := range found {
+		if renames.IsAboutCode(f) && !own.Mentions(f) {
+			found[i] = b.own.Renames.OfChange().Forward(f)
+		}
+	}
 }

@@ -1,4 +1,4 @@
-// Package finding classifies findings, and matches those of a change with those of the base branch.
+// Package finding classifies findings.
 package finding
 
 import (
@@ -9,18 +9,12 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
-	"github.com/evctl/evctl/contracts/verdict"
 	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
 // Family returns the family of a finding's rule.
 func Family(f evctl.Finding) string { return evctl.Rule{ID: f.Rule}.Family() }
-
-// IsSchemaFamily reports whether the findings of a family are about subjects.
-func IsSchemaFamily(family string) bool {
-	return family == "parse" || family == "schema" || family == "compat" || family == "registry"
-}
 
 // IsLoosening reports whether a finding says that the change lets more pass than the base branch does.
 func IsLoosening(f evctl.Finding) bool {
@@ -44,12 +38,6 @@ func BlockedFamily(f evctl.Finding) string {
 		return "compat"
 	}
 	return ""
-}
-
-// IsFailure reports whether an RFC finding is a failed clause. A risk and an inconclusive
-// verdict have the same fingerprint.
-func IsFailure(f evctl.Finding) bool {
-	return f.Outcome == string(verdict.Fail) || f.Outcome == string(verdict.Waived)
 }
 
 // BrokenVersions returns the published versions that a finding is about.

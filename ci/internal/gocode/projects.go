@@ -119,8 +119,7 @@ func (l linter) numbered(ctx context.Context, cfg *config.Config) (*dir.Registry
 	}
 	published, err := dir.Published(ctx, l.Change.Repo, l.Change.Base.Commit, before)
 	if err == nil {
-		published.Follow(registry, l.Change.Proposed().Moves)
-		registry.Continue(published)
+		sources.Link(registry, published, l.Change.Proposed().Moves)
 	}
 	return registry, err
 }

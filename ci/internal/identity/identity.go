@@ -16,13 +16,12 @@ package identity
 import (
 	"cmp"
 	"fmt"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/compat/rules"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 )
 
@@ -39,15 +38,7 @@ type Key struct{ Subject, Element string }
 
 // KeyOf returns the key of a break.
 func KeyOf(f evctl.Finding) Key {
-	place, member := f.Path, f.Key
-	if f.Old != nil {
-		place = cmp.Or(f.Old.Element, f.Old.Path)
-	}
-	addsMember := f.Rule == rules.RequiredFieldAdded.ID || f.Rule == rules.EnumValueAdded.ID
-	if addsMember && member == "" { // Protobuf has the name in the path
-		member = path.Base(f.Path)
-	}
-	return Key{f.Subject, contentdigest.Sum(f.Rule, place, member, f.Below)[:12]}
+	return Key{f.Subject, contentdigest.Sum(match.Element(f)...)[:12]}
 }
 
 // Parse reads a stored identity. A malformed one matches no break.

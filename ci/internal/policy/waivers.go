@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/accepted"
 	allrules "github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
@@ -35,7 +36,7 @@ func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
 	}
 	calendar, err := o.CalendarOf(p.Config, c.Head.Files)
 	p.ExceptionRun = exceptions.Run{
-		Now: o.Now, All: o.All, Calendar: calendar, Base: before,
+		Now: o.Now, All: o.All, Calendar: calendar, Base: before, ServiceOf: services.OfCode(p.Config, c.Head.Files),
 		Approvers: p.ExceptionRun.Approvers, SameChange: cfg.Exceptions.SameChange == "allow",
 	}
 	return err

@@ -28,8 +28,8 @@ func Undo(in *check.Input, files fs.FS, subjects []string) (check.Registries, er
 	}
 	r.Head, r.Ancestor = head, head
 	if own.Published != nil {
-		head.Follow(own.Head, in.Change.Moves)
-		head.Continue(own.Published)
+		own.Pair().AddEarlier(head, in.Change.Moves)
+		own.Pair().AddLater(head)
 	}
 	return r, nil
 }
@@ -55,13 +55,13 @@ func SinceRelease(ctx context.Context, in check.Input, commit string) (*check.In
 		if r.Published, err = dir.Published(ctx, proposed.Repo, proposed.Base.Commit, layout); err != nil {
 			return nil, err
 		}
-		r.Published.Follow(r.Head, proposed.Moves)
+		r.Pair().AddEarlier(r.Published, proposed.Moves)
 	}
 	moves := maps.Clone(proposed.Moves)
 	for from, to := range git.MovesOf(merged) {
 		moves[from] = cmp.Or(in.Change.Moves[to], to)
 	}
-	r.Ancestor.Follow(r.Head, moves)
+	r.Pair().AddEarlier(r.Ancestor, moves)
 	r.Touched = in.Scope.Subjects
 	if r.Touched == nil {
 		r.Touched = change.Union(r.Ancestor.Subjects(), r.Head.Subjects())

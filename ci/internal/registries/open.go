@@ -82,7 +82,7 @@ func (o *opener) openWithSubmodules() (err error) {
 	r := &o.Registries
 	r.WithSubmodules, err = dir.Open(o.Change.Unignored, r.Layout)
 	if err == nil && r.Published != nil {
-		r.WithSubmodules.Continue(r.Published)
+		r.Pair().AddLater(r.WithSubmodules)
 	}
 	return err
 }
@@ -102,11 +102,9 @@ func (o *opener) openPublished(ctx context.Context) (err error) {
 		addsSubject := len(change.Union(known, r.Head.Subjects())) > len(known) // a search is slow, so only a new subject pays for it
 		return layouts.Former(ctx, o.Change, o.Policy, addsSubject)
 	})
-	r.Published.Follow(r.Head, o.Change.Moves)
-	r.Ancestor.Follow(r.Head, o.Change.Moves)
-	r.Head.Continue(r.Published)
+	sources.Link(r.Head, r.Published, o.Change.Moves, r.Ancestor)
 	r.Joined = r.Published
-	r.Original = sync.OnceValue(func() *dir.Registry { return o.openOriginal(ctx, r.Head) })
+	r.Original = sync.OnceValue(func() *dir.Registry { return o.openOriginal(ctx) })
 	if o.Policy.ByTag() {
 		r.Drafts = sync.OnceValue(o.openDrafts)
 	}
@@ -115,7 +113,7 @@ func (o *opener) openPublished(ctx context.Context) (err error) {
 
 // openOriginal opens what is published under the base branch's layout, if the change adds
 // places. These can hide a file that a published version refers to.
-func (o *opener) openOriginal(ctx context.Context, current *dir.Registry) *dir.Registry {
+func (o *opener) openOriginal(ctx context.Context) *dir.Registry {
 	if o.Policy.Base == nil {
 		return nil
 	}
@@ -128,7 +126,7 @@ func (o *opener) openOriginal(ctx context.Context, current *dir.Registry) *dir.R
 	if err != nil {
 		return nil
 	}
-	original.Follow(current, o.Change.Moves)
+	o.Registries.Pair().AddEarlier(original, o.Change.Moves)
 	return original
 }
 
@@ -138,7 +136,7 @@ func (o *opener) openDrafts() *dir.Registry {
 	if err != nil {
 		return nil
 	}
-	drafts.Follow(o.Registries.Head, o.Change.Moves)
+	o.Registries.Pair().AddEarlier(drafts, o.Change.Moves)
 	return drafts
 }
 

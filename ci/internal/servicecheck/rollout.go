@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // limitRollout ends the rollout period for the duties that the base branch does not
@@ -44,7 +45,7 @@ func (c checker) limitRollout(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	debt := finding.NewIndex(byOperation(finding.Filter(old, finding.IsFailure)))
+	debt := match.NewIndex(byOperation(finding.Filter(old, match.IsFailure)))
 	causes := c.codeFindings()
 	for i, v := range verdicts {
 		if _, has := debt.Take(open[i]); has {

@@ -36,7 +36,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 		c.skipServices(report.NotLookedAt, "no contract or file that it names changed")
 		return nil, nil
 	}
-	o := contracts.Options{Now: c.Now, Exceptions: c.Policy.Exceptions, Waivers: out.ExceptionRun(), Lint: gocode.ForServices(out), Cache: c.Cache}
+	o := contracts.Options{Now: c.Now, Exceptions: c.Policy.Exceptions, Waivers: out.ExceptionRun(ctx), Lint: gocode.ForServices(out), Cache: c.Cache}
 	o.Moved, o.Compat = c.Scope.MovedInputs, c.Scope.Breaks
 	if c.Change.HasBase() {
 		o.Base = c.Change.Base.Files
@@ -69,7 +69,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	}
 	c.sawServices(result)
 	refused, err := c.reviewUnkeyed(result)
-	return slices.Concat(result.Findings(), c.unreportedViews(result), refused), err
+	return slices.Concat(result.Findings(), c.unreportedViews(ctx, result), refused), err
 }
 
 // isChanged reports whether a file, or one below a folder, changed.

@@ -1,6 +1,7 @@
 package servicecheck
 
 import (
+	"context"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -9,11 +10,12 @@ import (
 	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // unreportedViews returns a finding for each fact that a selected RFC rule leaves to a rule of
 // another family, which --only leaves out. The finding has that rule's baseline entry, and lint's severity.
-func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding) {
+func (c checker) unreportedViews(ctx context.Context, result contracts.Result) (found []evctl.Finding) {
 	asked := c.Scope.Requested
 	if len(asked.Only) == 0 {
 		return nil
@@ -36,7 +38,9 @@ func (c checker) unreportedViews(result contracts.Result) (found []evctl.Finding
 			if f, ok := v.Finding(); ok {
 				f.Remedy = viewed.Remedy
 				f.Related = viewed.Related
-				f.FormerIDs = append([]string{v.Repeats, viewed.Site}, viewed.FormerIDs...)
+				traced := []evctl.Finding{viewed}
+				c.out.Renames.Trace(ctx, traced)
+				f.FormerIDs = append(match.Names(traced[0]), v.Repeats)
 				found = append(found, f)
 				if finding.BlocksAnalysis(viewed) { // one finding stands for all clauses
 					found[len(found)-1].Message += "; --skip lint leaves the Go code out"

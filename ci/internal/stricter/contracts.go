@@ -20,6 +20,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -58,7 +59,7 @@ func checkUnderContracts(ctx context.Context, e *engine.Engine, own, base *check
 	forbidding := func(f evctl.Finding) int {
 		return slices.IndexFunc(held, func(h heldContract) bool { return h.forbids(f) })
 	}
-	known := finding.NewIndex(slices.Concat(own.Findings, base.Findings))
+	known := match.NewIndex(slices.Concat(own.Findings, base.Findings))
 	found := finding.Filter(in.Grade(result.Findings), func(f evctl.Finding) bool {
 		_, repeated := known.Take(f)
 		return !repeated && forbidding(f) >= 0
@@ -70,7 +71,7 @@ func checkUnderContracts(ctx context.Context, e *engine.Engine, own, base *check
 	if err != nil {
 		return err
 	}
-	inherited := finding.NewIndex(old)
+	inherited := match.NewIndex(old)
 	for _, f := range found {
 		if _, has := inherited.Take(f); has {
 			continue
@@ -89,7 +90,7 @@ func checkUnderContracts(ctx context.Context, e *engine.Engine, own, base *check
 // forbids reports whether a finding is a failure of the contract's service, or an input that
 // hides one. An operation that the change both adds and declares has no earlier contract.
 func (h heldContract) forbids(f evctl.Finding) bool {
-	fails := finding.IsFailure(f) || f.Rule == contractrules.FileInvalid.ID
+	fails := match.IsFailure(f) || f.Rule == contractrules.FileInvalid.ID
 	if !fails || f.Waived() || f.Subject != h.was.Metadata.Name {
 		return false
 	}
@@ -184,7 +185,7 @@ func putBack(base *check.Input, scope check.Scope, held []heldContract) (*check.
 	if err != nil {
 		return nil, err
 	}
-	head.Continue(in.Registries.Published)
+	in.Registries.Pair().AddLater(head)
 	in.Registries.Head, in.Registries.WithSubmodules = head, nil
 	return in, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/text"
 )
 
@@ -80,7 +81,7 @@ func Join(own, base *check.Result) {
 		switch {
 		case len(twins) == 0:
 			found = append(found, f)
-		case at >= 0 && !finding.Covers(found[twins[at]], f):
+		case at >= 0 && !match.BreaksNoMore(found[twins[at]], f):
 			f.Severity = max(f.Severity, found[twins[at]].Severity)
 			found[twins[at]] = f
 		case found[twins[max(at, 0)]].Severity < f.Severity:

@@ -14,7 +14,7 @@ import (
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/decide"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -90,7 +90,7 @@ func (w *Waiver) acceptedSubjects(found []evctl.Finding) map[string]bool {
 	}
 	isRecorded := func(id string) bool { return fingerprints[id] }
 	for _, f := range found {
-		if isRecorded(f.ID()) || slices.ContainsFunc(exceptionfile.OtherNames(f), isRecorded) {
+		if slices.ContainsFunc(match.Names(f), isRecorded) {
 			subjects[f.Subject] = true
 		}
 	}
@@ -128,7 +128,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 	if err != nil {
 		return nil, err
 	}
-	index, namesakes := finding.NewIndex(old).Beside(found), w.Namesakes()
+	index, namesakes := match.NewIndex(old).Beside(found), w.Namesakes()
 	for i, b := range breaks {
 		was, has := index.Take(*b.Finding)
 		if has && w.Policy.ByTag() && w.Policy.Accepted.Records(was) && !w.Policy.Accepted.Records(*b.Finding) {
@@ -191,7 +191,7 @@ func hits(f evctl.Finding, c consumers.Consumer, merged bool) bool {
 	case registryrules.SubjectRemoved.ID, registryrules.TopicChanged.ID, registryrules.ContentTypeChanged.ID:
 		return true
 	}
-	broken := exceptionfile.ScopeOf(f).Breaks
+	broken := match.ScopeOf(f).Breaks
 	isBroken := func(version int) bool {
 		precedesBroken := finding.Family(f) == "compat" && len(broken) > 0 && version < slices.Max(broken)
 		return precedesBroken || slices.Contains(broken, version)

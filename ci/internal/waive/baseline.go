@@ -13,11 +13,13 @@ import (
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/identity"
 	"github.com/evctl/evctl/ci/report"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/filelock"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -58,6 +60,9 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		w.out.Notef("ignored %d entries of %s that the base branch does not have: a baseline can only shrink", n, name)
 	}
 	counts.Mark(found)
+	if err := w.dropRepeats(ctx, counts); err != nil {
+		return err
+	}
 	w.noteOverdue(counts)
 	if err := w.markWorsenedInBaseline(ctx); err != nil {
 		return err
@@ -71,6 +76,27 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// dropRepeats takes the baseline from the breaks that a pull request makes again after a revert.
+// A repeat that is merged stays known.
+func (w *Waiver) dropRepeats(ctx context.Context, known *baseline.File) error {
+	if w.Scope.All || w.Change.Landed {
+		return nil
+	}
+	identities := map[string]string{}
+	for _, e := range known.Entries {
+		identities[e.ID] = e.Identity
+	}
+	for i, f := range w.out.Findings {
+		if f.Digest == "" || f.Baseline == nil || identities[f.ID()] == "" {
+			continue
+		}
+		if _, isRepeat := w.tracer.Match(ctx, f, identity.Parse(identities[f.ID()])); isRepeat {
+			w.out.Findings[i].Baseline = nil
+		}
+	}
+	return w.tracer.Err()
 }
 
 // noteOverdue says why findings fail although the baseline lists them.
@@ -107,7 +133,7 @@ func (w *Waiver) onBaseBranch(ctx context.Context, found []evctl.Finding) ([]evc
 	if err != nil {
 		return nil, fmt.Errorf("check the base branch for the first baseline: %w", err)
 	}
-	index := finding.NewIndex(old).Beside(found)
+	index := match.NewIndex(old).Beside(found)
 	eligible := slices.Clone(found)
 	refused := 0
 	for i, f := range found {

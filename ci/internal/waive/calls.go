@@ -7,6 +7,8 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // traceCalls takes the earlier forms from each call that the change adds to a function: what was
@@ -23,10 +25,15 @@ func (w *Waiver) traceCalls(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("check the base branch for the calls that are known: %w", err)
 	}
-	index := finding.NewIndex(old)
+	index := match.NewIndex(old)
 	for i, f := range found {
 		if f.Site != "" && index.First(f.Site) == nil {
 			found[i].FormerIDs = nil
+			for _, form := range codefacts.Spelled(f) {
+				if form.ID() == f.Site { // the call itself may have had another name
+					found[i].FormerIDs = []string{codefacts.Spell(form)}
+				}
+			}
 			found[i].FormerPaths = nil
 			found[i].FormerSubjects = nil
 		}

@@ -14,12 +14,12 @@ import (
 )
 
 // applyExceptions marks the findings that an exception covers, and adds what is wrong with the exceptions.
-func (w *Waiver) applyExceptions(context.Context) error {
+func (w *Waiver) applyExceptions(ctx context.Context) error {
 	file, families := w.Policy.Exceptions, w.out.Families
 	switch {
 	case file != nil:
 		own := len(w.out.Findings)
-		all := file.Apply(w.out.Findings, w.out.ExceptionRun())
+		all := file.Apply(w.out.Findings, w.out.ExceptionRun(ctx))
 		w.out.Findings = slices.Clip(all[:own])
 		if w.Scope.Rules.Family("exception") {
 			families.Saw("exception", "exceptions", len(file.List(w.Now, w.Policy.ExceptionRun.Calendar)))

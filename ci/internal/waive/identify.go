@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/identity"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // Identify sets the identity of each break, for a caller that records breaks.
@@ -42,7 +43,7 @@ func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records r
 	names := w.namesOf(ctx, *f)
 	addForm(f, *f, names)
 	for _, r := range records.withKeyOf(*f, names) {
-		if !r.fits(*f) || r.source == fromException { // only the identity keeps an exception from a repeat
+		if !r.Covers(*f) || r.Kind == match.Exception { // only the identity keeps an exception from a repeat
 			w.matchIdentity(ctx, f, r.Identity)
 		}
 	}

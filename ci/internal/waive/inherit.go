@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/text"
 	lintrules "github.com/evctl/evctl/lint/rules"
 	registryrules "github.com/evctl/evctl/registry/rules"
@@ -41,7 +42,7 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	}
 	w.markWorsened(old)
 
-	index := finding.NewIndex(old).Beside(found)
+	index := match.NewIndex(old).Beside(found)
 	var inherited []inheritance
 	kept := make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
@@ -92,7 +93,7 @@ func (w *Waiver) markInherited(ctx context.Context, inherited []inheritance) err
 	if len(inherited) == 0 {
 		return nil
 	}
-	o := origins{Input: w.Input, blames: map[string][]string{}, pairs: map[[2]*evctl.Schema]finding.Index{}}
+	o := origins{Input: w.Input, blames: map[string][]string{}, pairs: map[[2]*evctl.Schema]match.Index{}}
 	commits := make([]string, len(inherited))
 	for i, in := range inherited {
 		commits[i] = o.commit(ctx, in.was)

@@ -6,17 +6,17 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
-	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/registry/dir"
 )
 
 // origins finds the commits that introduced the base branch's findings.
 type origins struct {
 	*check.Input
-	blames map[string][]string                // by file: the commit of each line
-	pairs  map[[2]*evctl.Schema]finding.Index // what one state breaks of another
+	blames map[string][]string              // by file: the commit of each line
+	pairs  map[[2]*evctl.Schema]match.Index // what one state breaks of another
 }
 
 // commit returns the commit that published the first version with a break, or else
@@ -76,7 +76,7 @@ func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State,
 // maxOriginPairs bounds the comparisons of one run that only serve to name a commit.
 const maxOriginPairs = 4
 
-func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index finding.Index, ok bool) {
+func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index match.Index, ok bool) {
 	index, ok = o.pairs[[2]*evctl.Schema{old, new}]
 	if ok || len(o.pairs) == maxOriginPairs {
 		return index, ok
@@ -86,7 +86,7 @@ func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index findin
 	q.New = new
 	q.History = true
 	answer, err := q.Ask(ctx, o.Decider)
-	index = finding.NewIndex(answer.Findings)
+	index = match.NewIndex(answer.Findings)
 	o.pairs[[2]*evctl.Schema{old, new}] = index
 	return index, err == nil
 }

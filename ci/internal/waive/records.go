@@ -6,29 +6,13 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/identity"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
-)
-
-// A record is what an accepted break, an exception or the baseline stores of a finding.
-// An exception has either a subject or a fingerprint.
-type record struct {
-	rule, subject, fingerprint string
-	exceptionfile.Scope
-	source source
-}
-
-type source int
-
-const (
-	fromAccepted source = iota
-	fromException
-	fromBaseline
+	"github.com/evctl/evctl/internal/match"
 )
 
 // records returns those of accepted breaks, open exceptions and the baseline.
-func (w *Waiver) records() (all []record) {
+func (w *Waiver) records() (all []match.Record) {
 	for _, r := range w.acceptedRecords() {
-		all = append(all, record{r.Rule, r.Subject, r.Fingerprint, r.Scope(), fromAccepted})
+		all = append(all, r.Stored())
 	}
 	if file := w.Policy.Exceptions; file != nil {
 		for _, e := range file.Exceptions {
@@ -38,7 +22,8 @@ func (w *Waiver) records() (all []record) {
 				continue
 			}
 			for _, rule := range e.Rules {
-				all = append(all, record{rule, m.Subject, m.Fingerprint, exceptionfile.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}, fromException})
+				scope := match.Scope{Breaks: m.Breaks, Values: m.Values, Digest: m.Digest, Identity: m.Identity}
+				all = append(all, match.Record{Kind: match.Exception, Rule: rule, Subject: m.Subject, Fingerprint: m.Fingerprint, Scope: scope})
 			}
 		}
 	}
@@ -50,21 +35,16 @@ func (w *Waiver) records() (all []record) {
 		return all
 	}
 	for _, e := range known.Entries {
-		all = append(all, record{e.Rule, e.Subject, e.ID, exceptionfile.Scope{Breaks: e.Breaks, Identity: e.Identity}, fromBaseline})
+		scope := match.Scope{Breaks: e.Breaks, Identity: e.Identity}
+		all = append(all, match.Record{Kind: match.Baseline, Rule: e.Rule, Subject: e.Subject, Fingerprint: e.ID, Scope: scope})
 	}
 	return all
 }
 
-// fits reports whether the record covers a break in a form that is known already.
-func (r record) fits(f evctl.Finding) bool {
-	isNamed := r.fingerprint == f.ID() || slices.Contains(f.FormerIDs, r.fingerprint) || f.Recorded[r.Identity]
-	return isNamed && r.Excess(f) == ""
-}
-
 // A recordSet finds the records that may be about a break.
 type recordSet struct {
-	byKey         map[identity.Key][]record
-	byFingerprint map[string][]record
+	byKey         map[identity.Key][]match.Record
+	byFingerprint map[string][]match.Record
 	unidentified  map[recordGroup]bool // the groups that have a record without an identity
 }
 
@@ -73,12 +53,12 @@ type recordGroup struct {
 	isBaseline    bool
 }
 
-func newRecordSet(records []record) recordSet {
-	set := recordSet{map[identity.Key][]record{}, map[string][]record{}, map[recordGroup]bool{}}
+func newRecordSet(records []match.Record) recordSet {
+	set := recordSet{map[identity.Key][]match.Record{}, map[string][]match.Record{}, map[recordGroup]bool{}}
 	for _, r := range records {
-		set.byFingerprint[r.fingerprint] = append(set.byFingerprint[r.fingerprint], r)
+		set.byFingerprint[r.Fingerprint] = append(set.byFingerprint[r.Fingerprint], r)
 		if r.Identity == "" {
-			set.unidentified[recordGroup{r.rule, r.subject, r.source == fromBaseline}] = true
+			set.unidentified[recordGroup{r.Rule, r.Subject, r.Kind == match.Baseline}] = true
 			continue
 		}
 		for _, r.Identity = range strings.Fields(r.Identity) {
@@ -90,7 +70,7 @@ func newRecordSet(records []record) recordSet {
 }
 
 // withKeyOf returns the records whose identity has the element of a break, in one of the subjects.
-func (s recordSet) withKeyOf(f evctl.Finding, subjects []string) (found []record) {
+func (s recordSet) withKeyOf(f evctl.Finding, subjects []string) (found []match.Record) {
 	key := identity.KeyOf(f)
 	for _, key.Subject = range subjects {
 		found = append(found, s.byKey[key]...)
@@ -103,9 +83,9 @@ func (s recordSet) needsEarlierForms(f evctl.Finding, subjects []string) bool {
 	isKnown, mayBeRecorded := false, false
 	for _, r := range slices.Concat(s.byFingerprint[f.ID()], s.withKeyOf(f, subjects)) {
 		switch {
-		case !r.fits(f):
+		case !r.Covers(f):
 			mayBeRecorded = true
-		case r.source == fromBaseline:
+		case r.Kind == match.Baseline:
 			isKnown = true
 		default:
 			return false

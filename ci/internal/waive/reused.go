@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -21,8 +22,8 @@ func (w *Waiver) dropReused(ctx context.Context) error {
 		if !f.Waived() || len(f.Breaks) < 2 {
 			return false
 		}
-		match := w.Policy.Exceptions.Find(f.Exception.ID).Match
-		byFingerprint := match.Fingerprint != "" && match.Identity == ""
+		m := w.Policy.Exceptions.Find(f.Exception.ID).Match
+		byFingerprint := m.Fingerprint != "" && m.Identity == ""
 		return byFingerprint && w.Change.Paths[f.Position.File]
 	}
 	suspects := finding.Filter(found, suspect)
@@ -33,11 +34,11 @@ func (w *Waiver) dropReused(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	index := finding.NewIndex(old)
+	index := match.NewIndex(old)
 	var approvals map[string]string
 	for i, f := range found {
 		was := index.First(f.ID())
-		if !suspect(f) || was == nil || finding.Covers(*was, f) {
+		if !suspect(f) || was == nil || match.BreaksNoMore(*was, f) {
 			continue
 		}
 		if approvals == nil {

@@ -74,8 +74,10 @@ func Recorded() []Stage {
 	return []Stage{
 		(*Waiver).recognize,
 		(*Waiver).traceCalls,
+		(*Waiver).traceRenames,
 		(*Waiver).applyExceptions,
 		(*Waiver).dropReused,
+		(*Waiver).refuseCopies,
 		(*Waiver).applyAccepted,
 		(*Waiver).applyIgnores,
 		(*Waiver).applyBaseline,
@@ -87,6 +89,7 @@ func All() []Stage {
 	return append(Recorded(),
 		(*Waiver).dropPromoted,
 		(*Waiver).Inherit,
+		(*Waiver).PassAdditions,
 		(*Waiver).excuseExpired,
 	)
 }

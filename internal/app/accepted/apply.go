@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
@@ -101,8 +102,8 @@ func (s *Set) Apply(breaks []Break, run Run) Outcome {
 
 // claimsOn returns the records that name a break, each once.
 func claimsOn(b Break, claims map[string][]claim) []claim {
-	found := slices.Clone(claims[b.ID()])
-	for _, name := range exceptionfile.OtherNames(*b.Finding) {
+	var found []claim
+	for _, name := range match.Names(*b.Finding) {
 		for _, c := range claims[name] {
 			if !slices.Contains(found, c) {
 				found = append(found, c)
@@ -114,12 +115,8 @@ func claimsOn(b Break, claims map[string][]claim) []claim {
 
 // Records reports whether an entry has a finding's identity, or its fingerprint and digest in a present or an earlier form.
 func (s *Set) Records(f evctl.Finding) bool {
-	ids, digests := append([]string{f.ID()}, f.FormerIDs...), append([]string{f.Digest}, f.FormerDigests...)
 	return slices.ContainsFunc(s.Entries, func(e *Entry) bool {
-		return slices.ContainsFunc(e.Records, func(r Record) bool {
-			hasForm := slices.Contains(ids, r.Fingerprint) && slices.Contains(digests, r.Digest)
-			return hasForm || f.Recorded[r.Identity]
-		})
+		return slices.ContainsFunc(e.Records, func(r Record) bool { return r.Stored().HasContentOf(f) })
 	})
 }
 
@@ -128,7 +125,7 @@ func (r Record) excess(b Break, run Run) string {
 	if r.Rule != b.Rule || !slices.Contains(b.Subjects, r.Subject) {
 		return fmt.Sprintf("it records %s in %s", r.Rule, r.Subject)
 	}
-	scope := r.Scope()
+	scope := r.Stored().Scope
 	if (b.Inherited || run.Landed) && len(scope.Breaks) > 0 {
 		// A merge may publish versions between the recorded ones and the break: those of another
 		// change, or the change's own commits. A version with the accepted content ends the series.

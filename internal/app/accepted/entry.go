@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -70,9 +71,10 @@ type Record struct {
 	Identity    string `yaml:"identity"` // may be empty
 }
 
-// Scope returns what limits the record to one break.
-func (r Record) Scope() exceptionfile.Scope {
-	return exceptionfile.Scope{Breaks: r.Breaks, Digest: r.Digest, Identity: r.Identity}
+// Stored returns the record as the matcher reads it.
+func (r Record) Stored() match.Record {
+	scope := match.Scope{Breaks: r.Breaks, Digest: r.Digest, Identity: r.Identity}
+	return match.Record{Kind: match.Accepted, Rule: r.Rule, Subject: r.Subject, Fingerprint: r.Fingerprint, Scope: scope}
 }
 
 // Subjects returns the subjects of the entry's findings, sorted.

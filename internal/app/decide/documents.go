@@ -35,8 +35,7 @@ func openDocuments(ctx context.Context, r Request) (*documents, error) {
 	if err := resolveRules(r.Config); err != nil {
 		return nil, err
 	}
-	old.Follow(next.Registry, map[string]string{old.File: next.File})
-	next.Continue(old.Registry)
+	sources.Link(next.Registry, old.Registry, map[string]string{old.File: next.File})
 	old.Continue(next.Registry) // each side gets the headers that only the other declares
 	d := &documents{}
 	d.findings, err = dir.Compare(ctx, old.Registry, old.Registry, next.Registry, func(string) (evctl.Mode, evctl.Policy) { return evctl.FullAll, evctl.Lenient })

@@ -253,7 +253,7 @@ func addFormer(f *evctl.Finding, chain []string) {
 		}
 		former := evctl.Finding{Rule: f.Rule, Subject: function, Path: f.Path}
 		f.Site = f.ID()
-		f.FormerIDs = append(f.FormerIDs, former.ID())
+		f.FormerIDs = append(f.FormerIDs, former.ID(), codefacts.Spell(former))
 		f.FormerSubjects = append(f.FormerSubjects, function)
 	}
 }

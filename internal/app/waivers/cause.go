@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // forCause completes a filing for the finding with a fingerprint, and for the other operations with
@@ -25,7 +25,7 @@ func forCause(filing exceptions.Filing, fingerprint string, checked *report.Repo
 		}
 	}
 
-	scope := exceptionfile.ScopeOf(covered...)
+	scope := match.ScopeOf(covered...)
 	filing.Rules = []string{next.Rule}
 	filing.Waives = exceptions.Describe(covered)
 	filing.Match = exceptions.Match{Breaks: scope.Breaks, Values: scope.Values, Digest: scope.Digest, Identity: scope.Identity}

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/match"
 )
 
 // A Request is the content of a new entry.
@@ -48,12 +50,12 @@ func (d Description) lines(m Match) []string {
 
 // A Match is the key match as it is stored.
 type Match struct {
-	Fingerprint string   `yaml:"fingerprint"`
-	Service     string   `yaml:"service"`
-	Operations  []string `yaml:"operations"`
-	Subject     string   `yaml:"subject"`
-	Path        string   `yaml:"path"`
-	Scope       Scope    `yaml:",inline"`
+	Fingerprint string      `yaml:"fingerprint"`
+	Service     string      `yaml:"service"`
+	Operations  []string    `yaml:"operations"`
+	Subject     string      `yaml:"subject"`
+	Path        string      `yaml:"path"`
+	Scope       match.Scope `yaml:",inline"`
 }
 
 // lines is the entry in YAML. A quoted Go string is a YAML double-quoted scalar.
@@ -95,7 +97,7 @@ func (m Match) flow() string {
 		parts = slices.Insert(parts, 1, "operations: "+flow(m.Operations))
 	}
 	if len(m.Scope.Breaks) > 0 {
-		parts = append(parts, "breaks: ["+numbers(m.Scope.Breaks)+"]")
+		parts = append(parts, "breaks: ["+match.Numbers(m.Scope.Breaks)+"]")
 	}
 	if len(m.Scope.Values) > 0 {
 		parts = append(parts, "values: "+flow(m.Scope.Values))

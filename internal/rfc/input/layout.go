@@ -33,3 +33,19 @@ func (l Layout) CodeFolder(fsys fs.FS, folder string) (code, module string) {
 		}
 	}
 }
+
+// BuildFolder returns the nearest Maven or Gradle build that holds a contract's folder
+// and no other contract, or else the folder.
+func (l Layout) BuildFolder(fsys fs.FS, folder string) string {
+	for dir := folder; l[dir] == 1; dir = path.Dir(dir) {
+		for _, name := range []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"} {
+			if _, err := fs.Stat(fsys, path.Join(dir, name)); err == nil {
+				return dir
+			}
+		}
+		if dir == path.Dir(dir) {
+			break
+		}
+	}
+	return folder
+}

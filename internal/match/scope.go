@@ -1,15 +1,13 @@
-package exceptionfile
+package match
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/text"
-	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
 // A Scope limits a match to one break. A fingerprint names a rule and a place,
@@ -61,14 +59,14 @@ func (s Scope) Excess(f evctl.Finding) string {
 	if more := slices.DeleteFunc(found.Breaks, func(v int) bool { return slices.Contains(s.Breaks, v) }); s.Breaks != nil && len(more) > 0 {
 		parts = append(parts, fmt.Sprintf("it covers a break of %s, not of %s", versions(s.Breaks), versions(more)))
 	}
-	more := slices.DeleteFunc(found.Values, func(v string) bool { return newvalue.Listed(s.Values, f, v) })
+	more := slices.DeleteFunc(found.Values, func(v string) bool { return listsValue(s.Values, f, v) })
 	if len(f.Values) == 0 {
 		more = []string{"another value"}
 	}
 	if s.Values != nil && len(more) > 0 {
 		parts = append(parts, fmt.Sprintf("it covers a change to %s, not to %s", strings.Join(s.Values, " or "), strings.Join(more, " or ")))
 	}
-	if len(parts) == 0 && s.Digest != "" && s.Digest != f.Digest && !slices.Contains(f.FormerDigests, s.Digest) {
+	if len(parts) == 0 && s.Digest != "" && !hasDigest(f, s.Digest) {
 		return "the schema has changed at this place since it was recorded"
 	}
 	return strings.Join(parts, "; ")
@@ -78,18 +76,14 @@ func versions(list []int) string {
 	if len(list) == 0 {
 		return "no version"
 	}
-	return text.Plural(len(list), "version ", "versions ") + numbers(list)
+	return text.Plural(len(list), "version ", "versions ") + Numbers(list)
 }
 
-func numbers(list []int) string {
+// Numbers lists versions with commas.
+func Numbers(list []int) string {
 	words := make([]string, len(list))
 	for i, n := range list {
 		words[i] = strconv.Itoa(n)
 	}
 	return strings.Join(words, ", ")
-}
-
-// OtherNames returns the former fingerprints of a finding, and its stored identities.
-func OtherNames(f evctl.Finding) []string {
-	return slices.Concat(f.FormerIDs, slices.Sorted(maps.Keys(f.Recorded)))
 }

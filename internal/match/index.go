@@ -1,12 +1,10 @@
-package finding
+package match
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/internal/identity"
 )
 
 // An Index matches findings with those of the base branch, each at most once.
@@ -18,7 +16,8 @@ type Index struct {
 
 // A stay is a break that a file of the change has.
 type stay struct {
-	fingerprint, digest, file string
+	fingerprint, file string
+	form              string // its digest, or its last key
 }
 
 // occurrence is a use of a base finding. Each new version of a subject may inherit it.
@@ -40,9 +39,9 @@ func NewIndex(findings []evctl.Finding) Index {
 
 // keysOf returns the fingerprint and, for a break, the key of its identity.
 func keysOf(f evctl.Finding) []string {
-	keys := []string{cmp.Or(f.Site, f.ID())}
+	keys := []string{Site(f)}
 	if f.Old != nil {
-		keys = append(keys, fmt.Sprint(identity.KeyOf(f)))
+		keys = append(keys, fmt.Sprintf("%q%q", f.Subject, Element(f)))
 	}
 	return keys
 }
@@ -51,21 +50,29 @@ func keysOf(f evctl.Finding) []string {
 // it is cannot also be the one that moved.
 func (x Index) Beside(found []evctl.Finding) Index {
 	for _, f := range found {
-		x.stays[stay{f.ID(), f.Digest, f.Position.File}] = true
+		keys := keysOf(f)
+		x.stays[stay{f.ID(), f.Position.File, f.Digest}] = true
+		x.stays[stay{f.ID(), f.Position.File, keys[len(keys)-1]}] = true
 	}
 	return x
 }
 
 // Take returns the match of a finding, and uses that match up.
-// Several findings may have one key, so it prefers the one that is unchanged.
+// Several findings may have one key, so it prefers the one that is unchanged, and then the one at the same place.
 func (x Index) Take(f evctl.Finding) (evctl.Finding, bool) {
 	keys := keysOf(f)
 	isUnchanged := func(was *evctl.Finding) bool { return was.Digest == f.Digest }
 	if was, has := x.takeAt(keys[0], f, isUnchanged); has {
 		return was, true
 	}
-	isGone := func(was *evctl.Finding) bool { return !x.stays[stay{was.ID(), was.Digest, f.Position.File}] }
-	return x.takeAt(keys[len(keys)-1], f, isGone)
+	element := keys[len(keys)-1]
+	stays := func(was *evctl.Finding, form string) bool { return x.stays[stay{was.ID(), f.Position.File, form}] }
+	isEdited := func(was *evctl.Finding) bool { return was.ID() == f.ID() && !stays(was, was.Digest) }
+	if was, has := x.takeAt(element, f, isEdited); has {
+		return was, true
+	}
+	isGone := func(was *evctl.Finding) bool { return !stays(was, was.Digest) && !stays(was, element) }
+	return x.takeAt(element, f, isGone)
 }
 
 func (x Index) takeAt(key string, f evctl.Finding, fits func(was *evctl.Finding) bool) (evctl.Finding, bool) {
@@ -74,10 +81,10 @@ func (x Index) takeAt(key string, f evctl.Finding, fits func(was *evctl.Finding)
 	}
 	for _, was := range x.byKey[key] {
 		use := occurrence{of: was}
-		if IsSchemaFamily(Family(f)) {
+		if IsSchemaFamily(evctl.Rule{ID: f.Rule}.Family()) {
 			use.file = f.Position.File
 		}
-		if !x.taken[use] && fits(was) && Covers(*was, f) {
+		if !x.taken[use] && fits(was) && BreaksNoMore(*was, f) {
 			x.taken[use] = true
 			return *was, true
 		}
@@ -85,9 +92,9 @@ func (x Index) takeAt(key string, f evctl.Finding, fits func(was *evctl.Finding)
 	return evctl.Finding{}, false
 }
 
-// Covers reports whether an old finding breaks every version, in every direction,
+// BreaksNoMore reports whether an old finding breaks every version, in every direction,
 // that a new one breaks.
-func Covers(was, f evctl.Finding) bool {
+func BreaksNoMore(was, f evctl.Finding) bool {
 	startsFailing := IsFailure(f) && !IsFailure(was)
 	otherVersion := f.Old != nil && (was.Old == nil || was.Old.Version != f.Old.Version)
 	if startsFailing || len(f.Breaks) == 0 && otherVersion {
@@ -95,7 +102,7 @@ func Covers(was, f evctl.Finding) bool {
 	}
 	return !slices.ContainsFunc(f.ByDirection(), func(side evctl.Finding) bool {
 		return !slices.ContainsFunc(was.ByDirection(), func(old evctl.Finding) bool {
-			return old.Direction == side.Direction && !slices.ContainsFunc(side.Breaks, func(v int) bool { return !slices.Contains(old.Breaks, v) })
+			return old.Direction == side.Direction && containsAll(old.Breaks, side.Breaks)
 		})
 	})
 }
@@ -111,4 +118,15 @@ func (x Index) First(key string) *evctl.Finding {
 // Mentions reports whether a finding has the fingerprint or the place of f, whatever it breaks.
 func (x Index) Mentions(f evctl.Finding) bool {
 	return slices.ContainsFunc(keysOf(f), func(key string) bool { return x.byKey[key] != nil })
+}
+
+// IsSchemaFamily reports whether the findings of a family are about subjects.
+func IsSchemaFamily(family string) bool {
+	return family == "parse" || family == "schema" || family == "compat" || family == "registry"
+}
+
+// IsFailure reports whether an RFC finding is a failed clause. A risk and an inconclusive
+// verdict have the same fingerprint.
+func IsFailure(f evctl.Finding) bool {
+	return f.Outcome == "fail" || f.Outcome == "waived"
 }

@@ -1,0 +1,46 @@
+package match
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/text/newvalue"
+)
+
+// This file has the forms in which earlier releases stored a finding. A finding that has
+// moved keeps its earlier names in the same fields.
+
+// fingerprints includes those of a whole function, which releases up to 0.2 stored for all its
+// calls, and those from before a subject's name was made legal.
+func fingerprints(f evctl.Finding) []string {
+	all := append([]string{f.ID(), f.Site}, f.FormerIDs...)
+	if f.FormerRule != "" {
+		f.Rule = f.FormerRule
+		all = append(all, f.ID())
+	}
+	return slices.DeleteFunc(all, func(id string) bool { return id == "" })
+}
+
+// rules includes the rule under which earlier releases reported a file that was not checked.
+func rules(f evctl.Finding) []string {
+	if f.FormerRule == "" {
+		return []string{f.Rule}
+	}
+	return []string{f.Rule, f.FormerRule}
+}
+
+// subjects includes the other functions on the way to a call.
+func subjects(f evctl.Finding) []string { return append([]string{f.Subject}, f.FormerSubjects...) }
+
+// paths includes the other sinks of a function, and the other names of an operation.
+func paths(f evctl.Finding) []string { return append([]string{f.Path}, f.FormerPaths...) }
+
+// hasDigest also knows the contents in earlier versions, for an entry without an identity.
+func hasDigest(f evctl.Finding, digest string) bool {
+	return digest == f.Digest || slices.Contains(f.FormerDigests, digest)
+}
+
+// listsValue also knows the excerpts that release 0.2 cut out of messages.
+func listsValue(list []string, f evctl.Finding, value string) bool {
+	return newvalue.Listed(list, f, value)
+}
