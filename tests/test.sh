@@ -10,14 +10,16 @@ trap 'exit 1' HUP INT TERM
 fail=0
 export RAPID_SEED="${RAPID_SEED:-1}" RAPID_CHECKS="${RAPID_CHECKS:-40}" # make laws draws far more, at random
 export EVCTL="$work/evctl"                                              # for package evctltest
-export GOGC=400                                                         # for the compiler and the linker
-test_env='env -u GOGC'
+export GOGC=400                                                         # for the compiler, the linker and the tests
+test_env=
 
 run() { # TITLE MODULE ARGUMENT…
 	echo "== $1"
 	title=$1 dir=$2 start=$(date +%s)
 	shift 2
-	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 20m -exec "$test_env" "$@") || fail=1 # make check vets
+	launcher="env $test_env"
+	[ "$dir" = . ] || launcher="env -u GOGC $test_env" # the command must choose its own setting, as for users
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 20m -exec "$launcher" "$@") || fail=1 # make check vets
 	cat "$work/last" >>"$work/log"
 	rm -f "$work/last"
 	printf '%6d s  %s\n' $(($(date +%s) - start)) "$title" >>"$work/stages"
@@ -135,7 +137,7 @@ race() {
 
 	select_for_race
 	# Without cgo, the go commands that tests run find their packages in the build cache.
-	test_env="$test_env CGO_ENABLED=0"
+	test_env=CGO_ENABLED=0
 	skip="^Test($clocked|$long)\$"
 	run "concurrent packages, under the race detector" . -race -skip "$skip" $whole
 	run "concurrent tests of other packages, under the race detector" . -race -skip "$skip" -run "^($names)\$" $partly
