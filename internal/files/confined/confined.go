@@ -19,13 +19,7 @@ type Dir string
 func (d Dir) Open(name string) (fs.File, error) { return at(d, "open", name, "", fs.FS.Open) }
 
 // Stat describes a file, or the target of a link.
-func (d Dir) Stat(name string) (fs.FileInfo, error) {
-	info, err := at(d, "stat", name, "", fs.Stat)
-	if err != nil {
-		return nil, err
-	}
-	return named{info, path.Base(name)}, nil
-}
+func (d Dir) Stat(name string) (fs.FileInfo, error) { return at(d, "stat", name, "", fs.Stat) }
 
 // Lstat describes a file or a link.
 func (d Dir) Lstat(name string) (fs.FileInfo, error) {
@@ -36,14 +30,6 @@ func (d Dir) Lstat(name string) (fs.FileInfo, error) {
 func (d Dir) ReadLink(name string) (string, error) {
 	return at(d, "readlink", name, path.Base(name), fs.ReadLink)
 }
-
-// named gives a link's name to its target.
-type named struct {
-	fs.FileInfo
-	name string
-}
-
-func (n named) Name() string { return n.name }
 
 // at runs an operation in an [os.Root], which also stops a link that appears meanwhile.
 // Unfollowed is empty, or the last element of the name if a link there is not to be followed.

@@ -32,12 +32,17 @@ func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 		sources[key] = append(sources[key], s)
 	}
 	generated := map[string]bool{} // by file name
-	p.walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
+	walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
 		generated[path.Base(name)] = true
 	})
 	folders := append([]string{"target/classes", "build/classes/*/main"}, configured...)
+	for _, folder := range folders { // a glob hides this error
+		if _, err := fs.Stat(files, path.Join(m.Dir, folder)); confined.Refused(err) {
+			p.Faults = append(p.Faults, Fault{path.Join(m.Dir, folder), causeOf(err)})
+		}
+	}
 	var outdated []*Class
-	p.walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
+	walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
 		class, written := p.readClass(files, name, d)
 		if class == nil {
 			return
@@ -94,7 +99,7 @@ func sourceName(class *classfile.Class) string {
 }
 
 // walk visits, once, each file in the folders that match some globs below a module.
-func (p *Project) walk(files fs.FS, module string, globs []string, visit func(name string, d fs.DirEntry)) {
+func walk(files fs.FS, module string, globs []string, visit func(name string, d fs.DirEntry)) {
 	below, err := fs.Sub(files, module)
 	if err != nil {
 		return
@@ -103,9 +108,6 @@ func (p *Project) walk(files fs.FS, module string, globs []string, visit func(na
 	for _, glob := range globs {
 		matches, _ := fs.Glob(below, path.Clean(glob)) // the configuration has checked the pattern
 		folders = append(folders, matches...)
-		for above := path.Clean(glob); above != path.Dir(above); above = path.Dir(above) {
-			p.addRefused(below, module, above)
-		}
 	}
 	slices.Sort(folders)
 	for _, folder := range slices.Compact(folders) {
@@ -115,20 +117,6 @@ func (p *Project) walk(files fs.FS, module string, globs []string, visit func(na
 			}
 			return nil
 		})
-	}
-}
-
-// addRefused adds a fault for each link out of the repository that matches a glob. [fs.Glob] hides that error.
-func (p *Project) addRefused(below fs.FS, module, glob string) {
-	names, _ := fs.Glob(below, glob)
-	for _, name := range append(names, glob) {
-		_, err := fs.Stat(below, name)
-		if _, unreached := fs.Lstat(below, name); unreached != nil || !confined.Refused(err) {
-			continue
-		}
-		if fault := (Fault{path.Join(module, name), causeOf(err)}); !slices.Contains(p.Faults, fault) {
-			p.Faults = append(p.Faults, fault)
-		}
 	}
 }
 
