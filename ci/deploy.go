@@ -76,7 +76,8 @@ func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Resu
 		return nil, err
 	}
 	result.Grade()
-	return result, waive.New(result).Apply(ctx, waive.Recorded())
+	stages := append(waive.Recorded(), (*waive.Waiver).PassAdditions)
+	return result, waive.New(result).Apply(ctx, stages)
 }
 
 // A deployment checks the contract of one service, and what the service publishes and consumes.
