@@ -2,25 +2,29 @@ package avro
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/internal/disguise"
 	"github.com/evctl/evctl/compat/rules"
 	model "github.com/evctl/evctl/internal/schema/avro"
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
-// renames pairs the fields that vanish from a record with equal ones that appear: same type,
+// recordRenames pairs the fields that vanish from a record with equal ones that appear: same type,
 // same default. An optional field that is left is paired by its type alone. Each is paired once, in order.
-func renames(old, new *model.Type) (findings []evctl.Finding) {
+// It adds the fields that only one version has to lone.
+func recordRenames(old, new *model.Type, lone *disguise.Search[*model.Field]) (findings []evctl.Finding) {
 	paired := map[*model.Field]bool{}
 	for _, f := range new.Fields {
 		if from := readerField(f, old); from != nil {
 			paired[from], paired[f] = true, true
 		}
 	}
+	kept := maps.Clone(paired)
 	pair := func(key func(*model.Field) string, finding func(gone, came *model.Field) evctl.Finding, optional bool) {
 		appeared := map[string][]*model.Field{}
 		for _, f := range new.Fields {
@@ -40,6 +44,9 @@ func renames(old, new *model.Type) (findings []evctl.Finding) {
 	}
 	pair(signature, rename, false)
 	pair(valueTypes, likelyRename, true)
+	record := &disguise.Place{Name: old.Name[strings.LastIndexByte(old.Name, '.')+1:]}
+	lone.Gone = append(lone.Gone, loneFields(old, record, kept, paired)...)
+	lone.Came = append(lone.Came, loneFields(new, record, kept, paired)...)
 	return findings
 }
 

@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/internal/disguise"
 	"github.com/evctl/evctl/compat/jsonschema/compile"
 	"github.com/evctl/evctl/compat/jsonschema/logic"
 	"github.com/evctl/evctl/compat/jsonschema/reasons"
@@ -19,6 +20,7 @@ import (
 func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile.Schema) []evctl.Finding {
 	r := newRenamer(ctx, old, new, before, after)
 	r.compare(before.Root, after.Root)
+	r.reportDisguised()
 	if r.work > maxRenameWork {
 		f := rules.MoreReasons.At(evctl.Position{File: new.File}, "the schemas are too large to check every property for a rename")
 		f.Key, f.Remedy = "renames", "check manually that no property was renamed, and accept the change"
@@ -27,12 +29,12 @@ func renames(ctx context.Context, old, new *evctl.Schema, before, after *compile
 	return r.findings
 }
 
-// mayRename reports whether a property vanishes where another one appears,
+// mayRename reports whether a property vanishes while another one appears,
 // whatever they allow. It may be asked of schemas compiled for any policy.
 func mayRename(ctx context.Context, before, after *compile.Schema) bool {
 	r := &renamer{ctx: ctx, seen: map[[2]*compile.Site]bool{}, glance: true}
 	r.compare(before.Root, after.Root)
-	return r.any || r.work > maxRenameWork
+	return r.lone.MayPair() || r.work > maxRenameWork
 }
 
 type renamer struct {
@@ -44,11 +46,15 @@ type renamer struct {
 	findings      []evctl.Finding
 	near          *compile.Site // the last one on the way that stands in main
 
-	glance, any bool // see mayRename
+	place   *disguise.Place // of the object that is compared
+	lone    disguise.Search[loneProperty]
+	renamed map[*compile.Site]bool // the schemas of the reported properties
+
+	glance bool // see mayRename
 }
 
 func newRenamer(ctx context.Context, old, new *evctl.Schema, before, after *compile.Schema) *renamer {
-	return &renamer{ctx: ctx, old: old, new: new, main: after.Root.Doc, oldMain: before.Root.Doc, seen: map[[2]*compile.Site]bool{}}
+	return &renamer{ctx: ctx, old: old, new: new, main: after.Root.Doc, oldMain: before.Root.Doc, seen: map[[2]*compile.Site]bool{}, renamed: map[*compile.Site]bool{}}
 }
 
 // maxRenameWork bounds the statements that one search for renames looks at:
@@ -57,17 +63,29 @@ const maxRenameWork = 1_000_000
 
 func (r *renamer) compare(before, after *compile.Site) {
 	pair := [2]*compile.Site{before, after}
-	if before.Lit == after.Lit || r.any || r.seen[pair] || r.work > maxRenameWork || r.ctx.Err() != nil {
+	isAnswered := r.glance && r.lone.MayPair()
+	if before.Lit == after.Lit || isAnswered || r.seen[pair] || r.work > maxRenameWork || r.ctx.Err() != nil {
 		return
 	}
 	defer r.enter(pair)()
 	was, is := reasons.Start(before), reasons.Start(after)
 	r.members(was, is.Children())
+	r.collect(was, is)
 	branches, work := reasons.Branches(was, is, maxRenameWork-r.work)
 	r.work += work
 	for _, b := range branches {
 		r.compare(b[0], b[1])
 	}
+}
+
+// descend compares what two statements say of a member or an item.
+func (r *renamer) descend(was, is *compile.Part) {
+	outer := r.place
+	if was.Keyword == "properties" {
+		r.place = &disguise.Place{In: outer, Name: was.Name}
+	}
+	r.compare(was.Sub, is.Sub)
+	r.place = outer
 }
 
 // enter marks a pair as seen, and returns the function that leaves it.
@@ -86,7 +104,7 @@ func (r *renamer) kept(was, is []*compile.Part) bool {
 		if i < 0 {
 			return false
 		}
-		r.compare(p.Sub, is[i].Sub)
+		r.descend(p, is[i])
 		is = is[i+1:]
 	}
 	return true
@@ -109,10 +127,8 @@ func (r *renamer) members(object reasons.Location, now []*compile.Part) {
 		}
 		switch {
 		case ok:
-			r.compare(gone.Sub, same.Sub)
-		case gone.Keyword == "properties" && r.glance:
-			r.any = r.any || len(candidates) > 0
-		case gone.Keyword == "properties":
+			r.descend(gone, same)
+		case gone.Keyword == "properties" && !r.glance:
 			if list := candidates[gone.Sub.Lit]; len(list) > 0 {
 				i := nearest(gone.Name, list)
 				r.report(rules.ProbableRename, "property %q was probably renamed to %q", gone, list[i])
@@ -203,6 +219,7 @@ func (r *renamer) report(rule evctl.Rule, format string, gone, appeared *compile
 		return
 	}
 	r.seen[pair] = true
+	r.renamed[gone.Sub], r.renamed[appeared.Sub] = true, true
 	f := rule.At(evctl.Position{}, format, gone.Name, appeared.Name)
 	newvalue.Set(&f, strconv.Quote(appeared.Name))
 	f.Key = gone.Name

@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat/internal/disguise"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
@@ -35,9 +36,10 @@ func (e *Engine) review(ctx context.Context, old, new *evctl.Schema, dirs []evct
 	c := newComparer(o, n, nil, sem, new.Subject != "") // without a question, it only pairs elements
 	c.subject()
 	var findings []evctl.Finding
+	var lone loneSearch
 	visit := func() {
 		for p := range c.places(ctx) {
-			findings = append(append(findings, c.renames(p)...), c.changedValidation(p, was, is)...)
+			findings = append(append(findings, c.renames(p, &lone)...), c.changedValidation(p, was, is)...)
 		}
 	}
 	if visit(); !sem.RootOnly && !o.Named() && !n.Named() {
@@ -50,6 +52,7 @@ func (e *Engine) review(ctx context.Context, old, new *evctl.Schema, dirs []evct
 			c.removedEvents(ctx)
 		}
 	}
+	findings = append(findings, c.disguised(&lone)...)
 	findings = append(findings, c.findings...)
 	evctl.SortFindings(findings)
 	return findings, ctx.Err()
@@ -76,22 +79,29 @@ func (c *comparer) visitFields(p *place) {
 	}
 }
 
-// renames pairs what vanishes with what appears, each once, by number.
-func (c *comparer) renames(p *place) []evctl.Finding {
-	appeared := map[string][]protoreflect.FieldDescriptor{}
+// renames pairs what vanishes with what appears, each once, by number. It adds both to lone.
+func (c *comparer) renames(p *place, lone *loneSearch) []evctl.Finding {
+	message := &disguise.Place{Name: string(p.old.Name())}
+	appeared := map[string][]*loneField{}
 	for _, n := range byNumber(p.new.Fields()) {
 		if !has(p.old, n) {
-			appeared[likeness(n)] = append(appeared[likeness(n)], n)
+			came := newLoneField(n, message)
+			lone.Came = append(lone.Came, came)
+			appeared[likeness(n)] = append(appeared[likeness(n)], came)
 		}
 	}
 	var findings []evctl.Finding
 	for _, o := range byNumber(p.old.Fields()) {
-		like := appeared[likeness(o)]
-		if has(p.new, o) || len(like) == 0 {
+		if has(p.new, o) {
 			continue
 		}
-		findings = append(findings, c.rename(o, like[0]))
-		appeared[likeness(o)] = like[1:]
+		gone := newLoneField(o, message)
+		lone.Gone = append(lone.Gone, gone)
+		if like := appeared[likeness(o)]; len(like) > 0 {
+			findings = append(findings, c.rename(o, like[0].Source))
+			gone.Renamed, like[0].Renamed = true, true
+			appeared[likeness(o)] = like[1:]
+		}
 	}
 	return findings
 }

@@ -10,7 +10,8 @@ var IgnoredChange = evctl.Rule{
 
 Code generators turn ` + "`format` and `nullable`" + ` into types. A consumer that runs protovalidate
 or protoc-gen-validate rejects the events that break its rules. An optional field that
-vanishes while another of its type appears may be a rename, which loses the value. Drafts before
+vanishes while another of a similar type appears beside it may be a rename. One whose name
+appears in another object may have moved there. Both lose the value. Drafts before
 2019-09 ignore the keywords beside ` + "`$ref`" + `, but many tools apply them.
 A definition that the top level does not lead to may be the schema of an event.
 
