@@ -1,6 +1,8 @@
 package protobuf
 
 import (
+	"fmt"
+
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/evctl/evctl"
@@ -21,6 +23,9 @@ func (c *comparer) opaqueField(p *place, o, n protoreflect.FieldDescriptor) {
 		o, n = p.oldField, p.newField
 	}
 	f := rules.Undecided.At(c.new.Position(n), "field %q changed from %s to %s, and a type outside the repository cannot be compared", n.Name(), typeText(o), typeText(n))
+	if typeText(o) == typeText(n) {
+		f.Message = fmt.Sprintf("the type %s of field %q is no longer declared here, and a type outside the repository cannot be compared", typeText(o), n.Name())
+	}
 	f.Path, f.Key = path(n), typeText(o)
 	f.Old = &evctl.OldPosition{Position: c.old.Position(o), Path: path(o)}
 	f.Remedy = "keep the type, or compare the two types manually and accept the change"
