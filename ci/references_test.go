@@ -42,3 +42,24 @@ func TestTheTextOfChangedReferences(t *testing.T) {
 		})
 	}
 }
+
+func TestAURLOfThisRepositoryMeansItsFile(t *testing.T) {
+	for folder, isOwn := range map[string]bool{
+		"raw.githubusercontent.com/acme/shop/main":            true,
+		"raw.githubusercontent.com/acme/shop/refs/heads/main": true,
+		"git.example.com/acme/team/shop/-/raw/main":           true,
+		"raw.githubusercontent.com/acme/shop/v1.2.0":          false,
+		"raw.githubusercontent.com/acme/other/main":           false,
+	} {
+		t.Run(folder, func(t *testing.T) {
+			t.Parallel()
+			r := newRepo(t).commit("evctl.yaml", referencesConfig, "a.json", `{"$ref":"https://`+folder+`/lib/m.json"}`, "lib/m.json", `{"type":"integer"}`)
+			r.git("config", "remote.origin.url", "git@git.example.com:fork/shop.git")
+			r.branch("change")
+			found := r.commit("lib/m.json", `{"type":"string"}`).must(only("compat/field-type-changed")).Findings
+			if (len(found) > 0) != isOwn {
+				t.Errorf("got %v, want a break: %v", found, isOwn)
+			}
+		})
+	}
+}

@@ -78,9 +78,7 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 	} else if err != nil {
 		return nil, err
 	}
-	for _, p := range r.records {
-		findings = append(findings, renames(p.writer, p.reader)...)
-	}
+	findings = append(findings, allRenames(r.records)...)
 	nameElements(findings, o)
 	evctl.SortFindings(findings)
 	return findings, nil

@@ -23,6 +23,9 @@ func (r *resolver) opaque(rt, wt *model.Type, at *frame) {
 		return
 	}
 	what := r.changed(r.element(at), typeName(rt), typeName(wt))
+	if old.Name != "" && old.Name == new.Name {
+		what.message = "the type " + old.Name + " of " + r.element(at) + " is no longer declared here"
+	}
 	what.message += ", and a type outside the repository cannot be compared"
 	reader, writer := fieldPlaces(rt, wt, at)
 	f := r.findingOf(rules.Undecided, reader, writer, what)

@@ -13,6 +13,7 @@ import (
 type pairing struct {
 	pairs   []pair        // for a new reader and an old writer
 	removed []*model.Type // events of the old version that the new version lacks
+	helpers []*model.Type // members of either version's .avsc list that are no events
 	byName  bool          // at least one version is a protocol
 	newFile model.Place
 }
@@ -25,6 +26,7 @@ func pairTypes(old, new *model.Schema) pairing {
 		p.pairs = []pair{{new.Root, old.Root}}
 	}
 	if !p.byName {
+		p.helpers = listedHelpers(old, new)
 		return p
 	}
 	if new.Protocol != nil {

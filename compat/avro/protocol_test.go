@@ -61,6 +61,33 @@ func TestProtocols(t *testing.T) {
 	}
 }
 
+func TestHelpersOfAList(t *testing.T) {
+	list := func(members ...string) string { return "[" + strings.Join(members, ",") + "]" }
+	const optional = `{"name": "c", "type": ["null", "C"], "default": null}`
+	m, c, other := record("M"), record("C"), record("Other")
+	paid, withC := record("Paid", field("m", `"M"`)), record("Paid", field("m", `"M"`), optional)
+	either := func(branches string) string { return record("Paid", field("x", branches)) }
+	for name, test := range map[string]struct {
+		old, new string
+		want     evctl.Verdict
+	}{
+		"added":             {list(m, paid), list(m, c, withC), evctl.Compatible},
+		"removed":           {list(m, c, withC), list(m, paid), evctl.Compatible},
+		"first helper":      {record("Paid"), list(c, record("Paid", optional)), evctl.Compatible},
+		"changed":           {list(m, paid), list(record("M", field("n", `"int"`)), paid), evctl.Incompatible},
+		"further event":     {list(m, paid), list(m, other, paid), evctl.Incompatible},
+		"event around":      {list(m), list(m, paid), evctl.Incompatible},
+		"union of events":   {list(m, other, paid), list(m, c, other, withC), evctl.Incompatible},
+		"union with null":   {list(`"null"`, m, paid), list(`"null"`, m, c, withC), evctl.Incompatible},
+		"branch of a field": {list(m, either(`["M"]`)), list(m, c, either(`["M", "C"]`)), evctl.Incompatible},
+	} {
+		j, err := New().Compare(t.Context(), text("a.avsc", test.old), text("a.avsc", test.new), []evctl.Direction{evctl.Backward, evctl.Forward}, evctl.Semantics{})
+		if err != nil || j.Verdict != test.want {
+			t.Errorf("%s: got %s, %v", name, summary(j), err)
+		}
+	}
+}
+
 func TestImportedTypesAreCompared(t *testing.T) {
 	version := func(amount string) *evctl.Schema {
 		s := decoded(t, `namespace n; import idl "money.avdl"; record Paid { Money total; }`)

@@ -184,6 +184,9 @@ func (r *resolver) writerUnion(rt, wt *model.Type, at *frame) error {
 		if err := r.step(len(rt.Branches)); err != nil {
 			return err
 		}
+		if target == nil && at == nil && slices.Contains(r.helpers, w) {
+			continue // compared where the event uses it
+		}
 		if target == nil && dependsOnOpaque(rt, wt, w) {
 			r.opaque(rt, wt, at)
 			continue

@@ -266,6 +266,7 @@ func (r *Registry) at(key snapshot) *Registry {
 			then, err = Open(files, layout)
 		}
 		if err == nil {
+			then.tip = r
 			then.blobs = r.blobs
 			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
 			then.adoptKeepers(r.keepers)

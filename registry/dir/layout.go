@@ -34,8 +34,12 @@ type Layout struct {
 	Tags string
 	// AllMessages makes a subject of every message in an AsyncAPI document, whatever its direction.
 	AllMessages bool
+	// Checkout is the repository's folder on disk; optional. Its remote origin tells the URLs
+	// of this repository's files from those of another repository.
+	Checkout string
 
-	ignoresLock bool // at an earlier commit, whose files count and whose numbers do not
+	remote      func() string // readRemote, once for a registry and its earlier commits
+	ignoresLock bool          // at an earlier commit, whose files count and whose numbers do not
 }
 
 // A Pattern says which files stand for which subjects. Path is a glob in which

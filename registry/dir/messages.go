@@ -146,9 +146,13 @@ func withTargets(files fs.FS, parts []string) []string {
 }
 
 // fileOfID returns the file that declares an $id, if one subject does; of several versions, the first.
+// An address that no subject declares may be the URL of a file.
 func (r *Registry) fileOfID(id string) string {
 	files := r.resolver.FilesWithID(id)
-	if len(files) == 0 || slices.ContainsFunc(files, func(file string) bool { return r.files[file] != r.files[files[0]] }) {
+	if len(files) == 0 {
+		return r.fileOfURL(id)
+	}
+	if slices.ContainsFunc(files, func(file string) bool { return r.files[file] != r.files[files[0]] }) {
 		return ""
 	}
 	return files[0]

@@ -186,10 +186,11 @@ func (r *Registry) documentAt(s *subject, at git.Revision) (*eventdoc.Document, 
 		}
 		return r.readPart(files, s.pattern, at.Path, file)
 	}, func(id string) string {
-		if r.layout.Dir == "" && !slices.ContainsFunc(r.matchers, func(m *matcher) bool { return !m.documents }) {
-			return "" // no commit has a schema file
+		hasSchemaFiles := r.layout.Dir != "" || slices.ContainsFunc(r.matchers, func(m *matcher) bool { return !m.documents })
+		if !hasSchemaFiles && r.resolver.PathOfURL(id) == "" {
+			return ""
 		}
-		return r.at(snapshot{at.Commit, true}).fileOfID(id)
+		return r.at(snapshot{at.Commit, hasSchemaFiles}).fileOfID(id)
 	})
 	if err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -76,9 +75,6 @@ func (r *Registry) closure(ctx context.Context, s *subject, v *evctl.Schema) *cl
 		c.findings = append(c.findings, rules.RefUnresolved.At(evctl.Position{File: v.File}, "refers to more documents than the limit of %d", resolve.MaxRefs))
 	}
 	for _, p := range result.Problems {
-		if name, _, _ := strings.Cut(p.Name, "#"); p.Origin != "" && r.baseSupplies(v.Format, name) {
-			p.Origin = "" // no entry helps
-		}
 		c.addProblem(p)
 	}
 	for _, u := range result.Unpinned {

@@ -26,6 +26,7 @@ type Registry struct {
 	history  *history // nil: files edited in place have only the version they show
 	lock     lock
 	before   *Registry // what is published, where files edited in place go on from it
+	tip      *Registry // of an earlier commit: the registry whose history has it, and whose lock guards it
 	blobs    blobCache // shared with the registries of earlier commits
 	digests  sync.Map  // from the first byte of a text to its digest
 
@@ -95,6 +96,9 @@ func (s *subject) since() string {
 // Open lists the subjects of a file system. The error says that the layout or
 // a folder cannot be read; what is wrong with single files are Findings.
 func Open(fsys fs.FS, layout Layout) (*Registry, error) {
+	if layout.remote == nil {
+		layout.remote = sync.OnceValue(layout.readRemote)
+	}
 	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}}
 	r.resolver = r.newResolver()
 	if err := r.compileLayout(); err != nil {

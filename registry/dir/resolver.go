@@ -20,6 +20,7 @@ func (r *Registry) newResolver() *resolve.Resolver {
 	return resolve.New(resolve.Config{
 		Files: r.fsys, Catalog: resolverView{r}, Parsers: parsers.All{Compiler: new(protobuf.Compiler)},
 		Registry: r.layout.Name, Dir: r.layout.Dir, ImportRoots: r.layout.ImportRoots, External: r.layout.External,
+		Remote: r.layout.remote,
 	})
 }
 

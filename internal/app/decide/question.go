@@ -77,8 +77,14 @@ type Answer struct {
 func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error) {
 	asked := q
 	q.Published, q.Semantics = q.History, q.ReaderSemantics()
+	if q.History {
+		q.Old = withoutCorrectedNames(q.Old, q.New)
+	}
 	checked, err := compat.Check(ctx, decider, q.Change)
 	if err != nil {
+		return Answer{}, err
+	}
+	if err := q.addDeparted(ctx, decider, &checked.Judgement); err != nil {
 		return Answer{}, err
 	}
 	q.Change = checked.Change

@@ -88,6 +88,7 @@ func Layout(cfg *config.Config) dir.Layout {
 	if fs.ValidPath(cfg.SubjectsDir()) { // the configuration may lie outside the repository
 		l.Settings = cfg.SubjectsDir()
 	}
+	l.Checkout = cfg.Root
 	l.AllMessages = cfg.AsyncAPI.Messages == "all"
 	for _, s := range cfg.Schemas {
 		l.Patterns = append(l.Patterns, dir.Pattern{Path: s.Path, Subject: s.Subject, Since: s.Since, Root: s.Root, Message: s.Message})

@@ -31,7 +31,8 @@ func (c *closure) avro() {
 		if target == nil && err == nil {
 			err = c.whyUndeclared(unknown.Name)
 			var admitted bool
-			if origin, admitted = c.admit(unknown.Name, err, c.inOwnNamespace(unknown.Name)); admitted {
+			outside := External{Name: unknown.Name, MayBeTypo: c.inOwnNamespace(unknown.Name)}
+			if origin, admitted = c.admit(outside, err); admitted {
 				schema.Opaque = c.Opaque
 				continue
 			}

@@ -19,16 +19,19 @@ type External struct {
 	Origin string // an entry of Config.External that would cover the name
 	Listed bool   // Config.External covers the name
 	File   string // the target, if it lies in a submodule whose files are absent
+	Import string // of a Protobuf type: the admitted import that may declare it
+	// MayBeTypo means that the name looks local, and that no entry has the whole name.
+	MayBeTypo bool
 }
 
 // maxTypo is the number of edits within which a name counts as a misspelling of a local one.
 const maxTypo = 2
 
-// admit makes an unresolved name opaque if the scope allows that. A name that looks local is
-// probably a typo, so only an entry with the whole name covers it. origin is the entry that
-// the configuration lacks, or "" if none would help.
-// cause is why the name does not resolve.
-func (c *closure) admit(name string, cause error, looksLocal bool) (origin string, admitted bool) {
+// admit makes an unresolved name opaque if the scope allows that. The caller sets e.Name, and
+// e.MayBeTypo if the name's place suggests a local target. cause is why the name does not resolve.
+// origin is the entry that the configuration lacks, or "" if none would help.
+func (c *closure) admit(e External, cause error) (origin string, admitted bool) {
+	name := e.Name
 	if absent, ok := errors.AsType[*discover.SubmoduleError](cause); ok {
 		return "", c.admitSubmodule(name, absent)
 	}
@@ -40,10 +43,11 @@ func (c *closure) admit(name string, cause error, looksLocal bool) (origin strin
 	if local[name] {
 		return "", false
 	}
-	e := External{Format: format, Name: name, Origin: originOf(name, local)}
+	e.Format, e.Origin = format, originOf(name, local)
 	e.Listed = slices.ContainsFunc(r.External, func(entry string) bool { return covers(entry, name) })
-	if !slices.Contains(r.External, name) && (looksLocal || resembles(name, local)) {
-		return name, false
+	e.MayBeTypo = !slices.Contains(r.External, name) && (e.MayBeTypo || resembles(name, local))
+	if e.MayBeTypo {
+		e.Origin = name
 	}
 	if !c.scope.Admits(e) {
 		return e.Origin, false

@@ -3,6 +3,7 @@ package resolve
 import (
 	"errors"
 	"path"
+	"regexp"
 	"slices"
 
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -44,9 +45,9 @@ func (c *closure) admitProtoType(t UnknownType, file string) {
 		return
 	}
 	isBuiltIn := path.Dir(file) == "google/protobuf"
-	origin, admitted := c.admit(file, c.importErrors[file], isBuiltIn)
+	origin, admitted := c.admit(External{Name: file, MayBeTypo: isBuiltIn}, c.importErrors[file])
 	if admitted && !t.Fits {
-		_, admitted = c.admit(t.Name, nil, t.IsLocal)
+		_, admitted = c.admit(External{Name: t.Name, Import: file, MayBeTypo: t.IsLocal}, nil)
 	}
 	if admitted {
 		c.addOpaque(t.Name)
@@ -56,6 +57,16 @@ func (c *closure) admitProtoType(t UnknownType, file string) {
 			c.Problems[i].Origin = origin
 		}
 	}
+}
+
+// DeclaresProto reports whether a file with an import path declares the last element of a type's name.
+func (r *Resolver) DeclaresProto(importPath, name string) bool {
+	_, short := split(name)
+	declaration := regexp.MustCompile(`\b(message|enum)\s+` + regexp.QuoteMeta(short) + `\b`)
+	return slices.ContainsFunc(r.ProtosEndingIn(importPath), func(file string) bool {
+		d := r.Document(file)
+		return d.Err == nil && declaration.Match(d.Schema.Text)
+	})
 }
 
 // submoduleOfImport returns the absent submodule that an import path names, or nil. A root

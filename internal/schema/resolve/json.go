@@ -66,7 +66,7 @@ func (c *closure) admitURL(ref jsonschema.Ref, cause error) (origin string, admi
 	if !isRelative && !inSubmodule && !errors.Is(cause, errUnknownURL) {
 		return "", false
 	}
-	return c.admit(ref.URI, cause, isRelative)
+	return c.admit(External{Name: ref.URI, MayBeTypo: isRelative}, cause)
 }
 
 // base returns the address against which the schema's own references resolve: root, its
@@ -92,7 +92,7 @@ func parsePublished(s *evctl.Schema) (*jsondoc.Document, error) {
 }
 
 // jsonTarget finds what a reference means, and the key for it: a schema ref, an
-// absolute $id, a path from the document that holds it, or a relative $id.
+// absolute $id, a path from the document that holds it, a relative $id, or the URL of a file.
 func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() evctl.Position) (string, *evctl.Schema, error) {
 	raw, _, _ := strings.Cut(ref.Raw, "#")
 	if target, err := c.bySchemaRef(raw); target != nil || err != nil {
@@ -117,6 +117,9 @@ func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() e
 		if target, err := byID(id, true); target != nil || err != nil {
 			return ref.URI, target, err
 		}
+	}
+	if target := c.byURL(from, ref.URI); target != nil {
+		return ref.URI, target, nil
 	}
 	return ref.URI, nil, missing
 }

@@ -64,6 +64,8 @@ type Config struct {
 	Dir         string   // folder of the embedded layout; empty if there is none
 	ImportRoots []string // further folders that references may lead into
 	External    []string // origins of references that lie outside Files
+	// Remote returns the git address that Files were cloned from, or "". It may be nil.
+	Remote func() string
 }
 
 // A Resolver resolves references among the files of one file system. It is not safe for

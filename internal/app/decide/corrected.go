@@ -1,0 +1,54 @@
+package decide
+
+import (
+	"bytes"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/text/suggest"
+)
+
+// withoutCorrectedNames takes the names whose spelling next corrects from the opaque types of
+// published versions. Such a version never loaded, and the correction is a repair.
+func withoutCorrectedNames(published []*evctl.Schema, next *evctl.Schema) []*evctl.Schema {
+	published = slices.Clone(published)
+	for i, old := range published {
+		isCorrected := func(name string) bool { return corrects(old, next, name) }
+		if slices.ContainsFunc(old.Opaque, isCorrected) {
+			published[i] = new(*old)
+			published[i].Opaque = slices.DeleteFunc(slices.Clone(old.Opaque), isCorrected)
+		}
+	}
+	return published
+}
+
+// corrects reports whether next gives up an opaque name for a known one that differs by one letter.
+func corrects(old, next *evctl.Schema, name string) bool {
+	isKept := slices.Contains(next.Opaque, name) || next.Refs[name] != nil
+	if isKept || old.Format == evctl.Protobuf { // a corrected import keeps the names of its types
+		return false
+	}
+	var known []string
+	if old.Format == evctl.Avro {
+		known = strings.Fields("null boolean int long float double bytes string")
+	}
+	for target := range next.Refs {
+		known = append(known, stem(target, next.Format))
+	}
+	written := stem(name, old.Format)
+	return slices.ContainsFunc(known, func(meant string) bool {
+		isNear := meant != written && suggest.Distance(strings.ToLower(meant), strings.ToLower(written)) <= 1
+		return isNear && bytes.Count(next.Text, []byte(meant)) > bytes.Count(old.Text, []byte(meant))
+	})
+}
+
+// stem returns the short name of a type or a file, without a version number at its end.
+func stem(name string, format evctl.Format) string {
+	short, _, _ := strings.Cut(path.Base(name), ".")
+	if format == evctl.Avro {
+		short = name[strings.LastIndex(name, ".")+1:]
+	}
+	return strings.TrimRight(short, "0123456789")
+}
