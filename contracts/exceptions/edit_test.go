@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 const twoEntries = `# ours
@@ -193,8 +191,8 @@ func TestPrune(t *testing.T) {
 		if again, more, err := p.prune("x.yaml", text); err != nil || len(more) != 0 || again != text {
 			t.Errorf("%s: a second time: %v, %v", name, more, err)
 		}
-		if id := exceptionfile.NextID([]byte(text), now); id != "EX-2026-005" {
-			t.Errorf("%s: the next id is %s", name, id)
+		if !strings.Contains(text, "EX-2026-004") {
+			t.Errorf("%s: EX-2026-004 could be given again", name)
 		}
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 func resolve(name string) (string, bool) { return name, strings.Contains(name, "/") }
@@ -165,15 +164,28 @@ func checkAdd(t *testing.T, path string) {
 }
 
 func TestAddNeverGivesAnIDTwice(t *testing.T) {
-	for text, want := range map[string]string{
-		"":                                      "EX-2026-001",
-		"EX-2025-900":                           "EX-2026-001",
-		"# EX-2026-041 was closed\nEX-2026-007": "EX-2026-042",
-		"EX-2026-999":                           "EX-2026-1000",
-	} {
-		if got := exceptionfile.NextID([]byte(text), day(t, "2026-11-30")); got != want {
-			t.Errorf("%q: %s, want %s", text, got, want)
+	add := func(text string, f Filing) string {
+		path := filepath.Join(t.TempDir(), FileName)
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
 		}
+		id, err := Add(path, f, day(t, "2026-11-30"), resolve)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return id
+	}
+	first := add("", filing)
+	if again := add("", filing); again != first {
+		t.Errorf("one request got %s and %s", first, again)
+	}
+	parallel := filing
+	parallel.Match = Match{Subject: "another"}
+	if add("", parallel) == first {
+		t.Errorf("a parallel request got %s too", first)
+	}
+	if add("version: 1 # "+first+" was removed\n", filing) == first {
+		t.Errorf("the removed %s was given again", first)
 	}
 }
 

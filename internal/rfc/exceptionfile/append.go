@@ -5,12 +5,13 @@ package exceptionfile
 
 import (
 	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"regexp"
-	"strconv"
 	"strings"
 	"time"
 
@@ -60,7 +61,7 @@ func appendEntry[E any, F File[E]](text []byte, request Request, now time.Time, 
 	if err != nil {
 		return nil, "", err
 	}
-	id := NextID(text, now)
+	id := newID(text, request, now)
 	newline := Newline(string(text))
 	out, indent := openList(string(text), newline)
 	for i, line := range request.lines(id, now) {
@@ -121,15 +122,18 @@ func openList(text, newline string) (string, string) {
 	return text + "exceptions:" + newline, "  "
 }
 
-// NextID is one above the highest number of the year that the file mentions,
-// in comments too: an id is never given twice.
-func NextID(text []byte, now time.Time) string {
-	year, highest := strconv.Itoa(now.UTC().Year()), 0
-	usedID := regexp.MustCompile(`EX-([0-9]{4})-([0-9]{3,9})`)
-	for _, m := range usedID.FindAllSubmatch(text, -1) {
-		if n, err := strconv.Atoi(string(m[2])); err == nil && string(m[1]) == year {
-			highest = max(highest, n)
+// newID derives six digits from the request, so that parallel branches need no shared counter.
+// It skips the ids that the file mentions, in comments too: an id is never given twice.
+func newID(text []byte, request Request, now time.Time) string {
+	request.Waives = Description{} // its wording may change between releases
+	undated := strings.Join(request.lines("", time.Time{}), "\n")
+	sum := sha256.Sum256([]byte(undated))
+	for {
+		number := 100_000 + binary.BigEndian.Uint64(sum[:])%900_000
+		id := fmt.Sprintf("EX-%d-%d", now.UTC().Year(), number)
+		if !bytes.Contains(text, []byte(id)) {
+			return id
 		}
+		sum = sha256.Sum256(sum[:])
 	}
-	return fmt.Sprintf("EX-%s-%03d", year, highest+1)
 }
