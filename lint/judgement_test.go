@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"testing"
+	"testing/fstest"
 )
 
 func TestJudgementLosesNoFieldInTheCache(t *testing.T) {
@@ -66,4 +67,28 @@ func TestJudgementFollowsItsInputs(t *testing.T) {
 	expect("truncated", 1)
 	write(filepath.Join(dir, "a.go"), "package a\n")
 	expect("edited", 0)
+}
+
+func TestPositionsFollowAMovedModule(t *testing.T) {
+	t.Setenv("GOFLAGS", "")
+	t.Setenv("GOWORK", "off")
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	root := t.TempDir()
+	module := fstest.MapFS{
+		"go.mod": {Data: []byte("module shop.example\ngo 1.24\n")},
+		"a.go":   {Data: []byte("package a\nimport `database/sql`\nfunc F(tx *sql.Tx) { tx.Exec(`DELETE FROM a`); tx.Commit() }\n")},
+	}
+	for _, folder := range []string{"old", "new"} {
+		dir := filepath.Join(root, folder)
+		if err := os.CopyFS(dir, module); err != nil {
+			t.Fatal(err)
+		}
+		r, err := Run(t.Context(), Options{Root: root, Dir: dir})
+		if err != nil || len(r.Findings) != 1 {
+			t.Fatalf("%s: findings %v, error %v", folder, r.Findings, err)
+		}
+		if file := r.Findings[0].Position.File; file != folder+"/a.go" {
+			t.Errorf("the finding of %s is in %s", folder, file)
+		}
+	}
 }

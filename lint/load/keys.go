@@ -28,6 +28,7 @@ func (k *checker) addKeys() {
 		case u.Standard:
 			fmt.Fprintln(both, u.Dir)
 		case u.own || u.Module == nil || u.Module.Version == "" || u.Module.Replace != nil || u.visited() && u.Module.Dir == "": // vendor can be edited
+			fmt.Fprintln(both, u.Dir) // summaries hold positions, and a module keeps its import paths when it moves
 			k.addFiles(u, whole, shown)
 		default:
 			fmt.Fprintln(both, u.Module.Path, u.Module.Version)
