@@ -64,6 +64,9 @@ func declarationsIn(files fs.FS, file string) (all []declaration) {
 			add(receiverPrefix(node), node.Name, node.End())
 		case *ast.TypeSpec:
 			add("", node.Name, node.End())
+			for _, method := range interfaceMethods(node) {
+				add(node.Name.Name+".", method.Names[0], method.End())
+			}
 		case *ast.ValueSpec: // may hold a closure
 			add("", node.Names[0], node.End())
 		default:
@@ -72,6 +75,20 @@ func declarationsIn(files fs.FS, file string) (all []declaration) {
 		return false
 	})
 	return all
+}
+
+// interfaceMethods leaves out embedded types, and returns nil for a type that is no interface.
+func interfaceMethods(spec *ast.TypeSpec) (methods []*ast.Field) {
+	declared, ok := spec.Type.(*ast.InterfaceType)
+	if !ok {
+		return nil
+	}
+	for _, field := range declared.Methods.List {
+		if len(field.Names) > 0 {
+			methods = append(methods, field)
+		}
+	}
+	return methods
 }
 
 func receiverPrefix(f *ast.FuncDecl) string {
