@@ -118,6 +118,7 @@ func TestWaiversAgree(t *testing.T) {
 		{"code", "rename", 0, func(r *repo) { r.writeCode(renamed) }},
 		{"code", "rename and edit", 0, func(r *repo) { r.writeCode(renamed).edit(file, "if err", "println(id)\nif err") }},
 		{"code", "rename everything", 0, func(r *repo) { r.writeCode(renamed.refactored(0).refactored(2).refactored(3)) }},
+		{"code", "rename a method of an interface", 0, func(r *repo) { r.edit(file, "Send(", "Post(").edit(file, ".Send(", ".Post(") }},
 		{"code", "rename the module", 0, func(r *repo) { r.edit("go.mod", "depot", "depot/v2") }},
 		{"code", "rebase onto a move", 0, func(r *repo) { r.writeCode(movedCode).advance().writeCode(movedCode.refactored(1)) }},
 		{"code", "rename in the root folder", 0, func(r *repo) {
@@ -151,6 +152,38 @@ func TestWaiversAgree(t *testing.T) {
 				}
 				r.commit().wantOpen(0, "main", all)
 			})
+		}
+	}
+}
+
+// shallowAfterMove returns a clone of main that lacks the commit which moved the waived code.
+func shallowAfterMove(t *testing.T, waiver string) *repo {
+	r := withWaiver(t, "code", waiver).writeCode(firstCode().refactored(0)).advance()
+	r.git("rm", "-rq", "events") // a schema would need the whole history
+	r.advance().write("README.md", "Depot").advance()
+	clone := &repo{t, t.TempDir()}
+	clone.git("clone", "-q", "--depth=2", "--branch=main", "file://"+r.root, ".")
+	return clone
+}
+
+func TestAShallowCloneKeepsTheBaselineOfMovedCode(t *testing.T) {
+	t.Parallel()
+	clone := shallowAfterMove(t, "baseline")
+	out := clone.must(all, writeBaseline)
+	if notes := strings.Join(out.Notes, "\n"); !strings.Contains(notes, "--unshallow") {
+		t.Errorf("the notes do not name the cause:\n%s", notes)
+	}
+	if text := clone.read("evctl.baseline.yaml"); !strings.Contains(text, "lint/dual-write") {
+		t.Errorf("the entry is gone:\n%s", text)
+	}
+}
+
+func TestAShallowCloneKeepsTheExceptionOfMovedCode(t *testing.T) {
+	t.Parallel()
+	aMonthLater := func(o *Options) { o.Now = o.Now.AddDate(0, 1, 0) }
+	for _, f := range shallowAfterMove(t, "exception").must(all, aMonthLater).Findings {
+		if f.Rule == "exception/unused" {
+			t.Error(f.Message)
 		}
 	}
 }

@@ -143,6 +143,10 @@ func (r *Result) IsComplete(rule string) bool {
 	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && r.Code.JVM.Partial {
 		return false
 	}
+	mayNameCode := name == "lint" || name == "rfc"
+	if mayNameCode && r.Renames.Err() != nil { // a finding may lack the name that its waiver has
+		return false
+	}
 	looked := family.State == report.LookedAt || family.State == report.Cached
 	return looked && r.Input.Scope.All && r.Input.Scope.Rules.Rule(rule)
 }

@@ -3,11 +3,14 @@ package renames
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/internal/git"
 )
+
+var errShallow = errors.New("the shallow clone may lack the commit that renamed the code (try: git fetch --unshallow)")
 
 // followHistory goes back through the commits that edit the trails' folders or a go.mod.
 func (t *Tracer) followHistory(ctx context.Context, open []*trail) error {
@@ -47,6 +50,10 @@ func (t *Tracer) followHistory(ctx context.Context, open []*trail) error {
 		for len(edits) > 0 && edits[0].Step == commit {
 			edits = edits[1:]
 		}
+	}
+	endsTooEarly := t.start == "" && t.Change.Repo.IsShallow()
+	if len(open) > 0 && endsTooEarly {
+		return errShallow
 	}
 	return nil
 }

@@ -32,14 +32,21 @@ type Tracer struct {
 
 	// Successors has, by each former fingerprint that was found, the subject that the finding has now.
 	Successors map[string]string
-	// Err says why the history was not read to the end. Findings then count as new.
-	Err error
 
 	mu      sync.Mutex
 	own     *Step
 	steps   map[string]*Step // by commit
 	start   string           // the last commit that is too old to matter
 	waivers *waivers
+	err     error
+}
+
+// Err says why the history was not read to the end. Findings then count as new, and a waiver
+// without a finding may still be in use.
+func (t *Tracer) Err() error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.err
 }
 
 // IsAboutCode reports whether the fingerprint of a finding may have names of code.
@@ -87,7 +94,7 @@ func (t *Tracer) Trace(ctx context.Context, found []evctl.Finding) {
 		open = t.stepBack(open, t.OfChange())
 	}
 	if len(open) > 0 && !t.NoHistory {
-		t.Err = cmp.Or(t.Err, t.followHistory(ctx, open))
+		t.err = cmp.Or(t.err, t.followHistory(ctx, open))
 	}
 }
 

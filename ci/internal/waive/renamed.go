@@ -17,11 +17,8 @@ import (
 func (w *Waiver) traceRenames(ctx context.Context) error {
 	tracer := w.out.Renames
 	tracer.Trace(ctx, w.out.Findings)
-	if tracer.Err != nil && w.WriteBaseline {
-		return fmt.Errorf("follow renamed code: %w", tracer.Err)
-	}
-	if tracer.Err != nil {
-		w.out.Notef("findings in renamed code count as new: %v", tracer.Err)
+	if err := tracer.Err(); err != nil {
+		w.out.Notef("findings in renamed code count as new, and no waiver of code counts as unused: %v", err)
 	}
 	return ctx.Err()
 }
