@@ -156,6 +156,26 @@ func TestWaiversAgree(t *testing.T) {
 	}
 }
 
+// The fingerprint of a call through an interface has the method's name without the type.
+func TestADirectCallOfARenamedInterfaceMethodStaysKnown(t *testing.T) {
+	t.Parallel()
+	const file = "code/parcels/ship.go"
+	for _, hasBaseline := range []bool{false, true} {
+		r := newRepo(t).write(firstCode().files()...)
+		r.edit(file, "return d.emit(", "d.Ports.Send(`early`)\nreturn d.Ports.Send(")
+		r.commit("evctl.yaml", "version: 1\n").branch("change")
+		if hasBaseline {
+			r.must(all, writeBaseline)
+			r.advance()
+		}
+		r.write(file, strings.ReplaceAll(r.read(file), "Send(", "Post("))
+		r.commit().wantOpen(0, "the pull request")
+		if hasBaseline {
+			r.advance().wantOpen(0, "main", all)
+		}
+	}
+}
+
 // shallowAfterMove returns a clone of main that lacks the commit which moved the waived code.
 func shallowAfterMove(t *testing.T, waiver string) *repo {
 	r := withWaiver(t, "code", waiver).writeCode(firstCode().refactored(0)).advance()

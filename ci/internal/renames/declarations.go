@@ -20,6 +20,7 @@ type declaration struct {
 	file, pkg string
 	name      string // within the package, such as Service.Ship
 	text      string // what follows the name
+	abstract  bool   // a method of a Go interface
 }
 
 func (d declaration) fullName() string { return d.pkg + "." + d.name }
@@ -56,7 +57,8 @@ func declarationsIn(files fs.FS, file string) (all []declaration) {
 	}
 	pkg := importPath(files, path.Dir(file))
 	add := func(prefix string, name *ast.Ident, end token.Pos) {
-		all = append(all, declaration{file, pkg, prefix + name.Name, text[name.End()-parsed.FileStart : end-parsed.FileStart]})
+		rest := text[name.End()-parsed.FileStart : end-parsed.FileStart]
+		all = append(all, declaration{file: file, pkg: pkg, name: prefix + name.Name, text: rest})
 	}
 	ast.Inspect(parsed, func(node ast.Node) bool {
 		switch node := node.(type) {
@@ -66,6 +68,7 @@ func declarationsIn(files fs.FS, file string) (all []declaration) {
 			add("", node.Name, node.End())
 			for _, method := range interfaceMethods(node) {
 				add(node.Name.Name+".", method.Names[0], method.End())
+				all[len(all)-1].abstract = true
 			}
 		case *ast.ValueSpec: // may hold a closure
 			add("", node.Names[0], node.End())
@@ -119,7 +122,7 @@ func jvmDeclarations(file, text string) (all []declaration) {
 	bodies := jvmHeader.Split(text, -1)[1:]
 	for i, header := range jvmHeader.FindAllStringSubmatch(text, len(bodies)) {
 		class = cmp.Or(header[1], class)
-		all = append(all, declaration{file, pkg[1], strings.TrimSuffix(class+"."+header[2], "."), bodies[i]})
+		all = append(all, declaration{file: file, pkg: pkg[1], name: strings.TrimSuffix(class+"."+header[2], "."), text: bodies[i]})
 	}
 	return all
 }

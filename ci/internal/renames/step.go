@@ -16,12 +16,13 @@ import (
 
 // A Step holds the renames of one change.
 type Step struct {
-	forward, back names
-	origins       map[string][]string // by folder: the folders that its code came from
+	forward, back               names
+	forwardMethods, backMethods methods
+	origins                     map[string][]string // by folder: the folders that its code came from
 }
 
 func newStep(before, after fs.FS, edits []git.Change) *Step {
-	s := &Step{names{}, names{}, map[string][]string{}}
+	s := &Step{names{}, names{}, methods{}, methods{}, map[string][]string{}}
 	var old, now []declaration
 	for _, e := range edits {
 		from := cmp.Or(e.Old, e.Path)
@@ -42,6 +43,10 @@ func newStep(before, after fs.FS, edits []git.Change) *Step {
 		s.add(p.was.fullName(), p.is.fullName())
 		s.add(p.was.shortName(), p.is.shortName())
 		s.addOrigin(p.was.file, p.is.file)
+		if p.was.abstract && p.is.abstract {
+			was, is := p.was.lastName(), p.is.lastName()
+			s.forwardMethods[was], s.backMethods[is] = is, was
+		}
 	}
 	return s
 }
@@ -68,13 +73,26 @@ func (s *Step) WithOrigins(folders []string) []string {
 
 // Forward returns a finding from before the change under the names after it.
 func (s *Step) Forward(f evctl.Finding) evctl.Finding {
-	renamed := s.forward.inFinding(f)
+	rename := func(form evctl.Finding) evctl.Finding { return s.forwardMethods.inCall(s.forward.inFinding(form)) }
+	renamed := rename(f)
 	for _, form := range append(codefacts.Spelled(f), f) {
 		if form.ID() == f.Site {
-			renamed.Site = s.forward.inFinding(form).ID()
+			renamed.Site = rename(form).ID()
 		}
 	}
 	return renamed
+}
+
+// methods maps the methods of interfaces to others. The key of a call through an interface
+// starts with the method alone, so a method of another interface may have the same name.
+type methods map[string]string
+
+func (m methods) inCall(f evctl.Finding) evctl.Finding {
+	callee, rest, isCall := strings.Cut(f.Key, " ")
+	if other, known := m[callee]; known && isCall {
+		f.Key = other + " " + rest
+	}
+	return f
 }
 
 // names maps qualified names, and the paths of modules, to others.

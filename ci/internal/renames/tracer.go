@@ -124,11 +124,13 @@ func (t *Tracer) stepBack(open []*trail, s *Step) []*trail {
 		f.folders = s.WithOrigins(f.folders)
 		for i, form := range f.forms {
 			was := s.back.inFinding(form)
-			if f.forms[i] = was; was.ID() != form.ID() {
-				f.FormerIDs = appendNew(f.FormerIDs, was.ID())
-				f.FormerSubjects = appendNew(f.FormerSubjects, was.Subject)
-				f.FormerPaths = appendNew(f.FormerPaths, was.Path)
-				t.Successors[was.ID()] = f.Subject
+			f.forms[i] = was
+			if was.ID() != form.ID() {
+				t.addFormer(f, was)
+			}
+			if other := s.backMethods.inCall(was); other.Key != was.Key { // it may be another interface, so both forms stay
+				f.forms = append(f.forms, other)
+				t.addFormer(f, other)
 			}
 		}
 		for i, value := range f.values { // the handler that fails KEY-001
@@ -138,4 +140,11 @@ func (t *Tracer) stepBack(open []*trail, s *Step) []*trail {
 		}
 	}
 	return slices.DeleteFunc(open, func(f *trail) bool { return !t.waivers.mayKnowOtherwise(*f.Finding) })
+}
+
+func (t *Tracer) addFormer(f *trail, was evctl.Finding) {
+	f.FormerIDs = appendNew(f.FormerIDs, was.ID())
+	f.FormerSubjects = appendNew(f.FormerSubjects, was.Subject)
+	f.FormerPaths = appendNew(f.FormerPaths, was.Path)
+	t.Successors[was.ID()] = f.Subject
 }
