@@ -25,23 +25,35 @@ func withoutCorrectedNames(published []*evctl.Schema, next *evctl.Schema) []*evc
 }
 
 // corrects reports whether next gives up an opaque name for a known one that differs by one letter.
+// A similar name in another namespace or folder is another type.
 func corrects(old, next *evctl.Schema, name string) bool {
 	isKept := slices.Contains(next.Opaque, name) || next.Refs[name] != nil
 	if isKept || old.Format == evctl.Protobuf { // a corrected import keeps the names of its types
 		return false
 	}
 	var known []string
-	if old.Format == evctl.Avro {
+	isQualified := parent(name, old.Format) != "" && bytes.Contains(old.Text, []byte(name))
+	if old.Format == evctl.Avro && !isQualified {
 		known = strings.Fields("null boolean int long float double bytes string")
 	}
 	for target := range next.Refs {
-		known = append(known, stem(target, next.Format))
+		if parent(target, next.Format) == parent(name, old.Format) {
+			known = append(known, stem(target, next.Format))
+		}
 	}
 	written := stem(name, old.Format)
 	return slices.ContainsFunc(known, func(meant string) bool {
 		isNear := meant != written && suggest.Distance(strings.ToLower(meant), strings.ToLower(written)) <= 1
 		return isNear && bytes.Count(next.Text, []byte(meant)) > bytes.Count(old.Text, []byte(meant))
 	})
+}
+
+// parent returns the namespace of a type, or the folder of a file.
+func parent(name string, format evctl.Format) string {
+	if format == evctl.Avro {
+		return name[:max(strings.LastIndex(name, "."), 0)]
+	}
+	return path.Dir(name)
 }
 
 // stem returns the short name of a type or a file, without a version number at its end.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"maps"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 
@@ -44,27 +45,47 @@ func (c *closure) admit(e External, cause error) (origin string, admitted bool) 
 		return "", false
 	}
 	e.Format, e.Origin = format, originOf(name, local)
-	e.Listed = slices.ContainsFunc(r.External, func(entry string) bool { return covers(entry, name) })
+	e.Listed = r.lists(name)
 	e.MayBeTypo = !slices.Contains(r.External, name) && (e.MayBeTypo || resembles(name, local))
 	if e.MayBeTypo {
 		e.Origin = name
 	}
-	if !c.scope.Admits(e) {
+	if !c.offer(e) {
 		return e.Origin, false
 	}
-	c.addOpaque(name)
 	return "", true
 }
 
 // admitSubmodule is admit for a name whose path leads into a submodule. The origin is the submodule's folder.
 func (c *closure) admitSubmodule(name string, absent *discover.SubmoduleError) (admitted bool) {
 	e := External{Format: c.schema.Format, Name: name, Origin: absent.Folder, File: absent.File}
-	e.Listed = slices.ContainsFunc(c.resolver.External, func(entry string) bool { return covers(entry, absent.File) })
+	e.Listed = c.resolver.lists(absent.File)
+	return c.offer(e)
+}
+
+// admitAbsentFolder is admit for a name whose path leads into a folder that the repository lacks.
+// The origin is that folder.
+func (c *closure) admitAbsentFolder(name, file string) (origin string, admitted bool) {
+	e := External{Format: c.schema.Format, Name: name, Origin: path.Dir(file), Listed: c.resolver.lists(file)}
+	e.MayBeTypo = !e.Listed
+	if c.scope.Admits == nil {
+		return "", false
+	}
+	return e.Origin, c.offer(e)
+}
+
+// offer makes a name opaque if the scope admits it.
+func (c *closure) offer(e External) (admitted bool) {
 	if c.scope.Admits == nil || len(c.Opaque) >= MaxRefs || !c.scope.Admits(e) {
 		return false
 	}
-	c.addOpaque(name)
+	c.addOpaque(e.Name)
 	return true
+}
+
+// lists reports whether an entry of Config.External covers a name or a path.
+func (r *Resolver) lists(name string) bool {
+	return slices.ContainsFunc(r.External, func(entry string) bool { return covers(entry, name) })
 }
 
 func (c *closure) addOpaque(name string) {

@@ -63,10 +63,13 @@ var errUnknownURL = errors.New("no schema in the repository has this $id, and ev
 func (c *closure) admitURL(ref jsonschema.Ref, cause error) (origin string, admitted bool) {
 	isRelative := errors.Is(cause, fs.ErrNotExist) && strings.HasPrefix(ref.URI, "http")
 	_, inSubmodule := errors.AsType[*discover.SubmoduleError](cause)
-	if !isRelative && !inSubmodule && !errors.Is(cause, errUnknownURL) {
-		return "", false
+	if isRelative || inSubmodule || errors.Is(cause, errUnknownURL) {
+		return c.admit(External{Name: ref.URI, MayBeTypo: isRelative}, cause)
 	}
-	return c.admit(External{Name: ref.URI, MayBeTypo: isRelative}, cause)
+	if absent, ok := errors.AsType[absentFolderError](cause); ok {
+		return c.admitAbsentFolder(ref.URI, absent.file)
+	}
+	return "", false
 }
 
 // base returns the address against which the schema's own references resolve: root, its
@@ -140,7 +143,25 @@ func (c *closure) byPath(from *evctl.Schema, raw string) (*evctl.Schema, error) 
 	case strings.HasPrefix(u.Path, "/"):
 		return c.file(strings.TrimPrefix(path.Clean(u.Path), "/"))
 	}
-	return c.file(path.Join(path.Dir(from.File), u.Path))
+	file := path.Join(path.Dir(from.File), u.Path)
+	target, err := c.file(file)
+	if errors.Is(err, fs.ErrNotExist) && c.lacksFolder(file) {
+		return nil, absentFolderError{err, file}
+	}
+	return target, err
+}
+
+// An absentFolderError says that a missing file's folder is missing too. A package manager or a build may supply it.
+type absentFolderError struct {
+	error
+	file string
+}
+
+func (e absentFolderError) Unwrap() error { return e.error }
+
+func (c *closure) lacksFolder(file string) bool {
+	_, err := fs.Stat(c.resolver.Files, path.Dir(file))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // bySchemaRef finds registry/subject@version, or subject@version of this
