@@ -176,6 +176,35 @@ func TestADirectCallOfARenamedInterfaceMethodStaysKnown(t *testing.T) {
 	}
 }
 
+// The go command must list the base branch's module, whose go.mod is no longer on the disk.
+func TestAMovedModuleInheritsItsFindings(t *testing.T) {
+	t.Parallel()
+	for _, row := range []struct {
+		name, from   string
+		hasWorkspace bool
+	}{{"from a folder", "services/depot", false}, {"from the root", ".", false}, {"in a workspace", "services/depot", true}} {
+		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
+			r := newRepo(t)
+			writeModule := func(folder string) {
+				for file := range slices.Chunk(firstCode().files(), 2) {
+					r.write(path.Join(folder, file[0]), file[1])
+				}
+				if row.hasWorkspace {
+					r.write("go.work", "go 1.24\nuse ./"+folder+"\n")
+				}
+			}
+			writeModule(row.from)
+			r.commit("evctl.yaml", "version: 1\n").branch("change")
+			r.git("rm", "-rq", path.Join(row.from, "go.mod"), path.Join(row.from, "code"))
+			writeModule("depot")
+			r.commit().wantOpen(0, "the move")
+			writeModule("copy")
+			r.commit().wantOpen(1, "the move and a copy")
+		})
+	}
+}
+
 // shallowAfterMove returns a clone of main that lacks the commit which moved the waived code.
 func shallowAfterMove(t *testing.T, waiver string) *repo {
 	r := withWaiver(t, "code", waiver).writeCode(firstCode().refactored(0)).advance()

@@ -66,14 +66,18 @@ const listFields = "ImportPath,Dir,Name,GoFiles,CgoFiles,Imports,ImportMap,Stand
 // list returns the packages that match, and what they import, dependencies
 // first.
 func list(ctx context.Context, c Config) ([]*listed, error) {
-	if !inModule(c.Dir) {
+	if !inModule(c.Dir) && !c.overlaysModule() {
 		return nil, ErrNoModule
 	}
 	tool, err := exec.LookPath("go")
 	if err != nil {
 		return nil, ErrNoGo
 	}
-	return ask(ctx, c.standalone(ctx, tool), tool, "-deps", "-json="+listFields)
+	flags := []string{"-deps", "-json=" + listFields}
+	if c.isOffDisk() {
+		return listOffDisk(ctx, c, tool, flags...)
+	}
+	return ask(ctx, c.standalone(ctx, tool), tool, flags...)
 }
 
 // Folders returns the folders of the packages that match, absolute and sorted.
