@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -91,6 +92,9 @@ func readImport(dirs []string, path string) (*evctl.Schema, error) {
 		return nil, fmt.Errorf("import %q points outside the import directories", path)
 	}
 	for _, dir := range dirs {
+		if err := checkLinks(dir, path); err != nil {
+			return nil, err
+		}
 		file := filepath.Join(dir, path)
 		text, err := readBounded(file)
 		if err == nil {
@@ -101,6 +105,22 @@ func readImport(dirs []string, path string) (*evctl.Schema, error) {
 		}
 	}
 	return nil, fs.ErrNotExist
+}
+
+// checkLinks refuses an import that a link leads out of the repository. The user has named dir, so it may be anywhere.
+func checkLinks(dir, path string) error {
+	dir, err := filepath.Abs(dir)
+	if err != nil {
+		return err
+	}
+	if dir, err = filepath.EvalSymlinks(dir); err != nil {
+		return err
+	}
+	root, found := confined.Repository(dir)
+	if !found {
+		return nil
+	}
+	return confined.Check(root, filepath.Join(dir, path))
 }
 
 func readBounded(name string) ([]byte, error) {
