@@ -36,7 +36,8 @@ func openDocuments(ctx context.Context, r Request) (*documents, error) {
 		return nil, err
 	}
 	sources.Link(next.Registry, old.Registry, map[string]string{old.File: next.File})
-	old.Continue(next.Registry) // each side gets the headers that only the other declares
+	reversed := sources.Pair{Current: old.Registry, Published: next.Registry}
+	reversed.AddLater(old.Registry) // each side gets the headers that only the other declares
 	d := &documents{}
 	d.findings, err = dir.Compare(ctx, old.Registry, old.Registry, next.Registry, func(string) (evctl.Mode, evctl.Policy) { return evctl.FullAll, evctl.Lenient })
 	if err != nil {

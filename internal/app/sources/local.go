@@ -43,7 +43,7 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	if err != nil {
 		return nil, nil, err
 	}
-	r.Continue(published)
+	Pair{Current: r, Published: published}.AddLater(r)
 	return r, close, nil
 }
 
