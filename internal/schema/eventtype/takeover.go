@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 )
 
 // A Takeover is a type that no longer finds its subject because of a new subject.
@@ -22,12 +23,20 @@ func (x *Index) Takeovers(later *Index) (found []Takeover) {
 			continue
 		}
 		for _, subject := range withNewSubjects.Candidates(name) {
-			if subject != was {
+			areOwnTypes := isSpelledAsType(was) && isSpelledAsType(subject)
+			if subject != was && !areOwnTypes {
 				found = append(found, Takeover{name, was, subject, later.restoreAdvice(name, was)})
 			}
 		}
 	}
 	return found
+}
+
+// isSpelledAsType reports whether a subject has dots, and only its hyphens make it an illegal type.
+// Two such subjects with the same words differ as their events' types do, and each finds its own.
+func isSpelledAsType(subject string) bool {
+	hasBoth := strings.Contains(subject, ".") && strings.Contains(subject, "-")
+	return hasBoth && IsLegal(strings.ReplaceAll(subject, "-", "_"))
 }
 
 // restoreAdvice says how a type finds a subject again. No setting overrides a subject's own name.
