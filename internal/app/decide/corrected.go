@@ -2,26 +2,37 @@ package decide
 
 import (
 	"bytes"
+	"context"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/text/suggest"
 )
 
-// withoutCorrectedNames takes the names whose spelling next corrects from the opaque types of
-// published versions. Such a version never loaded, and the correction is a repair.
-func withoutCorrectedNames(published []*evctl.Schema, next *evctl.Schema) []*evctl.Schema {
-	published = slices.Clone(published)
+// withoutCorrectedNames takes the names whose spelling the new schema corrects from the opaque types of
+// published versions. Such a version never loaded, and the correction is a repair. The name may also
+// have been a library's, so a version stays as it is if the rest of the new schema breaks it.
+func withoutCorrectedNames(ctx context.Context, decider evctl.Decider, change evctl.Change) ([]*evctl.Schema, error) {
+	published := slices.Clone(change.Old)
 	for i, old := range published {
-		isCorrected := func(name string) bool { return corrects(old, next, name) }
-		if slices.ContainsFunc(old.Opaque, isCorrected) {
+		isCorrected := func(name string) bool { return corrects(old, change.New, name) }
+		if !slices.ContainsFunc(old.Opaque, isCorrected) {
+			continue
+		}
+		change.Old = []*evctl.Schema{old}
+		rest, err := compat.Check(ctx, decider, change)
+		if err != nil {
+			return nil, err
+		}
+		if rest.Verdict != evctl.Incompatible {
 			published[i] = new(*old)
 			published[i].Opaque = slices.DeleteFunc(slices.Clone(old.Opaque), isCorrected)
 		}
 	}
-	return published
+	return published, nil
 }
 
 // corrects reports whether next gives up an opaque name for a known one that differs by one letter.

@@ -78,7 +78,11 @@ func (q Question) Ask(ctx context.Context, decider evctl.Decider) (Answer, error
 	asked := q
 	q.Published, q.Semantics = q.History, q.ReaderSemantics()
 	if q.History {
-		q.Old = withoutCorrectedNames(q.Old, q.New)
+		published, err := withoutCorrectedNames(ctx, decider, q.Change)
+		if err != nil {
+			return Answer{}, err
+		}
+		q.Old = published
 	}
 	checked, err := compat.Check(ctx, decider, q.Change)
 	if err != nil {
