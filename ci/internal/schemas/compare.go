@@ -184,6 +184,9 @@ func (c *comparer) compareVersion(ctx context.Context, q *decide.Question, remot
 		j.known = append(j.known, q.New)
 	}
 	answer, err := c.compareWithLoaded(ctx, q)
+	if err == nil {
+		answer, err = c.compareWithoutEmpty(ctx, q, answer)
+	}
 	if err == nil && c.Scope.Tolerant {
 		answer, err = c.compareTolerantly(ctx, q, answer, j)
 	}

@@ -40,6 +40,42 @@ func (c *comparer) compareWithLoaded(ctx context.Context, q *decide.Question) (d
 	return Compare(ctx, c.Tools, *q)
 }
 
+// compareWithoutEmpty retires the published versions that allow no event, and asks again if there
+// are any. Nobody writes or reads under such a version, so no change can break it.
+func (c *comparer) compareWithoutEmpty(ctx context.Context, q *decide.Question, answer decide.Answer) (decide.Answer, error) {
+	if q.New.Format != evctl.JSON || !answer.Loads() || answer.Verdict == evctl.Compatible {
+		return answer, nil
+	}
+	published := slices.Clone(q.Old)
+	for i, old := range answer.Compared() {
+		empty, err := c.isEmpty(ctx, old, q.Semantics)
+		if err != nil {
+			return answer, err
+		}
+		if empty {
+			published[i] = new(*published[i])
+			published[i].Retired = true
+		}
+	}
+	if slices.Equal(published, q.Old) {
+		return answer, nil
+	}
+	q.Old = published
+	return c.compareWithLoaded(ctx, q)
+}
+
+// isEmpty reports whether a JSON Schema in use provably allows no event: a reader that rejects everything can read it.
+func (c *comparer) isEmpty(ctx context.Context, s *evctl.Schema, semantics evctl.Semantics) (bool, error) {
+	if s.Retired || s.Format != evctl.JSON {
+		return false, nil
+	}
+	nothing := &evctl.Schema{Format: evctl.JSON, Text: []byte(`{"not": {}}`)}
+	semantics.Policy = evctl.Strict
+	change := evctl.Change{Old: []*evctl.Schema{s}, New: nothing, Mode: evctl.Mode{Backward: true}, Semantics: semantics}
+	judgement, err := c.Decider.Decide(ctx, change)
+	return judgement.Verdict == evctl.Compatible, err
+}
+
 // compareTolerantly finds what a change inherits that repairs the base branch's state: the breaks of
 // that state, if it is compared in spite of its faults, or else those of the last one that is.
 func (c *comparer) compareTolerantly(ctx context.Context, q *decide.Question, answer decide.Answer, j *subjectResult) (_ decide.Answer, err error) {
