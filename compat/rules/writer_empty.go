@@ -10,5 +10,8 @@ var WriterEmpty = evctl.Rule{
 
 Its constraints contradict each other, or it requires a property that it does not
 allow. Such a schema is trivially compatible with every reader, so the comparison
-counts as undecided. Fix the schema.`,
+counts as undecided. Fix the schema.
+
+evctl check skips a published version that no event can satisfy. It compares the
+repair with the other versions.`,
 }

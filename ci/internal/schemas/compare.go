@@ -190,6 +190,9 @@ func (c *comparer) compareVersion(ctx context.Context, q *decide.Question, remot
 	if err == nil && c.Scope.Tolerant {
 		answer, err = c.compareTolerantly(ctx, q, answer, j)
 	}
+	if err == nil && c.Scope.Tolerant {
+		answer, err = c.compareLastUsable(ctx, q, answer, j)
+	}
 	if err != nil {
 		return err
 	}

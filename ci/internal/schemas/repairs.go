@@ -48,6 +48,9 @@ func (c *comparer) compareWithoutEmpty(ctx context.Context, q *decide.Question, 
 	}
 	published := slices.Clone(q.Old)
 	for i, old := range answer.Compared() {
+		if old.Retired {
+			continue
+		}
 		empty, err := c.isEmpty(ctx, old, q.Semantics)
 		if err != nil {
 			return answer, err
@@ -64,11 +67,35 @@ func (c *comparer) compareWithoutEmpty(ctx context.Context, q *decide.Question, 
 	return c.compareWithLoaded(ctx, q)
 }
 
-// isEmpty reports whether a JSON Schema in use provably allows no event: a reader that rejects everything can read it.
+// compareLastUsable finds what a change inherits that repairs a schema which allows no event:
+// also the breaks of the last state that allowed one.
+func (c *comparer) compareLastUsable(ctx context.Context, q *decide.Question, answer decide.Answer, j *subjectResult) (decide.Answer, error) {
+	states := append(slices.Clone(q.Old), q.New)
+	for i, state := range slices.Backward(states) {
+		empty, err := c.isEmpty(ctx, state, q.Semantics)
+		if err != nil {
+			return answer, err
+		}
+		if empty {
+			continue
+		}
+		if state == q.New {
+			break
+		}
+		j.findings = append(j.findings, answer.Findings...)
+		q.Old, q.New = states[:i], state
+		return Compare(ctx, c.Tools, *q)
+	}
+	return answer, nil
+}
+
+// isEmpty reports whether a JSON Schema provably allows no event: a reader that rejects everything can read it.
 func (c *comparer) isEmpty(ctx context.Context, s *evctl.Schema, semantics evctl.Semantics) (bool, error) {
-	if s.Retired || s.Format != evctl.JSON {
+	if s.Format != evctl.JSON {
 		return false, nil
 	}
+	s = new(*s)
+	s.Retired = false // a retired version is compatible with anything
 	nothing := &evctl.Schema{Format: evctl.JSON, Text: []byte(`{"not": {}}`)}
 	semantics.Policy = evctl.Strict
 	change := evctl.Change{Old: []*evctl.Schema{s}, New: nothing, Mode: evctl.Mode{Backward: true}, Semantics: semantics}
