@@ -80,6 +80,9 @@ func (op *operation[Tx]) admitPoint(ctx context.Context, point string) error {
 	if op.steps.inUse() {
 		return misuse("it calls Checkpoint in an operation with steps; use only Step and Call")
 	}
+	if op.steps.version > 1 {
+		return misuse("it calls Checkpoint, which does not store the version %d; use Step and Call", op.steps.version)
+	}
 	if op.history.mayRepeat(point) && op.mayHaveWritten(ctx) {
 		return misuse("a resumed attempt would repeat the writes of recovery point %q; use Step, or skip them by the result of RecoveryPoint", point)
 	}

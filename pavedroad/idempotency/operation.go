@@ -135,6 +135,9 @@ func (m *Middleware[Tx]) Checkpoint(ctx context.Context, point string, state any
 	if op.err = op.admitPoint(ctx, point); op.err == nil {
 		op.err = op.checkpoint(ctx, point, state)
 	}
+	if op.err == nil {
+		op.err = op.reach("after recovery point", point)
+	}
 	return op.err
 }
 

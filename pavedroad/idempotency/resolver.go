@@ -1,14 +1,9 @@
 package idempotency
 
 import (
-	"bufio"
-	"bytes"
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -53,7 +48,7 @@ const (
 //
 // The first recovery point stores the request's method, URL, body, Content-Type, Content-Encoding,
 // Accept, Accept-Language and Traceparent. Completion erases them. The resolver's request has no other
-// header.
+// header. Under [http.StripPrefix] the resolver tries the client's path, and then the stripped path.
 //
 // A client's retries do not count towards Options.MaxAttempts. Without Options.Routes no attempt is
 // counted, so an operation is queued only when its TTL ends. An unfinished operation is never pruned.
@@ -103,14 +98,6 @@ func (m *Middleware[Tx]) maintain(ctx context.Context, do func(driver.Querier) e
 	return m.db.At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error { return do(q) })
 }
 
-type resolverKey struct{}
-
-// A resolution travels in the context of a stored request, through the router to the handler.
-type resolution struct {
-	scope
-	arrived bool
-}
-
 func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	if m.options.Routes == nil {
 		return nil
@@ -135,7 +122,7 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 	group.SetLimit(resolvers)
 	for _, s := range stuck {
 		group.Go(func() error {
-			if err := m.resend(ctx, s); err != nil && ctx.Err() == nil {
+			if err := m.resend(ctx, s, m.options.StuckAfter); err != nil && ctx.Err() == nil {
 				op := &operation[Tx]{m: m, scope: s}
 				op.log("a stuck operation cannot be resumed", err)
 				op.noteUnreached(ctx, err)
@@ -144,59 +131,4 @@ func (m *Middleware[Tx]) resolve(ctx context.Context) error {
 		})
 	}
 	return group.Wait()
-}
-
-// resend sends an operation's stored request to the router, which sets its path values.
-func (m *Middleware[Tx]) resend(ctx context.Context, s scope) (err error) {
-	defer func() {
-		if v := recover(); v != nil {
-			err = fmt.Errorf("panic: %v", v)
-		}
-	}()
-	var stored []byte
-	if err := driver.QueryRow(ctx, m.db.Pool(), []any{&stored}, selectRequest, s.tenant, s.endpoint, s.key); err != nil || len(stored) == 0 {
-		return err // a completed record has no request
-	}
-	r, err := http.ReadRequest(bufio.NewReader(bytes.NewReader(stored)))
-	if err != nil {
-		return err
-	}
-	r.Header.Set(keyHeader, s.key)
-	stuck := &resolution{scope: s}
-	w := &recorder{pending: http.Header{}, limit: m.options.MaxResponseBytes}
-	m.options.Routes.ServeHTTP(w, r.WithContext(context.WithValue(context.WithValue(ctx, resolverKey{}, stuck), scopeKey{}, s)))
-	if !stuck.arrived {
-		return fmt.Errorf("the router answered %d without reaching the middleware's handler; Options.Routes must have the route and no authentication", w.status)
-	}
-	return nil
-}
-
-// resume is the handler's part of a resolution. The operation keeps its scope, whatever the
-// route is called now.
-func (op *operation[Tx]) resume(stuck *resolution) {
-	stuck.arrived, op.scope = true, stuck.scope
-	ctx, err := op.request.Context(), error(nil)
-	if op.body, err = io.ReadAll(op.request.Body); err == nil {
-		err = op.takeOver(ctx, op.m.options.StuckAfter)
-	}
-	if err == nil {
-		op.noteAttempt(ctx)
-		op.run()
-	} else if !errors.Is(err, ErrTakenOver) && ctx.Err() == nil {
-		op.log("a stuck operation cannot be resumed", err)
-	}
-}
-
-// encodeRequest keeps only the headers that describe content, and the trace: any other may be a credential.
-func encodeRequest(r *http.Request, body []byte) ([]byte, error) {
-	kept := http.Request{
-		Method: r.Method, URL: r.URL, Host: r.Host, Header: http.Header{"User-Agent": {""}},
-		Body: io.NopCloser(bytes.NewReader(body)), ContentLength: int64(len(body)),
-	}
-	for _, name := range []string{"Content-Type", "Content-Encoding", "Accept", "Accept-Language", "Traceparent"} {
-		kept.Header[name] = r.Header[name]
-	}
-	var encoded bytes.Buffer
-	err := kept.Write(&encoded)
-	return encoded.Bytes(), err
 }

@@ -76,6 +76,11 @@ func (seen checkedTypes) checkField(field reflect.StructField, path string) erro
 	if !field.IsExported() && !promotesFields {
 		return fmt.Errorf("JSON does not store %s; export the field", path)
 	}
+	if text, has := defaultOf(field); has {
+		if err := json.Unmarshal(text, reflect.New(field.Type).Interface()); err != nil {
+			return fmt.Errorf("the default of %s is no JSON for its type: %w", path, err)
+		}
+	}
 	return seen.check(field.Type, path)
 }
 

@@ -2,7 +2,6 @@ package idempotency
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"reflect"
 
@@ -15,8 +14,11 @@ import (
 //
 // The result is stored as JSON, and every attempt gets it as decoded. A type with an unexported
 // field, an interface or a function is refused before do runs, unless the type marshals itself.
-// A result of type any must be nil. A stored result with a field that the type no longer has fails
-// the attempt. What do writes to an outer variable is lost in a resumed attempt.
+// A result of type any must be nil. What do writes to an outer variable is lost in a resumed attempt.
+//
+// A stored result fails the attempt if the type has since lost or gained a field. To add a field, declare its
+// value for earlier results with a tag such as `idempotency:"default=0"`. The default is JSON, or the text of
+// a string. To change the steps themselves, use [Middleware.Version].
 //
 // An error of do rolls the step back, and no further step runs. If it is the first step, the handler
 // may refuse the request. After a later step has failed, the client gets 503 whatever the handler
@@ -33,7 +35,7 @@ import (
 //
 // A result that comes back from JSON as another value fails its step, so return a plain struct rather
 // than a vendor's type. A Step costs one commit, and a [Call] two. Each commit stores all results so
-// far, so keep results small.
+// far, so keep results small, and an operation below 100 steps.
 func Step[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, do func(ctx context.Context, tx Tx) (Result, error)) (Result, error) {
 	return runStep(ctx, m, step{Name: name}, func(op *operation[Tx]) (none Result, err error) {
 		if op.err = op.lend(ctx); op.err != nil {
@@ -57,6 +59,9 @@ func Call[Tx, Result any](ctx context.Context, m *Middleware[Tx], name string, c
 		if op.err = op.commitStep(ctx, started); op.err != nil {
 			return none, op.err
 		}
+		if op.err = op.reach("before call", name); op.err != nil {
+			return none, op.err
+		}
 		op.mu.Unlock()
 		defer op.mu.Lock()
 		return call(ctx, op.derive(name))
@@ -73,40 +78,49 @@ func runStep[Tx, Result any](ctx context.Context, m *Middleware[Tx], s step, do 
 	if err := checkResultType(reflect.TypeFor[Result]()); err != nil {
 		return none, op.failResult(s, err)
 	}
-	if s.Result, op.err = op.enterStep(s); op.err != nil {
+	if s, op.err = op.enterStep(s); op.err != nil {
 		return none, op.err
 	}
-	isStored := s.Result != nil
-	if !isStored {
-		fresh, err := do(op)
-		if err != nil {
-			op.steps.failure = fmt.Errorf("step %q: %w", s.Name, err)
+	if s.Result == nil {
+		if s, err = perform(ctx, op, s, do); err != nil {
 			return none, err
 		}
-		if op.err != nil {
-			return none, op.err
-		}
-		if s.Result, err = encodeResult(fresh); err != nil {
-			return none, op.failResult(s, err)
-		}
 	}
-	result, err := decodeResult[Result](s.Result)
+	result, err := restoreResult[Result](s)
 	if err != nil {
 		return none, op.failResult(s, err)
-	}
-	if !isStored {
-		if op.err = op.commitStep(ctx, s); op.err != nil {
-			return none, op.err
-		}
 	}
 	op.steps.leave()
 	return result, nil
 }
 
-// enterStep returns the stored result of a step, or nil if the step is to run.
-func (op *operation[Tx]) enterStep(s step) (json.RawMessage, error) {
+// perform runs a step that has no result yet, and returns the step as it is committed.
+func perform[Tx, Result any](ctx context.Context, op *operation[Tx], s step, do func(*operation[Tx]) (Result, error)) (step, error) {
+	result, err := do(op)
+	if err != nil {
+		op.steps.failure = fmt.Errorf("step %q: %w", s.Name, err)
+		return s, err
+	}
+	if op.err == nil && s.IsCall {
+		op.err = op.reach("before storing the result of call", s.Name)
+	}
+	if op.err != nil {
+		return s, op.err
+	}
+	if s.Result, err = encodeResult(result); err != nil {
+		return s, op.failResult(s, err)
+	}
+	s.Omitted = omittedFields(reflect.TypeFor[Result](), s.Result)
+	if op.err = op.commitStep(ctx, s); op.err == nil {
+		op.err = op.reach("after step", s.Name)
+	}
+	return s, op.err
+}
+
+// enterStep returns a step as it is stored. A step that is to run has no result.
+func (op *operation[Tx]) enterStep(s step) (step, error) {
 	if op.lent && op.steps.running == nil {
-		return nil, misuse("it uses Tx before step %q, so a resumed attempt would repeat that work; move it into a step", s.Name)
+		return s, misuse("it uses Tx before step %q, so a resumed attempt would repeat that work; move it into a step", s.Name)
 	}
 	if op.point != "" && !op.steps.inUse() { // Checkpoint has left the point, before the handler moved to steps
 		op.steps.stored = []step{{Name: op.point, Result: op.state}}
@@ -116,7 +130,7 @@ func (op *operation[Tx]) enterStep(s step) (json.RawMessage, error) {
 
 func (op *operation[Tx]) commitStep(ctx context.Context, s step) error {
 	steps := op.steps.with(s)
-	err := op.checkpoint(ctx, s.Name, steps)
+	err := op.checkpoint(ctx, s.Name, op.steps.state(steps))
 	if driver.State(err) == transactionAborted {
 		return misuse("step %q returns a result after a failed statement; use ON CONFLICT, or run the statement in a savepoint: %w", s.Name, err)
 	}

@@ -38,6 +38,15 @@ func (s *service[Tx]) act(ctx context.Context, w http.ResponseWriter, action str
 		Call(ctx, s.Middleware, name, func(context.Context, string) (r struct{ Accepted bool }, _ error) { return r, nil })
 	case "declined": // the next release's name for the result
 		Call(ctx, s.Middleware, name, func(context.Context, string) (r struct{ Declined bool }, _ error) { return r, nil })
+	case "totalled": // the next release's further field
+		Call(ctx, s.Middleware, name, func(context.Context, string) (r struct{ Accepted, Paid bool }, _ error) { return r, nil })
+	case "version": // version:OLDEST:LATEST; each version has a step of its own name
+		oldest, _ := strconv.Atoi(name)
+		latest, _ := strconv.Atoi(inner)
+		version, _ := s.Version(ctx, oldest, latest)
+		s.act(ctx, w, "step:v"+strconv.Itoa(version))
+	case "only-version":
+		s.Version(ctx, 1, 2)
 	case "parallel":
 		var calls sync.WaitGroup
 		returned := make(chan bool, 2)
@@ -121,6 +130,18 @@ func testSteps[Tx any](f *fixture[Tx]) {
 		{[]string{"step:debit", "422"}, unknown, "debit", "without reaching"},
 		{[]string{"step:debit", "step:renamed 201"}, unknown, "debit", "order of steps"},
 		{[]string{"step:debit accepted:send", "step:debit declined:send step:paid 201"}, unknown, "debit", "keep the fields"},
+		{[]string{"step:debit accepted:send", "step:debit totalled:send step:paid 201"}, unknown, "debit", "before the field Paid was added"},
+		{[]string{"version:1:1", "version:1:2 step:paid 201"}, "201", "v1 paid", ""},
+		{[]string{"step:v1", "version:1:2 step:paid 201"}, "201", "v1 paid", ""},
+		{[]string{"write:v1 point:v1", "version:1:2 step:paid 201"}, "201", "v1 paid", ""},
+		{[]string{"version:1:2", "version:1:3 call:send:fail", "version:2:3 call:send 201"}, "201", "v2", ""},
+		{[]string{"version:1:2", "version:1:1 step:paid 201"}, unknown, "v2", "began with version 2"},
+		{[]string{"version:1:2", "step:v2 step:paid 201"}, unknown, "v2", "does not call Version"},
+		{[]string{"step:v2", "version:2:2 step:paid 201"}, unknown, "v2", "began with version 1"},
+		{[]string{"step:debit version:1:2 201"}, unknown, "debit", "before the first step"},
+		{[]string{"version:0:1 201"}, failed, "", "oldest <= latest"},
+		{[]string{"only-version step:debit:fail 422"}, "422", "", ""},
+		{[]string{"only-version write:a point:a 201"}, failed, "", "does not store the version"},
 		{[]string{"step:debit 404"}, unknown, "debit", "402, 409 or 422"},
 		{[]string{"step:debit step:debit 201"}, unknown, "debit", "two steps"},
 		{[]string{"write:fee step:debit 201"}, failed, "", "move it into a step"},

@@ -40,6 +40,8 @@ type StuckOperation struct {
 	SettledBy     string          `json:"settled_by,omitzero"`
 	SettledWhy    string          `json:"settled_why,omitzero"`
 	SettledAt     time.Time       `json:"settled_at,omitzero"`
+	// Version is that of the handler that began the operation: see [Middleware.Version]. It is 0 without a RecoveryState.
+	Version int `json:"version,omitzero"`
 }
 
 // Stuck returns the unfinished operations, oldest first, except those whose first attempt is still
@@ -78,6 +80,9 @@ func listOperations(ctx context.Context, q driver.Querier, rest string) ([]Stuck
 		err := row.Scan(&o.Tenant, &o.Operation, &o.Key, &o.Attempts, &o.LastError, &o.RecoveryPoint, (*[]byte)(&o.RecoveryState),
 			&created, &expires, &o.SettledBy, &o.SettledWhy, &settled, &o.Queued)
 		o.CreatedAt, o.ExpiresAt, o.SettledAt = created.Time.UTC(), expires.Time.UTC(), settled.Time.UTC()
+		if o.RecoveryState != nil {
+			o.Version = journalOf(o.RecoveryPoint, o.RecoveryState).version
+		}
 		list = append(list, o)
 		return err
 	}, `SELECT tenant_id, endpoint, idem_key, coalesce(attempts, 0), `+lastError+`, coalesce(recovery_point, ''), recovery_state,

@@ -108,7 +108,7 @@ func testQueueByDefault[Tx any](f *fixture[Tx]) {
 	f.exec("UPDATE idempotency_keys SET locked_until = now(), expires_at = now()")
 	f.wantRefusal(Retry(f.Context(), db, id), "expired")
 	f.wantRefusal(Settle(f.Context(), db, id, Settlement{"ann", "refunded", 402, nil}), "no client would get")
-	must(f, s.resend(f.Context(), scope{tenant: id.Tenant, endpoint: id.Operation, key: id.Key})) // by a sweep that began before the expiry
+	must(f, s.resend(f.Context(), scope{tenant: id.Tenant, endpoint: id.Operation, key: id.Key}, s.options.StuckAfter)) // by a sweep that began before the expiry
 	f.wantStuck(s, `gauge 1, true 0 created=7 the vendor failed in call 14\0`)
 }
 

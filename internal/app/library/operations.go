@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -111,10 +112,14 @@ func WriteOperations(w io.Writer, list []idempotency.StuckOperation, asJSON bool
 		} else if o.Queued {
 			state = "queued"
 		}
-		if i == 0 {
-			escape.Row(table, "KEY", "TENANT", "OPERATION", "STATE", "SINCE", "POINT", "ATTEMPTS", last)
+		version := "-"
+		if o.Version > 0 {
+			version = strconv.Itoa(o.Version)
 		}
-		escape.Row(table, o.Key, o.Tenant, o.Operation, state, since.Format(time.RFC3339), o.RecoveryPoint, o.Attempts, text)
+		if i == 0 {
+			escape.Row(table, "KEY", "TENANT", "OPERATION", "VERSION", "STATE", "SINCE", "POINT", "ATTEMPTS", last)
+		}
+		escape.Row(table, o.Key, o.Tenant, o.Operation, version, state, since.Format(time.RFC3339), o.RecoveryPoint, o.Attempts, text)
 	}
 	return table.Flush()
 }

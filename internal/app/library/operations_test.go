@@ -47,8 +47,8 @@ func TestOperations(t *testing.T) {
 			}
 		}
 	}
-	listed(false, false, "queued", "retrying", `down \x1b[2J`)
-	listed(false, true, `"recovery_state":{"order":7}`)
+	listed(false, false, "VERSION", "queued", "retrying", `down \x1b[2J`)
+	listed(false, true, `"recovery_state":{"order":7}`, `"version":1`)
 	resolve := func(tenant string, s *idempotency.Settlement) error {
 		_, err := d.Resolve(t.Context(), idempotency.OperationID{Tenant: tenant, Key: "k"}, s)
 		return err
