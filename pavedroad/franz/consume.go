@@ -53,7 +53,8 @@ type ConsumeOptions struct {
 // Offsets are committed every 100 ms, at a rebalance and at shutdown. A partition is not fetched while 1
 // MiB of its records wait. Every 15 s, Consume warns of each call that has run for 30 s, and asks the
 // cluster for its topics and offsets. If that request fails, Consume logs "the consumer cannot read"
-// with the cause, and keeps trying.
+// with the cause, and keeps trying. A partition whose fetch is refused is fetched again with back-off
+// from 100 ms to 5 s, and each such error of a topic is logged once in 30 s.
 func Consume(ctx context.Context, options ConsumeOptions, handle func(ctx context.Context, value []byte) error) error {
 	return consume(ctx, options, 1, func(ctx context.Context, records []inbox.Record) (int, error) {
 		r := records[0]

@@ -54,20 +54,32 @@ func (m *member) run(ctx context.Context, client *kgo.Client) {
 			}
 		}
 	})
+	failures := fetchLog{}
 	// No partition changes its owner between a poll and AllowRebalance.
 	for fetches := client.PollFetches(ctx); ctx.Err() == nil; fetches = client.PollFetches(ctx) {
-		fetches.EachError(func(topic string, partition int32, err error) {
-			m.log.Error("franz: fetch failed", "topic", topic, "partition", partition, "error", err)
-		})
 		fetches.EachPartition(func(fetched kgo.FetchTopicPartition) {
-			if len(fetched.Records) > 0 {
-				m.partition(ctx, client, topicPartition{fetched.Topic, fetched.Partition}).add(fetched.Records)
+			if fetched.Err != nil {
+				failures.report(m.log, fetched, time.Now())
 			}
+			m.dispatch(ctx, client, fetched)
 		})
 		client.AllowRebalance()
 	}
 	background.Wait()
 	m.revoke(client, m.all())
+}
+
+// dispatch passes records and refusals to their partition. The client itself backs off after an
+// error of the group or of a whole topic.
+func (m *member) dispatch(ctx context.Context, client *kgo.Client, fetched kgo.FetchTopicPartition) {
+	key := topicPartition{fetched.Topic, fetched.Partition}
+	if len(fetched.Records) > 0 {
+		m.partition(ctx, client, key).add(fetched.Records)
+	}
+	namesPartition := key.topic != "" && key.number >= 0
+	if fetched.Err != nil && namesPartition {
+		m.partition(ctx, client, key).backOff()
+	}
 }
 
 // partition starts the partition if it is new.

@@ -43,6 +43,10 @@ type partition struct {
 	mu    sync.Mutex
 	queue []*kgo.Record // its head is being handled
 	size  int           // of the queue
+
+	paused       bool          // the client does not fetch the partition
+	refused      bool          // it backs off after a failed fetch
+	refetchDelay time.Duration // of the last back-off; 0 once records have arrived
 }
 
 func startPartition(ctx context.Context, client *kgo.Client, m *member, key topicPartition) *partition {
@@ -127,12 +131,12 @@ func detach(r *kgo.Record) *kgo.Record {
 func (p *partition) add(records []*kgo.Record) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	size := p.size
 	for _, r := range records {
 		p.queue = append(p.queue, detach(r))
-		size += sizeOf(r)
+		p.size += sizeOf(r)
 	}
-	p.resize(size)
+	p.refetchDelay = 0
+	p.pauseOrResume()
 	select {
 	case p.added <- struct{}{}:
 	default:
@@ -159,32 +163,32 @@ func (p *partition) head(ctx context.Context) []*kgo.Record {
 func (p *partition) remove(n int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	size := p.size
 	for _, r := range p.queue[:n] {
-		size -= sizeOf(r)
+		p.size -= sizeOf(r)
 	}
 	clear(p.queue[:n])
 	p.queue = p.queue[n:]
-	p.resize(size)
+	p.pauseOrResume()
 }
 
 // drop empties the queue of a stopped partition. A pause would outlast the assignment.
 func (p *partition) drop() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.queue = nil
-	p.resize(0)
+	p.queue, p.size, p.refused = nil, 0, false
+	p.pauseOrResume()
 }
 
-// resize pauses the fetching while the queue is full.
-func (p *partition) resize(size int) {
-	switch wasFull, full := p.size >= queueBytes, size >= queueBytes; {
-	case full && !wasFull:
+// pauseOrResume pauses the fetching while the queue is full or the partition backs off.
+func (p *partition) pauseOrResume() {
+	pause := p.size >= queueBytes || p.refused
+	switch {
+	case pause && !p.paused:
 		p.client.PauseFetchPartitions(map[string][]int32{p.topic: {p.number}})
-	case wasFull && !full:
+	case p.paused && !pause:
 		p.client.ResumeFetchPartitions(map[string][]int32{p.topic: {p.number}})
 	}
-	p.size = size
+	p.paused = pause
 }
 
 func sizeOf(r *kgo.Record) int { return len(r.Value) + recordOverhead }
