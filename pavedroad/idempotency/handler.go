@@ -138,8 +138,12 @@ func (op *operation[Tx]) serve() *response {
 		return problem(http.StatusBadRequest, "request_incomplete", "The request body could not be read.")
 	}
 	op.identity = identify(r, op.body, m.options.VolatileFields)
+	requested := op.scope // a takeover may change the endpoint
 	if answer := op.acquire(r.Context()); answer != nil {
 		return answer
+	}
+	if m.cache != nil {
+		defer m.cache.forget(cacheKeyOf(requested, op.identity)) // the 409 of its copies ends with the attempt
 	}
 	return op.run()
 }
@@ -193,20 +197,14 @@ func (op *operation[Tx]) acquire(ctx context.Context) *response {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	m := op.m
-	found := &record{status: statusInProgress}
-	if other, ok := m.uncommitted.Load(op.scope); ok {
-		found.differs = !op.same(other.(*operation[Tx]).identity)
-	} else {
-		var err error
-		if found, err = op.insert(ctx); unstorable(err) {
-			return invalidScope()
-		} else if errors.Is(err, errNotMigrated) {
-			return problem(http.StatusServiceUnavailable, codeUnavailable, "The service waits for migration "+contentMigration+". Retry with the same key.")
-		} else if err != nil {
-			return op.unavailable(err)
-		}
-	}
+	found, err := op.claimOrRecall(ctx)
 	switch {
+	case unstorable(err):
+		return invalidScope()
+	case errors.Is(err, errNotMigrated):
+		return problem(http.StatusServiceUnavailable, codeUnavailable, "The service waits for migration "+contentMigration+". Retry with the same key.")
+	case err != nil:
+		return op.unavailable(err)
 	case found == nil:
 		return nil
 	case found.status == statusExpired:
@@ -229,6 +227,14 @@ func (op *operation[Tx]) acquire(ctx context.Context) *response {
 		return op.unavailable(err)
 	}
 	return nil
+}
+
+// claimOrRecall is claim, unless the cache has the record.
+func (op *operation[Tx]) claimOrRecall(ctx context.Context) (*record, error) {
+	if !op.m.usesCache() {
+		return op.claim(ctx)
+	}
+	return op.m.cache.read(ctx, cacheKeyOf(op.scope, op.identity), op.claim)
 }
 
 // unstorable reports whether the database refused a scope for its characters or its length.

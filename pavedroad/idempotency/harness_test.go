@@ -2,6 +2,7 @@ package idempotency
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/json"
@@ -90,11 +91,13 @@ type fixture[Tx any] struct {
 	url    string
 	open   opener[Tx]
 	admin  driver.Querier
+
+	cacheBytes int // of a service whose options name none
 }
 
 // at returns the fixture for another URL.
 func (f *fixture[Tx]) at(url string) *fixture[Tx] {
-	return &fixture[Tx]{T: f.T, server: f.server, url: url, open: f.open, admin: driver.DB[Tx](f.open(f, url, 1)).Pool()}
+	return &fixture[Tx]{T: f.T, server: f.server, url: url, open: f.open, admin: driver.DB[Tx](f.open(f, url, 1)).Pool(), cacheBytes: f.cacheBytes}
 }
 
 func (f *fixture[Tx]) exec(statement string, args ...any) {
@@ -134,6 +137,7 @@ func (f *fixture[Tx]) serviceAt(url string, poolSize int, options Options) *serv
 	s := &service[Tx]{mux: http.NewServeMux(), logs: &logBuffer{}}
 	options.Tenant = func(r *http.Request) string { return strings.TrimPrefix(r.Header.Get("Authorization"), "secret-") }
 	options.Routes, options.Logger = s.mux, slog.New(slog.NewTextHandler(s.logs, nil))
+	options.CacheBytes = cmp.Or(options.CacheBytes, f.cacheBytes)
 	s.Middleware = New(f.open(f, url, poolSize), options)
 	return s
 }

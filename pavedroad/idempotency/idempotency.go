@@ -79,6 +79,11 @@ type Options struct {
 	// The default of each is 1 MiB.
 	MaxRequestBytes, MaxResponseBytes int
 
+	// CacheBytes is the size of a cache in the process, which spares the database in a storm of
+	// retries. It repeats a replay for up to 5 seconds, and a 409 for one. 0 means no cache.
+	// Do not set it if two requests of one tenant, host and URL can reach different databases or schemas.
+	CacheBytes int
+
 	// VolatileFields names top-level members of a JSON body that may differ between retries.
 	VolatileFields []string
 
@@ -95,6 +100,7 @@ type Middleware[Tx any] struct {
 	// uncommitted maps a scope to the fingerprint of a record that this process has inserted
 	// and not committed. A copy is then answered without a connection. Safety does not depend on it.
 	uncommitted sync.Map
+	cache       *cache // nil without Options.CacheBytes
 
 	upgrade    driver.Upgrade
 	queue      driver.Upgrade
@@ -111,7 +117,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	if options.Tenant == nil {
 		panic("idempotency: Options.Tenant is nil; a service with one tenant returns a constant")
 	}
-	if min(options.TTL, options.Lease, options.StuckAfter) < 0 || min(options.MaxRequestBytes, options.MaxResponseBytes, options.MaxAttempts) < 0 {
+	if min(options.TTL, options.Lease, options.StuckAfter) < 0 || min(options.MaxRequestBytes, options.MaxResponseBytes, options.MaxAttempts, options.CacheBytes) < 0 {
 		panic("idempotency: an option is negative")
 	}
 	options.TTL = cmp.Or(options.TTL, defaultTTL)
@@ -120,7 +126,7 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	options.MaxRequestBytes = cmp.Or(options.MaxRequestBytes, 1<<20)
 	options.MaxResponseBytes = cmp.Or(options.MaxResponseBytes, 1<<20)
 	options.Logger = cmp.Or(options.Logger, slog.Default())
-	m := &Middleware[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options}
+	m := &Middleware[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options, cache: newCache(options.CacheBytes)}
 	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = contentMigration, hasContent, options.Logger
 	m.upgrade.Missing = "Handle and Lookup answer 503, and Wrap finds a key only under the same route, a form only in the same bytes"
 	m.queue.Name, m.queue.Probe, m.queue.Log = queueMigration, hasQueue(), options.Logger

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl/pavedroad/internal/driver"
@@ -58,6 +59,8 @@ const (
 		(content = $5 AND host <> $7 AND (host_routed OR $8)) IS TRUE FROM ` + recordsOfKey + `
 		WHERE endpoint = $2 OR content IN ($5, $6) OR content IS NULL AND (fingerprint = $4 OR $9 AND split_part(endpoint, ' ', 1) = $10)
 		ORDER BY differs, endpoint <> $2, created_at`
+	// selectSecondsLeft replaces the first word of either statement, for the cache.
+	selectSecondsLeft = `SELECT date_part('epoch', expires_at) - date_part('epoch', now()),`
 	// recordsOfKey holds the records of the tenant $1 and the key $3. Each half has its index.
 	recordsOfKey = `(SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NOT NULL
 		UNION ALL SELECT * FROM idempotency_keys WHERE tenant_id = $1 AND idem_key = $3 AND content IS NULL) AS records`
@@ -87,6 +90,17 @@ type record struct {
 	differs    bool // it is of another request
 	leaseEnded bool
 	response   response
+
+	secondsLeft sql.NullFloat64 // until it expires; read only for the cache
+}
+
+// claim makes the operation the owner of a new key, or returns the key's record.
+func (op *operation[Tx]) claim(ctx context.Context) (*record, error) {
+	if other, ok := op.m.uncommitted.Load(op.scope); ok {
+		differs := !op.same(other.(*operation[Tx]).identity)
+		return &record{status: statusInProgress, differs: differs}, nil
+	}
+	return op.insert(ctx)
 }
 
 // insert leaves a transaction open with the operation's record, or returns the existing record.
@@ -157,12 +171,19 @@ func (op *operation[Tx]) find(ctx context.Context, q driver.Querier, byContent b
 	if byContent {
 		statement, values = selectByContent, append(values, op.content, op.contentAtHost(), op.host, op.hostRouted, op.isForm, op.request.Method)
 	}
+	if op.m.cache != nil {
+		statement = strings.Replace(statement, "SELECT", selectSecondsLeft, 1)
+	}
 	content = op.content
 	err = q.Query(ctx, func(row driver.Row) error {
 		var r record
 		var header string
 		var lacksContent, otherHost bool
-		err := row.Scan(&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs, &lacksContent, &otherHost)
+		columns := []any{&r.endpoint, &r.status, &r.leaseEnded, &r.response.status, &header, &r.response.body, &r.differs, &lacksContent, &otherHost}
+		if op.m.cache != nil {
+			columns = append([]any{&r.secondsLeft}, columns...)
+		}
+		err := row.Scan(columns...)
 		switch host := patternHost(r.endpoint); {
 		case err != nil || found != nil:
 			return err
