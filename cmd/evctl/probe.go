@@ -88,6 +88,7 @@ or the race of an operation is inconclusive.`,
 	help.GroupFlags(c, "One operation:", append(singleOperationFlags(), "body", "method")...)
 	help.GroupFlags(c, "Tests:", "only", "stub", "restart", "lease", "rounds", "key-age", "other-keys", "max-effects")
 	complete(c, "only", fixed(probe.TestIDs()...))
+	c.AddCommand(newProbeClient(a))
 	return c
 }
 
