@@ -15,12 +15,12 @@ import (
 func newOutbox(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:     "outbox",
-		Short:   "Monitor an outbox, and recover it after a lost slot or a failover",
+		Short:   "Monitor an outbox, keep up its partitions, and recover it",
 		Example: "  evctl outbox status --database postgres://ledger@localhost/ledger",
 		Args:    noSuchCommand,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return cmd.Help() },
 	}
-	c.AddCommand(newOutboxStatus(a), newOutboxRepublish(a), newOutboxFence(a), newOutboxRecover(a))
+	c.AddCommand(newOutboxStatus(a), newOutboxPartitions(a), newOutboxRepublish(a), newOutboxFence(a), newOutboxRecover(a))
 	return c
 }
 

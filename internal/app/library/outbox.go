@@ -9,9 +9,11 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/topics"
+	"github.com/evctl/evctl/internal/app/upkeep"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/kafka"
 	"github.com/evctl/evctl/pavedroad"
@@ -38,6 +40,15 @@ func (d Database) Inspect(ctx context.Context, options outbox.InspectOptions) (c
 // Fence closes the writes of an old primary.
 func (d Database) Fence(ctx context.Context, epoch int64) error {
 	return d.onOutbox(ctx, func(db pavedroad.DB[pgx.Tx]) error { return outbox.Fence(ctx, db, epoch) })
+}
+
+// KeepUp creates and drops the partitions of the outbox. The report is valid even with an error.
+func (d Database) KeepUp(ctx context.Context, options upkeep.Options) (report upkeep.Report, err error) {
+	err = d.onPool(ctx, func(pool *pgxpool.Pool) (err error) {
+		report, err = upkeep.Run(ctx, pool, d.Schema, options)
+		return err
+	})
+	return report, err
 }
 
 // Republish returns the number of events that it has published again.
@@ -93,6 +104,11 @@ func ParseRoutes(values []string) (topicOf func(aggregateType string) string, er
 }
 
 func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) error) error {
+	return d.onPool(ctx, func(pool *pgxpool.Pool) error { return do(pavedroad.FromPGX(pool).InSchema(d.Schema)) })
+}
+
+// onPool marks the errors that are the caller's mistake.
+func (d Database) onPool(ctx context.Context, do func(*pgxpool.Pool) error) error {
 	if d.URL == "" {
 		return usage.Errorf("--database postgres://USER@HOST:5432/DATABASE", "the database is not named")
 	}
@@ -101,12 +117,12 @@ func (d Database) onOutbox(ctx context.Context, do func(pavedroad.DB[pgx.Tx]) er
 		return err
 	}
 	defer pool.Close()
-	err = do(pavedroad.FromPGX(pool).InSchema(d.Schema))
+	err = do(pool)
 	switch server, _ := errors.AsType[*pgconn.PgError](err); {
 	case server != nil && slices.Contains([]string{"3D000", "28000", "28P01"}, server.Code): // no such database, or no login
 		return usage.Wrap(err, "check the database's name, the user and the password")
 	case server != nil && server.Code == "42501":
-		return usage.Wrap(err, "repeat with a role that has the right: fence and recover need the owner of the tables, and a slot needs REPLICATION")
+		return usage.Wrap(err, "repeat with a role that has the right: fence, recover and partitions need the owner of the tables, and a slot needs REPLICATION")
 	case errors.Is(err, outbox.ErrPruned):
 		return usage.Wrap(err, "give a later --from (with --skip in an unfinished recovery), if the topics have the events before it; --allow-pruned publishes what is left")
 	case errors.Is(err, outbox.ErrNoTopic):

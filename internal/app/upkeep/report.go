@@ -1,0 +1,51 @@
+package upkeep
+
+import (
+	"io"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/evctl/evctl/internal/output/escape"
+)
+
+// A Report says what a run has done with each partition.
+type Report struct {
+	dryRun   bool
+	created  []partition
+	verdicts verdicts
+}
+
+// Overdue reports whether a partition stays beyond its retention.
+func (r Report) Overdue() bool {
+	return slices.ContainsFunc(r.verdicts, func(v *verdict) bool { return v.expired && v.reason != "" })
+}
+
+// Write writes a line for each partition.
+func (r Report) Write(w io.Writer) error {
+	created, dropped := "created", "dropped"
+	if r.dryRun {
+		created, dropped = "would create", "would drop"
+	}
+	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
+	for _, v := range r.verdicts {
+		isNew := slices.ContainsFunc(r.created, func(p partition) bool { return p.from.Equal(v.from) })
+		switch {
+		case isNew:
+		case v.reason == "":
+			escape.Row(table, dropped, v.name, v.span())
+		case v.expired:
+			escape.Row(table, "overdue", v.name, v.reason)
+		default:
+			escape.Row(table, "kept", v.name, v.reason)
+		}
+	}
+	for _, p := range r.created {
+		escape.Row(table, created, p.name, p.span())
+	}
+	return table.Flush()
+}
+
+func (p partition) span() string { return stamp(p.from) + " to " + stamp(p.to) }
+
+func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
