@@ -72,6 +72,24 @@ func TestFullReplay(t *testing.T) {
 	})
 }
 
+func TestBothEnvelopesAreBilled(t *testing.T) {
+	s := newService(t)
+	for seq := 1; seq <= 56; seq++ {
+		check(t, s.consumer.Handle(t.Context(), entryPosted("1001", seq, "1")))
+	}
+	for _, event := range []string{
+		`{"event_id":"0192a7b1-4e2c-7d11-8a9b-3c5d6e7f8a90","event_type":"ledger.entry_posted","schema_version":1,"aggregate_type":"account","aggregate_id":"1001","aggregate_version":57,"occurred_at":"2026-09-27T18:04:11.093Z","producer":"ledger-service","correlation_id":"req_a81f","payload":{"transfer_id":88210045,"amount_minor":-2500,"currency":"USD","balance_after_minor":47500,"counter_account_id":2002}}`,
+		`{"event_id":"0192b3c8-11d4-7e5a-b0c1-2d3e4f5a6b7c","event_type":"ledger.entry_posted","schema_version":3,"schema_ref":"events/ledger.entry_posted@3","aggregate_type":"account","aggregate_id":"1001","aggregate_version":58,"writer_epoch":1,"origin_region":"us-east-1","occurred_at":"2026-09-27T19:12:40.551Z","producer":"ledger-service","correlation_id":"req_c02e","traceparent":"00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01","payload":{"transfer_id":88210391,"amount_minor":1500,"currency":"USD","balance_after_minor":49000,"counter_account_id":7702}}`,
+	} {
+		check(t, s.consumer.Handle(t.Context(), []byte(event)))
+	}
+	var entries, balance int
+	check(t, s.pool.QueryRow(t.Context(), `SELECT entries, balance_minor FROM billing_accounts`).Scan(&entries, &balance))
+	if entries != 58 || balance != 56-2500+1500 {
+		t.Errorf("got %d entries with the balance %d", entries, balance)
+	}
+}
+
 func TestReconcile(t *testing.T) {
 	s := newService(t)
 	check(t, s.consumer.Handle(t.Context(), entryPosted("1", 1, "500")))

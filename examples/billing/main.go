@@ -92,7 +92,7 @@ func (s *service) listen(ctx context.Context, defaultAddress string, metrics *pr
 	metrics.MustRegister(pavedroadprom.NewCollector(s.consumer))
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
-	mux.Handle("/v1/admin/dead-letters/", inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), s.consumer))
+	mountAdmin(mux, inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), s.consumer))
 	mux.HandleFunc("GET /fees/{account}", s.showFees)
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, r *http.Request) {
 		if s.pool.Ping(r.Context()) != nil {

@@ -24,7 +24,9 @@ func routes(db *sql.DB, consumer *inbox.Consumer[*sql.Tx], kafka *franz.Metrics)
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(http.ResponseWriter, *http.Request) {})
 	mux.Handle("GET /metrics", promhttp.HandlerFor(metrics, promhttp.HandlerOpts{}))
-	mux.Handle("/v1/admin/dead-letters/", inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), consumer))
+	admin := inbox.Admin(operators(os.Getenv("ADMIN_TOKENS")), consumer)
+	mux.Handle("GET /v1/admin/dead-letters", admin)
+	mux.Handle("/v1/admin/dead-letters/", admin)
 	mux.HandleFunc("GET /shipments", func(w http.ResponseWriter, r *http.Request) {
 		var body []byte
 		err := db.QueryRowContext(r.Context(), `SELECT json_build_object('items', coalesce(json_agg(s ORDER BY shipment_id), '[]'))
