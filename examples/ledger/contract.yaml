@@ -14,6 +14,7 @@ spec:
   operations:
     openAccount: {tier: durable, effects: [ledger-db]}
     createTransfer: {tier: durable, moneyMoving: true, effects: [ledger-db]}
+    createBatch: {tier: durable, moneyMoving: true, effects: [ledger-db]}
   clients:
     - {name: checkout, role: key_holder, retryHorizon: 24h, keyPersistence: db, maxAttempts: 3, retryBudget: 0.1, honorsRetryAfter: true}
   retries:
@@ -48,5 +49,11 @@ spec:
         businessError: probe/wrong-currency.json
         resourceId: /transfer_id
         mutate: /amount_minor
+        stall: {header: {X-Stall: "true"}}
+        countSql: SELECT count(*) FROM transfers WHERE reference = {{ref}}
+      createBatch:
+        body: probe/batch.json
+        resourceId: /items/0/transfer_id
+        mutate: /items/0/transfer/amount_minor
         stall: {header: {X-Stall: "true"}}
         countSql: SELECT count(*) FROM transfers WHERE reference = {{ref}}

@@ -23,13 +23,17 @@ func authenticate(tokens string, next http.Handler) http.Handler {
 		for pair := range strings.SplitSeq(tokens, ",") {
 			token, tenant, _ := strings.Cut(pair, "=")
 			if tenant != "" && subtle.ConstantTimeCompare([]byte(r.Header.Get("Authorization")), []byte("Bearer "+token)) == 1 {
-				next.ServeHTTP(w, r.WithContext(context.WithValue(r.Context(), tenantKey{}, tenant)))
+				next.ServeHTTP(w, r.WithContext(withTenant(r.Context(), tenant)))
 				return
 			}
 		}
 		w.Header().Set("WWW-Authenticate", "Bearer")
 		problem(w, http.StatusUnauthorized, "unauthorized", "the bearer token is missing or unknown")
 	})
+}
+
+func withTenant(ctx context.Context, tenant string) context.Context {
+	return context.WithValue(ctx, tenantKey{}, tenant)
 }
 
 func tenantOf(r *http.Request) string {

@@ -43,6 +43,7 @@ type service struct {
 	keys   *idempotency.Middleware[pgx.Tx]
 	outbox *outbox.Outbox[pgx.Tx]
 	region string
+	routes http.Handler // without authentication
 }
 
 func main() {
@@ -77,7 +78,7 @@ func run(ctx context.Context, mode string) error {
 	db, api := pavedroad.FromPGX(pool), http.NewServeMux()
 	s := &service{
 		pool:   pool,
-		keys:   idempotency.New(db, idempotency.Options{Tenant: tenantOf, Routes: api, Lease: lease, MaxAttempts: 12}),
+		keys:   idempotency.New(db, idempotency.Options{Tenant: tenantOf, Routes: api, Lease: lease, MaxAttempts: 12, CacheBytes: 16 << 20}),
 		outbox: outbox.New(db, validator),
 		region: cmp.Or(os.Getenv("REGION"), "us-east-1"),
 	}
@@ -109,9 +110,14 @@ func run(ctx context.Context, mode string) error {
 	return tasks.Wait()
 }
 
+// route gives both routes of a transfer one operation's name, so a key has one effect on the two.
 func (s *service) route(api *http.ServeMux) {
+	s.routes = api
 	api.Handle("POST /accounts", s.keys.Handle("open-account", s.openAccount))
 	api.Handle("POST /transfers", s.keys.Handle("create-transfer", s.createTransfer))
+	api.Handle("POST /v1/transfers", s.keys.Handle("create-transfer", s.createTransfer))
+	api.Handle("POST /v1/transfer-batches", s.keys.Handle("create-batch", s.createBatch))
+	api.Handle("GET /operations/{key}", s.keys.Lookup())
 	api.HandleFunc("GET /accounts", s.listAccounts)
 	api.HandleFunc("GET /accounts/{account}/entries", s.listEntries)
 	api.HandleFunc("GET /transfers", s.listTransfers)

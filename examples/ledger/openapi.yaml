@@ -44,6 +44,7 @@ paths:
           content: {application/json: {schema: {properties: {items: {type: array, items: {$ref: "#/components/schemas/Entry"}}}}}}
   /transfers:
     post:
+      description: Also at /v1/transfers. Retry on the path of the first attempt; the other path refuses the key with 422.
       operationId: createTransfer
       x-idempotency: {ttl: PT72H}
       parameters: [{$ref: "#/components/parameters/Key"}]
@@ -57,7 +58,7 @@ paths:
         "201":
           description: Both entries are posted.
           headers: {Idempotent-Replayed: {$ref: "#/components/headers/Replayed"}}
-          content: {application/json: {schema: {$ref: "#/components/schemas/Transfer"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Receipt"}}}
         "400": {$ref: "#/components/responses/Invalid"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "409": {$ref: "#/components/responses/InProgress"}
@@ -72,6 +73,38 @@ paths:
         "200":
           description: Up to 500 of the tenant's transfers, by transfer_id.
           content: {application/json: {schema: {properties: {items: {type: array, items: {$ref: "#/components/schemas/Transfer"}}}}}}
+  /v1/transfer-batches:
+    post:
+      description: Applies each item as a request to /v1/transfers, in order. The Idempotency-Key is the batch id.
+      operationId: createBatch
+      x-idempotency: {ttl: PT72H}
+      parameters: [{$ref: "#/components/parameters/Key"}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [items]
+              properties: {items: {type: array, minItems: 1, maxItems: 500, items: {$ref: "#/components/schemas/Item"}}}
+      responses:
+        "200":
+          description: Each item has an outcome, in the order of the request.
+          headers: {Idempotent-Replayed: {$ref: "#/components/headers/Replayed"}}
+          content: {application/json: {schema: {properties: {items: {type: array, items: {$ref: "#/components/schemas/Outcome"}}}}}}
+        "400": {$ref: "#/components/responses/Invalid"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "409": {$ref: "#/components/responses/InProgress"}
+        "422": {$ref: "#/components/responses/Refused"}
+        default: {$ref: "#/components/responses/Unknown"}
+  /operations/{key}:
+    get:
+      operationId: lookUpKey
+      parameters: [{name: key, in: path, required: true, schema: {type: string}, example: my-first-key-0001}]
+      responses:
+        "200": {description: "The tenant's operations with this idempotency key, each with its status and its stored response."}
+        "404": {description: Nothing is committed under the key. A request may still be running.}
+        "422": {description: The key has expired.}
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer}
@@ -108,6 +141,29 @@ components:
       allOf: [{$ref: "#/components/schemas/NewTransfer"}]
       properties:
         transfer_id: {type: integer}
+    Receipt:
+      allOf: [{$ref: "#/components/schemas/Transfer"}]
+      properties:
+        status: {const: POSTED}
+        entries:
+          type: array
+          description: The debit, then the credit.
+          items:
+            type: object
+            properties: {account_id: {type: integer}, amount_minor: {type: integer}, balance_after_minor: {type: integer}, entry_seq: {type: integer}}
+    Item:
+      type: object
+      required: [key, transfer]
+      properties:
+        key: {type: string, minLength: 16, maxLength: 64, description: The idempotency key of the transfer.}
+        transfer: {$ref: "#/components/schemas/NewTransfer"}
+    Outcome:
+      type: object
+      properties:
+        key: {type: string}
+        status: {enum: [201, 400, 422]}
+        transfer_id: {type: integer, description: With the status 201.}
+        code: {type: string, description: Why the item was refused.}
     Entry:
       type: object
       properties:

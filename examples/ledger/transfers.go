@@ -29,6 +29,20 @@ type transfer struct {
 	Reference   string `json:"reference"`
 }
 
+// A receipt is the answer to a transfer.
+type receipt struct {
+	transfer
+	Status  string        `json:"status"`
+	Entries []receiptLine `json:"entries"`
+}
+
+type receiptLine struct {
+	AccountID         int64 `json:"account_id"`
+	AmountMinor       int64 `json:"amount_minor"`
+	BalanceAfterMinor int64 `json:"balance_after_minor"`
+	EntrySeq          int64 `json:"entry_seq"`
+}
+
 // entryPosted is the payload of ledger.entry_posted, version 1.
 type entryPosted struct {
 	TransferID        int64  `json:"transfer_id"`
@@ -48,7 +62,8 @@ func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) error {
 		problem(w, http.StatusBadRequest, "invalid_request", "want two different accounts, amount_minor from 1 to 10^12, a currency and a reference of up to 200 bytes")
 		return nil
 	}
-	switch err := s.post(traceContext(r), &t); {
+	entries, err := s.post(traceContext(r), &t)
+	switch {
 	case errors.Is(err, errUnknownAccount):
 		problem(w, http.StatusUnprocessableEntity, "unknown_account", err.Error())
 	case errors.Is(err, errInsufficientFunds):
@@ -56,16 +71,16 @@ func (s *service) createTransfer(w http.ResponseWriter, r *http.Request) error {
 	case err != nil:
 		return err
 	default:
-		respond(w, http.StatusCreated, t)
+		respond(w, http.StatusCreated, receipt{t, "POSTED", entries})
 	}
 	return nil
 }
 
 // post writes a transfer, its two entries and their events in the transaction of the key.
-func (s *service) post(ctx context.Context, t *transfer) error {
+func (s *service) post(ctx context.Context, t *transfer) ([]receiptLine, error) {
 	tx, err := s.keys.Tx(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	tenant := idempotency.Tenant(ctx)
 
@@ -76,14 +91,14 @@ func (s *service) post(ctx context.Context, t *transfer) error {
 		ORDER BY account_id FOR UPDATE`, t.From, t.To, tenant, t.Currency)
 	accounts, err := pgx.CollectRows(rows, pgx.RowToStructByPos[account])
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if len(accounts) != 2 {
-		return errUnknownAccount
+		return nil, errUnknownAccount
 	}
 	for _, a := range accounts {
 		if a.ID == t.From && a.Kind == "USER" && a.BalanceMinor < t.AmountMinor {
-			return errInsufficientFunds
+			return nil, errInsufficientFunds
 		}
 	}
 
@@ -92,19 +107,21 @@ func (s *service) post(ctx context.Context, t *transfer) error {
 		VALUES ($1, $2, $3, $4, $5, $6) RETURNING transfer_id`,
 		tenant, t.From, t.To, t.AmountMinor, t.Currency, t.Reference).Scan(&t.ID)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	if err := s.postEntry(ctx, tx, t.From, entryPosted{TransferID: t.ID, AmountMinor: -t.AmountMinor, Currency: t.Currency, CounterAccountID: t.To}); err != nil {
-		return err
+	debit, err := s.postEntry(ctx, tx, t.From, entryPosted{TransferID: t.ID, AmountMinor: -t.AmountMinor, Currency: t.Currency, CounterAccountID: t.To})
+	if err != nil {
+		return nil, err
 	}
-	return s.postEntry(ctx, tx, t.To, entryPosted{TransferID: t.ID, AmountMinor: t.AmountMinor, Currency: t.Currency, CounterAccountID: t.From})
+	credit, err := s.postEntry(ctx, tx, t.To, entryPosted{TransferID: t.ID, AmountMinor: t.AmountMinor, Currency: t.Currency, CounterAccountID: t.From})
+	return []receiptLine{debit, credit}, err
 }
 
 // postEntry needs the account's row lock, which puts the account's events in the order of entry_seq.
-func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e entryPosted) error {
+func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e entryPosted) (receiptLine, error) {
 	epoch, err := s.outbox.Epoch(ctx, tx)
 	if err != nil {
-		return err
+		return receiptLine{}, err
 	}
 	var seq int64
 	err = tx.QueryRow(ctx, `
@@ -112,19 +129,19 @@ func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e e
 		RETURNING balance_minor, entry_seq`,
 		accountID, e.AmountMinor).Scan(&e.BalanceAfterMinor, &seq)
 	if err != nil {
-		return err
+		return receiptLine{}, err
 	}
 	_, err = tx.Exec(ctx, `
 		INSERT INTO ledger_entries (account_id, entry_seq, transfer_id, amount_minor, balance_after_minor)
 		VALUES ($1, $2, $3, $4, $5)`, accountID, seq, e.TransferID, e.AmountMinor, e.BalanceAfterMinor)
 	if err != nil {
-		return err
+		return receiptLine{}, err
 	}
 	payload, err := json.Marshal(e)
 	if err != nil {
-		return err
+		return receiptLine{}, err
 	}
-	return s.outbox.Insert(ctx, tx, "ledger.entries", &envelope.Envelope{
+	err = s.outbox.Insert(ctx, tx, "ledger.entries", &envelope.Envelope{
 		EventType:        "ledger.entry_posted",
 		SchemaVersion:    1,
 		SchemaRef:        "events/ledger.entry_posted@1",
@@ -137,6 +154,7 @@ func (s *service) postEntry(ctx context.Context, tx pgx.Tx, accountID int64, e e
 		CorrelationID:    "transfer-" + strconv.FormatInt(e.TransferID, 10),
 		Payload:          payload,
 	})
+	return receiptLine{accountID, e.AmountMinor, e.BalanceAfterMinor, seq}, err
 }
 
 func (s *service) listTransfers(w http.ResponseWriter, r *http.Request) {

@@ -81,7 +81,7 @@ func TestExamplesAreProven(t *testing.T) {
 	evctl, runs := evctltest.Path(t), must(strconv.Atoi(cmp.Or(os.Getenv("EVCTL_PROBE_RUNS"), "1")))
 	// The variables of a CI job or a git hook describe another repository.
 	env := slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "GIT") || strings.HasPrefix(v, "CI_") })
-	for name, wantProven := range map[string]int{"orders": 11, "ledger": 10} { // five clauses of two operations, and DRV-003 of payOrder
+	for name, wantProven := range map[string]int{"orders": 11, "ledger": 15} { // five clauses of each operation, and DRV-003 of payOrder
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			source, program, pidFile := filepath.Join(root, "examples", name), filepath.Join(bin, name), filepath.Join(bin, name+".pid")
