@@ -4,6 +4,7 @@ security: [{bearer: []}]
 paths:
   /orders:
     post:
+      description: Also at /v1/orders. Retry on the path of the first attempt; the other path refuses the key with 422.
       operationId: placeOrder
       x-idempotency: {ttl: PT72H}
       parameters: [{$ref: "#/components/parameters/Key"}]
@@ -34,6 +35,7 @@ paths:
         "401": {$ref: "#/components/responses/Unauthorized"}
   /orders/{order_id}/payment:
     post:
+      description: Also at /v1/orders/{order_id}/pay. Retry on the path of the first attempt; the other path refuses the key with 422.
       operationId: payOrder
       x-idempotency: {ttl: PT72H}
       parameters:
@@ -45,13 +47,17 @@ paths:
           application/json:
             schema:
               type: object
-              required: [card]
-              properties: {card: {$ref: "#/components/schemas/Name", description: The vendor's token for the card.}}
+              anyOf: [{required: [card]}, {required: [payment_method_id]}]
+              properties:
+                card: {$ref: "#/components/schemas/Name", description: The vendor's token for the card.}
+                payment_method_id: {$ref: "#/components/schemas/Name", description: Another name for card.}
+                amount_minor: {type: integer, description: "If present, it must be the order's amount."}
+                currency: {type: string, description: "If present, it must be the order's currency."}
             example: {card: tok_visa}
       responses:
         "201":
           description: The order is paid.
-          content: {application/json: {schema: {$ref: "#/components/schemas/Payment"}}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Receipt"}}}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthorized"}
         "402":
@@ -74,6 +80,14 @@ paths:
             application/json:
               schema: {type: object, properties: {items: {type: array, items: {$ref: "#/components/schemas/Payment"}}}}
         "401": {$ref: "#/components/responses/Unauthorized"}
+  /operations/{key}:
+    get:
+      operationId: lookUpKey
+      parameters: [{name: key, in: path, required: true, schema: {type: string}, example: my-first-key-0001}]
+      responses:
+        "200": {description: "The tenant's operations with this idempotency key, each with its status and its stored response."}
+        "404": {description: Nothing is committed under the key. A request may still be running.}
+        "422": {description: The key has expired.}
 components:
   securitySchemes:
     bearer: {type: http, scheme: bearer}
@@ -103,6 +117,10 @@ components:
     Payment:
       type: object
       properties: {payment_id: {type: string}, order_id: {type: string}, charge_id: {type: string}}
+    Receipt:
+      allOf:
+        - {$ref: "#/components/schemas/Payment"}
+        - properties: {order_status: {const: PAID}, order_version: {type: integer}}
   responses:
     BadRequest:
       description: The key or the body is missing or malformed.
@@ -119,9 +137,9 @@ components:
         application/problem+json:
           schema: {properties: {code: {const: idempotency_key_in_progress}}}
     Refused:
-      description: The key was used for another request or has expired, or the order is paid or being paid.
+      description: The key was used for another request or has expired, the order is paid or being paid, or it has another price.
       content:
         application/problem+json:
-          schema: {properties: {code: {enum: [idempotency_key_reused, idempotency_key_expired, order_not_payable]}}}
+          schema: {properties: {code: {enum: [idempotency_key_reused, idempotency_key_expired, order_not_payable, price_mismatch]}}}
     Unknown:
       description: The outcome is not known. Retry with the same key.

@@ -35,6 +35,10 @@ func newService(pool *pgxpool.Pool, box *outbox.Outbox[pgx.Tx], metrics promethe
 	s := &service{config: c, pool: pool, keys: keys, outbox: box, routes: mux}
 	mux.Handle("POST /orders", keys.Handle("place-order", s.placeOrder))
 	mux.Handle("POST /orders/{order_id}/payment", keys.Handle("pay-order", s.payOrder))
+	// Two routes with one operation's name share their keys, so a key has one effect on the two.
+	mux.Handle("POST /v1/orders", keys.Handle("place-order", s.placeOrder))
+	mux.Handle("POST /v1/orders/{order_id}/pay", keys.Handle("pay-order", s.payOrder))
+	mux.Handle("GET /operations/{key}", keys.Lookup())
 	mux.Handle("GET /orders", handler(s.listOrders))
 	mux.Handle("GET /payments", handler(s.listPayments))
 	return s
