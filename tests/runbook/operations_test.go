@@ -122,3 +122,21 @@ func misusedKeys(w *world) {
 	w.awaitAlerts(true)
 	w.run(w.step("curl"), 0, `mismatch_total{client="shop",operation="open-account"} 1`, `replay_total{client="shop",operation="open-account"} 11`)
 }
+
+// The ratio decides: the same replays among more requests are no alert.
+func manyReplays(w *world) {
+	const account = `{"currency":"USD","kind":"USER"}`
+	w.ledger()
+	url, key := w.env["SERVICE"]+"/accounts", idempotency.NewKey()
+	for range 11 {
+		w.post(url, key, account, 201)
+	}
+	w.awaitAlerts(false)
+	w.post(url, key, account, 201)
+	w.awaitAlerts(true)
+	w.run(w.step("curl"), 0, `replay_total{client="shop",operation="open-account"} 11`, `requests_total{client="shop",key="valid",operation="open-account"} 14`) // two requests opened the ledger's first accounts
+	for range 100 {
+		w.post(url, idempotency.NewKey(), account, 201)
+	}
+	w.awaitAlerts(false)
+}

@@ -84,6 +84,9 @@ func readRules(t *testing.T) map[string]rule {
 // fires evaluates the few forms of PromQL that the examples use, on one scrape of any job. All of a
 // counter's value counts as its increase, and as its rate.
 func (r rule) fires(t *testing.T, scrape string, now float64) bool {
+	if form := ratioByClient.FindStringSubmatch(r.Expr); form != nil {
+		return ratioFires(t, form, scrape)
+	}
 	form := regexp.MustCompile(`^(absent\()?(time\(\) - )?(?:max\(|max by \(\w+\) \(|sum\((?:increase|rate)\()?(\w+)\{job="\w+"\}(?:\[\w+\])?\)*(?: ([<>]) ([\de]+)\)?)?$`).FindStringSubmatch(r.Expr)
 	if form == nil {
 		t.Fatalf("%s: the test cannot evaluate %s", r.Alert, r.Expr)
@@ -100,4 +103,34 @@ func (r rule) fires(t *testing.T, scrape string, now float64) bool {
 		}
 	}
 	return absent
+}
+
+const increaseByClient = `sum by \(client\) \(increase\((\w+)\{job="\w+"\}\[\w+\]\)\)`
+
+// ratioByClient has four groups: a counter, its minimum, the counter that divides it, and the ratio's limit.
+var ratioByClient = regexp.MustCompile(`^\(` + increaseByClient + ` > (\d+)\) / ` + increaseByClient + ` > ([\d.]+)$`)
+
+func ratioFires(t *testing.T, form []string, scrape string) bool {
+	parts, wholes := sumByClient(t, form[1], scrape), sumByClient(t, form[3], scrape)
+	minimum, limit := number(t, form[2]), number(t, form[4])
+	for client, part := range parts {
+		if part > minimum && part/wholes[client] > limit {
+			return true
+		}
+	}
+	return false
+}
+
+func sumByClient(t *testing.T, metric, scrape string) map[string]float64 {
+	sums := map[string]float64{}
+	for _, series := range regexp.MustCompile(`(?m)^`+metric+`\{client="(.*?)".*\} (\S+)$`).FindAllStringSubmatch(scrape, -1) {
+		sums[series[1]] += number(t, series[2])
+	}
+	return sums
+}
+
+func number(t *testing.T, text string) float64 {
+	value, err := strconv.ParseFloat(text, 64)
+	check(t, err)
+	return value
 }

@@ -31,6 +31,7 @@ func TestRunbook(t *testing.T) {
 		"stuck-operations":                stuckOperations,
 		"unknown-outcomes":                unknownOutcomes,
 		"a-client-misuses-keys":           misusedKeys,
+		"a-client-gets-many-replays":      manyReplays,
 	}
 	sections := readPage(t)
 	for _, program := range []string{"psql", "curl"} {

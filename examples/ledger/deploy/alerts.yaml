@@ -18,6 +18,14 @@ groups:
         annotations:
           summary: A client sends different requests with one key.
           runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#a-client-misuses-keys
+      - alert: LedgerClientReplays
+        expr: >-
+          (sum by (client) (increase(idempotency_replay_total{job="ledger"}[1h])) > 10)
+          / sum by (client) (increase(idempotency_requests_total{job="ledger"}[1h])) > 0.1
+        for: 15m
+        annotations:
+          summary: Over a tenth of a client's requests are replays. It may use one key for several operations.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#a-client-gets-many-replays
       - alert: LedgerOutcomesUnknown
         expr: sum(increase(ops_unknown_outcome_total{job="ledger"}[15m])) > 10
         annotations:

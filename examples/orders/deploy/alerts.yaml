@@ -40,6 +40,15 @@ groups:
         annotations:
           summary: Clients repeat many finished requests. Responses may be getting lost.
           runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#a-client-misuses-keys
+      - alert: OrdersClientReplays
+        expr: >-
+          (sum by (client) (increase(idempotency_replay_total{job="orders"}[1h])) > 10)
+          / sum by (client) (increase(idempotency_requests_total{job="orders"}[1h])) > 0.1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: Over a tenth of a client's requests are replays. It may use one key for several operations.
+          runbook_url: https://github.com/evctl/evctl/blob/main/docs/operations/runbook.md#a-client-gets-many-replays
       - alert: OrdersWritesDropped
         expr: sum(increase(idempotency_dropped_writes_total{job="orders"}[1h])) > 0
         labels: {severity: page}
