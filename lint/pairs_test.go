@@ -21,6 +21,10 @@ func TestWritesInTransactionsHaveAnswers(t *testing.T) {
 	checkAnswers(t, "testdata/transactions.txtar", []link.Question{link.OutboxQuestion, link.HandlerQuestion}, "lint/outbox-wrong-handle", "lint/dedup-not-atomic", "lint/refusal-commits-writes")
 }
 
+func TestHandlerWhoseInputChangesIsNotSafe(t *testing.T) {
+	checkAnswers(t, "testdata/resumed.txtar", []link.Question{link.HandlerQuestion}, "lint/resume-changes-input")
+}
+
 // checkAnswers compares the answers to some questions with the comments of an archive. A finding of the rules is the answer "unsafe".
 func checkAnswers(t *testing.T, file string, questions []link.Question, rules ...string) {
 	t.Setenv("GOFLAGS", "-mod=mod")

@@ -73,6 +73,7 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 		found := h.found
 		switch e := found.Effect; {
 		case e == nil:
+		case found.State == transaction.Safe && !h.steps.Safe(): // lint/resume-changes-input has the answer
 		case found.State != transaction.Unsafe:
 			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict).Showing(e.Chain()))
 		default:

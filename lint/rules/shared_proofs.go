@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/resume"
 	"github.com/evctl/evctl/lint/internal/transaction"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -18,6 +19,7 @@ type proofs struct {
 type provedHandler struct {
 	paved.Handler
 	found transaction.Handling
+	steps resume.Report
 }
 
 func proofsOf(p *link.Program) proofs {
@@ -28,6 +30,9 @@ func proofsOf(p *link.Program) proofs {
 			proved := provedHandler{Handler: h}
 			if h.Func != nil && x.Proves(h.Func) {
 				proved.found = x.Handler(h)
+			}
+			if h.Func != nil && !h.Inbox {
+				proved.steps = resume.Check(p, h.Func)
 			}
 			out.handlers = append(out.handlers, proved)
 		}

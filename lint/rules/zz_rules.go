@@ -67,6 +67,8 @@ var (
 	exampleRelayMarksUnsent string
 	//go:embed testdata/request-context-dropped.txtar
 	examplerequestContextDropped string
+	//go:embed testdata/resume-changes-input.txtar
+	exampleresumeChangesInput string
 	//go:embed testdata/resume-loses-variable.txtar
 	exampleresumeLosesVariable string
 	//go:embed testdata/resume-repeats-writes.txtar
@@ -115,6 +117,7 @@ func All() []evctl.Rule {
 		with(relayHighWaterMark, examplerelayHighWaterMark),
 		with(RelayMarksUnsent, exampleRelayMarksUnsent),
 		with(requestContextDropped, examplerequestContextDropped),
+		with(resumeChangesInput, exampleresumeChangesInput),
 		with(resumeLosesVariable, exampleresumeLosesVariable),
 		with(resumeRepeatsWrites, exampleresumeRepeatsWrites),
 		with(RetryWithoutKey, exampleRetryWithoutKey),
@@ -157,6 +160,7 @@ func checks() []check {
 		checkRelayHighWaterMark,
 		checkRelayMarksUnsent,
 		checkRequestContextDropped,
+		checkResumeChangesInput,
 		checkResumeLosesVariable,
 		checkResumeRepeatsWrites,
 		checkRetryWithoutKey,

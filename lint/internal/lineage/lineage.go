@@ -37,6 +37,7 @@ const (
 	Func                // the function with the key Text; In is its receiver or, for a literal, the Exit nodes
 	Store               // no value: In[0] is put into the package variable Key, or else into a channel
 	Guard               // no value: With[0] is one of the constants in Text, which are separated by NUL
+	Choice              // no value: the conditions With decide which of the nodes from here to Index run; Text is MapKey in a loop over a map
 )
 
 // A Form says how a Mix is made of its inputs, or how an Element is got.
@@ -87,13 +88,16 @@ const Duration = "time.Duration"
 // MapKey is the Text of an Element that is a key of its map.
 const MapKey = "(key)"
 
+// Failure is the Text of a Mix that compares an error with nil.
+const Failure = "(failure)"
+
 // A Node is one value. Nodes are numbered in source order, and node 0 is a Zero.
 type Node struct {
 	Op    Op
 	Text  string
 	Index int
 	In    []int
-	With  []int // nodes that are no ingredients; of a Call or a Func, the type arguments
+	With  []int // nodes that are no ingredients; of a Call or a Func, the type arguments; of a literal, its first node; of an Element, its index
 	// Key names the variable of a Global, the repository's struct of a Field or a Part, and the
 	// function of a Call. It is empty for the call of a function value.
 	Key   string

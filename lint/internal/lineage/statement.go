@@ -37,6 +37,7 @@ type builder struct {
 	receiver   types.Object
 	fn         *function
 	jumps      []variables // at the break and continue statements of the innermost loop or switch
+	jumping    []int       // the Choice nodes of the innermost loop with an arm that jumps
 	depth      int
 	blocks     []int                       // the Block and Loop nodes that have not ended
 	escape     escape                      // of the innermost block so far
@@ -45,13 +46,15 @@ type builder struct {
 }
 
 type function struct {
-	sig      *types.Signature
-	operands []*types.Var
-	results  [][]int
-	exits    [][]int
-	ends     []variables
-	excused  bool // the current branch handles an error or an empty value
-	failed   bool // the current branch handles an error
+	sig       *types.Signature
+	operands  []*types.Var
+	results   [][]int
+	exits     [][]int
+	ends      []variables
+	returns   int   // the return statements so far, without those of branches that handle an error
+	returning []int // the Choice nodes with an arm that returns
+	excused   bool  // the current branch handles an error or an empty value
+	failed    bool  // the current branch handles an error
 }
 
 // Build returns the graph of a declaration with the given key.
@@ -125,6 +128,7 @@ func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt
 			changed = append(changed, b.add(Node{Op: Exit, Text: key, Index: i, In: values}))
 		}
 	}
+	b.endChoices(f.returning...)
 	if b.vars = b.join(Default, f.ends...); b.vars == nil {
 		b.vars = before
 	}
@@ -217,6 +221,7 @@ func (b *builder) statement(s ast.Stmt) {
 }
 
 func (b *builder) returns(s *ast.ReturnStmt) {
+	b.fn.returns++
 	values := b.values(s.Results, len(b.fn.results))
 	for i := range b.fn.results {
 		if len(s.Results) == 0 {
@@ -252,7 +257,12 @@ func (b *builder) isNewError(e ast.Expr) bool {
 
 func (b *builder) branch(s *ast.IfStmt) {
 	b.statement(s.Init)
-	b.value(s.Cond)
+	condition := b.value(s.Cond)
+	if b.graph[condition].Text == Failure {
+		defer func(before int) { b.fn.returns = before }(b.fn.returns)
+	}
+	_, end := b.choice(condition)
+	defer end()
 	tested, empty := b.emptiness(s.Cond)
 	op, excused, failed, other := Either, b.fn.excused, b.fn.failed, maps.Clone(b.vars)
 	if tested != nil && mentions(s.Body, tested) {
@@ -313,13 +323,18 @@ func (b *builder) forLoop(s *ast.ForStmt) {
 	if steps && step.Tok == token.INC && cond != nil && (cond.Op == token.LSS || cond.Op == token.LEQ) && b.Counts(s) {
 		bounds = []int{b.value(cond.Y), b.value(cond.X)}
 	}
+	choice, end := b.loopChoice(0)
+	defer end()
 	loop := b.within(Loop, func() {
 		if b.Counts(s) {
 			b.statement(s.Post)
 		} else if steps { // an index stands for its item
 			b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
 		}
-		b.loop(s.Body, func() { b.value(s.Cond) })
+		b.loop(s.Body, func() {
+			condition := b.value(s.Cond)
+			b.graph[choice].With[0] = condition
+		})
 	})
 	n := &b.graph[loop]
 	if n.Start, n.With = b.place(s.Pos()), bounds; bounds != nil {
@@ -329,6 +344,8 @@ func (b *builder) forLoop(s *ast.ForStmt) {
 
 func (b *builder) rangeLoop(s *ast.RangeStmt) {
 	over := b.value(s.X)
+	choice, end := b.loopChoice(over)
+	defer end()
 	key := Node{Op: Element, Index: int(Ranged), Text: lastName(s.Value), In: []int{over}}
 	var bounds []int
 	switch underlying(b.Info.TypeOf(s.X)).(type) {
@@ -350,6 +367,7 @@ func (b *builder) rangeLoop(s *ast.RangeStmt) {
 		}
 		if _, isMap := underlying(b.Info.TypeOf(s.X)).(*types.Map); isMap {
 			first = b.add(Node{Op: Element, Index: int(Ranged), Text: MapKey, In: []int{over}})
+			b.graph[choice].Text = MapKey
 		}
 		b.loop(s.Body, func() {
 			b.assign(s.Key, first)
@@ -393,6 +411,8 @@ func (b *builder) cases(body *ast.BlockStmt, subject ast.Expr) {
 	if subject != nil {
 		value = b.value(subject)
 	}
+	choice, end := b.choice(max(value, 0))
+	defer end()
 	jumps, before, complete := b.jumps, b.vars, false
 	b.jumps = nil
 	for _, clause := range body.List {
@@ -404,7 +424,8 @@ func (b *builder) cases(body *ast.BlockStmt, subject ast.Expr) {
 					b.aliases[v] = b.referent(subject)
 				}
 			}
-			b.values(c.List, len(c.List))
+			conditions := b.values(c.List, len(c.List))
+			b.graph[choice].With = append(b.graph[choice].With, conditions...)
 			var guards []guard
 			if !entered {
 				guards = b.selects(c, value)

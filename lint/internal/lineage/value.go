@@ -81,13 +81,16 @@ func (b *builder) value(e ast.Expr) int {
 		if e.Op == token.EQL || e.Op == token.NEQ {
 			b.equalities[e] = append(b.equals(in[0], e.Y), b.equals(in[1], e.X)...)
 		}
+		if b.testsFailure(e) {
+			return b.add(Node{Op: Mix, Text: Failure, In: in})
+		}
 		return b.operation(e.Op, e, in...)
 	case *ast.IndexExpr:
 		if name, ok := b.entry(e); ok {
 			return b.typed(e, Node{Op: Field, Text: name, In: []int{b.value(e.X)}})
 		}
-		b.value(e.Index)
-		return b.typed(e, Node{Op: Element, Text: types.ExprString(e.Index), In: []int{b.value(e.X)}})
+		index := b.value(e.Index)
+		return b.typed(e, Node{Op: Element, Text: types.ExprString(e.Index), In: []int{b.value(e.X)}, With: []int{index}})
 	case *ast.CompositeLit:
 		return b.literal(e)
 	case *ast.CallExpr:
@@ -96,8 +99,8 @@ func (b *builder) value(e ast.Expr) int {
 		if sig, ok := b.Info.TypeOf(e).(*types.Signature); ok {
 			b.depth++
 			defer func() { b.depth-- }()
-			key := b.literalKey(e)
-			return b.add(Node{Op: Func, Text: key, In: b.function(key, sig, e.Body), Guard: b.guard})
+			key, first := b.literalKey(e), len(b.graph)
+			return b.add(Node{Op: Func, Text: key, In: b.function(key, sig, e.Body), With: []int{first}, Guard: b.guard})
 		}
 	case *ast.SelectorExpr:
 		if sel := b.Info.Selections[e]; sel != nil || b.object(e) == nil {

@@ -66,6 +66,27 @@ func (t *Tracer) CallAt(s *link.Site) (Ref, bool) {
 	return Ref{f, call}, ok
 }
 
+// CallsOf returns the calls of a frame's function with a key in source order, without those of its literals.
+func (f *Frame) CallsOf(key string) (calls []Ref) {
+	first, end := 0, len(f.Graph)
+	if literal := f.Find(lineage.Func, key, 0); literal > 0 && isLiteral(key) {
+		first, end = f.Graph[literal].With[0], literal
+	}
+	for i := end - 1; i >= first; i-- {
+		switch n := &f.Graph[i]; {
+		case n.Op == lineage.Call:
+			calls = append(calls, Ref{f, i})
+		case n.Op == lineage.Func && isLiteral(n.Text):
+			i = n.With[0]
+		}
+	}
+	slices.Reverse(calls)
+	return calls
+}
+
+// Entry returns the call that has entered the declaration of a frame, or the zero Ref.
+func (f *Frame) Entry() Ref { return Ref{f.base().Caller, f.base().Call} }
+
 // Def returns the node. The zero Ref is an Unknown.
 func (r Ref) Def() *lineage.Node {
 	if r.Frame == nil {
@@ -139,7 +160,7 @@ func (w Walk) resolve(call Ref) (found callees) {
 	w.callees[q] = found // ends recursion
 	targets := call.Frame.targets[call.Node]
 	if call.Def().Key == "" {
-		found = w.called(call)
+		found = w.called(call, 0)
 	} else if found.whole = true; len(targets) > 1 && (w.Reach == Bound || w.Only.Frame != nil) {
 		targets, found.waits = w.dispatch(call, targets)
 	}
@@ -158,11 +179,19 @@ func (w Walk) resolve(call Ref) (found callees) {
 	return found
 }
 
-// called returns the functions that the called value of a call comes from.
-func (w Walk) called(call Ref) callees {
+// Callbacks returns a frame for each function with a body that a call is given as an operand.
+func (w Walk) Callbacks(call Ref, operand int) []*Frame {
+	if call.Frame.below >= MaxCalls {
+		return nil
+	}
+	return w.called(call, operand).frames
+}
+
+// called returns the functions that an operand of a call comes from. Operand 0 is the called value.
+func (w Walk) called(call Ref, operand int) callees {
 	w.Stop, w.Unbox = nil, true
 	found := callees{whole: true}
-	for _, v := range w.Origins(Value{Ref: call.In(0)}) {
+	for _, v := range w.Origins(Value{Ref: call.In(operand)}) {
 		switch n := v.Def(); {
 		case v.Is(lineage.Func) && len(w.Declaration(n.Text).Graph) > 0:
 			found.frames = append(found.frames, w.enter(call, n.Text, v.Ref))

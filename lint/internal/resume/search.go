@@ -1,0 +1,192 @@
+package resume
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// maxValues bounds the values that are followed for one handler.
+const maxValues = 50_000
+
+// A search follows the inputs of steps back to their sources.
+type search struct {
+	*attempt
+	input Input // what the next source is an input of
+	seen  map[question]bool
+	found []Input
+}
+
+// A question asks for the sources of a value. If only its failure matters, a read is no source: a failed read is retried.
+type question struct {
+	trace.Key
+	onlyFailure bool
+}
+
+// step follows what decides whether a step runs and, for a later step, what it passes on and returns.
+func (s *search) step(step *step) {
+	chain := callers(step.Ref)
+	s.input = Input{Step: s.nameOf(step), Call: position(chain[len(chain)-1]), Decides: true}
+	for _, call := range chain {
+		s.conditions(call)
+		if inLoopOverMap(call) {
+			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
+		}
+	}
+	if !step.later {
+		return
+	}
+	s.input.Decides = false
+	for _, call := range step.calls {
+		if hasEffect(call) {
+			s.arguments(call)
+		}
+	}
+	for _, f := range step.funcs {
+		s.follow(trace.Value{Ref: trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, 0)}}, false)
+	}
+}
+
+// arguments follows the arguments of a call, and what decides whether the call is made. The receiver is a dependency.
+func (s *search) arguments(call trace.Ref) {
+	for i := 1; i < len(call.Def().In); i++ {
+		s.follow(trace.Value{Ref: call.In(i)}, false)
+	}
+	for _, caller := range callers(call) {
+		s.conditions(caller)
+	}
+}
+
+// conditions follows what decides whether a node is reached.
+func (s *search) conditions(r trace.Ref) {
+	for _, choice := range r.Frame.Choices(r.Node) {
+		s.followAll(r, r.To(choice).Def().With, false)
+	}
+}
+
+func (s *search) followAll(r trace.Ref, nodes []int, onlyFailure bool) {
+	for _, node := range nodes {
+		s.follow(trace.Value{Ref: r.To(node)}, onlyFailure)
+	}
+}
+
+func (s *search) follow(v trace.Value, onlyFailure bool) {
+	q := question{v.Key(), onlyFailure}
+	if v.Frame == nil || s.seen[q] || len(s.seen) > maxValues {
+		return
+	}
+	s.seen[q] = true
+	if v.Def().Op == lineage.Element {
+		s.followAll(v.Ref, v.Def().With, onlyFailure)
+	}
+	if s.isChosen(v) {
+		s.conditions(v.Ref)
+	}
+	origin, ends := s.Sources(v, func(from trace.Source) { s.follow(from.Value, onlyFailure) })
+	if ends && !isSettled(origin) {
+		s.origin(origin, onlyFailure)
+	}
+}
+
+// isChosen reports whether the branches that meet in a node give a value different origins.
+func (s *search) isChosen(v trace.Value) bool {
+	n := v.Def()
+	joins := slices.Contains([]lineage.Op{lineage.Either, lineage.Default, lineage.Return, lineage.Exit}, n.Op)
+	if !joins || len(n.In) == 0 {
+		return false
+	}
+	if v.Is(lineage.Return) { // the graph leaves out a zero result
+		return true
+	}
+	first := s.originsOf(v, n.In[0])
+	return slices.ContainsFunc(n.In[1:], func(in int) bool { return !slices.EqualFunc(first, s.originsOf(v, in), trace.Value.Same) })
+}
+
+// originsOf returns the origins of a value if it is one input of its node, without the calls that only get its address.
+func (s *search) originsOf(v trace.Value, input int) []trace.Value {
+	origins := s.Origins(trace.Value{Ref: v.To(input), Path: v.Path})
+	return slices.DeleteFunc(origins, func(o trace.Value) bool { return o.Def().Op == lineage.After && !s.isFilled(o) })
+}
+
+// origin follows a value at which the trace ends.
+func (s *search) origin(v trace.Value, onlyFailure bool) {
+	switch n := v.Def(); n.Op {
+	case lineage.Param:
+		s.add(inRequest(v))
+	case lineage.Mix, lineage.Part, lineage.Update, lineage.Element:
+		s.followAll(v.Ref, n.In, onlyFailure || n.Text == lineage.Failure)
+	case lineage.Result:
+		s.result(v, onlyFailure)
+	case lineage.After:
+		if s.isFilled(v) {
+			s.result(v, onlyFailure)
+		}
+	}
+}
+
+// isFilled reports whether a call without a body puts its output into the operand of an After.
+func (s *search) isFilled(after trace.Value) bool {
+	call := after.Maker()
+	if after.Def().Index == 0 {
+		return false
+	}
+	isBlank := func(v trace.Value) bool {
+		return v.Def().Op == lineage.Zero || v.Is(lineage.Mix) && has(call, catalog.Read)
+	}
+	return call.Def().Fills() || reads(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isBlank)
+}
+
+// result follows what a call without a body returns or fills.
+func (s *search) result(v trace.Value, onlyFailure bool) {
+	call := v.Maker()
+	if part, ok := s.requestPart(call, v.Path); ok {
+		s.follow(part, onlyFailure)
+		return
+	}
+	switch source := dropped(call); {
+	case isTelemetry(call):
+	case source.Text != "":
+		s.add(source)
+	case reads(call) && onlyFailure:
+	case reads(call) && s.isOutside(call):
+		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
+	case reads(call): // its arguments are followed if its step is a later one
+	default:
+		s.followAll(call, call.Def().In, onlyFailure)
+	}
+}
+
+// requestPart returns the part of its receiver that a call returns, if the call is an accessor of a request or of headers.
+func (s *search) requestPart(call trace.Ref, path []trace.Step) (part trace.Value, ok bool) {
+	receiver, key := trace.Value{Ref: call.In(0)}, call.Def().Key
+	switch {
+	case returnsRequest.MatchString(key):
+		return trace.Value{Ref: receiver.Ref, Path: path}, true
+	case returnsHeaders.MatchString(key):
+		return trace.Value{Ref: receiver.Ref, Path: slices.Concat([]trace.Step{{Name: headerField}}, path)}, true
+	case returnsHeader.MatchString(key):
+		if key != "net/http.Header.Get" && key != "net/http.Header.Values" {
+			receiver = receiver.Field(headerField)
+		}
+		if names := s.Origins(trace.Value{Ref: call.In(1)}); len(names) == 1 && names[0].Is(lineage.Const) {
+			return receiver.Field(names[0].Def().Text), true
+		}
+		return receiver, true
+	}
+	return part, false
+}
+
+// add records a source, unless it is the zero Source or is known.
+func (s *search) add(source Source) {
+	known := slices.ContainsFunc(s.found, func(in Input) bool { return in.Source == source })
+	if source.Text != "" && !known {
+		s.input.Source = source
+		s.found = append(s.found, s.input)
+	}
+}
+
+func inLoopOverMap(call trace.Ref) bool {
+	return slices.ContainsFunc(call.Frame.Choices(call.Node), func(choice int) bool { return call.To(choice).Def().Text == lineage.MapKey })
+}

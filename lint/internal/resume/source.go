@@ -1,0 +1,127 @@
+package resume
+
+import (
+	"net/textproto"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// A Kind says why a source may differ on a resumed attempt.
+type Kind int
+
+// The kinds.
+const (
+	Dropped  Kind = iota // the resolver's request lacks it
+	Read                 // the state may have changed
+	MapOrder             // each loop has another order
+)
+
+// A Source is where a value comes from that may differ on a resumed attempt.
+type Source struct {
+	Kind     Kind
+	Text     string
+	Position evctl.Position // of the call that returns it; zero for a field of the request
+}
+
+const (
+	library     = note.LibraryPackage + "/idempotency."
+	headerField = "Header"
+	router      = `github\.com/(gin-gonic/gin|labstack/echo(/v\d)?)\.Context\.`
+)
+
+// Functions, by their keys in package lineage.
+var (
+	returnsRequest = regexp.MustCompile(`^(net/http\.(Request\.(WithContext|Clone)|Header\.Clone)|` + router + `Request)$`)
+	returnsHeaders = regexp.MustCompile(`^connectrpc\.com/connect\.(Any)?Request\.Header$`)
+	returnsHeader  = regexp.MustCompile(`^(net/http\.Header\.(Get|Values)|` + router + `GetHeader)$`)
+	readsHeaders   = regexp.MustCompile(`^(net/http\.Request\.|` + router + `)(Cookie\w*|BasicAuth|UserAgent|Referer|(Client|Remote|Real)IP|\w*BindHeader)$`)
+	readsContext   = regexp.MustCompile(`^context\.Context\.Value$|From(Incoming)?Context$|\.GetReqID$|^` + router + `(Value|MustGet|Get|Get(String|Bool|Int|Uint|Float|Time|Duration)\w*)$`)
+	readsNoState   = regexp.MustCompile(`^context\.|^net/http\.NewRequest|^github\.com/go-chi/chi|^github\.com/go-playground/validator|\.WithContext$`)
+	telemetry      = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
+)
+
+// isStored reports whether the resolver's request has a header. The list is that of encodeRequest in pavedroad/idempotency, and the key.
+func isStored(header string) bool {
+	stored := []string{"Content-Type", "Content-Encoding", "Content-Length", "Accept", "Accept-Language", "Traceparent", "Idempotency-Key"}
+	return slices.Contains(stored, textproto.CanonicalMIMEHeaderKey(header))
+}
+
+// inRequest returns the source that a part of a handler's parameter is, or the zero Source.
+func inRequest(v trace.Value) Source {
+	for i, step := range v.Path {
+		isOwnField := step.At.Def().Key != ""
+		rest := trace.Value{Path: v.Path[i+1:]}.Fields()
+		switch {
+		case isOwnField:
+		case step.Name == "RemoteAddr", step.Name == "TLS", step.Name == "Trailer", step.Name == "Keys" && i == 0:
+			return Source{Text: "the request's " + step.Name}
+		case step.Name == headerField && len(rest) == 0:
+			return Source{Text: "the request's headers"}
+		case step.Name == headerField && !isStored(rest[0]):
+			return Source{Text: "the header " + textproto.CanonicalMIMEHeaderKey(rest[0])}
+		}
+	}
+	return Source{}
+}
+
+// dropped returns the source that a call is if it returns what the resolver's request lacks, or else the zero Source.
+func dropped(call trace.Ref) Source {
+	switch n := call.Def(); {
+	case readsHeaders.MatchString(n.Key):
+		return Source{Dropped, "the request's " + n.Name(), position(call)}
+	case readsContext.MatchString(n.Key):
+		return Source{Dropped, "a value of the request's context", position(call)}
+	}
+	return Source{}
+}
+
+// isSettled reports whether a value is the same on each attempt, whatever it is made of: a dependency
+// in a package variable, a context that is passed on, or a result of the library, such as that of a step.
+func isSettled(v trace.Value) bool {
+	n := v.Def()
+	ofLibrary := n.Op == lineage.Result && strings.HasPrefix(v.Maker().Def().Key, library)
+	return ofLibrary || n.Op == lineage.Global || n.Holds == lineage.Context
+}
+
+func isStep(call trace.Ref) bool {
+	key := call.Def().Key
+	return key == library+"Step" || key == library+"Call"
+}
+
+func isTelemetry(call trace.Ref) bool { return telemetry.MatchString(call.Def().Key) }
+
+// reads reports whether a call without a body returns outside state. A call that the catalogue does not know does so if it takes a context.
+func reads(call trace.Ref) bool {
+	if has(call, catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.CacheGuard, catalog.Mutate, catalog.RPC, catalog.Send) {
+		return true
+	}
+	takesContext := slices.ContainsFunc(call.Def().In, func(in int) bool { return call.To(in).Def().Holds == lineage.Context })
+	return takesContext && !readsNoState.MatchString(call.Def().Key)
+}
+
+// hasEffect reports whether a call without a body may do more than compute, log or measure.
+func hasEffect(call trace.Ref) bool {
+	computes := lineage.Class(call.Def().Index) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
+	return !isTelemetry(call) && (reads(call) || !computes)
+}
+
+// has reports whether the catalogue gives one of some effects to a call, or to the method that it calls through an interface.
+func has(call trace.Ref, effects ...catalog.Effect) bool {
+	s := call.Frame.Sites[call.Node]
+	if s == nil {
+		return false
+	}
+	for _, t := range s.Targets {
+		if t.Library && slices.ContainsFunc(effects, t.Func.Func.Sites[0].Has) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(effects, s.Site.Has)
+}
