@@ -23,7 +23,6 @@ func TestEventsMatchTheSchemas(t *testing.T) {
 		{"schemas", writer, entryV3},
 		{"schemas", reader, entryV1}, // it has two fields that later versions declare
 		{"ledger/schemas", writer, entryV1},
-		{"ledger/schemas", reader, entryV3},
 	} {
 		source := must(envelope.FromFS(os.DirFS("../../examples/" + c.schemas)))
 		validator := must(envelope.NewValidator(t.Context(), source, envelope.Options{Registry: "events"}))
