@@ -44,7 +44,7 @@ func (op *operation[Tx]) run() *response {
 		}
 	}
 	op.rollback(settling)
-	switch cause := cmp.Or(errors.Join(op.ownCommit, err, op.err), op.steps.failure); {
+	switch cause := op.cause(err); {
 	case errors.Is(op.err, ErrTakenOver):
 		return op.inProgress()
 	case op.committed:
@@ -71,6 +71,15 @@ func (op *operation[Tx]) run() *response {
 		return problem(http.StatusServiceUnavailable, "deadline_exceeded", "The request ran out of time. Retry with the same key.")
 	}
 	return failed()
+}
+
+// cause returns why an attempt has failed, or nil. The handler's error often wraps that of the operation.
+func (op *operation[Tx]) cause(returned error) error {
+	causes := []error{op.ownCommit, returned}
+	if !errors.Is(returned, op.err) {
+		causes = append(causes, op.err)
+	}
+	return cmp.Or(errors.Join(causes...), op.steps.failure)
 }
 
 // notFinal explains why a status does not end an operation that has a recovery point.

@@ -65,7 +65,7 @@ func suite[Tx any](t *testing.T, server *pgtest.Server, open opener[Tx]) {
 		"route hosts": testRouteHosts[Tx], "older form": testOlderForm[Tx], "two schemas": testTwoSchemas[Tx],
 		"unmigrated": testUnmigrated[Tx], "serializable": testSerializable[Tx], "session": testSession[Tx], "own schema": testOwnSchema[Tx],
 		"queue": testQueue[Tx], "queue by default": testQueueByDefault[Tx], "settle": testSettle[Tx], "no queue": testNoQueue[Tx],
-		"steps": testSteps[Tx], "step model": testStepModel[Tx], "guards": testGuards[Tx],
+		"steps": testSteps[Tx], "step model": testStepModel[Tx], "guards": testGuards[Tx], "last error of a misuse": testLastErrorOfMisuse[Tx],
 		"observe": testObserve[Tx], "lookup": testLookup[Tx], "tenants": testTenants[Tx], "duplicates": testDuplicates[Tx], "model": testModel[Tx],
 	} {
 		t.Run(name, func(t *testing.T) {

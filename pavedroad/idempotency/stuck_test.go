@@ -1,6 +1,7 @@
 package idempotency
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -161,4 +162,20 @@ func testNoQueue[Tx any](f *fixture[Tx]) {
 	v.up.Store(true)
 	f.sweep(s, 1)
 	s.post(id.Key).want(f, "201 replayed")
+}
+
+func testLastErrorOfMisuse[Tx any](f *fixture[Tx]) {
+	s := f.service(Options{})
+	s.named("/", "pay", func(_ http.ResponseWriter, r *http.Request) error {
+		nothing := func(context.Context, Tx) (any, error) { return nil, nil }
+		Step(r.Context(), s.Middleware, "debit", nothing)
+		_, err := Step(r.Context(), s.Middleware, "debit", nothing)
+		return fmt.Errorf("paying: %w", err)
+	})
+	s.post(NewKey()).want(f, unknown)
+	list, err := Stuck(f.Context(), pavedroad.DB[Tx](s.db))
+	must(f, err)
+	if len(list) != 1 || strings.Count(list[0].LastError, "two steps") != 1 {
+		f.Errorf("want one operation that names its cause once: %+v", list)
+	}
 }
