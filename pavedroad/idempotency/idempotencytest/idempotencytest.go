@@ -67,7 +67,7 @@ func (test Test) faults(ctx context.Context) (faults []error) {
 		showsEffect = showsEffect || got.showsEffect
 	}
 	if !showsEffect && len(faults) == 0 {
-		return []error{fmt.Errorf("the effects are %q at every step, which proves nothing; let Effects describe what the steps change", want.effects)}
+		return []error{fmt.Errorf("the effects are %q at every step, which proves nothing; let Effects describe what the steps change, or count the keys that a mock has seen", want.effects)}
 	}
 	return faults
 }

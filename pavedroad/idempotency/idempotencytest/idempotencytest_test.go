@@ -167,6 +167,7 @@ func TestATestThatProvesNothingFails(t *testing.T) {
 	blind := test
 	blind.Effects = func(context.Context) (string, error) { return "none", nil }
 	wantFaults(t, blind, 1, "proves nothing")
+	wantFaults(t, blind, 1, "the keys that a mock has seen")
 
 	test = s.start(mux, nil, "/routeless")
 	mux.Handle("POST /routeless", s.keys.Handle("payout", s.payOut))
