@@ -18,7 +18,8 @@ Read such a value in the first step, return it in the result, and use only that 
 [later steps](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md#calls-to-other-services).
 Move a check of funds or rights into the first step too. Return the caller's id, and never credentials.
 
-The rule reports these sources if they reach a step after the first, or decide whether any step runs:
+The rule reports these sources if they decide whether any step runs, or if they reach a step after the first,
+any ` + "`Call`" + `, or a statement through ` + "`Tx`" + ` after the steps:
 
 - A header that is not stored, a cookie, basic authentication or the client's address. The stored headers are ` + "`Content-Type`" + `,
   ` + "`Content-Encoding`, `Accept`, `Accept-Language`, `Traceparent` and `Idempotency-Key`" + `.
@@ -40,10 +41,7 @@ func checkResumeChangesInput(p *link.Program, report func(evctl.Finding, link.Co
 				Reason: h.Name + " is too large to follow the inputs of its steps", Remedy: "split the handler into smaller operations"})
 		}
 		for _, in := range h.steps.Inputs {
-			step := "a step"
-			if in.Step != "" {
-				step = "the step " + in.Step
-			}
+			step := describeStep(in)
 			use := "uses " + in.Text + " in " + step
 			if in.Decides {
 				use = "runs " + step + " depending on " + in.Text
@@ -59,11 +57,25 @@ func checkResumeChangesInput(p *link.Program, report func(evctl.Finding, link.Co
 	}
 }
 
+func describeStep(in resume.Input) string {
+	switch {
+	case in.Final:
+		return "the transaction after its steps"
+	case in.Step != "":
+		return "the step " + in.Step
+	}
+	return "a step"
+}
+
 // explainInput says why an input differs, and what to do.
 func explainInput(in resume.Input) (why, remedy string) {
-	remedy = "read the value in the first step, and return it in the result"
-	if in.Decides {
+	switch {
+	case in.Decides:
 		remedy = "make the decision in the first step, and return it in the result"
+	case in.First:
+		remedy = "add a Step before the Call, and return the value in its result"
+	default:
+		remedy = "read the value in the first step, and return it in the result"
 	}
 	switch in.Kind {
 	case resume.MapOrder:

@@ -36,15 +36,22 @@ type Input struct {
 	Step    string         // its name, or "" if that is no constant
 	Call    evctl.Position // in the handler: the call that is or leads to the step
 	Decides bool           // the source decides whether the step runs
+	First   bool           // no step comes before the step
+	Final   bool           // the step is the transaction that commits with the response
 }
 
-// A step is one call of Step or Call.
+// A step is one call of Step or Call, or the work that follows a call of Tx after the last of them.
 type step struct {
 	trace.Ref
 	later bool        // another step may have committed before it
 	calls []trace.Ref // that its function makes, and that have no body
 	funcs []*trace.Frame
 }
+
+// mayResume reports whether a resumed attempt may run the step. The start of a Call commits before its function runs.
+func (s *step) mayResume() bool { return s.later || isCall(s.Ref) }
+
+func (s *step) isFinal() bool { return isTx(s.Ref) }
 
 // An attempt is one run of a handler.
 type attempt struct {
@@ -72,24 +79,48 @@ func Check(p *link.Program, handler *link.Func) (report Report) {
 
 // run visits the calls of one function, which runs inside a step unless that is nil.
 func (a *attempt) run(calls []trace.Ref, inside *step, later bool) {
-	var stepping []trace.Ref // the earlier calls that lead to a step
+	var earlier []lead
 	for _, call := range calls {
 		if a.visited++; a.visited > maxCalls {
 			return
 		}
-		follows := slices.ContainsFunc(stepping, func(earlier trace.Ref) bool { return mayPrecede(earlier, call) })
+		previous := stepBefore(call, earlier)
+		owner := inside
+		if previous != nil && previous.isFinal() {
+			owner = previous
+		}
 		repeats := len(call.Frame.Loops(call.Node)) > 0
 		steps := len(a.steps)
-		a.call(call, inside, later || follows || repeats)
+		a.call(call, owner, later || previous != nil || repeats)
 		if len(a.steps) > steps {
-			stepping = append(stepping, call)
+			earlier = append(earlier, lead{call, a.steps[len(a.steps)-1]})
 		}
 	}
 }
 
+// A lead is a call that is or leads to steps, with the last of them.
+type lead struct {
+	call trace.Ref
+	last *step
+}
+
+// stepBefore returns the last step that may have run before a call, or nil.
+func stepBefore(call trace.Ref, earlier []lead) *step {
+	for _, l := range slices.Backward(earlier) {
+		if mayPrecede(l.call, call) {
+			return l.last
+		}
+	}
+	return nil
+}
+
 func (a *attempt) call(call trace.Ref, inside *step, later bool) {
 	callees := a.Callees(call)
+	afterSteps := inside == nil && later && len(a.steps) > 0
 	switch {
+	case isTx(call) && afterSteps:
+		a.steps = append(a.steps, &step{Ref: call, later: true})
+		return
 	case isStep(call):
 		callees = a.Callbacks(call, funcOperand)
 		inside = &step{Ref: call, later: later, funcs: callees}
@@ -150,6 +181,9 @@ func mayPrecede(earlier, call trace.Ref) bool {
 
 // nameOf returns the name of a step, or "" if that is not one constant.
 func (a *attempt) nameOf(s *step) string {
+	if s.isFinal() {
+		return ""
+	}
 	names := a.Origins(trace.Value{Ref: s.In(nameOperand)})
 	if len(names) > 1 || !names[0].Is(lineage.Const) {
 		return ""

@@ -25,22 +25,23 @@ type question struct {
 	onlyFailure bool
 }
 
-// step follows what decides whether a step runs and, for a later step, what it passes on and returns.
+// step follows what decides whether a step runs and, if a resumed attempt may run it, what it passes on and returns.
 func (s *search) step(step *step) {
 	chain := callers(step.Ref)
-	s.input = Input{Step: s.nameOf(step), Call: position(chain[len(chain)-1]), Decides: true}
+	s.input = Input{Step: s.nameOf(step), Call: position(chain[len(chain)-1]), Decides: true, First: !step.later, Final: step.isFinal()}
 	for _, call := range chain {
 		s.conditions(call)
 		if inLoopOverMap(call) {
 			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
 		}
 	}
-	if !step.later {
+	if !step.mayResume() {
 		return
 	}
 	s.input.Decides = false
 	for _, call := range step.calls {
-		if hasEffect(call) {
+		mayAnswer := step.isFinal() && !reads(call) // the response may echo a header
+		if hasEffect(call) && !mayAnswer {
 			s.arguments(call)
 		}
 	}
@@ -152,7 +153,7 @@ func (s *search) result(v trace.Value, onlyFailure bool) {
 	case reads(call) && onlyFailure:
 	case reads(call) && s.isOutside(call):
 		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
-	case reads(call): // its arguments are followed if its step is a later one
+	case reads(call): // its arguments are followed if a resumed attempt may run its step
 	default:
 		s.followAll(call, call.Def().In, onlyFailure)
 	}

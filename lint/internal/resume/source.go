@@ -90,10 +90,11 @@ func isSettled(v trace.Value) bool {
 	return ofLibrary || n.Op == lineage.Global || n.Holds == lineage.Context
 }
 
-func isStep(call trace.Ref) bool {
-	key := call.Def().Key
-	return key == library+"Step" || key == library+"Call"
-}
+func isStep(call trace.Ref) bool { return call.Def().Key == library+"Step" || isCall(call) }
+
+func isCall(call trace.Ref) bool { return call.Def().Key == library+"Call" }
+
+func isTx(call trace.Ref) bool { return call.Def().Key == library+"Middleware.Tx" }
 
 func isTelemetry(call trace.Ref) bool { return telemetry.MatchString(call.Def().Key) }
 
