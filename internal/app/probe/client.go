@@ -39,7 +39,8 @@ func CertifyClient(ctx context.Context, r ClientRequest, notes io.Writer) (certi
 	if err != nil {
 		return certify.Report{}, fmt.Errorf("--listen: %w", err)
 	}
-	note := lineWriter(notes)
+	logger := log.New(notes, "", 0) // the handlers and the command's output share it
+	note := func(line string) { logger.Println(escape.Lines(line)) }
 	judge := certify.NewServer(note)
 	server := &http.Server{Handler: judge, ReadTimeout: 30 * time.Second, MaxHeaderBytes: 32 << 10, ErrorLog: log.New(io.Discard, "", 0)}
 	go server.Serve(listener) // returns when the server is closed
@@ -67,16 +68,6 @@ func loopbackByDefault(address string) string {
 		return address
 	}
 	return "127.0.0.1:" + port
-}
-
-// lineWriter returns a function that writes one escaped line, and is safe for concurrent use.
-func lineWriter(w io.Writer) func(line string) {
-	var mu sync.Mutex
-	return func(line string) {
-		mu.Lock()
-		defer mu.Unlock()
-		fmt.Fprintln(w, escape.Lines(line))
-	}
 }
 
 // awaitSilence counts the silence from the first request on. Until then, only the context limits the wait.

@@ -12,7 +12,7 @@ const (
 	Operations = 200
 
 	outageStart = 51              // the number of the first operation whose attempts all fail
-	retryAfter  = 2 * time.Second // longer than a usual first back-off, which would pass by chance
+	retryAfter  = 2 * time.Second // longer than a usual first back-off
 )
 
 // An answer is the server's response to one attempt.

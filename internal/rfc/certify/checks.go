@@ -9,9 +9,6 @@ import (
 	"github.com/evctl/evctl/internal/rfc/probe"
 )
 
-// timerSlack allows for a client's timer that fires early.
-const timerSlack = 50 * time.Millisecond
-
 // A Report is the verdict on a client.
 type Report struct {
 	Results    []Result `json:"results"`
@@ -119,15 +116,24 @@ func (h *history) retryAfter() (probe.Outcome, string) {
 		if asked.wait == 0 {
 			continue
 		}
-		if waited := r.at.Sub(r.previous.at); waited < asked.wait-timerSlack {
-			return probe.Fail, fmt.Sprintf("operation %d was retried %s after a %s, want at least %s", r.operation, waited.Round(time.Millisecond), asked.cause, asked.wait)
+		if r.isQuick() {
+			return probe.Fail, fmt.Sprintf("operation %d was retried %s after a %s, want at least %s", r.operation, r.waited().Round(time.Millisecond), asked.cause, asked.wait)
 		}
 		obeyed = append(obeyed, fmt.Sprint(asked.status))
 	}
 	if len(obeyed) == 0 {
 		return probe.Inconclusive, "no response with Retry-After was followed by a retry"
 	}
+	if h.backsOffSlowly() {
+		return probe.Inconclusive, fmt.Sprintf("the client also waits %s or more without Retry-After; shorten its back-off for this run", retryAfter)
+	}
 	return probe.Pass, fmt.Sprintf("waited at least %s after %s", retryAfter, strings.Join(obeyed, ", "))
+}
+
+// backsOffSlowly reports whether the client's own waits, as the outage shows them, are as long as Retry-After.
+func (h *history) backsOffSlowly() bool {
+	unasked := slices.DeleteFunc(h.listRetries(), func(r retry) bool { return r.previous.answer != outage() })
+	return len(unasked) > 0 && !slices.ContainsFunc(unasked, retry.isQuick)
 }
 
 func (h *history) retryBudget() (probe.Outcome, string) {

@@ -83,6 +83,14 @@ type retry struct {
 	operation int
 }
 
+// timerSlack allows for a client's timer that fires early.
+const timerSlack = 50 * time.Millisecond
+
+func (r retry) waited() time.Duration { return r.at.Sub(r.previous.at) }
+
+// isQuick reports whether the wait was too short for a response with Retry-After.
+func (r retry) isQuick() bool { return r.waited() < retryAfter-timerSlack }
+
 func (h *history) listRetries() []retry {
 	var all []retry
 	for _, op := range h.operations {
