@@ -16,6 +16,7 @@ func newOutboxPartitions(a *app) *cobra.Command {
 	var database library.Database
 	var options upkeep.Options
 	var ahead, retention time.Duration
+	var slots []string
 	c := &cobra.Command{
 		Use:   "partitions",
 		Short: "Create the coming partitions of an outbox, and drop the old ones",
@@ -33,6 +34,10 @@ refused, and 3 if the run fails. Several hosts may run the command at once.`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.noCheck = true
+			if len(slots) > 1 {
+				return usage("name the slot of the connector that publishes the outbox", "only one slot can be checked, but --slot is given %d times", len(slots))
+			}
+			options.Slot = cmp.Or(slots...)
 			if cmd.Flags().Changed("ahead") {
 				options.Ahead = &ahead
 			}
@@ -46,6 +51,9 @@ refused, and 3 if the run fails. Several hosts may run the command at once.`,
 				fmt.Fprintln(a.stderr, "evctl:", err)
 				err = nil
 			}
+			if a.quiet {
+				report = report.Findings()
+			}
 			err = cmp.Or(err, report.Write(a.stdout))
 			if err == nil && report.Overdue() {
 				return errFindings
@@ -55,8 +63,7 @@ refused, and 3 if the run fails. Several hosts may run the command at once.`,
 	}
 	outboxFlags(c, &database)
 	flags := c.Flags()
-	flags.StringVar(&options.Slot, "slot", "", "a connector publishes the outbox from the replication slot `NAME`")
-	flags.BoolVar(&options.Relay, "relay", false, "a relay publishes the outbox")
+	flags.StringArrayVar(&slots, "slot", nil, "a connector publishes the outbox from the replication slot `NAME`")
 	flags.DurationVar(&ahead, "ahead", 0, "create partitions for this `DURATION` from now (default: 24h with a relay, 168h with a slot)")
 	flags.DurationVar(&retention, "retention", 0, "keep a partition for this `DURATION` after its end (default: 1h with a relay, 72h with a slot)")
 	flags.DurationVar(&options.LockTimeout, "lock-timeout", 3*time.Second, "hold up writers for at most this `DURATION`")

@@ -26,13 +26,14 @@ func TestPartitionsFromCron(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	expect := func(code int, text string, flags ...string) {
+	expect := func(code int, text string, flags ...string) string {
 		t.Helper()
 		cmd := exec.Command(evctl, append([]string{"outbox", "partitions", "--database", url}, flags...)...)
 		output, _ := cmd.CombinedOutput()
 		if got := cmd.ProcessState.ExitCode(); got != code || !strings.Contains(string(output), text) {
 			t.Errorf("%v: want exit code %d and %q, got %d:\n%s", flags, code, text, got, output)
 		}
+		return string(output)
 	}
 
 	expect(2, "no outbox")
@@ -47,10 +48,14 @@ func TestPartitionsFromCron(t *testing.T) {
 		CREATE TABLE old PARTITION OF outbox FOR VALUES FROM (now() - interval '3 hours') TO (now() - interval '2 hours');
 		INSERT INTO outbox (created_at) VALUES (now() - interval '3 hours')`)
 	expect(1, "unpublished or parked")
+	if output := expect(1, "overdue", "--quiet"); strings.Count(output, "\n") != 1 {
+		t.Errorf("want only the overdue partition, got:\n%s", output)
+	}
+	expect(2, "only one slot", "--slot", "first", "--slot", "second")
 	expect(0, "its retention ends", "--retention", "5h")
 	change(`DELETE FROM outbox`)
 	expect(0, "would drop", "--dry-run")
-	expect(0, "dropped", "--relay", "--lock-timeout", "1m")
+	expect(0, "dropped", "--lock-timeout", "1m")
 	change(`BEGIN; LOCK TABLE outbox`)
 	expect(3, "lock timeout", "--ahead", "48h", "--lock-timeout", "100ms")
 }

@@ -20,6 +20,8 @@ type verdict struct {
 	reason  string // why it stays
 }
 
+func (v *verdict) isOverdue() bool { return v.expired && v.reason != "" }
+
 // verdicts are sorted by time, oldest first.
 type verdicts []*verdict
 

@@ -17,8 +17,12 @@ type Report struct {
 }
 
 // Overdue reports whether a partition stays beyond its retention.
-func (r Report) Overdue() bool {
-	return slices.ContainsFunc(r.verdicts, func(v *verdict) bool { return v.expired && v.reason != "" })
+func (r Report) Overdue() bool { return slices.ContainsFunc(r.verdicts, (*verdict).isOverdue) }
+
+// Findings returns the report of only the overdue partitions.
+func (r Report) Findings() Report {
+	isInOrder := func(v *verdict) bool { return !v.isOverdue() }
+	return Report{verdicts: slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder)}
 }
 
 // Write writes a line for each partition.

@@ -16,7 +16,6 @@ import (
 // Options configure a run.
 type Options struct {
 	Slot        string         // the connector's replication slot; a table for change data capture needs it
-	Relay       bool           // the table must be one for a relay
 	Ahead       *time.Duration // how far partitions reach into the future; nil means the layout's default
 	Retention   *time.Duration // how long a partition stays after its end; nil means the layout's default
 	LockTimeout time.Duration  // how long writers may wait for a run
@@ -70,8 +69,6 @@ func (o Options) check() error {
 // checkPublisher never guesses the slot: the server does not record which publication a slot reads.
 func (j job) checkPublisher() error {
 	switch captured := j.table.captured; {
-	case captured && j.Relay:
-		return refuse("%s has the columns for change data capture, which do not show what a relay has published", j.table)
 	case captured && j.Slot == "":
 		return refuse("%s has the columns for change data capture; name its connector's replication slot with --slot", j.table)
 	case !captured && j.Slot != "":

@@ -271,7 +271,6 @@ func refusalTests() map[string]func(*fixture) {
 		"infinite bound":     refused(relay+`CREATE TABLE rest PARTITION OF outbox FOR VALUES FROM ('2021-01-01') TO ('infinity')`, "bounds", asIs),
 		"unlogged partition": refused(relay+`ALTER TABLE "Old one" SET UNLOGGED`, "unlogged", asIs),
 		"no slot":            refused(capturedTable, "--slot", asIs),
-		"relay for capture":  refused(capturedTable, "what a relay has published", func(f *fixture) { f.Relay = true }),
 		"slot for a relay":   refused(relay, "leave out --slot", func(f *fixture) { f.Slot = "s" }),
 		"negative retention": refused(relay, "negative", func(f *fixture) { f.Retention = new(-time.Hour) }),
 		"no lock time-out":   refused(relay, "at least", func(f *fixture) { f.LockTimeout = 0 }),
