@@ -2,7 +2,6 @@ package paved
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -20,7 +19,7 @@ type Handler struct {
 }
 
 // Handlers returns the handlers that are given to the library, those of the keyed routes that it wraps, and
-// the functions without a caller that ask for its transaction, such as the methods of an RPC service.
+// the functions without a caller that ask for its transaction or run a step, such as the methods of an RPC service.
 func (x *Index) Handlers(keyed func(route *link.Site) Cover) (handlers []Handler) {
 	seen, deprecated := map[*link.Func]bool{}, false
 	add := func(h Handler, funcs ...*link.Func) {
@@ -71,10 +70,8 @@ func (x *Index) Handlers(keyed func(route *link.Site) Cover) (handlers []Handler
 		}
 	}
 	for _, f := range x.program.Funcs {
-		if len(f.Callers) == 0 && !f.Library && slices.ContainsFunc(f.Effects, func(e *link.Effect) bool {
-			begins := e.Kind == catalog.Begin || e.Kind == catalog.RunTx
-			return begins && e.At().Notes[note.Role] == note.RoleTx && !slices.ContainsFunc(e.Through(), func(g *link.Func) bool { return seen[g] })
-		}) {
+		isEntry := len(f.Callers) == 0 && !f.Library
+		if isEntry && x.reachesAvoiding(f, note.RoleTx, seen) != nil {
 			add(Handler{Deprecated: deprecated}, f)
 		}
 	}

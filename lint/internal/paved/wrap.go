@@ -80,6 +80,11 @@ func (x *Index) adapts(f *link.Func) bool {
 
 // Reaches returns a site with a role in a function or in one that it calls, or nil.
 func (x *Index) Reaches(f *link.Func, role string) *link.Site {
+	return x.reachesAvoiding(f, role, nil)
+}
+
+// reachesAvoiding is Reaches without the paths through some functions.
+func (x *Index) reachesAvoiding(f *link.Func, role string, avoided map[*link.Func]bool) *link.Site {
 	seen := map[*link.Func]bool{f: true}
 	for queue := []*link.Func{f}; len(queue) > 0 && len(x.sites[role]) > 0; queue = queue[1:] {
 		for _, s := range queue[0].Sites {
@@ -87,7 +92,7 @@ func (x *Index) Reaches(f *link.Func, role string) *link.Site {
 				return s
 			}
 			for _, t := range s.Targets {
-				if !seen[t.Func] {
+				if !seen[t.Func] && !avoided[t.Func] {
 					seen[t.Func], queue = true, append(queue, t.Func)
 				}
 			}
