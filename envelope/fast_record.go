@@ -15,39 +15,40 @@ import (
 
 // validateFast is a Validator's shortcut for the usual records, which it reads without
 // allocating. It must agree with open and check, and leaves every doubt to them: then it
-// returns neither a schema nor an error.
-func (r *recordReader) validateFast(headers []Header, schemaID, value []byte) (*compiledSchema, *InvalidError) {
+// returns neither a schema nor an error. It compares the key, which may be nil, with the
+// aggregate id of a valid event.
+func (r *recordReader) validateFast(key *recordKey, headers []Header, schemaID, value []byte) (*compiledSchema, *InvalidError) {
 	if len(value) == 0 || len(value) > r.options.MaxBytes {
 		return nil, nil
 	}
 	if schemaID == nil && value[0] == '{' && !r.rule.plain {
-		return r.fastEnvelope(headers, value, nil)
+		return r.fastEnvelope(key, headers, value, nil)
 	}
 	if schemaID == nil && value[0] == 0 && len(value) > confluentPrefix { // the commonest header needs no Frame
 		name := wire.Name{Format: wire.Confluent, ID: binary.BigEndian.Uint32(value[1:])}
-		return r.fastValue(headers, &name, value[confluentPrefix:])
+		return r.fastValue(key, headers, &name, value[confluentPrefix:])
 	}
 	frame, err := splitRecord(schemaID, value, r.options.MaxBytes)
 	if err != nil {
 		return nil, nil
 	}
-	return r.fastValue(headers, &frame.Name, frame.Payload)
+	return r.fastValue(key, headers, &frame.Name, frame.Payload)
 }
 
 // confluentPrefix is the size of the zero byte and the schema id.
 const confluentPrefix = 5
 
 // fastValue reads what follows a wire header, or a value without one.
-func (r *recordReader) fastValue(headers []Header, name *wire.Name, text []byte) (*compiledSchema, *InvalidError) {
+func (r *recordReader) fastValue(key *recordKey, headers []Header, name *wire.Name, text []byte) (*compiledSchema, *InvalidError) {
 	if isObject(text) && (!r.rule.plain || r.rule.mayBeEvent(text)) {
-		return r.fastEnvelope(headers, text, &wireHeader{name: *name})
+		return r.fastEnvelope(key, headers, text, &wireHeader{name: *name})
 	}
 	c := r.loadedSchema(name)
 	if c == nil || c.err != nil || mayAnnounceCloudEvent(headers) || slices.ContainsFunc(headers, isApicurioID) {
 		return nil, nil
 	}
 	if c.bytes != nil {
-		return r.fastBinary(c, name.Format, text), nil
+		return r.fastBinary(key, c, name.Format, text), nil
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && !r.role.names() && !mayBeCloudEvent(text, nil)
 	if isPlain && c.accepts(r.role, text) {
@@ -78,7 +79,7 @@ func (r *recordReader) loadedSchema(name *wire.Name) *compiledSchema {
 }
 
 // fastEnvelope reads a JSON event. The header may be nil.
-func (r *recordReader) fastEnvelope(headers []Header, event []byte, h *wireHeader) (*compiledSchema, *InvalidError) {
+func (r *recordReader) fastEnvelope(key *recordKey, headers []Header, event []byte, h *wireHeader) (*compiledSchema, *InvalidError) {
 	var with *compiledSchema
 	if r.role.names() {
 		with, _ = r.store.schemaFor(context.Background(), r.role.with) // sealed: no I/O, no error
@@ -87,6 +88,9 @@ func (r *recordReader) fastEnvelope(headers []Header, event []byte, h *wireHeade
 	var read reading
 	read.begin(r.fast, m, r.role.reads, with, r.store)
 	said := read.validate()
+	if said == valid && key != nil {
+		key.compare(read.said(aggregateID))
+	}
 	fault := m.Fault()
 	m.Free()
 	if said == valid && (h == nil || h.agreesWith(&r.role, read.named, r.store, event)) {
@@ -113,13 +117,13 @@ func (c *Checker) mayLackSchemas() bool {
 }
 
 // fastBinary returns the payload's schema of a valid Avro or Protobuf record, or else nil.
-func (r *recordReader) fastBinary(c *compiledSchema, format wire.Format, value []byte) *compiledSchema {
+func (r *recordReader) fastBinary(key *recordKey, c *compiledSchema, format wire.Format, value []byte) *compiledSchema {
 	selected, data, err := c.bytes.behind(format, value)
 	if err != nil || isObject(value) {
 		return nil
 	}
 	if event := r.eventCodec(selected); event != nil {
-		return r.fastBinaryEvent(event, data)
+		return r.fastBinaryEvent(key, event, data)
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && r.allowsMessage(c, selected)
 	if isPlain && selected.check(data, r.role.reads) == nil {
@@ -128,7 +132,7 @@ func (r *recordReader) fastBinary(c *compiledSchema, format wire.Format, value [
 	return nil
 }
 
-func (r *recordReader) fastBinaryEvent(event *eventCodec, data []byte) *compiledSchema {
+func (r *recordReader) fastBinaryEvent(key *recordKey, event *eventCodec, data []byte) *compiledSchema {
 	f := event.scan(data)
 	if !f.regular || r.role.names() || !r.fast.acceptsFields(&f, data) {
 		return nil
@@ -142,6 +146,9 @@ func (r *recordReader) fastBinaryEvent(event *eventCodec, data []byte) *compiled
 		return nil
 	case !r.acceptsPayload(c, &f, f.text(data, payload)):
 		return nil
+	}
+	if key != nil {
+		key.compare(f.text(data, aggregateID))
 	}
 	return c
 }

@@ -109,7 +109,7 @@ func (v *Validator) validateAndObserve(r *recordReader, headers []Header, schema
 
 // validate sets the verdict in j, and the subject if validation finds it.
 func (v *Validator) validate(j *Judgement, r *recordReader, headers []Header, schemaID, value []byte) {
-	c, invalid := r.validateFast(headers, schemaID, value)
+	c, invalid := r.validateFast(nil, headers, schemaID, value)
 	j.Subject = c.subject()
 	switch {
 	case invalid != nil:
@@ -159,7 +159,7 @@ func (r *recordReader) read(headers []Header, schemaID, value []byte) (_ result,
 	case h == nil && r.options.CloudEvents.Accept && !r.rule.plain && isEmptyBatch(text):
 		return result{}, text, nil
 	case h != nil && h.decoded != nil:
-		if c, _ := r.fastEnvelope(nil, text, h); c != nil {
+		if c, _ := r.fastEnvelope(nil, nil, text, h); c != nil {
 			return result{usedSchema: c}, text, nil
 		}
 	}
