@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/fault"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
@@ -24,6 +25,17 @@ type codec struct {
 	// selected reads the message indexes after a header, and returns the codec of the
 	// message that they select and the remaining bytes. It is nil for Avro.
 	selected func(wire.Format, []byte) (*codec, []byte, error)
+}
+
+// malformed reports whether a result of codec.check means that the bytes cannot be read.
+func malformed(found *fault.Fault) bool { return found != nil && !found.Logical }
+
+// ruleOf returns the rule that a fault violates.
+func ruleOf(found *fault.Fault) evctl.Rule {
+	if found.Logical {
+		return rules.PayloadLogicalValue
+	}
+	return rules.PayloadValid
 }
 
 // errNoMessage is the error of a .proto file that only other files can use.
@@ -51,9 +63,9 @@ func (j *fullValidator) binaryPayload(ctx context.Context, store *schemaStore, c
 		return nil
 	}
 	name, found := c.bytes.fault(data, j.role.reads, j.options.MaxBytes)
-	said, err := j.checkHeaderName(ctx, store, name, payload, "/payload", found == nil)
+	said, err := j.checkHeaderName(ctx, store, name, payload, "/payload", !malformed(found))
 	if err == nil && said != differs && found != nil {
-		j.report(rules.PayloadValid, payload, "/payload"+found.Path(), "bytes", "%s: %v%s", ref, found, c.messageHint(name.Format))
+		j.report(ruleOf(found), payload, "/payload"+found.Path(), "bytes", "%s: %v%s", ref, found, c.messageHint(name.Format))
 	}
 	return err
 }
@@ -70,8 +82,8 @@ func (c *compiledSchema) messageHint(format wire.Format) string {
 // or behind a header, whose name it returns.
 func (c *codec) fault(data []byte, reads bool, limit int) (wire.Name, *fault.Fault) {
 	bare := c.check(data, reads)
-	if bare == nil {
-		return wire.Name{}, nil
+	if !malformed(bare) {
+		return wire.Name{}, bare
 	}
 	frame, err := wire.Parse(data)
 	if err != nil || frame.Format == wire.SingleObject && c.indexes != nil {
@@ -81,10 +93,13 @@ func (c *codec) fault(data []byte, reads bool, limit int) (wire.Name, *fault.Fau
 	if err == nil && c.indexes != nil {
 		inside, err = c.message(frame.Format, inside)
 	}
-	if err != nil || c.check(inside, reads) != nil {
+	if err != nil {
 		return frame.Name, bare
 	}
-	return frame.Name, nil
+	if framed := c.check(inside, reads); !malformed(framed) {
+		return frame.Name, framed
+	}
+	return frame.Name, bare
 }
 
 // message returns what follows the message indexes, which must be its own.

@@ -185,7 +185,7 @@ func (s *schemaSearch) unframe() (wire.Name, error) {
 	if s.frame.Payload = data; s.cloud.binary {
 		schemaID = s.header.binding.schemaID
 	}
-	if schemaID != nil || codec == nil || codec.check(data, s.role.reads) != nil {
+	if schemaID != nil || codec == nil || malformed(codec.check(data, s.role.reads)) {
 		switch f, err := wire.ParseRecord(schemaID, data); {
 		case err != nil && schemaID != nil:
 			return f.Name, err

@@ -157,7 +157,7 @@ func (j *fullValidator) nestedPayload(c *compiledSchema, at *jsondoc.Node) {
 		j.report(rules.PayloadValid, at, path, "type", "%s: the payload has another type in the event's schema %s; check event_type and schema_version", ref, e.schema.schema.SchemaRef)
 	}
 	if found != nil {
-		j.report(rules.PayloadValid, at, path+found.Path(), "bytes", "%s: %v", ref, found)
+		j.report(ruleOf(found), at, path+found.Path(), "bytes", "%s: %v", ref, found)
 	}
 }
 

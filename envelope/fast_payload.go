@@ -114,6 +114,10 @@ func (r *reading) binary(c *codec, i int) int {
 		return r.m.Fail(i, rules.FieldType.ID)
 	}
 	name, fault := c.fault(data, r.reads, r.options.MaxBytes)
+	if fault != nil && fault.Logical { // the full path applies the rule's severity
+		r.unsure = true
+		return -1
+	}
 	if name.Format != wire.Bare {
 		return r.checkHeader(name, fault == nil, i, end)
 	}

@@ -47,8 +47,14 @@ func compileAvro(schema *evctl.Schema) (*codec, error) {
 	if err != nil {
 		return nil, err
 	}
+	check := func(data []byte, reads bool) *fault.Fault {
+		if reads {
+			return p.Check(data)
+		}
+		return p.ForWriter.Check(data)
+	}
 	return &codec{
-		check:       func(data []byte, _ bool) *fault.Fault { return p.Check(data) },
+		check:       check,
 		fingerprint: wire.Fingerprint(p.Canonical()),
 		described:   sync.OnceValue(func() *description { return describeAvro(schema) }),
 	}, nil

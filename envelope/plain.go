@@ -242,7 +242,7 @@ func (j *fullValidator) binaryRecord(c *compiledSchema, format wire.Format, data
 	case format == wire.Bare && isObject(data) && json.Valid(data):
 		j.recordNotChecked(ref, errors.New("the record is JSON, but the schema is "+string(c.schema.Format)+"; validate the serialized records"))
 	case found != nil:
-		f := rules.PayloadValid.At(j.start(), "%s: %v%s", ref, found, c.messageHint(format))
+		f := ruleOf(found).At(j.start(), "%s: %v%s", ref, found, c.messageHint(format))
 		f.Path, f.Key = "/payload"+found.Path(), "bytes"
 		j.add(f)
 	}

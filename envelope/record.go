@@ -141,7 +141,7 @@ func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value 
 	if hasIDs && r.rule.declared {
 		return false
 	}
-	return c.bytes.check(value, false) == nil
+	return !malformed(c.bytes.check(value, false))
 }
 
 func isApicurioID(h Header) bool {

@@ -10,6 +10,9 @@ import (
 
 // A Program checks data of one schema. It may be used by many goroutines.
 type Program struct {
+	// ForWriter checks the values of logical types too. It is its own ForWriter.
+	ForWriter *Program
+
 	root      *node
 	canonical []byte
 }
@@ -50,7 +53,9 @@ func Compile(s *evctl.Schema) (*Program, error) {
 	c := compiler{}
 	root := c.node(parsed.Root)
 	c.findEmpty()
-	return &Program{root: root, canonical: parsed.Canonical()}, nil
+	p := &Program{root: root, canonical: parsed.Canonical()}
+	p.ForWriter = p
+	return p, nil
 }
 
 // A compiler keeps a node for each named type: recursive schemas are cyclic.

@@ -14,6 +14,10 @@ import (
 // text is made when it is asked for.
 type Fault struct {
 	Offset int // in bytes
+	// Logical means that all bytes are well-formed, but the specification of a type forbids
+	// this value: an Avro uuid that is empty, for example. Only a writer is at fault.
+	Logical bool
+
 	format string
 	args   []any
 	path   []string // innermost first

@@ -67,6 +67,8 @@ var (
 	exampleOpenStart string
 	//go:embed testdata/outbox-duplicate.txtar
 	exampleOutboxDuplicate string
+	//go:embed testdata/payload-logical-value.txtar
+	examplePayloadLogicalValue string
 	//go:embed testdata/payload-unchecked.txtar
 	examplePayloadUnchecked string
 	//go:embed testdata/payload-unknown-field.txtar
@@ -123,6 +125,7 @@ func All() []evctl.Rule {
 		with(OffsetsSkipped, exampleOffsetsSkipped),
 		with(OpenStart, exampleOpenStart),
 		with(OutboxDuplicate, exampleOutboxDuplicate),
+		with(PayloadLogicalValue, examplePayloadLogicalValue),
 		with(PayloadUnchecked, examplePayloadUnchecked),
 		with(PayloadUnknownField, examplePayloadUnknownField),
 		with(PayloadValid, examplePayloadValid),
