@@ -1,6 +1,7 @@
 package avro
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math/bits"
 	"strconv"
@@ -28,11 +29,15 @@ type checker struct {
 const failed = -1
 
 // Check reports the first place where data are no datum of the schema, or nil.
+// It reports a value of a logical type only if all data are well-formed.
 func (p *Program) Check(data []byte) *fault.Fault {
 	c := checker{data: data}
 	end := c.check(p.root, 0, 0)
 	if end != failed && end < len(data) {
 		c.fail(end, "%d extra bytes after the value", len(data)-end)
+	}
+	if c.fault != nil && c.fault.Logical {
+		return cmp.Or(p.plain.Check(data), c.fault)
 	}
 	return c.fault
 }
@@ -69,6 +74,12 @@ func (c *checker) check(n *node, at, depth int) int {
 		return c.enum(n, at)
 	case avro.Union:
 		return c.union(n, at, depth)
+	case uuidKind:
+		return c.uuid(at)
+	case timeKind:
+		return c.time(n, at)
+	case decimalKind:
+		return c.decimal(n, at)
 	default:
 		return c.blocks(n, at, depth)
 	}

@@ -10,10 +10,12 @@ import (
 
 // A Program checks data of one schema. It may be used by many goroutines.
 type Program struct {
-	// ForWriter checks the values of logical types too. It is its own ForWriter.
+	// ForWriter also checks the values of logical types. It is the program itself if
+	// there is nothing more to check.
 	ForWriter *Program
 
 	root      *node
+	plain     *Program // without logical types; nil unless root has some
 	canonical []byte
 }
 
@@ -31,6 +33,8 @@ type node struct {
 	items    *node
 	branches []*node
 	fields   []field
+	day      int64      // of a time, in its unit
+	digits   *precision // of a decimal
 }
 
 type field struct {
@@ -50,12 +54,19 @@ func Compile(s *evctl.Schema) (*Program, error) {
 	if p := parsed.Protocol; p != nil && !p.ExplicitRoot && len(p.Types) == 0 {
 		return nil, fmt.Errorf("compile %s: %s declares no type to check events against", s.SchemaRef, s.File)
 	}
-	c := compiler{}
-	root := c.node(parsed.Root)
-	c.findEmpty()
-	p := &Program{root: root, canonical: parsed.Canonical()}
-	p.ForWriter = p
+	p, _ := newProgram(parsed.Root, parsed.Canonical())
+	if writer, nodes := newProgram(parsed.Root, p.canonical); nodes.restrict() {
+		p.ForWriter, writer.plain = writer, p
+	}
 	return p, nil
+}
+
+func newProgram(root *avro.Type, canonical []byte) (*Program, compiler) {
+	c := compiler{}
+	p := &Program{root: c.node(root), canonical: canonical}
+	p.ForWriter = p
+	c.findEmpty()
+	return p, c
 }
 
 // A compiler keeps a node for each named type: recursive schemas are cyclic.
@@ -77,6 +88,15 @@ func (c compiler) node(t *avro.Type) *node {
 		n.fields = append(n.fields, field{f.Name, c.node(f.Type)})
 	}
 	return n
+}
+
+// restrict applies the logical types, and reports whether one of them forbids values.
+func (c compiler) restrict() (changed bool) {
+	for t, n := range c {
+		n.restrict(t.Logical)
+		changed = changed || n.kind != t.Kind
+	}
+	return changed
 }
 
 // findEmpty marks the types whose data have no bytes: null, a fixed of size 0, a

@@ -4,7 +4,6 @@
 //
 // Call [Compile] once a schema, then [Program.Check] for each datum; it builds
 // no value and does not allocate where it finds nothing. It does not resolve
-// schemas: the bytes are checked against the schema that wrote them. What a
-// logical type promises about a value (a UUID's form, a decimal's precision) is
-// not checked.
+// schemas: the bytes are checked against the schema that wrote them. [Program.ForWriter]
+// also checks the values of uuid, decimal, time-millis and time-micros.
 package avro

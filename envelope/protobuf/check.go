@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"cmp"
 	"math"
 	"unicode/utf8"
 
@@ -32,6 +33,7 @@ const (
 type checker struct {
 	data    []byte
 	strict  bool
+	times   bool         // check the values of Timestamp and Duration
 	missing *fault.Fault // a required field
 	fault   *fault.Fault
 }
@@ -39,10 +41,18 @@ type checker struct {
 const failed = -1
 
 // Check reports the first place where data are no message of the schema, or nil.
+// It reports the value of a Timestamp or a Duration only if all data are well-formed.
 func (p *Program) Check(data []byte, role Role) *fault.Fault {
-	c := checker{data: data, strict: role == Writer}
-	c.message(p.root, 0, len(data), 0, 0)
-	if c.fault == nil && c.missing != nil && !p.decodes(data) {
+	found := p.check(&checker{data: data, strict: role == Writer, times: role == Writer})
+	if found != nil && found.Logical {
+		return cmp.Or(p.check(&checker{data: data, strict: true}), found)
+	}
+	return found
+}
+
+func (p *Program) check(c *checker) *fault.Fault {
+	c.message(p.root, 0, len(c.data), 0, 0)
+	if c.fault == nil && c.missing != nil && !p.decodes(c.data) {
 		return c.missing
 	}
 	return c.fault
@@ -60,6 +70,11 @@ func (p *Program) decodes(data []byte) bool {
 func (c *checker) message(m *message, at, end, depth int, group protowire.Number) int {
 	if depth > MaxDepth {
 		return c.fail(at, "nesting depth exceeds the limit of %d", MaxDepth)
+	}
+	if m.time != nil && c.times {
+		if at = c.time(m.time, at, end); at == failed {
+			return failed
+		}
 	}
 	var came seen
 	next := 0 // fields mostly come in order

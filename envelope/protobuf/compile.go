@@ -26,7 +26,8 @@ type message struct {
 	dense      [dense]int16
 	extensions protoreflect.FieldRanges
 	required   seen
-	demands    bool // there are required fields
+	demands    bool      // there are required fields
+	time       *timeType // nil for any other message
 }
 
 // dense is how many of the low field numbers are looked up in a table; it holds
@@ -95,7 +96,7 @@ func (c compiler) message(d protoreflect.MessageDescriptor) (*message, error) {
 	if m := c[d.FullName()]; m != nil {
 		return m, nil
 	}
-	m := &message{name: string(d.FullName()), extensions: d.ExtensionRanges()}
+	m := &message{name: string(d.FullName()), extensions: d.ExtensionRanges(), time: newTimeType(d)}
 	c[d.FullName()] = m
 	bits := 0
 	for i := range d.Fields().Len() {
