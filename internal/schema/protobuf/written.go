@@ -58,9 +58,10 @@ func (f *File) UnknownOptions() string {
 	for owner, leaves := range s.rules {
 		count := map[string]int{} // the values of a list keep their order
 		for _, leaf := range leaves {
-			path, _, _ := strings.Cut(leaf, " = ")
+			path, scalar, _ := strings.Cut(leaf, " = ")
+			path = relativeOption(path, s.qualify(owner))
 			count[path]++
-			lines = append(lines, fmt.Sprint(owner, " ", count[path], " ", leaf))
+			lines = append(lines, fmt.Sprint(owner, " ", count[path], " ", path, " = ", spellScalar(scalar)))
 		}
 	}
 	slices.Sort(lines)
@@ -189,6 +190,9 @@ func (s *scanner) value(path, token string, depth int) (leaves []string, end str
 		var more []string
 		more, token = s.value(inner, token, depth+1)
 		leaves = append(leaves, more...)
+	}
+	if len(leaves) == 0 && closing != "]" {
+		leaves = []string{path + " = {}"}
 	}
 	return leaves, s.next()
 }

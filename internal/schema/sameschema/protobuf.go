@@ -23,7 +23,8 @@ import (
 func protobufParts(ctx context.Context, s *evctl.Schema) ([][]byte, error) {
 	whole := *s
 	whole.Message = "" // a registry stores files, not messages
-	file, err := protobuf.Compile(ctx, &whole)
+	// Custom options are compared as written, because only one side may have their import.
+	file, err := new(protobuf.Compiler).CompilePublished(ctx, &whole)
 	if err != nil {
 		return declaredParts(s.Text, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/sha256"
+	"maps"
 
 	"github.com/evctl/evctl"
 )
@@ -48,4 +49,20 @@ func Key(ctx context.Context, s *evctl.Schema) Digest {
 		all = append(all, sum[:]...)
 	}
 	return sha256.Sum256(all)
+}
+
+// Completed returns a copy of a schema with opaque types that takes the missing references from
+// a registered schema, if the two are then the same. Otherwise it returns nil.
+func Completed(ctx context.Context, local, registered *evctl.Schema) *evctl.Schema {
+	if len(local.Opaque) == 0 {
+		return nil
+	}
+	whole := *local
+	whole.Opaque, whole.Refs = nil, map[string]*evctl.Schema{}
+	maps.Copy(whole.Refs, registered.Refs)
+	maps.Copy(whole.Refs, local.Refs)
+	if !Same(ctx, &whole, registered) {
+		return nil
+	}
+	return &whole
 }

@@ -48,6 +48,14 @@ func TestSame(t *testing.T) {
 	ruled := func(rule string) string {
 		return header + `import "buf/validate/validate.proto"; message A { string s = 1 [(buf.validate.field).string` + rule + `]; }`
 	}
+	optioned := func(option string) texts {
+		return texts{header + `import "o.proto"; message A { option ` + option + `; }`}
+	}
+	supplied := func(option string) texts {
+		return append(optioned(option), "o.proto", `syntax = "proto2"; package shop.o; import "google/protobuf/descriptor.proto";
+			message O { optional double d = 1; optional int64 n = 2; optional string s = 3; optional bool b = 4; optional O o = 5; }
+			extend google.protobuf.MessageOptions { optional O x = 50000; }`)
+	}
 	for name, test := range map[string]struct {
 		format evctl.Format
 		a, b   texts
@@ -98,6 +106,11 @@ func TestSame(t *testing.T) {
 		"an unknown plain option":         {evctl.Protobuf, texts{order(`option team = "a";`)}, texts{order(`option team = "b";`)}, false},
 		"an unknown option respelled":     {evctl.Protobuf, texts{order(`option (a).x = 1; option (a).y = "z";`)}, texts{order(`option (a) = {y: 'z', x: 1};`)}, true},
 		"an unknown list":                 {evctl.Protobuf, texts{order(`option (a) = {p: [{k: 1, v: 1}, {k: 2, v: 2}]};`)}, texts{order(`option (a) = {p: [{k: 1, v: 2}, {k: 2, v: 1}]};`)}, false},
+		"an option's import supplied":     {evctl.Protobuf, optioned(`(o.x).n = 1`), supplied(`(.shop.o.x) = {n: 1}`), true},
+		"a supplied option changed":       {evctl.Protobuf, optioned(`(o.x).n = 1`), supplied(`(o.x).n = 2`), false},
+		"an option's values respelled":    {evctl.Protobuf, supplied(`(o.x) = {d: 1e3, n: 0x10, s: 'é"\'', b: True}`), supplied(`(o.x) = {d: 1000.0, n: 16, s: "\303\251\"'", b: true}`), true},
+		"an option's large numbers":       {evctl.Protobuf, supplied(`(o.x).n = 9007199254740993`), supplied(`(o.x).n = 9007199254740992`), false},
+		"an option's empty message":       {evctl.Protobuf, supplied(`(o.x) = {n: 1}`), supplied(`(o.x) = {n: 1, o {}}`), false},
 		"Confluent's option": {evctl.Protobuf, texts{order(`int32 n = 1 [(confluent.field_meta).tags = "PII"];`)},
 			texts{order(`int32 n = 1 [(.confluent.field_meta) = {tags: ["PII"]}];`) + `import "confluent/meta.proto";`}, true},
 		"Confluent's option in its package": {evctl.Protobuf, texts{`package io.confluent.a; message A { option (confluent.message_meta).doc = "d"; }`},
@@ -124,6 +137,18 @@ func TestSame(t *testing.T) {
 	} {
 		if got := Same(t.Context(), schema(test.format, test.a), schema(test.format, test.b)); got != test.same {
 			t.Errorf("%s: same is %v, want %v", name, got, test.same)
+		}
+	}
+}
+
+func TestCompleted(t *testing.T) {
+	const text = `syntax = "proto3"; import "acme/money.proto"; message A { acme.Money m = 1; }`
+	local := schema(evctl.Protobuf, []string{text})
+	local.Opaque = []string{"acme.Money", "acme/money.proto"}
+	for registered, want := range map[string]bool{text: true, strings.Replace(text, "= 1", "= 2", 1): false} {
+		remote := schema(evctl.Protobuf, []string{registered, "acme/money.proto", `syntax = "proto3"; package acme; message Money {}`})
+		if got := Completed(t.Context(), local, remote); (got != nil) != want {
+			t.Errorf("%s: got %v", registered, got)
 		}
 	}
 }
