@@ -15,9 +15,19 @@ import (
 // maxBytes bounds the unpacked size of a bundle.
 const maxBytes = 1 << 30
 
+// errTooLarge is the error of a bundle that no reader accepts.
+var errTooLarge = fmt.Errorf("the unpacked size exceeds the limit of %d GiB for a bundle; bundle fewer schemas", maxBytes>>30)
+
 // pack writes a zip archive whose comment is the checksum of the files. The files are
 // sorted and have no time, so that no two runs differ.
 func pack(files map[string][]byte) ([]byte, error) {
+	var size uint64
+	for _, text := range files {
+		size += uint64(len(text))
+	}
+	if size > maxBytes {
+		return nil, errTooLarge
+	}
 	var out bytes.Buffer
 	archive, sum := zip.NewWriter(&out), sha256.New()
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -41,13 +51,15 @@ func pack(files map[string][]byte) ([]byte, error) {
 
 // unpack returns the files of an archive, if they match its checksum.
 func unpack(archive *zip.Reader) (map[string][]byte, error) {
-	files, sum := map[string][]byte{}, sha256.New()
-	room := uint64(maxBytes)
+	var size uint64
 	for _, f := range archive.File {
-		if f.UncompressedSize64 > room {
-			return nil, fmt.Errorf("%s: the unpacked size exceeds the limit of %d bytes for a bundle", f.Name, maxBytes)
-		}
-		room -= f.UncompressedSize64
+		size += min(f.UncompressedSize64, maxBytes+1) // so that the sum cannot overflow
+	}
+	if size > maxBytes {
+		return nil, errTooLarge
+	}
+	files, sum := map[string][]byte{}, sha256.New()
+	for _, f := range archive.File {
 		text, err := unpackFile(f)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", f.Name, err)
@@ -67,7 +79,12 @@ func unpackFile(f *zip.File) ([]byte, error) {
 		return nil, err
 	}
 	defer r.Close()
-	return io.ReadAll(r) // package zip fails beyond the declared size
+	text := make([]byte, f.UncompressedSize64)
+	if _, err := io.ReadFull(r, text); err != nil {
+		return nil, err
+	}
+	_, err = io.Copy(io.Discard, r) // package zip checks the size and the CRC at the end
+	return text, err
 }
 
 func addToChecksum(sum io.Writer, name string, text []byte) {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -83,4 +84,32 @@ func FuzzManifest(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestSizesAreSummedBeforeAnythingIsUnpacked(t *testing.T) {
+	for name, size := range map[string]uint64{"8 MiB": 8 << 20, "a sum that overflows": 1 << 63} {
+		var out bytes.Buffer
+		archive := zip.NewWriter(&out)
+		for i := range 130 { // no entry has data, so to unpack one is another error
+			if _, err := archive.CreateRaw(&zip.FileHeader{Name: strconv.Itoa(i), UncompressedSize64: size}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if err := archive.Close(); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Read(out.Bytes()); !errors.Is(err, errTooLarge) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestABundleThatCannotBeReadIsNotWritten(t *testing.T) {
+	files, text := map[string][]byte{}, make([]byte, 8<<20)
+	for i := range 129 {
+		files[strconv.Itoa(i)] = text
+	}
+	if _, err := pack(files); !errors.Is(err, errTooLarge) {
+		t.Error(err)
+	}
 }

@@ -25,8 +25,9 @@ type manifest struct {
 
 type version struct {
 	document
-	Refs   map[string]int `json:"refs,omitempty"` // indexes of manifest.Documents
-	Opaque []string       `json:"opaque,omitempty"`
+	Refs    map[string]int `json:"refs,omitempty"` // indexes of manifest.Documents
+	Opaque  []string       `json:"opaque,omitempty"`
+	RuleSet bool           `json:"ruleSet,omitempty"`
 }
 
 // A document is an evctl.Schema without its references.
@@ -88,7 +89,7 @@ func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 		for _, key := range slices.Sorted(maps.Keys(v.Refs)) {
 			refs[key] = b.addTarget(v.Refs[key])
 		}
-		b.Versions = append(b.Versions, version{newDocument(v, name), refs, v.Opaque})
+		b.Versions = append(b.Versions, version{newDocument(v, name), refs, v.Opaque, v.HasRuleSet})
 	}
 	for file, err := range bundle.Skipped {
 		b.Skipped[file] = err.Error()
@@ -144,7 +145,7 @@ func (v version) resolved(files map[string][]byte, targets []*evctl.Schema) (*ev
 	if err != nil {
 		return nil, err
 	}
-	s.Opaque = v.Opaque
+	s.Opaque, s.HasRuleSet = v.Opaque, v.RuleSet
 	if len(v.Refs) == 0 {
 		return s, nil
 	}
