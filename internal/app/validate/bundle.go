@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/resolve"
+	"github.com/evctl/evctl/internal/schema/unenforced"
 	"github.com/evctl/evctl/registry/dir"
 	"github.com/evctl/evctl/registry/rules"
 )
@@ -65,6 +66,10 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	if bundle, err = envelope.BundleSchemas(versions, producerOptions(cfg, store.Local)); err != nil {
 		return nil, nil, err
 	}
+	warnings = append(warnings, logicalWarnings(ctx, cfg, versions)...)
+	if note := unenforced.Note(versions); note != "" {
+		warnings = append(warnings, note)
+	}
 	failures, err := compileBundle(ctx, bundle)
 	return bundle, append(warnings, failures...), err
 }
@@ -79,7 +84,7 @@ func producerOptions(cfg *config.Config, local *dir.Registry) envelope.Options {
 	if cfg.Envelope.CloudEvents.Accept == nil { // a producer needs an explicit choice
 		options.CloudEvents.Accept = false
 	}
-	options.Rules = maps.Clone(options.Rules)
+	options.Rules = refuseLogicalValues(options.Rules)
 	maps.DeleteFunc(options.Rules, func(rule string, _ evctl.Severity) bool { return !strings.HasPrefix(rule, "envelope/") })
 	return options
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/sameschema"
@@ -43,7 +44,7 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 	}
 	c := bundleComparison{workTree: workTree, withIDs: cfg.Registry.Remote()}
 	var stale []string
-	if !reflect.DeepEqual(got.Options(), want.Options()) {
+	if !sameSettings(cfg, got.Options(), want.Options()) {
 		stale = append(stale, "the validation settings have changed")
 	}
 	for _, v := range c.compare(ctx, got, bundledVersions(ctx, want)) {
@@ -56,6 +57,15 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 		}
 	}
 	return stale, nil
+}
+
+// sameSettings accepts a bundle that lacks a severity which evctl bundle adds by itself, so
+// that an upgrade of evctl makes no bundle stale.
+func sameSettings(cfg *config.Config, got, want envelope.Options) bool {
+	if _, isSet := cfg.Rules[rules.PayloadLogicalValue.ID]; !isSet {
+		got.Rules = refuseLogicalValues(got.Rules)
+	}
+	return reflect.DeepEqual(got, want)
 }
 
 // remoteOnlyNames lists the versions of a readable bundle that only the remote registry has.
