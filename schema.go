@@ -99,6 +99,8 @@ type Schema struct {
 	ID     uint32
 	GUID   string // in lower case
 	GlueID string // the SchemaVersionId of AWS Glue, a UUID in lower case
+	// HasRuleSet says that a Confluent registry holds rules for this version, which evctl does not run.
+	HasRuleSet bool
 	// Extract is set if Text is not the content of File, but was put together from
 	// its parts, as the payload of an AsyncAPI message is.
 	Extract *Extract

@@ -241,7 +241,7 @@ func (s *schemaSearch) indexOf(subject string) int {
 	return slices.IndexFunc(s.all, func(c *compiledSchema) bool { return c.subject() == subject })
 }
 
-// byReader puts the reader's schema in the place of the writer's.
+// byReader resolves the writer's schema against the reader's.
 func (s *schemaSearch) byReader(ctx context.Context) (bool, error) {
 	if !s.role.names() {
 		return true, nil
@@ -258,6 +258,8 @@ func (s *schemaSearch) byReader(ctx context.Context) (bool, error) {
 		return false, nil
 	case s.all[i].schema.Format == evctl.JSON || s.by == byType: // bytes are read with the writer's schema if it is known
 		s.all[i], s.cloud.by = reader, byCaller
+	case s.by != byCaller || s.given.Version != 0: // the latest version need not be the writer's
+		s.all[i] = s.all[i].readBy(reader)
 	}
 	return true, nil
 }
@@ -282,6 +284,9 @@ func (l *schemaStore) withID(ctx context.Context, id string) ([]*evctl.Schema, e
 			own := absoluteID(v)
 			l.ids.versions[own] = append(l.ids.versions[own], v)
 		}
+	}
+	if l.ids.versions[id] == nil {
+		demandID(ctx)
 	}
 	return l.ids.versions[id], nil
 }

@@ -59,9 +59,9 @@ func (l *schemaStore) listRemoteSubjects(ctx context.Context) error {
 	return nil
 }
 
-// types returns the index of the loaded subjects, and of those that could not be read.
+// types returns the index of the subjects that are loaded, listed or could not be read.
 func (s *loadedSchemas) types() *eventtype.Index {
-	subjects := slices.Collect(maps.Keys(s.unread))
+	subjects := slices.AppendSeq(slices.Clone(s.listed), maps.Keys(s.unread))
 	for _, c := range s.versions {
 		if !c.isRemoteOnly() {
 			subjects = append(subjects, c.subject())

@@ -20,6 +20,7 @@ const (
 	fetchesPerSec  = 2                // after that
 	refetchAfter   = 5 * time.Second  // for one key
 	minFetchPeriod = 30 * time.Second // a fetch may run this long after its record stopped waiting
+	fullLoadPeriod = 10 * time.Minute // likewise, if it is for all subjects
 )
 
 // A schemaKey is what a record calls a schema: the name in a wire header, or a ref. With both,
@@ -30,8 +31,13 @@ type schemaKey struct {
 }
 
 func (k schemaKey) String() string {
-	if k.name.Format != wire.Bare {
+	switch {
+	case k.name.Format != wire.Bare:
 		return k.name.Schema()
+	case k == subjectKey(""):
+		return "the other subjects"
+	case k.ref.Version == allVersions:
+		return quote(k.ref.Subject)
 	}
 	return quote(k.ref.String())
 }
@@ -44,6 +50,8 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 		return false
 	case key.name.Format != wire.Bare:
 		return c.store.asksRegistry
+	case c.store.loaded.onDemand():
+		return true
 	}
 	subjects := c.store.types().Subjects(v.initial.subjects)
 	return len(subjects) == 0 || slices.Contains(subjects, key.ref.Subject)
@@ -72,24 +80,36 @@ func (v *Validator) awaitFetch(key schemaKey, deadline time.Time) error {
 
 // fetch adds the schemas of a key to the validator, and reports whether they are new.
 func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
-	c := v.current.Load()
-	ctx, cancel := context.WithTimeout(context.Background(), max(c.options.FetchTimeout, minFetchPeriod))
+	period := max(v.current.Load().options.FetchTimeout, minFetchPeriod)
+	if key == subjectKey("") {
+		period = max(period, fullLoadPeriod)
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), period)
 	defer cancel()
-	schemas, err := askSource(ctx, v.initial.source, key)
+	if key.ref.Version == allVersions {
+		learned, err = v.fetchSubject(ctx, key.ref.Subject)
+	} else {
+		learned, err = v.fetchVersions(ctx, key)
+	}
 	failedBefore := v.fetches.failing.Swap(err != nil)
 	if err != nil {
 		if !failedBefore {
 			v.logger().Warn("evctl: cannot fetch a schema", "schema", key.String(), "error", err)
 		}
 		v.observeLoad(LoadReport{Err: err})
-		return false, err
 	}
-	if len(schemas) == 0 {
-		return false, nil
+	return learned, err
+}
+
+// fetchVersions fetches one version, or the versions that have an id.
+func (v *Validator) fetchVersions(ctx context.Context, key schemaKey) (learned bool, err error) {
+	schemas, err := askSource(ctx, v.initial.source, key)
+	if err != nil || len(schemas) == 0 {
+		return false, err
 	}
 	var fetched loadedSchemas
 	for _, schema := range schemas {
-		compiled := c.store.recompile(schema)
+		compiled := v.current.Load().store.recompile(schema)
 		compiled.fetched = true
 		fetched.addSubject([]*compiledSchema{compiled})
 	}
@@ -117,7 +137,9 @@ func (r *recordReader) notFetched(found result, reason error) result {
 	j.findings = slices.DeleteFunc(j.findings, func(f evctl.Finding) bool {
 		return found.event == nil || slices.Contains(blaming, f.Rule)
 	})
-	j.add(rules.PayloadUnchecked.At(j.start(), "the record was not checked: cannot fetch %s: %v", found.missingSchema, reason))
+	f := rules.PayloadUnchecked.At(j.start(), "the record was not checked: cannot fetch %s: %v", found.missingSchema, reason)
+	f.Key = sourceFailed
+	j.add(f)
 	return j.result
 }
 
@@ -127,7 +149,8 @@ type fetchLimiter struct {
 
 	mu      sync.Mutex
 	recent  map[schemaKey]*pendingFetch
-	spent   float64 // of fetchBurst
+	absent  map[schemaKey]bool // the source has answered without a schema
+	spent   float64            // of fetchBurst
 	spentAt time.Time
 }
 
@@ -165,16 +188,29 @@ func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schem
 	l.recent[key] = f
 	go func() {
 		learned, err := fetch(key)
-		l.finish(f, learned, err)
+		l.finish(key, f, learned, err)
 	}()
 	return f
 }
 
-func (l *fetchLimiter) finish(f *pendingFetch, learned bool, err error) {
+// foundNothing reports whether the source's last answer for a key had no new schema.
+func (l *fetchLimiter) foundNothing(key schemaKey) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.absent[key]
+}
+
+func (l *fetchLimiter) finish(key schemaKey, f *pendingFetch, learned bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if learned {
 		l.spent--
+	}
+	if l.absent == nil || len(l.absent) >= maxAbsent {
+		l.absent = map[schemaKey]bool{}
+	}
+	if err == nil {
+		l.absent[key] = !learned
 	}
 	f.err, f.expires = err, time.Now().Add(refetchAfter)
 	close(f.done)

@@ -34,12 +34,23 @@ func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
 	return nil, errNoLister
 }
 
-// load reads and compiles the subjects, or all that the source lists. An error means that the
-// source as a whole has failed.
+// load reads and compiles the subjects, or all that the source lists. A Validator that loads on
+// demand reads the subjects that it uses as well. An error means that the source as a whole has failed.
 func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []string) (_ *loadedSchemas, err error) {
-	loaded := &loadedSchemas{unread: map[string]error{}, typeSettings: c.options.typeSettings(source)}
-	subjects = loaded.typeSettings.Index(localSubjects(source)).Subjects(subjects)
-	if len(subjects) == 0 {
+	loaded := &loadedSchemas{typeSettings: c.options.typeSettings(source)}
+	var optional []string // their absence is no failure
+	if c.store.loaded.onDemand() && !isLocal(source) {
+		loaded.asked = map[string]bool{}
+		if loaded.typeSettings.Match {
+			loaded.listed, _ = subjectsOf(ctx, source) // a registry may deny its list
+		}
+		subjects = loaded.types().Subjects(subjects)
+		optional = slices.DeleteFunc(c.usedSubjects(loaded), func(s string) bool { return slices.Contains(subjects, s) })
+		slices.Sort(optional)
+	} else {
+		subjects = loaded.typeSettings.Index(localSubjects(source)).Subjects(subjects)
+	}
+	if len(subjects) == 0 && !loaded.onDemand() {
 		loaded.problems = skippedFiles(source)
 		if subjects, err = subjectsOf(ctx, source); err != nil {
 			return nil, err
@@ -48,21 +59,16 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 	if len(subjects) == 0 && c.options.FetchTimeout <= 0 { // else a serializer may register the first
 		return nil, errors.New("the source has no subjects")
 	}
-	read, err := readSubjects(ctx, source, subjects)
+	read, err := readSubjects(ctx, source, slices.Concat(subjects, slices.Compact(optional)))
 	if err != nil {
 		return nil, err
 	}
-	for i, subject := range subjects {
-		if err := read[i].err; err != nil {
-			loaded.unread[subject] = err
-			loaded.problems = append(loaded.problems, LoadProblem{evctl.SchemaRef{Subject: subject}, err})
-			continue
+	for i, subject := range read {
+		if i >= len(subjects) && subject.isAbsent() {
+			subject.err = nil
 		}
-		var versions []*compiledSchema
-		for _, schema := range read[i].versions {
-			versions = append(versions, c.store.recompile(schema))
-		}
-		loaded.addSubject(versions)
+		loaded.add(c.store, subject)
+		progressed(ctx)
 	}
 	for _, schema := range remoteOnlyVersions(source) {
 		loaded.versions = append(loaded.versions, c.store.recompile(schema))
@@ -72,6 +78,30 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 	}
 	loaded.problems = append(loaded.problems, c.topics.unregistered(loaded)...)
 	return loaded, nil
+}
+
+// add compiles what the source has returned for a subject. It reuses what the store has compiled.
+func (s *loadedSchemas) add(store *schemaStore, subject subjectVersions) {
+	if s.onDemand() {
+		s.asked[subject.name] = true
+	}
+	if subject.err != nil {
+		s.addUnread(subject.name, subject.err)
+		s.problems = append(s.problems, LoadProblem{evctl.SchemaRef{Subject: subject.name}, subject.err})
+		return
+	}
+	var versions []*compiledSchema
+	for _, schema := range subject.versions {
+		versions = append(versions, store.recompile(schema))
+	}
+	s.addSubject(versions)
+}
+
+func (s *loadedSchemas) addUnread(subject string, err error) {
+	if s.unread == nil {
+		s.unread = map[string]error{}
+	}
+	s.unread[subject] = err
 }
 
 // skippedFiles returns a problem for each schema file of FromFS that belongs to no subject.
@@ -87,9 +117,13 @@ func skippedFiles(source evctl.Source) (problems []LoadProblem) {
 }
 
 type subjectVersions struct {
+	name     string
 	versions []*evctl.Schema
 	err      error
+	unlisted bool // the source failed to return the subject, and does not list it
 }
+
+func (s subjectVersions) isAbsent() bool { return s.unlisted || errors.Is(s.err, evctl.ErrNotFound) }
 
 // readSubjects returns the versions of each subject. It stops when a remote registry no longer
 // answers, instead of waiting for each subject in turn.
@@ -107,22 +141,23 @@ func readSubjects(ctx context.Context, source evctl.Source, subjects []string) (
 			if err == nil && len(versions) == 0 {
 				err = evctl.ErrNotFound
 			}
-			read[i] = subjectVersions{versions, err}
-			switch {
-			case err == nil || errors.Is(err, evctl.ErrNotFound):
+			read[i] = subjectVersions{name: subject, versions: versions, err: err}
+			if err == nil || errors.Is(err, evctl.ErrNotFound) {
+				progressed(ctx)
 				return nil
-			case ctx.Err() != nil || isRemote && !answers(ctx, remote):
+			}
+			isDown := ctx.Err() != nil
+			if isRemote && !isDown {
+				listed, listErr := remote.Subjects(ctx)
+				isDown, read[i].unlisted = listErr != nil, !slices.Contains(listed, subject)
+			}
+			if isDown {
 				return fmt.Errorf("get versions of %s: %w", subject, err)
 			}
 			return nil
 		})
 	}
 	return read, group.Wait()
-}
-
-func answers(ctx context.Context, remote remoteLister) bool {
-	_, err := remote.Subjects(ctx)
-	return err == nil
 }
 
 // recompile compiles a schema, unless the store holds an equal one.
@@ -138,7 +173,7 @@ func (l *schemaStore) recompile(schema *evctl.Schema) *compiledSchema {
 }
 
 func sameDocument(a, b *evctl.Schema) bool {
-	sameIDs := a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID
+	sameIDs := a.ID == b.ID && a.GUID == b.GUID && a.GlueID == b.GlueID && a.HasRuleSet == b.HasRuleSet
 	return sameIDs && a.Format == b.Format && a.File == b.File && a.Message == b.Message && bytes.Equal(a.Text, b.Text)
 }
 

@@ -21,6 +21,9 @@ type loadedSchemas struct {
 	problems   []LoadProblem
 	superseded []evctl.SchemaRef // see LoadReport
 
+	asked  map[string]bool // the subjects that were read; nil unless the others load on demand
+	listed []string        // then all subjects of the source, if types are matched by their words
+
 	typeSettings eventtype.Settings
 }
 
@@ -62,6 +65,8 @@ func (s *loadedSchemas) keeping(earlier *loadedSchemas) *loadedSchemas {
 	for _, old := range earlier.versions {
 		i, listed := position[old.schema.SchemaRef]
 		switch {
+		case s.lacks(old.subject()):
+			s.versions = append(s.versions, old)
 		case old.err != nil: // there is nothing to keep
 		case listed && s.versions[i].err != nil:
 			s.versions[i] = old
@@ -75,8 +80,36 @@ func (s *loadedSchemas) keeping(earlier *loadedSchemas) *loadedSchemas {
 			s.problems = append(s.problems, LoadProblem{old.schema.SchemaRef, errDeleted})
 		}
 	}
+	s.keepUnasked(earlier)
 	slices.SortStableFunc(s.problems, func(a, b LoadProblem) int { return compareRefs(a.Ref, b.Ref) })
 	return s
+}
+
+// keepUnasked adds what an earlier load says about the subjects that this load has not read.
+func (s *loadedSchemas) keepUnasked(earlier *loadedSchemas) {
+	if !s.onDemand() {
+		return
+	}
+	for _, p := range earlier.problems {
+		if s.lacks(p.Ref.Subject) {
+			s.problems = append(s.problems, p)
+		}
+	}
+	for _, ref := range earlier.superseded {
+		if s.lacks(ref.Subject) {
+			s.superseded = append(s.superseded, ref)
+		}
+	}
+	slices.SortFunc(s.superseded, compareRefs)
+	for subject, err := range earlier.unread {
+		if s.lacks(subject) {
+			s.addUnread(subject, err)
+		}
+	}
+	if s.listed == nil {
+		s.listed = earlier.listed
+	}
+	maps.Copy(s.asked, earlier.asked)
 }
 
 func compareRefs(a, b evctl.SchemaRef) int {

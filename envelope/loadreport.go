@@ -14,6 +14,9 @@ type LoadReport struct {
 	// Superseded are versions that cannot be loaded and have a later one, such as a faulty
 	// state in git's history. Their records fail, but they are no problems.
 	Superseded []evctl.SchemaRef
+	// UnenforcedRules is a sentence that names the subjects with protovalidate rules or
+	// Confluent rule sets, or is empty. A Validator names a subject in one report only.
+	UnenforcedRules string
 }
 
 // Result returns "failed", "partial" (there are problems) or "ok".

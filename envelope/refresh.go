@@ -14,7 +14,8 @@ import (
 )
 
 // Refresh reloads the subjects, as NewValidator does, and switches to the new schemas
-// atomically. Unchanged schemas are not recompiled. A version that the source has lost or
+// atomically. A Validator that loads on demand also reloads the subjects that records have
+// needed. Unchanged schemas are not recompiled. A version that the source has lost or
 // can no longer supply stays in use, and is reported as a [LoadProblem]. On an error, such
 // as an outage of the source, v is unchanged.
 func (v *Validator) Refresh(ctx context.Context, source evctl.Source, subjects ...string) error {
@@ -49,7 +50,11 @@ func (v *Validator) reportProblems(now, before *loadedSchemas) {
 	if len(now.superseded) > 0 && !slices.Equal(now.superseded, before.superseded) {
 		v.logger().Info("evctl: cannot load some earlier versions", "schemas", fmt.Sprint(now.superseded))
 	}
-	v.observeLoad(LoadReport{Problems: now.problems, Superseded: now.superseded})
+	rules := v.initial.unenforced.Note(now.schemas())
+	if rules != "" {
+		v.logger().Warn("evctl: " + rules)
+	}
+	v.observeLoad(LoadReport{Problems: now.problems, Superseded: now.superseded, UnenforcedRules: rules})
 }
 
 // update switches to the schemas that change derives from the current ones. change must

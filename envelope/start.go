@@ -7,21 +7,30 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/unenforced"
 )
 
 // An initialSource holds the arguments of NewValidator that fetches and refreshes use.
 type initialSource struct {
 	source   evctl.Source
 	subjects []string
+
+	unenforced unenforced.Log
 }
 
 // NewValidator loads every version of the subjects from the source. If no subjects are
 // given, it loads all that the source lists: a bundle, the files of FromFS, or a registry of
 // the packages dir, confluent and glue.
 //
+// With Options.FetchTimeout and a remote registry, it loads the given subjects and those of
+// Options.Topics, and any other subject when a record needs it. If neither names a subject,
+// or with Options.RequireAll, nothing is left for later.
+//
 // A schema that cannot be loaded is reported to Options.Logger and Options.LoadObserver, and
 // its records fail; with Options.RequireAll it is an error here. A source that cannot be read
 // is an error, unless the validator only observes and Options.FetchTimeout lets it recover.
+// Such a validator starts as soon as a registry has been silent for a second, and its records
+// are unchecked until the schemas arrive.
 func NewValidator(ctx context.Context, source evctl.Source, options Options, subjects ...string) (*Validator, error) {
 	c := NewChecker(source, options)
 	if err := cmp.Or(options.observable(), c.topics.err); err != nil {
@@ -29,19 +38,23 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 	}
 	fetches := options.FetchTimeout > 0
 	none := &loadedSchemas{typeSettings: c.store.typeSettings}
+	if c.loadsOnDemand(source, subjects) {
+		none.asked = map[string]bool{}
+	}
 	c.store = none.seal(c.options, fetches && c.store.asksRegistry)
-	v := &Validator{initial: &initialSource{source, slices.Clone(subjects)}, fetches: &fetchLimiter{}}
+	v := &Validator{initial: &initialSource{source: source, subjects: slices.Clone(subjects)}, fetches: &fetchLimiter{}}
 	v.current.Store(c)
 
+	_, isRemote := source.(remoteLister)
+	findsSubjects := isRemote || isLocal(source) || len(subjects) > 0 || none.onDemand()
+	canRecover := fetches && options.Mode != Enforce && !options.RequireAll && findsSubjects
+	if canRecover {
+		v.startObserving(ctx)
+		return v, nil
+	}
 	loaded, err := c.load(ctx, source, subjects)
 	if err != nil {
-		canRecover := fetches && options.Mode != Enforce && !errors.Is(err, errNoLister)
-		if !canRecover || options.RequireAll {
-			return nil, err
-		}
-		v.logger().Warn("evctl: starting without schemas", "error", err)
-		v.observeLoad(LoadReport{Err: err})
-		return v, nil
+		return nil, err
 	}
 	var fatal []error
 	for _, p := range loaded.problems {

@@ -169,6 +169,7 @@ func (l *schemaStore) schemaOfSubject(ctx context.Context, ref evctl.SchemaRef) 
 	case c != nil:
 		return c, nil
 	case l.sealed:
+		l.loaded.demandSubject(ctx, ref.Subject)
 		return l.missing(ref), nil
 	}
 	l.mu.Lock()
@@ -222,8 +223,7 @@ func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiled
 // get asks the source. A registry without a name answers to the default name.
 func (l *schemaStore) get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
 	schema, err := l.source.Get(ctx, ref)
-	_, isLocal := l.source.(evctl.Lister)
-	if !isLocal || ref.Registry != bundlefile.DefaultRegistry || !errors.Is(err, evctl.ErrNotFound) {
+	if !isLocal(l.source) || ref.Registry != bundlefile.DefaultRegistry || !errors.Is(err, evctl.ErrNotFound) {
 		return schema, err
 	}
 	ref.Registry = ""

@@ -36,6 +36,17 @@ type answer struct {
 	Type       string      `json:"schemaType"` // absent for Avro in older registries
 	Text       string      `json:"schema"`
 	References []reference `json:"references"`
+	RuleSet    ruleSet     `json:"ruleSet"`
+}
+
+// A ruleSet holds the rules that Confluent's serializers run.
+type ruleSet struct {
+	DomainRules, MigrationRules, EncodingRules []struct{ Disabled bool }
+}
+
+func (s ruleSet) hasEnabledRule() bool {
+	rules := slices.Concat(s.DomainRules, s.MigrationRules, s.EncodingRules)
+	return slices.Contains(rules, struct{ Disabled bool }{false})
 }
 
 // reference is a document that a schema refers to by a name of its own.
@@ -171,6 +182,7 @@ func (r *Registry) resolve(ctx context.Context, ours string, a *answer) (*evctl.
 	}
 	s.SchemaRef = evctl.SchemaRef{Registry: r.config.Name, Subject: ours, Version: a.Version}
 	s.ID, s.GUID = a.ID, strings.ToLower(a.GUID)
+	s.HasRuleSet = a.RuleSet.hasEnabledRule()
 	refs := map[string]*evctl.Schema{}
 	if err := r.follow(ctx, a, refs); err != nil {
 		return nil, fmt.Errorf("references of %s: %w", s.SchemaRef, err)
