@@ -49,6 +49,8 @@ recursively for files that start like these formats, and for these extensions,
 optionally followed by .gz or .zst: ` + strings.Join(validate.Extensions(validate.MessageType{}), ", ") + `.
 With --proto, files with .binpb, .pb or no known extension are read as length-delimited
 Protobuf messages, and directories are searched for .binpb and .pb too.
+A file with one Avro or Protobuf record is read whole, whatever its name. The record
+needs a wire header, --subject or --proto.
 
 An archive is a directory or s3://BUCKET/PREFIX. The files of evctl archive and of
 Confluent's and Aiven's S3 sinks are read as partitions, so order is checked across

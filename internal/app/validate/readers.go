@@ -72,6 +72,9 @@ type opener struct {
 	subject   evctl.SchemaRef                      // of records without an envelope
 	maxBytes  int                                  // of one event
 	bytesRead atomic.Int64                         // before decompression
+
+	try           func(envelope.Stream) trial // nil if no file is read as one record
+	binarySubject bool                        // the subject is in Avro or Protobuf
 }
 
 func newOpener(ctx context.Context, messages MessageType, maxBytes int) (*opener, error) {
@@ -98,13 +101,19 @@ type inputFile struct {
 	// A reader may set these.
 	unit    string    // of offsets; "byte" by default
 	decoder io.Closer // closed before the file
+
+	emptyRecord bool // the file is empty, and was read as one record
 }
 
 func (f *inputFile) close() error {
+	f.closeDecoder()
+	return f.file.Close()
+}
+
+func (f *inputFile) closeDecoder() {
 	if f.decoder != nil {
 		f.decoder.Close() // the stream has already reported its errors
 	}
-	return f.file.Close()
 }
 
 // open attaches an input to a stream. Errors of the reader start with verb.
@@ -117,7 +126,7 @@ func (o *opener) open(stream *envelope.Stream, input Input, verb string) (*input
 	if input.Size > 0 {
 		f.random, _ = file.(io.ReaderAt)
 	}
-	if err := readerFor(f).attach(f, stream); err != nil {
+	if err := f.attach(stream); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s %s: %w", verb, input.Name, err), f.close())
 	}
 	return f, nil

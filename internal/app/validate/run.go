@@ -93,6 +93,9 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	case err != nil:
 		return false, fmt.Errorf("validate %s: %w (%s)", input.Name, err, resume)
 	}
+	if file.emptyRecord {
+		r.notes = append(r.notes, input.Name+" is empty, and was read as one record of 0 bytes")
+	}
 	if sum.Events == 0 && r.Offset == 0 {
 		r.empty = append(r.empty, input.Name)
 	}

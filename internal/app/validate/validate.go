@@ -107,6 +107,7 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 		}
 	}
 	options := envelopeOptions(cfg, store.Local)
+	options.Rules = refuseLogicalValues(options.Rules)
 	options.Role, options.Origin = o.Role, o.Origin
 	options.Window = max(minWindow, envelope.DefaultWindow/streams)
 	options.Aggregates = max(minAggregates, envelope.DefaultAggregates/streams)
@@ -115,6 +116,11 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 		return report.Report{}, err
 	}
 	r.subject = o.Subject
+	subject := o.Subject
+	subject.Subject = types.Subject(subject.Subject)
+	if err := r.prepareTrials(ctx, source, options, subject); err != nil {
+		return report.Report{}, err
+	}
 	if err := r.loadQuarantine(cfg); err != nil {
 		return report.Report{}, err
 	}
@@ -129,6 +135,9 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	}
 	r.checkCorrections(cfg, err != nil)
 	r.warnUnchecked(cfg, source == nil && !envelopeOnly)
+	if note := r.checker.UnenforcedRules(); note != "" {
+		notes = append(notes, note)
+	}
 	family := report.Family{Name: "envelope", State: report.LookedAt, Counts: counts(r.sum)}
 	out = report.New("", report.Against{Kind: "none", Policy: string(cfg.Semantics.Policy)}, []report.Family{family}, r.found.findings)
 	out.Notes = slices.Concat(notes, r.notes, r.wrapperNotes(), r.deadLetterNotes(), limitNotes(r.sum, r.found.omitted))
