@@ -2,6 +2,7 @@ package envelope_test
 
 import (
 	"context"
+	"log/slog"
 	"strings"
 	"testing"
 
@@ -18,6 +19,26 @@ func BenchmarkValidate(b *testing.B) {
 		if err := v.Validate(event); err != nil {
 			b.Fatal(err)
 		}
+	}
+}
+
+func BenchmarkKeys(b *testing.B) {
+	v := validator(b, envelope.Options{Logger: slog.New(slog.DiscardHandler)})
+	event := orderPaid("1", `{"order":"o_1","amount_minor":7,"channel":"web"}`)
+	right, wrong := keyOf(recordCase{value: string(event)}), []byte("other")
+	for name, validate := range map[string]func() error{
+		"not given": func() error { return v.ValidateForTopic(envelope.Writer(), "orders", nil, event) },
+		"right":     func() error { return v.ValidateKafkaRecord(envelope.Writer(), "orders", right, nil, event) },
+		"wrong":     func() error { return v.ValidateKafkaRecord(envelope.Writer(), "orders", wrong, nil, event) },
+	} {
+		b.Run(name, func(b *testing.B) {
+			b.ReportAllocs()
+			for b.Loop() {
+				if err := validate(); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 // CloudEvents are the options for events in the format CloudEvents 1.0.
 //
 // Validate and ValidateAs take the structured and batched modes. The JSON pointers of a batch start
-// with the event's index, and an empty batch is valid. ValidateForTopic also takes the binary mode,
+// with the event's index, and an empty batch is valid. ValidateKafkaRecord also takes the binary mode,
 // in which a record without a value is a tombstone: its attributes are checked, and its schema must
 // be known. An event in the [Envelope] is never read as a CloudEvent.
 //

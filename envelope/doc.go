@@ -29,7 +29,7 @@
 //		}
 //
 //		record := []byte(`{"order_id": "o_1", "amount_minor": "45.99"}`)
-//		if err := validator.ValidateForTopic(envelope.Writer(), "orders", nil, record); err != nil {
+//		if err := validator.ValidateKafkaRecord(envelope.Writer(), "orders", []byte("o_1"), nil, record); err != nil {
 //			fmt.Println(err) // do not send the record
 //		}
 //	}
@@ -37,7 +37,7 @@
 // # In a service
 //
 // Create one [Validator] at start-up, from [FromBundle], [FromFS], or a registry of the
-// packages registry/confluent and registry/glue. Call [Validator.ValidateForTopic] for a
+// packages registry/confluent and registry/glue. Call [Validator.ValidateKafkaRecord] for a
 // Kafka record, and [Validator.Marshal] or [Validator.Validate] for an event that goes into
 // an outbox. An invalid record gives an [InvalidError]. Packages envelope/franz,
 // envelope/httpguard and envelope/serve use a Validator in a Kafka client, an HTTP handler

@@ -34,15 +34,13 @@ func (d Dump) stream() Stream {
 // io.EOF. A record that is no event has no text.
 func (s *stream) frames(ctx context.Context) func() (frame, time.Time, error) {
 	var stored time.Time
-	read := func(f *frame) error { return s.record(ctx, f) }
-	if records := s.Records; records == nil {
+	read := func(f *frame) error {
+		r, err := s.record(ctx, f)
+		stored = r.Time
+		return err
+	}
+	if s.Records == nil {
 		read = frameReader(framing.New(s.Reader, s.checker.options.MaxBytes))
-	} else {
-		s.Records = func() (Record, error) {
-			r, err := records()
-			stored = r.Time
-			return r, err
-		}
 	}
 	return func() (f frame, _ time.Time, err error) {
 		if err = read(&f); err == nil && s.JSON != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -44,12 +45,14 @@ func (e *InvalidError) Findings() []evctl.Finding {
 }
 
 // First returns the first rule that the event violates, and the byte offset of the
-// violation. It does not parse the event.
+// violation. It passes over warnings, and does not parse the event.
 func (e *InvalidError) First() (rule string, offset int) {
 	if e.checker != nil {
 		return e.rule().ID, e.offset
 	}
-	f := e.Findings()[0]
+	findings := e.Findings()
+	firstError := slices.IndexFunc(findings, func(f evctl.Finding) bool { return f.Severity >= evctl.Error })
+	f := findings[max(0, firstError)]
 	return f.Rule, e.offsetOf(f.Position.Line, f.Position.Column)
 }
 

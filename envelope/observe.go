@@ -30,6 +30,8 @@ type Judgement struct {
 	// Unchecked means that the event has no error, but its payload or schema id could not be
 	// checked. The rule that reports this is a warning.
 	Unchecked bool
+	// Warnings is empty for an invalid event.
+	Warnings Warnings
 }
 
 // Rule returns the id of the first rule that the event violates, or "" if it is valid.

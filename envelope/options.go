@@ -52,16 +52,22 @@ type Options struct {
 	// LoadObserver, if set, is called after each attempt of a Validator to load schemas.
 	// It must be safe for concurrent use.
 	LoadObserver func(LoadReport)
-	// Logger receives a warning for each schema that a Validator cannot load. nil means
-	// slog.Default().
+	// Logger receives a warning for each schema that a Validator cannot load. It also receives
+	// the [Warnings] of records, at most once a minute for each rule, without keys or
+	// values, and names once each subject with protovalidate rules or Confluent rule sets. nil
+	// means slog.Default().
 	Logger *slog.Logger
-	// RequireAll makes NewValidator fail on any [LoadProblem].
+	// RequireAll makes NewValidator fail on any [LoadProblem]. Nothing is then left to be
+	// loaded on demand.
 	RequireAll bool
 	// FetchTimeout, if positive, lets a Validator ask the source of NewValidator for a
 	// schema id or version that is not loaded. In mode Enforce, a record waits at most this
 	// long. In the other modes no record waits: it is unchecked until the schema arrives.
 	// The Validator asks for the same id at most every 5 seconds. After 32 fetches in a
 	// burst have found nothing, it allows 2 such fetches a second.
+	//
+	// With a remote registry, only the subjects that Topics or the caller of NewValidator names
+	// are loaded at start-up, and any other when a record needs it.
 	FetchTimeout time.Duration
 	// Redact omits the values of events from messages. Types and member names remain.
 	Redact bool

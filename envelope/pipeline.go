@@ -26,6 +26,8 @@ type entry struct {
 	result   result
 	stamp    ordering.Stamp
 	stamped  bool
+	keyed    bool // see Record.Keyed
+	key      recordKey
 	occurred time.Time // with Stream.Times
 }
 
@@ -44,18 +46,21 @@ func (b *batch) reset() {
 	b.text, b.entries, b.err, b.done = b.text[:0], b.entries[:0], nil, 0
 }
 
-// room returns the frame of one more entry, which add takes into the batch.
-func (b *batch) room() *frame {
+// room returns one more entry, which add takes into the batch.
+func (b *batch) room() *entry {
 	n := len(b.entries)
 	b.entries = slices.Grow(b.entries, 1)
-	f := &b.entries[:n+1][n].frame
-	*f = frame{}
-	return f
+	e := &b.entries[:n+1][n]
+	e.frame = frame{}
+	return e
 }
 
-func (b *batch) add(f *frame) {
-	if !f.Lent {
-		f.Text = b.keep(f.Text)
+func (b *batch) add(e *entry) {
+	if !e.Lent {
+		e.Text = b.keep(e.Text)
+	}
+	if e.keyed {
+		e.key.value = b.keep(e.key.value)
 	}
 	b.entries = b.entries[:len(b.entries)+1]
 }
@@ -75,7 +80,7 @@ type cut struct {
 	ordered, free chan *batch
 
 	mu          sync.Mutex
-	next        func(*frame) error
+	next        func(*entry) error
 	swap        func(spare []byte) []byte // see framing.Framer.Swap
 	seen, taken int
 	ended       bool  // ordered is closed
@@ -84,7 +89,7 @@ type cut struct {
 
 // run reads the stream, has workers judge it, and takes what they found into
 // account in order. There are at most as many batches as free holds.
-func (s *stream) run(ctx context.Context, next func(*frame) error, swap func([]byte) []byte) error {
+func (s *stream) run(ctx context.Context, next func(*entry) error, swap func([]byte) []byte) error {
 	workers := s.Workers
 	if workers <= 0 {
 		workers = runtime.GOMAXPROCS(0)
@@ -174,14 +179,14 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 		if c.Limit > 0 && c.taken == c.Limit {
 			return false
 		}
-		f, err := b.room(), error(nil)
+		e, err := b.room(), error(nil)
 		if !lent { // else this one is in memory, too, or ends the batch
 			err = ctx.Err()
 		}
 		if err == nil {
-			err = c.next(f)
+			err = c.next(e)
 		}
-		lent = f.Lent
+		lent = e.Lent
 		if err == framing.ErrSpent {
 			return true
 		}
@@ -192,17 +197,17 @@ func (c *cut) fill(ctx context.Context, b *batch) bool {
 			c.err = fmt.Errorf("read %s: %w", c.Name, err)
 			return false
 		}
-		if f.Offset < c.From {
+		if e.Offset < c.From {
 			continue
 		}
-		if !f.outside {
+		if !e.outside {
 			if c.seen++; c.Sample > 1 && (c.seen-1)%c.Sample > 0 {
 				continue
 			}
 			c.taken++
 		}
-		b.add(f)
-		if f.Pause {
+		b.add(e)
+		if e.Pause {
 			return true
 		}
 	}

@@ -92,6 +92,11 @@ type Record struct {
 	Next    int64    // offset of the next record; 0 means directly after Text
 	Last    bool     // the next record is not available yet, so validate this one without waiting
 
+	// Keyed means that the input has a place for keys, so that a nil Key is a missing key. The key
+	// of an event is then compared with its aggregate id.
+	Keyed bool
+	Key   []byte // valid until the next record is read
+
 	Time time.Time // when the record was stored, if that is known; only [Checker.Compare] uses it
 
 	// Outside means that the record is not selected: it is neither reported nor counted, and
@@ -136,14 +141,14 @@ func (c *Checker) Read(ctx context.Context, in Stream, report func(evctl.Finding
 	s.history = ordering.NewHistory(c.options.Window, c.options.Aggregates)
 	s.compiled = newStoreSnapshot(c)
 	s.claims, s.corrected = map[claim]bool{}, map[ordering.Digest]bool{}
-	next, swap := func(f *frame) error { return s.record(ctx, f) }, func(spare []byte) []byte { return spare }
+	next, swap := func(e *entry) error { return s.keyedRecord(ctx, e) }, func(spare []byte) []byte { return spare }
 	if in.Records == nil {
 		f := framing.New(in.Reader, c.options.MaxBytes)
 		f.Lends = true
 		if in.JSON == nil {
 			s.archive.file = in.Stored
 		}
-		next, swap = frameReader(f), f.Swap
+		next, swap = func(e *entry) error { return f.Read(&e.Frame) }, f.Swap
 	}
 	err := s.run(ctx, next, swap)
 	s.summary.Tombstones = s.tombstones
@@ -194,8 +199,15 @@ func (c *Checker) newStream(in Stream) *stream {
 	return &stream{Stream: in, checker: c, reader: reader}
 }
 
-// record reads the next of Records.
-func (s *stream) record(ctx context.Context, f *frame) error {
+// keyedRecord reads the next of Records, with its key, into an entry.
+func (s *stream) keyedRecord(ctx context.Context, e *entry) error {
+	r, err := s.record(ctx, &e.frame)
+	e.key, e.keyed = recordKey{value: r.Key}, r.Keyed
+	return err
+}
+
+// record reads the next of Records into a frame, and returns that record.
+func (s *stream) record(ctx context.Context, f *frame) (Record, error) {
 	r, err := s.Records()
 	for err == nil && s.skips(r) {
 		if !r.Outside {
@@ -211,7 +223,7 @@ func (s *stream) record(ctx context.Context, f *frame) error {
 		f.Text, f.header, err = s.reader.open(ctx, r.Headers, r.Header, r.Text)
 	}
 	f.Size = len(f.Text)
-	return err
+	return r, err
 }
 
 // skips reports whether a record is a tombstone that its topic allows.

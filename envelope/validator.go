@@ -33,6 +33,8 @@ type Validator struct {
 
 	initial *initialSource
 	fetches *fetchLimiter
+
+	warningLogs [watchedCount]warningLog
 }
 
 // MaxBytes returns the size limit in bytes. A larger event is invalid and is not
@@ -48,28 +50,43 @@ func (v *Validator) AcceptsCloudEvents() bool { return v.current.Load().options.
 func (v *Validator) Validate(event []byte) error {
 	c := v.current.Load()
 	r := recordReader{Checker: c, rule: &c.topics.unlisted} // eventReader would copy a Role, which costs 5% of a small event
-	return v.validateAndObserve(&r, nil, nil, event)
+	return v.validateAndObserve(&r, nil, nil, nil, event)
 }
 
 // ValidateAs validates an event in the given role. It returns an error only if a
 // finding has severity Error and Options.Mode is Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
 	r := v.current.Load().eventReader(role)
-	return v.validateAndObserve(&r, nil, nil, event)
+	return v.validateAndObserve(&r, nil, nil, nil, event)
 }
 
-// ValidateForTopic validates a Kafka record as a serializer wrote it: an event in JSON, Avro
-// or Protobuf, or a CloudEvent if the options accept those. Options.Topics says whether the
+// ValidateKafkaRecord validates a Kafka record as its serializers wrote it: an event in JSON,
+// Avro or Protobuf, or a CloudEvent if the options accept those. Options.Topics says whether the
 // topic also allows plain records and tombstones.
+//
+// The key of an event in the envelope must be its aggregate id. Another key, or a nil key, is a
+// warning of the rule envelope/record-key: it is logged and counted, and the record is refused
+// only if Options.Rules makes the rule an error.
+func (v *Validator) ValidateKafkaRecord(role Role, topic string, key []byte, headers []Header, value []byte) error {
+	r := v.current.Load().topicReader(role, topic)
+	return v.validateAndObserve(&r, &recordKey{value: key}, headers, schemaIDOf(headers), value)
+}
+
+// ValidateForTopic is ValidateKafkaRecord for an input that has no place for a key, such as
+// the body of an HTTP request.
 func (v *Validator) ValidateForTopic(role Role, topic string, headers []Header, value []byte) error {
-	var schemaID []byte
+	r := v.current.Load().topicReader(role, topic)
+	return v.validateAndObserve(&r, nil, headers, schemaIDOf(headers), value)
+}
+
+// schemaIDOf returns the last record header [wire.Header], or nil.
+func schemaIDOf(headers []Header) (schemaID []byte) {
 	for _, h := range headers {
 		if h.Key == wire.Header {
 			schemaID = h.Value
 		}
 	}
-	r := v.current.Load().topicReader(role, topic)
-	return v.validateAndObserve(&r, headers, schemaID, value)
+	return schemaID
 }
 
 // ValidateMessage is ValidateForTopic for a record whose topic is not known.
@@ -81,20 +98,20 @@ func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) e
 // header [wire.Header], or nil.
 func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	r := v.current.Load().topicReader(role, "")
-	return v.validateAndObserve(&r, nil, header, value)
+	return v.validateAndObserve(&r, nil, nil, header, value)
 }
 
-func (v *Validator) validateAndObserve(r *recordReader, headers []Header, schemaID, value []byte) error {
+func (v *Validator) validateAndObserve(r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) error {
 	var j Judgement
 	if r.options.Observer == nil {
-		v.validate(&j, r, headers, schemaID, value)
+		v.validate(&j, r, key, headers, schemaID, value)
 		return j.Err
 	}
 	if r.skips(schemaID, value) {
 		return nil
 	}
 	start := time.Now()
-	v.validate(&j, r, headers, schemaID, value)
+	v.validate(&j, r, key, headers, schemaID, value)
 	if j.Subject == "" {
 		j.Subject = r.typeOf(schemaID, value)
 	}
@@ -107,32 +124,38 @@ func (v *Validator) validateAndObserve(r *recordReader, headers []Header, schema
 	return j.Err
 }
 
-// validate sets the verdict in j, and the subject if validation finds it.
-func (v *Validator) validate(j *Judgement, r *recordReader, headers []Header, schemaID, value []byte) {
-	c, invalid := r.validateFast(nil, headers, schemaID, value)
+// validate sets the verdict in j, and the subject if validation finds it. It logs the warnings.
+func (v *Validator) validate(j *Judgement, r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) {
+	c, invalid := r.validateFast(key, headers, schemaID, value)
 	j.Subject = c.subject()
 	switch {
 	case invalid != nil:
 		j.Err = invalid
 	case c == nil:
-		*j = v.validateInFull(r, headers, schemaID, value)
+		*j = v.validateInFull(r, key, headers, schemaID, value)
+	}
+	if key != nil && key.wrong && j.Err == nil {
+		r.judgeKey(j, key)
+	}
+	if j.Warnings != (Warnings{}) {
+		v.logWarnings(j)
 	}
 }
 
 // validateInFull finds all faults. If the record fails for lack of a schema, it fetches the
 // schema as far as the options allow, and tries again.
-func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, value []byte) Judgement {
+func (v *Validator) validateInFull(r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) Judgement {
 	deadline := time.Now().Add(r.options.FetchTimeout)
 	var tried []schemaKey
 	for {
-		found, text, err := r.read(headers, schemaID, value)
+		ctx, demand := newDemand()
+		found, text, err := r.read(ctx, key, headers, schemaID, value)
 		if err != nil {
 			return Judgement{Err: err}
 		}
-		key := found.missingSchema
-		if found.fails() && v.mayFetch(key) && !slices.Contains(tried, key) {
-			tried = append(tried, key)
-			err := v.awaitFetch(key, deadline)
+		if missing, ok := v.nextFetch(r, &found, demand, tried); ok {
+			tried = append(tried, missing)
+			err := v.awaitFetch(missing, deadline)
 			if err == nil {
 				r.Checker = v.current.Load()
 				continue
@@ -141,7 +164,7 @@ func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, 
 		}
 		subject := cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
 		if !found.fails() {
-			return Judgement{Subject: subject, Unchecked: found.unchecked}
+			return Judgement{Subject: subject, Unchecked: found.unchecked, Warnings: warningsOf(found.findings)}
 		}
 		invalid := &InvalidError{event: text[:min(len(text), r.options.MaxBytes)]}
 		invalid.found.Store(new(found.findings))
@@ -149,9 +172,9 @@ func (v *Validator) validateInFull(r *recordReader, headers []Header, schemaID, 
 	}
 }
 
-// read opens and checks a record of a Validator. It also returns the text that positions refer to.
-func (r *recordReader) read(headers []Header, schemaID, value []byte) (_ result, text []byte, err error) {
-	ctx := context.Background() // the store is sealed, so there is no I/O
+// read opens and checks a record of a Validator, and compares its key. It also returns the text
+// that positions refer to. The store is sealed, so there is no I/O.
+func (r *recordReader) read(ctx context.Context, key *recordKey, headers []Header, schemaID, value []byte) (_ result, text []byte, err error) {
 	text, h, err := r.open(ctx, headers, schemaID, value)
 	switch {
 	case err != nil:
@@ -159,11 +182,14 @@ func (r *recordReader) read(headers []Header, schemaID, value []byte) (_ result,
 	case h == nil && r.options.CloudEvents.Accept && !r.rule.plain && isEmptyBatch(text):
 		return result{}, text, nil
 	case h != nil && h.decoded != nil:
-		if c, _ := r.fastEnvelope(nil, nil, text, h); c != nil {
+		if c, _ := r.fastEnvelope(key, nil, text, h); c != nil {
 			return result{usedSchema: c}, text, nil
 		}
 	}
 	found, err := r.check(ctx, "event", text, h)
+	if key != nil {
+		key.compareParsed(&found)
+	}
 	return found, text, err
 }
 

@@ -118,6 +118,11 @@ func (s *stream) validateFast(m *program.Machine, with *compiledSchema, known *s
 	if !s.Quarantine.empty() && s.Quarantine.watches(r.said(eventID)) { // stream.watch needs the parsed event
 		return false
 	}
+	if e.keyed {
+		if e.key.compare(r.said(aggregateID)); e.key.wrong {
+			s.reportKey(e, string(r.said(eventType)))
+		}
+	}
 	if e.result.ref = r.named.schema.SchemaRef; with != nil {
 		e.result.ref = evctl.SchemaRef{Subject: with.subject(), Version: int(r.number(schemaVersion))}
 	}
@@ -168,6 +173,11 @@ func (s *stream) check(ctx context.Context, e *entry) (err error) {
 	}
 	if e.result, err = s.reader.check(ctx, s.Name, e.Text, e.header); err != nil {
 		return err
+	}
+	if e.keyed {
+		if e.key.compareParsed(&e.result); e.key.wrong {
+			s.reportKey(e, e.result.subject)
+		}
 	}
 	if e.result.cloud != nil {
 		s.stampCloudEvent(e)

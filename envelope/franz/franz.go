@@ -11,9 +11,9 @@
 // the record out of all batches, and keeps kgo's guarantee that promises are called
 // one at a time. A wrapper around the client would do none of this.
 //
-// A record is read as by [envelope.Validator.ValidateForTopic], so envelope.Options.Topics
-// decides about plain records and tombstones. Keys are not checked. A consumer calls
-// [Validate] on the records that it fetches.
+// A record is read as by [envelope.Validator.ValidateKafkaRecord], so envelope.Options.Topics
+// decides about plain records and tombstones, and an event's key is compared with its
+// aggregate id. A consumer calls [Validate] on the records that it fetches.
 package franz
 
 import (
@@ -52,14 +52,14 @@ func (h *Hook) OnProduceRecordBuffered(r *kgo.Record) {
 	}
 }
 
-// Validate validates a record's event in the given role. See
-// [envelope.Validator.ValidateForTopic].
+// Validate validates a record's event and key in the given role. See
+// [envelope.Validator.ValidateKafkaRecord].
 func Validate(v *envelope.Validator, role envelope.Role, r *kgo.Record) error {
 	headers := make([]envelope.Header, 0, 16) // on the stack
 	for _, h := range r.Headers {
 		headers = append(headers, envelope.Header(h))
 	}
-	return v.ValidateForTopic(role, r.Topic, headers, r.Value)
+	return v.ValidateKafkaRecord(role, r.Topic, r.Key, headers, r.Value)
 }
 
 // A refusal stands in the context of a record that was refused.

@@ -21,6 +21,7 @@ import (
 //
 //	evctl.events               events validated, by event_type and result: valid, unchecked, refused or observed (invalid, but not rejected)
 //	evctl.events.invalid       invalid events, by event_type and the first rule violated
+//	evctl.events.warnings      events that passed with a warning, by event_type and rule; see envelope.Warnings
 //	evctl.validation.duration  histogram of the seconds taken to validate an event
 //	evctl.schema.loads         attempts to load schemas, by result: ok, partial or failed
 //	evctl.schema.problems      schemas that an attempt could not load, by subject, deleted versions included
@@ -29,6 +30,7 @@ import (
 type Metrics struct {
 	events  metric.Int64Counter
 	invalid metric.Int64Counter
+	warned  metric.Int64Counter
 	seconds metric.Float64Histogram
 
 	loads    metric.Int64Counter
@@ -54,10 +56,12 @@ func New(meter metric.Meter) (*Metrics, error) {
 		metric.WithDescription("Attempts to load schemas, by result."))
 	problems, err5 := meter.Int64Counter("evctl.schema.problems", metric.WithUnit("{schema}"),
 		metric.WithDescription("Schemas that an attempt could not load, by subject."))
-	if err := errors.Join(err1, err2, err3, err4, err5); err != nil {
+	warned, err6 := meter.Int64Counter("evctl.events.warnings", metric.WithUnit("{event}"),
+		metric.WithDescription("Events that passed with a warning, by rule."))
+	if err := errors.Join(err1, err2, err3, err4, err5, err6); err != nil {
 		return nil, err
 	}
-	return &Metrics{events: events, invalid: invalid, seconds: seconds, loads: loads, problems: problems, set: map[label]metric.MeasurementOption{}}, nil
+	return &Metrics{events: events, invalid: invalid, warned: warned, seconds: seconds, loads: loads, problems: problems, set: map[label]metric.MeasurementOption{}}, nil
 }
 
 // Observe records one event. Use it as envelope.Options.Observer.
@@ -66,6 +70,9 @@ func (m *Metrics) Observe(j envelope.Judgement) {
 	m.events.Add(ctx, 1, m.attributes(label{j.Subject, "result", j.Result()}))
 	if rule := j.Rule(); rule != "" {
 		m.invalid.Add(ctx, 1, m.attributes(label{j.Subject, "rule", rule}))
+	}
+	for rule := range j.Warnings.Rules() {
+		m.warned.Add(ctx, 1, m.attributes(label{j.Subject, "rule", rule}))
 	}
 	m.seconds.Record(ctx, j.Elapsed.Seconds())
 }

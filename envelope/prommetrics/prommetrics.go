@@ -15,6 +15,7 @@ import (
 //
 //	evctl_events_total{event_type,result}        events validated; result is valid, unchecked, refused or observed (invalid, but not rejected)
 //	evctl_invalid_events_total{event_type,rule}  invalid events, by the first rule violated
+//	evctl_warnings_total{event_type,rule}        events that passed with a warning; see envelope.Warnings
 //	evctl_validation_seconds                     histogram of the time taken to validate an event
 //	evctl_schema_loads_total{result}             attempts to load schemas; result is ok, partial or failed
 //	evctl_schema_problems_total{subject}         schemas that an attempt could not load, deleted versions included
@@ -23,6 +24,7 @@ import (
 type Metrics struct {
 	events  *prometheus.CounterVec
 	invalid *prometheus.CounterVec
+	warned  *prometheus.CounterVec
 	seconds prometheus.Histogram
 
 	loads    *prometheus.CounterVec
@@ -39,6 +41,9 @@ func New(registerer prometheus.Registerer) (*Metrics, error) {
 		invalid: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "evctl_invalid_events_total", Help: "Invalid events, by the first rule violated.",
 		}, []string{"event_type", "rule"}),
+		warned: prometheus.NewCounterVec(prometheus.CounterOpts{
+			Name: "evctl_warnings_total", Help: "Events that passed with a warning, by rule.",
+		}, []string{"event_type", "rule"}),
 		seconds: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name: "evctl_validation_seconds", Help: "Time taken to validate an event.",
 			Buckets: prometheus.ExponentialBuckets(250e-9, 4, 8), // to 4 ms
@@ -50,7 +55,7 @@ func New(registerer prometheus.Registerer) (*Metrics, error) {
 			Name: "evctl_schema_problems_total", Help: "Schemas that an attempt could not load, by subject.",
 		}, []string{"subject"}),
 	}
-	for _, c := range []prometheus.Collector{m.events, m.invalid, m.seconds, m.loads, m.problems} {
+	for _, c := range []prometheus.Collector{m.events, m.invalid, m.warned, m.seconds, m.loads, m.problems} {
 		if err := registerer.Register(c); err != nil {
 			return nil, err
 		}
@@ -63,6 +68,9 @@ func (m *Metrics) Observe(j envelope.Judgement) {
 	m.events.WithLabelValues(j.Subject, j.Result()).Inc()
 	if rule := j.Rule(); rule != "" {
 		m.invalid.WithLabelValues(j.Subject, rule).Inc()
+	}
+	for rule := range j.Warnings.Rules() {
+		m.warned.WithLabelValues(j.Subject, rule).Inc()
 	}
 	m.seconds.Observe(j.Elapsed.Seconds())
 }

@@ -75,6 +75,8 @@ var (
 	examplePayloadUnknownField string
 	//go:embed testdata/payload-valid.txtar
 	examplePayloadValid string
+	//go:embed testdata/record-key.txtar
+	exampleRecordKey string
 	//go:embed testdata/run-incomplete.txtar
 	exampleRunIncomplete string
 	//go:embed testdata/schema-known.txtar
@@ -129,6 +131,7 @@ func All() []evctl.Rule {
 		with(PayloadUnchecked, examplePayloadUnchecked),
 		with(PayloadUnknownField, examplePayloadUnknownField),
 		with(PayloadValid, examplePayloadValid),
+		with(RecordKey, exampleRecordKey),
 		with(RunIncomplete, exampleRunIncomplete),
 		with(SchemaKnown, exampleSchemaKnown),
 		with(SchemaRefAgrees, exampleSchemaRefAgrees),

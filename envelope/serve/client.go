@@ -89,7 +89,12 @@ func (s *server) judge(p protocol, event []byte, size int) error {
 // check validates a record, and counts it.
 func (s *server) check(r record) Verdict {
 	s.events.Add(1)
-	err := s.validate(r.topic, r.headers, r.value)
+	var err error
+	if r.keyed && s.options.Keyed != nil {
+		err = s.options.Keyed(r.topic, r.key, r.headers, r.value)
+	} else {
+		err = s.validate(r.topic, r.headers, r.value)
+	}
 	if err == nil {
 		return Verdict{Valid: true}
 	}

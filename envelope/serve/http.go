@@ -77,7 +77,7 @@ func (s *server) postRecord(w http.ResponseWriter, query string, body []byte) {
 
 func (s *server) postBatch(w http.ResponseWriter, query string, body []byte) {
 	if query != "" {
-		respondError(w, http.StatusBadRequest, errors.New("a batch takes no query parameters: put the topic and the headers into each record"))
+		respondError(w, http.StatusBadRequest, errors.New("a batch takes no query parameters: put the topic, the key and the headers into each record"))
 		return
 	}
 	records, err := parseBatch(body)

@@ -14,14 +14,16 @@ import (
 	"github.com/evctl/evctl/envelope"
 )
 
-// A record holds the arguments of a RecordValidator.
+// A record holds the arguments of a RecordValidator or a KeyedValidator.
 type record struct {
 	topic   string
+	keyed   bool // the request gives a key, or says that there is none
+	key     []byte
 	headers []envelope.Header
 	value   []byte
 }
 
-// parseRecord reads a record whose topic and headers are query parameters.
+// parseRecord reads a record whose topic, key and headers are query parameters.
 func parseRecord(query string, value []byte) (record, error) {
 	parameters, err := url.ParseQuery(query)
 	if err != nil {
@@ -36,10 +38,12 @@ func parseRecord(query string, value []byte) (record, error) {
 			for _, v := range values {
 				r.headers = append(r.headers, envelope.Header{Key: key, Value: []byte(v)})
 			}
-		case name != "topic":
-			return record{}, fmt.Errorf("unknown query parameter %.64q, want topic or header.KEY", name)
+		case name != "topic" && name != "key":
+			return record{}, fmt.Errorf("unknown query parameter %.64q, want topic, key or header.KEY", name)
 		case len(values) > 1:
-			return record{}, errors.New(`duplicate query parameter "topic"`)
+			return record{}, fmt.Errorf("duplicate query parameter %q", name)
+		case name == "key":
+			r.keyed, r.key = true, []byte(values[0])
 		default:
 			r.topic = values[0]
 		}
@@ -53,7 +57,7 @@ func (batchSizeError) Error() string {
 	return fmt.Sprintf("the batch exceeds the limit of %d records: split it", maxBatchRecords)
 }
 
-// parseBatch reads {"records": [{"topic": …, "headers": [{"key": …, "value": …}], "value": …}]}.
+// parseBatch reads {"records": [{"topic": …, "key": …, "headers": [{"key": …, "value": …}], "value": …}]}.
 func parseBatch(body []byte) ([]record, error) {
 	body = bytes.TrimPrefix(body, []byte("\ufeff"))
 	d := batchDecoder{json.NewDecoder(bytes.NewReader(body))}
@@ -93,8 +97,13 @@ func (d batchDecoder) record() (r record, err error) {
 		r.headers = append(r.headers, h)
 		return err
 	}
+	readKey := func() error {
+		r.keyed = true
+		return d.scalar(&r.key, "a base64 string, or null for a record without a key")()
+	}
 	err = d.object(
 		member{name: "topic", optional: true, read: d.scalar(&r.topic, "a string")},
+		member{name: "key", optional: true, read: readKey},
 		member{name: "headers", optional: true, read: d.array(addHeader)},
 		member{name: "value", read: d.scalar(&r.value, "a base64 string, or null for a tombstone")},
 	)

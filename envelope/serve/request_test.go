@@ -11,7 +11,7 @@ import (
 
 // A batch that parseBatch accepts means the same to json.Unmarshal.
 func FuzzBatch(f *testing.F) {
-	f.Add([]byte(`{"records":[{"topic":"t","headers":[{"key":"k","value":"AP8="}],"value":""},{"value":null}]}`))
+	f.Add([]byte(`{"records":[{"topic":"t","headers":[{"key":"k","value":"AP8="}],"value":""},{"key":null,"value":null},{"key":"AP8=","value":null}]}`))
 	f.Add([]byte(`{"records":[{"value":"b2s=",}]}`))
 	f.Fuzz(func(t *testing.T, body []byte) {
 		got, err := parseBatch(body)
@@ -21,6 +21,7 @@ func FuzzBatch(f *testing.F) {
 		var batch struct {
 			Records []struct {
 				Topic   string
+				Key     json.RawMessage
 				Headers []envelope.Header
 				Value   []byte
 			}
@@ -30,7 +31,9 @@ func FuzzBatch(f *testing.F) {
 		}
 		var want []record
 		for _, r := range batch.Records {
-			want = append(want, record{r.Topic, append([]envelope.Header(nil), r.Headers...), r.Value})
+			var key []byte
+			json.Unmarshal(r.Key, &key) // a missing key stays nil
+			want = append(want, record{r.Topic, r.Key != nil, key, append([]envelope.Header(nil), r.Headers...), r.Value})
 		}
 		if !reflect.DeepEqual(got, want) {
 			t.Errorf("got %v, want %v", got, want)

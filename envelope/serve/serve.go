@@ -5,7 +5,7 @@
 // three protocols:
 //
 //   - HTTP/1.1: POST /v1/validate takes one record and POST /v1/validate/batch takes
-//     several, with their topics and headers. GET /healthz returns [Health], and
+//     several, with their topics, keys and headers. GET /healthz returns [Health], and
 //     GET /metrics calls Options.Metrics. docs/reference/serve.md describes the requests.
 //   - Lines: one event per line, and one [Verdict] per line.
 //   - Frames: each event and each verdict has a 4-byte big-endian length prefix. A
@@ -56,6 +56,9 @@ type Options struct {
 	TLS *tls.Config
 	// Metrics, if set, handles GET /metrics.
 	Metrics http.Handler
+	// Keyed, if set, validates the records of HTTP requests that give a key, or say that there
+	// is none, instead of the RecordValidator. If it is nil, keys are ignored.
+	Keyed KeyedValidator
 }
 
 func (o Options) withDefaults() Options {
@@ -87,6 +90,10 @@ type Validator func(event []byte) error
 // usually calls [envelope.Validator.ValidateForTopic]. Only a tombstone has a nil value.
 // A line or frame has no topic and no headers.
 type RecordValidator func(topic string, headers []envelope.Header, value []byte) error
+
+// A KeyedValidator is like a [RecordValidator], for a record whose key is known. It usually
+// calls [envelope.Validator.ValidateKafkaRecord]. An empty key means that the record has none.
+type KeyedValidator func(topic string, key []byte, headers []envelope.Header, value []byte) error
 
 // Records handles connections until ctx is done, which is not an error. It then stops
 // accepting, answers the requests in progress, and closes all connections within

@@ -20,6 +20,8 @@ type Record struct {
 	Headers []Header // in their order; a name may repeat
 	Removed []Header // those of a sink's file that were stated not to be the producer's, as stored
 	Last    bool     // no other is at hand yet
+
+	KeyUnknown bool // the record is from a file that has lost its key, or may misread it
 }
 
 // A Header is a name and a value.

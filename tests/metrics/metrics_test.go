@@ -5,6 +5,7 @@ package metrics
 import (
 	"bytes"
 	"fmt"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -29,19 +30,19 @@ func event(total string) string {
 		`"payload":{"total":` + total + `}}`
 }
 
-// judge has a validator of the mode judge five events.
+// judge has a validator of the mode judge five events, whose records have no key.
 func judge(t *testing.T, mode envelope.Mode, observer func(envelope.Judgement)) {
 	t.Helper()
 	source, err := envelope.FromFS(fstest.MapFS{"events/order.paid/1.json": {Data: []byte(`{"type":"object","properties":{"total":{"type":"integer"}}}`)}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	v, err := envelope.NewValidator(t.Context(), source, envelope.Options{Mode: mode, Observer: observer})
+	v, err := envelope.NewValidator(t.Context(), source, envelope.Options{Mode: mode, Observer: observer, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, e := range []string{event("1"), event("2"), event(`"3"`), strings.Replace(event("4"), "order.paid", "order.lost", 1), "no event"} {
-		if err := v.Validate([]byte(e)); (err != nil) != (mode == envelope.Enforce && e != event("1") && e != event("2")) {
+		if err := v.ValidateKafkaRecord(envelope.Writer(), "", nil, nil, []byte(e)); (err != nil) != (mode == envelope.Enforce && e != event("1") && e != event("2")) {
 			t.Errorf("mode %d: %s: %v", mode, e, err)
 		}
 	}
@@ -57,6 +58,7 @@ var want = map[string]float64{
 	"invalid event_type=order.paid rule=envelope/payload-valid": 2,
 	"invalid event_type= rule=envelope/schema-known":            2,
 	"invalid event_type= rule=envelope/event-json":              2,
+	"warnings event_type=order.paid rule=envelope/record-key":   4,
 	"seconds count": 10,
 }
 
@@ -88,7 +90,7 @@ func TestPrometheus(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	names := map[string]string{"evctl_events_total": "events", "evctl_invalid_events_total": "invalid", "evctl_validation_seconds": "seconds"}
+	names := map[string]string{"evctl_events_total": "events", "evctl_invalid_events_total": "invalid", "evctl_warnings_total": "warnings", "evctl_validation_seconds": "seconds"}
 	got := map[string]float64{}
 	for name, family := range families {
 		for _, metric := range family.Metric {
@@ -124,7 +126,7 @@ func TestOpenTelemetry(t *testing.T) {
 	if err := reader.Collect(t.Context(), &collected); err != nil {
 		t.Fatal(err)
 	}
-	names := map[string]string{"evctl.events": "events", "evctl.events.invalid": "invalid", "evctl.validation.duration": "seconds"}
+	names := map[string]string{"evctl.events": "events", "evctl.events.invalid": "invalid", "evctl.events.warnings": "warnings", "evctl.validation.duration": "seconds"}
 	got := map[string]float64{}
 	for _, scope := range collected.ScopeMetrics {
 		for _, metric := range scope.Metrics {

@@ -15,7 +15,7 @@ func writeMessages(ctx context.Context, v *envelope.Validator, w *kafka.Writer, 
 		for _, h := range m.Headers {
 			headers = append(headers, envelope.Header(h))
 		}
-		if err := v.ValidateForTopic(envelope.Writer(), cmp.Or(m.Topic, w.Topic), headers, m.Value); err != nil {
+		if err := v.ValidateKafkaRecord(envelope.Writer(), cmp.Or(m.Topic, w.Topic), m.Key, headers, m.Value); err != nil {
 			return err
 		}
 	}

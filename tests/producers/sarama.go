@@ -7,7 +7,12 @@ import (
 )
 
 func validate(v *envelope.Validator, m *sarama.ProducerMessage) (err error) {
-	var value []byte // nil is a tombstone
+	var key, value []byte // a nil value is a tombstone
+	if m.Key != nil {
+		if key, err = m.Key.Encode(); err != nil {
+			return err
+		}
+	}
 	if m.Value != nil {
 		if value, err = m.Value.Encode(); err != nil {
 			return err
@@ -17,7 +22,7 @@ func validate(v *envelope.Validator, m *sarama.ProducerMessage) (err error) {
 	for _, h := range m.Headers {
 		headers = append(headers, envelope.Header{Key: string(h.Key), Value: h.Value})
 	}
-	return v.ValidateForTopic(envelope.Writer(), m.Topic, headers, value)
+	return v.ValidateKafkaRecord(envelope.Writer(), m.Topic, key, headers, value)
 }
 
 func sendSync(v *envelope.Validator, p sarama.SyncProducer, m *sarama.ProducerMessage) (partition int32, offset int64, err error) {

@@ -19,7 +19,17 @@ type wrapper struct {
 	value string   // the member that holds the event, as JSON or in a string
 	batch bool     // value is an array of other wrappers
 	only  bool     // there are no members besides has
+	key   keyPlace
 }
+
+// A keyPlace tells what a wrapper's member "key" says about a Kafka record.
+type keyPlace int
+
+const (
+	noKey       keyPlace = iota
+	optionalKey          // without the member, the key is unknown
+	omittedKey           // without the member, the record has no key
+)
 
 const (
 	rpk     = "rpk"
@@ -29,9 +39,9 @@ const (
 // wrappers lists the known kinds. The first match wins.
 func wrappers() []wrapper {
 	return []wrapper{
-		{name: "kcat", has: []string{"topic", "partition", "offset", "payload"}, value: "payload"},
-		{name: rpk, has: []string{"topic", "partition", "offset", "timestamp"}, value: "value"},
-		{name: rpk, has: []string{"topic", "partition", "offset", "value"}, value: "value"},
+		{name: "kcat", has: []string{"topic", "partition", "offset", "payload"}, value: "payload", key: optionalKey},
+		{name: rpk, has: []string{"topic", "partition", "offset", "timestamp"}, value: "value", key: omittedKey},
+		{name: rpk, has: []string{"topic", "partition", "offset", "value"}, value: "value", key: optionalKey},
 		{name: connect, has: []string{"schema", "payload"}, value: "payload", only: true},
 		{name: "SNS", has: []string{"TopicArn", "Message"}, value: "Message"},
 		{name: "SQS", has: []string{"MessageId", "Body"}, value: "Body"},
@@ -87,6 +97,7 @@ func (w *wrapped) contents() (inner []envelope.Record, err error) {
 	}
 	r := envelope.Record{Headers: recordHeaders(w.members["headers"])}
 	r.Header = headerValue(r.Headers, wire.Header)
+	r.Key, r.Keyed = w.recordKey()
 	if value == nil || string(value) == "null" {
 		if isTombstone(r) {
 			return nil, nil
@@ -101,6 +112,22 @@ func (w *wrapped) contents() (inner []envelope.Record, err error) {
 		return nil, errors.New("rpk has replaced the bytes of a binary value that are not UTF-8: validate kafka://BROKER/TOPIC, or a dump by kcat -J")
 	}
 	return []envelope.Record{r}, nil
+}
+
+// recordKey returns the key of a Kafka record, and whether the wrapper tells it.
+func (w *wrapped) recordKey() (key []byte, known bool) {
+	printed := w.members["key"]
+	switch {
+	case w.key == noKey || printed == nil:
+		return nil, w.key == omittedKey
+	case string(printed) == "null":
+		return nil, true
+	case printed[0] != '"':
+		return oneLine(printed), true
+	}
+	key = unquote(printed)
+	isDamaged := bytes.Contains(key, []byte("\ufffd")) // rpk replaces the bytes that are not UTF-8
+	return key, !isDamaged
 }
 
 // recordHeaders reads the headers of a Kafka record. kcat prints names and values in one

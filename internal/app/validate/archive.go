@@ -132,6 +132,7 @@ func (r *archiveReader) next() (kafka.Record, error) {
 	r.file, r.reached = file, max(r.reached, record.Offset+1)
 	r.noteHeaders(file)
 	record.Offset, r.count = r.count, r.count+1
+	record.KeyUnknown = r.Reader.About().Lacks&(partitions.Keys|partitions.Encoding) != 0
 	if r.restored != nil && record.Value != nil {
 		record.Value, err = r.restored(record.Value)
 	}

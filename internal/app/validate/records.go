@@ -102,6 +102,7 @@ func (t *partitionRun) check(ctx context.Context, p *partition) error {
 			t.bytesRead.Add(int64(len(record.Value)))
 			event := topics.EventRecord(record, headers[:0])
 			headers, event.Outside = event.Headers, !p.period.Holds(record.Time)
+			event.Key, event.Keyed = record.Key, !record.KeyUnknown
 			event.Unplaced = p.unplaced != nil && p.unplaced()
 			return event, err
 		},

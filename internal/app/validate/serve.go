@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync"
 	"time"
@@ -31,7 +32,7 @@ type Service struct {
 	FetchTimeout time.Duration   // see envelope.Options
 	RequireAll   bool            // see envelope.Options
 	Ready        func(at string) // called when clients can connect
-	Failed       func(error)     // called for a schema that cannot be loaded, and when a reload fails
+	Failed       func(error)     // called for a schema that cannot be loaded, a failed reload, and the warnings of records
 }
 
 // Serve validates the records that clients send, until ctx is done. With a bundle, cfg
@@ -69,6 +70,9 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	validate := func(topic string, headers []envelope.Header, value []byte) error {
 		return v.ValidateForTopic(s.Role, topic, headers, value)
 	}
+	options.Keyed = func(topic string, key []byte, headers []envelope.Header, value []byte) error {
+		return v.ValidateKafkaRecord(s.Role, topic, key, headers, value)
+	}
 	return serve.Records(ctx, listener, validate, options)
 }
 
@@ -82,11 +86,14 @@ func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics 
 	options := schemas.options
 	options.FetchTimeout = s.FetchTimeout
 	options.RequireAll = s.RequireAll
-	options.Logger = slog.New(slog.DiscardHandler) // problems go to Failed
+	options.Logger = slog.New(warningHandler{slog.DiscardHandler, s.Failed})
 	options.Observer = metrics.Observe
 	options.LoadObserver = func(r envelope.LoadReport) {
 		metrics.ObserveLoad(r)
 		problems.report(r.Problems)
+		if r.UnenforcedRules != "" {
+			s.Failed(errors.New(r.UnenforcedRules))
+		}
 		if len(r.Superseded) > 0 {
 			problems.superseded.Do(func() { s.Failed(errors.New(supersededNote(r.Superseded))) })
 		}
@@ -99,6 +106,26 @@ func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics 
 		s.Failed(err)
 	}
 	return v, nil
+}
+
+// A warningHandler passes on the log entries about the warnings of records, which name a rule.
+// It drops the others, since the problems of schemas come through the LoadObserver.
+type warningHandler struct {
+	slog.Handler
+	failed func(error)
+}
+
+func (warningHandler) Enabled(context.Context, slog.Level) bool { return true }
+
+func (h warningHandler) Handle(_ context.Context, entry slog.Record) error {
+	attrs := map[string]slog.Value{}
+	for attr := range entry.Attrs {
+		attrs[attr.Key] = attr.Value
+	}
+	if rule, ok := attrs["rule"]; ok {
+		h.failed(fmt.Errorf("warning: %s Records since the last warning: %s, the last of subject %q [%s]", attrs["problem"], attrs["records"], attrs["last_subject"], rule))
+	}
+	return nil
 }
 
 // A problemLog reports a schema's problem once, and not again at every refresh.

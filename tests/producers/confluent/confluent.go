@@ -36,7 +36,7 @@ func produce(v *envelope.Validator, p *kafka.Producer, m *kafka.Message, deliver
 	for _, h := range m.Headers {
 		headers = append(headers, envelope.Header(h))
 	}
-	if err := v.ValidateForTopic(envelope.Writer(), *m.TopicPartition.Topic, headers, m.Value); err != nil {
+	if err := v.ValidateKafkaRecord(envelope.Writer(), *m.TopicPartition.Topic, m.Key, headers, m.Value); err != nil {
 		return err
 	}
 	return p.Produce(m, deliveries)

@@ -1,0 +1,85 @@
+package envelope
+
+import (
+	"iter"
+	"log/slog"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
+)
+
+const watchedCount = 2
+
+// watchedRules lists the rules whose warnings a Validator counts and logs.
+func watchedRules() [watchedCount]*evctl.Rule {
+	return [...]*evctl.Rule{&rules.RecordKey, &rules.PayloadLogicalValue}
+}
+
+// Warnings is a set of rules that a record violates without being invalid. It can hold
+// envelope/record-key and envelope/payload-logical-value. The zero value is empty.
+type Warnings struct{ has [watchedCount]bool }
+
+// Rules yields the ids of the rules.
+func (w Warnings) Rules() iter.Seq[string] {
+	return func(yield func(string) bool) {
+		for i, rule := range watchedRules() {
+			if w.has[i] && !yield(rule.ID) {
+				return
+			}
+		}
+	}
+}
+
+// add ignores a rule that is not watched.
+func (w *Warnings) add(id string) {
+	for i, rule := range watchedRules() {
+		w.has[i] = w.has[i] || rule.ID == id
+	}
+}
+
+func warningsOf(findings []evctl.Finding) (w Warnings) {
+	for _, f := range findings {
+		if f.Severity == evctl.Warning {
+			w.add(f.Rule)
+		}
+	}
+	return w
+}
+
+// warningInterval is the least time between two log entries of one rule.
+const warningInterval = time.Minute
+
+// A warningLog limits the rate at which one rule is logged. It is safe for concurrent use.
+type warningLog struct {
+	records atomic.Int64 // since the last entry
+	last    atomic.Pointer[time.Time]
+}
+
+// count counts a record. If an entry is due, it returns the records since the last one, or else 0.
+func (l *warningLog) count() int64 {
+	l.records.Add(1)
+	last := l.last.Load()
+	isDue := last == nil || time.Since(*last) >= warningInterval
+	if !isDue || !l.last.CompareAndSwap(last, new(time.Now())) {
+		return 0
+	}
+	return l.records.Swap(0)
+}
+
+// logWarnings logs only a rule and a registered subject: a finding's message and path may
+// hold values of the record.
+func (v *Validator) logWarnings(j *Judgement) {
+	for i, rule := range watchedRules() {
+		if !j.Warnings.has[i] {
+			continue
+		}
+		if records := v.warningLogs[i].count(); records > 0 {
+			problem, _, _ := strings.Cut(rule.Doc, "\n")
+			v.logger().Warn("evctl: records pass with a warning", slog.String("rule", rule.ID), slog.String("problem", problem),
+				slog.Int64("records", records), slog.String("last_subject", j.Subject))
+		}
+	}
+}
