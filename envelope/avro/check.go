@@ -173,6 +173,17 @@ func (c *checker) record(n *node, at, depth int) int {
 				at += bits.TrailingZeros64(last)>>3 + 1
 				continue
 			}
+		case f.node.kind == uuidKind:
+			if end := at + 1 + uuidSize; data[at] == 2*uuidSize && end <= len(data) && isUUID(data[at+1:end]) {
+				at = end
+				continue
+			}
+		case f.node.kind == decimalKind && f.node.size == 0:
+			size := int(data[at])
+			if end := at + 1 + size>>1; size&0x81 == 0 && size > 0 && size>>1 <= f.node.digits.roomy && end <= len(data) {
+				at = end
+				continue
+			}
 		}
 		if at = c.check(f.node, at, depth+1); at == failed {
 			c.fault.Within(f.name)

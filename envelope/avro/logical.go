@@ -48,8 +48,10 @@ func (c *checker) uuid(at int) int {
 	return c.forbid(at, "string of %d bytes is not a valid uuid, want hexadecimal digits in groups of 8-4-4-4-12", end-begin)
 }
 
+const uuidSize = 36
+
 func isUUID(s []byte) bool {
-	if len(s) != 36 || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
+	if len(s) != uuidSize || s[8] != '-' || s[13] != '-' || s[18] != '-' || s[23] != '-' {
 		return false
 	}
 	le := binary.LittleEndian

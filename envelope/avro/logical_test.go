@@ -20,6 +20,7 @@ func TestLogicalValues(t *testing.T) {
 		decimal = `{"type":"bytes","logicalType":"decimal","precision":2}`
 		fixed   = `{"type":"fixed","name":"F","size":2,"logicalType":"decimal","precision":2}`
 		record  = `{"type":"record","name":"R","fields":[{"name":"at","type":` + micros + `},{"name":"ids","type":{"type":"array","items":["null",` + uuid + `]}},{"name":"pad","type":"double"}]}`
+		pair    = `{"type":"record","name":"P","fields":[{"name":"id","type":` + uuid + `},{"name":"d","type":{"type":"bytes","logicalType":"decimal","precision":3}},{"name":"pad","type":"double"}]}`
 		pad     = "\x00\x00\x00\x00\x00\x00\x00\x00"
 	)
 	number := func(n int64) string { return string(binary.AppendVarint(nil, n)) }
@@ -44,6 +45,11 @@ func TestLogicalValues(t *testing.T) {
 		{"a record", record, "\x02\x02\x02\x48" + id + "\x00" + pad, "valid"},
 		{"a field", record, "\x01\x00" + pad, "logical/at"},
 		{"an item", record, "\x02\x04\x00\x02\x02a\x00" + pad, "logical/ids/1"},
+		{"short fields", pair, "\x48" + id + "\x02\x7f" + pad, "valid"},
+		{"a field with a wrong digit", pair, "\x48g" + id[1:] + "\x02\x7f" + pad, "logical/id"},
+		{"a field without bytes", pair, "\x48" + id + "\x00" + pad, "logical/d"},
+		{"a field of 1000", pair, "\x48" + id + "\x04\x03\xe8" + pad, "logical/d"},
+		{"a cut field", pair, "\x48" + id[:35], "malformed/id"},
 		{"a later fault wins", record, "\x01\x00", "malformed/pad"},
 		{"trailing bytes win", uuid, "\x00\x00", "malformed"},
 	} {
