@@ -13,7 +13,7 @@ type Envelope struct {
 	EventID          string    `json:"event_id"`             // version 7 UUID; generated once, kept when the event is resent
 	EventType        string    `json:"event_type"`           // order.paid: names the subject of the schema
 	SchemaVersion    int64     `json:"schema_version"`       // from 1
-	SchemaRef        string    `json:"schema_ref,omitempty"` // version 2: registry/event_type@schema_version
+	SchemaRef        string    `json:"schema_ref,omitempty"` // version 2: registry/event_type@schema_version; Marshal derives it
 	AggregateType    string    `json:"aggregate_type"`
 	AggregateID      string    `json:"aggregate_id"`            // the record key; a string even for numeric keys
 	AggregateVersion int64     `json:"aggregate_version"`       // from 1, consecutive per aggregate and epoch
@@ -24,7 +24,7 @@ type Envelope struct {
 	CorrelationID    string    `json:"correlation_id"`
 	Traceparent      string    `json:"traceparent,omitempty"` // W3C Trace Context
 	// Payload is an object valid against the schema, or a base64 string if the
-	// schema is Avro or Protobuf.
+	// schema is Avro or Protobuf; see [BinaryPayload].
 	Payload json.RawMessage `json:"payload"`
 }
 
@@ -74,7 +74,7 @@ var schemas embed.FS
 // Schema returns the JSON Schema (draft 2020-12) of envelope version 1 or 2. This
 // package also checks what the schema cannot express: that schema_ref matches
 // event_type and schema_version, that the date exists, and that integers are written
-// without a fraction (2, not 2.0).
+// without a fraction (2, not 2.0). The command evctl schema prints it in draft 7.
 func Schema(version int) ([]byte, error) {
 	if version != 1 && version != 2 {
 		return nil, fmt.Errorf("unknown envelope version %d: want 1 or 2", version)

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/evctl/evctl/ci/config"
@@ -8,7 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
-	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/envelopeschema"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 )
 
@@ -18,7 +20,10 @@ func schemaNames() []string {
 }
 
 // published returns the schema that a user's word stands for.
-func published(name string) ([]byte, error) {
+func published(name, schemaType string) ([]byte, error) {
+	if schemaType != "json" && !strings.HasPrefix(name, "envelope-") {
+		return nil, usage("remove --type", "only the envelope has a schema of type %q", schemaType)
+	}
 	switch name {
 	case "changelog":
 		return []byte(report.ChangelogSchema), nil
@@ -31,9 +36,9 @@ func published(name string) ([]byte, error) {
 	case "dashboard":
 		return []byte(dashboard.Schema), nil
 	case "envelope-v1":
-		return envelope.Schema(1)
+		return envelopeschema.Text(1, schemaType)
 	case "envelope-v2":
-		return envelope.Schema(2)
+		return envelopeschema.Text(2, schemaType)
 	case "quarantine":
 		return []byte(quarantine.Schema), nil
 	}
@@ -42,14 +47,21 @@ func published(name string) ([]byte, error) {
 
 func newSchema(a *app) *cobra.Command {
 	names := schemaNames()
-	return &cobra.Command{
-		Use:       "schema " + alternatives(names),
-		Short:     "Print the JSON Schema of a file format that evctl reads or writes",
-		Example:   "  evctl schema report > report.schema.json\n  evctl schema envelope-v2",
+	var schemaType string
+	c := &cobra.Command{
+		Use:   "schema " + alternatives(names),
+		Short: "Print the JSON Schema of a file format that evctl reads or writes",
+		Long: `Print the JSON Schema of a file format that evctl reads or writes. The envelope's
+JSON Schema is in draft 7, which AWS Glue accepts. With --type, the envelope is
+printed in Avro or Protobuf.`,
+		Example:   "  evctl schema report > report.schema.json\n  evctl schema envelope-v2\n  evctl schema envelope-v2 --type avro > envelope.avsc",
 		ValidArgs: names,
 		Args:      oneOf(names),
 		RunE: func(_ *cobra.Command, args []string) error {
-			text, err := published(args[0])
+			if err := among("type", schemaType, envelopeschema.Types()); err != nil {
+				return err
+			}
+			text, err := published(args[0], schemaType)
 			if err != nil {
 				return err
 			}
@@ -57,4 +69,7 @@ func newSchema(a *app) *cobra.Command {
 			return err
 		},
 	}
+	c.Flags().StringVar(&schemaType, "type", "json", "for the envelope, the schema's `LANGUAGE`: json, avro or protobuf")
+	complete(c, "type", fixed(envelopeschema.Types()...))
+	return c
 }

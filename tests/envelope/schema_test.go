@@ -13,12 +13,13 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/app/envelopeschema"
 )
 
 // published compiles the JSON Schema of a version with jsonschema v6, formats
 // asserted.
-func published(t *testing.T, version int) *jsonschema.Schema {
-	text, err := envelope.Schema(version)
+func published(t *testing.T, schema func(int) ([]byte, error), version int) *jsonschema.Schema {
+	text, err := schema(version)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +98,14 @@ func beyondSchema(f evctl.Finding) bool {
 }
 
 func TestChecksAgreeWithThePublishedSchemas(t *testing.T) {
-	schemas := map[int]*jsonschema.Schema{1: published(t, 1), 2: published(t, 2)}
+	t.Run("library", func(t *testing.T) { checksAgreeWith(t, envelope.Schema) })
+	t.Run("command", func(t *testing.T) {
+		checksAgreeWith(t, func(version int) ([]byte, error) { return envelopeschema.Text(version, "json") })
+	})
+}
+
+func checksAgreeWith(t *testing.T, schema func(int) ([]byte, error)) {
+	schemas := map[int]*jsonschema.Schema{1: published(t, schema, 1), 2: published(t, schema, 2)}
 	checker := envelope.NewChecker(nil, envelope.Options{})
 	valid, invalid := 0, 0
 	rapid.Check(t, func(t *rapid.T) {
