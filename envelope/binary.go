@@ -3,10 +3,12 @@ package envelope
 import (
 	"context"
 	"encoding/base64"
+	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/fault"
@@ -18,13 +20,21 @@ import (
 // A codec judges payloads that are bytes.
 type codec struct {
 	check       func(data []byte, reads bool) *fault.Fault // the first
-	fingerprint uint64                                     // of an Avro schema, as a single object gives it
-	indexes     []int                                      // of a Protobuf message, as a frame gives them
-	rank        int                                        // of that message, as a frame of Glue gives it
-	described   func() *description                        // computed when a record first needs it
+	format      evctl.Format
+	id          uint32              // of the schema in a registry; may be 0
+	fingerprint uint64              // of an Avro schema, as a single object gives it
+	indexes     []int               // of a Protobuf message, as a frame gives them
+	rank        int                 // of that message, as a frame of Glue gives it
+	described   func() *description // computed when a record first needs it
 	// selected reads the message indexes after a header, and returns the codec of the
-	// message that they select and the remaining bytes. It is nil for Avro.
+	// message that they select and the remaining bytes. It is nil for most Avro schemas.
 	selected func(wire.Format, []byte) (*codec, []byte, error)
+
+	// A pair is a copy of a writer's codec that a reader's codec has adapted; see readBy.
+	adapt   func(pair *codec)
+	readers sync.Map                       // the reader's *codec to the pair's
+	reader  evctl.SchemaRef                // of a pair
+	resolve func(data []byte) *fault.Fault // of a pair, for data that check accepts; may be nil
 }
 
 // malformed reports whether a result of codec.check means that the bytes cannot be read.
@@ -62,16 +72,42 @@ func (j *fullValidator) binaryPayload(ctx context.Context, store *schemaStore, c
 		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is %s and requires a base64 string", j.show(payload), ref, c.schema.Format)
 		return nil
 	}
+	writer := j.writerOfPayload(ctx, store)
+	if writer.mayHaveWritten(c) {
+		c = writer.readBy(c)
+	}
 	name, found := c.bytes.fault(data, j.role.reads, j.options.MaxBytes)
 	said, err := j.checkHeaderName(ctx, store, name, payload, "/payload", !malformed(found))
-	if err == nil && said != differs && found != nil {
-		j.report(ruleOf(found), payload, "/payload"+found.Path(), "bytes", "%s: %v%s", ref, found, c.messageHint(name.Format))
+	switch {
+	case err != nil || said == differs || found == nil:
+	case writer.isMissing() && c.schema.Format == evctl.Avro: // the bytes may be valid
+		return j.withoutWriter(store, writer, payload)
+	default:
+		j.report(ruleOf(found), payload, "/payload"+found.Path(), "bytes", "%s: %v%s", c.schema.SchemaRef, found, c.messageHint(name.Format))
 	}
 	return err
 }
 
-// messageHint names the message that bytes were read as, if neither a header nor the user chose it.
+// withoutWriter reports a payload that only its missing writer's schema could decode.
+func (j *fullValidator) withoutWriter(store *schemaStore, w payloadWriter, payload *jsondoc.Node) error {
+	if w.failure != nil {
+		return w.failure
+	}
+	j.missingSchema = schemaKey{ref: w.ref}
+	if w.unread {
+		j.notUsable(w.compiledSchema, payload)
+	} else {
+		j.notRegistered(store, w.ref, w.newest)
+	}
+	return nil
+}
+
+// messageHint names the reader's schema of a pair. Otherwise it names the message that bytes
+// were read as, if neither a header nor the user chose it.
 func (c *compiledSchema) messageHint(format wire.Format) string {
+	if c.bytes.reader.Subject != "" {
+		return "; the reader's schema is " + c.bytes.reader.String()
+	}
 	if format != wire.Bare || c.schema.Message != "" || !c.bytes.described().hasSiblings {
 		return ""
 	}
@@ -81,25 +117,40 @@ func (c *compiledSchema) messageHint(format wire.Format) string {
 // fault returns what is wrong with a payload: nil if data are valid as they are,
 // or behind a header, whose name it returns.
 func (c *codec) fault(data []byte, reads bool, limit int) (wire.Name, *fault.Fault) {
+	if inside, ok := c.afterOwnPrefix(data); ok && c.check(inside, reads) == nil { // spares the fault of the bare data
+		return wire.Name{Format: wire.Confluent, ID: c.id}, c.resolved(inside, nil)
+	}
 	bare := c.check(data, reads)
 	if !malformed(bare) {
-		return wire.Name{}, bare
+		return wire.Name{}, c.resolved(data, bare)
 	}
 	frame, err := wire.Parse(data)
 	if err != nil || frame.Format == wire.SingleObject && c.indexes != nil {
 		return wire.Name{}, bare
 	}
 	inside, err := frame.Inflate(limit)
-	if err == nil && c.indexes != nil {
-		inside, err = c.message(frame.Format, inside)
-	}
 	if err != nil {
 		return frame.Name, bare
 	}
-	if framed := c.check(inside, reads); !malformed(framed) {
-		return frame.Name, framed
+	if c.indexes != nil && frame.Format != wire.Bare {
+		if inside, err = c.message(frame.Format, inside); err != nil {
+			return frame.Name, fault.New(0, "%v", err)
+		}
+	}
+	if framed := c.check(inside, reads); !malformed(framed) || frame.Format != wire.Bare && c.indexes != nil { // no message starts like a header
+		return frame.Name, c.resolved(inside, framed)
 	}
 	return frame.Name, bare
+}
+
+// afterOwnPrefix returns what follows a Confluent prefix that names the codec's schema and message.
+func (c *codec) afterOwnPrefix(data []byte) (_ []byte, ok bool) {
+	hasID := c.id != 0 && len(data) > confluentPrefix && data[0] == 0 && binary.BigEndian.Uint32(data[1:]) == c.id
+	if !hasID {
+		return nil, false
+	}
+	selected, inside, err := c.behind(wire.Confluent, data[confluentPrefix:])
+	return inside, err == nil && slices.Equal(selected.indexes, c.indexes)
 }
 
 // message returns what follows the message indexes, which must be its own.
@@ -111,7 +162,7 @@ func (c *codec) message(format wire.Format, payload []byte) (rest []byte, err er
 		indexes, rest, err = wire.Indexes(payload)
 	}
 	if err == nil && (rank != c.rank || !slices.Equal(indexes, c.indexes)) {
-		err = errors.New("the wire header selects a different message type of the .proto file")
+		err = errors.New("the wire header selects a different message type of the .proto file, or has no message indexes")
 	}
 	return rest, err
 }

@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 
@@ -14,6 +15,7 @@ import (
 
 // A description holds what is known of an Avro type or a Protobuf message beyond its bytes.
 type description struct {
+	model  any         // an *avro.Type or a protoreflect.MessageDescriptor, which evctl_json_only does not link
 	typeID []byte      // equals eventFields.payloadType for a nested payload of this type
 	event  *eventCodec // nil unless the type has the fields event_id, event_type and payload
 
@@ -25,6 +27,7 @@ type eventCodec struct {
 	declared fieldSet
 	toJSON   func(data []byte) ([]byte, error)
 	scan     func(data []byte) eventFields
+	nested   map[string]*codec // the Avro types of nested payloads, by typeID; checking the event checks them
 }
 
 // eventFields locate the envelope's fields in an Avro or Protobuf event.
@@ -140,15 +143,14 @@ func (r *recordReader) unlessPlain(err error) error {
 
 // nestedPayload validates a payload that is a record or message inside its Avro or Protobuf
 // event, against the Avro or Protobuf schema c.
-func (j *fullValidator) nestedPayload(c *compiledSchema, at *jsondoc.Node) {
+func (j *fullValidator) nestedPayload(c *compiledSchema, writer payloadWriter, at *jsondoc.Node) {
 	e, ref := j.header.decoded, c.schema.SchemaRef
 	var found *fault.Fault
 	path := "/payload"
 	switch {
 	case j.role.names() && c.schema.Format == e.schema.schema.Format:
-		// Bytes can be read only with the writer's schema.
-		found, path = e.codec.check(e.data, true), ""
-	case bytes.Equal(e.fields.payloadType, c.bytes.described().typeID):
+		found, path = e.readBy(c, writer.compiledSchema)
+	case e.fields.hasPayloadOf(c):
 		found = c.bytes.check(e.fields.text(e.data, payload), j.role.reads)
 	case c.bytes.described().event != nil && bytes.Equal(c.schema.Text, e.schema.schema.Text):
 		// The serializer has registered the whole event under its type.
@@ -159,6 +161,27 @@ func (j *fullValidator) nestedPayload(c *compiledSchema, at *jsondoc.Node) {
 	if found != nil {
 		j.report(ruleOf(found), at, path+found.Path(), "bytes", "%s: %v", ref, found)
 	}
+}
+
+// readBy returns the first fault that a reader finds in an event with a nested payload, and the
+// path at which the fault's own starts. named is the version that the event names; it may be nil.
+func (e *decodedEvent) readBy(reader, named *compiledSchema) (_ *fault.Fault, path string) {
+	if reader.bytes.described().event != nil && !e.fields.hasPayloadOf(reader) && !e.fields.hasPayloadOf(named) {
+		return e.codec.readBy(reader).read(e.data, true), ""
+	}
+	if found := e.codec.check(e.data, true); found != nil {
+		return found, ""
+	}
+	writer := cmp.Or(e.codec.described().event.nested[string(e.fields.payloadType)], reader.bytes)
+	if e.fields.hasPayloadOf(named) { // the copy inside the event's schema may have other names
+		writer = named.bytes
+	}
+	return writer.readBy(reader).read(e.fields.text(e.data, payload), true), "/payload"
+}
+
+// hasPayloadOf reports whether a nested payload has the type of a schema, which may be nil.
+func (f *eventFields) hasPayloadOf(c *compiledSchema) bool {
+	return c != nil && c.bytes != nil && bytes.Equal(f.payloadType, c.bytes.described().typeID)
 }
 
 // A decoder is a result of Stream.Decode.

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/fault"
 	"github.com/evctl/evctl/envelope/internal/ascii"
 	"github.com/evctl/evctl/envelope/internal/eventjson"
 	"github.com/evctl/evctl/internal/schema/avro"
@@ -20,19 +21,26 @@ func describeAvro(schema *evctl.Schema) *description {
 	parsed, _ := avro.Parse(schema)
 	root := parsed.Root
 	scanner := &avroScanner{}
-	event := &eventCodec{scan: scanner.scan}
+	event := &eventCodec{scan: scanner.scan, nested: map[string]*codec{}}
 	event.toJSON = func(data []byte) ([]byte, error) { return eventjson.Datum(data, root) }
 	for _, f := range root.Fields {
 		index := fieldIndex(f.Name)
 		if index >= 0 {
 			event.declared |= 1 << index
 		}
-		scanner.fields = append(scanner.fields, newAvroField(index, f.Type))
+		field := newAvroField(index, f.Type)
+		field.addNested(event.nested)
+		scanner.fields = append(scanner.fields, field)
 	}
 	if !event.declared.has(namingFields) {
 		event = nil
 	}
-	return &description{typeID: avroTypeID(root), event: event}
+	return &description{model: root, typeID: avroTypeID(root), event: event}
+}
+
+// uncheckedAvro returns a codec for bytes that need no check of their own.
+func uncheckedAvro(described func() *description) *codec {
+	return &codec{check: func([]byte, bool) *fault.Fault { return nil }, format: evctl.Avro, described: described}
 }
 
 // avroTypeID hashes the structure of a type. The names of types are left out, because a
@@ -108,6 +116,17 @@ func newAvroField(index int, t *avro.Type) avroField {
 		}
 	}
 	return f
+}
+
+// addNested fills eventCodec.nested.
+func (f *avroField) addNested(nested map[string]*codec) {
+	for _, branch := range f.branches {
+		branch.addNested(nested)
+	}
+	if f.form == formNested {
+		d := &description{model: f.of, typeID: f.typeID}
+		nested[string(f.typeID)] = uncheckedAvro(func() *description { return d })
+	}
 }
 
 // An avroScanner finds the envelope's fields in a datum. It does not check a nested payload.

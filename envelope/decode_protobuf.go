@@ -31,7 +31,7 @@ func describeMessage(m protobuf.Message) *description {
 		event = nil
 	}
 	hasSiblings := m.Descriptor.ParentFile().Messages().Len() > 1
-	return &description{typeID: []byte(m.Descriptor.Name()), event: event, hasSiblings: hasSiblings}
+	return &description{model: m.Descriptor, typeID: []byte(m.Descriptor.Name()), event: event, hasSiblings: hasSiblings}
 }
 
 // A messageField is a field of the envelope in a Protobuf message.

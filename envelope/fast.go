@@ -1,6 +1,8 @@
 package envelope
 
 import (
+	"slices"
+
 	"encoding/base64"
 
 	"github.com/evctl/evctl"
@@ -69,8 +71,10 @@ func newFastValidator(options Options) *fastValidator {
 	for _, at := range []int{schemaVersion, aggregateVersion, writerEpoch} {
 		p.fields.Positive(at)
 	}
+	// The severities of these rules are read where the rules apply.
+	consulted := []string{rules.EventIDV7.ID, rules.HeaderAgrees.ID, rules.HeaderKnown.ID, rules.RecordKey.ID, rules.PayloadLogicalValue.ID}
 	for rule, severity := range options.Rules {
-		if severity < evctl.Error && rule != rules.EventIDV7.ID && rule != rules.HeaderAgrees.ID && rule != rules.HeaderKnown.ID {
+		if severity < evctl.Error && !slices.Contains(consulted, rule) {
 			p.lenient = true
 		}
 	}
@@ -91,7 +95,7 @@ const (
 func (r *reading) begin(p *fastValidator, m *program.Machine, reads bool, with *compiledSchema, home *schemaStore) {
 	r.fastValidator, r.m, r.reads, r.with, r.home = p, m, reads, with, home
 	if with != nil && with.schema != nil {
-		r.named = with
+		r.named, r.ofWhole = with, with.describesEnvelope()
 	}
 }
 
@@ -124,6 +128,7 @@ type reading struct {
 	named      *compiledSchema // by the event
 	namedBy    uint64          // the fields of naming that had come then
 	agreed     bool            // all three are known to name it
+	ofWhole    bool            // named describes the whole event, which only the fullValidator checks
 	with       *compiledSchema // of a reader that names one
 	usedSchema *compiledSchema // that the payload was validated against, if any
 	plain      bool            // the event id is no UUID of version 7

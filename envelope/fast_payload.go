@@ -12,7 +12,10 @@ import (
 // payload reads the payload: with its schema if that is known by now, else as
 // JSON, to be judged when the rest has come.
 func (r *reading) payload(i int) int {
-	if c := r.byNow(); c != nil {
+	switch c := r.byNow(); {
+	case r.ofWhole, r.with != nil && r.with.bytes != nil: // the writer's version may come later
+		return r.m.PassOver(i, 1)
+	case c != nil:
 		return r.payloadBy(c, i)
 	}
 	// most probably it is of the compiled schema of the event before
@@ -54,10 +57,12 @@ func (r *reading) name() {
 	}
 	subject, version := r.written(eventType), r.number(schemaVersion)
 	c := r.before()
+	r.ofWhole = false
 	if r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject && version == int64(c.schema.Version); !r.agreed {
 		c = r.find(r.home, ref, subject, version)
 		r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject
-		if c != nil {
+		r.ofWhole = c != nil && c.describesEnvelope()
+		if c != nil && !r.ofWhole { // so that the event before needs no such test
 			r.m.Memo = c
 		}
 	}
@@ -90,8 +95,10 @@ func (r *reading) payloadBy(c *compiledSchema, i int) int {
 	case c.err != nil:
 		r.unsure = true
 		return -1
+	case c.bytes != nil && r.with != nil:
+		return r.binaryForReader(i)
 	case c.bytes != nil:
-		return r.binary(c.bytes, i)
+		return r.binary(c, c.bytes, i)
 	case r.m.Byte(i) != '{':
 		return r.m.Fail(i, rules.FieldType.ID)
 	case r.reads:
@@ -100,8 +107,27 @@ func (r *reading) payloadBy(c *compiledSchema, i int) int {
 	return r.m.Run(c.writes, i, 1)
 }
 
-// binary judges a payload in base64.
-func (r *reading) binary(c *codec, i int) int {
+// binaryForReader judges a payload in base64 for a reader that names its schema, once all
+// fields have come.
+func (r *reading) binaryForReader(i int) int {
+	var ref []byte
+	if r.seen&(1<<schemaRef) != 0 {
+		ref = r.said(schemaRef)
+	}
+	writer := r.find(r.home, ref, r.written(eventType), r.number(schemaVersion))
+	if writer.mayHaveWritten(r.with) {
+		return r.binary(writer, writer.bytes.readBy(r.with), i)
+	}
+	end := -1
+	if hasAll := r.home.loaded != nil; hasAll { // a stream may not have fetched the writer's schema yet
+		end = r.binary(nil, r.with.bytes, i)
+	}
+	r.unsure = r.unsure || end < 0
+	return end
+}
+
+// binary judges a payload in base64. writer is nil if its schema is unknown.
+func (r *reading) binary(writer *compiledSchema, c *codec, i int) int {
 	if r.m.Byte(i) != '"' {
 		return r.m.Fail(i, rules.FieldType.ID)
 	}
@@ -119,7 +145,7 @@ func (r *reading) binary(c *codec, i int) int {
 		return -1
 	}
 	if name.Format != wire.Bare {
-		return r.checkHeader(name, fault == nil, i, end)
+		return r.checkHeader(writer, name, fault == nil, i, end)
 	}
 	if fault != nil {
 		return r.m.Fail(i, rules.PayloadValid.ID)
@@ -127,14 +153,13 @@ func (r *reading) binary(c *codec, i int) int {
 	return end
 }
 
-// checkHeader checks the header of a payload at i. Where a reader names its own schema,
-// validate looks for that of the event.
-func (r *reading) checkHeader(name wire.Name, valid bool, i, end int) int {
-	if r.with != nil {
+// checkHeader checks the header of a payload at i.
+func (r *reading) checkHeader(writer *compiledSchema, name wire.Name, valid bool, i, end int) int {
+	if writer == nil {
 		r.unsure = true
 		return -1
 	}
-	said := r.home.agreement(r.usedSchema, name)
+	said := r.home.agreement(writer, name)
 	lowered, is := r.options.Rules[rules.HeaderAgrees.ID]
 	switch {
 	case said != agrees && r.home.asksRegistry, said == differs && is && lowered < evctl.Error:
@@ -168,7 +193,7 @@ func (r *reading) whole(i int) int {
 	switch {
 	case c == nil || r.with != nil && !r.home.isNameOf(c, r.written(eventType)):
 		return r.m.Fail(r.start[eventType], rules.SchemaKnown.ID)
-	case !r.home.isTypeOf(c, r.written(eventType)):
+	case r.ofWhole || !r.home.isTypeOf(c, r.written(eventType)):
 		r.unsure = true
 		return -1
 	case !r.agreed && !r.agrees():

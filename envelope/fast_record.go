@@ -1,7 +1,6 @@
 package envelope
 
 import (
-	"bytes"
 	"context"
 	"encoding/binary"
 	"slices"
@@ -101,6 +100,7 @@ func (r *recordReader) fastEnvelope(key *recordKey, headers []Header, event []by
 	case r.hasTopic && read.seen&(1<<eventType) == 0: // it may be no event
 	case r.options.CloudEvents.Accept && mayBeCloudEvent(event, nil), mayAnnounceCloudEvent(headers):
 	case fault.Keyword == rules.SchemaKnown.ID && r.mayLackSchemas():
+	case read.named == nil && r.store.loaded.onDemand(): // the findings need the subject
 	default:
 		err := &InvalidError{checker: r.Checker, event: event, keyword: fault.Keyword, offset: fault.Offset}
 		if r.role.reads {
@@ -126,15 +126,30 @@ func (r *recordReader) fastBinary(key *recordKey, c *compiledSchema, format wire
 		return r.fastBinaryEvent(key, event, data)
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && r.allowsMessage(c, selected)
-	if isPlain && selected.check(data, r.role.reads) == nil {
-		return c
+	if !isPlain {
+		return nil
 	}
-	return nil
+	if selected = r.forRole(c, selected); selected == nil || selected.read(data, r.role.reads) != nil {
+		return nil
+	}
+	return c
+}
+
+// forRole returns the codec with which the role reads the bytes of a schema, or nil in doubt.
+func (r *recordReader) forRole(c *compiledSchema, written *codec) *codec {
+	if !r.role.names() {
+		return written
+	}
+	reader, _ := r.store.schemaFor(context.Background(), r.role.with) // sealed: no I/O, no error
+	if reader.bytes == nil || reader.subject() != c.subject() || !c.mayHaveWritten(reader) || reader.bytes.described().event != nil {
+		return nil
+	}
+	return written.readBy(reader)
 }
 
 func (r *recordReader) fastBinaryEvent(key *recordKey, event *eventCodec, data []byte) *compiledSchema {
 	f := event.scan(data)
-	if !f.regular || r.role.names() || !r.fast.acceptsFields(&f, data) {
+	if !f.regular || !r.fast.acceptsFields(&f, data) {
 		return nil
 	}
 	ref, name := f.text(data, schemaRef), f.text(data, eventType)
@@ -188,11 +203,12 @@ func (p *fastValidator) acceptsFields(f *eventFields, data []byte) bool {
 func (r *recordReader) acceptsPayload(c *compiledSchema, f *eventFields, data []byte) bool {
 	isNested := f.payloadType != nil
 	switch {
-	case c.bytes != nil && isNested:
-		return bytes.Equal(f.payloadType, c.bytes.described().typeID) && c.bytes.check(data, r.role.reads) == nil
 	case c.bytes != nil:
-		isBytes := !f.texts.has(1<<payload) && !isObject(data)
-		return isBytes && c.bytes.check(data, r.role.reads) == nil
+		isBytes := !isNested && !f.texts.has(1<<payload) && !isObject(data)
+		codec := r.forRole(c, c.bytes)
+		return (isBytes || f.hasPayloadOf(c)) && codec != nil && codec.read(data, r.role.reads) == nil
+	case r.role.names():
+		return false
 	case !isNested:
 		return isObject(data) && c.accepts(r.role, data)
 	case f.payloadJSON == nil:

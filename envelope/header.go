@@ -117,8 +117,6 @@ func (h *wireHeader) agreesWith(role *Role, c *compiledSchema, home *schemaStore
 	switch {
 	case h.none():
 		return true
-	case c.describesEnvelope(): // it applies to the whole event; see payloadBy
-		return false
 	case h.decoded != nil:
 		return c.bytes == nil || h.decoded.fields.payloadType == nil
 	case h.err != nil || h.isBinary() || role.names():

@@ -38,7 +38,7 @@ func compileBinary(schema *evctl.Schema) (*codec, error) {
 		}
 		return nil, err
 	}
-	c.selected, s.own = s.find, c
+	c.selected, c.adapt, s.own = s.find, s.adapt, c
 	return c, nil
 }
 
@@ -53,11 +53,30 @@ func compileAvro(schema *evctl.Schema) (*codec, error) {
 		}
 		return p.ForWriter.Check(data)
 	}
-	return &codec{
+	c := &codec{
 		check:       check,
+		format:      evctl.Avro,
+		id:          schema.ID,
 		fingerprint: wire.Fingerprint(p.Canonical()),
 		described:   sync.OnceValue(func() *description { return describeAvro(schema) }),
-	}, nil
+	}
+	c.adapt = c.adaptAvro
+	if string(p.Canonical()) == `"bytes"` {
+		c.selected = withoutLength(c)
+	}
+	return c, nil
+}
+
+// withoutLength implements codec.selected for the Avro schema "bytes", whose values
+// Confluent's serializers write without a length.
+func withoutLength(c *codec) func(wire.Format, []byte) (*codec, []byte, error) {
+	raw := uncheckedAvro(c.described)
+	return func(format wire.Format, data []byte) (*codec, []byte, error) {
+		if format == wire.Confluent || format == wire.GUID {
+			return raw, data, nil
+		}
+		return c, data, nil
+	}
 }
 
 // A messageSelector finds the message of a .proto file that a record's message indexes
@@ -143,7 +162,7 @@ func selectMessage(file *protofile.File, format wire.Format, data []byte) (_ pro
 	if message, ok := file.At(indexes); ok {
 		return message, rest, nil
 	}
-	return nil, nil, fmt.Errorf("message indexes %v select no message of the .proto file", indexes)
+	return nil, nil, fmt.Errorf("message indexes %v select no message of the .proto file, or the record has no message indexes", indexes)
 }
 
 // compile prepares one message of the file. An empty name means the first.
@@ -154,7 +173,7 @@ func (s *messageSelector) compile(name string) (*codec, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &codec{indexes: p.Indexes(), rank: p.Rank()}
+	c := &codec{format: evctl.Protobuf, id: one.ID, indexes: p.Indexes(), rank: p.Rank()}
 	c.check = func(data []byte, reads bool) *fault.Fault {
 		if reads {
 			return p.Check(data, protobuf.Reader)

@@ -112,12 +112,12 @@ func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *co
 	case json && payload.Kind != jsondoc.Object:
 		j.reportField(rules.FieldType, "payload", payload, "payload is %s, but %s is JSON Schema and requires an object", article(payload.Kind), ref)
 	case c.err != nil:
-		j.notChecked(ref, payload, c.err)
+		j.notUsable(c, payload)
 	case !json && j.header.hasNestedPayload():
-		j.nestedPayload(c, payload)
+		j.nestedPayload(c, j.writerOfPayload(ctx, store), payload)
 	case !json:
 		return j.binaryPayload(ctx, store, c, payload)
-	case !j.header.none() && c.describesEnvelope() && !hasEnvelope(payload):
+	case c.describesEnvelope() && !hasEnvelope(payload):
 		j.wholeEvent(c, j.role) // the serializer has registered the whole event under its type
 	default:
 		j.jsonPayload(c, payload)
@@ -169,6 +169,15 @@ func (j *fullValidator) validate(compiled func() (*jsonschema.Validator, error),
 func (j *fullValidator) notChecked(ref evctl.SchemaRef, payload *jsondoc.Node, reason error) {
 	j.unchecked = true
 	j.reportField(rules.PayloadUnchecked, "payload", payload, "the payload was not checked against %s: %v", ref, reason)
+}
+
+// notUsable reports a payload whose schema did not compile or was not loaded.
+func (j *fullValidator) notUsable(c *compiledSchema, payload *jsondoc.Node) {
+	before := len(j.findings)
+	j.notChecked(c.schema.SchemaRef, payload, c.err)
+	if c.unread && len(j.findings) > before {
+		j.findings[before].Key = sourceFailed
+	}
 }
 
 // maxFaults bounds the findings of one rule in one payload.

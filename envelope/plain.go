@@ -211,10 +211,15 @@ func (r *recordReader) allowsMessage(c *compiledSchema, selected *codec) bool {
 func (r *recordReader) plainSchema(ctx context.Context, j *fullValidator, named []*evctl.Schema) (*compiledSchema, error) {
 	if len(named) > 0 {
 		i := slices.IndexFunc(named, r.expects)
-		// Bytes can be read only with the writer's schema, JSON with the reader's too.
-		if i < 0 || named[i].Format != evctl.JSON || !r.role.names() {
-			return r.store.compileNamed(named[max(i, 0)]), nil
+		writer := r.store.compileNamed(named[max(i, 0)])
+		if i < 0 || !r.role.names() {
+			return writer, nil
 		}
+		reader, err := j.schemaFor(ctx, r.store, r.role.with)
+		if err != nil {
+			return nil, err
+		}
+		return writer.readBy(reader), nil
 	}
 	if r.expected().Subject == "" || r.store.empty() {
 		return nil, nil
@@ -237,7 +242,7 @@ func (j *fullValidator) binaryRecord(c *compiledSchema, format wire.Format, data
 		j.add(rules.PayloadValid.At(j.start(), "%s: %v", ref, err))
 		return
 	}
-	found := codec.check(data, j.role.reads)
+	found := codec.read(data, j.role.reads)
 	switch {
 	case format == wire.Bare && isObject(data) && json.Valid(data):
 		j.recordNotChecked(ref, errors.New("the record is JSON, but the schema is "+string(c.schema.Format)+"; validate the serialized records"))

@@ -10,7 +10,7 @@ import (
 // MaxIndexes is the maximum nesting depth of the message that a frame names.
 const MaxIndexes = 32
 
-var errIndexes = errors.New("message indexes: unexpected end of data")
+var errIndexes = errors.New("unexpected end of data")
 
 // Indexes reads the message indexes at the start of a Protobuf payload, and returns
 // them with the remaining bytes. They are the message's position in the file, then in
@@ -24,7 +24,7 @@ func Indexes(payload []byte) (indexes []int, rest []byte, err error) {
 	if plain, after, plainErr := readIndexes(payload, plainVarint); plainErr == nil {
 		return plain, after, nil
 	}
-	return nil, nil, err
+	return nil, nil, fmt.Errorf("the record has no valid message indexes after the schema id (%w); use a serializer that writes them, or add a zero byte for the file's first message", err)
 }
 
 func plainVarint(b []byte) (int64, int) {
@@ -42,7 +42,7 @@ func readIndexes(payload []byte, read func([]byte) (int64, int)) ([]int, []byte,
 	case count == 0:
 		return []int{0}, payload, nil
 	case count < 0 || count > MaxIndexes:
-		return nil, nil, fmt.Errorf("message indexes: the count is %d, want 1 to %d", count, MaxIndexes)
+		return nil, nil, fmt.Errorf("the count is %d, want 1 to %d", count, MaxIndexes)
 	}
 	indexes := make([]int, count)
 	for i := range indexes {
@@ -51,7 +51,7 @@ func readIndexes(payload []byte, read func([]byte) (int64, int)) ([]int, []byte,
 			return nil, nil, errIndexes
 		}
 		if index < 0 || index > 1<<20 {
-			return nil, nil, fmt.Errorf("message indexes: invalid index %d", index)
+			return nil, nil, fmt.Errorf("invalid index %d", index)
 		}
 		indexes[i], payload = int(index), payload[n:]
 	}
