@@ -53,7 +53,8 @@ type Options struct {
 	// type only advances its aggregate's version.
 	Types []string
 	// Validator, if set, validates the events that the handler reads, as a reader of the
-	// latest schema that the Validator has. An invalid event becomes a dead letter.
+	// latest schema that the Validator has. An invalid event becomes a dead letter. If the
+	// Validator cannot fetch a schema, the partition waits as in an outage.
 	Validator *envelope.Validator
 	// Retention is how long [Consumer.Run] keeps event ids. It must cover the topic's
 	// retention.ms plus segment.ms. 0 means DefaultRetention.

@@ -28,7 +28,7 @@ func TestConsumer(t *testing.T) {
 				name string
 				run  func(*fixture)
 			}{
-				{"deliveries", testDeliveries}, {"transient", testTransient}, {"malformed", testMalformed}, {"validation", testValidation},
+				{"deliveries", testDeliveries}, {"transient", testTransient}, {"malformed", testMalformed}, {"validation", testValidation}, {"avro", testAvro},
 				{"replay", testReplay}, {"force and discard", testForceAndDiscard}, {"commit", testLostCommit}, {"instances", testInstances},
 				{"defective stub", testDefectiveStub}, {"too old", testTooOld}, {"late correction", testLateCorrection},
 				{"reused version", testReusedVersion}, {"stub in the log", testStubIsLogged}, {"old correction", testOldCorrection}, {"fast clock", testFastClock},

@@ -254,16 +254,21 @@ func (s *step[Tx]) apply(ctx context.Context, r *record, force bool) error {
 	}
 	s.attempted = r
 	if err := s.validate(r); err != nil {
-		return Permanent(err)
+		return err
 	}
 	return s.call(s.handlerContext(ctx, r), e)
 }
 
+// validate returns an outage if the registry failed, and a permanent error for an invalid event.
 func (c *Consumer[Tx]) validate(r *record) error {
 	if c.options.Validator == nil {
 		return nil
 	}
-	return c.options.Validator.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: r.eventType}), withoutBOM(r.value))
+	err := c.options.Validator.ValidateAs(envelope.Reader(evctl.SchemaRef{Subject: r.eventType}), withoutBOM(r.value))
+	if invalid, ok := errors.AsType[*envelope.InvalidError](err); ok && invalid.Temporary() {
+		return retry.Outage(err)
+	}
+	return Permanent(err)
 }
 
 func (s *step[Tx]) call(ctx context.Context, e *envelope.Envelope) (err error) {
