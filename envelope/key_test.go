@@ -90,9 +90,9 @@ func TestWarningsAreLoggedAtALimitedRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log bytes.Buffer
 		registry := recordRegistry()
-		registry.register("tagged", evctl.Avro, `{"type":"string","logicalType":"uuid"}`)
+		registry.register("order.tagged", evctl.Avro, `{"type":"string","logicalType":"uuid"}`)
 		v := newValidator(t, registry, envelope.Options{Logger: slog.New(slog.NewTextHandler(&log, nil))})
-		event := []byte(avroEvent("tagged", "\x02"+avroText(avroText("secret value"))))
+		event := []byte(avroEvent("order.tagged", "\x02"+avroText(avroText("secret value"))))
 		for range 61 {
 			if err := v.ValidateKafkaRecord(envelope.Writer(), "orders", []byte("secret key"), nil, event); err != nil {
 				t.Fatal(err)
@@ -105,7 +105,7 @@ func TestWarningsAreLoggedAtALimitedRate(t *testing.T) {
 		}
 		for i, line := range lines {
 			rule, records := []string{rules.RecordKey.ID, rules.PayloadLogicalValue.ID}[i%2], []string{"1", "60"}[i/2]
-			if !strings.Contains(line, "rule="+rule) || !strings.HasSuffix(line, "records="+records+" last_subject=tagged") {
+			if !strings.Contains(line, "rule="+rule) || !strings.HasSuffix(line, "records="+records+" last_subject=order.tagged") {
 				t.Errorf("got %s, want %s records of %s", line, records, rule)
 			}
 		}

@@ -84,7 +84,7 @@ func TestHTTP(t *testing.T) {
 		{batch(strings.Repeat(ok+",", 999) + ok), "200", `{"valid":true,`},
 		{batch(strings.Repeat(ok+",", 1000) + ok), "413", "limit of 1000 records"},
 		{batch(ok + `,{"topic":"t"}`), "400", `index 1: missing member \"value\"`},
-		{batch(`{"Value":"b2s="}`), "400", `unknown member \"Value\", want topic or headers or value`},
+		{batch(`{"Value":"b2s="}`), "400", `unknown member \"Value\", want topic or key or headers or value`},
 		{batch(`{"value":"","value":"b2s="}`), "400", "duplicate member"},
 		{batch(`{"value":{"a":1}}`), "400", "found a JSON object, want a base64 string"},
 		{batch(`{"value":"{}"}`), "400", "want a base64 string"},

@@ -15,7 +15,7 @@ func Spells(key, id []byte) bool {
 	if len(key) == 0 {
 		return false
 	}
-	if isString(key, id) || isBigEndian(key, id) {
+	if bytes.Equal(key, id) || isString(key, id) || isBigEndian(key, id) {
 		return true
 	}
 	body, ok := cutWireHeader(key)
