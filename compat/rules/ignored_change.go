@@ -9,7 +9,8 @@ var IgnoredChange = evctl.Rule{
 	Doc: `The change does not affect the verdict, but readers may depend on what changed.
 
 Code generators turn ` + "`format` and `nullable`" + ` into types. A consumer that runs protovalidate
-or protoc-gen-validate rejects the events that break its rules. An optional field that
+or protoc-gen-validate rejects the events that break its rules, also those of a field
+that the events lack because it was added or removed. An optional field that
 vanishes while another of a similar type appears beside it may be a rename. One whose name
 appears in another object may have moved there. Both lose the value. Drafts before
 2019-09 ignore the keywords beside ` + "`$ref`" + `, but many tools apply them.
