@@ -29,6 +29,7 @@ func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
 	case evctl.Lister:
 		return s.Subjects(), nil
 	case remoteLister:
+		defer progressed(ctx)
 		return s.Subjects(ctx)
 	}
 	return nil, errNoLister

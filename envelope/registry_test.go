@@ -189,8 +189,8 @@ func TestFetchLearnsNewSchemasOnce(t *testing.T) {
 			wantRule(t, without, record, "event-json")
 		}
 		wantRule(t, v, avroEvent("order.new", "\x00\x02a"), "")
-		if n := registry.requests.Load(); n != 101 {
-			t.Errorf("%d requests, want one for each id and one for the version", n)
+		if n := registry.requests.Load(); n != 102 {
+			t.Errorf("%d requests, want one for each id, the envelope's too, and one for the subject", n)
 		}
 	})
 }

@@ -68,7 +68,7 @@ func watchProgress(ctx context.Context) (context.Context, <-chan struct{}) {
 	return context.WithValue(ctx, progressKey{}, signal), progress
 }
 
-// progressed tells a waiting start that a subject was read or compiled.
+// progressed tells a waiting start that the source has answered, or a subject was compiled.
 func progressed(ctx context.Context) {
 	if signal, ok := ctx.Value(progressKey{}).(func()); ok {
 		signal()

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"os"
 	"reflect"
+	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -53,10 +55,49 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 		return nil, usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint+"; or use --bundle FILE")
 	}
 	if store.Prefetching != nil {
-		schemas.withIDs = &failFastSource{Listable: store.Prefetching, remote: remote}
+		schemas.withIDs = &failFastSource{Listable: s.prefetching(cfg, store), remote: remote}
+		schemas.reopen = func(ctx context.Context) (evctl.Source, error) {
+			store, err := sources.OpenStore(ctx, cfg)
+			if err != nil {
+				return nil, err
+			}
+			return s.prefetching(cfg, store), nil
+		}
 	}
 	return schemas, nil
 }
+
+// A prefetchingSource returns local schemas, and the remote registry's ids for some subjects.
+type prefetchingSource struct {
+	sources.Listable
+	store    *sources.Store
+	subjects []string // empty: all
+}
+
+// prefetching leaves the ids of the subjects that no topic names to the fetch on demand, if there is one.
+func (s Service) prefetching(cfg *config.Config, store *sources.Store) prefetchingSource {
+	source := prefetchingSource{Listable: store.Source, store: store}
+	if s.FetchTimeout <= 0 || s.RequireAll {
+		return source
+	}
+	types := sources.EventTypes(cfg, store.Local)
+	for _, topic := range cfg.Envelope.Topics {
+		if name, _, _ := strings.Cut(topic.Subject, "@"); name != "" {
+			source.subjects = append(source.subjects, types.Subject(name))
+		}
+	}
+	return source
+}
+
+func (s prefetchingSource) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
+	if len(s.subjects) == 0 || slices.Contains(s.subjects, subject) {
+		return s.store.Prefetching.Versions(ctx, subject)
+	}
+	return s.Listable.Versions(ctx, subject)
+}
+
+// Close is called by the refresh that has opened the source.
+func (s prefetchingSource) Close() error { return s.store.Close() }
 
 // A failFastSource fails all further subjects once the remote registry is down, so that
 // the start-up does not wait for each subject in turn. It serves one sequential load.
