@@ -178,6 +178,9 @@ func (u *unwrapper) open(all []envelope.Record, r envelope.Record, depth int) ([
 		if in.Headers == nil {
 			in.Headers = r.Headers
 		}
+		if !in.Keyed {
+			in.Key, in.Keyed = r.Key, r.Keyed
+		}
 		if all, err = u.open(all, in, depth+1); err != nil {
 			return nil, err
 		}

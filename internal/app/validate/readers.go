@@ -73,8 +73,8 @@ type opener struct {
 	maxBytes  int                                  // of one event
 	bytesRead atomic.Int64                         // before decompression
 
-	try           func(envelope.Stream) trial // nil if no file is read as one record
-	binarySubject bool                        // the subject is in Avro or Protobuf
+	try, tryAsWriter trier // nil if no file is read as one record
+	binarySubject    bool  // the subject is in Avro or Protobuf
 }
 
 func newOpener(ctx context.Context, messages MessageType, maxBytes int) (*opener, error) {

@@ -67,7 +67,7 @@ func (f *inputFile) mayBeOneRecord(start []byte) bool {
 	if !isPipeAtLineEnd || (protobufReader{}).accepts(f) {
 		return true
 	}
-	parts := f.tryDump(start)
+	parts := f.tryDump(f.try, start)
 	return !parts.marked || parts.records < 2 || parts.valid == 0
 }
 
@@ -86,29 +86,56 @@ func (f *inputFile) isOneRecord(data []byte) bool {
 	if json.Valid(data) && bytes.ContainsAny(data[:1], "{[") && len(data) > 2 {
 		return false
 	}
-	var whole envelope.Stream
-	f.attachRecord(data, &whole)
-	isValid, parts := f.try(whole).valid == 1, f.tryDump(data)
-	allValid := parts.complete && parts.valid > 0 && parts.valid == parts.records
+	if (protobufReader{}).accepts(f) {
+		return !f.isDelimited(data)
+	}
+	isValid, parts := f.tryRecord(f.try, data), f.tryDump(f.try, data)
 	endsLine := data[len(data)-1] == '\n'
-	isDelimited := protobufReader{}.accepts(f)
 	switch {
-	case isDelimited && data[0] == 0 && hasHeader(data): // the zeros of an id are no lengths
-		return isValid || !allValid
-	case isDelimited && isValid: // several messages may also parse as one, which would hide their faults
-		return !parts.complete || parts.valid == 0
 	case isValid:
-		return !allValid || parts.records == 1 || !endsLine
+		return !parts.allValid() || parts.records == 1 || !endsLine
 	case f.hasDumpFormat(data):
 		return false
-	case isDelimited:
-		return !parts.complete && parts.valid == 0
 	case parts.marked:
 		isSeveral := parts.records > 1 && (endsLine || repeatsHeader(data))
 		return parts.valid == 0 && !isSeveral
 	}
-	isLines := endsLine && parts.valid > 0 || allValid && parts.records > 1
+	isLines := endsLine && parts.valid > 0 || parts.allValid() && parts.records > 1
 	return !isLines || data[0] == '\n' // reading lines would drop that byte
+}
+
+// isDelimited decides between length-delimited messages and one record. The bytes of a
+// message are often valid for a reader by chance, so a writer's verdict counts first.
+func (f *inputFile) isDelimited(data []byte) bool {
+	strict := f.tryDump(f.tryAsWriter, data)
+	if data[0] == 0 && hasHeader(data) { // the zeros of an id are no lengths
+		return strict.allValid() && !f.tryRecord(f.try, data)
+	}
+	if strict.complete && strict.valid > 0 { // even if the messages parse as one, which would hide their faults
+		return true
+	}
+	if f.tryRecord(f.tryAsWriter, data) {
+		return false
+	}
+	if strict.complete && (startsAlike(data) || f.tryDump(f.try, data).allValid()) {
+		return true
+	}
+	if f.tryRecord(f.try, data) {
+		return false
+	}
+	return strict.valid > 0 || startsAlike(data) || strict.complete && strict.records == 1 || f.hasDumpFormat(data)
+}
+
+// startsAlike reports whether data starts with two length-delimited messages that have the same first tag.
+func startsAlike(data []byte) bool {
+	next := records.Messages(bytes.NewReader(data), len(data))
+	first, _ := next()
+	if len(first.Text) == 0 {
+		return false
+	}
+	tag := first.Text[0]
+	second, _ := next()
+	return bytes.HasPrefix(second.Text, []byte{tag})
 }
 
 // repeatsHeader reports whether a later line starts with the wire header of the first.

@@ -67,6 +67,9 @@ func TestOneRecordOrDump(t *testing.T) {
 		{"proto", "\x10\x07\x0a\x03p_\n", anyName, 1, 0},
 		{"proto", "\x0a{" + strings.Repeat("a\n.", 41), anyName, 1, 0},
 		{"proto", id + "\x00\x0a\x01a\x10\x0a", anyName, 1, 0},
+		{"proto", "\x0a\x09abcdefgh\x78\x10\x01", anyName, 1, 0},
+		{"proto", "\x0a\x0cabcdefghi\x02\x78\x01", anyName, 1, 0}, // a reader accepts the last bytes as a message
+		{"proto", "\x0a\x0dabcdefghi\x02\x78\x01", anyName, 1, 1},
 		{"proto", "\x0a\x10\x07", anyName, 1, 1},
 		{"proto", "\x0a\x40a\nb\nc", anyName, 1, 1},
 

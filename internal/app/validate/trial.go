@@ -19,6 +19,11 @@ type trial struct {
 	marked         bool // wire headers, wrappers or lengths delimit the records, not just lines
 }
 
+func (t trial) allValid() bool { return t.complete && t.valid > 0 && t.valid == t.records }
+
+// A trier validates a stream on trial.
+type trier func(envelope.Stream) trial
+
 // maxTrial limits the records of a trial.
 const maxTrial = 1000
 
@@ -39,7 +44,17 @@ func (r *run) prepareTrials(ctx context.Context, source evctl.Source, options en
 	if len(options.Rules) < configured {
 		checker = envelope.NewChecker(source, options)
 	}
-	r.try = func(stream envelope.Stream) trial {
+	r.try = r.newTrier(ctx, checker)
+	if options.Role != envelope.Writer() {
+		options.Role = envelope.Writer()
+		checker = envelope.NewChecker(source, options)
+	}
+	r.tryAsWriter = r.newTrier(ctx, checker)
+	return nil
+}
+
+func (r *run) newTrier(ctx context.Context, checker *envelope.Checker) trier {
+	return func(stream envelope.Stream) trial {
 		stream.Plain, stream.Subject = true, r.Subject
 		stream.Unordered, stream.Workers, stream.Limit = true, 1, maxTrial
 		sum, err := checker.Read(ctx, stream, func(evctl.Finding) {}) // the real reading meets the error again
@@ -49,11 +64,17 @@ func (r *run) prepareTrials(ctx context.Context, source evctl.Source, options en
 		}
 		return t
 	}
-	return nil
+}
+
+// tryRecord reports whether data is one valid record.
+func (f *inputFile) tryRecord(try trier, data []byte) bool {
+	var stream envelope.Stream
+	f.attachRecord(data, &stream)
+	return try(stream).valid == 1
 }
 
 // tryDump reads data as the file's format.
-func (f *inputFile) tryDump(data []byte) trial {
+func (f *inputFile) tryDump(try trier, data []byte) trial {
 	copied := &inputFile{opener: f.opener, Input: f.Input, sequential: bufio.NewReader(bytes.NewReader(data)), wrappers: dump.Counts{}}
 	defer copied.closeDecoder()
 	var stream envelope.Stream
@@ -62,12 +83,12 @@ func (f *inputFile) tryDump(data []byte) trial {
 	}
 	if next := stream.Records; next != nil {
 		stream.Records = func() (envelope.Record, error) {
-			for { // any zero byte is the length of a valid, empty message, which shows nothing
-				if r, err := next(); err != nil || len(r.Text) > 0 {
-					return r, err
-				}
+			r, err := next()
+			for err == nil && len(r.Text) == 0 { // any zero byte is the length of an empty message, which shows nothing
+				r, err = next()
 			}
+			return r, err
 		}
 	}
-	return f.try(stream)
+	return try(stream)
 }
