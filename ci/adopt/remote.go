@@ -14,7 +14,7 @@ import (
 // found, one fact a line.
 func (s *Survey) Connect(ctx context.Context, p *Plan, url string) ([]string, error) {
 	if s.ConfigFile != "" {
-		return nil, usage.Errorf("set registry.url there; evctl check --all then names the subject name strategy", "--registry: %s exists already", s.ConfigFile)
+		return nil, usage.Errorf("set registry.url or registry.glue there; evctl check --all then names the subject name strategy", "--registry: %s exists already", s.ConfigFile)
 	}
 	text, strategy, err := sources.Connect(ctx, s.Root, p.Files[0].Text, url)
 	if err != nil {

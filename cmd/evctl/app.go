@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"time"
+
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // app holds what all commands share: streams and global flags.
@@ -19,6 +21,8 @@ type app struct {
 	color   string
 	quiet   bool
 	verbose bool
+
+	registry sources.Address // --registry, of the commands that have it
 
 	ctx     context.Context // of the command, once it has started
 	release func()          // of the timer behind --timeout

@@ -42,6 +42,7 @@ or is listed under bundles in evctl.yaml.`,
 	c.Flags().BoolVar(&f.requireAll, "require-all", false, "write nothing and exit with 1 if the latest version of a subject does not compile")
 	c.Flags().StringVar(&f.base, "base", "", "count all edits of a file since the branch left `REF` as one version, as a merge does")
 	c.Flags().BoolVar(&f.offline, "offline", false, "do not contact the remote registry; schema ids are neither written nor checked")
+	a.registryFlag(c, "offline")
 	return c
 }
 
@@ -49,7 +50,7 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	if f.check && f.out == "-" {
 		return usage("pass the committed bundle with -o FILE", "--check cannot read standard output")
 	}
-	conf, err := a.load()
+	conf, err := a.loadWithRegistry()
 	if err != nil {
 		return err
 	}
@@ -60,7 +61,7 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	f.warn(a.stderr, warnings)
+	f.warn(a, warnings)
 	if f.requireAll && validate.HasProblems(ctx, bundle) {
 		return errFindings
 	}
@@ -68,11 +69,11 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 		return f.write(a, bundle)
 	}
 	verdict, err := validate.CheckBundle(ctx, conf, a.path(f.out), f.base, bundle)
-	f.warn(a.stderr, verdict.Warnings)
+	f.warn(a, verdict.Warnings)
 	if err != nil || len(verdict.Stale) == 0 {
 		return err
 	}
-	f.printStale(a.stderr, verdict)
+	f.printStale(a.stderr, verdict, a.registry.Flag())
 	return errFindings
 }
 
@@ -87,16 +88,16 @@ func (f bundleFlags) write(a *app, bundle []byte) error {
 	return nil
 }
 
-func (bundleFlags) warn(w io.Writer, warnings []string) {
+func (bundleFlags) warn(a *app, warnings []string) {
 	for _, warning := range warnings {
-		fmt.Fprintf(w, "evctl: warning: %s\n", escape.Line(warning))
+		fmt.Fprintf(a.stderr, "evctl: warning: %s\n", escape.Line(a.registry.Advise(warning)))
 	}
 }
 
-func (f bundleFlags) printStale(w io.Writer, verdict validate.BundleVerdict) {
+func (f bundleFlags) printStale(w io.Writer, verdict validate.BundleVerdict, registryFlag string) {
 	fmt.Fprintf(w, "evctl: %s is stale:\n", f.out)
 	for _, part := range verdict.Stale {
 		fmt.Fprintf(w, "  %s\n", escape.Line(part))
 	}
-	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", escape.Line(validate.BundleCommand(f.out, verdict.Base)))
+	fmt.Fprintf(w, "  hint: run %s, and commit the file\n", escape.Line(validate.BundleCommand(f.out, verdict.Base)+registryFlag))
 }

@@ -60,7 +60,8 @@ Without a configuration, evctl searches the repository for schemas.`,
 	formatFlag(c, &f.formats)
 	witnessFlag(c, &f.witness)
 	flags.StringVar(&f.failOn, "fail-on", "", "lowest `SEVERITY` that fails the check: error, warning, info or never (default: as configured, error)")
-	help.GroupFlags(c, "What to check:", "against", "staged", "all", "offline", "only", "skip")
+	a.registryFlag(c, "offline", "staged", "baseline")
+	help.GroupFlags(c, "What to check:", "against", "staged", "all", "registry", "offline", "only", "skip")
 	help.GroupFlags(c, "What fails:", "fail-on", "new", "baseline")
 	help.GroupFlags(c, "Output:", "format", "comment", "witness")
 	complete(c, "only", completeFamilies)
@@ -102,6 +103,9 @@ func (a *app) check(ctx context.Context, f checkFlags) (err error) {
 	}
 	conf, err := a.load()
 	if err != nil && !(errors.Is(err, config.ErrNothing) && a.inRepository()) { // the base may hold something
+		return err
+	}
+	if err := a.useRegistry(conf); err != nil {
 		return err
 	}
 	if err := setFailOn(conf, f.failOn); err != nil {
@@ -155,6 +159,12 @@ func (a *app) conclude(r *report.Report, outputs []output.Target, conf *config.C
 		return err
 	}
 	style.Fails = conf.FailOn.Fails
+	for i, f := range r.Findings {
+		r.Findings[i].Remedy = a.registry.Advise(f.Remedy)
+	}
+	for i, note := range r.Notes {
+		r.Notes[i] = a.registry.Advise(note)
+	}
 	if err := a.print(r, outputs, style); err != nil {
 		return err
 	}

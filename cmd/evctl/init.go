@@ -46,7 +46,7 @@ Once the configuration is committed, a plain init writes only the hook of your c
 	}
 	c.Flags().BoolVar(&f.dryRun, "dry-run", false, "list the files that would be written, without writing them")
 	c.Flags().BoolVar(&f.NoContracts, "no-contracts", false, "write no service contracts, and do not ask")
-	c.Flags().StringVar(&f.url, "registry", "", "add the Confluent-compatible registry at this `URL`, and find the subjects in it")
+	c.Flags().StringVar(&f.url, "registry", "", "add the remote registry at this `ADDRESS`, and find the subjects in it: a URL, glue:NAME or glue:REGION/NAME")
 	c.Flags().StringVar(&f.ref, "pin", "", "the release or full commit id of evctl that CI runs, as a `REF` (default: that of this binary); implies --jobs")
 	c.Flags().BoolVar(&f.Contracts, "contracts", false, "write the missing service contracts, also with a committed configuration")
 	c.Flags().BoolVar(&f.Jobs, "jobs", false, "write the missing CI jobs, also with a committed configuration")

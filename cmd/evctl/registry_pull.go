@@ -12,7 +12,7 @@ import (
 )
 
 func newRegistryPull(a *app) *cobra.Command {
-	return &cobra.Command{
+	c := &cobra.Command{
 		Use:   "pull",
 		Short: "Write the remote registry's subjects into this repository",
 		Long: `Write the remote registry's subjects, versions, references and compatibility modes
@@ -23,7 +23,7 @@ nothing is written.`,
 		Example: "  evctl registry pull",
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			conf, err := a.load()
+			conf, err := a.loadWithRegistry()
 			if err != nil {
 				return err
 			}
@@ -32,6 +32,8 @@ nothing is written.`,
 			})
 		},
 	}
+	a.registryFlag(c)
+	return c
 }
 
 // withStatus shows a job's latest status on a terminal, and prints its output after the
@@ -43,6 +45,6 @@ func (a *app) withStatus(job func(io.Writer, publish.Progress) error) error {
 	var out bytes.Buffer
 	err := job(&out, func(text string) { status.Store(text) })
 	done()
-	a.stdout.Write(out.Bytes())
+	io.WriteString(a.stdout, a.registry.Advise(out.String()))
 	return err
 }

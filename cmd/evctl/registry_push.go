@@ -32,16 +32,17 @@ registers the other subjects, and prints the commands for an administrator.
 
 The exit code is 1 if the check fails, the registry refuses a schema, or the latest
 version of a subject cannot become the registry's latest, as after a rollback.`,
-		Example: "  evctl registry push --dry-run\n  evctl registry push",
+		Example: "  evctl registry push --dry-run\n  evctl registry push\n  evctl registry push --registry https://staging.example.com",
 		Args:    takes(0, 0),
 		RunE:    func(cmd *cobra.Command, _ []string) error { return a.registryPush(cmd.Context(), dryRun) },
 	}
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "check, and list what would be registered; works on any branch")
+	a.registryFlag(c)
 	return c
 }
 
 func (a *app) registryPush(ctx context.Context, dryRun bool) error {
-	conf, err := a.load()
+	conf, err := a.loadWithRegistry()
 	if err != nil {
 		return err
 	}

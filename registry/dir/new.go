@@ -78,6 +78,7 @@ func scaffold(registry, name string, format evctl.Format, owner string) []scaffo
 	return []scaffolded{{"1" + format.Ext(), firstVersion(registry, name, format)}, {settingsName, settings.String()}}
 }
 
+// firstVersion writes JSON Schema in draft 7, the latest that every remote registry takes.
 func firstVersion(registry, name string, format evctl.Format) string {
 	switch format {
 	case evctl.Avro:
@@ -85,7 +86,7 @@ func firstVersion(registry, name string, format evctl.Format) string {
 	case evctl.Protobuf:
 		return fmt.Sprintf("syntax = \"proto3\";\n\npackage %s;\n\nmessage %s {\n  string id = 1;\n}\n", identifier(registry), typeName(name))
 	}
-	return fmt.Sprintf("{\n  \"$schema\": \"https://json-schema.org/draft/2020-12/schema\",\n  \"title\": %s,\n  \"type\": \"object\",\n  \"properties\": {\n    \"id\": {\"type\": \"string\", \"maxLength\": 64}\n  },\n  \"required\": [\"id\"]\n}\n", quote(name))
+	return fmt.Sprintf("{\n  \"$schema\": \"http://json-schema.org/draft-07/schema#\",\n  \"title\": %s,\n  \"type\": \"object\",\n  \"properties\": {\n    \"id\": {\"type\": \"string\", \"maxLength\": 64}\n  },\n  \"required\": [\"id\"]\n}\n", quote(name))
 }
 
 // typeName makes order.paid_twice to OrderPaidTwice.

@@ -47,23 +47,31 @@ func (r *Registry) list(ctx context.Context, operation string, in object) ([]ent
 	return nil, fmt.Errorf("AWS Glue, registry %s: %s: the pages do not end", r.config.Registry, operation)
 }
 
-// numbers returns the numbers of a subject's available versions, ascending. If the
-// listing is refused, as for a role without glue:ListSchemaVersions, it returns every
-// number up to the latest, which gives the same versions for more calls.
-func (r *Registry) numbers(ctx context.Context, subject string) (numbers []int, err error) {
+// numbers returns the numbers of a subject's available versions; see listed.
+func (r *Registry) numbers(ctx context.Context, subject string) ([]int, error) {
 	s, err := r.summary(ctx, subject)
-	if err != nil || s.LatestSchemaVersion == 0 {
+	if err != nil {
 		return nil, err
+	}
+	return r.listed(ctx, subject, s.LatestSchemaVersion, func(e entry) bool { return e.Status == available })
+}
+
+// listed returns the numbers of the wanted versions of a subject, ascending. If the
+// listing is refused, as for a role without glue:ListSchemaVersions, it returns every
+// number up to last, which gives the same versions for more calls.
+func (r *Registry) listed(ctx context.Context, subject string, last int, wanted func(entry) bool) (numbers []int, err error) {
+	if last == 0 {
+		return nil, nil
 	}
 	entries, err := r.list(ctx, "ListSchemaVersions", object{"SchemaId": r.id(subject)})
 	if refused := (*refusal)(nil); errors.As(err, &refused) && refused.ErrorCode() != "ThrottlingException" {
-		for n := range s.LatestSchemaVersion {
+		for n := range last {
 			numbers = append(numbers, n+1)
 		}
 		return numbers, nil
 	}
 	for _, e := range entries {
-		if e.Status == "AVAILABLE" {
+		if wanted(e) {
 			numbers = append(numbers, e.VersionNumber)
 		}
 	}
@@ -96,5 +104,5 @@ func (r *Registry) Subjects(ctx context.Context) ([]string, error) {
 }
 
 func (r *Registry) noRegistry() error {
-	return fmt.Errorf("AWS Glue has no registry %s in this account and region: check registry.glue in evctl.yaml", r.config.Registry)
+	return fmt.Errorf("AWS Glue has no registry %s in this account and region: check registry.glue in evctl.yaml, or --registry", r.config.Registry)
 }

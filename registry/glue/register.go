@@ -49,9 +49,9 @@ func (r *Registry) Register(ctx context.Context, s *evctl.Schema, mode *evctl.Mo
 			return 0, errors.Unwrap(err).Error(), nil
 		case err != nil && code != "ConcurrentModificationException":
 			return 0, "", err
-		case state.Status == "AVAILABLE" && state.VersionNumber > 0:
+		case state.Status == available && state.VersionNumber > 0:
 			return state.VersionNumber, "", nil
-		case state.Status == "FAILURE":
+		case state.Status == failure:
 			return state.VersionNumber, fmt.Sprintf("version %d has the status FAILURE: it failed Glue's compatibility check", state.VersionNumber), nil
 		case err == nil && state.SchemaVersionID == "":
 			return 0, "", fmt.Errorf("AWS Glue, registry %s: the response names no version", r.config.Registry)

@@ -43,6 +43,13 @@ const (
 	maxVersions = 100_000 // Glue's own limit on their numbers
 )
 
+// The statuses of a version.
+const (
+	available = "AVAILABLE"
+	pending   = "PENDING"
+	failure   = "FAILURE"
+)
+
 // An object is a request, or a part of one.
 type object map[string]any
 
@@ -68,6 +75,7 @@ func (r *Registry) id(subject string) object {
 type summary struct {
 	Compatibility       string
 	LatestSchemaVersion int
+	NextSchemaVersion   int
 	SchemaCheckpoint    int
 }
 
@@ -78,11 +86,11 @@ func (r *Registry) summary(ctx context.Context, subject string) (s summary, err 
 	if errors.Is(err, evctl.ErrNotFound) {
 		err = r.call(ctx, "GetRegistry", object{"RegistryId": object{"RegistryName": r.config.Registry}}, &struct{}{})
 	}
-	switch {
+	switch last := max(s.LatestSchemaVersion, s.NextSchemaVersion-1); {
 	case errors.Is(err, evctl.ErrNotFound):
 		err = r.noRegistry()
-	case s.LatestSchemaVersion < 0 || s.LatestSchemaVersion > maxVersions:
-		err = fmt.Errorf("AWS Glue schema %s has %d versions, which exceeds the limit of %d", subject, s.LatestSchemaVersion, maxVersions)
+	case s.LatestSchemaVersion < 0 || last > maxVersions:
+		err = fmt.Errorf("AWS Glue schema %s has %d versions, which exceeds the limit of %d", subject, last, maxVersions)
 	}
 	return s, err
 }
@@ -160,32 +168,45 @@ func (r *Registry) ByID(ctx context.Context, id string) ([]*evctl.Schema, error)
 }
 
 func (r *Registry) numbered(ctx context.Context, subject string, n int) (*evctl.Schema, error) {
-	return r.version(ctx, object{"SchemaId": r.id(subject), "SchemaVersionNumber": object{"VersionNumber": n}})
+	return r.version(ctx, r.byNumber(subject, n))
+}
+
+func (r *Registry) byNumber(subject string, n int) object {
+	return object{"SchemaId": r.id(subject), "SchemaVersionNumber": object{"VersionNumber": n}}
 }
 
 // version returns nil for one that is not available, or not ours.
 func (r *Registry) version(ctx context.Context, which object) (*evctl.Schema, error) {
+	s, status, err := r.anyVersion(ctx, which)
+	if status != available {
+		return nil, err
+	}
+	return s, nil
+}
+
+// anyVersion returns a version and its status, or neither for one that is not there, or not ours.
+func (r *Registry) anyVersion(ctx context.Context, which object) (_ *evctl.Schema, status string, _ error) {
 	var v struct {
 		SchemaArn, SchemaVersionID, SchemaDefinition, DataFormat, Status string
 		VersionNumber                                                    int
 	}
 	if err := r.call(ctx, "GetSchemaVersion", which, &v); err != nil && !errors.Is(err, evctl.ErrNotFound) {
-		return nil, err
+		return nil, "", err
 	}
 	_, theirs, _ := strings.Cut(v.SchemaArn, ":schema/"+r.config.Registry+"/")
 	subject, ours := r.namer().Ours(theirs)
-	if !ours || v.Status != "AVAILABLE" {
-		return nil, nil
+	if !ours {
+		return nil, "", nil
 	}
 	format := evctl.Format(strings.ToLower(v.DataFormat))
 	if format != evctl.JSON && format != evctl.Avro && format != evctl.Protobuf {
-		return nil, fmt.Errorf("AWS Glue schema %q has unsupported format %q, want JSON, AVRO or PROTOBUF", theirs, v.DataFormat)
+		return nil, "", fmt.Errorf("AWS Glue schema %q has unsupported format %q, want JSON, AVRO or PROTOBUF", theirs, v.DataFormat)
 	}
 	return &evctl.Schema{
 		SchemaRef: evctl.SchemaRef{Registry: r.config.Name, Subject: subject, Version: v.VersionNumber},
 		Format:    format, File: fmt.Sprintf("%s@%d%s", theirs, v.VersionNumber, format.Ext()),
 		Text: []byte(v.SchemaDefinition), GlueID: strings.ToLower(v.SchemaVersionID),
-	}, nil
+	}, v.Status, nil
 }
 
 func (r *Registry) namer() registry.Namer {

@@ -22,7 +22,7 @@ name a version by its number. That is an error if the numbers agreed until then.
 file the name that the finding says, and list the numbers that it skips under gaps.
 
 A wrong number is only a warning before a subject's first push, after an accepted edit, and
-in AWS Glue.
+after AWS Glue has refused an accepted break. In Glue, a refused version uses up its number.
 
 If the registry has soft-deleted git's latest version, add a version with the content that
 producers should use. If an accepted change edited or removed the registry's latest version,

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"net/http/httptest"
 	"os/exec"
 	"regexp"
 	"strings"
@@ -128,20 +127,23 @@ func TestGluePushOfAnAcceptedBreak(t *testing.T) {
 		t.Skip("curl is not installed")
 	}
 	t.Parallel()
-	server := httptest.NewServer(&slowGlue{})
-	defer server.Close()
-	w := newRepository(t, "glue: {registry: pushed, region: eu-west-1}")
-	w.env = append(w.env, "AWS_ENDPOINT_URL="+server.URL, "AWS_EC2_METADATA_DISABLED=true", "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY="+password)
+	w := onGlue(t)
 	w.write("schemas/events/a/1.avsc", avroRecord("A", "x"))
 	w.commit()
 	w.run(0, "evctl registry push && git switch -qc topic")
 	w.write("schemas/events/a/2.avsc", avroRecord("A", "x:int", "refused"))
 	w.accept(`may refuse schemas/events/a/2.avsc.*FULL_ALL`)
 	w.run(0, "evctl registry push --dry-run", `may refuse`, `--compatibility NONE`)
-	w.follow(w.run(1, "evctl registry push", `delete-schema-versions .* --versions 2`, `--compatibility FULL_ALL`, `checkpoint`))
-	w.write("schemas/events/a/3.avsc", avroRecord("A", "x:int", "refused", "y"))
+	w.run(1, "evctl registry push", `delete-schema-versions .* --versions 2`, `rename the file to 3.avsc, and list 2 under gaps`)
+	w.run(0, "evctl check --all", `has refused this version of a`)
+	w.run(0, "git switch -qc renumber && git mv schemas/events/a/2.avsc schemas/events/a/3.avsc && echo 'gaps: [2]' >schemas/events/a/subject.yaml")
+	w.run(0, "evctl accept --reason renumbered && evctl check")
 	w.commit()
-	if out := w.run(0, "evctl check && evctl registry push", `as version 3`); strings.Contains(out, "may refuse") {
+	w.run(0, "git switch -q main && git merge -q renumber")
+	w.follow(w.run(0, "evctl registry push --dry-run", `delete-schema-versions .* --versions 2`, `--compatibility FULL_ALL`, `checkpoint`))
+	w.write("schemas/events/a/4.avsc", avroRecord("A", "x:int", "refused", "y"))
+	w.commit()
+	if out := w.run(0, "evctl check && evctl registry push", `4.avsc as version 4`); strings.Contains(out, "may refuse") {
 		t.Errorf("the checkpoint is past the break:\n%s", out)
 	}
 }

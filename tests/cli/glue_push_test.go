@@ -14,7 +14,7 @@ import (
 
 // A slowGlue holds one subject, a, whose later versions are PENDING when first read.
 // A definition with a field named refused then fails, unless the mode is NONE or the
-// checkpoint has that field too. One write meets a conflict.
+// checkpoint has that field too. One write meets a conflict. A deleted version keeps its number.
 type slowGlue struct {
 	sync.Mutex
 	mode       string
@@ -55,7 +55,7 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		g.mode, g.checkpoint = mode, n-1
 		return struct{}{}
 	case operation == "DeleteSchemaVersions":
-		g.versions = g.versions[:n-1]
+		g.versions[n-1]["Status"], g.versions[n-1]["SchemaDefinition"] = "DELETING", "deleted"
 		return struct{}{}
 	case operation == "CreateSchema" && n > 0:
 		return "AlreadyExistsException"
@@ -75,13 +75,17 @@ func (g *slowGlue) answer(operation string, r glueRequest, mode string) any {
 		if n == 0 {
 			g.mode = mode
 		}
+		format := "AVRO"
+		if strings.Contains(r.SchemaDefinition, "$schema") {
+			format = "JSON"
+		}
 		g.versions = append(g.versions, map[string]any{
 			"SchemaArn": "arn:aws:glue:eu-west-1:1:schema/pushed/a-value", "SchemaVersionId": fmt.Sprint("id-", n),
-			"VersionNumber": n + 1, "SchemaDefinition": r.SchemaDefinition, "DataFormat": "AVRO", "Status": "PENDING",
+			"VersionNumber": n + 1, "SchemaDefinition": r.SchemaDefinition, "DataFormat": format, "Status": "PENDING",
 		})
 		return g.versions[n]
 	case operation == "GetSchema" && n > 0:
-		return map[string]any{"LatestSchemaVersion": n, "Compatibility": g.mode, "SchemaCheckpoint": g.checkpoint + 1}
+		return map[string]any{"LatestSchemaVersion": n, "NextSchemaVersion": n + 1, "Compatibility": g.mode, "SchemaCheckpoint": g.checkpoint + 1}
 	case operation == "ListSchemaVersions" && n > 0:
 		return map[string]any{"Schemas": g.versions}
 	}
@@ -139,5 +143,5 @@ func TestGluePush(t *testing.T) {
 	w.write("shared/c.json", `{"type":"object"}`)
 	w.commit()
 	w.run(1, "evctl check", `Glue has no references`)
-	w.run(1, "evctl registry push", `Glue has no references`, `3.avsc in a-value`)
+	w.run(1, "evctl registry push", `Glue has no references`, `has refused this version of a`)
 }

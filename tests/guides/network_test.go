@@ -8,13 +8,14 @@ import (
 	"strings"
 )
 
-// withoutNetwork returns the text of a block with stand-ins: a server on loopback for the
+// withoutNetwork returns the text of a block with stand-ins: a server on loopback for each
 // remote registry, and this checkout and the module cache for what go get and go mod tidy fetch.
 func (s *stage) withoutNetwork(b block) string {
-	const remote = "https://registry.example.com"
 	text := b.text
-	if strings.Contains(text, remote) {
-		text = strings.ReplaceAll(text, remote, s.startRegistry(b.line))
+	for _, name := range []string{"registry", "staging"} {
+		if remote := "https://" + name + ".example.com"; strings.Contains(text, remote) {
+			text = strings.ReplaceAll(text, remote, s.startRegistry(b.line, name))
+		}
 	}
 	source, err := filepath.Abs(root)
 	check(s.T, err)
@@ -24,8 +25,8 @@ func (s *stage) withoutNetwork(b block) string {
 }
 
 // startRegistry returns the address of a new registry with the Avro subject orders-value.
-func (s *stage) startRegistry(line int) string {
-	out := s.start(line, `evctl registry serve --listen 127.0.0.1:0 --compatibility BACKWARD --data "$HOME/registry"`, "serving at …\n")
+func (s *stage) startRegistry(line int, name string) string {
+	out := s.start(line, `evctl registry serve --listen 127.0.0.1:0 --compatibility BACKWARD --data "$HOME"/`+name, "serving at …\n")
 	address := regexp.MustCompile(`http://127\.0\.0\.1:\d+`).FindString(out)
 	if address == "" {
 		s.Fatalf("line %d: the registry did not start\n%s", line, out)

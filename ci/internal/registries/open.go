@@ -169,9 +169,8 @@ func (o *opener) checkReleases(ctx context.Context) error {
 // joinRemote adds the remote registry to what is published, if there is one and it
 // may be asked.
 func (o *opener) joinRemote() error {
-	remote, err := sources.OpenRemote(o.Policy.Config.Registry, o.Registries.Head, o.Registries.Published) // the names of a push
-	if remote == nil || err != nil {
-		return err
+	if !o.Policy.Config.Registry.Remote() {
+		return nil
 	}
 	if o.Offline {
 		o.Registries.RemoteSkipped = true
@@ -181,6 +180,10 @@ func (o *opener) joinRemote() error {
 		}
 		o.notes = append(o.notes, fmt.Sprintf("compared with git only: %s skips the registry %s", flag, sources.Host(o.Policy.Config.Registry)))
 		return nil
+	}
+	remote, err := sources.OpenRemote(o.Policy.Config.Registry, o.Registries.Head, o.Registries.Published) // the names of a push
+	if err != nil {
+		return err
 	}
 	if o.Registries.FormerRemote, err = sources.OpenRemote(o.Policy.Config.Registry, o.Registries.Published, o.Registries.Head); err != nil {
 		return err

@@ -37,6 +37,9 @@ func (r ruleChecker) askRemote(ctx context.Context, verdicts []subjectResult) ([
 	}
 	found, notes := plan.Findings(ctx, r.Policy.Accepted.Entries)
 	r.out.Notes = append(r.out.Notes, notes...)
+	if _, canAsk := r.Registries.Remote.(sources.DryRunner); !canAsk && plan.Pending() > 0 {
+		r.out.Families.Saw("registry", "unasked-versions", plan.Pending())
+	}
 	var mu sync.Mutex
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallelRequests)
@@ -97,7 +100,7 @@ func (q *inquiry) ask(ctx context.Context) error {
 func (q *inquiry) askVersions(ctx context.Context) error {
 	checker, ok := q.registries.Remote.(sources.DryRunner)
 	if !ok {
-		return nil
+		return q.warnOfStrict(ctx)
 	}
 	for _, p := range q.result.passed {
 		refused, reason, err := q.wouldRefuse(ctx, checker, p.schema)

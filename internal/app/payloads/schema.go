@@ -17,16 +17,16 @@ type OpenPart struct {
 }
 
 // Schema returns a JSON Schema that accepts all that a producer's type writes. It reads only
-// the shapes, so the language of the type does not matter.
+// the shapes, so the language of the type does not matter. The draft is 7, the latest that AWS Glue has.
 func Schema(p codefacts.Payload, title string) (text []byte, open []OpenPart) {
 	w := schemaWriter{Payload: p, seen: map[int]bool{}, shared: map[int]bool{}, refs: map[int]string{}}
 	root := w.target(p.Shape)
 	w.findShared(root, nil)
 	w.refs[root] = "#"
-	schema := object{{"$schema", "https://json-schema.org/draft/2020-12/schema"}, {"title", title}}
+	schema := object{{"$schema", "http://json-schema.org/draft-07/schema#"}, {"title", title}}
 	schema = append(schema, w.inline(root, "")...)
 	if w.defs != nil {
-		schema = append(schema, member{"$defs", w.defs})
+		schema = append(schema, member{"definitions", w.defs})
 	}
 	return []byte(jsonText(schema, "") + "\n"), w.open
 }
@@ -95,7 +95,7 @@ func (w *schemaWriter) define(shape int, path string) {
 	if slices.ContainsFunc(w.defs, func(m member) bool { return m.name == name }) {
 		name = fmt.Sprintf("%s-%d", name, index)
 	}
-	w.refs[shape] = "#/$defs/" + name
+	w.refs[shape] = "#/definitions/" + name
 	w.defs = append(w.defs, member{name: name})
 	schema := w.inline(shape, path) // may add to w.defs
 	w.defs[index].value = schema

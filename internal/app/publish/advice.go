@@ -57,7 +57,7 @@ func (p *pusher) obstacle(ctx context.Context, s *step) (*Obstacle, error) {
 }
 
 // advise writes the commands with which an administrator lets the versions in.
-func (p *pusher) advise(blocked []blockage) {
+func (p *pusher) advise(ctx context.Context, blocked []blockage) {
 	if len(blocked) == 0 {
 		return
 	}
@@ -68,8 +68,11 @@ func (p *pusher) advise(blocked []blockage) {
 		name := p.names.Theirs(b.first.subject)
 		escape.Linef(p.out, "%s accepts a break that %s, the registry's level for %s, does not allow.", b.ID, b.Level, name)
 		admin := sources.AdminOf(p.cfg.Registry, name)
-		if b.first.version > 0 { // the registry keeps the refused version, and would return it again
-			lift = append(lift, admin.Delete(b.first.version))
+		if b.first.failed > 0 { // the registry keeps the refused version, and would return it again
+			lift = append(lift, admin.Delete(b.first.failed))
+			if rename := p.renaming(ctx, b.first, p.afterFailed(b.first)); rename != "" {
+				escape.Linef(p.out, "The refusal of %s has used up its number. To keep the numbers alike, first merge this change: %s%s.", b.first.schema.File, rename, orAccept)
+			}
 		}
 		after := admin.Restore(b.Mode)
 		lift, restore = append(lift, admin.SetMode(evctl.Mode{})), append(restore, admin.SetMode(after))

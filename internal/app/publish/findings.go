@@ -26,6 +26,10 @@ func (p *Plan) Findings(ctx context.Context, breaks Breaks) (found []evctl.Findi
 			}
 			continue
 		}
+		if f, refused := p.refusedBefore(ctx, s, breaks); refused {
+			found = append(found, f)
+			continue
+		}
 		if f, stuck := p.stuck(ctx, s); stuck {
 			found = append(found, f)
 		}
@@ -62,6 +66,9 @@ func (p *Plan) Submission(subject string, v *evctl.Schema) *evctl.Schema {
 	}
 	return nil
 }
+
+// Pending returns how many versions a push would register.
+func (p *Plan) Pending() int { return len(p.steps) }
 
 // agrees reports whether the registry's latest version is the repository's, or a retired one after it.
 func (p *Plan) agrees(ctx context.Context, s *subjectState) bool {

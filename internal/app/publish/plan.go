@@ -24,6 +24,7 @@ type step struct {
 	mode    *evctl.Mode     // set if the step creates the subject
 	known   []*evctl.Schema // the subject's versions in the registry before the push
 	version int             // the registry's number, once it is known
+	failed  int             // the number under which the registry keeps the text as refused, if it does
 	planned bool            // false while its references are being planned
 	flaw    *flaw           // why no registry can take it, or a step that it needs
 }
@@ -46,6 +47,8 @@ type subjectState struct {
 	misname *flaw           // why nothing can be registered under the subject's remote name
 	skipped error           // why a push leaves the subject out
 	steps   []*step
+
+	numbering sources.Numbering // read only if something is pending
 }
 
 // A Plan is what a push would register: references first, and each subject's versions ascending.
@@ -140,6 +143,9 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 	if s.deleted, err = p.remote.DeletedAfter(ctx, name, min(after, lastNumber(earlier))); err != nil {
 		return nil, err
 	}
+	if s.numbering, err = sources.NumberingOf(ctx, p.remote, name, lastNumber(remote)); err != nil {
+		return nil, err
+	}
 	s.deleted = slices.DeleteFunc(s.deleted, func(v *evctl.Schema) bool { return v.Version < after && p.find(ctx, earlier, v) != nil })
 	s.pending = slices.DeleteFunc(slices.Clone(s.pending), func(v *evctl.Schema) bool { return p.find(ctx, s.deleted, v) != nil })
 	if plain := p.names.Plain(name); len(remote) == 0 && p.names.ByRecord() && plain != p.names.Theirs(name) && p.local.Settings(name).RemoteName == "" {
@@ -184,6 +190,12 @@ func (p *Plan) add(ctx context.Context, s *subjectState, d document) error {
 		next.mode = new(modeOf(p.cfg, p.local, s.name))
 	}
 	s.steps = append(s.steps, next)
+	if failed := p.find(ctx, s.numbering.Failed, d.Schema); failed != nil {
+		next.failed = failed.Version
+	}
+	if isGlue {
+		next.checkDraft()
+	}
 	if s.misname != nil {
 		next.fail(s.misname.remedy, "%s", s.misname.reason)
 	}

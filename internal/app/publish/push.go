@@ -134,7 +134,8 @@ func (p *pusher) register(ctx context.Context, steps []*step, progress Progress)
 				return errors.Join(failures...)
 			}
 		case refusal != "":
-			p.Refusals = append(p.Refusals, fmt.Errorf("register %s in %s: the registry refuses it: %s", s.schema.File, name, refusal))
+			s.failed = s.version
+			p.Refusals = append(p.Refusals, p.withRemedy(ctx, s, fmt.Errorf("register %s in %s: the registry refuses it: %s", s.schema.File, name, refusal)))
 			held = append(held, s)
 		default:
 			done++
@@ -151,8 +152,21 @@ func (p *pusher) register(ctx context.Context, steps []*step, progress Progress)
 	}
 	p.compareLatest(ctx, after)
 	blocked, err := p.blocked(ctx, held)
-	p.advise(blocked)
+	p.advise(ctx, blocked)
 	return err
+}
+
+// withRemedy adds the way on to the refusal of a version that the registry keeps. For an accepted break, see advise.
+func (p *pusher) withRemedy(ctx context.Context, s *step, refusal error) error {
+	if s.failed == 0 || p.pendingBreak(ctx, p.subjects[s.subject], p.breaks) != "" {
+		return refusal
+	}
+	return usage.Wrap(refusal, p.afterFailure(ctx, s, p.afterFailed(s)))
+}
+
+// afterFailed returns the number that the registry gives next, once it has refused a step.
+func (p *pusher) afterFailed(s *step) int {
+	return max(s.failed+1, p.subjects[s.subject].numbering.Next)
 }
 
 func (p *pusher) summarize(done int) {
@@ -170,6 +184,10 @@ func (p *pusher) predict(ctx context.Context, steps []*step) error {
 		p.sayf("would register %s in %s%s", s.schema.File, p.names.Theirs(s.subject), s.creates())
 	}
 	p.sayf("would register %s at %s", countVersions(len(steps)), sources.Host(p.cfg.Registry))
+	checker, canAsk := p.remote.(sources.DryRunner)
+	if !canAsk && len(steps) > 0 {
+		p.sayf("the registry was not asked: it checks a version only when the version is registered")
+	}
 	blocked, err := p.blocked(ctx, steps)
 	if err != nil {
 		return err
@@ -177,7 +195,7 @@ func (p *pusher) predict(ctx context.Context, steps []*step) error {
 	var refused []blockage
 	for _, b := range blocked {
 		s := b.last
-		if checker, ok := p.remote.(sources.DryRunner); !ok || len(s.known) == 0 || slices.ContainsFunc(steps, s.refersTo) {
+		if !canAsk || len(s.known) == 0 || slices.ContainsFunc(steps, s.refersTo) {
 			p.sayf("the registry may refuse %s, and cannot be asked in advance", s.schema.File)
 		} else if refuses, reason, err := checker.WouldRefuse(ctx, s.subject, s.submission()); err != nil {
 			return err
@@ -188,7 +206,7 @@ func (p *pusher) predict(ctx context.Context, steps []*step) error {
 		}
 		refused = append(refused, b)
 	}
-	p.advise(refused)
+	p.advise(ctx, refused)
 	return nil
 }
 

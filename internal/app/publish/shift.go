@@ -13,9 +13,11 @@ import (
 
 // shifted reports the first version file that a push would not register under the file's
 // number. Events name a version by its number, so they would be checked against another one.
-// That is an error if both sides numbered alike until then, and the registry's next number is certain.
+// That is an error if both sides numbered alike until then, unless the version follows an accepted edit,
+// or is an accepted break whose refusal has used up the number.
 func (p *Plan) shifted(ctx context.Context, s *subjectState, breaks Breaks) []evctl.Finding {
-	next := max(lastNumber(s.remote), lastNumber(s.deleted)) + 1
+	free := max(lastNumber(s.remote), lastNumber(s.deleted)) + 1
+	next := max(free, s.numbering.Next)
 	var planned []*evctl.Schema
 	for _, step := range s.steps {
 		v := step.schema
@@ -24,14 +26,15 @@ func (p *Plan) shifted(ctx context.Context, s *subjectState, breaks Breaks) []ev
 			return nil
 		case p.find(ctx, planned, v) != nil:
 			continue
-		case v.Version == next:
-			planned, next = append(planned, v), next+1
+		case v.Version == next, p.hasSame(ctx, s.numbering.Later, v): // another push may be under way
+			planned, next = append(planned, v), max(next, v.Version+1)
 			continue
 		}
 		f := rules.Drift.At(evctl.Position{File: v.File}, "version %d of %s would be version %d in the registry, so events would be checked against another version", v.Version, s.name, next)
 		f.Subject, f.Key, f.Remedy = s.name, "number "+path.Base(v.File), p.renumbering(ctx, s, v, next)+orAccept
-		certain := p.cfg.Registry.URL != "" // AWS Glue does not list the numbers that it has used up
-		if !certain || s.shared == nil || !p.hasSame(ctx, s.local, s.shared) || p.followsRepeat(ctx, s, v) || breaks.Edit(s.name, v.Version) != "" {
+		wereAlike := s.shared != nil && p.hasSame(ctx, s.local, s.shared) && !p.followsRepeat(ctx, s, v)
+		isRefusedBreak := s.numbering.Next > free && p.pendingBreak(ctx, s, breaks) != ""
+		if !wereAlike || isRefusedBreak || breaks.Edit(s.name, v.Version) != "" {
 			f.Severity = evctl.Warning
 		}
 		return []evctl.Finding{f}

@@ -43,6 +43,9 @@ func (confluentBackend) host(c config.Registry) string {
 }
 
 func (confluentBackend) open(c config.Registry, names registry.Namer) (Remote, error) {
+	if err := checkCredentials(c, ""); err != nil {
+		return nil, err
+	}
 	client, err := confluent.Open(confluent.Config{
 		URLs: c.URLs(), Name: c.Name, Context: c.Context, Namer: names,
 	}.Environment(os.Getenv))

@@ -1,21 +1,22 @@
 package sources
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 
-	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// Connect adds a Confluent-compatible registry to a configuration that evctl init is
+// Connect adds the registry at an [Address] to a configuration that evctl init is
 // about to write, with the subject name strategy in use. It also returns what it found.
-func Connect(ctx context.Context, root, text, url string) (connected, found string, err error) {
+func Connect(ctx context.Context, root, text, at string) (connected, found string, err error) {
+	address, err := ParseAddress(at)
+	if err != nil {
+		return "", "", err
+	}
 	with := func(keys string) string {
 		offer := regexp.MustCompile(`(?m)^(# registry: |  # url: ).*\n`).FindStringIndex(text)
 		if text[offer[0]] == '#' {
@@ -23,14 +24,14 @@ func Connect(ctx context.Context, root, text, url string) (connected, found stri
 		}
 		return text[:offer[0]] + keys + text[offer[1]:]
 	}
-	keys := fmt.Sprintf("  url: %q\n", url)
+	keys := address.keys()
 	cfg, err := ParseConfig(ctx, root, "evctl.yaml", with(keys))
 	if err != nil {
-		return "", "", usage.Wrap(err, "want --registry with an http or https address, without credentials")
+		return "", "", err
 	}
 	remote, err := OpenRemote(cfg.Registry)
-	if remote == nil || err != nil {
-		return "", "", usage.Wrap(cmp.Or(err, errors.New("--registry names no address")), "want an http or https address")
+	if err != nil {
+		return "", "", err
 	}
 	listed, err := remote.RemoteSubjects(ctx)
 	if err != nil {
@@ -42,7 +43,7 @@ func Connect(ctx context.Context, root, text, url string) (connected, found stri
 	}
 	template, how := DetectNaming(local, listed), "detected"
 	if template == "" {
-		template, how = "{subject}-value", "the serializers' default"
+		template, how = "{subject}"+topicSuffix(cfg.Registry), "the serializers' default"
 	}
 	found = fmt.Sprintf("registry %s: subject names %s (%s)", Host(cfg.Registry), template, how)
 	return with(keys + fmt.Sprintf("  subject-name: %q\n", template)), found, nil

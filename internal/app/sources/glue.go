@@ -36,6 +36,18 @@ func (glueClient) DeletedAfter(context.Context, string, int) ([]*evctl.Schema, e
 	return nil, nil
 }
 
+// Numbering holds the numbers that a registry has given to versions that it does not publish.
+type Numbering = glue.Numbering
+
+// NumberingOf returns the zero value unless the registry numbers a version before it checks
+// the version, as only Glue does. known is the number of the latest version that was read.
+func NumberingOf(ctx context.Context, remote Remote, subject string, known int) (Numbering, error) {
+	if c, ok := remote.(glueClient); ok {
+		return c.Numbering(ctx, subject, known)
+	}
+	return Numbering{}, nil
+}
+
 // CheckpointNote returns a note if a remote registry compares new versions of a subject
 // with fewer versions than its transitive mode suggests. Only Glue has checkpoints.
 func CheckpointNote(ctx context.Context, remote Remote, subject, mode string) ([]string, error) {

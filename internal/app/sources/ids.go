@@ -40,7 +40,7 @@ func (r idResolver) Called(ctx context.Context, header wire.Name) (schemas []*ev
 		before := len(schemas)
 		for _, local := range locals {
 			if sameschema.Same(ctx, local, remote) {
-				schemas = append(schemas, local)
+				schemas = append(schemas, withRuleSet(local, remote))
 			}
 		}
 		if !slices.ContainsFunc(locals, func(s *evctl.Schema) bool { return s.Version == remote.Version }) {
@@ -73,7 +73,7 @@ func (r idResolver) calledInTopics(ctx context.Context, header wire.Name) (schem
 		}
 		for _, local := range locals {
 			if sameschema.Same(ctx, local, remote) {
-				schemas = append(schemas, local)
+				schemas = append(schemas, withRuleSet(local, remote))
 			}
 		}
 	}
@@ -177,9 +177,16 @@ func appendRemoteOnly(versions []*evctl.Schema, added *evctl.Schema) []*evctl.Sc
 
 // withIDs returns a copy of a local version with the ids of a remote one.
 func withIDs(local, remote *evctl.Schema) *evctl.Schema {
-	named := *local
+	named := withRuleSet(local, remote)
 	named.ID, named.GUID, named.GlueID = remote.ID, remote.GUID, remote.GlueID
-	return &named
+	return named
+}
+
+// withRuleSet returns a copy of a local version that says whether the remote one has a rule set.
+func withRuleSet(local, remote *evctl.Schema) *evctl.Schema {
+	marked := *local
+	marked.HasRuleSet = remote.HasRuleSet
+	return &marked
 }
 
 // HasID reports whether a remote registry has given the version an id.

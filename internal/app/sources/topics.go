@@ -21,12 +21,17 @@ type topicRegistry struct {
 	subjects map[string]string
 }
 
+// topicSuffix returns what a registry's serializers add to a topic to name its schema. Glue's add nothing.
+func topicSuffix(c config.Registry) string {
+	if c.URL == "" {
+		return ""
+	}
+	return "-value"
+}
+
 // openTopics requires a remote registry.
 func openTopics(cfg *config.Config) (topicRegistry, error) {
-	suffix := "" // Glue's serializers name a schema after its topic
-	if cfg.Registry.URL != "" {
-		suffix = "-value"
-	}
+	suffix := topicSuffix(cfg.Registry)
 	subjects := map[string]string{}
 	for topic, options := range cfg.Envelope.Topics {
 		if !strings.HasSuffix(topic, "*") {
