@@ -61,7 +61,7 @@ func (r *reading) name() {
 	if r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject && version == int64(c.schema.Version); !r.agreed {
 		c = r.find(r.home, ref, subject, version)
 		r.agreed = r.refers(ref, c) && string(subject) == c.schema.Subject
-		r.ofWhole = c != nil && c.describesEnvelope()
+		r.ofWhole = c != nil && c != r.before() && c.describesEnvelope()
 		if c != nil && !r.ofWhole { // so that the event before needs no such test
 			r.m.Memo = c
 		}
