@@ -38,7 +38,7 @@ func TestDecoder(t *testing.T) {
 		{evctl.Protobuf, protobufEvent, "\x02\x02\x0a\x01a\x12\x01b\x1a\x02{}", `{"event_id":"a","event_type":"b","payload":{}}`, ""},
 		{evctl.Protobuf, protobufEvent, "\x00", "", "message indexes [0] do not select a message with the envelope's fields"},
 		{evctl.Protobuf, protobufEvent, "\x02\x0e", "", "message indexes [7] do not select a message with the envelope's fields"},
-		{evctl.Protobuf, protobufEvent, "", "", "message indexes: unexpected end of data"},
+		{evctl.Protobuf, protobufEvent, "", "", "the record has no valid message indexes after the schema id (unexpected end of data); use a serializer that writes them, or add a zero byte for the file's first message"},
 	} {
 		got, err := decoder(t, test.format, test.schema)(wire.Confluent, []byte(test.value))
 		if string(got) != test.want && err == nil || (err == nil) != (test.wantError == "") || err != nil && err.Error() != test.wantError {
