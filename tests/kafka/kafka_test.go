@@ -40,6 +40,8 @@ func event(aggregate, version int) string {
 		`"occurred_at":"2026-03-01T09:30:00.125Z","producer":"parcel-service","correlation_id":"r","payload":{}}`, aggregate, version, aggregate, version)
 }
 
+func key(aggregate int) []byte { return fmt.Append(nil, "a", aggregate) }
+
 func hour(n int) time.Time { return time.Date(2026, 3, 1, n, 0, 0, 0, time.UTC) }
 
 // broker returns a cluster whose topic holds 30 events of each of 8 aggregates,
@@ -73,7 +75,7 @@ func produce(t *testing.T, client *kgo.Client) {
 			if a == 1 && version == 20 {
 				text = strings.Replace(text, "parcel-service", "", 1)
 			}
-			records = append(records, &kgo.Record{Topic: "parcels", Partition: int32(a % partitions), Value: []byte(text), Timestamp: hour(version)})
+			records = append(records, &kgo.Record{Topic: "parcels", Partition: int32(a % partitions), Key: key(a), Value: []byte(text), Timestamp: hour(version)})
 		}
 		if version == 10 {
 			records = append(records, &kgo.Record{Topic: "parcels", Partition: 1, Timestamp: hour(version)})

@@ -53,7 +53,7 @@ func (l *log) client(options ...kgo.Opt) *kgo.Client {
 
 func (l *log) produce(client *kgo.Client) {
 	l.events++
-	l.must(client.ProduceSync(l.Context(), &kgo.Record{Topic: "parcels", Value: []byte(event(l.events, 1))}).FirstErr())
+	l.must(client.ProduceSync(l.Context(), &kgo.Record{Topic: "parcels", Key: key(l.events), Value: []byte(event(l.events, 1))}).FirstErr())
 }
 
 func (l *log) compact() {
@@ -209,7 +209,7 @@ func TestGroupBeyondTheEnd(t *testing.T) {
 func (l *log) write(versionsAndHours ...[2]int) {
 	client := l.client()
 	for _, at := range versionsAndHours {
-		l.must(client.ProduceSync(l.Context(), &kgo.Record{Topic: "parcels", Value: []byte(event(0, at[0])), Timestamp: hour(at[1])}).FirstErr())
+		l.must(client.ProduceSync(l.Context(), &kgo.Record{Topic: "parcels", Key: key(0), Value: []byte(event(0, at[0])), Timestamp: hour(at[1])}).FirstErr())
 	}
 }
 

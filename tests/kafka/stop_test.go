@@ -82,7 +82,7 @@ func TestPartitionsThatMoveAreReportedOnce(t *testing.T) {
 	fill(t, l.Cluster)
 	open := l.client(kgo.TransactionalID("open"), kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	l.must(open.BeginTransaction())
-	l.must(open.ProduceSync(t.Context(), &kgo.Record{Topic: "parcels", Value: []byte(event(9, 1))}).FirstErr())
+	l.must(open.ProduceSync(t.Context(), &kgo.Record{Topic: "parcels", Key: key(9), Value: []byte(event(9, 1))}).FirstErr())
 	file := filepath.Join(t.TempDir(), "client.properties")
 	l.must(os.WriteFile(file, []byte("request.timeout.ms=180000"), 0o600))
 	topic := ci.Topic{Group: "g", Environ: func(name string) string {

@@ -54,7 +54,7 @@ func TestOwnArchive(t *testing.T) {
 			if i+1 == c.recreated {
 				w.TopicID = "second"
 			}
-			record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, day, 0, 0, 0, 0, time.UTC), Value: fmt.Appendf(nil, versionedEvent, i+1)}
+			record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, day, 0, 0, 0, 0, time.UTC), Key: []byte("o1"), Value: fmt.Appendf(nil, versionedEvent, i+1)}
 			f, _, err := w.Put(kafka.Range{From: record.Offset, To: record.Offset + 1}, &oneRecord{record})
 			if err == nil && i+1 == c.remove {
 				err = os.Remove(filepath.Join(dir, f.Name))
@@ -97,7 +97,7 @@ func TestVersionsInAnotherPartitionAreNoGap(t *testing.T) {
 		w := &partitions.Writer{Bucket: b, Topic: "orders", FileBytes: 1 << 20}
 		for partition, versions := range c.versions {
 			for i, version := range versions {
-				record := kafka.Record{Offset: int64(i), Time: time.Now(), Value: fmt.Appendf(nil, versionedEvent, version)}
+				record := kafka.Record{Offset: int64(i), Time: time.Now(), Key: []byte("o1"), Value: fmt.Appendf(nil, versionedEvent, version)}
 				if _, _, err := w.Put(kafka.Range{Partition: int32(partition), From: record.Offset, To: record.Offset + 1}, &oneRecord{record}); err != nil {
 					t.Fatal(err)
 				}

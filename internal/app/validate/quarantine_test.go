@@ -44,7 +44,7 @@ func TestCorrectionInAnArchive(t *testing.T) {
 	w := &partitions.Writer{Bucket: b, Topic: "orders", FileBytes: 1 << 20}
 	must(w.Begin(0, 0))
 	for i := range 2 {
-		record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, i+1, 0, 0, 0, 0, time.UTC), Value: fmt.Appendf(nil, event, i+1)}
+		record := kafka.Record{Offset: int64(i), Time: time.Date(2026, 3, i+1, 0, 0, 0, 0, time.UTC), Key: []byte("o1"), Value: fmt.Appendf(nil, event, i+1)}
 		_, _, err := w.Put(kafka.Range{From: record.Offset, To: record.Offset + 1}, &recordList{record})
 		must(err)
 	}
