@@ -42,6 +42,10 @@ func Compare(ctx context.Context, decider evctl.Decider, old, new *evctl.Schema,
 		switch {
 		case f.Rule != rules.IgnoredChange.ID:
 		case new.Format == evctl.Protobuf: // descriptors may lack the options
+			for i, c := range log.Changes {
+				hasRules := f.Key == "validation" && c.Path == f.Path
+				log.Changes[i].Ignored = c.Ignored || hasRules && len(c.Breaks) == 0
+			}
 			log.Changes = append(log.Changes, report.Change{Kind: report.Changed, Path: f.Path, Summary: f.Message, Breaks: []evctl.Direction{}, Ignored: true})
 		case f.Key == rules.OtherEvent:
 			for i, c := range log.Changes { // components is listed as one value
