@@ -74,6 +74,9 @@ func (r idResolver) calledInTopics(ctx context.Context, header wire.Name) (schem
 		for _, local := range locals {
 			if sameschema.Same(ctx, local, remote) {
 				schemas = append(schemas, withRuleSet(local, remote))
+			} else if whole := sameschema.Completed(ctx, local, remote); whole != nil {
+				whole.Registry = r.host // so that the local version keeps its name
+				schemas = append(schemas, withRuleSet(whole, remote))
 			}
 		}
 	}
@@ -152,7 +155,10 @@ func (p idPrefetcher) addTopicIDs(ctx context.Context, subject string, versions 
 		var taken *evctl.Schema // the latest version with this content, if that has another id
 		for i, v := range versions {
 			switch {
-			case v.Registry == bundlefile.RemoteOnly || !sameschema.Same(ctx, v, remote):
+			case v.Registry == bundlefile.RemoteOnly:
+			case len(v.Opaque) > 0: // only the registry has its outside imports
+				taken = cmp.Or(sameschema.Completed(ctx, v, remote), taken)
+			case !sameschema.Same(ctx, v, remote):
 			case HasID(v):
 				taken = v
 			default:
