@@ -51,7 +51,7 @@ type layer struct {
 // layers states every arrow between layers, from the top down. An arrow
 // points only at a later layer, so there is no cycle.
 var layers = []layer{
-	{"cmd", "cmd", "gate app results pavedroad compat envelope registry lint contracts rfc schema output files git text"},
+	{"cmd", "cmd", "gate app results pavedroad compat registry lint contracts rfc schema output files git text"},
 	{"examples", "examples", "envelope"},
 	{"gate", "ci", "app results compat envelope registry lint contracts rfc match codefacts schema syntax output files git text"},
 	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc match server kafka bucket codefacts schema syntax output files git text pullrequest sleep"},
@@ -60,8 +60,8 @@ var layers = []layer{
 	{"pavedroad", "pavedroad", "envelope rfc schema syntax sleep"},
 
 	{"compat", "compat", "schema syntax output files text"},
-	{"envelope", "envelope", "schema syntax text sleep"},
-	{"registry", "registry", "server oauth schema syntax output files git text sleep"},
+	{"envelope", "envelope", "schema syntax text sleep heartbeat"},
+	{"registry", "registry", "server oauth schema syntax output files git text sleep heartbeat"},
 	{"lint", "lint", "codefacts syntax output files text"},
 	{"contracts", "contracts", "rfc match codefacts schema syntax output files git hidden text"},
 
@@ -81,6 +81,7 @@ var layers = []layer{
 	{"files", "internal/files", ""},
 	{"hidden", "internal/hidden", ""},
 	{"sleep", "internal/sleep", ""},
+	{"heartbeat", "internal/heartbeat", ""},
 	{"text", "internal/text", ""},
 	{"devtools", "internal/devtools", ""},
 	{"third_party", "third_party", ""},

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/heartbeat"
 )
 
 // A remoteLister is a source that lists its subjects over a network. It must be safe for
@@ -29,7 +30,7 @@ func subjectsOf(ctx context.Context, source evctl.Source) ([]string, error) {
 	case evctl.Lister:
 		return s.Subjects(), nil
 	case remoteLister:
-		defer progressed(ctx)
+		defer heartbeat.Beat(ctx)
 		return s.Subjects(ctx)
 	}
 	return nil, errNoLister
@@ -69,7 +70,7 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 			subject.err = nil
 		}
 		loaded.add(c.store, subject)
-		progressed(ctx)
+		heartbeat.Beat(ctx)
 	}
 	for _, schema := range remoteOnlyVersions(source) {
 		loaded.versions = append(loaded.versions, c.store.recompile(schema))
@@ -144,7 +145,7 @@ func readSubjects(ctx context.Context, source evctl.Source, subjects []string) (
 			}
 			read[i] = subjectVersions{name: subject, versions: versions, err: err}
 			if err == nil || errors.Is(err, evctl.ErrNotFound) {
-				progressed(ctx)
+				heartbeat.Beat(ctx)
 				return nil
 			}
 			isDown := ctx.Err() != nil

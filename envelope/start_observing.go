@@ -3,8 +3,9 @@ package envelope
 import (
 	"context"
 	"errors"
-	"net/http/httptrace"
 	"time"
+
+	"github.com/evctl/evctl/internal/heartbeat"
 )
 
 // maxSilence is how long the start of an observing validator waits for a registry's next answer.
@@ -20,7 +21,7 @@ func (v *Validator) startObserving(ctx context.Context) {
 	}
 	background, cancel := context.WithTimeout(context.WithoutCancel(ctx), fullLoadPeriod)
 	defer context.AfterFunc(ctx, cancel)() // ctx limits the start, not what follows it
-	background, progress := watchProgress(background)
+	background, progress := heartbeat.Watch(background)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -51,26 +52,4 @@ func (v *Validator) loadFirst(ctx context.Context) {
 func (v *Validator) startWithoutSchemas(reason error) {
 	v.logger().Warn("evctl: starting without schemas", "error", reason)
 	v.observeLoad(LoadReport{Err: reason})
-}
-
-type progressKey struct{}
-
-// watchProgress returns a channel that receives after each HTTP response, and each call of progressed.
-func watchProgress(ctx context.Context) (context.Context, <-chan struct{}) {
-	progress := make(chan struct{}, 1)
-	signal := func() {
-		select {
-		case progress <- struct{}{}:
-		default:
-		}
-	}
-	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotFirstResponseByte: signal})
-	return context.WithValue(ctx, progressKey{}, signal), progress
-}
-
-// progressed tells a waiting start that the source has answered, or a subject was compiled.
-func progressed(ctx context.Context) {
-	if signal, ok := ctx.Value(progressKey{}).(func()); ok {
-		signal()
-	}
 }

@@ -221,7 +221,7 @@ func TestConcurrentUse(t *testing.T) {
 
 // What a producer compiles with this package, beside the standard library.
 func TestImportClosure(t *testing.T) {
-	allowed := regexp.MustCompile(`^(github\.com/evctl/evctl(/envelope(/.*)?|/internal/(text|syntax/(ceheader|jsondoc)|schema/(guid|jsonschema|metaschema|stringformat|tags|avro|protobuf))|/third_party/protobuf)?` +
+	allowed := regexp.MustCompile(`^(github\.com/evctl/evctl(/envelope(/.*)?|/internal/(heartbeat|text|syntax/(ceheader|jsondoc)|schema/(guid|jsonschema|metaschema|stringformat|tags|unenforced|avro|protobuf))|/third_party/protobuf)?` +
 		`|github\.com/evctl/evctl/internal/(schema/(avroidl|bundlefile|discover|embedded|eventtype|opaque|resolve(/parsers)?|sameschema|schemafile)` + // for FromFS and FromBundle
 		`|syntax/(jsonlayout|textenc|yamldoc|yamltree)|text/suggest)|go\.yaml\.in/yaml/v4(/.*)?|github\.com/bmatcuk/doublestar/v4` +
 		`|github\.com/go-json-experiment/json/.*|github\.com/santhosh-tekuri/jsonschema/.*|github\.com/dlclark/regexp2/v2(/.*)?` +

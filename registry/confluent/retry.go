@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/evctl/evctl/internal/heartbeat"
 	"github.com/evctl/evctl/internal/oauth"
 	"github.com/evctl/evctl/internal/sleep"
 )
@@ -90,6 +91,7 @@ func (r *retrying) attempt(req *http.Request, base *url.URL) (*http.Response, er
 	var token *oauth.Error
 	switch {
 	case err == nil:
+		heartbeat.Beat(ctx)
 		return resp, nil
 	case errors.As(err, &token): // names the token endpoint
 	case ctx.Err() != nil && req.Context().Err() == nil:

@@ -20,6 +20,7 @@ import (
 	"github.com/aws/aws-sdk-go-v2/config"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/heartbeat"
 	"github.com/evctl/evctl/internal/sleep"
 	"github.com/evctl/evctl/internal/text/password"
 )
@@ -109,6 +110,7 @@ func (c *client) query(ctx context.Context, credentials aws.Credentials, operati
 		return explain(err)
 	}
 	defer response.Body.Close()
+	heartbeat.Beat(ctx)
 	answer, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
 		return explain(err)
