@@ -312,7 +312,7 @@ func TestFramedEventsInOtherLanguages(t *testing.T) {
 			binary.AppendVarint(nil, hour(1).UnixMilli()), text("p"), text("r"), text(depot))
 	}
 	message := func(id, depot string) (out []byte) {
-		for i, s := range []string{id, "parcel.shipped", "", "parcel", "b", "", "2026-03-01T01:00:00.000Z", "p", "r", string(protowire.AppendString([]byte{0x0a}, depot))} {
+		for i, s := range []string{id, "parcel.shipped", "", "parcel", "a", "", "2026-03-01T01:00:00.000Z", "p", "r", string(protowire.AppendString([]byte{0x0a}, depot))} {
 			number := protowire.Number(i + 1)
 			if number == 3 || number == 6 {
 				out = protowire.AppendVarint(protowire.AppendTag(out, number, protowire.VarintType), 1)
@@ -355,7 +355,7 @@ func TestFramedEventsInOtherLanguages(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := client.ProduceSync(context.Background(), &kgo.Record{Topic: "parcels", Value: test.value}).FirstErr(); err != nil {
+		if err := client.ProduceSync(context.Background(), &kgo.Record{Topic: "parcels", Key: []byte("a"), Value: test.value}).FirstErr(); err != nil {
 			t.Fatal(err)
 		}
 		client.Close()
