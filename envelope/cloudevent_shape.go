@@ -40,6 +40,17 @@ func (c *compiledSchema) describesEnvelope() bool {
 	return c.err == nil && c.declares("event_id") && c.declares("event_type") && c.declares("payload")
 }
 
+// describesEnvelopeOf is describesEnvelope for one event. A payload, such as a forwarded
+// webhook, may have event_id, event_type and payload itself. Without a wire header or
+// aggregate_version to tell, a schema that declares a member of the payload is the payload's.
+func (c *compiledSchema) describesEnvelopeOf(payload *jsondoc.Node, h *wireHeader) bool {
+	if !c.describesEnvelope() || hasEnvelope(payload) {
+		return false
+	}
+	isDeclared := func(m jsondoc.Member) bool { return c.declares(m.Name) }
+	return !h.none() || c.declares("aggregate_version") || !slices.ContainsFunc(payload.Members, isDeclared)
+}
+
 // describesEvent reports whether the schema is of a whole CloudEvent instead of its data,
 // which may be nil. A schema that declares data but not specversion may be either: the
 // level that declares more members of the data decides, and in a tie the schema describes

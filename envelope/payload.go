@@ -117,7 +117,7 @@ func (j *fullValidator) payloadBy(ctx context.Context, store *schemaStore, c *co
 		j.nestedPayload(c, j.writerOfPayload(ctx, store), payload)
 	case !json:
 		return j.binaryPayload(ctx, store, c, payload)
-	case c.describesEnvelope() && !hasEnvelope(payload):
+	case c.describesEnvelopeOf(payload, j.header):
 		j.wholeEvent(c, j.role) // the serializer has registered the whole event under its type
 	default:
 		j.jsonPayload(c, payload)
