@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -97,12 +98,19 @@ func (v *Validator) nextFetch(r *recordReader, found *result, d *demand, tried [
 		keys = append(keys, subjectKey(""))
 	}
 	for _, key := range keys {
-		if v.mayFetch(key) && !slices.Contains(tried, key) && (fails || !v.fetches.foundNothing(key)) {
+		isOpen := !slices.Contains(tried, key) && (fails || !v.fetches.foundNothing(key))
+		if isOpen && key.mayExist() && v.mayFetch(key) {
 			found.missingSchema = key
 			return key, true
 		}
 	}
 	return schemaKey{}, false
+}
+
+// mayExist rules out the numbers beyond a registry's 32-bit integers. A registry answers those
+// with an error, which would make the fault of a damaged record temporary.
+func (k schemaKey) mayExist() bool {
+	return k.name.ID <= math.MaxInt32 && k.ref.Version <= math.MaxInt32
 }
 
 func (r *result) lacksSchema() bool {
