@@ -96,7 +96,8 @@ func (r *run) checkInput(ctx context.Context, input Input, total int64) (stopped
 	if file.emptyRecord {
 		r.notes = append(r.notes, input.Name+" is empty, and was read as one record of 0 bytes")
 	}
-	if sum.Events == 0 && r.Offset == 0 {
+	isEmpty := sum.Events == 0 || file.emptyRecord // a failed export is a valid proto3 message
+	if isEmpty && r.Offset == 0 {
 		r.empty = append(r.empty, input.Name)
 	}
 	if stopped = r.Limit > 0 && r.sum.Events >= r.Limit || r.FailFast && sum.Invalid > 0; stopped {

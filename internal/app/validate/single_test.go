@@ -124,3 +124,12 @@ func TestDumpInAnOpenPipeIsNotAwaited(t *testing.T) {
 		t.Errorf("got %v, %v", out, err)
 	}
 }
+
+// A failed export is empty too, and any proto3 message accepts 0 bytes.
+func TestEmptyInputDoesNotPassInSilence(t *testing.T) {
+	input := Input{Name: "stdin", Open: func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader("")), nil }}
+	out, err := Inputs(t.Context(), binarySchemas(t), []Input{input}, Options{Subject: evctl.SchemaRef{Subject: "proto"}})
+	if err != nil || len(out.Findings) != 1 || out.Findings[0].Rule != "envelope/nothing-checked" {
+		t.Errorf("got %v, %v", out.Findings, err)
+	}
+}
