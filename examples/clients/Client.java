@@ -15,8 +15,13 @@ import java.util.stream.Stream;
 public final class Client {
     public record Header(String key, byte[] value) {}
 
-    /** A null value is a tombstone. */
-    public record KafkaRecord(String topic, byte[] value, List<Header> headers) {}
+    private static final byte[] UNKNOWN_KEY = {}; // compared by identity
+
+    /** A null value is a tombstone. A null key is a record without a key. */
+    public record KafkaRecord(String topic, byte[] value, List<Header> headers, byte[] key) {
+        /** A record whose key is not checked. */
+        public KafkaRecord(String topic, byte[] value, List<Header> headers) { this(topic, value, headers, UNKNOWN_KEY); }
+    }
 
     public record Verdict(String json) {
         public boolean valid() { return json.equals("{\"valid\":true}"); }
@@ -56,9 +61,14 @@ public final class Client {
         }
     }
 
-    /** Throws a ValidationError unless the record is valid. */
+    /** Validates a record without checking its key. */
     public void validate(String topic, byte[] value, List<Header> headers) throws ValidationError, InterruptedException {
-        Verdict verdict = validateBatch(List.of(new KafkaRecord(topic, value, headers))).get(0);
+        validate(topic, value, headers, UNKNOWN_KEY);
+    }
+
+    /** Throws a ValidationError unless the record is valid. */
+    public void validate(String topic, byte[] value, List<Header> headers, byte[] key) throws ValidationError, InterruptedException {
+        Verdict verdict = validateBatch(List.of(new KafkaRecord(topic, value, headers, key))).get(0);
         if (!verdict.valid()) {
             throw new InvalidRecord(verdict);
         }
@@ -95,7 +105,8 @@ public final class Client {
 
     private static String encode(KafkaRecord record) {
         String headers = array(record.headers().stream().map(h -> "{\"key\":" + quote(h.key()) + ",\"value\":" + base64(h.value()) + "}"));
-        return "{\"topic\":" + quote(record.topic()) + ",\"headers\":" + headers + ",\"value\":" + base64(record.value()) + "}";
+        String key = record.key() == UNKNOWN_KEY ? "" : ",\"key\":" + base64(record.key());
+        return "{\"topic\":" + quote(record.topic()) + key + ",\"headers\":" + headers + ",\"value\":" + base64(record.value()) + "}";
     }
 
     private static String array(Stream<String> items) {

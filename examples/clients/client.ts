@@ -4,8 +4,8 @@ import { text } from "node:stream/consumers";
 
 export type Bytes = Uint8Array | string | null;
 export type Header = [key: string, value: Bytes];
-/** A null value is a tombstone. */
-export type KafkaRecord = { topic: string; value: Bytes; headers?: Header[] };
+/** A null value is a tombstone. A null key is a record without a key; an undefined key is not checked. */
+export type KafkaRecord = { topic: string; value: Bytes; headers?: Header[]; key?: Bytes };
 export type Fault = { rule: string; pointer: string; offset: number; message: string };
 export type Verdict = { valid: boolean; faults?: Fault[]; more?: number; error?: string };
 
@@ -40,8 +40,8 @@ export class Validator {
   }
 
   /** Rejects with a ValidationError unless the record is valid. */
-  async validate(topic: string, value: Bytes, headers: Header[] = []): Promise<void> {
-    const [verdict] = await this.validateBatch([{ topic, value, headers }]);
+  async validate(topic: string, value: Bytes, headers: Header[] = [], key?: Bytes): Promise<void> {
+    const [verdict] = await this.validateBatch([{ topic, value, headers, key }]);
     if (!verdict.valid) throw new InvalidRecord(verdict);
   }
 
@@ -90,8 +90,13 @@ export class Validator {
   }
 }
 
-function encode({ topic, value, headers = [] }: KafkaRecord): object {
-  return { topic, headers: headers.map(([key, bytes]) => ({ key, value: base64(bytes) })), value: base64(value) };
+function encode({ topic, value, headers = [], key }: KafkaRecord): object {
+  return {
+    topic,
+    key: key === undefined ? undefined : base64(key),
+    headers: headers.map(([name, bytes]) => ({ key: name, value: base64(bytes) })),
+    value: base64(value),
+  };
 }
 
 function base64(value: Bytes): string | null {

@@ -26,7 +26,8 @@ import (
 const examples = "../../examples/clients"
 
 var shop = map[string]string{
-	"evctl.yaml": "version: 1\nregistry: {name: events, dir: schemas}\nenvelope: {topics: {plain: {subject: order.paid, tombstones: true}}}\n",
+	"evctl.yaml": "version: 1\nregistry: {name: events, dir: schemas}\nenvelope: {topics: {plain: {subject: order.paid, tombstones: true}}}\n" +
+		"rules: {envelope/record-key: error}\n",
 	"schemas/events/order.paid/1.json": `{"type": "object", "required": ["order_id", "amount_minor", "currency"], "properties": {
 		"order_id": {"type": "string", "maxLength": 64}, "amount_minor": {"type": "integer", "minimum": 0}, "currency": {"type": "string", "pattern": "^[A-Z]{3}$"}}}`,
 }
@@ -115,7 +116,7 @@ func (d driver) expect(what, want string, records ...string) {
 }
 
 // record joins a topic and a value, then the key and the value of each header, for a
-// driver. The value "-" is null.
+// driver. The value "-" is null. A last header named KEY stands for the record's key.
 func record(parts ...string) string {
 	for i := 1; i < len(parts); i += 2 {
 		if parts[i] != "-" {
@@ -151,6 +152,9 @@ func checkClient(t *testing.T, command []string, address string) {
 	_, stop := startServer(t, dir, "validate", "--serve", address)
 	d.expect("a valid event", "valid", valid)
 	d.expect("an invalid event", "envelope/payload-valid", invalid)
+	d.expect("the right key", "valid", record("orders", event, "KEY", "o_1"))
+	d.expect("another key", "envelope/record-key", record("orders", event, "KEY", "c_1"))
+	d.expect("no key", "envelope/record-key valid", record("orders", event, "KEY", "-"), valid)
 	d.expect("a batch", "valid envelope/payload-valid valid", valid, invalid, valid)
 	d.expect("too many records", "refused", slices.Repeat([]string{valid}, 1001)...)
 	d.expect("too many bytes", "refused", record("orders", strings.Repeat("x", 7<<20)))

@@ -22,7 +22,7 @@ public final class Ask {
             if (records.size() > 1) {
                 return String.join(" ", client.validateBatch(records).stream().map(v -> v.valid() ? "valid" : rule(v.json())).toList());
             }
-            client.validate(records.get(0).topic(), records.get(0).value(), records.get(0).headers());
+            client.validate(records.get(0).topic(), records.get(0).value(), records.get(0).headers(), records.get(0).key());
             return "valid";
         } catch (Client.InvalidRecord e) {
             return rule(e.getMessage());
@@ -37,6 +37,9 @@ public final class Ask {
         String[] parts = text.split(",", -1);
         List<Client.Header> headers = new ArrayList<>();
         for (int i = 2; i < parts.length; i += 2) {
+            if (parts[i].equals("KEY")) {
+                return new Client.KafkaRecord(parts[0], decode(parts[1]), headers, decode(parts[i + 1]));
+            }
             headers.add(new Client.Header(parts[i], decode(parts[i + 1])));
         }
         return new Client.KafkaRecord(parts[0], decode(parts[1]), headers);

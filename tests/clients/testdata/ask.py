@@ -12,8 +12,10 @@ def decode(text: str) -> bytes | None:
 
 def parse(text: str) -> client.Record:
     topic, value, *headers = text.split(",")
+    named = dict(zip(headers[::2], map(decode, headers[1::2]), strict=True))
+    key: client.Key = named.pop("KEY", ...)
     # A dict or None, as confluent-kafka takes headers. serializers.py passes lists.
-    return client.Record(topic, decode(value), dict(zip(headers[::2], map(decode, headers[1::2]), strict=True)) or None)
+    return client.Record(topic, decode(value), named or None, key)
 
 
 def rule(verdict: client.Verdict) -> str:

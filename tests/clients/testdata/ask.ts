@@ -10,7 +10,8 @@ function parse(text: string): client.KafkaRecord {
   const [topic, value, ...rest] = text.split(",");
   const headers: client.Header[] = [];
   for (let i = 0; i < rest.length; i += 2) headers.push([rest[i], decode(rest[i + 1])]);
-  return { topic, value: decode(value), headers };
+  const key = headers.at(-1)?.[0] === "KEY" ? headers.pop()?.[1] : undefined;
+  return { topic, value: decode(value), headers, key };
 }
 
 function rule(verdict: client.Verdict): string {
@@ -20,7 +21,7 @@ function rule(verdict: client.Verdict): string {
 async function ask(records: client.KafkaRecord[]): Promise<string> {
   try {
     if (records.length > 1) return (await validator.validateBatch(records)).map(rule).join(" ");
-    await validator.validate(records[0].topic, records[0].value, records[0].headers);
+    await validator.validate(records[0].topic, records[0].value, records[0].headers, records[0].key);
     return "valid";
   } catch (error) {
     if (error instanceof client.InvalidRecord) return rule(error.verdict);
