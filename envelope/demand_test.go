@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,6 +53,22 @@ func TestRequestsDoNotGrowWithOtherSubjects(t *testing.T) {
 	options.RequireAll = true
 	newValidator(t, registry, options)
 	wantRequests("RequireAll", int64(1+len(registry.schemas)))
+}
+
+func TestABurstOfNewSubjectsWaitsForItsTurn(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		registry := recordRegistry()
+		for i := range 100 {
+			registry.register(fmt.Sprint("other.t", i), evctl.JSON, `{}`)
+		}
+		registry.delay = 50 * time.Millisecond
+		v := newValidator(t, registry, demandOptions())
+		var senders sync.WaitGroup
+		for i := range 100 {
+			senders.Go(func() { wantRule(t, v, jsonEvent(fmt.Sprint("other.t", i), `{}`), "") })
+		}
+		senders.Wait()
+	})
 }
 
 func TestVerdictsOnDemandAreThoseOfAFullLoad(t *testing.T) {

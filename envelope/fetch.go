@@ -60,21 +60,26 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 // awaitFetch starts or joins the fetch of a schema. It returns nil once the source has
 // answered, even if the source lacks the schema. Only mode Enforce waits.
 func (v *Validator) awaitFetch(key schemaKey, deadline time.Time) error {
-	f := v.fetches.start(key, deadline, v.fetch)
-	if f == nil {
-		return errors.New("too many recent records had an unknown schema")
-	}
-	if v.current.Load().options.Mode == Enforce {
+	waits := v.current.Load().options.Mode == Enforce
+	for {
+		f, isOwn := v.fetches.start(key, deadline, v.fetch)
+		if f == nil {
+			return errors.New("too many recent records had an unknown schema")
+		}
+		if waits {
+			select {
+			case <-f.done:
+			case <-time.After(min(time.Until(deadline), time.Until(f.deadline))):
+			}
+		}
 		select {
 		case <-f.done:
-		case <-time.After(min(time.Until(deadline), time.Until(f.deadline))):
+		default:
+			return errors.New("the registry has not answered yet")
 		}
-	}
-	select {
-	case <-f.done:
-		return f.err
-	default:
-		return errors.New("the registry has not answered yet")
+		if isOwn {
+			return f.err
+		}
 	}
 }
 
@@ -165,18 +170,19 @@ func (f *pendingFetch) expired(now time.Time) bool {
 	return !f.expires.IsZero() && now.After(f.expires)
 }
 
-// start returns the running or recent fetch of a key, or starts one. It returns nil at the limit.
-func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schemaKey) (bool, error)) *pendingFetch {
+// start returns the running or recent fetch of a key, or starts one. At the limit it returns
+// the running fetch of another key, whose end may make room, or else nil.
+func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schemaKey) (bool, error)) (_ *pendingFetch, isOwn bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
 	if f := l.recent[key]; f != nil && !f.expired(now) {
-		return f
+		return f, true
 	}
 	l.spent = max(0, l.spent-now.Sub(l.spentAt).Seconds()*fetchesPerSec)
 	l.spentAt = now
 	if l.spent+1 > fetchBurst {
-		return nil
+		return l.anyRunning(), false
 	}
 	l.spent++
 
@@ -190,7 +196,16 @@ func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schem
 		learned, err := fetch(key)
 		l.finish(key, f, learned, err)
 	}()
-	return f
+	return f, true
+}
+
+func (l *fetchLimiter) anyRunning() *pendingFetch {
+	for _, f := range l.recent {
+		if f.expires.IsZero() {
+			return f
+		}
+	}
+	return nil
 }
 
 // foundNothing reports whether the source's last answer for a key had no new schema.
