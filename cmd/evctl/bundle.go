@@ -61,7 +61,11 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	if bundle, err = validate.WithAddress(bundle, a.registry); err != nil {
+		return err
+	}
 	f.warn(a, warnings)
+	f.warnOfOtherIDs(a)
 	if f.requireAll && validate.HasProblems(ctx, bundle) {
 		return errFindings
 	}
@@ -91,6 +95,15 @@ func (f bundleFlags) write(a *app, bundle []byte) error {
 func (bundleFlags) warn(a *app, warnings []string) {
 	for _, warning := range warnings {
 		fmt.Fprintf(a.stderr, "evctl: warning: %s\n", escape.Line(a.registry.Advise(warning)))
+	}
+}
+
+func (f bundleFlags) warnOfOtherIDs(a *app) {
+	if f.offline {
+		return
+	}
+	if earlier := validate.AddressOf(a.path(f.out)).Flag(); earlier != "" && earlier != a.registry.Flag() {
+		f.warn(a, []string{f.out + " was written with" + earlier + "; repeat that flag if the file is for that registry, since each has its own ids"})
 	}
 }
 

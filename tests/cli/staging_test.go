@@ -47,6 +47,24 @@ func TestAnotherRegistryFromTheCommandLine(t *testing.T) {
 	w.run(0, login+" evctl check --offline")
 }
 
+func TestAdviceKeepsTheRegistryOfABundle(t *testing.T) {
+	t.Parallel()
+	w, staging := newWorkspace(t, ""), newWorkspace(t, "")
+	w.env = append(w.env, "EVCTL_REGISTRY_USER=", "EVCTL_REGISTRY_PASSWORD=")
+	flag := " --registry " + staging.url
+	w.write("schemas/events/a/1.avsc", avroRecord("A"))
+	w.commit()
+	w.run(0, "evctl registry push && evctl registry push"+flag)
+	w.run(0, "evctl bundle && evctl bundle -o staging.zip"+flag)
+	w.commit()
+	w.run(0, "git switch -qc topic")
+	w.write("schemas/events/a/2.avsc", avroRecord("A", "x"))
+	for _, check := range []string{"evctl check", "evctl check" + flag} {
+		w.run(1, check, `-o contracts.zip --base main, and`, `-o staging.zip --base main`+flag+`, and`)
+	}
+	w.run(0, "evctl bundle -o staging.zip", `staging.zip was written with`+flag)
+}
+
 func TestARegistryFromTheCommandLineAlone(t *testing.T) {
 	t.Parallel()
 	w := onGlue(t)
@@ -54,5 +72,6 @@ func TestARegistryFromTheCommandLineAlone(t *testing.T) {
 	w.write("schemas/events/a/1.avsc", avroRecord("A"))
 	w.commit()
 	w.run(0, "evctl registry push --registry glue:eu-west-1/pushed", `registered 1 version at glue:pushed`)
+	w.run(0, "evctl registry pull --registry glue:eu-west-1/pushed", `from glue:pushed`)
 	w.clean("--all --registry glue:eu-west-1/pushed")
 }

@@ -32,6 +32,9 @@ func ParseAddress(text string) (Address, error) {
 	return a, nil
 }
 
+// String returns the address as the command line has it.
+func (a Address) String() string { return a.text }
+
 // keys returns the lines below registry in an evctl.yaml that name the address.
 func (a Address) keys() string {
 	switch glue := a.remote.Glue; {

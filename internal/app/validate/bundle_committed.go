@@ -66,7 +66,7 @@ func rewriteAdvice(cfg *config.Config, file, base string) string {
 	if err != nil {
 		output = cfg.Path(file)
 	}
-	command := BundleCommand(filepath.ToSlash(output), base)
+	command := BundleCommand(filepath.ToSlash(output), base) + AddressOf(cfg.Path(file)).Flag()
 	if name != "" && !slices.Contains(discover.ConfigNames(), name) {
 		command += " --config " + sources.ShellWord(name)
 	}

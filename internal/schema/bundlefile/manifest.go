@@ -21,6 +21,7 @@ type manifest struct {
 	Versions  []version         `json:"versions"`
 	Documents []document        `json:"documents,omitempty"` // the targets of references
 	Skipped   map[string]string `json:"skipped,omitempty"`
+	Address   string            `json:"address,omitempty"` // see WithAddress
 }
 
 type version struct {
