@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -9,7 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 )
 
-// Connect adds a Confluent-compatible registry to the planned configuration, and plans a
+// Connect adds a remote registry to the planned configuration, and plans a
 // subject.yaml for each subject that the registry has under another name. It returns what it
 // found, one fact a line.
 func (s *Survey) Connect(ctx context.Context, p *Plan, url string) ([]string, error) {
@@ -29,6 +30,9 @@ func (s *Survey) Connect(ctx context.Context, p *Plan, url string) ([]string, er
 		return nil, err
 	}
 	p.Files[0].Text = text
+	if cfg.Registry.URL == "" {
+		p.Notes = append(p.Notes, s.awsSignIn(cfg.Registry.Glue.Region))
+	}
 	for _, name := range found.Names {
 		setting := fmt.Sprintf("remote-name: %q\n", name.Remote)
 		why := "the registry has this schema as " + name.Remote
@@ -39,4 +43,15 @@ func (s *Survey) Connect(ctx context.Context, p *Plan, url string) ([]string, er
 		}
 	}
 	return append([]string{strategy}, found.Lines...), nil
+}
+
+// awsSignIn asks for the step without which no job reaches AWS Glue. Only the team knows the role.
+func (s *Survey) awsSignIn(region string) Note {
+	const why = "each job that runs evctl fails until it signs in to AWS; "
+	if s.Host != "github" {
+		return Note{"AWS Glue", "AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY", why + "use your runner's role, or set the CI variables"}
+	}
+	step := fmt.Sprintf(`- uses: aws-actions/configure-aws-credentials@v5
+  with: {role-to-assume: ROLE-ARN, aws-region: %s}`, cmp.Or(region, "REGION"))
+	return Note{"AWS Glue", step, why + "give the job the permission id-token: write, and put this step before evctl's"}
 }

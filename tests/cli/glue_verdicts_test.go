@@ -52,6 +52,7 @@ func TestGlueJSONSchema(t *testing.T) {
 	w.run(0, "git switch -q main && git merge -q topic && evctl registry push", `as version 2`)
 
 	w.run(0, "git rm -q evctl.yaml && git commit -qm unconfigured")
-	w.run(0, "evctl init --registry glue:eu-west-1/pushed", `registry glue:pushed: subject names`)
+	w.run(0, "git remote add origin https://github.com/acme/orders.git")
+	w.run(0, "evctl init --registry glue:eu-west-1/pushed", `registry glue:pushed: subject names`, `signs in to AWS`, `aws-region: eu-west-1`)
 	w.run(0, "evctl check --all -v", `registry glue:pushed`, `✓ registry`)
 }
