@@ -142,6 +142,7 @@ func (r *Registry) Versions(ctx context.Context, subject string) ([]*evctl.Schem
 func (r *Registry) Get(ctx context.Context, ref evctl.SchemaRef) (s *evctl.Schema, err error) {
 	switch {
 	case ref.Registry != "" && ref.Registry != r.config.Name:
+	case ref.Version > maxVersions: // Glue answers such a number with an error
 	case ref.Version > 0:
 		s, err = r.numbered(ctx, ref.Subject, ref.Version)
 	default:
