@@ -200,14 +200,16 @@ func TestUnknownIDsDoNotFloodTheRegistry(t *testing.T) {
 		registry := recordRegistry()
 		v := newValidator(t, registry, fetchOptions())
 		registry.requests.Store(0)
+		start := time.Now()
 		for i := range uint32(5000) {
 			time.Sleep(2 * time.Millisecond)
 			if v.ValidateForTopic(envelope.Writer(), "plain.a", nil, []byte(prefix(9+i)+"\x02a")) == nil {
 				t.Fatalf("id %d is valid", 9+i)
 			}
 		}
-		if n := registry.requests.Load(); n > 32+2*10 {
-			t.Errorf("%d requests in ten seconds", n)
+		elapsed := time.Since(start) // includes any wait for a fetch, during which the limiter refills
+		if n := registry.requests.Load(); float64(n) > 32+2*elapsed.Seconds() {
+			t.Errorf("%d requests in %s", n, elapsed)
 		}
 		time.Sleep(time.Second)
 		wantRule(t, v, prefix(registry.register("order.new", evctl.Avro, avroPaid).ID)+"\x02a", "")
