@@ -1,0 +1,118 @@
+package io.github.evctl;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The settings of a {@link Validator}. Set either a bundle or a registry, and call {@link #start}. */
+public final class Options {
+    private final List<String> flags = new ArrayList<>();
+    private String bundle;
+    private String registry;
+    private String binary = System.getenv("EVCTL_BINARY");
+    private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+    private Mode mode = Mode.ENFORCE;
+    private Duration timeout = Duration.ofSeconds(5);
+    private int queueSize = 10_000;
+    private Listener listener;
+
+    Options() { }
+
+    /** Sets the file that {@code evctl bundle} wrote: a path, or {@code classpath:contracts.zip}. */
+    public Options bundle(String path) {
+        bundle = path;
+        return this;
+    }
+
+    /** Sets the address of a registry, as for {@code evctl check --registry}. */
+    public Options registry(String address) {
+        registry = address;
+        return this;
+    }
+
+    /** Lets a topic hold payloads of a subject, without an envelope. */
+    public Options topic(String topic, String subject) {
+        return args("--topic=" + topic + "=" + subject);
+    }
+
+    /** Sets the mode. The default is to enforce. */
+    public Options mode(Mode value) {
+        mode = Objects.requireNonNull(value, "mode");
+        return this;
+    }
+
+    /** Sets the longest wait for a verdict, a restart included. The default is 5 seconds. */
+    public Options timeout(Duration value) {
+        require(value.toNanos() > 0, "the timeout must be positive");
+        timeout = value;
+        return this;
+    }
+
+    /** Sets how many records may wait in observing mode. The default is 10,000. */
+    public Options queueSize(int records) {
+        require(records > 0, "the queue size must be positive");
+        queueSize = records;
+        return this;
+    }
+
+    /** Sets the listener that gets the outcome of each record. */
+    public Options listener(Listener value) {
+        listener = value;
+        return this;
+    }
+
+    /** Sets the path of evctl. The default is the variable EVCTL_BINARY, or else the jar's own binary. */
+    public Options binary(String path) {
+        binary = path;
+        return this;
+    }
+
+    /** Sets where the jar's binary and a bundle of the class path are extracted. The default is java.io.tmpdir. */
+    public Options folder(Path path) {
+        folder = Objects.requireNonNull(path, "folder");
+        return this;
+    }
+
+    /** Adds flags of {@code evctl serve}. */
+    public Options args(String... words) {
+        flags.addAll(List.of(words));
+        return this;
+    }
+
+    /**
+     * Starts the child process, and waits until it is ready. With a registry in observing mode, it does not wait.
+     *
+     * @throws StartupException if the child cannot start, or cannot load the schemas
+     */
+    public Validator start() {
+        require((bundle == null) != (registry == null), "set either a bundle or a registry");
+        try {
+            Supervisor supervisor = new Supervisor(command(), timeout);
+            if (bundle != null || mode == Mode.ENFORCE) {
+                supervisor.awaitReady();
+            }
+            return new Validator(supervisor, mode, queueSize, listener);
+        } catch (IOException e) {
+            String source = bundle == null ? "the registry" : "the bundle " + bundle;
+            throw new StartupException("cannot start evctl with " + source + ": " + e.getMessage());
+        }
+    }
+
+    private Command command() throws IOException {
+        List<String> words = new ArrayList<>(flags);
+        if (registry != null) {
+            words.add("--registry=" + registry);
+        }
+        boolean ownBinary = binary == null || binary.isEmpty();
+        return new Command(ownBinary ? null : binary, folder, bundle, words);
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}
