@@ -1,6 +1,6 @@
-// Command wheel writes a Python wheel whose only file is the evctl binary. pip installs the binary as a script.
+// Command wheel writes a Python wheel with the evctl binary and the Python library. pip installs the binary as a script.
 //
-//	wheel -binary FILE -license FILE -notices FILE -platform OS/ARCH -version VERSION -time SECONDS -out DIR
+//	wheel -binary FILE -library DIR -license FILE -notices FILE -platform OS/ARCH -version VERSION -time SECONDS -out DIR
 package main
 
 import (
@@ -21,6 +21,7 @@ import (
 
 type wheel struct {
 	binary, license, notices string // files
+	library                  string // folder
 	platform, version        string
 	created                  time.Time
 }
@@ -35,6 +36,7 @@ func main() {
 	log.SetFlags(0)
 	var w wheel
 	flag.StringVar(&w.binary, "binary", "", "the static evctl")
+	flag.StringVar(&w.library, "library", "clients/python/evctl", "the folder of the Python package")
 	flag.StringVar(&w.license, "license", "", "the licence file")
 	flag.StringVar(&w.notices, "notices", "", "the file of third-party notices")
 	flag.StringVar(&w.platform, "platform", "", "the binary's GOOS/GOARCH")
@@ -97,6 +99,7 @@ Version: %s
 Summary: Checks event contracts: schemas, events and the code that publishes them
 Home-page: https://github.com/evctl/evctl
 License: Apache-2.0
+Requires-Python: >=3.9
 `
 
 func (w wheel) files(tags []string) ([]file, error) {
@@ -112,6 +115,10 @@ func (w wheel) files(tags []string) ([]file, error) {
 	if err != nil {
 		return nil, err
 	}
+	library, err := w.libraryFiles()
+	if err != nil {
+		return nil, err
+	}
 	format := "Wheel-Version: 1.0\nGenerator: evctl\nRoot-Is-Purelib: false\n"
 	for _, tag := range tags {
 		format += "Tag: py3-none-" + tag + "\n"
@@ -124,7 +131,25 @@ func (w wheel) files(tags []string) ([]file, error) {
 		{info + "METADATA", 0o644, fmt.Appendf(nil, metadata, w.version)},
 		{info + "WHEEL", 0o644, []byte(format)},
 	}
+	files = append(library, files...)
 	return append(files, record(info+"RECORD", files)), nil
+}
+
+func (w wheel) libraryFiles() ([]file, error) {
+	folder := os.DirFS(w.library)
+	modules, err := fs.Glob(folder, "*.py")
+	if err != nil {
+		return nil, err
+	}
+	var files []file
+	for _, name := range append(modules, "py.typed") {
+		content, err := fs.ReadFile(folder, name)
+		if err != nil {
+			return nil, fmt.Errorf("-library %s: %w", w.library, err)
+		}
+		files = append(files, file{"evctl/" + name, 0o644, content})
+	}
+	return files, nil
 }
 
 // record lists the files with their hashes and sizes, and itself without.

@@ -1,0 +1,68 @@
+"""The frames of `evctl serve --stdio`. See docs/reference/serve.md."""
+
+from __future__ import annotations
+
+import enum
+import struct
+from collections.abc import Iterable, Mapping
+from typing import Union
+
+from ._results import InvalidRecordError, NoVerdictError, Outcome, Result, Violation
+
+
+class Key(enum.Enum):
+    UNKNOWN = enum.auto()
+
+
+Data = Union[bytes, bytearray, memoryview, str, None]
+Headers = Union[Mapping[str, Data], Iterable[tuple[str, Data]], None]
+
+LENGTH = struct.Struct(">i")
+_NULL = LENGTH.pack(-1)
+_UNKNOWN = LENGTH.pack(-2)
+
+
+def request(topic: str, value: Data, key: Data | Key, headers: Headers) -> bytes:
+    """Returns a frame that holds a copy of the record."""
+    fields = [_field(topic), _field(value), _UNKNOWN if isinstance(key, Key) else _field(key)]
+    if headers:
+        for name, content in headers.items() if isinstance(headers, Mapping) else headers:
+            fields += _field(name), _field(content)
+    return _field(b"".join(fields))
+
+
+def _field(data: Data) -> bytes:
+    if data is None:
+        return _NULL
+    if isinstance(data, str):
+        data = data.encode()
+    elif not isinstance(data, bytes):
+        try:
+            data = memoryview(data).tobytes()
+        except TypeError:
+            raise TypeError(f"a record holds bytes, str or None, not {type(data).__name__}: serialize it first") from None
+    return LENGTH.pack(len(data)) + data
+
+
+def texts(frame: bytes) -> list[str]:
+    """Returns the fields of a frame from the child."""
+    fields = []
+    end = 0
+    while end + LENGTH.size <= len(frame):
+        start = end + LENGTH.size
+        end = start + max(LENGTH.unpack_from(frame, end)[0], 0)
+        fields.append(frame[start:end].decode(errors="replace"))
+    return fields
+
+
+def outcome(topic: str, answer: bytes, if_invalid: Result) -> Outcome:
+    if not answer:
+        return Outcome(topic, "valid")
+    kind, *rest = texts(answer) or [""]
+    violations = [Violation(*rest[i : i + 3]) for i in range(0, len(rest) - 2, 3)]
+    if kind == "warning":
+        return Outcome(topic, "valid", warnings=tuple(violation.rule for violation in violations))
+    if kind == "invalid" and violations:
+        return Outcome(topic, if_invalid, InvalidRecordError(violations, topic))
+    cause = rest[0] if kind == "error" and rest else f"evctl gave an answer of the unknown kind {kind!r}"
+    return Outcome(topic, "unchecked", NoVerdictError(cause))
