@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/output/help"
@@ -15,17 +16,25 @@ func newServe(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: "Validate records for producers in any language",
-		Long: `Validate records for programs in any language until interrupted, with the schemas
-of the configuration or of --bundle. Over HTTP, POST /v1/validate?topic=TOPIC takes one
+		Long: `Validate records for programs in any language, with the schemas of the configuration,
+of --bundle or of --registry. The packages for Python, Node and Java start this command
+with --stdio: it then answers on standard output, ignores interrupts, and ends with its
+input or its parent.
+
+Otherwise it listens until interrupted. Over HTTP, POST /v1/validate?topic=TOPIC takes one
 record and POST /v1/validate/batch takes several; /healthz and /metrics are for
 monitoring. The same address also takes one event per line, or frames with a 4-byte
-length prefix. See examples/clients.
+length prefix. docs/reference/serve.md specifies the protocols.
+
+With --registry, only a configuration that --config names is read, and any topic may hold
+plain records with a schema id. --fetch-timeout then defaults to 2s, and --refresh to 5m.
 
 A Unix socket accepts the server's user and those of --allow-uid. TCP is limited to
 loopback unless --tls-client-ca is set. Slow clients are disconnected. On an interrupt,
 requests in progress are still answered.`,
 		Example: `  evctl serve --bundle contracts.zip
   evctl serve --listen unix:/run/evctl.sock --refresh 1m
+  evctl serve --stdio --registry https://registry.example.com --topic orders=orders-value
   evctl serve --health 127.0.0.1:8090`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -35,13 +44,19 @@ requests in progress are still answered.`,
 			if cmd.Flags().Changed("health") {
 				return validate.Health(cmd.Context(), f.health, a.data())
 			}
+			if cmd.Flags().Changed("registry") {
+				f.Service.UseRegistryDefaults(cmd.Flags().Changed)
+			}
 			return a.serve(cmd.Context(), f)
 		},
 	}
 	c.Flags().StringVar(&f.Service.Address, "listen", "127.0.0.1:8090", "listen at this `ADDRESS`: HOST:PORT or unix:PATH")
+	c.Flags().BoolVar(&f.stdio, "stdio", false, "serve the parent process on standard input and output, instead of listening")
+	c.Flags().StringArrayVar(&f.Service.Topics, "topic", nil, "allow plain records of a subject on a topic, as `TOPIC=SUBJECT`; repeatable")
+	a.registryFlag(c, "bundle", "offline")
 	f.addRoleFlags(c, a)
 	f.addServerFlags(c)
-	help.GroupFlags(c, "Schemas:", "bundle", "refresh", "fetch-timeout", "require-all", "offline", "as", "reader")
+	help.GroupFlags(c, "Schemas:", "bundle", "registry", "topic", "refresh", "fetch-timeout", "require-all", "offline", "as", "reader")
 	help.GroupFlags(c, "Who may connect:", "allow-uid", "tls-cert", "tls-key", "tls-client-ca")
 	return c
 }
@@ -72,5 +87,19 @@ func (a *app) serve(ctx context.Context, f validateFlags) error {
 		}
 	}
 	f.Service.Failed = func(err error) { escape.Linef(a.stderr, "evctl: %v", err) }
+	if f.stdio {
+		return a.serveStdio(ctx, conf, f.Service)
+	}
 	return validate.Serve(ctx, conf, f.Service)
+}
+
+// servedRegistry returns the configuration for --registry. It searches for none, since a
+// producer's directory must not change the verdicts.
+func (a *app) servedRegistry() (*config.Config, error) {
+	if a.config != "" {
+		return a.loadWithRegistry()
+	}
+	conf := config.Default()
+	_, err := a.registry.Replace(&conf.Registry)
+	return conf, err
 }

@@ -25,7 +25,7 @@ type validateFlags struct {
 	validate.Request
 	failOn, health   string
 	formats, summary []string
-	offline          bool
+	offline, stdio   bool
 }
 
 func newValidate(a *app) *cobra.Command {
@@ -200,6 +200,9 @@ func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
 	}
 	if f.Service.Bundle != "" {
 		return nil, nil
+	}
+	if a.registry.String() != "" {
+		return a.servedRegistry()
 	}
 	names := f.Args
 	if info, err := os.Stat(a.path("schemas")); err == nil && info.IsDir() {

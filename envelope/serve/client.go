@@ -56,19 +56,6 @@ func (s *server) client(conn *connection, r *bufio.Reader, p protocol) {
 	}
 }
 
-// answering sends the answers that are due before it reads.
-type answering struct {
-	conn    io.Reader
-	answers *bufio.Writer
-}
-
-func (a answering) Read(p []byte) (int, error) {
-	if err := a.answers.Flush(); err != nil {
-		return 0, err
-	}
-	return a.conn.Read(p)
-}
-
 func (s *server) judge(p protocol, event []byte, size int) error {
 	if string(event) == "health" {
 		return p.answer(s.health())

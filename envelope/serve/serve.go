@@ -39,6 +39,7 @@ import (
 
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/sleep"
+	"github.com/evctl/evctl/internal/syntax/frames"
 )
 
 // Options set access control and limits. The zero value selects the defaults.
@@ -185,12 +186,12 @@ func (s *server) serve(ctx context.Context, raw net.Conn) {
 	release := context.AfterFunc(ctx, conn.end)
 	defer release()
 	w := bufio.NewWriterSize(conn, buffer)
-	r := bufio.NewReaderSize(answering{conn, w}, buffer)
+	r := bufio.NewReaderSize(frames.Answering{Requests: conn, Answers: w}, buffer)
 	first, err := r.Peek(1)
 	switch {
 	case err != nil: // the client sent nothing
 	case first[0] == 0:
-		s.client(conn, r, &frames{r: r, w: w, limit: s.options.MaxBytes})
+		s.client(conn, r, &framed{r: frames.Reader{From: r, Limit: s.options.MaxBytes}, w: w})
 	case s.handler != nil && startsHTTP(r):
 		release() // net/http sets the deadlines from here on
 		start, _ := r.Peek(r.Buffered())

@@ -26,6 +26,15 @@ func TuneForStream() {
 	}
 }
 
+// TuneForChild is TuneForStream for a process that works on one goroutine beside a producer. It
+// keeps a second processor: with only one, the scheduler hands it to another thread during each read.
+func TuneForChild() {
+	TuneForStream()
+	if os.Getenv("GOMAXPROCS") == "" {
+		runtime.GOMAXPROCS(2)
+	}
+}
+
 // The soft limits of the analyses.
 const (
 	classesLimit  = 420 << 20

@@ -45,8 +45,16 @@ func CheckFlags(isSet func(flag string) bool) error {
 
 // CheckServerFlags is [CheckFlags] for evctl serve, which is the mode --serve unless --health is given.
 func CheckServerFlags(isSet func(flag string) bool) error {
-	if isSet("health") && isSet("listen") {
-		return usage.Errorf("remove one of the two flags", "--listen cannot be used with --health")
+	for _, mode := range []struct {
+		flag    string
+		ignored []string
+	}{
+		{"health", []string{"listen", "stdio", "registry", "topic"}},
+		{"stdio", []string{"listen", "allow-uid", "tls-cert", "tls-key", "tls-client-ca"}},
+	} {
+		if i := slices.IndexFunc(mode.ignored, isSet); i >= 0 && isSet(mode.flag) {
+			return usage.Errorf("remove one of the two flags", "--%s cannot be used with --%s", mode.ignored[i], mode.flag)
+		}
 	}
 	return CheckFlags(func(flag string) bool {
 		if flag == "serve" {

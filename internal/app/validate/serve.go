@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"strings"
 	"sync"
 	"time"
 
@@ -28,11 +30,24 @@ type Service struct {
 	TLS          tlsfiles.Files
 	Grace        time.Duration   // see serve.Options
 	Bundle       string          // if set, the file that replaces the configuration and its registries
+	Topics       []string        // TOPIC=SUBJECT, in addition to the topics of the bundle or the configuration
+	AnyPlain     bool            // a topic that is not listed may hold plain records with a schema id
 	Refresh      time.Duration   // interval between reloads of the schemas; 0 loads them once
 	FetchTimeout time.Duration   // see envelope.Options
 	RequireAll   bool            // see envelope.Options
 	Ready        func(at string) // called when clients can connect
 	Failed       func(error)     // called for a schema that cannot be loaded, a failed reload, and the warnings of records
+}
+
+// UseRegistryDefaults sets the defaults of --registry. isSet reports whether a flag was given.
+func (s *Service) UseRegistryDefaults(isSet func(flag string) bool) {
+	s.AnyPlain = true
+	if !isSet("fetch-timeout") {
+		s.FetchTimeout = 2 * time.Second
+	}
+	if !isSet("refresh") {
+		s.Refresh = 5 * time.Minute
+	}
 }
 
 // Serve validates the records that clients send, until ctx is done. With a bundle, cfg
@@ -63,9 +78,6 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	if err != nil {
 		return usage.Wrap(err, "")
 	}
-	if s.Refresh > 0 {
-		go v.RefreshEvery(ctx, s.Refresh, schemas.reopen, s.Failed)
-	}
 	s.Ready(listener.Addr().String())
 	validate := func(topic string, headers []envelope.Header, value []byte) error {
 		return v.ValidateForTopic(s.Role, topic, headers, value)
@@ -76,14 +88,24 @@ func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	return serve.Records(ctx, listener, validate, options)
 }
 
-// validator loads the schemas. The ids of local schemas are a second step, so that the
-// server starts while the remote registry is down.
-func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics *prommetrics.Metrics) (*envelope.Validator, error) {
+// An observer is told about each record, and about each attempt to load schemas.
+type observer interface {
+	Observe(envelope.Judgement)
+	ObserveLoad(envelope.LoadReport)
+}
+
+// validator loads the schemas, and refreshes them until ctx is done. The ids of local schemas are
+// a second step, so that the server starts while the remote registry is down.
+func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics observer) (*envelope.Validator, error) {
 	if err := requireSchema(ctx, schemas.source, s.Role.Schema()); err != nil {
 		return nil, err
 	}
 	problems := problemLog{failed: s.Failed}
 	options := schemas.options
+	var err error
+	if options.Topics, err = s.topics(options.Topics); err != nil {
+		return nil, err
+	}
 	options.FetchTimeout = s.FetchTimeout
 	options.RequireAll = s.RequireAll
 	options.Logger = slog.New(warningHandler{slog.DiscardHandler, s.Failed})
@@ -99,13 +121,35 @@ func (s Service) validator(ctx context.Context, schemas *servedSchemas, metrics 
 		}
 	}
 	v, err := envelope.NewValidator(ctx, schemas.source, options)
-	if err != nil || schemas.withIDs == nil {
-		return v, err
+	if err != nil {
+		return nil, err
 	}
-	if err := v.Refresh(ctx, schemas.withIDs); err != nil {
-		s.Failed(err)
+	if schemas.withIDs != nil {
+		if err := v.Refresh(ctx, schemas.withIDs); err != nil {
+			s.Failed(err)
+		}
+	}
+	if s.Refresh > 0 {
+		go v.RefreshEvery(ctx, s.Refresh, schemas.reopen, s.Failed)
 	}
 	return v, nil
+}
+
+// topics returns the listed topics together with those of the flags.
+func (s Service) topics(listed map[string]envelope.TopicOptions) (map[string]envelope.TopicOptions, error) {
+	topics := map[string]envelope.TopicOptions{}
+	if s.AnyPlain {
+		topics["*"] = envelope.TopicOptions{Plain: true}
+	}
+	maps.Copy(topics, listed)
+	for _, pair := range s.Topics {
+		topic, subject, _ := strings.Cut(pair, "=")
+		if topic == "" || subject == "" {
+			return nil, usage.Errorf("want TOPIC=SUBJECT, such as orders=order.paid", "invalid value %q for --topic", pair)
+		}
+		topics[topic] = envelope.TopicOptions{Subject: subject, Tombstones: topics[topic].Tombstones}
+	}
+	return topics, nil
 }
 
 // A warningHandler passes on the log entries about the warnings of records, which name a rule.

@@ -1,0 +1,175 @@
+package validate
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/binary"
+	"io"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/syntax/frames"
+)
+
+const (
+	nullField    = -1
+	unknownField = -2
+	pipeEvent    = `{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"order.paid","schema_version":1,"aggregate_type":"order",` +
+		`"aggregate_id":"o","aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":{}}`
+)
+
+// requestFrame takes a string for a field, and an int for a length without bytes.
+func requestFrame(fields ...any) []byte {
+	var body []byte
+	for _, field := range fields {
+		text, isText := field.(string)
+		size := len(text)
+		if !isText {
+			size = field.(int)
+		}
+		body = append(binary.BigEndian.AppendUint32(body, uint32(size)), text...)
+	}
+	return append(binary.BigEndian.AppendUint32(nil, uint32(len(body))), body...)
+}
+
+// pipeAnswer returns the fields of the next frame, each followed by a bar.
+func pipeAnswer(t *testing.T, r *frames.Reader) (answer string) {
+	t.Helper()
+	frame, _, err := r.Next()
+	if err != nil {
+		t.Fatal(err)
+	}
+	fields, err := frames.Split(nil, frame)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range fields {
+		answer += string(f.Bytes) + "|"
+	}
+	return answer
+}
+
+func pipeService(t testing.TB) Service {
+	schemas := fstest.MapFS{"shop/order.paid/1.json": {Data: []byte(`{"type":"object","properties":{"n":{"type":"array","items":{"type":"integer"}}}}`)}}
+	topics := map[string]envelope.TopicOptions{"listed": {Subject: "order.paid"}, "compacted": {Tombstones: true}}
+	data, err := envelope.WriteBundle(schemas, envelope.Options{Registry: "shop", Topics: topics})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "contracts.zip")
+	if err := os.WriteFile(file, data, 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return Service{Bundle: file, Topics: []string{"added=order.paid", "compacted=order.paid"}, Failed: func(error) {}}
+}
+
+func TestPipeAnswersInOrder(t *testing.T) {
+	cases := []struct {
+		request []any
+		want    string // the start of the answer; empty for an empty one
+	}{
+		{[]any{"t", pipeEvent, "o", "trace", "1", "empty", nullField}, ""},
+		{[]any{"", pipeEvent, unknownField}, ""},
+		{[]any{"t", pipeEvent, nullField}, "warning|envelope/record-key|||"},
+		{[]any{"t", pipeEvent, "other"}, "warning|envelope/record-key|||"},
+		{[]any{"t", pipeEvent, "o", "__value_schema_id", "\x09"}, "invalid|envelope/header-"},
+		{[]any{"listed", "{}", nullField}, ""},
+		{[]any{"added", "{}", nullField}, ""},
+		{[]any{"other", "{}", nullField}, "invalid|"},
+		{[]any{"added", `{"n":["x"]}`, nullField}, "invalid|envelope/payload-valid|/n/0|shop/order.paid@1: found"},
+		{[]any{"added", `{"n":[` + strings.Repeat(`"x",`, 30) + `1]}`, nullField}, "invalid|envelope/payload-valid|/n/0|"},
+		{[]any{"compacted", nullField, "k"}, ""},
+		{[]any{"compacted", "", "k"}, "invalid|"},
+		{[]any{"added", nullField, "k"}, "invalid|envelope/event-json|"},
+		{[]any{"added", "{}" + strings.Repeat(" ", envelope.DefaultMaxBytes-2), "k"}, ""},
+		{[]any{"added", "{}" + strings.Repeat(" ", envelope.DefaultMaxBytes-1), "k"}, "invalid|envelope/event-size||event size"},
+		{[]any{"added", strings.Repeat(" ", 3<<20), "k"}, "invalid|envelope/event-size||record size"},
+		{nil, "error|malformed request: want a topic"},
+		{[]any{"t", pipeEvent, "o", "name"}, "error|malformed request: want a topic"},
+		{[]any{"t", unknownField, "o"}, "error|malformed request: only the key"},
+		{[]any{"t", 9}, "error|malformed request: field 2 has the length 9"},
+		{[]any{"t", pipeEvent, "o"}, ""},
+	}
+	var in, out bytes.Buffer
+	for _, c := range cases {
+		in.Write(requestFrame(c.request...))
+	}
+	if err := ServePipe(t.Context(), nil, pipeService(t), &in, &out); err != nil {
+		t.Fatal(err)
+	}
+	answers := &frames.Reader{From: bufio.NewReader(&out), Limit: 1 << 20}
+	if got := pipeAnswer(t, answers); got != "ready|shop|" {
+		t.Fatalf("the first frame is %q", got)
+	}
+	for i, c := range cases {
+		got := pipeAnswer(t, answers)
+		isBounded := strings.Count(got, "|") <= 1+3*maxViolations
+		if !strings.HasPrefix(got, c.want) || c.want == "" && got != "" || !isBounded {
+			t.Errorf("request %d: got %q, want %q", i, got, c.want)
+		}
+	}
+	if _, _, err := answers.Next(); err != io.EOF {
+		t.Errorf("after the last answer: got %v", err)
+	}
+}
+
+func TestPipeAllocatesNothingForAValidRecord(t *testing.T) {
+	s := pipeService(t)
+	schemas, err := s.openSchemas(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &pipe{}
+	if p.validator, err = s.validator(t.Context(), schemas, p); err != nil {
+		t.Fatal(err)
+	}
+	const records = 1000
+	requests := bytes.Repeat(append(requestFrame("orders", pipeEvent, "o", "trace", "1"), requestFrame("added", "{}", unknownField)...), records/2)
+	allocations := testing.AllocsPerRun(3, func() { p.serve(bytes.NewReader(requests), io.Discard, "shop") })
+	if allocations > 20 && !raceDetector() {
+		t.Errorf("%v allocations for %d records, want only those of the buffers", allocations, records)
+	}
+}
+
+func TestPipeHasNoVerdictWithoutTheSchema(t *testing.T) {
+	_, registry := remoteWithIDs(t)
+	cfg := config.Default()
+	cfg.Registry.URL = registry.URL
+	s := Service{Topics: []string{"orders=order.paid"}, Failed: func(error) {}}
+	s.UseRegistryDefaults(func(string) bool { return false })
+	in, requests := io.Pipe()
+	defer requests.Close()
+	replies, out := io.Pipe()
+	go func() { out.CloseWithError(ServePipe(t.Context(), cfg, s, in, out)) }()
+	answers := &frames.Reader{From: bufio.NewReader(replies)}
+	if got := pipeAnswer(t, answers); got != "ready|events|" {
+		t.Fatalf("the first frame is %q", got)
+	}
+	expect := func(value, kind string) {
+		t.Helper()
+		requests.Write(requestFrame("unlisted", value, nullField))
+		if got := pipeAnswer(t, answers); strings.Split(got, "|")[0] != kind {
+			t.Errorf("%q: got %q, want the kind %q", value, got, kind)
+		}
+	}
+	expect("\x00\x00\x00\x00\x07{}", "")
+	expect("\x00\x00\x00\x00\x07[]", "invalid")
+	expect("\x00\x00\x00\x00\x08{}", "invalid")
+	expect("{}", "invalid")
+	registry.Close()
+	expect("\x00\x00\x00\x00\x09{}", "error")
+	expect("\x00\x00\x00\x00\x07{}", "")
+}
+
+// raceDetector reports whether the race detector is on, under which pools drop what they hold.
+func raceDetector() bool {
+	info, _ := debug.ReadBuildInfo()
+	return slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+}
