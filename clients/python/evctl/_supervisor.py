@@ -31,13 +31,14 @@ class Supervisor:
         self._failure = ""
         self.registry: str | None = None  # the name that a child last gave
 
-    def start(self) -> None:
-        """Starts the first child and waits for it."""
+    def start(self) -> str:
+        """Starts the first child, waits for it, and returns the registry's name."""
         try:
             self._child = child = Child(self._command)
             self.registry = child.registry(child.started + self._start_limit)
             if self.registry is None:
                 raise StartupError(f"evctl was not ready within {self._start_limit:g} s: check its source of schemas, or raise timeout")
+            return self.registry
         except BaseException:
             self._discard("")
             raise

@@ -16,6 +16,8 @@ from ._reporter import Reporter
 from ._results import NoVerdictError, Outcome, Result
 from ._sessions import Session, Sessions
 
+_DEFAULT_REGISTRY = "events"
+
 
 class Validator:
     """Validates records in a child process. Threads and forked processes may share one validator.
@@ -62,13 +64,11 @@ class Validator:
         subjects = [f"--topic={topic}={subject}" for topic, subject in (topics or {}).items()]
         command = [_binary.find(binary), "serve", "--stdio", source, *subjects, *args]
         self._observing = observing = mode == "observe"
-        self._registry: str | None = None
+        self._registry = _DEFAULT_REGISTRY
         self._sessions = Sessions(lambda: Session(command, timeout, queue_size, Reporter(on_result, observing)))
         weakref.finalize(self, self._sessions.release)
         if bundle or not observing:
-            supervisor = self._sessions.current().supervisor
-            supervisor.start()
-            self._registry = supervisor.registry
+            self._registry = self._sessions.current().supervisor.start()
 
     def validate(self, topic: str | None, value: Data, key: Data | Key = Key.UNKNOWN, headers: Headers = None) -> None:
         """Validates one record. An outbox row has the topic "" or None, and a tombstone has the value None.
@@ -119,7 +119,8 @@ class Validator:
         A resent event must keep its id, so build an event once and store the bytes.
         """
         if not schema_ref and (writer_epoch is not None or origin_region is not None):
-            schema_ref = f"{self._registry_name()}/{event_type}@{schema_version}"
+            registry = self._sessions.current().supervisor.registry or self._registry
+            schema_ref = f"{registry}/{event_type}@{schema_version}"
         fields = {
             "event_id": str(event_id or _envelope.new_event_id()),
             "event_type": event_type,
@@ -136,14 +137,6 @@ class Validator:
             "traceparent": traceparent or None,
         }
         return _envelope.encode(fields, payload)
-
-    def _registry_name(self) -> str:
-        if self._registry is None:
-            supervisor = self._sessions.current().supervisor
-            if supervisor.registry is None:
-                supervisor.ask([_frames.request("", None, None, None)])  # any answer follows the name
-            self._registry = supervisor.registry
-        return self._registry or ""
 
     @property
     def counts(self) -> dict[Result, int]:

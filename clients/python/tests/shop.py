@@ -6,6 +6,7 @@ import atexit
 import functools
 import os
 import shutil
+import signal
 import subprocess
 import tempfile
 import unittest
@@ -56,6 +57,13 @@ def child_of(validator: evctl.Validator) -> int:
     child = validator._sessions.current().supervisor._child
     assert child
     return child._process.pid
+
+
+def hang(validator: evctl.Validator) -> int:
+    child = child_of(validator)
+    os.kill(child, signal.SIGSTOP)
+    os.waitpid(child, os.WUNTRACED)
+    return child
 
 
 class Case(unittest.TestCase):

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from shop import INVALID, VALID, Case, bundle, child_of
+from shop import INVALID, VALID, Case, bundle, child_of, hang
 
 import evctl
 
@@ -28,8 +28,7 @@ class Faults(Case):
     def test_hung_child_gives_no_verdict(self) -> None:
         for value in VALID, bytes(1 << 20):  # the second blocks the write
             validator = self.open(timeout=0.2)
-            child = child_of(validator)
-            os.kill(child, signal.SIGSTOP)
+            child = hang(validator)
             self.assertRaisesRegex(evctl.NoVerdictError, "no answer within", validator.validate, "orders", value)
             self.assert_reaped(child)
             validator._sessions.current().supervisor._timeout = 60
@@ -59,7 +58,7 @@ class Faults(Case):
 
     def during_a_hang(self, validator: evctl.Validator, handler: Callable[[], object]) -> None:
         self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, lambda *_: handler()))
-        os.kill(child_of(validator), signal.SIGSTOP)
+        hang(validator)
         signal.setitimer(signal.ITIMER_REAL, 0.1)
 
     def test_answer_to_an_interrupted_record_is_dropped(self) -> None:
@@ -120,4 +119,4 @@ assert child_of(v) == first
         self.assertEqual(self.run_program("enforce", "signal.signal(signal.SIGINT, signal.default_int_handler)" + program), "valid\n")
 
     def test_exit_ends_a_hung_child(self) -> None:
-        self.assert_reaped(int(self.run_program("enforce", "print(child_of(v)); os.kill(child_of(v), signal.SIGSTOP)")))
+        self.assert_reaped(int(self.run_program("enforce", "print(hang(v))")))

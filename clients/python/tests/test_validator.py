@@ -11,7 +11,7 @@ from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
-from shop import FIELDS, INVALID, VALID, Case, bundle, child_of
+from shop import FIELDS, INVALID, VALID, Case, bundle, child_of, hang
 
 import evctl
 from evctl import _binary, _frames
@@ -82,7 +82,7 @@ class Observing(Case):
 
     def test_full_queue_skips(self) -> None:
         validator = self.open(mode="observe", queue_size=3, on_result=lambda _: None)
-        os.kill(child_of(validator), signal.SIGSTOP)
+        hang(validator)
         for value in [bytes(33 << 20)] + [VALID] * 10:
             validator.validate("orders", value)
         os.kill(child_of(validator), signal.SIGCONT)
@@ -91,7 +91,7 @@ class Observing(Case):
 
     def test_registry_does_not_fail_creation(self) -> None:
         validator = self.open(bundle=None, registry="http://127.0.0.1:1", mode="observe", binary="missing", on_result=lambda _: None)
-        validator.validate("orders", VALID)
+        validator.validate("", validator.envelope(**FIELDS, writer_epoch=1, origin_region="eu-west-1"))
         validator.close()
         self.assertEqual(validator.counts["unchecked"], 1)
 
