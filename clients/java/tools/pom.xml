@@ -26,5 +26,10 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency> <!-- Checkstyle uses it without declaring it. -->
+      <groupId>commons-logging</groupId>
+      <artifactId>commons-logging</artifactId>
+      <version>1.3.5</version>
+    </dependency>
   </dependencies>
 </project>

@@ -38,7 +38,7 @@ final class Reporter {
         }
         try {
             listener.onResult(outcome);
-        } catch (Exception | LinkageError | AssertionError e) {
+        } catch (Throwable e) {
             log("listener", "the listener failed: " + e);
         }
     }

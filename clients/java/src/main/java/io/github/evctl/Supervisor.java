@@ -16,6 +16,7 @@ final class Supervisor {
     // The lock is fair, so a caller waits only for callers with earlier deadlines.
     private final ReentrantLock turn = new ReentrantLock(true);
     private long backoffMillis = FIRST_BACKOFF_MILLIS;
+    private String lastFailure; // null after an answer
     private volatile Child child;
     private volatile boolean closed;
     private volatile String registryName = "events";
@@ -42,7 +43,8 @@ final class Supervisor {
         try {
             return askTwice(request, deadline);
         } catch (TimeoutException e) {
-            throw new NoVerdictException("evctl did not answer within " + timeout.toMillis() + " ms");
+            String cause = lastFailure == null ? "" : ": " + lastFailure;
+            throw new NoVerdictException("evctl was not available within " + timeout.toMillis() + " ms" + cause);
         } catch (IOException e) {
             throw new NoVerdictException(closed ? "the validator is closed" : e.getMessage());
         } finally {
@@ -68,8 +70,10 @@ final class Supervisor {
         try {
             List<String> answer = child.ask(request, deadline);
             backoffMillis = FIRST_BACKOFF_MILLIS;
+            lastFailure = null;
             return answer;
         } catch (IOException e) {
+            lastFailure = e.getMessage();
             start(backoffMillis);
             backoffMillis = Math.min(2 * backoffMillis, LAST_BACKOFF_MILLIS);
             throw e;

@@ -1,0 +1,65 @@
+package io.github.evctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.Assert.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.After;
+import org.junit.BeforeClass;
+import org.junit.ClassRule;
+import org.junit.Rule;
+import org.junit.rules.TemporaryFolder;
+import org.junit.rules.Timeout;
+
+/** Gives each test class a bundle, and fails a test that leaves a child behind. */
+public abstract class Fixture {
+    @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
+    static final String VALID = "{\"n\": 1}";
+    static final String INVALID = "{\"n\": \"one\"}";
+    static Path bundle;
+
+    @Rule public final Timeout hang = Timeout.seconds(120);
+
+    @BeforeClass
+    public static void writeBundle() throws Exception {
+        Path root = FOLDER.newFolder().toPath();
+        Path subject = Files.createDirectories(root.resolve("schemas/shop/order.paid"));
+        Files.writeString(root.resolve("evctl.yaml"), "version: 1\nregistry: {name: shop, dir: schemas}\n");
+        Files.writeString(subject.resolve("1.json"), """
+            {"type": "object", "properties": {"n": {"type": "integer"}}, "additionalProperties": {"type": "integer"}}""");
+        run(new ProcessBuilder(System.getenv("EVCTL_BINARY"), "bundle", "-o", "contracts.zip").directory(root.toFile()));
+        bundle = root.resolve("contracts.zip");
+    }
+
+    @After
+    public void noChildIsLeft() {
+        assertEquals(List.of(), children());
+    }
+
+    static Options options() {
+        return Validator.options().bundle(bundle.toString()).topic("orders", "order.paid");
+    }
+
+    static List<ProcessHandle> children() {
+        return ProcessHandle.current().children().toList();
+    }
+
+    static ProcessHandle child() {
+        List<ProcessHandle> children = children();
+        assertEquals(1, children.size());
+        return children.get(0);
+    }
+
+    static void signal(String name, ProcessHandle process) throws Exception {
+        run(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()));
+    }
+
+    private static void run(ProcessBuilder command) throws IOException, InterruptedException {
+        Process process = command.redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(output, 0, process.waitFor());
+    }
+}
