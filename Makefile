@@ -48,7 +48,7 @@ demo-live: ## the example services on PostgreSQL and Kafka, with a handler and t
 
 ##@ Release
 
-dist: ## archives, wheels, npm and Debian packages, and container images in dist/; VERSION and PLATFORMS may be set
+dist: ## archives, wheels, npm and Debian packages, a jar, and container images in dist/; VERSION and PLATFORMS may be set
 	GOFLAGS="$(GOFLAGS) -trimpath" sh packaging/dist.sh
 
 pictures: build ## the pictures of the README, from real output; needs Chromium, cmark-gfm and a font with emoji
@@ -96,6 +96,9 @@ server-trials: ## the registry server under races on 1,000 subjects and 100 cras
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/kafka/broker.sh
 
+test-packages: ## the installed packages for Python, Node.js and Java on a real Kafka broker, with 20 kills of each child; see tests/clients/peers.sh
+	@sh tests/clients/peers.sh sh tests/kafka/broker.sh -timeout 30m -run BrokerKills ./clients
+
 test-archive: ## evctl archive on moto, an S3 emulator, and its files in pyarrow; pip brings both
 	@sh tests/archive/peers.sh
 
@@ -140,6 +143,9 @@ bench-archive: ## evctl archive beside kcat and zstd on a real Kafka broker, and
 
 bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate limit and its memory; RECORDS=200000 is smaller
 	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay
+
+bench-packages: ## CPU time of the packages for Python, Node.js and Java beside HTTP and native validators; needs what test-packages needs
+	@sh tests/clients/peers.sh go -C tests test -tags peers -count 1 -timeout 30m -v -run TestCost ./clients
 
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh

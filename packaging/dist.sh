@@ -1,6 +1,7 @@
 #!/bin/sh
 # Builds the files of a release: for each platform an archive with completions and man pages,
-# a wheel and an npm package; for Linux also a .deb and container images; and checksums.txt.
+# a wheel and an npm package; for Linux also a .deb and container images; for all platforms together
+# the library for Node.js, and a jar with its POM; and checksums.txt.
 # Each archive, package and image has the licence notices of all that its binary links.
 #
 #   packaging/dist.sh [FOLDER]      default: dist
@@ -8,6 +9,7 @@
 # VERSION (default: git describe) and PLATFORMS (OS/ARCH …) may be set. Needs
 # tar, gzip and, for Windows, zip. The nfpm on PATH is used, or else go runs it.
 # The image for CI jobs needs mmdebstrap and Debian's packages. CI_IMAGE=no leaves that image out.
+# The jar needs a JDK of version 17 or newer, and Maven or EVCTL_JARS (see jar.sh). JAR=no leaves the jar out.
 set -eu
 mkdir -p "${1:-dist}"
 out=$(cd "${1:-dist}" && pwd)
@@ -18,6 +20,11 @@ version=${tag#v}
 if [ "${CI_IMAGE:-}" != no ] && ! command -v mmdebstrap >/dev/null; then
 	echo "dist: the image for CI jobs is left out: it needs mmdebstrap" >&2
 	CI_IMAGE=no
+fi
+can_build_jar() { command -v javac && { [ -n "${EVCTL_JARS:-}" ] || command -v mvn; }; }
+if [ "${JAR:-}" != no ] && ! can_build_jar >/dev/null; then
+	echo "dist: the jar is left out: it needs a JDK and Maven" >&2
+	JAR=no
 fi
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -45,6 +52,7 @@ gzip -9n "$work"/common/man/*.1
 
 go -C packaging build -o "$work/host/" ./...
 config=$PWD/packaging/nfpm.yaml
+set -- # the platforms of the jar, each with its binary and notices
 for platform in $PLATFORMS; do
 	os=${platform%/*} arch=${platform#*/}
 	name=evctl_${version}_${os}_$arch
@@ -67,6 +75,7 @@ for platform in $PLATFORMS; do
 	fi
 	"$work/host/wheel" -binary "$binary" -license LICENSE -notices "$notices" -platform "$platform" -version "$version" -time "$SOURCE_DATE_EPOCH" -out "$work/release"
 	sh packaging/npm.sh "$binary" LICENSE "$notices" "$platform" "$version" "$work/release/$name.npm.tgz"
+	set -- "$@" "$platform" "$binary" "$notices"
 	if [ "$os" = linux ]; then
 		(cd "$work/$name" && export VERSION="$version" ARCH="$arch" && package --config "$config" --target "$work/release/$name.deb" >/dev/null)
 		cat "$notices" third_party/caroots/NOTICE.md >"$work/image-notices"
@@ -77,6 +86,8 @@ for platform in $PLATFORMS; do
 		image -base "$work/debian-$arch.tar" >"$work/release/$name.ci-image.tar"
 	fi
 done
+sh packaging/npm-library.sh LICENSE "$version" "$work/release/evctl_${version}_validator.npm.tgz"
+[ "${JAR:-}" = no ] || sh packaging/jar.sh LICENSE "$version" "$work/release" "$@"
 
 # The previous release is replaced only by a complete one.
 (cd "$work/release" && sha256 evctl[_-]* >checksums.txt)

@@ -27,7 +27,7 @@ jobs:
           check-latest: true # as for govulncheck
           cache: false
       - run: sh packaging/notes.sh "$GITHUB_REF_NAME" CHANGELOG.md >"$RUNNER_TEMP/notes.md"
-      - run: sudo apt-get update && sudo apt-get install -y mmdebstrap debian-archive-keyring
+      - run: sudo apt-get update && sudo apt-get install -y mmdebstrap debian-archive-keyring default-jdk-headless maven
       - run: make dist VERSION="$GITHUB_REF_NAME"
       - name: Publish
         env:

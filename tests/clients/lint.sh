@@ -1,17 +1,18 @@
 #!/bin/sh
-# lint.sh TOOLS: runs the linters and type checkers on the Python and TypeScript clients
-# and on their tests. TOOLS is the folder in which .ci/run installs them.
+# lint.sh TOOLS: runs the linters and type checkers on the packages in clients/ and on their
+# tests. TOOLS is the folder in which .ci/run installs them.
 set -eu
 tools=$1
 cd "$(dirname "$0")/../.."
 PATH=$tools/venv/bin:$tools/node_modules/.bin:$PATH
 
-settings=examples/clients/pyproject.toml
-set -- examples/clients/*.py tests/clients/testdata/*.py
+settings=clients/python/pyproject.toml
+set -- clients/python tests/clients/testdata/*.py tests/clients/testdata/peers/*.py
 ruff check --no-cache --config "$settings" "$@"
 ruff format --no-cache --config "$settings" --check "$@"
-mypy --cache-dir "$tools/mypy" --config-file "$settings" "$@"
+mypy --cache-dir "$tools/mypy" --config-file "$settings" clients/python tests/clients/testdata/*.py
 
-set -- examples/clients/*.ts tests/clients/testdata/*.ts
-tsc --noEmit --strict --erasableSyntaxOnly --skipLibCheck --module nodenext --typeRoots "$tools/node_modules/@types" --types node "$@"
-biome check --error-on-warnings --indent-style=space --line-width=140 "$@"
+tsc -p clients/node --typeRoots "$tools/node_modules/@types"
+biome check --error-on-warnings --indent-style=space --line-width=140 clients/node tests/clients/testdata/*.js tests/clients/testdata/peers/*.js
+
+sh clients/java/check.sh lint "$tools/java"

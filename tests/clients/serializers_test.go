@@ -1,7 +1,6 @@
 package clients
 
 import (
-	"cmp"
 	"maps"
 	"os"
 	"os/exec"
@@ -9,16 +8,14 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/sr"
+
+	"github.com/evctl/evctl/tests/clients/drivers"
 )
 
-// EVCTL_TEST_PYTHON names a Python that has confluent-kafka.
 func TestConfluentSerializers(t *testing.T) {
 	t.Parallel()
-	needs(t, "protoc", "protobuf-compiler")
-	python := cmp.Or(os.Getenv("EVCTL_TEST_PYTHON"), "python3")
-	if exec.Command(python, "-c", "import confluent_kafka").Run() != nil {
-		t.Skip("confluent-kafka for Python is not installed")
-	}
+	drivers.Need(t, "protoc", "protobuf-compiler")
+	python := drivers.Python(t, "confluent_kafka", "confluent-kafka")
 	generated := t.TempDir()
 	output(t, exec.Command("protoc", "-Itestdata", "--python_out="+generated, "shop.proto"))
 
@@ -30,7 +27,7 @@ func TestConfluentSerializers(t *testing.T) {
 	remote := folder(t, map[string]string{"evctl.yaml": topics + "registry: {name: events, url: '" + registry + "'}\n"})
 	client, err := sr.NewClient(sr.URLs(registry))
 	must(t, err)
-	_, err = client.CreateSchema(t.Context(), "order.paid", sr.Schema{Type: sr.TypeJSON, Schema: shop["schemas/events/order.paid/1.json"]})
+	_, err = client.CreateSchema(t.Context(), "order.paid", sr.Schema{Type: sr.TypeJSON, Schema: paidSchema})
 	must(t, err)
 
 	// The first two servers start before the serializers have registered anything.
@@ -40,7 +37,7 @@ func TestConfluentSerializers(t *testing.T) {
 	check := func(name, address string) {
 		t.Run(name, func(t *testing.T) {
 			script := exec.Command(python, "-B", "testdata/serializers.py", registry, address)
-			script.Env = append(os.Environ(), "PYTHONPATH="+examples+string(os.PathListSeparator)+generated)
+			script.Env = append(os.Environ(), "PYTHONPATH="+generated)
 			checkVerdicts(t, output(t, script))
 		})
 	}
@@ -74,7 +71,7 @@ func checkVerdicts(t *testing.T, lines string) {
 }
 
 // output returns the standard output of a command that must succeed, and logs the rest.
-func output(t *testing.T, cmd *exec.Cmd) string {
+func output(t testing.TB, cmd *exec.Cmd) string {
 	t.Helper()
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()

@@ -1,3 +1,5 @@
+// Package clients tests the packages for Python, Node.js and Java in the folder clients,
+// and the HTTP protocol of evctl serve.
 package clients
 
 import (

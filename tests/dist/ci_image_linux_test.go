@@ -20,7 +20,7 @@ func TestCIImage(t *testing.T) {
 	}
 	dir := t.TempDir()
 	root := filepath.Join(dir, "root")
-	run(t, 0, []string{"VERSION=" + tag, "PLATFORMS=linux/" + runtime.GOARCH}, "sh", "../../packaging/dist.sh", dir)
+	run(t, 0, []string{"VERSION=" + tag, "PLATFORMS=linux/" + runtime.GOARCH, "JAR=no"}, "sh", "../../packaging/dist.sh", dir)
 	run(t, 0, nil, "skopeo", "copy", "oci-archive:"+filepath.Join(dir, name+".ci-image.tar"), "oci:"+dir+"/oci:test")
 	run(t, 0, nil, "umoci", "raw", "unpack", "--image", dir+"/oci:test", root)
 	checkImageNotices(t, root)

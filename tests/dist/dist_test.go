@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/tests/clients/drivers"
 )
 
 const (
@@ -48,12 +49,21 @@ func TestRelease(t *testing.T) {
 	releases := t.TempDir()
 	dist := filepath.Join(releases, tag)
 	env := []string{"VERSION=" + tag, "PLATFORMS=" + runtime.GOOS + "/" + runtime.GOARCH, "CI_IMAGE=no"}
+	if jars, ok := drivers.Jars(); ok {
+		env = append(env, "EVCTL_JARS="+jars)
+	} else {
+		env = append(env, "JAR=no") // the test of the jar skips
+	}
 	run(t, 0, env, "sh", "../../packaging/dist.sh", dist)
 	path := func(file string) string { return filepath.Join(dist, file) }
 
 	t.Run("checksums", func(t *testing.T) {
 		list := read(t, path("checksums.txt"))
-		for _, file := range []string{name + ".tar.gz", name + ".deb", name + ".image.tar", name + ".npm.tgz", wheelIn(t, dist)} {
+		files := []string{name + ".tar.gz", name + ".deb", name + ".image.tar", name + ".npm.tgz", "evctl_1.2.3_validator.npm.tgz", wheelIn(t, dist)}
+		if _, err := os.Stat(path("evctl-1.2.3.jar")); err == nil {
+			files = append(files, "evctl-1.2.3.jar", "evctl-1.2.3.pom")
+		}
+		for _, file := range files {
 			if line := fmt.Sprintf("%x  %s\n", sha256.Sum256([]byte(read(t, path(file)))), file); !strings.Contains(list, line) {
 				t.Errorf("checksums.txt lacks %s", line)
 			}
@@ -77,10 +87,11 @@ func TestRelease(t *testing.T) {
 	t.Run("notices", func(t *testing.T) { checkPackagedNotices(t, dist) })
 	t.Run("wheel", func(t *testing.T) { checkWheel(t, path(wheelIn(t, dist))) })
 	t.Run("npm", func(t *testing.T) { checkNPM(t, path(name+".npm.tgz")) })
+	t.Run("libraries", func(t *testing.T) { checkLibraries(t, dist) })
 	t.Run("image", func(t *testing.T) { checkImage(t, path(name+".image.tar")) })
 	t.Run("the image is reproducible", func(t *testing.T) {
 		again := t.TempDir()
-		run(t, 0, append(env, "TZ=Asia/Tokyo"), "sh", "../../packaging/dist.sh", again)
+		run(t, 0, append(env, "TZ=Asia/Tokyo", "JAR=no"), "sh", "../../packaging/dist.sh", again)
 		if read(t, filepath.Join(again, name+".image.tar")) != read(t, path(name+".image.tar")) {
 			t.Error("a second build gives other bytes")
 		}

@@ -1,14 +1,12 @@
 package dist
 
 import (
-	"os"
-	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/tests/clients/drivers"
 )
 
 func wheelIn(t *testing.T, dist string) string {
@@ -61,25 +59,8 @@ func newShop(t *testing.T) *shop {
 	s := &shop{Sandbox: gittest.New(t)}
 	s.Repo("shop")
 	s.Commit("shop", "paid.avsc", paid)
-	s.env = []string{"PATH=" + pathWithout(t, "go", "evctl")}
+	s.env = []string{"PATH=" + drivers.PathWithout(t, "go", "evctl")}
 	return s
-}
-
-// pathWithout returns a folder with a link to each program on PATH but the named ones.
-func pathWithout(t *testing.T, programs ...string) string {
-	bin := t.TempDir()
-	for _, folder := range filepath.SplitList(os.Getenv("PATH")) {
-		entries, _ := os.ReadDir(folder)
-		for _, entry := range entries {
-			if !slices.Contains(programs, entry.Name()) {
-				_ = os.Symlink(filepath.Join(folder, entry.Name()), filepath.Join(bin, entry.Name())) // the first of a name stays
-			}
-		}
-	}
-	if _, err := exec.LookPath(filepath.Join(bin, "git")); err != nil {
-		t.Fatal(err)
-	}
-	return bin
 }
 
 func (s *shop) sh(t *testing.T, code int, script string) string {

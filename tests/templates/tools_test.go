@@ -85,6 +85,7 @@ func TestShellcheck(t *testing.T) {
 		t.Fatal(err)
 	}
 	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/packaging/npm.sh", source+"/packaging/notes.sh",
+		source+"/packaging/npm-library.sh", source+"/packaging/jar.sh", source+"/tests/clients/peers.sh",
 		source+"/.ci/run", source+"/tests/smoke.sh",
 		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh", source+"/tests/pictures/draw.sh")
 	if out, err := run(t, ".", nil, need(t, "shellcheck"), scripts...); err != nil {

@@ -4,12 +4,15 @@ Each serializer registers its schema while the validation server runs. The outpu
 line for each record: its topic, its kind, and "valid" or the first rule violated.
 """
 
+from __future__ import annotations
+
+import base64
+import http.client
 import importlib
 import json
 import sys
-from typing import Any
+from typing import Any, NamedTuple
 
-import client
 from confluent_kafka import schema_registry
 from confluent_kafka.schema_registry.avro import AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONSerializer
@@ -17,6 +20,13 @@ from confluent_kafka.schema_registry.protobuf import ProtobufSerializer
 from confluent_kafka.serialization import MessageField, SerializationContext
 
 Value = dict[str, Any]
+
+
+class Record(NamedTuple):
+    topic: str
+    value: bytes | None
+    headers: list[tuple[str, str | bytes | None]]
+
 
 PAYLOAD: Value = {"order_id": "o_1", "amount_minor": 7, "currency": "EUR"}
 EVENT: Value = {
@@ -34,7 +44,7 @@ EVENT: Value = {
 PLACES = {"prefix": schema_registry.prefix_schema_id_serializer, "header": schema_registry.header_schema_id_serializer}
 
 registry = schema_registry.SchemaRegistryClient({"url": sys.argv[1]})
-validator = client.Validator(sys.argv[2], timeout=60)
+server = http.client.HTTPConnection(sys.argv[2], timeout=60)
 messages = importlib.import_module("shop_pb2")  # the test generates the module
 
 
@@ -50,7 +60,7 @@ def json_schema(value: object) -> object:
     return {"type": "integer" if isinstance(value, int) else "string"}
 
 
-def serialize(topic: str, value: Value) -> client.Record:
+def serialize(topic: str, value: Value) -> Record:
     shape, schema_format, place = topic.split(".")
     name = "Paid" if shape == "plain" else "Event"
     conf = {"schema.id.serializer": PLACES[place], "subject.name.strategy": schema_registry.topic_subject_name_strategy}
@@ -64,21 +74,29 @@ def serialize(topic: str, value: Value) -> client.Record:
         message = getattr(messages, name)
         data = ProtobufSerializer(message, registry, conf=conf)(message(**value), context)
     assert bool(headers) == (place == "header")
-    return client.Record(topic, data, headers)
+    return Record(topic, data, headers)
 
 
-def with_unknown_id(record: client.Record) -> client.Record:
+def with_unknown_id(record: Record) -> Record:
     def spoil(data: object) -> bytes:
         assert isinstance(data, bytes)
         return data[:2] + b"\x7f\x7f\x7f" + data[5:]
 
-    if isinstance(record.headers, list) and record.headers:
+    if record.headers:
         return record._replace(headers=[(key, spoil(value)) for key, value in record.headers])
     return record._replace(value=spoil(record.value))
 
 
-def report(kind: str, record: client.Record) -> None:
-    [verdict] = validator.validate_batch([record])
+def encode(data: object) -> str:
+    assert isinstance(data, bytes)
+    return base64.b64encode(data).decode()
+
+
+def report(kind: str, record: Record) -> None:
+    headers = [{"key": key, "value": encode(value)} for key, value in record.headers]
+    batch = {"records": [{"topic": record.topic, "headers": headers, "value": encode(record.value)}]}
+    server.request("POST", "/v1/validate/batch", json.dumps(batch))
+    [verdict] = json.load(server.getresponse())["verdicts"]
     print(record.topic, kind, "valid" if verdict["valid"] else verdict["faults"][0]["rule"])
     print(record.topic, kind, verdict, file=sys.stderr)
 
