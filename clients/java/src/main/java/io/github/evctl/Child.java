@@ -20,13 +20,20 @@ import java.util.function.Consumer;
 final class Child {
     private static final long START_SECONDS = 60;
     private static final long WATCH_MILLIS = 50;
+    private static final long EXIT_NANOS = SECONDS.toNanos(5);
 
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private final CompletableFuture<Void> predecessorGone;
     private volatile Process process;
     private volatile boolean killed;
     private volatile Long answerDue;
     private DataInputStream output;
+
+    /** The predecessor is null for the first child. A process starts only when its predecessor is gone. */
+    Child(Child predecessor) {
+        predecessorGone = predecessor == null ? CompletableFuture.completedFuture(null) : predecessor.gone;
+    }
 
     /** Starts the process after a delay, and passes the registry's name to onReady. */
     void start(Command command, long delayMillis, Consumer<String> onReady) {
@@ -77,12 +84,10 @@ final class Child {
     /** Kills the process, and waits briefly until it is gone. */
     void close() {
         kill();
-        if (process != null) {
-            await(gone, SECONDS.toNanos(1));
-        }
+        await(gone, EXIT_NANOS);
     }
 
-    void kill() {
+    private void kill() {
         killed = true;
         ready.completeExceptionally(new IOException("evctl was stopped"));
         Process running = process;
@@ -94,6 +99,7 @@ final class Child {
 
     private void live(Command command, long delayMillis, Consumer<String> onReady) {
         try {
+            await(predecessorGone, EXIT_NANOS);
             await(ready, MILLISECONDS.toNanos(delayMillis));
             if (killed) {
                 return;

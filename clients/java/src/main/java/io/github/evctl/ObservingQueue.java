@@ -52,7 +52,7 @@ final class ObservingQueue {
             skip(entry.topic());
         }
         stopChild.run();
-        Child.await(drained, SECONDS.toNanos(1));
+        Child.await(drained, SECONDS.toNanos(2));
     }
 
     private void skip(String topic) {

@@ -84,7 +84,7 @@ final class Supervisor {
         if (closed) {
             return;
         }
-        child = new Child();
+        child = new Child(child);
         child.start(command, delayMillis, name -> registryName = name);
     }
 }

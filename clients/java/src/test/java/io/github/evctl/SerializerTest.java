@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -99,13 +100,12 @@ public class SerializerTest extends Fixture {
     public void closingAProducerEndsItsChild() throws Exception {
         try (ServerSocket silentBroker = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             properties.put("bootstrap.servers", "127.0.0.1:" + silentBroker.getLocalPort());
-            properties.put("enable.idempotence", "false"); // close would wait for the producer's id
             properties.put("key.serializer", StringSerializer.class.getName());
             properties.put("value.serializer", ValidatingSerializer.class.getName());
             for (int i = 0; i < 2; i++) {
                 KafkaProducer<String, String> producer = new KafkaProducer<>(properties);
                 child();
-                producer.close();
+                producer.close(Duration.ZERO);
             }
         }
     }
