@@ -100,6 +100,7 @@ public class SerializerTest extends Fixture {
     public void closingAProducerEndsItsChild() throws Exception {
         try (ServerSocket silentBroker = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             properties.put("bootstrap.servers", "127.0.0.1:" + silentBroker.getLocalPort());
+            properties.put("request.timeout.ms", "100"); // close waits that long for the broker
             properties.put("key.serializer", StringSerializer.class.getName());
             properties.put("value.serializer", ValidatingSerializer.class.getName());
             for (int i = 0; i < 2; i++) {
