@@ -115,7 +115,7 @@ final class Child {
             ready.complete(null);
             watch();
         } catch (IOException | InterruptedException | RuntimeException e) {
-            ready.completeExceptionally(e);
+            ready.completeExceptionally(new IOException("cannot start evctl with " + command.source() + ": " + e.getMessage(), e));
         } finally {
             kill();
             if (process != null) {

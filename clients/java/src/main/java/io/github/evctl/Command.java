@@ -19,16 +19,19 @@ final class Command {
     private final Path folder;
     private final List<String> flags;
     private final String bundle;
-    private final byte[] bundleResource;
+    private final ClassLoader application = Thread.currentThread().getContextClassLoader();
 
     /** The binary is null for the jar's own. The bundle is null if the flags name a registry. */
-    Command(String binary, Path folder, String bundle, List<String> flags) throws IOException {
+    Command(String binary, Path folder, String bundle, List<String> flags) {
         this.binary = binary;
         this.folder = folder;
         this.flags = List.copyOf(flags);
         this.bundle = bundle;
-        boolean onClassPath = bundle != null && bundle.startsWith(CLASSPATH);
-        bundleResource = onClassPath ? readResource(bundle.substring(CLASSPATH.length())) : null;
+    }
+
+    /** Names the source of the schemas. A registry's address may hold a password, so it is left out. */
+    String source() {
+        return bundle == null ? "the registry" : "the bundle " + bundle;
     }
 
     Process start() throws IOException {
@@ -50,11 +53,12 @@ final class Command {
     }
 
     private String bundleFile() throws IOException {
-        if (bundleResource == null) {
+        if (!bundle.startsWith(CLASSPATH)) {
             return bundle;
         }
-        String name = "bundle-" + UUID.nameUUIDFromBytes(bundleResource) + ".zip";
-        return PrivateFolder.extract(folder, name, () -> new ByteArrayInputStream(bundleResource)).toString();
+        byte[] content = readResource(bundle.substring(CLASSPATH.length()));
+        String name = "bundle-" + UUID.nameUUIDFromBytes(content) + ".zip";
+        return PrivateFolder.extract(folder, name, () -> new ByteArrayInputStream(content)).toString();
     }
 
     private Path ownBinary() throws IOException {
@@ -77,9 +81,8 @@ final class Command {
         return system.replace("mac", "darwin") + "-" + processor.replace("x86_64", "amd64").replace("aarch64", "arm64");
     }
 
-    private static byte[] readResource(String path) throws IOException {
+    private byte[] readResource(String path) throws IOException {
         String name = path.startsWith("/") ? path.substring(1) : path;
-        ClassLoader application = Thread.currentThread().getContextClassLoader();
         boolean inApplication = application != null && application.getResource(name) != null;
         ClassLoader loader = inApplication ? application : Command.class.getClassLoader();
         try (InputStream in = loader.getResourceAsStream(name)) {

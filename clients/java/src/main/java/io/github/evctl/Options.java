@@ -88,20 +88,24 @@ public final class Options {
      * @throws StartupException if the child cannot start, or cannot load the schemas
      */
     public Validator start() {
-        require((bundle == null) != (registry == null), "set either a bundle or a registry");
-        try {
-            Supervisor supervisor = new Supervisor(command(), timeout);
-            if (bundle != null || mode == Mode.ENFORCE) {
-                supervisor.awaitReady();
-            }
-            return new Validator(supervisor, mode, queueSize, listener);
-        } catch (IOException e) {
-            String source = bundle == null ? "the registry" : "the bundle " + bundle;
-            throw new StartupException("cannot start evctl with " + source + ": " + e.getMessage());
-        }
+        return start(bundle != null);
     }
 
-    private Command command() throws IOException {
+    /** An enforcing validator always waits for the child. One that does not wait reports a failed start as UNCHECKED. */
+    Validator start(boolean waitWhenObserving) {
+        require((bundle == null) != (registry == null), "set either a bundle or a registry");
+        Supervisor supervisor = new Supervisor(command(), timeout);
+        if (mode == Mode.ENFORCE || waitWhenObserving) {
+            try {
+                supervisor.awaitReady();
+            } catch (IOException e) {
+                throw new StartupException(e.getMessage());
+            }
+        }
+        return new Validator(supervisor, mode, queueSize, listener);
+    }
+
+    private Command command() {
         List<String> words = new ArrayList<>(flags);
         if (registry != null) {
             words.add("--registry=" + registry);

@@ -3,6 +3,7 @@ package io.github.evctl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,13 +18,18 @@ final class SerializerConfig {
 
     private SerializerConfig() { }
 
+    /** Returns a copy of the library's own properties. */
+    static Map<String, Object> settings(Map<String, ?> properties) {
+        Map<String, Object> settings = new HashMap<>(properties);
+        settings.entrySet().removeIf(entry -> !entry.getKey().startsWith("evctl.") || entry.getValue() == null);
+        return settings;
+    }
+
     static Options options(Map<String, ?> properties) {
         Options options = Validator.options();
-        for (String name : properties.keySet()) {
+        for (String name : settings(properties).keySet()) {
             try {
-                if (name.startsWith("evctl.") && properties.get(name) != null) {
-                    set(options, name, properties);
-                }
+                set(options, name, properties);
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(name, properties.get(name), e.getMessage());
             }

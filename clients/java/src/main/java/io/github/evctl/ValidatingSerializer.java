@@ -21,6 +21,7 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
     private volatile Validator validator;
     // Spring gives one instance to several producers. It configures the instance for each, and each closes it.
     private int users;
+    private Map<String, Object> settings;
 
     /** Creates a serializer that {@link #configure} sets up. */
     public ValidatingSerializer() { }
@@ -30,8 +31,12 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
         if (isKey) {
             throw new ConfigException("ValidatingSerializer checks values: name it in value.serializer, not in key.serializer");
         }
+        Map<String, Object> wanted = SerializerConfig.settings(properties);
         if (users == 0) {
             open(properties);
+            settings = wanted;
+        } else if (!wanted.equals(settings)) {
+            throw new ConfigException("Producers that share a ValidatingSerializer need the same evctl properties: give this producer its own");
         }
         users++;
     }
@@ -74,7 +79,7 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
         serializer.configure(properties, false);
         delegate = serializer;
         try {
-            validator = options.start();
+            validator = options.start(false); // Spring calls configure inside a send
         } catch (StartupException e) {
             serializer.close();
             throw e;

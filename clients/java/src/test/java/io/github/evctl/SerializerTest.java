@@ -83,9 +83,41 @@ public class SerializerTest extends Fixture {
         assertEquals(List.of(Result.OBSERVED), Metrics.RESULTS);
     }
 
+    // Spring configures a serializer inside the first send.
+    @Test
+    public void observingSendsAlthoughTheChildCannotStart() {
+        properties.put("evctl.timeout.ms", "60000");
+        properties.put("evctl.mode", "observe");
+        for (String name : List.of("missing.zip", "classpath:missing.zip")) {
+            List<Outcome> outcomes = new CopyOnWriteArrayList<>();
+            properties.put("evctl.bundle", name);
+            properties.put("evctl.listener", (Listener) outcomes::add);
+            try (serializer) {
+                serializer.configure(properties, false);
+                assertArrayEquals(VALID.getBytes(UTF_8), serializer.serialize("orders", VALID));
+                while (outcomes.isEmpty()) {
+                    Thread.yield();
+                }
+            }
+            String reason = outcomes.get(0).error().getMessage();
+            assertTrue(reason, reason.contains(name));
+        }
+    }
+
+    @Test
+    public void aSharedInstanceRefusesOtherSettings() {
+        properties.put("evctl.mode", "observe");
+        try (serializer) {
+            serializer.configure(properties, false);
+            properties.put("evctl.mode", "enforce");
+            assertThrows(ConfigException.class, () -> serializer.configure(properties, false));
+        }
+    }
+
     @Test
     public void producersMayShareAnInstance() {
         serializer.configure(properties, false);
+        properties.put("transactional.id", "second");
         serializer.configure(properties, false);
         serializer.close();
         serializer.serialize("orders", VALID);
