@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import queue
+import sys
 import threading
 
 from . import _frames
@@ -10,6 +11,8 @@ from ._reporter import Reporter
 from ._results import NoVerdictError, Outcome
 from ._supervisor import Supervisor
 
+DRAIN_LIMIT = 2.0
+_EXIT_PRIORITY = 100  # before multiprocessing closes the queues that a callback may use
 _QUEUE_BYTES = 32 << 20
 _BATCH = 2000  # each exchange waits for the interpreter's lock, so one record at a time would fall behind a busy sender
 
@@ -38,6 +41,10 @@ class Observer:
     def _start(self) -> threading.Thread:
         thread = threading.Thread(target=self._run, name="evctl-observer", daemon=True)
         thread.start()
+        # A forked worker of multiprocessing runs only these finalizers, and no exit handlers.
+        workers = sys.modules.get("multiprocessing")
+        if workers and workers.parent_process():
+            workers.util.Finalize(None, self.close, args=(DRAIN_LIMIT,), exitpriority=_EXIT_PRIORITY)
         return thread
 
     def _run(self) -> None:

@@ -6,11 +6,10 @@ import os
 import weakref
 from collections.abc import Callable, Sequence
 
-from ._observer import Observer
+from ._observer import DRAIN_LIMIT, Observer
 from ._reporter import Reporter
 from ._supervisor import Supervisor
 
-_DRAIN_LIMIT = 2.0
 _REPORT_LIMIT = 0.5
 
 
@@ -21,7 +20,7 @@ class Session:
         self.observer = Observer(self.supervisor, reporter, queue_size)
 
     def close(self) -> None:
-        self.observer.close(_DRAIN_LIMIT)
+        self.observer.close(DRAIN_LIMIT)
         self.supervisor.close()
         self.observer.close(_REPORT_LIMIT)  # the rest of the queue is now reported as unchecked
 

@@ -106,6 +106,15 @@ v.validate("orders", VALID)
         for mode in "enforce", "observe":
             self.assertEqual(self.run_program(mode, program), "valid\nvalid\n")
 
+    def test_multiprocessing_worker_reports_its_queue(self) -> None:
+        program = """
+import multiprocessing
+worker = multiprocessing.get_context("fork").Process(target=v.validate, args=("orders", INVALID))
+worker.start()
+worker.join()
+"""
+        self.assertEqual(self.run_program("observe", program), "observed\n")
+
     def test_ctrl_c_spares_the_child(self) -> None:
         program = """
 first = child_of(v)
