@@ -12,9 +12,9 @@ const MAX_ANSWER_BYTES = 64 << 20;
  * @param {string} topic @param {Bytes | null} value @param {Bytes | null} [key] @param {Headers | null} [headers]
  */
 function encodeRequest(topic, value, key, headers) {
-  const fields = [topic, value ?? null, key];
+  const fields = [topic, value ?? null, scalarAsText(key)];
   for (const [name, values] of headerEntries(headers)) {
-    for (const one of [values].flat()) fields.push(name, one ?? null);
+    for (const one of [values].flat()) fields.push(name, scalarAsText(one) ?? null);
   }
   const lengths = fields.map(lengthOf);
   const size = lengths.reduce((sum, length) => sum + 4 + Math.max(length, 0), 0);
@@ -34,6 +34,11 @@ function headerEntries(headers) {
   if (!headers) return [];
   if (!(Symbol.iterator in headers)) return Object.entries(headers);
   return Array.from(headers).flatMap((header) => (Array.isArray(header) ? [[header[0], header[1]]] : Object.entries(header)));
+}
+
+/** kafkajs sends a number or a boolean as its text. @param {Bytes | null | undefined} field */
+function scalarAsText(field) {
+  return ["number", "bigint", "boolean"].includes(typeof field) ? String(field) : field;
 }
 
 /** @param {unknown} field */

@@ -27,6 +27,8 @@ class Supervisor {
   #pause;
   #backoffMs = FIRST_BACKOFF_MS;
   #lastFailure = "";
+  /** No request is late before this time, because a child that answers is working through its backlog. */
+  #nextAnswerDue = 0;
   #closed = false;
   /** @type {(failure?: string) => void} */
   #onStart = () => {};
@@ -105,6 +107,7 @@ class Supervisor {
   #answered(answers) {
     if (answers.length > this.#queue.length) return this.#child?.fail("evctl sent more answers than it got records");
     this.#backoffMs = FIRST_BACKOFF_MS;
+    this.#nextAnswerDue = performance.now() + this.#timeoutMs;
     for (const [i, request] of this.#queue.splice(0, answers.length).entries()) request.answer(answers[i]);
     this.#watch();
   }
@@ -130,14 +133,19 @@ class Supervisor {
       return this.#onIdle();
     }
     // setImmediate lets Node first read the answers that arrived while the event loop was blocked.
-    this.#watchdog ??= setTimeout(() => setImmediate(() => this.#expire()), this.#queue[0].deadline - performance.now());
+    this.#watchdog ??= setTimeout(() => setImmediate(() => this.#expire()), this.#dueOf(this.#queue[0]) - performance.now());
     this.#watchdog.ref();
+  }
+
+  /** @param {Request} request */
+  #dueOf(request) {
+    return Math.max(request.deadline, this.#nextAnswerDue);
   }
 
   #expire() {
     this.#watchdog = undefined;
     const now = performance.now();
-    const late = (/** @type {Request} */ request) => request.deadline <= now;
+    const late = (/** @type {Request} */ request) => this.#dueOf(request) <= now;
     if (this.#child?.ready && this.#queue.some(late)) this.#child.fail("evctl did not answer");
     this.#drop(late, `no answer within ${this.#timeoutMs} ms: ${this.#lastFailure || "evctl is still starting"}`);
   }

@@ -49,6 +49,13 @@ test("a child that stops reading gives no verdict, and is replaced", async (t) =
   assertGone(pids().slice(0, 1));
 });
 
+test("a backlog does not time out while the child answers", async (t) => {
+  const answers = String.raw`for i in $(seq 15); do sleep 0.1; printf '\0\0\0\0'; done; exec cat >/dev/null`;
+  const { validator, pids } = await start(t, { timeoutMs: 1_200 }, readyThen(`head -c 1 >/dev/null; ${answers}`));
+  await Promise.all(Array.from({ length: 15 }, () => validator.validate("orders", VALID)));
+  assert.equal(pids().length, 1);
+});
+
 test("a record that ends two children is not asked again", async (t) => {
   const { validator, pids } = await start(t, { timeoutMs: 60_000 }, readyThen("head -c 1 >/dev/null; exit 3"));
   await assert.rejects(validator.validate("orders", VALID), { name: "NoVerdictError", message: /status 3/ });

@@ -47,6 +47,13 @@ test("nothing of a call is sent if one record is invalid", async (t) => {
   assert.deepEqual(producer.calls(), [VALID]);
 });
 
+test("numbers and booleans in keys and headers are text, as in kafkajs", async (t) => {
+  const { validator } = await start(t);
+  const message = /** @type {any} */ ({ key: 7, value: VALID, headers: { attempt: 1, flags: [true, 2n] } });
+  await validator.wrap(new RecordingProducer()).send({ topic: "orders", messages: [message] });
+  assert.equal(validator.counts.valid, 1);
+});
+
 test("calls that are not awaited keep their order and their bytes", async (t) => {
   const { validator } = await start(t);
   const producer = validator.wrap(new RecordingProducer());
