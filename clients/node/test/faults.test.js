@@ -1,6 +1,7 @@
 const assert = require("node:assert/strict");
 const { execFileSync, spawn, spawnSync } = require("node:child_process");
 const { once } = require("node:events");
+const { closeSync, openSync, writeSync } = require("node:fs");
 const { test } = require("node:test");
 const { VALID, INVALID, defaults, recordingBinary, start, verdictOf } = require("./fixture.js");
 
@@ -13,13 +14,27 @@ function program(binary, body) {
   return ["-e", `require(${library}).Validator.start(${JSON.stringify({ ...defaults, binary })}).then(async (validator) => {${body}})`];
 }
 
+/** Stops the clock, and returns a function that advances it. @param {import("node:test").TestContext} t */
+function mockClock(t) {
+  let now = 0;
+  t.mock.method(performance, "now", () => now);
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const keepAlive = setInterval(() => {}, 1_000); // a mocked timer lets Node exit
+  t.after(() => clearInterval(keepAlive));
+  return (/** @type {number} */ ms) => {
+    now += ms;
+    t.mock.timers.tick(ms);
+    return new Promise(setImmediate);
+  };
+}
+
 /** @param {number[]} pids */
 function assertGone(pids) {
   for (const pid of pids) assert.throws(() => process.kill(pid, 0), { code: "ESRCH" });
 }
 
 test("records in flight get their own verdicts from the next child", async (t) => {
-  const { validator, signal, pids } = await start(t, { timeoutMs: 60_000 });
+  const { validator, signal, pids } = await start(t);
   const values = Array.from({ length: 900 }, (_, i) => (i % 3 ? VALID : INVALID));
   for (let round = 0; round < 3; round++) {
     const verdicts = values.map((value) => verdictOf(validator.validate("orders", value)));
@@ -49,15 +64,25 @@ test("a child that stops reading gives no verdict, and is replaced", async (t) =
   assertGone(pids().slice(0, 1));
 });
 
-test("a backlog does not time out while the child answers", async (t) => {
-  const answers = String.raw`for i in $(seq 15); do sleep 0.1; printf '\0\0\0\0'; done; exec cat >/dev/null`;
-  const { validator, pids } = await start(t, { timeoutMs: 1_200 }, readyThen(`head -c 1 >/dev/null; ${answers}`));
-  await Promise.all(Array.from({ length: 15 }, () => validator.validate("orders", VALID)));
-  assert.equal(pids().length, 1);
+test("in a backlog, the wait counts from the child's last answer", { timeout: 60_000 }, async (t) => {
+  const relay = `mkfifo "$0.answers"; ${readyThen('exec cat "$0.answers"')}`;
+  const { validator, binary } = await start(t, { timeoutMs: 1_000 }, relay);
+  const answers = openSync(`${binary}.answers`, "w");
+  t.after(() => closeSync(answers));
+  const advance = mockClock(t);
+  const [first, second, last] = Array.from({ length: 3 }, () => verdictOf(validator.validate("orders", VALID)));
+  for (const verdict of [first, second]) {
+    await advance(999);
+    writeSync(answers, Buffer.alloc(4)); // an empty answer means valid
+    assert.equal(await verdict, "valid");
+  }
+  await advance(1_000);
+  assert.equal(await last, "NoVerdictError");
+  t.mock.timers.reset();
 });
 
 test("a record that ends two children is not asked again", async (t) => {
-  const { validator, pids } = await start(t, { timeoutMs: 60_000 }, readyThen("head -c 1 >/dev/null; exit 3"));
+  const { validator, pids } = await start(t, {}, readyThen("head -c 1 >/dev/null; exit 3"));
   await assert.rejects(validator.validate("orders", VALID), { name: "NoVerdictError", message: /status 3/ });
   assert.equal(pids().length, 2);
 });

@@ -21,7 +21,7 @@ fs.writeFileSync(join(folder, "schemas/shop/order.paid/1.json"), JSON.stringify(
 fs.writeFileSync(join(folder, "evctl.yaml"), "version: 1\nregistry: {name: shop, dir: schemas}\n");
 execFileSync(evctl, ["bundle", "-o", "contracts.zip"], { cwd: folder, stdio: "pipe" });
 
-const defaults = { bundle: join(folder, "contracts.zip"), topics: { orders: "order.paid" } };
+const defaults = { bundle: join(folder, "contracts.zip"), topics: { orders: "order.paid" }, timeoutMs: 60_000 };
 const VALID = '{"amount": 1}';
 const INVALID = '{"amount": "one"}';
 

@@ -12,8 +12,13 @@ import tempfile
 import unittest
 from pathlib import Path
 from typing import Any
+from unittest import mock
 
 import evctl
+
+PATIENCE = 60  # seconds; no test may depend on the machine's speed
+for _limit in "_observer.DRAIN_LIMIT", "_sessions.DRAIN_LIMIT", "_supervisor._START_LIMIT":
+    mock.patch(f"evctl.{_limit}", PATIENCE).start()
 
 VALID = b'{"order_id":"o_1","amount_minor":7}'
 INVALID = b'{"order_id":"o_1","amount_minor":-1}'
@@ -68,7 +73,7 @@ def hang(validator: evctl.Validator) -> int:
 
 class Case(unittest.TestCase):
     def open(self, **options: Any) -> evctl.Validator:
-        validator = evctl.Validator(**{"bundle": bundle(), **options})
+        validator = evctl.Validator(**{"bundle": bundle(), "timeout": PATIENCE, **options})
         self.addCleanup(validator.close)
         return validator
 

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from shop import INVALID, VALID, Case, bundle, child_of, hang
+from shop import INVALID, PATIENCE, VALID, Case, bundle, child_of, hang
 
 import evctl
 
@@ -31,7 +31,7 @@ class Faults(Case):
             child = hang(validator)
             self.assertRaisesRegex(evctl.NoVerdictError, "no answer within", validator.validate, "orders", value)
             self.assert_reaped(child)
-            validator._sessions.current().supervisor._timeout = 60
+            validator._sessions.current().supervisor._timeout = PATIENCE
             self.assert_works(validator)
 
     def test_failed_restart_names_the_cause_and_recovers(self) -> None:
@@ -44,7 +44,7 @@ class Faults(Case):
         self.assert_works(validator)
 
     def test_threads_get_their_own_answers(self) -> None:
-        validator = self.open(timeout=60)
+        validator = self.open()
 
         def ask(number: int) -> None:
             record = f'{{"order_id":"o","f{number}":1}}'
@@ -57,9 +57,17 @@ class Faults(Case):
                     os.kill(child, signal.SIGKILL)
 
     def during_a_hang(self, validator: evctl.Validator, handler: Callable[[], object]) -> None:
-        self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, lambda *_: handler()))
+        supervisor = validator._sessions.current().supervisor
+
+        def poll(*_: object) -> None:
+            if supervisor._busy:
+                handler()
+            else:
+                signal.setitimer(signal.ITIMER_REAL, 0.1)
+
+        self.addCleanup(signal.signal, signal.SIGALRM, signal.signal(signal.SIGALRM, poll))
         hang(validator)
-        signal.setitimer(signal.ITIMER_REAL, 0.1)
+        poll()
 
     def test_answer_to_an_interrupted_record_is_dropped(self) -> None:
         validator = self.open()
@@ -86,11 +94,11 @@ class Faults(Case):
 class Programs(Case):
     def run_program(self, mode: str, text: str) -> str:
         head = "import atexit, os, signal, sys, time, evctl\nfrom shop import *\n"
-        head += "v = evctl.Validator(sys.argv[1], mode=sys.argv[2], on_result=lambda o: print(o.result, flush=True))\n"
+        head += "v = evctl.Validator(sys.argv[1], mode=sys.argv[2], timeout=PATIENCE, on_result=lambda o: print(o.result, flush=True))\n"
         command = [sys.executable, "-B", "-c", head + text, str(bundle()), mode]
         path = os.pathsep.join([str(Path(__file__).parent), str(Path(evctl.__file__).parents[1])])
         environment = {**os.environ, "PYTHONPATH": path}
-        return subprocess.check_output(command, env=environment, text=True, timeout=60, start_new_session=True)
+        return subprocess.check_output(command, env=environment, text=True, timeout=PATIENCE, start_new_session=True)
 
     def test_fork_starts_its_own_child(self) -> None:
         program = """

@@ -76,7 +76,7 @@ class Observing(Case):
                 value[:] = VALID
                 validator.validate("orders", value)
             validator.validate("orders", unserialized)
-            validator._sessions.current().observer.close(60)
+            validator.close()
         self.assertEqual(validator.counts, {"valid": 2500, "refused": 0, "observed": 2500, "unchecked": 1, "skipped": 0})
         self.assertLess(len(log.output), 10)
 

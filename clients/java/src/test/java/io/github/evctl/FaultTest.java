@@ -19,7 +19,7 @@ import org.junit.Test;
 public class FaultTest extends Fixture {
     @Test
     public void eachThreadGetsItsOwnVerdictDespiteKillsAndInterrupts() throws Exception {
-        try (Validator validator = options().timeout(Duration.ofSeconds(60)).start()) {
+        try (Validator validator = options().start()) {
             AtomicBoolean running = new AtomicBoolean(true);
             List<Thread> threads = new ArrayList<>();
             List<CompletableFuture<Void>> senders = new ArrayList<>();
@@ -55,7 +55,7 @@ public class FaultTest extends Fixture {
         try (Validator validator = options().timeout(Duration.ofMillis(300)).start()) {
             String fillsThePipe = VALID + " ".repeat(500_000);
             for (String record : List.of(VALID, fillsThePipe)) {
-                signal("STOP", child());
+                hangChild();
                 assertThrows(NoVerdictException.class, () -> validator.validate("orders", record));
                 assertThrows(InvalidRecordException.class, () -> validateWhenAvailable(validator, INVALID));
             }
@@ -65,7 +65,7 @@ public class FaultTest extends Fixture {
     @Test
     public void aFailingRestartNamesItsCause() throws Exception {
         Path copy = Files.copy(bundle, bundle.resolveSibling("copy.zip"));
-        try (Validator validator = options().bundle(copy.toString()).timeout(Duration.ofSeconds(60)).start()) {
+        try (Validator validator = options().bundle(copy.toString()).start()) {
             Files.delete(copy);
             child().destroyForcibly();
             NoVerdictException error = assertThrows(NoVerdictException.class, () -> validator.validate("orders", VALID));
@@ -86,7 +86,7 @@ public class FaultTest extends Fixture {
     @Test
     public void closingAccountsForEachRecordThatAHungChildHeldUp() throws Exception {
         Validator validator = options().mode(Mode.OBSERVE).listener(outcome -> { }).start();
-        signal("STOP", child());
+        hangChild();
         for (int i = 0; i < 3; i++) {
             validator.validate("orders", VALID);
         }
@@ -115,7 +115,7 @@ public class FaultTest extends Fixture {
     /** Validates in a shutdown hook, and closes nothing. */
     static final class Program {
         public static void main(String[] args) throws Exception {
-            Validator validator = Validator.options().bundle(args[0]).topic("orders", "order.paid").start();
+            Validator validator = Validator.options().bundle(args[0]).topic("orders", "order.paid").timeout(PATIENCE).start();
             Runtime.getRuntime().addShutdownHook(new Thread(() -> {
                 validator.validate("orders", VALID);
                 ProcessHandle.current().children().forEach(child -> System.out.println("flushed with " + child.pid()));

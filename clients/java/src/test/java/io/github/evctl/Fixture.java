@@ -6,6 +6,7 @@ import static org.junit.Assert.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.After;
 import org.junit.BeforeClass;
@@ -19,6 +20,7 @@ public abstract class Fixture {
     @ClassRule public static final TemporaryFolder FOLDER = new TemporaryFolder();
     static final String VALID = "{\"n\": 1}";
     static final String INVALID = "{\"n\": \"one\"}";
+    static final Duration PATIENCE = Duration.ofSeconds(60); // no test may depend on the machine's speed
     static Path bundle;
 
     @Rule public final Timeout hang = Timeout.seconds(120);
@@ -40,7 +42,7 @@ public abstract class Fixture {
     }
 
     static Options options() {
-        return Validator.options().bundle(bundle.toString()).topic("orders", "order.paid");
+        return Validator.options().bundle(bundle.toString()).topic("orders", "order.paid").timeout(PATIENCE);
     }
 
     static List<ProcessHandle> children() {
@@ -55,6 +57,16 @@ public abstract class Fixture {
 
     static void signal(String name, ProcessHandle process) throws Exception {
         run(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()));
+    }
+
+    /** Stops the child. Its threads run until the signal is delivered, so this waits where Linux shows the state. */
+    static void hangChild() throws Exception {
+        ProcessHandle child = child();
+        signal("STOP", child);
+        Path state = Path.of("/proc/" + child.pid() + "/stat");
+        while (Files.exists(state) && !Files.readString(state).contains(") T ")) {
+            Thread.sleep(1);
+        }
     }
 
     private static void run(ProcessBuilder command) throws IOException, InterruptedException {

@@ -26,7 +26,8 @@ import org.junit.Test;
 public class SerializerTest extends Fixture {
     private final ValidatingSerializer<String> serializer = new ValidatingSerializer<>();
     private final Map<String, Object> properties = new HashMap<>(Map.of(
-        "evctl.bundle", bundle.toString(), "evctl.delegate", StringSerializer.class.getName(), "evctl.topics", "a=order.paid, orders=order.paid"));
+        "evctl.bundle", bundle.toString(), "evctl.delegate", StringSerializer.class.getName(), "evctl.topics", "a=order.paid, orders=order.paid",
+        "evctl.timeout.ms", String.valueOf(PATIENCE.toMillis())));
 
     /** Names a schema that no bundle has. */
     public static final class AddsSchemaId extends StringSerializer {
@@ -73,20 +74,20 @@ public class SerializerTest extends Fixture {
     }
 
     @Test
-    public void observingReportsToTheNamedListener() {
+    public void observingReportsToTheNamedListener() throws Exception {
         properties.put("evctl.mode", "observe");
         properties.put("evctl.listener", Metrics.class.getName());
         try (serializer) {
             serializer.configure(properties, false);
             assertArrayEquals(INVALID.getBytes(UTF_8), serializer.serialize("orders", INVALID));
+            awaitAny(Metrics.RESULTS);
         }
         assertEquals(List.of(Result.OBSERVED), Metrics.RESULTS);
     }
 
     // Spring configures a serializer inside the first send.
     @Test
-    public void observingSendsAlthoughTheChildCannotStart() {
-        properties.put("evctl.timeout.ms", "60000");
+    public void observingSendsAlthoughTheChildCannotStart() throws Exception {
         properties.put("evctl.mode", "observe");
         for (String name : List.of("missing.zip", "classpath:missing.zip")) {
             List<Outcome> outcomes = new CopyOnWriteArrayList<>();
@@ -95,9 +96,7 @@ public class SerializerTest extends Fixture {
             try (serializer) {
                 serializer.configure(properties, false);
                 assertArrayEquals(VALID.getBytes(UTF_8), serializer.serialize("orders", VALID));
-                while (outcomes.isEmpty()) {
-                    Thread.yield();
-                }
+                awaitAny(outcomes);
             }
             String reason = outcomes.get(0).error().getMessage();
             assertTrue(reason, reason.contains(name));
@@ -154,5 +153,12 @@ public class SerializerTest extends Fixture {
             assertTrue(error.getMessage(), error.getMessage().contains(name));
         });
         assertThrows(ConfigException.class, () -> serializer.configure(properties, true));
+    }
+
+    // Closing waits only briefly for a child that is still starting.
+    private static void awaitAny(List<?> reports) throws InterruptedException {
+        while (reports.isEmpty()) {
+            Thread.sleep(10);
+        }
     }
 }
