@@ -145,7 +145,7 @@ bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate li
 	@sh tests/kafka/broker.sh -timeout 60m -run BrokerSpeed ./replay
 
 bench-packages: ## CPU time of the packages for Python, Node.js and Java beside HTTP and native validators; needs what test-packages needs
-	@sh tests/clients/peers.sh go -C tests test -tags peers -count 1 -timeout 30m -v -run TestCost ./clients
+	@sh tests/clients/peers.sh go -C tests test -tags peers -count 1 -timeout 30m -v -run TestCost ./clients $(ARGS)
 
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh

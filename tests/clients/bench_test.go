@@ -4,6 +4,7 @@ package clients
 
 import (
 	"encoding/binary"
+	"flag"
 	"fmt"
 	"io"
 	"os"
@@ -25,42 +26,52 @@ import (
 // release04 is the commit that has the HTTP clients.
 const release04 = "e7fa9d2"
 
+var records = flag.Int("records", 20_000, "how many records the slowest programs validate after their warm-up")
+
 // TestCost needs peers.sh: make bench-packages.
 func TestCost(t *testing.T) {
 	bundle := writeBundle(t)
 	old := httpClients(t)
-	ours := map[string]float64{}
 	for _, language := range drivers.Languages() {
-		name := language.Name
-		driver := language.FromRelease(t, os.Getenv("EVCTL_DIST"))
-		ours[name] = cost(t, name+", package", 50_000, func(n string) {
-			driver.Lines(t, on("orders", event).line(), "repeat", bundle, n)
+		t.Run(language.Name, func(t *testing.T) {
+			driver := language.FromRelease(t, os.Getenv("EVCTL_DIST"))
+			ours := cost(t, "the package", 3**records, func(n string) {
+				driver.Lines(t, on("orders", event).line(), "repeat", bundle, n)
+			})
+			overHTTP := cost(t, "HTTP", *records, func(n string) { old[language.Name].ask(t, bundle, n) })
+			checkRatio(t, "HTTP", overHTTP/ours, 10)
+			compareWithPeers(t, language.Name, ours)
 		})
-		overHTTP := cost(t, name+", HTTP", 10_000, func(n string) { old[name].ask(t, bundle, n) })
-		checkRatio(t, name+", against HTTP", overHTTP/ours[name], 10)
 	}
+}
 
+func compareWithPeers(t *testing.T, language string, ours float64) {
 	schema, err := os.ReadFile("testdata/peers/event.json")
 	must(t, err)
-	peer := func(name string, records int, args ...string) float64 {
-		return cost(t, name, records, func(n string) { drivers.Driver{Args: args}.Lines(t, "", string(schema), event, n) })
+	peer := func(name string, n int, args ...string) float64 {
+		return cost(t, name, n, func(n string) { drivers.Driver{Args: args}.Lines(t, "", string(schema), event, n) })
 	}
-	python := func(name string, records int) float64 {
-		return peer(name, records, os.Getenv("EVCTL_TEST_PYTHON"), "-B", "testdata/peers/native.py", name)
+	python := func(name string, n int) float64 {
+		return peer(name, n, os.Getenv("EVCTL_TEST_PYTHON"), "-B", "testdata/peers/native.py", name)
 	}
-	confluent := python("confluent-validating", 5_000) - python("confluent-serializing", 10_000)
-	checkRatio(t, "python, against Confluent's validation", confluent/ours["python"], 5)
-
-	classes := t.TempDir()
-	classPath := classes + ":" + os.Getenv("EVCTL_JARS") + "/*"
-	output(t, exec.Command("javac", "-proc:none", "-d", classes, "-cp", classPath, "testdata/peers/Native.java"))
-	checkRatio(t, "python, against jsonschema-rs", python("jsonschema-rs", 300_000)/ours["python"], 0)
-	checkRatio(t, "node, against ajv", peer("ajv", 1_000_000, "node", "testdata/peers/native.js")/ours["node"], 0)
-	checkRatio(t, "java, against networknt", peer("networknt", 300_000, "java", "-cp", classPath, "Native")/ours["java"], 0)
+	many := 50 * *records
+	switch language {
+	case "python":
+		confluent := python("confluent-validating", *records) - python("confluent-serializing", *records)
+		checkRatio(t, "Confluent's validation", confluent/ours, 5)
+		checkRatio(t, "jsonschema-rs", python("jsonschema-rs", many)/ours, 0)
+	case "node":
+		checkRatio(t, "ajv", peer("ajv", many, "node", "testdata/peers/native.js")/ours, 0)
+	case "java":
+		classes := t.TempDir()
+		classPath := classes + ":" + os.Getenv("EVCTL_JARS") + "/*"
+		output(t, exec.Command("javac", "-proc:none", "-d", classes, "-cp", classPath, "testdata/peers/Native.java"))
+		checkRatio(t, "networknt", peer("networknt", many, "java", "-cp", classPath, "Native")/ours, 0)
+	}
 }
 
 func checkRatio(t *testing.T, name string, ratio, target float64) {
-	t.Logf("ratio of %s: %.3g", name, ratio)
+	t.Logf("the ratio to %s: %.3g", name, ratio)
 	if ratio < target {
 		t.Errorf("%s: the target is %g", name, target)
 	}
