@@ -10,6 +10,8 @@ import (
 
 // checkLibraries installs the package of each language, and validates with the package's own binary.
 func checkLibraries(t *testing.T, dist string) {
+	jars, _ := drivers.Jars()
+	t.Setenv("EVCTL_JARS", jars) // the shop has another home folder
 	s := newShop(t)
 	s.Commit("shop", "schemas/events/paid/1.json", `{"type": "object", "properties": {"amount": {"type": "integer"}}}`,
 		"evctl.yaml", "version: 1\nregistry: {name: events, dir: schemas}\nenvelope: {topics: {orders: {subject: paid}}}\n")
