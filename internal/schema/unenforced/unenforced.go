@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 var kinds = []struct {
@@ -50,21 +49,4 @@ func (l *Log) Note(schemas []*evctl.Schema) string {
 		return ""
 	}
 	return strings.Join(parts, " and ") + " are not enforced: a record that breaks them is valid, so run them in the producer"
-}
-
-func hasProtovalidate(s *evctl.Schema) bool {
-	if s.Format != evctl.Protobuf {
-		return false
-	}
-	for path, imported := range s.Refs {
-		definesRules := strings.HasSuffix(path, "validate/validate.proto")
-		if !definesRules && usesRules(imported.Text) {
-			return true
-		}
-	}
-	return usesRules(s.Text)
-}
-
-func usesRules(text []byte) bool {
-	return protobuf.MayHaveRules(text) && len(protobuf.Read(text).Rules) > 0
 }
