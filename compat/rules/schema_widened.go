@@ -8,5 +8,6 @@ var SchemaWidened = evctl.Rule{
 	Severity: evctl.Error,
 	Doc: `The new schema allows events that published readers reject entirely.
 
-Readers whose schema is ` + "`false`" + ` reject every event. Publish under a new subject.`,
+Readers whose schema is ` + "`false`" + ` reject every event. Publish under a new subject.
+In a repository, evctl check skips such a published version, so its repair passes.`,
 }

@@ -26,13 +26,14 @@ import (
 //	fails RULE  wants an error, because the change is more than a fix
 //	stays       allows the rule's finding to remain as a note or a warning, or a merge to have fixed it
 //	alone       gives a compat entry a repository of its own
+//	repair      wants no finding in the example, whose published version check skips
 //	# TEXT      is a comment
 type entry struct {
-	name, rule          string
-	example             map[string]string
-	setup, merged, fix  []edit
-	debt, known, errors []string
-	stays, alone        bool
+	name, rule           string
+	example              map[string]string
+	setup, merged, fix   []edit
+	debt, known, errors  []string
+	stays, alone, repair bool
 }
 
 type edit struct {
@@ -97,6 +98,8 @@ func (e *entry) parse(t *testing.T, sections map[string]string, name string) {
 			e.errors = append(e.errors, rest)
 		case "stays":
 			e.stays = true
+		case "repair":
+			e.repair = true
 		case "alone":
 			e.alone = true
 		case "#":

@@ -137,8 +137,8 @@ func fixSchemas(r repo, group []*entry) {
 	}
 	for _, e := range group {
 		isOwn := func(f finding) bool { return f.Subject == e.subject() }
-		if before.count(e.rule, isOwn) == 0 {
-			r.Errorf("%s: the example has no finding of the rule: %s", e.name, before)
+		if isFound := before.count(e.rule, isOwn) > 0; isFound == e.repair {
+			r.Errorf("%s: the example has a finding of the rule: %t, want %t: %s", e.name, isFound, !e.repair, before)
 		}
 		if !e.stays && after.count(e.rule, isOwn) > 0 {
 			r.Errorf("%s: the fix leaves a finding of the rule", e.name)
