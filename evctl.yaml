@@ -7,6 +7,7 @@ exclude: # schemas that are not in the example registry
   - "**/*.schema.json"
   - envelope/schema
   - examples/pull-requests
+  - internal/app/envelopeschema
   - internal/schema/metaschema
   - internal/schema/protobuf/builtin
   - tests
