@@ -62,7 +62,8 @@ func TestAnUnchangedTypeResumes(t *testing.T) {
 		Fees    []Fee          `json:",omitempty"`
 		ByName  map[string]Fee `json:",omitempty"`
 		Skipped int            `json:"-"`
-		Odd     int            `json:"a\\b"`
+		//lint:ignore SA5008 encoding/json ignores such a name, and so must the library
+		Odd int `json:"a\\b"`
 	}
 	wantUnchangedResumed(t, debit{}, debit{Fee: &Fee{}, Total: 5, Fees: []Fee{{Kind: "a"}, {}}, ByName: map[string]Fee{"a": {}}})
 	wantUnchangedResumed(t, Link{Next: &Link{}})
