@@ -80,6 +80,27 @@ func TestStatusSurvivesARestart(t *testing.T) {
 	s.holds(s.read(s.source))
 }
 
+// The request is the first example of docs/operations/replay.md.
+func TestRequestWithEveryField(t *testing.T) {
+	const request = `{
+  "source": { "topic": "ledger.entries", "region": "us-east-1", "from": "2026-08-01T00:00:00Z", "to": "2026-09-27T00:00:00Z" },
+  "target_topic": "replay.billing-rebuild-20260927",
+  "start_from_snapshot": "billing-projection@2026-08-01",
+  "max_events_per_second": 200000,
+  "honor_quarantine_list": true
+}`
+	s := siteAt(t, newSite(t, 1).brokers, "ledger.entries", 1)
+	s.target = "replay.billing-rebuild-20260927"
+	before, after := day(-1), day(90)
+	s.produce(kgo.Record{Timestamp: before}, kgo.Record{Timestamp: day(2)}, kgo.Record{Timestamp: day(40)}, kgo.Record{Timestamp: after})
+	url, _ := s.serve("--region", "us-east-1")
+	s.call(url, "", request, 202)
+	s.await("the replay has ended", func() bool { return s.call(url+"/"+s.target, "", "", 200)["status"] != "RUNNING" })
+	if got := s.call(url+"/"+s.target, "", "", 200); got["status"] != "COMPLETED" || got["replayed_events"] != 2.0 {
+		t.Errorf("want the two events of the range: %v", got)
+	}
+}
+
 func TestStatusOfPartitionsWithoutRecords(t *testing.T) {
 	s := newSite(t, 3)
 	s.width = 2 // the third stays empty
