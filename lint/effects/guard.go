@@ -25,6 +25,7 @@ func (w *walker) guarded(cond ast.Expr, holds bool, walk func()) {
 	from := len(w.fn.Sites)
 	if walk(); from < len(w.fn.Sites) {
 		w.addGuards(cond, holds, from)
+		w.notePanicPath(cond, holds, from)
 	}
 }
 

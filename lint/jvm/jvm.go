@@ -27,6 +27,7 @@ type Options struct {
 	Classes    []string               // globs of further folders of class files, relative to each module
 	Jars       []string               // globs of jars whose code is followed
 	Skips      func(file string) bool // the sources to leave out; may be nil
+	Excludes   func(file string) bool // the sources whose code is followed, but not reported on; may be nil
 	Sinks      []catalog.Sink         // those for which IsSink is false are ignored
 	Confidence link.Confidence        // least that is reported as an error
 	// Required makes code that could not be read an error of lint/incomplete, and not a note.
@@ -76,7 +77,11 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	}
 	j := newJudge(program, p.Sources, o.Confidence)
 	r := Result{Findings: j.findings(), Safe: j.safe(), Directives: j.Program.Directives}
+	hasExcluded := dropSources(p, o.Excludes)
 	r.addCoverage(p, program, o.Required)
+	if hasExcluded {
+		r.exclude(o.Excludes)
+	}
 	if len(r.Unanalysed) == 0 {
 		r.Unused = unusedSinks(o.Sinks, program.Called)
 	}

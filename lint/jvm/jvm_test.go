@@ -165,7 +165,10 @@ func checkCoverage(t *testing.T, compiled string) {
 	}
 
 	root := clone(t, compiled, "pairs")
+	withoutLibraries := jvm.Options{Root: root, Excludes: func(file string) bool { return file == source }}
+	expect(t, about(run(t, withoutLibraries), "Libraries"), ``)
 	must(t, os.Rename(filepath.Join(root, "target"), filepath.Join(root, "out")))
+	expect(t, about(run(t, withoutLibraries), ""), `info lint/not-analysed: this file and 1 other of its module have no classes.*`)
 	expect(t, about(run(t, jvm.Options{Root: root}), ""), `info lint/not-analysed: this file and 2 others of its module have no classes.*compile first`)
 	if got := ids(run(t, jvm.Options{Root: root, Classes: []string{"o*/classes"}})); !slices.Equal(got, before) {
 		t.Errorf("a configured folder gives the findings %v, want %v", got, before)

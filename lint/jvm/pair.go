@@ -14,7 +14,7 @@ import (
 
 // judgePairs judges the publishes that stand beside a write. The open answers are those of link.
 func (j *judge) judgePairs(open []link.Answer) {
-	for _, m := range j.Meets() {
+	for _, m := range j.lowestMeets() {
 		j.judgePair(m.Write, m.Publish)
 	}
 	undecided := map[evctl.Position]bool{}
@@ -33,6 +33,24 @@ func (j *judge) judgePairs(open []link.Answer) {
 			}
 		}
 	}
+}
+
+// lowestMeets returns the pairs of link, without those whose publish has a finding in a callee.
+// The conditions of compiled code are not compared, so a caller's own write may never happen with that publish.
+func (j *judge) lowestMeets() []link.Meet {
+	faulty := map[*link.Site]bool{}
+	for _, m := range j.Meets() {
+		faulty[m.Publish.Site] = j.committedRow(m.Write, m.Publish) == nil
+	}
+	return slices.DeleteFunc(slices.Clone(j.Meets()), func(m link.Meet) bool {
+		for inner := m.Publish.Next; inner != nil; inner = inner.Next {
+			isCallee := inner.Site != m.Publish.Site
+			if isCallee && inner.Told && faulty[inner.Site] {
+				return true
+			}
+		}
+		return false
+	})
 }
 
 func (j *judge) judgePair(write, publish *link.Effect) {

@@ -172,6 +172,9 @@ func (e *Effect) key() effectKey {
 	if e.carried {
 		names = "carried"
 	}
+	if e.followsPanic() {
+		names += "panic"
+	}
 	if e.handler != nil {
 		names += fmt.Sprint(e.handler.keys)
 	}

@@ -109,6 +109,7 @@ func (p pairing) worst() (worst verdict) {
 func (p pairing) judge() verdict {
 	worst, publish := p.worst(), p.publish
 	inTx := publish.Site.InTx || publish.InTx && (publish.Next == nil || !publish.Next.InTx)
+	inTx = inTx && !publish.followsPanic()
 	if inTx && publish.How != effects.Later && !publish.Apart && !p.relay && worst.grade != unsafe { // a hook runs after the commit
 		if v := p.inTransaction(); v.grade > worst.grade {
 			worst = v
@@ -158,7 +159,7 @@ func (e *Effect) isReadOnly() bool {
 
 // beside judges the publish and one write, first by where they stand.
 func (p pairing) beside(e *Effect) verdict {
-	path := pathOf(e, p.publish)
+	path := min(pathOf(e, p.publish), pathByPanic(e, p.publish))
 	switch {
 	case e.Site == p.publish.Site && e.Arg == p.publish.Arg && p.publish.carried && e.IsWrite():
 		return verdict{grade: unsafe, write: e}

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
@@ -22,7 +23,7 @@ var ConsumerWithoutDedup = evctl.Rule{
 
 Brokers deliver at least once. After a crash, a rebalance or a slow acknowledgement, the same message arrives again and
 the side effect is repeated. A producer's retry has the same result, also for a consumer that acknowledges first or never.
-A map in memory does not help: a restart empties it.
+A map in memory does not help: a restart empties it. Lint follows calls to the side effect and to the acknowledgement.
 
 Insert the message id into an inbox table in the transaction that does the work, and skip the message if the id is
 already there. If the row has a natural key that comes from the message, use ` + "`ON CONFLICT DO NOTHING`" + `. Updates that set
@@ -44,7 +45,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 	}
 	c := consumers{newKeyOrigins(p), wrappedHandlers(p)}
 	for _, f := range p.Funcs {
-		effect, ack := c.addsBeforeAck(f)
+		effect, ack := c.addsBeforeAck(f, isDirectAck)
 		if i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool {
 			return (plain[f] || c.handlers[f]) && (c.happensAgain(e) || e.Kind == catalog.Outbox)
 		}); effect == nil && i >= 0 {
@@ -52,6 +53,9 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 		}
 		if effect == nil {
 			effect = c.addsAfterFetch(f)
+		}
+		if effect == nil {
+			effect, ack = c.addsBeforeHelper(f)
 		}
 		if effect == nil || guarded(c.tracer, effect) || slices.ContainsFunc(effect.Through(), func(g *link.Func) bool {
 			return c.handlers[g] || ack == nil && !plain[f] && (g.Has(catalog.Ack) || g.Has(catalog.Fetch))
@@ -186,9 +190,9 @@ func isInbox(table string) bool {
 
 // addsBeforeAck returns an effect that a second delivery has again, and the
 // acknowledgement behind it.
-func (c consumers) addsBeforeAck(f *link.Func) (effect, ack *link.Effect) {
+func (c consumers) addsBeforeAck(f *link.Func, isAck func(*link.Effect) bool) (effect, ack *link.Effect) {
 	for _, s := range f.Sites {
-		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Next == nil })
+		acks := slices.IndexFunc(s.Effects, isAck)
 		if acks < 0 {
 			continue
 		}
@@ -199,6 +203,44 @@ func (c consumers) addsBeforeAck(f *link.Func) (effect, ack *link.Effect) {
 		}
 	}
 	return nil, nil
+}
+
+// addsBeforeHelper is addsBeforeAck for a function that leaves the acknowledgement to a callee:
+//
+//	c.record(delivery)
+//	c.ack(delivery)
+func (c consumers) addsBeforeHelper(f *link.Func) (effect, ack *link.Effect) {
+	effect, ack = c.addsBeforeAck(f, isAckByHelper)
+	if effect == nil {
+		return nil, nil
+	}
+	isSetup := slices.ContainsFunc(f.Sites[effect.Site.Index+1:ack.Site.Index], receives)
+	if isSetup || slices.ContainsFunc(effect.Through(), c.addsBeforeOwnAck) {
+		return nil, nil
+	}
+	return effect, ack
+}
+
+// addsBeforeOwnAck reports whether a function is a consumer by itself, and so has its own finding.
+func (c consumers) addsBeforeOwnAck(f *link.Func) bool {
+	effect, _ := c.addsBeforeAck(f, func(e *link.Effect) bool { return isDirectAck(e) || isAckByHelper(e) })
+	return effect != nil
+}
+
+func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Next == nil }
+
+// isAckByHelper reports whether a callee acknowledges the messages of its caller.
+// A callee that runs a consumer acknowledges other messages.
+func isAckByHelper(e *link.Effect) bool {
+	if e.Kind != catalog.Ack || e.Next == nil || e.Arg >= 0 || e.Apart || e.How == effects.Later {
+		return false
+	}
+	if has(e.Site, catalog.Fetch) || has(e.Site, catalog.Consume) {
+		return false
+	}
+	isWork := func(other *link.Effect) bool { return other.Kind != catalog.Ack && other.Kind != catalog.Nack }
+	loopsOverWork := e.Next.InLoop && slices.ContainsFunc(e.Site.Effects, isWork)
+	return !loopsOverWork
 }
 
 // addsAfterFetch returns an effect that a loop has again for a second copy of a message. The loop need

@@ -28,7 +28,8 @@ provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
 Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
-through interfaces and closures. A caller that adds a write of its own to such a function has a finding too.
+through interfaces and closures. A caller that adds a write of its own to such a function has a finding too,
+except in Java and Kotlin.
 
 A broadcast over Redis Pub/Sub is a warning: Redis stores no such message, so its loss is often accepted.
 A pair in generated code, such as an ent mutation with a hook, is reported at the calls of that code.
@@ -53,6 +54,7 @@ writes, the worst verdict counts. An undecided publish is reported as ` + "`lint
 | The write goes to a catalogued cache or search index, or the transaction is read-only. | safe |
 | Only a name suggests that the code is a relay, an outbox, a cache, an inbox, a rate limit or a counter. | undecided |
 | One step handles the failure of a third call, or an error that a function returns after its write. The other step runs too. | undecided |
+| One step runs only after ` + "`recover`" + ` has stopped a panic, such as a deferred alert. | undecided |
 | A helper takes one step only when it fails. The helper runs after the other step, or reports its failure with ` + "`false`" + ` or ` + "`nil`" + `. | undecided |
 | A helper takes one step only when it fails, and returns what another function makes of the error, as in ` + "`return h.reject(err)`" + `. | undecided |
 | One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |

@@ -1,12 +1,12 @@
 package rules
 
 import (
-	"path"
 	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -21,9 +21,11 @@ Lint reads Go, and [the class files of Java and Kotlin](https://github.com/evctl
 and Kotlin are treated like Python, TypeScript and JavaScript: a file is named if it uses a broker's client.
 
 A dual write in such a file is not found. The summary names the changed files, or all of them in a run over the whole
-repository, and lint shows no tick. Tests are left out. A file is recognized by its imports, so a file that publishes
-only through your own wrapper is not named. An AWS SDK or a Redis client counts if the file also names a broker or a
-command such as ` + "`xadd`" + `.
+repository, and lint shows no tick. Tests are left out. A client is recognized by its import. An AWS SDK or a Redis client
+counts if the file also names a broker or a command such as ` + "`xadd`" + `.
+
+Other changed sources may publish through your own wrapper. They get no finding, but outside the hook the summary names
+them in the same line, also in languages such as C#, Ruby and Rust. ` + "`lint.exclude`" + ` leaves a folder out.
 
 Review the file manually, or give the SARIF report of another analyzer in the contract's ` + "`spec.evidence`" + `.`,
 }
@@ -91,21 +93,13 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 
 // languageOf returns nothing for a test, and for a language whose clients are not known.
 func languageOf(file string) (language, clients string) {
-	file = "/" + strings.ToLower(file)
-	if slices.ContainsFunc([]string{"/test/", "/tests/", "/__tests__/", "/test_", "_test.", ".test.", ".spec."}, func(part string) bool { return strings.Contains(file, part) }) {
-		return "", ""
-	}
-	switch path.Ext(file) {
-	case ".java":
-		return "Java", jvmClients
-	case ".kt":
-		return "Kotlin", jvmClients
-	case ".py":
-		return "Python", pythonClients
-	case ".ts", ".tsx", ".mts", ".cts":
-		return "TypeScript", nodeClients
-	case ".js", ".jsx", ".mjs", ".cjs":
-		return "JavaScript", nodeClients
+	switch language := codefacts.OtherLanguage(file); language {
+	case "Java", "Kotlin":
+		return language, jvmClients
+	case "Python":
+		return language, pythonClients
+	case "TypeScript", "JavaScript":
+		return language, nodeClients
 	}
 	return "", ""
 }
