@@ -19,6 +19,9 @@ type Payload struct {
 	Shapes   []Shape  // the table that Shape, Shape.Elem and Field.Shape index
 	Shape    int
 	Unknown  string // what could not be followed; Shapes is nil if that is the type
+	// AvroShapes is like Shapes, with the names of an Avro record and the payload's own shape first.
+	// It is nil unless the type has such names, and may be encoded with them.
+	AvroShapes []Shape
 
 	// Message is set for the body of a broker's message. Only the schemas tell its event, and
 	// whether they describe the body or the member of it that holds Inner.
@@ -41,6 +44,12 @@ type Shape struct {
 	Broken        bool    // the type or that of its elements does not compile
 	Elem          int     // of a pointer, an array or a map
 	Fields        []Field // of a struct
+}
+
+// BaseName returns the name without type arguments.
+func (s Shape) BaseName() string {
+	name, _, _ := strings.Cut(s.Name, "[")
+	return name
 }
 
 // A Field is a member of the object that a struct is encoded as.
@@ -102,8 +111,7 @@ func (p Payload) Parts() (fields []Field, names []string, complete bool) {
 		}
 		seen[shape] = true
 		s, kind := p.Resolve(shape)
-		name, _, _ := strings.Cut(s.Name, "[")
-		names = append(names, name)
+		names = append(names, s.BaseName())
 		switch kind {
 		case Opaque:
 			complete = complete && p.Inner != nil

@@ -18,8 +18,7 @@ consumers read an empty field.
 Correct the field, or add a schema version that has it and name that version in the envelope.
 See [Go types](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
 
-A type may leave out optional names. If a type with ` + "`//evctl:event`" + ` stops writing a name that its schema version
-still has, that change gets a warning. Keep the field, or remove the field from the schema too.
+A type may leave out optional names, but a change must not take a name away: see [Lost names](#lost-names).
 
 Lint compares names and JSON types by the rules of ` + "`encoding/json`" + `. It follows nested structs, slices and maps, and the
 schema's ` + "`$ref`" + `, ` + "`allOf`" + ` and alternatives.
@@ -39,8 +38,8 @@ of a job queue, requests, replies, and bodies that are only forwarded. The event
 3. the name of the setting that holds the topic;
 4. the name of the Go type.
 
-If none of these names the event, the payload is undecided. A change that renames or removes one of its fields is still
-an error if, before the change, the type had the fields of exactly one subject.
+If none of these names the event, the payload is undecided. A change that renames or removes one of its fields is
+still reported.
 
 A topic matches a subject that is called ` + "`TOPIC`" + ` or ` + "`TOPIC-value`" + `. It also matches a subject whose ` + "`subject.yaml`" + ` has that ` + "`topic`" + `.
 
@@ -70,6 +69,26 @@ client, unless it is only an HTTP response.
 
 In an outbox row, the body is the column or field that is named for a payload, a body, data or content. Without such a name,
 the body is the value that comes from ` + "`json.Marshal`" + `. Columns for the aggregate, the status, ids and headers never name the event.
+
+## Lost names
+
+A pull request and the hook compare each published type with its state before the change, by its ` + "`json`" + ` or ` + "`avro`" + ` tags.
+A name is lost if its field is removed, renamed or tagged ` + "`\"-\"`" + `, at any depth.
+
+| The JSON Schema or Avro schema that the type writes | Finding |
+|---|---|
+| still has the field | an error: keep the field, or remove it from the schema too |
+| has lost the field too | none from lint; the compatibility check judges the removal |
+| is not known, or leaves that object open | a warning |
+
+If the code names no event, lint looks for the subject by the type's former fields. The type must have had all required names
+of a version, or all names if none is required. That version must list at least two of the type's names, and more than two
+thirds of them. Of several such subjects, lint takes the one with the fewest different names. A tie gets the warning.
+
+A struct with ` + "`avro`" + ` tags counts as published if it reaches a client, or a library's function that is named like an encoder or
+a publisher. Lint compares only lost names with an Avro schema.
+
+Beside a lost name, a change does not repeat the undecided payloads of the base branch. ` + "`--all`" + ` lists them.
 
 ## What a change checks
 

@@ -3,12 +3,10 @@ package gocode
 import (
 	"context"
 	"path"
-	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -17,13 +15,13 @@ import (
 // editsCode reports whether there is a former state of the analysed code to compare with.
 func (l linter) editsCode(a *analysis) bool { return l.Change.HasBase() && len(a.edited) > 0 }
 
-// former analyses some modules as they were before the change, with the proofs of some folders.
-// Without folders, the cached result of an earlier check will do. Unlike Result.BaseFindings, with which it
-// shares lint's cache, it can leave out all proofs, and it returns the payloads.
+// former analyses some modules as they were before the change. The proofs of some folders go first, and
+// without folders all proofs get a small budget. Unlike Result.BaseFindings, it returns the payloads.
 func (l linter) former(ctx context.Context, a *analysis, modules, folders []string) (_ *analysis, err error) {
 	undone := *l.Input
 	undone.Change = l.Change.Undo(nil)
-	before := &analysis{config: a.config, unread: a.unread, projectOf: a.projectOf, mayMatchNothing: true, focus: &lint.Focus{Folders: folders}}
+	focus := &lint.Focus{Folders: folders, Quick: l.out.Code.Quick || len(folders) == 0}
+	before := &analysis{config: a.config, unread: a.unread, projectOf: a.projectOf, mayMatchNothing: true, focus: focus}
 	before.allMessages = a.allMessages // another value would miss the cache
 	if before.overlay, err = (linter{Input: &undone}).overlay(ctx); err != nil {
 		return nil, err
@@ -82,7 +80,7 @@ func increased(now, before []evctl.Finding) []evctl.Finding {
 }
 
 // countsElsewhere reports whether a finding far from the change is worth an analysis of the former code.
-// A directive may seem unused there for want of a proof, and an undecided proof is the costliest to repeat.
+// An undecided proof is the costliest to repeat.
 func (l linter) countsElsewhere(f evctl.Finding) bool {
 	switch f.Rule {
 	case lintrules.UnusedIgnore.ID, lintrules.BadDirective.ID, lintrules.Incomplete.ID:
@@ -91,45 +89,4 @@ func (l linter) countsElsewhere(f evctl.Finding) bool {
 		return f.Path == string(link.PaymentQuestion) || f.Path == string(link.PublishQuestion)
 	}
 	return l.Policy.Config.Severity(f.Rule, f.Severity) >= evctl.Warning
-}
-
-// compareWithFormer compares edited types with their former fields. Those fields may tell an event
-// that nothing names, or show that a type with a directive has lost an optional name.
-func (l linter) compareWithFormer(ctx context.Context, a *analysis, results []payloads.Result, retagged func() map[jsonPart]string) error {
-	mismatched := map[string]bool{} // the Go types that already fail under the name of an event
-	for _, r := range results {
-		for _, f := range r.Findings {
-			mismatched[f.Subject] = mismatched[f.Subject] || f.Rule == lintrules.PayloadMismatch.ID
-		}
-	}
-	isEdited := func(r payloads.Result) bool {
-		if r.Partial && r.Payload.Declared {
-			_, changed := l.changedType(r.Payload, retagged)
-			return changed || l.Change.Paths[r.Payload.Position.File]
-		}
-		_, edited := l.editedField(r.Payload)
-		return r.Unnamed && !r.Payload.Consumer && edited && !mismatched[r.Findings[0].UnnamedType]
-	}
-	if !l.editsCode(a) || !slices.ContainsFunc(results, isEdited) {
-		return nil
-	}
-	before, err := l.former(ctx, a, a.modules, nil)
-	if err != nil {
-		return err
-	}
-	for i, result := range results {
-		if !isEdited(result) {
-			continue
-		}
-		project, err := a.projectOf(result.Payload.Position.File)
-		if err != nil {
-			return err
-		}
-		if result.Unnamed {
-			results[i] = project.checker.CheckEdited(ctx, result, before.facts.Payloads)
-		} else {
-			results[i] = project.checker.CheckLost(ctx, result, before.facts.Payloads, a.facts.Payloads)
-		}
-	}
-	return nil
 }

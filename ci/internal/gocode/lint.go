@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/usage"
+	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // A linter analyses the Go code of one check.
@@ -67,7 +68,7 @@ func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
 			return nil, nil
 		}
 	}
-	l.narrowProofs(a)
+	l.out.Code.Quick = l.isHook(a)
 	if err := l.analyse(ctx, modules, a); err != nil {
 		return nil, err
 	}
@@ -103,13 +104,17 @@ func (l linter) modules() ([]string, error) {
 // analyse runs an analysis on the modules that are not left out.
 func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err error) {
 	a.config = l.Policy.Config
-	a.allMessages = l.ListTypes
+	a.allMessages = l.ListTypes || l.mayLoseNames(a)
 	a.unread = l.out.Code.Unread
+	a.focus = l.focusOfServices()
+	a.focus.Folders, a.focus.Quick = l.Scope.Folders, l.out.Code.Quick
 	a.mayMatchNothing = !l.Scope.Has(check.Paths)
 	if a.overlay, err = l.overlay(ctx); err != nil {
 		return err
 	}
-	return a.run(ctx, modules)
+	err = a.run(ctx, modules)
+	l.noteUnfinished(a)
+	return err
 }
 
 // changedFiles returns the files that the change touches: those of the commit if it is staged.
@@ -165,9 +170,9 @@ func RequireCode(result *check.Result) error {
 		return linter{Input: result.Input}.noModule()
 	}
 	analysed := result.Code.Lint
-	aboutGo := len(result.Findings) - result.Families["lint"].Counts["unanalysed-files"]
-	if analysed != nil && analysed.Folders == nil && aboutGo > 0 && result.Code.JVM.Files == nil {
-		cause := result.Findings[0]
+	aboutGo := finding.Filter(result.Findings, func(f evctl.Finding) bool { return f.Rule != lintrules.NotAnalysed.ID })
+	if analysed != nil && analysed.Folders == nil && len(aboutGo) > 0 && result.Code.JVM.Files == nil {
+		cause := aboutGo[0]
 		return errors.New(cause.Position.File + ": " + cause.Message)
 	}
 	return nil

@@ -30,7 +30,8 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 		return err
 	}
 	retagged := sync.OnceValue(func() map[jsonPart]string { return l.retagged() })
-	if err := l.compareWithFormer(ctx, a, results, retagged); err != nil {
+	lost, err := l.compareWithFormer(ctx, a, results)
+	if err != nil {
 		return err
 	}
 	ignores := link.Program{Directives: a.directives}
@@ -42,18 +43,21 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 		field evctl.Position
 	}
 	seen := map[fact]bool{}
-	for _, result := range results {
+	for i, result := range slices.Concat(results, lost.results) {
 		p := result.Payload
+		isLoss := i >= len(results)
 		_, edited := l.editedField(p) // the publisher need not import the type
 		for _, f := range result.Findings {
 			key := fact{f.ID(), f.Position}
 			reported := affected(p.Position) || slices.ContainsFunc(p.Via, affected)
 			if f.Rule != lintrules.Undecided.ID {
-				reported = reported || edited
+				reported = reported || edited || isLoss
 				isAboutType := f.Position == p.Position && f.Rule != lintrules.ReadNotDeclared.ID
 				if isAboutType { // whichever call shows it
 					key.field = evctl.Position{}
 				}
+			} else if a.changed != nil && lost.explains(f, p, retagged) {
+				reported = false
 			} else if at, changed := l.changedType(p, retagged); changed {
 				f.Related = append(f.Related, at)
 				reported = true

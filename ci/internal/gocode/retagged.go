@@ -19,11 +19,13 @@ import (
 	"github.com/evctl/evctl/internal/schema/discover"
 )
 
-// A jsonPart is a piece of Go source that decides a type's JSON: a field of a struct with JSON
-// tags, the definition of another type, or a method that encoding/json calls.
+// A jsonPart is a piece of Go source that decides how a type is encoded: a field of a struct,
+// the definition of another type, or a method that encoding/json calls.
 type jsonPart struct {
 	folder, owner, text string // the owner is PACKAGE.NAME
 	alias               bool   // no payload shows the owner's name
+	tagKey              string // of a field: json or avro
+	untagged            bool   // no field of the struct has a tag with that key
 }
 
 // retagged returns the parts that only one side of the change has, each with its file.
@@ -38,6 +40,7 @@ func (l linter) retagged() map[jsonPart]string {
 	}
 	// A new definition alters no payload until a field has the type.
 	maps.DeleteFunc(now, func(part jsonPart, _ string) bool { return before[part] == "" && strings.HasPrefix(part.text, "type ") })
+	maps.DeleteFunc(now, func(part jsonPart, _ string) bool { return part.untagged })
 	return now
 }
 
@@ -51,8 +54,9 @@ func (l linter) jsonParts(files fs.FS) map[jsonPart]string {
 		text := string(discover.Read(files, name))
 		file, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution) // lint reports syntax errors
 		owner := ""
-		add := func(text string, alias bool) {
-			parts[jsonPart{path.Dir(name), file.Name.Name + "." + owner, text, alias}] = name
+		add := func(part jsonPart) {
+			part.folder, part.owner = path.Dir(name), file.Name.Name+"."+owner
+			parts[part] = name
 		}
 		for n := range ast.Preorder(file) {
 			switch n := n.(type) {
@@ -60,18 +64,20 @@ func (l linter) jsonParts(files fs.FS) map[jsonPart]string {
 				owner = ""
 				if n.Recv.NumFields() == 1 && n.Body != nil && slices.Contains([]string{"MarshalJSON", "UnmarshalJSON", "MarshalText", "UnmarshalText"}, n.Name.Name) {
 					owner, _, _ = strings.Cut(strings.TrimPrefix(types.ExprString(n.Recv.List[0].Type), "*"), "[")
-					add(text[n.Pos()-file.FileStart:min(int(n.End()-file.FileStart), len(text))], false)
+					add(jsonPart{text: text[n.Pos()-file.FileStart : min(int(n.End()-file.FileStart), len(text))]})
 				}
 			case *ast.TypeSpec:
 				owner = n.Name.Name
 				switch n.Type.(type) {
 				case *ast.StructType, *ast.InterfaceType, *ast.FuncType, *ast.ChanType:
 				default:
-					add("type "+types.ExprString(n.Type), n.Assign.IsValid())
+					add(jsonPart{text: "type " + types.ExprString(n.Type), alias: n.Assign.IsValid()})
 				}
 			case *ast.StructType:
-				for _, field := range jsonFields(n) {
-					add("field "+field, false)
+				for _, key := range []string{"json", "avro"} {
+					for _, field := range encodedFields(n, key) {
+						add(jsonPart{text: "field " + field, tagKey: key, untagged: !hasTag(n, key)})
+					}
 				}
 			}
 		}
@@ -79,15 +85,22 @@ func (l linter) jsonParts(files fs.FS) map[jsonPart]string {
 	return parts
 }
 
-// jsonFields describes the encoded fields of a struct that has a JSON tag.
-func jsonFields(s *ast.StructType) (fields []string) {
-	tagged := false
+// hasTag reports whether a field of a struct has a tag with a key.
+func hasTag(s *ast.StructType, key string) bool {
+	return slices.ContainsFunc(s.Fields.List, func(f *ast.Field) bool { return tagOf(f, key) != "" })
+}
+
+func tagOf(f *ast.Field, key string) string {
+	if f.Tag == nil {
+		return ""
+	}
+	return reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get(key)
+}
+
+// encodedFields describes the fields of a struct as the tags with a key encode them.
+func encodedFields(s *ast.StructType, key string) (fields []string) {
 	for _, f := range s.Fields.List {
-		tag := ""
-		if f.Tag != nil {
-			tag = reflect.StructTag(strings.Trim(f.Tag.Value, "`")).Get("json")
-		}
-		tagged = tagged || tag != ""
+		tag := tagOf(f, key)
 		if tag == "-" {
 			continue
 		}
@@ -101,9 +114,6 @@ func jsonFields(s *ast.StructType) (fields []string) {
 				fields = append(fields, cmp.Or(name, id.Name)+rest)
 			}
 		}
-	}
-	if !tagged {
-		return nil
 	}
 	return fields
 }

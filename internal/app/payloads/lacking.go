@@ -76,11 +76,25 @@ func (c *Checker) hasSchema(ctx context.Context, p codefacts.Payload) bool {
 	if p.Events != nil {
 		return c.eventsOf([][]string{p.Events}) != nil
 	}
-	if c.eventsOf(p.Names) != nil || c.namesakes(p) != nil {
+	if c.messageEvents(p) != nil {
 		return true
 	}
 	fits := func(subject string) bool { return c.hasFieldsOf(ctx, p, subject) }
 	return p.Unknown == "" && c.HasJSON(ctx) && slices.ContainsFunc(c.registry.Subjects(), fits)
+}
+
+// hasFieldsOf reports whether a payload fits the newest JSON Schema of an event, and has its required names.
+func (c *Checker) hasFieldsOf(ctx context.Context, p codefacts.Payload, event string) bool {
+	p.Events = []string{event}
+	views := c.versions(ctx, &Result{Payload: p}, event)
+	if len(views) == 0 {
+		return false
+	}
+	if p = c.described(p, views); p.Unknown != "" {
+		return false
+	}
+	root, _ := p.Resolve(p.Shape)
+	return hasRequiredNames(fieldNames(root), views[len(views)-1]) && !compare(p, views).failed()
 }
 
 // publishedShape returns the type of a message or, if that is an envelope for any payload, the type in it.

@@ -1,6 +1,7 @@
 package payloads
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -21,6 +22,14 @@ func (c *Checker) HasJSON(ctx context.Context) bool {
 		}))
 	}
 	return *c.hasJSON
+}
+
+// messageEvents returns the subjects that the code names for a message, or nil.
+func (c *Checker) messageEvents(p codefacts.Payload) []string {
+	if events := c.eventsOf(p.Names); events != nil {
+		return events
+	}
+	return c.namesakes(p)
 }
 
 // eventsOf returns the subjects for the first list of names in which each name stands for one.
@@ -155,4 +164,14 @@ func sharesName(s codefacts.Shape, views []view) bool {
 
 func lists(views []view, name string) bool {
 	return slices.ContainsFunc(views, func(v view) bool { return slices.Contains(v.Facts(v.at).Names, name) })
+}
+
+// eventType returns the name of the Go type in a message or in its own envelope, or "".
+func eventType(p codefacts.Payload) string {
+	typed := cmp.Or(p.Inner, &p)
+	if typed.Shapes == nil {
+		return ""
+	}
+	shape, _ := typed.Resolve(typed.Shape)
+	return shape.Type
 }

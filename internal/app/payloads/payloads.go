@@ -1,6 +1,6 @@
 // Package payloads compares the Go types that lint finds as the payloads of events with
-// the events' schemas, and the fields that consumers decode with their contracts. It also writes
-// the first schema of a type that has none.
+// the events' schemas, and the fields that consumers decode with their contracts. It finds the names
+// that a published type loses in a change, and writes the first schema of a type that has none.
 package payloads
 
 import (
@@ -42,8 +42,6 @@ type Result struct {
 	Proof    string            // set if there is no finding
 	Reads    []Read            // of a consumer, sorted
 	Payload  codefacts.Payload // with the event and the type of a message as the schemas tell them
-	Unnamed  bool              // the type is known, and nothing names its event
-	Partial  bool              // a producer's type fits the schema, and leaves out optional names
 
 	types *eventtype.Index
 }
@@ -79,7 +77,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		if p.Events == nil && p.Unknown == "" {
 			p.Unknown = "no constant event type or topic names one schema for the message"
 			r := unknown(p)
-			r.Unnamed, r.Findings[0].UnnamedType = true, eventType(p)
+			r.Findings[0].UnnamedType = eventType(p)
 			return r
 		}
 	}
@@ -133,9 +131,8 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	if r.Reads = slices.Compact(w.reads); !p.Consumer {
 		r.Reads = nil
 	}
-	r.Partial = !p.Consumer && !w.failed() && len(w.absent) > 0
 	relation := "are those of"
-	if r.Partial {
+	if !p.Consumer && w.isPartial {
 		relation = "are some of those of"
 	}
 	if root, _ := p.Resolve(p.Shape); len(r.Findings) == 0 {
@@ -196,13 +193,8 @@ func (c *Checker) versions(ctx context.Context, r *Result, event string) (views 
 		}
 	}
 	for _, s := range named {
-		v, known := c.views[s]
-		if !known && s.Format == evctl.JSON && len(jsonschema.BrokenRefs(s, c.semantics)) == 0 {
-			if projection, err := jsonschema.NewProjection(s, c.semantics); err == nil {
-				v = view{Projection: projection, schema: s, at: projection.Root()}
-			}
-		}
-		switch c.views[s] = v; {
+		v := c.view(s)
+		switch {
 		case s.Format != evctl.JSON:
 			r.undecided(place{}, fmt.Sprintf("the schema of %s is %s, and Go types are compared with JSON Schema only", event, s.Format),
 				"generate the Go type from the schema, and file an exception")
@@ -214,6 +206,18 @@ func (c *Checker) versions(ctx context.Context, r *Result, event string) (views 
 		views = append(views, v)
 	}
 	return views
+}
+
+// view returns the root of a schema, or the zero view unless the schema is a JSON Schema that compiles.
+func (c *Checker) view(s *evctl.Schema) view {
+	v, known := c.views[s]
+	if !known && s.Format == evctl.JSON && len(jsonschema.BrokenRefs(s, c.semantics)) == 0 {
+		if projection, err := jsonschema.NewProjection(s, c.semantics); err == nil {
+			v = view{Projection: projection, schema: s, at: projection.Root()}
+		}
+	}
+	c.views[s] = v
+	return v
 }
 
 func directive(p codefacts.Payload) string {

@@ -59,13 +59,12 @@ type Read struct {
 // A walk compares one payload with versions of its schema. A part is at fault if it fits none.
 type walk struct {
 	codefacts.Payload
-	against string // names the versions
-	remarks []remark
-	reads   []Read
-	present []string // the paths of the type's fields
-	absent  []place  // the names that only the schema has
-	stack   []visit
-	visits  int
+	against   string // names the versions
+	remarks   []remark
+	reads     []Read
+	isPartial bool // the schema has names that the type lacks
+	stack     []visit
+	visits    int
 }
 
 type visit struct {
@@ -173,12 +172,9 @@ func (w *walk) fields(s codefacts.Shape, views []view, at place) {
 			return slices.ContainsFunc(s.Fields, func(f codefacts.Field) bool { return f.Name == name })
 		})...)
 	}
-	for _, name := range unwritten {
-		w.absent = append(w.absent, place{s.Name, at.path + "/" + jsondoc.EscapePointer(name), at.position})
-	}
+	w.isPartial = w.isPartial || len(unwritten) > 0
 	for _, f := range s.Fields {
 		field := place{s.Name + "." + f.Go, at.path + "/" + jsondoc.EscapePointer(f.Name), cmp.Or(f.Position, at.position)}
-		w.present = append(w.present, field.path)
 		var next []view
 		for _, v := range views {
 			next = append(next, w.members(v, f.Name)...)

@@ -71,7 +71,7 @@ func (d *Describer) declared(file *ast.File) {
 			for n := range ast.Preorder(file) {
 				for doc, spec := range TypeDocs(n) {
 					if t := d.Info.Defs[spec.Name]; doc == group && err == nil && t != nil {
-						p.Position, p.Function, p.Shape = d.position(c.Pos()), d.Path+"."+t.Name(), d.shape(t.Type())
+						p.Position, p.Function, p.Shape = d.position(c.Pos()), d.Path+"."+t.Name(), d.Shape(t.Type())
 						d.directives = append(d.directives, p)
 					}
 				}

@@ -21,6 +21,8 @@ type Describer struct {
 	*load.Package
 	shaper
 	brokers
+	avro       shaper
+	avroTypes  []AvroType
 	position   func(token.Pos) evctl.Position
 	directives []codefacts.Payload
 	keys       map[*types.Package]map[*types.Var]string
@@ -29,7 +31,8 @@ type Describer struct {
 // New returns the describer of a package.
 func New(p *load.Package, known *catalog.Catalog, position func(token.Pos) evctl.Position) *Describer {
 	d := &Describer{Package: p, position: position, keys: map[*types.Package]map[*types.Var]string{}}
-	d.locate = d.locateField
+	d.shaper = shaper{tag: jsonTag, locate: d.locateField}
+	d.avro = shaper{tag: avroTag, locate: d.locateField}
 	if p.Events {
 		d.brokers = brokers{known, known.Messaging(), map[*types.Package]map[types.Object]bool{}}
 	}
@@ -37,12 +40,18 @@ func New(p *load.Package, known *catalog.Catalog, position func(token.Pos) evctl
 }
 
 // Shape returns the index of a type's shape in the package's table.
-func (d *Describer) Shape(t types.Type) int { return d.shape(t) }
+func (d *Describer) Shape(t types.Type) int {
+	index := d.shape(t)
+	d.addAvro(t, index)
+	return index
+}
 
 // A Table holds the shapes of a package, and the types that name their events.
 type Table struct {
-	Shapes   []codefacts.Shape
-	Declared []codefacts.Payload
+	Shapes     []codefacts.Shape
+	Declared   []codefacts.Payload
+	AvroShapes []codefacts.Shape
+	AvroTypes  []AvroType
 }
 
 // Encode returns the table, which is nil if the package can have nothing to do with events, and the
@@ -62,7 +71,7 @@ func (d *Describer) Encode() (table, fields []byte) {
 		return nil, fields
 	}
 	var text bytes.Buffer
-	_ = gob.NewEncoder(&text).Encode(Table{d.shapes, d.directives}) // plain data
+	_ = gob.NewEncoder(&text).Encode(Table{d.shapes, d.directives, d.avro.shapes, d.avroTypes}) // plain data
 	return text.Bytes(), fields
 }
 

@@ -28,6 +28,7 @@ const (
 // The kinds of calls.
 const (
 	Encodes      = "e" // Data as JSON, into its result or its writer
+	EncodesOther = "g" // Data in a format that the tags of its type may tell
 	Decodes      = "d" // the JSON in Data into Other
 	DecodesOther = "f" // the same, but it is not encoding/json
 	Keeps        = "k" // returns the content of Data
@@ -83,7 +84,11 @@ func (d *Describer) CallRole(e *ast.CallExpr, f *types.Func) string {
 	} else {
 		c = d.library(e, f, own)
 	}
-	if c.Kind = cmp.Or(c.Kind, d.fate(e, f)); c.Kind == "" {
+	c.Kind = cmp.Or(c.Kind, d.fate(e, f))
+	if isLibrary := !own && strings.Contains(f.Pkg().Path(), "."); c.Kind == "" && isLibrary {
+		c = otherEncoder(f)
+	}
+	if c.Kind == "" {
 		return ""
 	}
 	return c.Kind + string([]byte{byte(c.Data), byte(c.Other)})

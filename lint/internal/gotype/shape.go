@@ -15,8 +15,15 @@ import (
 	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
+// The keys of the struct tags that name encoded fields.
+const (
+	jsonTag = "json"
+	avroTag = "avro"
+)
+
 // A shaper turns Go types into shapes by the rules of encoding/json.
 type shaper struct {
+	tag    string
 	shapes []codefacts.Shape
 	known  typeutil.Map
 	locate func(*types.Var, *codefacts.Field)
@@ -37,7 +44,7 @@ func (s *shaper) shape(t types.Type) int {
 		out.Name = types.TypeString(t, (*types.Package).Name)
 	}
 	switch pointer := types.NewPointer(t); {
-	case types.IsInterface(t):
+	case types.IsInterface(t), s.tag != jsonTag:
 	case typeKey(lineage.Deref(t)) == "time.Time":
 		out.Writes, out.Reads = codefacts.String, codefacts.String
 		out.Format = "date-time"
@@ -89,7 +96,7 @@ func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
 	case *types.Map:
 		out = codefacts.Shape{Writes: codefacts.Map, Nullable: true, Elem: s.shape(u.Elem())}
 	case *types.Struct:
-		members, complete := members(u)
+		members, complete := members(u, s.tag)
 		for _, m := range members {
 			f := codefacts.Field{Name: m.name, Go: m.Name(), Shape: s.member(m), Optional: m.optional}
 			s.locate(m.Origin(), &f)
@@ -131,7 +138,7 @@ type member struct {
 // members returns the fields that a struct is encoded with. Of several with one name the least
 // deeply embedded wins, then the tagged one; a tie hides all. The list is not complete
 // if an embedded type is missing.
-func members(root *types.Struct) (out []member, complete bool) {
+func members(root *types.Struct, key string) (out []member, complete bool) {
 	complete = true
 	visited, taken := map[types.Type]bool{}, map[string]bool{}
 	mayBeNil := map[types.Type]bool{} // structs that are embedded through a pointer
@@ -146,7 +153,7 @@ func members(root *types.Struct) (out []member, complete bool) {
 			twice := slices.Contains(level[slices.Index(level, t)+1:], t)
 			fields := t.Underlying().(*types.Struct)
 			for i := range fields.NumFields() {
-				f, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get("json")
+				f, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get(key)
 				inner := lineage.Deref(f.Type())
 				_, isStruct := inner.Underlying().(*types.Struct)
 				options := strings.Split(tag, ",")

@@ -23,6 +23,7 @@ type collector struct {
 	tables   map[*effects.Package]*gotype.Table
 	fields   map[string][]byte // by import path
 	restamps bool              // a function sets the version of an envelope that it did not make
+	hasAvro  bool              // a type with avro tags is put into an interface
 
 	shown    map[filling]bool
 	decoded  map[place]bool                // the reads of a body, and the decoders of an own envelope, whose bytes reach a decoder
@@ -56,12 +57,14 @@ func Collect(p *link.Program, packages []*effects.Package) []codefacts.Payload {
 	for _, pkg := range packages {
 		c.fields[pkg.Path] = pkg.Fields
 		c.tables[pkg] = new(gotype.Decode(pkg.Payloads))
+		c.hasAvro = c.hasAvro || c.tables[pkg].AvroTypes != nil
 		for _, f := range pkg.Funcs {
 			c.packages[f.Key] = pkg
 		}
 	}
 	for _, pkg := range packages {
 		for _, declared := range c.tables[pkg].Declared {
+			declared.AvroShapes = c.avroShapes(c.tables[pkg], declared.Shape)
 			declared.Shape = c.copyShape(&declared.Shapes, c.tables[pkg], declared.Shape, map[int]int{})
 			c.declared = append(c.declared, declared)
 		}
@@ -70,6 +73,7 @@ func Collect(p *link.Program, packages []*effects.Package) []codefacts.Payload {
 	c.publishes()
 	c.outboxes(p)
 	c.built()
+	c.avroEncoders()
 	c.decoders()
 	c.unread()
 	return append(c.declared, c.found...)

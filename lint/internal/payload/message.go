@@ -123,11 +123,16 @@ func (q query) published(e exit) (waits trace.Value) {
 	switch {
 	case isJSON, e.encodes && isStruct(found):
 	case isStruct(found): // the client encodes it
-		found.Unknown = notMarshalled
+		found.Unknown, found.AvroShapes = notMarshalled, q.avroShapesOf(box)
 	case bytes.Is(lineage.Zero):
 		return waits
 	default:
 		found, box = codefacts.Payload{Message: true, Unknown: notMarshalled}, bytes
+		encodedBox := q.avroBox(bytes)
+		if encodedBox.Open {
+			return encodedBox
+		}
+		found.AvroShapes = q.avroShapesOf(encodedBox)
 	}
 	if box.Open {
 		return box

@@ -33,7 +33,7 @@ func origins(w trace.Walk, v trace.Value) []trace.Value {
 			return 3
 		case isDecoder(call) && v.Def().Index == gotype.CallOf(call.Def()).Other:
 			return 4
-		case kindOf(call) != "":
+		case kindOf(call) != "" && kindOf(call) != gotype.EncodesOther:
 			return 0
 		case call.Def().Fills():
 			return 4
