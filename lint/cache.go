@@ -2,133 +2,146 @@ package lint
 
 import (
 	"bytes"
-	"crypto/sha256"
-	"encoding/binary"
 	"encoding/gob"
 	"fmt"
-	"hash/crc32"
-	"os"
-	"path/filepath"
-	"runtime"
+	"go/build"
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
-	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/load"
 )
 
-// A cache keeps what packages do, one file a package and state of it, and the judgements
-// of builds. It may be emptied at any time; what cannot be read is worked out again.
-type cache struct {
-	dir string // empty: nothing is kept
+// maxCacheBytes limits the size of lint's entries on the disk.
+const maxCacheBytes = 512 << 20
 
-	mu   sync.Mutex
-	held []string          // keys of the build that is being loaded
-	seen map[string]*entry // by key, for the other builds of the run
+// A cache keeps the summaries of packages and the judgements of builds. It may be emptied at any time:
+// a missing or damaged entry is computed again. Entries also hold for a checkout in another folder.
+type cache struct {
+	disk    *diskcache.Cache // nil: nothing outlasts the run
+	options Options
+
+	mu      sync.Mutex
+	loaded  []string          // keys of the packages of the build that is being loaded
+	entries map[string]*entry // by key, for all builds of the run
 }
 
-// An entry is what a package does, and what is wrong with it.
+// An entry is the summary of a package, with the package's faults.
 type entry struct {
 	faults  load.Faults
 	summary *effects.Package
-	rest    *gob.Decoder // holds the summary until a judgement needs it
+	encoded *gob.Decoder // holds the summary until a judgement needs it
 }
 
-// openCache returns the cache of this user, or one that keeps nothing.
-func openCache() *cache {
-	dir, err := os.UserCacheDir()
-	if err != nil {
-		return &cache{}
+// An entryHeader precedes a summary on the disk.
+type entryHeader struct {
+	Faults load.Faults
+	Root   string // of the checkout, which the faults name
+}
+
+// openCache returns the cache in evctl's common folder.
+func (o Options) openCache() *cache {
+	c := &cache{options: o, entries: map[string]*entry{}}
+	if !o.NoCache {
+		c.disk = diskcache.OpenCommon("lint", maxCacheBytes)
 	}
-	return &cache{dir: filepath.Join(dir, "evctl", "lint")}
+	return c
 }
 
-func (c *cache) file(key string) string { return filepath.Join(c.dir, key[:2], key[2:]) }
+// salt covers all inputs of a summary besides the code.
+func (o Options) salt() string {
+	return fmt.Sprintln(diskcache.BuildID(), build.Default.GOARCH, o.FirstParty, o.Sinks)
+}
 
-// read returns the decoder of a file, or nil if the file is missing or damaged.
+// read returns the decoder of the values under a key, or nil if they are missing or damaged.
 func (c *cache) read(key string) *gob.Decoder {
-	if c.dir == "" {
+	data, ok := c.disk.Get(diskcache.KeyOf([]byte(key)))
+	if !ok {
 		return nil
 	}
-	text, err := os.ReadFile(c.file(key))
-	size := len(text) - crc32.Size
-	if err != nil || size < 0 || crc32.ChecksumIEEE(text[:size]) != binary.BigEndian.Uint32(text[size:]) {
-		return nil
-	}
-	now := time.Now()
-	_ = os.Chtimes(c.file(key), now, now) // so that it is not swept
-	return gob.NewDecoder(bytes.NewReader(text[:size]))
+	return gob.NewDecoder(bytes.NewReader(data))
 }
 
-// write stores values in a file. That it cannot is no error: a run without a cache is only slower.
+// write stores values under a key. A failure is no error: a run without a cache is only slower.
 func (c *cache) write(key string, values ...any) {
-	if c.dir == "" {
+	if c.disk == nil {
 		return
 	}
-	var text bytes.Buffer
-	encoder := gob.NewEncoder(&text)
+	var data bytes.Buffer
+	encoder := gob.NewEncoder(&data)
 	for _, v := range values {
 		if err := encoder.Encode(v); err != nil {
 			return
 		}
 	}
-	if err := os.MkdirAll(filepath.Dir(c.file(key)), 0o755); err == nil {
-		_ = atomicfile.Write(c.file(key), binary.BigEndian.AppendUint32(text.Bytes(), crc32.ChecksumIEEE(text.Bytes())), 0o644)
-	}
+	c.disk.Put(diskcache.KeyOf([]byte(key)), data.Bytes())
 }
 
-// get holds what is known of a package. It reports whether there is anything.
+// get reports whether the cache has a package's summary, and if so adds the package to the build.
 func (c *cache) get(_, key string) bool {
-	e := c.seen[key] // the loader asks before it visits any package
+	e := c.entries[key] // the loader asks before it visits any package
 	if e == nil {
-		if e = (&entry{rest: c.read(key)}); e.rest == nil || e.rest.Decode(&e.faults) != nil {
-			return false
-		}
+		e = c.readEntry(key)
 	}
-	c.hold(key, e)
-	return true
+	if e != nil {
+		c.add(key, e)
+	}
+	return e != nil
 }
 
-// faultsOf returns the faults of a package that is held.
-func (c *cache) faultsOf(key string) load.Faults { return c.seen[key].faults }
+// readEntry returns nil if the disk has no usable entry.
+func (c *cache) readEntry(key string) *entry {
+	var header entryHeader
+	decoder := c.read(key)
+	if decoder == nil || decoder.Decode(&header) != nil {
+		return nil
+	}
+	hasFaults := header.Faults.Errors > 0 || len(header.Faults.Missing) > 0
+	if hasFaults && header.Root != c.options.Root {
+		return nil
+	}
+	return &entry{faults: header.Faults, encoded: decoder}
+}
 
-func (c *cache) hold(key string, e *entry) {
+// faultsOf returns the faults of a package that get has found.
+func (c *cache) faultsOf(key string) load.Faults { return c.entries[key].faults }
+
+// put stores a package's summary, and adds the package to the build.
+func (c *cache) put(key string, faults load.Faults, summary *effects.Package) {
+	c.add(key, &entry{faults: faults, summary: summary})
+	portable := *summary
+	portable.Dir = c.options.relative(summary.Dir)
+	c.write(key, entryHeader{faults, c.options.Root}, &portable)
+}
+
+func (c *cache) add(key string, e *entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.seen == nil {
-		c.seen = map[string]*entry{}
-	}
-	c.held, c.seen[key] = append(c.held, key), e
+	c.loaded = append(c.loaded, key)
+	c.entries[key] = e
 }
 
-// put keeps what a package does.
-func (c *cache) put(key string, faults load.Faults, p *effects.Package) {
-	c.hold(key, &entry{faults: faults, summary: p})
-	c.write(key, faults, p)
-}
-
-// take returns the keys of the packages that were got and put since the last call, sorted.
-func (c *cache) take() []string {
-	keys := c.held
-	c.held = nil
-	slices.Sort(keys)
+// takeBuild returns the sorted keys of the build's packages, and starts the next build.
+func (c *cache) takeBuild() []string {
+	keys := union(c.loaded, nil)
+	c.loaded = nil
 	return keys
 }
 
-// summaries returns the packages with the keys, sorted.
+// summaries returns the packages with the keys, sorted by import path.
 func (c *cache) summaries(keys []string) (own, dependencies []*effects.Package, err error) {
 	var all []*effects.Package
 	for _, key := range keys {
-		e := c.seen[key]
-		if e.rest != nil {
-			if err := e.rest.Decode(&e.summary); err != nil {
-				return nil, nil, fmt.Errorf("read %s, which may be deleted: %w", c.file(key), err)
+		e := c.entries[key]
+		if e.summary == nil {
+			if err := e.encoded.Decode(&e.summary); err != nil {
+				return nil, nil, fmt.Errorf("decode a cached summary; set EVCTL_CACHE=off to do without the cache: %w", err)
 			}
+			e.summary.Dir, e.encoded = c.options.absolute(e.summary.Dir), nil
 		}
-		all, e.rest = append(all, e.summary), nil
+		all = append(all, e.summary)
 	}
 	slices.SortFunc(all, func(a, b *effects.Package) int { return strings.Compare(a.Path, b.Path) })
 	for _, p := range all {
@@ -139,37 +152,4 @@ func (c *cache) summaries(keys []string) (own, dependencies []*effects.Package, 
 		}
 	}
 	return own, dependencies, nil
-}
-
-// maxAge is how long a file stays that nobody asks for.
-const maxAge = 14 * 24 * time.Hour
-
-// sweep removes old files, at most once a day.
-func (c *cache) sweep() {
-	if c.dir == "" {
-		return
-	}
-	mark := filepath.Join(c.dir, "swept")
-	if info, err := os.Stat(mark); err == nil && time.Since(info.ModTime()) < 24*time.Hour {
-		return
-	}
-	files, _ := filepath.Glob(filepath.Join(c.dir, "??", "*"))
-	for _, file := range files {
-		if info, err := os.Stat(file); err == nil && time.Since(info.ModTime()) > maxAge {
-			_ = os.Remove(file)
-		}
-	}
-	_ = os.WriteFile(mark, nil, 0o644)
-}
-
-// salt stands for all that the summaries depend on besides the code.
-func (o Options) salt() string {
-	h := sha256.New()
-	fmt.Fprintln(h, runtime.Version(), o.Root, o.Tags, o.FirstParty, o.Sinks, os.Getenv("GOOS"), os.Getenv("GOARCH"), os.Getenv("GOFLAGS"))
-	if exe, err := os.Executable(); err == nil {
-		if info, err := os.Stat(exe); err == nil {
-			fmt.Fprintln(h, info.Size(), info.ModTime().UnixNano())
-		}
-	}
-	return string(h.Sum(nil))
 }

@@ -2,7 +2,6 @@ package lint
 
 import (
 	"os"
-	"path/filepath"
 	"reflect"
 	"testing"
 
@@ -31,12 +30,13 @@ var C *bus.Client
 	if err != nil {
 		t.Fatal(err)
 	}
-	dir, store := t.TempDir(), t.TempDir()
+	t.Setenv("EVCTL_CACHE", t.TempDir())
+	dir := t.TempDir()
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
 	}
 	run := func() (r load.Result, visited int) {
-		c := &cache{dir: filepath.Join(store, "lint")}
+		c := Options{Root: dir}.openCache()
 		visits := make(chan bool, 2)
 		r, err := load.Load(t.Context(), load.Config{Dir: dir, Cached: c.get, Faults: c.faultsOf}, func(p *load.Package) {
 			visits <- true

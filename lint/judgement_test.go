@@ -43,7 +43,7 @@ func TestJudgementFollowsItsInputs(t *testing.T) {
 	t.Setenv("GOFLAGS", "")
 	t.Setenv("GOWORK", "off")
 	dir, store := t.TempDir(), t.TempDir()
-	t.Setenv("XDG_CACHE_HOME", store)
+	t.Setenv("EVCTL_CACHE", store)
 	write := func(name, text string) {
 		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
@@ -59,7 +59,7 @@ func TestJudgementFollowsItsInputs(t *testing.T) {
 	write(filepath.Join(dir, "a.go"), "package a\nimport `database/sql`\nfunc F(tx *sql.Tx) { tx.Exec(`DELETE FROM a`); tx.Commit() }\n")
 	expect("cold", 1)
 	expect("warm", 1)
-	files, _ := filepath.Glob(filepath.Join(store, "evctl", "lint", "??", "*"))
+	files, _ := filepath.Glob(filepath.Join(store, "lint", "??", "*"))
 	for _, file := range files {
 		text, _ := os.ReadFile(file)
 		write(file, string(text[:len(text)-10]))
@@ -72,7 +72,7 @@ func TestJudgementFollowsItsInputs(t *testing.T) {
 func TestPositionsFollowAMovedModule(t *testing.T) {
 	t.Setenv("GOFLAGS", "")
 	t.Setenv("GOWORK", "off")
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("EVCTL_CACHE", t.TempDir())
 	root := t.TempDir()
 	module := fstest.MapFS{
 		"go.mod": {Data: []byte("module shop.example\ngo 1.24\n")},

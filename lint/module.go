@@ -23,7 +23,9 @@ func (o Options) Unaffected(modules []string) []string {
 			changed[filepath.Dir(own)] = true
 		}
 		for module := range left {
-			if filepath.Base(file) == "go.work" && isBelow(module, dir) || isBelow(dir, filepath.Join(module, "vendor")) {
+			isWorkspace := filepath.Base(file) == "go.work" && isBelow(module, dir)
+			isVendored := isBelow(dir, filepath.Join(module, "vendor"))
+			if isWorkspace || isVendored {
 				changed[module] = true
 			}
 		}
@@ -134,7 +136,14 @@ func (o Options) nearest(dir, name string) string {
 	return filepath.Join(dir, name)
 }
 
-func (o Options) absolute(name string) string { return filepath.Join(o.Root, filepath.FromSlash(name)) }
+// absolute is the inverse of [Options.relative].
+func (o Options) absolute(name string) string {
+	name = filepath.FromSlash(name)
+	if filepath.IsAbs(name) {
+		return name
+	}
+	return filepath.Join(o.Root, name)
+}
 
 func isBelow(name, dir string) bool {
 	return name == dir || strings.HasPrefix(name, dir+string(filepath.Separator))

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/cover"
+	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
 	"github.com/evctl/evctl/lint/rules"
@@ -31,10 +32,14 @@ type Options struct {
 	Env        []string          // more of the environment of the go command
 	Confidence link.Confidence   // least that is reported
 	Sinks      []catalog.Sink    // what functions do that the catalogue does not know
-	NoCache    bool              // neither read nor write the user's cache
+	NoCache    bool              // neither read nor write the cache, as with EVCTL_CACHE=off
 	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
 	Messages   bool              // follow Go types to the messages of brokers, also in code without evctl's envelope
-	Focus      *Focus            // nil: all findings and all facts
+	ProofSteps int               // sets the budget of the proofs of transactions, as lint.proof-steps does; 0: the default
+	// BuildsFor limits the builds for other platforms and tags to those that these files need.
+	// The files are relative to Root. Nil asks for all builds.
+	BuildsFor []string
+	Focus     *Focus // nil: all findings and all facts
 }
 
 // A Result is what was found, and what the analysis did not cover.
@@ -79,39 +84,12 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if o.Dir == "" {
 		o.Dir = o.Root
 	}
-	facts := &cache{}
-	if !o.NoCache {
-		facts = openCache()
-		defer facts.sweep()
-	}
-	m := module{o, known, sinks, facts, o.sources()}
-	config := load.Config{
-		Root: o.Root, Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
-		Cached: facts.get, Faults: facts.faultsOf, Salt: o.salt(),
-		Acts: known.Changing(), Known: func(path string) bool { _, ok := known.Module(path); return ok },
-	}
-	if o.Messages {
-		config.Messaging = known.Messaging()
-	}
-	r, err := m.analyse(ctx, config)
+	m := module{o, known, sinks, o.openCache(), o.sources()}
+	r, err := m.analyseBuilds(ctx)
 	if err != nil {
 		return Result{}, err
 	}
-	variants, unbuilt := o.variants(m.sources)
-	for _, v := range variants {
-		other, err := m.analyse(ctx, v.config(config))
-		if ctx.Err() != nil {
-			return Result{}, ctx.Err()
-		}
-		if err == nil {
-			r.merge(other)
-			continue
-		}
-		for _, file := range v.files {
-			unbuilt = append(unbuilt, o.place(Unbuilt, file, err.Error()))
-		}
-	}
-	r.Uncovered = SortPlaces(slices.Concat(r.Uncovered, unbuilt, o.generated(m.sources)))
+	r.Uncovered = SortPlaces(slices.Concat(r.Uncovered, o.generated(m.sources)))
 	o.narrow(&r, m.sources)
 	r.Facts = codefacts.Seal(r.facts)
 	if len(r.Unmatched) > 0 {
@@ -129,17 +107,41 @@ type module struct {
 	sources []source
 }
 
+// loadConfig returns the loader's configuration for the default build.
+func (m module) loadConfig() load.Config {
+	o := m.options
+	catalogued, isClient := m.known.Packages(), m.known.Messaging()
+	isKnown := func(path string) bool {
+		_, ok := m.known.Module(path)
+		return ok
+	}
+	config := load.Config{
+		Root: o.Root, Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
+		Cached: m.cache.get, Faults: m.cache.faultsOf, Store: m.cache.disk, Salt: o.salt(),
+		Acts: m.known.Changing(), Known: isKnown,
+		Searched: func(path string) bool { return catalogued[path] || gotype.Searches(path, isClient) },
+	}
+	config.Texts = map[string][]byte{}
+	for _, s := range m.sources {
+		config.Texts[s.name] = s.text
+	}
+	if o.Messages {
+		config.Messaging = isClient
+	}
+	return config
+}
+
 // analyse runs the rules on one build.
 func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
 	o, known := m.options, m.known
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
 		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
-	keys := m.cache.take()
+	keys := m.cache.takeBuild()
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	j, err := m.judgement(keys, loaded, config.Salt, o.demand(loaded))
+	j, err := m.judgement(keys, loaded, config.Salt, o.demand())
 	if err != nil {
 		return Result{}, err
 	}
@@ -152,7 +154,9 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	for _, b := range loaded.Broken {
 		r.paths[b.Dir] = b.Path
 	}
-	maps.Copy(r.paths, j.Paths)
+	for folder, importPath := range j.Paths {
+		r.paths[o.absolute(folder)] = importPath
+	}
 	r.Affected = o.affected(loaded, r.paths)
 	r.Findings = withoutEmptied(r.Findings, o.Root)
 	for i, f := range r.Findings {
@@ -171,12 +175,15 @@ func (o Options) affected(loaded load.Result, paths map[string]string) []string 
 	changed := map[string]bool{}
 	for _, file := range o.Changed {
 		dir := o.absolute(path.Dir(file))
-		if len(loaded.Broken) > 0 && (path.Ext(file) != ".go" || o.read(o.absolute(file)) == nil) {
+		isModuleFile := path.Ext(file) != ".go"
+		mayLoseImport := isModuleFile || o.read(o.absolute(file)) == nil
+		if mayLoseImport {
 			for _, b := range loaded.Broken {
 				changed[b.Dir] = true
 			}
 		}
-		if changed[dir] = true; path.Ext(file) != ".go" {
+		changed[dir] = true
+		if isModuleFile {
 			for folder := range paths {
 				changed[folder] = changed[folder] || isBelow(folder, dir)
 			}

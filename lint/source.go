@@ -17,11 +17,12 @@ import (
 	"github.com/evctl/evctl/lint/load"
 )
 
-// A source is the header of a Go file of the module, whichever build includes it.
+// A source is a Go file of the module, whichever build includes it.
 type source struct {
 	name       string // absolute
 	test       bool   // nothing but the name is known
 	generated  bool   // by a tool whose output is recognised by its API alone
+	text       []byte
 	imports    []string
 	constraint constraint.Expr // nil if there is none
 }
@@ -32,7 +33,8 @@ func (o Options) sources() []source {
 	_ = filepath.WalkDir(o.Dir+string(filepath.Separator), func(name string, d fs.DirEntry, err error) error {
 		switch name = filepath.Clean(name); {
 		case err != nil:
-		case d.IsDir() && !o.holds(name):
+		case name == filepath.Clean(o.Dir):
+		case d.IsDir() && o.endsModule(name):
 			return fs.SkipDir
 		case !d.IsDir():
 			names[name] = true
@@ -40,7 +42,9 @@ func (o Options) sources() []source {
 		return nil
 	})
 	for name, text := range o.Overlay {
-		if names[name] = true; text == nil || !o.holds(filepath.Dir(name)) {
+		if text != nil && o.holds(filepath.Dir(name)) {
+			names[name] = true
+		} else {
 			delete(names, name)
 		}
 	}
@@ -57,18 +61,31 @@ func (o Options) sources() []source {
 	return out
 }
 
+// isSource reports whether a file exists, and is a Go file of the module other than a test.
+func (o Options) isSource(name string) bool {
+	isGo := filepath.Ext(name) == ".go" && !isHidden(filepath.Base(name))
+	if !isGo || strings.HasSuffix(name, "_test.go") {
+		return false
+	}
+	return o.holds(filepath.Dir(name)) && o.read(name) != nil
+}
+
 // holds reports whether a folder can hold a package of the module.
 func (o Options) holds(dir string) bool {
 	for ; dir != filepath.Clean(o.Dir); dir = filepath.Dir(dir) {
-		base := filepath.Base(dir)
-		if dir == filepath.Dir(dir) || isHidden(base) || base == "vendor" || base == "testdata" || base == "node_modules" {
-			return false
-		}
-		if o.read(filepath.Join(dir, "go.mod")) != nil {
+		isOutside := dir == filepath.Dir(dir)
+		if isOutside || o.endsModule(dir) {
 			return false
 		}
 	}
 	return true
+}
+
+// endsModule reports whether the packages in and below a subfolder are not the module's.
+func (o Options) endsModule(dir string) bool {
+	base := filepath.Base(dir)
+	isSkipped := isHidden(base) || slices.Contains([]string{"vendor", "testdata", "node_modules"}, base)
+	return isSkipped || o.read(filepath.Join(dir, "go.mod")) != nil
 }
 
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") }
@@ -82,13 +99,14 @@ func (o Options) read(name string) []byte {
 	return text
 }
 
-func (o Options) parse(name string, mode parser.Mode) *ast.File {
-	file, _ := parser.ParseFile(token.NewFileSet(), name, o.read(name), mode|parser.SkipObjectResolution)
+func (s source) parse(mode parser.Mode) *ast.File {
+	file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.text, mode|parser.SkipObjectResolution)
 	return file // partial after a syntax error, and never nil
 }
 
 func (o Options) header(name string) source {
-	s, file := source{name: name}, o.parse(name, parser.ImportsOnly|parser.ParseComments)
+	s := source{name: name, text: o.read(name)}
+	file := s.parse(parser.ImportsOnly | parser.ParseComments)
 	for _, spec := range file.Imports {
 		path, _ := strconv.Unquote(spec.Path.Value)
 		s.imports = append(s.imports, path)
@@ -109,8 +127,8 @@ func (o Options) header(name string) source {
 
 // hasCalls reports whether a file calls anything that could have an effect, unlike one
 // with only constants, blank imports or error values.
-func (o Options) hasCalls(s source) bool {
-	for n := range ast.Preorder(o.parse(s.name, 0)) {
+func (s source) hasCalls() bool {
+	for n := range ast.Preorder(s.parse(0)) {
 		if call, ok := n.(*ast.CallExpr); ok && !slices.Contains([]string{"errors.New", "fmt.Errorf", "panic"}, types.ExprString(call.Fun)) {
 			return true
 		}

@@ -4,16 +4,12 @@ import (
 	"go/build"
 	"go/build/constraint"
 	"io"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
-	"github.com/evctl/evctl/lint/rules"
 )
 
 // Limits of the search for other builds. Files beyond them are counted.
@@ -88,7 +84,8 @@ func (v variant) config(c load.Config) load.Config {
 func (o Options) variants(sources []source) (out []variant, skipped []Place) {
 	base := o.defaultBuild()
 	for _, s := range sources {
-		if s.test || s.generated || base.includes(s) || !o.hasCalls(s) {
+		isAnalysable := !s.test && !s.generated
+		if !isAnalysable || base.includes(s) || !s.hasCalls() {
 			continue
 		}
 		if i := slices.IndexFunc(out, func(v variant) bool { return v.includes(s) }); i >= 0 {
@@ -139,80 +136,12 @@ func customTags(expr constraint.Expr) []string {
 	case *constraint.OrExpr:
 		return append(customTags(e.X), customTags(e.Y)...)
 	case *constraint.TagExpr:
-		reserved := strings.Contains(e.Tag, ".") || // go1.26, goexperiment.x
-			slices.Contains([]string{"cgo", "unix", "gc", "gccgo", "ignore", "wireinject"}, e.Tag) ||
-			slices.ContainsFunc(platforms(), func(p string) bool { return slices.Contains(strings.Split(p, "/"), e.Tag) })
-		if !reserved {
+		isRelease := strings.Contains(e.Tag, ".") // go1.26, goexperiment.x
+		isReserved := slices.Contains([]string{"cgo", "unix", "gc", "gccgo", "ignore", "wireinject"}, e.Tag)
+		isPlatform := slices.ContainsFunc(platforms(), func(p string) bool { return slices.Contains(strings.Split(p, "/"), e.Tag) })
+		if !isRelease && !isReserved && !isPlatform {
 			return []string{e.Tag}
 		}
 	}
 	return nil
-}
-
-// merge adds what another build of the module shows and earlier builds did not.
-func (r *Result) merge(other Result) {
-	// A directive is unused only if no build that includes it uses it.
-	used := r.usedDirectives()
-	for at := range other.usedDirectives() {
-		used[at] = true
-	}
-	type key struct {
-		rule string
-		at   evctl.Position
-	}
-	seen := map[key]bool{}
-	for _, f := range r.Findings {
-		seen[key{f.Rule, f.Position}] = true
-	}
-	for _, f := range other.Findings {
-		if !seen[key{f.Rule, f.Position}] {
-			r.Findings = append(r.Findings, f)
-		}
-	}
-	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool { return f.Rule == rules.UnusedIgnore.ID && used[f.Position] })
-	evctl.SortFindings(r.Findings)
-
-	r.Folders, r.Affected, r.Skipped = union(r.Folders, other.Folders), union(r.Affected, other.Affected), union(r.Skipped, other.Skipped)
-	r.Packages, r.Funcs = len(r.Folders), max(r.Funcs, other.Funcs)
-	r.UnresolvedPublishes = max(r.UnresolvedPublishes, other.UnresolvedPublishes)
-	r.UnresolvedWrites = max(r.UnresolvedWrites, other.UnresolvedWrites)
-	r.Directives = appendNew(r.Directives, other.Directives, func(d *link.Directive) evctl.Position { return d.Pos })
-	r.Broken = appendNew(r.Broken, other.Broken, func(b load.Broken) string { return b.Path })
-	r.Missing = appendNew(r.Missing, other.Missing, func(m load.Missing) string { return m.Path })
-	r.Safe = appendNew(r.Safe, other.Safe, func(a link.Answer) link.Answer { return a })
-	r.Uncovered = append(r.Uncovered, other.Uncovered...)
-	r.facts.Add(other.facts)
-	maps.Copy(r.Sinks, other.Sinks)
-	maps.Copy(r.paths, other.paths)
-}
-
-func (r *Result) usedDirectives() map[evctl.Position]bool {
-	used := map[evctl.Position]bool{}
-	for _, d := range r.Directives {
-		used[d.Pos] = true
-	}
-	for _, f := range r.Findings {
-		if f.Rule == rules.UnusedIgnore.ID {
-			delete(used, f.Position)
-		}
-	}
-	return used
-}
-
-func union(a, b []string) []string {
-	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
-}
-
-// appendNew appends the items whose keys the list lacks.
-func appendNew[T any, K comparable](list, items []T, key func(T) K) []T {
-	seen := map[K]bool{}
-	for _, item := range list {
-		seen[key(item)] = true
-	}
-	for _, item := range items {
-		if !seen[key(item)] {
-			list = append(list, item)
-		}
-	}
-	return list
 }

@@ -7,104 +7,114 @@ import (
 	"fmt"
 	"go/ast"
 	"go/build"
-	"go/parser"
 	"go/token"
 	"go/types"
-	"os"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
-
-	"github.com/evctl/evctl/internal/files/confined"
 )
 
-// A checker type-checks packages, each after those it imports.
+// A checker provides the types of packages, each after its imports, and calls the visitor.
 type checker struct {
 	events bool // see [Package.Events]
 	config Config
-	units  []*unit
+	units  []*unit // imports come first
 	byPath map[string]*unit
 	visit  func(*Package)
 
-	mu      sync.Mutex
-	missing map[string]token.Position // where an own package first imports it
-	broken  []Broken
+	// scopes is held for reading by a type check and its visit. Restoring a package holds it
+	// for writing, because that adds declarations to the packages that it imports.
+	scopes sync.RWMutex
+
+	mu       sync.Mutex
+	packages map[string]*types.Package // of the units that are done, by import path
+	missing  map[string]token.Position // where an own package first imports a missing one
+	broken   []Broken
 }
 
-// A unit is one package under way.
-type unit struct {
-	*listed
-	order   int // in the list
-	own     bool
-	reading Reading
-	key     string            // of all that its summary depends on
-	shown   string            // of all that those that import it can see
-	sources map[string][]byte // own files
-	cached  bool              // somebody knows what it does
-	needed  bool
-	done    chan struct{}
-	types   *types.Package // once done; nil if it could not be had
-}
-
-func newChecker(c Config, packages []*listed, visit func(*Package)) *checker {
-	k := &checker{config: c, byPath: map[string]*unit{}, visit: visit, missing: map[string]token.Position{}}
-	for i, p := range packages {
-		u := &unit{listed: p, order: i, own: c.isOwn(p), done: make(chan struct{})}
-		k.units = append(k.units, u)
-		k.byPath[p.ImportPath] = u
+func newChecker(c Config, l listing, visit func(*Package)) *checker {
+	k := &checker{config: c, byPath: map[string]*unit{}, visit: visit, packages: map[string]*types.Package{}, missing: map[string]token.Position{}}
+	for _, p := range l.packages {
+		k.add(p)
 	}
 	k.findDependencies()
-	k.addKeys()
-	k.findNeeded()
+	k.addKeys(l.goVersion)
+	k.findCached()
+	k.plan()
 	return k
 }
 
-// run checks all packages. The order of go list puts imports first, so that a
-// worker never waits for a package that no worker has begun.
+// run provides the types of all packages. Imports come first, so a worker
+// never waits for a package that no worker has begun.
 func (k *checker) run(ctx context.Context) error {
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(runtime.GOMAXPROCS(0))
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	var workers errgroup.Group
+	workers.SetLimit(runtime.GOMAXPROCS(0))
 	for _, u := range k.units {
-		group.Go(func() error {
+		if u.origin == unused {
+			continue
+		}
+		workers.Go(func() error {
 			defer close(u.done)
-			if ctx.Err() != nil {
-				return ctx.Err()
-			}
-			if u.needed {
-				k.check(u)
+			if err := k.provide(ctx, u); err != nil {
+				cancel(err) // before an importer can go on
 			}
 			return nil
 		})
 	}
-	return group.Wait()
+	_ = workers.Wait() // errors are in the context
+	return context.Cause(ctx)
 }
 
-func (k *checker) check(u *unit) {
+// provide sets the types of a package from their origin.
+func (k *checker) provide(ctx context.Context, u *unit) error {
+	var source syntax
+	if u.origin == fromSource && ctx.Err() == nil {
+		source = k.parse(u)
+	}
+	for _, i := range u.imports {
+		<-i.done
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
 	switch {
 	case u.ImportPath == "unsafe":
 		u.types = types.Unsafe
-		return
-	case len(u.GoFiles)+len(u.CgoFiles) == 0:
-		if u.Error != nil && !u.DepOnly { // else a missing import, or a folder of test files alone
-			k.note(u, []error{errors.New(u.Error.Err)})
-		}
+	case u.origin == fromSource:
+		k.check(u, source)
+	case len(u.files()) > 0:
+		u.types = emptyPackage(u)
+	}
+	if u.types == nil {
+		return nil
+	}
+	k.mu.Lock()
+	k.packages[u.ImportPath] = u.types
+	k.mu.Unlock()
+	if u.origin == fromStore {
+		return k.restore(u)
+	}
+	return nil
+}
+
+// check type-checks a package, stores its types, and passes it to the visitor if a summary is needed.
+func (k *checker) check(u *unit, source syntax) {
+	if len(source.files) == 0 {
+		k.noteUnread(u, source.errs)
 		return
 	}
-	fset := token.NewFileSet()
-	var errs []error
-	files := k.parse(fset, u, &errs)
-	if len(files) == 0 {
-		k.note(u, errs)
-		return
-	}
-	whole := u.visited() && !u.cached
+	k.scopes.RLock()
+	defer k.scopes.RUnlock()
+	errs := source.errs
 	conf := types.Config{
 		Importer:         importer{k, u},
 		FakeImportC:      true,
-		IgnoreFuncBodies: !whole,
+		IgnoreFuncBodies: !u.needsVisit(),
 		Sizes:            types.SizesFor("gc", build.Default.GOARCH),
 		Error: func(err error) {
 			if !isUnused(err) {
@@ -113,17 +123,20 @@ func (k *checker) check(u *unit) {
 		},
 	}
 	var info *types.Info
-	if whole {
+	if u.needsVisit() {
 		info = newInfo()
 	}
-	u.types, _ = conf.Check(u.ImportPath, fset, files, info) // errors are in errs
-	if !whole {
+	u.types, _ = conf.Check(u.ImportPath, source.fset, source.files, info) // errors are in errs
+	k.store(u)
+	if !u.needsVisit() {
 		return
 	}
-	faults := k.faults(u, fset, files, errs)
+	faults := k.faults(u, source.fset, source.files, errs)
 	k.record(u, faults)
-	k.visit(&Package{Path: u.ImportPath, Dir: u.Dir, Fset: fset, Files: files, Types: u.types, Info: info, Matched: !u.DepOnly, Own: k.isOwn,
-		Reading: k.reading, Key: u.key, Events: k.events, Clean: len(errs) == 0, Faults: faults})
+	k.visit(&Package{
+		Path: u.ImportPath, Dir: u.Dir, Fset: source.fset, Files: source.files, Types: u.types, Info: info, Matched: !u.DepOnly,
+		Own: k.isOwn, Reading: k.reading, Key: u.key, Events: k.events, Clean: len(errs) == 0, Faults: faults,
+	})
 }
 
 func (k *checker) isOwn(path string) bool {
@@ -142,43 +155,6 @@ func newInfo() *types.Info {
 	}
 }
 
-// parse reads the package's files: those of a visited one whole, others as an outline.
-func (k *checker) parse(fset *token.FileSet, u *unit, errs *[]error) []*ast.File {
-	mode := parser.SkipObjectResolution
-	if u.visited() {
-		mode |= parser.ParseComments
-	}
-	var files []*ast.File
-	for _, name := range u.files() {
-		src, ok := u.sources[name]
-		var err error
-		if !ok {
-			src, err = k.readSource(u, name)
-		}
-		if err == nil && (!u.visited() || u.cached) {
-			src = outline(src, "{}")
-		} else if err == nil && isOpaque(src) {
-			src = outline(src, emptyBody)
-		}
-		var file *ast.File
-		if err == nil {
-			file, err = parser.ParseFile(fset, name, src, mode)
-		}
-		if err != nil {
-			*errs = append(*errs, err)
-		}
-		if file != nil && file.Name != nil && file.Name.Name != "" {
-			files = append(files, file)
-		}
-	}
-	u.sources = nil
-	return files
-}
-
-// emptyBody stands for a body of any function that is checked with the rest of
-// its package.
-const emptyBody = "{panic(0)}"
-
 // isUnused reports whether an error says that an import is not used: it may be
 // in a body that was left out, and changes nothing.
 func isUnused(err error) bool {
@@ -186,25 +162,20 @@ func isUnused(err error) bool {
 	return errors.As(err, &e) && strings.Contains(e.Msg, " imported ") && strings.HasSuffix(e.Msg, "and not used")
 }
 
-// follows reports whether an error comes of another, told where it is: something
+// follows reports whether an error only follows from another cause: an operand
 // has no type because its package is missing, or because it is a constant of C.
 func follows(err error) bool {
 	var e types.Error
 	return errors.As(err, &e) && strings.Contains(e.Msg, "invalid type)")
 }
 
-func (c Config) read(name string) ([]byte, error) {
-	if text, ok := c.Overlay[name]; ok {
-		if text == nil {
-			return nil, fmt.Errorf("open %s: %w", name, os.ErrNotExist)
-		}
-		return text, nil
+// noteUnread records an own package of which no file could be parsed. A missing
+// import and a folder with only test files are not broken.
+func (k *checker) noteUnread(u *unit, errs []error) {
+	failsToList := u.Error != nil && !u.DepOnly
+	if failsToList && len(u.files()) == 0 {
+		errs = []error{errors.New(u.Error.Err)}
 	}
-	return confined.ReadFile(c.root(), name)
-}
-
-// note records a package of which nothing could be analysed.
-func (k *checker) note(u *unit, errs []error) {
 	if len(errs) == 0 || !u.own {
 		return
 	}
@@ -216,7 +187,8 @@ func (k *checker) note(u *unit, errs []error) {
 func (k *checker) result() Result {
 	r := Result{checker: k}
 	for _, u := range k.units {
-		if u.own && (u.cached || u.types != nil) {
+		isAnalysed := u.cached || u.types != nil
+		if u.own && isAnalysed {
 			r.Packages = append(r.Packages, u.ImportPath)
 		}
 	}
@@ -237,18 +209,16 @@ type importer struct {
 }
 
 func (i importer) Import(path string) (*types.Package, error) {
-	if mapped, ok := i.unit.ImportMap[path]; ok {
-		path = mapped
-	}
+	path = i.unit.resolve(path)
 	u := i.byPath[path]
-	if u == nil {
+	switch {
+	case u == nil:
 		return nil, fmt.Errorf("package %s was not listed", path)
-	}
-	if u.order >= i.unit.order { // nobody can wait for the other
+	case u.order >= i.unit.order:
 		return nil, fmt.Errorf("import cycle through %s", path)
-	}
-	<-u.done
-	if u.types == nil {
+	case !slices.Contains(i.unit.imports, u):
+		return nil, fmt.Errorf("package %s was not listed as an import", path)
+	case u.types == nil:
 		return nil, fmt.Errorf("package %s could not be found", path)
 	}
 	return u.types, nil

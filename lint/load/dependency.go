@@ -29,18 +29,23 @@ func (k *checker) findDependencies() {
 		return
 	}
 	leads := map[*unit]bool{}
+	mayAct := func(u *unit) bool {
+		isMissing := u.Error != nil && len(u.GoFiles) == 0
+		return leads[u] || isMissing || k.config.Acts(u.ImportPath)
+	}
 	var queue []*unit
 	for _, u := range k.units { // imports come first
 		if u.own {
 			queue = append(queue, u)
 		}
-		leads[u] = !u.own && !u.Standard && slices.ContainsFunc(k.imports(u), func(i *unit) bool {
-			return leads[i] || k.config.Acts(i.ImportPath) || i.Error != nil && len(i.GoFiles) == 0
-		}) && !k.config.Known(u.ImportPath)
+		isDependency := !u.own && !u.Standard
+		if isDependency && slices.ContainsFunc(u.imports, mayAct) {
+			leads[u] = !k.config.Known(u.ImportPath)
+		}
 	}
 	left := int64(maxDependenciesBytes)
 	for ; len(queue) > 0; queue = queue[1:] {
-		for _, u := range k.imports(queue[0]) {
+		for _, u := range queue[0].imports {
 			if !leads[u] || u.reading != Declarations {
 				continue
 			}

@@ -8,4 +8,8 @@
 // first; what the visitor does not keep is dropped. It never reaches for the
 // network unless [Config.Network] is set. It judges nothing: code that does not
 // type-check is passed on as far as it does, and listed.
+//
+// With a [Config.Store], an unchanged package is not parsed again. The store keeps
+// the answer of `go list` (storedlist.go) and the types of imports (storedtypes.go).
+// All keys are hashes of content and settings; none holds a file's time.
 package load

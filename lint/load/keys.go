@@ -1,129 +1,80 @@
 package load
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"hash"
 	"io"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// addKeys gives each package a key that changes when anything changes that its
-// types depend on: the text of own files, versions of modules, what the packages
-// show that it imports. Own files are read here, once.
-func (k *checker) addKeys() {
-	k.events = k.hasEvents()
+// addKeys gives each package the keys of its summary and of its types. Both keys cover the types of
+// the imports. An edit inside a function's body changes only the summary's key of that one package.
+func (k *checker) addKeys(goVersion string) {
+	k.events = k.byPath[note.EnvelopePackage] != nil || k.config.Messaging != nil
 	for _, u := range k.units {
-		whole, shown := sha256.New(), sha256.New()
-		both := io.MultiWriter(whole, shown)
-		fmt.Fprintln(both, k.config.Salt, u.ImportPath, u.reading, len(u.GoFiles))
-		fmt.Fprintln(whole, k.events)
+		summary, types := sha256.New(), sha256.New()
+		both := io.MultiWriter(summary, types)
+		fmt.Fprintln(both, k.config.Salt, u.ImportPath, u.own, u.reading, u.GoFiles, u.CgoFiles)
+		fmt.Fprintln(summary, k.events, k.config.relative(u.Dir)) // a summary holds positions
 		switch {
 		case u.Standard:
-			fmt.Fprintln(both, u.Dir)
-		case u.own || u.Module == nil || u.Module.Version == "" || u.Module.Replace != nil || u.visited() && u.Module.Dir == "": // vendor can be edited
-			fmt.Fprintln(both, u.Dir) // summaries hold positions, and a module keeps its import paths when it moves
-			k.addFiles(u, whole, shown)
+			fmt.Fprintln(both, goVersion)
+		case u.own || u.isEditable():
+			k.addFiles(u, summary, types)
 		default:
-			fmt.Fprintln(both, u.Module.Path, u.Module.Version)
+			fmt.Fprintln(both, u.Module.Path, u.Module.Version, replacement(u.listed))
 		}
-		for _, i := range k.imports(u) {
-			fmt.Fprintln(both, i.shown, i.Error != nil)
+		for _, i := range u.imports {
+			fmt.Fprintln(both, i.typesKey, i.Error != nil)
 		}
-		u.key, u.shown = hex.EncodeToString(whole.Sum(nil)), hex.EncodeToString(shown.Sum(nil))
+		u.key = hex.EncodeToString(summary.Sum(nil))
+		u.typesKey = hex.EncodeToString(types.Sum(nil))
 	}
 }
 
-func (k *checker) hasEvents() bool {
-	return k.byPath[note.EnvelopePackage] != nil || k.config.Messaging != nil
-}
-
-// imports returns the listed packages that one imports directly.
-func (k *checker) imports(u *unit) []*unit {
-	var out []*unit
-	for _, name := range u.Imports {
-		if mapped, ok := u.ImportMap[name]; ok {
-			name = mapped
-		}
-		if i := k.byPath[name]; i != nil {
-			out = append(out, i)
-		}
+// replacement names the module that replaces the module of a package, if there is one.
+func replacement(p *listed) string {
+	if p.Module.Replace == nil {
+		return ""
 	}
-	return out
+	return p.Module.Replace.Path + "@" + p.Module.Replace.Version
 }
 
-func (k *checker) addFiles(u *unit, whole, shown hash.Hash) {
+// addFiles hashes the files of a package. The text of a visited package is kept, so that the
+// parser reads the text that the key covers.
+func (k *checker) addFiles(u *unit, summary, types io.Writer) {
 	u.sources = map[string][]byte{}
 	for _, name := range u.files() {
 		text, err := k.readSource(u, name)
 		if err != nil {
-			fmt.Fprintln(io.MultiWriter(whole, shown), err)
+			fmt.Fprintln(io.MultiWriter(summary, types), err)
 			continue
 		}
-		visible := outline(text, "{}")
-		fmt.Fprintf(whole, "%s %d\n%s", filepath.Base(name), len(text), text)
-		fmt.Fprintf(shown, "%s %d\n%s", filepath.Base(name), len(visible), visible)
-		if u.own {
-			u.sources[name] = text
-		}
-	}
-}
-
-// files returns the absolute names of the package's files.
-func (u *unit) files() []string {
-	var out []string
-	for _, name := range slices.Concat(u.GoFiles, u.CgoFiles) {
-		if !filepath.IsAbs(name) {
-			name = filepath.Join(u.Dir, name)
-		}
-		out = append(out, name)
-	}
-	return out
-}
-
-// findNeeded marks the packages that must be type-checked: visited ones that nobody
-// knows yet, and all that these import.
-func (k *checker) findNeeded() {
-	for _, u := range k.units {
-		if u.visited() && k.config.Cached != nil {
-			u.cached = k.config.Cached(u.ImportPath, u.key)
-		}
-		if u.cached && k.config.Faults != nil {
-			k.record(u, k.config.Faults(u.key))
-		}
-	}
-	for _, u := range slices.Backward(k.units) { // those that import come after
-		u.needed = u.needed || u.visited() && !u.cached
-		if !u.needed {
+		if !u.visited() {
+			hashText(types, text)
 			continue
 		}
-		for _, i := range k.imports(u) {
-			i.needed = true
-		}
+		hashText(summary, text)
+		hashText(types, outline(text, "{}"))
+		u.sources[name] = text
 	}
 }
 
-// IsOpaque reports whether a comment before the package clause says that a
-// generator wrote the file whose code is recognised by its API alone, so that
-// nobody needs to look into it.
-func IsOpaque(comment string) bool {
-	return slices.ContainsFunc([]string{
-		"generated by ent,", "generated by protoc-gen-go.", "generated by MockGen", "generated by mockery",
-		"generated by counterfeiter", "generated by moq",
-	}, func(name string) bool { return strings.Contains(comment, name) })
+// hashText writes a text after its length, so that two texts cannot run together.
+func hashText(hash io.Writer, text []byte) {
+	fmt.Fprintln(hash, len(text))
+	hash.Write(text)
 }
 
-// isOpaque looks for such a comment at the start of a file.
-func isOpaque(src []byte) bool {
-	head := src[:min(len(src), 2_000)]
-	if i := bytes.Index(head, []byte("\npackage ")); i >= 0 {
-		head = head[:i]
+// relative returns the path of a folder below the root, or else the absolute path.
+func (c Config) relative(dir string) string {
+	rel, err := filepath.Rel(c.root(), dir)
+	if err != nil || strings.HasPrefix(rel, "..") {
+		return dir
 	}
-	return IsOpaque(string(head))
+	return rel
 }

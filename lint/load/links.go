@@ -19,8 +19,7 @@ func (k *checker) readSource(u *unit, name string) ([]byte, error) {
 	if !confined.Refused(err) {
 		return text, err
 	}
-	isDownloaded := u.Module != nil && u.Module.Replace == nil && u.Module.Version != "" && u.Module.Dir != ""
-	if u.Standard || isDownloaded {
+	if !u.isEditable() {
 		return os.ReadFile(name)
 	}
 	return nil, scanner.ErrorList{{Pos: token.Position{Filename: name}, Msg: err.Error()}}

@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-// ErrNoModule says that there is no go.mod: Go code is not what is there.
+// ErrNoModule says that the folder is in no Go module.
 var ErrNoModule = errors.New("no go.mod in this directory or any parent directory")
 
 // ErrNoGo says that the go command is missing.
@@ -40,7 +40,7 @@ func inModule(dir string) bool {
 // ErrNoPackage says that a pattern matches nothing.
 var ErrNoPackage = errors.New("no package matches")
 
-// A listed package is what go list says of one.
+// A listed package is one record of go list.
 type listed struct {
 	ImportPath string
 	Dir        string
@@ -63,21 +63,48 @@ type listed struct {
 
 const listFields = "ImportPath,Dir,Name,GoFiles,CgoFiles,Imports,ImportMap,Standard,DepOnly,Module,Error"
 
-// list returns the packages that match, and what they import, dependencies
-// first.
-func list(ctx context.Context, c Config) ([]*listed, error) {
+// isDownloaded reports whether the package is in the module cache, where files never change.
+func (p *listed) isDownloaded() bool {
+	switch m := p.Module; {
+	case m == nil || m.Dir == "": // a vendored module has no folder
+		return false
+	case m.Replace != nil:
+		return m.Replace.Version != ""
+	default:
+		return m.Version != ""
+	}
+}
+
+// isEditable reports whether the package's files can change while all versions stay.
+func (p *listed) isEditable() bool { return !p.Standard && !p.isDownloaded() }
+
+// A listing is the answer of the go command about one build.
+type listing struct {
+	packages  []*listed // that match, and their imports; imports come first
+	goVersion string
+}
+
+// list returns the listing of a build, from the store if no input has changed.
+func list(ctx context.Context, c Config) (listing, error) {
 	if !inModule(c.Dir) && !c.overlaysModule() {
-		return nil, ErrNoModule
+		return listing{}, ErrNoModule
 	}
 	tool, err := exec.LookPath("go")
 	if err != nil {
-		return nil, ErrNoGo
+		return listing{}, ErrNoGo
 	}
-	flags := []string{"-deps", "-json=" + listFields}
-	if c.isOffDisk() {
-		return listOffDisk(ctx, c, tool, flags...)
+	if err := c.checkModuleFiles(); err != nil {
+		return listing{}, err
 	}
-	return ask(ctx, c.standalone(ctx, tool), tool, flags...)
+	settings := c.goSettings(ctx, tool)
+	packages, err := c.storedList(settings, func() ([]*listed, error) {
+		flags := []string{"-deps", "-json=" + listFields}
+		if c.isOffDisk() {
+			return listOffDisk(ctx, c, tool, flags...)
+		}
+		return ask(ctx, c.standalone(ctx, tool), tool, flags...)
+	})
+	return listing{packages, settings["GOVERSION"]}, err
 }
 
 // Folders returns the folders of the packages that match, absolute and sorted.
@@ -101,6 +128,7 @@ func Folders(ctx context.Context, c Config) ([]string, error) {
 	return out, nil
 }
 
+// ask runs go list with some flags, and with the configuration's tags, overlay and patterns.
 func ask(ctx context.Context, c Config, tool string, flags ...string) ([]*listed, error) {
 	if err := c.checkModuleFiles(); err != nil {
 		return nil, err
@@ -162,8 +190,7 @@ func (c Config) env() []string {
 	return append(env, c.Env...)
 }
 
-// writeOverlay writes the file that tells go list of files that are not, or
-// not so, on the disk.
+// writeOverlay writes the files for the flag -overlay of go list into a temporary folder.
 func writeOverlay(files map[string][]byte) (file string, remove func(), err error) {
 	dir, err := os.MkdirTemp("", "evctl-overlay-")
 	if err != nil {

@@ -2,6 +2,7 @@ package load
 
 import (
 	"context"
+	"errors"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -9,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
@@ -31,13 +33,21 @@ type Config struct {
 	// Messaging reports whether a package is a broker's client. It may be nil. See [Package.Events].
 	Messaging func(path string) bool
 
-	// Cached reports whether somebody knows what a package does already,
-	// so that it need not be visited. Its key stands for all that it depends
-	// on, and for Salt.
+	// Cached reports whether the caller has the summary of a package, which then is not
+	// visited. The key covers Salt and all inputs of the summary, but not the place of Root.
 	Cached func(path, key string) bool
 	Salt   string
 	// Faults returns [Package.Faults] of a package that is cached. It may be nil.
 	Faults func(key string) Faults
+
+	// Texts are files that the caller has read already, by absolute name. It may be nil.
+	Texts map[string][]byte
+	// Store keeps the answers of go list and the types of imports. It may be nil.
+	Store *diskcache.Cache
+	// Searched reports whether the visitor looks up names in a dependency that the visited package
+	// imports only indirectly. With a Store, any other such dependency may hold only the
+	// declarations that the direct imports refer to. It may be nil.
+	Searched func(path string) bool
 }
 
 // A Package is one package of the repository or a dependency, type-checked as far as possible.
@@ -71,13 +81,15 @@ type Result struct {
 	checker *checker
 }
 
-// Importers returns the folders of the repository's packages that stand in one
-// of the folders or import one that does, directly or not.
+// Importers returns the folders of the repository's packages that are in one
+// of the given folders, or that import such a package, directly or not.
 func (r Result) Importers(folders map[string]bool) map[string]bool {
-	hit, out := map[*unit]bool{}, map[string]bool{}
+	reached, out := map[*unit]bool{}, map[string]bool{}
+	isReached := func(u *unit) bool { return reached[u] }
 	for _, u := range r.checker.units { // imports come first
-		if u.own && (folders[u.Dir] || slices.ContainsFunc(r.checker.imports(u), func(i *unit) bool { return hit[i] })) {
-			hit[u], out[u.Dir] = true, true
+		reaches := folders[u.Dir] || slices.ContainsFunc(u.imports, isReached)
+		if u.own && reaches {
+			reached[u], out[u.Dir] = true, true
 		}
 	}
 	return out
@@ -97,18 +109,25 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 	if len(c.Patterns) == 0 {
 		c.Patterns = []string{"./..."}
 	}
-	packages, err := list(ctx, c)
+	listing, err := list(ctx, c)
 	if err != nil {
 		return Result{}, err
 	}
-	k := newChecker(c, packages, visit)
-	if err := k.run(ctx); err != nil {
+	k := newChecker(c, listing, visit)
+	err = k.run(ctx)
+	if errors.Is(err, errStoredTypes) {
+		c.Store = nil
+		k = newChecker(c, listing, visit)
+		err = k.run(ctx)
+	}
+	if err != nil {
 		return Result{}, err
 	}
 	r := k.result()
 	for _, u := range k.units { // the result keeps the import graph alone
-		u.types, u.sources = nil, nil
+		u.types, u.sources, u.stored = nil, nil, nil
 	}
+	k.packages, k.config.Texts = nil, nil
 	if u := k.byPath[note.LibraryPackage]; u != nil {
 		r.LibraryDir = u.Dir
 	}
@@ -128,7 +147,9 @@ func (c Config) isOwn(p *listed) bool {
 	if p.Module.Path == note.LibraryModule { // a dependency wherever it comes from: the catalogue describes it
 		return p.Module.Main || c.named(p.ImportPath)
 	}
-	return p.Module.Main || p.Module.Replace != nil && p.Module.Replace.Version == "" && !isStub(p) || c.named(p.ImportPath)
+	isInFolder := p.Module.Replace != nil && p.Module.Replace.Version == ""
+	isOwnFolder := isInFolder && !isStub(p)
+	return p.Module.Main || isOwnFolder || c.named(p.ImportPath)
 }
 
 // isStub reports whether a folder replaces a module of another name inside a

@@ -22,9 +22,6 @@ func (c Config) isOffDisk() bool {
 // listOffDisk lists a module in whose folder no command can start.
 // The go command starts in the root instead, and finds the module through a workspace.
 func listOffDisk(ctx context.Context, c Config, tool string, flags ...string) ([]*listed, error) {
-	if err := c.checkModuleFiles(); err != nil {
-		return nil, err
-	}
 	work := c.nearest("go.work")
 	if work == "" {
 		work = filepath.Join(c.Dir, "go.work")

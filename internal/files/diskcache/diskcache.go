@@ -13,6 +13,8 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
+	"hash/crc32"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -26,8 +28,7 @@ type Cache struct {
 	dir   string
 	limit int64 // bytes of all entries
 
-	mu   sync.Mutex
-	room int64 // bytes that may be written before the folder is looked at
+	mu sync.Mutex // guards the tally
 }
 
 // Open returns the cache in the folder, which is made once it is needed, for
@@ -60,11 +61,11 @@ func (c *Cache) Get(k Key) ([]byte, bool) {
 	}
 	file := c.file(k)
 	raw, err := os.ReadFile(file)
-	if err != nil || len(raw) < sha256.Size {
+	if err != nil || len(raw) < sealSize {
 		return nil, false
 	}
-	answer := raw[sha256.Size:]
-	if sum := sealOf(k, answer); !bytes.Equal(sum[:], raw[:sha256.Size]) {
+	answer := raw[sealSize:]
+	if !bytes.Equal(sealOf(k, answer), raw[:sealSize]) {
 		os.Remove(file)
 		return nil, false
 	}
@@ -75,8 +76,7 @@ func (c *Cache) Get(k Key) ([]byte, bool) {
 	return answer, true
 }
 
-// Put keeps an answer. The first one of a process also looks whether the cache
-// has grown too large, and so does one that uses up the room there was then.
+// Put keeps an answer, and trims a cache that has grown too large.
 func (c *Cache) Put(k Key, answer []byte) {
 	if c == nil {
 		return
@@ -85,13 +85,12 @@ func (c *Cache) Put(k Key, answer []byte) {
 	if os.MkdirAll(filepath.Dir(file), 0o700) != nil {
 		return
 	}
-	defer c.took(sha256.Size + len(answer))
-	seal := sealOf(k, answer)
+	defer c.tally(sealSize + len(answer))
 	tmp, err := os.CreateTemp(filepath.Dir(file), "new-*")
 	if err != nil {
 		return
 	}
-	_, err = tmp.Write(append(seal[:], answer...))
+	_, err = tmp.Write(append(sealOf(k, answer), answer...))
 	if closed := tmp.Close(); err == nil { // no sync: an entry that a crash damages is not read
 		err = closed
 	}
@@ -100,20 +99,39 @@ func (c *Cache) Put(k Key, answer []byte) {
 	}
 }
 
-// sealOf tells an answer from one that is damaged, or belongs to another key.
-func sealOf(k Key, answer []byte) Key { return KeyOf(k[:], answer) }
+const sealSize = len(Key{}) + crc32.Size
+
+// sealOf returns the start of an entry. The seal reveals an answer that is damaged, or that belongs to another key.
+func sealOf(k Key, answer []byte) []byte {
+	return binary.BigEndian.AppendUint32(k[:], crc32.ChecksumIEEE(answer))
+}
 
 func (c *Cache) file(k Key) string {
 	name := hex.EncodeToString(k[:])
 	return filepath.Join(c.dir, name[:2], name[2:])
 }
 
-func (c *Cache) took(bytes int) {
+// tallyFile holds the size of all entries in decimal, which spares each run a walk through the folder.
+// The size is an estimate: two processes that write at once may lose an addition.
+const tallyFile = "size"
+
+// tally adds the bytes of a new entry to the size, and trims the cache if the size is unknown or too large.
+func (c *Cache) tally(bytes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.room -= int64(bytes); c.room < 0 {
-		c.room = c.limit - c.shrink()
+	file, err := os.OpenFile(filepath.Join(c.dir, tallyFile), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		c.shrink()
+		return
 	}
+	defer file.Close()
+	var size int64
+	_, err = fmt.Fscanf(file, "%d\n", &size)
+	size += int64(bytes)
+	if err != nil || size < 0 || size > c.limit {
+		size = c.shrink()
+	}
+	file.WriteAt(fmt.Appendln(nil, size), 0)
 }
 
 // shrink removes the oldest entries of a cache over its limit until a quarter of
@@ -126,7 +144,7 @@ func (c *Cache) shrink() (total int64) {
 	}
 	var entries []entry
 	filepath.WalkDir(c.dir, func(file string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		if err != nil || d.IsDir() || d.Name() == tallyFile {
 			return nil // another process may be trimming, too
 		}
 		if info, err := d.Info(); err == nil {

@@ -1,0 +1,110 @@
+package load
+
+// This file keeps the types of a package in the store, as export data.
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"go/token"
+	"go/types"
+	"path"
+	"strings"
+
+	"golang.org/x/tools/go/gcexportdata"
+
+	"github.com/evctl/evctl/internal/files/diskcache"
+)
+
+// errStoredTypes says that an intact entry could not be decoded. The load then starts again without the store.
+var errStoredTypes = errors.New("unreadable export data")
+
+func (u *unit) storeKey() diskcache.Key { return diskcache.KeyOf([]byte("types"), []byte(u.typesKey)) }
+
+// findStored reads a package's entry, and returns the origin of all its declarations.
+func (k *checker) findStored(u *unit) origin {
+	u.stored, _ = k.config.Store.Get(u.storeKey())
+	if u.stored == nil || u.needsVisit() {
+		return fromSource
+	}
+	return fromStore
+}
+
+// store writes the types of a checked package, if a later run may need them.
+func (k *checker) store(u *unit) {
+	if k.config.Store == nil || !u.storable || u.stored != nil {
+		return
+	}
+	defer func() { _ = recover() }() // the exporter may panic on invalid code, which then is not stored
+	var data bytes.Buffer
+	if err := gcexportdata.WriteBundle(&data, nil, []*types.Package{u.types, carrierOf(u.types)}); err == nil {
+		k.config.Store.Put(u.storeKey(), data.Bytes())
+	}
+}
+
+// emptyPackage returns a package with its imports, and without declarations.
+func emptyPackage(u *unit) *types.Package {
+	var imports []*types.Package
+	for _, i := range u.imports {
+		if i.types != nil {
+			imports = append(imports, i.types)
+		} else {
+			imports = append(imports, types.NewPackage(i.ImportPath, path.Base(i.ImportPath))) // as go/types does
+		}
+	}
+	p := types.NewPackage(u.ImportPath, u.Name)
+	p.SetImports(imports)
+	return p
+}
+
+// restore fills an empty package from its entry.
+func (k *checker) restore(u *unit) error {
+	k.scopes.Lock()
+	defer k.scopes.Unlock()
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	bundle, err := gcexportdata.ReadBundle(bytes.NewReader(u.stored), token.NewFileSet(), k.packages)
+	delete(k.packages, carrierPath)
+	if err != nil {
+		return fmt.Errorf("%w of %s: %w", errStoredTypes, u.ImportPath, err)
+	}
+	unpack(bundle[1], u.types)
+	return nil
+}
+
+// Export data omits unexported declarations, but error messages and sinks can name them. So an entry
+// has a second package, the carrier, that declares each of them under an exported name.
+const (
+	carrierPath   = "<carrier>"
+	carrierPrefix = "X"
+)
+
+// carrierOf returns the carrier of a package's unexported declarations.
+func carrierOf(p *types.Package) *types.Package {
+	carrier := types.NewPackage(carrierPath, "carrier")
+	for _, name := range p.Scope().Names() {
+		if !token.IsExported(name) {
+			carrier.Scope().Insert(redeclare(p.Scope().Lookup(name), carrier, carrierPrefix+name))
+		}
+	}
+	return carrier
+}
+
+// unpack declares the objects of a carrier in their own package. The names of types are
+// there already, because the carrier's objects refer to them.
+func unpack(carrier, p *types.Package) {
+	for _, name := range carrier.Scope().Names() {
+		p.Scope().Insert(redeclare(carrier.Scope().Lookup(name), p, strings.TrimPrefix(name, carrierPrefix)))
+	}
+}
+
+// redeclare returns a copy of an object for another package and name. The name of a type becomes a variable of that type.
+func redeclare(obj types.Object, p *types.Package, name string) types.Object {
+	switch obj := obj.(type) {
+	case *types.Const:
+		return types.NewConst(token.NoPos, p, name, obj.Type(), obj.Val())
+	case *types.Func:
+		return types.NewFunc(token.NoPos, p, name, obj.Signature())
+	}
+	return types.NewVar(token.NoPos, p, name, obj.Type())
+}

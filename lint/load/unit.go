@@ -1,0 +1,115 @@
+package load
+
+import (
+	"go/types"
+	"path/filepath"
+	"slices"
+)
+
+// A unit is a package with the state of its type check.
+type unit struct {
+	*listed
+	order   int     // in the listing
+	imports []*unit // direct ones, without an import that closes a cycle
+	level   int     // length of the longest chain of imports
+	own     bool
+	reading Reading
+
+	key      string            // hash of all inputs of the package's summary
+	typesKey string            // hash of all inputs of the package's declarations
+	sources  map[string][]byte // text of a visited package's files
+	cached   bool              // the caller has the summary
+
+	origin   origin
+	storable bool   // a visit may need the types, so the store is to keep them
+	stored   []byte // export data from the store
+
+	done  chan struct{}  // closed once types is set
+	types *types.Package // nil if the package is missing or unused
+}
+
+// An origin says where the types of a package come from.
+type origin int
+
+const (
+	unused        origin = iota // no package that needs a visit imports the package, directly or not
+	fromImporters               // restored importers add the declarations that they refer to
+	fromStore
+	fromSource
+)
+
+// add appends a package. Its imports must have been added.
+func (k *checker) add(p *listed) {
+	u := &unit{listed: p, order: len(k.units), own: k.config.isOwn(p), done: make(chan struct{})}
+	for _, path := range p.Imports {
+		if i := k.byPath[u.resolve(path)]; i != nil {
+			u.imports = append(u.imports, i)
+			u.level = max(u.level, i.level+1)
+		}
+	}
+	k.units = append(k.units, u)
+	k.byPath[p.ImportPath] = u
+}
+
+// resolve returns the listed path for the path in an import declaration.
+func (u *unit) resolve(path string) string {
+	if mapped, ok := u.ImportMap[path]; ok {
+		return mapped
+	}
+	return path
+}
+
+// files returns the absolute names of the package's files.
+func (u *unit) files() []string {
+	var out []string
+	for _, name := range slices.Concat(u.GoFiles, u.CgoFiles) {
+		if !filepath.IsAbs(name) {
+			name = filepath.Join(u.Dir, name)
+		}
+		out = append(out, name)
+	}
+	return out
+}
+
+// needsVisit reports whether the package goes to the visitor in this run.
+func (u *unit) needsVisit() bool { return u.visited() && !u.cached }
+
+// findCached marks the packages whose summaries the caller has, and records their faults.
+func (k *checker) findCached() {
+	for _, u := range k.units {
+		if u.visited() && k.config.Cached != nil {
+			u.cached = k.config.Cached(u.ImportPath, u.key)
+		}
+		if u.cached && k.config.Faults != nil {
+			k.record(u, k.config.Faults(u.key))
+		}
+	}
+}
+
+// plan chooses the origin of each package's types. A package needs all its declarations if
+// source code imports it directly, or if the visitor may search it.
+func (k *checker) plan() {
+	imported, importedBySource := map[*unit]bool{}, map[*unit]bool{}
+	for _, u := range slices.Backward(k.units) { // importers come first
+		if !imported[u] && !u.needsVisit() {
+			continue
+		}
+		isSearched := k.isSearched(u)
+		u.origin = fromImporters
+		if importedBySource[u] || isSearched {
+			u.origin = k.findStored(u)
+		}
+		u.storable = u.storable || isSearched
+		for _, i := range u.imports {
+			imported[i] = true
+			importedBySource[i] = importedBySource[i] || u.origin == fromSource
+			i.storable = i.storable || u.visited()
+		}
+	}
+}
+
+// isSearched reports whether the visitor may look up names in a package without importing it directly.
+func (k *checker) isSearched(u *unit) bool {
+	isNamed := k.config.Searched != nil && k.config.Searched(u.ImportPath)
+	return u.visited() || isNamed
+}
