@@ -123,7 +123,7 @@ func TestGitLabDownloadsGoModulesIntoItsCache(t *testing.T) {
 // holds a broken schema. It adds the variables that the job gets to v.
 func (s *server) gitlab(v variables, name string) (jobs []string, log string, code int) {
 	v["PATH"] = cmp.Or(v["PATH"], pathWithEvctl())
-	maps.Copy(v, variables{"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_JOB_ID": "7", "CI_BUILDS_DIR": s.Dir, "CI_PROJECT_DIR": s.Path("work")})
+	maps.Copy(v, variables{"GITLAB_CI": "true", "CI_DEFAULT_BRANCH": "main", "CI_PROJECT_DIR": s.Path("work")})
 	var chosen cijob.Job
 	for _, job := range cijob.GitLab(s.t, cmp.Or(s.jobs, templates.GitLab("main")), v) {
 		jobs = append(jobs, job.Name)

@@ -67,21 +67,16 @@ runs:
     # Later steps of the job can call evctl.
     - shell: bash
       run: echo "$RUNNER_TEMP/evctl-action" >>"$GITHUB_PATH"
-    # Parsed migrations: a run that changes none does not start the SQL parser.
-    - if: inputs.push != 'true'
-      id: migrations
-      shell: bash
-      working-directory: ${{ inputs.working-directory }}
-      run: |
-        files=$(git ls-files --stage '*.sql')
-        if [ -n "$files" ]; then echo "hash=$(echo "$files" | git hash-object --stdin)" >>"$GITHUB_OUTPUT"; fi
-    - if: steps.migrations.outputs.hash != ''
+    # Analysed Go packages, verdicts and parsed migrations. A stored cache never changes,
+    # so each commit stores its own, and starts from the latest one.
+    - if: inputs.push != 'true' && env.EVCTL_CACHE != 'off'
       uses: actions/cache@v6
       with:
         path: |
-          ~/.cache/evctl
+          ${{ env.EVCTL_CACHE || '~/.cache/evctl' }}
           ~/Library/Caches/evctl
-        key: evctl-migrations-${{ github.action_ref }}-${{ steps.migrations.outputs.hash }}
+        key: evctl-cache-${{ runner.os }}-${{ github.action_ref }}-${{ github.job }}-${{ github.sha }}
+        restore-keys: evctl-cache-${{ runner.os }}-${{ github.action_ref }}-
     - shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:

@@ -28,9 +28,11 @@
     when: always
   before_script:
     # GitLab restores caches into the checkout, where evctl would read them as
-    # part of the change. The cache is kept outside while the job runs.
+    # part of the change. The cache is kept outside while the job runs, under
+    # one path for all jobs, because lint's entries name the files of Go modules.
     - |
-      cache="$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID"
+      cache="$CI_PROJECT_DIR.evctl-cache"
+      rm -rf "$cache" # of a job that was killed
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
       export GOPATH="$cache/go" GOCACHE="$cache/build" GOFLAGS="${GOFLAGS:-} -modcacherw"
@@ -73,7 +75,7 @@
         [ -d "$module/vendor" ] || go mod download -C "$module" || echo "evctl: could not download the dependencies of $file" >&2
       done
   after_script:
-    - mv "$CI_BUILDS_DIR/evctl-cache-$CI_JOB_ID" .evctl-cache
+    - mv "$CI_PROJECT_DIR.evctl-cache" .evctl-cache
 
 # This job must run in the same kind of pipeline as your tests: if a merge request has a
 # pipeline of its own, only that one guards the merge. If you change the kind, delete
