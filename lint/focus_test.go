@@ -1,24 +1,125 @@
 package lint_test
 
 import (
+	"fmt"
+	"os"
 	"path"
+	"path/filepath"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
-	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint"
-	"github.com/evctl/evctl/lint/link"
 )
 
-// The runs share a cache, so each also meets the narrower judgement of the one before.
-func TestFocusReportsWhatAFullRunReports(t *testing.T) {
+// costlyPackage returns a package with one function that writes on the pool beside an outbox row.
+// The proof of that fault takes about eight times more steps for each level of calls.
+func costlyPackage(name string, levels int) string {
+	code := fmt.Sprintf(`package %s
+
+import "database/sql"
+
+func Save(db *sql.DB, tx *sql.Tx) {
+	level0(tx)
+	db.Exec("UPDATE orders SET n = 1")
+	tx.Exec("INSERT INTO outbox VALUES (1)")
+}
+
+func level%d(tx *sql.Tx) {
+	if tx != nil && false {
+		tx.Exec("UPDATE orders SET n = 2")
+	}
+}
+`, name, levels)
+	for i := range levels {
+		code += fmt.Sprintf("func level%d(tx *sql.Tx) { %s}\n", i, strings.Repeat(fmt.Sprintf("level%d(tx); ", i+1), 8))
+	}
+	return code
+}
+
+// The runs share a cache, so each also shows that a stored judgement of another demand changes no verdict.
+func TestProofsShareOneBudget(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("EVCTL_CACHE", t.TempDir())
+	dir := t.TempDir()
+	write := func(name, text string) {
+		name = filepath.Join(dir, name)
+		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	write("go.mod", "module shop.example\n\ngo 1.24\n")
+	levels := map[string]int{"a": 3, "b": 3, "c": 3, "cheap": 0}
+	for name, n := range levels {
+		write(name+"/code.go", costlyPackage(name, n))
+	}
+	run := func(t *testing.T, o lint.Options) lint.Result {
+		o.Root = dir
+		r, err := lint.Run(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+
+	const scarce = 10_000 // for one of the costly proofs
+	for _, c := range []struct {
+		name    string
+		options lint.Options
+		proved  string
+	}{
+		{"the default", lint.Options{}, "a b c cheap"},
+		{"cheap proofs go first", lint.Options{ProofSteps: 2000}, "cheap"},
+		{"changed code goes first", lint.Options{ProofSteps: scarce, Changed: []string{"c/code.go"}}, "c cheap"},
+		{"the focus goes first", lint.Options{ProofSteps: scarce, Focus: &lint.Focus{Folders: []string{"b"}}}, "b cheap"},
+		{"a raised budget", lint.Options{ProofSteps: 2 * scarce}, "a b c cheap"},
+		{"a quick budget", lint.Options{ProofSteps: 2 * scarce, Focus: &lint.Focus{Quick: true}}, "cheap"},
+		{"one step", lint.Options{ProofSteps: 1}, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r := run(t, c.options)
+			folders := map[string][]string{}
+			for _, f := range r.Findings {
+				folders[f.Rule] = append(folders[f.Rule], path.Dir(f.Position.File))
+			}
+			var unfinished []string
+			for _, p := range r.Uncovered {
+				if p.Kind == lint.Unfinished {
+					unfinished = append(unfinished, path.Dir(p.Position.File))
+				}
+			}
+			proved, undecided := folders["lint/outbox-wrong-handle"], folders["lint/undecided"]
+			if got := strings.Join(proved, " "); got != c.proved {
+				t.Errorf("proved the faults in %q, want %q", got, c.proved)
+			}
+			if len(proved)+len(undecided) != len(levels) || !slices.Equal(undecided, unfinished) || len(r.Safe) > 0 {
+				t.Errorf("undecided %v, unfinished %v, safe %v: want the other packages undecided and unfinished", undecided, unfinished, r.Safe)
+			}
+		})
+	}
+
+	t.Run("the budget grows with the program", func(t *testing.T) {
+		write("more/more.go", "package more\n"+repeated(1000, "func F%[1]d() {}\n"))
+		r := run(t, lint.Options{ProofSteps: scarce})
+		if slices.ContainsFunc(r.Uncovered, func(p lint.Place) bool { return p.Kind == lint.Unfinished }) {
+			t.Errorf("got %v, want no unfinished proof", r.Uncovered)
+		}
+	})
+}
+
+func TestFocusGetsTheFactsBelowItsFolders(t *testing.T) {
+	t.Setenv("GOFLAGS", "-mod=mod")
+	t.Setenv("GOWORK", "off")
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("EVCTL_CACHE", t.TempDir())
 	dir := t.TempDir()
 	extractArchive(t, "testdata/transactions.txtar", dir)
-	extractArchive(t, "testdata/costly.txtar", dir)
 	run := func(o lint.Options) lint.Result {
 		o.Root = dir
 		r, err := lint.Run(t.Context(), o)
@@ -28,39 +129,14 @@ func TestFocusReportsWhatAFullRunReports(t *testing.T) {
 		return r
 	}
 	full := run(lint.Options{NoCache: true})
-	for _, changed := range []string{"adapter/adapter.go", "orm/orm.go", "outbox/outbox.go", "api/api.go", "generated/store.go"} {
-		focused := run(lint.Options{Changed: []string{changed}, Focus: &lint.Focus{Folders: []string{"unit"}}})
-		isAsked := func(at evctl.Position) bool {
-			return path.Dir(at.File) == "unit" || slices.Contains(focused.Affected, path.Dir(at.File))
-		}
-		reported := func(r lint.Result) []any {
-			findings := slices.DeleteFunc(slices.Clone(r.Findings), func(f evctl.Finding) bool {
-				passes := slices.ContainsFunc(f.Related, func(r evctl.Related) bool { return path.Dir(r.File) == path.Dir(changed) })
-				return !passes && !isAsked(f.Position)
-			})
-			return []any{findings, slices.DeleteFunc(slices.Clone(r.Safe), func(a link.Answer) bool { return !isAsked(a.Position) })}
-		}
-		if got, want := reported(focused), reported(full); !reflect.DeepEqual(got, want) {
-			t.Errorf("%s: got %v, want %v", changed, got, want)
-		}
-		if len(focused.Safe) >= len(full.Safe) {
-			t.Errorf("%s: %d proofs of %d, want fewer", changed, len(focused.Safe), len(full.Safe))
-		}
-	}
 	for _, below := range []string{"docs", "unit", "."} {
 		focused := run(lint.Options{Focus: &lint.Focus{Below: []string{below}}})
-		isElsewhere := func(f evctl.Finding) bool { return below != "." && path.Dir(f.Position.File) != below }
-		got := slices.DeleteFunc(focused.Findings, isElsewhere)
-		want := slices.DeleteFunc(slices.Clone(full.Findings), isElsewhere)
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("below %s: got %v, want %v", below, got, want)
+		if !reflect.DeepEqual(focused.Findings, full.Findings) {
+			t.Errorf("below %s: got %v, want %v", below, focused.Findings, full.Findings)
 		}
 		hasCode := below != "docs"
 		if hasFacts := reflect.DeepEqual(focused.Facts, full.Facts); hasFacts != hasCode {
 			t.Errorf("below %s: has the facts of a full run: %t, want %t", below, hasFacts, hasCode)
 		}
-	}
-	if after := run(lint.Options{}); len(after.Findings) != len(full.Findings) || len(after.Safe) != len(full.Safe) {
-		t.Errorf("a full run after the focused ones has %d findings and %d proofs, want %d and %d", len(after.Findings), len(after.Safe), len(full.Findings), len(full.Safe))
 	}
 }

@@ -28,16 +28,26 @@ type judgement struct {
 	Funcs, Publishes, Writes int
 	Paths, Sinks             map[string]string
 	Facts                    codefacts.Facts
-	Demand                   demand
-	Unproved                 []string // folders with a proof that the demand leaves out
+	HasFacts                 bool
+	AllProved                bool // no proof is unfinished
+	ProofSteps               int  // that the finished proofs needed
 }
+
+// isIndependent reports whether the proofs would give the same verdicts under a demand, whatever their order.
+func (j judgement) isIndependent(d demand) bool {
+	return j.AllProved && d.budget.IsAmple(j.ProofSteps, j.Funcs)
+}
+
+// hasFactsFor reports whether the judgement has the facts that a demand reads.
+func (j judgement) hasFactsFor(d demand) bool { return j.HasFacts || !d.needsFacts(j.Folders) }
 
 // judgement returns the judgement of the packages with the keys, from the cache if no input has changed.
 func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
+	o := m.options
 	h := sha256.New()
-	fmt.Fprintln(h, salt, m.options.Dir, m.options.Confidence, keys, loaded.Missing, loaded.LibraryDir)
+	fmt.Fprintln(h, salt, o.relative(o.Dir), o.Confidence, d.budget.Steps, keys, loaded.Missing, o.relative(loaded.LibraryDir))
 	for _, s := range m.sources { // they decide which packages only support tests
-		fmt.Fprintln(h, s.name, s.imports)
+		fmt.Fprintln(h, o.relative(s.name), s.imports)
 	}
 	var library fs.FS
 	if loaded.LibraryDir != "" {
@@ -48,14 +58,31 @@ func (m module) judgement(keys []string, loaded load.Result, salt string, d dema
 			fmt.Fprintf(h, "%s %q %v\n", name, text, err)
 		}
 	}
-	key := hex.EncodeToString(h.Sum(nil))
-	if stored := m.cache.read(key); stored != nil && stored.Decode(&j) == nil && j.covers(d) {
+	sharedKey := hex.EncodeToString(h.Sum(nil))
+	fmt.Fprintf(h, "%t %q\n", d.budget.Quick, d.first)
+	ownKey := hex.EncodeToString(h.Sum(nil)) // for a judgement that depends on the demand
+
+	if j, ok := m.stored(sharedKey); ok && j.isIndependent(d) && j.hasFactsFor(d) {
 		return j, nil
 	}
-	if j, err = m.judge(keys, loaded.Missing, library, d); err == nil {
-		m.cache.write(key, j)
+	if j, ok := m.stored(ownKey); ok && j.hasFactsFor(d) {
+		return j, nil
+	}
+	j, err = m.judge(keys, loaded.Missing, library, d)
+	switch {
+	case err != nil:
+	case j.isIndependent(d):
+		m.cache.write(sharedKey, j)
+	default:
+		m.cache.write(ownKey, j)
 	}
 	return j, err
+}
+
+func (m module) stored(key string) (j judgement, ok bool) {
+	entry := m.cache.read(key)
+	ok = entry != nil && entry.Decode(&j) == nil
+	return j, ok
 }
 
 func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d demand) (judgement, error) {
@@ -69,15 +96,16 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	program.Missing = o.unknown(m.known, missing)
 	j := judgement{
 		Funcs: len(program.Funcs), Directives: program.Directives, Skipped: program.Skipped, Paths: map[string]string{},
-		Publishes: program.UnresolvedPublishes, Writes: program.UnresolvedWrites, Sinks: mergeSinkStatus(packages), Demand: d,
+		Publishes: program.UnresolvedPublishes, Writes: program.UnresolvedWrites, Sinks: mergeSinkStatus(packages),
 	}
 	for _, p := range packages {
-		j.Paths[p.Dir] = p.Path
+		j.Paths[o.relative(p.Dir)] = p.Path
 		j.Folders = append(j.Folders, o.relative(p.Dir))
 	}
 	slices.Sort(j.Folders)
-	j.limit(program)
-	if d.needsFacts(j.Folders) {
+	account := d.plan(program)
+	j.HasFacts = d.needsFacts(j.Folders)
+	if j.HasFacts {
 		j.Facts = facts.Collect(program, library)
 	}
 	j.Facts.Payloads = slices.DeleteFunc(payload.Collect(program, slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
@@ -89,6 +117,7 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 			j.Safe = append(j.Safe, a.Answer)
 		}
 	}
-	j.Uncovered = slices.Concat(j.Uncovered, testCode, truncated(program))
+	j.AllProved, j.ProofSteps = len(account.Unfinished) == 0, account.Needed
+	j.Uncovered = slices.Concat(j.Uncovered, testCode, truncated(program), unfinished(account))
 	return j, nil
 }

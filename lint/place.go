@@ -20,6 +20,7 @@ const (
 	TestPackage PlaceKind = "skipped-test-packages"
 	Unbuilt     PlaceKind = "unbuilt-files"       // in no build that was analysed
 	Truncated   PlaceKind = "truncated-functions" // with more effects than the analysis keeps
+	Unfinished  PlaceKind = "unfinished-proofs"   // a function with a proof for which the budget did not suffice
 )
 
 // A Place is code that a result without findings says nothing about.

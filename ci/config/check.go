@@ -14,6 +14,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/password"
@@ -145,11 +146,17 @@ func (c *Config) checkPublished() error {
 }
 
 func (c *Config) checkLint() error {
+	if steps := c.Lint.ProofSteps; steps < 1 || steps > codefacts.MaxProofSteps {
+		return c.errorAt([]any{"lint", "proof-steps"}, "found %d, want a number of steps from 1 to %d", steps, codefacts.MaxProofSteps)
+	}
 	for i, s := range c.Lint.Sinks {
 		_, err := s.Entry()
 		if err = cmp.Or(err, jvm.CheckSink(s)); err != nil {
 			return c.errorAt([]any{"lint", "sinks", i}, "%v", err)
 		}
+	}
+	if err := c.checkLintExclude(); err != nil {
+		return err
 	}
 	return c.checkJVM()
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/lint/catalog"
 )
@@ -154,7 +155,9 @@ type CloudEvents struct {
 // Lint says which code to analyse.
 type Lint struct {
 	Packages      []string       `yaml:"packages"`
+	Exclude       []string       `yaml:"exclude"`        // globs of folders and files in which nothing is reported
 	MinConfidence string         `yaml:"min-confidence"` // low, medium, high
+	ProofSteps    int            `yaml:"proof-steps"`    // sets the budget of the proofs of transactions
 	Sinks         []catalog.Sink `yaml:"sinks"`          // what functions do that evctl does not know
 	JVM           JVM            `yaml:"jvm"`
 }
@@ -187,7 +190,7 @@ func Default() *Config {
 		Semantics:     Semantics{Policy: evctl.Lenient, Formats: "annotate", Protobuf: evctl.WireJSON},
 		Compatibility: Mode{evctl.FullAll},
 		Envelope:      Envelope{MaxBytes: 900_000},
-		Lint:          Lint{Packages: []string{"./..."}, MinConfidence: "medium"},
+		Lint:          Lint{Packages: []string{"./..."}, MinConfidence: "medium", ProofSteps: codefacts.DefaultProofSteps},
 		Contracts:     []string{"**/contract.{yaml,yml}"},
 		Exceptions:    Exceptions{File: "evctl.exceptions.yaml", SameChange: "deny"},
 		FailOn:        FailOn{evctl.Error},

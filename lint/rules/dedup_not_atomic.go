@@ -75,7 +75,7 @@ func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confi
 		case e == nil:
 		case found.State == transaction.Safe && !h.steps.Safe(): // lint/resume-changes-input has the answer
 		case found.State != transaction.Unsafe:
-			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict).Showing(e.Chain()))
+			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict).Showing(e.Chain(), found.Related))
 		default:
 			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Sink, record), e)
 			finding.Path, finding.Key = e.Sink, key+finding.Key

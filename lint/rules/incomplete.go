@@ -46,6 +46,7 @@ are always present. The other counts appear only if they are not zero.
 | ` + "`skipped-mocks`" + ` | types named like a mock, fake or stub that neither write nor publish |
 | ` + "`skipped-test-packages`" + ` | packages that no other code imports, under a folder such as ` + "`test`" + `, ` + "`e2e`" + `, ` + "`testutil`" + ` or ` + "`mocks`" + ` |
 | ` + "`truncated-functions`" + ` | functions that use more tables or database handles than lint tracks: 4 for one call, and 24 in all |
+| ` + "`unfinished-proofs`" + ` | functions whose transactions were not followed within ` + "`lint.proof-steps`" + ` |
 | ` + "`unbuilt-files`" + ` | files in none of the analysed builds, such as those tagged ` + "`ignore`" + ` |
 | ` + "`unanalysed-files`" + ` | files in other languages that import a broker's client and were not read |`,
 }

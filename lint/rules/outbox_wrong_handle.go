@@ -66,7 +66,7 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 	for _, pair := range proofsOf(p).pairs {
 		write, row, f := pair.Write, pair.Row, pair.Row.Site.In
 		if pair.State != transaction.Unsafe {
-			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict).Showing(write.Chain(), row.Chain()))
+			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict).Showing(write.Chain(), row.Chain(), pair.Related))
 			continue
 		}
 		astray, what, other, how := row, "the outbox", write.Object(), "through the connection pool (%s), not in the same transaction as"

@@ -2,7 +2,9 @@ package rules
 
 import (
 	"net/http"
+	"slices"
 
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/resume"
@@ -24,13 +26,11 @@ type provedHandler struct {
 
 func proofsOf(p *link.Program) proofs {
 	return link.Shared(p, func(p *link.Program) proofs {
-		x := transaction.New(p)
-		out := proofs{pairs: x.Pairs()}
-		for _, h := range paved.New(p).Handlers(func(s *link.Site) paved.Cover { return isRecorded(facts.RouteOf(p, s)) }) {
-			proved := provedHandler{Handler: h}
-			if h.Func != nil && x.Proves(h.Func) {
-				proved.found = x.Handler(h)
-			}
+		handlers := paved.New(p).Handlers(func(s *link.Site) paved.Cover { return isRecorded(facts.RouteOf(p, s)) })
+		pairs, handlings := transaction.Prove(p, handlers)
+		out := proofs{pairs: pairs}
+		for i, h := range handlers {
+			proved := provedHandler{Handler: h, found: handlings[i]}
 			if h.Func != nil && !h.Inbox {
 				proved.steps = resume.Check(p, h.Func)
 			}
@@ -38,6 +38,12 @@ func proofsOf(p *link.Program) proofs {
 		}
 		return out
 	})
+}
+
+// awaitsProof reports whether an unfinished proof may hide a finding of a rule in a file.
+func awaitsProof(p *link.Program, rule, file string) bool {
+	isInFile := func(f *link.Func) bool { return f.Pos.File == file }
+	return codefacts.NeedsProofs(rule) && slices.ContainsFunc(transaction.AccountOf(p).Unfinished, isInFile)
 }
 
 // isRecorded tells whether the middleware keeps a record of a route's requests.

@@ -29,6 +29,7 @@ As with any inherited finding, ` + "`evctl check --all`" + ` counts it until it 
 If a review shows that the code is correct, file an exception.
 
 The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.
+A proof of transactions is also undecided if the [budget of steps](https://github.com/evctl/evctl/blob/main/docs/reference/lint.md#the-budget-of-proofs) runs out.
 
 ## Payloads
 

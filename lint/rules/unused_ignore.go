@@ -26,6 +26,9 @@ func checkUnusedIgnore(p *link.Program, report func(evctl.Finding, link.Confiden
 		if message, _ := fault(d); rule == "" || message != "" || d.Used {
 			continue
 		}
+		if awaitsProof(p, rule, d.Pos.File) {
+			continue
+		}
 		f := UnusedIgnore.At(d.Pos, "//evctl:ignore %s matches no finding", rule)
 		f.Path, f.Key = rule, exception
 		f.Remedy = "delete the directive"

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // A Result is what one check has found, and what it has looked at.
@@ -60,6 +61,10 @@ type Code struct {
 	Unread []string      // modules that the analysis leaves out
 	Broken []string      // packages that do not type-check
 	JVM    JVM
+
+	Quick      bool     // the proofs of transactions have the small budget of the hook
+	Unfinished bool     // the budget did not suffice for all of them
+	BuildsFor  []string // in the hook, the files whose builds are analysed
 
 	FirstSchemas []string // the lines in which init lists the published types without a schema
 }
@@ -143,8 +148,14 @@ func (r *Result) IsComplete(rule string) bool {
 	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && r.Code.JVM.Partial {
 		return false
 	}
+	if r.Code.Unfinished && codefacts.NeedsProofs(rule) {
+		return false
+	}
 	mayNameCode := name == "lint" || name == "rfc"
 	if mayNameCode && r.Renames.Err() != nil { // a finding may lack the name that its waiver has
+		return false
+	}
+	if mayNameCode && r.Input.Policy.AddsLintExclusion() {
 		return false
 	}
 	looked := family.State == report.LookedAt || family.State == report.Cached

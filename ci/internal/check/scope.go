@@ -27,7 +27,7 @@ type Scope struct {
 
 	// Code is an earlier analysis. Services use it unless the check makes its own.
 	Code Code
-	// Folders, if not nil, are the only ones whose lint findings are read from a check of everything.
+	// Folders, if not nil, are hold the lint findings that are read from a check of everything. Their proofs go first.
 	Folders []string
 	// FixedModules limits the analysis to lint, and to the modules that Code has read.
 	FixedModules bool
@@ -44,7 +44,7 @@ type Part uint
 const (
 	Schemas Part = 1 << iota // subjects, and sample events
 	GoCode
-	OtherCode // files that use a broker's client and are not Go
+	OtherCode // sources that lint does not read
 	Services
 	Consumers // their declarations, which must fit the producers
 	Coverage  // files and subjects that nothing has checked

@@ -36,8 +36,10 @@ type analysis struct {
 	edited []string
 	events []string // whose schema or consumer's contract changed
 	unread []string // modules that are left out
-	// focus is the part of the result that is read. Nil stands for all of it.
+	// focus says which proofs go first, and which facts are read. Nil asks for all facts.
 	focus *lint.Focus
+	// buildsFor are the files whose builds are analysed. Nil stands for all builds.
+	buildsFor []string
 	// mayMatchNothing allows a pattern that matches no package.
 	mayMatchNothing bool
 	projectOf       func(file string) (project, error) // nil if payloads are not compared
@@ -65,8 +67,9 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 	a.modules, a.moduleOf, a.sinks = modules, map[string]string{}, map[string]string{}
 	patterns := a.config.Lint.Packages
 	unmatched := slices.Clone(patterns)
+	skipped := a.skippedModules()
 	for _, module := range modules {
-		if slices.Contains(a.unread, module) {
+		if slices.Contains(skipped, module) {
 			continue
 		}
 		o := a.options(module)
@@ -81,12 +84,12 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		case err != nil && !errors.Is(err, golang.ErrNoPackage):
 			a.findings = append(a.findings, failed(module, err))
 		case len(patterns) == 0 || len(result.Unmatched) < len(patterns):
-			a.add(module, result)
+			a.add(module, a.withoutExcluded(ctx, o, result))
 		}
 		maps.Copy(a.sinks, result.Sinks)
 		unmatched = slices.DeleteFunc(unmatched, func(pattern string) bool { return !slices.Contains(result.Unmatched, pattern) })
 	}
-	if len(unmatched) > 0 && !a.mayMatchNothing && len(a.unread) == 0 {
+	if len(unmatched) > 0 && !a.mayMatchNothing && len(skipped) == 0 {
 		return usage.Wrap(fmt.Errorf("%w %s", golang.ErrNoPackage, strings.Join(unmatched, ", ")),
 			"patterns are those of go list, relative to the repository's root or to a module")
 	}
@@ -110,6 +113,7 @@ func (a *analysis) options(module string) lint.Options {
 	o := lint.Options{
 		Root: a.config.Root, Dir: filepath.Join(a.config.Root, filepath.FromSlash(module)),
 		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.edited,
+		ProofSteps: a.config.Lint.ProofSteps, BuildsFor: a.buildsFor,
 	}
 	for _, c := range []link.Confidence{link.Low, link.Medium, link.High} {
 		if c.String() == a.config.Lint.MinConfidence {
@@ -166,7 +170,7 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 func (a *analysis) checkSinks(modules []string) {
 	for i, sink := range a.config.Lint.Sinks {
 		fault, there := a.sinks[sink.Match]
-		elsewhere := !there && a.options(".").MayDeclare(sink.Match, a.unread, modules)
+		elsewhere := !there && a.options(".").MayDeclare(sink.Match, a.skippedModules(), modules)
 		if there && fault == "" || elsewhere || jvm.IsSink(sink) {
 			continue
 		}

@@ -68,7 +68,9 @@ func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
 			return nil, nil
 		}
 	}
-	l.out.Code.Quick = l.isHook(a)
+	if l.isHook(a) {
+		l.out.Code.Quick, l.out.Code.BuildsFor = true, a.edited
+	}
 	if err := l.analyse(ctx, modules, a); err != nil {
 		return nil, err
 	}
@@ -106,6 +108,7 @@ func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err
 	a.config = l.Policy.Config
 	a.allMessages = l.ListTypes || l.mayLoseNames(a)
 	a.unread = l.out.Code.Unread
+	a.buildsFor = l.out.Code.BuildsFor
 	a.focus = l.focusOfServices()
 	a.focus.Folders, a.focus.Quick = l.Scope.Folders, l.out.Code.Quick
 	a.mayMatchNothing = !l.Scope.Has(check.Paths)

@@ -67,7 +67,7 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 		}
 	}
 	l.out.Code.Unread = unread
-	a := &analysis{focus: l.focusOfServices()}
+	a := &analysis{}
 	if err := l.analyse(ctx, modules, a); err != nil || a.packages == 0 && l.Scope.Rules.Family("lint") {
 		return false, err
 	}
@@ -75,21 +75,14 @@ func AnalyseForServices(ctx context.Context, in *check.Input, out *check.Result,
 	return true, nil
 }
 
-// narrowProofs limits the analyses of the hook and of the base branch to what the check reports, and what the
-// RFC's rules read. A pull request proves all code, because a change can cause a fault in any package.
-func (l linter) narrowProofs(a *analysis) {
-	if a.focus = l.focusOfServices(); a.focus == nil {
-		return
-	}
-	isHook := l.Change.Staged && a.changed != nil
-	isBaseBranch := l.Scope.Folders != nil
-	isNarrowed := isHook || isBaseBranch
-	a.focus.All = !isNarrowed || len(a.events) > 0 // the users of an event are known only later
-	a.focus.Folders = l.Scope.Folders
+// isHook reports whether an analysis is the hook's, which has few builds and a small budget for proofs.
+// The base branch gets the same limits through Scope.Code, so that the findings can be compared.
+func (l linter) isHook(a *analysis) bool {
+	return l.Change.Staged && a.changed != nil && !l.Policy.ConfigChanged
 }
 
 // focusOfServices returns the code that the RFC's rules read, also for a contract that only the base branch has.
-// It returns nil if that code is not known: under the base branch's configuration, and for a changed contract,
+// It returns all code if that code is not known: under the base branch's configuration, and for a changed contract,
 // whose service may have moved.
 func (l linter) focusOfServices() *lint.Focus {
 	focus := &lint.Focus{}
@@ -103,7 +96,7 @@ func (l linter) focusOfServices() *lint.Focus {
 	for _, side := range sides {
 		files, err := services.Files(l.Policy.Config, side)
 		if err != nil || l.Policy.ConfigChanged || l.changesAny(files) {
-			return nil
+			return &lint.Focus{Below: []string{"."}}
 		}
 		focus.Below = change.Union(focus.Below, slices.Collect(maps.Values(l.codeFolders(files, side))))
 	}

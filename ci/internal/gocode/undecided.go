@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
@@ -40,6 +41,21 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 		}
 	}
 	return found
+}
+
+// noteUnfinished records and says that the budget did not suffice for all proofs. The findings
+// may not show it, because those far from the change are left out.
+func (l linter) noteUnfinished(a *analysis) {
+	isUnfinished := func(p lint.Place) bool { return p.Kind == lint.Unfinished }
+	if l.out.Code.Unfinished || !slices.ContainsFunc(a.places, isUnfinished) {
+		return
+	}
+	l.out.Code.Unfinished = true
+	if l.out.Code.Quick {
+		l.out.Notef("the hook left some proofs of transactions unfinished; evctl check has a larger budget")
+		return
+	}
+	l.out.Notef("some proofs of transactions are unfinished, so their rules keep all baseline entries and exceptions; raise lint.proof-steps in evctl.yaml")
 }
 
 // eventNotValidated is a note where there is no schema to validate against.

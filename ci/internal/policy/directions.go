@@ -73,12 +73,16 @@ func configDirections() map[string]direction {
 		"envelope.cloudevents.aggregate-attribute": changed,
 
 		"lint.packages":       dropped(losesPackages),
+		"lint.exclude":        typed(lintExcludeDirection),
 		"lint.min-confidence": ordered("high", "medium", "low"),
-		"lint.sinks":          typed(sinksDirection),
-		"lint.jvm.enabled":    ordered("false", "true"),
-		"lint.jvm.classes":    neutral, // a source without a class is a finding
-		"lint.jvm.jars":       dropped(func(*change.Change, string, []string) bool { return true }),
-		"lint.jvm.exclude":    typed(jvmExcludeDirection),
+		"lint.proof-steps": typed(func(_ *change.Change, was, is int) []loosening {
+			return loosenedIf(is < was, strconv.Itoa(was), strconv.Itoa(is))
+		}),
+		"lint.sinks":       typed(sinksDirection),
+		"lint.jvm.enabled": ordered("false", "true"),
+		"lint.jvm.classes": neutral, // a source without a class is a finding
+		"lint.jvm.jars":    dropped(func(*change.Change, string, []string) bool { return true }),
+		"lint.jvm.exclude": typed(jvmExcludeDirection),
 
 		"contracts": dropped(losesFiles),
 		"consumers": dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) }),

@@ -56,7 +56,9 @@ func checkUnderConfig(ctx context.Context, e *engine.Engine, own *check.Result) 
 	if !in.Policy.ConfigChanged {
 		scope.Rules.Skip = slices.Concat(scope.Rules.Skip, []string{"envelope", "lint", "rfc", "contract"})
 	}
-	p := in.Policy.OfBase(in.Change)
+	p := in.Policy.OfBase(in.Change).WithConfig(func(c *config.Config) { // a larger budget is stricter, and applies at once
+		c.Lint.ProofSteps = max(c.Lint.ProofSteps, in.Policy.Config.Lint.ProofSteps)
+	})
 	if scope.Has(check.Schemas) && replacesUnmatchedTags(ctx, in.Change, p) {
 		p = p.WithConfig(func(c *config.Config) { c.Published.Tags = "" })
 	}

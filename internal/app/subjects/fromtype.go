@@ -106,7 +106,7 @@ func (d declaration) payload(ctx context.Context, cfg *config.Config, marked edi
 	}
 	result, err := lint.Run(ctx, lint.Options{
 		Root: cfg.Root, Dir: filepath.Join(cfg.Root, d.module), Packages: cfg.Lint.Packages, Sinks: cfg.Lint.Sinks,
-		Overlay: map[string][]byte{filepath.Join(cfg.Root, marked.file): []byte(marked.text)}, Messages: true, Focus: &lint.Focus{},
+		Overlay: map[string][]byte{filepath.Join(cfg.Root, marked.file): []byte(marked.text)}, Messages: true, Focus: &lint.Focus{Quick: true},
 	})
 	if err != nil && !errors.Is(err, load.ErrNoPackage) { // a pattern may be for another module
 		return p, err

@@ -24,14 +24,18 @@ type Mistakes struct {
 	Repeat   *Repeat
 }
 
-// Handler runs a handler of the idempotency middleware or of an inbox.
-func (x *Index) Handler(h paved.Handler) Handling {
-	if !slices.ContainsFunc(h.Effects, writes) {
-		return Handling{}
-	}
-	r := x.start(h.Func, h.Inbox, maxSteps)
+// A handlerOutcome is the part of an outcome that is about a handler of pavedroad.
+type handlerOutcome struct {
+	mistakes Mistakes
+	writes   []Handling   // one for each write of the run
+	missed   *link.Effect // a write that the run says nothing about
+	ending   *link.Effect // that ends the transaction of pavedroad
+}
+
+func (r *run) handlerOutcome() handlerOutcome {
+	h := r.root.fn
 	mistakes := Mistakes{r.refusal, r.droppingRefusal(), r.resumption.repeat}
-	out := Handling{Mistakes: mistakes}
+	out := handlerOutcome{mistakes: mistakes}
 	joined := joiner(r.uses, r.root)
 	for _, u := range r.uses {
 		e := u.seen[r.root]
@@ -47,14 +51,38 @@ func (x *Index) Handler(h paved.Handler) Handling {
 		case !handle.every(func(t *thing) bool { return t.isPool() || t.begin != nil }):
 			next.State, next.Reason = Undecided, fmt.Sprintf("the write of %s (%s) could not be followed to the transaction of pavedroad", e.Object(), e.Sink)
 		case givesUp(e.Site):
-			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, on an error path, and may record the failure or do the work", e.Object(), e.Sink),
-				"write in the transaction of pavedroad, unless the write must outlast a rollback"}
+			next.Verdict = undecided(fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, on an error path, and may record the failure or do the work", e.Object(), e.Sink),
+				"write in the transaction of pavedroad, unless the write must outlast a rollback")
 		case u.goroutine != 0 && !has(h.Effects, catalog.Await):
-			next.Verdict = Verdict{Undecided, fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Sink),
-				"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request"}
+			next.Verdict = undecided(fmt.Sprintf("the write of %s (%s) is outside the transaction of pavedroad, in a goroutine that may not be the handler's work", e.Object(), e.Sink),
+				"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request")
 		case handle[0].begin != nil:
 			next.Effect = handle[0].begin.effect
 		}
+		out.writes = append(out.writes, next)
+	}
+	if i := slices.IndexFunc(h.Effects, r.missed); i >= 0 {
+		out.missed = h.Effects[i]
+	}
+	if u := r.ending; u != nil {
+		out.ending = cmp.Or(u.seen[r.root], u.effect)
+	}
+	return out
+}
+
+// handling judges a handler of the idempotency middleware or of an inbox. The handler must write.
+func (x *index) handling(h paved.Handler) Handling {
+	why := forRequestHandler
+	if h.Inbox {
+		why = forInboxHandler
+	}
+	r, final := x.scheduler.outcomeOf(task{h.Func, why})
+	if !final {
+		return Handling{Verdict: Verdict{State: Undecided}, Effect: h.Effects[slices.IndexFunc(h.Effects, writes)]}
+	}
+	mistakes := r.handler.mistakes
+	out := Handling{Mistakes: mistakes}
+	for _, next := range r.handler.writes {
 		if next.State == Unsafe && x.leak(r.assumed) != "" {
 			next.State, next.Reason = Undecided, x.leak(r.assumed)
 		}
@@ -62,18 +90,16 @@ func (x *Index) Handler(h paved.Handler) Handling {
 			out = next
 		}
 	}
-	if i := slices.IndexFunc(h.Effects, r.missed); out.State == Safe && i >= 0 {
-		e := h.Effects[i]
+	if e := r.handler.missed; out.State == Safe && e != nil {
 		out = Handling{Verdict{State: Undecided, Reason: fmt.Sprintf("the handler is too large to follow, has a goto, or reaches the write of %s (%s) by a way that is not followed", e.Object(), e.Sink)}, e, mistakes}
 	}
-	if u := r.ending; u != nil && out.State != Unsafe {
-		e := cmp.Or(u.seen[r.root], u.effect)
-		out = Handling{Verdict{Undecided, fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Sink),
-			"leave the commit and the rollback to pavedroad, and return an error to roll back"}, e, mistakes}
+	if e := r.handler.ending; e != nil && out.State != Unsafe {
+		out = Handling{undecided(fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Sink),
+			"leave the commit and the rollback to pavedroad, and return an error to roll back"), e, mistakes}
 	}
 	if h.Doubtful && out.State != Safe {
-		out.Verdict = Verdict{Undecided, fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Sink),
-			"name the method of the route, and pass a handler that needs a key through the middleware's Handle"}
+		out.Verdict = undecided(fmt.Sprintf("%s may run under pavedroad's middleware, and the write of %s (%s) is not known to be in its transaction", h.Name, out.Effect.Object(), out.Effect.Sink),
+			"name the method of the route, and pass a handler that needs a key through the middleware's Handle")
 	}
 	return out
 }

@@ -29,34 +29,33 @@ type Verdict struct {
 	State  State
 	Reason string // unless it is unsafe
 	Remedy string // of an undecided one, unless passing the transaction decides it
+
+	Related []evctl.Related // the other function that an unfinished proof needs
 }
 
-// An Index holds the functions of a program, and the runs made so far.
-type Index struct {
+func undecided(reason, remedy string) Verdict {
+	return Verdict{State: Undecided, Reason: reason, Remedy: remedy}
+}
+
+// An index holds the functions of a program, and the runs made so far.
+type index struct {
 	program    *link.Program
 	funcs      map[string]*link.Func // by key; methods also by receiver and name
 	code       map[string]*wiring.Node
 	sites      map[*link.Func]map[evctl.Position]*link.Site
-	runs       map[runKey]outcome
-	spent      int       // steps of the runs that may find an error
-	leaking    []outcome // see leak
+	scheduler  *scheduler
+	mayLeak    []*link.Func // see leak
 	lookalikes *relay.Lookalikes
 }
 
-// New indexes a program.
-func New(p *link.Program) *Index {
-	return &Index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}, runs: map[runKey]outcome{}}
+func newIndex(p *link.Program, budget Budget) *index {
+	x := &index{program: p, lookalikes: relay.NewLookalikes(p), code: map[string]*wiring.Node{}, sites: map[*link.Func]map[evctl.Position]*link.Site{}}
+	x.scheduler = &scheduler{budget: budget, execute: x.execute, outcomes: map[task]outcome{}}
+	return x
 }
 
-// freeSteps is the work up to which a program is proved whole. Most services need a small part of it.
-const freeSteps = 1_000_000
-
-// Proves reports whether a function is to be searched for errors. A change can cause one in any
-// package that it wires, so the functions that nobody asks for are left out only of a costly program.
-func (x *Index) Proves(f *link.Func) bool { return x.spent < freeSteps || x.program.Asks(f) }
-
 // function returns the function with a key, with the type arguments of a site's target if there is one.
-func (x *Index) function(key string, s *link.Site) *link.Func {
+func (x *index) function(key string, s *link.Site) *link.Func {
 	if x.funcs == nil {
 		x.funcs = map[string]*link.Func{}
 		for _, f := range slices.Concat(x.program.Funcs, x.program.Dependencies) {
@@ -78,7 +77,7 @@ func (x *Index) function(key string, s *link.Site) *link.Func {
 }
 
 // declaration returns the declared function around a closure, or else the function itself.
-func (x *Index) declaration(f *link.Func) *link.Func {
+func (x *index) declaration(f *link.Func) *link.Func {
 	key, _, _ := strings.Cut(f.Key, "$")
 	if outer := x.function(key, nil); f.Outer != "" && outer != nil {
 		return outer
@@ -87,7 +86,7 @@ func (x *Index) declaration(f *link.Func) *link.Func {
 }
 
 // body returns the wiring of a function or closure, or nil.
-func (x *Index) body(f *link.Func) *wiring.Node {
+func (x *index) body(f *link.Func) *wiring.Node {
 	if _, ok := x.code[f.Key]; !ok {
 		x.code[f.Key] = nil
 		visit(wiring.Decode(x.declaration(f).Wiring), func(n *wiring.Node) {
@@ -109,7 +108,7 @@ func visit(n *wiring.Node, do func(*wiring.Node)) {
 }
 
 // site returns the site of the call at a position, or nil.
-func (x *Index) site(f *link.Func, at evctl.Position) *link.Site {
+func (x *index) site(f *link.Func, at evctl.Position) *link.Site {
 	if x.sites[f] == nil {
 		x.sites[f] = map[evctl.Position]*link.Site{}
 		for _, s := range f.Sites {

@@ -42,31 +42,37 @@ func (r *run) handOn(at evctl.Position, values ...value) {
 }
 
 // leak returns why one of the carriers may bring a transaction after all, or "".
-func (x *Index) leak(carriers []carrier) string {
+func (x *index) leak(carriers []carrier) string {
 	if len(carriers) == 0 {
 		return ""
 	}
-	if x.leaking == nil {
-		x.leaking = []outcome{}
+	if x.mayLeak == nil {
+		x.mayLeak = []*link.Func{}
 		for _, f := range x.program.Funcs {
-			if !f.Library && has(f.Effects, catalog.Begin, catalog.RunTx) && x.calledUnseen(f) && len(x.run(f, maxSteps).leaked) > 0 {
-				x.leaking = append(x.leaking, x.run(f, maxSteps))
+			if !f.Library && has(f.Effects, catalog.Begin, catalog.RunTx) && x.calledUnseen(f) {
+				x.mayLeak = append(x.mayLeak, f)
 			}
 		}
 	}
-	for _, r := range x.leaking {
+	doubt := ""
+	for _, f := range x.mayLeak {
+		r, final := x.scheduler.outcomeOf(task{f, forOutbox})
+		if !final {
+			doubt = f.Display() + " may hand on a transaction"
+			continue
+		}
 		for _, c := range append(slices.Clip(carriers), anyValue) {
 			if at, ok := r.leaked[c]; ok {
 				return fmt.Sprintf("the transaction that %s:%d hands on may or may not reach the write", at.File, at.Line)
 			}
 		}
 	}
-	return ""
+	return doubt
 }
 
 // calledUnseen reports whether a library may call a function: a closure, a function that is used
 // as a value, or one without a caller. A function without any use cannot be given a callback.
-func (x *Index) calledUnseen(f *link.Func) bool {
+func (x *index) calledUnseen(f *link.Func) bool {
 	var names func(effects.Value) bool
 	names = func(v effects.Value) bool {
 		return v.Kind == effects.FuncRef && v.Text == f.Key || slices.ContainsFunc(v.Parts, names)

@@ -29,31 +29,8 @@ type Pair struct {
 	separate bool // the write happens while the transaction of the row is not open
 }
 
-// Pairs returns one pair for each call that inserts into an outbox beside a write.
-func (x *Index) Pairs() (pairs []Pair) {
-	for _, f := range x.program.Funcs {
-		for _, s := range f.Sites {
-			if p, ok := x.linked(s); ok && x.provesPair(p, f) {
-				if p, ok = x.settle(p, f, map[*link.Func]bool{}); ok {
-					pairs = append(pairs, x.ifOutbox(p.ifWrite()))
-				}
-			}
-		}
-		pairs = append(pairs, x.postponed(f)...)
-	}
-	return pairs
-}
-
-// provesPair is like Proves. A row that only looks like an outbox insert gives no error, and must be asked for.
-func (x *Index) provesPair(p Pair, f *link.Func) bool {
-	if inserts(p.Row) {
-		return x.Proves(f)
-	}
-	return x.program.Asks(f)
-}
-
 // linked returns the pair that linking shows at a site, undecided.
-func (x *Index) linked(s *link.Site) (Pair, bool) {
+func (x *index) linked(s *link.Site) (Pair, bool) {
 	for _, row := range s.Effects {
 		if !x.mayInsert(row) {
 			continue
@@ -87,18 +64,19 @@ func leads(first, second *link.Site) bool {
 
 // settle decides a pair by a run of f, and by runs of f's callers where the answer depends on them.
 // It reports false if the insert has a write beside it in a lower function.
-func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair, bool) {
+func (x *index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair, bool) {
 	visited[f] = true
 	site, root := p.Row.Site, x.declaration(f)
-	limit := fewSteps
+	why := forLookalike
 	if inserts(p.Row) {
-		limit = maxSteps
+		why = forOutbox
 	}
-	if x.run(root, limit).verdicts[site] == nil { // a closure that is called later
+	r, final := x.scheduler.outcomeOf(task{root, why})
+	if final && r.verdicts[site] == nil { // a closure that is called later
 		root = f
+		r, _ = x.scheduler.outcomeOf(task{root, why})
 	}
-	r := x.run(root, limit)
-	if !r.complete() || r.verdicts[site] == nil {
+	if !r.finished || r.verdicts[site] == nil {
 		return p, !slices.ContainsFunc(p.Row.Through(), x.hasPair)
 	}
 	p = worst(r.verdicts[site])
@@ -134,7 +112,7 @@ func (x *Index) settle(p Pair, f *link.Func, visited map[*link.Func]bool) (Pair,
 	return worst(found), true
 }
 
-func (x *Index) hasPair(f *link.Func) bool {
+func (x *index) hasPair(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool { _, ok := x.linked(s); return ok })
 }
 
@@ -154,12 +132,12 @@ func (p Pair) ifWrite() Pair {
 	case p.Write.MayWrite():
 		return p.undecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Sink, p.Write.Func))
 	}
-	p.Verdict = Verdict{Undecided, fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
-		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)"}
+	p.Verdict = undecided(fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
+		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)")
 	return p
 }
 
-func (x *Index) unlessLeaked(p Pair, assumed []carrier) Pair {
+func (x *index) unlessLeaked(p Pair, assumed []carrier) Pair {
 	if p.State == Unsafe && x.leak(assumed) != "" {
 		return p.undecided(x.leak(assumed))
 	}
@@ -265,8 +243,8 @@ func (r *run) otherSteps(uses []*use) {
 			}
 			p := *row.proof
 			p.Write, row.proof = w.seen[f], nil
-			p.Verdict = Verdict{Undecided, fmt.Sprintf("%s, but the write of %s (%s) is not known to be, and the event may tell of it", p.Reason, p.Write.Object(), p.Write.Sink),
-				"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own"}
+			p.Verdict = undecided(fmt.Sprintf("%s, but the write of %s (%s) is not known to be, and the event may tell of it", p.Reason, p.Write.Object(), p.Write.Sink),
+				"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own")
 			r.verdicts[p.Row.Site] = append(r.verdicts[p.Row.Site], p)
 			break
 		}

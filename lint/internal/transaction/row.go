@@ -19,7 +19,7 @@ func inserts(e *link.Effect) bool {
 
 // mayInsert reports whether an effect is an outbox insert, or looks like one. Beside a known insert,
 // a statement whose table shows no sign of an outbox is taken for the write.
-func (x *Index) mayInsert(e *link.Effect) bool {
+func (x *index) mayInsert(e *link.Effect) bool {
 	return inserts(e) || x.lookalikes.Named(e) != "" || x.lookalikes.Possible(e) != "" && !slices.ContainsFunc(e.Site.In.Effects, inserts)
 }
 
@@ -29,7 +29,7 @@ func mayBeState(write, row *link.Effect) bool {
 }
 
 // ifOutbox limits the verdict on a row that only looks like that of an outbox: it is never unsafe.
-func (x *Index) ifOutbox(p Pair) Pair {
+func (x *index) ifOutbox(p Pair) Pair {
 	if inserts(p.Row) {
 		return p
 	}
@@ -38,13 +38,13 @@ func (x *Index) ifOutbox(p Pair) Pair {
 		p.Reason = why + "; " + p.Reason
 		return p
 	}
-	p.Verdict = Verdict{Undecided, fmt.Sprintf("%s; it is not known to share a transaction with the write of %s", why, p.Write.Object()),
-		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)"}
+	p.Verdict = undecided(fmt.Sprintf("%s; it is not known to share a transaction with the write of %s", why, p.Write.Object()),
+		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)")
 	return p
 }
 
 // postponed returns the outbox inserts of a closure that a function stores beside its write, such as an after-commit hook.
-func (x *Index) postponed(f *link.Func) (pairs []Pair) {
+func (x *index) postponed(f *link.Func) (pairs []Pair) {
 	if f.Outer == "" || !slices.ContainsFunc(f.Effects, inserts) || slices.ContainsFunc(f.Effects, changesState) ||
 		slices.ContainsFunc(f.Params, func(p effects.Parameter) bool { return p.Type != "context.Context" }) {
 		return nil
@@ -60,9 +60,9 @@ func (x *Index) postponed(f *link.Func) (pairs []Pair) {
 	}
 	for _, row := range f.Effects {
 		if inserts(row) {
-			pairs = append(pairs, Pair{Write: around[write], Row: row, Verdict: Verdict{Undecided,
+			pairs = append(pairs, Pair{Write: around[write], Row: row, Verdict: undecided(
 				fmt.Sprintf("the outbox insert (%s) is in a closure that may run after the write of %s has been committed", row.Sink, around[write].Object()),
-				"insert the row in the transaction of the write, before its commit"}})
+				"insert the row in the transaction of the write, before its commit")})
 		}
 	}
 	return pairs

@@ -8,17 +8,15 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Limits of one run. A run that exceeds its steps proves nothing.
+// Limits of one run.
 const (
-	maxSteps = 400_000
-	fewSteps = 10_000 // for a write that only looks like an outbox insert, of which a program may have hundreds
-	maxDepth = 40     // of calls
-	maxIdle  = 4      // nested calls of functions that lead to no write
+	maxDepth = 40 // of calls
+	maxIdle  = 4  // nested calls of functions that lead to no write
 )
 
 // A run is one symbolic execution of a function.
 type run struct {
-	*Index
+	*index
 	memory
 	outcome
 	root, top *frame
@@ -37,7 +35,9 @@ type run struct {
 // An outcome is what the index keeps of a run. The rest can take tens of megabytes for one function.
 type outcome struct {
 	steps    int
-	limit    int                        // of steps
+	limit    int  // of steps
+	finished bool // a higher limit would change nothing
+	handler  handlerOutcome
 	verdicts map[*link.Site][]Pair      // by the call that leads to the outbox
 	assumed  []carrier                  // that are taken to bring no transaction from outside
 	leaked   map[carrier]evctl.Position // where each takes a transaction to code that is not followed
@@ -69,24 +69,19 @@ type exit struct {
 	failed  bool
 }
 
-// A runKey has the limit, so that an outcome does not depend on which runs came before.
-type runKey struct {
-	fn    *link.Func
-	limit int
-}
-
-// run returns the outcome of a function whose parameters and receiver come from outside.
-func (x *Index) run(f *link.Func, limit int) outcome {
-	key := runKey{f, limit}
-	if _, done := x.runs[key]; !done {
-		x.runs[key] = x.start(f, false, limit).outcome
+// execute runs a function whose parameters and receiver come from outside.
+func (x *index) execute(t task, limit int) outcome {
+	r := x.start(t.fn, t.purpose == forInboxHandler, limit)
+	r.finished = r.complete()
+	if t.purpose == forInboxHandler || t.purpose == forRequestHandler {
+		r.handler = r.handlerOutcome()
 	}
-	return x.runs[key]
+	return r.outcome
 }
 
 // start runs a function. The second parameter of an inbox's handler is pavedroad's transaction.
-func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
-	r := &run{Index: x, memory: memory{cells: map[cell]value{}}, unwritten: &use{}}
+func (x *index) start(f *link.Func, inbox bool, limit int) *run {
+	r := &run{index: x, memory: memory{cells: map[cell]value{}}, unwritten: &use{}}
 	r.outcome = outcome{limit: limit, verdicts: map[*link.Site][]Pair{}, leaked: map[carrier]evctl.Position{}}
 	r.root, r.world = &frame{fn: f}, r.outside(false)[0]
 	r.set(cell{r.world, lentCell}, r.make(thing{kind: tx, lent: true}))
@@ -99,15 +94,11 @@ func (x *Index) start(f *link.Func, inbox bool, limit int) *run {
 		args[1] = r.lend()
 	}
 	if x.body(f) == nil {
-		r.steps = limit
 		return r
 	}
 	results := r.enter(r.root, x.body(f), r.outside(false), args)
 	if f.Outer != "" {
 		r.handOn(f.Pos, results...)
-	}
-	if limit == maxSteps {
-		x.spent += r.steps
 	}
 	return r
 }

@@ -153,7 +153,7 @@ func (u use) with(other *use) *use {
 
 // doubted returns the verdict on a use that has a doubt.
 func (u *use) doubted(e *link.Effect) Verdict {
-	return Verdict{Undecided, fmt.Sprintf("the write of %s (%s) %s", e.Object(), e.Sink, u.doubt), "write before the commit, in the goroutine that holds the transaction"}
+	return undecided(fmt.Sprintf("the write of %s (%s) %s", e.Object(), e.Sink, u.doubt), "write before the commit, in the goroutine that holds the transaction")
 }
 
 // transaction names the transaction of a use.

@@ -1,0 +1,76 @@
+package transaction
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/link"
+)
+
+const (
+	// funcsPerAllowance is the number of functions for which a program gets Budget.Steps once more.
+	funcsPerAllowance = 1000
+	// quickDivisor gives the part of Budget.Steps that is the whole of a quick budget.
+	quickDivisor = 8
+	// lookalikeDivisor gives the part of Budget.Steps for a run about a write that only looks like
+	// an outbox insert. Such a run finds no error, and a program may have hundreds.
+	lookalikeDivisor = 40
+)
+
+// A Budget bounds the work of all proofs of one program. The unit is a step of symbolic
+// execution, so the verdicts do not depend on the speed of the machine.
+type Budget struct {
+	Steps int  // the most that one run may take; 0 stands for the default
+	Quick bool // the total is small, and does not grow with the program
+}
+
+// An Account holds a program's budget, and what the proofs have made of it.
+type Account struct {
+	Budget
+	Unfinished []*link.Func // the functions that have an unfinished proof
+	Needed     int          // the steps of the finished runs
+}
+
+// AccountOf returns the account of a program. A caller sets the budget before the rules run.
+func AccountOf(p *link.Program) *Account {
+	return link.Shared(p, func(*link.Program) *Account { return &Account{} })
+}
+
+func (b Budget) steps() int { return cmp.Or(b.Steps, codefacts.DefaultProofSteps) }
+
+// total returns the steps for all runs in a program with a number of functions.
+func (b Budget) total(funcs int) int {
+	if b.Quick {
+		return b.steps() / quickDivisor
+	}
+	return b.steps() + b.steps()*funcs/funcsPerAllowance
+}
+
+// ceiling returns the most steps that one run of a task may take.
+func (b Budget) ceiling(t task) int {
+	if t.purpose == forLookalike {
+		return max(b.steps()/lookalikeDivisor, 1)
+	}
+	return b.steps()
+}
+
+// IsAmple reports whether proofs that need some steps finish in any order. Attempts that are cut short
+// cost a run less than twice its need, and the proofs that go first have three quarters of the total.
+func (b Budget) IsAmple(needed, funcs int) bool { return 4*needed <= b.total(funcs) }
+
+// exhausted returns the verdict of a proof that waits for a run of f.
+func (b Budget) exhausted(f *link.Func) Verdict {
+	v := Verdict{
+		State:  Undecided,
+		Reason: fmt.Sprintf("the budget of steps ran out before the transactions of %s were followed", f.Display()),
+		Remedy: fmt.Sprintf("raise lint.proof-steps in evctl.yaml, for example to %d", min(10*b.steps(), codefacts.MaxProofSteps)),
+	}
+	switch {
+	case b.Quick:
+		v.Remedy = "run evctl check, which has a larger budget than the hook, or " + v.Remedy
+	case b.steps() >= codefacts.MaxProofSteps:
+		v.Remedy = "review the function, and file an exception"
+	}
+	return v
+}

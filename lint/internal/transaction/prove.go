@@ -1,0 +1,109 @@
+package transaction
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Prove returns a pair for each call that inserts into an outbox beside a write, and the handling of
+// each handler. The proofs share the budget of the program's [Account], and are recorded there.
+// The functions that the program asks for go first. An unfinished proof is never safe.
+func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
+	account := AccountOf(p)
+	x := newIndex(p, account.Budget)
+
+	var proofs []*proof
+	var results []*pairResult
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			if candidate, ok := x.linked(s); ok {
+				result := &pairResult{}
+				results = append(results, result)
+				proofs = append(proofs, x.pairProof(candidate, result))
+			}
+		}
+		for _, pair := range x.postponed(f) {
+			results = append(results, &pairResult{pair, true})
+		}
+	}
+	handlings := make([]Handling, len(handlers))
+	for i, h := range handlers {
+		if h.Func != nil && slices.ContainsFunc(h.Effects, writes) {
+			proofs = append(proofs, x.handlerProof(h, &handlings[i]))
+		}
+	}
+
+	x.scheduler.prove(proofs, account.total(len(p.Funcs)))
+	account.record(proofs, x.scheduler.needed())
+	return reportedPairs(results), handlings
+}
+
+// A pairResult is the latest result of the proof of a pair.
+type pairResult struct {
+	pair     Pair
+	reported bool // false if a callee has the pair
+}
+
+func reportedPairs(results []*pairResult) (pairs []Pair) {
+	for _, r := range results {
+		if r.reported {
+			pairs = append(pairs, r.pair)
+		}
+	}
+	return pairs
+}
+
+// pairProof returns the proof that decides a candidate, and stores its result.
+func (x *index) pairProof(candidate Pair, result *pairResult) *proof {
+	f := candidate.Row.Site.In
+	p := &proof{fn: f, urgent: x.asksFor(f, candidate.Write, candidate.Row)}
+	p.evaluate = func() {
+		pair, reported := x.settle(candidate, f, map[*link.Func]bool{})
+		pair = x.ifOutbox(pair.ifWrite())
+		pair.Verdict = x.unlessWaiting(pair.Verdict, p)
+		*result = pairResult{pair, reported}
+	}
+	return p
+}
+
+// handlerProof returns the proof that decides a handler, and stores its result.
+func (x *index) handlerProof(h paved.Handler, result *Handling) *proof {
+	p := &proof{fn: h.Func, urgent: x.asksFor(h.Func, h.Effects...)}
+	p.evaluate = func() {
+		*result = x.handling(h)
+		result.Verdict = x.unlessWaiting(result.Verdict, p)
+	}
+	return p
+}
+
+// asksFor reports whether the program asks for a function, or for a callee that leads to one of the effects.
+func (x *index) asksFor(f *link.Func, effects ...*link.Effect) bool {
+	leadsThroughAsked := func(e *link.Effect) bool { return slices.ContainsFunc(e.Through(), x.program.Asks) }
+	return x.program.Asks(f) || slices.ContainsFunc(effects, leadsThroughAsked)
+}
+
+// unlessWaiting replaces the verdict of an unfinished proof. An error stands, since further runs cannot refute it.
+func (x *index) unlessWaiting(v Verdict, p *proof) Verdict {
+	if len(p.waitsFor) == 0 || v.State == Unsafe {
+		return v
+	}
+	isAsked := func(t task) bool { return x.program.Asks(t.fn) }
+	shown := p.waitsFor[max(slices.IndexFunc(p.waitsFor, isAsked), 0)].fn
+	v = x.scheduler.budget.exhausted(shown)
+	if shown != p.fn {
+		v.Related = []evctl.Related{{Position: shown.Pos, Depth: 1, Message: "the proof needs " + shown.Display()}}
+	}
+	return v
+}
+
+func (a *Account) record(proofs []*proof, needed int) {
+	a.Needed = needed
+	for _, p := range proofs {
+		if len(p.waitsFor) > 0 && !slices.Contains(a.Unfinished, p.fn) {
+			a.Unfinished = append(a.Unfinished, p.fn)
+		}
+	}
+}

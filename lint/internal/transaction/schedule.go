@@ -1,0 +1,157 @@
+package transaction
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/link"
+)
+
+// firstAttempt is the limit of a task's first run. Most runs need less.
+const firstAttempt = 2000
+
+// A purpose is the reason for running a function.
+type purpose int
+
+const (
+	forOutbox purpose = iota
+	forLookalike
+	forRequestHandler
+	forInboxHandler
+)
+
+// A task is a function to run. Proofs share the outcome of a task.
+type task struct {
+	fn      *link.Func
+	purpose purpose
+}
+
+// A proof derives one verdict from the outcomes of tasks. The outcomes so far tell which further
+// tasks the proof needs, so the proof is evaluated again whenever one of its tasks ends.
+type proof struct {
+	fn       *link.Func // holds the call that the verdict is about
+	urgent   bool       // the program asks for the code
+	evaluate func()
+	waitsFor []task // that the last evaluation needed, and that have not finished
+}
+
+// A scheduler divides a budget among the tasks of proofs.
+type scheduler struct {
+	budget   Budget
+	execute  func(t task, limit int) outcome
+	outcomes map[task]outcome // of the latest attempts
+	current  *proof           // that is being evaluated
+}
+
+// outcomeOf returns the latest outcome of a task, and whether that outcome is final.
+// The current proof waits for the task unless the run has finished. A lookalike that
+// has had its ceiling hides no error, and a directive decides it, so no proof waits for it.
+func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
+	o, final := s.outcomes[t], s.isFinal(t)
+	isGivenUp := final && t.purpose == forLookalike
+	if !o.finished && !isGivenUp {
+		s.current.waitsFor = append(s.current.waitsFor, t)
+	}
+	return o, final
+}
+
+// isFinal reports whether a further attempt at a task would give nothing new.
+func (s *scheduler) isFinal(t task) bool {
+	o := s.outcomes[t]
+	return o.finished || o.limit >= s.budget.ceiling(t)
+}
+
+// prove spends at most total steps on the proofs. The urgent proofs go first,
+// but leave a quarter, because a change can cause a fault in any package.
+func (s *scheduler) prove(proofs []*proof, total int) {
+	var urgent []*proof
+	for _, p := range proofs {
+		s.evaluate(p)
+		if p.urgent {
+			urgent = append(urgent, p)
+		}
+	}
+	if len(urgent) < len(proofs) {
+		total -= s.advance(urgent, total-total/4)
+	}
+	s.advance(proofs, total)
+	for _, p := range proofs {
+		s.refresh(p)
+	}
+}
+
+// advance runs the tasks of proofs in rounds, and returns the steps spent. A round attempts
+// the tasks that have had the lowest limit so far, so cheap tasks finish before costly ones.
+func (s *scheduler) advance(proofs []*proof, allowance int) (spent int) {
+	for {
+		open := s.openTasks(proofs)
+		if len(open) == 0 {
+			return spent
+		}
+		round, lastLimit := s.leastTried(open)
+		fairShare := (allowance - spent) / len(open)
+		for _, t := range round {
+			limit := min(nextLimit(lastLimit, fairShare), s.budget.ceiling(t), allowance-spent)
+			if limit <= lastLimit {
+				return spent
+			}
+			s.outcomes[t] = s.execute(t, limit)
+			spent += min(s.outcomes[t].steps, limit)
+		}
+	}
+}
+
+// nextLimit returns the limit of a task's next attempt. An attempt starts
+// from the beginning, so the limit at least doubles.
+func nextLimit(lastLimit, fairShare int) int {
+	if lastLimit == 0 {
+		return max(min(firstAttempt, fairShare), 1)
+	}
+	return max(2*lastLimit, fairShare)
+}
+
+// openTasks returns the tasks that the proofs wait for, and that may yet finish.
+func (s *scheduler) openTasks(proofs []*proof) (open []task) {
+	seen := map[task]bool{}
+	for _, p := range proofs {
+		s.refresh(p)
+		for _, t := range p.waitsFor {
+			if !seen[t] && !s.isFinal(t) {
+				seen[t] = true
+				open = append(open, t)
+			}
+		}
+	}
+	return open
+}
+
+// leastTried returns the tasks whose latest attempt had the lowest limit, and that limit.
+func (s *scheduler) leastTried(tasks []task) (least []task, limit int) {
+	limit = s.outcomes[tasks[0]].limit
+	for _, t := range tasks {
+		limit = min(limit, s.outcomes[t].limit)
+	}
+	hadMore := func(t task) bool { return s.outcomes[t].limit > limit }
+	return slices.DeleteFunc(slices.Clone(tasks), hadMore), limit
+}
+
+// refresh evaluates a proof again if one of the tasks that it waits for has a final outcome.
+func (s *scheduler) refresh(p *proof) {
+	if slices.ContainsFunc(p.waitsFor, s.isFinal) {
+		s.evaluate(p)
+	}
+}
+
+func (s *scheduler) evaluate(p *proof) {
+	s.current, p.waitsFor = p, nil
+	p.evaluate()
+}
+
+// needed returns the steps of the runs whose outcome is final.
+func (s *scheduler) needed() (steps int) {
+	for t, o := range s.outcomes {
+		if s.isFinal(t) {
+			steps += min(o.steps, o.limit)
+		}
+	}
+	return steps
+}
