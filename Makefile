@@ -150,7 +150,7 @@ bench-packages: ## CPU time of the packages for Python, Node.js and Java beside 
 bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
 	@sh tests/protobuf/bench.sh
 
-bench-lint: ## evctl lint and the hook beside go vet, on repositories that tests/lint/fetch.sh gets and on this one; EVCTL_LINT_PEERS=1 adds staticcheck; takes up to an hour
+bench-lint: ## evctl lint and the hook beside go vet, on repositories that tests/lint/fetch.sh gets and on this one; EVCTL_LINT_PEERS=1 adds staticcheck, and EVCTL_LINT_OTHER=PATH another evctl; takes up to an hour
 	cd tests && go test -tags corpus -count 1 -timeout 3h -v -run CorpusBench ./lint
 
 bench-scale: ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes

@@ -41,7 +41,7 @@ func TestCorpusBench(t *testing.T) {
 		}
 	}
 	for _, module := range modules {
-		cold, err := lint(bin, module, []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}, packagesOf(module)...)
+		cold, err := lint(bin, module, emptyCache(t), packagesOf(module)...)
 		if err != nil {
 			t.Errorf("%s: %v", module, err)
 			continue
@@ -50,6 +50,11 @@ func TestCorpusBench(t *testing.T) {
 		t.Logf("    %-24s %s", "evctl lint, cold", cold.cost)
 		comparePeers(t, bin, module, cold)
 	}
+}
+
+// emptyCache returns the environment for an evctl with an empty cache, and with Go's usual build cache.
+func emptyCache(t *testing.T) []string {
+	return []string{"EVCTL_CACHE=", "XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}
 }
 
 // staticcheck returns the staticcheck of this repository's tools, or of PATH.

@@ -64,7 +64,7 @@ func comparePeers(t *testing.T, bin, module string, cold lintRun) {
 // compareWarm runs evctl lint again: unchanged, with one file touched, and beside go vet
 // while that file does not type-check.
 func compareWarm(t *testing.T, bin, module string, compare func(string, cost)) {
-	env := []string{"XDG_CACHE_HOME=" + t.TempDir(), "GOCACHE=" + goCache(t)}
+	env := emptyCache(t)
 	packages := packagesOf(module)
 	if _, err := lint(bin, module, env, packages...); err != nil {
 		t.Error(err)
