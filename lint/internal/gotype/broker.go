@@ -1,76 +1,97 @@
 package gotype
 
 import (
+	"cmp"
+	"go/ast"
 	"go/types"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// brokers recognises the messages of the catalogued clients.
-type brokers struct {
-	catalog *catalog.Catalog
-	client  func(path string) bool
-	bodies  map[*types.Package]map[types.Object]bool
+// This file recognises the calls that publish or subscribe.
+
+// moduleRole returns the role of a function outside the standard library.
+func (d *Describer) moduleRole(call *ast.CallExpr, f *types.Func) Call {
+	entry, _ := d.catalog.Lookup(f.FullName())
+	key := lineage.FuncKey(f)
+	isOwn := d.Own(f.Pkg().Path())
+	receiver := f.Signature().Recv()
+	isAbstract := receiver != nil && types.IsInterface(receiver.Type())
+	hasOwnBody := isOwn && !isAbstract // the body shows more than a catalogue entry
+	switch {
+	case key == inboxPackage+".New", key == inboxPackage+".NewBatch":
+		return Call{Kind: Inbox, Other: 2}
+	case entry.Has(catalog.Consume), entry.Notes[note.Role] == note.RoleConsume:
+		return Call{Kind: Subscribes, Other: topicOperand(entry)}
+	case hasOwnBody:
+		return Call{}
+	case entry.Has(catalog.Publish):
+		return d.publishRole(call, f, entry)
+	case isOwn:
+		return d.ownInterfaceRole(call, f)
+	}
+	return d.libraryCodecRole(f)
 }
 
-// bodiesOf returns the fields and methods that hold the bodies of a package's messages. It is nil
-// for a package that is no client. Some clients declare messages in a subpackage or an internal one.
-func (b *brokers) bodiesOf(p *types.Package) map[types.Object]bool {
-	bodies, known := b.bodies[p]
-	if known || p == nil {
-		return bodies
+// topicOperand returns the operand with the topic, or 0 for the receiver.
+func topicOperand(entry catalog.Entry) int {
+	if i, exists := entry.Args[catalog.Topic]; exists && i >= 0 {
+		return i + 1
 	}
-	if name := p.Path(); name == note.LibraryPackage+"/outbox" || b.client(name) || b.client(path.Dir(name)) || b.client(strings.Replace(name, "/internal/", "/", 1)) {
-		bodies = map[types.Object]bool{}
-		for _, name := range p.Scope().Names() {
-			t, ok := p.Scope().Lookup(name).(*types.TypeName)
-			if !ok || !mentions(name, "Message", "Msg", "Record", "Delivery", "Publish", "RequestEntry") || mentions(name, "Header", "Attribute", "Error", "Result", "Output") {
-				continue
-			}
-			for _, member := range []string{"Value", "Data", "Body", "Payload", "Message", "MessageBody", "Detail"} {
-				if found, _, _ := types.LookupFieldOrMethod(t.Type(), true, p, member); found != nil && holdsBytes(found.Type()) {
-					bodies[found] = true
-				}
-			}
+	return 0
+}
+
+// operandOf returns the operand that holds an argument. All variadic arguments are one operand.
+func operandOf(f *types.Func, argument int) int {
+	return min(argument+1, f.Signature().Params().Len())
+}
+
+// publishRole returns the role of a call that publishes according to the catalogue.
+func (d *Describer) publishRole(call *ast.CallExpr, f *types.Func, entry catalog.Entry) Call {
+	if len(call.Args) == 0 || sendsNoEvent(entry) {
+		return Call{Kind: Spends}
+	}
+	message, isListed := entry.Args[catalog.Message]
+	if !isListed || message < 0 || message >= len(call.Args) {
+		message = len(call.Args) - 1
+	}
+	role := Call{Kind: Sends, Data: operandOf(f, message), Other: topicOperand(entry)}
+	if d.messages.containsMessage(d.typeOf(call.Args[message])) {
+		role.Kind = Publishes
+	}
+	return role
+}
+
+// sendsNoEvent reports whether a catalogue entry enqueues a job, replies, or only returns a channel.
+func sendsNoEvent(entry catalog.Entry) bool {
+	return entry.Notes["job"] != "" || entry.Notes["reply"] != "" || entry.Notes["channel"] != ""
+}
+
+// ownInterfaceRole returns the role of a method of the repository's own interface, if the method is named like
+// a publisher. The body is the last argument that is bytes, or else the last that is a struct or of any type.
+func (d *Describer) ownInterfaceRole(call *ast.CallExpr, method *types.Func) Call {
+	qualifiedName := path.Base(lineage.TypeKey(method.Signature().Recv().Type()))
+	_, interfaceName, _ := strings.Cut(qualifiedName, ".")
+	if !valueflow.Publishes(interfaceName, method.Name()) {
+		return Call{}
+	}
+	var lastBytes, lastValue Call
+	for i, argument := range call.Args {
+		t := d.typeOf(argument)
+		role := Call{Kind: Offers, Data: operandOf(method, i)}
+		switch {
+		case d.messages.containsMessage(t): // a client's message is examined where it is built
+			return Call{Kind: Spends}
+		case isBytes(t):
+			lastBytes = role
+		case isStruct(lineage.Deref(t)), isAny(t):
+			lastValue = role
 		}
 	}
-	b.bodies[p] = bodies
-	return bodies
-}
-
-func (b *brokers) isBody(member types.Object) bool { return b.bodiesOf(member.Pkg())[member] }
-
-// hasBody reports whether a type is a message, or holds one at most depth levels down.
-func (b *brokers) hasBody(t types.Type, depth int) bool {
-	switch t := lineage.Deref(t).Underlying().(type) {
-	case *types.Slice:
-		return depth > 0 && b.hasBody(t.Elem(), depth-1)
-	case *types.Struct:
-		return slices.ContainsFunc(slices.Collect(t.Fields()), func(f *types.Var) bool {
-			return b.isBody(f) || depth > 0 && f.Exported() && b.hasBody(f.Type(), depth-1)
-		})
-	}
-	return false
-}
-
-func mentions(name string, words ...string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
-}
-
-// holdsBytes reports whether a type is text or bytes, a method that returns them, or sarama's Encoder.
-func holdsBytes(t types.Type) bool {
-	switch u := lineage.Deref(t).Underlying().(type) {
-	case *types.Slice:
-		return isByte(u.Elem())
-	case *types.Basic:
-		return u.Kind() == types.String
-	case *types.Signature:
-		return u.Params().Len() == 0 && u.Results().Len() == 1 && holdsBytes(u.Results().At(0).Type())
-	}
-	return strings.HasSuffix(typeKey(lineage.Deref(t)), ".Encoder")
+	return cmp.Or(lastBytes, lastValue)
 }

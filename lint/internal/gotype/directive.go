@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"go/ast"
 	"go/token"
+	"go/types"
 	"iter"
 	"strconv"
 	"strings"
@@ -12,23 +13,29 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 )
 
+// This file reads the directive that names the event of a type.
+
+const directivePrefix = "//evctl:event"
+
 // Usage is the form of the directive.
-const Usage = "//evctl:event NAME[@VERSION] [consumer]"
+const Usage = directivePrefix + " NAME[@VERSION] [consumer]"
 
 // ParseDirective reads the words behind //evctl:event.
 func ParseDirective(words string) (p codefacts.Payload, err error) {
 	words, _, _ = strings.Cut(words, "//")
 	fields := strings.Fields(words)
-	if len(fields) == 0 || fields[0][0] == '@' {
+	if len(fields) == 0 || strings.HasPrefix(fields[0], "@") {
 		return p, errors.New("names no event type")
 	}
-	name, version, versioned := strings.Cut(fields[0], "@")
-	if versioned {
-		if p.Version, err = strconv.Atoi(version); err != nil || p.Version < 1 {
+	name, version, hasVersion := strings.Cut(fields[0], "@")
+	if hasVersion {
+		p.Version, err = strconv.Atoi(version)
+		if err != nil || p.Version < 1 {
 			return p, fmt.Errorf("has the version %q: want a number from 1", version)
 		}
 	}
-	p.Declared, p.Events = true, []string{name}
+	p.Declared = true
+	p.Events = []string{name}
 	for _, word := range fields[1:] {
 		if word != "consumer" || p.Consumer {
 			return p, fmt.Errorf("has the unknown word %q", word)
@@ -47,9 +54,9 @@ func TypeDocs(n ast.Node) iter.Seq2[*ast.CommentGroup, *ast.TypeSpec] {
 		}
 		for _, spec := range decl.Specs {
 			spec := spec.(*ast.TypeSpec)
-			doc := spec.Doc
-			if !decl.Lparen.IsValid() {
-				doc = decl.Doc
+			doc := decl.Doc
+			if isGrouped := decl.Lparen.IsValid(); isGrouped {
+				doc = spec.Doc
 			}
 			if doc != nil && !yield(doc, spec) {
 				return
@@ -58,24 +65,46 @@ func TypeDocs(n ast.Node) iter.Seq2[*ast.CommentGroup, *ast.TypeSpec] {
 	}
 }
 
-// declared notes the types of a file that name their events. Rule lint/bad-directive reports
-// the directives that are left out.
-func (d *Describer) declared(file *ast.File) {
+// declaredIn returns a payload for each valid directive on a type of a file.
+// Rule lint/bad-directive reports the other directives.
+func (d *Describer) declaredIn(file *ast.File) (payloads []codefacts.Payload) {
 	for _, group := range file.Comments {
-		for _, c := range group.List {
-			words, ok := strings.CutPrefix(c.Text, "//evctl:event")
-			if !ok || strings.TrimLeft(words, " \t") == words {
+		for _, comment := range group.List {
+			p, isValid := parseComment(comment.Text)
+			if !isValid {
 				continue
 			}
-			p, err := ParseDirective(words)
-			for n := range ast.Preorder(file) {
-				for doc, spec := range TypeDocs(n) {
-					if t := d.Info.Defs[spec.Name]; doc == group && err == nil && t != nil {
-						p.Position, p.Function, p.Shape = d.position(c.Pos()), d.Path+"."+t.Name(), d.Shape(t.Type())
-						d.directives = append(d.directives, p)
-					}
-				}
+			t := d.documentedType(file, group)
+			if t == nil {
+				continue
+			}
+			p.Position = d.position(comment.Pos())
+			p.Function = d.Path + "." + t.Name()
+			p.Shape = d.Shape(t.Type())
+			payloads = append(payloads, p)
+		}
+	}
+	return payloads
+}
+
+func parseComment(text string) (p codefacts.Payload, isValid bool) {
+	words, hasPrefix := strings.CutPrefix(text, directivePrefix)
+	endsWord := strings.HasPrefix(words, " ") || strings.HasPrefix(words, "\t")
+	if !hasPrefix || !endsWord {
+		return p, false
+	}
+	p, err := ParseDirective(words)
+	return p, err == nil
+}
+
+// documentedType returns the type that has a doc comment, or nil.
+func (d *Describer) documentedType(file *ast.File, comment *ast.CommentGroup) types.Object {
+	for n := range ast.Preorder(file) {
+		for doc, spec := range TypeDocs(n) {
+			if doc == comment {
+				return d.Info.Defs[spec.Name]
 			}
 		}
 	}
+	return nil
 }

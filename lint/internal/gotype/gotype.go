@@ -1,14 +1,13 @@
-// Package gotype describes what payloads depend on in one package: the JSON of its types, the events
-// that directives name, and the roles of calls and fields, which package lineage stores in its graphs.
+// Package gotype describes the parts of one package that payloads depend on: the encoded shapes of its
+// types, the events that its directives name, and the roles of its calls and fields.
+// Package lineage stores the roles and the indexes of shapes in its graphs, and package payload reads them.
 package gotype
 
 import (
 	"bytes"
 	"encoding/gob"
-	"fmt"
 	"go/token"
 	"go/types"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -19,29 +18,33 @@ import (
 // A Describer describes one package. It is the [lineage.Types] of that package.
 type Describer struct {
 	*load.Package
-	shaper
-	brokers
-	avro       shaper
-	avroTypes  []AvroType
-	position   func(token.Pos) evctl.Position
-	directives []codefacts.Payload
-	keys       map[*types.Package]map[*types.Var]string
+	catalog   *catalog.Catalog
+	position  func(token.Pos) evctl.Position
+	messages  *messageTypes // nil unless the package is analysed for events
+	json      *shaper
+	avro      *shaper
+	avroTypes []AvroType
 }
 
 // New returns the describer of a package.
 func New(p *load.Package, known *catalog.Catalog, position func(token.Pos) evctl.Position) *Describer {
-	d := &Describer{Package: p, position: position, keys: map[*types.Package]map[*types.Var]string{}}
-	d.shaper = shaper{tag: jsonTag, locate: d.locateField}
-	d.avro = shaper{tag: avroTag, locate: d.locateField}
+	fields := newFieldLocator(p.Types, position)
+	d := &Describer{
+		Package:  p,
+		catalog:  known,
+		position: position,
+		json:     &shaper{tag: jsonTag, fields: fields},
+		avro:     &shaper{tag: avroTag, fields: fields},
+	}
 	if p.Events {
-		d.brokers = brokers{known, known.Messaging(), map[*types.Package]map[types.Object]bool{}}
+		d.messages = newMessageTypes(known)
 	}
 	return d
 }
 
 // Shape returns the index of a type's shape in the package's table.
 func (d *Describer) Shape(t types.Type) int {
-	index := d.shape(t)
+	index := d.json.shape(t)
 	d.addAvro(t, index)
 	return index
 }
@@ -54,51 +57,30 @@ type Table struct {
 	AvroTypes  []AvroType
 }
 
-// Encode returns the table, which is nil if the package can have nothing to do with events, and the
-// positions of the fields of its types.
+// Encode returns the encoded table, and the encoded positions of the package's fields.
+// The table is nil if the package has no directive and is not analysed for events.
 func (d *Describer) Encode() (table, fields []byte) {
 	if d.Types == nil {
 		return nil, nil
 	}
-	for f, key := range fieldKeys(d.Types) {
-		at := d.position(f.Pos())
-		fields = fmt.Appendf(fields, "\n%s %q %d %d", key, at.File, at.Line, at.Column)
-	}
+	fields = encodeFieldPositions(d.Types, d.position)
+	var declared []codefacts.Payload
 	for _, file := range d.Files {
-		d.declared(file)
+		declared = append(declared, d.declaredIn(file)...)
 	}
-	if !d.Events && d.directives == nil {
+	if !d.Events && declared == nil {
 		return nil, fields
 	}
-	var text bytes.Buffer
-	_ = gob.NewEncoder(&text).Encode(Table{d.shapes, d.directives, d.avro.shapes, d.avroTypes}) // plain data
-	return text.Bytes(), fields
+	t := Table{Shapes: d.json.shapes, Declared: declared, AvroShapes: d.avro.shapes, AvroTypes: d.avroTypes}
+	var encoded bytes.Buffer
+	_ = gob.NewEncoder(&encoded).Encode(t) // plain data cannot fail
+	return encoded.Bytes(), fields
 }
 
 // Decode is the inverse of [Describer.Encode]. It returns an empty table for damaged data.
 func Decode(table []byte) (t Table) {
-	if gob.NewDecoder(bytes.NewReader(table)).Decode(&t) != nil {
+	if err := gob.NewDecoder(bytes.NewReader(table)).Decode(&t); err != nil {
 		return Table{}
 	}
 	return t
-}
-
-func (d *Describer) locateField(v *types.Var, f *codefacts.Field) {
-	if v.Pkg() == d.Types {
-		f.Position = d.position(v.Pos())
-	} else if v.Pkg() != nil {
-		if d.keys[v.Pkg()] == nil {
-			d.keys[v.Pkg()] = fieldKeys(v.Pkg())
-		}
-		f.Key = v.Pkg().Path() + " " + d.keys[v.Pkg()][v]
-	}
-}
-
-// Locate gives the field of an imported type its position, from the encoded fields of each package.
-func Locate(f *codefacts.Field, fields map[string][]byte) {
-	if path, key, imported := strings.Cut(f.Key, " "); imported {
-		_, line, _ := bytes.Cut(fields[path], []byte("\n"+key+" "))
-		_, _ = fmt.Fscanf(bytes.NewReader(line), "%q %d %d", &f.Position.File, &f.Position.Line, &f.Position.Column) // zero if not listed
-		f.Key = ""
-	}
 }

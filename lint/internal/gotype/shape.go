@@ -1,13 +1,7 @@
 package gotype
 
 import (
-	"cmp"
-	"fmt"
 	"go/types"
-	"reflect"
-	"slices"
-	"strings"
-	"unicode"
 
 	"golang.org/x/tools/go/types/typeutil"
 
@@ -21,244 +15,151 @@ const (
 	avroTag = "avro"
 )
 
-// A shaper turns Go types into shapes by the rules of encoding/json.
+// A shaper turns Go types into shapes by the rules of encoding/json, with the names in one kind of tag.
 type shaper struct {
-	tag    string
-	shapes []codefacts.Shape
-	known  typeutil.Map
-	locate func(*types.Var, *codefacts.Field)
+	tag     string
+	fields  *fieldLocator
+	shapes  []codefacts.Shape
+	indexes typeutil.Map // of each type in shapes
 }
 
 // shape returns the index of a type's shape.
 func (s *shaper) shape(t types.Type) int {
 	t = types.Unalias(t)
-	if i, ok := s.known.At(t).(int); ok {
-		return i
+	if index, isKnown := s.indexes.At(t).(int); isKnown {
+		return index
 	}
-	i := len(s.shapes)
-	s.known.Set(t, i)
-	s.shapes = append(s.shapes, codefacts.Shape{})
-	out := s.plain(t)
-	out.Type, out.Name = typeKey(t), "struct"
-	if _, anonymous := t.(*types.Struct); !anonymous {
-		out.Name = types.TypeString(t, (*types.Package).Name)
+	index := s.add(codefacts.Shape{}) // reserved first, because a type may refer to itself
+	s.indexes.Set(t, index)
+
+	shape := s.structuralShape(t)
+	shape.Type = typeKey(t)
+	shape.Name = displayName(t)
+	shape.Broken = isBroken(t)
+	if s.tag == jsonTag && !types.IsInterface(t) {
+		applyCodecMethods(&shape, t)
 	}
-	switch pointer := types.NewPointer(t); {
-	case types.IsInterface(t), s.tag != jsonTag:
-	case typeKey(lineage.Deref(t)) == "time.Time":
-		out.Writes, out.Reads = codefacts.String, codefacts.String
-		out.Format = "date-time"
-	default:
-		switch {
-		case has(t, "MarshalJSON") || has(pointer, "MarshalJSON"):
-			out.Writes = codefacts.Opaque
-		case has(t, "MarshalText"):
-			out.Writes = codefacts.String
-		case has(pointer, "MarshalText") && out.Writes != codefacts.String: // called only if the value is addressable
-			out.Writes = codefacts.Opaque
-		}
-		switch {
-		case has(pointer, "UnmarshalJSON"):
-			out.Reads = codefacts.Opaque
-		case has(pointer, "UnmarshalText"):
-			out.Reads = codefacts.String
-		}
-	}
-	out.Broken = isBroken(t)
-	s.shapes[i] = out
-	return i
+	s.shapes[index] = shape
+	return index
 }
 
-// plain returns the shape of a type without its methods.
-func (s *shaper) plain(t types.Type) (out codefacts.Shape) {
-	switch u := t.Underlying().(type) {
-	case *types.Basic:
-		switch {
-		case typeKey(t) == "encoding/json.Number":
-			return codefacts.Shape{Writes: codefacts.Number, Reads: codefacts.Several}
-		case u.Info()&types.IsBoolean != 0:
-			out.Writes = codefacts.Boolean
-		case u.Info()&(types.IsInteger|types.IsFloat) != 0:
-			out.Writes = codefacts.Number
-			out.Integer = u.Info()&types.IsInteger != 0
-		case u.Info()&types.IsString != 0:
-			out.Writes = codefacts.String
-		}
-	case *types.Pointer:
-		out = codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Slice:
-		if elem := types.NewPointer(u.Elem()); isByte(u.Elem()) && !has(elem, "MarshalJSON") && !has(elem, "MarshalText") {
-			return codefacts.Shape{Writes: codefacts.String, Reads: codefacts.Several, Nullable: true}
-		}
-		out = codefacts.Shape{Writes: codefacts.Array, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Array:
-		out = codefacts.Shape{Writes: codefacts.Array, Elem: s.shape(u.Elem())}
-	case *types.Map:
-		out = codefacts.Shape{Writes: codefacts.Map, Nullable: true, Elem: s.shape(u.Elem())}
-	case *types.Struct:
-		members, complete := members(u, s.tag)
-		for _, m := range members {
-			f := codefacts.Field{Name: m.name, Go: m.Name(), Shape: s.member(m), Optional: m.optional}
-			s.locate(m.Origin(), &f)
-			out.Fields = append(out.Fields, f)
-		}
-		if complete {
-			out.Writes = codefacts.Struct
-		}
-	}
-	out.Reads = out.Writes
-	return out
-}
-
-// member returns the shape of a field. The option "string" quotes a scalar, also behind one pointer.
-func (s *shaper) member(m member) int {
-	t := lineage.Deref(m.Type())
-	if _, scalar := t.Underlying().(*types.Basic); !m.quoted || !scalar {
-		return s.shape(m.Type())
-	}
-	i := s.shape(t)
-	quoted := s.shapes[i]
-	for _, kind := range []*codefacts.JSONKind{&quoted.Writes, &quoted.Reads} {
-		if *kind != codefacts.Opaque {
-			*kind = codefacts.String
-		}
-	}
-	quoted.Nullable = t != types.Unalias(m.Type())
-	s.shapes = append(s.shapes, quoted)
+func (s *shaper) add(shape codefacts.Shape) (index int) {
+	s.shapes = append(s.shapes, shape)
 	return len(s.shapes) - 1
 }
 
-type member struct {
-	*types.Var
-	name           string
-	tagged, quoted bool
-	optional       bool
-}
-
-// members returns the fields that a struct is encoded with. Of several with one name the least
-// deeply embedded wins, then the tagged one; a tie hides all. The list is not complete
-// if an embedded type is missing.
-func members(root *types.Struct, key string) (out []member, complete bool) {
-	complete = true
-	visited, taken := map[types.Type]bool{}, map[string]bool{}
-	mayBeNil := map[types.Type]bool{} // structs that are embedded through a pointer
-	for level := []types.Type{root}; len(level) > 0; {
-		var found []member
-		var next []types.Type
-		for _, t := range level {
-			if visited[t] {
-				continue
-			}
-			visited[t] = true
-			twice := slices.Contains(level[slices.Index(level, t)+1:], t)
-			fields := t.Underlying().(*types.Struct)
-			for i := range fields.NumFields() {
-				f, tag := fields.Field(i), reflect.StructTag(fields.Tag(i)).Get(key)
-				inner := lineage.Deref(f.Type())
-				_, isStruct := inner.Underlying().(*types.Struct)
-				options := strings.Split(tag, ",")
-				name := validName(options[0])
-				switch {
-				case tag == "-":
-				case f.Embedded() && inner.Underlying() == types.Typ[types.Invalid]:
-					complete = false
-				case f.Embedded() && isStruct && name == "":
-					next = append(next, inner)
-					isPointer := inner != types.Unalias(f.Type())
-					mayBeNil[inner] = mayBeNil[inner] || mayBeNil[t] || isPointer
-				case f.Exported() || f.Embedded() && isStruct:
-					optional := mayBeNil[t] || mayOmit(f.Type(), options[1:])
-					m := member{f, cmp.Or(name, f.Name()), name != "", slices.Contains(options[1:], "string"), optional}
-					if found = append(found, m); twice {
-						found = append(found, m)
-					}
-				}
-			}
-		}
-		rivals, tagged := map[string]int{}, map[string]int{}
-		for _, m := range found {
-			if rivals[m.name]++; m.tagged {
-				tagged[m.name]++
-			}
-		}
-		for _, m := range found {
-			if !taken[m.name] && (rivals[m.name] == 1 || m.tagged && tagged[m.name] == 1) {
-				out = append(out, m)
-			}
-		}
-		for name := range rivals {
-			taken[name] = true
-		}
-		level = next
+func displayName(t types.Type) string {
+	if _, isAnonymous := t.(*types.Struct); isAnonymous {
+		return "struct"
 	}
-	return out, complete
+	return types.TypeString(t, (*types.Package).Name)
 }
 
-// mayOmit reports whether the options of a tag drop some values of a type. A struct is never empty.
-func mayOmit(t types.Type, options []string) bool {
-	_, isStruct := t.Underlying().(*types.Struct)
-	return slices.Contains(options, "omitzero") || slices.Contains(options, "omitempty") && !isStruct
-}
-
-func isBroken(t types.Type) bool {
-	if container, ok := t.(interface{ Elem() types.Type }); ok {
-		return isBroken(container.Elem())
+// applyCodecMethods overrides the kinds of a shape if its type encodes or decodes itself.
+func applyCodecMethods(shape *codefacts.Shape, t types.Type) {
+	if typeKey(lineage.Deref(t)) == "time.Time" {
+		shape.Writes, shape.Reads = codefacts.String, codefacts.String
+		shape.Format = "date-time"
+		return
 	}
-	return t.Underlying() == types.Typ[types.Invalid]
-}
-
-// validName returns the name of a tag, or "" if encoding/json ignores it.
-func validName(name string) string {
-	if strings.ContainsFunc(name, func(c rune) bool {
-		return !strings.ContainsRune("!#$%&()*+-./:;<=>?@[]^_{|}~ ", c) && !unicode.IsLetter(c) && !unicode.IsDigit(c)
-	}) {
-		return ""
+	pointer := types.NewPointer(t)
+	switch {
+	case hasCodecMethod(t, "MarshalJSON"), hasCodecMethod(pointer, "MarshalJSON"):
+		shape.Writes = codefacts.Opaque
+	case hasCodecMethod(t, "MarshalText"):
+		shape.Writes = codefacts.String
+	case hasCodecMethod(pointer, "MarshalText") && shape.Writes != codefacts.String: // called only if the value is addressable
+		shape.Writes = codefacts.Opaque
 	}
-	return name
-}
-
-// has reports whether a type has one of the methods that encoding/json calls.
-func has(t types.Type, method string) bool {
-	found, _, _ := types.LookupFieldOrMethod(t, false, nil, method)
-	f, ok := found.(*types.Func)
-	return ok && f.Signature().Params().Len()+f.Signature().Results().Len() == 2
-}
-
-func isByte(t types.Type) bool {
-	b, ok := t.Underlying().(*types.Basic)
-	return ok && b.Kind() == types.Uint8
-}
-
-// typeKey returns the import path and name of a named type, or "".
-func typeKey(t types.Type) string {
-	if n, ok := t.(*types.Named); ok && n.Obj().Pkg() != nil {
-		return n.Obj().Pkg().Path() + "." + n.Obj().Name()
+	switch {
+	case hasCodecMethod(pointer, "UnmarshalJSON"):
+		shape.Reads = codefacts.Opaque
+	case hasCodecMethod(pointer, "UnmarshalText"):
+		shape.Reads = codefacts.String
 	}
-	return ""
 }
 
-// fieldKeys names the fields that the types of a package declare. Positions do not survive an
-// import, so the declaring package lists them under these names.
-func fieldKeys(p *types.Package) map[*types.Var]string {
-	keys := map[*types.Var]string{}
-	var visit func(t types.Type, key string)
-	visit = func(t types.Type, key string) {
-		switch t := t.(type) {
-		case interface{ Elem() types.Type }:
-			visit(t.Elem(), key)
-		case *types.Struct:
-			for f := range t.Fields() {
-				if f.Pkg() == p && keys[f] == "" && (f.Exported() || f.Embedded()) {
-					keys[f] = fmt.Sprint(key, ".", f.Name())
-					visit(f.Type(), keys[f])
-				}
-			}
+// structuralShape returns the shape of a type without regard to its methods.
+func (s *shaper) structuralShape(t types.Type) (shape codefacts.Shape) {
+	switch u := t.Underlying().(type) {
+	case *types.Basic:
+		if typeKey(t) == "encoding/json.Number" {
+			return codefacts.Shape{Writes: codefacts.Number, Reads: codefacts.Several}
 		}
-	}
-	for _, name := range p.Scope().Names() {
-		if t, ok := p.Scope().Lookup(name).(*types.TypeName); ok {
-			visit(t.Type().Underlying(), name)
+		shape = basicShape(u)
+	case *types.Pointer:
+		shape = codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: s.shape(u.Elem())}
+	case *types.Slice:
+		if isWrittenAsBase64(u) {
+			return codefacts.Shape{Writes: codefacts.String, Reads: codefacts.Several, Nullable: true}
 		}
+		shape = codefacts.Shape{Writes: codefacts.Array, Nullable: true, Elem: s.shape(u.Elem())}
+	case *types.Array:
+		shape = codefacts.Shape{Writes: codefacts.Array, Elem: s.shape(u.Elem())}
+	case *types.Map:
+		shape = codefacts.Shape{Writes: codefacts.Map, Nullable: true, Elem: s.shape(u.Elem())}
+	case *types.Struct:
+		shape = s.structShape(u)
 	}
-	return keys
+	shape.Reads = shape.Writes
+	return shape
+}
+
+func basicShape(t *types.Basic) codefacts.Shape {
+	switch info := t.Info(); {
+	case info&types.IsBoolean != 0:
+		return codefacts.Shape{Writes: codefacts.Boolean}
+	case info&types.IsInteger != 0:
+		return codefacts.Shape{Writes: codefacts.Number, Integer: true}
+	case info&types.IsFloat != 0:
+		return codefacts.Shape{Writes: codefacts.Number}
+	case info&types.IsString != 0:
+		return codefacts.Shape{Writes: codefacts.String}
+	}
+	return codefacts.Shape{}
+}
+
+func isWrittenAsBase64(t *types.Slice) bool {
+	if !isByte(t.Elem()) {
+		return false
+	}
+	element := types.NewPointer(t.Elem())
+	return !hasCodecMethod(element, "MarshalJSON") && !hasCodecMethod(element, "MarshalText")
+}
+
+// structShape returns the shape of a struct. The shape is opaque if an embedded type is missing.
+func (s *shaper) structShape(t *types.Struct) (shape codefacts.Shape) {
+	members, isComplete := membersOf(t, s.tag)
+	for _, m := range members {
+		f := codefacts.Field{Name: m.name, Go: m.field.Name(), Shape: s.memberShape(m), Optional: m.isOptional}
+		s.fields.locate(m.field.Origin(), &f)
+		shape.Fields = append(shape.Fields, f)
+	}
+	if isComplete {
+		shape.Writes = codefacts.Struct
+	}
+	return shape
+}
+
+// memberShape returns the index of a member's shape. The option "string" quotes a scalar, also behind one pointer.
+func (s *shaper) memberShape(m member) int {
+	t := m.field.Type()
+	scalar := lineage.Deref(t)
+	_, isScalar := scalar.Underlying().(*types.Basic)
+	if !m.isQuoted || !isScalar {
+		return s.shape(t)
+	}
+	unquoted := s.shape(scalar)
+	shape := s.shapes[unquoted]
+	shape.Writes = quoted(shape.Writes)
+	shape.Reads = quoted(shape.Reads)
+	shape.Nullable = isPointer(t)
+	return s.add(shape)
+}
+
+func quoted(kind codefacts.JSONKind) codefacts.JSONKind {
+	if kind == codefacts.Opaque {
+		return kind
+	}
+	return codefacts.String
 }

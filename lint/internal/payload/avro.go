@@ -1,68 +1,73 @@
 package payload
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
+// This file finds the published structs that have avro tags.
+
 // avroShapes returns the shapes of a table's type by its avro tags, or nil if the type has no such tags.
-func (c *collector) avroShapes(table *gotype.Table, jsonShape int) (shapes []codefacts.Shape) {
-	for _, t := range table.AvroTypes {
-		if t.JSON == jsonShape {
-			c.copyShape(&shapes, &gotype.Table{Shapes: table.AvroShapes}, t.Avro, map[int]int{})
+func (t *shapeTables) avroShapes(table *gotype.Table, jsonShape int) (shapes []codefacts.Shape) {
+	for _, pair := range table.AvroTypes {
+		if pair.JSON == jsonShape {
+			t.copyShape(&shapes, table.AvroShapes, pair.Avro)
 		}
 	}
 	return shapes
 }
 
-// avroShapesOf is like avroShapes for the type of a Box. It returns nil for any other value.
-func (c *collector) avroShapesOf(box trace.Value) []codefacts.Shape {
+// avroShapesOf is like avroShapes for the type in a Box. It returns nil for any other value.
+func (t *shapeTables) avroShapesOf(box trace.Value) []codefacts.Shape {
 	if !box.Is(lineage.Box) {
 		return nil
 	}
-	return c.avroShapes(c.table(box), box.Type.Def().Index)
+	return t.avroShapes(t.tableOf(box), box.Type.Def().Index)
 }
 
-// avroBox returns the origin of the value that some bytes encode, if that value may have avro tags.
-func (q query) avroBox(bytes trace.Value) trace.Value {
-	if !q.hasAvro || kindOf(bytes.Maker()) != gotype.EncodesOther {
+// otherEncodedBox returns the origin of v for bytes that come from a call such as avro.Marshal(schema, v).
+// It returns the zero Value in a program without avro tags.
+func (q query) otherEncodedBox(bytes trace.Value) trace.Value {
+	call := bytes.Maker()
+	if !q.hasAvro || kindOf(call) != gotype.EncodesOther {
 		return trace.Value{}
 	}
-	return q.box(data(bytes.Maker()))
+	return q.boxOf(dataOperand(call))
 }
 
-// avroEncoders notes the types with avro tags that a library encodes, and that no known message holds.
-func (c *collector) avroEncoders() {
+// collectAvroEncoders records the types with avro tags that a library encodes, and that no known message holds.
+func (c *collector) collectAvroEncoders() {
 	if !c.hasAvro {
 		return
 	}
-	inMessages := slices.Clone(c.found)
-	isNew := func(shapes []codefacts.Shape) bool {
-		hasType := func(p codefacts.Payload) bool {
-			return p.AvroShapes != nil && avroType(p.AvroShapes) == avroType(shapes)
+	inMessages := map[string]bool{}
+	for _, p := range c.found {
+		if p.AvroShapes != nil {
+			inMessages[avroTypeName(p.AvroShapes)] = true
 		}
-		return shapes != nil && !slices.ContainsFunc(inMessages, hasType)
 	}
-	for _, call := range c.with(gotype.EncodesOther) {
-		c.search(func(q query) trace.Value {
-			if box := q.box(data(call)); box.Open {
-				return box
-			}
-			for _, box := range origins(q.everywhere(), data(call)) {
-				if shapes := q.avroShapesOf(box); isNew(shapes) {
-					q.note(codefacts.Payload{Message: true, Unknown: notMarshalled, AvroShapes: shapes}, call)
-				}
-			}
-			return trace.Value{}
-		})
+	for _, call := range c.nodesWithRole(gotype.EncodesOther) {
+		c.inEachContext(func(q query) trace.Value { return q.recordAvroTypes(call, inMessages) })
 	}
 }
 
-func avroType(shapes []codefacts.Shape) string {
-	root, _ := codefacts.Payload{Shapes: shapes}.Resolve(0)
-	return root.Type
+// recordAvroTypes records each type with avro tags that a call may encode, apart from the skipped types.
+func (q query) recordAvroTypes(call trace.Ref, skipped map[string]bool) (pending trace.Value) {
+	value := dataOperand(call)
+	if box := q.boxOf(value); box.Open {
+		return box
+	}
+	for _, box := range origins(q.wholeProgram(), value) {
+		shapes := q.avroShapesOf(box)
+		if shapes != nil && !skipped[avroTypeName(shapes)] {
+			q.record(codefacts.Payload{Message: true, Unknown: notMarshalled, AvroShapes: shapes}, call)
+		}
+	}
+	return resolved()
+}
+
+func avroTypeName(shapes []codefacts.Shape) string {
+	return rootShape(codefacts.Payload{Shapes: shapes}).Type
 }

@@ -10,121 +10,137 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// states returns the literals and assignments that set a field with one of some roles.
-func (c *collector) states(roles ...string) (out []trace.Ref) {
-	seen := map[trace.Ref]bool{}
-	for _, part := range c.with(roles...) {
-		isScanned := part.In(0).Def().Op == lineage.After && part.In(0).In(0).Def().Role == part.Def().Role
-		if part.Def().Op != lineage.Part || isScanned {
-			continue
-		}
-		for _, user := range part.Frame.Users(part.Node) {
-			if state := part.To(user); !seen[state] {
-				seen[state], out = true, append(out, state)
-			}
-		}
-	}
-	return out
-}
+// This file finds the payloads that producers put into evctl's envelope:
+//
+//	envelope.Envelope{EventType: "order.paid", SchemaVersion: 2, Payload: body}
+//
+// A state is the value of an envelope after its literal, or after an assignment to one of these three fields.
 
-// envelopes notes what each of evctl's envelopes holds when the code has finished filling it.
-func (c *collector) envelopes() {
-	states := c.states(gotype.EventType, gotype.Version, gotype.Payload)
-	c.restamps = slices.ContainsFunc(states, restamps)
+// collectEnvelopes records the payload of each envelope in its final state.
+func (c *collector) collectEnvelopes() {
+	states := c.fieldWrites(gotype.EventType, gotype.Version, gotype.Payload)
+	c.overridesVersion = slices.ContainsFunc(states, setsVersionOfForeignEnvelope)
 	for _, state := range states {
-		c.search(func(q query) trace.Value { return q.produced(state) })
+		c.inEachContext(func(q query) trace.Value { return q.recordEnvelope(state) })
 	}
 }
 
-// restamps reports whether a state sets the version of an envelope that its function did not make.
-func restamps(state trace.Ref) bool {
-	if state.Def().Op != lineage.Update || state.In(1).Def().Role != gotype.Version {
+// setsVersionOfForeignEnvelope reports whether a state sets the version of an envelope that another function has built.
+func setsVersionOfForeignEnvelope(state trace.Ref) bool {
+	setsVersion := state.Def().Op == lineage.Update && state.In(1).Def().Role == gotype.Version
+	if !setsVersion {
 		return false
 	}
 	for state.Def().Op == lineage.Update {
 		state = state.In(0)
 	}
-	return state.Def().Op != lineage.Zero && !state.Def().Is(lineage.Record)
+	isBuiltHere := state.Def().Op == lineage.Zero || state.Def().Is(lineage.Record)
+	return !isBuiltHere
 }
 
-func fillsEnvelope(r trace.Ref) bool {
-	role := r.In(1).Def().Role
-	return r.Def().Op == lineage.Update && (role == gotype.EventType || role == gotype.Version || role == gotype.Payload)
+// assignsEnvelopeField reports whether a node assigns the event type, the version or the payload.
+func assignsEnvelopeField(node trace.Ref) bool {
+	switch node.In(1).Def().Role {
+	case gotype.EventType, gotype.Version, gotype.Payload:
+		return node.Def().Op == lineage.Update
+	}
+	return false
 }
 
-// isDraft reports whether a state of an envelope is changed again before any use.
-func (q query) isDraft(state trace.Ref) bool {
+// isIntermediate reports whether the only uses of a state are further assignments to the envelope.
+func (q query) isIntermediate(state trace.Ref) bool {
 	w := q.walk
-	w.Stop = func(v trace.Value) bool { return fillsEnvelope(v.Ref) || len(v.Path) > 0 }
-	uses := w.Uses(whole(state))
-	uses = slices.DeleteFunc(uses, func(u trace.Use) bool { return u.Def().Op == lineage.Field && u.Def().Role == "" })
-	return len(uses) > 0 && !slices.ContainsFunc(uses, func(u trace.Use) bool { return !fillsEnvelope(u.Ref) || u.Operand > 0 })
+	w.Stop = func(v trace.Value) bool { return assignsEnvelopeField(v.Ref) || len(v.Path) > 0 }
+	isAssignedAgain := false
+	for _, use := range w.Uses(valueOf(state)) {
+		readsOtherField := use.Def().Op == lineage.Field && use.Def().Role == ""
+		if readsOtherField {
+			continue
+		}
+		if !assignsEnvelopeField(use.Ref) || use.Operand > 0 {
+			return false
+		}
+		isAssignedAgain = true
+	}
+	return isAssignedAgain
 }
 
-// firstDraft returns where a function starts to fill the envelope that has a state.
-func (q query) firstDraft(state trace.Ref) trace.Ref {
+// firstState returns the state at which a function starts to fill an envelope.
+func (q query) firstState(state trace.Ref) trace.Ref {
 	for state.Def().Op == lineage.Update {
-		before := state.In(0)
-		for before.Def().Op == lineage.Update && !fillsEnvelope(before) {
-			before = before.In(0)
+		previous := state.In(0)
+		for previous.Def().Op == lineage.Update && !assignsEnvelopeField(previous) {
+			previous = previous.In(0)
 		}
-		isFilled := fillsEnvelope(before) || before.Def().Is(lineage.Record)
-		if !isFilled || !q.isDraft(before) || len(before.Frame.Users(before.Node)) > 1 {
+		isState := assignsEnvelopeField(previous) || previous.Def().Is(lineage.Record)
+		if !isState || !q.isIntermediate(previous) {
 			break
 		}
-		state = before
+		if hasSeveralSuccessors := len(previous.Frame.Users(previous.Node)) > 1; hasSeveralSuccessors {
+			break
+		}
+		state = previous
 	}
 	return state
 }
 
-// produced notes what an envelope holds, unless a further caller must tell.
-func (q query) produced(state trace.Ref) (waits trace.Value) {
-	envelope := whole(state)
-	bytes := q.content(roleOf(envelope, gotype.Payload))
-	if bytes.Def().Op == lineage.Zero && bytes.Last().At.Frame == nil || q.isDraft(state) {
-		return waits
+// recordEnvelope records the payload of a state, unless the payload depends on a further caller.
+func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
+	envelope := valueOf(state)
+	bytes := q.content(fieldWithRole(envelope, gotype.Payload))
+	lacksPayload := bytes.Def().Op == lineage.Zero && !isInSource(bytes.Last())
+	if lacksPayload || q.isIntermediate(state) {
+		return resolved()
 	}
-	found, body := codefacts.Payload{Unknown: "the payload does not come from one call of json.Marshal"}, bytes
-	value, isJSON := encoded(bytes)
-	if types := q.types(value); isJSON && types != nil {
-		return q.each(types, func(q query) trace.Value { return q.produced(state) })
+	value, isJSON := marshalledValue(bytes)
+	if boxes := q.possibleTypes(value); isJSON && boxes != nil {
+		q.forEachType(boxes, func(q query) trace.Value { return q.recordEnvelope(state) })
+		return resolved()
 	}
+	p := codefacts.Payload{Unknown: "the payload does not come from one call of json.Marshal"}
+	origin := bytes
 	if isJSON {
-		found, body = q.typed(value, false)
+		p, origin = q.payloadOf(value, producing)
 	}
-	event, version, nameWaits := q.eventOf(envelope)
-	if waits = firstOpen(body, nameWaits); waits.Open {
-		if callerMayDecide := isJSON || body.Open || len(waits.Path) == 0; callerMayDecide {
-			return waits
+	event, pending := q.eventOf(envelope)
+	if origin.Open {
+		return origin
+	}
+	if pending.Open {
+		if isJSON || isOpenParameter(pending) {
+			return pending
 		}
-		found.Chain = q.namers(envelope) // each of them would only repeat the finding
+		p.Chain = q.callersNamingEvent(envelope) // each caller would only repeat the unknown payload
 	}
-	if event != "" {
-		found.Events = []string{event}
+	if event.name != "" {
+		p.Events = []string{event.name}
 	} else if isJSON {
-		found.Unknown = "the event type is not a constant"
+		p.Unknown = "the event type is not a constant"
 	}
-	if !q.restamps {
-		found.Version, _ = strconv.Atoi(version)
+	if !q.overridesVersion {
+		p.Version, _ = strconv.Atoi(event.version) // 0 stands for an unknown version
 	}
-	q.note(found, q.firstDraft(state))
-	return trace.Value{}
+	q.record(p, q.firstState(state))
+	return resolved()
 }
 
-// eventOf returns the constant event type and version of an envelope, unless a further caller must tell.
-func (q query) eventOf(envelope trace.Value) (event, version string, waits trace.Value) {
-	event, eventWaits := q.constant(roleOf(envelope, gotype.EventType))
-	version, versionWaits := text(q.walk, roleOf(envelope, gotype.Version), 0)
-	return event, version, firstOpen(eventWaits, versionWaits)
+// An eventRef holds the constant event type and version of an envelope. A part that is not constant is empty.
+type eventRef struct{ name, version string }
+
+func (q query) eventOf(envelope trace.Value) (event eventRef, pending trace.Value) {
+	name, pendingName := q.constant(fieldWithRole(envelope, gotype.EventType))
+	version, pendingVersion := evaluate(q.walk, fieldWithRole(envelope, gotype.Version))
+	return eventRef{name, version}, firstOpen(pendingName, pendingVersion)
 }
 
-// namers returns the callers that pass on the event type or the version of an envelope.
-func (q query) namers(envelope trace.Value) (names []string) {
+// callersNamingEvent returns the callers that pass on the event type or the version of an envelope, sorted.
+func (q query) callersNamingEvent(envelope trace.Value) (names []string) {
 	q.walk.Search(func(w trace.Walk) trace.Value {
-		further := query{q.collector, w}
-		names = append(names, further.callers()...)
-		_, _, waits := further.eventOf(envelope)
-		return waits
+		outer := query{q.collector, w}
+		names = append(names, outer.callerNames()...)
+		_, pending := outer.eventOf(envelope)
+		return pending
 	})
-	return slices.Compact(slices.Sorted(slices.Values(names)))
+	slices.Sort(names)
+	return slices.Compact(names)
 }

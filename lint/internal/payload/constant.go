@@ -1,0 +1,112 @@
+package payload
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file evaluates the constants that name an event: event types, versions and topics.
+
+// evaluate returns the one constant that a value has, or "". A value from the environment is ignored,
+// so the default beside os.Getenv counts as the constant.
+func evaluate(w trace.Walk, v trace.Value) (constant string, pending trace.Value) {
+	return evaluateNested(w, v, 0)
+}
+
+func evaluateNested(w trace.Walk, v trace.Value, depth int) (constant string, pending trace.Value) {
+	origin := single(slices.DeleteFunc(contentOrigins(w, v), isFromEnvironment))
+	if origin.Open {
+		return "", origin
+	}
+	if isConstant(origin) {
+		return origin.Def().Text, resolved()
+	}
+	isConcatenation := origin.Is(lineage.Mix) && origin.Def().Is(lineage.Concat)
+	if !isConcatenation || depth >= maxCopies {
+		return "", resolved()
+	}
+	for i := range origin.Def().In {
+		part, pending := evaluateNested(w, valueOf(origin.In(i)), depth+1)
+		if part == "" {
+			return "", pending
+		}
+		constant += part
+	}
+	return constant, resolved()
+}
+
+func isFromEnvironment(origin trace.Value) bool {
+	callee := origin.Maker().Def().Key
+	return callee == "os.Getenv" || callee == "os.LookupEnv"
+}
+
+// isOpenParameter reports whether a pending value is a whole parameter, and not a field of a parameter.
+func isOpenParameter(v trace.Value) bool { return v.Open && len(v.Path) == 0 }
+
+// constant evaluates a value in the query's context, or else in the whole program.
+func (q query) constant(v trace.Value) (constant string, pending trace.Value) {
+	constant, pending = evaluate(q.walk, v)
+	if constant == "" && !pending.Open {
+		constant = q.globalConstant(v)
+	}
+	return constant, pending
+}
+
+// globalConstant returns the one constant that a value has for all callers and all stores to its field, or "".
+func (q query) globalConstant(v trace.Value) string {
+	constant, _ := evaluate(q.wholeProgram(), v)
+	return constant
+}
+
+// topic is like constant. A topic in a field is usually configuration, so the callers are examined
+// only if the program stores several constants in that field.
+func (q query) topic(v trace.Value) (constant string, pending trace.Value) {
+	constant, pending = evaluate(q.walk, v)
+	if constant != "" || isOpenParameter(pending) {
+		return constant, pending
+	}
+	if constant = q.globalConstant(v); constant != "" {
+		return constant, resolved()
+	}
+	if slices.ContainsFunc(contentOrigins(q.wholeProgram(), v), isConstant) {
+		return "", pending
+	}
+	return "", resolved()
+}
+
+// constantList returns the elements of a list, or nil unless all elements are constants.
+func (q query) constantList(list trace.Value) (constants []string, pending trace.Value) {
+	for _, element := range contentOrigins(q.walk, list.Elements()) {
+		if !isConstant(element) {
+			return nil, element
+		}
+		constants = append(constants, element.Def().Text)
+	}
+	return constants, resolved()
+}
+
+// settingNames returns the names of the setting that a value is read from, or nil:
+//
+//	viper.GetString("topics.paid") // paid, topics.paid
+//	cfg.Topics.Paid                // Topics, Paid
+func (q query) settingNames(v trace.Value) (names []string) {
+	origin := single(contentOrigins(q.wholeProgram(), v))
+	key := origin.Maker().In(1).Def()
+	if origin.Is(lineage.Result) && key.Op == lineage.Const {
+		lastPart := key.Text[strings.LastIndexByte(key.Text, '.')+1:]
+		return []string{lastPart, key.Text}
+	}
+	lastTwoSteps := origin.Path[max(0, len(origin.Path)-2):]
+	for _, step := range lastTwoSteps {
+		if isInSource(step) {
+			names = append(names, step.Name)
+		}
+	}
+	return names
+}
+
+// isInSource reports whether the analysed code has the selection of a step. A query adds other steps.
+func isInSource(step trace.Step) bool { return step.At.Frame != nil }

@@ -1,0 +1,124 @@
+package payload
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/gotype"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file finds the calls that decode payloads, and handles the payload of evctl's envelope:
+//
+//	case "order.paid":
+//		json.Unmarshal(e.Payload, &paid)
+
+// collectDecoders records the types that payloads and messages are decoded into.
+func (c *collector) collectDecoders() {
+	for _, call := range c.nodesWithRole(gotype.Decodes, gotype.DecodesOther) {
+		c.inEachContext(func(q query) trace.Value { return q.recordDecoder(call) })
+	}
+}
+
+func (q query) recordDecoder(call trace.Ref) (pending trace.Value) {
+	all := contentOrigins(q.walk, dataOperand(call))
+	if i := slices.IndexFunc(all, isExistingBody); i >= 0 {
+		for _, origin := range all {
+			q.reachesDecoder[readOf(origin)] = true
+		}
+		all = all[i : i+1]
+	}
+	bytes := single(all)
+	if bytes.Last().Role == gotype.Payload {
+		return q.recordDecodedPayload(call, bytes)
+	}
+	return q.recordDecodedMessage(call, bytes)
+}
+
+// readOf returns the field selection or the call that reads bytes from a message or an envelope.
+func readOf(bytes trace.Value) nodeKey { return keyOf(cmp.Or(bytes.Last().At, bytes.Maker())) }
+
+// recordDecodedPayload records the type that the payload of evctl's envelope is decoded into,
+// unless the type or the event depends on a further caller.
+func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending trace.Value) {
+	p, target := q.payloadOf(otherOperand(call), consuming)
+	p.Events, pending = q.eventsReaching(call, bytes)
+	switch {
+	case target.Open || pending.Open:
+		return firstOpen(target, pending)
+	case p.Events == nil && bytes.Open:
+		return bytes
+	case kindOf(call) == gotype.DecodesOther:
+		p.Unknown = "the payload is not decoded by encoding/json"
+	case p.Events == nil:
+		p.Unknown = "no comparison, switch or list of types tells which event is decoded"
+	case len(p.Events) == 0: // no event reaches the call
+		return resolved()
+	}
+	q.add(q.locateDecoded(p, call, target))
+	return resolved()
+}
+
+// eventsReaching returns the event types that can reach a decoder, by its path conditions and by the
+// options of the inbox. The result is nil if nothing restricts the event type.
+func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (events []string, pending trace.Value) {
+	envelope := trace.Value{Ref: bytes.Ref, Path: bytes.Path[:len(bytes.Path)-1]}
+	eventType := fieldWithRole(envelope, gotype.EventType)
+	for _, guard := range q.guardsOf(call) {
+		compared := valueOf(guard.To(guard.Def().With[0]))
+		if q.content(compared).Same(eventType) {
+			events = restrict(events, guard.Def().Values())
+		}
+	}
+	inbox, isHandler := q.registration(bytes, gotype.Inbox)
+	if !isHandler {
+		return events, resolved()
+	}
+	accepted, pending := q.constantList(otherOperand(inbox).Field("Types"))
+	if accepted != nil {
+		events = restrict(events, accepted)
+	}
+	return events, pending
+}
+
+// restrict returns the allowed events that are also possible. Nil stands for all possible events.
+func restrict(possible, allowed []string) []string {
+	if possible == nil {
+		return allowed
+	}
+	return slices.DeleteFunc(allowed, func(event string) bool { return !slices.Contains(possible, event) })
+}
+
+// guardsOf returns the Guard nodes that hold at a call and at the call sites of the context, the innermost first.
+func (q query) guardsOf(call trace.Ref) (guards []trace.Ref) {
+	for _, node := range slices.Concat([]trace.Ref{call}, q.callSites()) {
+		for node.Def().Guard != 0 {
+			node = node.To(node.Def().Guard)
+			guards = append(guards, node)
+		}
+	}
+	return guards
+}
+
+// registration returns the call of a kind that registers a handler, if the bytes come from that handler's parameter.
+func (q query) registration(bytes trace.Value, kind string) (call trace.Ref, ok bool) {
+	if bytes.Def().Op != lineage.Param {
+		return trace.Ref{}, false
+	}
+	caller := q.walk.Caller(bytes.Frame, bytes.Def().Text)
+	if caller == nil {
+		return trace.Ref{}, false
+	}
+	return caller.Taker, kindOf(caller.Taker) == kind
+}
+
+// locateDecoded places a payload at its decoder or, if a caller passes the target, at the outermost call.
+func (q query) locateDecoded(p codefacts.Payload, call trace.Ref, target trace.Value) codefacts.Payload {
+	isFromCaller := cmp.Or(target.Type, target.Ref).Frame != call.Frame
+	if isFromCaller {
+		return q.locate(p, call, q.outermostCall(call))
+	}
+	return q.locate(p, call, call)
+}

@@ -1,0 +1,83 @@
+package payload
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file finds the dynamic type of an interface value, such as the argument of json.Marshal.
+
+// A direction says whether a payload is encoded or decoded.
+type direction int
+
+const (
+	producing direction = iota
+	consuming
+)
+
+// payloadOf returns a payload with the dynamic type of an interface value, and the origin of that value.
+// The origin is a Box if the type is known, and is open if the type depends on a further caller.
+func (q query) payloadOf(v trace.Value, d direction) (p codefacts.Payload, origin trace.Value) {
+	p.Consumer = d == consuming
+	box := q.boxOf(v)
+	if !box.Is(lineage.Box) {
+		p.Unknown = "the payload's Go type is behind an interface"
+		return p, box
+	}
+	if p.Consumer {
+		p.Shape = q.copyBoxShape(&p.Shapes, box)
+		return p, box
+	}
+	var pending trace.Value
+	p.Shape, pending = q.copyWrittenShape(&p.Shapes, box, 0)
+	if pending.Open {
+		return p, pending
+	}
+	return p, box
+}
+
+// boxOf returns the single origin of an interface value. Several origins with one named type count as one.
+func (q query) boxOf(v trace.Value) trace.Value {
+	all := origins(q.walk, v)
+	first := all[0]
+	differs := func(origin trace.Value) bool { return !q.hasSameShape(origin, first) }
+	if typeKeyOf(first) != "" && !slices.ContainsFunc(all, differs) {
+		return first
+	}
+	return single(all)
+}
+
+// hasSameShape reports whether an origin is a Box with the type of another. Two maps may differ in their keys.
+func (q query) hasSameShape(origin, box trace.Value) bool {
+	if !origin.Is(lineage.Box) {
+		return false
+	}
+	shape := q.shapeOf(origin)
+	if shape.Writes == codefacts.Map {
+		return false
+	}
+	return shape.Name == q.shapeOf(box).Name && typeKeyOf(origin) == typeKeyOf(box)
+}
+
+// possibleTypes returns a Box for each dynamic type of an interface value that has no single origin.
+// It returns nil unless all types are known, and within [query.forEachType].
+func (q query) possibleTypes(v trace.Value) (boxes []trace.Ref) {
+	box := q.boxOf(v)
+	hasSingleOrigin := box.Open || box.Is(lineage.Box)
+	isNarrowed := q.walk.Only.Frame != nil
+	if v.Frame == nil || hasSingleOrigin || isNarrowed {
+		return nil
+	}
+	for _, origin := range origins(q.wholeProgram(), v) {
+		if !origin.Is(lineage.Box) {
+			return nil
+		}
+		if !slices.ContainsFunc(boxes, origin.Type.SameNode) {
+			boxes = append(boxes, origin.Type)
+		}
+	}
+	return boxes
+}

@@ -1,0 +1,56 @@
+package payload
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/gotype"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file reads the roles that package gotype has given to calls and fields.
+
+// valueOf returns the whole value of a node.
+func valueOf(node trace.Ref) trace.Value { return trace.Value{Ref: node} }
+
+// fieldWithRole selects the field of a value that has a role, such as the body of a message.
+func fieldWithRole(v trace.Value, role string) trace.Value { return v.Select(trace.Step{Role: role}) }
+
+// kindOf returns the kind of a call, or "" for a node without a role.
+func kindOf(call trace.Ref) string { return gotype.CallOf(call.Def()).Kind }
+
+func hasKind(call trace.Ref, kinds ...string) bool { return slices.Contains(kinds, kindOf(call)) }
+
+func isDecoder(call trace.Ref) bool { return hasKind(call, gotype.Decodes, gotype.DecodesOther) }
+
+// dataOperand returns the main operand of a call: the encoded value, the decoded bytes or the message.
+func dataOperand(call trace.Ref) trace.Value {
+	return valueOf(call.In(gotype.CallOf(call.Def()).Data))
+}
+
+// otherOperand returns the second operand of a call: the target of a decoder, a topic or options.
+func otherOperand(call trace.Ref) trace.Value {
+	return valueOf(call.In(gotype.CallOf(call.Def()).Other))
+}
+
+// isTargetOf reports whether a node is the target of a decoder after the call, as v after json.Unmarshal(data, &v).
+func isTargetOf(decoder trace.Ref, n *lineage.Node) bool {
+	return n.Op == lineage.After && n.Index == gotype.CallOf(decoder.Def()).Other
+}
+
+func isFirstResult(n *lineage.Node) bool { return n.Op == lineage.Result && n.Index == 0 }
+
+// marshalledValue returns the value v of bytes that come from json.Marshal(v).
+func marshalledValue(bytes trace.Value) (value trace.Value, isJSON bool) {
+	call := bytes.Maker()
+	isJSON = kindOf(call) == gotype.Encodes && len(bytes.Path) == 0
+	return dataOperand(call), isJSON
+}
+
+// isBodyRole reports whether a role is that of a message's body or of the payload in evctl's envelope.
+func isBodyRole(role string) bool { return role == gotype.Body || role == gotype.Payload }
+
+// isExistingBody reports whether bytes are read from a message or an envelope, as in msg.Value or msg.Data().
+func isExistingBody(bytes trace.Value) bool {
+	return isBodyRole(bytes.Last().Role) || kindOf(bytes.Maker()) == gotype.Body
+}

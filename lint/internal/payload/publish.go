@@ -1,0 +1,146 @@
+package payload
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/gotype"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file finds the sites at which a message is published or built.
+
+// A messageSite is a node that publishes a message, or builds one.
+type messageSite struct {
+	node   trace.Ref
+	body   trace.Value
+	topics []trace.Value // values that may name the event, the most specific first
+	names  []string      // constants that may name the event
+	// onlyBuilds is set if the node does not publish. The site is then left out if its body
+	// reaches a publish call, or is only an HTTP response.
+	onlyBuilds bool
+	// encodesJSON is set if the callee encodes a struct or a map as JSON.
+	encodesJSON bool
+	unknown     string // a reason why the message cannot be compared, whatever its body
+}
+
+// siteOfMessage returns the site of a client's message struct, such as kafka.Message.
+func siteOfMessage(node trace.Ref, message trace.Value) messageSite {
+	topics := []trace.Value{
+		message.Field("DetailType"),
+		message.Field("Topic"),
+		message.Field("Subject"),
+		message.Field("TopicPartition").Field("Topic"),
+	}
+	return messageSite{node: node, body: fieldWithRole(message, gotype.Body), topics: topics}
+}
+
+func (c *collector) collectSite(site messageSite) {
+	c.inEachContext(func(q query) trace.Value { return q.recordMessage(site) })
+}
+
+// collectPublishCalls records the messages that are passed to a client, or to an interface without an implementation.
+func (c *collector) collectPublishCalls() {
+	for _, call := range c.nodesWithRole(gotype.Publishes, gotype.Sends, gotype.Offers) {
+		isImplemented := kindOf(call) == gotype.Offers && len(c.Callees(call)) > 0
+		if isImplemented {
+			continue
+		}
+		for _, message := range messageArguments(call) {
+			c.collectSite(siteOfArgument(call, message))
+		}
+	}
+}
+
+// messageArguments returns the message of a publish call, or each message of a variadic call.
+func messageArguments(call trace.Ref) (messages []trace.Value) {
+	first := gotype.CallOf(call.Def()).Data - 1 // operand 0 is the receiver
+	for i := first; call.Argument(i).Frame != nil; i++ {
+		messages = append(messages, valueOf(call.Argument(i)))
+		isVariadic := call.Argument(i) != call.In(i+1)
+		if !isVariadic {
+			break
+		}
+	}
+	return messages
+}
+
+// siteOfArgument returns the site for one message of a publish call.
+func siteOfArgument(call trace.Ref, message trace.Value) messageSite {
+	role := gotype.CallOf(call.Def())
+	site := messageSite{node: call, body: message}
+	switch role.Kind {
+	case gotype.Publishes:
+		site = siteOfMessage(call, message)
+	case gotype.Offers:
+		site.unknown = "the message goes to an interface whose implementation was not found"
+	}
+	topic := otherOperand(call)
+	if isReceiver := role.Other == 0; isReceiver {
+		topic = topic.Field("Topic")
+	}
+	site.topics = append(site.topics, topic)
+	return site
+}
+
+// collectBuiltMessages records the messages that are built and that reach no known publish call.
+func (c *collector) collectBuiltMessages() {
+	for _, write := range c.fieldWrites(gotype.Body) {
+		c.collectBuiltMessage(write)
+	}
+	for _, constructor := range c.nodesWithRole(gotype.Wraps) {
+		c.collectBuiltMessage(constructor)
+	}
+}
+
+func (c *collector) collectBuiltMessage(node trace.Ref) {
+	site := siteOfMessage(node, valueOf(node))
+	if node.Def().Op == lineage.Call {
+		site = messageSite{node: node, body: dataOperand(node)}
+	}
+	site.onlyBuilds = true
+	c.collectSite(site)
+}
+
+// collectCustomEnvelopes records the custom envelopes that are marshalled and that reach no known publish call.
+func (c *collector) collectCustomEnvelopes() {
+	for _, call := range c.nodesWithRole(gotype.Encodes) {
+		bytes, isKept := encoderOutput(call)
+		if isKept && c.encodesCustomEnvelope(call) {
+			c.collectSite(messageSite{node: call, body: bytes, onlyBuilds: true})
+		}
+	}
+}
+
+func (c *collector) encodesCustomEnvelope(call trace.Ref) bool {
+	if !dataOperand(call).Is(lineage.Box) {
+		return false
+	}
+	box := single(c.Origins(dataOperand(call)))
+	if !box.Is(lineage.Box) {
+		return false
+	}
+	var p codefacts.Payload
+	p.Shape = c.copyBoxShape(&p.Shapes, box)
+	return isCustomEnvelope(p)
+}
+
+// encoderOutput returns the bytes that an encoder returns, or writes into a buffer that is read later.
+func encoderOutput(call trace.Ref) (bytes trace.Value, isKept bool) {
+	returnsBytes := call.Def().Name() != "Encode"
+	for _, user := range call.Frame.Users(call.Node) {
+		output := call.To(user)
+		isResult := returnsBytes && isFirstResult(output.Def())
+		if isResult || isReadBuffer(output) {
+			return valueOf(output), true
+		}
+	}
+	return trace.Value{}, false
+}
+
+// isReadBuffer reports whether a node is a written buffer whose content is taken, as in buffer.Bytes().
+func isReadBuffer(node trace.Ref) bool {
+	takesContent := func(user int) bool { return kindOf(node.To(user)) == gotype.Keeps }
+	return node.Def().Is(lineage.Written) && slices.ContainsFunc(node.Frame.Users(node.Node), takesContent)
+}

@@ -1,0 +1,82 @@
+package payload
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file gives a payload its position and its function, and adds the payload to the result.
+
+// record adds the payload of a node, at the outermost call that leads to the node.
+func (q query) record(p codefacts.Payload, node trace.Ref) {
+	q.add(q.locate(p, node, q.outermostCall(node)))
+}
+
+// add adds a located payload, unless a directive on its type makes the payload needless.
+func (c *collector) add(p codefacts.Payload) {
+	if !c.isCoveredByDirective(p) {
+		c.found = append(c.found, p)
+	}
+}
+
+// locate completes the payload of a node with the calls of the context, and with the position of its report.
+func (q query) locate(p codefacts.Payload, node, reportAt trace.Ref) codefacts.Payload {
+	p.Position = positionOf(reportAt)
+	p.Function = functionName(reportAt.Frame.Func)
+	p.Chain = slices.Concat(p.Chain, []string{functionName(node.Frame.Func)}, q.callerNames())
+	p.Via = []evctl.Position{positionOf(node)}
+	for _, call := range q.callSites() {
+		if call.Frame != nil {
+			p.Via = append(p.Via, positionOf(call))
+		}
+	}
+	return p
+}
+
+// isCoveredByDirective reports whether //evctl:event names the event of a payload that the code leaves in doubt.
+func (c *collector) isCoveredByDirective(p codefacts.Payload) bool {
+	isInDoubt := p.Message || p.Unknown != ""
+	if !isInDoubt {
+		return false
+	}
+	return c.hasDirective(&p) || c.hasDirective(p.Inner)
+}
+
+func (c *collector) hasDirective(p *codefacts.Payload) bool {
+	if p == nil || p.Shapes == nil {
+		return false
+	}
+	goType := rootShape(*p).Type
+	declaresType := func(d codefacts.Payload) bool {
+		return d.Consumer == p.Consumer && d.Shapes[d.Shape].Type == goType
+	}
+	return goType != "" && slices.ContainsFunc(c.declared, declaresType)
+}
+
+// positionOf returns the start of a node's expression. For an assignment, that expression is the assigned field.
+func positionOf(node trace.Ref) evctl.Position {
+	if node.Def().Op == lineage.Update {
+		node = node.In(1)
+	}
+	return node.Frame.Position(node.Def().Start)
+}
+
+// initializerMarker follows the import path in the key of a package variable's initializer.
+const initializerMarker = ".var "
+
+// functionName returns the name of a declaration in fingerprints. An initializer has the name of its package.
+func functionName(f *link.Func) string {
+	if pkg, _, isInitializer := strings.Cut(f.Key, initializerMarker); isInitializer {
+		return pkg
+	}
+	if _, method, isMethod := strings.Cut(f.Name, "."); isMethod {
+		return f.Recv + "." + method
+	}
+	return f.Key
+}
