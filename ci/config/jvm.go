@@ -3,9 +3,6 @@ package config
 import (
 	"io/fs"
 	"path"
-	"slices"
-
-	"github.com/bmatcuk/doublestar/v4"
 )
 
 // JVM says how lint reads Java and Kotlin.
@@ -17,11 +14,7 @@ type JVM struct {
 }
 
 // Excludes reports whether a source is left out.
-func (j JVM) Excludes(file string) bool {
-	return slices.ContainsFunc(j.Exclude, func(glob string) bool {
-		return doublestar.MatchUnvalidated(path.Clean(glob), file) || doublestar.MatchUnvalidated(path.Join(glob, "**"), file)
-	})
-}
+func (j JVM) Excludes(file string) bool { return covers(j.Exclude, file) }
 
 func (c *Config) checkJVM() error {
 	lists := map[string][]string{"classes": c.Lint.JVM.Classes, "jars": c.Lint.JVM.Jars, "exclude": c.Lint.JVM.Exclude}

@@ -108,6 +108,7 @@ func (c *Config) anchor() error {
 	paths = append(paths, places(c.Bundles, "bundles")...)
 	paths = append(paths, places(c.Org.ReplayRequests, "org", "replay-requests")...)
 	paths = append(paths, places(c.Exclude, "exclude")...)
+	paths = append(paths, places(c.Lint.Exclude, "lint", "exclude")...)
 	paths = append(paths, places(c.ImportRoots, "import-roots")...)
 	paths = append(paths, places(c.Contracts, "contracts")...)
 	paths = append(paths, places(c.Consumers, "consumers")...)

@@ -89,7 +89,7 @@ func HasJVM(files fs.FS) bool { return slices.ContainsFunc(ownFiles(files), jvm.
 func analyseJVM(ctx context.Context, cfg *config.Config) (*analysis, jvm.Result, error) {
 	a, settings := &analysis{config: cfg}, cfg.Lint.JVM
 	result, err := jvm.Run(ctx, jvm.Options{
-		Root: cfg.Root, Classes: settings.Classes, Jars: settings.Jars, Skips: settings.Excludes,
+		Root: cfg.Root, Classes: settings.Classes, Jars: settings.Jars, Skips: settings.Excludes, Excludes: cfg.Lint.Excludes,
 		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled,
 	})
 	a.findings, a.safe, a.directives = result.Findings, result.Safe, result.Directives

@@ -3,54 +3,113 @@ package gocode
 import (
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// OtherLanguages names the changed files, and with --all every file, that use a broker's
-// client and that lint has not read. It comes after Lint and LintJVM, whose counts it completes.
+// maxListed bounds the files that a note names.
+const maxListed = 5
+
+// OtherLanguages names the sources that lint has not read or has excluded. A source that uses a broker's
+// client also gets a finding. It comes after Lint and LintJVM, whose counts it completes.
 func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) {
 	if !in.Scope.Rules.Family("lint") {
 		return nil
 	}
-	files := slices.Sorted(maps.Keys(in.Change.Paths))
-	if in.Scope.All {
-		files = ownFiles(in.Change.Unignored)
-	}
-	compiled := map[string]bool{}
-	for _, file := range out.Code.JVM.Files {
-		compiled[file] = true
-	}
-	var names []string
-	for _, file := range slices.DeleteFunc(files, func(file string) bool { return compiled[file] }) {
-		f, ok := lintrules.OtherLanguage(file, func() []byte { return discover.Read(in.Change.Head.Files, file) })
-		if ok && !slices.ContainsFunc(strings.Split(file, "/")[:strings.Count(file, "/")], isOutside) {
+	l := linter{in, out}
+	files := l.filesInScope()
+	l.noteExcluded(files)
+
+	var clients, others []string
+	for _, file := range l.unreadSources(files) {
+		f, usesClient := lintrules.OtherLanguage(file, func() []byte { return discover.Read(in.Change.Head.Files, file) })
+		switch {
+		case usesClient:
 			found = append(found, f)
-			names = append(names, file)
+			clients = append(clients, file)
 			out.Introduced[f.ID()] = in.Change.Paths[file]
+		case in.Change.Paths[file] && !in.Change.Staged:
+			others = append(others, file)
 		}
 	}
-	if len(found) == 0 {
-		return nil
-	}
-	family := out.Families["lint"]
-	family.Counts["unanalysed-files"] += len(found)
-	if family.State == report.NotConfigured {
-		family.State = report.NotLookedAt
-	}
-	out.Notes = append(out.Notes, "uses a broker's client and was not analysed: "+listed(names))
+	l.noteUnread(clients, others)
 	return found
 }
 
-// listed names the first few files.
+// filesInScope returns the repository's own files that the change leaves in place, or with --all every such file.
+func (l linter) filesInScope() []string {
+	if l.Scope.All {
+		return ownFiles(l.Change.Unignored)
+	}
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(l.Change.Paths)), func(file string) bool {
+		folders, _ := path.Split(file)
+		return slices.ContainsFunc(strings.Split(folders, "/"), isOutside) || !change.Exists(l.Change.Head.Files, file)
+	})
+}
+
+// unreadSources returns the sources that are not Go, not excluded, and not covered by LintJVM.
+func (l linter) unreadSources(files []string) (unread []string) {
+	compiled := map[string]bool{}
+	for _, file := range l.out.Code.JVM.Files {
+		compiled[file] = true
+	}
+	for _, file := range files {
+		isCovered := compiled[file] || l.Policy.Config.Lint.Excludes(file)
+		if !isCovered && codefacts.OtherLanguage(file) != "" {
+			unread = append(unread, file)
+		}
+	}
+	return unread
+}
+
+// noteUnread counts the unread sources, and names them in one line. The clients use a broker's client.
+func (l linter) noteUnread(clients, others []string) {
+	family := l.out.Families["lint"]
+	var parts []string
+	if len(others) > 0 {
+		names := strings.Join(others[:min(len(others), maxListed)], ", ")
+		if len(others) > maxListed {
+			names += fmt.Sprintf(" and %d more", len(others)-maxListed)
+		}
+		parts = append(parts, fmt.Sprintf("code in %s was not analysed by lint: %s", languagesOf(others), names))
+	}
+	if len(clients) > 0 {
+		parts = append(parts, "uses a broker's client and was not analysed: "+listed(clients))
+		if family.State == report.NotConfigured {
+			family.State = report.NotLookedAt
+		}
+	}
+	if len(parts) > 0 {
+		family.Counts["unanalysed-files"] += len(clients) + len(others)
+		l.out.Notes = append(l.out.Notes, strings.Join(parts, "; "))
+	}
+}
+
+// languagesOf names the languages of some sources: "C#, Python and Ruby".
+func languagesOf(files []string) string {
+	seen := map[string]bool{}
+	for _, file := range files {
+		seen[codefacts.OtherLanguage(file)] = true
+	}
+	names := slices.Sorted(maps.Keys(seen))
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
+// listed names the first few of some files that have findings.
 func listed(files []string) string {
-	const maxListed = 5
 	list := strings.Join(files[:min(len(files), maxListed)], ", ")
 	if len(files) > maxListed {
 		list += fmt.Sprintf(" and %d more (-v lists them)", len(files)-maxListed)

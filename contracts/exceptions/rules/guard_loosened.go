@@ -24,7 +24,7 @@ These changes are reported:
 - lowering a severity, ` + "`semantics.formats`" + ` or ` + "`semantics.protobuf`" + `, or loosening ` + "`fail-on`" + `;
 - raising ` + "`lint.min-confidence`" + ` or ` + "`envelope.max-bytes`" + `;
 - delaying ` + "`org.adopted`" + `, allowing ` + "`same-change`" + `, or no longer refusing CloudEvents;
-- dropping or excluding a published subject;
+- dropping or excluding a published subject, or excluding source code from lint;
 - dropping samples, contracts, consumers, import roots, regions, ` + "`lint.packages`" + ` or
   ` + "`lint.sinks`" + `;
 - declaring an effect other than ` + "`publish`" + ` or ` + "`write`" + ` under ` + "`lint.sinks`" + `;
