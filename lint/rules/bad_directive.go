@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// BadDirective is a comment that was meant to direct lint, and does not.
+// BadDirective reports a comment that looks like a directive and has no effect.
 var BadDirective = evctl.Rule{
 	ID:       "lint/bad-directive",
 	Severity: evctl.Error,
@@ -38,28 +38,26 @@ func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confiden
 	}
 }
 
-// verbs are the words behind evctl: that mean something.
+// verbs are the names of the directives, which follow "//evctl:".
 var verbs = [...]string{"ignore", "publish", "outbox", "store", "event"}
 
-// fault says what is wrong with a directive, and how to mend it; or nothing.
+// fault returns the mistake in a directive and its remedy. Both are empty for a correct directive.
 func fault(d *link.Directive) (message, remedy string) {
 	verb, words := d.Verb()
-	whole := strings.TrimSpace("//evctl:" + strings.Join(append([]string{verb}, words...), " "))
+	wantVerb := "want one of " + strings.Join(verbs[:], ", ")
 	switch {
 	case d.IsComment():
-		return fmt.Sprintf("%q is an ordinary comment: a directive must begin with //evctl:", firstLine(d.Text)), "write " + whole
+		firstLine, _, _ := strings.Cut(d.Text, "\n")
+		corrected := strings.TrimSpace("//evctl:" + verb + " " + strings.Join(words, " "))
+		return fmt.Sprintf("%q is an ordinary comment: a directive must begin with //evctl:", firstLine), "write " + corrected
 	case verb == "":
-		return "//evctl: has no directive name: want one of " + strings.Join(verbs[:], ", "), "write the directive name directly after the colon"
+		return "//evctl: has no directive name: " + wantVerb, "write the directive name directly after the colon"
+	case !slices.Contains(verbs[:], verb):
+		return fmt.Sprintf("unknown directive %q%s", "//evctl:"+verb, suggest.Hint(verb, verbs[:])), wantVerb
 	case verb == "ignore":
 		return ignoreFault(d)
 	case verb == "event":
-		if _, err := gotype.ParseDirective(strings.Join(words, " ")); err != nil {
-			return "//evctl:event " + err.Error(), "write " + gotype.Usage
-		} else if !d.OnType {
-			return "//evctl:event is not in the doc comment of a type", "move the directive into the doc comment of the payload's type"
-		}
-	case verb != "publish" && verb != "outbox" && verb != "store":
-		return fmt.Sprintf("unknown directive %q%s", "//evctl:"+verb, suggest.Hint(verb, verbs[:])), "want one of " + strings.Join(verbs[:], ", ")
+		return eventFault(d)
 	case !d.Declares:
 		return fmt.Sprintf("//evctl:%s is not in the doc comment of a function or an interface method", verb),
 			"move the directive into the doc comment of the function or method"
@@ -67,30 +65,35 @@ func fault(d *link.Directive) (message, remedy string) {
 	return "", ""
 }
 
-// ignoreFault does the same for //evctl:ignore.
-func ignoreFault(d *link.Directive) (message, remedy string) {
-	rule, exception := d.Ignores()
-	const want = "write //evctl:ignore RULE, and then a reason or the id of an exception"
-	var known []string
-	for _, r := range All() {
-		known = append(known, r.ID)
+// eventFault is fault for //evctl:event.
+func eventFault(d *link.Directive) (message, remedy string) {
+	_, words := d.Verb()
+	if _, err := gotype.ParseDirective(strings.Join(words, " ")); err != nil {
+		return "//evctl:event " + err.Error(), "write " + gotype.Usage
 	}
-	switch {
-	case rule == "":
-		return "//evctl:ignore names no rule", want
-	case !slices.Contains(known, rule):
-		if id := "lint/" + rule; slices.Contains(known, id) {
-			return fmt.Sprintf("//evctl:ignore names the unknown rule %q: did you mean %q?", rule, id), want
-		}
-		return fmt.Sprintf("//evctl:ignore names the unknown rule %q%s", rule, suggest.Hint(rule, known)), want
-	case exception == "" && d.Reason() == "":
-		return "//evctl:ignore " + rule + " has no reason and names no exception", want
+	if !d.OnType {
+		return "//evctl:event is not in the doc comment of a type", "move the directive into the doc comment of the payload's type"
 	}
 	return "", ""
 }
 
-// firstLine cuts what a report shows of a comment.
-func firstLine(text string) string {
-	line, _, _ := strings.Cut(text, "\n")
-	return line
+// ignoreFault is fault for //evctl:ignore.
+func ignoreFault(d *link.Directive) (message, remedy string) {
+	const usage = "write //evctl:ignore RULE, and then a reason or the id of an exception"
+	var known []string
+	for _, r := range All() {
+		known = append(known, r.ID)
+	}
+	rule, exception := d.Ignores()
+	switch {
+	case rule == "":
+		return "//evctl:ignore names no rule", usage
+	case slices.Contains(known, "lint/"+rule):
+		return fmt.Sprintf("//evctl:ignore names the unknown rule %q: did you mean %q?", rule, "lint/"+rule), usage
+	case !slices.Contains(known, rule):
+		return fmt.Sprintf("//evctl:ignore names the unknown rule %q%s", rule, suggest.Hint(rule, known)), usage
+	case exception == "" && d.Reason() == "":
+		return "//evctl:ignore " + rule + " has no reason and names no exception", usage
+	}
+	return "", ""
 }

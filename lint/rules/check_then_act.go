@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// CheckThenAct is a look for a key that two requests may take at one time.
+// CheckThenAct reports a lookup of an idempotency key and a separate insert of it, which two requests can interleave.
 var CheckThenAct = evctl.Rule{
 	ID:       "lint/check-then-act",
 	Severity: evctl.Warning,
@@ -35,65 +35,76 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		if f.Library {
 			continue
 		}
-		look, insert := looksThenInserts(f)
-		if look == nil || looksAgain(insert) {
+		lookup, insert := lookupThenInsert(f)
+		if lookup == nil || readsAfterConflict(insert) {
 			continue
 		}
-		finding := f.About(CheckThenAct.At(look.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
-			f.Name, look.Sink, insert.Sink), look, insert)
+		finding := CheckThenAct.At(lookup.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
+			f.Name, lookup.Sink, insert.Sink)
+		finding = f.About(finding, lookup, insert)
 		finding.Path = insert.Sink
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
-		sure := min(look.Confidence, insert.Confidence, link.Medium) // a constraint may stand behind it
-		if insert.InTx || inTx(insert.Site) || isWork(insert) {
-			sure = link.Low
+		confidence := min(lookup.Confidence, insert.Confidence, link.Medium) // a unique constraint may refuse the second insert
+		if insert.InTx || inTx(insert.Site) || createsBusinessRecord(insert) {
+			confidence = link.Low
 		}
-		report(finding, sure)
+		report(finding, confidence)
 	}
 }
 
-// looksThenInserts returns a read of keys and an insert of one behind it. The
-// insert may stand where the read failed: for many clients a row that is not
-// there is an error.
-func looksThenInserts(f *link.Func) (look, insert *link.Effect) {
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			switch {
-			case look == nil && e.Kind == catalog.Read && ofKeys(e):
-				look = e
-			case look != nil && s.Index > look.Site.Index && e.IsWrite() && adds(e) && !e.Ignore && ofKeys(e) && ofOneTable(e, look):
-				return look, e
-			}
+// lookupThenInsert returns a function's first read of keys, and a later insert of a key.
+// The insert may be on the error path of the read: for many clients a missing row is an error.
+func lookupThenInsert(f *link.Func) (lookup, insert *link.Effect) {
+	lookup = firstEffectAt(f.Sites, readsKeys)
+	if lookup == nil {
+		return nil, nil
+	}
+	for e := range effectsAt(sitesAfter(lookup.Site)) {
+		isInsert := e.IsWrite() && addsDuplicate(e)
+		if isInsert && isAboutKeys(e) && mayShareTable(e, lookup) {
+			return lookup, e
 		}
 	}
 	return nil, nil
 }
 
-// isWork reports whether an insert creates a business record that has the key as a column.
-func isWork(insert *link.Effect) bool {
-	return namesTransaction(insert.Table) && !catalog.IsKeyName(insert.Table) && !isInbox(insert.Table)
+// createsBusinessRecord reports whether an insert creates a record such as an order, with the key as one column.
+func createsBusinessRecord(insert *link.Effect) bool {
+	return namesTransaction(insert.Table) && !isKeyTable(insert.Table)
 }
 
-// looksAgain reports whether the key is read when its insert has failed: the request that came second takes the result of the first.
-func looksAgain(insert *link.Effect) bool {
-	at := insert.Site
-	return slices.ContainsFunc(at.In.Sites[at.Index+1:], func(s *link.Site) bool {
-		return len(s.Arms) > len(at.Arms) && !s.Turn.Has(at.Index) &&
-			slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read && ofKeys(e) && ofOneTable(e, insert) })
-	})
-}
-
-// ofOneTable reports whether the tables of two effects are not known to differ.
-func ofOneTable(a, b *link.Effect) bool { return a.Table == b.Table || a.Table == "" || b.Table == "" }
-
-// ofKeys reports whether an effect is about idempotency keys or handled
-// messages, by its table, by its text, or by the name of what has it. A read that only returns the key does not look it up.
-func ofKeys(e *link.Effect) bool {
-	text := sqltext.Normalize(e.At().Roles[catalog.SQL].Text)
-	if _, source, ok := strings.Cut(text, " from "); ok && e.Kind == catalog.Read {
-		text = source
+// readsAfterConflict reports whether the key is read on the error path of its insert.
+// The request that came second then takes the result of the first.
+func readsAfterConflict(insert *link.Effect) bool {
+	for e := range effectsAt(sitesAfter(insert.Site)) {
+		followsFailure := len(e.Site.Arms) > len(insert.Site.Arms) && !e.Site.Turn.Has(insert.Site.Index)
+		if followsFailure && readsKeys(e) && mayShareTable(e, insert) {
+			return true
+		}
 	}
-	return catalog.IsKeyName(e.Table) || isInbox(e.Table) || catalog.IsKeyName(text) ||
-		slices.ContainsFunc(append(e.Through(), e.Site.In), func(f *link.Func) bool {
-			return catalog.IsKeyName(f.Name[strings.LastIndexByte(f.Name, '.')+1:])
-		})
+	return false
+}
+
+// mayShareTable reports whether the tables of two effects are equal, or one is unknown.
+func mayShareTable(a, b *link.Effect) bool {
+	return a.Table == b.Table || a.Table == "" || b.Table == ""
+}
+
+func readsKeys(e *link.Effect) bool { return e.Kind == catalog.Read && isAboutKeys(e) }
+
+func isKeyTable(table string) bool { return catalog.IsKeyName(table) || isInbox(table) }
+
+// isAboutKeys reports whether an effect concerns idempotency keys or handled messages:
+// by its table, by its SQL, or by the name of a function in its call chain.
+func isAboutKeys(e *link.Effect) bool {
+	sql := sqltext.Normalize(e.At().Roles[catalog.SQL].Text)
+	_, afterColumns, hasFrom := strings.Cut(sql, " from ")
+	if hasFrom && e.Kind == catalog.Read { // a query that only returns the key does not look it up
+		sql = afterColumns
+	}
+	if isKeyTable(e.Table) || catalog.IsKeyName(sql) {
+		return true
+	}
+	chain := append(e.Through(), e.Site.In)
+	return slices.ContainsFunc(chain, func(f *link.Func) bool { return catalog.IsKeyName(unqualified(f.Name)) })
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// CommitBeforeEffect is a message that is acknowledged before it is dealt with.
+// CommitBeforeEffect reports a message that is acknowledged before its processing has finished.
 var CommitBeforeEffect = evctl.Rule{
 	ID:       "lint/commit-before-effect",
 	Severity: evctl.Error,
@@ -30,149 +30,182 @@ idempotent.`,
 
 func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		ack, effect := ackFirst(f)
-		how := "before processing it"
+		ack, work := ackBeforeWork(f)
+		when := "before processing it"
 		if ack == nil {
-			ack, effect = ackMeanwhile(f)
-			how = "while it may still be processed asynchronously"
+			ack, work = ackDuringWork(f)
+			when = "while it may still be processed asynchronously"
 		}
 		if ack == nil {
 			continue
 		}
-		finding := f.About(CommitBeforeEffect.At(ack.Site.Pos, "%s acknowledges the message (%s) %s (%s)", f.Name, ack.Sink, how, effect.Sink), ack, effect)
+		finding := f.About(CommitBeforeEffect.At(ack.Site.Pos, "%s acknowledges the message (%s) %s (%s)", f.Name, ack.Sink, when, work.Sink), ack, work)
 		finding.Path = ack.Sink
 		finding.Remedy = "acknowledge the message after processing has finished"
-		report(finding, min(ack.Confidence, effect.Confidence))
+		report(finding, min(ack.Confidence, work.Confidence))
 	}
 }
 
-// ackFirst returns an acknowledgement and an effect that follows it. What
-// follows may also be a read, if nothing was done before: it is the first step
-// of dealing with the message, and may fail.
-func ackFirst(f *link.Func) (ack, effect *link.Effect) {
+// plainAck returns the acknowledgement of a call site that does no lasting work itself, or nil.
+func plainAck(s *link.Site) *link.Effect {
+	ack := firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
+	if ack == nil || hasLastingEffect(s) {
+		return nil
+	}
+	return ack
+}
+
+// ackBeforeWork returns an acknowledgement, and work on the same message that follows it:
+//
+//	msg.Ack()
+//	store(msg)
+func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 	for _, s := range f.Sites {
-		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
-		if acks < 0 || keys.Lasting(s) != nil || endsTurn(f.Body, s.Index) {
+		ack := plainAck(s)
+		if ack == nil || endsIteration(f.Body, s.Index) {
 			continue
 		}
-		ack := s.Effects[acks]
-		idle := !slices.ContainsFunc(f.Sites[:s.Index], func(before *link.Site) bool { return keys.Lasting(before) != nil || has(before, catalog.Read) })
-		for _, later := range f.Sites[s.Index+1:] {
-			e := keys.Lasting(later)
-			if !idle && e != nil && isBroadcast(e) { // tells listeners of work that is done
-				e = nil
-				if i := slices.IndexFunc(later.Effects, func(o *link.Effect) bool { return keys.Lasts(o) && !isBroadcast(o) }); i >= 0 {
-					e = later.Effects[i]
-				}
+		hasBegun := slices.ContainsFunc(sitesBefore(s), hasLastingEffect) || anySiteHas(sitesBefore(s), catalog.Read)
+		for _, later := range sitesAfter(s) {
+			work := workAfterAck(later, ack, hasBegun)
+			if work == nil || !link.Together(ack, work) {
+				continue
 			}
-			if e == nil && idle && ack.Next == nil {
-				e = readEffect(later)
-			}
-			if e != nil && link.Together(ack, e) && later.Turn.Has(s.Index) && (relay.SameGoroutine(s, later) || relay.Starts(s, later)) {
-				return ack, e
+			isOrdered := relay.SameGoroutine(s, later) || relay.Starts(s, later)
+			if isOrdered && later.Turn.Has(s.Index) {
+				return ack, work
 			}
 		}
 	}
 	return nil, nil
 }
 
-// ackMeanwhile returns an acknowledgement, and what was begun before it and not
-// waited for: a goroutine that has an effect, or the message sent on a channel.
-func ackMeanwhile(f *link.Func) (ack, effect *link.Effect) {
-	for _, s := range f.Sites {
-		acks := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
-		worksNow := func(before *link.Site) bool {
-			return before.How == s.How && relay.SameGoroutine(before, s) && keys.Lasting(before) != nil
+// workAfterAck returns the effect of a call site that counts as processing, or nil. If processing has begun
+// before the acknowledgement, a broadcast only announces its end. If it has not, even a read is its first step.
+func workAfterAck(s *link.Site, ack *link.Effect, hasBegun bool) *link.Effect {
+	work := keys.Lasting(s)
+	switch {
+	case hasBegun && work != nil && isBroadcast(work):
+		return firstEffect(s.Effects, func(e *link.Effect) bool { return keys.Lasts(e) && !isBroadcast(e) })
+	case !hasBegun && work == nil && isDirectAck(ack):
+		return effectOfKind(s, catalog.Read)
+	}
+	return work
+}
+
+// endsIteration reports whether a call site is in a block that ends with continue or break.
+// The code after that block is about other messages.
+func endsIteration(steps []effects.Step, site int) bool {
+	leavesLoop := endsWith(steps, effects.Leave)
+	inArm := func(arm effects.Arm) bool { return endsIteration(arm.Steps, site) }
+	return slices.ContainsFunc(steps, func(step effects.Step) bool {
+		if step.Op == effects.Do && step.Site == site {
+			return leavesLoop
 		}
-		if acks < 0 || keys.Lasting(s) != nil || slices.ContainsFunc(f.Sites[:s.Index], worksNow) {
+		return endsIteration(step.Steps, site) || slices.ContainsFunc(step.Arms, inArm)
+	})
+}
+
+// ackDuringWork returns an acknowledgement, and asynchronous work that was started before it and not awaited:
+//
+//	go store(msg)
+//	msg.Ack()
+func ackDuringWork(f *link.Func) (ack, work *link.Effect) {
+	for _, s := range f.Sites {
+		ack := plainAck(s)
+		if ack == nil || followsSynchronousWork(s) {
 			continue
 		}
-		for _, begun := range f.Sites[:s.Index] {
-			if e := begins(begun, s.Effects[acks]); e != nil && s.Turn.Has(begun.Index) && link.Together(s.Effects[acks], e) && !relay.Awaited(begun, s) {
-				return s.Effects[acks], e
+		for _, earlier := range sitesBefore(s) {
+			work := asynchronousWork(earlier, ack)
+			if work == nil || !s.Turn.Has(earlier.Index) {
+				continue
+			}
+			if link.Together(ack, work) && !relay.Awaited(earlier, s) {
+				return ack, work
 			}
 		}
 	}
 	return nil, nil
 }
 
-// begins returns what a site leaves to another goroutine than that of the
-// acknowledgement.
-func begins(s *link.Site, ack *link.Effect) *link.Effect {
+// followsSynchronousWork reports whether the goroutine of a call site has a lasting effect before that site.
+func followsSynchronousWork(s *link.Site) bool {
+	return slices.ContainsFunc(sitesBefore(s), func(earlier *link.Site) bool {
+		return earlier.How == s.How && relay.SameGoroutine(earlier, s) && hasLastingEffect(earlier)
+	})
+}
+
+// asynchronousWork returns the effect by which a call site leaves the message to another goroutine
+// than that of the acknowledgement: the work of a go statement, or a send on a channel.
+func asynchronousWork(s *link.Site, ack *link.Effect) *link.Effect {
 	if relay.Starts(ack.Site, s) {
 		return keys.Lasting(s)
 	}
 	if !relay.SameGoroutine(ack.Site, s) {
 		return nil
 	}
-	library := catalog.Entry{Func: ack.Func}.Package()
+	library := brokerLibrary(catalog.Entry{Func: ack.Func}.Package())
 	for _, e := range s.Effects {
-		if e.Kind == catalog.HandOff && relay.Inline(e) && isMessage(e.At().In, e.At().Roles[catalog.Value], library, 0) {
+		isChannelSend := e.Kind == catalog.HandOff && relay.Inline(e)
+		if isChannelSend && library.isMessage(e.At().In, e.At().Roles[catalog.Value], 0) {
 			return e
 		}
 	}
-	return submits(s, library)
+	return library.sendInCallee(s)
 }
 
-// submits returns the send by which a callee, such as a worker pool's Submit,
-// queues the message that it is given without waiting for the result.
-func submits(s *link.Site, library string) *link.Effect {
-	for _, t := range s.Targets {
-		if slices.ContainsFunc(t.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Await }) {
+// A brokerLibrary is the import path of a broker's client.
+type brokerLibrary string
+
+// sendInCallee returns the channel send by which a callee, such as a worker pool's Submit,
+// queues the message that it is passed, without waiting for the result.
+func (l brokerLibrary) sendInCallee(s *link.Site) *link.Effect {
+	isPassedMessage := func(v effects.Value) bool {
+		return isOwnParam(v) && v.Index < len(s.Args) && l.isMessage(s.In, s.Args[v.Index], 0)
+	}
+	sendsMessage := func(e *link.Effect) bool {
+		sent := e.Site.Roles[catalog.Value]
+		return e.Kind == catalog.HandOff && (isPassedMessage(sent) || slices.ContainsFunc(sent.Parts, isPassedMessage))
+	}
+	for _, callee := range s.Targets {
+		waits := slices.ContainsFunc(callee.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Await })
+		if waits || callee.Arg >= 0 {
 			continue
 		}
-		isGiven := func(v effects.Value) bool {
-			return v.Kind == effects.Param && v.Of == "" && v.Index < len(s.Args) && isMessage(s.In, s.Args[v.Index], library, 0)
-		}
-		for _, e := range t.Effects {
-			if v := e.Site.Roles[catalog.Value]; e.Kind == catalog.HandOff && t.Arg < 0 && (isGiven(v) || slices.ContainsFunc(v.Parts, isGiven)) {
-				send := *e
-				send.Site, send.Next = s, e
-				return &send
-			}
+		if inCallee := firstEffect(callee.Effects, sendsMessage); inCallee != nil {
+			send := *inCallee
+			send.Site, send.Next = s, inCallee
+			return &send
 		}
 	}
 	return nil
 }
 
-// isMessage reports whether a value is, or wraps, a message of a library: one that
-// was fetched, its body, or a parameter of a handler or of a literal.
-func isMessage(f *link.Func, v effects.Value, library string, depth int) bool {
+// maxMessageDepth bounds the fields, calls and wrappers between a message and a value that holds it.
+const maxMessageDepth = 4
+
+// isMessage reports whether a value of f is, or wraps, a message of the library:
+// a fetched message, its body, or a parameter of a handler or of a function literal.
+func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool {
 	switch {
-	case depth > 4:
+	case depth > maxMessageDepth:
 		return false
 	case v.Kind == effects.Param:
 		return f.Consumer || f.Outer != ""
-	case v.Base != nil: // a field of it
-		return isMessage(f, *v.Base, library, depth+1)
+	case v.Base != nil: // a field of the message
+		return l.isMessage(f, *v.Base, depth+1)
 	case v.Kind == effects.Field: // in a wrapper, only the name of the field is kept
-		name := v.Text[strings.LastIndexByte(v.Text, '.')+1:]
-		return strings.HasPrefix(v.Text, library+".") && slices.Contains([]string{"Value", "Body", "Data", "Payload"}, name)
-	case v.Kind == effects.Result && v.Of == "" && v.Index < len(f.Sites):
-		s := f.Sites[v.Index]
-		if s.Site.Has(catalog.Fetch) || isMessage(f, s.Recv, library, depth+1) {
+		return strings.HasPrefix(v.Text, string(l)+".") && isOneOf(unqualified(v.Text), "Value", "Body", "Data", "Payload")
+	}
+	parts := v.Parts
+	if call := producerOf(f, v); call != nil {
+		if call.Site.Has(catalog.Fetch) || l.isMessage(f, call.Recv, depth+1) {
 			return true
 		}
-		if v.Type != "" && len(s.Effects) == 0 { // a constructor or a decoder
-			v.Parts = s.Args
+		if isConstructor := v.Type != "" && len(call.Effects) == 0; isConstructor { // or a decoder
+			parts = call.Args
 		}
 	}
-	return slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return isMessage(f, part, library, depth+1) })
-}
-
-// endsTurn reports whether a site stands on a way that ends in the next turn of
-// a loop: what comes behind the loop is about other messages.
-func endsTurn(steps []effects.Step, site int) bool {
-	ends := len(steps) > 0 && steps[len(steps)-1].Op == effects.Leave
-	return slices.ContainsFunc(steps, func(step effects.Step) bool {
-		return ends && step.Op == effects.Do && step.Site == site || endsTurn(step.Steps, site) ||
-			slices.ContainsFunc(step.Arms, func(arm effects.Arm) bool { return endsTurn(arm.Steps, site) })
-	})
-}
-
-func readEffect(s *link.Site) *link.Effect {
-	if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Read }); i >= 0 {
-		return s.Effects[i]
-	}
-	return nil
+	return slices.ContainsFunc(parts, func(part effects.Value) bool { return l.isMessage(f, part, depth+1) })
 }

@@ -5,11 +5,10 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// CommitErrorIgnored is a commit whose outcome nobody looks at.
+// CommitErrorIgnored reports a commit whose error is discarded.
 var CommitErrorIgnored = evctl.Rule{
 	ID:       "lint/commit-error-ignored",
 	Severity: evctl.Error,
@@ -36,29 +35,16 @@ func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Co
 	}
 }
 
-// droppedCommit returns the commit of a site that drops its error. What also
-// begins the transaction has an error of its own to tell, about all of it.
+// droppedCommit returns the commit of a call site that discards its error, or nil.
+// A call that also begins the transaction does not count: its error is about the whole operation.
 func droppedCommit(s *link.Site) *link.Effect {
-	if !s.Dropped || slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Begin }) || onlyReads(s.In) {
+	if !s.Dropped || has(s, catalog.Begin) || onlyReads(s.In) {
 		return nil
 	}
-	for _, e := range s.Effects {
-		if e.Kind == catalog.Commit && e.Arg < 0 {
-			return e
-		}
-	}
-	return nil
+	return firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Commit && e.Arg < 0 })
 }
 
-// onlyReads reports whether a function reads and changes nothing: its commit
-// only ends the transaction.
+// onlyReads reports whether a function reads and changes nothing, so that its commit only ends the transaction.
 func onlyReads(f *link.Func) bool {
-	reads := false
-	for _, s := range f.Sites {
-		if keys.Lasting(s) != nil {
-			return false
-		}
-		reads = reads || has(s, catalog.Read)
-	}
-	return reads
+	return anySiteHas(f.Sites, catalog.Read) && !slices.ContainsFunc(f.Sites, hasLastingEffect)
 }

@@ -12,8 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// DedupNotAtomic is a mark that a message was handled, beside the work and not
-// with it.
+// DedupNotAtomic reports a message or request that is marked as handled outside the transaction of its work.
 var DedupNotAtomic = evctl.Rule{
 	ID:       "lint/dedup-not-atomic",
 	Severity: evctl.Error,
@@ -42,97 +41,95 @@ With pavedroad, lint takes three things for an open transaction: ` + "`Middlewar
 }
 
 func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	checkLibraryHandlers(p, report)
+	for _, h := range proofsOf(p).handlers {
+		checkPavedHandler(p, h, report)
+	}
 	wrapped := wrappedHandlers(p)
 	for _, f := range p.Funcs {
 		if !consumes(f) && !wrapped[f] {
 			continue
 		}
-		if look, work, mark := lookWorkMark(f); mark != nil {
-			finding := f.About(DedupNotAtomic.At(mark.Site.Pos, "%s checks for a duplicate message (%s), does the work (%s), and marks the message as handled in a separate step (%s)",
-				f.Name, look.Sink, work.Sink, mark.Sink), look, work, mark)
-			finding.Path = mark.Sink
-			finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
-			report(finding, min(look.Confidence, work.Confidence, mark.Confidence))
-		}
-	}
-}
-
-// checkLibraryHandlers reports the handlers of pavedroad that write outside its transaction.
-func checkLibraryHandlers(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	for _, h := range proofsOf(p).handlers {
-		question, record, key := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
-		if h.Inbox {
-			question, record, key = link.InboxQuestion, "its inbox record", ""
-		}
-		if h.Func == nil {
-			p.Answers = append(p.Answers, link.Answer{Question: question, Position: h.Given.Pos, Subject: h.Given.In.Subject(),
-				Reason: "the handler that pavedroad is given could not be found, so its writes were not checked", Remedy: "give pavedroad a function or a method by its name"})
+		lookup, work, mark := lookupWorkMark(f)
+		if mark == nil {
 			continue
 		}
-		found := h.found
-		switch e := found.Effect; {
-		case e == nil:
-		case found.State == transaction.Safe && !h.steps.Safe(): // lint/resume-changes-input has the answer
-		case found.State != transaction.Unsafe:
-			p.Answers = append(p.Answers, answerOn(question, e, found.Verdict).Showing(e.Chain(), found.Related))
-		default:
-			finding := h.About(DedupNotAtomic.At(e.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, e.Sink, record), e)
-			finding.Path, finding.Key = e.Sink, key+finding.Key
-			finding.Remedy = "write through the transaction that the library provides"
-			report(finding, e.Confidence)
-		}
+		finding := DedupNotAtomic.At(mark.Site.Pos, "%s checks for a duplicate message (%s), does the work (%s), and marks the message as handled in a separate step (%s)",
+			f.Name, lookup.Sink, work.Sink, mark.Sink)
+		finding = f.About(finding, lookup, work, mark)
+		finding.Path, finding.Remedy = mark.Sink, useInbox
+		report(finding, min(lookup.Confidence, work.Confidence, mark.Confidence))
 	}
 }
 
-// lookWorkMark returns a look into a cache, a write behind it, and a write to a
-// cache behind that. The work may stand where the look failed: for many clients
-// a key that is not there is an error.
-func lookWorkMark(f *link.Func) (look, work, mark *link.Effect) {
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			switch {
-			case e.Kind == catalog.CacheRead && look == nil:
-				look = e
-			case look != nil && work == nil && e.IsWrite() && s.Index > look.Site.Index:
-				work = e
-			case work != nil && marksHandled(e) && link.Together(work, e) && s.Index > work.Site.Index && ofOneStore(look, e):
-				return look, work, e
-			}
-		}
+// checkPavedHandler reports a handler of pavedroad that writes outside pavedroad's transaction.
+func checkPavedHandler(p *link.Program, h provedHandler, report func(evctl.Finding, link.Confidence)) {
+	question, record, keyPrefix := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
+	if h.Inbox {
+		question, record, keyPrefix = link.InboxQuestion, "its inbox record", ""
 	}
-	return nil, nil, nil
+	write := h.found.Effect
+	switch {
+	case h.Func == nil:
+		p.Answers = append(p.Answers, link.Answer{
+			Question: question, Position: h.Given.Pos, Subject: h.Given.In.Subject(),
+			Reason: "the handler that pavedroad is given could not be found, so its writes were not checked",
+			Remedy: "give pavedroad a function or a method by its name",
+		})
+	case write == nil:
+		return
+	case h.found.State == transaction.Safe && !h.steps.Safe():
+		return // lint/resume-changes-input has the answer
+	case h.found.State != transaction.Unsafe:
+		answer := answerOn(question, write, h.found.Verdict)
+		p.Answers = append(p.Answers, answer.Showing(write.Chain(), h.found.Related))
+	default:
+		finding := DedupNotAtomic.At(write.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, write.Sink, record)
+		finding = h.About(finding, write)
+		finding.Path, finding.Key = write.Sink, keyPrefix+finding.Key
+		finding.Remedy = "write through the transaction that the library provides"
+		report(finding, write.Confidence)
+	}
 }
 
-// marksHandled reports whether an effect on a cache may be the mark. A set-if-absent
+// lookupWorkMark returns a read of a cache, a later write of state, and a still later write to that cache:
+//
+//	if cache.Exists(id) { return }
+//	db.Exec(…)
+//	cache.Set(id)
+//
+// The work may be on the error path of the lookup: for many clients a missing key is an error.
+func lookupWorkMark(f *link.Func) (lookup, work, mark *link.Effect) {
+	lookup = firstEffectAt(f.Sites, func(e *link.Effect) bool { return e.Kind == catalog.CacheRead })
+	if lookup == nil {
+		return nil, nil, nil
+	}
+	work = firstEffectAt(sitesAfter(lookup.Site), (*link.Effect).IsWrite)
+	if work == nil {
+		return nil, nil, nil
+	}
+	mark = firstEffectAt(sitesAfter(work.Site), func(e *link.Effect) bool {
+		return marksHandled(e) && link.Together(work, e) && mayShareCache(lookup, e)
+	})
+	return lookup, work, mark
+}
+
+// marksHandled reports whether an effect on a cache may mark a message as handled. A set-if-absent
 // may also take a lock, so it counts only in code that is about idempotency keys.
 func marksHandled(e *link.Effect) bool {
-	return e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard && slices.ContainsFunc(e.Through(), keys.About)
+	if e.Kind == catalog.CacheGuard {
+		return slices.ContainsFunc(e.Through(), keys.About)
+	}
+	return e.Kind == catalog.CacheWrite
 }
 
-// ofOneStore reports whether two effects on caches are of one: a method of the
-// same type has them, or they are called on the same field.
-func ofOneStore(a, b *link.Effect) bool {
-	look, mark := a.At(), b.At()
-	if a.Next != nil && b.Next != nil && look.In.Recv == mark.In.Recv {
+// mayShareCache reports whether two effects may use one cache: they are in methods of one type,
+// or their receivers are not two different fields.
+func mayShareCache(a, b *link.Effect) bool {
+	callA, callB := a.At(), b.At()
+	inCallees := a.Next != nil && b.Next != nil
+	if inCallees && callA.In.Recv == callB.In.Recv {
 		return true
 	}
-	return look.Recv.Kind != effects.Field || mark.Recv.Kind != effects.Field || look.Recv.Text == mark.Recv.Text
-}
-
-// consumes reports whether a function deals with messages that a broker may
-// deliver again: it fetches or acknowledges them, or a library calls it with
-// each.
-func consumes(f *link.Func) bool {
-	if f.Consumer {
-		return true
-	}
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			if e.Kind == catalog.Fetch || e.Kind == catalog.Ack {
-				return true
-			}
-		}
-	}
-	return false
+	onFields := callA.Recv.Kind == effects.Field && callB.Recv.Kind == effects.Field
+	return !onFields || callA.Recv.Text == callB.Recv.Text
 }

@@ -2,15 +2,12 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// DualWrite is a write of state and a publish that no outbox joins.
+// DualWrite reports a write of state and a publish that no outbox joins.
 var DualWrite = evctl.Rule{
 	ID:       "lint/dual-write",
 	Severity: evctl.Error,
@@ -167,21 +164,21 @@ is undecided beside a write.`,
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, m := range p.Meets() {
-		if m.InTx {
+		if m.InTx { // see PublishInTx
 			continue
 		}
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Sink, m.Publish.Sink)
 		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
-		if isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, func(e *link.Effect) bool { return !isBroadcast(e) }) {
+		if onlyBroadcasts(m) {
 			f.Severity = evctl.Warning
 		}
 		report(m.About(f), m.Confidence())
 	}
 }
 
-// isBroadcast reports whether a publish reaches only those who listen at that moment.
-func isBroadcast(e *link.Effect) bool {
-	at := e.Described()
-	return e.Kind == catalog.Publish && (at.Notes[note.Durable] == "no" || strings.HasSuffix(strings.ToUpper(at.Roles[catalog.Command].Text), "PUBLISH"))
+// onlyBroadcasts reports whether every publish of a pair's call is a broadcast, whose loss is often accepted.
+func onlyBroadcasts(m link.Meet) bool {
+	isDurable := func(publish *link.Effect) bool { return !isBroadcast(publish) }
+	return isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, isDurable)
 }

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -9,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// EventIDNotUUIDv7 is an id of an event that says nothing about its time.
+// EventIDNotUUIDv7 reports an event id that is generated in another form than UUIDv7.
 var EventIDNotUUIDv7 = evctl.Rule{
 	ID:       "lint/event-id-not-uuidv7",
 	Severity: evctl.Info,
@@ -25,31 +26,36 @@ suggests that the value is an event id, and for ULIDs and similar ids, which als
 func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			name := s.Roles[catalog.Key].Text
-			if !s.Site.Has(catalog.SetKey) || !catalog.IsEventID(name) && s.Notes["kind"] != "event-id" {
+			if !setsEventID(s) {
 				continue
 			}
-			if name == "" { // a setter
-				name = "id"
-			}
-			made := keys.Minted(f, s.Roles[catalog.Value], 0)
-			if made == nil || !made.Site.Has(catalog.NewID) {
+			generator := keys.Minted(f, s.Roles[catalog.Value], 0)
+			if generator == nil || !generator.Site.Has(catalog.NewID) {
 				continue
 			}
-			finding := EventIDNotUUIDv7.At(s.Pos, "%s generates an event id with %s, want a UUIDv7", f.Name, link.SinkName(made.Func))
-			finding.Subject, finding.Path, finding.Key = f.Subject(), name, name
-			finding.Related = []evctl.Related{{Position: made.Pos, Message: "generated here"}}
+			field := cmp.Or(s.Roles[catalog.Key].Text, "id") // a setter has no field name
+			finding := EventIDNotUUIDv7.At(s.Pos, "%s generates an event id with %s, want a UUIDv7", f.Name, link.SinkName(generator.Func))
+			finding.Subject, finding.Path, finding.Key = f.Subject(), field, field
+			finding.Related = []evctl.Related{{Position: generator.Pos, Message: "generated here"}}
 			finding.Remedy = "generate the id with uuid.NewV7"
-			report(finding, sureOfEventID(name, made.Notes["kind"]))
+			report(finding, eventIDConfidence(field, generator))
 		}
 	}
 }
 
-// sureOfEventID says how sure it is that what is called so is the id of an
-// event and not of a row about one, and that it says nothing about time.
-func sureOfEventID(name, kind string) link.Confidence {
-	ordered := kind == "ulid" || kind == "ksuid" || kind == "xid" || kind == "snowflake"
-	if ordered || strings.Contains(name, ".") {
+// setsEventID reports whether a call site sets the id of an event, by the field's name or by the catalogue.
+func setsEventID(s *link.Site) bool {
+	if !s.Site.Has(catalog.SetKey) {
+		return false
+	}
+	return catalog.IsEventID(s.Roles[catalog.Key].Text) || s.Notes["kind"] == "event-id"
+}
+
+// eventIDConfidence is low for an id that sorts by time anyway, and for a qualified field
+// such as Event.ID, which may be the id of a row about an event.
+func eventIDConfidence(field string, generator *link.Site) link.Confidence {
+	sortsByTime := isOneOf(generator.Notes["kind"], "ulid", "ksuid", "xid", "snowflake")
+	if sortsByTime || strings.Contains(field, ".") {
 		return link.Low
 	}
 	return link.Medium

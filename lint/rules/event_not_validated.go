@@ -1,14 +1,12 @@
 package rules
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/provenance"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// eventNotValidated is an outbox insert of an event that nothing has validated.
+// eventNotValidated reports an outbox insert of an event that was not validated.
 var eventNotValidated = evctl.Rule{
 	ID:       "lint/event-not-validated",
 	Severity: evctl.Warning,
@@ -27,17 +25,16 @@ In a repository without schemas the finding is a note, which ` + "`-v`" + ` list
 }
 
 func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	x := provenance.New(p)
+	values := provenance.New(p)
 	for _, f := range p.Funcs {
 		if f.Library || f.Generated {
 			continue
 		}
 		for _, s := range f.Sites {
-			i := slices.IndexFunc(s.Effects, provenance.InsertsEvent)
-			if i < 0 || x.Validated(s) {
+			e := firstEffect(s.Effects, provenance.InsertsEvent)
+			if e == nil || values.Validated(s) {
 				continue
 			}
-			e := s.Effects[i]
 			finding := f.About(eventNotValidated.At(s.Pos, "%s inserts an event into the outbox (%s) without validating it", f.Name, e.Sink), e)
 			finding.Path = e.Sink
 			finding.Remedy = "validate the event with an envelope.Validator before the insert"

@@ -7,7 +7,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -15,7 +14,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// HandlerIgnoresIdempotencyKey is an endpoint that cannot tell a repetition.
+// HandlerIgnoresIdempotencyKey reports an endpoint that cannot recognise a repeated request.
 var HandlerIgnoresIdempotencyKey = evctl.Rule{
 	ID:       "lint/handler-ignores-idempotency-key",
 	Severity: evctl.Warning,
@@ -40,108 +39,145 @@ is not wrapped is a warning for any write, and for any use of the middleware's t
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	if keyMiddleware(p) {
+	if hasKeyMiddleware(p) {
 		return
 	}
-	type unkeyed struct {
-		finding    evctl.Finding
-		confidence link.Confidence
-	}
-	var found []*unkeyed
-	library, byHandler := paved.New(p), map[*link.Func]*unkeyed{}
+	c := &routeCheck{Program: p, pavedRoad: paved.New(p), byHandler: map[*link.Func]*unkeyedHandler{}}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if !s.Site.Has(catalog.Route) {
-				continue
-			}
-			r, used := facts.RouteOf(p, s), library.Used(s)
-			if !mutates(r, http.MethodPost) && (!used || !mutates(r, http.MethodPatch)) || library.Wraps(s) {
-				continue
-			}
-			name := strings.TrimSpace(strings.ToUpper(r.Methods[0]) + " " + r.Path.Text)
-			for _, h := range r.Handlers {
-				e, format := createsUnkeyed(p, h), "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
-				if e == nil && used {
-					e, format = changesUnwrapped(p, library, h), "%s handles %s and changes state (%s), but the idempotency middleware does not wrap it"
-				}
-				if e == nil {
-					continue
-				}
-				severity := evctl.Info
-				if used || namesTransaction(r.Path.Text[strings.LastIndexByte(strings.TrimSuffix(r.Path.Text, "/"), '/')+1:]+" "+e.Table+" "+h.Name) {
-					severity = evctl.Warning
-				}
-				if first := byHandler[h]; first != nil {
-					first.finding.Severity = max(first.finding.Severity, severity)
-					first.finding.Routes = append(first.finding.Routes, r.Patterns()...)
-					continue
-				}
-				finding := h.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, h.Name, name, e.Sink), e)
-				finding.Severity, finding.Path, finding.Routes = severity, e.Sink, r.Patterns()
-				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "the route"})
-				finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
-				if used {
-					finding.Remedy = "pass the handler through the middleware's Handle"
-				}
-				sure := e.Confidence
-				if !used && (followsTransition(e) || isInbox(e.Table)) {
-					sure = link.Low
-				}
-				byHandler[h] = &unkeyed{finding, sure}
-				found = append(found, byHandler[h])
+			if s.Site.Has(catalog.Route) {
+				c.checkRoute(s)
 			}
 		}
 	}
-	for _, u := range found {
-		report(u.finding, u.confidence)
+	for _, handler := range c.found {
+		report(handler.finding, handler.confidence)
 	}
 }
 
-// changesUnwrapped returns what a handler outside pavedroad's middleware changes, unless
-// the handler takes care of keys by itself.
-func changesUnwrapped(p *link.Program, library *paved.Index, h *link.Func) *link.Effect {
-	needsWrap := library.Reaches(h, note.RoleTx) != nil
-	if !needsWrap && (keys.Handles(p, h) || p.CarriesKey(h)) {
+// A routeCheck collects one finding for each handler, with all routes that lead to the handler.
+type routeCheck struct {
+	*link.Program
+	pavedRoad *paved.Index
+	found     []*unkeyedHandler
+	byHandler map[*link.Func]*unkeyedHandler
+}
+
+type unkeyedHandler struct {
+	finding    evctl.Finding
+	confidence link.Confidence
+}
+
+// A registration is a route, with the call site that adds it to a router.
+type registration struct {
+	facts.Route
+	site          *link.Site
+	usesPavedRoad bool // the route's service uses pavedroad's idempotency middleware
+}
+
+// checkRoute judges the handlers of a POST route, and with pavedroad also those of a PATCH route.
+func (c *routeCheck) checkRoute(s *link.Site) {
+	r := registration{Route: facts.RouteOf(c.Program, s), site: s, usesPavedRoad: c.pavedRoad.Used(s)}
+	isCheckedPatch := r.usesPavedRoad && mutates(r.Route, http.MethodPatch)
+	needsKey := mutates(r.Route, http.MethodPost) || isCheckedPatch
+	if !needsKey || c.pavedRoad.Wraps(s) {
+		return
+	}
+	for _, handler := range r.Handlers {
+		if e := c.unkeyedCreation(handler); e != nil {
+			c.add(r, e, "%s handles %s and creates a record on every request (%s), but reads no idempotency key")
+			continue
+		}
+		if !r.usesPavedRoad {
+			continue
+		}
+		if e := c.unwrappedChange(handler); e != nil {
+			c.add(r, e, "%s handles %s and changes state (%s), but the idempotency middleware does not wrap it")
+		}
+	}
+}
+
+// add records a handler's effect. The format takes the handler, the route and the effect.
+func (c *routeCheck) add(r registration, e *link.Effect, format string) {
+	handler := e.Site.In
+	if known := c.byHandler[handler]; known != nil {
+		known.finding.Severity = max(known.finding.Severity, r.severity(e))
+		known.finding.Routes = append(known.finding.Routes, r.Patterns()...)
+		return
+	}
+	route := strings.TrimSpace(strings.ToUpper(r.Methods[0]) + " " + r.Path.Text)
+	finding := handler.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, handler.Name, route, e.Sink), e)
+	finding.Severity, finding.Path, finding.Routes = r.severity(e), e.Sink, r.Patterns()
+	finding.Related = append(finding.Related, evctl.Related{Position: r.site.Pos, Message: "the route"})
+	finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
+	confidence := e.Confidence
+	if r.usesPavedRoad {
+		finding.Remedy = "pass the handler through the middleware's Handle"
+	} else if followsTransition(e) || isInbox(e.Table) {
+		confidence = link.Low
+	}
+	c.byHandler[handler] = &unkeyedHandler{finding, confidence}
+	c.found = append(c.found, c.byHandler[handler])
+}
+
+// severity is a warning with pavedroad, or if the path, the table or the handler names a business transaction.
+func (r registration) severity(e *link.Effect) evctl.Severity {
+	resource := lastSegment(strings.TrimSuffix(r.Path.Text, "/"))
+	if r.usesPavedRoad || namesTransaction(resource+" "+e.Table+" "+e.Site.In.Name) {
+		return evctl.Warning
+	}
+	return evctl.Info
+}
+
+// unkeyedCreation returns the insert, request or publish that a handler repeats for each request, unless it uses a key.
+func (c *routeCheck) unkeyedCreation(handler *link.Func) *link.Effect {
+	if c.usesKeys(handler) {
 		return nil
 	}
-	for _, s := range h.Sites {
-		if e := keys.Lasting(s); e != nil && (needsWrap || !e.Ignore) {
+	for e := range effectsAt(handler.Sites) {
+		if e.Kind == catalog.Publish {
+			return e
+		}
+		if !addsDuplicate(e) {
+			continue
+		}
+		isHarmless := e.Kind == catalog.Mutate && takesNoKey(c.Program, e)
+		if !isHarmless {
 			return e
 		}
 	}
 	return nil
 }
 
-// mutates reports whether a route's first method is the given one, and its path does not say that
-// it reads or signs in.
-func mutates(r facts.Route, method string) bool {
-	return len(r.Methods) > 0 && strings.EqualFold(r.Methods[0], method) && (r.Path.Kind != effects.Const || !catalog.IsSafePath(r.Path.Text))
+// unwrappedChange returns a lasting effect of a handler outside pavedroad's middleware, unless the handler
+// is idempotent by itself. A handler that asks for the middleware's transaction always needs the middleware.
+func (c *routeCheck) unwrappedChange(handler *link.Func) *link.Effect {
+	needsMiddleware := c.pavedRoad.Reaches(handler, note.RoleTx) != nil
+	if !needsMiddleware && c.usesKeys(handler) {
+		return nil
+	}
+	for _, s := range handler.Sites {
+		e := keys.Lasting(s)
+		if e != nil && (needsMiddleware || !e.Ignore) {
+			return e
+		}
+	}
+	return nil
 }
 
-// keyMiddleware reports whether some middleware of the program reads a key.
-func keyMiddleware(p *link.Program) bool {
+func (c *routeCheck) usesKeys(handler *link.Func) bool {
+	return keys.Handles(c.Program, handler) || c.CarriesKey(handler)
+}
+
+// hasKeyMiddleware reports whether some middleware of the program reads a key.
+func hasKeyMiddleware(p *link.Program) bool {
+	readsKey := func(middleware *link.Func) bool { return keys.Handles(p, middleware) }
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Middleware) && slices.ContainsFunc(p.Registered(s), func(m *link.Func) bool { return keys.Handles(p, m) }) {
+			if s.Site.Has(catalog.Middleware) && slices.ContainsFunc(p.Registered(s), readsKey) {
 				return true
 			}
 		}
 	}
 	return false
-}
-
-// createsUnkeyed returns what a handler adds, or hands to a broker, on each
-// request, if nothing in it looks at a key.
-func createsUnkeyed(p *link.Program, h *link.Func) *link.Effect {
-	if keys.Handles(p, h) || p.CarriesKey(h) {
-		return nil
-	}
-	for _, s := range h.Sites {
-		if i := slices.IndexFunc(s.Effects, func(e *link.Effect) bool {
-			return adds(e) && !e.Ignore && (e.Kind != catalog.Mutate || !takesNoKey(p, e)) || e.Kind == catalog.Publish
-		}); i >= 0 {
-			return s.Effects[i]
-		}
-	}
-	return nil
 }

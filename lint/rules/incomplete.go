@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Incomplete is a library that matters and whose code is not there.
+// Incomplete reports code that lint could not analyse completely, such as a missing library.
 var Incomplete = evctl.Rule{
 	ID:       "lint/incomplete",
 	Severity: evctl.Error,

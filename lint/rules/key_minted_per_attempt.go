@@ -2,7 +2,6 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
@@ -12,8 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// KeyMintedPerAttempt is an idempotency key that a second attempt does not
-// repeat.
+// KeyMintedPerAttempt reports an idempotency key that is generated anew in each attempt.
 var KeyMintedPerAttempt = evctl.Rule{
 	ID:       "lint/key-minted-per-attempt",
 	Severity: evctl.Error,
@@ -30,100 +28,57 @@ Alternatively, generate the key once, store it with the operation, and reuse it 
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, m := range mintedPerAttempt(p, keys.NewTracer(p)) {
-		f, key := m.made.In, keyName(p, m.set)
+		f, key := m.generator.In, keyName(p, m.set)
 		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
 		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
-		finding.Related = []evctl.Related{{Position: m.made.Pos, Message: "generated here"}}
+		finding.Related = []evctl.Related{{Position: m.generator.Pos, Message: "generated here"}}
 		finding.Remedy = "derive the key from the message or order id, or generate it once and store it"
 		report(finding, m.set.Confidence)
 	}
 }
 
-// A mintedKey is a key that one function generates and sets in each attempt.
+// A mintedKey is a key that one function generates and sets in each attempt:
+//
+//	req.Header.Set("Idempotency-Key", uuid.NewString())
 type mintedKey struct {
-	made    *link.Site
-	set     *link.Effect
-	attempt string // what runs again
+	generator *link.Site
+	set       *link.Effect
+	attempt   string // describes the code that runs again
 }
 
-func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (out []mintedKey) {
+func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (minted []mintedKey) {
 	attempts := attemptFuncs(p)
 	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			for _, e := range s.Effects {
-				if !catalog.IsKeyName(keyName(p, e)) {
-					continue
-				}
-				made := keys.Minted(f, p.Role(e, catalog.Value), 0)
-				if made == nil {
-					continue
-				}
-				attempt := runsAgain(s, made, attempts[f])
-				if attempt != "" && ((attempts[f] || inRetryLoop(made)) && !looksUpFirst(made) || !tracer.Stores(made)) {
-					out = append(out, mintedKey{made, e, attempt})
-				}
+		for set := range effectsAt(f.Sites) {
+			if !catalog.IsKeyName(keyName(p, set)) {
+				continue
+			}
+			generator := keys.Minted(f, p.Role(set, catalog.Value), 0)
+			if generator == nil {
+				continue
+			}
+			attempt := describeAttempt(set.Site, generator, attempts[f])
+			if attempt == "" {
+				continue
+			}
+			// Storing the key does not help a retry that never looks it up.
+			isRetried := attempts[f] || inRetryLoop(generator)
+			ignoresStoredKey := isRetried && !looksUpFirst(generator)
+			if ignoresStoredKey || !tracer.Stores(generator) {
+				minted = append(minted, mintedKey{generator, set, attempt})
 			}
 		}
 	}
-	return out
+	return minted
 }
 
-// looksUpFirst reports whether a database read may precede a site in its attempt, as in code that
-// generates a key only if none is stored.
-func looksUpFirst(made *link.Site) bool {
-	return anyEffect(made.In.Sites[:made.Index], func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Site.InLoop == made.InLoop })
-}
-
-// attemptFuncs returns the functions that run once in each attempt of a retry. It
-// does not follow loops over items, goroutines and consumers: a retry around
-// those restarts a worker, and repeats no operation.
-func attemptFuncs(p *link.Program) map[*link.Func]bool {
-	depths := map[*link.Func]int{}
-	var visit func(s *link.Site, t link.Target, depth int)
-	visit = func(s *link.Site, t link.Target, depth int) {
-		if old, seen := depths[t.Func]; seen && old <= depth || depth > maxKeyDepth || s.How == effects.Go || depth > 0 && consumes(t.Func) {
-			return
-		}
-		depths[t.Func] = depth
-		for _, inner := range t.Sites {
-			for _, callee := range inner.Targets {
-				if !inner.InLoop {
-					visit(inner, callee, depth+1)
-				}
-			}
-		}
-	}
-	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			for _, t := range s.Targets {
-				if t.Retry && !onlyStores(t.Sites) || inRetryLoop(s) && !onlyStores(f.Sites) {
-					visit(s, t, 0)
-				}
-			}
-		}
-	}
-	out := map[*link.Func]bool{}
-	for f := range depths {
-		out[f] = true
-	}
-	return out
-}
-
-func inRetryLoop(s *link.Site) bool { return s.Notes[note.RetryLoop] != "" }
-
-// onlyStores reports whether sites write to the database and send nothing, like a
-// transaction that is retried after a conflict. No receiver sees its key twice.
-func onlyStores(sites []*link.Site) bool {
-	return anyEffect(sites, func(e *link.Effect) bool { return e.IsWrite() || e.Kind == catalog.Outbox }) &&
-		!anyEffect(sites, func(e *link.Effect) bool {
-			return e.Kind == catalog.Send || e.Kind == catalog.Mutate || e.Kind == catalog.RPC || e.Kind == catalog.Publish
-		})
-}
-
-// runsAgain says what generates and sets a key again for one operation, or "".
-func runsAgain(set, made *link.Site, attempt bool) string {
-	switch f := set.In; {
-	case attempt && (f.Retried || !made.InLoop):
+// describeAttempt names the code that generates and sets a key again for one operation.
+// It returns "" if the code runs once for each operation.
+func describeAttempt(set, generator *link.Site, inRetry bool) string {
+	f := set.In
+	generatesPerItem := generator.InLoop && !f.Retried
+	switch {
+	case inRetry && !generatesPerItem:
 		return "a retry"
 	case slices.ContainsFunc(f.Callers, isCallStep):
 		return "a step that repeats its call"
@@ -131,26 +86,76 @@ func runsAgain(set, made *link.Site, attempt bool) string {
 		return "a message handler"
 	case handlesRequests(f):
 		return "a request handler"
-	case inRetryLoop(set) && inRetryLoop(made) && !onlyStores(f.Sites):
+	case inRetryLoop(set) && inRetryLoop(generator) && !onlyStores(f.Sites):
 		return "a loop"
 	}
 	return ""
 }
 
+// looksUpFirst reports whether a database read may precede a generator in its attempt, as in code that
+// generates a key only if none is stored.
+func looksUpFirst(generator *link.Site) bool {
+	return anyEffect(sitesBefore(generator), func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Site.InLoop == generator.InLoop })
+}
+
+// attemptFuncs returns the functions that run once in each attempt of a retry.
+func attemptFuncs(p *link.Program) map[*link.Func]bool {
+	depths := retryDepths{}
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			retriedByLoop := inRetryLoop(s) && !onlyStores(f.Sites)
+			for _, target := range s.Targets {
+				retriedByCallee := target.Retry && !onlyStores(target.Sites)
+				if retriedByLoop || retriedByCallee {
+					depths.visit(s, target.Func, 0)
+				}
+			}
+		}
+	}
+	attempts := map[*link.Func]bool{}
+	for f := range depths {
+		attempts[f] = true
+	}
+	return attempts
+}
+
+// retryDepths holds, for each function that a retry reaches, the fewest calls between the two.
+type retryDepths map[*link.Func]int
+
+// visit records a callee and its own callees. It does not follow loops over items, goroutines
+// and consumers: a retry around them restarts a worker, and repeats no operation.
+func (d retryDepths) visit(call *link.Site, callee *link.Func, depth int) {
+	if known, seen := d[callee]; seen && known <= depth {
+		return
+	}
+	if depth > maxKeyDepth || call.How == effects.Go {
+		return
+	}
+	if depth > 0 && consumes(callee) {
+		return
+	}
+	d[callee] = depth
+	for _, s := range callee.Sites {
+		if s.InLoop {
+			continue
+		}
+		for _, target := range s.Targets {
+			d.visit(s, target.Func, depth+1)
+		}
+	}
+}
+
+// onlyStores reports whether call sites write to the database and send nothing, like a
+// transaction that is retried after a conflict. No receiver sees its key twice.
+func onlyStores(sites []*link.Site) bool {
+	stores := func(e *link.Effect) bool { return e.IsWrite() || e.Kind == catalog.Outbox }
+	sends := func(e *link.Effect) bool {
+		return isKind(e, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish)
+	}
+	return anyEffect(sites, stores) && !anyEffect(sites, sends)
+}
+
 // isCallStep reports whether a site is a Call of pavedroad/idempotency.
 func isCallStep(s *link.Site) bool {
 	return s.Notes[note.Role] == note.RoleTx && s.Site.Has(catalog.Run)
-}
-
-// handlesRequests reports whether a function by its parameters answers HTTP
-// requests.
-func handlesRequests(f *link.Func) bool {
-	return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool {
-		t := p.Type[strings.LastIndexByte(p.Type, '/')+1:]
-		switch t {
-		case "http.Request", "gin.Context", "v4.Context", "echo.Context", "v2.Ctx", "v3.Ctx", "fiber.Ctx":
-			return true
-		}
-		return false
-	})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// lostMessage is a consumer that commits an offset past a message whose processing failed.
+// lostMessage reports a consumer that commits an offset past a message whose processing failed.
 var lostMessage = evctl.Rule{
 	ID:       "lint/lost-message",
 	Severity: evctl.Warning,
@@ -40,7 +40,8 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 			if commit == nil || commit.Site.In != f {
 				continue
 			}
-			finding := f.About(lostMessage.At(work.Site.Pos, "%s goes on after a failure (%s) and commits an offset (%s), so the message is lost", f.Name, work.Sink, commit.Sink), work, commit)
+			finding := lostMessage.At(work.Site.Pos, "%s goes on after a failure (%s) and commits an offset (%s), so the message is lost", f.Name, work.Sink, commit.Sink)
+			finding = f.About(finding, work, commit)
 			finding.Path = work.Sink
 			finding.Remedy = "retry the work, stop the consumer, or store the message as a dead letter before going on"
 			report(finding, min(work.Confidence, commit.Confidence))
@@ -51,21 +52,20 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 
 // commitsOffset reports whether an effect acknowledges all earlier messages.
 func commitsOffset(e *link.Effect) bool {
-	return (e.Kind == catalog.Ack || e.Kind == catalog.Fetch) && !e.Apart && e.Described().Notes[note.Cumulative] != ""
+	return isKind(e, catalog.Ack, catalog.Fetch) && !e.Apart && e.Described().Notes[note.Cumulative] != ""
 }
 
-// workOf returns the writes of a function or, if it has none, its other lasting effects.
+// workOf returns the synchronous writes of a function or, if it has none, its other lasting effects.
 func workOf(f *link.Func) []*link.Effect {
 	var writes, others []*link.Effect
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			switch {
-			case e.How != effects.Now || e.Apart:
-			case e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.Commit:
-				writes = append(writes, e)
-			case keys.Lasts(e) && !isBroadcast(e):
-				others = append(others, e)
-			}
+	for e := range effectsAt(f.Sites) {
+		switch {
+		case e.How != effects.Now || e.Apart:
+			continue
+		case e.IsWrite() || isKind(e, catalog.Outbox, catalog.Commit):
+			writes = append(writes, e)
+		case keys.Lasts(e) && !isBroadcast(e):
+			others = append(others, e)
 		}
 	}
 	if writes == nil {
@@ -74,107 +74,150 @@ func workOf(f *link.Func) []*link.Effect {
 	return writes
 }
 
-// A fate is what becomes of a failure in one function. The zero value means that it is dealt with.
-type fate struct {
-	returned  bool         // as an error
-	swallowed bool         // the function returns as if the work were done
-	commit    *link.Effect // that the failure reaches, here or in a callee
+// A failureOutcome says where the paths from a failed call lead in one function.
+// The zero value means that the function handles the failure.
+type failureOutcome struct {
+	returned  bool         // a path returns the failure as an error
+	swallowed bool         // a path returns as if the work were done
+	commit    *link.Effect // a path commits an offset, here or in a callee
 }
 
-// followFailure follows the failure of an effect from the library's call up to the function that has the effect.
-func followFailure(e *link.Effect) fate {
-	s, below := e.Site, fate{returned: true}
-	isRetried, isDeadLetter := e.Retried || s.Notes[note.RetryLoop] != "", len(s.Arms) > 0
+// followFailure follows the failure of an effect up its call chain, from the library's call to the effect's function.
+func followFailure(e *link.Effect) failureOutcome {
+	s := e.Site
+	isRetried := e.Retried || inRetryLoop(s)
+	isDeadLetter := onErrorPath(s)
 	if isRetried || isDeadLetter || followsAck(s) {
-		return fate{}
+		return failureOutcome{}
 	}
-	if e.Next != nil {
-		below = followFailure(e.Next)
-	}
-	switch {
-	case below.commit != nil:
-		return below
-	case e.Next != nil && runsConsumer(e.Next.Site.In): // the next call may start from the committed offset
-		return fate{}
-	case below.swallowed:
-		return followCall(s, false)
-	case below.returned:
+	if e.Next == nil {
 		return followCall(s, true)
 	}
-	return fate{}
+	inCallee := followFailure(e.Next)
+	switch {
+	case inCallee.commit != nil:
+		return inCallee
+	case runsConsumer(e.Next.Site.In): // the next call may start from the committed offset
+		return failureOutcome{}
+	case inCallee.swallowed:
+		return followCall(s, false)
+	case inCallee.returned:
+		return followCall(s, true)
+	}
+	return failureOutcome{}
 }
 
-// followsAck reports whether the message of a site's turn may be acknowledged already, which lint/commit-before-effect reports.
+// followsAck reports whether the message may be acknowledged before a call site, which [CommitBeforeEffect] reports.
 func followsAck(s *link.Site) bool {
-	return slices.ContainsFunc(s.In.Sites, func(before *link.Site) bool { return s.Turn.Has(before.Index) && has(before, catalog.Ack) })
+	return slices.ContainsFunc(s.In.Sites, func(earlier *link.Site) bool { return s.Turn.Has(earlier.Index) && has(earlier, catalog.Ack) })
 }
 
-// runsConsumer reports whether a function fetches messages in a loop of its own.
+// runsConsumer reports whether a function fetches messages in a loop of its own, or through a channel.
 func runsConsumer(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
 		return has(s, catalog.Fetch) && (s.InLoop || s.Notes["channel"] != "")
 	})
 }
 
-// followCall follows a call whose work has failed, with an error or without.
-func followCall(s *link.Site, withError bool) (out fate) {
-	skips := func(arm effects.Arm) bool {
-		if withError {
-			return slices.Contains(arm.Spared, s.Index)
-		}
-		return slices.Contains(arm.Failed, s.Index)
+// A failureWalk visits the steps that follow a call whose work has failed.
+type failureWalk struct {
+	call         *link.Site
+	returnsError bool // false if the callee has swallowed the failure
+	outcome      failureOutcome
+}
+
+// followCall follows the paths from a call whose work has failed.
+func followCall(call *link.Site, returnsError bool) failureOutcome {
+	w := &failureWalk{call: call, returnsError: returnsError}
+	if reachesEnd := call.Follow(w.isInfeasible, w.visit); reachesEnd {
+		w.outcome.swallowed = true
 	}
-	goesOn := s.Follow(skips, func(at link.Passage) bool {
-		switch at.Op {
-		case effects.Do:
-			next := s.In.Sites[at.Site]
-			if !at.Again && (has(next, catalog.Fetch) || keepsInstead(next, s)) { // work before a fetch belongs to no message
-				return false
-			}
-			if i := slices.IndexFunc(next.Effects, commitsOffset); i >= 0 && (out.commit == nil || out.commit.Kind == catalog.Fetch) {
-				out.commit = next.Effects[i]
-			}
-		case effects.Branch:
-			return at.Again || !mayTestFlag(s.In, at)
-		case effects.Leave:
-			return !at.Breaks
-		case effects.Exit:
-			if at.Again || at.Inner {
-				return !at.Again && !at.Error && !at.Fails
-			}
-			out.returned = out.returned || at.Error && withError
-			out.swallowed = out.swallowed || !at.Error && !at.Fails && !at.Stops
+	return w.outcome
+}
+
+// isInfeasible reports whether the call's result rules out an arm of a branch.
+func (w *failureWalk) isInfeasible(arm effects.Arm) bool {
+	if w.returnsError {
+		return slices.Contains(arm.Spared, w.call.Index)
+	}
+	return slices.Contains(arm.Failed, w.call.Index)
+}
+
+// visit records one step, and reports whether the path goes on.
+func (w *failureWalk) visit(at link.Passage) bool {
+	switch at.Op {
+	case effects.Do:
+		return w.visitCall(at)
+	case effects.Branch:
+		return at.Again || !mayTestFlag(w.call.In, at)
+	case effects.Leave:
+		return !at.Breaks
+	case effects.Exit:
+		return w.visitReturn(at)
+	}
+	return true
+}
+
+func (w *failureWalk) visitCall(at link.Passage) bool {
+	next := w.call.In.Sites[at.Site]
+	if inSameIteration := !at.Again; inSameIteration {
+		if has(next, catalog.Fetch) { // work before a fetch belongs to no message
+			return false
 		}
-		return true
-	})
-	out.swallowed = out.swallowed || goesOn
-	return out
+		onlyAfterFailure := !next.Turn.Has(w.call.Index)
+		if onlyAfterFailure && slices.ContainsFunc(next.Effects, keepsMessage) {
+			return false
+		}
+	}
+	// An explicit commit explains the loss better than a fetch that commits.
+	hasExplicitCommit := w.outcome.commit != nil && w.outcome.commit.Kind != catalog.Fetch
+	if commit := firstEffect(next.Effects, commitsOffset); commit != nil && !hasExplicitCommit {
+		w.outcome.commit = commit
+	}
+	return true
 }
 
-// keepsInstead reports whether a site keeps the message, and runs only after the failure of another.
-func keepsInstead(s, failed *link.Site) bool {
-	return !s.Turn.Has(failed.Index) && slices.ContainsFunc(s.Effects, keepsMessage)
+func (w *failureWalk) visitReturn(at link.Passage) bool {
+	reportsSuccess := !at.Error && !at.Fails
+	switch {
+	case at.Again:
+		return false
+	case at.Inner: // only a function literal returns
+		return reportsSuccess
+	case at.Error && w.returnsError:
+		w.outcome.returned = true
+	case reportsSuccess && !at.Stops:
+		w.outcome.swallowed = true
+	}
+	return true
 }
 
-// keepsMessage reports whether an effect may store a message, hand it on, or ask for it again.
+// keepsMessage reports whether an effect may store a message, pass it on, or ask for it again.
 func keepsMessage(e *link.Effect) bool {
-	return keys.Lasts(e) || e.MayPublish() || e.MayWrite() ||
-		slices.Contains([]catalog.Effect{catalog.Nack, catalog.HandOff, catalog.CacheWrite, link.Queue, link.Call}, e.Kind)
+	mayStore := keys.Lasts(e) || e.MayPublish() || e.MayWrite()
+	return mayStore || isKind(e, catalog.Nack, catalog.HandOff, catalog.CacheWrite, link.Queue, link.Call)
 }
 
-// mayTestFlag reports whether a branch may test a variable that holds the failure: its condition is not
-// the error of a known call, and decides whether the consumer commits, keeps the message or leaves.
+// mayTestFlag reports whether a branch may test a variable that records the failure, as in if !failed { commit() }.
+// Its condition is not the error of a known call, and decides whether the consumer commits, keeps the message or leaves.
 func mayTestFlag(f *link.Func, branch link.Passage) bool {
-	var decides func(effects.Step) bool
-	decides = func(step effects.Step) bool {
-		switch step.Op {
-		case effects.Do:
-			return slices.ContainsFunc(f.Sites[step.Site].Effects, func(e *link.Effect) bool { return keepsMessage(e) || commitsOffset(e) && !branch.Handling })
-		case effects.Exit, effects.Leave:
-			return !branch.Handling
-		}
-		return slices.ContainsFunc(step.Steps, decides) ||
-			slices.ContainsFunc(step.Arms, func(arm effects.Arm) bool { return slices.ContainsFunc(arm.Steps, decides) })
+	testsError := slices.ContainsFunc(branch.Arms, func(arm effects.Arm) bool { return len(arm.Failed) > 0 })
+	if testsError {
+		return false
 	}
-	return !slices.ContainsFunc(branch.Arms, func(arm effects.Arm) bool { return len(arm.Failed) > 0 }) && decides(branch.Step)
+	return anyStep(branch.Step, func(step effects.Step) bool {
+		if step.Op == effects.Do && slices.ContainsFunc(f.Sites[step.Site].Effects, keepsMessage) {
+			return true
+		}
+		commits := step.Op == effects.Do && slices.ContainsFunc(f.Sites[step.Site].Effects, commitsOffset)
+		leaves := step.Op == effects.Exit || step.Op == effects.Leave
+		return !branch.Handling && (commits || leaves)
+	})
+}
+
+// anyStep reports whether a step, or a step nested in it, matches.
+func anyStep(step effects.Step, matches func(effects.Step) bool) bool {
+	inStep := func(inner effects.Step) bool { return anyStep(inner, matches) }
+	inArm := func(arm effects.Arm) bool { return slices.ContainsFunc(arm.Steps, inStep) }
+	return matches(step) || slices.ContainsFunc(step.Steps, inStep) || slices.ContainsFunc(step.Arms, inArm)
 }

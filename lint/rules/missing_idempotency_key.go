@@ -1,23 +1,17 @@
 package rules
 
 import (
-	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// MissingIdempotencyKey is a request that changes something elsewhere and that
-// the other side cannot tell from its repetition.
+// MissingIdempotencyKey reports a request that changes another system, and whose repeat that system cannot recognise.
 var MissingIdempotencyKey = evctl.Rule{
 	ID:       "lint/missing-idempotency-key",
 	Severity: evctl.Warning,
@@ -95,195 +89,115 @@ as a retrying layer that adds a key to every HTTP request of the module. A payme
 }
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	origins := newKeyOrigins(p)
-	perAttempt := sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, origins.tracer) })
-	unreported := func(o keys.Origin) bool {
-		return !slices.ContainsFunc(perAttempt(), func(m mintedKey) bool { return o.MadeAt(m.made.Pos) })
-	}
+	c := requestCheck{keyOrigins: newKeyOrigins(p), report: report}
+	c.mintedKeys = sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, c.tracer) })
 	p.Answers = append(p.Answers, unfollowedPayments(p)...)
 	for _, f := range p.Funcs {
-		if f.Generated || f.Library {
-			continue
-		}
-		var reported []*link.Effect
-		count := map[string]int{} // by Finding.Key
-		for _, request := range requests(p, f) {
-			payment := isPayment(p, request)
-			if !payment && slices.ContainsFunc(reported, func(o *link.Effect) bool {
-				return (o.Sink == request.Sink || !takesKey(o) && !takesKey(request)) && (repeatCosts(o) || !repeatCosts(request))
-			}) {
-				continue
-			}
-			e, v := request, judgeRequest(origins, f, request)
-			if e.Kind == catalog.Request {
-				e = sendOf(f, e)
-			}
-			if v.severity == evctl.Off {
-				if payment {
-					p.Answers = append(p.Answers, link.Answer{Question: link.PaymentQuestion, Position: e.Site.Pos, Subject: f.Subject(), Safe: v.safe, Reason: v.reason, Remedy: v.remedy}.Showing(e.Chain()))
-				}
-				continue
-			}
-			if len(v.fresh) > 0 && !slices.ContainsFunc(v.fresh, unreported) {
-				continue // lint/key-minted-per-attempt reports the fault
-			}
-			finding := f.About(MissingIdempotencyKey.At(e.Site.Pos, "%s changes state in another system (%s) %s", f.Name, e.Sink, v.reason), e)
-			if count[finding.Key]++; count[finding.Key] > 1 {
-				finding.Key += strconv.Itoa(count[finding.Key])
-			}
-			for _, o := range v.fresh {
-				finding.Related = append(finding.Related, evctl.Related{Position: o.Position, Message: "generated here"})
-			}
-			finding.Severity, finding.Path, finding.Remedy = v.severity, e.Sink, v.remedy
-			reported = append(reported, request)
-			report(finding, e.Confidence)
+		if !f.Generated && !f.Library {
+			c.checkFunc(f)
 		}
 	}
 }
 
-// judgeRequest returns the verdict on a request. Any key will do for one that moves no money.
-func judgeRequest(k keyOrigins, f *link.Func, e *link.Effect) keyVerdict {
-	if e.Described().Notes[note.Idempotent] != "" {
+// A requestCheck judges the keys of a program's outgoing requests.
+type requestCheck struct {
+	keyOrigins
+	mintedKeys func() []mintedKey // the findings of KeyMintedPerAttempt
+	report     func(evctl.Finding, link.Confidence)
+}
+
+// checkFunc judges each payment of a function, and one of each kind of its other requests.
+func (c requestCheck) checkFunc(f *link.Func) {
+	var reported []*link.Effect
+	occurrences := map[string]int{} // by Finding.Key
+	for _, request := range requestsOf(c.Program, f) {
+		payment := isPayment(c.Program, request)
+		if !payment && isCoveredBy(reported, request) {
+			continue
+		}
+		v := c.judge(request)
+		call := request
+		if request.Kind == catalog.Request {
+			call = sendOf(f, request)
+		}
+		if v.severity == evctl.Off {
+			if payment {
+				c.Answers = append(c.Answers, paymentAnswer(call, v))
+			}
+			continue
+		}
+		if c.isMintedPerAttempt(v) {
+			continue
+		}
+		finding := missingKeyFinding(call, v)
+		occurrences[finding.Key]++
+		if n := occurrences[finding.Key]; n > 1 {
+			finding.Key += strconv.Itoa(n)
+		}
+		reported = append(reported, request)
+		c.report(finding, call.Confidence)
+	}
+}
+
+// isCoveredBy reports whether a similar request of at least the same severity is reported already.
+func isCoveredBy(reported []*link.Effect, request *link.Effect) bool {
+	return slices.ContainsFunc(reported, func(other *link.Effect) bool {
+		neitherTakesKey := !takesKey(other) && !takesKey(request)
+		isSimilar := other.Sink == request.Sink || neitherTakesKey
+		return isSimilar && (repeatCosts(other) || !repeatCosts(request))
+	})
+}
+
+// isMintedPerAttempt reports whether the fault is a fresh key, and [KeyMintedPerAttempt] reports each of its origins.
+func (c requestCheck) isMintedPerAttempt(v keyVerdict) bool {
+	for _, origin := range v.fresh {
+		isReported := slices.ContainsFunc(c.mintedKeys(), func(m mintedKey) bool { return origin.MadeAt(m.generator.Pos) })
+		if !isReported {
+			return false
+		}
+	}
+	return len(v.fresh) > 0
+}
+
+// paymentAnswer returns the answer about a payment that is safe or undecided.
+func paymentAnswer(call *link.Effect, v keyVerdict) link.Answer {
+	a := link.Answer{Question: link.PaymentQuestion, Position: call.Site.Pos, Subject: call.Site.In.Subject(), Safe: v.safe, Reason: v.reason, Remedy: v.remedy}
+	return a.Showing(call.Chain())
+}
+
+func missingKeyFinding(call *link.Effect, v keyVerdict) evctl.Finding {
+	f := call.Site.In
+	finding := f.About(MissingIdempotencyKey.At(call.Site.Pos, "%s changes state in another system (%s) %s", f.Name, call.Sink, v.reason), call)
+	finding.Severity, finding.Path, finding.Remedy = v.severity, call.Sink, v.remedy
+	for _, origin := range v.fresh {
+		finding.Related = append(finding.Related, evctl.Related{Position: origin.Position, Message: "generated here"})
+	}
+	return finding
+}
+
+// judge returns the verdict on a request. Any key will do for a request that moves no money.
+func (c requestCheck) judge(request *link.Effect) keyVerdict {
+	notes := request.Described().Notes
+	if notes[note.Idempotent] != "" {
 		return keyVerdict{safe: true, reason: "the vendor refuses a second call with the same id"}
 	}
-	origins := k.of(e)
-	if !isPayment(k.Program, e) {
+	origins := c.of(request)
+	if !isPayment(c.Program, request) {
 		switch {
 		case !lacksKey(origins):
 			return keyVerdict{}
-		case repeatCosts(e):
-			return missingKey(e, evctl.Warning)
+		case repeatCosts(request):
+			return missingKey(request, evctl.Warning)
 		}
-		return missingKey(e, evctl.Info)
+		return missingKey(request, evctl.Info)
 	}
-	v := judgePayment(e, origins)
-	if !isCertainPayment(k.Program, e) {
+	v := judgePayment(request, origins)
+	if !isCertainPayment(c.Program, request) {
 		v.severity = min(v.severity, evctl.Warning)
 	}
-	if !v.safe && (e.Described().Notes[note.Payment] == note.Maybe || seemsToRead(f, e)) {
-		return k.judgePossiblePayment(e, v)
+	mayMoveNothing := notes[note.Payment] == note.Maybe || seemsToRead(request)
+	if !v.safe && mayMoveNothing {
+		return c.judgePossiblePayment(request, v)
 	}
 	return v
-}
-
-// seemsToRead reports whether an HTTP request is made by a function with a name such as Search.
-func seemsToRead(f *link.Func, e *link.Effect) bool {
-	return !takesKey(e) && e.Kind != catalog.RPC && (readsByName(f.Name) || e.Kind == catalog.Request && readsByName(e.At().In.Name))
-}
-
-// readsByName reports whether a function is called as if it only read.
-func readsByName(name string) bool {
-	name = name[strings.LastIndexByte(name, '.')+1:]
-	var words strings.Builder
-	lower := false
-	for _, r := range name {
-		if lower && unicode.IsUpper(r) {
-			words.WriteByte('-')
-		}
-		words.WriteRune(unicode.ToLower(r))
-		lower = unicode.IsLower(r)
-	}
-	return catalog.IsSafePath(words.String())
-}
-
-// requests returns the requests that a function has to give a key.
-func requests(p *link.Program, f *link.Func) (out []*link.Effect) {
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			if needsKey(p, f, e) && (isCertainPayment(p, e) || !takesNoKey(p, e) && !seemsToRead(f, e)) &&
-				!slices.ContainsFunc(out, func(o *link.Effect) bool {
-					return o.Site == s && o.At() == e.At() && (!takesKey(e) || o.Func == e.Func)
-				}) {
-				out = append(out, e)
-			}
-		}
-	}
-	return out
-}
-
-// needsKey reports whether an effect is a request that changes something, and the
-// function is the one that has to give it a key.
-func needsKey(p *link.Program, f *link.Func, e *link.Effect) bool {
-	switch e.Kind {
-	case catalog.Request:
-		return changes(p, e) && (!decidedBelow(p, e) || becomesPayment(p, e)) &&
-			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
-	case catalog.Mutate:
-		if takesKey(e) {
-			return changesAsVendor(p, e) && (!isGivenParams(p, e) || len(f.Callers) == 0) && (!toldBelow(e) || isGivenParams(p, e.Next))
-		}
-		return changesAsVendor(p, e) && (!toldBelow(e) || becomesPayment(p, e))
-	case catalog.RPC:
-		return movesMoney(procedure(p, e)) && (!toldBelow(e) || !movesMoney(procedure(p, e.Next)))
-	}
-	return false
-}
-
-// isGivenParams reports whether the parameters of an SDK call come from the caller. Those of
-// a function that the site hands on come from whoever runs that function.
-func isGivenParams(p *link.Program, e *link.Effect) bool {
-	v := p.Role(e, catalog.Value)
-	return v.Kind == effects.Param && (v.Of == "" || strings.HasPrefix(e.Site.In.Key, v.Of+"$")) &&
-		!slices.ContainsFunc(e.At().Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 })
-}
-
-func has(s *link.Site, kind catalog.Effect) bool {
-	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == kind })
-}
-
-// changes reports whether a request has a method that changes something and
-// that nobody may repeat, and a path that does not say otherwise.
-func changes(p *link.Program, e *link.Effect) bool {
-	method := p.Role(e, catalog.Method)
-	if method.Kind != effects.Const || method.Text != http.MethodPost && method.Text != http.MethodPatch {
-		return false
-	}
-	path := p.Role(e, catalog.Path)
-	return path.Kind != effects.Const || !catalog.IsSafePath(path.Text)
-}
-
-// changesAsVendor is changes for a call that is a request of its own.
-func changesAsVendor(p *link.Program, e *link.Effect) bool {
-	if method := p.Role(e, catalog.Method); method.Kind == effects.Const {
-		return changes(p, e)
-	}
-	if method := e.Described().Notes["method"]; method != "" && method != http.MethodPost && method != http.MethodPatch {
-		return false
-	}
-	path := p.Role(e, catalog.Path)
-	return path.Kind != effects.Const || !catalog.IsSafePath(path.Text)
-}
-
-// decidedBelow reports whether a function between knows what the request is, and
-// sends it.
-func decidedBelow(p *link.Program, e *link.Effect) bool {
-	if e.Next == nil {
-		return false
-	}
-	below := e.Next.Site.In
-	return !below.Generated && p.Role(e.Next, catalog.Method).Kind == effects.Const &&
-		slices.ContainsFunc(below.Sites, func(s *link.Site) bool { return has(s, catalog.Send) })
-}
-
-// becomesPayment reports whether a function makes a payment of a helper's request, by the address that it passes.
-func becomesPayment(p *link.Program, e *link.Effect) bool {
-	return isPayment(p, e) && !isPayment(p, e.Next) && len(addresses(e)) > len(addresses(e.Next)) &&
-		(isCertainPayment(p, e) || len(paths(e)) > len(paths(e.Next)) || len(paths(e)) == 0)
-}
-
-// toldBelow reports whether a function between is written by hand.
-func toldBelow(e *link.Effect) bool {
-	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return !f.Generated })
-}
-
-// sendOf returns the effect that sends a request, or the request's own.
-func sendOf(f *link.Func, request *link.Effect) *link.Effect {
-	for _, s := range f.Sites[request.Site.Index:] {
-		for _, e := range s.Effects {
-			if e.Kind == catalog.Send {
-				return e
-			}
-		}
-	}
-	return request
 }

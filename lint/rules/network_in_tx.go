@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// NetworkInTx is a call of another system inside of a transaction.
+// NetworkInTx reports a call of another system inside a transaction.
 var NetworkInTx = evctl.Rule{
 	ID:       "lint/network-in-tx",
 	Severity: evctl.Warning,
@@ -25,24 +25,21 @@ func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 			if !inTx(s) {
 				continue
 			}
-			for _, e := range s.Effects {
-				if e.Kind != catalog.Send && e.Kind != catalog.Mutate || !entersTx(s, e) {
-					continue
-				}
-				finding := f.About(NetworkInTx.At(s.Pos, "%s calls another system (%s) before the transaction commits", f.Name, e.Sink), e)
-				finding.Path = e.Sink
-				finding.Remedy = "make the call before the transaction begins or after it commits"
-				report(finding, e.Confidence)
-				break
+			call := firstEffect(s.Effects, isUnreportedNetworkCall)
+			if call == nil {
+				continue
 			}
+			finding := f.About(NetworkInTx.At(s.Pos, "%s calls another system (%s) before the transaction commits", f.Name, call.Sink), call)
+			finding.Path = call.Sink
+			finding.Remedy = "make the call before the transaction begins or after it commits"
+			report(finding, call.Confidence)
 		}
 	}
 }
 
-// inTx reports whether a transaction is open at a site: its function began it,
-// or is what somebody runs in one.
-func inTx(s *link.Site) bool { return s.InTx || s.In.TxRoot }
-
-// entersTx reports whether the transaction is not one that a callee opened
-// and told of.
-func entersTx(s *link.Site, e *link.Effect) bool { return e.Next == nil || !e.Next.InTx }
+// isUnreportedNetworkCall reports whether an effect is a request outside any transaction of a callee.
+// A callee with its own transaction has its own finding.
+func isUnreportedNetworkCall(e *link.Effect) bool {
+	inCalleeTx := e.Next != nil && e.Next.InTx
+	return isKind(e, catalog.Send, catalog.Mutate) && !inCalleeTx
+}

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// NotAnalysed is a source file that lint has not read.
+// NotAnalysed reports a source file that lint has not read.
 var NotAnalysed = evctl.Rule{
 	ID:       "lint/not-analysed",
 	Severity: evctl.Info,
@@ -57,66 +57,79 @@ const (
 )
 
 // OtherLanguage returns the finding about a file that uses a broker's client and is not
-// Go. It calls read only for a source file of a known language.
+// Go. It calls read only for a source file of a language whose clients are known.
 func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
-	language, clients := languageOf(file)
-	if language == "" {
+	language := codefacts.OtherLanguage(file)
+	clients := clientsOf(language)
+	if clients == "" {
 		return evctl.Finding{}, false
 	}
-	text := strings.TrimPrefix(string(read()), "\ufeff")
-	for _, library := range [][2]string{{awsSDKs, awsBrokers}, {redisClients, redisCommands}} {
-		if containsAny(text, library[1]) {
-			clients += " " + library[0]
-		}
+	source := strings.TrimPrefix(string(read()), "\ufeff")
+	client, line := firstImport(source, slices.Concat(strings.Fields(clients), generalClients(source)))
+	if client == "" {
+		return evctl.Finding{}, false
 	}
-	names, number := strings.Fields(clients), 0
-	for line := range strings.Lines(text) {
-		number++
-		for _, word := range imported(line) {
-			i := slices.IndexFunc(names, func(name string) bool {
-				rest, ok := strings.CutPrefix(word, name)
-				return ok && (rest == "" || rest[0] == '.' || rest[0] == '/')
-			})
-			if i < 0 {
-				continue
-			}
-			f := NotAnalysed.At(evctl.Position{File: file, Line: number}, "this %s file uses %s and was not analysed", language, names[i])
-			f.Subject, f.Remedy = file, "review its writes and publishes manually"
-			if strings.HasPrefix(clients, jvmClients) {
-				f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check (docs/reference/java-kotlin.md)"
-			}
-			return f, true
-		}
+	f := NotAnalysed.At(evctl.Position{File: file, Line: line}, "this %s file uses %s and was not analysed", language, client)
+	f.Subject, f.Remedy = file, "review its writes and publishes manually"
+	if clients == jvmClients {
+		f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check (docs/reference/java-kotlin.md)"
 	}
-	return evctl.Finding{}, false
+	return f, true
 }
 
-// languageOf returns nothing for a test, and for a language whose clients are not known.
-func languageOf(file string) (language, clients string) {
-	switch language := codefacts.OtherLanguage(file); language {
+// clientsOf returns the broker clients of a language, or "".
+func clientsOf(language string) string {
+	switch language {
 	case "Java", "Kotlin":
-		return language, jvmClients
+		return jvmClients
 	case "Python":
-		return language, pythonClients
+		return pythonClients
 	case "TypeScript", "JavaScript":
-		return language, nodeClients
+		return nodeClients
 	}
-	return "", ""
+	return ""
 }
 
-// imported returns the names on a line that imports something.
-func imported(line string) []string {
+// generalClients returns the clients of AWS and of Redis, if a source mentions their use as a broker.
+func generalClients(source string) (clients []string) {
+	source = strings.ToLower(source)
+	if containsAny(source, strings.Fields(awsBrokers)...) {
+		clients = append(clients, strings.Fields(awsSDKs)...)
+	}
+	if containsAny(source, strings.Fields(redisCommands)...) {
+		clients = append(clients, strings.Fields(redisClients)...)
+	}
+	return clients
+}
+
+// firstImport returns the first of some packages that a source imports, and the line of that import.
+func firstImport(source string, packages []string) (found string, line int) {
+	for text := range strings.Lines(source) {
+		line++
+		for _, name := range importedNames(text) {
+			for _, pkg := range packages {
+				if isInPackage(name, pkg) {
+					return pkg, line
+				}
+			}
+		}
+	}
+	return "", 0
+}
+
+// isInPackage reports whether an imported name is a package, or lies below it.
+func isInPackage(name, pkg string) bool {
+	return name == pkg || strings.HasPrefix(name, pkg+".") || strings.HasPrefix(name, pkg+"/")
+}
+
+// importedNames returns the names on a line that imports something.
+func importedNames(line string) []string {
 	line = strings.TrimSpace(line)
-	if !strings.HasPrefix(line, "import") && !strings.HasPrefix(line, "from ") && !strings.Contains(line, "} from ") &&
-		!strings.Contains(line, "require(") && !strings.Contains(line, "import(") {
+	startsImport := strings.HasPrefix(line, "import") || strings.HasPrefix(line, "from ")
+	if !startsImport && !containsAny(line, "} from ", "require(", "import(") {
 		return nil
 	}
 	return strings.FieldsFunc(line, func(c rune) bool {
 		return !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_.@/-", c)
 	})
-}
-
-func containsAny(text, words string) bool {
-	text = strings.ToLower(text)
-	return slices.ContainsFunc(strings.Fields(words), func(word string) bool { return strings.Contains(text, word) })
 }

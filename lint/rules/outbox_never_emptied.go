@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// OutboxNeverEmptied needs the whole repository: any package or SQL file may remove an outbox's rows.
+// OutboxNeverEmptied reports an outbox whose rows no package and no SQL file removes.
 var OutboxNeverEmptied = evctl.Rule{
 	ID:       "lint/outbox-never-emptied",
 	Severity: evctl.Warning,

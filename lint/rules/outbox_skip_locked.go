@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// outboxSkipLocked reports a relay whose SKIP LOCKED lets the events of one aggregate overtake each other.
 var outboxSkipLocked = evctl.Rule{
 	ID:       "lint/outbox-skip-locked",
 	Severity: evctl.Warning,

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// OutboxWrongHandle is an outbox that is not in the transaction of the state.
+// OutboxWrongHandle reports an outbox row that is not written in the transaction of its state.
 var OutboxWrongHandle = evctl.Rule{
 	ID:       "lint/outbox-wrong-handle",
 	Severity: evctl.Error,
@@ -58,44 +58,63 @@ If an outbox shows none of these signs and its relay is in another module, its i
 Declare the function that inserts with ` + "`//evctl:outbox`" + `.`,
 }
 
-// passTransaction is what decides a write whose handle could not be followed.
+// passTransaction is the remedy for a write whose database handle could not be followed.
 const passTransaction = "pass the transaction to the function that writes: as a parameter, in a field, or with context.WithValue"
 
 func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	reported, first := map[*link.Site]bool{}, map[*link.Func]evctl.Finding{}
+	reported := map[*link.Site]bool{}
+	firstFinding := map[*link.Func]evctl.Finding{}
 	for _, pair := range proofsOf(p).pairs {
-		write, row, f := pair.Write, pair.Row, pair.Row.Site.In
 		if pair.State != transaction.Unsafe {
-			p.Answers = append(p.Answers, answerOn(link.OutboxQuestion, row, pair.Verdict).Showing(write.Chain(), row.Chain(), pair.Related))
+			answer := answerOn(link.OutboxQuestion, pair.Row, pair.Verdict)
+			p.Answers = append(p.Answers, answer.Showing(pair.Write.Chain(), pair.Row.Chain(), pair.Related))
 			continue
 		}
-		astray, what, other, how := row, "the outbox", write.Object(), "through the connection pool (%s), not in the same transaction as"
-		switch {
-		case pair.Late:
-			how = "(%s) after the end of its transaction, not with"
-		case pair.OnPool == write:
-			astray, what, other = write, other, what
-		case pair.OnPool == nil:
-			how = "in a separate transaction (%s), not in that of"
-		}
-		if reported[astray.Site] {
+		finding, site := wrongHandleFinding(pair)
+		if reported[site] {
 			continue
 		}
-		reported[astray.Site] = true
-		finding := f.About(OutboxWrongHandle.At(astray.Site.Pos, "%s writes %s %s %s", f.Name, what, fmt.Sprintf(how, astray.Sink), other), write, row)
-		if pair.Caller.Line > 0 {
-			finding.Related = append(finding.Related, evctl.Related{Position: pair.Caller, Message: "this call gives no common transaction"})
-		}
-		finding.Path = astray.Sink
-		finding.Remedy = "write both through the same transaction"
-		if earlier, ok := first[f]; ok { // releases up to 0.2 made one finding of a function
-			finding.Key += "|" + callKey(astray.Site)
-			finding.Site, finding.FormerIDs, finding.FormerPaths = finding.ID(), []string{earlier.ID(), codefacts.Spell(earlier)}, []string{earlier.Path}
+		reported[site] = true
+		f := pair.Row.Site.In
+		if first, ok := firstFinding[f]; ok {
+			distinguish(&finding, site, first)
 		} else {
-			first[f] = finding
+			firstFinding[f] = finding
 		}
-		report(finding, min(write.Confidence, row.Confidence))
+		report(finding, min(pair.Write.Confidence, pair.Row.Confidence))
 	}
+}
+
+// wrongHandleFinding returns the finding about an unsafe pair, and the call site of the write that misses the transaction.
+func wrongHandleFinding(pair transaction.Pair) (evctl.Finding, *link.Site) {
+	stray, written, other := pair.Row, "the outbox", pair.Write.Object()
+	how := "through the connection pool (%s), not in the same transaction as"
+	switch {
+	case pair.Late:
+		how = "(%s) after the end of its transaction, not with"
+	case pair.OnPool == pair.Write:
+		stray, written, other = pair.Write, other, written
+	case pair.OnPool == nil:
+		how = "in a separate transaction (%s), not in that of"
+	}
+	f := pair.Row.Site.In
+	finding := OutboxWrongHandle.At(stray.Site.Pos, "%s writes %s %s %s", f.Name, written, fmt.Sprintf(how, stray.Sink), other)
+	finding = f.About(finding, pair.Write, pair.Row)
+	if pair.Caller.Line > 0 {
+		finding.Related = append(finding.Related, evctl.Related{Position: pair.Caller, Message: "this call gives no common transaction"})
+	}
+	finding.Path = stray.Sink
+	finding.Remedy = "write both through the same transaction"
+	return finding, stray.Site
+}
+
+// distinguish gives a further finding of a function its own fingerprint. The waivers of the first
+// finding still cover it, because releases up to 0.2 made one finding for a function.
+func distinguish(finding *evctl.Finding, site *link.Site, first evctl.Finding) {
+	finding.Key += "|" + callKey(site)
+	finding.Site = finding.ID()
+	finding.FormerIDs = []string{first.ID(), codefacts.Spell(first)}
+	finding.FormerPaths = []string{first.Path}
 }
 
 // answerOn returns the answer about an effect that is safe or undecided.

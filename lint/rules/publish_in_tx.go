@@ -5,7 +5,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// PublishInTx is a publish before the transaction it belongs to commits.
+// PublishInTx reports a publish before the commit of its transaction.
 var PublishInTx = evctl.Rule{
 	ID:       "lint/publish-in-tx",
 	Severity: evctl.Error,

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -12,7 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// RedisOnlyIdempotencyStore is a record of handled keys that may forget.
+// RedisOnlyIdempotencyStore reports handled keys or messages that are recorded only in a cache, which may forget them.
 var RedisOnlyIdempotencyStore = evctl.Rule{
 	ID:       "lint/redis-only-idempotency-store",
 	Severity: evctl.Warning,
@@ -33,111 +32,111 @@ does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blo
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		if !keys.About(f) {
-			if guard := consumerGuard(f); guard != nil {
-				finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, guard.Sink), guard)
-				finding.Path, finding.Key = guard.Sink, codefacts.ConsumerKey+finding.Key
-				finding.Remedy = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
-				report(finding, guard.Confidence)
-			}
-			continue
+		if keys.About(f) {
+			checkKeyStore(f, report)
+		} else {
+			checkMessageStore(f, report)
 		}
-		if keepsKeys(f) {
-			continue
-		}
-		guard, sure := cacheGuard(f)
-		if guard == nil || slices.ContainsFunc(guard.Through(), guardsKeys) {
-			continue // told where it is done
-		}
-		finding := f.About(RedisOnlyIdempotencyStore.At(guard.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, guard.Sink), guard)
-		finding.Path = guard.Sink
-		finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
-		report(finding, sure)
 	}
 }
 
-// guardsKeys reports whether a function takes a key by itself, unlike the Get or the Set of a store.
-func guardsKeys(f *link.Func) bool {
-	guard, _ := cacheGuard(f)
-	return keys.About(f) && (guard != nil || keepsKeys(f))
+// checkKeyStore reports a function about idempotency keys that claims them only in a cache.
+func checkKeyStore(f *link.Func, report func(evctl.Finding, link.Confidence)) {
+	if storesKeysInTable(f) {
+		return
+	}
+	claim, confidence := cacheClaim(f)
+	if claim == nil || slices.ContainsFunc(claim.Through(), claimsKeys) { // such a callee is judged itself
+		return
+	}
+	finding := f.About(RedisOnlyIdempotencyStore.At(claim.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, claim.Sink), claim)
+	finding.Path = claim.Sink
+	finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
+	report(finding, confidence)
 }
 
-// consumerGuard returns the set-if-absent in a cache that is a consumer's only
-// deduplication, or nil.
-func consumerGuard(f *link.Func) *link.Effect {
-	i := slices.IndexFunc(f.Effects, func(e *link.Effect) bool { return e.Kind == catalog.CacheGuard && perMessage(e.Site) })
-	if i < 0 || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Ignore || isInbox(e.Table) || releases(e) }) {
-		return nil
+// cacheClaim returns the effect that claims a key in a cache: a set-if-absent, or a write after a read.
+func cacheClaim(f *link.Func) (*link.Effect, link.Confidence) {
+	var read *link.Effect
+	for e := range effectsAt(f.Sites) {
+		switch {
+		case e.Kind == catalog.CacheGuard:
+			return e, e.Confidence
+		case e.Kind == catalog.CacheRead && read == nil:
+			read = e
+		case e.Kind == catalog.CacheWrite && read != nil && e.Site.Before.Has(read.Site.Index):
+			return e, min(e.Confidence, read.Confidence)
+		}
 	}
-	guard := f.Effects[i]
-	if slices.ContainsFunc(guard.Through(), func(g *link.Func) bool { return keys.About(g) || consumes(g) }) {
-		return nil // reported there
-	}
-	if !slices.ContainsFunc(f.Sites[guard.Site.Index:], func(s *link.Site) bool { return keys.Lasting(s) != nil }) || followsWork(guard) {
-		return nil
-	}
-	return guard
+	return nil, link.Low
 }
 
-// followsWork reports whether a set-if-absent comes after lasting effects and before none. Such a
-// call fills a cache and guards nothing.
-func followsWork(guard *link.Effect) (follows bool) {
-	lasting := func(s *link.Site) bool { return keys.Lasting(s) != nil }
-	for e := guard; e != nil; e = e.Next {
-		sites := e.Site.In.Sites
-		if slices.ContainsFunc(sites[e.Site.Index+1:], lasting) {
+// claimsKeys reports whether a function claims a key by itself, unlike the Get or the Set of a store.
+func claimsKeys(f *link.Func) bool {
+	claim, _ := cacheClaim(f)
+	return keys.About(f) && (claim != nil || storesKeysInTable(f))
+}
+
+func storesKeysInTable(f *link.Func) bool {
+	return anyEffect(f.Sites, func(e *link.Effect) bool { return e.IsWrite() && catalog.IsKeyName(e.Table) })
+}
+
+// checkMessageStore reports a consumer whose only deduplication is a set-if-absent in a cache.
+func checkMessageStore(f *link.Func, report func(evctl.Finding, link.Confidence)) {
+	claim := firstEffect(f.Effects, func(e *link.Effect) bool { return e.Kind == catalog.CacheGuard && runsPerMessage(e.Site) })
+	if claim == nil || !guardsWork(claim) {
+		return
+	}
+	usesDatabase := slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Ignore || isInbox(e.Table) })
+	isLock := slices.ContainsFunc(f.Effects, releasesLock)
+	isJudgedInCallee := slices.ContainsFunc(claim.Through(), func(callee *link.Func) bool { return keys.About(callee) || consumes(callee) })
+	if usesDatabase || isLock || isJudgedInCallee {
+		return
+	}
+	finding := f.About(RedisOnlyIdempotencyStore.At(claim.Site.Pos, "%s deduplicates messages only in a cache (%s)", f.Name, claim.Sink), claim)
+	finding.Path, finding.Remedy = claim.Sink, useInbox
+	finding.Key = codefacts.ConsumerKey + finding.Key
+	report(finding, claim.Confidence)
+}
+
+// runsPerMessage reports whether a call site is in a message handler, after a fetch, or before an acknowledgement.
+func runsPerMessage(s *link.Site) bool {
+	return s.In.Consumer || slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool {
+		if hasLastingEffect(other) || relay.Starts(s, other) { // a call that runs a whole consumer
 			return false
 		}
-		follows = follows || slices.ContainsFunc(sites[:e.Site.Index], lasting)
-	}
-	return follows
-}
-
-// perMessage reports whether a site runs for each message: in a handler, after a
-// fetch, or before an acknowledgement.
-func perMessage(s *link.Site) bool {
-	return s.In.Consumer || slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool {
-		return keys.Lasting(other) == nil && !relay.Starts(s, other) &&
-			(has(other, catalog.Fetch) && s.Turn.Has(other.Index) || has(other, catalog.Ack) && other.Turn.Has(s.Index))
+		followsFetch := has(other, catalog.Fetch) && s.Turn.Has(other.Index)
+		precedesAck := has(other, catalog.Ack) && other.Turn.Has(s.Index)
+		return followsFetch || precedesAck
 	})
 }
 
-// releases reports whether an effect deletes a cache key when nothing failed, as
-// the holder of a lock does.
-func releases(e *link.Effect) bool {
-	if e.Kind != catalog.CacheWrite || !slices.Contains([]string{"Del", "Unlink", "Delete"}, e.Func[strings.LastIndexByte(e.Func, '.')+1:]) {
+// guardsWork reports whether a set-if-absent may precede a lasting effect.
+// A set-if-absent that only follows such effects fills a cache, and guards nothing.
+func guardsWork(claim *link.Effect) bool {
+	if !hasLastingEffect(claim.Site) && !slices.ContainsFunc(sitesAfter(claim.Site), hasLastingEffect) {
+		return false
+	}
+	followsWork := false
+	for e := claim; e != nil; e = e.Next {
+		if slices.ContainsFunc(sitesAfter(e.Site), hasLastingEffect) {
+			return true
+		}
+		followsWork = followsWork || slices.ContainsFunc(sitesBefore(e.Site), hasLastingEffect)
+	}
+	return !followsWork
+}
+
+// releasesLock reports whether an effect deletes a cache key when nothing has failed, as the holder of a lock does.
+func releasesLock(e *link.Effect) bool {
+	deletesKey := e.Kind == catalog.CacheWrite && isOneOf(unqualified(e.Func), "Del", "Unlink", "Delete")
+	if !deletesKey {
 		return false
 	}
 	for ; e != nil; e = e.Next {
-		if len(e.Site.Arms) > 0 {
+		if onErrorPath(e.Site) {
 			return false
 		}
 	}
 	return true
-}
-
-// keepsKeys reports whether a function also writes keys to a table.
-func keepsKeys(f *link.Func) bool {
-	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.IsWrite() && catalog.IsKeyName(e.Table) })
-	})
-}
-
-// cacheGuard returns the effect that takes a key in a cache: in one step, or by
-// a read and a write behind it.
-func cacheGuard(f *link.Func) (*link.Effect, link.Confidence) {
-	var read *link.Effect
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			switch {
-			case e.Kind == catalog.CacheGuard:
-				return e, e.Confidence
-			case e.Kind == catalog.CacheRead && read == nil:
-				read = e
-			case e.Kind == catalog.CacheWrite && read != nil && s.Before.Has(read.Site.Index):
-				return e, min(e.Confidence, read.Confidence)
-			}
-		}
-	}
-	return nil, link.Low
 }

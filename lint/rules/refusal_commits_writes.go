@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// refusalCommitsWrites is a handler under the deprecated Wrap that writes and then refuses.
+// refusalCommitsWrites reports a handler under the deprecated Wrap that writes and then refuses the request.
 var refusalCommitsWrites = evctl.Rule{
 	ID:       "lint/refusal-commits-writes",
 	Severity: evctl.Warning,
@@ -24,19 +24,23 @@ In a loop, the write of an earlier item counts. A status that is not known, such
 }
 
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
+	const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/upgrading.md#move-from-wrap)`
 	for _, h := range proofsOf(p).handlers {
-		const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/upgrading.md#move-from-wrap)`
-		switch r := h.found.Refusal; {
-		case r == nil || !h.Deprecated:
-		case r.Doubt != "":
-			p.Answers = append(p.Answers, link.Answer{Question: link.HandlerQuestion, Position: r.Position, Subject: h.Subject(), Remedy: remedy,
-				Reason: fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, r.Write.Object(), r.Write.Sink, r.Doubt)}.Showing(r.Write.Chain()))
-		default:
-			finding := h.About(refusalCommitsWrites.At(r.Position, "%s writes %s (%s) and can then refuse with %d; under Wrap, the write commits",
-				h.Name, r.Write.Object(), r.Write.Sink, r.Status), r.Write)
-			finding.Path = r.Write.Sink
-			finding.Remedy = remedy
-			report(finding, r.Write.Confidence)
+		refusal := h.found.Refusal
+		if refusal == nil || !h.Deprecated {
+			continue
 		}
+		write := refusal.Write
+		if refusal.Doubt != "" {
+			reason := fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, write.Object(), write.Sink, refusal.Doubt)
+			answer := link.Answer{Question: link.HandlerQuestion, Position: refusal.Position, Subject: h.Subject(), Reason: reason, Remedy: remedy}
+			p.Answers = append(p.Answers, answer.Showing(write.Chain()))
+			continue
+		}
+		finding := refusalCommitsWrites.At(refusal.Position, "%s writes %s (%s) and can then refuse with %d; under Wrap, the write commits",
+			h.Name, write.Object(), write.Sink, refusal.Status)
+		finding = h.About(finding, write)
+		finding.Path, finding.Remedy = write.Sink, remedy
+		report(finding, write.Confidence)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// refusalDropsWrites reports a handler whose refusal rolls back only the writes after its last recovery point.
 var refusalDropsWrites = evctl.Rule{
 	ID:       "lint/refusal-drops-writes",
 	Severity: evctl.Error,
@@ -22,17 +23,21 @@ or call ` + "`idempotency.KeepWrites`" + ` before the refusal. A status that is 
 func checkRefusalDropsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	const remedy = "make the write an idempotency.Step, or call idempotency.KeepWrites before the refusal"
 	for _, h := range proofsOf(p).handlers {
-		switch r := h.found.Dropping; {
-		case r == nil || h.Deprecated:
-		case r.Doubt != "":
-			p.Answers = append(p.Answers, link.Answer{Question: link.HandlerQuestion, Position: r.Position, Subject: h.Subject(), Remedy: remedy,
-				Reason: fmt.Sprintf("%s may refuse after a recovery point and the write of %s (%s), which then rolls back; %s", h.Name, r.Write.Object(), r.Write.Sink, r.Doubt)}.Showing(r.Write.Chain()))
-		default:
-			finding := h.About(refusalDropsWrites.At(r.Position, "%s writes %s (%s) after a recovery point and can then refuse with %d, which rolls that write back",
-				h.Name, r.Write.Object(), r.Write.Sink, r.Status), r.Write)
-			finding.Path = r.Write.Sink
-			finding.Remedy = remedy
-			report(finding, r.Write.Confidence)
+		refusal := h.found.Dropping
+		if refusal == nil || h.Deprecated {
+			continue
 		}
+		write := refusal.Write
+		if refusal.Doubt != "" {
+			reason := fmt.Sprintf("%s may refuse after a recovery point and the write of %s (%s), which then rolls back; %s", h.Name, write.Object(), write.Sink, refusal.Doubt)
+			answer := link.Answer{Question: link.HandlerQuestion, Position: refusal.Position, Subject: h.Subject(), Reason: reason, Remedy: remedy}
+			p.Answers = append(p.Answers, answer.Showing(write.Chain()))
+			continue
+		}
+		finding := refusalDropsWrites.At(refusal.Position, "%s writes %s (%s) after a recovery point and can then refuse with %d, which rolls that write back",
+			h.Name, write.Object(), write.Sink, refusal.Status)
+		finding = h.About(finding, write)
+		finding.Path, finding.Remedy = write.Sink, remedy
+		report(finding, write.Confidence)
 	}
 }

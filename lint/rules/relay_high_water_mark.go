@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// relayHighWaterMark reports a relay that reads above its last position, and so skips rows that commit late.
 var relayHighWaterMark = evctl.Rule{
 	ID:       "lint/relay-high-water-mark",
 	Severity: evctl.Warning,

@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// RelayMarksUnsent is a relay that counts an event as sent before it is.
+// RelayMarksUnsent reports a relay that marks an event as sent before the broker has confirmed it.
 var RelayMarksUnsent = evctl.Rule{
 	ID:       "lint/relay-marks-unsent",
 	Severity: evctl.Error,

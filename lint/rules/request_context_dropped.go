@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"iter"
 	"slices"
 	"strings"
 
@@ -11,7 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// requestContextDropped is a remote call that outlives the request that waits for it.
+// requestContextDropped reports a remote call that can outlive the request that waits for it.
 var requestContextDropped = evctl.Rule{
 	ID:       "lint/request-context-dropped",
 	Severity: evctl.Warning,
@@ -26,69 +27,85 @@ Goroutines, deferred calls and cleanup after an error are not reported.`,
 }
 
 func checkRequestContextDropped(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	x := provenance.New(p)
-	handlers := map[*link.Func]*link.Func{} // of each function on a request's path
-	var queue []*link.Func
-	for _, f := range p.Funcs {
-		if servesRequests(f) {
-			handlers[f], queue = f, append(queue, f)
+	values := provenance.New(p)
+	for s, handler := range sitesOnRequestPaths(p) {
+		f, call := s.In, firstEffect(s.Effects, waitsForRemote)
+		if call == nil || f.Generated || !dropsContext(values, s) {
+			continue
 		}
+		finding := f.About(requestContextDropped.At(s.Pos, "%s makes a call on a request's path (%s) without the request's context", f.Name, call.Sink), call)
+		finding.Path = call.Sink
+		finding.Related = append(finding.Related, evctl.Related{Position: handler.Pos, Message: "the request handler"})
+		finding.Remedy = "pass the request's context, or context.WithoutCancel of it if the call must finish"
+		report(finding, min(call.Confidence, link.Medium))
 	}
-	for ; len(queue) > 0; queue = queue[1:] {
-		f := queue[0]
-		for _, s := range f.Sites {
-			if s.How != effects.Now || len(s.Arms) > 0 {
-				continue
-			}
-			for _, t := range s.Targets {
-				// A callback may run at any time, unless it is the body of a transaction or retry.
-				if awaited := t.Arg < 0 && t.Outer == "" || t.Tx || t.Retry; awaited && !t.Library && handlers[t.Func] == nil {
-					handlers[t.Func], queue = handlers[f], append(queue, t.Func)
+}
+
+// sitesOnRequestPaths yields each call site that a request waits for, with the nearest request handler.
+// It searches the call graph breadth-first, and leaves out error paths.
+func sitesOnRequestPaths(p *link.Program) iter.Seq2[*link.Site, *link.Func] {
+	return func(yield func(*link.Site, *link.Func) bool) {
+		queue := slices.DeleteFunc(slices.Clone(p.Funcs), func(f *link.Func) bool { return !servesRequests(f) })
+		handlerOf := map[*link.Func]*link.Func{}
+		for _, handler := range queue {
+			handlerOf[handler] = handler
+		}
+		for ; len(queue) > 0; queue = queue[1:] {
+			f := queue[0]
+			for _, s := range f.Sites {
+				if s.How != effects.Now || onErrorPath(s) {
+					continue
+				}
+				for _, target := range s.Targets {
+					if isAwaited(target) && !target.Library && handlerOf[target.Func] == nil {
+						handlerOf[target.Func] = handlerOf[f]
+						queue = append(queue, target.Func)
+					}
+				}
+				if !yield(s, handlerOf[f]) {
+					return
 				}
 			}
-			i := slices.IndexFunc(s.Effects, waitsForRemote)
-			if i < 0 || f.Generated || !dropsContext(x, s) {
-				continue
-			}
-			e := s.Effects[i]
-			finding := f.About(requestContextDropped.At(s.Pos, "%s makes a call on a request's path (%s) without the request's context", f.Name, e.Sink), e)
-			finding.Path = e.Sink
-			finding.Related = append(finding.Related, evctl.Related{Position: handlers[f].Pos, Message: "the request handler"})
-			finding.Remedy = "pass the request's context, or context.WithoutCancel of it if the call must finish"
-			report(finding, min(e.Confidence, link.Medium))
 		}
 	}
+}
+
+// isAwaited reports whether a call waits for a target. A callback may run at any time,
+// unless it is the body of a transaction or of a retry.
+func isAwaited(target link.Target) bool {
+	isCallback := target.Arg >= 0 || target.Outer != ""
+	return !isCallback || target.Tx || target.Retry
 }
 
 // servesRequests reports whether a function has the parameters of an HTTP, gRPC or Connect handler.
 func servesRequests(f *link.Func) bool {
-	takes := func(typ string) bool {
-		return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool { return p.Type == typ })
-	}
+	const httpRequest = "*net/http.Request"
 	if handlesRequests(f) {
-		return !takes("*net/http.Request") || takes("net/http.ResponseWriter")
+		return !hasParam(f, httpRequest) || hasParam(f, "net/http.ResponseWriter")
 	}
-	if f.Recv == "" || f.Generated || len(f.Params) != 2 || !takes("context.Context") {
+	isOwnMethod := f.Recv != "" && !f.Generated
+	if !isOwnMethod || len(f.Params) != 2 || !hasParam(f, "context.Context") {
 		return false
 	}
 	request := f.Params[1].Type
-	return strings.HasPrefix(request, "*") && strings.HasSuffix(request, "Request") && request != "*net/http.Request" || strings.Contains(request, "connect.Request[")
+	isGRPC := strings.HasPrefix(request, "*") && strings.HasSuffix(request, "Request") && request != httpRequest
+	isConnect := strings.Contains(request, "connect.Request[")
+	return isGRPC || isConnect
 }
 
+// waitsForRemote reports whether an effect is a synchronous call of a service, a broker or a database.
 func waitsForRemote(e *link.Effect) bool {
-	switch e.Kind {
-	case catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish, catalog.Outbox, catalog.Begin, catalog.RunTx, catalog.Write, catalog.Query, catalog.Read:
-		return e.How == effects.Now
-	}
-	return false
+	return e.How == effects.Now && isKind(e, catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish,
+		catalog.Outbox, catalog.Begin, catalog.RunTx, catalog.Write, catalog.Query, catalog.Read)
 }
 
-func dropsContext(x *provenance.Index, s *link.Site) bool {
+// dropsContext reports whether a call takes no context, or is passed a background context.
+func dropsContext(values *provenance.Index, s *link.Site) bool {
 	switch link.SinkName(s.Func) {
 	case "http.Get", "http.Head", "http.Post", "http.PostForm", "http.Client.Get", "http.Client.Head", "http.Client.Post", "http.Client.PostForm":
 		return s.Site.Has(catalog.Send) || s.Site.Has(catalog.Mutate)
 	case "http.NewRequest":
-		return s.In.Has(catalog.Send) && !x.Rebinds(s.In)
+		return s.In.Has(catalog.Send) && !values.Rebinds(s.In)
 	}
-	return x.Background(x.Argument(s, 0))
+	return values.Background(values.Argument(s, 0))
 }

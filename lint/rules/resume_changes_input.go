@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// resumeChangesInput reports a step of pavedroad/idempotency whose input differs in a resumed attempt.
 var resumeChangesInput = evctl.Rule{
 	ID:       "lint/resume-changes-input",
 	Severity: evctl.Warning,

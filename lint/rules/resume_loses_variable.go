@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// resumeLosesVariable reports a variable that a step of pavedroad/idempotency sets, and that a resumed attempt lacks.
 var resumeLosesVariable = evctl.Rule{
 	ID:       "lint/resume-loses-variable",
 	Severity: evctl.Error,
@@ -21,26 +22,36 @@ The rule also reports a random id that is made before a step, and used both in t
 another id, so make the id inside the step.`,
 }
 
+// checkResumeLosesVariable reports the notes that package effects leaves on the call of a step.
 func checkResumeLosesVariable(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			if id := s.Notes[note.FreshOuter]; id != "" {
-				finding := resumeLosesVariable.At(s.Pos, "%s uses the random %s in a step and after it, but a resumed attempt makes another", f.Name, id)
-				finding.Subject, finding.Key = f.Subject(), id
-				finding.Remedy = "make the id inside the first step that uses it, and return it in the result"
-				report(finding, link.High)
+		for _, step := range f.Sites {
+			if id := step.Notes[note.FreshOuter]; id != "" {
+				report(regeneratedID(step, id), link.High)
 			}
-			variable, verb, confidence := s.Notes[note.WritesOuter], "writes", link.High
-			if variable == "" {
-				variable, verb, confidence = s.Notes[note.LendsOuter], "may write", link.Low
+			written, passedByPointer := step.Notes[note.WritesOuter], step.Notes[note.LendsOuter]
+			switch {
+			case written != "":
+				report(lostVariable(step, "writes", written), link.High)
+			case passedByPointer != "":
+				report(lostVariable(step, "may write", passedByPointer), link.Low)
 			}
-			if variable == "" {
-				continue
-			}
-			finding := resumeLosesVariable.At(s.Pos, "%s %s %s inside a step and reads it afterwards, but a resumed attempt skips the step", f.Name, verb, variable)
-			finding.Subject, finding.Key = f.Subject(), variable
-			finding.Remedy = "return the value in the step's result"
-			report(finding, confidence)
 		}
 	}
+}
+
+// regeneratedID reports a random id that is generated outside a step, and used both in the step and after it.
+func regeneratedID(step *link.Site, id string) evctl.Finding {
+	finding := resumeLosesVariable.At(step.Pos, "%s uses the random %s in a step and after it, but a resumed attempt makes another", step.In.Name, id)
+	finding.Subject, finding.Key = step.In.Subject(), id
+	finding.Remedy = "make the id inside the first step that uses it, and return it in the result"
+	return finding
+}
+
+// lostVariable reports a captured variable that a step writes, and that the code after the step reads.
+func lostVariable(step *link.Site, verb, variable string) evctl.Finding {
+	finding := resumeLosesVariable.At(step.Pos, "%s %s %s inside a step and reads it afterwards, but a resumed attempt skips the step", step.In.Name, verb, variable)
+	finding.Subject, finding.Key = step.In.Subject(), variable
+	finding.Remedy = "return the value in the step's result"
+	return finding
 }

@@ -5,6 +5,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// resumeRepeatsWrites reports a write before a recovery point that a resumed attempt repeats.
 var resumeRepeatsWrites = evctl.Rule{
 	ID:       "lint/resume-repeats-writes",
 	Severity: evctl.Error,

@@ -7,11 +7,11 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// RetryWithoutKey is a retry around what does harm when it is done again.
+// RetryWithoutKey reports a retry of a request or an insert that does harm when it is repeated.
 var RetryWithoutKey = evctl.Rule{
 	ID:       "lint/retry-without-key",
 	Severity: evctl.Warning,
@@ -30,79 +30,95 @@ The automatic retries of net/http are also reported, with low confidence. It res
 }
 
 func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	once := slices.ContainsFunc(p.Funcs, keepsNoConnection)
-	keys := newKeyOrigins(p)
+	reusesConnections := !slices.ContainsFunc(p.Funcs, disablesKeepAlives)
+	origins := newKeyOrigins(p)
+	emit := func(finding evctl.Finding, e *link.Effect, remedy string, confidence link.Confidence) {
+		finding.Path, finding.Remedy = e.Sink, remedy
+		report(finding, confidence)
+	}
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
 		}
 		for _, s := range f.Sites {
-			e, then := doneTwice(keys, s)
-			if e == nil {
-				continue
+			if e, laterStep := harmfulRetry(origins, s); e != nil {
+				emit(retryFinding(e, laterStep), e, "send the same idempotency key on each attempt, or retry only the step that failed", e.Confidence)
 			}
-			finding := f.About(RetryWithoutKey.At(s.Pos, "%s retries a call that changes state in another system (%s) without an idempotency key", f.Name, e.Sink), e)
-			if then != nil {
-				finding = f.About(RetryWithoutKey.At(s.Pos, "%s retries an insert into %s (%s) together with a later step that can fail (%s), so the insert can run twice", f.Name, e.Object(), e.Sink, then.Sink), e, then)
-			}
-			finding.Path = e.Sink
-			finding.Remedy = "send the same idempotency key on each attempt, or retry only the step that failed"
-			report(finding, e.Confidence)
 		}
-		if sent := sentTwice(p, f); sent != nil && !once {
-			finding := f.About(RetryWithoutKey.At(sent.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http retries automatically when a connection breaks", f.Name, sent.Sink), sent)
-			finding.Path = sent.Sink
-			finding.Remedy = "set req.GetBody = nil if only one layer may retry"
-			report(finding, link.Low)
+		if send := resentByTransport(p, f); send != nil && reusesConnections {
+			finding := RetryWithoutKey.At(send.Site.Pos, "%s sends a request with an idempotency key (%s), which net/http retries automatically when a connection breaks", f.Name, send.Sink)
+			emit(f.About(finding, send), send, "set req.GetBody = nil if only one layer may retry", link.Low)
 		}
 	}
 }
 
-// guardedBelow reports whether a function on the way to an effect remembers what it has done.
-func (k keyOrigins) guardedBelow(e *link.Effect) bool {
-	return e.Next != nil && (guarded(k.tracer, e.Next) || k.guardedBelow(e.Next))
+// retryFinding reports a retried request or, with a later step, a retried insert.
+func retryFinding(e, laterStep *link.Effect) evctl.Finding {
+	f, at := e.Site.In, e.Site.Pos
+	if laterStep == nil {
+		return f.About(RetryWithoutKey.At(at, "%s retries a call that changes state in another system (%s) without an idempotency key", f.Name, e.Sink), e)
+	}
+	finding := RetryWithoutKey.At(at, "%s retries an insert into %s (%s) together with a later step that can fail (%s), so the insert can run twice",
+		f.Name, e.Object(), e.Sink, laterStep.Sink)
+	return f.About(finding, e, laterStep)
 }
 
-// doneTwice returns what a site runs again and must not: a request, or a row
-// that is added before what may fail, which is then returned as well.
-func doneTwice(keys keyOrigins, s *link.Site) (e, then *link.Effect) {
-	p := keys.Program
+// harmfulRetry returns the effect that a call site must not retry: a request without a key,
+// or an insert together with the later step whose failure repeats it.
+func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Effect) {
+	p := origins.Program
 	for _, e := range s.Effects {
-		if !repeats(s, e) || keys.guardedBelow(e) {
+		if !isRetriedAtSite(e) || isDeduplicatedInCallee(origins.tracer, e) {
 			continue
 		}
-		if changesUnkeyed(p, s, e) && !takesNoKey(p, e) && lacksKey(keys.of(e)) {
+		if changesOtherSystem(p, e) && !takesNoKey(p, e) && lacksKey(origins.of(e)) {
 			return e, nil
 		}
-		if then := cutOff(e); then != nil && !carriesKey(p, s, e) {
-			return e, then
+		if step := stepAfterInsert(e); step != nil && !carriesKey(p, e) {
+			return e, step
 		}
 	}
 	return nil, nil
 }
 
-// repeats reports whether it is the site that has an effect run again: it hands
-// a function to one that retries, stands in a loop that ends on success, or
-// calls a client that retries.
-func repeats(s *link.Site, e *link.Effect) bool {
-	if e.Arg >= 0 {
-		return !e.Next.Retried && slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Retry && t.Arg == e.Arg })
+// isRetriedAtSite reports whether an effect's own call site causes its retry: the site passes a function
+// to a retry helper, calls a client that retries, or is in a loop that ends on success.
+func isRetriedAtSite(e *link.Effect) bool {
+	s := e.Site
+	if isInArgument := e.Arg >= 0; isInArgument {
+		retriesArgument := func(t link.Target) bool { return t.Retry && t.Arg == e.Arg }
+		return !e.Next.Retried && slices.ContainsFunc(s.Targets, retriesArgument)
 	}
-	return e.Next == nil && s.Notes["retry"] == "true" || s.Notes[note.RetryLoop] != "" || s.InLoop && untilSuccess(s.In.Body, s.Index, false)
+	clientRetries := e.Next == nil && s.Notes["retry"] == "true"
+	if clientRetries || inRetryLoop(s) {
+		return true
+	}
+	return s.InLoop && loopsUntilSuccess(s.In.Body, s.Index, false)
 }
 
-// untilSuccess reports whether a site stands in a loop that its success ends
-// and its failure does not.
-func untilSuccess(steps []effects.Step, site int, inLoop bool) bool {
-	for _, step := range steps {
-		if inLoop && step.Op == effects.Branch && endsOnSuccess(step.Arms, site) {
+// isDeduplicatedInCallee reports whether a callee in an effect's call chain remembers its work.
+func isDeduplicatedInCallee(tracer *keys.Tracer, e *link.Effect) bool {
+	for inner := e.Next; inner != nil; inner = inner.Next {
+		if isDeduplicated(tracer, inner) {
 			return true
 		}
-		if untilSuccess(step.Steps, site, inLoop || step.Op == effects.Loop) {
+	}
+	return false
+}
+
+// loopsUntilSuccess reports whether some steps have a loop that the success of a site ends, and its failure does not:
+//
+//	for { if err := send(); err == nil { return nil } }
+func loopsUntilSuccess(steps []effects.Step, site int, inLoop bool) bool {
+	for _, step := range steps {
+		if inLoop && step.Op == effects.Branch && exitsOnSuccess(step.Arms, site) {
+			return true
+		}
+		if loopsUntilSuccess(step.Steps, site, inLoop || step.Op == effects.Loop) {
 			return true
 		}
 		for _, arm := range step.Arms {
-			if untilSuccess(arm.Steps, site, inLoop) {
+			if loopsUntilSuccess(arm.Steps, site, inLoop) {
 				return true
 			}
 		}
@@ -110,90 +126,78 @@ func untilSuccess(steps []effects.Step, site int, inLoop bool) bool {
 	return false
 }
 
-func endsOnSuccess(arms []effects.Arm, site int) bool {
-	leaves, stays := false, false
-	for _, arm := range arms {
-		exits := len(arm.Steps) > 0 && arm.Steps[len(arm.Steps)-1].Op == effects.Exit
-		leaves = leaves || !arm.Error && exits
-		stays = stays || arm.Error && !exits && slices.Contains(arm.Failed, site)
+// exitsOnSuccess reports whether a branch returns without an error, and goes on after the failure of a site.
+func exitsOnSuccess(arms []effects.Arm, site int) bool {
+	exits := func(arm effects.Arm) bool { return !arm.Error && endsWith(arm.Steps, effects.Exit) }
+	goesOn := func(arm effects.Arm) bool {
+		return arm.Error && !endsWith(arm.Steps, effects.Exit) && slices.Contains(arm.Failed, site)
 	}
-	return leaves && stays
+	return slices.ContainsFunc(arms, exits) && slices.ContainsFunc(arms, goesOn)
 }
 
-// carriesKey reports whether a retried insert has a key at hand.
-func carriesKey(p *link.Program, s *link.Site, e *link.Effect) bool {
-	return slices.ContainsFunc(append(e.Through(), s.In), func(f *link.Func) bool { return setsKey(p, f) || p.CarriesKey(f) })
+// carriesKey reports whether a function in the call chain of an insert has an idempotency key.
+func carriesKey(p *link.Program, insert *link.Effect) bool {
+	chain := append(insert.Through(), insert.Site.In)
+	return slices.ContainsFunc(chain, func(f *link.Func) bool { return setsKey(p, f) || p.CarriesKey(f) })
 }
 
-// changesUnkeyed reports whether a retried effect is a request that changes
-// something in another system, made or only sent by what is retried.
-func changesUnkeyed(p *link.Program, s *link.Site, e *link.Effect) bool {
+// changesOtherSystem reports whether an effect sends a request that changes state.
+// The request may be built outside the retry.
+func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 	switch e.Kind {
 	case catalog.Request:
-		return changes(p, e) && has(s, catalog.Send)
+		return changesState(p, e) && has(e.Site, catalog.Send)
 	case catalog.Send:
-		req := p.Role(e, catalog.Req)
-		if req.Kind != effects.Result || req.Of != "" || req.Index >= len(s.In.Sites) {
-			return false
-		}
-		return slices.ContainsFunc(s.In.Sites[req.Index].Effects, func(made *link.Effect) bool {
-			return made.Kind == catalog.Request && changes(p, made) && !takesNoKey(p, made)
+		builder := producerOf(e.Site.In, p.Role(e, catalog.Req))
+		return builder != nil && slices.ContainsFunc(builder.Effects, func(request *link.Effect) bool {
+			return request.Kind == catalog.Request && changesState(p, request) && !takesNoKey(p, request)
 		})
 	case catalog.Mutate:
-		return changesAsVendor(p, e)
+		return sdkCallChangesState(p, e)
 	case catalog.RPC:
 		return movesMoney(procedure(p, e))
 	}
 	return false
 }
 
-// cutOff returns what may fail after an effect that adds to the database for
-// good, in the function where both come together.
-func cutOff(e *link.Effect) *link.Effect {
-	if !adds(e) || !e.IsWrite() || e.Ignore {
+// stepAfterInsert returns a write, publish or request that may fail in a callee after an insert has committed, or nil.
+func stepAfterInsert(insert *link.Effect) *link.Effect {
+	if !insert.IsWrite() || !addsDuplicate(insert) {
 		return nil
 	}
-	for e = e.Next; e != nil; e = e.Next {
-		if inTx(e.Site) {
-			return nil
-		}
-		for _, later := range e.Site.In.Sites[e.Site.Index+1:] {
-			for _, then := range later.Effects {
-				if (then.IsWrite() || then.Kind == catalog.Publish || then.Kind == catalog.Mutate) && link.Together(e, then) && later.Before.Has(e.Site.Index) {
-					return then
-				}
+	for e := insert.Next; e != nil && !inTx(e.Site); e = e.Next {
+		for step := range effectsAt(sitesAfter(e.Site)) {
+			mayFail := step.IsWrite() || isKind(step, catalog.Publish, catalog.Mutate)
+			if mayFail && link.Together(e, step) && step.Site.Before.Has(e.Site.Index) {
+				return step
 			}
 		}
 	}
 	return nil
 }
 
-// sentTwice returns what a function sends with a key, in a way that net/http
-// repeats when a connection breaks: by Request.GetBody, and for these headers.
-func sentTwice(p *link.Program, f *link.Func) *link.Effect {
-	keyed := slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		header := http.CanonicalHeaderKey(s.Roles[catalog.Key].Text)
-		return s.Site.Has(catalog.SetKey) && (header == "Idempotency-Key" || header == "X-Idempotency-Key")
-	})
-	if !keyed || f.Has(catalog.SendOnce) {
+// resentByTransport returns the send of a request that net/http repeats when a connection breaks, or nil.
+// It does so for a request with Request.GetBody and an Idempotency-Key header.
+func resentByTransport(p *link.Program, f *link.Func) *link.Effect {
+	if !slices.ContainsFunc(f.Sites, setsKeyHeader) || f.Has(catalog.SendOnce) {
 		return nil
 	}
-	for _, s := range f.Sites {
-		if s.Func != "net/http.NewRequest" && s.Func != "net/http.NewRequestWithContext" {
-			continue
-		}
-		for _, made := range s.Effects {
-			if made.Kind == catalog.Request && changes(p, made) {
-				return sendOf(f, made)
-			}
+	for e := range effectsAt(f.Sites) {
+		setsGetBody := isOneOf(e.Site.Func, "net/http.NewRequest", "net/http.NewRequestWithContext")
+		if setsGetBody && e.Kind == catalog.Request && changesState(p, e) {
+			return sendOf(f, e)
 		}
 	}
 	return nil
 }
 
-// keepsNoConnection reports whether a function sets up a transport that uses no
-// connection twice.
-func keepsNoConnection(f *link.Func) bool {
+func setsKeyHeader(s *link.Site) bool {
+	header := http.CanonicalHeaderKey(s.Roles[catalog.Key].Text)
+	return s.Site.Has(catalog.SetKey) && isOneOf(header, "Idempotency-Key", "X-Idempotency-Key")
+}
+
+// disablesKeepAlives reports whether a function sets up a transport that uses no connection twice.
+func disablesKeepAlives(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
 		return s.Site.Has(catalog.SendOnce) && s.Roles[catalog.Key].Text == "DisableKeepAlives"
 	})

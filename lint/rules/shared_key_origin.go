@@ -1,21 +1,21 @@
 package rules
 
+// This file finds where the idempotency key of an outgoing request comes from.
+
 import (
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// maxKeyDepth bounds how many calls lie between a key and the request or the
-// retry that it belongs to.
+// maxKeyDepth bounds the calls between a key and its request or retry.
 const maxKeyDepth = 4
 
-// keyOrigins finds where the idempotency key of a request comes from.
+// keyOrigins traces the keys of a program's requests.
 type keyOrigins struct {
 	*link.Program
 	tracer      *keys.Tracer
@@ -24,77 +24,92 @@ type keyOrigins struct {
 }
 
 func newKeyOrigins(p *link.Program) keyOrigins {
-	k := keyOrigins{Program: p, tracer: keys.NewTracer(p)}
-	for _, f := range p.Funcs {
-		k.transport = k.transport || strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f) ||
-			slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[note.Role] == note.RoleTransport })
-		k.interceptor = k.interceptor || slices.ContainsFunc(f.Params, func(param effects.Parameter) bool {
-			return param.Type == "google.golang.org/grpc.UnaryInvoker"
-		}) && setsKey(p, f)
+	return keyOrigins{
+		Program:     p,
+		tracer:      keys.NewTracer(p),
+		transport:   slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInTransport(p, f) }),
+		interceptor: slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInInterceptor(p, f) }),
 	}
-	return k
+}
+
+// addsKeyInTransport reports whether a function is a RoundTripper that sets a key, or installs pavedroad's transport.
+func addsKeyInTransport(p *link.Program, f *link.Func) bool {
+	if strings.HasSuffix(f.Name, ".RoundTrip") && setsKey(p, f) {
+		return true
+	}
+	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[note.Role] == note.RoleTransport })
+}
+
+// addsKeyInInterceptor reports whether a function is a gRPC client interceptor that sets a key.
+func addsKeyInInterceptor(p *link.Program, f *link.Func) bool {
+	return hasParam(f, "google.golang.org/grpc.UnaryInvoker") && setsKey(p, f)
 }
 
 // of returns the origins of the key that reaches a request.
-func (k keyOrigins) of(e *link.Effect) []keys.Origin {
+func (k keyOrigins) of(request *link.Effect) []keys.Origin {
 	origins := []keys.Origin{{Kind: keys.Absent}}
-	for _, send := range sends(e) {
-		if origins = k.tracer.Key(send, keyOf(e)); !only(origins, keys.Absent) {
+	for _, send := range sendsOf(request) {
+		origins = k.tracer.Key(send, keyNameTest(request))
+		if !only(origins, keys.Absent) {
 			return origins
 		}
 	}
 	switch {
-	case takesKey(e):
-	case e.Kind == catalog.RPC && k.interceptor:
+	case takesKey(request):
+		return origins
+	case request.Kind == catalog.RPC && k.interceptor:
 		return []keys.Origin{{Kind: keys.Unknown, Text: "a client interceptor, which may add a key"}}
-	case e.Kind != catalog.RPC && k.transport:
+	case request.Kind != catalog.RPC && k.transport:
 		return []keys.Origin{{Kind: keys.Unknown, Text: "a RoundTripper, which may add a key"}}
 	}
 	return origins
 }
 
-// keyOf returns the test for the fields and headers that the receiver of a request takes for its key.
-func keyOf(e *link.Effect) func(name string) bool {
-	notes := e.Described().Notes
+// keyNameTest returns the test for the fields and headers that the receiver of a request accepts as its key.
+func keyNameTest(request *link.Effect) func(name string) bool {
+	notes := request.Described().Notes
 	return func(name string) bool {
 		switch {
 		case notes[note.NoKey] != "":
 			return false
 		case notes[note.KeyName] != "":
 			return strings.EqualFold(name, notes[note.KeyName]) || catalog.IsKeyField(name)
-		case takesKey(e):
+		case takesKey(request):
 			return catalog.IsKeyField(name) || strings.EqualFold(name, "Idempotency-Key")
 		}
-		return catalog.IsKeyName(name) || catalog.IsEventID(name) || e.Kind == catalog.RPC && name == note.RequestID
+		isRequestID := request.Kind == catalog.RPC && name == note.RequestID
+		return isRequestID || isKeyOrEventID(name)
 	}
 }
 
-// sends returns the effects that may send a request, from the innermost function that builds and sends it.
-func sends(e *link.Effect) (out []*link.Effect) {
-	if e.Kind != catalog.Request {
-		return []*link.Effect{e}
+// sendsOf returns the effects that may send a request, in the innermost function that builds and sends it.
+// An SDK call or an RPC sends itself.
+func sendsOf(request *link.Effect) (sends []*link.Effect) {
+	if request.Kind != catalog.Request {
+		return []*link.Effect{request}
 	}
-	if e.Next != nil {
-		for _, below := range sends(e.Next) {
-			send := *e
-			send.Kind, send.Next = catalog.Send, below
-			out = append(out, &send)
-		}
-		if len(out) > 0 {
-			return out
+	if request.Next != nil {
+		for _, inCallee := range sendsOf(request.Next) {
+			send := *request
+			send.Kind, send.Next = catalog.Send, inCallee
+			sends = append(sends, &send)
 		}
 	}
-	for _, s := range e.Site.In.Sites[e.Site.Index:] {
-		if len(out) > 0 && has(s, catalog.Request) {
+	if len(sends) > 0 {
+		return sends
+	}
+	for _, s := range request.Site.In.Sites[request.Site.Index:] {
+		buildsNextRequest := len(sends) > 0 && has(s, catalog.Request)
+		if buildsNextRequest {
 			break
 		}
-		for _, send := range s.Effects {
-			if send.Kind == catalog.Send {
-				out = append(out, send)
+		for _, e := range s.Effects {
+			if e.Kind == catalog.Send {
+				sends = append(sends, e)
 			}
 		}
 	}
-	return out
+	return sends
 }
 
 // only reports whether each origin has one of the kinds.
@@ -102,10 +117,16 @@ func only(origins []keys.Origin, kinds ...keys.Kind) bool {
 	return !slices.ContainsFunc(origins, func(o keys.Origin) bool { return !slices.Contains(kinds, o.Kind) })
 }
 
-// lacksKey reports whether no path gives a request a key. An empty key from a caller is not
-// certain: the caller's value may be filled elsewhere.
+// ofKind returns the origins of one kind.
+func ofKind(origins []keys.Origin, kind keys.Kind) []keys.Origin {
+	return slices.DeleteFunc(slices.Clone(origins), func(o keys.Origin) bool { return o.Kind != kind })
+}
+
+// lacksKey reports whether no path gives a request a key. An empty key from a caller does not
+// count as missing: the caller's value may be filled elsewhere.
 func lacksKey(origins []keys.Origin) bool {
-	return only(origins, keys.Absent, keys.Empty) && !slices.ContainsFunc(origins, func(o keys.Origin) bool { return o.Kind == keys.Empty && o.Passed })
+	isEmptyArgument := func(o keys.Origin) bool { return o.Kind == keys.Empty && o.Passed }
+	return only(origins, keys.Absent, keys.Empty) && !slices.ContainsFunc(origins, isEmptyArgument)
 }
 
 // takesKey reports whether an effect is a call of an SDK that has one place for
@@ -114,11 +135,10 @@ func takesKey(e *link.Effect) bool { return e.Described().Notes[note.Keyed] != "
 
 // setsKey reports whether a function sets a key, or the id of an event.
 func setsKey(p *link.Program, f *link.Func) bool {
-	return anyEffect(f.Sites, func(e *link.Effect) bool {
-		name := keyName(p, e)
-		return catalog.IsKeyName(name) || catalog.IsEventID(name)
-	})
+	return anyEffect(f.Sites, func(e *link.Effect) bool { return isKeyOrEventID(keyName(p, e)) })
 }
+
+func isKeyOrEventID(name string) bool { return catalog.IsKeyName(name) || catalog.IsEventID(name) }
 
 // keyName returns the name of the header or field that an effect sets, or "".
 func keyName(p *link.Program, e *link.Effect) string {
@@ -126,8 +146,4 @@ func keyName(p *link.Program, e *link.Effect) string {
 		return ""
 	}
 	return p.Role(e, catalog.Key).Text
-}
-
-func anyEffect(sites []*link.Site, match func(*link.Effect) bool) bool {
-	return slices.ContainsFunc(sites, func(s *link.Site) bool { return slices.ContainsFunc(s.Effects, match) })
 }

@@ -1,5 +1,7 @@
 package rules
 
+// This file runs the proofs of transactions once for a program, for all rules that need them.
+
 import (
 	"net/http"
 	"slices"

@@ -1,12 +1,14 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/provenance"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// shortLockKey is an advisory lock whose key is a 32-bit hash.
+// shortLockKey reports an advisory lock whose key is a 32-bit hash.
 var shortLockKey = evctl.Rule{
 	ID:       "lint/short-lock-key",
 	Severity: evctl.Warning,
@@ -19,61 +21,80 @@ Use ` + "`hashtextextended(id, 0)`" + `, a 64-bit hash in Go, or a ` + "`bigint`
 not reported. A key that lint cannot follow, such as one from a channel, is undecided.`,
 }
 
+// Regular expressions for normalized SQL.
 const (
 	// advisoryLock captures the arguments of a lock function, to three levels of parentheses.
-	advisoryLock   = `pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?\s*\(((?:[^()]|\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*)\)`
+	advisoryLock = `pg_(?:try_)?advisory_(?:xact_)?lock(?:_shared)?\s*\(((?:[^()]|\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\))*)\)`
+	// shortHash matches a 32-bit hash function, and captures its argument if that is a string literal.
 	shortHash      = `\b(?:hashtext|hashint[248]|uuid_hash|crc32c?)\s*\(\s*('[^'\x00]*'\s*\))?|bit\s*\(32\)`
 	sqlPlaceholder = `\$\d+|\?`
 )
 
+// lockQuestion asks whether the key of an advisory lock has 64 bits.
+const lockQuestion link.Question = "lock"
+
+// A keyWidth is the verdict on the key of an advisory lock. A higher value is worse.
+type keyWidth int
+
+const (
+	wideKey keyWidth = iota // or no advisory lock
+	untracedKey
+	shortKey
+)
+
 func checkShortLockKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	x := provenance.New(p)
+	values := provenance.New(p)
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			short, lost := locksByShortKey(x, s)
-			if !short && lost {
-				p.Answers = append(p.Answers, link.Answer{Question: lockQuestion, Position: s.Pos, Subject: f.Subject(),
+			switch worstLockKey(values, s) {
+			case untracedKey:
+				p.Answers = append(p.Answers, link.Answer{
+					Question: lockQuestion, Position: s.Pos, Subject: f.Subject(),
 					Reason: f.Name + " takes an advisory lock whose key could not be followed, and may be a 32-bit hash",
-					Remedy: "compute the key where the lock is taken, or pass it as an argument"})
+					Remedy: "compute the key where the lock is taken, or pass it as an argument",
+				})
+			case shortKey:
+				finding := shortLockKey.At(s.Pos, "%s takes an advisory lock with a 32-bit hash as its key, so unrelated ids share a lock", f.Name)
+				finding.Subject = f.Subject()
+				finding.Remedy = "use hashtextextended(id, 0), a 64-bit hash or a bigint id"
+				report(finding, link.High)
 			}
-			if !short {
-				continue
-			}
-			finding := shortLockKey.At(s.Pos, "%s takes an advisory lock with a 32-bit hash as its key, so unrelated ids share a lock", f.Name)
-			finding.Subject = f.Subject()
-			finding.Remedy = "use hashtextextended(id, 0), a 64-bit hash or a bigint id"
-			report(finding, link.High)
 		}
 	}
 }
 
-// lockQuestion asks whether the key of an advisory lock has 64 bits.
-const lockQuestion link.Question = "lock"
-
-// locksByShortKey also reports whether a key could not be followed.
-func locksByShortKey(x *provenance.Index, s *link.Site) (short, lost bool) {
+// worstLockKey returns the worst verdict among the advisory locks in the SQL of a call site.
+func worstLockKey(values *provenance.Index, s *link.Site) keyWidth {
 	statement, ok := provenance.StatementOf(s, "advisory")
 	if !ok {
-		return false, false
+		return wideKey
 	}
-	for _, lock := range x.Pattern(advisoryLock).FindAllStringSubmatchIndex(statement.Text, -1) {
-		key := statement.Text[lock[2]:lock[3]]
-		placeholders := x.Pattern(sqlPlaceholder).FindAllStringIndex(key, -1)
-		variable := len(placeholders) == 0 // a column
-		for _, at := range placeholders {
-			arg := x.Argument(s, statement.Argument(lock[2]+at[0]))
-			hashed, followed := x.Hash32(arg)
-			if hashed {
-				return true, false
+	worst := wideKey
+	for _, match := range values.Pattern(advisoryLock).FindAllStringSubmatchIndex(statement.Text, -1) {
+		start, end := match[2], match[3]
+		key := statement.Text[start:end]
+		placeholders := values.Pattern(sqlPlaceholder).FindAllStringIndex(key, -1)
+		varies := len(placeholders) == 0 // the key is a column
+		for _, placeholder := range placeholders {
+			arg := values.Argument(s, statement.Argument(start+placeholder[0]))
+			hashedInGo, traced := values.Hash32(arg)
+			if hashedInGo {
+				return shortKey
 			}
-			lost = lost || !followed
-			variable = variable || x.Constant(arg) == ""
+			if !traced {
+				worst = untracedKey
+			}
+			varies = varies || values.Constant(arg) == ""
 		}
-		for _, hash := range x.Pattern(shortHash).FindAllStringSubmatch(key, -1) {
-			if variable && hash[1] == "" {
-				return true, false
-			}
+		if varies && hashesInSQL(values, key) {
+			return shortKey
 		}
 	}
-	return false, lost
+	return worst
+}
+
+// hashesInSQL reports whether a SQL expression takes a 32-bit hash of something other than a string literal.
+func hashesInSQL(values *provenance.Index, expression string) bool {
+	hashes := values.Pattern(shortHash).FindAllStringSubmatch(expression, -1)
+	return slices.ContainsFunc(hashes, func(match []string) bool { return match[1] == "" })
 }

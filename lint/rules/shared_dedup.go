@@ -1,0 +1,74 @@
+package rules
+
+// This file recognises the ways in which code deduplicates its work.
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/internal/relay"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// useInbox is the remedy for a consumer that does not deduplicate reliably.
+const useInbox = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
+
+// isDeduplicated reports whether the function of some work remembers messages, itself or through its callees:
+// in an inbox, in a cache, or by an insert that detects a duplicate. A lookup or an upsert of other data does not count.
+func isDeduplicated(tracer *keys.Tracer, work *link.Effect) bool {
+	return anyEffect(work.Site.In.Sites, func(e *link.Effect) bool {
+		switch {
+		case isInbox(e.Table):
+			return true
+		case e.Kind == catalog.CacheGuard:
+			return !takesLock(e)
+		case e.Kind == catalog.CacheRead:
+			return !takesLock(e) && marksLater(e, work)
+		}
+		return e.Ignore && (e.At() == work.At() || showsOutcome(tracer, e))
+	})
+}
+
+// takesLock reports whether an effect on a cache is in a callee that is named for a lock.
+func takesLock(e *link.Effect) bool {
+	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
+}
+
+// marksLater reports whether the function that looks into a cache also writes a mark there.
+// The sequence lookup, load, write, work is no mark: it only caches the loaded data.
+func marksLater(lookup, work *link.Effect) bool {
+	sites := work.Site.In.Sites
+	return anyEffect(sites, func(write *link.Effect) bool {
+		if write.Kind != catalog.CacheWrite {
+			return false
+		}
+		loadsForWrite := func(load *link.Effect) bool {
+			return isKind(load, catalog.Read, catalog.Send, catalog.RPC) && runsBefore(lookup, load) && runsBefore(load, write)
+		}
+		fillsCache := runsBefore(write, work) && anyEffect(sites, loadsForWrite)
+		return !fillsCache
+	})
+}
+
+// showsOutcome reports whether the code learns if a statement has changed a row.
+func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
+	return tracer.CountsRows(e) || containsAny(e.Sink, ".Query", ".Get")
+}
+
+// followsTransition reports whether a function in an effect's call chain first locks a row, reads its state and
+// changes that state. A repeat then probably stops at the new state.
+func followsTransition(effect *link.Effect) bool {
+	for e := effect; e != nil; e = e.Next {
+		earlier := sitesBefore(e.Site)
+		for update := range effectsAt(earlier) {
+			locksAndReads := func(read *link.Effect) bool {
+				return relay.ChangesLockedState(read, update) && runsBefore(read, update)
+			}
+			if anyEffect(earlier, locksAndReads) {
+				return true
+			}
+		}
+	}
+	return false
+}

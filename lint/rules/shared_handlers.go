@@ -1,0 +1,105 @@
+package rules
+
+// This file recognises the functions that handle messages or requests.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/facts"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// consumes reports whether a function handles messages that a broker may deliver again:
+// it fetches or acknowledges them, or a library calls it with each.
+func consumes(f *link.Func) bool {
+	return f.Consumer || anySiteHas(f.Sites, catalog.Fetch) || anySiteHas(f.Sites, catalog.Ack)
+}
+
+// wrappedHandlers returns the functions that are passed to a library's consumer, or to
+// a team's own consumer loop, which calls them with each message.
+func wrappedHandlers(p *link.Program) map[*link.Func]bool {
+	handlers := map[*link.Func]bool{}
+	for _, f := range p.Funcs {
+		for _, s := range f.Sites {
+			for _, handler := range handlersPassedAt(p, s) {
+				handlers[handler] = true
+			}
+		}
+	}
+	return handlers
+}
+
+// handlersPassedAt returns the arguments of a call that the callee runs for each message.
+func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
+	isPavedRoad := s.Notes[note.Role] != ""
+	if s.Site.Has(catalog.Consume) && !isPavedRoad && mayRedeliver(s) {
+		handlers = append(handlers, p.Registered(s)...)
+	}
+	for _, argument := range s.Targets {
+		runsArgument := func(callee link.Target) bool { return callee.Arg < 0 && callsPerMessage(callee.Func, argument.Arg) }
+		if argument.Arg >= 0 && slices.ContainsFunc(s.Targets, runsArgument) {
+			handlers = append(handlers, argument.Func)
+		}
+	}
+	return handlers
+}
+
+// callsPerMessage reports whether a function or its callees call a parameter for each message:
+//
+//	for { m, err := reader.Fetch(ctx); …; handle(m) }
+func callsPerMessage(f *link.Func, param int) bool {
+	return slices.ContainsFunc(f.Effects, func(call *link.Effect) bool {
+		callsParam := call.Kind == link.Call && call.Callee.Of == "" && call.Callee.Index == param
+		return callsParam && followsFetch(call)
+	})
+}
+
+// followsFetch reports whether some call in an effect's call chain follows a fetch, and none is on an error path.
+func followsFetch(effect *link.Effect) bool {
+	fetched := false
+	for e := effect; e != nil; e = e.Next {
+		if onErrorPath(e.Site) {
+			return false
+		}
+		isEarlierFetch := func(s *link.Site) bool { return receives(s) && e.Site.Turn.Has(s.Index) }
+		fetched = fetched || slices.ContainsFunc(e.Site.In.Sites, isEarlierFetch)
+	}
+	return fetched
+}
+
+// receives reports whether a site returns messages that may come twice. A call that runs a consumer loop returns none.
+func receives(s *link.Site) bool {
+	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
+		if e.Kind != catalog.Fetch || !mayRedeliver(e.At()) {
+			return false
+		}
+		calleeReturnsMessage := e.Next != nil && e.How == effects.Now && !e.Next.InLoop
+		return e.Next == nil || calleeReturnsMessage
+	})
+}
+
+// mayRedeliver reports whether the broker of a subscription stores messages until they are acknowledged.
+func mayRedeliver(s *link.Site) bool {
+	return s.Notes[note.Durable] != "no" && s.Notes["auto-ack"] == ""
+}
+
+// handlesRequests reports whether a function has the request parameter of an HTTP handler.
+func handlesRequests(f *link.Func) bool {
+	return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool {
+		return isOneOf(lastSegment(p.Type), "http.Request", "gin.Context", "v4.Context", "echo.Context", "v2.Ctx", "v3.Ctx", "fiber.Ctx")
+	})
+}
+
+// hasParam reports whether a function has a parameter of a type.
+func hasParam(f *link.Func, typ string) bool {
+	return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool { return p.Type == typ })
+}
+
+// mutates reports whether a route's first method is the given one, and its path does not suggest a read or a sign-in.
+func mutates(r facts.Route, method string) bool {
+	return len(r.Methods) > 0 && strings.EqualFold(r.Methods[0], method) && !isReadingPath(r.Path)
+}

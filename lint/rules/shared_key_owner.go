@@ -1,0 +1,112 @@
+package rules
+
+// This file decides which function of a call chain must give a request its idempotency key.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// requestsOf returns the requests that a function must give a key, once each.
+func requestsOf(p *link.Program, f *link.Func) (requests []*link.Effect) {
+	for e := range effectsAt(f.Sites) {
+		if !ownsKey(p, e) || isExempt(p, e) {
+			continue
+		}
+		isSameCall := func(other *link.Effect) bool {
+			sameSites := other.Site == e.Site && other.At() == e.At()
+			return sameSites && (!takesKey(e) || other.Func == e.Func)
+		}
+		if !slices.ContainsFunc(requests, isSameCall) {
+			requests = append(requests, e)
+		}
+	}
+	return requests
+}
+
+// isExempt reports whether a request needs no key, because it notifies or seems to read.
+func isExempt(p *link.Program, request *link.Effect) bool {
+	return !isCertainPayment(p, request) && (takesNoKey(p, request) || seemsToRead(request))
+}
+
+// seemsToRead reports whether an HTTP request is made by a function with a name such as Search.
+func seemsToRead(request *link.Effect) bool {
+	if takesKey(request) || request.Kind == catalog.RPC {
+		return false
+	}
+	builderReads := request.Kind == catalog.Request && readsByName(request.At().In.Name)
+	return builderReads || readsByName(request.Site.In.Name)
+}
+
+// ownsKey reports whether an effect is a request that changes state, and the effect's function must give it a key.
+// That is the innermost function written by hand that knows enough about the request.
+func ownsKey(p *link.Program, e *link.Effect) bool {
+	switch {
+	case e.Kind == catalog.Request:
+		sendsChange := changesState(p, e) && anySiteHas(e.Site.In.Sites, catalog.Send)
+		return sendsChange && (!calleeSends(p, e) || becomesPayment(p, e))
+	case e.Kind == catalog.Mutate && takesKey(e):
+		return sdkCallChangesState(p, e) && buildsParams(p, e)
+	case e.Kind == catalog.Mutate:
+		return sdkCallChangesState(p, e) && (!hasHandwrittenCallee(e) || becomesPayment(p, e))
+	case e.Kind == catalog.RPC && movesMoney(procedure(p, e)):
+		calleePays := hasHandwrittenCallee(e) && movesMoney(procedure(p, e.Next))
+		return !calleePays
+	}
+	return false
+}
+
+// buildsParams reports whether the parameters of an SDK call, which hold its key, come from
+// the effect's function, and neither from its callers nor from a callee.
+func buildsParams(p *link.Program, call *link.Effect) bool {
+	if isGivenParams(p, call) && len(call.Site.In.Callers) > 0 {
+		return false
+	}
+	return !hasHandwrittenCallee(call) || isGivenParams(p, call.Next)
+}
+
+// isGivenParams reports whether the parameters of an SDK call come from the caller. If the SDK's
+// function is only passed on as a value, they come from the code that runs it.
+func isGivenParams(p *link.Program, call *link.Effect) bool {
+	params := p.Role(call, catalog.Value)
+	if params.Kind != effects.Param {
+		return false
+	}
+	ofEnclosingFunc := strings.HasPrefix(call.Site.In.Key, params.Of+"$")
+	isPassedOn := slices.ContainsFunc(call.At().Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 })
+	return (params.Of == "" || ofEnclosingFunc) && !isPassedOn
+}
+
+// calleeSends reports whether a callee that is written by hand knows the method of a request, and sends it.
+func calleeSends(p *link.Program, request *link.Effect) bool {
+	if request.Next == nil {
+		return false
+	}
+	callee := request.Next.Site.In
+	knowsMethod := p.Role(request.Next, catalog.Method).Kind == effects.Const
+	return !callee.Generated && knowsMethod && anySiteHas(callee.Sites, catalog.Send)
+}
+
+// becomesPayment reports whether a function turns a helper's request into a payment, by the URL that it passes:
+//
+//	c.post(ctx, "/v1/refunds", body)
+func becomesPayment(p *link.Program, request *link.Effect) bool {
+	inHelper := request.Next
+	if !isPayment(p, request) || isPayment(p, inHelper) {
+		return false
+	}
+	if len(urlParts(request)) <= len(urlParts(inHelper)) {
+		return false
+	}
+	paths := len(urlPaths(request))
+	return isCertainPayment(p, request) || paths > len(urlPaths(inHelper)) || paths == 0
+}
+
+// hasHandwrittenCallee reports whether a callee in an effect's call chain is not generated.
+func hasHandwrittenCallee(e *link.Effect) bool {
+	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return !f.Generated })
+}

@@ -1,0 +1,152 @@
+package rules
+
+// This file finds the calls that may move money, and that the analysis could not follow.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// unfollowedPayments returns an undecided answer for each call that is named like a payment and has no
+// known callee, and for each payment function that is used as a value whose calls are not known.
+func unfollowedPayments(p *link.Program) (answers []link.Answer) {
+	var values []*link.Site // where a library's payment function is used as a value
+	called := map[string]bool{}
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
+		for _, s := range f.Sites {
+			for _, t := range s.Targets {
+				called[t.Key] = called[t.Key] || t.Library
+			}
+			if f.Generated {
+				continue
+			}
+			if s.Notes[note.PaymentValue] != "" {
+				values = append(values, s)
+			}
+			answers = append(answers, unfollowedCalls(p, s)...)
+		}
+	}
+	for _, s := range values {
+		function := s.Notes[note.PaymentValue]
+		if !called[function] || p.Escapes(function) {
+			answers = append(answers, undecidedPayment(s, "a payment function is used as a value whose calls were not followed", callDirectly))
+		}
+	}
+	return answers
+}
+
+const callDirectly = "call the function directly"
+
+// unfollowedCalls returns the undecided answers about one call site.
+func unfollowedCalls(p *link.Program, s *link.Site) (answers []link.Answer) {
+	if name := unresolvedPayment(s); name != "" {
+		answers = append(answers, undecidedPayment(s, name+" is named like a payment, and no implementation of it was found",
+			"lint the module that implements it together with this one, or review its key and file an exception"))
+	} else if name := uncataloguedPayment(p.ForeignCallee(s)); name != "" && !has(s, catalog.Mutate) {
+		answers = append(answers, undecidedPayment(s, name+" is named like a payment, and its SDK is not in the catalogue, so its idempotency key was not checked",
+			"declare the call with a sink (docs/reference/sinks.md), or review its key and file an exception"))
+	}
+	if paysForCallers(p, s) && p.Escapes(s.In.Key) {
+		answers = append(answers, undecidedPayment(s, s.In.Name+" is given the parameters of a payment, and is used as a value whose calls were not followed", callDirectly))
+	}
+	return answers
+}
+
+func undecidedPayment(s *link.Site, reason, remedy string) link.Answer {
+	return link.Answer{Question: link.PaymentQuestion, Position: s.Pos, Subject: s.In.Subject(), Reason: reason, Remedy: remedy}
+}
+
+// paysForCallers reports whether a call site pays with parameters that its function gets from its callers.
+// The key is then judged at those callers.
+func paysForCallers(p *link.Program, s *link.Site) bool {
+	if s.In.Library || len(s.In.Callers) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
+		needsKey := e.Kind == catalog.Mutate && takesKey(e) && e.Described().Notes[note.Idempotent] == ""
+		return needsKey && isPayment(p, e) && isGivenParams(p, e)
+	})
+}
+
+// unresolvedPayment returns the name of the interface method or function variable that a site calls,
+// if nothing implements it and its name suggests a payment. Otherwise it returns "".
+func unresolvedPayment(s *link.Site) string {
+	callee := unresolvedCallee(s)
+	if callee == "" {
+		return ""
+	}
+	parts := strings.Split(lastSegment(callee), ".")
+	parts = parts[max(len(parts)-2, 0):] // Gateway, Charge
+	if !methodMovesMoney(parts[0], parts[len(parts)-1]) {
+		return ""
+	}
+	return strings.Join(parts, ".")
+}
+
+// unresolvedCallee returns the full name of the interface method or function variable that a site
+// calls with arguments, if nothing is known about the callee. Otherwise it returns "".
+func unresolvedCallee(s *link.Site) string {
+	isResolved := len(s.Targets) > 0 || len(s.Site.Effects) > 0
+	switch {
+	case isResolved || len(s.Args) == 0:
+		return ""
+	case s.Iface != nil && strings.HasSuffix(s.Method, "error)"):
+		method, _, _ := strings.Cut(s.Method, "(")
+		return s.Iface.Name + "." + method
+	case s.Called.Kind == effects.Field || s.Called.Kind == effects.Global:
+		return s.Called.Text
+	}
+	return ""
+}
+
+// methodMovesMoney reports whether the names of a type and of its method or field suggest a payment.
+func methodMovesMoney(owner, method string) bool {
+	ownerWords, words := nameWords(owner), nameWords(method)
+	if hasAny(ownerWords, "repo", "repository", "store", "storage", "dao", "querier", "queries", "db", "database", "metrics") {
+		return false
+	}
+	if movesMoney(method) {
+		isAmbiguous := len(words) > 1 && isOneOf(words[0], "capture", "transfer", "credit") // CaptureException
+		if !isAmbiguous || mentionsMoney(words) || mentionsMoney(ownerWords) {
+			return true
+		}
+	}
+	isGateway := mentionsMoney(ownerWords) && hasAny(ownerWords, "gateway", "provider", "processor", "client", "api")
+	return isGateway && len(words) == 1 && movesMoney(method+"Payment") // PaymentGateway.Create
+}
+
+func mentionsMoney(words []string) bool {
+	return hasAny(words, "charge", "refund", "payout", "pay", "payment", "payments", "debit", "withdraw", "money", "funds", "bank", "billing", "wallet")
+}
+
+// uncataloguedPayment returns the short name of a function of an SDK outside the catalogue,
+// if its full name suggests a payment. Otherwise it returns "".
+func uncataloguedPayment(function string) string {
+	if !note.IsAboutMoney(function) {
+		return ""
+	}
+	name := strings.NewReplacer("(", "", ")", "", "*", "").Replace(lastSegment(function)) // sdk.Refunds.CreateWithContext
+	dot := strings.LastIndexByte(name, '.')
+	action, _, _ := strings.Cut(strings.TrimSuffix(name[dot+1:], "Context"), "With") // Create
+	ownerWords, words := nameWords(name[:dot]), nameWords(action)
+
+	movesNothing := hasAny(slices.Concat(ownerWords, words), "get", "list", "find", "query", "search", "fetch", "retrieve", "parse", "verify",
+		"validate", "marshal", "unmarshal", "update", "cancel", "delete", "status", "notification", "webhook")
+	isConstructor := strings.HasPrefix(action, "New") && len(words) > 1
+	if movesNothing || isConstructor {
+		return ""
+	}
+	actsOnMoney := func(noun string) bool { // Refunds.Create, refund.New
+		phrase := strings.NewReplacer("New", "Create", "transaction", "payment").Replace(action + " " + noun)
+		return len(words) == 1 && movesMoney(phrase)
+	}
+	if movesMoney(action) || hasAny(words, "pay", "charge", "refund", "payout") || slices.ContainsFunc(ownerWords, actsOnMoney) {
+		return name
+	}
+	return ""
+}

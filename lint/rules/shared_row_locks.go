@@ -1,0 +1,111 @@
+package rules
+
+// This file reads from SQL which rows a statement locks.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Regular expressions for normalized SQL.
+const (
+	lockingClause = `\bfor\s+(?:no\s+key\s+)?update\b`
+	keyCondition  = `\b(\w+)"?\s*=\s*(\$\d+|\?)` // captures the column and the placeholder
+	lockedTable   = `\b(?:from|update)\s+(?:only\s+)?(?:"?\w+"?\.)?"?(\w+)`
+)
+
+// A rowLock is a statement that locks rows, seen from a function that leads to it.
+type rowLock struct {
+	*link.Effect
+	table   string // empty for an advisory lock
+	ordered bool   // it locks sorted rows, all rows or an advisory key, or does not wait; later locks then cannot deadlock
+	keys    []lockKey
+}
+
+func (l rowLock) isAdvisory() bool { return l.table == "" }
+
+// A lockKey is a column of a WHERE clause, and the argument of the effect's call site that the column is compared with.
+type lockKey struct {
+	column string
+	arg    int
+}
+
+// rowLockOf returns the lock that an effect takes: by UPDATE, by SELECT … FOR UPDATE, or as an advisory lock.
+// A lock in a callee's own transaction does not count.
+func rowLockOf(values *provenance.Index, e *link.Effect) (rowLock, bool) {
+	isQuery := e.Kind == catalog.Read || e.IsWrite()
+	mayLock := e.Verb == sqltext.Select || e.Verb == sqltext.Update
+	if !isQuery || !mayLock {
+		return rowLock{}, false
+	}
+	var chain []*link.Effect // down to the call site that has the SQL
+	for inner := e; inner != nil; inner = inner.Next {
+		if inner != e && inner.Site.In.Has(catalog.Begin) {
+			break
+		}
+		if _, ok := provenance.StatementOf(inner.Site, "advisory_"); ok {
+			return rowLock{Effect: e, ordered: true}, true
+		}
+		chain = append(chain, inner)
+		if statement, ok := provenance.StatementOf(inner.Site, "update"); ok {
+			return parseRowLock(values, chain, statement)
+		}
+	}
+	return rowLock{}, false
+}
+
+// parseRowLock returns the lock of the statement at the end of a call chain.
+func parseRowLock(values *provenance.Index, chain []*link.Effect, statement provenance.Statement) (rowLock, bool) {
+	e, sql := chain[0], statement.Text
+	table := values.Pattern(lockedTable).FindStringSubmatch(sql)
+	onlyReads := e.Verb == sqltext.Select && !values.Pattern(lockingClause).MatchString(sql)
+	if table == nil || onlyReads {
+		return rowLock{}, false
+	}
+	lock := rowLock{Effect: e, table: table[1]}
+	where := strings.Index(sql, "where")
+	lock.ordered = where < 0 || containsAny(sql, "order by", "skip locked", "nowait")
+	if lock.ordered {
+		return lock, true
+	}
+	condition := sql[where:]
+	for _, match := range values.Pattern(keyCondition).FindAllStringSubmatchIndex(condition, -1) {
+		column, placeholder := condition[match[2]:match[3]], where+match[4]
+		arg := outerArgument(chain, statement.Argument(placeholder))
+		if arg >= 0 && isKeyColumn(column) {
+			lock.keys = append(lock.keys, lockKey{column, arg})
+		}
+	}
+	return lock, true
+}
+
+func isKeyColumn(name string) bool {
+	return slices.ContainsFunc([]string{"id", "key", "sku", "number", "code", "name"}, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
+}
+
+// outerArgument returns the argument of a chain's first call that supplies an argument of its last call, or -1.
+func outerArgument(chain []*link.Effect, arg int) int {
+	for _, e := range slices.Backward(chain[1:]) {
+		if arg >= len(e.Site.Args) {
+			return -1
+		}
+		v := e.Site.Args[arg]
+		if v.Kind == effects.Field && v.Base != nil && strings.HasSuffix(v.Text, ".ID") { // account.ID stands for account
+			v = *v.Base
+		}
+		if !isOwnParam(v) {
+			return -1
+		}
+		arg = v.Index
+	}
+	if arg >= len(chain[0].Site.Args) {
+		return -1
+	}
+	return arg
+}
