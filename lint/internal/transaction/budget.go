@@ -25,7 +25,7 @@ type Budget struct {
 	Quick bool // the total is small, and does not grow with the program
 }
 
-// An Account holds a program's budget, and what the proofs have made of it.
+// An Account holds a program's budget, and the record of its use.
 type Account struct {
 	Budget
 	Unfinished []*link.Func // the functions that have an unfinished proof

@@ -8,30 +8,43 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// A prover derives verdicts from the outcomes of runs.
+type prover struct {
+	*codeIndex
+	scheduler   *scheduler
+	leakSources []*link.Func // nil until a proof needs them
+}
+
+func newProver(p *link.Program, budget Budget) *prover {
+	code := newCodeIndex(p)
+	execute := func(t task, limit int) outcome { return execute(code, t, limit) }
+	return &prover{codeIndex: code, scheduler: &scheduler{budget: budget, execute: execute, outcomes: map[task]outcome{}}}
+}
+
 // Prove returns a pair for each call that inserts into an outbox beside a write, and the handling of
 // each handler. The proofs share the budget of the program's [Account], and are recorded there.
 // The functions that the program asks for go first. An unfinished proof is never safe.
 func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 	account := AccountOf(p)
-	x := newIndex(p, account.Budget)
+	x := newProver(p, account.Budget)
 
 	var proofs []*proof
 	var results []*pairResult
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if candidate, ok := x.linked(s); ok {
+			if candidate, ok := x.candidateAt(s); ok {
 				result := &pairResult{}
 				results = append(results, result)
 				proofs = append(proofs, x.pairProof(candidate, result))
 			}
 		}
-		for _, pair := range x.postponed(f) {
+		for _, pair := range x.postponedPairs(f) {
 			results = append(results, &pairResult{pair, true})
 		}
 	}
 	handlings := make([]Handling, len(handlers))
 	for i, h := range handlers {
-		if h.Func != nil && slices.ContainsFunc(h.Effects, writes) {
+		if h.Func != nil && slices.ContainsFunc(h.Effects, isWrite) {
 			proofs = append(proofs, x.handlerProof(h, &handlings[i]))
 		}
 	}
@@ -57,12 +70,12 @@ func reportedPairs(results []*pairResult) (pairs []Pair) {
 }
 
 // pairProof returns the proof that decides a candidate, and stores its result.
-func (x *index) pairProof(candidate Pair, result *pairResult) *proof {
+func (x *prover) pairProof(candidate Pair, result *pairResult) *proof {
 	f := candidate.Row.Site.In
 	p := &proof{fn: f, urgent: x.asksFor(f, candidate.Write, candidate.Row)}
 	p.evaluate = func() {
-		pair, reported := x.settle(candidate, f, map[*link.Func]bool{})
-		pair = x.ifOutbox(pair.ifWrite())
+		pair, reported := x.settle(candidate, f, funcSet{})
+		pair = x.limitToKnownOutbox(pair.limitToKnownWrite())
 		pair.Verdict = x.unlessWaiting(pair.Verdict, p)
 		*result = pairResult{pair, reported}
 	}
@@ -70,7 +83,7 @@ func (x *index) pairProof(candidate Pair, result *pairResult) *proof {
 }
 
 // handlerProof returns the proof that decides a handler, and stores its result.
-func (x *index) handlerProof(h paved.Handler, result *Handling) *proof {
+func (x *prover) handlerProof(h paved.Handler, result *Handling) *proof {
 	p := &proof{fn: h.Func, urgent: x.asksFor(h.Func, h.Effects...)}
 	p.evaluate = func() {
 		*result = x.handling(h)
@@ -80,13 +93,13 @@ func (x *index) handlerProof(h paved.Handler, result *Handling) *proof {
 }
 
 // asksFor reports whether the program asks for a function, or for a callee that leads to one of the effects.
-func (x *index) asksFor(f *link.Func, effects ...*link.Effect) bool {
+func (x *prover) asksFor(f *link.Func, effects ...*link.Effect) bool {
 	leadsThroughAsked := func(e *link.Effect) bool { return slices.ContainsFunc(e.Through(), x.program.Asks) }
 	return x.program.Asks(f) || slices.ContainsFunc(effects, leadsThroughAsked)
 }
 
 // unlessWaiting replaces the verdict of an unfinished proof. An error stands, since further runs cannot refute it.
-func (x *index) unlessWaiting(v Verdict, p *proof) Verdict {
+func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
 	if len(p.waitsFor) == 0 || v.State == Unsafe {
 		return v
 	}

@@ -1,0 +1,133 @@
+package transaction
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/relay"
+	"github.com/evctl/evctl/lint/internal/wiring"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A codeIndex looks up the functions, bodies and call sites of a program. Its tables fill on demand.
+type codeIndex struct {
+	program    *link.Program
+	lookalikes *relay.Lookalikes
+	funcs      map[string]*link.Func   // by key; methods also by receiver and name
+	bodies     map[string]*wiring.Node // by key
+	sites      map[*link.Func]map[evctl.Position]*link.Site
+}
+
+func newCodeIndex(p *link.Program) *codeIndex {
+	return &codeIndex{
+		program:    p,
+		lookalikes: relay.NewLookalikes(p),
+		bodies:     map[string]*wiring.Node{},
+		sites:      map[*link.Func]map[evctl.Position]*link.Site{},
+	}
+}
+
+// function returns the function with a key, or nil. If the function is a callee of
+// the site, which may be nil, the result has the type arguments of that call.
+func (x *codeIndex) function(key string, s *link.Site) *link.Func {
+	if x.funcs == nil {
+		x.funcs = funcsByKey(x.program)
+	}
+	f := x.funcs[key]
+	if s == nil || f == nil {
+		return f
+	}
+	for _, target := range s.Targets {
+		if target.Key == f.Key {
+			return target.Func
+		}
+	}
+	return f
+}
+
+func funcsByKey(p *link.Program) map[string]*link.Func {
+	funcs := map[string]*link.Func{}
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
+		if f.Library {
+			continue
+		}
+		funcs[f.Key] = f
+		if isMethod(f) {
+			funcs[f.Recv+"."+lastName(f.Name)] = f
+		}
+	}
+	return funcs
+}
+
+// declaration returns the declared function around a closure, or else the function itself.
+func (x *codeIndex) declaration(f *link.Func) *link.Func {
+	outer := x.function(declarationKey(f), nil)
+	if isClosure(f) && outer != nil {
+		return outer
+	}
+	return f
+}
+
+// body returns the wiring of a function or closure, or nil.
+func (x *codeIndex) body(f *link.Func) *wiring.Node {
+	if body, decoded := x.bodies[f.Key]; decoded {
+		return body
+	}
+	x.bodies[f.Key] = nil
+	walk(wiring.Decode(x.declaration(f).Wiring), func(n *wiring.Node) {
+		if n.Op == wiring.Literal {
+			x.bodies[n.Name] = n
+		}
+	})
+	return x.bodies[f.Key]
+}
+
+// siteAt returns the site of the call at a position, or nil.
+func (x *codeIndex) siteAt(f *link.Func, at evctl.Position) *link.Site {
+	if x.sites[f] == nil {
+		x.sites[f] = sitesByPosition(f)
+	}
+	return x.sites[f][at]
+}
+
+// sitesByPosition prefers, among the sites at one position, a site with effects or callees.
+func sitesByPosition(f *link.Func) map[evctl.Position]*link.Site {
+	sites := map[evctl.Position]*link.Site{}
+	for _, s := range f.Sites {
+		isResolved := len(s.Effects) > 0 || len(s.Targets) > 0
+		namesCallee := s.Func != "" || s.Iface != nil
+		switch {
+		case isResolved:
+			sites[s.Pos] = s
+		case namesCallee && sites[s.Pos] == nil:
+			sites[s.Pos] = s
+		}
+	}
+	return sites
+}
+
+// walk visits a node, which may be nil, and all nodes below it.
+func walk(n *wiring.Node, visit func(*wiring.Node)) {
+	if n == nil {
+		return
+	}
+	visit(n)
+	for i := range n.Kids {
+		walk(&n.Kids[i], visit)
+	}
+}
+
+// declarationKey returns the key of a function or, for a closure, of the declaration around it.
+func declarationKey(f *link.Func) string {
+	const closureSeparator = "$" // as in pkg.F$1
+	key, _, _ := strings.Cut(f.Key, closureSeparator)
+	return key
+}
+
+func isClosure(f *link.Func) bool { return f.Outer != "" }
+
+func isMethod(f *link.Func) bool { return f.Recv != "" && !isClosure(f) }
+
+// lastName returns the part of a qualified name after the last dot.
+func lastName(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }

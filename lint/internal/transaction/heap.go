@@ -1,0 +1,127 @@
+package transaction
+
+// A heap holds the assignments of a run. A log lets the run undo the assignments of a path.
+type heap struct {
+	cells   map[cell]valueSet
+	log     []overwrite
+	clock   int       // counts allocations
+	steps   int       // counts the work of the run, joins included
+	assumed []carrier // that are taken to bring no transaction from outside
+}
+
+// A cell is a field of a value, or a variable of a scope.
+type cell struct {
+	owner *abstractValue
+	name  string
+}
+
+// An overwrite is an entry of the log.
+type overwrite struct {
+	cell
+	old valueSet
+}
+
+// A mark is a moment of a run.
+type mark struct{ logSize, clock int }
+
+// A pathState holds the assignments of one path since a mark.
+type pathState struct {
+	cells    map[cell]valueSet
+	from, to int // the clock at both ends of the path
+}
+
+// An arm runs one alternative of a branch, and reports whether the path reaches the end of the arm.
+type arm func() (continues bool)
+
+func emptyArm() bool { return true }
+
+func (h *heap) allocate(a abstractValue) valueSet {
+	h.clock++
+	a.born = h.clock
+	return valueSet{&a}
+}
+
+func (h *heap) mark() mark { return mark{len(h.log), h.clock} }
+
+func (h *heap) set(c cell, v valueSet) {
+	h.log = append(h.log, overwrite{c, h.cells[c]})
+	h.cells[c] = v
+}
+
+func (h *heap) stateSince(start mark) pathState {
+	state := pathState{map[cell]valueSet{}, start.clock, h.clock}
+	for _, entry := range h.log[start.logSize:] {
+		state.cells[entry.cell] = h.cells[entry.cell]
+	}
+	return state
+}
+
+func (h *heap) undo(start mark) {
+	for len(h.log) > start.logSize {
+		last := h.log[len(h.log)-1]
+		h.log = h.log[:len(h.log)-1]
+		if last.old == nil {
+			delete(h.cells, last.cell)
+		} else {
+			h.cells[last.cell] = last.old
+		}
+	}
+}
+
+// either runs each arm from the same state, and joins the states of the arms that continue.
+// It reports whether any arm continues.
+func (h *heap) either(arms ...arm) bool {
+	if len(arms) == 1 {
+		return arms[0]()
+	}
+	start := h.mark()
+	var states []pathState
+	for _, runArm := range arms {
+		armStart := h.mark()
+		if runArm() {
+			states = append(states, h.stateSince(armStart))
+		}
+		h.undo(start)
+	}
+	h.joinStates(start, states)
+	return len(states) > 0
+}
+
+// joinStates gives each cell that a path assigns the values that the cell has at the ends of all paths.
+func (h *heap) joinStates(start mark, states []pathState) {
+	joined := map[cell]valueSet{}
+	for _, assigning := range states {
+		h.steps += len(assigning.cells)
+		for c := range assigning.cells {
+			if joined[c] != nil {
+				continue
+			}
+			for _, state := range states {
+				joined[c] = join(joined[c], h.valueAtEnd(c, state, start))
+			}
+		}
+	}
+	for c, v := range joined {
+		h.set(c, v)
+	}
+}
+
+// valueAtEnd returns the value of a cell at the end of a path, or nil if the cell does not exist there.
+func (h *heap) valueAtEnd(c cell, state pathState, start mark) valueSet {
+	if assigned := state.cells[c]; assigned != nil {
+		return assigned
+	}
+	existedBefore := c.owner.born <= start.clock
+	bornOnPath := state.from < c.owner.born && c.owner.born <= state.to
+	switch {
+	case !existedBefore && !bornOnPath:
+		return nil
+	case h.cells[c] != nil:
+		return h.cells[c]
+	case c.owner.kind == kindUnknown: // a scope in which the path does not define the variable
+		return nil
+	case c.name == boundTxCell:
+		return nilValue()
+	}
+	return h.field(c.owner, c.name)
+}

@@ -1,0 +1,72 @@
+// This file finds the database handles behind abstract values.
+
+package transaction
+
+import "slices"
+
+// boundTxCell names the cell of a session or a context that holds the transaction to which it is bound.
+const boundTxCell = "bound transaction"
+
+// handle returns the transactions and pools that a statement on a value may run on.
+func (h *heap) handle(v valueSet) valueSet {
+	return v.flatMap(func(a *abstractValue) valueSet {
+		bound := h.boundTx(a)
+		switch {
+		case bound == nil:
+			return h.unboundHandle(a)
+		case bound.allOf(kindNil) && a.kind == kindContext:
+			return pool()
+		case bound.someOf(kindNil): // bound on some paths only
+			return unknown()
+		}
+		return h.handle(bound)
+	})
+}
+
+// boundTx returns the value to which a session or a context is bound, or nil.
+func (h *heap) boundTx(a *abstractValue) valueSet {
+	if a.kind == kindContext {
+		return h.contextValue(valueSet{a}, boundTxCell)
+	}
+	return h.cells[cell{a, boundTxCell}]
+}
+
+func (h *heap) unboundHandle(a *abstractValue) valueSet {
+	switch a.kind {
+	case kindTx, kindPool, kindExternal, kindUnknown: // the last two may yet begin a transaction
+		return valueSet{a}
+	case kindDerived:
+		return h.handle(a.from)
+	case kindStruct:
+		copiesHandle := a.from != nil && a.from[0].kind != kindStruct
+		if copiesHandle {
+			return h.handle(a.from)
+		}
+	}
+	return unknown()
+}
+
+// transactionsIn returns the transactions among values, and in their fields and contexts to a depth.
+func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
+	for _, a := range slices.Concat(values...) {
+		isSession := a.kind == kindDerived && a.priorWrite == nil // and not the result of a write
+		isContainer := a.kind == kindStruct || a.kind == kindContext
+		switch {
+		case a.kind == kindTx || isSession:
+			if handle := h.handle(valueSet{a}); handle.allOf(kindTx) {
+				found = join(found, handle)
+			}
+		case isContainer && depth > 0:
+			found = join(found, h.transactionsIn(depth, a.from))
+			for name := range a.fields {
+				found = join(found, h.transactionsIn(depth-1, h.field(a, name)))
+			}
+		}
+	}
+	return found
+}
+
+// wrappedTransactions returns the transactions that a library's value is made of: directly, or within decorators.
+func (h *heap) wrappedTransactions(parts []valueSet) valueSet {
+	return h.transactionsIn(2, slices.Concat(parts...).without(kindContext))
+}

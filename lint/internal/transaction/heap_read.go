@@ -1,0 +1,107 @@
+// This file reads the fields of abstract values, and the values of contexts.
+
+package transaction
+
+import "slices"
+
+// A carrier is a way by which a transaction may reach a function unseen: the key of a context, or a field.
+type carrier string
+
+const (
+	fieldCarrier carrier = "a field"
+	unknownKey           = "" // of a context
+)
+
+// assume records that a carrier is taken to bring no transaction from outside.
+func (h *heap) assume(c carrier) {
+	if !slices.Contains(h.assumed, c) {
+		h.assumed = append(h.assumed, c)
+	}
+}
+
+// external returns a new value that existed before the run.
+func external() valueSet {
+	return valueSet{{kind: kindExternal, fields: map[string]valueSet{}}}
+}
+
+// parameter returns a new external value that a caller passes.
+func parameter() valueSet {
+	v := external()
+	v[0].fromParameter = true
+	return v
+}
+
+// field returns a field of a value, or a variable of a scope.
+// The first read of an external or unknown value's field creates the field, so that two reads agree.
+func (h *heap) field(owner *abstractValue, name string) valueSet {
+	if assigned, ok := h.cells[cell{owner, name}]; ok {
+		return assigned
+	}
+	if initial, ok := owner.fields[name]; ok {
+		return initial
+	}
+	switch owner.kind {
+	case kindStruct:
+		if owner.from == nil {
+			return nilValue()
+		}
+		return owner.from.flatMap(func(original *abstractValue) valueSet { return h.field(original, name) })
+	case kindExternal:
+		v := external()
+		v[0].fromParameter = owner.fromParameter
+		v[0].beganTx = owner.beganTx // client.Order, in ent
+		owner.fields[name] = v
+		return v
+	case kindUnknown:
+		if isScope := owner.born != 0; isScope {
+			return unknown()
+		}
+		if owner.fields == nil {
+			owner.fields = map[string]valueSet{}
+		}
+		owner.fields[name] = unknown()
+		return owner.fields[name]
+	case kindTx, kindPool, kindDerived:
+		return h.allocate(abstractValue{kind: kindDerived, text: name, from: valueSet{owner}, priorWrite: owner.priorWrite})
+	}
+	return unknown()
+}
+
+// contextKey returns a text that is equal for equal keys of a context, or unknownKey.
+func contextKey(v valueSet) string {
+	if len(v) > 1 {
+		return unknownKey
+	}
+	key := v[0]
+	if key.kind == kindStruct && key.from != nil {
+		return contextKey(key.from)
+	}
+	switch key.kind {
+	case kindConstant, kindStruct, kindExternal:
+		return key.text
+	}
+	return unknownKey
+}
+
+// contextValue returns the result of ctx.Value(key). An external context is assumed to have no value.
+func (h *heap) contextValue(contexts valueSet, key string) valueSet {
+	return contexts.flatMap(func(ctx *abstractValue) valueSet {
+		if assigned, ok := h.cells[cell{ctx, key}]; ok {
+			return assigned
+		}
+		own, hasKey := ctx.fields[key]
+		mayMatchAnyKey := key == unknownKey || ctx.fields[unknownKey] != nil
+		switch {
+		case ctx.kind == kindExternal && key != unknownKey:
+			h.assume(carrier(key))
+			return nilValue()
+		case ctx.kind != kindContext || mayMatchAnyKey:
+			return unknown()
+		case hasKey:
+			return own
+		case ctx.from == nil:
+			return nilValue()
+		}
+		return h.contextValue(ctx.from, key)
+	})
+}

@@ -1,0 +1,75 @@
+package transaction
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Handling says where a handler of pavedroad writes.
+type Handling struct {
+	Verdict
+	Effect *link.Effect // that decides the state: a write, or the begin of another transaction; nil if nothing is written
+	Mistakes
+}
+
+// Mistakes are faults in the order of a handler's writes, recovery points and refusals. Each may be nil.
+type Mistakes struct {
+	Refusal  *Refusal // the first refusal that follows a write
+	Dropping *Refusal // a refusal that rolls back a write after a recovery point
+	Repeat   *Repeat
+}
+
+// handling judges a handler of the idempotency middleware or of an inbox. The handler must write.
+func (x *prover) handling(h paved.Handler) Handling {
+	why := forRequestHandler
+	if h.Inbox {
+		why = forInboxHandler
+	}
+	o, final := x.scheduler.outcomeOf(task{h.Func, why})
+	if !final {
+		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isWrite)]
+		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWrite}
+	}
+
+	result := x.worstWrite(o)
+	result.Mistakes = o.handler.mistakes
+	if e := o.handler.missed; e != nil && result.State == Safe {
+		result.Effect = e
+		result.Verdict = undecided(
+			fmt.Sprintf("the handler is too large to follow, has a goto, or reaches %s by a way that is not followed", describeWrite(e)), "")
+	}
+	if e := o.handler.ending; e != nil && result.State != Unsafe {
+		result.Effect = e
+		result.Verdict = undecided(
+			fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Sink),
+			"leave the commit and the rollback to pavedroad, and return an error to roll back")
+	}
+	if h.Doubtful && result.State != Safe {
+		result.Verdict = undecided(
+			fmt.Sprintf("%s may run under pavedroad's middleware, and %s is not known to be in its transaction", h.Name, describeWrite(result.Effect)),
+			"name the method of the route, and pass a handler that needs a key through the middleware's Handle")
+	}
+	return result
+}
+
+// worstWrite returns the first of the worst writes of a handler. A write of state comes before an outbox insert.
+func (x *prover) worstWrite(o outcome) (worst Handling) {
+	for _, write := range o.handler.writes {
+		if write.State == Unsafe {
+			if reason := x.leak(o.assumed); reason != "" {
+				write.Verdict = undecided(reason, "")
+			}
+		}
+		switch {
+		case worst.Effect == nil, write.State > worst.State:
+			worst = write
+		case write.State == worst.State && worst.Effect.Kind == catalog.Outbox:
+			worst = write
+		}
+	}
+	return worst
+}

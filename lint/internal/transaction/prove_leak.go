@@ -1,0 +1,74 @@
+// This file checks a run's assumption that no transaction comes from outside.
+// A middleware can break that assumption, because a library makes the call that leads to the write.
+
+package transaction
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// leak returns the reason why one of the carriers may bring a transaction after all, or "".
+func (x *prover) leak(carriers []carrier) (reason string) {
+	if len(carriers) == 0 {
+		return ""
+	}
+	carriers = append(slices.Clip(carriers), unknownKey)
+	for _, f := range x.findLeakSources() {
+		o, final := x.scheduler.outcomeOf(task{f, forOutbox})
+		if !final {
+			reason = f.Display() + " may hand on a transaction"
+			continue
+		}
+		for _, c := range carriers {
+			if at, ok := o.leaked[c]; ok {
+				return fmt.Sprintf("the transaction that %s:%d hands on may or may not reach the write", at.File, at.Line)
+			}
+		}
+	}
+	return reason
+}
+
+// findLeakSources returns the functions that begin a transaction, and that a library may call.
+func (x *prover) findLeakSources() []*link.Func {
+	if x.leakSources != nil {
+		return x.leakSources
+	}
+	x.leakSources = []*link.Func{}
+	for _, f := range x.program.Funcs {
+		beginsTx := !f.Library && hasKind(f.Effects, catalog.Begin, catalog.RunTx)
+		if beginsTx && mayBeCalledByLibrary(x.program, f) {
+			x.leakSources = append(x.leakSources, f)
+		}
+	}
+	return x.leakSources
+}
+
+// mayBeCalledByLibrary reports whether a function is a closure, or has no caller in the program.
+// A function that calls a parameter must also be used as a value: without any use, it gets no callback.
+func mayBeCalledByLibrary(p *link.Program, f *link.Func) bool {
+	switch {
+	case isClosure(f):
+		return true
+	case len(f.Callers) > 0:
+		return false
+	}
+	return !hasKind(f.Effects, link.Call) || isUsedAsValue(p, f)
+}
+
+// isUsedAsValue reports whether the program returns a function, or passes it as an argument.
+func isUsedAsValue(p *link.Program, f *link.Func) bool {
+	var refers func(effects.Value) bool
+	refers = func(v effects.Value) bool {
+		isReference := v.Kind == effects.FuncRef && v.Text == f.Key
+		return isReference || slices.ContainsFunc(v.Parts, refers)
+	}
+	passes := func(s *link.Site) bool { return slices.ContainsFunc(s.Args, refers) }
+	return slices.ContainsFunc(p.Funcs, func(user *link.Func) bool {
+		return slices.ContainsFunc(user.Returns, refers) || slices.ContainsFunc(user.Sites, passes)
+	})
+}

@@ -1,0 +1,136 @@
+// This file decides a pair by the runs of its function and of that function's callers.
+
+package transaction
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// maxCallers bounds the callers that are run to decide one pair.
+const maxCallers = 64
+
+// A funcSet holds the functions that a search has visited.
+type funcSet = map[*link.Func]bool
+
+// settle decides a pair by a run of f, and by runs of f's callers where the verdict depends on them.
+// The pair is not to be reported if a callee has a write beside the same insert.
+func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, reported bool) {
+	visited[f] = true
+	root, o := x.outcomeFor(candidate, f)
+	pairs := o.pairs[candidate.Row.Site]
+	if !o.finished || pairs == nil {
+		return candidate, !slices.ContainsFunc(candidate.Row.Through(), x.hasCandidate)
+	}
+	p := worst(pairs)
+	assumed := o.assumed
+	if p.callerMayFix {
+		assumed = append(slices.Clip(assumed), fieldCarrier)
+	}
+	if !dependsOnCallers(p, root, assumed) {
+		return p, true
+	}
+	if inCallers := x.settleInCallers(p, root, assumed, visited); inCallers != nil {
+		return worst(inCallers), true
+	}
+	return x.unlessLeaked(p, assumed), true
+}
+
+// outcomeFor returns the function to run for a pair, and the outcome. For a closure, that
+// function is the declaration around it, unless the closure is called only later.
+func (x *prover) outcomeFor(p Pair, f *link.Func) (*link.Func, outcome) {
+	why := forLookalike
+	if isOutboxInsert(p.Row) {
+		why = forOutbox
+	}
+	declaration := x.declaration(f)
+	o, final := x.scheduler.outcomeOf(task{declaration, why})
+	if !final || o.pairs[p.Row.Site] != nil {
+		return declaration, o
+	}
+	o, _ = x.scheduler.outcomeOf(task{f, why})
+	return f, o
+}
+
+// dependsOnCallers reports whether the callers of a function can change the verdict of its run.
+func dependsOnCallers(p Pair, f *link.Func, assumed []carrier) bool {
+	switch p.State {
+	case Safe:
+		return p.inCallersTx && mayOutlastTx(f, funcSet{})
+	case Unsafe:
+		return assumed != nil
+	}
+	return true
+}
+
+// settleInCallers returns the verdict on a pair for each call of a function from a caller that is not yet visited.
+func (x *prover) settleInCallers(p Pair, f *link.Func, assumed []carrier, visited funcSet) (pairs []Pair) {
+	for _, call := range f.Callers {
+		var inCaller Pair
+		switch {
+		case visited[call.In]:
+			continue
+		case p.State == Unsafe && !mayBeInTx(call, funcSet{}):
+			inCaller = x.unlessLeaked(p, assumed)
+		case len(visited) > maxCallers:
+			inCaller = p.asUndecided("the function has too many callers to follow")
+		default:
+			candidate := p.asUndecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
+			inCaller, _ = x.settle(candidate, call.In, visited)
+		}
+		if inCaller.Caller.Line == 0 && len(f.Callers) > 1 {
+			inCaller.Caller = call.Pos
+		}
+		inCaller.guessed = inCaller.guessed || len(call.Targets) > 1
+		pairs = append(pairs, inCaller)
+	}
+	return pairs
+}
+
+// unlessLeaked makes an unsafe pair undecided if one of the carriers may bring a transaction.
+func (x *prover) unlessLeaked(p Pair, assumed []carrier) Pair {
+	if p.State != Unsafe {
+		return p
+	}
+	if reason := x.leak(assumed); reason != "" {
+		return p.asUndecided(reason)
+	}
+	return p
+}
+
+// mayBeInTx reports whether a transaction may be open at a call, begun by the function or by its callers.
+func mayBeInTx(call *link.Site, visited funcSet) bool {
+	f := call.In
+	if call.InTx || f.InTx || slices.ContainsFunc(call.Targets, isCallback) {
+		return true
+	}
+	leavesTxOpen := func(s *link.Site) bool {
+		return call.Before.Has(s.Index) && hasKind(s.Effects, catalog.Begin) && !hasKind(s.Effects, catalog.Commit)
+	}
+	if slices.ContainsFunc(f.Sites, leavesTxOpen) {
+		return true
+	}
+	if visited[f] {
+		return false
+	}
+	visited[f] = true
+	return slices.ContainsFunc(f.Callers, func(s *link.Site) bool { return mayBeInTx(s, visited) })
+}
+
+// mayOutlastTx reports whether a function may run in a goroutine that a caller starts while its transaction is open.
+func mayOutlastTx(f *link.Func, visited funcSet) bool {
+	visited[f] = true
+	for _, call := range f.Callers {
+		if call.How == effects.Go && mayBeInTx(call, funcSet{}) {
+			return true
+		}
+		if !visited[call.In] && mayOutlastTx(call.In, visited) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,111 @@
+package transaction
+
+import "github.com/evctl/evctl"
+
+// A requestState tracks the writes, recovery points and refusals of a handler of pavedroad.
+// The facts that depend on the path are cells of the heap, so that branches join them.
+type requestState struct {
+	heap    *heap
+	owner   *abstractValue // of the cells
+	noWrite *use           // stands for no write, where nil stands for no knowledge
+
+	point        *abstractValue // the result of RecoveryPoint; nil before the call
+	pointEscaped bool           // the handler decodes its state, or uses the point in a way that is not followed
+	mayBeInRetry bool           // the run is in the second iteration of a loop that may be a retry
+
+	refusal *Refusal // the first refusal after a write; a certain refusal replaces a doubtful one
+	repeat  *Repeat
+}
+
+// A requestCell names a fact about the request on the present path.
+type requestCell string
+
+const (
+	lentTxCell      requestCell = "lent transaction" // that the middleware gives next
+	firstWriteCell  requestCell = "first write"      // in that transaction
+	lateWriteCell   requestCell = "late write"       // the first uncommitted write after a recovery point
+	droppedCell     requestCell = "dropped"          // the refusal that rolls back the late write
+	pastPointCell   requestCell = "past a point"     // true after a recovery point
+	keepsWritesCell requestCell = "keeps writes"     // true after KeepWrites
+	guardedCell     requestCell = "guarded"          // true if the path depends on the recovery point
+	retryAfterCell  requestCell = "retry after"      // set once the response has the header Retry-After
+)
+
+func newRequestState(h *heap) *requestState {
+	s := &requestState{heap: h, owner: external()[0], noWrite: &use{}}
+	s.renewTransaction()
+	return s
+}
+
+// get returns the value of a cell. A cell that was never set has an external value.
+func (s *requestState) get(name requestCell) valueSet { return s.heap.field(s.owner, string(name)) }
+
+// assigned returns the value of a cell, or nil if no path has set the cell.
+func (s *requestState) assigned(name requestCell) valueSet {
+	return s.heap.cells[cell{s.owner, string(name)}]
+}
+
+func (s *requestState) set(name requestCell, v valueSet) { s.heap.set(cell{s.owner, string(name)}, v) }
+
+func (s *requestState) mayBeTrue(name requestCell) bool {
+	return s.assigned(name).containsConstant(trueText)
+}
+
+// renewTransaction gives the request a new transaction without writes.
+func (s *requestState) renewTransaction() {
+	s.set(lentTxCell, s.heap.allocate(abstractValue{kind: kindTx, lent: true}))
+	s.set(firstWriteCell, nilValue())
+}
+
+// recordWrite places a write in pavedroad's transaction among the recovery points.
+func (s *requestState) recordWrite(u *use) {
+	u.guarded = s.pointEscaped || s.mayBeTrue(guardedCell)
+	u.afterPoint = s.mayBeTrue(pastPointCell) && !s.mayBeTrue(keepsWritesCell)
+	if u.afterPoint && s.lateWrite() == nil {
+		s.set(lateWriteCell, writeMarker(u))
+	}
+	if !s.hasWritten() {
+		s.set(firstWriteCell, writeMarker(u))
+	}
+}
+
+// writeMarker returns a value by which a cell holds a write.
+func writeMarker(u *use) valueSet { return valueSet{{kind: kindError, priorWrite: u}} }
+
+// markedWrite returns the first write that a cell's value holds, or nil.
+func markedWrite(v valueSet) *use {
+	for _, a := range v {
+		if a.knowsPriorWrite() {
+			return a.priorWrite
+		}
+	}
+	return nil
+}
+
+// firstWrite returns a write that pavedroad's transaction may hold, or else noWrite.
+func (s *requestState) firstWrite() *use {
+	if u := markedWrite(s.get(firstWriteCell)); u != nil {
+		return u
+	}
+	return s.noWrite
+}
+
+func (s *requestState) hasWritten() bool { return s.firstWrite() != s.noWrite }
+
+// lateWrite returns an uncommitted write that follows a recovery point, or nil.
+func (s *requestState) lateWrite() *use { return markedWrite(s.assigned(lateWriteCell)) }
+
+func (s *requestState) mistakes() Mistakes {
+	return Mistakes{Refusal: s.refusal, Dropping: s.droppingRefusal(), Repeat: s.repeat}
+}
+
+// positionInHandler returns the position of the handler's own call that leads to a call in the top frame.
+func positionInHandler(c call, top *frame) evctl.Position {
+	at := c.Pos
+	for f := top.caller; f != nil; f = f.caller {
+		if f.site != nil {
+			at = f.site.Pos
+		}
+	}
+	return at
+}

@@ -1,0 +1,51 @@
+// This file finds the writes that a resumed attempt repeats. A handler skips such a write by a test:
+//
+//	if point, _ := idempotency.RecoveryPoint(ctx, nil); point == "" { debit(ctx) }
+
+package transaction
+
+import (
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Repeat is a write that a resumed attempt makes again before a Checkpoint.
+type Repeat struct {
+	Position evctl.Position // in the handler
+	Write    *link.Effect
+}
+
+// readPoint returns the results of a call of RecoveryPoint, or nil for another call.
+func (s *requestState) readPoint(c call) []valueSet {
+	if c.site == nil || c.pavedRole() != note.RolePoint || len(c.args) != 2 {
+		return nil
+	}
+	s.point = &abstractValue{text: "recovery point"}
+	if decodesState := !c.args[1].allOf(kindNil); decodesState {
+		s.pointEscaped = true
+	}
+	return []valueSet{{s.point}, unknown()}
+}
+
+// usePoint records the use of a value that may be the recovery point. Only a use in a condition is followed.
+func (s *requestState) usePoint(v valueSet, in *condition) {
+	switch {
+	case s.point == nil || !v.contains(s.point):
+	case in != nil:
+		in.testsPoint = true
+	default:
+		s.pointEscaped = true
+	}
+}
+
+// checkRepeat records an uncommitted write that every attempt makes before a recovery point.
+func (s *requestState) checkRepeat(point call, top *frame) {
+	if s.repeat != nil || !s.hasWritten() {
+		return
+	}
+	write := s.firstWrite()
+	if !write.guarded && !write.effect.MayWrite() {
+		s.repeat = &Repeat{Position: positionInHandler(point, top), Write: write.effect}
+	}
+}

@@ -1,0 +1,114 @@
+package transaction
+
+import (
+	"net/http"
+	"slices"
+	"strconv"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Refusal is a status that the middleware stores, sent after a write in its transaction.
+type Refusal struct {
+	Status   int            // 0 if it is not known
+	Position evctl.Position // in the handler
+	Write    *link.Effect
+	Doubt    string // why the refusal is undecided, if it is
+}
+
+const (
+	unknownStatus  = 0
+	keepWritesFunc = note.LibraryPackage + "/idempotency.KeepWrites"
+)
+
+// respond records a call that is not followed, and that may send a refusal:
+//
+//	http.Error(w, "no funds", http.StatusPaymentRequired)
+func (s *requestState) respond(c call, top *frame) {
+	if c.callee.text == keepWritesFunc {
+		s.keepWrites()
+	}
+	operands := c.operands()
+	if operands.containsConstant("Retry-After") {
+		s.set(retryAfterCell, constant(trueText))
+	}
+	hasWrite := s.hasWritten() || s.lateWrite() != nil
+	mayUseWriter := operands.some((*abstractValue).isFromParameter)
+	if !hasWrite || !mayUseWriter {
+		return
+	}
+	for _, a := range operands {
+		status, _ := strconv.Atoi(a.text) // 0 for another text
+		if a.kind == kindConstant && s.isStored(status) {
+			s.refuse(positionInHandler(c, top), status)
+		}
+	}
+	for _, statusArg := range c.Names { // the indexes of the arguments that may be a status
+		i, _ := strconv.Atoi(statusArg)
+		if i < len(c.args) && !c.args[i].every((*abstractValue).isLiteral) {
+			s.refuse(positionInHandler(c, top), unknownStatus)
+		}
+	}
+}
+
+// keepWrites forgets the writes so far, because a refusal now commits them on purpose.
+func (s *requestState) keepWrites() {
+	s.set(firstWriteCell, nilValue())
+	s.set(lateWriteCell, nilValue())
+	s.set(droppedCell, nilValue())
+	s.set(keepsWritesCell, constant(trueText))
+}
+
+// isStored reports whether the middleware stores a status as a refusal, by the table in docs/library/idempotency.md.
+func (s *requestState) isStored(status int) bool {
+	if status == http.StatusConflict {
+		return s.assigned(retryAfterCell) == nil
+	}
+	notStored := []int{400, 401, 403, 404, 405, 408, 413, 415, 425, 429, 499}
+	return status/100 == 4 && !slices.Contains(notStored, status)
+}
+
+// refuse records a refusal against the late write and against the first write.
+func (s *requestState) refuse(at evctl.Position, status int) {
+	if late := s.lateWrite(); late != nil {
+		dropping := s.refusalAfter(late, at, status)
+		s.set(droppedCell, valueSet{{kind: kindError, text: strconv.Itoa(status), refusal: dropping}})
+	}
+	if !s.hasWritten() {
+		return
+	}
+	next := s.refusalAfter(s.firstWrite(), at, status)
+	isMoreCertain := s.refusal != nil && s.refusal.Doubt != "" && next.Doubt == ""
+	if s.refusal == nil || isMoreCertain {
+		s.refusal = next
+	}
+}
+
+func (s *requestState) refusalAfter(write *use, at evctl.Position, status int) *Refusal {
+	refusal := &Refusal{Status: status, Position: at, Write: write.effect}
+	switch {
+	case status == unknownStatus:
+		refusal.Doubt = "the status is not known"
+	case s.mayBeInRetry:
+		refusal.Doubt = "the loop may not go on after the write"
+	case write.effect.MayWrite():
+		refusal.Doubt = "the statement may only read"
+	}
+	return refusal
+}
+
+// droppingRefusal returns a refusal after which a late write rolls back, or nil. A certain refusal comes first.
+func (s *requestState) droppingRefusal() (found *Refusal) {
+	for _, a := range s.assigned(droppedCell) {
+		if a.refusal == nil {
+			continue
+		}
+		found = a.refusal
+		if found.Doubt == "" {
+			break
+		}
+	}
+	return found
+}

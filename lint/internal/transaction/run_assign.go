@@ -1,0 +1,71 @@
+// This file interprets assignments.
+
+package transaction
+
+import (
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+func (r *run) assign(target *wiring.Node, v valueSet) {
+	switch target.Op {
+	case wiring.Var:
+		if c, defined := r.variable(target.Name); defined {
+			r.set(c, v)
+		}
+	case wiring.Global:
+		r.set(cell{r.globals, target.Name}, v)
+	case wiring.Field:
+		r.assignField(target, v)
+	case wiring.Opaque:
+		r.assignIndirectly(target)
+	}
+}
+
+// assignField interprets x.f = v. The update is strong if x has one value, and weak otherwise.
+func (r *run) assignField(target *wiring.Node, v valueSet) {
+	owners := r.evaluate(&target.Kids[0])
+	for _, owner := range owners {
+		switch owner.kind {
+		case kindStruct, kindExternal:
+			old := r.field(owner, target.Name)
+			if owner.fields[target.Name] == nil {
+				owner.fields[target.Name] = old // so that transactionsIn finds the field
+			}
+			if len(owners) == 1 {
+				old = nil
+			}
+			r.set(cell{owner, target.Name}, join(old, v))
+		case kindUnknown:
+			delete(owner.fields, target.Name)
+		case kindDerived: // session.Statement.ConnPool = tx
+			if target.Sort != wiring.Data && r.isHandle(v) {
+				r.set(cell{sessionOf(owner), boundTxCell}, v)
+			}
+		}
+	}
+}
+
+func (r *run) isHandle(v valueSet) bool { return r.transactionsIn(0, v) != nil || v.allOf(kindPool) }
+
+// sessionOf returns the start of a chain of fields of a library's value: s for s.Statement.
+func sessionOf(a *abstractValue) *abstractValue {
+	for a.kind == kindDerived && a.text != "" && len(a.from) == 1 {
+		a = a.from[0]
+	}
+	return a
+}
+
+// assignIndirectly interprets an assignment through a pointer or to an element.
+// After *p = v, the fields of the struct are unknown.
+func (r *run) assignIndirectly(target *wiring.Node) {
+	operands := r.evaluateList(target.Kids)
+	if len(operands) != 1 {
+		return
+	}
+	for _, a := range operands[0] {
+		if a.kind == kindStruct {
+			a.fields = map[string]valueSet{}
+			a.from = unknown()
+		}
+	}
+}

@@ -1,0 +1,118 @@
+// This file interprets branches, and refines variables by the path condition.
+
+package transaction
+
+import "github.com/evctl/evctl/lint/internal/wiring"
+
+// branch runs the arms that the condition allows, and reports whether any continues.
+func (r *run) branch(n *wiring.Node) bool {
+	test, then, otherwise := &n.Kids[0], &n.Kids[1], &n.Kids[2]
+	c := &condition{}
+	r.top.condition = c
+	possible := r.evaluate(test).truth()
+	r.top.condition = nil
+
+	armFor := func(result bool, body *wiring.Node) arm {
+		return func() bool {
+			r.refine(test, result)
+			isNegated := test.Name == "!"
+			if isErrorArm := result != isNegated; isErrorArm { // if err != nil { … }
+				restore := r.request.enterErrorArm(c)
+				defer restore()
+			}
+			return r.statement(body)
+		}
+	}
+	var arms []arm
+	if possible.mayBeTrue {
+		arms = append(arms, armFor(true, then))
+	}
+	if possible.mayBeFalse {
+		arms = append(arms, armFor(false, otherwise))
+	}
+	if c.testsPoint {
+		return r.branchOnRecoveryPoint(arms)
+	}
+	return r.either(arms...)
+}
+
+// branchOnRecoveryPoint runs the arms of a branch that tests the recovery point. The code after
+// the branch depends on the point if an arm does not continue, or if no arm writes:
+// such arms may set a flag instead.
+func (r *run) branchOnRecoveryPoint(arms []arm) bool {
+	before := r.request.get(guardedCell)
+	r.request.set(guardedCell, constant(trueText))
+	allContinue := true
+	for i, runArm := range arms {
+		arms[i] = func() bool {
+			continues := runArm()
+			allContinue = allContinue && continues
+			return continues
+		}
+	}
+	usesBefore := len(r.uses)
+	continues := r.either(arms...)
+	if allContinue && len(r.uses) > usesBefore {
+		r.request.set(guardedCell, before)
+	}
+	return continues
+}
+
+// refine removes the values of variables that the result of a test excludes.
+func (r *run) refine(test *wiring.Node, result bool) {
+	if test.Op == wiring.Var {
+		r.refineVariable(test, result)
+		return
+	}
+	if test.Op != wiring.Operator {
+		return
+	}
+	switch test.Name {
+	case wiring.NotNil:
+		r.refine(&test.Kids[0], result)
+	case "!":
+		r.refine(&test.Kids[0], !result)
+	case "||":
+		if !result {
+			r.refine(&test.Kids[0], false)
+			r.refine(&test.Kids[1], false)
+		}
+	case "&&":
+		if result {
+			r.refine(&test.Kids[0], true)
+			r.refine(&test.Kids[1], true)
+		} else {
+			r.refineFailedConjunction(&test.Kids[0], &test.Kids[1])
+		}
+	}
+}
+
+// refineFailedConjunction takes the left operand for false if the right one
+// tests a field that is surely not nil. The code that sqlc generates has:
+//
+//	case stmt != nil && q.tx != nil:
+func (r *run) refineFailedConjunction(left, right *wiring.Node) {
+	testsField := right.Name == wiring.NotNil && right.Kids[0].Op == wiring.Field
+	if !testsField {
+		return
+	}
+	possible := r.evaluate(right).truth()
+	if !possible.mayBeFalse {
+		r.refine(left, false)
+	}
+}
+
+func (r *run) refineVariable(variable *wiring.Node, result bool) {
+	c, defined := r.variable(variable.Name)
+	if !defined {
+		return
+	}
+	if !result && variable.Sort != wiring.Data {
+		r.set(c, nilValue())
+		return
+	}
+	kept := r.cells[c].filter(func(a *abstractValue) bool { return a.truth().allows(result) })
+	if len(kept) > 0 && len(kept) < len(r.cells[c]) {
+		r.set(c, kept)
+	}
+}

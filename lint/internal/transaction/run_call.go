@@ -1,0 +1,191 @@
+// This file resolves the callees of a call, and follows the repository's functions.
+
+package transaction
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// Limits on nested calls.
+const (
+	maxDepth           = 40
+	maxIrrelevantDepth = 4 // of functions that lead to no write
+)
+
+// call runs each function that a call may reach, and joins the results.
+func (r *run) call(n *wiring.Node) []valueSet {
+	callees := r.evaluate(&n.Kids[0])
+	args := r.evaluateList(n.Kids[1:])
+	site := r.code.siteAt(r.top.fn, n.Pos)
+	r.top.site = site
+	for _, arg := range args {
+		r.request.usePoint(arg, r.top.condition)
+	}
+	return r.oneOf(len(callees), func(i int) []valueSet {
+		return r.invoke(call{Node: n, site: site, callee: callees[i], recv: callees[i].from, args: args})
+	})
+}
+
+// oneOf runs n calls of which one happens, and joins their results. A call without results makes all results uncertain.
+func (r *run) oneOf(n int, runCall func(i int) []valueSet) (joined []valueSet) {
+	someUnknown := false
+	arms := make([]arm, n)
+	for i := range arms {
+		arms[i] = func() bool {
+			results := runCall(i)
+			someUnknown = someUnknown || len(results) == 0
+			joined = joinResults(joined, results)
+			return true
+		}
+	}
+
+	f, wasGuessed := r.top, r.top.guessed
+	f.guessed = wasGuessed || n > 1
+	r.either(arms...)
+	f.guessed = wasGuessed
+
+	if someUnknown {
+		for i := range joined {
+			joined[i] = join(joined[i], unknown())
+		}
+	}
+	return joined
+}
+
+func joinResults(joined, results []valueSet) []valueSet {
+	for i, v := range results {
+		if i == len(joined) {
+			joined = append(joined, nil)
+		}
+		joined[i] = join(joined[i], v)
+	}
+	return joined
+}
+
+// invoke calls one callee.
+func (r *run) invoke(c call) []valueSet {
+	callee := c.callee
+	isInlineLiteral := callee.frame != nil && callee.text == "" // func() { … }()
+	switch {
+	case callee.kind != kindFunc:
+		c.recv = unknown()
+		return r.callTargets(c)
+	case isInlineLiteral:
+		return r.enter(&frame{fn: r.top.fn, outer: callee.frame, inline: true}, callee.code, nil, c.args)
+	case c.hasDeclaredEffect():
+		return r.callLibrary(c)
+	case callee.code.Op == wiring.Method:
+		return r.callInterface(c)
+	}
+	if fn := r.code.function(callee.text, c.site); fn != nil {
+		return r.follow(c, fn)
+	}
+	if c.callsTypeParameter() {
+		return r.callTargets(c)
+	}
+	return r.callLibrary(c)
+}
+
+// callInterface calls a method of an interface on each value of the receiver.
+func (r *run) callInterface(c call) []valueSet {
+	receivers := c.recv.without(kindNil)
+	if len(receivers) == 0 {
+		receivers = unknown()
+	}
+	return r.oneOf(len(receivers), func(i int) []valueSet { return r.callMethod(c, receivers[i]) })
+}
+
+func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
+	c.recv = valueSet{recv}
+	if recv.kind == kindStruct && recv.text != "" {
+		if fn := r.code.function(recv.text+"."+c.callee.text, c.site); fn != nil {
+			return r.follow(c, fn)
+		}
+		c.recv = r.embeddedHandle(recv)
+	}
+	switch c.recv[0].kind {
+	case kindTx, kindPool, kindDerived, kindContext:
+		onlyCalleesHaveEffects := c.site != nil && len(c.site.Effects) > 0 && directEffect(c.site) == nil
+		if !onlyCalleesHaveEffects {
+			return r.callLibrary(c)
+		}
+	}
+	return r.callTargets(c)
+}
+
+// embeddedHandle returns the only field of a struct such as struct{ *sql.Tx }, which has the promoted methods.
+func (r *run) embeddedHandle(s *abstractValue) valueSet {
+	transactions := r.transactionsIn(1, valueSet{s})
+	if len(transactions) == 1 && len(s.fields) == 1 {
+		for name := range s.fields {
+			return r.field(s, name)
+		}
+	}
+	return unknown()
+}
+
+// callTargets runs the callees that linking has found, for a callee that the run does not know.
+func (r *run) callTargets(c call) []valueSet {
+	var targets []*link.Func
+	if c.site != nil {
+		for _, t := range c.site.Targets {
+			if isOwnCallee(t) {
+				targets = append(targets, t.Func)
+			}
+		}
+	}
+	alternatives := len(targets)
+	if len(targets) == 0 || callsLibrary(c.site) {
+		alternatives++
+	}
+	return r.oneOf(alternatives, func(i int) []valueSet {
+		if i < len(targets) {
+			return r.follow(c, targets[i])
+		}
+		return r.callLibrary(c)
+	})
+}
+
+// follow runs a function of the repository. The result is nil if the body is not run.
+func (r *run) follow(c call, fn *link.Func) []valueSet {
+	passesFunc := slices.Concat(c.args...).someOf(kindFunc)
+	maxActive := 0
+	if passesFunc { // withTx(func() { withTx(…) }) is no recursion
+		maxActive = 1
+	}
+	switch {
+	case r.top.activeCalls(fn) > maxActive:
+		return nil // the calls in progress have the same writes
+	case !passesFunc && r.canSkip(c, fn):
+		r.request.respond(c, r.top)
+		return nil
+	case r.code.body(fn) == nil, r.top.depth >= maxDepth, !r.hasSteps():
+		r.recordUnknownWrites(fn)
+		return nil
+	}
+	if c.recv == nil {
+		c.recv = unknown()
+	}
+	return r.enter(&frame{fn: fn, outer: c.callee.frame}, r.code.body(fn), c.recv, c.args)
+}
+
+// canSkip reports whether a callee leads to no write, and either is too deep or only computes plain data.
+func (r *run) canSkip(c call, fn *link.Func) bool {
+	if isRelevant(fn) {
+		return false
+	}
+	computesData := c.Sort == wiring.Data && !c.operands().some((*abstractValue).hasStructure)
+	return computesData || r.top.irrelevantDepth >= maxIrrelevantDepth
+}
+
+// recordUnknownWrites records the writes of a function whose body is not run. Their handles are unknown.
+func (r *run) recordUnknownWrites(fn *link.Func) {
+	for _, e := range fn.Effects {
+		if isWrite(e) {
+			r.record(&use{effect: e, handle: unknown()}, nil)
+		}
+	}
+}

@@ -1,0 +1,89 @@
+// This file runs the functions that a call passes to a library:
+//
+//	db.Transaction(func(tx *gorm.DB) error { … })
+
+package transaction
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A callback is a function among the arguments of a call, with the site at which linking knows it to be called.
+type callback struct {
+	value    *abstractValue
+	fn       *link.Func
+	site     *link.Site
+	byCallee bool // the catalogue says that the callee runs the function
+}
+
+// runCallbacks runs the callbacks that get a transaction or, if tx is nil, the other callbacks.
+func (r *run) runCallbacks(c call, tx valueSet) {
+	for _, arg := range slices.Concat(c.args...) {
+		if arg.kind != kindFunc {
+			continue
+		}
+		if found, ok := r.findCallback(c, arg, tx != nil); ok {
+			r.runCallback(c, found, tx)
+		}
+	}
+}
+
+// findCallback finds the site that calls a function value: the call itself,
+// or a site that linking has added for the function up to the call's line.
+func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback, bool) {
+	for _, s := range r.top.fn.Sites {
+		fn := r.code.function(value.text, s)
+		if fn == nil {
+			continue
+		}
+		byCallee := s == c.site && runsItsArgument(s)
+		isAddedSite := s.Func == fn.Key && s.Pos.Line <= c.Pos.Line && s.Args == nil
+		if !byCallee && !isAddedSite {
+			continue
+		}
+		if givesTx := byCallee && directEffect(s) != nil; givesTx == wantsTx {
+			return callback{value, fn, s, byCallee}, true
+		}
+	}
+	return callback{}, false
+}
+
+func runsItsArgument(s *link.Site) bool {
+	return slices.ContainsFunc([]catalog.Effect{catalog.RunTx, catalog.BindTx, catalog.Run, catalog.Retry}, s.Site.Has)
+}
+
+func (r *run) runCallback(c call, cb callback, tx valueSet) {
+	args := make([]valueSet, len(cb.fn.Params))
+	for i, p := range cb.fn.Params {
+		inheritsContext := cb.byCallee && strings.HasSuffix(p.Type, "Context") && c.contextArg() != nil
+		switch {
+		case inheritsContext:
+			args[i] = r.callbackContext(c.contextArg(), tx)
+		case tx != nil:
+			args[i] = tx
+		default:
+			args[i] = unknown()
+		}
+	}
+	if cb.site.How == effects.Go {
+		leave := r.startGoroutine()
+		defer leave()
+	}
+	r.top.site = cb.site
+	r.follow(call{Node: c.Node, site: cb.site, callee: cb.value, recv: cb.value.from, args: args}, cb.fn)
+	r.top.site = c.site
+}
+
+// callbackContext returns a child of a context, bound to the transaction if there is one.
+func (r *run) callbackContext(parent, tx valueSet) valueSet {
+	values := map[string]valueSet{}
+	if tx != nil {
+		values[boundTxCell] = tx
+	}
+	return r.newContext(parent, values)
+}

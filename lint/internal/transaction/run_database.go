@@ -1,0 +1,152 @@
+// This file applies the effects that the catalogue gives to calls of a database.
+
+package transaction
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/wiring"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// hooksNote is the note of a site whose statement runs the hooks of its model.
+const hooksNote = "hooks"
+
+// applyEffect applies the direct effect of a call, and returns the call's first result.
+func (r *run) applyEffect(c call, result valueSet) valueSet {
+	e := directEffect(c.site)
+	if e != nil {
+		r.noteLentEnd(c, e)
+	}
+	usesLentTx := c.pavedRole() == note.RoleTx
+	begins := e != nil && e.Kind == catalog.Begin
+	switch {
+	case usesLentTx && !begins:
+		r.passRecoveryPoint(c)
+	case e == nil:
+	case e.MayWrite() && !r.isQueryInTx(c):
+		r.record(&use{effect: e, handle: unknown()}, r.top)
+	case usesLentTx: // idempotency.Tx(ctx)
+		return r.lend()
+	default:
+		return r.applyDatabaseEffect(c, e, result)
+	}
+	return result
+}
+
+func (r *run) isQueryInTx(c call) bool {
+	return c.site.Site.Has(catalog.Query) && r.handle(c.txOperand()).allOf(kindTx)
+}
+
+// noteLentEnd records the first call that may end pavedroad's transaction.
+func (r *run) noteLentEnd(c call, e *link.Effect) {
+	if r.lentEnd != nil || !c.endsTransaction(e) {
+		return
+	}
+	if r.handle(c.txOperand()).some((*abstractValue).isLent) {
+		r.lentEnd = &use{effect: e}
+		r.lentEnd.liftToStack(r.top, r.top)
+	}
+}
+
+func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) valueSet {
+	switch e.Kind {
+	case catalog.Begin:
+		tx := r.begin(c, e)
+		if !beginsInPlace(c) {
+			return tx
+		}
+		r.set(cell{c.recv[0], boundTxCell}, tx)
+	case catalog.RunTx:
+		tx := r.begin(c, e)
+		r.runCallbacks(c, tx)
+		if isNew := tx[0].begin != nil && tx[0].begin.direct == e; isNew {
+			r.commit(tx)
+		}
+	case catalog.Commit:
+		if !c.recv.inSavepoint() {
+			r.commit(r.handle(c.recv))
+		}
+	case catalog.Rollback:
+		if !c.recv.inSavepoint() {
+			r.end(r.handle(c.recv))
+		}
+	case catalog.BindTx:
+		if c.Sort == wiring.Context {
+			return r.newContext(c.contextArg(), map[string]valueSet{boundTxCell: c.txOperand()})
+		}
+		r.runCallbacks(c, c.txOperand())
+		return r.derive(c.txOperand())
+	default:
+		if isWrite(e) || e.SQL.Kind == effects.Param {
+			return r.write(c, e, result)
+		}
+	}
+	return result
+}
+
+// beginsInPlace reports whether a call puts its receiver into the new transaction, as in err := session.Begin().
+func beginsInPlace(c call) bool {
+	_, namesTx := c.site.Roles[catalog.Tx]
+	return namesTx && c.Sort == wiring.Data && len(c.recv) == 1
+}
+
+// write records a statement, and runs the hooks of its model in its transaction.
+// On a pool, a statement with hooks has a transaction of its own.
+func (r *run) write(c call, e *link.Effect, result valueSet) valueSet {
+	handle := r.statementHandle(c, e)
+	hooks := hooksOf(c.site)
+	if len(hooks) > 0 && !handle.allOf(kindTx) && !handle.contains(unknown()[0]) {
+		handle = r.begin(c, e)
+		defer r.commit(handle)
+	}
+	prior := r.request.firstWrite()
+	r.record(&use{effect: e, handle: handle}, r.top)
+	for _, hook := range hooks {
+		r.follow(call{Node: c.Node, site: c.site, callee: unknown()[0], args: []valueSet{handle}}, hook.Func)
+	}
+	return r.allocate(abstractValue{kind: kindDerived, from: result, priorWrite: prior})
+}
+
+func hooksOf(s *link.Site) []link.Target {
+	if s.Notes[hooksNote] == "" {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.Targets), func(t link.Target) bool { return !t.Tx })
+}
+
+// statementHandle returns the handle that a statement runs on.
+func (r *run) statementHandle(c call, e *link.Effect) valueSet {
+	s := c.site
+	handle := r.handle(c.txOperand())
+	if handle.allOf(kindTx) {
+		return handle
+	}
+
+	_, namesTx := s.Roles[catalog.Tx]
+	isLibraryStatement := s.Site.Has(catalog.Write) || s.Site.Has(catalog.Query) || callsLibrary(s)
+	knowsOperand := namesTx || isLibraryStatement
+	if s.Configured || !knowsOperand { // any operand may hold the transaction
+		if held := r.transactionsIn(3, c.operands()); held != nil {
+			return held
+		}
+		return unknown()
+	}
+
+	isKnownByShape := s.Shape && s.Iface != nil && !callsLibrary(s)
+	surelyPool := handle.every(func(a *abstractValue) bool { return a.kind == kindPool || a.beganTx })
+	switch {
+	case s.Iface == nil && isConnectionMethod(e): // a connection may be in a transaction
+		return unknown()
+	case isKnownByShape && !surelyPool: // the implementation may take a transaction from the context
+		return unknown()
+	}
+	return handle
+}
+
+// isConnectionMethod reports whether an effect is that of a method such as (*sql.Conn).ExecContext.
+func isConnectionMethod(e *link.Effect) bool { return strings.Contains(e.Func, "Conn)") }

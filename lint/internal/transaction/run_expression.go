@@ -1,0 +1,217 @@
+// This file interprets expressions.
+
+package transaction
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// evaluate returns the first result of an expression.
+func (r *run) evaluate(n *wiring.Node) valueSet { return r.evaluateAll(n)[0] }
+
+// evaluateList returns one value for each node. The first node may give them all, as in a, b := f().
+func (r *run) evaluateList(list []wiring.Node) []valueSet {
+	values := make([]valueSet, len(list))
+	isTuple := len(list) > 1 && list[1].Op == wiring.Result
+	if !isTuple {
+		for i := range list {
+			values[i] = r.evaluate(&list[i])
+		}
+		return values
+	}
+	results := r.evaluateAll(&list[0])
+	if len(results) == 1 && r.decidesTypeAssertion(results[0]) { // tx, ok := v.(*sql.Tx)
+		results = append(results, results[0].truth().values())
+	}
+	for i := range values {
+		values[i] = unknown()
+	}
+	copy(values, results)
+	return values
+}
+
+// decidesTypeAssertion reports whether a type assertion succeeds exactly if its operand is not nil.
+func (r *run) decidesTypeAssertion(operand valueSet) bool {
+	return operand.allOf(kindNil) || r.transactionsIn(2, operand) != nil
+}
+
+// evaluateAll returns the results of an expression: at least one.
+func (r *run) evaluateAll(n *wiring.Node) (results []valueSet) {
+	r.steps++
+	if n.Op == wiring.Call {
+		results = r.call(n)
+	} else {
+		results = []valueSet{r.operation(n)}
+		r.request.usePoint(results[0], r.top.condition)
+	}
+	if len(results) == 0 {
+		results = []valueSet{unknown(), unknown()}
+	}
+	results[0] = r.refineByType(results[0], n.Sort)
+	r.top.condition.observe(n, results[0])
+	return results
+}
+
+// refineByType makes a value a pool or a transaction if its static type says so.
+func (r *run) refineByType(v valueSet, sort wiring.Sort) valueSet {
+	switch {
+	case sort == wiring.Pool && !v.allOf(kindNil):
+		return pool()
+	case sort != wiring.Tx:
+	case v.allOf(kindUnknown):
+		return r.allocate(abstractValue{kind: kindTx})
+	case len(v) == 1 && v[0].kind == kindExternal:
+		v[0].kind = kindTx // in place, so that all aliases change
+	}
+	return v
+}
+
+// operation evaluates an expression that is not a call.
+func (r *run) operation(n *wiring.Node) valueSet {
+	switch n.Op {
+	case wiring.Nil:
+		return nilValue()
+	case wiring.Text:
+		return constant(strings.Join(append([]string{n.Name}, n.Names...), " "))
+	case wiring.Var:
+		return r.readVariable(n)
+	case wiring.Global:
+		return r.readGlobal(n.Name)
+	case wiring.Field:
+		if len(n.Kids) == 1 {
+			return r.evaluate(&n.Kids[0]).flatMap(func(a *abstractValue) valueSet { return r.field(a, n.Name) })
+		}
+	case wiring.Convert:
+		return r.evaluate(&n.Kids[0])
+	case wiring.Copy:
+		return r.copyOf(&n.Kids[0])
+	case wiring.Struct:
+		return r.structLiteral(n)
+	case wiring.Address:
+		r.assign(&n.Kids[0], unknown())
+		return unknown()
+	case wiring.Func, wiring.Method:
+		return r.functionValue(n)
+	case wiring.Literal:
+		return r.closure(n)
+	case wiring.Operator:
+		return r.operator(n)
+	case wiring.Error:
+		return r.errorValue(&n.Kids[0])
+	}
+	return r.opaque(n)
+}
+
+func (r *run) readVariable(n *wiring.Node) valueSet {
+	if c, defined := r.variable(n.Name); defined {
+		return r.cells[c]
+	}
+	capturedBeforeRun := r.top.caller == nil && isClosure(r.top.fn)
+	if capturedBeforeRun && n.Sort != wiring.Data {
+		return r.field(r.globals, n.Name)
+	}
+	return unknown()
+}
+
+// readGlobal names an external value after its variable, so that the value can be the key of a context.
+func (r *run) readGlobal(name string) valueSet {
+	v := r.field(r.globals, name)
+	if v[0].kind == kindExternal && v[0].text == "" {
+		v[0].text = name
+	}
+	return v
+}
+
+// copyOf copies a struct. A handle or a context stays the same value.
+func (r *run) copyOf(original *wiring.Node) valueSet {
+	return r.evaluate(original).flatMap(func(a *abstractValue) valueSet {
+		isExternalStruct := a.kind == kindExternal && original.Sort == wiring.Any
+		if a.kind != kindStruct && !isExternalStruct {
+			return valueSet{a}
+		}
+		return r.allocate(abstractValue{kind: kindStruct, text: a.text, from: valueSet{a}, fields: map[string]valueSet{}})
+	})
+}
+
+func (r *run) structLiteral(n *wiring.Node) valueSet {
+	fields := map[string]valueSet{}
+	for _, field := range n.Kids {
+		fields[field.Name] = r.evaluate(&field.Kids[0])
+	}
+	return r.allocate(abstractValue{kind: kindStruct, text: n.Name, fields: fields})
+}
+
+// functionValue returns a declared function, or a method with its receiver.
+func (r *run) functionValue(n *wiring.Node) valueSet {
+	f := &abstractValue{kind: kindFunc, text: n.Name, code: n}
+	if len(n.Kids) > 0 {
+		f.from = r.evaluate(&n.Kids[0])
+	}
+	return valueSet{f}
+}
+
+func (r *run) closure(n *wiring.Node) valueSet {
+	for f := r.top; f != nil; f = f.outer {
+		f.captured = true
+	}
+	return valueSet{{kind: kindFunc, text: n.Name, code: n, frame: r.top}}
+}
+
+func (r *run) operator(n *wiring.Node) valueSet {
+	operands := r.evaluateList(n.Kids)
+	if len(operands) == 0 {
+		return unknown()
+	}
+	left, right := operands[0].truth(), operands[len(operands)-1].truth()
+	switch n.Name {
+	case wiring.NotNil:
+		isOpen := left.mayBeTrue && left.mayBeFalse
+		if isOpen && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil
+			r.assume(fieldCarrier)
+		}
+		return left.values()
+	case "!":
+		return left.not().values()
+	case "&&":
+		return left.and(right).values()
+	case "||":
+		return left.or(right).values()
+	}
+	return unknown()
+}
+
+// errorValue evaluates a sentinel such as ErrNotFound, or a call such as fmt.Errorf("…: %w", err).
+func (r *run) errorValue(n *wiring.Node) valueSet {
+	if n.Op != wiring.Call {
+		return r.newError(n.Name, nil)
+	}
+	args := r.evaluateList(n.Kids[1:])
+	return r.newError("", slices.Concat(args...))
+}
+
+// newError returns an error that remembers the write before it. An error that wraps others stands for them.
+func (r *run) newError(sentinel string, causes valueSet) valueSet {
+	var wrapped valueSet
+	for _, cause := range causes {
+		if cause.kind == kindError {
+			wrapped = join(wrapped, valueSet{cause})
+		}
+	}
+	if wrapped.allOf(kindError) {
+		return wrapped
+	}
+	return valueSet{{kind: kindError, text: sentinel, priorWrite: r.request.firstWrite(), frame: r.top}}
+}
+
+// opaque evaluates the operands of any other construct. A literal of a library's struct keeps their transactions.
+func (r *run) opaque(n *wiring.Node) valueSet {
+	inner := r.wrappedTransactions(r.evaluateList(n.Kids))
+	isLibraryLiteral := n.Op == wiring.Opaque && n.Name == wiring.Foreign
+	if isLibraryLiteral && inner != nil {
+		return r.allocate(abstractValue{kind: kindDerived, text: "part", from: inner})
+	}
+	return unknown()
+}

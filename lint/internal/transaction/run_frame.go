@@ -1,0 +1,150 @@
+package transaction
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A frame is one call of a function.
+type frame struct {
+	fn     *link.Func
+	scope  *abstractValue // has the local variables as its fields
+	outer  *frame         // of the function around a closure
+	caller *frame
+	site   *link.Site // of the call that is in progress
+
+	depth           int
+	irrelevantDepth int  // counts the nested calls, up to this one, of functions that are not relevant
+	guessed         bool // the function, or one of its callers, is one of several callees of a call
+	inline          bool // a literal that is called where it stands, and whose sites belong to fn
+	captured        bool // a closure may outlive the call
+	finished        bool
+
+	start     mark
+	exits     []exit
+	deferred  []*wiring.Node
+	condition *condition // that is being evaluated
+}
+
+// An exit is a path that leaves a function.
+type exit struct {
+	state   pathState
+	results []valueSet
+	failed  bool // the last result is an error
+}
+
+// enter runs the body of a function, and returns its results. A path that returns an error adds only
+// that error: the other results and the state come from the paths that succeed, if there are any.
+func (r *run) enter(f *frame, body *wiring.Node, recv valueSet, args []valueSet) []valueSet {
+	r.push(f)
+	if isMethod(f.fn) && !f.inline {
+		args = append([]valueSet{recv}, args...)
+	}
+	r.bind(body.Names, args)
+
+	firstUse := len(r.uses)
+	if r.block(body.Kids) {
+		f.exits = append(f.exits, exit{state: r.stateSince(f.start)})
+	}
+	r.undo(f.start)
+	results := f.results()
+	r.joinStates(f.start, f.exitStates())
+	for _, call := range slices.Backward(f.deferred) {
+		r.statement(call)
+	}
+
+	if !f.inline {
+		r.judgeRows(r.uses[firstUse:])
+		r.doubtSafeRows(r.uses[firstUse:])
+	}
+	r.top = f.caller
+	f.finished = true
+	return results
+}
+
+// push makes a frame the top of the stack.
+func (r *run) push(f *frame) {
+	f.caller = r.top
+	f.start = r.mark()
+	f.scope = r.allocate(abstractValue{})[0]
+	r.top = f
+	if f.caller == nil {
+		return
+	}
+	f.depth = f.caller.depth + 1
+	f.guessed = f.caller.guessed
+	if !isRelevant(f.fn) {
+		f.irrelevantDepth = f.caller.irrelevantDepth + 1
+	}
+}
+
+// bind defines the parameters of the top frame. A parameter without an argument is unknown.
+func (r *run) bind(names []string, args []valueSet) {
+	for i, name := range names {
+		v := unknown()
+		if i < len(args) {
+			v = args[i]
+		}
+		r.set(cell{r.top.scope, name}, v)
+	}
+}
+
+func (f *frame) succeeds() bool {
+	return slices.ContainsFunc(f.exits, func(e exit) bool { return !e.failed })
+}
+
+// exitStates returns the states with which the caller goes on, without the dead local variables.
+func (f *frame) exitStates() (states []pathState) {
+	succeeds := f.succeeds()
+	localsAreDead := !f.captured && f.deferred == nil
+	for _, e := range f.exits {
+		if e.failed && succeeds {
+			continue
+		}
+		if localsAreDead {
+			maps.DeleteFunc(e.state.cells, func(c cell, _ valueSet) bool { return c.owner == f.scope })
+		}
+		states = append(states, e.state)
+	}
+	return states
+}
+
+// results joins the results of the exits.
+func (f *frame) results() (results []valueSet) {
+	succeeds := f.succeeds()
+	for _, e := range f.exits {
+		addsOnlyError := e.failed && succeeds
+		for i, v := range e.results {
+			if i == len(results) {
+				results = append(results, nil)
+			}
+			if !addsOnlyError || i == len(e.results)-1 {
+				results[i] = join(results[i], v)
+			}
+		}
+	}
+	return results
+}
+
+// activeCalls counts the calls of a function on the stack that ends in this frame.
+func (f *frame) activeCalls(fn *link.Func) (n int) {
+	for ; f != nil; f = f.caller {
+		if f.fn == fn && !f.inline {
+			n++
+		}
+	}
+	return n
+}
+
+// variable returns the cell of a variable that the top function, or a function around it, has defined.
+func (r *run) variable(name string) (cell, bool) {
+	for f := r.top; f != nil; f = f.outer {
+		if c := (cell{f.scope, name}); r.cells[c] != nil {
+			return c, true
+		}
+	}
+	return cell{}, false
+}

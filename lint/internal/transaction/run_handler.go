@@ -1,0 +1,73 @@
+package transaction
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A handlerOutcome is the part of an outcome that is about a handler of pavedroad.
+type handlerOutcome struct {
+	mistakes Mistakes
+	writes   []Handling   // one for each write of the run
+	missed   *link.Effect // a write that the run says nothing about
+	ending   *link.Effect // a call that ends pavedroad's transaction
+}
+
+func (r *run) handlerOutcome() handlerOutcome {
+	o := handlerOutcome{mistakes: r.request.mistakes()}
+	groups := groupUses(r.uses, r.root)
+	for _, u := range r.uses {
+		if e := u.effectIn[r.root]; e != nil && isWrite(e) {
+			o.writes = append(o.writes, r.judgeHandlerWrite(u, groups.widen(u)))
+		}
+	}
+	if i := slices.IndexFunc(r.root.fn.Effects, r.isMissed); i >= 0 {
+		o.missed = r.root.fn.Effects[i]
+	}
+	if r.lentEnd != nil {
+		o.ending = cmp.Or(r.lentEnd.effectIn[r.root], r.lentEnd.effect)
+	}
+	return o
+}
+
+// judgeHandlerWrite says whether a write is in pavedroad's transaction. group is the write with its alternatives.
+func (r *run) judgeHandlerWrite(write, group *use) Handling {
+	e := write.effectIn[r.root]
+	result := Handling{Verdict: Verdict{State: Unsafe}, Effect: e}
+	isSurelyOutside := group.handle.every(func(a *abstractValue) bool { return a.isPool() || a.begin != nil })
+	isDetached := write.goroutine != 0 && !hasKind(r.root.fn.Effects, catalog.Await)
+	switch {
+	case group.isInLentTx() && group.doubt != "":
+		result.Verdict = group.doubtful(e)
+	case group.isInLentTx():
+		result.Verdict = Verdict{State: Safe, Reason: "every write is in the transaction of pavedroad"}
+	case !isSurelyOutside:
+		result.Verdict = undecided(describeWrite(e)+" could not be followed to the transaction of pavedroad", "")
+	case isOnFinalErrorPath(e.Site):
+		result.Verdict = undecided(
+			describeWrite(e)+" is outside the transaction of pavedroad, on an error path, and may record the failure or do the work",
+			"write in the transaction of pavedroad, unless the write must outlast a rollback")
+	case isDetached:
+		result.Verdict = undecided(
+			describeWrite(e)+" is outside the transaction of pavedroad, in a goroutine that may not be the handler's work",
+			"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request")
+	case group.handle[0].begin != nil: // the fault is the handler's own transaction
+		result.Effect = group.handle[0].begin.effect
+	}
+	return result
+}
+
+// isMissed reports whether an effect of the handler is a write that the run says nothing about.
+func (r *run) isMissed(e *link.Effect) bool {
+	if !isWrite(e) {
+		return false
+	}
+	executes := func(u *use) bool {
+		seen := u.effectIn[r.root]
+		return seen != nil && seen.Site == e.Site && seen.Table == e.Table
+	}
+	return !r.hasSteps() || !slices.ContainsFunc(r.uses, executes)
+}

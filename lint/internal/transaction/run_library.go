@@ -1,0 +1,103 @@
+// This file models the results of calls whose body is not followed.
+
+package transaction
+
+import (
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// callLibrary records the effect of a call whose body is not followed, and returns its results.
+func (r *run) callLibrary(c call) []valueSet {
+	if results := r.request.readPoint(c); results != nil {
+		return results
+	}
+	r.request.respond(c, r.top)
+	result := r.libraryResult(c)
+	if c.site != nil {
+		result = r.applyEffect(c, result)
+	}
+	r.runCallbacks(c, nil)
+	if c.readsContext() {
+		return []valueSet{r.contextValue(c.recv, contextKey(c.args[0]))}
+	}
+	if c.letsArgumentsEscape() {
+		r.escape(c.Pos, c.args...)
+	}
+	if result[0].knowsPriorWrite() { // the error of a write tells as much as its result
+		return []valueSet{result, result}
+	}
+	return []valueSet{result, unknown()}
+}
+
+// libraryResult returns the first result of a call, before its effect is applied.
+func (r *run) libraryResult(c call) valueSet {
+	name := c.callee.text
+	switch {
+	case name == "context.Background", name == "context.TODO":
+		return r.allocate(abstractValue{kind: kindContext})
+	case name == "context.WithValue" && len(c.args) == 3:
+		return r.newContext(c.args[0], map[string]valueSet{contextKey(c.args[1]): c.args[2]})
+	case c.callee.kind != kindFunc:
+		return unknown()
+	}
+
+	opensTable := c.recv == nil && c.site != nil && c.site.Site.Has(catalog.OpenTable)
+	onResultOfWrite := len(c.recv) == 1 && c.recv[0].kind == kindDerived && c.recv[0].knowsPriorWrite()
+	switch {
+	case opensTable && c.txOperand() != nil:
+		return r.derive(c.txOperand())
+	case onResultOfWrite: // result.RowsAffected()
+		return c.recv
+	case c.Sort == wiring.Data:
+		return unknown()
+	case c.Sort == wiring.Context:
+		return r.contextResult(c)
+	}
+	return r.handleResult(c)
+}
+
+// contextResult returns the context that a library gives. A library keeps the values of a context.
+func (r *run) contextResult(c call) valueSet {
+	parent := c.contextArg()
+	switch {
+	case parent != nil && r.transactionsIn(0, c.args...) == nil: // context.WithTimeout(ctx, d)
+		return parent
+	case c.recv.allOf(kindExternal): // r.Context()
+		return r.newContext(c.recv, nil)
+	}
+	return unknown()
+}
+
+// handleResult returns a result that may be a handle. A library keeps the handle that it is called on or with.
+func (r *run) handleResult(c call) valueSet {
+	if c.recv != nil {
+		keepsReceiver := c.isDriver() || r.transactionsIn(0, c.recv) != nil
+		if keepsReceiver {
+			return r.derive(c.recv)
+		}
+	}
+	if inner := r.wrappedTransactions(c.args); inner != nil {
+		return r.derive(inner)
+	}
+	isDriverFunc := c.recv == nil && c.callee.code.Sort == wiring.Driver
+	onParameter := c.recv.allOf(kindExternal) && c.recv[0].fromParameter
+	switch {
+	case isDriverFunc && strings.HasPrefix(lastName(c.callee.text), "Open"):
+		return pool()
+	case onParameter && len(c.args) == 0: // c.Request()
+		return parameter()
+	}
+	return unknown()
+}
+
+// derive returns a value that a database library makes of a handle, such as a session.
+func (r *run) derive(handle valueSet) valueSet {
+	return r.allocate(abstractValue{kind: kindDerived, from: handle})
+}
+
+func (r *run) newContext(parent valueSet, values map[string]valueSet) valueSet {
+	return r.allocate(abstractValue{kind: kindContext, from: parent, fields: values})
+}

@@ -1,0 +1,143 @@
+// This file judges the outbox inserts of a function when the function returns.
+
+package transaction
+
+import (
+	"fmt"
+	"slices"
+)
+
+// judgeRows pairs each outbox insert among the uses of the top frame, unless a callee has done so.
+func (r *run) judgeRows(uses []*use) {
+	f := r.top
+	var groups *useGroups
+	for _, row := range uses {
+		if row.paired || row.effectIn[f] == nil || !r.code.mayInsert(row.effectIn[f]) {
+			continue
+		}
+		r.steps += len(uses)
+		if !r.hasSteps() {
+			return
+		}
+		if groups == nil {
+			groups = groupUses(uses, f)
+		}
+		pairs := pairsOfRow(row, uses, groups)
+		if len(pairs) == 0 {
+			continue
+		}
+		p := decisivePair(pairs)
+		row.paired = true
+		if p.State == Safe {
+			row.safePair = &p
+		}
+		r.addPair(p)
+	}
+}
+
+func (r *run) addPair(p Pair) { r.pairs[p.Row.Site] = append(r.pairs[p.Row.Site], p) }
+
+// pairsOfRow returns a pair for each write that belongs to a row.
+func pairsOfRow(row *use, uses []*use, groups *useGroups) (pairs []Pair) {
+	f := groups.frame
+	for _, write := range uses {
+		e := write.effectIn[f]
+		if e == nil || !belongsToRow(e, row.effectIn[f]) {
+			continue
+		}
+		p := judgePair(groups.widen(write), groups.widen(row), f)
+		rowTx := row.handle[0]
+		p.separate = p.State != Safe && rowTx.isOwnTx() && !write.open.contains(rowTx)
+		pairs = append(pairs, p)
+	}
+	return pairs
+}
+
+// decisivePair returns the pair that counts for a row. If one write shares the row's transaction,
+// a write before or after that transaction is no certain fault, and is left to doubtSafeRows.
+// Otherwise an undecided write may be the one that shares the transaction.
+func decisivePair(pairs []Pair) Pair {
+	if slices.ContainsFunc(pairs, func(p Pair) bool { return p.State == Safe }) {
+		return worst(slices.DeleteFunc(pairs, func(p Pair) bool { return p.separate }))
+	}
+	if i := slices.IndexFunc(pairs, func(p Pair) bool { return p.State == Undecided }); i >= 0 {
+		return pairs[i]
+	}
+	return worst(pairs)
+}
+
+// judgePair compares the handles of a write and an outbox row.
+func judgePair(write, row *use, f *frame) Pair {
+	p := Pair{Write: write.effectIn[f], Row: row.effectIn[f], Verdict: Verdict{State: Unsafe}, guessed: write.guessed || row.guessed}
+	sameTx := row.handle.allOf(kindTx) && row.handle.equal(write.handle)
+	switch {
+	case row.late:
+		p.Late = true
+	case sameTx && row.doubt != "":
+		p.Verdict = row.doubtful(p.Row)
+	case sameTx && write.doubt != "":
+		p.Verdict = write.doubtful(p.Write)
+	case sameTx:
+		p.inCallersTx = !row.handle.every((*abstractValue).isOwnTx)
+		p.State = Safe
+		p.Reason = fmt.Sprintf("the outbox row and the write of %s are in %s", p.Write.Object(), describeTx(row.handle[0]))
+	case row.handle.every((*abstractValue).isPool):
+		p.OnPool = p.Row
+		p.callerMayFix = row.handle.mayJoin(write.handle)
+	case !row.handle.allOf(kindTx):
+		p.Verdict = undecided(fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Sink), "")
+	case write.handle.every((*abstractValue).isPool):
+		p.OnPool = p.Write
+		p.callerMayFix = write.handle.mayJoin(row.handle)
+	case !write.handle.isApartFrom(row.handle):
+		p.Verdict = undecided(describeWrite(p.Write)+" could not be followed to the transaction of the outbox insert", "")
+	}
+	return p
+}
+
+// doubtSafeRows makes a safe pair undecided if its declared function also writes outside the row's transaction.
+// The event may tell of that write, or the write may be a step of its own.
+func (r *run) doubtSafeRows(uses []*use) {
+	f := r.top
+	for _, row := range uses {
+		if row.safePair == nil || row.effectIn[f] == nil {
+			continue
+		}
+		if declarationKey(row.safePair.Row.Site.In) != declarationKey(f.fn) {
+			continue
+		}
+		write := r.writeOutside(row, uses)
+		if write == nil {
+			continue
+		}
+		p := *row.safePair
+		row.safePair = nil
+		p.Write = write.effectIn[f]
+		p.Verdict = undecided(
+			fmt.Sprintf("%s, but %s is not known to be, and the event may tell of it", p.Reason, describeWrite(p.Write)),
+			"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own")
+		r.addPair(p)
+	}
+}
+
+// writeOutside returns a write that belongs to a row and has another handle, or nil.
+// A write in a transaction with an outbox row of its own does not count.
+func (r *run) writeOutside(row *use, uses []*use) *use {
+	f := r.top
+	for _, write := range uses {
+		r.steps++
+		e := write.effectIn[f]
+		if e == nil || write.handle.equal(row.handle) {
+			continue
+		}
+		if !belongsToRow(e, row.effectIn[f]) || !r.hasSteps() {
+			continue
+		}
+		r.steps += len(uses)
+		isOwnRow := func(u *use) bool { return u.paired && u.handle.equal(write.handle) }
+		if !write.handle.allOf(kindTx) || !slices.ContainsFunc(uses, isOwnRow) {
+			return write
+		}
+	}
+	return nil
+}

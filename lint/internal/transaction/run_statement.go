@@ -1,0 +1,125 @@
+// This file interprets statements and loops.
+
+package transaction
+
+import "github.com/evctl/evctl/lint/internal/wiring"
+
+// block runs statements in order, and reports whether the path continues after them.
+func (r *run) block(statements []wiring.Node) bool {
+	for i := range statements {
+		if !r.statement(&statements[i]) {
+			return false
+		}
+	}
+	return true
+}
+
+// statement runs a statement, and reports whether the path continues after it.
+func (r *run) statement(n *wiring.Node) bool {
+	switch n.Op {
+	case wiring.Block, wiring.Jumps:
+		return r.block(n.Kids)
+	case wiring.Branch:
+		return r.branchStatement(n)
+	case wiring.Loop, wiring.Each:
+		r.widenLoopVariables(n)
+		return r.either(func() bool { return r.loopBody(n) }, emptyArm)
+	case wiring.Return, wiring.Stop:
+		if n.Name == wiring.Abort {
+			return true
+		}
+		r.leave(n)
+		return false
+	case wiring.Define:
+		r.set(cell{r.top.scope, n.Name}, r.evaluate(&n.Kids[0]))
+	case wiring.Assign:
+		targets, sources := sidesOf(n)
+		for i, v := range r.evaluateList(sources) {
+			r.assign(&targets[i], v)
+		}
+	default:
+		r.evaluate(n)
+	}
+	return r.hasSteps()
+}
+
+func sidesOf(assignment *wiring.Node) (targets, sources []wiring.Node) {
+	half := len(assignment.Kids) / 2
+	return assignment.Kids[:half], assignment.Kids[half:]
+}
+
+// branchStatement runs a branch. The wiring also has defer and go statements as branches.
+func (r *run) branchStatement(n *wiring.Node) bool {
+	switch n.Name {
+	case wiring.Deferred:
+		r.top.deferred = append(r.top.deferred, &n.Kids[1])
+		return true
+	case wiring.Go:
+		leave := r.startGoroutine()
+		defer leave()
+	}
+	return r.branch(n)
+}
+
+// leave records the exit of a return statement. A stop, such as os.Exit, is an exit only if it gives an error.
+func (r *run) leave(n *wiring.Node) {
+	f := r.top
+	e := exit{results: r.evaluateList(n.Kids), failed: n.Name == wiring.Failed}
+	if e.failed {
+		last := len(e.results) - 1
+		e.results[last] = r.newError("", e.results[last])
+	}
+	e.state = r.stateSince(f.start)
+	r.steps += len(e.state.cells)
+	if n.Op == wiring.Return || e.failed {
+		f.exits = append(f.exits, e)
+	}
+}
+
+// widenLoopVariables makes the constants unknown that a loop assigns, because not all iterations are run.
+func (r *run) widenLoopVariables(loop *wiring.Node) {
+	walk(loop, func(n *wiring.Node) {
+		if n.Op != wiring.Assign {
+			return
+		}
+		targets, _ := sidesOf(n)
+		for i := range targets {
+			if targets[i].Op == wiring.Var {
+				r.widen(targets[i].Name)
+			}
+		}
+	})
+}
+
+func (r *run) widen(name string) {
+	c, defined := r.variable(name)
+	if !defined {
+		return
+	}
+	if r.cells[c].allOf(kindConstant) || r.cells[c].allOf(kindNil) {
+		r.set(c, unknown())
+	}
+}
+
+// loopBody runs the body of a loop. If the body makes the handler's first write, it runs
+// a second time, because a refusal in a later iteration would commit that write.
+func (r *run) loopBody(loop *wiring.Node) bool {
+	iteration := func() bool { return r.block(loop.Kids) }
+	wroteBefore := r.request.hasWritten()
+	if !iteration() {
+		return false
+	}
+	madeFirstWrite := !wroteBefore && r.request.hasWritten()
+	innerLoopRanTwice := loop.Op == wiring.Each && loop.Kids[1].Op == wiring.Loop
+	if !madeFirstWrite || innerLoopRanTwice {
+		return true
+	}
+
+	// Only a loop over a collection, without a break or a continue, surely goes on after a write.
+	mayBeRetry := loop.Op == wiring.Loop || loop.Kids[0].Sort == wiring.Data
+	wasInRetry := r.request.mayBeInRetry
+	r.request.mayBeInRetry = wasInRetry || mayBeRetry
+	continues := r.either(iteration, emptyArm)
+	r.request.mayBeInRetry = wasInRetry
+	return continues
+}

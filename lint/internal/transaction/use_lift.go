@@ -1,0 +1,74 @@
+// This file maps the effect of a callee to the effects that linking has given its callers.
+
+package transaction
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// liftToStack finds the effect of a use in each frame of a stack. The use's effect
+// belongs to the frame owner or, if that is nil, to a callee without a frame.
+func (u *use) liftToStack(top, owner *frame) {
+	u.direct = u.effect
+	u.effectIn = map[*frame]*link.Effect{}
+	u.guessed = top.guessed
+	ownsEffect := owner != nil
+	for f := top; f != nil; f = f.caller {
+		if ownsEffect {
+			u.effectIn[f] = u.effect
+		} else if e := lift(u.effect, f); e != nil {
+			u.effect = e
+			u.effectIn[f] = e
+		}
+		ownsEffect = f.inline // an inline literal shares the sites of its caller
+	}
+}
+
+// lift returns the effect of a frame's call in progress that stands for the effect of a callee.
+// It returns nil if the frame only runs a callback: the effect belongs to the caller that passed the callback.
+func lift(inner *link.Effect, f *frame) *link.Effect {
+	if f.site == nil {
+		return nil
+	}
+	for _, e := range f.site.Effects {
+		if e.Next == inner {
+			return e
+		}
+	}
+	if isOfPassedCallback(inner, f.caller) {
+		return nil
+	}
+	if inner.SQL.Kind == effects.Param { // the caller's effect has the statement filled in
+		for _, e := range f.site.Effects {
+			if e.Next != nil && e.At() == inner.At() {
+				return e
+			}
+		}
+	}
+	return synthesize(inner, f.site)
+}
+
+// isOfPassedCallback reports whether a frame, or one of its callers, passes the callback that has an effect.
+func isOfPassedCallback(inner *link.Effect, f *frame) bool {
+	passes := func(e *link.Effect) bool { return e.Next == inner && e.Arg >= 0 }
+	for ; f != nil; f = f.caller {
+		if f.site != nil && slices.ContainsFunc(f.site.Effects, passes) {
+			return true
+		}
+	}
+	return false
+}
+
+// synthesize returns an effect that a site lacks, because linking
+// has merged it with an equal effect or has not resolved the call.
+func synthesize(inner *link.Effect, s *link.Site) *link.Effect {
+	e := *inner
+	e.Site, e.Next, e.Arg = s, inner, -1
+	if e.How == effects.Now {
+		e.How = s.How
+	}
+	return &e
+}

@@ -1,0 +1,107 @@
+package transaction
+
+import "slices"
+
+// A valueSet holds the abstract values that an expression may have.
+type valueSet []*abstractValue
+
+// maxValues bounds the size of a set. A larger set widens to unknown.
+const maxValues = 12
+
+func unknown() valueSet { return valueSet{{kind: kindUnknown}} }
+
+func nilValue() valueSet { return valueSet{{kind: kindNil}} }
+
+func pool() valueSet { return valueSet{{kind: kindPool}} }
+
+func constant(text string) valueSet { return valueSet{{kind: kindConstant, text: text}} }
+
+// join returns the union of two sets, and changes neither.
+func join(v, w valueSet) valueSet {
+	for _, a := range w {
+		if !v.contains(a) {
+			v = append(slices.Clip(v), a)
+		}
+	}
+	if len(v) > maxValues {
+		return unknown()
+	}
+	return v
+}
+
+func (v valueSet) contains(a *abstractValue) bool { return v.some(a.equal) }
+
+func (v valueSet) containsConstant(text string) bool { return v.contains(constant(text)[0]) }
+
+func (v valueSet) equal(w valueSet) bool { return len(v) == len(w) && len(join(v, w)) == len(v) }
+
+// allOf reports whether a set has values, and only of one kind.
+func (v valueSet) allOf(k kind) bool {
+	return len(v) > 0 && v.every(func(a *abstractValue) bool { return a.kind == k })
+}
+
+func (v valueSet) someOf(k kind) bool {
+	return v.some(func(a *abstractValue) bool { return a.kind == k })
+}
+
+func (v valueSet) some(is func(*abstractValue) bool) bool { return slices.ContainsFunc(v, is) }
+
+func (v valueSet) every(is func(*abstractValue) bool) bool {
+	return !v.some(func(a *abstractValue) bool { return !is(a) })
+}
+
+// filter returns a copy with the values that pass a test.
+func (v valueSet) filter(keep func(*abstractValue) bool) valueSet {
+	return slices.DeleteFunc(slices.Clone(v), func(a *abstractValue) bool { return !keep(a) })
+}
+
+func (v valueSet) without(k kind) valueSet {
+	return v.filter(func(a *abstractValue) bool { return a.kind != k })
+}
+
+// flatMap joins the results of a function for each value. It skips nil, because a use of nil would panic.
+func (v valueSet) flatMap(f func(*abstractValue) valueSet) (joined valueSet) {
+	for _, a := range v {
+		if a.kind != kindNil {
+			joined = join(joined, f(a))
+		}
+	}
+	if joined == nil {
+		return unknown()
+	}
+	return joined
+}
+
+func (v valueSet) truth() (joined truth) {
+	for _, a := range v {
+		t := a.truth()
+		joined.mayBeTrue = joined.mayBeTrue || t.mayBeTrue
+		joined.mayBeFalse = joined.mayBeFalse || t.mayBeFalse
+	}
+	return joined
+}
+
+// isApartFrom reports whether a handle surely is none of the transactions of another handle.
+func (v valueSet) isApartFrom(other valueSet) bool {
+	otherIsOwn := other.every((*abstractValue).isOwnTx)
+	return v.every(func(a *abstractValue) bool {
+		isAnotherTx := a.isOwnTx() && otherIsOwn && !other.contains(a)
+		return a.isPool() || isAnotherTx
+	})
+}
+
+// mayJoin reports whether a caller could put a handle that is taken for a pool into the transaction of another handle.
+func (v valueSet) mayJoin(other valueSet) bool {
+	bothFromOutside := !v.allOf(kindPool) && !other.every((*abstractValue).isOwnTx)
+	return bothFromOutside || v.some((*abstractValue).mayBeCallersTx)
+}
+
+// inSavepoint reports whether a handle may be a savepoint, or be derived from one.
+func (v valueSet) inSavepoint() bool {
+	return v.some(func(a *abstractValue) bool {
+		if a.savepoint {
+			return true
+		}
+		return a.kind == kindDerived && a.from.inSavepoint()
+	})
+}
