@@ -62,9 +62,9 @@ func (w *walker) noteRequestCall(call *ast.CallExpr) {
 		use.Delegates = true
 	case w.inRepository(f):
 		use.Escapes = use.Escapes || takes && f.Signature().Recv() != nil && isInterface(f.Signature().Recv().Type())
-	case takesAllHeaders(f.Name()), slices.ContainsFunc(call.Args, w.isHeaderBinding):
-		use.Escapes, use.BindsKey = true, use.BindsKey || slices.ContainsFunc(call.Args, w.hasKeyHeader)
-	case slices.ContainsFunc(call.Args, w.isRequestHeader), !isStandard(pkgPath(f)) && slices.ContainsFunc(call.Args, w.hasKeyHeader),
+	case takesAllHeaders(f.Name()), slices.ContainsFunc(call.Args, w.src.isHeaderBinding):
+		use.Escapes, use.BindsKey = true, use.BindsKey || slices.ContainsFunc(call.Args, w.src.hasKeyHeader)
+	case slices.ContainsFunc(call.Args, w.isRequestHeader), !isStandard(pkgPath(f)) && slices.ContainsFunc(call.Args, w.src.hasKeyHeader),
 		f.Name() == "Clone" && selector != nil && w.isRequestHeader(selector.X):
 		use.Escapes = true
 	case takes && !isStandard(pkgPath(f)):
@@ -102,19 +102,19 @@ func takesAllHeaders(method string) bool {
 }
 
 // isHeaderBinding reports whether an expression is a library's decoder of headers: binding.Header.
-func (w *walker) isHeaderBinding(e ast.Expr) bool {
+func (w *source) isHeaderBinding(e ast.Expr) bool {
 	selector, ok := ast.Unparen(e).(*ast.SelectorExpr)
 	return ok && selector.Sel.Name == "Header" && w.info().Selections[selector] == nil
 }
 
 // hasKeyHeader reports whether an expression points to a struct with a field tagged `header:"Idempotency-Key"`.
-func (w *walker) hasKeyHeader(e ast.Expr) bool {
+func (w *source) hasKeyHeader(e ast.Expr) bool {
 	field, _ := w.keyHeader(e)
 	return field != ""
 }
 
 // keyHeader returns the name and the tag of that field.
-func (w *walker) keyHeader(e ast.Expr) (field, tag string) {
+func (w *source) keyHeader(e ast.Expr) (field, tag string) {
 	pointer, ok := underlying(w.info().TypeOf(e)).(*types.Pointer)
 	if !ok {
 		return "", ""

@@ -11,7 +11,6 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/internal/lineage"
-	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/load"
 )
 
@@ -29,8 +28,9 @@ func Summarize(p *load.Package, c Config) *Package {
 		Config: c, pkg: p, out: &Package{Path: p.Path, Dir: p.Dir},
 		sinks: index(c.Catalog), imported: map[string]*types.Package{},
 		seen: map[string]bool{}, literals: map[*ast.FuncLit]string{}, results: map[string][]Flow{},
-		shapes: map[types.Type]wiring.Shape{}, wired: map[nested]bool{},
 	}
+	s.src = &source{p, c}
+	s.shapes = newShapeCache(s.src)
 	s.Own = func(path string) bool { return c.Own(path) || s.isDependency(path) }
 	s.out.Dependency = s.isDependency(p.Path)
 	s.addImports(p.Types)
@@ -58,8 +58,8 @@ type summarizer struct {
 	literals  map[*ast.FuncLit]string    // keys of those that are summarised
 	results   map[string][]Flow          // what calls may return, by function and site
 	methods   map[string][]catalog.Entry // of libraries that are not there, by name, once asked for
-	shapes    map[types.Type]wiring.Shape
-	wired     map[nested]bool
+	shapes    *shapeCache
+	src       *source
 }
 
 func (s *summarizer) addImports(p *types.Package) {
@@ -131,7 +131,9 @@ func (s *summarizer) function(decl *ast.FuncDecl, generated bool) {
 	}
 	w.body(decl.Type, decl.Body)
 	w.placeRetries(decl)
-	w.wire(decl)
+	if !slices.Contains(s.out.Skipped, f.Key) {
+		w.wirer().wire(decl)
+	}
 	f.Lineage = w.lineage(decl)
 	s.out.Funcs = append(s.out.Funcs, f)
 }
@@ -168,7 +170,7 @@ func (s *summarizer) variables(decl *ast.GenDecl, generated bool) {
 			}
 		}
 		f.Body = *w.steps
-		if f.Wiring = w.wireInitial(spec); len(f.Sites)+len(f.Wiring) > 0 || s.pkg.Events && !generated {
+		if f.Wiring = w.wirer().wireInitial(spec); len(f.Sites)+len(f.Wiring) > 0 || s.pkg.Events && !generated {
 			f.Lineage = w.lineageSource().BuildVariables(f.Key, spec).Encode()
 			s.out.Funcs = append(s.out.Funcs, f)
 		}
@@ -200,4 +202,8 @@ func compact(flows []Flow) []Flow {
 	}
 	slices.SortFunc(flows, func(a, b Flow) int { return strings.Compare(key(a), key(b)) })
 	return slices.CompactFunc(flows, func(a, b Flow) bool { return key(a) == key(b) })
+}
+
+func (w *walker) wirer() *wirer {
+	return newWirer(wiringInput{w.src, &libraries{w.summarizer, w.Catalog, w.sinks.drivers}, w.shapes, w, w.summarizer.literals, w.fn, w.sig})
 }

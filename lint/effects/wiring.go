@@ -15,10 +15,25 @@ import (
 
 // A wirer writes down the wiring of one declaration.
 type wirer struct {
-	*walker
+	wiringInput
 	results  *types.Tuple      // of the innermost function
 	elements map[string]string // by the text x[i]: the variable of a loop over all of x
 	failed   bool              // the statement runs only after an error
+}
+
+func newWirer(input wiringInput) *wirer {
+	return &wirer{wiringInput: input, elements: map[string]string{}}
+}
+
+// A wiringInput is the result of the walk of a declaration, as far as a wirer needs it.
+type wiringInput struct {
+	*source
+	libs     *libraries
+	shapes   *shapeCache
+	errors   *errorTracker           // in its state at the end of the declaration
+	literals map[*ast.FuncLit]string // the keys of function literals
+	fn       *Func
+	sig      *types.Signature
 }
 
 func node(op wiring.Op, name string, kids ...wiring.Node) wiring.Node {
@@ -30,21 +45,21 @@ func (w *wirer) variable(obj types.Object) string {
 	return strconv.Itoa(w.pkg.Fset.PositionFor(obj.Pos(), false).Offset)
 }
 
-// wire records the wiring of a declaration, unless it has a goto or is too large.
-func (w *walker) wire(decl *ast.FuncDecl) {
-	routes, followed := isPredicate(w.sig), !slices.Contains(w.out.Skipped, w.fn.Key)
+// wire records the wiring of a declaration, unless it has a goto.
+func (w *wirer) wire(decl *ast.FuncDecl) {
+	routes, followed := isPredicate(w.sig), true
 	ast.Inspect(decl, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.BranchStmt:
 			followed = followed && n.Tok != token.GOTO
 		case *ast.Ident:
-			routes = routes || w.isWired(w.info().TypeOf(n), 2)
+			routes = routes || w.shapes.isWired(w.typeOf(n), 2)
 		}
 		return true
 	})
 	if followed {
 		w.fn.Routes = routes
-		w.fn.Wiring = (&wirer{walker: w, elements: map[string]string{}}).function(w.fn.Key, w.sig, decl.Body).Encode()
+		w.fn.Wiring = w.function(w.fn.Key, w.sig, decl.Body).Encode()
 	}
 }
 
@@ -89,7 +104,7 @@ func (w *wirer) zero(t types.Type) wiring.Node {
 func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 	for _, e := range list {
 		n := w.value(e)
-		if n.Op != wiring.Struct && n.Op != wiring.Call && isStruct(w.info().TypeOf(e)) {
+		if n.Op != wiring.Struct && n.Op != wiring.Call && isStruct(w.typeOf(e)) {
 			n = wiring.Node{Op: wiring.Copy, Shape: n.Shape, Kids: []wiring.Node{n}}
 		}
 		nodes = append(nodes, n)
@@ -98,14 +113,14 @@ func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 }
 
 func (w *wirer) value(e ast.Expr) wiring.Node {
-	n, t := w.operation(ast.Unparen(e)), w.info().TypeOf(e)
+	n, t := w.operation(ast.Unparen(e)), w.typeOf(e)
 	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
 		t = tuple.At(0).Type()
 	}
 	if n.Sort != wiring.Driver {
 		n.Sort = w.sort(t)
 	}
-	if n.Shape = w.shape(t); w.makesError(ast.Unparen(e)) {
+	if n.Shape = w.shapes.shape(t); w.makesError(ast.Unparen(e)) {
 		return node(wiring.Error, "", n)
 	}
 	return n
@@ -137,17 +152,17 @@ func (w *wirer) operation(e ast.Expr) wiring.Node {
 	case *ast.KeyValueExpr:
 		return node(wiring.Opaque, wiring.Foreign, w.value(e.Key), w.value(e.Value))
 	case *ast.FuncLit:
-		if sig, ok := w.info().TypeOf(e).(*types.Signature); ok {
-			return w.function(w.summarizer.literals[e], sig, e.Body)
+		if sig, ok := w.typeOf(e).(*types.Signature); ok {
+			return w.function(w.literals[e], sig, e.Body)
 		}
 	case *ast.TypeAssertExpr:
 		return w.value(e.X)
 	case *ast.StarExpr:
-		if isStruct(w.info().TypeOf(e)) {
+		if isStruct(w.typeOf(e)) {
 			return w.value(e.X)
 		}
 	case *ast.UnaryExpr:
-		if e.Op == token.AND && isStruct(w.info().TypeOf(e.X)) {
+		if e.Op == token.AND && isStruct(w.typeOf(e.X)) {
 			return w.value(e.X)
 		} else if e.Op == token.AND {
 			return node(wiring.Address, "", w.value(e.X))
@@ -184,7 +199,7 @@ func (w *wirer) name(id *ast.Ident) wiring.Node {
 	case *types.Func:
 		return w.driver(obj, node(wiring.Func, obj.Origin().FullName()))
 	case *types.Var:
-		if w.isGlobal(obj) {
+		if isGlobal(obj) {
 			return node(wiring.Global, qualified(obj))
 		}
 		return node(wiring.Var, w.variable(obj))
@@ -222,7 +237,7 @@ func (w *wirer) selection(e *ast.SelectorExpr) wiring.Node {
 }
 
 func (w *wirer) construction(e *ast.CompositeLit) wiring.Node {
-	t := w.info().TypeOf(e)
+	t := w.typeOf(e)
 	if _, ok := underlying(t).(*types.Slice); ok {
 		return node(wiring.List, "", w.values(e.Elts...)...)
 	}
@@ -254,10 +269,10 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	args := w.values(call.Args...)
 	if call.Ellipsis.IsValid() {
 		last := len(args) - 1
-		args[last] = wiring.Node{Op: wiring.Spread, Shape: w.shape(elem(w.info().TypeOf(call.Args[last]))), Kids: []wiring.Node{args[last]}}
+		args[last] = wiring.Node{Op: wiring.Spread, Shape: w.shapes.shape(elem(w.typeOf(call.Args[last]))), Kids: []wiring.Node{args[last]}}
 	}
 	if w.info().Types[call.Fun].IsType() && len(args) == 1 {
-		if t := w.info().TypeOf(call.Fun); w.ownType(t) != "" && !isInterface(t) {
+		if t := w.typeOf(call.Fun); w.ownType(t) != "" && !isInterface(t) {
 			return node(wiring.Convert, w.ownType(t), args...)
 		}
 		return args[0]
@@ -265,12 +280,12 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	n, onRequest := wiring.Node{Op: wiring.Call, Pos: w.position(call.Pos())}, false
 	if selector, ok := uninstantiated(call.Fun).(*ast.SelectorExpr); ok {
 		if _, isVar := w.callee(call).(*types.Var); !isVar {
-			n.Pos, onRequest = w.position(selector.Sel.Pos()), isRequest(w.info().TypeOf(selector.X))
+			n.Pos, onRequest = w.position(selector.Sel.Pos()), isRequest(w.typeOf(selector.X))
 		}
 	}
 	_, builtin := w.callee(call).(*types.Builtin)
 	switch name := nameOf(call.Fun); {
-	case w.ends(call):
+	case w.neverReturns(call):
 		return node(wiring.Block, "", node(wiring.Opaque, "", args...), node(wiring.Stop, ""))
 	case onRequest && strings.HasPrefix(name, "Abort"):
 		return node(wiring.Block, "", node(wiring.Opaque, "", args...), node(wiring.Stop, wiring.Abort))
@@ -279,8 +294,8 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 	case builtin && name == "append" && len(args) > 0:
 		args[0] = node(wiring.Spread, "", args[0])
 		return node(wiring.List, "", args...)
-	case builtin && name == "new" && len(args) == 1 && w.info().Types[call.Args[0]].IsType() && w.ownType(w.info().TypeOf(call)) != "":
-		return node(wiring.Struct, w.ownType(w.info().TypeOf(call)))
+	case builtin && name == "new" && len(args) == 1 && w.info().Types[call.Args[0]].IsType() && w.ownType(w.typeOf(call)) != "":
+		return node(wiring.Struct, w.ownType(w.typeOf(call)))
 	case builtin && name == "len":
 		return node(wiring.Operator, wiring.Length, args...)
 	case builtin:
@@ -290,7 +305,7 @@ func (w *wirer) invocation(call *ast.CallExpr) wiring.Node {
 		field, tag := w.keyHeader(call.Args[i])
 		return wiring.Node{Op: wiring.ReadKey, Name: field, Kids: args[i : i+1], Required: strings.Contains(tag, `binding:"required`)}
 	}
-	if i := statusParameter(w.info().TypeOf(call.Fun)); i >= 0 && i < len(args) {
+	if i := statusParameter(w.typeOf(call.Fun)); i >= 0 && i < len(args) {
 		n.Names = []string{strconv.Itoa(i)}
 	}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)

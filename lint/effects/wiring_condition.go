@@ -41,7 +41,7 @@ func (w *wirer) isMethod(e ast.Expr) bool {
 		e = call.Fun
 	}
 	selector, ok := e.(*ast.SelectorExpr)
-	return ok && selector.Sel.Name == "Method" && isRequest(w.info().TypeOf(selector.X))
+	return ok && selector.Sel.Name == "Method" && isRequest(w.typeOf(selector.X))
 }
 
 // makesError reports whether an expression is a new error, or a package variable named like ErrMissing.
@@ -51,7 +51,7 @@ func (w *wirer) makesError(e ast.Expr) bool {
 		return ok && (f.FullName() == "errors.New" || f.FullName() == "fmt.Errorf" || f.Name() == "NewHTTPError")
 	}
 	name := strings.ToLower(nameOf(e))
-	return name != "err" && strings.HasPrefix(name, "err") && isError(w.info().TypeOf(e)) && w.operation(e).Op == wiring.Global
+	return name != "err" && strings.HasPrefix(name, "err") && isError(w.typeOf(e)) && w.operation(e).Op == wiring.Global
 }
 
 // isPredicate reports whether a function only tests text, such as a method or a key.

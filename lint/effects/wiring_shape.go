@@ -8,6 +8,17 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// A shapeCache classifies the types of one package.
+type shapeCache struct {
+	*source
+	shapes map[types.Type]wiring.Shape
+	wired  map[nested]bool
+}
+
+func newShapeCache(s *source) *shapeCache {
+	return &shapeCache{source: s, shapes: map[types.Type]wiring.Shape{}, wired: map[nested]bool{}}
+}
+
 // nested is a type with the depth to which its parts count.
 type nested struct {
 	types.Type
@@ -15,7 +26,7 @@ type nested struct {
 }
 
 // isWired reports whether a type is, takes, returns or holds a request, a handler or a router.
-func (w *walker) isWired(t types.Type, depth int) bool {
+func (w *shapeCache) isWired(t types.Type, depth int) bool {
 	if _, basic := t.(*types.Basic); basic || t == nil || depth < 0 {
 		return false
 	}
@@ -27,7 +38,7 @@ func (w *walker) isWired(t types.Type, depth int) bool {
 	return wired
 }
 
-func (w *walker) findWired(t types.Type, depth int) bool {
+func (w *shapeCache) findWired(t types.Type, depth int) bool {
 	if s := w.shape(t); isRequest(t) || s == wiring.Router || s == wiring.Handler || s == wiring.Reader {
 		return true
 	}
@@ -42,7 +53,7 @@ func (w *walker) findWired(t types.Type, depth int) bool {
 	return slices.ContainsFunc(parts, func(v *types.Var) bool { return w.isWired(v.Type(), depth-1) })
 }
 
-func (w *walker) shape(t types.Type) wiring.Shape {
+func (w *shapeCache) shape(t types.Type) wiring.Shape {
 	if _, basic := t.(*types.Basic); basic {
 		return wiring.Other
 	}
@@ -54,7 +65,7 @@ func (w *walker) shape(t types.Type) wiring.Shape {
 	return shape
 }
 
-func (w *walker) findShape(t types.Type) wiring.Shape {
+func (w *shapeCache) findShape(t types.Type) wiring.Shape {
 	sig, isFunc := underlying(t).(*types.Signature)
 	switch n := named(t); {
 	case isFunc && slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool { return isRequest(p.Type()) }):

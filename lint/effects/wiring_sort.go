@@ -15,11 +15,11 @@ func (w *wirer) sort(t types.Type) wiring.Sort {
 	case n == nil:
 	case pkgPath(n.Obj()) == "context" && n.Obj().Name() == "Context":
 		return wiring.Context
-	case !w.sinks.drivers[pkgPath(n.Obj())]:
-	case w.isTx(t):
+	case !w.libs.drivers[pkgPath(n.Obj())]:
+	case w.libs.isTx(t):
 		return wiring.Tx
 	case (n.Obj().Name() == "DB" || n.Obj().Name() == "Pool") && !isInterface(n):
-		if _, commits := w.sinks.catalog.Lookup("(*" + qualified(n.Obj()) + ").Commit"); !commits {
+		if _, commits := w.libs.catalog.Lookup("(*" + qualified(n.Obj()) + ").Commit"); !commits {
 			return wiring.Pool
 		}
 	}
@@ -28,7 +28,7 @@ func (w *wirer) sort(t types.Type) wiring.Sort {
 
 // driver marks the node of a function of a database library.
 func (w *wirer) driver(f *types.Func, n wiring.Node) wiring.Node {
-	if w.sinks.drivers[pkgPath(f)] {
+	if w.libs.drivers[pkgPath(f)] {
 		n.Sort = wiring.Driver
 	}
 	return n

@@ -11,12 +11,12 @@ import (
 
 // wireInitial returns the encoded initial value of a package variable that holds
 // handlers or middleware, as a function without parameters.
-func (w *walker) wireInitial(spec *ast.ValueSpec) []byte {
-	t := w.info().TypeOf(spec.Values[0])
-	if len(spec.Names) > 1 || !carries(t) || !w.isWired(t, 2) && !w.isWired(elem(t), 2) {
+func (w *wirer) wireInitial(spec *ast.ValueSpec) []byte {
+	t := w.typeOf(spec.Values[0])
+	if len(spec.Names) > 1 || !carries(t) || !w.shapes.isWired(t, 2) && !w.shapes.isWired(elem(t), 2) {
 		return nil
 	}
-	return node(wiring.Literal, w.fn.Key, node(wiring.Return, "", (&wirer{walker: w, elements: map[string]string{}}).value(spec.Values[0]))).Encode()
+	return node(wiring.Literal, w.fn.Key, node(wiring.Return, "", w.value(spec.Values[0]))).Encode()
 }
 
 // maybe is a branch that runs the nodes or nothing; how says when.
@@ -58,7 +58,7 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	case *ast.ReturnStmt:
 		return w.exit(s)
 	case *ast.IfStmt:
-		yes, no := w.condition(s.Cond)
+		yes, no := w.errors.condition(s.Cond)
 		return node(wiring.Block, "", w.statements(s.Init),
 			node(wiring.Branch, "", w.value(s.Cond), w.arm(yes.failed || w.testsError(s.Cond), s.Body), w.arm(no.failed, s.Else)))
 	case *ast.SwitchStmt:
@@ -99,7 +99,7 @@ func (w *wirer) arm(failed bool, list ...ast.Stmt) wiring.Node {
 // testsError reports whether a condition is `x != nil` for an error x.
 func (w *wirer) testsError(condition ast.Expr) bool {
 	e, ok := condition.(*ast.BinaryExpr)
-	return ok && e.Op == token.NEQ && w.isNil(e.Y) && isError(w.info().TypeOf(e.X))
+	return ok && e.Op == token.NEQ && w.isNil(e.Y) && isError(w.typeOf(e.X))
 }
 
 func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
@@ -142,7 +142,7 @@ func (w *wirer) declaration(decl *ast.GenDecl) wiring.Node {
 			values := w.values(spec.Values...)
 			for _, name := range spec.Names {
 				if targets = append(targets, name); len(spec.Values) == 0 {
-					values = append(values, w.zero(w.info().TypeOf(name)))
+					values = append(values, w.zero(w.typeOf(name)))
 				}
 			}
 			block.Kids = append(block.Kids, w.assignment(targets, values))
@@ -163,7 +163,7 @@ func (w *wirer) exit(s *ast.ReturnStmt) wiring.Node {
 		n.Name = wiring.Failed
 	}
 	if last := len(values) - 1; last > 0 && last < w.results.Len() && isError(w.results.At(last).Type()) &&
-		values[0].Op == wiring.Nil && values[last].Op != wiring.Nil && w.isWired(w.results.At(0).Type(), 2) && !isRequest(w.results.At(0).Type()) {
+		values[0].Op == wiring.Nil && values[last].Op != wiring.Nil && w.shapes.isWired(w.results.At(0).Type(), 2) && !isRequest(w.results.At(0).Type()) {
 		n.Op = wiring.Stop
 	}
 	return n
