@@ -8,90 +8,141 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// A shapeCache classifies the types of one package.
+// A shapeCache classifies the types of one package by their role in HTTP routing.
 type shapeCache struct {
 	*source
-	shapes map[types.Type]wiring.Shape
-	wired  map[nested]bool
+	shapes  map[types.Type]wiring.Shape
+	routing map[typeAtDepth]bool // the results of concernsRoutingWithin
 }
 
-func newShapeCache(s *source) *shapeCache {
-	return &shapeCache{source: s, shapes: map[types.Type]wiring.Shape{}, wired: map[nested]bool{}}
-}
-
-// nested is a type with the depth to which its parts count.
-type nested struct {
-	types.Type
+type typeAtDepth struct {
+	t     types.Type
 	depth int
 }
 
-// isWired reports whether a type is, takes, returns or holds a request, a handler or a router.
-func (w *shapeCache) isWired(t types.Type, depth int) bool {
-	if _, basic := t.(*types.Basic); basic || t == nil || depth < 0 {
-		return false
-	}
-	wired, ok := w.wired[nested{t, depth}]
-	if !ok {
-		wired = w.findWired(t, depth)
-		w.wired[nested{t, depth}] = wired
-	}
-	return wired
+func newShapeCache(s *source) *shapeCache {
+	return &shapeCache{source: s, shapes: map[types.Type]wiring.Shape{}, routing: map[typeAtDepth]bool{}}
 }
 
-func (w *shapeCache) findWired(t types.Type, depth int) bool {
-	if s := w.shape(t); isRequest(t) || s == wiring.Router || s == wiring.Handler || s == wiring.Reader {
-		return true
-	}
-	var parts []*types.Var
-	if sig, ok := t.Underlying().(*types.Signature); ok {
-		parts = slices.AppendSeq(slices.Collect(sig.Params().Variables()), sig.Results().Variables())
-	} else if s, ok := underlying(t).(*types.Struct); ok && w.ownType(t) != "" {
-		parts = slices.Collect(s.Fields())
-	} else if p, ok := t.Underlying().(*types.Pointer); ok && isStruct(p.Elem()) {
-		return w.isWired(p.Elem(), depth)
-	}
-	return slices.ContainsFunc(parts, func(v *types.Var) bool { return w.isWired(v.Type(), depth-1) })
-}
-
-func (w *shapeCache) shape(t types.Type) wiring.Shape {
+// shape returns the role of a type.
+func (c *shapeCache) shape(t types.Type) wiring.Shape {
 	if _, basic := t.(*types.Basic); basic {
 		return wiring.Other
 	}
-	shape, ok := w.shapes[t]
-	if !ok {
-		shape = w.findShape(t)
-		w.shapes[t] = shape
+	shape, cached := c.shapes[t]
+	if cached {
+		return shape
 	}
+	if sig, isFunc := underlying(t).(*types.Signature); isFunc {
+		shape = signatureShape(sig)
+	} else if named(t) != nil {
+		shape = c.namedShape(t)
+	}
+	c.shapes[t] = shape
 	return shape
 }
 
-func (w *shapeCache) findShape(t types.Type) wiring.Shape {
-	sig, isFunc := underlying(t).(*types.Signature)
-	switch n := named(t); {
-	case isFunc && slices.ContainsFunc(slices.Collect(sig.Params().Variables()), func(p *types.Var) bool { return isRequest(p.Type()) }):
-		answers := sig.Results().Len() == 0 || sig.Results().Len() == 1 && isError(sig.Results().At(0).Type())
-		first, last := text(sig.Params().At(0).Type()), sig.Params().At(sig.Params().Len()-1).Type()
-		if answers && !isError(last) && (first == "net/http.ResponseWriter" || first != "*net/http.Request" && isRequest(last)) {
+func signatureShape(sig *types.Signature) wiring.Shape {
+	for param := range sig.Params().Variables() {
+		if !isRequest(param.Type()) {
+			continue
+		}
+		if isHandlerSignature(sig) {
 			return wiring.Handler
 		}
 		return wiring.Reader
-	case isFunc && sig.Results().Len() > 0:
+	}
+	if sig.Results().Len() > 0 {
 		return wiring.Wrapper
-	case isFunc:
-		return wiring.Callback
-	case n == nil:
-	case !w.inRepository(n.Obj()) && (isRouter(t) || slices.Contains([]string{"RouterGroup", "IRouter", "IRoutes"}, n.Obj().Name())):
+	}
+	return wiring.Callback
+}
+
+// isHandlerSignature reports whether a function that takes a request also answers the request:
+//
+//	func(w http.ResponseWriter, r *http.Request)
+//	func(c echo.Context) error
+func isHandlerSignature(sig *types.Signature) bool {
+	params, results := sig.Params(), sig.Results()
+	returnsOnlyError := results.Len() == 1 && isError(results.At(0).Type())
+	if results.Len() > 0 && !returnsOnlyError {
+		return false
+	}
+	last := params.At(params.Len() - 1).Type()
+	if isError(last) { // the function reports an error
+		return false
+	}
+	switch text(params.At(0).Type()) {
+	case "net/http.ResponseWriter":
+		return true
+	case "*net/http.Request": // the function has no writer for an answer
+		return false
+	}
+	return isRequest(last)
+}
+
+// namedShape returns the role of a named type, or of a pointer to a named type.
+func (c *shapeCache) namedShape(t types.Type) wiring.Shape {
+	n := named(t)
+	name, pkg := n.Obj().Name(), pkgPath(n.Obj())
+	isGinGroup := name == "RouterGroup" || name == "IRouter" || name == "IRoutes"
+	isEchoGroup := name == "Group" && strings.Contains(pkg, "/echo")
+	isLibraryRouter := !c.inRepository(n.Obj()) && (isRouter(t) || isGinGroup)
+	if isLibraryRouter || isEchoGroup {
 		return wiring.Router
-	case n.Obj().Name() == "Handler" && pkgPath(n.Obj()) == "net/http":
+	}
+	if pkg == "net/http" && name == "Handler" {
 		return wiring.Handler
-	case n.Obj().Name() == "Group" && strings.Contains(pkgPath(n.Obj()), "/echo"):
-		return wiring.Router
-	default:
-		for m := range n.Methods() {
-			if m.Name() == "ServeHTTP" {
-				return wiring.Handler
-			}
+	}
+	for method := range n.Methods() {
+		if method.Name() == "ServeHTTP" {
+			return wiring.Handler
 		}
 	}
 	return wiring.Other
+}
+
+// concernsRouting reports whether a type is, takes, returns or holds a request, a handler or a router.
+func (c *shapeCache) concernsRouting(t types.Type) bool {
+	const maxDepth = 2
+	return c.concernsRoutingWithin(t, maxDepth)
+}
+
+// concernsRoutingWithin is concernsRouting for a given depth of fields, parameters and results.
+func (c *shapeCache) concernsRoutingWithin(t types.Type, depth int) bool {
+	if _, basic := t.(*types.Basic); basic || t == nil || depth < 0 {
+		return false
+	}
+	key := typeAtDepth{t, depth}
+	result, cached := c.routing[key]
+	if !cached {
+		result = c.isRoutingType(t) || c.hasRoutingPart(t, depth)
+		c.routing[key] = result
+	}
+	return result
+}
+
+func (c *shapeCache) isRoutingType(t types.Type) bool {
+	switch c.shape(t) {
+	case wiring.Router, wiring.Handler, wiring.Reader:
+		return true
+	}
+	return isRequest(t)
+}
+
+// hasRoutingPart reports whether a parameter, a result, or a field of the repository's struct concerns routing.
+func (c *shapeCache) hasRoutingPart(t types.Type, depth int) bool {
+	var parts []*types.Var
+	switch u := t.Underlying().(type) {
+	case *types.Signature:
+		parts = slices.Collect(u.Params().Variables())
+		parts = slices.AppendSeq(parts, u.Results().Variables())
+	case *types.Struct:
+		if c.ownType(t) != "" {
+			parts = slices.Collect(u.Fields())
+		}
+	case *types.Pointer:
+		return isStruct(u.Elem()) && c.concernsRoutingWithin(u.Elem(), depth)
+	}
+	return slices.ContainsFunc(parts, func(part *types.Var) bool { return c.concernsRoutingWithin(part.Type(), depth-1) })
 }

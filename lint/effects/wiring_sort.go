@@ -6,39 +6,43 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// sort returns what a type says about transactions.
+// sort classifies a type by its role in database transactions.
 func (w *wirer) sort(t types.Type) wiring.Sort {
-	_, basic := underlying(t).(*types.Basic)
-	switch n := named(t); {
-	case basic || t != nil && isError(t):
+	if t == nil {
+		return wiring.Any
+	}
+	if _, basic := underlying(t).(*types.Basic); basic || isError(t) {
 		return wiring.Data
-	case n == nil:
-	case pkgPath(n.Obj()) == "context" && n.Obj().Name() == "Context":
+	}
+	n := named(t)
+	switch {
+	case isTypeNamed(t, "context", "Context"):
 		return wiring.Context
-	case !w.libs.drivers[pkgPath(n.Obj())]:
+	case n == nil || !w.libs.drivers[pkgPath(n.Obj())]:
+		return wiring.Any
 	case w.libs.isTx(t):
 		return wiring.Tx
-	case (n.Obj().Name() == "DB" || n.Obj().Name() == "Pool") && !isInterface(n):
-		if _, commits := w.libs.catalog.Lookup("(*" + qualified(n.Obj()) + ").Commit"); !commits {
-			return wiring.Pool
-		}
+	case w.isPool(n):
+		return wiring.Pool
 	}
 	return wiring.Any
 }
 
-// driver marks the node of a function of a database library.
-func (w *wirer) driver(f *types.Func, n wiring.Node) wiring.Node {
-	if w.libs.drivers[pkgPath(f)] {
-		n.Sort = wiring.Driver
+// isPool reports whether a type of a database library is a connection pool, such as sql.DB.
+// A type with a Commit method, such as gorm.DB, may also be a transaction, and does not count.
+func (w *wirer) isPool(n *types.Named) bool {
+	hasPoolName := n.Obj().Name() == "DB" || n.Obj().Name() == "Pool"
+	if !hasPoolName || isInterface(n) {
+		return false
 	}
-	return n
+	_, commits := w.libs.catalog.Lookup("(*" + qualified(n.Obj()) + ").Commit")
+	return !commits
 }
 
-// constant keeps the type of a constant, which tells the keys of a context apart.
-func (w *wirer) constant(text string, t types.Type) wiring.Node {
-	n := node(wiring.Text, text)
-	if name := w.ownType(t); name != "" {
-		n.Names = []string{name}
+// markDriver gives the node of a function the sort Driver if a database library declares the function.
+func (w *wirer) markDriver(f *types.Func, n wiring.Node) wiring.Node {
+	if w.libs.drivers[pkgPath(f)] {
+		n.Sort = wiring.Driver
 	}
 	return n
 }

@@ -7,191 +7,144 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// An object is one value of the running program. The zero object is unknown, but equal to
-// itself. A nil *object is Go's nil.
-type object struct {
-	text string // of a constant
-	typ  string // of the repository
+// A value is an abstract value. Values are compared by pointer, so two variables that hold the
+// same router hold the same *value. A nil *value is Go's nil, and the zero value is unknown.
+type value struct {
+	shape     wiring.Shape
+	typeName  string  // the value's type, if the repository declares that type
+	allocated bool    // the run executed the allocation, and therefore sees every use
+	createdIn *region // of a group, or of the result of an external call
 
-	code *wiring.Node     // of a function
-	vars map[string]*cell // that the function captures
-	recv []*object        // the receiver of a method
+	// A constant.
+	text  string   // as written in the source
+	known constant // for conditions; read it through the method constant
 
+	// A function.
+	code     *wiring.Node
+	captured map[string]*cell // the variables that a closure captures
+	receiver []*value         // empty, or the receiver of a method
+
+	// A struct.
 	fields map[string]*cell
-	made   bool // the run saw it being made, so every use of it is seen
 
-	list   bool
-	items  []*object // of a list
-	either []*object // it is one of these
-	wraps  []*object // the handlers that a library's handler passes requests to
-	guard  bool      // a library's middleware or handler that reads the key
+	// A slice.
+	isList bool // items holds exactly the elements
+	items  []*value
 
-	known constant
-	shape wiring.Shape
-	born  *region
+	// A join of several values, or a conversion of one.
+	alternatives []*value
+
+	// A library's handler or middleware.
+	wrapped  []*value // the handlers that get the request next
+	readsKey bool
+
 	router
 }
 
-// A cell is a variable or a field.
-type cell struct {
-	value *object
-	lost  bool // its address is taken
-}
+// unknown returns a new value about which nothing is known.
+func unknown() *value { return &value{} }
 
-// A region is code that runs on some paths only. What it does holds until it is closed.
-type region struct {
-	outer  *region
-	closed bool
-	cells  []*cell             // that the region assigns, in order
-	held   map[*cell][]*object // each value that a cell had in the region, and before it
-}
-
-// maxAlternatives bounds the values that a cell may hold. Beyond it the value is unknown.
-const maxAlternatives = 16
-
-// join returns a value that is one of the values. Nil counts only where using it does not panic.
-func join(values ...*object) *object {
-	var all []*object
-	for _, v := range values {
-		alternatives := []*object{v}
-		if v != nil && v.typ == "" && len(v.either) > 0 && slices.ContainsFunc(values, func(other *object) bool { return other != v && other != nil }) {
-			alternatives = v.either
-		}
-		for _, one := range alternatives {
-			if one != nil && !slices.Contains(all, one) {
-				all = append(all, one)
-			}
-		}
-	}
+// join returns a value that may be any of the given values.
+//
+// A nil function, router or struct is dropped, because a use of that value would panic. A nil list
+// or constant is usable, and becomes an unknown alternative.
+func join(values ...*value) *value {
+	all := distinctAlternatives(values)
 	switch {
 	case len(all) == 0:
 		return nil
-	case slices.Contains(values, nil) && slices.ContainsFunc(all, func(v *object) bool { return v.list || v.text != "" || v.constant() != "" }):
-		all = append(all, &object{})
+	case slices.Contains(values, nil) && slices.ContainsFunc(all, (*value).isListOrConstant):
+		all = append(all, unknown())
 	case len(all) == 1:
 		return all[0]
 	}
-	return &object{either: all}
+	return &value{alternatives: all}
 }
 
-func (m *machine) open() { m.region = &region{outer: m.region, held: map[*cell][]*object{}} }
-
-// closeTo closes the regions inside of one.
-func (m *machine) closeTo(outer *region) {
-	for m.region != outer {
-		r := m.region
-		r.closed, m.region = true, r.outer
-		for _, c := range r.cells {
-			values := r.held[c]
-			c.value = values[0]
-			v := join(values...)
-			if m.steps += len(values); v != nil && len(v.either) > maxAlternatives {
-				m.escape(v.either...)
-				v = &object{}
-			}
-			m.set(c, v)
+// distinctAlternatives returns the non-nil values without duplicates. An earlier join is replaced by
+// its alternatives, unless that join is the only value and can keep its identity.
+func distinctAlternatives(values []*value) (all []*value) {
+	for _, v := range values {
+		differs := func(other *value) bool { return other != v && other != nil }
+		candidates := []*value{v}
+		if v.isJoin() && slices.ContainsFunc(values, differs) {
+			candidates = v.alternatives
 		}
-	}
-}
-
-func (m *machine) set(c *cell, v *object) {
-	if c.lost {
-		m.escape(v)
-	}
-	if m.region.held[c] == nil {
-		m.region.cells, m.region.held[c] = append(m.region.cells, c), []*object{c.value}
-	}
-	m.region.held[c], c.value = append(m.region.held[c], v), v
-}
-
-func (c *cell) get() *object {
-	if c.lost {
-		return &object{}
-	}
-	return c.value
-}
-
-// field returns a field of an object. The alternatives of the object escape, because the
-// field is none of theirs.
-func (m *machine) field(of *object, name string) *cell {
-	if of == nil {
-		return &cell{lost: true}
-	}
-	if of.fields == nil {
-		of.fields = map[string]*cell{}
-	}
-	if of.fields[name] == nil {
-		m.escape(of.either...)
-		if of.fields[name] = new(cell); !of.made || of.typ == "" {
-			of.fields[name].value = &object{}
-		}
-		m.fields[name] = append(m.fields[name], of.fields[name])
-	}
-	return of.fields[name]
-}
-
-// store assigns to a field. An object of unknown origin may be any other.
-func (m *machine) store(of *object, name string, v *object) {
-	c := m.field(of, name)
-	if of == nil || !of.made || of.typ == "" {
-		m.escape(v)
-		m.steps += len(m.fields[name]) / 64
-		for _, other := range m.fields[name] {
-			if other != c && other.value.isKnown() {
-				m.escape(other.value)
-				m.set(other, &object{})
+		for _, candidate := range candidates {
+			if candidate != nil && !slices.Contains(all, candidate) {
+				all = append(all, candidate)
 			}
 		}
 	}
-	m.set(c, v)
+	return all
 }
 
-// isKnown reports whether a proof could rest on a value.
-func (v *object) isKnown() bool {
-	return v != nil && (v.made || v.guard || v.list || v.code != nil || v.parent != nil || v.text != "" || len(v.uses)+len(v.either)+len(v.wraps)+len(v.fields) > 0)
+func (v *value) isJoin() bool { return v != nil && v.typeName == "" && len(v.alternatives) > 0 }
+
+func (v *value) isListOrConstant() bool { return v.isList || v.text != "" || v.constant() != "" }
+
+// isFunc reports whether a value is a function that the interpreter can execute.
+func (v *value) isFunc() bool { return v != nil && v.code != nil }
+
+// isPlainFunc reports whether a value is a function that is no handler and has no named type.
+func (v *value) isPlainFunc() bool {
+	return v.isFunc() && v.shape != wiring.Handler && v.typeName == ""
 }
 
-// hasFields reports whether a value is or holds a struct that the run made.
-func (v *object) hasFields() bool {
-	return v != nil && (v.made || slices.ContainsFunc(slices.Concat(v.items, v.either), (*object).hasFields))
-}
+// isTrackedStruct reports whether a value is a struct of the repository that the run allocated.
+// The run knows every field of such a struct.
+func (v *value) isTrackedStruct() bool { return v != nil && v.allocated && v.typeName != "" }
 
-// clone copies a struct.
-func (m *machine) clone(v *object) *object {
-	if v == nil || !v.made || v.typ == "" {
-		m.escape(v)
-		return &object{}
+// isInformative reports whether a proof could rest on a value.
+func (v *value) isInformative() bool {
+	if v == nil {
+		return false
 	}
-	copied := &object{typ: v.typ, made: true}
-	for name, c := range v.fields {
-		*m.field(copied, name) = *c
-	}
-	return copied
+	isRouter := v.parent != nil || len(v.middleware) > 0
+	hasParts := v.isList || len(v.alternatives) > 0 || len(v.wrapped) > 0 || len(v.fields) > 0
+	return isRouter || hasParts || v.allocated || v.readsKey || v.isFunc() || v.text != ""
 }
 
-// parts returns the values that an object holds.
-func (v *object) parts() []*object {
-	parts := slices.Concat(v.items, v.either, v.wraps)
+// holdsAllocation reports whether the run allocated a value, or an element or alternative of the value.
+func (v *value) holdsAllocation() bool {
+	if v == nil {
+		return false
+	}
+	return v.allocated || slices.ContainsFunc(slices.Concat(v.items, v.alternatives), (*value).holdsAllocation)
+}
+
+// parts returns the values that a value holds, in a fixed order.
+func (v *value) parts() []*value {
+	parts := slices.Concat(v.items, v.alternatives, v.wrapped)
 	for _, name := range slices.Sorted(maps.Keys(v.fields)) {
 		parts = append(parts, v.fields[name].value)
 	}
 	return parts
 }
 
-// escape gives values to code that is not followed. That code may call a function with
-// anything, change a list, and send a handler requests that no middleware saw.
-func (m *machine) escape(values ...*object) {
-	for _, v := range values {
-		if v == nil || m.escaped[v] || v.text != "" {
-			continue
-		}
-		m.escaped[v], v.list = true, false
-		switch {
-		case v.code != nil && v.shape != wiring.Handler && v.typ == "":
-			m.perhaps(func() { m.escape(m.invoke(v, nil)) })
-		case v.made || v.code != nil || v.parent != nil || len(v.parts()) > 0:
-			m.exposed = append(m.exposed, v)
-			m.escape(slices.Concat(v.items, v.either)...)
+// possibleItems returns the elements that a list may have on any path.
+func possibleItems(list *value) []*value {
+	if list == nil {
+		return nil
+	}
+	if !list.isList && len(list.items) == 0 && len(list.alternatives) == 0 {
+		return []*value{unknown()}
+	}
+	items := slices.Clone(list.items)
+	for _, alternative := range list.alternatives {
+		added := slices.DeleteFunc(possibleItems(alternative), func(v *value) bool { return slices.Contains(items, v) })
+		items = append(items, added...)
+	}
+	return items
+}
+
+// derivedShape returns the shape of a value that external code makes from some inputs:
+// Callback if an input is or holds a function, and Other if not.
+func derivedShape(inputs []*value) wiring.Shape {
+	for _, v := range inputs {
+		if v != nil && (v.isFunc() || v.shape == wiring.Callback) {
+			return wiring.Callback
 		}
 	}
+	return wiring.Other
 }

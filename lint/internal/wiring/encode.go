@@ -2,7 +2,15 @@ package wiring
 
 import "github.com/evctl/evctl/lint/internal/varint"
 
-// Encode returns the compact form that a summary holds.
+// Required, Shape and Sort are encoded as one number, with this layout of bits.
+const (
+	requiredBit = 1
+	shapeShift  = 1
+	shapeMask   = 0b111
+	sortShift   = 4
+)
+
+// Encode returns the compact form of a tree, which a summary stores.
 func (n Node) Encode() []byte {
 	var w varint.Writer
 	n.write(&w)
@@ -10,11 +18,11 @@ func (n Node) Encode() []byte {
 }
 
 func (n *Node) write(w *varint.Writer) {
-	kinds := int(n.Shape)<<1 | int(n.Sort)<<4
+	flags := int(n.Shape)<<shapeShift | int(n.Sort)<<sortShift
 	if n.Required {
-		kinds |= 1
+		flags |= requiredBit
 	}
-	w.Number(int(n.Op), kinds)
+	w.Number(int(n.Op), flags)
 	w.Text(n.Name)
 	if n.Op == Call {
 		w.Text(n.Pos.File)
@@ -30,10 +38,12 @@ func (n *Node) write(w *varint.Writer) {
 	}
 }
 
-// Decode returns the node that Encode wrote, or nil.
+// Decode is the inverse of [Node.Encode]. It returns nil for damaged data.
 func Decode(data []byte) *Node {
-	r, n := varint.Reader{Data: data}, &Node{}
-	if n.read(&r); r.Broken {
+	r := &varint.Reader{Data: data}
+	n := &Node{}
+	n.read(r)
+	if r.Broken {
 		return nil
 	}
 	return n
@@ -41,11 +51,15 @@ func Decode(data []byte) *Node {
 
 func (n *Node) read(r *varint.Reader) {
 	n.Op = Op(r.Number(int(Stop)))
-	kinds := r.Number(varint.Max)
-	n.Required, n.Shape, n.Sort = kinds&1 != 0, Shape(kinds>>1&7), Sort(kinds>>4)
+	flags := r.Number(varint.Max)
+	n.Required = flags&requiredBit != 0
+	n.Shape = Shape(flags >> shapeShift & shapeMask)
+	n.Sort = Sort(flags >> sortShift)
 	n.Name = r.Text()
 	if n.Op == Call {
-		n.Pos.File, n.Pos.Line, n.Pos.Column = r.Text(), r.Number(varint.Max), r.Number(varint.Max)
+		n.Pos.File = r.Text()
+		n.Pos.Line = r.Number(varint.Max)
+		n.Pos.Column = r.Number(varint.Max)
 	}
 	for range r.Length() {
 		n.Names = append(n.Names, r.Text())

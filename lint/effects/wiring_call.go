@@ -1,0 +1,124 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// call translates a call expression, which may also be a conversion or a call of a built-in function.
+func (w *wirer) call(call *ast.CallExpr) wiring.Node {
+	args := w.arguments(call)
+	if w.isType(call.Fun) && len(args) == 1 {
+		return w.conversion(w.typeOf(call.Fun), args[0])
+	}
+	name := nameOf(call.Fun)
+	pos, onRequest := call.Pos(), false
+	if selector := w.calledSelector(call); selector != nil {
+		pos = selector.Sel.Pos()
+		onRequest = isRequest(w.typeOf(selector.X))
+	}
+	_, isBuiltin := w.callee(call).(*types.Builtin)
+	switch {
+	case w.neverReturns(call):
+		return blockNode(opaqueNode(args...), node(wiring.Stop, ""))
+	case onRequest && strings.HasPrefix(name, "Abort"): // c.AbortWithStatus(400)
+		return blockNode(opaqueNode(args...), node(wiring.Stop, wiring.Abort))
+	case onRequest && name == "Next": // c.Next()
+		return node(wiring.Next, "")
+	case isBuiltin:
+		return w.builtinCall(call, args)
+	case w.bindsKeyHeader(call):
+		return w.keyBinding(call, args)
+	}
+	n := wiring.Node{Op: wiring.Call, Pos: w.position(pos)}
+	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
+	if i := statusParameter(w.typeOf(call.Fun)); i >= 0 && i < len(args) {
+		n.Names = []string{strconv.Itoa(i)}
+	}
+	return n
+}
+
+// arguments translates the arguments of a call. In f(list...), the last argument is a Spread.
+func (w *wirer) arguments(call *ast.CallExpr) []wiring.Node {
+	args := w.values(call.Args...)
+	if call.Ellipsis.IsValid() {
+		last := len(args) - 1
+		elementType := elem(w.typeOf(call.Args[last]))
+		args[last] = node(wiring.Spread, "", args[last])
+		args[last].Shape = w.shapes.shape(elementType)
+	}
+	return args
+}
+
+// calledSelector returns x.F of a call x.F(…), unless F is a field or a variable. Otherwise the result is nil.
+func (w *wirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
+	if _, isVar := w.callee(call).(*types.Var); isVar {
+		return nil
+	}
+	selector, _ := uninstantiated(call.Fun).(*ast.SelectorExpr)
+	return selector
+}
+
+// conversion translates T(x). Only a conversion to a concrete type of the repository gets a node, because T may have methods.
+func (w *wirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
+	typeName := w.ownType(t)
+	if typeName == "" || isInterface(t) {
+		return operand
+	}
+	return node(wiring.Convert, typeName, operand)
+}
+
+func (w *wirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node {
+	switch name := nameOf(call.Fun); {
+	case name == "append" && len(args) > 0:
+		args[0] = node(wiring.Spread, "", args[0])
+		return node(wiring.List, "", args...)
+	case name == "new" && len(args) == 1 && w.isType(call.Args[0]):
+		if typeName := w.ownType(w.typeOf(call)); typeName != "" {
+			return node(wiring.Struct, typeName)
+		}
+	case name == "len":
+		return node(wiring.Operator, wiring.Length, args...)
+	}
+	return opaqueNode(args...)
+}
+
+// bindsKeyHeader recognises a call that copies the headers into a struct with a field for the idempotency key:
+//
+//	c.ShouldBindHeader(&headers)
+//	c.ShouldBindWith(&headers, binding.Header)
+func (w *wirer) bindsKeyHeader(call *ast.CallExpr) bool {
+	bindsHeaders := takesAllHeaders(nameOf(call.Fun)) || slices.ContainsFunc(call.Args, w.isHeaderBinding)
+	return bindsHeaders && slices.ContainsFunc(call.Args, w.hasKeyHeader)
+}
+
+// keyBinding translates a call that bindsKeyHeader has recognised.
+func (w *wirer) keyBinding(call *ast.CallExpr, args []wiring.Node) wiring.Node {
+	target := slices.IndexFunc(call.Args, w.hasKeyHeader)
+	field, tag := w.keyHeader(call.Args[target])
+	n := node(wiring.ReadKey, field, args[target])
+	n.Required = strings.Contains(tag, `binding:"required`)
+	return n
+}
+
+// statusParameter returns the index of a function's int parameter that is named for an HTTP status, or -1.
+func statusParameter(t types.Type) int {
+	sig, ok := underlying(t).(*types.Signature)
+	if !ok {
+		return -1
+	}
+	for i := range sig.Params().Len() {
+		param := sig.Params().At(i)
+		name := strings.ToLower(param.Name())
+		namesStatus := strings.HasSuffix(name, "code") || strings.HasSuffix(name, "status")
+		if namesStatus && param.Type() == types.Typ[types.Int] {
+			return i
+		}
+	}
+	return -1
+}

@@ -1,0 +1,54 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// compositeLiteral translates a composite literal. Only slices and the repository's structs are exact.
+func (w *wirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
+	t := w.typeOf(e)
+	switch u := underlying(t).(type) {
+	case *types.Slice:
+		return node(wiring.List, "", w.values(e.Elts...)...)
+	case *types.Struct:
+		if typeName := w.ownType(t); typeName != "" {
+			return node(wiring.Struct, typeName, w.structFields(e, u)...)
+		}
+	}
+	return w.opaqueLiteral(e, t)
+}
+
+// structFields returns a Field node for each element of a struct literal.
+func (w *wirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields []wiring.Node) {
+	for i, element := range e.Elts {
+		if keyed, ok := element.(*ast.KeyValueExpr); ok {
+			fields = append(fields, node(wiring.Field, nameOf(keyed.Key), w.values(keyed.Value)...))
+		} else if i < t.NumFields() {
+			fields = append(fields, node(wiring.Field, t.Field(i).Name(), w.values(element)...))
+		}
+	}
+	return fields
+}
+
+// opaqueLiteral translates a literal of a map, an array or a library's struct. The elements escape.
+func (w *wirer) opaqueLiteral(e *ast.CompositeLit, t types.Type) wiring.Node {
+	n := w.opaque(e)
+	if isStruct(t) {
+		n.Name = wiring.Foreign
+	}
+	// A router in pavedroad's options does not escape: pavedroad reads the key before it sends the router a request.
+	if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) {
+		n.Kids = slices.DeleteFunc(n.Kids, hasRouterOperand)
+	}
+	return n
+}
+
+func hasRouterOperand(n wiring.Node) bool {
+	return slices.ContainsFunc(n.Kids, func(operand wiring.Node) bool { return operand.Shape == wiring.Router })
+}

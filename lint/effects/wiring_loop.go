@@ -1,0 +1,85 @@
+package effects
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// This file translates loops. A loop over all elements of a list becomes an Each, which
+// an interpreter can unroll, as for a list of middleware. The direction of the loop is not kept.
+
+func (w *wirer) forStmt(s *ast.ForStmt) wiring.Node {
+	if list, index := backwardIndexLoop(s); list != nil {
+		return w.each(list, index, nil, s.Body)
+	}
+	initial := w.statements(s.Init)
+	loop := node(wiring.Loop, "", w.optionalValue(s.Cond), w.statements(s.Body, s.Post))
+	return blockNode(initial, loop)
+}
+
+func (w *wirer) rangeStmt(s *ast.RangeStmt) wiring.Node {
+	list := s.X
+	if call, ok := list.(*ast.CallExpr); ok && len(call.Args) == 1 && w.value(call.Fun).Name == "slices.Backward" {
+		list = call.Args[0]
+	}
+	return w.each(list, s.Key, s.Value, s.Body)
+}
+
+// each translates a loop over the elements of a list. The variables index and item may be nil.
+func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Node {
+	element := w.place(body) // the variable of the Each
+	var statements []wiring.Node
+	if index != nil {
+		indexed := types.ExprString(&ast.IndexExpr{X: list, Index: index})
+		w.elements[indexed] = element
+		defer delete(w.elements, indexed)
+		statements = append(statements, w.assignment([]ast.Expr{index}, opaqueNode()))
+	}
+	if item != nil {
+		statements = append(statements, w.assignment([]ast.Expr{item}, node(wiring.Var, element)))
+	}
+	statements = append(statements, w.statement(body))
+	iteration := blockNode(statements...)
+	if maySkipCode(body) { // the body may not run for every element
+		iteration = node(wiring.Loop, "", iteration)
+	}
+	return node(wiring.Each, element, w.value(list), iteration)
+}
+
+// backwardIndexLoop returns x and i of the following loop. For any other loop, the list is nil.
+//
+//	for i := len(x) - 1; i >= 0; i-- {
+func backwardIndexLoop(s *ast.ForStmt) (list, index ast.Expr) {
+	initial, _ := s.Init.(*ast.AssignStmt)
+	post, _ := s.Post.(*ast.IncDecStmt)
+	if initial == nil || post == nil || s.Cond == nil {
+		return nil, nil
+	}
+	i := types.ExprString(initial.Lhs[0])
+	decrements := post.Tok == token.DEC && types.ExprString(post.X) == i
+	endsAtZero := types.ExprString(s.Cond) == i+" >= 0"
+	if !decrements || !endsAtZero {
+		return nil, nil
+	}
+	return listOfLastIndex(initial.Rhs[0]), initial.Lhs[0]
+}
+
+// listOfLastIndex returns x of the expression len(x) - 1, or nil.
+func listOfLastIndex(e ast.Expr) ast.Expr {
+	difference, ok := e.(*ast.BinaryExpr)
+	if !ok {
+		return nil
+	}
+	length, ok := difference.X.(*ast.CallExpr)
+	if !ok || len(length.Args) != 1 {
+		return nil
+	}
+	list := length.Args[0]
+	if types.ExprString(e) != "len("+types.ExprString(list)+") - 1" {
+		return nil
+	}
+	return list
+}

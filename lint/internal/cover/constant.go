@@ -1,0 +1,129 @@
+package cover
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/wiring"
+)
+
+// A constant is the knowledge about a value that decides conditions such as r.Method == "POST" or
+// key == "". A constant is a literal, or notNil, or empty if nothing is known.
+type constant string
+
+// literalPrefix starts a constant that is a literal. The literal's text follows.
+const literalPrefix = "="
+
+const (
+	notNil     constant = "not nil"
+	constTrue  constant = literalPrefix + "true"
+	constFalse constant = literalPrefix + "false"
+	missingKey constant = literalPrefix // the empty string: the key of a request without the header
+)
+
+func literal(text string) constant { return constant(literalPrefix + text) }
+
+func boolean(b bool) constant { return literal(strconv.FormatBool(b)) }
+
+// text returns the text of a literal. The second result is false for any other constant.
+func (c constant) text() (string, bool) { return strings.CutPrefix(string(c), literalPrefix) }
+
+// constant returns the constant on which all alternatives of a value agree.
+func (v *value) constant() constant {
+	if v == nil {
+		return ""
+	}
+	if len(v.alternatives) == 0 {
+		return v.known
+	}
+	first := v.alternatives[0].constant()
+	for _, other := range v.alternatives[1:] {
+		if other.constant() != first {
+			return ""
+		}
+	}
+	return first
+}
+
+// ifFolding returns c if the run folds constants at this point, and the empty constant if not.
+// The setup folds no constants, because configuration may replace the values of the setup.
+func (in *interpreter) ifFolding(c constant) constant {
+	inLenientProbe := in.lenient && in.probe != nil
+	if !in.inRequest() || in.pairing || inLenientProbe {
+		return ""
+	}
+	return c
+}
+
+// evalOperator evaluates an operator, and folds constant operands.
+func (in *interpreter) evalOperator(f *frame, n *wiring.Node) *value {
+	if n.Name == "&&" || n.Name == "||" {
+		return in.evalShortCircuit(f, n)
+	}
+	operands := in.evalAll(f, n.Kids)
+	x := operands[0].constant()
+	result := unknown()
+	switch n.Name {
+	case "!":
+		result.known = compare("==", x, constFalse)
+	case wiring.NotNil:
+		if x == notNil || x == missingKey { // the values of an absent header are nil
+			result.known = boolean(x == notNil)
+		}
+	case wiring.Length:
+		if text, ok := x.text(); ok {
+			result.known = literal(strconv.Itoa(len(text)))
+		}
+	default:
+		result.known = compare(n.Name, x, operands[1].constant())
+	}
+	return result
+}
+
+// evalShortCircuit evaluates && or ||, whose right operand runs on some paths only.
+func (in *interpreter) evalShortCircuit(f *frame, n *wiring.Node) *value {
+	decisive := boolean(n.Name == "||") // an operand with this value is the result
+	left := in.eval(f, &n.Kids[0])
+	if left.constant() == decisive {
+		return left
+	}
+	if left.constant() != "" {
+		return in.eval(f, &n.Kids[1])
+	}
+	var right *value
+	in.maybe(func() { right = in.eval(f, &n.Kids[1]) })
+	if right.constant() == decisive {
+		return right
+	}
+	return unknown()
+}
+
+// compare folds a comparison of two literals. Only integers have an order.
+func compare(operator string, x, y constant) constant {
+	left, leftOK := x.text()
+	right, rightOK := y.text()
+	switch {
+	case !leftOK || !rightOK:
+		return ""
+	case operator == "==":
+		return boolean(left == right)
+	case operator == "!=":
+		return boolean(left != right)
+	}
+	a, errA := strconv.Atoi(left)
+	b, errB := strconv.Atoi(right)
+	if errA != nil || errB != nil {
+		return ""
+	}
+	switch operator {
+	case "<":
+		return boolean(a < b)
+	case "<=":
+		return boolean(a <= b)
+	case ">":
+		return boolean(a > b)
+	case ">=":
+		return boolean(a >= b)
+	}
+	return ""
+}

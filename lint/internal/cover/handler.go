@@ -1,0 +1,131 @@
+package cover
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/evctl/evctl/lint/link"
+)
+
+// maxNesting bounds the handlers with the same code that a request passes through.
+const maxNesting = 3
+
+// A visit is a handler with the state in which a request reaches the handler. A traversal makes each visit once.
+type visit struct {
+	handler *value
+	keyRead bool
+	// inAdapter is true within the handler's own ServeHTTP method. The method of a function type calls its receiver:
+	//
+	//	func (h appHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) { h(w, r) }
+	inAdapter bool
+}
+
+// forward executes a call of a handler. Outside of a request, the handler escapes.
+func (in *interpreter) forward(handler *value) {
+	switch {
+	case !in.inRequest():
+		in.escape(handler)
+	case in.probe != nil:
+		in.serve(handler)
+	default:
+		in.maybe(func() { in.serve(handler) })
+	}
+}
+
+// serve gives the current request to a handler, which is nil if it is unknown.
+func (in *interpreter) serve(handler *value) {
+	if in.pairing {
+		in.forwardedTo = append(in.forwardedTo, handler)
+		return
+	}
+	if in.probe != nil {
+		in.endProbedPath()
+		return
+	}
+	in.traversal.handlersReached++
+	in.keyRead = in.keyRead && in.enforcesKey() // a read counts only if a request without the key is rejected
+	outerEnforcesKey := in.enforcesKey
+	in.visitHandler(handler)
+	in.enforcesKey = outerEnforcesKey
+}
+
+// visitHandler follows the request into a handler, unless the traversal has made the same visit.
+func (in *interpreter) visitHandler(handler *value) {
+	in.steps++
+	if handler == nil || in.exhausted() || in.active[handler.code] > maxNesting {
+		in.reachFinalHandler(nil)
+		return
+	}
+	v := visit{handler: handler, keyRead: in.keyRead, inAdapter: slices.Contains(in.adapters, handler)}
+	if in.traversal.visited[v] {
+		return
+	}
+	in.traversal.visited[v] = true
+	if method := in.serveMethodOf(handler); method != nil && !v.inAdapter {
+		in.adapters = append(in.adapters, handler)
+		in.serve(method)
+		in.adapters = in.adapters[:len(in.adapters)-1]
+		return
+	}
+	in.keyRead = in.keyRead || handler.readsKey
+	in.beginHandler(handler, func() { in.invoke(handler, nil) })
+	if handler.hasRoutes() {
+		in.enterRouter(handler.root())
+	}
+	if handler.isFunc() {
+		in.serveFunc(handler)
+	} else {
+		in.serveParts(handler)
+	}
+}
+
+// beginHandler sets enforcesKey for a handler, which run executes.
+// A lenient run takes the key for read if the handler may read the key and may reject a request.
+func (in *interpreter) beginHandler(handler *value, run func()) {
+	if in.keyRead { // an earlier middleware has enforced the key
+		in.enforcesKey = func() bool { return true }
+		return
+	}
+	in.enforcesKey = sync.OnceValue(func() bool { return in.rejectsMissingKey(run) })
+	if in.lenient && handler.isFunc() && in.MayRead(in.funcs[handler.code.Name]) {
+		in.keyRead = in.enforcesKey()
+	}
+}
+
+// serveFunc executes a handler function. The function is a final handler, and no mere
+// middleware, if it never forwards the request or if it changes state before the key is read.
+func (in *interpreter) serveFunc(handler *value) {
+	reachedBefore, outerChangedState := in.traversal.handlersReached, in.changedState
+	in.changedState = false
+	in.maybe(func() { in.invoke(handler, nil) })
+	forwards := in.traversal.handlersReached > reachedBefore
+	if !forwards || in.changedState {
+		in.reachFinalHandler(in.funcs[handler.code.Name])
+	}
+	in.changedState = outerChangedState
+}
+
+// serveParts models a handler without code, which may forward the request to any value that the handler holds.
+func (in *interpreter) serveParts(handler *value) {
+	if len(handler.wrapped) == 0 && len(handler.alternatives) == 0 {
+		in.reachFinalHandler(nil)
+	}
+	for _, part := range handler.parts() {
+		if part.isPlainFunc() {
+			in.escape(part)
+			in.reachFinalHandler(nil)
+		} else {
+			in.forward(part)
+		}
+	}
+}
+
+// reachFinalHandler records that the request has reached its last handler, which is nil if it is unknown.
+func (in *interpreter) reachFinalHandler(handler *link.Func) {
+	if in.keyRead || in.pairing {
+		return
+	}
+	t := &in.traversal
+	t.arrivedUnread = true
+	t.neverRead = t.neverRead || handler == nil || !in.Reads(handler)
+}

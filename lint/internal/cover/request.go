@@ -1,0 +1,119 @@
+package cover
+
+import "slices"
+
+// A requestState holds the interpreter's state about the request that is being sent.
+type requestState struct {
+	method    string // the HTTP method; empty during the setup
+	traversal traversal
+	probe     *probe // nil unless a middleware is being probed
+
+	// enforcesKey reports whether the current handler rejects a request without a key.
+	// The function is lazy, because the answer costs two probes.
+	enforcesKey  func() bool
+	changedState bool     // the current handler changed state before the key was read
+	adapters     []*value // the values whose ServeHTTP method is executing
+	forwardedTo  []*value // in pairing mode, the handlers that were given the request
+
+	entered   map[*value]bool // by router: whether every request so far came with its key read
+	protected map[*value]bool // by middleware: the cached result of protects
+}
+
+func (in *interpreter) inRequest() bool { return in.method != "" }
+
+// A traversal is the way of one request through handlers.
+type traversal struct {
+	visited         map[visit]bool
+	handlersReached int  // how often a handler was given the request
+	arrivedUnread   bool // a final handler got the request before the key was read
+	neverRead       bool // such a handler is not known to read the key itself
+}
+
+// proof returns the proof that a finished traversal gives.
+func (t traversal) proof() Proof {
+	switch {
+	case t.neverRead:
+		return None
+	case t.arrivedUnread:
+		return ByHandler
+	}
+	return ByMiddleware
+}
+
+// sendRequests sends a request with the current method to each place where a client may reach the program:
+// to the exposed handlers, and to the routers that no such request has entered.
+func (in *interpreter) sendRequests() {
+	in.entered = map[*value]bool{}
+	in.protected = map[*value]bool{}
+	mounted := in.mountedRouters()
+	served := in.serveExposed(0)
+	in.enterRemainingRouters(mounted) // outer routers first, because their middleware covers the mounted routers
+	served = in.serveExposed(served)
+	in.enterRemainingRouters(nil)
+	in.serveExposed(served)
+}
+
+// mountedRouters returns the routers to which a route of another router leads.
+func (in *interpreter) mountedRouters() map[*value]bool {
+	mounted := map[*value]bool{}
+	for _, r := range in.routers {
+		in.traverse(true, func() { in.enterRouter(r) })
+		for other := range in.entered {
+			if other != r {
+				mounted[other] = true
+			}
+		}
+		clear(in.entered)
+	}
+	return mounted
+}
+
+// serveExposed sends a request to each exposed value from an index on, and returns the next index.
+func (in *interpreter) serveExposed(next int) int {
+	for ; next < len(in.exposed); next++ { // a request may expose further values
+		in.traverse(false, func() { in.serve(in.exposed[next]) })
+	}
+	return next
+}
+
+// enterRemainingRouters sends a request to each router that has had none and is not postponed.
+// A router of unknown origin always gets a request, because external code may serve that router.
+func (in *interpreter) enterRemainingRouters(postponed map[*value]bool) {
+	for _, r := range in.routers {
+		_, entered := in.entered[r]
+		isDue := !entered && !postponed[r]
+		if isDue || !r.allocated {
+			in.traverse(false, func() { in.enterRouter(r) })
+		}
+	}
+}
+
+// traverse runs a new traversal, whose request starts with the key read or unread, and returns the outcome.
+func (in *interpreter) traverse(keyRead bool, run func()) traversal {
+	outer, outerEnforcesKey := in.traversal, in.enforcesKey
+	in.traversal = traversal{visited: map[visit]bool{}}
+	in.enforcesKey = func() bool { return keyRead }
+	in.maybe(func() {
+		in.pathState = pathState{keyRead: keyRead}
+		run()
+	})
+	finished := in.traversal
+	in.traversal, in.enforcesKey = outer, outerEnforcesKey
+	return finished
+}
+
+// enterRouter sends the request to each route of a root router, and records the proofs.
+func (in *interpreter) enterRouter(root *value) {
+	keyRead := in.keyRead
+	alwaysRead, entered := in.entered[root]
+	isFirstUnread := alwaysRead && !keyRead
+	if entered && !isFirstUnread { // the request cannot weaken a proof
+		return
+	}
+	in.entered[root] = keyRead
+	for _, r := range root.routes {
+		covered := keyRead || slices.ContainsFunc(r.allMiddleware(), in.protects)
+		t := in.traverse(covered, func() { in.serve(r.handler) })
+		in.proofs.weaken(endpoint{r.pos, in.method}, t.proof())
+	}
+}

@@ -1,0 +1,150 @@
+package cover
+
+import "github.com/evctl/evctl/lint/internal/wiring"
+
+// execute executes a statement.
+func (in *interpreter) execute(f *frame, n *wiring.Node) {
+	earlierReturns := len(f.returns)
+	switch n.Op {
+	case wiring.Block:
+		in.evalAll(f, n.Kids)
+	case wiring.Branch:
+		in.executeBranch(f, n)
+		in.openRegionIfReturned(f, earlierReturns)
+	case wiring.Jumps:
+		in.maybe(func() { in.evalAll(f, n.Kids) })
+	case wiring.Loop:
+		in.executeLoop(f, n.Kids)
+		in.openRegionIfReturned(f, earlierReturns)
+	case wiring.Each:
+		in.executeEach(f, n)
+		in.openRegionIfReturned(f, earlierReturns)
+	case wiring.Define:
+		f.define(n.Name, in.eval(f, &n.Kids[0]))
+	case wiring.Assign:
+		in.executeAssign(f, n)
+	case wiring.Return:
+		in.executeReturn(f, n)
+	case wiring.Stop:
+		in.executeStop(f, n)
+	case wiring.Next:
+		in.serve(nil)
+	}
+}
+
+// openRegionIfReturned makes the rest of a function a region if the last statement may have returned.
+func (in *interpreter) openRegionIfReturned(f *frame, earlierReturns int) {
+	if len(f.returns) > earlierReturns {
+		in.openRegion()
+	}
+}
+
+// executeBranch executes the arm that a constant condition selects, or else both arms.
+func (in *interpreter) executeBranch(f *frame, n *wiring.Node) {
+	condition, arms := &n.Kids[0], n.Kids[1:]
+	switch in.eval(f, condition).constant() {
+	case constTrue:
+		in.eval(f, &arms[0])
+	case constFalse:
+		in.eval(f, &arms[1])
+	default:
+		in.oneOf(2, func(i int) { in.eval(f, &arms[i]) })
+	}
+}
+
+// executeLoop executes a body twice, so that the second iteration sees the assignments of the first.
+func (in *interpreter) executeLoop(f *frame, body []wiring.Node) {
+	for range 2 {
+		in.maybe(func() { in.evalAll(f, body) })
+	}
+}
+
+// executeEach executes a loop over a list. The loop is unrolled if the elements are known.
+func (in *interpreter) executeEach(f *frame, n *wiring.Node) {
+	list := in.eval(f, &n.Kids[0])
+	if list == nil || !list.isList {
+		in.escape(list)
+		f.define(n.Name, unknown())
+		in.executeLoop(f, n.Kids[1:])
+		return
+	}
+	for _, item := range list.items {
+		f.define(n.Name, item)
+		in.eval(f, &n.Kids[1])
+	}
+}
+
+// executeAssign evaluates the whole right side before it assigns any value.
+func (in *interpreter) executeAssign(f *frame, n *wiring.Node) {
+	half := len(n.Kids) / 2
+	targets, sources := n.Kids[:half], n.Kids[half:]
+	for i, v := range in.evalResults(f, sources) {
+		in.assign(f, &targets[i], v)
+	}
+}
+
+func (in *interpreter) assign(f *frame, target *wiring.Node, v *value) {
+	switch target.Op {
+	case wiring.Var:
+		in.store(f.variable(target.Name), v)
+	case wiring.Global:
+		in.storeField(in.globals, target.Name, v)
+	case wiring.Field:
+		owner := in.eval(f, &target.Kids[0])
+		in.storeField(owner, target.Name, v)
+	default: // list[i] = v, or *p = v
+		for _, operand := range in.evalAll(f, target.Kids) {
+			in.overwrite(operand)
+		}
+		in.escape(v)
+	}
+}
+
+// overwrite models an assignment to an unknown part of a value: the value escapes, and its fields become unknown.
+func (in *interpreter) overwrite(v *value) {
+	if v == nil {
+		return
+	}
+	in.escape(v)
+	for _, c := range v.fields {
+		c.addressTaken = true
+	}
+}
+
+// executeReturn records the results in the frame and ends the path. All results but the first escape.
+func (in *interpreter) executeReturn(f *frame, n *wiring.Node) {
+	results := append(in.evalResults(f, n.Kids), nil) // the nil ensures that a first result exists
+	in.escape(results[1:]...)
+	if in.unreachable {
+		return
+	}
+	f.returns = append(f.returns, results)
+	f.returnsUnread = f.returnsUnread || !in.keyRead
+	in.unreachable = true
+}
+
+// executeStop ends the path. In pairing mode an abort does not, because the code after the abort may publish.
+func (in *interpreter) executeStop(f *frame, n *wiring.Node) {
+	in.evalAll(f, n.Kids)
+	continues := in.pairing && n.Name == wiring.Abort
+	if !continues {
+		in.unreachable = true
+	}
+	if in.probe != nil {
+		in.probe.mayReject = true
+	}
+}
+
+// evalResults evaluates the right side of an assignment, or the results of a return statement.
+// Either may be one call with several results.
+func (in *interpreter) evalResults(f *frame, nodes []wiring.Node) (values []*value) {
+	for i := range nodes {
+		isFurtherResult := nodes[i].Op == wiring.Result && nodes[0].Op == wiring.Call
+		if isFurtherResult && i < len(in.lastResults) {
+			values = append(values, in.lastResults[i])
+		} else {
+			values = append(values, in.eval(f, &nodes[i]))
+		}
+	}
+	return values
+}
