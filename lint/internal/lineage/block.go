@@ -1,71 +1,44 @@
 package lineage
 
-import (
-	"go/ast"
-)
+// This file adds the Block and Loop nodes, which mark the ranges of nodes that may be skipped.
 
-// An escape says how far a statement jumps. A return that gives an error is none.
-type escape int
+// A jumpKind says how far a statement jumps. The return of an error does not count as a jump.
+type jumpKind int
 
 const (
-	stays escape = iota
-	leavesTurn
-	leavesFunction
+	noJump          jumpKind = iota
+	leavesIteration          // break or continue
+	leavesFunction           // return, or a jump to a label
 )
 
-// within adds a Block or Loop around the nodes of a walk. What follows a walk that may
-// jump away is a Block too.
-func (b *builder) within(op Op, walk func()) (node int) {
-	outer, open := b.escape, len(b.blocks)
-	node = b.add(Node{Op: op})
-	b.escape, b.blocks = stays, append(b.blocks, node)
+// within adds a Block or a Loop around the nodes that walk adds, and returns the Block or Loop.
+// If the walked code may jump, the code after the walked code may be skipped too, and starts a new Block.
+func (b *builder) within(op Op, walk func()) int {
+	outerFarthest, blocksBefore := b.farthestJump, len(b.openBlocks)
+	b.farthestJump = noJump
+	node := b.beginBlock(op)
 	walk()
-	b.endBlocks(open)
-	if op == Loop && b.escape == leavesTurn {
-		b.escape = stays
+	b.endBlocks(blocksBefore)
+	if op == Loop && b.farthestJump == leavesIteration {
+		b.farthestJump = noJump
 	}
-	if b.escape != stays {
-		b.blocks = append(b.blocks, b.add(Node{Op: Block}))
+	if b.farthestJump != noJump {
+		b.beginBlock(Block)
 	}
-	b.escape = max(b.escape, outer)
+	b.farthestJump = max(b.farthestJump, outerFarthest)
 	return node
 }
 
-// endBlocks ends all blocks but the first ones.
+func (b *builder) beginBlock(op Op) int {
+	node := b.add(Node{Op: op})
+	b.openBlocks = append(b.openBlocks, node)
+	return node
+}
+
+// endBlocks ends the innermost open blocks, so that the given number of blocks stays open.
 func (b *builder) endBlocks(keep int) {
-	for _, block := range b.blocks[keep:] {
+	for _, block := range b.openBlocks[keep:] {
 		b.graph[block].Index = len(b.graph)
 	}
-	b.blocks = b.blocks[:keep]
-}
-
-// fails reports whether a return statement is taken to give an error.
-func (b *builder) fails(s *ast.ReturnStmt) bool {
-	if len(s.Results) == 0 {
-		return b.fn.failed
-	}
-	last := s.Results[len(s.Results)-1]
-	_, named := last.(*ast.Ident)
-	return b.isNewError(last) || isError(b.Info.TypeOf(last)) && (named || b.fn.failed)
-}
-
-// Loops returns the Loop nodes around a node.
-func (g Graph) Loops(node int) (out []int) {
-	for i, n := range g[:node] {
-		if n.Op == Loop && node < n.Index {
-			out = append(out, i)
-		}
-	}
-	return out
-}
-
-// Between reports whether every path from one node to a later one passes a call. The
-// first node is 0 for the start of a function, and the later one 0 for its end.
-func (g Graph) Between(from, call, to int) bool {
-	for i := call - 1; i > from; i-- {
-		if n := g[i]; (n.Op == Block || n.Op == Loop) && call < n.Index {
-			return call < to && to < n.Index
-		}
-	}
-	return true
+	b.openBlocks = b.openBlocks[:keep]
 }

@@ -4,272 +4,166 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
-
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// call adds a call and what it may do to its operands. It returns the first result.
+// A callSite is a call expression with its resolved callee.
+type callSite struct {
+	expr     *ast.CallExpr
+	fun      ast.Expr          // the called expression, without type arguments
+	fn       *types.Func       // the declared callee; nil for a function value or an unresolved name
+	resolved bool              // fun names an object, which may be a variable
+	selector *ast.SelectorExpr // fun, if fun is x.F and F is no variable or field
+	operands []ast.Expr        // x of the selector or else fun, and then the arguments
+	library  bool              // a library declares fn
+}
+
+func (b *builder) newCallSite(e *ast.CallExpr, fun ast.Expr) *callSite {
+	callee := b.object(fun)
+	c := &callSite{expr: e, fun: fun, resolved: callee != nil, operands: append([]ast.Expr{fun}, e.Args...)}
+	c.fn, _ = callee.(*types.Func)
+	c.library = c.fn != nil && b.inLibrary(c.fn)
+	if selector, ok := fun.(*ast.SelectorExpr); ok && (c.fn != nil || !c.resolved) {
+		c.selector = selector
+		c.operands[0] = selector.X
+	}
+	return c
+}
+
+// call adds a call and the changes that the call may make to its operands. It returns the first result.
 func (b *builder) call(e *ast.CallExpr) int {
 	fun := b.uninstantiated(e.Fun)
-	callee := b.object(fun)
-	if _, builtin := callee.(*types.Builtin); builtin || b.Info.Types[e.Fun].IsType() {
+	if _, isBuiltin := b.object(fun).(*types.Builtin); isBuiltin || b.Info.Types[e.Fun].IsType() {
 		return b.builtin(lastName(fun), e)
 	}
-	f, _ := callee.(*types.Func)
-	operands, pos := append([]ast.Expr{fun}, e.Args...), e.Pos()
-	if selector, ok := fun.(*ast.SelectorExpr); ok && (f != nil || callee == nil) {
-		if len(e.Args) == 0 && b.isRoute(selector) {
-			return b.route()
-		}
-		operands[0], pos = selector.X, selector.Sel.Pos()
+	c := b.newCallSite(e, fun)
+	if c.selector != nil && len(e.Args) == 0 && b.isRequestTarget(c.selector) {
+		return b.addRequestTarget()
 	}
-	n := Node{Op: Call, Text: lastName(fun), At: b.place(pos), Start: b.place(e.Pos()), Depth: b.depth, Guard: b.guard}
-	receiver := 0
-	if f == nil || operands[0] != fun {
-		receiver = b.value(operands[0])
+	n := b.callNode(c)
+	if result, ok := b.intrinsic(c, &n); ok {
+		return result
 	}
-	if f != nil {
-		n.Key, n.With = FuncKey(f), b.typeArguments(fun, f)
-	} else if operands[0] != fun { // of a package that is missing
-		n.Key = n.Text
-	}
-	if f != nil && b.Types != nil {
-		n.Role = b.Types.CallRole(e, f)
-	}
-	n.In = append([]int{receiver}, b.arguments(e, f)...)
-	library := f != nil && f.Pkg() != nil && !b.Own(f.Pkg().Path())
-	if library {
-		n.Text, n.Index = f.Pkg().Name()+"."+f.Name(), int(b.class(f, operands))
-	}
-	switch {
-	case library && f.Pkg().Path() == "fmt" && !strings.Contains(strings.ToLower(f.Name()), "scan"):
-		for i, operand := range operands {
-			if i > 0 && b.printsAddress(operand) {
-				n.In[i] = b.add(Node{Op: Unknown, Text: address})
-			}
-		}
-	case library && f.Pkg().Path() == "reflect" && (strings.HasSuffix(f.Name(), "Pointer") || f.Name() == "UnsafeAddr"):
-		return b.add(Node{Op: Unknown, Text: address})
-	case n.Text == "cmp.Or":
-		return b.typed(e, Node{Op: Default, In: n.In[1:]})
-	case n.Text == "http.Del" && len(e.Args) == 1:
-		b.update(b.referent(operands[0]), b.part(e.Args[0], 0))
-		return 0
-	}
-	if name, ok := strings.CutPrefix(lastName(fun), "Get"); ok && f != nil && len(e.Args) == 0 && isMessage(f) {
-		return b.typed(e, Node{Op: Field, Text: name, In: n.In[:1]})
-	}
-	sets := (library || callee == nil || isAbstract(f) && f.Signature().Results().Len() == 0) && b.setKey(e, operands, n.In)
-	if sig, ok := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature); ok && sig.Variadic() && len(n.In) >= sig.Params().Len() {
-		last := sig.Params().Len()
-		n.In = append(n.In[:last:last], b.add(Node{Op: Mix, Index: int(listForm(e, List)), In: n.In[last:]}))
-	}
-	if sets {
+	b.markPrintedAddresses(c, n.In)
+	isSetter := c.mayBeSetter() && b.applySetter(c, n.In)
+	n.In = b.packVariadic(e, n.In)
+	if isSetter {
 		n.Index = int(Pure)
 	}
 	call := b.add(n)
-	for i, operand := range operands {
-		target := b.referent(operand)
-		if target == nil || sets || library && i == 0 && !isWriter(b.Info.TypeOf(operand)) {
-			continue
-		}
-		t := b.Info.TypeOf(operand)
-		if _, isAddress := operand.(*ast.UnaryExpr); !isAddress && b.hasRole(target) { // the bytes of a message are only read
-			continue
-		}
-		if i == 0 && f != nil && f.Signature().Recv() != nil {
-			t = f.Signature().Recv().Type()
-		}
-		switch {
-		case library && (i == 0 || isWriter(paramType(f.Type(), i-1))):
-			b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: n.In, With: []int{call}}))
-		case isReference(t):
-			b.assign(target, b.typed(operand, Node{Op: After, Index: i, In: []int{b.value(target), call}}))
+	if !isSetter {
+		for i := range c.operands {
+			b.changeOperand(c, i, call)
 		}
 	}
-	t := b.Info.TypeOf(e)
-	if tuple, ok := t.(*types.Tuple); ok && tuple.Len() > 0 {
-		t = tuple.At(0).Type()
+	result := b.Info.TypeOf(e)
+	if results, ok := result.(*types.Tuple); ok && results.Len() > 0 {
+		result = results.At(0).Type()
 	}
-	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(t)})
+	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(result)})
 }
 
-// arguments adds the arguments of a call. Their types are kept unless they are only printed.
-func (b *builder) arguments(e *ast.CallExpr, f *types.Func) []int {
-	nodes := b.values(e.Args, 0)
-	sig, _ := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature)
-	if f != nil {
-		sig = f.Origin().Signature()
+// callNode adds the operands of a call, and returns the Call node without adding that node.
+func (b *builder) callNode(c *callSite) Node {
+	start := b.place(c.expr.Pos())
+	n := Node{Op: Call, Text: lastName(c.fun), At: start, Start: start, Depth: b.depth, Guard: b.guard}
+	if c.selector != nil {
+		n.At = b.place(c.selector.Sel.Pos())
 	}
-	if sig == nil || f != nil && f.Pkg() != nil && slices.Contains([]string{"fmt", "log", "log/slog"}, f.Pkg().Path()) {
+	receiver := zero
+	if c.fn == nil || c.selector != nil {
+		receiver = b.value(c.operands[0])
+	}
+	if c.fn != nil {
+		n.Key = FuncKey(c.fn)
+		n.With = b.typeArguments(c.fun, c.fn)
+		if b.Types != nil {
+			n.Role = b.Types.CallRole(c.expr, c.fn)
+		}
+	} else if c.selector != nil { // the callee's package is missing
+		n.Key = n.Text
+	}
+	n.In = append([]int{receiver}, b.arguments(c)...)
+	if c.library {
+		n.Text = c.fn.Pkg().Name() + "." + c.fn.Name()
+		n.Index = int(b.classify(c))
+	}
+	return n
+}
+
+// arguments adds the arguments of a call, converted to the types of the parameters.
+func (b *builder) arguments(c *callSite) []int {
+	nodes := b.values(c.expr.Args, 0)
+	sig, _ := underlying(b.Info.TypeOf(c.expr.Fun)).(*types.Signature)
+	if c.fn != nil {
+		sig = c.fn.Origin().Signature()
+	}
+	onlyPrints := c.inPackage("fmt") || c.inPackage("log") || c.inPackage("log/slog")
+	if sig == nil || onlyPrints { // no analysis needs the types of printed values
 		return nodes
 	}
+	last := sig.Params().Len() - 1
 	for i := range nodes {
-		to := paramType(sig, i)
-		if last := sig.Params().Len() - 1; sig.Variadic() && i >= last && !e.Ellipsis.IsValid() {
+		from, to := b.typeAt(c.expr.Args, i), paramType(sig, i)
+		if sig.Variadic() && i >= last && !c.expr.Ellipsis.IsValid() {
 			to = elementType(paramType(sig, last))
 		}
-		from := b.typeOf(e.Args, i)
-		if _, isStruct := underlying(from).(*types.Struct); isStruct && isAbstract(f) { // its implementation may be missing
-			to = types.Universe.Lookup("any").Type()
+		if _, isStruct := underlying(from).(*types.Struct); isStruct && isAbstract(c.fn) {
+			to = types.Universe.Lookup("any").Type() // record the type, because the method's implementation may be missing
 		}
 		nodes[i] = b.convert(nodes[i], from, to)
 	}
 	return nodes
 }
 
-func (b *builder) hasRole(field ast.Expr) bool {
-	v := b.object(field)
-	return b.Types != nil && v != nil && b.Types.FieldRole(v) != ""
+// inPackage reports whether the package with an import path declares the callee.
+func (c *callSite) inPackage(path string) bool {
+	return c.fn != nil && c.fn.Pkg() != nil && c.fn.Pkg().Path() == path
 }
 
-// listForm returns the form of the variadic arguments of a call.
-func listForm(e *ast.CallExpr, single Form) Form {
+// packVariadic replaces the variadic arguments among the inputs of a Call by one list.
+func (b *builder) packVariadic(e *ast.CallExpr, inputs []int) []int {
+	sig, ok := underlying(b.Info.TypeOf(e.Fun)).(*types.Signature)
+	if !ok || !sig.Variadic() || len(inputs) < sig.Params().Len() {
+		return inputs
+	}
+	form := List
 	if e.Ellipsis.IsValid() {
-		return Joined
+		form = Joined
 	}
-	return single
+	first := sig.Params().Len() // input 0 is the receiver
+	list := b.addMix(form, inputs[first:]...)
+	return append(slices.Clone(inputs[:first]), list)
 }
 
-// address describes a value that another process does not get again.
-const address = "a memory address"
-
-// printsAddress reports whether an argument makes package fmt print an address: a format with
-// the verb %p, a channel, a function, or a pointer to a string or number.
-func (b *builder) printsAddress(e ast.Expr) bool {
-	if format, ok := b.constant(e); ok {
-		return slices.ContainsFunc(strings.Split(strings.ReplaceAll(format, "%%", ""), "%")[1:], func(verb string) bool {
-			return strings.HasPrefix(strings.TrimLeft(verb, "#+-.*[]0123456789"), "p")
-		})
+// changeOperand gives operand i of a call a new node, if the callee may change the operand.
+func (b *builder) changeOperand(c *callSite, i, call int) {
+	operand := c.operands[i]
+	target := b.referent(operand)
+	if target == nil {
+		return
 	}
-	t := b.Info.TypeOf(e)
-	if t == nil {
-		return false
+	t := b.Info.TypeOf(operand)
+	isReceiver := i == 0
+	if c.library && isReceiver && !isWriter(t) { // a library's client keeps its identity
+		return
 	}
-	switch t.Underlying().(type) {
-	case *types.Chan, *types.Signature, *types.Pointer:
-		_, isBasic := underlying(t).(*types.Basic)
-		return (isBasic || Deref(t) == types.Unalias(t)) && types.NewMethodSet(t).Len() == 0
+	if _, isAddress := operand.(*ast.UnaryExpr); !isAddress && b.hasRole(target) { // the bytes of a message are only read
+		return
 	}
-	return false
-}
-
-// builtin returns the result of a conversion or a built-in function.
-func (b *builder) builtin(name string, e *ast.CallExpr) int {
-	if name == "make" || name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType() {
-		return 0
+	if isReceiver && c.fn != nil && c.fn.Signature().Recv() != nil {
+		t = c.fn.Signature().Recv().Type()
 	}
-	in, form := b.values(e.Args, 0), Blend
-	converts := b.Info.Types[e.Fun].IsType()
 	switch {
-	case len(in) == 0:
-	case converts, name == "new", name == "copy":
-		form = Copy
-		in[0] = b.convert(in[0], b.typeOf(e.Args, 0), b.Info.TypeOf(e))
-	case name == "append":
-		if form = listForm(e, Appended); form == Joined && b.graph.Plain(in[0]) == 0 {
-			form = Copy
-		}
-		for i := 1; i < len(in) && form == Appended; i++ {
-			in[i] = b.convert(in[i], b.typeOf(e.Args, i), elementType(b.Info.TypeOf(e)))
-		}
-	case name == "min", name == "max":
-		form = Ordered
+	case c.library && (isReceiver || isWriter(paramType(c.fn.Type(), i-1))): // h.Write(data), fmt.Fprint(h, x)
+		b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: b.graph[call].In, With: []int{call}}))
+	case isReference(t):
+		old := b.value(target)
+		b.assign(target, b.addTyped(operand, Node{Op: After, Index: i, In: []int{old, call}}))
 	}
-	mixed := b.add(Node{Op: Mix, Index: int(form), In: in})
-	if name == "uintptr" && len(e.Args) == 1 && b.Info.TypeOf(e.Args[0]) == types.Typ[types.UnsafePointer] {
-		return b.add(Node{Op: Unknown, Text: address})
-	}
-	if name == "copy" && len(e.Args) > 0 {
-		b.assign(b.referent(e.Args[0]), mixed)
-	}
-	return mixed
 }
 
-// isMessage reports whether a method belongs to a Protocol Buffers message, whose getters have no summary.
-func isMessage(f *types.Func) bool {
-	recv := f.Signature().Recv()
-	if recv == nil {
-		return false
-	}
-	method, _, _ := types.LookupFieldOrMethod(recv.Type(), true, nil, "ProtoMessage")
-	return method != nil
-}
-
-// setKey turns the arguments of a library's setter into parts, and adds them to its receiver.
-func (b *builder) setKey(e *ast.CallExpr, operands []ast.Expr, in []int) bool {
-	entry, name := b.Lookup(e), lastName(e.Fun)
-	key, hasKey := entry.Args[catalog.Key]
-	value, hasValue := entry.Args[catalog.Value]
-	var parts []int
-	switch {
-	case !entry.Has(catalog.SetKey):
-		if len(e.Args) == 0 || !catalog.IsKeyField(strings.TrimPrefix(strings.TrimPrefix(name, "With"), "Set")) {
-			return false
-		}
-		in[len(in)-1] = b.add(Node{Op: Part, Text: keyField, In: []int{in[len(in)-1]}})
-		parts = in[len(in)-1:]
-	case hasKey && (hasValue || entry.Notes[note.Pairs] != ""):
-		for i := key + 1; i+1 < len(in); i += 2 {
-			in[i], in[i+1] = 0, b.part(operands[i], in[i+1])
-			parts = append(parts, in[i+1])
-		}
-	case hasValue && value >= 0 && value+1 < len(in):
-		in[value+1] = b.add(Node{Op: Part, Text: entry.Notes[note.KeyName], In: []int{in[value+1]}})
-		parts = in[value+1 : value+2]
-	default: // a map of headers
-		parts = in[1:]
-	}
-	if entry.Has(catalog.Mutate) {
-		return false
-	}
-	holder := operands[0]
-	for b.referent(holder) == nil && b.Info.Types[e].IsValue() { // r.SetHeader(…).SetHeader(…) changes r
-		call, ok := ast.Unparen(holder).(*ast.CallExpr)
-		if !ok {
-			break
-		}
-		selector, ok := call.Fun.(*ast.SelectorExpr)
-		if !ok || b.Info.TypeOf(call) == nil || !types.Identical(b.Info.TypeOf(selector.X), b.Info.TypeOf(call)) {
-			return true
-		}
-		holder = selector.X
-	}
-	if _, isFunc := b.object(e.Fun).(*types.Func); isFunc && !isReference(b.Info.TypeOf(holder)) && b.Info.Types[e].IsValue() {
-		return true // the setter returns a copy
-	}
-	for _, part := range parts {
-		if b.Info.Types[e].IsVoid() {
-			b.set(holder, part)
-		} else {
-			b.update(b.referent(holder), part)
-		}
-	}
-	return true
-}
-
-// class says what a library's function returns.
-func (b *builder) class(f *types.Func, operands []ast.Expr) Class {
-	pkg, name := f.Pkg().Path(), f.Name()
-	first, _, _ := strings.Cut(pkg, "/")
-	switch {
-	case f.Pkg().Name() == "rand", pkg == "os" && name == "Getpid":
-		return Random
-	case pkg == "time" && (name == "Now" || name == "Since" || name == "Until"), f.Pkg().Name() == "timestamppb" && name == "Now":
-		return Clock
-	case slices.ContainsFunc(operands, func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }), first == "sync", first == "os":
-		return Opaque
-	case !strings.Contains(first, "."), name == "String", name == "Hex", name == "Bytes", name == "Must":
-		return Pure
-	}
-	root := operands[0]
-	for selector, ok := root.(*ast.SelectorExpr); ok; selector, ok = root.(*ast.SelectorExpr) {
-		root = selector.X
-	}
-	if v := b.object(root); f.Signature().Recv() != nil && v != nil && (v == b.receiver || isGlobal(v)) {
-		return Opaque // a method of a dependency, such as a generator
-	}
-	return Computed
+// hasRole reports whether an expression names a field that has a role for events.
+func (b *builder) hasRole(e ast.Expr) bool {
+	field := b.object(e)
+	return b.Types != nil && field != nil && b.Types.FieldRole(field) != ""
 }

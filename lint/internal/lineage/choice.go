@@ -1,55 +1,57 @@
 package lineage
 
-import (
-	"go/ast"
-	"go/token"
-)
+// This file adds the Choice nodes, which record the conditions that a node is control-dependent on.
 
-// choice adds a Choice by some conditions. It returns the function that ends the Choice after its arms and their join.
-// If an arm returns or jumps, the Choice also covers the rest of the function or of the loop.
-func (b *builder) choice(conditions ...int) (node int, end func()) {
-	node = b.add(Node{Op: Choice, With: conditions})
-	returns, jumps := b.fn.returns, len(b.jumps)
-	return node, func() {
-		b.endChoices(node)
-		switch {
-		case b.fn.returns > returns:
-			b.fn.returning = append(b.fn.returning, node)
-		case len(b.jumps) > jumps:
-			b.jumping = append(b.jumping, node)
-		}
+// A branchChoice is the open Choice node of an if, switch or select statement.
+type branchChoice struct {
+	node          int
+	returnsBefore int // the function's return statements before the Choice
+	jumpsBefore   int
+}
+
+func (b *builder) beginChoice(condition int) branchChoice {
+	node := b.add(Node{Op: Choice, With: []int{condition}})
+	return branchChoice{node: node, returnsBefore: b.fn.returns, jumpsBefore: len(b.jumps)}
+}
+
+// addConditions adds the expressions of a case clause to the Choice of a switch.
+func (b *builder) addConditions(c branchChoice, conditions []int) {
+	b.graph[c.node].With = append(b.graph[c.node].With, conditions...)
+}
+
+// endChoice ends a Choice after its arms and their join. If an arm returns or jumps,
+// the Choice is later extended to the end of the function or of the loop.
+func (b *builder) endChoice(c branchChoice) {
+	b.endChoices(c.node)
+	switch {
+	case b.fn.returns > c.returnsBefore:
+		b.fn.returningChoices = append(b.fn.returningChoices, c.node)
+	case len(b.jumps) > c.jumpsBefore:
+		b.jumpingChoices = append(b.jumpingChoices, c.node)
 	}
 }
 
-// loopChoice is like choice, for the condition of a loop. A return in the body belongs to the Choice around that return.
-func (b *builder) loopChoice(condition int) (node int, end func()) {
-	node = b.add(Node{Op: Choice, With: []int{condition}})
-	outer := b.jumping
-	b.jumping = nil
-	return node, func() {
-		b.endChoices(append(b.jumping, node)...)
-		b.jumping = outer
-	}
+// A loopChoice is the open Choice node of a loop. A return statement in the body does not extend this Choice.
+type loopChoice struct {
+	node         int
+	outerJumping []int // the jumpingChoices of the enclosing loop
 }
 
+func (b *builder) beginLoopChoice(condition int) loopChoice {
+	c := loopChoice{node: b.add(Node{Op: Choice, With: []int{condition}}), outerJumping: b.jumpingChoices}
+	b.jumpingChoices = nil
+	return c
+}
+
+func (b *builder) endLoopChoice(c loopChoice) {
+	b.endChoices(c.node)
+	b.endChoices(b.jumpingChoices...)
+	b.jumpingChoices = c.outerJumping
+}
+
+// endChoices makes the range of each Choice node end at the current point.
 func (b *builder) endChoices(nodes ...int) {
 	for _, node := range nodes {
 		b.graph[node].Index = len(b.graph)
 	}
-}
-
-// testsFailure reports whether an expression compares an error with nil.
-func (b *builder) testsFailure(e *ast.BinaryExpr) bool {
-	compares := e.Op == token.EQL || e.Op == token.NEQ
-	return compares && isError(b.Info.TypeOf(e.X)) && b.Info.Types[e.Y].IsNil()
-}
-
-// Choices returns the Choice nodes that decide whether a node is reached, or which of its inputs it takes.
-func (g Graph) Choices(node int) (out []int) {
-	for i := range node {
-		if g[i].Op == Choice && node < g[i].Index {
-			out = append(out, i)
-		}
-	}
-	return out
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/varint"
 )
 
-// Label returns the text by which other declarations look for a node, or "": the function of a
-// Func, the variable of a Store, or the struct and the field of a Part.
+// Label returns the text by which other declarations search for a node: the function of a Func,
+// the variable of a Store, or the struct and the field of a Part. Other nodes have the empty label.
 func (n *Node) Label() string {
 	switch {
 	case n.Op == Func:
@@ -20,8 +20,8 @@ func (n *Node) Label() string {
 	return ""
 }
 
-// Encode returns the compact form that a summary holds. It starts with the labels.
-func (g Graph) Encode() []byte {
+// labels returns the sorted labels of a graph's nodes, and the first byte of each role.
+func (g Graph) labels() []string {
 	var labels []string
 	for i := range g {
 		if label := g[i].Label(); label != "" {
@@ -32,28 +32,37 @@ func (g Graph) Encode() []byte {
 		}
 	}
 	slices.Sort(labels)
-	labels = slices.Compact(labels)
-	w := varint.Writer{Data: make([]byte, 0, 20*len(g))}
+	return slices.Compact(labels)
+}
+
+// Encode returns the compact form that a summary stores: first the labels, then the nodes.
+func (g Graph) Encode() []byte {
+	const typicalNodeSize = 20
+	w := &varint.Writer{Data: make([]byte, 0, typicalNodeSize*len(g))}
+	labels := g.labels()
 	w.Number(len(labels))
 	for _, label := range labels {
 		w.Text(label)
 	}
 	w.Number(len(g))
 	for i := range g {
-		n := &g[i]
-		w.Number(int(n.Op), n.Index, n.At.Line, n.At.Column, n.Start.Line, n.Start.Column, n.Depth, n.Guard)
-		for _, list := range [][]int{n.In, n.With} {
-			w.Number(len(list))
-			w.Number(list...)
-		}
-		for _, text := range []string{n.Text, n.Key, n.Role, n.Holds} {
-			w.Text(text)
-		}
+		g[i].write(w)
 	}
 	return w.Data
 }
 
-// Labels returns the labels in an encoded graph, and the first byte of each role, without decoding the rest.
+func (n *Node) write(w *varint.Writer) {
+	w.Number(int(n.Op), n.Index, n.At.Line, n.At.Column, n.Start.Line, n.Start.Column, n.Depth, n.Guard)
+	for _, nodes := range [][]int{n.In, n.With} {
+		w.Number(len(nodes))
+		w.Number(nodes...)
+	}
+	for _, text := range []string{n.Text, n.Key, n.Role, n.Holds} {
+		w.Text(text)
+	}
+}
+
+// Labels returns the labels in an encoded graph, and the first byte of each role, without decoding the nodes.
 func Labels(data []byte) []string { return readLabels(&varint.Reader{Data: data}) }
 
 func readLabels(r *varint.Reader) (labels []string) {
@@ -67,21 +76,32 @@ func readLabels(r *varint.Reader) (labels []string) {
 func Decode(data []byte) Graph {
 	r := &varint.Reader{Data: data}
 	readLabels(r)
-	number := func() int { return r.Number(varint.Max) }
-	list := func() []int {
-		nodes := make([]int, r.Length())
-		for i := range nodes {
-			nodes[i] = number()
-		}
-		return nodes
-	}
 	g := make(Graph, r.Length())
 	for i := range g {
-		g[i] = Node{Op: Op(number()), Index: number(), At: Place{number(), number()}, Start: Place{number(), number()},
-			Depth: number(), Guard: number(), In: list(), With: list(), Text: r.Text(), Key: r.Text(), Role: r.Text(), Holds: r.Text()}
+		g[i].read(r)
 	}
 	if r.Broken {
 		return nil
 	}
 	return g
+}
+
+func (n *Node) read(r *varint.Reader) {
+	n.Op = Op(r.Number(varint.Max))
+	for _, number := range []*int{&n.Index, &n.At.Line, &n.At.Column, &n.Start.Line, &n.Start.Column, &n.Depth, &n.Guard} {
+		*number = r.Number(varint.Max)
+	}
+	n.In = readNodes(r)
+	n.With = readNodes(r)
+	for _, text := range []*string{&n.Text, &n.Key, &n.Role, &n.Holds} {
+		*text = r.Text()
+	}
+}
+
+func readNodes(r *varint.Reader) []int {
+	nodes := make([]int, r.Length())
+	for i := range nodes {
+		nodes[i] = r.Number(varint.Max)
+	}
+	return nodes
 }

@@ -7,23 +7,24 @@ import (
 	"strings"
 )
 
-// A guard says that a node is one of some constants.
+// A guard is a path condition: the value of a node is one of some string constants. In the first arm of
+// the following statement, the guard is that kind is "created" or "updated".
+//
+//	if kind == "created" || kind == "updated" {
 type guard struct {
 	node   int
 	values []string
 }
 
-// Values returns the constants of a Guard.
-func (n *Node) Values() []string { return strings.Split(n.Text, "\x00") }
-
-// assume makes guards hold for the nodes that follow.
+// assume adds Guard nodes, which hold for the nodes that follow.
 func (b *builder) assume(guards []guard) {
 	for _, g := range guards {
-		b.guard = b.add(Node{Op: Guard, Text: strings.Join(g.values, "\x00"), With: []int{g.node}, Guard: b.guard})
+		text := strings.Join(g.values, valueSeparator)
+		b.guard = b.add(Node{Op: Guard, Text: text, With: []int{g.node}, Guard: b.guard})
 	}
 }
 
-// guarded adds a Block around the nodes of a walk, for which guards hold.
+// guarded adds a Block around the nodes that walk adds. The guards hold within the Block.
 func (b *builder) guarded(guards []guard, walk func()) {
 	outer := b.guard
 	b.assume(guards)
@@ -31,15 +32,15 @@ func (b *builder) guarded(guards []guard, walk func()) {
 	b.guard = outer
 }
 
-// equals returns the guard that a node is an expression, if that is a constant text.
+// equals returns the guard that a node equals an expression, or nil if the expression is no string constant.
 func (b *builder) equals(node int, e ast.Expr) []guard {
-	if text, ok := b.constant(e); ok && isText(b.Info.TypeOf(e)) {
+	if text, ok := b.constant(e); ok && isString(b.Info.TypeOf(e)) {
 		return []guard{{node, []string{text}}}
 	}
 	return nil
 }
 
-// implied returns the guards that hold if a condition, which has been added, has an outcome.
+// implied returns the guards that hold if a condition has an outcome. The condition must have been walked.
 func (b *builder) implied(condition ast.Expr, outcome bool) []guard {
 	switch c := ast.Unparen(condition).(type) {
 	case *ast.UnaryExpr:
@@ -48,10 +49,10 @@ func (b *builder) implied(condition ast.Expr, outcome bool) []guard {
 		}
 	case *ast.BinaryExpr:
 		switch {
-		case c.Op == token.LAND && outcome, c.Op == token.LOR && !outcome:
+		case c.Op == token.LAND && outcome, c.Op == token.LOR && !outcome: // both operands have the outcome
 			return slices.Concat(b.implied(c.X, outcome), b.implied(c.Y, outcome))
-		case c.Op == token.LAND, c.Op == token.LOR:
-			return b.either(b.implied(c.X, outcome), b.implied(c.Y, outcome))
+		case c.Op == token.LAND, c.Op == token.LOR: // at least one operand has the outcome
+			return b.disjunction(b.implied(c.X, outcome), b.implied(c.Y, outcome))
 		case c.Op == token.EQL && outcome, c.Op == token.NEQ && !outcome:
 			return b.equalities[c]
 		}
@@ -59,36 +60,32 @@ func (b *builder) implied(condition ast.Expr, outcome bool) []guard {
 	return nil
 }
 
-// either returns the guards that hold if one of two lists does.
-func (b *builder) either(first, second []guard) (out []guard) {
+// disjunction returns the guards that hold if either of two lists holds. Only a value that both lists restrict has a guard.
+func (b *builder) disjunction(first, second []guard) (guards []guard) {
 	for _, x := range first {
 		for _, y := range second {
 			if b.graph.Identity(x.node) == b.graph.Identity(y.node) {
-				out = append(out, guard{x.node, slices.Concat(x.values, y.values)})
+				guards = append(guards, guard{x.node, slices.Concat(x.values, y.values)})
 			}
 		}
-	}
-	return out
-}
-
-// selects returns the guards of a clause. The node tag is the value of the switch, or negative if it has none.
-func (b *builder) selects(clause *ast.CaseClause, tag int) (guards []guard) {
-	for i, e := range clause.List {
-		implied := b.implied(e, true)
-		if tag >= 0 {
-			implied = b.equals(tag, e)
-		}
-		if i > 0 {
-			implied = b.either(guards, implied)
-		}
-		guards = implied
 	}
 	return guards
 }
 
-func fallsThrough(clause *ast.CaseClause) bool {
-	return slices.ContainsFunc(clause.Body, func(s ast.Stmt) bool {
-		branch, ok := s.(*ast.BranchStmt)
-		return ok && branch.Tok == token.FALLTHROUGH
-	})
+// caseGuards returns the guards that hold in a case clause. tag is the node of the switch's tag, or noTag.
+func (b *builder) caseGuards(clause *ast.CaseClause, tag int) (guards []guard) {
+	for i, e := range clause.List {
+		var matched []guard
+		if tag == noTag {
+			matched = b.implied(e, true)
+		} else {
+			matched = b.equals(tag, e)
+		}
+		if i == 0 {
+			guards = matched
+		} else {
+			guards = b.disjunction(guards, matched)
+		}
+	}
+	return guards
 }

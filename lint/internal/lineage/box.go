@@ -1,0 +1,56 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/types"
+)
+
+// This file adds the Box nodes, which keep the concrete type of a value in an interface or of a type argument.
+
+// convert returns the node of a value after its assignment to a type.
+// The value is boxed if the type is an interface other than error or a context.
+func (b *builder) convert(value int, from, to types.Type) int {
+	if from == nil || to == nil || !types.IsInterface(to) {
+		return value
+	}
+	if isError(to) || b.holdsOf(to) == Context {
+		return value
+	}
+	return b.box(value, from)
+}
+
+// box returns a node that records the type of a value. An interface or nil has no type to record.
+func (b *builder) box(value int, t types.Type) int {
+	if p, ok := Deref(t).(*types.TypeParam); ok {
+		param := b.add(Node{Op: TypeParam, Text: b.key, Index: p.Index()})
+		return b.add(Node{Op: Box, In: []int{value}, With: []int{param}})
+	}
+	if types.IsInterface(t) || t == types.Typ[types.UntypedNil] {
+		return value
+	}
+	n := Node{Op: Box, In: []int{value}, Key: TypeKey(t)}
+	if b.Types != nil {
+		n.Index = b.Types.Shape(t)
+	}
+	return b.add(n)
+}
+
+// typeArguments adds a boxed zero value for each type argument of the function f, which the expression e names.
+// A method has the type arguments of its receiver. A function without a summary gets no nodes.
+func (b *builder) typeArguments(e ast.Expr, f *types.Func) (nodes []int) {
+	if !b.isOwn(f) || isAbstract(f) {
+		return nil
+	}
+	name, _ := e.(*ast.Ident)
+	if selector, ok := e.(*ast.SelectorExpr); ok {
+		name = selector.Sel
+	}
+	list := b.Info.Instances[name].TypeArgs
+	if recv := f.Signature().Recv(); recv != nil && named(recv.Type()) != nil {
+		list = named(recv.Type()).TypeArgs()
+	}
+	for t := range list.Types() {
+		nodes = append(nodes, b.box(zero, t))
+	}
+	return nodes
+}

@@ -1,0 +1,165 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+	"slices"
+)
+
+// This file walks if, switch and select statements, and joins the variables of their arms.
+
+func (b *builder) ifStmt(s *ast.IfStmt) {
+	b.statement(s.Init)
+	condition := b.value(s.Cond)
+	choice := b.beginChoice(condition)
+	test := b.emptinessTest(s.Cond)
+
+	varsBefore := maps.Clone(b.vars)
+	b.thenArm(s, test)
+	afterThen := b.vars
+	b.vars = varsBefore
+	if s.Else != nil {
+		b.guarded(b.implied(s.Cond, false), func() { b.statement(s.Else) })
+	}
+	if afterThen == nil { // the first arm has left, so the condition is false from here on
+		b.assume(b.implied(s.Cond, false))
+	}
+
+	op := Either
+	if test.subject != nil && mentions(s.Body, test.subject) { // if key == "" { key = newKey() }
+		op = Default
+	}
+	b.vars = b.join(op, afterThen, b.vars)
+	b.endChoice(choice)
+	if b.graph[condition].Text == Failure { // the return of an error does not extend the enclosing choices
+		b.fn.returns = choice.returnsBefore
+	}
+}
+
+// thenArm walks the first arm of an if statement, which may handle an error or an empty value.
+func (b *builder) thenArm(s *ast.IfStmt, test emptinessTest) {
+	f := b.fn
+	outerHandlesError, outerExceptional := f.handlesError, f.exceptional
+	if test.subject != nil {
+		testsError := isError(b.Info.TypeOf(test.subject))
+		handlesError := testsError && !test.trueIfEmpty
+		handlesEmpty := !testsError && test.trueIfEmpty
+		f.handlesError = f.handlesError || handlesError
+		f.exceptional = f.exceptional || handlesError || handlesEmpty
+	}
+	b.guarded(b.implied(s.Cond, true), func() { b.statements(s.Body.List) })
+	f.handlesError, f.exceptional = outerHandlesError, outerExceptional
+}
+
+// An emptinessTest is a condition such as x == "", x != nil or len(x) > 0.
+type emptinessTest struct {
+	subject     ast.Expr // x; nil if the condition is no such test
+	trueIfEmpty bool
+}
+
+// emptinessTest recognises the test in a condition. Of a && b and a || b, only b counts.
+func (b *builder) emptinessTest(condition ast.Expr) emptinessTest {
+	e, ok := ast.Unparen(condition).(*ast.BinaryExpr)
+	if !ok {
+		return emptinessTest{}
+	}
+	if e.Op == token.LAND || e.Op == token.LOR {
+		return b.emptinessTest(e.Y)
+	}
+	right := b.Info.Types[e.Y]
+	rightIs := func(literal string) bool { return right.Value != nil && right.Value.String() == literal }
+	if measured := b.lenArgument(e.X); measured != nil && rightIs("0") {
+		return emptinessTest{subject: measured, trueIfEmpty: e.Op == token.EQL}
+	}
+	if right.IsNil() || rightIs(`""`) {
+		return emptinessTest{subject: e.X, trueIfEmpty: e.Op == token.EQL}
+	}
+	return emptinessTest{}
+}
+
+// lenArgument returns x of the expression len(x), or nil.
+func (b *builder) lenArgument(e ast.Expr) ast.Expr {
+	call, ok := e.(*ast.CallExpr)
+	if ok && len(call.Args) == 1 && b.object(call.Fun) == types.Universe.Lookup("len") {
+		return call.Args[0]
+	}
+	return nil
+}
+
+// mentions reports whether some code contains the last name of an expression.
+func mentions(code ast.Node, e ast.Expr) bool {
+	if star, ok := e.(*ast.StarExpr); ok {
+		e = star.X
+	}
+	name := lastName(e)
+	for n := range ast.Preorder(code) {
+		if id, ok := n.(*ast.Ident); ok && id.Name == name {
+			return true
+		}
+	}
+	return false
+}
+
+// noTag stands for the node of the tag in a switch without a tag, and in a select.
+const noTag = -1
+
+// clauses walks the body of a switch or a select. The subject is the tag or x.(type), and may be nil.
+func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
+	tag, condition := noTag, zero
+	if subject != nil {
+		tag = b.value(subject)
+		condition = tag
+	}
+	choice := b.beginChoice(condition)
+	outerJumps, varsBefore := b.jumps, b.vars
+	b.jumps = nil
+	exhaustive := false // some clause always runs
+	fallenInto := false // the previous clause ends with fallthrough
+	for _, clause := range body.List {
+		b.vars = maps.Clone(varsBefore)
+		switch c := clause.(type) {
+		case *ast.CaseClause:
+			b.defineClauseVariable(c, subject, tag)
+			b.addConditions(choice, b.values(c.List, len(c.List)))
+			var guards []guard
+			if !fallenInto {
+				guards = b.caseGuards(c, tag)
+			}
+			b.guarded(guards, func() { b.statements(c.Body) })
+			fallenInto = fallsThrough(c)
+			exhaustive = exhaustive || c.List == nil
+		case *ast.CommClause:
+			b.statement(c.Comm)
+			b.within(Block, func() { b.statements(c.Body) })
+			exhaustive = true
+		}
+		b.jumps = append(b.jumps, b.vars) // the end of a clause is like a break
+	}
+	if !exhaustive {
+		b.jumps = append(b.jumps, varsBefore)
+	}
+	b.vars = b.join(Either, b.jumps...)
+	b.jumps = outerJumps
+	b.endChoice(choice)
+}
+
+// defineClauseVariable defines v in a clause of `switch v := x.(type)`.
+func (b *builder) defineClauseVariable(clause *ast.CaseClause, subject ast.Expr, tag int) {
+	v := b.Info.Implicits[clause]
+	if v == nil {
+		return
+	}
+	b.vars[v] = tag
+	if isReference(v.Type()) {
+		b.pointsTo[v] = b.referent(subject)
+	}
+}
+
+func fallsThrough(clause *ast.CaseClause) bool {
+	return slices.ContainsFunc(clause.Body, func(s ast.Stmt) bool {
+		branch, ok := s.(*ast.BranchStmt)
+		return ok && branch.Tok == token.FALLTHROUGH
+	})
+}

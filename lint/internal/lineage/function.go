@@ -1,0 +1,163 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/types"
+	"maps"
+	"slices"
+)
+
+// A function holds the builder's state about a declared function or a function literal.
+type function struct {
+	sig      *types.Signature
+	operands []*types.Var // the receiver, which may be nil, and then the parameters
+
+	// The states at the return statements.
+	results [][]int     // by result: the returned nodes
+	exits   [][]int     // by operand: the operand's nodes
+	ends    []variables // all variables
+
+	returns          int   // the return statements so far, without those in branches that handle an error
+	returningChoices []int // the Choice nodes that have an arm with a return statement
+
+	handlesError bool // the current branch handles an error
+	exceptional  bool // the current branch handles an error or an empty value
+}
+
+func newFunction(sig *types.Signature) *function {
+	operands := slices.AppendSeq([]*types.Var{sig.Recv()}, sig.Params().Variables())
+	return &function{
+		sig:      sig,
+		operands: operands,
+		results:  make([][]int, sig.Results().Len()),
+		exits:    make([][]int, len(operands)),
+	}
+}
+
+// function adds the parameters, the body and the results of a function.
+// It returns the Exit nodes of the operands that the function changes.
+func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt) []int {
+	outerFn, outerJumps, outerFarthest := b.fn, b.jumps, b.farthestJump
+	varsBefore := maps.Clone(b.vars)
+	blocksBefore := len(b.openBlocks)
+
+	f := newFunction(sig)
+	b.defineOperands(key, f)
+	b.fn, b.jumps = f, nil
+	b.statements(body.List)
+	b.endPath()
+	b.endBlocks(blocksBefore)
+
+	for i, returned := range f.results {
+		b.add(Node{Op: Return, Text: key, Index: i, In: returned})
+	}
+	exits := b.addExits(key, f)
+	b.endChoices(f.returningChoices...)
+	b.vars = b.join(Default, f.ends...) // a literal may assign to captured variables
+	if b.vars == nil {
+		b.vars = varsBefore
+	}
+	b.fn, b.jumps, b.farthestJump = outerFn, outerJumps, outerFarthest
+	return exits
+}
+
+// defineOperands defines the receiver, the parameters and the named results of a function that is about to be walked.
+func (b *builder) defineOperands(key string, f *function) {
+	isLiteral := b.fn != nil
+	for i, v := range f.operands {
+		if v == nil {
+			continue
+		}
+		holds := b.holdsOf(v.Type())
+		if isLiteral && types.Identical(v.Type(), types.Typ[types.Int]) { // retry(func(attempt int) error { … })
+			b.vars[v] = b.addUnknown("the counter " + v.Name())
+		} else {
+			b.vars[v] = b.add(Node{Op: Param, Text: key, Index: i, Holds: holds})
+		}
+	}
+	for v := range f.sig.Results().Variables() {
+		b.vars[v] = zero
+	}
+}
+
+// addExits adds an Exit node for each operand whose change the caller can see.
+func (b *builder) addExits(key string, f *function) (exits []int) {
+	isChanged := func(node int) bool { return b.graph[node].Op != Param }
+	for i, nodes := range f.exits {
+		if slices.ContainsFunc(nodes, isChanged) && isReference(f.operands[i].Type()) {
+			exits = append(exits, b.add(Node{Op: Exit, Text: key, Index: i, In: nodes}))
+		}
+	}
+	return exits
+}
+
+// endPath leaves the function. The variables are recorded, unless the path is exceptional.
+func (b *builder) endPath() {
+	if b.vars != nil && !b.fn.exceptional {
+		for i, v := range b.fn.operands {
+			if v != nil {
+				b.fn.exits[i] = append(b.fn.exits[i], b.vars[v])
+			}
+		}
+		b.fn.ends = append(b.fn.ends, b.vars)
+	}
+	b.vars = nil
+}
+
+func (b *builder) returnStmt(s *ast.ReturnStmt) {
+	b.fn.returns++
+	b.recordResults(s)
+	if !b.returnsError(s) {
+		b.farthestJump = leavesFunction
+	}
+	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
+		b.vars = nil // the caller will not use the operands
+	}
+	b.endPath()
+}
+
+// recordResults adds the results of a return statement to the function.
+// A zero value beside another result, as in `return "", err`, is not recorded.
+func (b *builder) recordResults(s *ast.ReturnStmt) {
+	f := b.fn
+	nodes := b.values(s.Results, len(f.results))
+	zeroIsResult := len(nodes) == 1 && !f.exceptional
+	for i := range f.results {
+		node, result := nodes[i], f.sig.Results().At(i)
+		if len(s.Results) == 0 {
+			node = b.vars[result]
+		}
+		if node != zero || !b.returnsError(s) {
+			node = b.convert(node, b.typeAt(s.Results, i), result.Type())
+		}
+		if node != zero || zeroIsResult {
+			f.results[i] = append(f.results[i], node)
+		}
+	}
+}
+
+// returnsError reports whether a return statement is taken to return a non-nil error.
+func (b *builder) returnsError(s *ast.ReturnStmt) bool {
+	if len(s.Results) == 0 {
+		return b.fn.handlesError
+	}
+	last := s.Results[len(s.Results)-1]
+	if b.isNewError(last) {
+		return true
+	}
+	_, isVariable := last.(*ast.Ident)
+	return isError(b.Info.TypeOf(last)) && (isVariable || b.fn.handlesError)
+}
+
+// isNewError recognises errors.New(…), fmt.Errorf(…), and a sentinel error such as ErrMissing.
+func (b *builder) isNewError(e ast.Expr) bool {
+	if call, ok := e.(*ast.CallExpr); ok {
+		e = call.Fun
+	}
+	obj := b.object(e)
+	if obj == nil || obj.Pkg() == nil {
+		return false
+	}
+	isSentinel := isGlobal(obj) && isError(obj.Type())
+	return isSentinel || obj.Pkg().Name() == "errors" || obj.Name() == "Errorf"
+}

@@ -1,0 +1,115 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+)
+
+// This file models the functions of libraries, which have no summary.
+
+// memoryAddress describes a value that differs between processes.
+const memoryAddress = "a memory address"
+
+// intrinsic adds the result of a call that is modelled without a Call node, and reports whether the call is such a call.
+// n is the Call node, which has not been added.
+func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
+	name := lastName(c.fun)
+	field, isGetter := strings.CutPrefix(name, "Get")
+	returnsAddress := strings.HasSuffix(name, "Pointer") || name == "UnsafeAddr"
+	switch {
+	case c.library && c.inPackage("reflect") && returnsAddress:
+		return b.addUnknown(memoryAddress), true
+	case n.Text == "cmp.Or":
+		return b.addTyped(c.expr, Node{Op: Default, In: n.In[1:]}), true
+	case n.Text == "http.Del" && len(c.expr.Args) == 1: // header.Del(name)
+		b.update(b.referent(c.operands[0]), b.entryPart(c.expr.Args[0], zero))
+		return zero, true
+	case isGetter && c.fn != nil && len(c.expr.Args) == 0 && isProtoMethod(c.fn): // m.GetId() is m.Id
+		return b.addTyped(c.expr, Node{Op: Field, Text: field, In: n.In[:1]}), true
+	}
+	return zero, false
+}
+
+// markPrintedAddresses replaces each input of a Call for which package fmt prints an address.
+func (b *builder) markPrintedAddresses(c *callSite, inputs []int) {
+	if !c.library || !c.inPackage("fmt") || strings.Contains(strings.ToLower(c.fn.Name()), "scan") {
+		return
+	}
+	for i, arg := range c.expr.Args {
+		if b.printsAddress(arg) {
+			inputs[1+i] = b.addUnknown(memoryAddress)
+		}
+	}
+}
+
+// printsAddress reports whether an argument makes package fmt print an address: a format with
+// the verb %p, a channel, a function, or a pointer to a string or number.
+func (b *builder) printsAddress(arg ast.Expr) bool {
+	if format, ok := b.constant(arg); ok {
+		return hasPointerVerb(format)
+	}
+	t := b.Info.TypeOf(arg)
+	if t == nil {
+		return false
+	}
+	switch t.Underlying().(type) {
+	case *types.Chan, *types.Signature, *types.Pointer:
+		_, pointsToBasic := underlying(t).(*types.Basic)
+		isOtherPointer := !pointsToBasic && Deref(t) != types.Unalias(t) // fmt prints the data behind the pointer
+		return !isOtherPointer && types.NewMethodSet(t).Len() == 0       // a type with methods may format itself
+	}
+	return false
+}
+
+// hasPointerVerb reports whether a format contains %p, with any flags.
+func hasPointerVerb(format string) bool {
+	format = strings.ReplaceAll(format, "%%", "")
+	for _, afterPercent := range strings.Split(format, "%")[1:] {
+		verb := strings.TrimLeft(afterPercent, "#+-.*[]0123456789")
+		if strings.HasPrefix(verb, "p") {
+			return true
+		}
+	}
+	return false
+}
+
+// classify returns the Class of a call of a library's function.
+func (b *builder) classify(c *callSite) Class {
+	path, pkg, name := c.fn.Pkg().Path(), c.fn.Pkg().Name(), c.fn.Name()
+	root, _, _ := strings.Cut(path, "/")
+	isStandard := !strings.Contains(root, ".")
+	isContext := func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }
+	switch {
+	case pkg == "rand", path == "os" && name == "Getpid":
+		return Random
+	case path == "time" && slices.Contains([]string{"Now", "Since", "Until"}, name), pkg == "timestamppb" && name == "Now":
+		return Clock
+	case slices.ContainsFunc(c.operands, isContext), root == "sync", root == "os":
+		return Opaque
+	case isStandard, slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name):
+		return Pure
+	case b.hasLongLivedReceiver(c):
+		return Opaque
+	}
+	return Computed
+}
+
+// hasLongLivedReceiver recognises a call such as s.generator.Next(), where s is
+// the declaration's receiver or a package variable. Such a receiver may have state.
+func (b *builder) hasLongLivedReceiver(c *callSite) bool {
+	if c.fn.Signature().Recv() == nil {
+		return false
+	}
+	v := b.object(leftmost(c.operands[0]))
+	return v != nil && (v == b.receiver || isGlobal(v))
+}
+
+// leftmost returns a of the expression a.b.c.
+func leftmost(e ast.Expr) ast.Expr {
+	if selector, ok := e.(*ast.SelectorExpr); ok {
+		return leftmost(selector.X)
+	}
+	return e
+}

@@ -1,0 +1,138 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"maps"
+)
+
+// This file walks loops. The body of a loop is walked once, inside a Loop node and a Choice node.
+
+func (b *builder) forStmt(s *ast.ForStmt) {
+	b.statement(s.Init)
+	counts := b.Counts(s)
+	var bounds []int
+	var comparison string
+	if limit := upperLimit(s); counts && limit != nil {
+		bounds = []int{b.value(limit.Y), b.value(limit.X)}
+		comparison = limit.Op.String()
+	}
+	choice := b.beginLoopChoice(zero) // the condition is added after the loop-carried variables
+	loop := b.within(Loop, func() {
+		if counts {
+			b.statement(s.Post)
+		} else if step, ok := s.Post.(*ast.IncDecStmt); ok { // the index stands for its item
+			b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
+		}
+		b.loopBody(s.Body, func() {
+			condition := b.value(s.Cond)
+			b.graph[choice.node].With[0] = condition
+		})
+	})
+	b.graph[loop].Start = b.place(s.Pos())
+	b.graph[loop].With = bounds
+	b.graph[loop].Text = comparison
+	b.endLoopChoice(choice)
+}
+
+// upperLimit returns the condition of `for …; i < n; i++` or `for …; i <= n; i++`, and nil for any other loop.
+func upperLimit(s *ast.ForStmt) *ast.BinaryExpr {
+	step, ok := s.Post.(*ast.IncDecStmt)
+	if !ok || step.Tok != token.INC {
+		return nil
+	}
+	condition, ok := s.Cond.(*ast.BinaryExpr)
+	if ok && (condition.Op == token.LSS || condition.Op == token.LEQ) {
+		return condition
+	}
+	return nil
+}
+
+func (b *builder) rangeStmt(s *ast.RangeStmt) {
+	collection := b.value(s.X)
+	choice := b.beginLoopChoice(collection)
+	loop := b.within(Loop, func() {
+		key, value := b.rangeVariables(s, collection)
+		b.loopBody(s.Body, func() {
+			b.assign(s.Key, key)
+			b.assign(s.Value, value)
+			if v := b.declaredReference(s.Value); v != nil {
+				b.elementOf[v] = b.referent(s.X)
+				b.initializers[v] = s.X
+			}
+		})
+	})
+	b.graph[loop].Start = b.place(s.Pos())
+	switch underlying(b.Info.TypeOf(s.X)).(type) {
+	case *types.Basic: // for range n
+		b.graph[loop].With = []int{collection}
+	case *types.Map:
+		b.graph[choice.node].Text = MapKey
+	}
+	b.endLoopChoice(choice)
+}
+
+// rangeVariables adds the nodes for the two variables of a range loop. The index of a list stands for its item.
+func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value int) {
+	element := func(form Form, text string) int {
+		return b.add(Node{Op: Element, Index: int(form), Text: text, In: []int{collection}})
+	}
+	t := underlying(b.Info.TypeOf(s.X))
+	_, isChannel := t.(*types.Chan)
+	_, isIterator := t.(*types.Signature)
+	name := lastName(s.Value)
+	switch {
+	case b.Counts(s):
+		value = b.addUnknown("the counter of a loop")
+	case isIterator:
+		key = element(Yielded, name)
+		return key, element(YieldedSecond, "")
+	case isChannel:
+		value = element(Received, name)
+	default:
+		value = element(Ranged, name)
+	}
+	if _, isMap := t.(*types.Map); isMap {
+		return element(Ranged, MapKey), value
+	}
+	return value, value
+}
+
+// loopBody walks the head of an iteration and then the body.
+func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
+	carried := b.addLoopCarried(body)
+	outerJumps, varsBefore := b.jumps, maps.Clone(b.vars)
+	b.jumps = nil
+	b.depth++
+	head()
+	b.statements(body.List)
+	b.depth--
+	paths := append(b.jumps, varsBefore, b.vars)
+	b.vars = b.join(Default, paths...)
+	b.jumps = outerJumps
+	for node, v := range carried {
+		b.graph[node].In = append(b.graph[node].In, b.vars[v])
+	}
+}
+
+// addLoopCarried adds a Default node for each outer variable that a loop's body assigns, and returns the
+// variables by node. The node's first input is the value before the loop. The caller adds the value after the body.
+func (b *builder) addLoopCarried(body *ast.BlockStmt) map[int]types.Object {
+	carried := map[int]types.Object{}
+	for n := range ast.Preorder(body) {
+		s, ok := n.(*ast.AssignStmt)
+		if !ok || s.Tok == token.DEFINE {
+			continue
+		}
+		for _, target := range s.Lhs {
+			v := b.object(target)
+			if before, defined := b.vars[v]; defined {
+				node := b.add(Node{Op: Default, In: []int{before}})
+				b.vars[v] = node
+				carried[node] = v
+			}
+		}
+	}
+	return carried
+}

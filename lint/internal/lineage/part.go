@@ -1,0 +1,141 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+)
+
+// This file adds composite literals, and the Part nodes for their fields and entries.
+
+// compositeLiteral adds a Mix of the form Record or List. An empty literal is a zero value.
+func (b *builder) compositeLiteral(e *ast.CompositeLit) int {
+	if len(e.Elts) == 0 {
+		return zero
+	}
+	t := b.Info.TypeOf(e)
+	fields, isStruct := underlying(t).(*types.Struct)
+	form := Record
+	var inputs []int
+	for i, element := range e.Elts {
+		var key ast.Expr
+		if keyed, ok := element.(*ast.KeyValueExpr); ok {
+			key, element = keyed.Key, keyed.Value
+		}
+		node := b.value(element)
+		as := func(to types.Type) int { return b.convert(node, b.Info.TypeOf(element), to) }
+		switch {
+		case key != nil && (isStruct || b.Info.TypeOf(key) == nil): // T{Name: x}; T may be unknown
+			node = b.fieldPart(t, lastName(key), as(b.Info.TypeOf(key)), e.Pos())
+		case key != nil: // map[K]V{k: x}
+			node = b.entryPart(key, as(elementType(t)))
+		case isStruct && i < fields.NumFields(): // T{x}
+			field := fields.Field(i)
+			node = b.fieldPart(t, field.Name(), as(field.Type()), e.Pos())
+		default: // []T{x}
+			node = as(elementType(t))
+			form = List
+		}
+		inputs = append(inputs, node)
+	}
+	return b.add(Node{Op: Mix, Index: int(form), In: inputs, Start: b.place(e.Pos())})
+}
+
+// entryPart adds the Part for a map's entry or a header.
+func (b *builder) entryPart(name ast.Expr, value int) int {
+	if text, ok := b.constant(name); ok {
+		return b.add(Node{Op: Part, Text: text, In: []int{value}, Start: b.place(name.Pos())})
+	}
+	return b.add(Node{Op: Part, In: []int{value, b.value(name)}})
+}
+
+// namedPart adds a Part with a fixed name.
+func (b *builder) namedPart(name string, value int) int {
+	return b.add(Node{Op: Part, Text: name, In: []int{value}})
+}
+
+// fieldPart adds the Part for a field of a struct. Holds is the field's name on the wire, or
+// "Order.ID" for the id of an Order. The Part for an embedded field is wrapped in a Mix of the form Embedded.
+func (b *builder) fieldPart(owner types.Type, name string, value int, at token.Pos) int {
+	n := Node{Op: Part, Text: name}
+	field, tag := lookupField(owner, name)
+	if field != nil {
+		n = b.fieldNode(Part, owner, field, at)
+	}
+	n.In = []int{value}
+	if field != nil && field.Embedded() {
+		part := b.add(n)
+		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promotedFields(field, 0), In: []int{part, value}})
+	}
+	n.Holds = wireName(tag)
+	if t := named(owner); t != nil && strings.EqualFold(name, "id") {
+		n.Holds = t.Obj().Name() + "." + name
+	}
+	return b.add(n)
+}
+
+// lookupField returns a field that a struct declares itself, with the field's tag, or nil.
+func lookupField(owner types.Type, name string) (field *types.Var, tag string) {
+	fields, ok := underlying(owner).(*types.Struct)
+	for i := 0; ok && i < fields.NumFields(); i++ {
+		if fields.Field(i).Name() == name {
+			return fields.Field(i), fields.Tag(i)
+		}
+	}
+	return nil, ""
+}
+
+// fieldNode returns a Field or a Part, still without inputs, for a field of a struct.
+func (b *builder) fieldNode(op Op, owner types.Type, field types.Object, at token.Pos) Node {
+	n := Node{Op: op, Text: field.Name()}
+	if t := named(owner); t != nil && b.isOwn(field) {
+		n.Key = TypeKey(t)
+	}
+	if n.Key != "" && embeddedStruct(field) != nil {
+		n.Index = int(Embedded)
+	}
+	if b.Types != nil {
+		n.Role = b.Types.FieldRole(field)
+	}
+	if n.Role != "" {
+		n.Start = b.place(at)
+	}
+	return n
+}
+
+// embeddedStruct returns the struct that a field embeds, or nil.
+func embeddedStruct(field types.Object) *types.Struct {
+	if v, ok := field.(*types.Var); !ok || !v.Embedded() {
+		return nil
+	}
+	fields, _ := underlying(field.Type()).(*types.Struct)
+	return fields
+}
+
+// maxEmbedding bounds the depth of embedded structs, because a struct may embed a pointer to itself.
+const maxEmbedding = 5
+
+// promotedFields returns the names that an embedded field promotes, in the format of [Node.Promotes].
+func promotedFields(field types.Object, depth int) (names string) {
+	fields := embeddedStruct(field)
+	if fields == nil || depth >= maxEmbedding {
+		return ""
+	}
+	for f := range fields.Fields() {
+		names += promotedEntry(f.Name()) + promotedFields(f, depth+1)
+	}
+	return names
+}
+
+// declaringStruct returns the struct that declares a selected field, which may be promoted.
+func declaringStruct(sel *types.Selection) types.Type {
+	t := sel.Recv()
+	indexes := sel.Index()
+	for _, i := range indexes[:len(indexes)-1] {
+		if fields, ok := underlying(t).(*types.Struct); ok {
+			t = fields.Field(i).Type()
+		}
+	}
+	return t
+}

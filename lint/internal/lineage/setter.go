@@ -1,0 +1,147 @@
+package lineage
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// This file models a setter: a library's function that puts an idempotency key or a header into a request.
+//
+//	params.SetIdempotencyKey(key)
+//	req.Header.Set("Idempotency-Key", key)
+
+// keyField is the name of the Part for a key that a setter assigns.
+const keyField = "IdempotencyKey"
+
+// mayBeSetter reports whether a callee has no body that could show what the callee sets.
+func (c *callSite) mayBeSetter() bool {
+	isAbstractProcedure := isAbstract(c.fn) && c.fn.Signature().Results().Len() == 0
+	return c.library || !c.resolved || isAbstractProcedure
+}
+
+// applySetter replaces the inputs of a setter's Call by Part nodes, and assigns those parts to the receiver.
+// It reports whether the callee is a setter that does nothing else.
+func (b *builder) applySetter(c *callSite, inputs []int) bool {
+	entry := b.Lookup(c.expr)
+	var parts []int
+	switch {
+	case entry.Has(catalog.SetKey):
+		parts = b.cataloguedParts(c, entry, inputs)
+	case isNamedLikeKeySetter(c.expr):
+		last := len(inputs) - 1
+		inputs[last] = b.namedPart(keyField, inputs[last])
+		parts = inputs[last:]
+	default:
+		return false
+	}
+	if entry.Has(catalog.Mutate) { // the callee also sends the request
+		return false
+	}
+	receiver := b.changedReceiver(c)
+	if receiver == nil {
+		return true
+	}
+	for _, part := range parts {
+		if b.Info.Types[c.expr].IsVoid() {
+			b.updateWithAliases(receiver, part)
+		} else {
+			b.update(b.referent(receiver), part)
+		}
+	}
+	return true
+}
+
+// isNamedLikeKeySetter recognises a call such as SetIdempotencyKey(key) or WithIdempotencyKey(key).
+func isNamedLikeKeySetter(e *ast.CallExpr) bool {
+	name := strings.TrimPrefix(lastName(e.Fun), "With")
+	name = strings.TrimPrefix(name, "Set")
+	return len(e.Args) > 0 && catalog.IsKeyField(name)
+}
+
+// cataloguedParts replaces the inputs that the catalogue describes by Part nodes, and returns those nodes.
+// Argument i of the catalogue is input i+1, because input 0 is the receiver.
+func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int) (parts []int) {
+	nameArg, hasName := entry.Args[catalog.Key]
+	valueArg, hasValue := entry.Args[catalog.Value]
+	takesPairs := entry.Notes[note.Pairs] != ""
+	switch {
+	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
+		for i := nameArg + 1; i+1 < len(inputs); i += 2 {
+			part := b.entryPart(c.operands[i], inputs[i+1])
+			inputs[i], inputs[i+1] = zero, part
+			parts = append(parts, part)
+		}
+		return parts
+	case hasValue && valueArg >= 0 && valueArg+1 < len(inputs): // SetKey(value)
+		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueArg+1])
+		inputs[valueArg+1] = part
+		return []int{part}
+	}
+	return inputs[1:] // SetHeaders(headers)
+}
+
+// changedReceiver returns the expression that a setter changes, or nil if the setter only returns a new value.
+// In a chain such as r.SetHeader(…).SetHeader(…), each setter changes r.
+func (b *builder) changedReceiver(c *callSite) ast.Expr {
+	receiver := c.operands[0]
+	if !b.Info.Types[c.expr].IsValue() {
+		return receiver
+	}
+	for b.referent(receiver) == nil {
+		previous, ok := ast.Unparen(receiver).(*ast.CallExpr)
+		if !ok {
+			break
+		}
+		receiver = b.chainedReceiver(previous)
+		if receiver == nil {
+			return nil
+		}
+	}
+	_, isDeclared := b.object(c.expr.Fun).(*types.Func)
+	if isDeclared && !isReference(b.Info.TypeOf(receiver)) { // the setter works on a copy
+		return nil
+	}
+	return receiver
+}
+
+// chainedReceiver returns x of a call x.M(…) whose result has the type of x, or nil.
+func (b *builder) chainedReceiver(call *ast.CallExpr) ast.Expr {
+	selector, ok := call.Fun.(*ast.SelectorExpr)
+	result := b.Info.TypeOf(call)
+	if ok && result != nil && types.Identical(b.Info.TypeOf(selector.X), result) {
+		return selector.X
+	}
+	return nil
+}
+
+// updateWithAliases assigns a setter's part to the receiver. A receiver that comes from a call or a literal may
+// be an alias of any key carrier in that expression, so each of those carriers gets an unknown part.
+func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
+	origin := receiver
+	if target := b.referent(receiver); target != nil {
+		b.update(target, part)
+		origin = b.initializers[b.object(target)]
+		if origin == nil || b.referent(origin) != nil {
+			return
+		}
+	}
+	for n := range ast.Preorder(origin) {
+		id, ok := n.(*ast.Ident)
+		if ok && b.referent(id) != nil && b.isKeyCarrier(b.Info.TypeOf(id)) {
+			unknown := b.addUnknown("a change of " + types.ExprString(origin))
+			b.update(id, b.namedPart(b.graph[part].Text, unknown))
+		}
+	}
+}
+
+// isKeyCarrier reports whether a type, or the element of a slice type, is a [Carrier].
+func (b *builder) isKeyCarrier(t types.Type) bool {
+	if slice, ok := underlying(t).(*types.Slice); ok {
+		t = slice.Elem()
+	}
+	return b.holdsOf(t) == Carrier
+}
