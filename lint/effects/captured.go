@@ -4,162 +4,178 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// An access is one use of a local variable, or of one of its fields.
-type access struct {
-	variable types.Object
-	path     string    // such as "order.ID"
-	at       token.Pos // where the access takes effect
-	block    ast.Node  // the innermost one around the access
-	reads    bool
-	writes   bool
-	lends    bool // gives the address to code that may write
-	passes   bool // gives a pointer variable to a function
+// This file finds the variables that a step of pavedroad shares with the code after it. A resumed
+// request skips its completed steps, so such a variable then has another value:
+//
+//	var id string
+//	idempotency.Step(ctx, "create", func(…) error { id = insert(); return nil })
+//	charge(id)
+
+// A captureAnalysis examines the variables that one step captures.
+type captureAnalysis struct {
+	*source
+	decl     *ast.FuncDecl
+	accesses []access  // of the whole declaration
+	stepEnd  token.Pos // the end of the call that runs the step
 }
 
-func (a access) covers(b access) bool {
-	return a.variable == b.variable && strings.HasPrefix(b.path+".", a.path+".")
-}
-
-func encloses(n ast.Node, at token.Pos) bool { return n.Pos() <= at && at <= n.End() }
-
-// noteCaptured notes an outer variable that the function literal of a step writes, and that is read after the step.
-func (w *walker) noteCaptured(site *Site, call *ast.CallExpr) {
-	if site.Notes[note.Role] != note.RoleTx || len(site.Args) == 0 || w.declaration == nil {
+// noteCaptures notes the captured variables on the site of a call, if the call runs a function literal as a step.
+func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
+	decl := w.decl.syntax
+	if site.Notes[note.Role] != note.RoleTx || len(site.Args) == 0 || decl == nil {
 		return
 	}
-	step := w.literalOf(site.Args[len(site.Args)-1])
-	if step == nil {
-		return
-	}
-	site.Notes = maps.Clone(site.Notes) // the catalogue shares its maps
-	all := w.accesses()
-	for i, a := range all {
-		isCaptured := encloses(step, a.at) && !encloses(step, a.variable.Pos())
-		switch {
-		case !isCaptured || !isReadAfter(call.End(), a, all):
-		case a.writes, a.lends && w.isUnset(a.variable, all[:i]):
-			site.Notes[note.WritesOuter] = a.path
-			return
-		case (a.lends || a.passes) && w.readsOmittedField(call.End(), a, all):
-			site.Notes[note.WritesOuter] = a.path
-			return
-		case w.isFreshID(a.variable):
-			site.Notes[note.FreshOuter] = a.variable.Name()
-		case a.lends:
-			site.Notes[note.LendsOuter] = a.path
+	step := site.Args[len(site.Args)-1]
+	for literal, key := range w.summary.literals {
+		if step.Kind == FuncRef && step.Text == key {
+			c := captureAnalysis{source: w.source, decl: decl, accesses: accessesIn(w.source, decl), stepEnd: call.End()}
+			c.note(site, literal)
 		}
 	}
 }
 
-func (w *walker) literalOf(v Value) *ast.FuncLit {
-	for literal, key := range w.summarizer.literals {
-		if v.Kind == FuncRef && key == v.Text {
-			return literal
+// note adds notes for the variables that the step captures and that later code reads.
+// The first write ends the search.
+func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
+	for i, a := range c.accesses {
+		isCaptured := encloses(step, a.at) && !encloses(step, a.variable.Pos())
+		if !isCaptured || !c.isReadAfterStep(a) {
+			continue
+		}
+		switch {
+		case c.isWrite(a, c.accesses[:i]):
+			site.setNote(note.WritesOuter, a.path)
+			return
+		case c.holdsRandomID(a.variable):
+			site.setNote(note.FreshOuter, a.variable.Name())
+		case a.takesAddress:
+			site.setNote(note.LendsOuter, a.path)
+		}
+	}
+}
+
+// isWrite reports whether an access writes, or hands out a pointer to a value that nothing else sets.
+func (c captureAnalysis) isWrite(a access, earlier []access) bool {
+	switch {
+	case a.writes:
+		return true
+	case a.takesAddress && c.isUnset(a.variable, earlier):
+		return true
+	}
+	return a.mayWrite() && c.readsOmittedField(a)
+}
+
+// isReadAfterStep reports whether code after the step reads an accessed path before an assignment replaces it.
+func (c captureAnalysis) isReadAfterStep(inStep access) bool {
+	return slices.ContainsFunc(c.accesses, func(read access) bool {
+		overlaps := read.covers(inStep) || inStep.covers(read)
+		if !read.reads || read.at <= c.stepEnd || !overlaps {
+			return false
+		}
+		replaces := func(a access) bool {
+			dominatesRead := c.stepEnd <= a.at && a.at < read.at && encloses(a.block, read.at)
+			coversEither := a.covers(inStep) || a.covers(read)
+			return dominatesRead && !a.reads && coversEither
+		}
+		return !slices.ContainsFunc(c.accesses, replaces)
+	})
+}
+
+// isUnset reports whether a variable is declared without a value, and has no earlier access.
+func (c captureAnalysis) isUnset(variable types.Object, earlier []access) bool {
+	isZero := containsNode(c.decl, func(spec *ast.ValueSpec) bool {
+		return len(spec.Values) == 0 && encloses(spec, variable.Pos())
+	})
+	return isZero && !slices.ContainsFunc(earlier, func(a access) bool { return a.variable == variable })
+}
+
+// readsOmittedField reports whether code after the step reads a field that can only have been
+// set through a pointer that the step hands out:
+//
+//	order := Order{Total: total}
+//	Step(…, func(…) error { return insert(&order) })
+//	charge(order.ID)
+func (c captureAnalysis) readsOmittedField(pointer access) bool {
+	value := c.initialValue(pointer.variable)
+	if address, ok := value.(*ast.UnaryExpr); ok {
+		value = address.X
+	}
+	literal, ok := value.(*ast.CompositeLit)
+	if !ok {
+		return false
+	}
+	return slices.ContainsFunc(c.accesses, func(read access) bool {
+		if !read.reads || read.at < c.stepEnd || !pointer.covers(read) {
+			return false
+		}
+		path := strings.Split(read.path, ".")
+		isField := len(path) > 1
+		return isField && !setsField(literal, path[1]) && !c.maySetOutsideStep(pointer, read)
+	})
+}
+
+// maySetOutsideStep reports whether code before the pointer's block, or between the step
+// and a read, may write the path of that read.
+func (c captureAnalysis) maySetOutsideStep(pointer, read access) bool {
+	return slices.ContainsFunc(c.accesses, func(a access) bool {
+		isBetween := c.stepEnd < a.at && a.at < read.at
+		isOutside := a.at < pointer.block.Pos() || isBetween
+		return isOutside && a.covers(read) && a.mayWrite()
+	})
+}
+
+// setsField reports whether a struct literal sets a field. A literal without keys sets all fields.
+func setsField(literal *ast.CompositeLit, field string) bool {
+	return slices.ContainsFunc(literal.Elts, func(element ast.Expr) bool {
+		pair, isKeyed := element.(*ast.KeyValueExpr)
+		return !isKeyed || types.ExprString(pair.Key) == field
+	})
+}
+
+// initialValue returns the e of `variable := e`, or nil.
+func (c captureAnalysis) initialValue(variable types.Object) ast.Expr {
+	declares := func(name ast.Expr) bool { return name.Pos() == variable.Pos() }
+	for n := range ast.Preorder(c.decl) {
+		assignment, ok := n.(*ast.AssignStmt)
+		if !ok {
+			continue
+		}
+		if i := slices.IndexFunc(assignment.Lhs, declares); 0 <= i && i < len(assignment.Rhs) {
+			return assignment.Rhs[i]
 		}
 	}
 	return nil
 }
 
-// isReadAfter reports whether code after a position reads what was written, before an assignment replaces it.
-func isReadAfter(start token.Pos, written access, all []access) bool {
-	for _, read := range all {
-		overlaps := read.covers(written) || written.covers(read)
-		replaces := func(a access) bool {
-			precedes := start <= a.at && a.at < read.at && encloses(a.block, read.at)
-			return precedes && !a.reads && (a.covers(written) || a.covers(read))
-		}
-		if read.reads && read.at > start && overlaps && !slices.ContainsFunc(all, replaces) {
-			return true
-		}
-	}
-	return false
-}
-
-// isUnset reports whether a variable is declared without a value, and has no earlier access.
-func (w *walker) isUnset(variable types.Object, earlier []access) bool {
-	for n := range ast.Preorder(w.declaration) {
-		if spec, ok := n.(*ast.ValueSpec); ok && len(spec.Values) == 0 && encloses(spec, variable.Pos()) {
-			return !slices.ContainsFunc(earlier, func(a access) bool { return a.variable == variable })
-		}
-	}
-	return false
-}
-
-// accesses returns those of the declaration that is walked. Its receiver is left out.
-func (w *walker) accesses() (all []access) {
-	ast.PreorderStack(w.declaration, nil, func(n ast.Node, stack []ast.Node) bool {
-		id, _ := n.(*ast.Ident)
-		v, ok := w.info().Uses[id].(*types.Var)
-		if ok && !v.IsField() && w.declaration.Name.Pos() < v.Pos() && v.Pos() < w.declaration.End() {
-			all = append(all, w.accessAt(id, stack))
-		}
-		return true
-	})
-	return all
-}
-
-func (w *walker) accessAt(id *ast.Ident, stack []ast.Node) access {
-	a := access{variable: w.info().Uses[id], path: id.Name, at: id.Pos(), block: w.declaration, reads: true}
-	for _, n := range stack {
-		switch n.(type) {
-		case *ast.BlockStmt, *ast.CaseClause, *ast.CommClause:
-			a.block = n
-		}
-	}
-	operand, isElement := ast.Expr(id), false
-	for i, parent := range slices.Backward(stack) {
-		switch parent := parent.(type) {
-		case *ast.ParenExpr, *ast.StarExpr:
-		case *ast.SelectorExpr:
-			if _, isField := w.info().Uses[parent.Sel].(*types.Var); isField && !isElement {
-				a.path += "." + parent.Sel.Name
-			}
-		case *ast.IndexExpr:
-			if parent.X != operand {
-				return a
-			}
-			isElement = true
-		default:
-			w.classifyAccess(&a, operand, parent, stack[max(i-1, 0)])
-			a.reads = a.reads || isElement // the other elements stay
-			return a
-		}
-		operand = parent.(ast.Expr)
-	}
-	return a
-}
-
-func (w *walker) classifyAccess(a *access, operand ast.Expr, parent, grandparent ast.Node) {
-	switch parent := parent.(type) {
-	case *ast.AssignStmt:
-		if slices.Contains(parent.Lhs, operand) {
-			a.writes, a.at = true, parent.End()
-			a.reads = parent.Tok != token.ASSIGN && parent.Tok != token.DEFINE
-		}
-	case *ast.CallExpr:
-		_, isPointer := a.variable.Type().(*types.Pointer)
-		a.passes = isPointer && a.path == a.variable.Name()
-	case *ast.IncDecStmt:
-		a.writes = true
-	case *ast.UnaryExpr:
-		a.lends = parent.Op == token.AND
-		if a.lends && w.fillsArguments(grandparent) {
-			a.writes, a.reads = true, false
-		}
-	}
-}
-
-func (w *walker) fillsArguments(n ast.Node) bool {
-	call, ok := n.(*ast.CallExpr)
-	if !ok || w.callee(call) == nil {
+// holdsRandomID reports whether a variable is declared with a random id. An id from within
+// a function literal does not count, because the result of a step is stored.
+func (c captureAnalysis) holdsRandomID(variable types.Object) bool {
+	value := c.initialValue(variable)
+	if value == nil {
 		return false
 	}
-	return slices.Contains([]string{"Scan", "StructScan", "GetContext", "SelectContext", "Decode", "Unmarshal"}, w.callee(call).Name())
+	found := false
+	ast.Inspect(value, func(n ast.Node) bool {
+		if call, ok := n.(*ast.CallExpr); ok && makesRandomID(c.callee(call)) {
+			found = true
+		}
+		_, isLiteral := n.(*ast.FuncLit)
+		return !isLiteral
+	})
+	return found
+}
+
+func makesRandomID(f types.Object) bool {
+	if f == nil || f.Pkg() == nil {
+		return false
+	}
+	return isOneOf(f.Pkg().Name()+"."+f.Name(),
+		"uuid.New", "uuid.NewString", "uuid.NewRandom", "uuid.NewV4", "uuid.NewV7",
+		"ulid.Make", "xid.New", "ksuid.New", "rand.Text")
 }

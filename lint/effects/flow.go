@@ -3,128 +3,85 @@ package effects
 import (
 	"go/ast"
 	"go/types"
-	"slices"
 )
 
-func (w *walker) put(f Flow) { w.out.Flows = append(w.out.Flows, f) }
+// A flowRecorder records the assignments of one function that the linker needs to resolve
+// dynamic calls. This file handles the flows into types, flow_slot.go the flows of functions
+// and channels, and flow_store.go the stores of interfaces and SQL statements.
+//
+// In its methods, the expression e is the assigned operand, and v is its abstract value.
+type flowRecorder struct {
+	*source
+	table   *typeTable
+	out     *Package
+	body    *bodyBuilder
+	fn      *Func
+	results callResults
+}
 
-// flow notes what is put into a variable.
-func (w *walker) flow(into types.Object, value ast.Expr, v Value) {
-	if into == nil {
+func (r *flowRecorder) add(f Flow) { r.out.Flows = append(r.out.Flows, f) }
+
+// intoGlobal records an assignment to a package variable, which may be blank.
+func (r *flowRecorder) intoGlobal(variable types.Object, e ast.Expr, v Value) {
+	if variable == nil {
 		return
 	}
-	w.flowType(into.Type(), value, v)
-	if into.Name() != "_" {
-		w.store(qualified(into), into.Type(), value, v, "")
+	r.intoType(variable.Type(), e, v)
+	if variable.Name() != "_" {
+		r.store(qualified(variable), variable.Type(), e, v, "")
 	}
-	if w.isGlobal(into) {
-		w.fill(qualified(into), into.Type(), v)
+	if isGlobal(variable) {
+		r.intoSlot(qualified(variable), variable.Type(), v)
 	}
 }
 
-// flow2 notes what is assigned to an expression of a type.
-func (w *walker) flow2(into types.Type, lhs, value ast.Expr, v Value) {
-	if id, ok := ast.Unparen(lhs).(*ast.Ident); ok && id.Name == "_" {
-		return
-	}
-	w.flowType(into, value, v)
-}
-
-// flowType notes what is put into something of a type: a value into an
-// interface, or a function into a named function type.
-func (w *walker) flowType(into types.Type, value ast.Expr, v Value) {
-	if into == nil {
-		return
-	}
-	if n := named(into); n != nil && v.Kind == FuncRef && v.Iface == nil {
-		if _, ok := n.Underlying().(*types.Signature); ok {
-			w.put(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text, Typed: true})
+// intoType records an assignment to a target of an interface type or a named function type.
+// It ignores other targets, and nil.
+func (r *flowRecorder) intoType(target types.Type, e ast.Expr, v Value) {
+	isStaticFunc := v.Kind == FuncRef && v.Iface == nil
+	if n := named(target); n != nil && isStaticFunc {
+		if _, isFuncType := n.Underlying().(*types.Signature); isFuncType {
+			r.add(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text, Typed: true})
 		}
 	}
-	w.convert(into, w.info().TypeOf(value))
+	r.convert(target, r.typeOf(e))
 }
 
-// convert notes that a value of one type becomes one of an interface type.
-func (w *walker) convert(into, from types.Type) {
-	if into == nil || from == nil || !isInterface(into) || types.Identical(into, from) {
-		return
-	}
-	if i, ok := into.Underlying().(*types.Interface); !ok || i.NumMethods() == 0 || isError(into) {
+// convert records the conversion of a type to an interface with methods.
+func (r *flowRecorder) convert(target, from types.Type) {
+	if !isDispatchInterface(target) || from == nil || types.Identical(target, from) {
 		return
 	}
 	if !isInterface(from) && !hasMethods(from) {
 		return
 	}
-	to, r := w.interfaceRef(into), ref(from)
+	into := r.table.interfaceRef(target)
+	fromRef := ref(from)
 	if isInterface(from) {
-		r = w.interfaceRef(from)
-	} else if n := named(from); n != nil && !w.Own(pkgPath(n.Obj())) && !w.library(n) {
-		// A library's type of which nothing is known: still known to be there.
-		w.put(Flow{Into: to, From: &r})
-		return
+		fromRef = r.table.interfaceRef(from)
+	} else if n := named(from); !r.isOwn(n.Obj()) {
+		r.table.addLibraryType(n)
 	}
-	w.put(Flow{Into: to, From: &r})
+	r.add(Flow{Into: into, From: &fromRef})
 }
 
-func hasMethods(t types.Type) bool {
-	n := named(t)
-	if n == nil {
+// convertTuple records the conversions of a call's results to parameters or other results.
+func (r *flowRecorder) convertTuple(targets, from *types.Tuple) {
+	for i := range min(targets.Len(), from.Len()) {
+		r.convert(targets.At(i).Type(), from.At(i).Type())
+	}
+}
+
+// isDispatchInterface reports whether a type is an interface with methods, other than error.
+func isDispatchInterface(t types.Type) bool {
+	if !isInterface(t) || isError(t) {
 		return false
 	}
-	return types.NewMethodSet(types.NewPointer(n)).Len() > 0
+	return t.Underlying().(*types.Interface).NumMethods() > 0
 }
 
-// interfaceRef names an interface type, and notes its methods if nobody else
-// does.
-func (s *summarizer) interfaceRef(t types.Type) Ref {
-	r := ref(t)
-	if isTypeParam(t) {
-		return Ref{Name: text(t)}
-	}
+// hasMethods reports whether a type is T or *T, for a named type T with methods.
+func hasMethods(t types.Type) bool {
 	n := named(t)
-	if s.seen["interface "+r.Name] || n != nil && n.Obj().Pkg() == s.pkg.Types {
-		return r
-	}
-	s.seen["interface "+r.Name] = true
-	if n != nil {
-		s.out.Interfaces = append(s.out.Interfaces, s.interfaceOf(n.Origin()))
-	} else if i, ok := t.Underlying().(*types.Interface); ok {
-		s.out.Interfaces = append(s.out.Interfaces, &Interface{Name: r.Name, Methods: methodsOf(i)})
-	}
-	return r
-}
-
-func (s *summarizer) interfaceOf(n *types.Named) *Interface {
-	out := &Interface{Name: qualified(n.Obj()), Generic: n.TypeParams().Len()}
-	if i, ok := n.Underlying().(*types.Interface); ok {
-		out.Methods = methodsOf(i)
-	}
-	return out
-}
-
-func methodsOf(i *types.Interface) []string {
-	var out []string
-	for m := range i.NumMethods() {
-		out = append(out, signature(i.Method(m)))
-	}
-	slices.Sort(out)
-	return out
-}
-
-// ownType names a type if it, or what it points to or holds, is a named one of
-// the repository.
-func (s *summarizer) ownType(t types.Type) string {
-	for range 3 {
-		if t == nil {
-			return ""
-		}
-		if n := named(t); n != nil {
-			if n.Obj().Pkg() != nil && s.Own(n.Obj().Pkg().Path()) {
-				return qualified(n.Obj())
-			}
-			return ""
-		}
-		t = elem(t)
-	}
-	return ""
+	return n != nil && pointerMethods(n).Len() > 0
 }

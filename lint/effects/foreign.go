@@ -1,90 +1,127 @@
 package effects
 
 import (
-	"go/ast"
 	"go/types"
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 	"github.com/evctl/evctl/lint/load"
 )
 
-// foreign walks a call of a library's function that is not known: it may run
-// the functions it is given, or wait for those that it was given before.
-func (w *walker) foreign(f *types.Func, recv Value, args []Value, call *ast.CallExpr) Value {
-	if f.Name() == "Wait" { // of sync.WaitGroup, errgroup.Group and their like
-		w.site(Site{Pos: w.position(call.Pos()), Effects: []catalog.Effect{catalog.Await}})
+// A foreignRecorder handles calls of library functions that the catalogue does not know.
+// It guesses their effects from their names and signatures.
+type foreignRecorder struct {
+	*source
+	libs  *libraries
+	body  *bodyBuilder
+	flows *flowRecorder
+	keys  keyRecorder
+}
+
+// call adds the sites of a call, and returns a result that is made of the call's operands.
+func (r foreignRecorder) call(c staticCall) Value {
+	pos := r.position(c.syntax.Pos())
+	if c.callee.Name() == "Wait" { // such as sync.WaitGroup and errgroup.Group
+		r.body.addAwait(pos)
 	}
-	if w.reading(pkgPath(f)) == load.TooLarge {
-		w.site(Site{Pos: w.position(call.Pos()), Notes: map[string]string{note.Unread: f.Origin().FullName()}})
-	} else {
-		w.uncatalogued(f, call)
+	if suspicion := r.suspectedEffect(c.callee); suspicion != "" {
+		r.body.addNoteSite(pos, suspicion, c.callee.Origin().FullName())
 	}
-	w.noteChain(f, call)
-	w.foreignKey(f, recv, args, call)
-	how, runs := runsArguments(f)
-	for i, v := range args {
-		t := w.info().TypeOf(call.Args[i])
-		_, isFunc := underlying(t).(*types.Signature)
-		if !runs {
-			w.fill(valueflow.Param(f.Origin().FullName(), i), t, v) // no known call takes it from there
-		} else if v.Kind == FuncRef || isFunc && (v.Kind == Param || v.Kind == Local) || isTask(t) && v.Kind != Unknown {
-			site := Site{Pos: w.position(call.Pos()), Func: v.Text, How: how}
-			if v.Kind != FuncRef {
-				site.Func, site.Called = "", v
-			} else if v.Iface != nil {
-				site.Func, site.Iface, site.Method = "", v.Iface, v.Text
-			}
-			if i := w.site(site); how == Go {
-				w.noteGoroutine(i)
+	if control := chainControl(c.callee); control != "" {
+		r.body.addNoteSite(pos, control, "true")
+	}
+	r.keys.foreignCall(c)
+	r.recordCallbacks(c, pos)
+
+	operands := append([]Value{c.recv}, c.args...)
+	result := Value{Parts: knownParts(operands...)}
+	if isRouter(r.typeOf(c.syntax)) { // each router needs an identity
+		result.Kind = Local
+		result.Text = r.globalPlace(c.syntax)
+	}
+	return result
+}
+
+// recordCallbacks adds a call site for each function that the callee is likely to run.
+// If the callee only registers its arguments, they flow into its parameters.
+func (r foreignRecorder) recordCallbacks(c staticCall, pos evctl.Position) {
+	how, runs := runsArguments(c.callee)
+	for i, v := range c.args {
+		t := r.typeOf(c.syntax.Args[i])
+		switch {
+		case !runs:
+			r.flows.intoSlot(valueflow.Param(c.callee.Origin().FullName(), i), t, v)
+		case isCallback(t, v):
+			site := siteCalling(v, pos)
+			site.How = how
+			index := r.body.addSite(site)
+			if how == Go {
+				r.body.noteGoroutine(index)
 			}
 		}
 	}
-	v := Value{Parts: parts(append([]Value{recv}, args...))}
-	if isRouter(w.info().TypeOf(call)) { // tells the routers of a function apart
-		v.Kind, v.Text = Local, w.pkg.Path+"/"+w.place(call)
-	}
-	return v
 }
 
-// runsArguments reports whether a library's function is likely to run the
-// functions it is given before it returns, beside it or after a delay, and not to keep them
-// for events to come.
-func runsArguments(f *types.Func) (How, bool) {
+// isCallback reports whether an argument of type t is a function that the linker may resolve.
+func isCallback(t types.Type, v Value) bool {
+	switch v.Kind {
+	case Unknown:
+		return false
+	case FuncRef:
+		return true
+	case Param, Local:
+		_, isFunc := underlying(t).(*types.Signature)
+		return isFunc
+	}
+	return isTask(t)
+}
+
+// runsArguments guesses from its name whether and how a function runs its function arguments.
+// A function that registers them for future events does not run them.
+func runsArguments(f *types.Func) (how How, runs bool) {
 	name := strings.ToLower(f.Name())
 	switch {
 	case name == "go" || name == "submit":
 		return Go, true
 	case strings.HasPrefix(name, "afterfunc"):
 		return Later, true
-	case strings.HasPrefix(name, "schedule"):
-		return Later, false
+	case name == "once":
+		return Now, true
 	}
-	for _, prefix := range []string{"handle", "register", "subscribe", "consume", "route", "use", "on", "add", "get", "post", "put",
-		"patch", "delete", "new", "with", "set", "notify", "listen", "serve", "provide", "invoke", "hook", "append", "middleware", "describe", "context",
-		"store", "loadorstore"} {
-		if strings.HasPrefix(name, prefix) && name != "once" {
-			return Now, false
-		}
-	}
-	return Now, true
+	registers := hasAnyPrefix(name,
+		"handle", "register", "subscribe", "consume", "route", "use", "on", "add", "get", "post",
+		"put", "patch", "delete", "new", "with", "set", "notify", "listen", "serve", "provide", "invoke",
+		"hook", "append", "middleware", "describe", "context", "store", "loadorstore", "schedule")
+	return Now, !registers
 }
 
-// mayPay reports whether a library's function is about money by its full name, can fail, and may send HTTP.
-func (w *walker) mayPay(f *types.Func) bool {
-	seen := map[*types.Package]bool{}
-	var sends func(*types.Package) bool
-	sends = func(p *types.Package) bool {
-		if seen[p] || isStandard(p.Path()) {
-			return p.Path() == "net/http"
-		}
-		seen[p] = true
-		return slices.ContainsFunc(p.Imports(), sends)
+// suspectedEffect returns the note for a function that may publish, write or pay, and otherwise "".
+func (r foreignRecorder) suspectedEffect(f *types.Func) string {
+	path := pkgPath(f)
+	if r.reading(path) == load.TooLarge {
+		return note.Unread
 	}
-	return canFail(f) && note.IsAboutMoney(f.FullName()) && sends(f.Pkg())
+	isTelemetry := hasAnyPrefix(path, "go.opentelemetry.io/", "github.com/prometheus/")
+	if isTelemetry || isStandard(path) {
+		return ""
+	}
+	owner := strings.TrimSuffix(f.Origin().FullName(), f.Name()) // import path and receiver type
+	shortOwner := owner[strings.LastIndexByte(owner, '/')+1:]
+	switch {
+	case valueflow.Publishes(shortOwner, f.Name()):
+		return note.Library
+	case valueflow.Stores(owner, f.Name()):
+		if r.libs.isInCataloguedModule(f) {
+			return "" // the catalogue lists all writes of the module
+		}
+		return note.MayStore
+	case canFail(f) && note.IsAboutMoney(f.FullName()) && importsHTTP(f.Pkg(), map[*types.Package]bool{}):
+		return note.MayPay
+	}
+	return ""
 }
 
 // canFail reports whether the last result of a function is an error, perhaps of a library's own type.
@@ -94,5 +131,15 @@ func canFail(f *types.Func) bool {
 		return false
 	}
 	last := results.At(results.Len() - 1).Type()
-	return strings.HasSuffix(last.String(), "Error") || types.AssignableTo(last, types.Universe.Lookup("error").Type())
+	errorType := types.Universe.Lookup("error").Type()
+	return strings.HasSuffix(last.String(), "Error") || types.AssignableTo(last, errorType)
+}
+
+// importsHTTP reports whether a package imports net/http, directly or through other libraries.
+func importsHTTP(p *types.Package, visited map[*types.Package]bool) bool {
+	if visited[p] || isStandard(p.Path()) {
+		return p.Path() == "net/http"
+	}
+	visited[p] = true
+	return slices.ContainsFunc(p.Imports(), func(imported *types.Package) bool { return importsHTTP(imported, visited) })
 }

@@ -1,7 +1,6 @@
 package effects
 
 import (
-	"fmt"
 	"go/ast"
 	"go/token"
 	"go/types"
@@ -11,196 +10,135 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A guard says that an expression has, or has not, a constant value at a range of sites.
+// maxGuards bounds the tests of one expression that are compared.
+const maxGuards = 32
+
+// A guard is a path condition on a range of sites: an expression equals a constant, or
+// differs from it. With guards, the linker finds sites that exclude each other:
+//
+//	if mode == "sync" { publish() }
+//	if mode != "sync" { enqueue() }
 type guard struct {
 	subject  ast.Expr
-	value    string
+	value    string // the constant; "true" if the subject is a whole condition
 	equal    bool
 	inLoop   bool
-	from, to int
+	from, to int // the indexes of the guarded sites, without to
 }
 
-// guarded walks code that runs only if a condition has an outcome.
-func (w *walker) guarded(cond ast.Expr, holds bool, walk func()) {
-	from := len(w.fn.Sites)
-	if walk(); from < len(w.fn.Sites) {
-		w.addGuards(cond, holds, from)
+// A guardRecorder collects the guards of one function, and writes them as notes of its sites.
+type guardRecorder struct {
+	*source
+	body   *bodyBuilder
+	decl   *ast.FuncDecl // nil in an initializer
+	guards []guard
+}
+
+// under runs walk, for code that runs only if a condition has the given result.
+func (r *guardRecorder) under(cond ast.Expr, result bool, walk func()) {
+	from := r.body.nextSite()
+	walk()
+	if from < r.body.nextSite() {
+		r.add(cond, result, from)
 	}
 }
 
-// addGuards records what follows from the outcome of a condition, for the sites since an index.
-func (w *walker) addGuards(cond ast.Expr, holds bool, from int) {
-	g := guard{ast.Unparen(cond), "true", holds, w.loops > 0, from, len(w.fn.Sites)}
-	switch e := g.subject.(type) {
-	case *ast.UnaryExpr:
-		if e.Op == token.NOT {
-			w.addGuards(e.X, !holds, from)
-			return
-		}
-	case *ast.BinaryExpr:
-		x, y := e.X, e.Y
+// add records the guards that follow from the result of a condition, for the sites from an index
+// on. It normalizes comparisons to == and <, so that opposite tests get the same subject.
+func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
+	cond = ast.Unparen(cond)
+	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
+		r.add(not.X, !result, from)
+		return
+	}
+	g := guard{subject: cond, value: "true", equal: result, inLoop: r.body.inLoop(), from: from, to: r.body.nextSite()}
+	if e, ok := cond.(*ast.BinaryExpr); ok {
 		switch e.Op {
 		case token.LAND, token.LOR:
-			if holds == (e.Op == token.LAND) {
-				w.addGuards(x, holds, from)
-				w.addGuards(y, holds, from)
+			if decidesBoth := result == (e.Op == token.LAND); decidesBoth {
+				r.add(e.X, result, from)
+				r.add(e.Y, result, from)
 			}
 		case token.EQL, token.NEQ:
-			if w.literalValue(x) != "" {
-				x, y = y, x
-			}
-			if t := w.info().TypeOf(x); t == nil || isError(t) { // errors are followed by their sites
-				return
-			}
-			g.subject, g.equal = &ast.BinaryExpr{X: x, Op: token.EQL, Y: y}, holds == (e.Op == token.EQL)
-			if value := w.literalValue(y); value != "" {
-				g.subject, g.value = ast.Unparen(x), value
-			}
+			r.addEquality(g, e)
+			return
 		case token.LSS, token.GEQ:
-			g.subject, g.equal = &ast.BinaryExpr{X: x, Op: token.LSS, Y: y}, holds == (e.Op == token.LSS)
+			g.subject = &ast.BinaryExpr{X: e.X, Op: token.LSS, Y: e.Y}
+			g.equal = result == (e.Op == token.LSS)
 		case token.GTR, token.LEQ:
-			g.subject, g.equal = &ast.BinaryExpr{X: y, Op: token.LSS, Y: x}, holds == (e.Op == token.GTR)
+			g.subject = &ast.BinaryExpr{X: e.Y, Op: token.LSS, Y: e.X}
+			g.equal = result == (e.Op == token.GTR)
 		}
 	}
-	w.guards = append(w.guards, g)
+	r.guards = append(r.guards, g)
 }
 
-// literalValue returns the value of a constant or of nil, and otherwise "".
-func (w *walker) literalValue(e ast.Expr) string {
-	if value := w.info().Types[e].Value; value != nil {
-		return value.ExactString()
-	} else if w.isNil(e) {
+// addEquality records a guard whose condition is x == y or x != y.
+func (r *guardRecorder) addEquality(g guard, e *ast.BinaryExpr) {
+	x, y := e.X, e.Y
+	if r.constantText(x) != "" {
+		x, y = y, x
+	}
+	if t := r.typeOf(x); t == nil || isError(t) {
+		return // the errorTracker follows errors
+	}
+	if e.Op == token.NEQ {
+		g.equal = !g.equal
+	}
+	if value := r.constantText(y); value != "" {
+		g.subject, g.value = ast.Unparen(x), value
+	} else {
+		g.subject = &ast.BinaryExpr{X: x, Op: token.EQL, Y: y}
+	}
+	r.guards = append(r.guards, g)
+}
+
+// constantText returns the text of a constant or of nil, and otherwise "".
+func (r *guardRecorder) constantText(e ast.Expr) string {
+	if c := r.constantOf(e); c != nil {
+		return c.ExactString()
+	}
+	if r.isNil(e) {
 		return "nil"
 	}
 	return ""
 }
 
-// leaves reports whether a block ends with a statement that skips the rest of the block around it.
-func leaves(b *ast.BlockStmt) bool {
-	if len(b.List) == 0 {
-		return false
+// writeNotes gives each site its guards. Guards on the same value get the same subject number.
+func (r *guardRecorder) writeNotes() {
+	guards := r.repeatedGuards()
+	if len(guards) == 0 {
+		return
 	}
-	switch last := b.List[len(b.List)-1].(type) {
-	case *ast.ReturnStmt:
-		return true
-	case *ast.BranchStmt:
-		return last.Tok == token.CONTINUE || last.Tok == token.BREAK
-	}
-	return false
-}
-
-// noteGuards gives each site the guards whose subject the function tests more than once.
-func (w *walker) noteGuards() {
-	byText := map[string][]guard{}
-	for _, g := range w.guards {
-		text := types.ExprString(g.subject)
-		byText[text] = append(byText[text], g)
-	}
-	var subjects []string
-	for _, text := range slices.Sorted(maps.Keys(byText)) {
-		guards := byText[text]
-		if len(guards) > maxGuards || !slices.ContainsFunc(guards, func(g guard) bool { return g.subject.Pos() != guards[0].subject.Pos() }) {
-			continue
+	mutations := mutationsIn(r.source, r.decl)
+	numbers := map[string]int{}
+	for _, g := range guards {
+		version, isFixed := r.versionOf(g, mutations)
+		if _, ok := numbers[version]; !ok {
+			numbers[version] = len(numbers)
 		}
-		for _, g := range guards {
-			version, fixed := w.version(g)
-			if !slices.Contains(subjects, text+version) {
-				subjects = append(subjects, text+version)
-			}
-			line := note.Guard{Subject: slices.Index(subjects, text+version), Value: g.value, Equal: g.equal, Fixed: fixed}.Line()
-			for i := g.from; i < g.to; i++ {
-				s := &w.fn.Sites[i]
-				notes := map[string]string{} // the catalogue shares its maps
-				maps.Copy(notes, s.Notes)
-				notes[note.Guards] += line
-				s.Notes = notes
-			}
+		line := note.Guard{Subject: numbers[version], Value: g.value, Equal: g.equal, Fixed: isFixed}.Line()
+		for i := g.from; i < g.to; i++ {
+			site := r.body.site(i)
+			site.setNote(note.Guards, site.Notes[note.Guards]+line)
 		}
 	}
 }
 
-// maxGuards bounds the tests of one expression that are compared.
-const maxGuards = 32
-
-// version tells a guard's subject from one with the same text: by its variables, and by the assignments before
-// it. The subject is fixed if only such an assignment can change it.
-func (w *walker) version(g guard) (version string, fixed bool) {
-	fixed = w.declaration != nil
-	var operands []string
-	for n := range ast.Preorder(g.subject) {
-		switch n := n.(type) {
-		case *ast.Ident:
-			if v, ok := w.object(n).(*types.Var); ok && !v.IsField() {
-				version, operands = fmt.Sprint(version, " ", v.Pos()), append(operands, n.Name)
-				fixed = fixed && v.Kind() != types.PackageVar && (!g.inLoop || v.Kind() == types.ParamVar)
-			}
-		case *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.CallExpr:
-			if e := n.(ast.Expr); w.literalValue(e) == "" {
-				operands, fixed = append(operands, types.ExprString(e)), false
-			}
-		case *ast.UnaryExpr:
-			fixed = fixed && n.Op != token.ARROW
+// repeatedGuards returns the guards whose subject is tested in several places, sorted by subject.
+func (r *guardRecorder) repeatedGuards() []guard {
+	bySubject := map[string][]guard{}
+	for _, g := range r.guards {
+		subject := types.ExprString(g.subject)
+		bySubject[subject] = append(bySubject[subject], g)
+	}
+	var repeated []guard
+	for _, subject := range slices.Sorted(maps.Keys(bySubject)) {
+		guards := bySubject[subject]
+		isElsewhere := func(g guard) bool { return g.subject.Pos() != guards[0].subject.Pos() }
+		if len(guards) <= maxGuards && slices.ContainsFunc(guards, isElsewhere) {
+			repeated = append(repeated, guards...)
 		}
 	}
-	for _, c := range w.changes() {
-		if slices.Contains(operands, c.target) {
-			if fixed = fixed && !c.anyTime && !g.inLoop; c.end <= g.subject.Pos() && !c.anyTime {
-				version += "'"
-			}
-		}
-	}
-	return version, fixed
-}
-
-// A change is a statement that may assign to an expression.
-type change struct {
-	target  string
-	end     token.Pos
-	anyTime bool // through a pointer, or in a function literal
-}
-
-// changes returns those of the declaration that is walked.
-func (w *walker) changes() []change {
-	if w.changed != nil || w.declaration == nil {
-		return w.changed
-	}
-	w.changed = []change{}
-	ast.PreorderStack(w.declaration, nil, func(n ast.Node, stack []ast.Node) bool {
-		var targets []ast.Expr
-		anyTime := false
-		switch n := n.(type) {
-		case *ast.AssignStmt:
-			targets = n.Lhs
-		case *ast.IncDecStmt:
-			targets = []ast.Expr{n.X}
-		case *ast.RangeStmt:
-			targets, anyTime = []ast.Expr{n.Key, n.Value}, true
-		case *ast.UnaryExpr:
-			if n.Op == token.AND {
-				targets, anyTime = []ast.Expr{n.X}, true
-			}
-		case *ast.SelectorExpr: // a method with a pointer receiver takes the address
-			if sel := w.info().Selections[n]; sel != nil && sel.Kind() == types.MethodVal && isPointer(recvType(sel.Obj().(*types.Func).Signature())) && !isPointer(sel.Recv()) {
-				targets, anyTime = []ast.Expr{n.X}, true
-			}
-		}
-		for _, target := range targets {
-			id, _ := target.(*ast.Ident)
-			if target == nil || id != nil && w.info().Defs[id] != nil {
-				continue
-			}
-			foreign := slices.ContainsFunc(stack, func(around ast.Node) bool { // the literal does not declare the variable
-				_, isLiteral := around.(*ast.FuncLit)
-				return isLiteral && (id == nil || w.object(id) == nil || w.object(id).Pos() < around.Pos())
-			})
-			w.changed = append(w.changed, change{types.ExprString(ast.Unparen(target)), n.End(), anyTime || foreign})
-		}
-		return true
-	})
-	return w.changed
-}
-
-func isPointer(t types.Type) bool {
-	_, ok := underlying(t).(*types.Pointer)
-	return ok
+	return repeated
 }

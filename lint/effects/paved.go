@@ -9,65 +9,84 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// pavedMethod adds a site for a method of pavedroad that is used as a value, such as m.Run
-// in a list of loops: whoever gets the value calls it. The site has the notes, and no effect.
-func (w *walker) pavedMethod(e *ast.SelectorExpr, f *types.Func, recv Value) {
-	if entry, ok := w.sinks.catalog.Lookup(f.FullName()); ok && entry.Notes[note.Role] != "" && !w.isDead(entry.Notes, e) {
-		w.site(Site{Pos: w.position(e.Sel.Pos()), Func: entry.Func, Notes: entry.Notes, Recv: recv, How: Later})
+// A pavedRecorder adds the sites for uses of the pavedroad library that are not calls:
+// struct literals, options and method values.
+type pavedRecorder struct {
+	*source
+	libs *libraries
+	body *bodyBuilder
+	keys keyRecorder
+}
+
+// isPaved reports whether an import path or a qualified name belongs to pavedroad.
+func isPaved(name string) bool { return strings.HasPrefix(name, note.LibraryPackage) }
+
+// newValue adds a site for T{…} or new(T), if T is a type of pavedroad without a constructor.
+func (r pavedRecorder) newValue(e ast.Expr, t types.Type, v Value) {
+	n := named(t)
+	if n == nil || !isPaved(pkgPath(n.Obj())) {
+		return
+	}
+	if entry, ok := r.libs.catalog.Lookup(qualified(n.Obj())); ok {
+		roles := map[catalog.Role]Value{catalog.Value: v}
+		r.body.addSite(Site{Pos: r.position(e.Pos()), Func: entry.Func, Notes: entry.Notes, Roles: roles})
 	}
 }
 
-// isDead reports whether a node starts a loop of pavedroad in an unexported function that
-// its package never mentions.
-func (w *walker) isDead(notes map[string]string, n ast.Node) bool {
+// isPavedList reports whether a field of pavedroad is set to a composite literal with elements.
+func isPavedList(field string, value ast.Expr) bool {
+	list, ok := value.(*ast.CompositeLit)
+	return ok && len(list.Elts) > 0 && isPaved(field)
+}
+
+// listOption adds a site for each element of an option that is a list.
+func (r pavedRecorder) listOption(field string, list *ast.CompositeLit) {
+	for _, element := range list.Elts {
+		r.keys.setCataloguedField(element.Pos(), field, constValue(r.constantOf(element)))
+	}
+}
+
+// assignOptions makes a struct the receiver of the option sites from index first on,
+// unless a nested struct already is.
+func (r pavedRecorder) assignOptions(first int, options Value) {
+	for _, site := range r.body.sitesFrom(first) {
+		if site.Notes[note.Role] == note.RoleField && site.Recv.Kind == Unknown {
+			site.Recv = Value{Kind: options.Kind, Index: options.Index, Text: options.Text, Of: options.Of}
+		}
+	}
+}
+
+// methodValue adds a site for a method value of pavedroad, such as relay.Run in a list of
+// loops. The method is assumed to be called later. The site has notes but no effect.
+func (r pavedRecorder) methodValue(e *ast.SelectorExpr, method *types.Func, recv Value) {
+	entry, ok := r.libs.catalog.Lookup(method.FullName())
+	if !ok || entry.Notes[note.Role] == "" || r.isDeadRun(entry.Notes, e) {
+		return
+	}
+	r.body.addSite(Site{Pos: r.position(e.Sel.Pos()), Func: entry.Func, Notes: entry.Notes, Recv: recv, How: Later})
+}
+
+// isDeadRun reports whether a node with the given notes starts a loop of pavedroad in dead
+// code: in an unexported function that its package never mentions.
+func (r pavedRecorder) isDeadRun(notes map[string]string, n ast.Node) bool {
 	if notes[note.Role] != note.RoleRun {
 		return false
 	}
-	for _, file := range w.pkg.Files {
-		for _, d := range file.Decls {
-			if decl, ok := d.(*ast.FuncDecl); ok && decl.Pos() <= n.Pos() && n.Pos() < decl.End() {
-				name := decl.Name.Name
-				return !decl.Name.IsExported() && name != "main" && name != "init" && !w.mentions(name)
-			}
-		}
+	decl := r.declarationAt(n.Pos())
+	if decl == nil {
+		return false
 	}
-	return false
+	isEntryPoint := decl.Name.IsExported() || isOneOf(decl.Name.Name, "main", "init")
+	return !isEntryPoint && !r.isMentioned(decl.Name.Name)
 }
 
-// mentions goes by name, so that a call through an interface counts.
-func (w *walker) mentions(function string) bool {
-	for _, obj := range w.info().Uses {
-		if f, ok := obj.(*types.Func); ok && f.Name() == function && f.Pkg() == w.pkg.Types {
+// isMentioned reports whether the package uses one of its functions or methods with the given name.
+// It compares names, so that a call through an interface counts.
+func (r pavedRecorder) isMentioned(name string) bool {
+	for _, obj := range r.info().Uses {
+		if f, ok := obj.(*types.Func); ok && f.Name() == name && f.Pkg() == r.pkg.Types {
 			return true
 		}
 	}
 	return false
-}
-
-// pavedLiteral adds a site for a value of a type of pavedroad that has no constructor.
-func (w *walker) pavedLiteral(e ast.Expr, t types.Type, v Value) {
-	n := named(t)
-	if n == nil || !strings.HasPrefix(pkgPath(n.Obj()), note.LibraryPackage) {
-		return
-	}
-	if entry, ok := w.sinks.catalog.Lookup(qualified(n.Obj())); ok {
-		w.site(Site{Pos: w.position(e.Pos()), Func: entry.Func, Notes: entry.Notes, Roles: map[catalog.Role]Value{catalog.Value: v}})
-	}
-}
-
-// pavedList adds a site for each element of a list that is an option of pavedroad, and
-// reports whether there is one.
-func (w *walker) pavedList(field string, value ast.Expr) (found bool) {
-	list, ok := value.(*ast.CompositeLit)
-	if !ok || !strings.HasPrefix(field, note.LibraryPackage) {
-		return false
-	}
-	for _, element := range list.Elts {
-		var v Value
-		if constant := w.info().Types[element].Value; constant != nil {
-			v = Value{Kind: Const, Text: constText(constant)}
-		}
-		found = w.libraryField(element.Pos(), field, v)
-	}
-	return found
 }

@@ -9,147 +9,169 @@ import (
 	"strings"
 )
 
-// A truth is the set of values that a condition may have.
-type truth int
+// This file finds the answer of an error predicate, such as isRetryable(err), for a nil error.
+// If the answer is always false, a true answer proves a failure.
 
-const (
-	isTrue truth = 1 << iota
-	isFalse
-	isEither = isTrue | isFalse
-)
+// A boolSet is the set of values that a condition may have.
+type boolSet struct{ mayBeTrue, mayBeFalse bool }
 
-func (t truth) not() truth { return t&isTrue<<1 | t&isFalse>>1 }
+func exactly(b bool) boolSet { return boolSet{mayBeTrue: b, mayBeFalse: !b} }
 
-// maxPredicates bounds the calls that are followed from a predicate.
-const maxPredicates = 3
+func anyBool() boolSet { return boolSet{mayBeTrue: true, mayBeFalse: true} }
 
-// onSuccess returns what a predicate answers if an argument is a nil error. It reads
-// the functions of the package, and trusts the tests of libraries, such as errors.Is.
-func (w *walker) onSuccess(call *ast.CallExpr, arg, depth int) truth {
-	f, ok := w.callee(call).(*types.Func)
-	if !ok || depth == maxPredicates {
-		return isEither
+func (a boolSet) not() boolSet { return boolSet{mayBeTrue: a.mayBeFalse, mayBeFalse: a.mayBeTrue} }
+
+func (a boolSet) and(b boolSet) boolSet {
+	return boolSet{mayBeTrue: a.mayBeTrue && b.mayBeTrue, mayBeFalse: a.mayBeFalse || b.mayBeFalse}
+}
+
+func (a boolSet) or(b boolSet) boolSet { return a.not().and(b.not()).not() }
+
+func (a boolSet) union(b boolSet) boolSet {
+	return boolSet{mayBeTrue: a.mayBeTrue || b.mayBeTrue, mayBeFalse: a.mayBeFalse || b.mayBeFalse}
+}
+
+// maxPredicateDepth bounds the nested calls that are followed from a predicate.
+const maxPredicateDepth = 3
+
+// resultsForNil returns the possible results of a call whose argument arg is a nil error. It
+// evaluates the functions of the package, and trusts the names of library functions.
+func resultsForNil(src *source, call *ast.CallExpr, arg, depth int) boolSet {
+	f, ok := src.callee(call).(*types.Func)
+	if !ok || depth == maxPredicateDepth {
+		return anyBool()
 	}
-	if !w.Own(pkgPath(f)) {
-		test := f.Name() == "As" || strings.HasPrefix(f.Name(), "Is") || strings.HasPrefix(f.Name(), "Has")
-		if test && !slices.Contains([]string{"isnil", "isok", "issuccess"}, strings.ToLower(f.Name())) && !slices.ContainsFunc(call.Args, w.isNil) {
-			return isFalse
+	if !src.isOwn(f) {
+		if isNamedLikeErrorTest(f.Name()) && !slices.ContainsFunc(call.Args, src.isNil) {
+			return exactly(false)
 		}
-		return isEither
+		return anyBool()
 	}
 	f = f.Origin()
-	body, params := w.bodyOf(f), f.Signature().Params()
-	if body == nil || arg >= params.Len() {
-		return isEither
+	decl := src.declarationAt(f.Pos())
+	params := f.Signature().Params()
+	isDeclaredHere := f.Pkg() == src.pkg.Types && decl != nil && decl.Name.Pos() == f.Pos()
+	if !isDeclaredHere || decl.Body == nil || arg >= params.Len() {
+		return anyBool()
 	}
-	results, _ := nilRun{w, params.At(arg), depth}.stmts(body.List)
+	evaluator := nilEvaluator{source: src, err: params.At(arg), depth: depth}
+	results, _ := evaluator.list(decl.Body.List)
 	return results
 }
 
-// bodyOf returns the body of a function of the package, or nil.
-func (w *walker) bodyOf(f *types.Func) *ast.BlockStmt {
-	for _, file := range w.pkg.Files {
-		if f.Pkg() != w.pkg.Types || f.Pos() < file.FileStart || f.Pos() > file.FileEnd {
-			continue
-		}
-		for _, decl := range file.Decls {
-			if decl, ok := decl.(*ast.FuncDecl); ok && decl.Name.Pos() == f.Pos() {
-				return decl.Body
-			}
-		}
-	}
-	return nil
+// isNamedLikeErrorTest reports whether a name is like errors.Is, errors.As or os.IsNotExist.
+func isNamedLikeErrorTest(name string) bool {
+	testsForSuccess := isOneOf(strings.ToLower(name), "isnil", "isok", "issuccess")
+	isTest := name == "As" || hasAnyPrefix(name, "Is", "Has")
+	return isTest && !testsForSuccess
 }
 
-// A nilRun evaluates the body of a predicate whose error parameter is nil.
-type nilRun struct {
-	*walker
-	err   types.Object
+// A nilEvaluator evaluates the body of a predicate whose error parameter is nil. Its methods
+// on statements return the possible results, and whether the statements always return.
+type nilEvaluator struct {
+	*source
+	err   types.Object // the parameter
 	depth int
 }
 
-// stmts returns what the statements may return, and whether they always do.
-func (r nilRun) stmts(list []ast.Stmt) (results truth, ends bool) {
-	for _, s := range list {
-		more, ends := r.stmt(s)
-		if results |= more; ends {
+func (n nilEvaluator) list(stmts []ast.Stmt) (results boolSet, returns bool) {
+	for _, s := range stmts {
+		more, returns := n.stmt(s)
+		results = results.union(more)
+		if returns {
 			return results, true
 		}
 	}
 	return results, false
 }
 
-func (r nilRun) stmt(s ast.Stmt) (results truth, ends bool) {
+func (n nilEvaluator) stmt(s ast.Stmt) (results boolSet, returns bool) {
 	switch s := s.(type) {
 	case nil:
-		return 0, false
+		return boolSet{}, false
 	case *ast.BlockStmt:
-		return r.stmts(s.List)
+		return n.list(s.List)
+	case *ast.IfStmt:
+		return n.ifStmt(s)
 	case *ast.ReturnStmt:
 		if len(s.Results) == 1 {
-			return r.value(s.Results[0]), true
+			return n.expr(s.Results[0]), true
 		}
-	case *ast.IfStmt:
-		results, _ = r.stmt(s.Init)
-		cond, ends := r.value(s.Cond), true
-		for when, arm := range map[truth]ast.Stmt{isTrue: s.Body, isFalse: s.Else} {
-			if cond&when != 0 {
-				more, armEnds := r.stmt(arm)
-				results, ends = results|more, ends && armEnds
-			}
-		}
-		return results, ends
 	}
-	for n := range ast.Preorder(s) {
-		switch n := n.(type) {
+	return n.otherStmt(s)
+}
+
+func (n nilEvaluator) ifStmt(s *ast.IfStmt) (results boolSet, returns bool) {
+	cond := n.expr(s.Cond)
+	var reachable []ast.Stmt
+	if cond.mayBeTrue {
+		reachable = append(reachable, s.Body)
+	}
+	if cond.mayBeFalse {
+		reachable = append(reachable, s.Else)
+	}
+	results, _ = n.stmt(s.Init)
+	returns = true
+	for _, arm := range reachable {
+		more, armReturns := n.stmt(arm)
+		results = results.union(more)
+		returns = returns && armReturns
+	}
+	return results, returns
+}
+
+// otherStmt assumes that every return within a statement is reachable. It gives up
+// if the statement assigns to the error.
+func (n nilEvaluator) otherStmt(s ast.Stmt) (results boolSet, returns bool) {
+	for node := range ast.Preorder(s) {
+		switch node := node.(type) {
 		case *ast.ReturnStmt:
-			if len(n.Results) != 1 {
-				return isEither, true
+			if len(node.Results) != 1 {
+				return anyBool(), true
 			}
-			results |= r.value(n.Results[0])
+			results = results.union(n.expr(node.Results[0]))
 		case *ast.AssignStmt:
-			if slices.ContainsFunc(n.Lhs, r.isErr) {
-				return isEither, true
+			if slices.ContainsFunc(node.Lhs, n.isErr) {
+				return anyBool(), true
 			}
 		}
 	}
 	return results, false
 }
 
-func (r nilRun) isErr(e ast.Expr) bool {
-	id, ok := ast.Unparen(e).(*ast.Ident)
-	return ok && r.object(id) == r.err
-}
-
-func (r nilRun) value(e ast.Expr) truth {
-	if v := r.info().Types[e].Value; v != nil && v.Kind() == constant.Bool {
-		if constant.BoolVal(v) {
-			return isTrue
-		}
-		return isFalse
+func (n nilEvaluator) expr(e ast.Expr) boolSet {
+	if c := n.constantOf(e); c != nil && c.Kind() == constant.Bool {
+		return exactly(constant.BoolVal(c))
 	}
 	switch e := ast.Unparen(e).(type) {
 	case *ast.UnaryExpr:
 		if e.Op == token.NOT {
-			return r.value(e.X).not()
+			return n.expr(e.X).not()
 		}
 	case *ast.CallExpr:
-		if i := slices.IndexFunc(e.Args, r.isErr); i >= 0 {
-			return r.onSuccess(e, i, r.depth+1)
+		if i := slices.IndexFunc(e.Args, n.isErr); i >= 0 {
+			return resultsForNil(n.source, e, i, n.depth+1)
 		}
 	case *ast.BinaryExpr:
-		x, y := r.value(e.X), r.value(e.Y)
-		switch {
-		case e.Op == token.LAND:
-			return x&y&isTrue | (x|y)&isFalse
-		case e.Op == token.LOR:
-			return (x|y)&isTrue | x&y&isFalse
-		case r.isErr(e.X) || r.isErr(e.Y): // another error is not nil
-			if (r.isNil(e.X) || r.isNil(e.Y)) == (e.Op == token.EQL) {
-				return isTrue
-			}
-			return isFalse
-		}
+		return n.binary(e)
 	}
-	return isEither
+	return anyBool()
+}
+
+func (n nilEvaluator) binary(e *ast.BinaryExpr) boolSet {
+	switch {
+	case e.Op == token.LAND:
+		return n.expr(e.X).and(n.expr(e.Y))
+	case e.Op == token.LOR:
+		return n.expr(e.X).or(n.expr(e.Y))
+	case n.isErr(e.X) || n.isErr(e.Y):
+		areEqual := n.isNil(e.X) || n.isNil(e.Y) // any other error is assumed to be non-nil
+		return exactly(areEqual == (e.Op == token.EQL))
+	}
+	return anyBool()
+}
+
+func (n nilEvaluator) isErr(e ast.Expr) bool {
+	id, ok := ast.Unparen(e).(*ast.Ident)
+	return ok && n.object(id) == n.err
 }

@@ -81,6 +81,24 @@ func (s *source) place(n ast.Node) string {
 	return naming.Place(path.Base(p.Filename), p.Line, p.Column)
 }
 
+// globalPlace is a place that is unique among all packages.
+func (s *source) globalPlace(n ast.Node) string { return s.pkg.Path + "/" + s.place(n) }
+
+// declarationAt returns the function declaration of the package that contains a position, or nil.
+func (s *source) declarationAt(pos token.Pos) *ast.FuncDecl {
+	for _, file := range s.pkg.Files {
+		if pos < file.FileStart || pos > file.FileEnd {
+			continue
+		}
+		for _, decl := range file.Decls {
+			if decl, ok := decl.(*ast.FuncDecl); ok && decl.Pos() <= pos && pos < decl.End() {
+				return decl
+			}
+		}
+	}
+	return nil
+}
+
 // reading returns how much of a package the loader reads.
 func (s *source) reading(path string) load.Reading {
 	if s.pkg.Reading == nil {

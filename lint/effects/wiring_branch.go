@@ -67,7 +67,7 @@ func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node
 	hasFallthrough := false
 	for _, s := range body.List {
 		clause := s.(*ast.CaseClause)
-		hasFallthrough = hasFallthrough || slices.ContainsFunc(clause.Body, isFallthroughStmt)
+		hasFallthrough = hasFallthrough || slices.ContainsFunc(clause.Body, isFallthrough)
 		if clause.List == nil {
 			chain = w.caseBody(clause)
 		} else {
@@ -115,11 +115,6 @@ func (w *wirer) selectStmt(s *ast.SelectStmt) wiring.Node {
 		chain = node(wiring.Branch, "", opaqueNode(), arm, blockNode(chain))
 	}
 	return chain
-}
-
-func isFallthroughStmt(s ast.Stmt) bool {
-	branch, ok := s.(*ast.BranchStmt)
-	return ok && branch.Tok == token.FALLTHROUGH
 }
 
 // maySkipCode reports whether a statement contains break, continue or fallthrough,

@@ -3,82 +3,95 @@ package effects
 import (
 	"go/ast"
 	"go/token"
-	"go/types"
-	"maps"
 
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// An ending is why a loop ends. The higher the value, the surer it is that the loop is finite.
-type ending int
+// A loopEnd is a reason why a loop ends. A higher value makes it surer that the loop is finite.
+type loopEnd int
 
 const (
-	never    ending = iota
-	failure         // any error, which may be the end of the input
-	shutdown        // a context or a signal
-	perhaps         // a closed channel or a flag, which may mean either
-	input           // io.EOF, or a result such as "more"
-	finished        // any other reason
+	endsNever       loopEnd = iota
+	endsOnError             // any error, which may be the end of the input
+	endsOnShutdown          // a context or a signal
+	endsAmbiguously         // a closed channel or a flag, which may mean shutdown or the end of the input
+	endsWithInput           // io.EOF, or a result such as "more"
+	endsNormally            // any other reason
 )
 
-// markWorker notes on the sites from index first on that they are in a loop that may
-// run until shutdown, if the statement is one. An inner loop keeps its own mark.
-func (w *walker) markWorker(s ast.Stmt, first int) {
-	end := w.ending(s)
-	if end == finished {
+// A workerRecorder marks the sites in a worker loop, which may run until shutdown:
+//
+//	for {
+//		select {
+//		case <-ctx.Done():
+//			return
+//		case job := <-jobs:
+//			handle(job)
+//		}
+//	}
+type workerRecorder struct {
+	*source
+	libs   *libraries
+	errors *errorTracker
+	vars   *variables
+}
+
+// noteLoop marks the sites of a loop, if it may be a worker loop.
+func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
+	var endsNote string // empty if the loop surely runs until shutdown
+	switch r.endOf(loop) {
+	case endsNormally:
 		return
+	case endsOnError, endsAmbiguously:
+		endsNote = note.Perhaps
+	case endsWithInput:
+		endsNote = note.WithInput
 	}
-	ends := map[ending]string{failure: note.Perhaps, perhaps: note.Perhaps, input: note.WithInput}[end]
-	for i := first; i < len(w.fn.Sites); i++ {
-		site := &w.fn.Sites[i]
-		if site.InLoop && (site.Notes[note.Worker] == "" || site.Notes[note.Ends] != "") { // a batch belongs to the worker around it
-			notes := map[string]string{}
-			maps.Copy(notes, site.Notes) // the catalogue owns the original
-			notes[note.Worker], notes[note.Ends] = w.place(s), ends
-			site.Notes = notes
+	for _, site := range sites {
+		// An inner loop that may end is a batch, and belongs to the worker around it.
+		isInEndlessLoop := site.Notes[note.Worker] != "" && site.Notes[note.Ends] == ""
+		if site.InLoop && !isInEndlessLoop {
+			site.setNote(note.Worker, r.place(loop))
+			site.setNote(note.Ends, endsNote)
 		}
 	}
 }
 
-// ending returns why a loop ends. Any other statement is finished.
-func (w *walker) ending(s ast.Stmt) ending {
-	switch s := s.(type) {
+// endOf returns the highest reason for which a loop ends, by its header or by an exit in its body.
+func (r workerRecorder) endOf(loop ast.Stmt) loopEnd {
+	inBody := exitContext{reason: endsNormally, breakLeavesLoop: true}
+	switch loop := loop.(type) {
 	case *ast.ForStmt:
 		switch {
-		case s.Cond == nil:
-			return w.exits(s.Body, true, finished)
-		case w.asksContext(s.Cond):
-			return max(shutdown, w.exits(s.Body, true, finished))
-		case w.asksFlag(s.Cond):
-			return max(perhaps, w.exits(s.Body, true, finished))
+		case loop.Cond == nil:
+			return r.exits(loop.Body, inBody)
+		case r.testsContext(loop.Cond):
+			return max(endsOnShutdown, r.exits(loop.Body, inBody))
+		case r.testsAtomicFlag(loop.Cond):
+			return max(endsAmbiguously, r.exits(loop.Body, inBody))
 		}
 	case *ast.RangeStmt:
-		if _, channel := underlying(w.info().TypeOf(s.X)).(*types.Chan); channel {
-			return max(w.closing(s.X), w.exits(s.Body, true, finished))
+		if isChan(r.typeOf(loop.X)) {
+			return max(r.reasonOfClose(loop.X), r.exits(loop.Body, inBody))
 		}
 	}
-	return finished
+	return endsNormally
 }
 
-// closing returns what it means that a channel is closed.
-func (w *walker) closing(channel ast.Expr) ending {
-	if w.isSignal(channel) {
-		return shutdown
-	}
-	if n := named(elem(w.info().TypeOf(channel))); n != nil && n.Obj().Pkg() != nil {
-		if module, ok := w.Catalog.Module(n.Obj().Pkg().Path()); ok && w.Catalog.Acting()[module] {
-			return shutdown // a broker's deliveries
-		}
-	}
-	if id, variable := channel.(*ast.Ident); variable && w.ident(id).Kind == Unknown {
-		return input // it may carry the results of this call
-	}
-	return perhaps
+// An exitContext describes a position in the body of a loop.
+type exitContext struct {
+	reason          loopEnd // the meaning of an exit here, from the enclosing conditions
+	breakLeavesLoop bool    // false within a nested loop, switch or select
 }
 
-// exits returns the surest reason for which code leaves its loop. The code runs for the
-// given reason. With breaks, a plain break leaves that loop.
-func (w *walker) exits(root ast.Node, breaks bool, reason ending) (end ending) {
+func (c exitContext) withReason(reason loopEnd) exitContext {
+	c.reason = reason
+	return c
+}
+
+// exits returns the highest reason for which the code below root leaves the loop.
+func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
+	end := endsNever
 	ast.Inspect(root, func(n ast.Node) bool {
 		if n == root {
 			return true
@@ -86,25 +99,16 @@ func (w *walker) exits(root ast.Node, breaks bool, reason ending) (end ending) {
 		switch n := n.(type) {
 		case *ast.FuncLit:
 		case *ast.ReturnStmt:
-			if reason == failure && len(n.Results) > 0 && w.isNil(n.Results[len(n.Results)-1]) {
-				end = max(end, perhaps) // the error is an expected end
-			}
-			end = max(end, reason)
+			end = max(end, r.reasonOfReturn(n, c))
 		case *ast.BranchStmt:
-			if n.Tok == token.GOTO || n.Tok == token.BREAK && (breaks || n.Label != nil) {
-				if end = max(end, reason); reason == failure {
-					end = max(end, perhaps)
-				}
-			}
+			end = max(end, reasonOfJump(n, c))
 		case *ast.IfStmt:
-			end = max(end, w.exits(n.Body, breaks, w.stop(n.Cond, reason, root)))
-			if n.Else != nil {
-				end = max(end, w.exits(&ast.BlockStmt{List: []ast.Stmt{n.Else}}, breaks, reason))
-			}
+			end = max(end, r.exitsOfIf(n, root, c))
 		case *ast.CommClause:
-			end = max(end, w.exits(n, breaks, min(reason, w.signalled(n))))
+			reason := min(c.reason, r.reasonOfCase(n))
+			end = max(end, r.exits(n, c.withReason(reason)))
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
-			end = max(end, w.exits(n, false, reason))
+			end = max(end, r.exits(n, exitContext{reason: c.reason}))
 		default:
 			return true
 		}
@@ -113,100 +117,33 @@ func (w *walker) exits(root ast.Node, breaks bool, reason ending) (end ending) {
 	return end
 }
 
-// stop returns the reason that a condition in a block gives for leaving a loop, or else the outer reason.
-func (w *walker) stop(cond ast.Expr, outer ending, block ast.Node) ending {
-	if outer == shutdown || w.asksContext(cond) {
-		return shutdown
+// exitsOfIf is exits for an if statement within a block.
+func (r workerRecorder) exitsOfIf(s *ast.IfStmt, block ast.Node, c exitContext) loopEnd {
+	reason := r.reasonOfCondition(s.Cond, block, c.reason)
+	end := r.exits(s.Body, c.withReason(reason))
+	if s.Else == nil {
+		return end
 	}
-	if yes, _ := w.condition(cond); yes.failed {
-		return w.sentinel(cond)
-	}
-	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
-		if flag, ok := not.X.(*ast.Ident); ok {
-			if channel := w.receivedFrom(flag, block); channel != nil {
-				return min(w.closing(channel), perhaps)
-			}
-			return input
-		}
-	}
-	return outer
+	return max(end, r.exits(&ast.BlockStmt{List: []ast.Stmt{s.Else}}, c))
 }
 
-// sentinel returns what the errors that a condition names say about the end of a loop.
-func (w *walker) sentinel(cond ast.Expr) ending {
-	end := failure
-	for n := range ast.Preorder(cond) {
-		id, _ := n.(*ast.Ident)
-		v, _ := w.info().Uses[id].(*types.Var)
-		switch {
-		case v == nil || v.Pkg() == nil || v.Parent() != v.Pkg().Scope():
-		case v.Pkg().Path() == "context":
-			end = max(end, shutdown)
-		case qualified(v) == "io.EOF":
-			end = input
-		default:
-			end = max(end, perhaps)
-		}
+// reasonOfReturn takes `return nil` after an error for an expected end.
+func (r workerRecorder) reasonOfReturn(s *ast.ReturnStmt, c exitContext) loopEnd {
+	returnsNil := len(s.Results) > 0 && r.isNil(s.Results[len(s.Results)-1])
+	if c.reason == endsOnError && returnsNil {
+		return endsAmbiguously
 	}
-	return end
+	return c.reason
 }
 
-// receivedFrom returns the channel whose receive sets a flag in a block, or nil.
-func (w *walker) receivedFrom(flag *ast.Ident, block ast.Node) ast.Expr {
-	for n := range ast.Preorder(block) {
-		if s, ok := n.(*ast.AssignStmt); ok && len(s.Lhs) == 2 {
-			id, _ := s.Lhs[1].(*ast.Ident)
-			if receive, ok := s.Rhs[0].(*ast.UnaryExpr); ok && receive.Op == token.ARROW && id != nil && w.object(id) == w.object(flag) {
-				return receive.X
-			}
-		}
-	}
-	return nil
-}
-
-// asksContext reports whether a condition compares the error of a context.
-func (w *walker) asksContext(cond ast.Expr) bool {
-	compare, ok := cond.(*ast.BinaryExpr)
-	return ok && w.calls(compare.X, "(context.Context).Err")
-}
-
-// asksFlag reports whether a condition is an atomic flag, which another goroutine sets.
-func (w *walker) asksFlag(cond ast.Expr) bool {
-	if not, ok := cond.(*ast.UnaryExpr); ok {
-		cond = not.X
-	}
-	return w.calls(cond, "(*sync/atomic.Bool).Load")
-}
-
-func (w *walker) calls(e ast.Expr, function string) bool {
-	call, ok := e.(*ast.CallExpr)
-	if !ok {
-		return false
-	}
-	f, ok := w.callee(call).(*types.Func)
-	return ok && f.FullName() == function
-}
-
-// signalled returns the reason that a case of a select gives for leaving a loop.
-func (w *walker) signalled(c *ast.CommClause) ending {
-	s, ok := c.Comm.(*ast.ExprStmt)
-	if !ok {
-		return finished
-	}
-	receive, ok := ast.Unparen(s.X).(*ast.UnaryExpr)
-	if !ok {
-		return finished
-	}
-	name := ""
-	if n := named(elem(w.info().TypeOf(receive.X))); n != nil {
-		name = qualified(n.Obj())
-	}
-	id, variable := receive.X.(*ast.Ident)
+// reasonOfJump takes a break or goto after an error for an expected end.
+func reasonOfJump(s *ast.BranchStmt, c exitContext) loopEnd {
+	leavesByBreak := s.Tok == token.BREAK && (c.breakLeavesLoop || s.Label != nil)
 	switch {
-	case name == "time.Time":
-		return finished
-	case name != "os.Signal" && variable && w.ident(id).Kind == Local: // it may say that the work of this call is done
-		return perhaps
+	case !leavesByBreak && s.Tok != token.GOTO:
+		return endsNever
+	case c.reason == endsOnError:
+		return endsAmbiguously
 	}
-	return shutdown
+	return c.reason
 }

@@ -1,0 +1,137 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// siteOf returns the call site of a static call, without its position. It returns false
+// for a library function that the catalogue does not know.
+func (w callWalker) siteOf(c staticCall) (Site, bool) {
+	origin := c.callee.Origin()
+	site, isCatalogued := w.cataloguedSite(c)
+	if !isCatalogued {
+		site = Site{Recv: c.recv, Args: c.args}
+	}
+
+	isDynamic := isInterface(c.recvType) || isTypeParam(c.recvType)
+	switch {
+	case isDynamic && (isCatalogued || w.mayHaveOwnImplementation(c)):
+		iface := w.table.interfaceRef(c.recvType)
+		site.Iface = &iface
+		site.Method = signature(c.callee)
+		w.markUnitOfWork(&site, c)
+	case isCatalogued:
+	case w.isOwn(origin):
+		site.Func = origin.FullName()
+	default:
+		return Site{}, false
+	}
+	return site, true
+}
+
+// mayHaveOwnImplementation reports whether a call of an abstract method is worth resolving.
+// Calls through the standard library's interfaces, such as io.Writer, are not resolved.
+func (w callWalker) mayHaveOwnImplementation(c staticCall) bool {
+	return w.isOwn(c.callee) || isTypeParam(c.recvType) || !isStandard(pkgPath(c.callee))
+}
+
+// cataloguedSite returns the site of a call that the catalogue knows by the callee's name or shape.
+func (w callWalker) cataloguedSite(c staticCall) (Site, bool) {
+	entry, byName := w.libs.lookup(c.callee.Origin(), c.recvType)
+	byShape := false
+	if !byName && c.recvType != nil && !isStandard(pkgPath(c.callee)) {
+		entry, byShape = w.libs.catalog.Shape(c.callee)
+	}
+	if !byName && !byShape {
+		return Site{}, false
+	}
+	site := siteOfEntry(entry, c.recv, c.args)
+	site.Shape = byShape
+	site.Configured = w.libs.isConfigured(entry)
+	return site, true
+}
+
+// siteOfEntry returns the site that calls a catalogued function with the given operands.
+func siteOfEntry(entry catalog.Entry, recv Value, args []Value) Site {
+	site := Site{Func: entry.Func, Effects: entry.Effects, Notes: entry.Notes, Recv: recv, Args: args}
+	if roles := rolesOf(entry, recv, args); len(roles) > 0 {
+		site.Roles = roles
+		completeKeyRoles(&site, entry)
+	}
+	return site
+}
+
+// rolesOf returns the operands to which an entry gives a role.
+func rolesOf(entry catalog.Entry, recv Value, args []Value) map[catalog.Role]Value {
+	roles := map[catalog.Role]Value{}
+	for role, i := range entry.Args {
+		switch {
+		case i == catalog.Receiver:
+			roles[role] = recv
+		case i < len(args):
+			roles[role] = args[i]
+		}
+	}
+	return roles
+}
+
+// markUnitOfWork gives the Commit or Rollback of a transaction interface its effect,
+// although the catalogue does not know the interface.
+func (w callWalker) markUnitOfWork(site *Site, c staticCall) {
+	name := strings.ToLower(c.callee.Name())
+	endsTx := isOneOf(name, "commit", "rollback") && w.libs.isTx(c.recvType)
+	if !endsTx || len(site.Effects) > 0 {
+		return
+	}
+	site.Func = c.callee.Origin().FullName()
+	site.Effects = []catalog.Effect{catalog.Effect(name)}
+	site.Roles = map[catalog.Role]Value{catalog.Tx: site.Recv}
+}
+
+// typeArguments returns the type arguments of a generic function, or of a method's receiver.
+func (w callWalker) typeArguments(c staticCall) []string {
+	var list *types.TypeList
+	switch f := uninstantiated(c.syntax.Fun).(type) {
+	case *ast.Ident:
+		list = w.info().Instances[f].TypeArgs
+	case *ast.SelectorExpr:
+		list = w.info().Instances[f.Sel].TypeArgs
+	}
+	if recv := named(c.recvType); recv != nil && list.Len() == 0 {
+		list = recv.TypeArgs()
+	}
+	return typeTexts(list)
+}
+
+// nameGenericModels sets the type of each argument of a database library that is a T, *T
+// or []T, for a type parameter T. The linker replaces T in each instance, and finds the table.
+func (w callWalker) nameGenericModels(c staticCall) {
+	if !w.libs.drivers[pkgPath(c.callee)] {
+		return
+	}
+	for i, arg := range c.syntax.Args {
+		if param := typeParamIn(w.typeOf(arg)); param != nil && c.args[i].Type == "" {
+			c.args[i].Type = text(param)
+		}
+	}
+}
+
+// typeParamIn returns the type parameter below at most three pointers or containers, or nil.
+func typeParamIn(t types.Type) types.Type {
+	const maxNesting = 3
+	for range maxNesting + 1 {
+		if isTypeParam(t) {
+			return t
+		}
+		if pointer, ok := t.(*types.Pointer); ok {
+			t = pointer.Elem()
+		} else {
+			t = elem(t)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package effects
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// A channelRecorder adds the sites of channel operations. Their notes name the slots of the
+// channel, by which the linker connects sends to receives.
+type channelRecorder struct {
+	*source
+	body  *bodyBuilder
+	flows *flowRecorder
+}
+
+// send adds the site of a send statement, whose operands have the given values.
+func (r channelRecorder) send(s *ast.SendStmt, channel, sent Value) {
+	elemType := elem(r.typeOf(s.Chan))
+	r.flows.intoType(elemType, s.Value, sent)
+	r.flows.intoTaskQueue(elemType, sent)
+	site := Site{
+		Pos:     r.position(s.Arrow),
+		Effects: []catalog.Effect{catalog.HandOff},
+		Roles:   map[catalog.Role]Value{catalog.Value: sent},
+	}
+	if slots := r.slotsOf(s.Chan, channel); slots != "" {
+		site.setNote(note.Sends, slots)
+	}
+	r.body.addSite(site)
+}
+
+// await adds a site for a receive or a range that waits for the senders of a channel.
+func (r channelRecorder) await(channel ast.Expr, pos token.Pos) {
+	if !r.isSignal(channel) {
+		r.body.addAwait(r.position(pos))
+	}
+}
+
+// receive adds a site for a received value that the function uses. The expression e has
+// the value channel. If e is no channel with data, receive does nothing.
+func (r channelRecorder) receive(e ast.Expr, channel Value) {
+	if slots := r.slotsOf(e, channel); slots != "" {
+		r.body.addNoteSite(r.position(e.Pos()), note.Receives, slots)
+	}
+}
+
+// slotsOf returns the slots of a channel with data, one per line, and otherwise "".
+func (r channelRecorder) slotsOf(e ast.Expr, channel Value) string {
+	if !r.isDataChannel(e) {
+		return ""
+	}
+	var slots []string
+	for _, origin := range r.flows.sources(channel) {
+		if origin.Func == "" {
+			slots = append(slots, origin.From.Name)
+		}
+	}
+	return strings.Join(slots, "\n")
+}
+
+// isDataChannel reports whether an expression is a channel whose elements are more than
+// a signal, such as a wake-up or an error.
+func (r channelRecorder) isDataChannel(e ast.Expr) bool {
+	c, ok := underlying(r.typeOf(e)).(*types.Chan)
+	if !ok || r.isSignal(e) || isError(c.Elem()) {
+		return false
+	}
+	return !isOneOf(text(c.Elem().Underlying()), "struct{}", "bool")
+}

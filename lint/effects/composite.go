@@ -1,0 +1,139 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/valueflow"
+)
+
+// A compositeWalker walks the elements of one composite literal and builds its value.
+type compositeWalker struct {
+	*walker
+	value Value
+}
+
+// walkComposite walks a composite literal, and records the flows and keys in its elements.
+func walkComposite(w *walker, lit *ast.CompositeLit) Value {
+	t := w.typeOf(lit)
+	if t == nil {
+		return Value{}
+	}
+	empty := Value{Kind: Local, Text: w.place(lit), Type: w.ownType(t)}
+	w.paved.newValue(lit, t, empty)
+
+	first := w.body.nextSite()
+	c := compositeWalker{walker: w, value: empty}
+	c.elements(lit, t)
+	w.paved.assignOptions(first, empty)
+	return c.value
+}
+
+func (c *compositeWalker) elements(lit *ast.CompositeLit, t types.Type) {
+	structType := t
+	if pointer, ok := t.Underlying().(*types.Pointer); ok { // the elided &T in []*T{{…}}
+		structType = pointer.Elem()
+	}
+	fields, isStructLiteral := structType.Underlying().(*types.Struct)
+	for i, element := range lit.Elts {
+		if !isStructLiteral {
+			c.containerElement(elem(t), element)
+			continue
+		}
+		index, e := fieldOfElement(fields, i, element)
+		v := c.exprs.walk(e)
+		if 0 <= index && index < fields.NumFields() {
+			c.setField(structMember{named(structType), fields.Field(index), fields.Tag(index)}, e, v)
+		}
+	}
+}
+
+// containerElement walks an element of a slice, an array or a map.
+func (c *compositeWalker) containerElement(elemType types.Type, element ast.Expr) {
+	pair, isKeyed := element.(*ast.KeyValueExpr)
+	if !isKeyed {
+		c.addElement(elemType, element, c.exprs.walk(element))
+		return
+	}
+	key := c.exprs.walk(pair.Key)
+	v := c.exprs.walk(pair.Value)
+	c.addElement(elemType, pair.Value, v)
+	if key.Kind == Const {
+		c.keys.setByName(pair.Key.Pos(), v, key.Text)
+	}
+}
+
+// addElement keeps the functions and channels of a container as parts of its value.
+func (c *compositeWalker) addElement(elemType types.Type, e ast.Expr, v Value) {
+	c.flows.intoType(elemType, e, v)
+	mayCarry := v.Kind != Unknown && carries(elemType)
+	isTracked := v.Kind == FuncRef || mayCarry
+	if isTracked && len(c.value.Parts) < maxSources {
+		c.value.Parts = append(c.value.Parts, v)
+		c.value.List = true
+	}
+}
+
+// fieldOfElement returns the field index and the value of element i of a struct literal.
+// The index is out of range if the literal has a type error.
+func fieldOfElement(fields *types.Struct, i int, element ast.Expr) (index int, value ast.Expr) {
+	pair, isKeyed := element.(*ast.KeyValueExpr)
+	if !isKeyed {
+		return i, element
+	}
+	key, ok := pair.Key.(*ast.Ident)
+	for j := 0; ok && j < fields.NumFields(); j++ {
+		if fields.Field(j).Name() == key.Name {
+			return j, pair.Value
+		}
+	}
+	return -1, pair.Value
+}
+
+// A structMember is a field with its tag and its struct.
+type structMember struct {
+	owner *types.Named // nil in an anonymous struct
+	field *types.Var
+	tag   string
+}
+
+func (c *compositeWalker) setField(m structMember, e ast.Expr, v Value) {
+	c.flows.intoType(m.field.Type(), e, v)
+	if m.owner == nil {
+		c.keys.setByName(e.Pos(), v, m.field.Name(), jsonName(m.tag))
+	} else {
+		c.setFieldOfNamed(m, e, v)
+	}
+	if m.field.Name() == "SkipHooks" && v.Text == "true" { // gorm.Session{SkipHooks: true}
+		c.value.Text = valueflow.SkipHooks
+	}
+	if v.Kind != Unknown && len(c.value.Parts) < maxParts {
+		c.value.Parts = append(c.value.Parts, v.bounded())
+	}
+}
+
+// setFieldOfNamed records the value of a field of a named struct. Only such a field has a slot.
+func (c *compositeWalker) setFieldOfNamed(m structMember, e ast.Expr, v Value) {
+	slot := qualified(m.owner.Obj()) + "." + m.field.Name()
+	c.flows.store(slot, m.field.Type(), e, v, c.value.Text)
+	c.value = withAddress(c.value, slot, v)
+
+	switch {
+	case !c.keys.isCataloguedField(slot):
+		c.keys.setByName(e.Pos(), v, m.descriptiveName(), jsonName(m.tag))
+	case isPavedList(slot, e):
+		c.paved.listOption(slot, e.(*ast.CompositeLit))
+	default:
+		c.keys.setCataloguedField(e.Pos(), slot, v)
+	}
+	c.flows.intoSlot(slot, m.field.Type(), v)
+}
+
+// descriptiveName returns the field's name, or Event.ID for a field that is only named ID.
+func (m structMember) descriptiveName() string {
+	if strings.EqualFold(m.field.Name(), "id") {
+		return m.owner.Obj().Name() + "." + m.field.Name()
+	}
+	return m.field.Name()
+}

@@ -1,0 +1,132 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/valueflow"
+)
+
+// This file records the interface values and SQL statements that are stored in fields
+// and package variables.
+
+// store records the assignment of a value to a slot of type target. If the slot is a field in
+// a composite literal, literal identifies that literal.
+//
+// A store of an interface gets a site, from which the linker learns the dynamic type. The site
+// has no effect, and so no step.
+func (r *flowRecorder) store(slot string, target types.Type, e ast.Expr, v Value, literal string) {
+	r.storeTexts(slot, target, e, v)
+	holdsInterface := hasImplementers(target) || r.wrapsInterface(target)
+	if !holdsInterface || r.isNil(e) || r.body.isFull() {
+		return
+	}
+	r.convert(target, r.typeOf(e))
+	r.body.addSiteWithoutStep(Site{
+		Pos:   r.position(e.Pos()),
+		Notes: map[string]string{note.Store: slot, note.Literal: literal},
+		Args:  []Value{r.withDynamicType(target, e, v)},
+	})
+}
+
+// withDynamicType adds the concrete type to a value that is converted to the interface target.
+func (r *flowRecorder) withDynamicType(target types.Type, e ast.Expr, v Value) Value {
+	if !hasImplementers(target) {
+		return v
+	}
+	if r.isNil(e) {
+		return Value{Text: note.Nil}
+	}
+	t := r.typeOf(e)
+	concrete := named(t)
+	if concrete == nil || isInterface(t) {
+		return v
+	}
+	name := qualified(concrete.Obj())
+	if r.isOwn(concrete.Obj()) || r.table.libraryTypes[name] {
+		v.Type = name
+	}
+	return v
+}
+
+// hasImplementers reports whether a type is an interface whose calls the linker resolves.
+// The linker does not resolve error and context.Context.
+func hasImplementers(t types.Type) bool {
+	iface, ok := underlying(t).(*types.Interface)
+	if !ok || iface.NumMethods() == 0 {
+		return false
+	}
+	n := named(t)
+	if n == nil {
+		return true
+	}
+	isPredeclared := n.Obj().Pkg() == nil
+	return !isPredeclared && pkgPath(n.Obj()) != "context"
+}
+
+// wrapsInterface reports whether a type is an own struct with a field of interface type.
+func (r *flowRecorder) wrapsInterface(t types.Type) bool {
+	n := named(t)
+	if n == nil || r.ownType(t) == "" {
+		return false
+	}
+	return hasField(n, func(field *types.Var) bool { return hasImplementers(field.Type()) })
+}
+
+// storeTexts records the SQL statements and Redis scripts that are assigned to a slot:
+// as a string, in a container of strings, or as a prepared statement.
+func (r *flowRecorder) storeTexts(slot string, target types.Type, e ast.Expr, v Value) {
+	isPrepared := isPreparedStatement(target)
+	if !isPrepared && !isString(target) && !isString(elem(target)) {
+		return
+	}
+	candidates := slices.Concat([]Value{v}, v.Parts, r.constantElements(e))
+	if isPrepared && v.isLocalResult() { // db.Prepare(query)
+		candidates = append(candidates, r.body.site(v.Index).Args...)
+	}
+	for _, c := range candidates {
+		switch {
+		case c.Kind == Const && isStatementText(c.Text):
+			r.add(Flow{Into: Ref{Name: valueflow.Texts(slot), Args: []string{c.Text}}})
+		case isPrepared && c.isStored():
+			r.add(Flow{Into: Ref{Name: valueflow.Texts(slot)}, From: &Ref{Name: valueflow.Texts(c.Text)}})
+		}
+	}
+}
+
+// constantElements returns the constants among the elements of a composite literal.
+func (r *flowRecorder) constantElements(e ast.Expr) []Value {
+	lit, ok := e.(*ast.CompositeLit)
+	if !ok {
+		return nil
+	}
+	var values []Value
+	for _, element := range lit.Elts {
+		if pair, ok := element.(*ast.KeyValueExpr); ok {
+			element = pair.Value
+		}
+		if c := r.constantOf(element); c != nil {
+			values = append(values, constValue(c))
+		}
+	}
+	return values
+}
+
+// isPreparedStatement reports whether a type is named like sql.Stmt or redis.Script.
+func isPreparedStatement(t types.Type) bool {
+	name := typeName(t)
+	return strings.HasSuffix(name, "Stmt") || isOneOf(name, "Script", "Lua")
+}
+
+// isStatementText reports whether a text is an SQL statement or a Redis script.
+func isStatementText(text string) bool {
+	if valueflow.IsScript(text) {
+		return true
+	}
+	hasSeveralWords := strings.ContainsAny(text, " \n")
+	return hasSeveralWords && sqltext.Read(text).Verb != sqltext.Unknown
+}

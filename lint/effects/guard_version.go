@@ -1,0 +1,139 @@
+package effects
+
+import (
+	"fmt"
+	"go/ast"
+	"go/token"
+	"go/types"
+	"slices"
+)
+
+// This file decides whether two guards with the same text test the same value.
+
+// versionOf identifies the value of a guard's subject: by its text, its variables, and the number
+// of earlier assignments to its operands. The subject is fixed if only such assignments change it.
+func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string, isFixed bool) {
+	operands := r.operandsOf(g)
+	isFixed = r.decl != nil && !operands.mayChange
+	assignments := 0
+	for _, m := range mutations {
+		if !slices.Contains(operands.texts, m.target) {
+			continue
+		}
+		if m.anyTime || g.inLoop {
+			isFixed = false
+		}
+		if !m.anyTime && m.end <= g.subject.Pos() {
+			assignments++
+		}
+	}
+	return fmt.Sprintf("%s %v %d", types.ExprString(g.subject), operands.definitions, assignments), isFixed
+}
+
+// guardOperands describes the operands of a guard's subject.
+type guardOperands struct {
+	texts       []string    // of variables, fields, elements and calls
+	definitions []token.Pos // of variables
+	mayChange   bool        // an operand may change without an assignment in the function
+}
+
+func (r *guardRecorder) operandsOf(g guard) guardOperands {
+	var operands guardOperands
+	for n := range ast.Preorder(g.subject) {
+		switch n := n.(type) {
+		case *ast.Ident:
+			variable, ok := r.object(n).(*types.Var)
+			if !ok || variable.IsField() {
+				continue
+			}
+			operands.texts = append(operands.texts, n.Name)
+			operands.definitions = append(operands.definitions, variable.Pos())
+			mayDifferByIteration := g.inLoop && variable.Kind() != types.ParamVar
+			if variable.Kind() == types.PackageVar || mayDifferByIteration {
+				operands.mayChange = true
+			}
+		case *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.CallExpr:
+			if e := n.(ast.Expr); r.constantText(e) == "" {
+				operands.texts = append(operands.texts, types.ExprString(e))
+				operands.mayChange = true
+			}
+		case *ast.UnaryExpr:
+			if n.Op == token.ARROW {
+				operands.mayChange = true
+			}
+		}
+	}
+	return operands
+}
+
+// A mutation is a statement or expression that may assign to a target.
+type mutation struct {
+	target  string
+	end     token.Pos
+	anyTime bool // the time of the assignment is unknown, as through a pointer or in a function literal
+}
+
+// mutationsIn returns the mutations in a declaration, which may be nil. A definition is no mutation.
+func mutationsIn(src *source, decl *ast.FuncDecl) []mutation {
+	if decl == nil {
+		return nil
+	}
+	var mutations []mutation
+	ast.PreorderStack(decl, nil, func(n ast.Node, stack []ast.Node) bool {
+		targets, anyTime := mutatedBy(src, n)
+		for _, target := range targets {
+			id, _ := target.(*ast.Ident)
+			if target == nil || src.info().Defs[id] != nil {
+				continue
+			}
+			mutations = append(mutations, mutation{
+				target:  types.ExprString(ast.Unparen(target)),
+				end:     n.End(),
+				anyTime: anyTime || isCapturedIn(stack, src.object(id)),
+			})
+		}
+		return true
+	})
+	return mutations
+}
+
+// mutatedBy returns the expressions that a node may assign to, and whether the time is unknown.
+func mutatedBy(src *source, n ast.Node) (targets []ast.Expr, anyTime bool) {
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		return n.Lhs, false
+	case *ast.IncDecStmt:
+		return []ast.Expr{n.X}, false
+	case *ast.RangeStmt:
+		return []ast.Expr{n.Key, n.Value}, true
+	case *ast.UnaryExpr:
+		if n.Op == token.AND {
+			return []ast.Expr{n.X}, true
+		}
+	case *ast.SelectorExpr:
+		if takesAddress(src.info().Selections[n]) {
+			return []ast.Expr{n.X}, true
+		}
+	}
+	return nil, false
+}
+
+// takesAddress reports whether x.M stands for (&x).M. The selection may be nil.
+func takesAddress(sel *types.Selection) bool {
+	if sel == nil || sel.Kind() != types.MethodVal {
+		return false
+	}
+	method := sel.Obj().(*types.Func)
+	return isPointer(recvType(method.Signature())) && !isPointer(sel.Recv())
+}
+
+// isCapturedIn reports whether a function literal on the stack uses a variable without declaring it.
+// A nil variable stands for a field or an element, which any literal may share.
+func isCapturedIn(stack []ast.Node, variable types.Object) bool {
+	return slices.ContainsFunc(stack, func(n ast.Node) bool {
+		if _, isLiteral := n.(*ast.FuncLit); !isLiteral {
+			return false
+		}
+		return variable == nil || variable.Pos() < n.Pos()
+	})
+}

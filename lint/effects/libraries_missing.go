@@ -1,0 +1,83 @@
+package effects
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// This file guesses the effects of calls into packages that could not be loaded.
+
+// unknownTypePrefix begins the name of an interface that stands for a type which could not be loaded.
+const unknownTypePrefix = "?."
+
+// untypedSite returns the site of a call x.M(…) without type information. If the catalogue
+// suggests no entry, the site of a method is an unresolvable interface call, so that reports
+// can count it. For any other call, untypedSite returns false.
+func (l *libraries) untypedSite(call *ast.CallExpr, recv Value, args []Value) (Site, bool) {
+	selector, ok := uninstantiated(call.Fun).(*ast.SelectorExpr)
+	if !ok || l.info().Uses[selector.Sel] != nil || l.info().Selections[selector] != nil {
+		return Site{}, false
+	}
+	pos := l.position(selector.Sel.Pos())
+	if entry, ok := l.guessEntry(selector, len(args)); ok {
+		site := siteOfEntry(entry, recv, args)
+		site.Pos = pos
+		site.Shape = true
+		return site, true
+	}
+	if l.packageOf(selector.X) != nil {
+		return Site{}, false
+	}
+	iface := &Ref{Name: unknownTypePrefix + nameOf(selector.X)}
+	return Site{Pos: pos, Iface: iface, Method: selector.Sel.Name + "()", Args: args}, true
+}
+
+// guessEntry returns the entry of pkg.F, or of x.M by the method's name alone. A method gets
+// an entry only if all candidates in the missing modules have the same effects.
+func (l *libraries) guessEntry(selector *ast.SelectorExpr, argCount int) (catalog.Entry, bool) {
+	if p := l.packageOf(selector.X); p != nil {
+		return l.catalog.Lookup(p.Path() + "." + selector.Sel.Name)
+	}
+	var candidates []catalog.Entry
+	for _, entry := range l.methodsOfMissingModules()[selector.Sel.Name] {
+		if fitsArguments(entry, argCount) {
+			candidates = append(candidates, entry)
+		}
+	}
+	differs := func(e catalog.Entry) bool { return !slices.Equal(e.Effects, candidates[0].Effects) }
+	if len(candidates) == 0 || slices.ContainsFunc(candidates, differs) {
+		return catalog.Entry{}, false
+	}
+	return candidates[0], true
+}
+
+// fitsArguments reports whether a call has all the arguments to which an entry gives a role.
+func fitsArguments(entry catalog.Entry, argCount int) bool {
+	for _, i := range entry.Args {
+		if i >= argCount {
+			return false
+		}
+	}
+	return true
+}
+
+// methodsOfMissingModules returns the catalogued methods, by name, of the imported modules that could not be loaded.
+func (l *libraries) methodsOfMissingModules() map[string][]catalog.Entry {
+	if l.missingMethods != nil {
+		return l.missingMethods
+	}
+	missing := map[string]bool{}
+	for _, p := range l.pkg.Types.Imports() {
+		isMissing := !p.Complete() && p.Scope().Len() == 0
+		if module, ok := l.catalog.Module(p.Path()); ok && isMissing {
+			missing[module] = true
+		}
+	}
+	l.missingMethods = methodsByName(l.catalog, func(e catalog.Entry) bool {
+		module, ok := l.catalog.Module(e.Package())
+		return ok && missing[module]
+	})
+	return l.missingMethods
+}

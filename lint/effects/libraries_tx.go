@@ -1,0 +1,79 @@
+package effects
+
+import (
+	"go/types"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// This file recognizes the types of transactions.
+
+// Notes of a catalogued Begin method.
+const (
+	noteNested = "nested" // the method begins a transaction within another
+	notePool   = "pool"   // the receiver's type is both the pool and the transaction
+)
+
+// isTx reports whether a type is a transaction: it can commit and roll back, and is no pool.
+func (l *libraries) isTx(t types.Type) bool {
+	n := named(t)
+	if n == nil || n.Obj().Pkg() == nil {
+		return false
+	}
+	name := qualified(n.Obj())
+	result, ok := l.transactions[name]
+	if !ok {
+		result = l.hasTxMethods(n)
+		l.transactions[name] = result
+	}
+	return result
+}
+
+// hasTxMethods judges the methods of libraries by the catalogue, and own methods by their names.
+func (l *libraries) hasTxMethods(n *types.Named) bool {
+	methods := pointerMethods(n)
+	if types.IsInterface(n) {
+		methods = types.NewMethodSet(n)
+	}
+	hasLibraryCommit := false
+	ownMethods := map[string]bool{}
+	for method := range methods.Methods() {
+		f := method.Obj().(*types.Func)
+		entry, _ := l.catalog.Lookup(f.Origin().FullName())
+		if beginsOnPool(entry) {
+			return false
+		}
+		if entry.Has(catalog.Commit) {
+			hasLibraryCommit = true
+		}
+		if l.isOwn(f) {
+			ownMethods[strings.ToLower(f.Name())] = true
+		}
+	}
+	if ownMethods["begin"] {
+		return false
+	}
+	isUnitOfWork := ownMethods["commit"] && ownMethods["rollback"]
+	return hasLibraryCommit || isUnitOfWork
+}
+
+func beginsOnPool(e catalog.Entry) bool {
+	return e.Has(catalog.Begin) && e.Notes[noteNested] == "" && e.Notes[notePool] != ""
+}
+
+// isTxByName reports whether a parameter is named like a transaction and has a type that
+// can commit. The name decides for a type that is also a pool, as in `tx *gorm.DB`.
+func (l *libraries) isTxByName(name string, t types.Type) bool {
+	n := named(t)
+	if n == nil || !isOneOf(strings.ToLower(name), "tx", "txn", "dbtx") {
+		return false
+	}
+	obj, _, _ := types.LookupFieldOrMethod(types.NewPointer(n), true, l.pkg.Types, "Commit")
+	commit, ok := obj.(*types.Func)
+	if !ok {
+		return false
+	}
+	entry, _ := l.catalog.Lookup(commit.Origin().FullName())
+	return entry.Has(catalog.Commit)
+}

@@ -1,0 +1,110 @@
+package effects
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
+)
+
+// An Op is the kind of a step.
+type Op string
+
+// The kinds of steps.
+const (
+	Do     Op = "do"     // runs the site with the index Site
+	Branch Op = "branch" // runs one of Arms
+	Loop   Op = "loop"   // runs Steps any number of times
+	Scope  Op = "scope"  // runs Steps; an Exit among them continues after the scope
+	Defer  Op = "defer"  // runs Steps when the scope ends
+	Exit   Op = "exit"   // leaves the scope
+	Leave  Op = "leave"  // leaves the innermost loop or its current iteration
+)
+
+// A Step is a node of a function's control flow. Code without a site or a jump has no step.
+type Step struct {
+	Op    Op
+	Site  int    `json:",omitempty"`
+	Steps []Step `json:",omitempty"`
+	Arms  []Arm  `json:",omitempty"`
+
+	Error  bool  `json:",omitempty"` // an Exit may return an error
+	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
+	Fails  bool  `json:",omitempty"` // an Exit surely returns an error or, without Error, false or nil
+	Passes bool  `json:",omitempty"` // an Exit returns the result of a call that receives a non-nil error
+	Stops  bool  `json:",omitempty"` // an Exit panics or ends the program
+	Breaks bool  `json:",omitempty"` // a Leave ends the loop
+}
+
+// An Arm is one path through a branch, with its path condition on errors.
+type Arm struct {
+	Error  bool  `json:",omitempty"` // the arm runs only after a failure
+	Failed []int `json:",omitempty"` // the sites that failed, as far as known
+	// Unproved are the sites whose error is tested by a predicate of unknown meaning.
+	// For these sites, Failed is a guess.
+	Unproved []int `json:",omitempty"`
+	// Succeeded are the sites that have surely not failed. Spared adds the sites that can only
+	// have failed with a specific error that the condition tests, as errors.Is does.
+	Succeeded, Spared []int `json:",omitempty"`
+	Steps             []Step
+}
+
+// A Block is a node of a control-flow graph. The first block is the entry, and only
+// the back edge of a loop leads to an earlier block.
+type Block struct {
+	Site  int   // -1 if the block calls nothing
+	Next  []int // the successors after a success
+	Catch []int // the exception handlers
+}
+
+// How says when a call runs.
+type How string
+
+// The times at which a call runs.
+const (
+	Now      How = ""         // at its site
+	Go       How = "go"       // in a goroutine
+	Deferred How = "deferred" // when the function returns
+	Later    How = "later"    // when the receiver of the function value calls it
+)
+
+// A Site is a call, a channel operation, or another operation that rules look at.
+type Site struct {
+	Pos        evctl.Position
+	Func       string           `json:",omitempty"` // the static callee; empty for a dynamic call
+	Iface      *Ref             `json:",omitempty"` // the interface whose Method is called
+	Method     string           `json:",omitempty"` // name and signature
+	Called     Value            `json:",omitzero"`  // the function value that is called
+	TypeArgs   []string         `json:",omitempty"` // of Func or its receiver
+	Effects    []catalog.Effect `json:",omitempty"` // of a catalogued function
+	Shape      bool             `json:",omitempty"` // Effects are guessed from the signature, so a known body overrides them
+	Configured bool             `json:",omitempty"` // Effects come from the configuration, and override the body
+	Notes      map[string]string
+	Roles      map[catalog.Role]Value // the arguments to which the catalogue gives a meaning
+	Recv       Value                  `json:",omitzero"`
+	Args       []Value                `json:",omitempty"`
+	How        How                    `json:",omitempty"`
+	Dropped    bool                   `json:",omitempty"` // the error of the call is discarded
+	InLoop     bool                   `json:",omitempty"`
+}
+
+// Has reports whether the catalogue gives the site an effect.
+func (s *Site) Has(effect catalog.Effect) bool {
+	return slices.Contains(s.Effects, effect)
+}
+
+// setNote sets a note in a copy of the site's notes, because sites share the catalogue's maps.
+func (s *Site) setNote(name, value string) {
+	notes := map[string]string{}
+	maps.Copy(notes, s.Notes)
+	notes[name] = value
+	s.Notes = notes
+}
+
+// setDefaultNote sets a note unless the site already has it.
+func (s *Site) setDefaultNote(name, value string) {
+	if _, ok := s.Notes[name]; !ok {
+		s.setNote(name, value)
+	}
+}

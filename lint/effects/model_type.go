@@ -1,0 +1,57 @@
+package effects
+
+import "strings"
+
+// A Ref names a type. Type parameters in it are written ‹0›, ‹1› …
+type Ref struct {
+	Name string   // import path and name, or the text of an unnamed type
+	Args []string `json:",omitempty"`
+	Ptr  bool     `json:",omitempty"`
+}
+
+func (r Ref) String() string {
+	name := r.Name
+	if len(r.Args) > 0 {
+		name += "[" + strings.Join(r.Args, ",") + "]"
+	}
+	if r.Ptr {
+		return "*" + name
+	}
+	return name
+}
+
+// A Type is a concrete named type, with the method set of its pointer.
+type Type struct {
+	Name    string
+	Generic int
+	Methods []Method
+	Fields  []string // the types of the fields that are interfaces, embedded or not
+	Key     bool     // a field is named like an idempotency key
+	Double  bool     // the type is a test double: a mock, a fake or a stub
+}
+
+// A Method is one method of a type.
+type Method struct {
+	Sig   string // name and signature
+	Func  string // the key of the implementation
+	Iface *Ref   `json:",omitempty"` // the embedded interface from which the method is promoted, if any
+}
+
+// An Interface is an interface type with its method set.
+type Interface struct {
+	Name    string
+	Generic int
+	Methods []string // name and signature, sorted
+	// Directives are the //evctl: directives of its methods, by method name.
+	Directives map[string]string `json:",omitempty"`
+}
+
+// A Flow is an assignment that decides the callee of a dynamic call: of a type to an
+// interface, or of a function to a slot or a named function type.
+type Flow struct {
+	Into  Ref    // an interface type; or a slot or named function type, as Name
+	From  *Ref   `json:",omitempty"` // the assigned type, or the slot whose content is assigned
+	Func  string `json:",omitempty"` // the assigned function
+	Made  bool   `json:",omitempty"` // the result of Func is assigned, and not Func itself
+	Typed bool   `json:",omitempty"` // Into is a named function type, and not a slot
+}

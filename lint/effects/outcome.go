@@ -1,0 +1,147 @@
+package effects
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+)
+
+// An outcome is a path condition on errors: the facts that hold if a condition is true, or if
+// it is false. The zero outcome holds no facts.
+type outcome struct {
+	failed      bool           // some operation failed
+	failedSites []int          // the sites that failed, as far as known
+	unproved    []int          // the sites whose error is tested by a predicate of unknown meaning
+	succeeded   []int          // see [Arm]
+	spared      []int          // see [Arm]
+	nonNil      []types.Object // the error variables that are not nil
+}
+
+// and returns the facts that hold if both outcomes hold.
+func (o outcome) and(p outcome) outcome {
+	return outcome{
+		failed:      o.failed || p.failed,
+		failedSites: union(o.failedSites, p.failedSites),
+		unproved:    union(o.unproved, p.unproved),
+		succeeded:   union(o.succeeded, p.succeeded),
+		spared:      union(o.spared, p.spared),
+		nonNil:      union(o.nonNil, p.nonNil),
+	}
+}
+
+// or returns the facts that hold if at least one outcome holds.
+func (o outcome) or(p outcome) outcome {
+	either := outcome{
+		unproved:  union(o.unproved, p.unproved),
+		succeeded: intersection(o.succeeded, p.succeeded),
+		spared:    intersection(o.spared, p.spared),
+		nonNil:    intersection(o.nonNil, p.nonNil),
+	}
+	if o.failed && p.failed {
+		either.failed = true
+		either.failedSites = union(o.failedSites, p.failedSites)
+	}
+	return either
+}
+
+// arm returns the arm that runs the steps under the outcome.
+func (o outcome) arm(steps []Step) Arm {
+	arm := Arm{
+		Error:     o.failed,
+		Unproved:  difference(o.unproved, o.failedSites),
+		Succeeded: o.succeeded,
+		Spared:    o.spared,
+		Steps:     steps,
+	}
+	if o.failed {
+		arm.Failed = union(o.failedSites, o.unproved)
+	}
+	return arm
+}
+
+// condition returns the two outcomes of a condition, which must have been walked.
+func (t *errorTracker) condition(e ast.Expr) (ifTrue, ifFalse outcome) {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.UnaryExpr:
+		if e.Op == token.NOT {
+			ifFalse, ifTrue = t.condition(e.X)
+			return ifTrue, ifFalse
+		}
+	case *ast.BinaryExpr:
+		return t.binaryCondition(e)
+	case *ast.CallExpr:
+		return t.predicateCall(e)
+	}
+	return outcome{}, outcome{}
+}
+
+func (t *errorTracker) binaryCondition(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
+	switch e.Op {
+	case token.LAND, token.LOR:
+		leftTrue, leftFalse := t.condition(e.X)
+		rightTrue, rightFalse := t.condition(e.Y)
+		if e.Op == token.LAND {
+			return leftTrue.and(rightTrue), leftFalse.or(rightFalse)
+		}
+		return leftTrue.or(rightTrue), leftFalse.and(rightFalse)
+	case token.EQL, token.NEQ:
+		return t.comparison(e)
+	}
+	return outcome{}, outcome{}
+}
+
+// comparison returns the outcomes of err == nil, err == ErrNotFound, and their negations.
+func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
+	err, other := e.X, e.Y
+	sites, ok := t.sitesOf(err)
+	if !ok {
+		err, other = other, err
+		sites, ok = t.sitesOf(err)
+	}
+	if !ok {
+		return outcome{}, outcome{}
+	}
+	failure := outcome{failed: true, failedSites: sites, nonNil: t.variablesIn(err)}
+	success := outcome{succeeded: sites, spared: sites}
+	switch {
+	case t.isNil(other) && e.Op == token.NEQ:
+		return failure, success
+	case t.isNil(other):
+		return success, failure
+	case e.Op == token.EQL:
+		return t.specificFailure(err, sites), outcome{}
+	}
+	return outcome{}, outcome{spared: sites}
+}
+
+// predicateCall returns the outcomes of a call that tests an error, such as
+// errors.Is(err, …), os.IsNotExist(err) or isRetryable(err).
+func (t *errorTracker) predicateCall(call *ast.CallExpr) (ifTrue, ifFalse outcome) {
+	for i, arg := range call.Args {
+		sites, ok := t.sitesOf(arg)
+		if !ok {
+			continue
+		}
+		switch resultsForNil(t.source, call, i, 0) {
+		case exactly(false):
+			return t.specificFailure(arg, sites), outcome{}
+		case exactly(true):
+			return outcome{}, t.specificFailure(arg, sites)
+		}
+		return outcome{failed: true, unproved: sites}, outcome{unproved: sites}
+	}
+	return outcome{}, outcome{}
+}
+
+// specificFailure returns the outcome in which the sites failed with an error that the code expects.
+func (t *errorTracker) specificFailure(err ast.Expr, sites []int) outcome {
+	return outcome{failed: true, failedSites: sites, spared: sites, nonNil: t.variablesIn(err)}
+}
+
+// variablesIn returns the variable that an expression names, as a set of one element or none.
+func (t *errorTracker) variablesIn(e ast.Expr) []types.Object {
+	if id, ok := ast.Unparen(e).(*ast.Ident); ok {
+		return []types.Object{t.object(id)}
+	}
+	return nil
+}

@@ -1,0 +1,72 @@
+package effects
+
+import (
+	"go/ast"
+	"go/types"
+
+	"github.com/evctl/evctl/lint/internal/valueflow"
+)
+
+// returnStmt walks the results of a return statement, and adds an Exit step that tells
+// whether the statement returns an error.
+func (w *stmtWalker) returnStmt(s *ast.ReturnStmt) {
+	if len(s.Results) == 0 {
+		w.body.addStep(w.bareExit())
+		return
+	}
+	hasErrorResult := returnsError(w.returnsTo.Results())
+	last := s.Results[len(s.Results)-1]
+	exit := Step{Op: Exit, Passes: w.errors.receivesNonNil(last)}
+	if hasErrorResult {
+		exit.Fails = w.errors.isNonNil(last)
+	} else {
+		exit.Fails = w.isNil(last) || nameOf(last) == "false"
+	}
+
+	isInlined := w.returnsTo != w.sig
+	for i, e := range s.Results {
+		v := w.exprs.walk(e)
+		if hasErrorResult && e == last {
+			exit.Error = !w.isNil(e)
+			exit.Failed = w.errors.causes(e, v)
+		}
+		if i == 0 && !isInlined {
+			w.recordFirstResult(e, v)
+		}
+		w.recordResultFlow(s, i, v)
+	}
+	w.body.addStep(exit)
+}
+
+// bareExit returns the step of a return statement without operands, which returns the named results.
+func (w *stmtWalker) bareExit() Step {
+	results := w.returnsTo.Results()
+	if !returnsError(results) {
+		return Step{Op: Exit}
+	}
+	err := results.At(results.Len() - 1)
+	return Step{Op: Exit, Error: true, Failed: w.vars.errorSites[err], Fails: w.vars.isNonNil(err)}
+}
+
+// recordFirstResult records a value of the function's first result, for its callers.
+func (w *stmtWalker) recordFirstResult(e ast.Expr, v Value) {
+	resultType := firstResult(w.sig.Results())
+	if v.Kind != Const && len(w.fn.Returns) < maxParts {
+		w.fn.Returns = append(w.fn.Returns, w.flows.withDynamicType(resultType, e, v))
+	}
+	w.flows.intoResult(resultType, v)
+	w.flows.storeTexts(valueflow.Result(w.fn.Key), resultType, e, v)
+}
+
+// recordResultFlow records the implicit conversion of operand i to its result type.
+func (w *stmtWalker) recordResultFlow(s *ast.ReturnStmt, i int, v Value) {
+	results := w.returnsTo.Results()
+	if len(s.Results) == results.Len() {
+		w.flows.intoType(results.At(i).Type(), s.Results[i], v)
+		return
+	}
+	tuple, ok := w.typeOf(s.Results[i]).(*types.Tuple) // return f()
+	if ok && tuple.Len() == results.Len() {
+		w.flows.convertTuple(results, tuple)
+	}
+}

@@ -1,0 +1,157 @@
+package effects
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+)
+
+// This file finds the reason for leaving a loop that a condition or a channel suggests.
+
+// reasonOfCondition returns the meaning of an exit under a condition in a block.
+// If the condition suggests no reason, the outer reason stays.
+func (r workerRecorder) reasonOfCondition(cond ast.Expr, block ast.Node, outer loopEnd) loopEnd {
+	if outer == endsOnShutdown || r.testsContext(cond) {
+		return endsOnShutdown
+	}
+	if ifTrue, _ := r.errors.condition(cond); ifTrue.failed {
+		return r.reasonOfError(cond)
+	}
+	flag := negatedIdent(cond)
+	if flag == nil {
+		return outer
+	}
+	if channel := r.channelOfFlag(flag, block); channel != nil { // if !ok
+		return min(r.reasonOfClose(channel), endsAmbiguously)
+	}
+	return endsWithInput // if !more
+}
+
+// negatedIdent returns the x of !x, or nil.
+func negatedIdent(e ast.Expr) *ast.Ident {
+	not, ok := e.(*ast.UnaryExpr)
+	if !ok || not.Op != token.NOT {
+		return nil
+	}
+	id, _ := not.X.(*ast.Ident)
+	return id
+}
+
+// reasonOfError returns the reason that the sentinel errors in a condition suggest, such as io.EOF.
+func (r workerRecorder) reasonOfError(cond ast.Expr) loopEnd {
+	end := endsOnError
+	for n := range ast.Preorder(cond) {
+		id, _ := n.(*ast.Ident)
+		sentinel, ok := r.info().Uses[id].(*types.Var)
+		if !ok || !isGlobal(sentinel) {
+			continue
+		}
+		switch {
+		case pkgPath(sentinel) == "context":
+			end = max(end, endsOnShutdown)
+		case qualified(sentinel) == "io.EOF":
+			end = max(end, endsWithInput)
+		default:
+			end = max(end, endsAmbiguously)
+		}
+	}
+	return end
+}
+
+// channelOfFlag returns the channel of `v, flag := <-channel` in a block, or nil.
+func (r workerRecorder) channelOfFlag(flag *ast.Ident, block ast.Node) ast.Expr {
+	for n := range ast.Preorder(block) {
+		s, ok := n.(*ast.AssignStmt)
+		if !ok || len(s.Lhs) != 2 {
+			continue
+		}
+		receive, ok := s.Rhs[0].(*ast.UnaryExpr)
+		if !ok || receive.Op != token.ARROW {
+			continue
+		}
+		if id, ok := s.Lhs[1].(*ast.Ident); ok && r.object(id) == r.object(flag) {
+			return receive.X
+		}
+	}
+	return nil
+}
+
+// reasonOfClose returns the meaning of a closed channel.
+func (r workerRecorder) reasonOfClose(channel ast.Expr) loopEnd {
+	if r.isSignal(channel) || r.carriesDeliveries(channel) {
+		return endsOnShutdown
+	}
+	if r.isVariableOfKind(channel, Unknown) {
+		return endsWithInput // the channel may carry the results of this call
+	}
+	return endsAmbiguously
+}
+
+// carriesDeliveries reports whether the elements of a channel have a type of a broker's client.
+func (r workerRecorder) carriesDeliveries(channel ast.Expr) bool {
+	n := named(elem(r.typeOf(channel)))
+	if n == nil || n.Obj().Pkg() == nil {
+		return false
+	}
+	module, ok := r.libs.catalog.Module(pkgPath(n.Obj()))
+	return ok && r.libs.catalog.Acting()[module]
+}
+
+// reasonOfCase returns the meaning of an exit in a case of a select. Only a case that
+// discards its value, `case <-channel:`, can be a signal.
+func (r workerRecorder) reasonOfCase(clause *ast.CommClause) loopEnd {
+	s, ok := clause.Comm.(*ast.ExprStmt)
+	if !ok {
+		return endsNormally
+	}
+	receive, ok := ast.Unparen(s.X).(*ast.UnaryExpr)
+	if !ok {
+		return endsNormally
+	}
+	elemType := elem(r.typeOf(receive.X))
+	switch {
+	case isTypeNamed(elemType, "time", "Time"): // a timeout
+		return endsNormally
+	case isTypeNamed(elemType, "os", "Signal"):
+		return endsOnShutdown
+	case r.isVariableOfKind(receive.X, Local): // the channel may say that the work of this call is done
+		return endsAmbiguously
+	}
+	return endsOnShutdown
+}
+
+// isVariableOfKind reports whether an expression is an identifier whose abstract value has the given kind.
+func (r workerRecorder) isVariableOfKind(e ast.Expr, kind Kind) bool {
+	id, ok := e.(*ast.Ident)
+	if !ok {
+		return false
+	}
+	var v Value
+	if variable, ok := r.object(id).(*types.Var); ok {
+		v = r.vars.valueOf(variable)
+	}
+	return v.Kind == kind
+}
+
+// testsContext recognizes ctx.Err() == nil and its negation.
+func (r workerRecorder) testsContext(cond ast.Expr) bool {
+	comparison, ok := cond.(*ast.BinaryExpr)
+	return ok && r.isCallOf(comparison.X, "(context.Context).Err")
+}
+
+// testsAtomicFlag recognizes running.Load() and !stopped.Load(), for flags that another goroutine sets.
+func (r workerRecorder) testsAtomicFlag(cond ast.Expr) bool {
+	if not, ok := cond.(*ast.UnaryExpr); ok {
+		cond = not.X
+	}
+	return r.isCallOf(cond, "(*sync/atomic.Bool).Load")
+}
+
+func (r workerRecorder) isCallOf(e ast.Expr, fullName string) bool {
+	call, ok := e.(*ast.CallExpr)
+	if !ok {
+		return false
+	}
+	f, ok := r.callee(call).(*types.Func)
+	return ok && f.FullName() == fullName
+}
