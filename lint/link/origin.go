@@ -2,144 +2,176 @@ package link
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 )
+
+// This file finds the concrete types that an interface value may have, in the summaries of functions.
+// The answer narrows the call graph. Package trace needs the finished graph, so it cannot be used here.
 
 // maxOrigins bounds the values visited for one question. Beyond it, the answer
 // is unknown and all implementers of the interface count.
 const maxOrigins = 256
 
 // A typeSet holds the concrete types of an interface value; nil means unknown.
-// An entry is true if some use gets that type alone, and false if a branch or a
-// later assignment chooses it.
+// An entry is true if the type is definite: some use gets that type alone.
+// It is false if a branch or a later assignment chooses the type.
 type typeSet map[string]bool
+
+func (s typeSet) add(name string, definite bool) { s[name] = s[name] || definite }
 
 // origins traces interface values back to their concrete types.
 type origins struct {
-	program *Program
-	stores  map[string][]*Site // by field or package variable
-	callers map[*Func][]*Site
-	cache   map[origin]typeSet
+	graph  *callGraph
+	stores map[string][]*Site // by field or package variable
+	cache  map[originKey]typeSet
 }
 
-// A query says where a value is, and what is asked of it.
+func newOrigins(graph *callGraph) *origins {
+	o := &origins{graph: graph, stores: map[string][]*Site{}, cache: map[originKey]typeSet{}}
+	for s := range graph.sites {
+		if name := s.Notes[note.Store]; name != "" {
+			o.stores[name] = append(o.stores[name], s)
+		}
+	}
+	return o
+}
+
+// A query holds the calling context of a value, and selects the value itself or one of its fields.
 type query struct {
 	in    *Func
 	call  *Site  // the call that entered the function; nil: any
 	field string // asks for the types of this field of the value
 }
 
-// An origin identifies a query about a value.
-type origin struct {
+// An originKey identifies a query about a value.
+type originKey struct {
 	query
 	kind          effects.Kind
 	index         int
 	text, of, typ string
 }
 
-func originOf(v effects.Value, q query) origin {
-	if v.Kind == effects.Field || v.Kind == effects.Global {
+func originKeyOf(v effects.Value, q query) originKey {
+	if v.Kind == effects.Field || v.Kind == effects.Global { // the same in every context
 		q.in, q.call = nil, nil
 	}
-	return origin{q, v.Kind, v.Index, v.Text, v.Of, v.Type}
+	return originKey{q, v.Kind, v.Index, v.Text, v.Of, v.Type}
 }
 
+// types returns the concrete types of a value, or nil unless all are known.
 func (o *origins) types(v effects.Value, q query) typeSet {
-	key := originOf(v, q)
-	types, ok := o.cache[key]
-	if !ok {
-		t := originTrace{o, typeSet{}, map[origin]bool{}}
-		if t.visit(v, q, true) {
-			types = t.found
-		}
-		o.cache[key] = types
+	key := originKeyOf(v, q)
+	if types, ok := o.cache[key]; ok {
+		return types
 	}
-	return types
+	t := typeSearch{o, typeSet{}, map[originKey]bool{}}
+	if known := t.visit(v, q, true); !known {
+		t.found = nil
+	}
+	o.cache[key] = t.found
+	return t.found
 }
 
-// An originTrace is one search for the types of a value.
-type originTrace struct {
+// A typeSearch is one search for the types of a value. Each of its methods adds the types that it finds,
+// and reports whether there are no others. The parameter definite says that no choice lies on the way so far.
+type typeSearch struct {
 	*origins
 	found   typeSet
-	visited map[origin]bool
+	visited map[originKey]bool
 }
 
-// visit adds the types of a value and reports whether all of them are known.
-func (t originTrace) visit(v effects.Value, q query, alone bool) bool {
-	if q.field == "" && t.program.types[v.Type] != nil {
-		t.found[v.Type] = t.found[v.Type] || alone
+// visit adds the type of a value if that type is concrete, and otherwise visits the value's sources.
+func (t typeSearch) visit(v effects.Value, q query, definite bool) (known bool) {
+	isConcrete := t.graph.decls.types[v.Type] != nil
+	if isConcrete && q.field == "" {
+		t.found.add(v.Type, definite)
 		return true
 	}
-	if v.Of != "" {
-		q.in, q.call, v.Of = t.program.enclosing(v.Of, q.in), nil, ""
+	if v.Of != "" { // captured from an enclosing function
+		q.in, q.call = t.graph.enclosing(v.Of, q.in), nil
+		v.Of = ""
 	}
-	key := originOf(v, q)
 	if q.in == nil || len(t.visited) > maxOrigins {
 		return false
 	}
+	key := originKeyOf(v, q)
 	if t.visited[key] {
 		return true
 	}
 	t.visited[key] = true
-	switch v.Kind {
-	case effects.Param:
-		return t.arguments(v.Index, q, alone)
-	case effects.Field, effects.Global:
-		return t.stored(v.Text, q.field, alone)
-	case effects.Result:
-		return v.Index < len(q.in.Sites) && t.results(q.in.Sites[v.Index], q.field, alone)
-	case effects.Local:
-		if strings.Contains(v.Text, "@") { // a variable that differs between branches
-			return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, false) })
-		}
-		return q.field != "" && t.literal(v, q, alone)
-	case effects.Recv:
-		if q.field != "" {
-			return t.stored(q.field, "", alone)
-		}
-		t.found[v.Text] = t.found[v.Text] || alone
+	return t.sources(v, q, definite)
+}
+
+// sources takes one step back from a value.
+func (t typeSearch) sources(v effects.Value, q query, definite bool) (known bool) {
+	switch {
+	case v.Kind == effects.Param:
+		return t.arguments(v.Index, q, definite)
+	case v.Kind == effects.Field, v.Kind == effects.Global:
+		return t.stored(v.Text, q.field, definite)
+	case v.Kind == effects.Result:
+		call := q.in.definingCall(v)
+		return call != nil && t.results(call, q.field, definite)
+	case isBranchMerge(v):
+		return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, false) })
+	case v.Kind == effects.Local && q.field != "":
+		return t.fieldOfLiteral(v, q, definite)
+	case v.Kind == effects.Recv && q.field != "":
+		return t.stored(q.field, "", definite)
+	case v.Kind == effects.Recv:
+		t.found.add(v.Text, definite)
 		return true
 	}
 	return isNil(v)
 }
 
-// arguments visits what the callers pass for a parameter.
-func (t originTrace) arguments(index int, q query, alone bool) bool {
-	calls := t.callers[q.in]
+// arguments visits the argument of each call for a parameter. The arguments of a callback are not known.
+func (t typeSearch) arguments(index int, q query, definite bool) (known bool) {
+	calls := t.graph.callers[q.in]
 	if q.call != nil {
 		calls = []*Site{q.call}
 	}
 	return every(calls, func(s *Site) bool {
-		direct := slices.ContainsFunc(s.candidates, func(c Target) bool { return c.Func == q.in && c.Arg < 0 })
-		return direct && index < len(s.Args) && t.visit(s.Args[index], query{in: s.In, field: q.field}, alone)
+		isDirect := slices.ContainsFunc(s.candidates, func(c Target) bool { return c.Func == q.in && c.isCallee() })
+		if !isDirect || index >= len(s.Args) {
+			return false
+		}
+		return t.visit(s.Args[index], query{in: s.In, field: q.field}, definite)
 	})
 }
 
-// stored visits what is assigned to a field or package variable.
-func (t originTrace) stored(name, field string, alone bool) bool {
+// stored visits the values that are assigned to a field or package variable. Each struct literal
+// makes a value of its own, whereas one of several assignments is a choice.
+func (t typeSearch) stored(name, field string, definite bool) (known bool) {
 	stores := t.stores[name]
-	alone = alone && (len(stores) == 1 || every(stores, inLiteral))
-	return every(stores, func(s *Site) bool { return t.visit(s.Args[0], query{in: s.In, field: field}, alone) })
+	if len(stores) > 1 && !every(stores, inLiteral) {
+		definite = false
+	}
+	return every(stores, func(s *Site) bool { return t.visit(s.Args[0], query{in: s.In, field: field}, definite) })
 }
 
-// results visits what a call returns.
-func (t originTrace) results(call *Site, field string, alone bool) bool {
-	return every(call.candidates, func(c Target) bool {
-		returns := slices.DeleteFunc(slices.Clone(c.Returns), isNil)
-		return c.Arg < 0 && len(c.Returns) < maxReturns && every(returns, func(r effects.Value) bool {
-			return t.visit(r, query{c.Func, call, field}, alone && len(returns) == 1)
-		})
+// results visits the values other than nil that the callees of a call return.
+func (t typeSearch) results(call *Site, field string, definite bool) (known bool) {
+	return every(call.candidates, func(callee Target) bool {
+		if !callee.isCallee() || len(callee.Returns) >= maxReturns {
+			return false
+		}
+		returns := slices.DeleteFunc(slices.Clone(callee.Returns), isNil)
+		inCallee := query{in: callee.Func, call: call, field: field}
+		return every(returns, func(v effects.Value) bool { return t.visit(v, inCallee, definite && len(returns) == 1) })
 	})
 }
 
-// literal visits what a struct literal gives a field that is never reassigned.
-func (t originTrace) literal(v effects.Value, q query, alone bool) bool {
+// fieldOfLiteral visits the value that a struct literal gives a field, if that field is never reassigned.
+func (t typeSearch) fieldOfLiteral(literal effects.Value, q query, definite bool) (known bool) {
 	stores := t.stores[q.field]
-	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[note.Literal] == v.Text })
-	return i >= 0 && every(stores, inLiteral) && t.visit(stores[i].Args[0], query{in: q.in, call: q.call}, alone)
+	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[note.Literal] == literal.Text })
+	if i < 0 || !every(stores, inLiteral) {
+		return false
+	}
+	return t.visit(stores[i].Args[0], query{in: q.in, call: q.call}, definite)
 }
 
 func inLiteral(store *Site) bool { return store.Notes[note.Literal] != "" }
@@ -148,16 +180,3 @@ func inLiteral(store *Site) bool { return store.Notes[note.Literal] != "" }
 const maxReturns = 6
 
 func isNil(v effects.Value) bool { return v.Kind == effects.Unknown && v.Text == note.Nil }
-
-// every reports whether there are items and all of them pass the test.
-func every[T any](items []T, test func(T) bool) bool {
-	return len(items) > 0 && !slices.ContainsFunc(items, func(item T) bool { return !test(item) })
-}
-
-// enclosing returns the function with the key that contains a closure, or nil.
-func (p *Program) enclosing(key string, closure *Func) *Func {
-	if len(closure.Args) > 0 {
-		key += "[" + strings.Join(closure.Args, ",") + "]"
-	}
-	return p.nodes[key]
-}

@@ -14,21 +14,22 @@ import (
 // imports, and is nil if there is none.
 func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 	x := provenance.New(p)
-	var found, sorted codefacts.Facts
+	var own codefacts.Facts
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
 		}
-		found.Retries = append(found.Retries, retries(p, x, f)...)
+		own.Retries = append(own.Retries, retries(p, x, f)...)
 		for _, s := range f.Sites {
 			if prune, ok := pruneAt(x, s); ok {
-				found.Prunes = append(found.Prunes, prune)
+				own.Prunes = append(own.Prunes, prune)
 			}
 		}
 	}
-	sorted = libraryFacts(p, library)
-	found.Interactions = interactions(p, slices.ContainsFunc(sorted.Interactions, isConsumer))
-	found.Routes = routes(p)
-	sorted.Add(found)
-	return sorted
+	all := libraryFacts(p, library)
+	subscribed := slices.ContainsFunc(all.Interactions, isConsumer)
+	own.Interactions = interactions(p, subscribed)
+	own.Routes = routes(p)
+	all.Add(own) // also sorts
+	return all
 }

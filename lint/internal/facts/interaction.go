@@ -18,61 +18,97 @@ import (
 // interactions returns the mutating routes, publishes and subscriptions of a program. A topic
 // counts in the lowest function in which it is a constant. Subscribed says that a subscription is known already.
 func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
-	var out []codefacts.Interaction
-	unnamed, named := map[*link.Site]codefacts.Interaction{}, map[*link.Site]bool{}
+	l := interactionList{program: p, unnamed: map[*link.Site]codefacts.Interaction{}, named: map[*link.Site]bool{}}
 	for _, f := range p.Funcs {
-		if f.Library {
-			continue
-		}
-		for s, r := range registrations(p, f) {
-			for _, name := range r.Names() {
-				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: name})
-			}
-		}
-		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Consume) {
-				out = append(out, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes,
-					Name: wholeConstant(s.Roles[catalog.Topic]), Tables: written(p.Registered(s)...)})
-			}
-			for _, e := range s.Effects {
-				if e.Kind != catalog.Publish && e.Kind != catalog.Outbox && e.Kind != catalog.Fetch {
-					continue
-				}
-				found := codefacts.Interaction{Position: s.Pos, Kind: codefacts.Publishes, Name: wholeConstant(p.Role(e, catalog.Topic)), Outbox: e.Kind == catalog.Outbox}
-				if found.Name == "" && e.Next != nil || e.Next != nil && wholeConstant(p.Role(e.Next, catalog.Topic)) != "" {
-					continue
-				}
-				found.Validated = found.Outbox && isValidated(p, e)
-				switch {
-				case e.Kind == catalog.Fetch:
-					found.Kind, found.Tables = codefacts.Consumes, written(f)
-				case e.Kind == catalog.Publish:
-					found.Tables = sources(s)
-				case e.Table != "":
-					found.Tables = []string{e.Table}
-				}
-				if found.Name == "" {
-					unnamed[s] = found
-				} else {
-					out, named[e.At()] = append(out, found), true
-				}
-			}
+		if !f.Library {
+			l.addFunc(f)
 		}
 	}
 	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			if found, ok := unnamed[s]; ok && !named[s] {
-				out = append(out, found)
-			}
-		}
-		if f.Consumer && !subscribed && !f.Library && len(f.Sites) > 0 && !slices.ContainsFunc(out, isConsumer) {
-			out = append(out, codefacts.Interaction{Position: f.Sites[0].Pos, Kind: codefacts.Consumes})
+		l.addUnnamed(f)
+		if !subscribed {
+			l.addFirstConsumer(f)
 		}
 	}
 	for _, read := range relay.OutboxReads(p) {
-		out = append(out, codefacts.Interaction{Position: read.At().Pos, Kind: codefacts.Relays})
+		l.add(codefacts.Interaction{Position: read.At().Pos, Kind: codefacts.Relays})
 	}
-	return out
+	return l.found
+}
+
+// An interactionList collects the interactions of a program. Its maps are keyed by the call into a library.
+type interactionList struct {
+	program *link.Program
+	found   []codefacts.Interaction
+	unnamed map[*link.Site]codefacts.Interaction // the topic is no constant at the call
+	named   map[*link.Site]bool                  // the call or one of its callers names the topic
+}
+
+func (l *interactionList) add(i codefacts.Interaction) { l.found = append(l.found, i) }
+
+func (l *interactionList) addFunc(f *link.Func) {
+	for s, r := range registrations(l.program, f) {
+		for _, name := range r.Names() {
+			l.add(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Serves, Name: name})
+		}
+	}
+	for _, s := range f.Sites {
+		if s.Site.Has(catalog.Consume) {
+			topic, tables := wholeConstant(s.Roles[catalog.Topic]), written(l.program.Registered(s)...)
+			l.add(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Name: topic, Tables: tables})
+		}
+		for _, e := range s.Effects {
+			if e.Kind == catalog.Publish || e.Kind == catalog.Outbox || e.Kind == catalog.Fetch {
+				l.addMessage(s, e)
+			}
+		}
+	}
+}
+
+// addMessage adds the interaction of a site that publishes or fetches a message, unless it counts in a callee or a caller.
+func (l *interactionList) addMessage(s *link.Site, e *link.Effect) {
+	topic := wholeConstant(l.program.Role(e, catalog.Topic))
+	if e.Next != nil {
+		namedByCallee := wholeConstant(l.program.Role(e.Next, catalog.Topic)) != ""
+		if topic == "" || namedByCallee {
+			return
+		}
+	}
+	found := codefacts.Interaction{Position: s.Pos, Kind: codefacts.Publishes, Name: topic}
+	switch e.Kind {
+	case catalog.Fetch:
+		found.Kind, found.Tables = codefacts.Consumes, written(s.In)
+	case catalog.Publish:
+		found.Tables = sources(s)
+	case catalog.Outbox:
+		found.Outbox, found.Validated = true, isValidated(l.program, e)
+		if e.Table != "" {
+			found.Tables = []string{e.Table}
+		}
+	}
+	if topic == "" {
+		l.unnamed[s] = found
+		return
+	}
+	l.add(found)
+	l.named[e.At()] = true
+}
+
+// addUnnamed adds the interactions of a function whose topic no caller names.
+func (l *interactionList) addUnnamed(f *link.Func) {
+	for _, s := range f.Sites {
+		if found, ok := l.unnamed[s]; ok && !l.named[s] {
+			l.add(found)
+		}
+	}
+}
+
+// addFirstConsumer adds a function that handles messages, if no subscription has been found.
+func (l *interactionList) addFirstConsumer(f *link.Func) {
+	handlesMessages := f.Consumer && !f.Library && len(f.Sites) > 0
+	if handlesMessages && !slices.ContainsFunc(l.found, isConsumer) {
+		l.add(codefacts.Interaction{Position: f.Sites[0].Pos, Kind: codefacts.Consumes})
+	}
 }
 
 // isValidated reports whether an effect inserts a validated event into an outbox.
@@ -113,7 +149,8 @@ func sources(publish *link.Site) []string {
 	var out []string
 	for _, s := range publish.In.Sites {
 		publishes := slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Publish })
-		if s != publish && (publishes || !publish.Before.Has(s.Index)) {
+		prepares := publish.Before.Has(s.Index) && !publishes
+		if s != publish && !prepares {
 			continue
 		}
 		for _, e := range s.Effects {

@@ -21,67 +21,114 @@ const transportAttempts = 3
 // Migrations matches the files of pavedroad that the facts depend on.
 const Migrations = "migrations/*/*.sql"
 
-// libraryFacts returns what a program does by means of pavedroad, whose files are given.
-func libraryFacts(p *link.Program, files fs.FS) (found codefacts.Facts) {
-	x := paved.New(p)
-	use := func(u codefacts.Use) { found.Library = append(found.Library, u) }
-	topics := map[*link.Site][]string{} // by the constructor of an inbox
-	for _, s := range x.Sites(note.RoleConsume) {
-		u := codefacts.Use{Position: s.Pos, Kind: codefacts.Subscribes, Tables: written(p.Registered(s)...)}
-		handle := x.Deduplicates(s)
-		if handle != nil {
-			u.Tables = append(u.Tables, paved.Note(handle, note.Rows))
-		}
-		options, _ := x.Options(s)
-		if len(options) == 0 {
-			found.Interactions = append(found.Interactions, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Tables: u.Tables})
-		}
-		for _, option := range options {
-			u.Topics = append(u.Topics, wholeConstant(option.Roles[catalog.Value]))
-			found.Interactions = append(found.Interactions, codefacts.Interaction{Position: option.Pos, Kind: codefacts.Consumes, Name: u.Topics[len(u.Topics)-1], Tables: u.Tables})
-		}
-		if use(u); handle != nil {
-			topics[x.Constructor(handle)] = append(topics[x.Constructor(handle)], u.Topics...)
+// libraryFacts returns the facts about a program's use of pavedroad, whose files are given.
+func libraryFacts(p *link.Program, files fs.FS) codefacts.Facts {
+	l := libraryUses{program: p, index: paved.New(p), topics: map[*link.Site][]string{}}
+	for _, s := range l.index.Sites(note.RoleConsume) {
+		l.addSubscription(s)
+	}
+	for _, s := range l.index.Sites(note.RoleNew) {
+		l.addConstructor(s)
+	}
+	for _, s := range l.index.Sites(note.RoleTransport) {
+		l.addTransport(s)
+	}
+	for _, s := range l.index.Sites(note.RoleInsert) {
+		l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Inserts})
+	}
+	for _, s := range l.index.Sites(note.RoleMetrics) {
+		if exposesMetrics(s) {
+			l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Exposes})
 		}
 	}
-	for _, s := range x.Sites(note.RoleNew) {
-		u := codefacts.Use{Position: s.Pos, Kind: codefacts.Constructs, Part: s.Notes[note.Part], Runs: x.Runs(s), Topics: topics[s]}
-		if fallback, err := time.ParseDuration(s.Notes[note.Default]); err == nil {
-			if values := x.Numbers(s, int64(fallback)); values != nil && len(x.Setters(s, "TenantTTL")) == 0 {
-				u.Keeps, u.Constant = time.Duration(slices.Min(values)), true
-			}
-		}
-		if u.Part == "idempotency" {
-			for _, setter := range x.Setters(s, "Observe") {
-				use(codefacts.Use{Position: setter.Pos, Kind: codefacts.Observes})
-			}
-		}
-		if use(u); u.Part == "relay" && u.Runs {
-			found.Interactions = append(found.Interactions, codefacts.Interaction{Position: s.Pos, Kind: codefacts.Relays})
+	for _, s := range l.index.Sites(note.RoleMigrate) {
+		parts := s.Args[min(2, len(s.Args)):] // after the context and the database
+		l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Migrates, Migrations: migrationsOf(files, parts)})
+	}
+	return l.found
+}
+
+// libraryUses collects the facts about pavedroad.
+type libraryUses struct {
+	program *link.Program
+	index   *paved.Index
+	topics  map[*link.Site][]string // by the constructor of an inbox
+	found   codefacts.Facts
+}
+
+func (l *libraryUses) add(u codefacts.Use) { l.found.Library = append(l.found.Library, u) }
+
+func (l *libraryUses) addInteraction(i codefacts.Interaction) {
+	l.found.Interactions = append(l.found.Interactions, i)
+}
+
+// addSubscription adds a call of Consume, with an interaction for each of its topics.
+func (l *libraryUses) addSubscription(s *link.Site) {
+	u := codefacts.Use{Position: s.Pos, Kind: codefacts.Subscribes, Tables: written(l.program.Registered(s)...)}
+	handle := l.index.Deduplicates(s)
+	if handle != nil {
+		u.Tables = append(u.Tables, paved.Note(handle, note.Rows))
+	}
+	options, _ := l.index.Options(s)
+	if len(options) == 0 {
+		l.addInteraction(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Tables: u.Tables})
+	}
+	for _, option := range options {
+		topic := wholeConstant(option.Roles[catalog.Value])
+		u.Topics = append(u.Topics, topic)
+		l.addInteraction(codefacts.Interaction{Position: option.Pos, Kind: codefacts.Consumes, Name: topic, Tables: u.Tables})
+	}
+	l.add(u)
+	if handle != nil {
+		inbox := l.index.Constructor(handle)
+		l.topics[inbox] = append(l.topics[inbox], u.Topics...)
+	}
+}
+
+// addConstructor adds the construction of a part. The subscriptions must have been added.
+func (l *libraryUses) addConstructor(s *link.Site) {
+	u := codefacts.Use{Position: s.Pos, Kind: codefacts.Constructs, Part: s.Notes[note.Part], Runs: l.index.Runs(s), Topics: l.topics[s]}
+	u.Keeps, u.Constant = l.retention(s)
+	if u.Part == "idempotency" {
+		for _, setter := range l.index.Setters(s, "Observe") {
+			l.add(codefacts.Use{Position: setter.Pos, Kind: codefacts.Observes})
 		}
 	}
-	for _, s := range x.Sites(note.RoleTransport) {
-		retry := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Calls: []codefacts.Call{{Effect: string(catalog.Send), Sink: link.SinkName(s.Func)}}}
-		if values := x.Numbers(s, transportAttempts); values != nil {
-			retry.Attempts = int(max(slices.Max(values), 0))
-		}
-		found.Retries = append(found.Retries, retry)
+	l.add(u)
+	if u.Part == "relay" && u.Runs {
+		l.addInteraction(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Relays})
 	}
-	for _, s := range x.Sites(note.RoleInsert) {
-		use(codefacts.Use{Position: s.Pos, Kind: codefacts.Inserts})
+}
+
+// retention returns the shortest time for which a part keeps its rows, and whether that time is known.
+func (l *libraryUses) retention(constructor *link.Site) (time.Duration, bool) {
+	fallback, err := time.ParseDuration(constructor.Notes[note.Default])
+	if err != nil {
+		return 0, false
 	}
-	for _, s := range x.Sites(note.RoleMetrics) {
-		part := s.Notes[note.Part]
-		if part == "" || slices.ContainsFunc(s.Args, func(v effects.Value) bool {
-			return strings.Contains(v.Type, note.LibraryPackage+"/"+part+".Middleware")
-		}) {
-			use(codefacts.Use{Position: s.Pos, Kind: codefacts.Exposes})
-		}
+	values := l.index.Numbers(constructor, int64(fallback))
+	if values == nil || len(l.index.Setters(constructor, "TenantTTL")) > 0 {
+		return 0, false
 	}
-	for _, s := range x.Sites(note.RoleMigrate) {
-		use(codefacts.Use{Position: s.Pos, Kind: codefacts.Migrates, Migrations: migrationsOf(files, s.Args[min(2, len(s.Args)):])})
+	return time.Duration(slices.Min(values)), true
+}
+
+// addTransport adds the retries of a Transport.
+func (l *libraryUses) addTransport(s *link.Site) {
+	send := codefacts.Call{Effect: string(catalog.Send), Sink: link.SinkName(s.Func)}
+	retry := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Calls: []codefacts.Call{send}}
+	if values := l.index.Numbers(s, transportAttempts); values != nil {
+		retry.Attempts = int(max(slices.Max(values), 0))
 	}
-	return found
+	l.found.Retries = append(l.found.Retries, retry)
+}
+
+// exposesMetrics reports whether a site with RoleMetrics needs no part, or is given the middleware of its part.
+func exposesMetrics(s *link.Site) bool {
+	part := s.Notes[note.Part]
+	return part == "" || slices.ContainsFunc(s.Args, func(v effects.Value) bool {
+		return strings.Contains(v.Type, note.LibraryPackage+"/"+part+".Middleware")
+	})
 }
 
 // migrationsOf returns the migrations of some parts: of all, unless each is a constant.

@@ -11,18 +11,38 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file finds the statements that delete rows by age, and reads that age.
+
+// Regular expressions for the parts of a statement in lower case.
 const (
 	unit        = `(sec|min|hour|hr|day|week|mon|year|[smhdw]\b)[a-z]*`
 	placeholder = `(\$\d+|\?)`
 	timeColumn  = `\b(?:\w*(?:_at|_on|time|timestamp|date|until)|created|updated|expires|expiry|ts)\b"?`
-	// The submatches of a span: a factor, a quoted interval and its unit, a number and its unit, a unit and its number.
-	span = `(?:` + placeholder + `(?:::\w+)?\s*\*\s*)?(?:(?:interval\s*)?'([-+]?\d[^']*)'(?:\s+` + unit + `)?` +
-		`|interval\s+(\d+|\?)\s+` + unit + `|make_interval\(\s*` + unit + `\s*(?:=>|:=)\s*(\d+|\$\d+)(?:::\w+)?\s*\))`
+
+	spanFactor   = `(?:` + placeholder + `(?:::\w+)?\s*\*\s*)?`                              // $1 *
+	quotedSpan   = `(?:interval\s*)?'([-+]?\d[^']*)'(?:\s+` + unit + `)?`                    // interval '7' day
+	unquotedSpan = `interval\s+(\d+|\?)\s+` + unit                                           // interval 7 day
+	computedSpan = `make_interval\(\s*` + unit + `\s*(?:=>|:=)\s*(\d+|\$\d+)(?:::\w+)?\s*\)` // make_interval(days => 7)
+	span         = spanFactor + `(?:` + quotedSpan + `|` + unquotedSpan + `|` + computedSpan + `)`
+)
+
+// The submatches of span.
+const (
+	factorGroup = iota + 1
+	quotedAmount
+	quotedUnit
+	unquotedAmount
+	unquotedUnit
+	computedUnit
+	computedAmount
 )
 
 const (
-	byAge  = `(?s)\bwhere\b.*(?:` + timeColumn + `\s*(?:<[^>]|>|\+)|<=?\s*\(?(?:now\(|current_(?:timestamp|date))|\binterval\b)`
+	// byAge matches a WHERE clause that compares a time.
+	byAge = `(?s)\bwhere\b.*(?:` + timeColumn + `\s*(?:<[^>]|>|\+)|<=?\s*\(?(?:now\(|current_(?:timestamp|date))|\binterval\b)`
+	// cutoff matches "created_at < $1" and "now() - $1".
 	cutoff = `(?:` + timeColumn + `\s*<=?|(?:now\(\)|current_timestamp)\s*-)\s*\(?` + placeholder
+	// amount matches "1.5 hours" at the start of a text.
 	amount = `^[-+]?(\d+(?:\.\d+)?)\s*` + unit + `\s*`
 )
 
@@ -44,33 +64,54 @@ func pruneAt(x *provenance.Index, s *link.Site) (codefacts.Prune, bool) {
 
 // age returns the one interval of a statement, or 0. bound returns the constant of the placeholder at an offset.
 func age(x *provenance.Index, text string, bound func(offset int) string) time.Duration {
-	spans, cutoffs := x.Pattern(span).FindAllStringSubmatchIndex(text, 2), x.Pattern(cutoff).FindAllStringSubmatchIndex(text, 2)
-	if len(spans) == 0 && len(cutoffs) == 1 {
-		return quantity(x, bound(cutoffs[0][2]), "")
-	}
-	if len(spans) != 1 || len(cutoffs) > 1 || len(cutoffs) == 1 && cutoffs[0][2] != spans[0][0] {
+	spans := x.Pattern(span).FindAllStringSubmatchIndex(text, 2)
+	cutoffs := x.Pattern(cutoff).FindAllStringSubmatchIndex(text, 2)
+	if len(spans) > 1 || len(cutoffs) > 1 {
 		return 0
 	}
-	m := spans[0]
-	before, after := strings.TrimSpace(text[:m[0]]), strings.TrimSpace(strings.TrimPrefix(text[m[1]:], "::interval"))
-	if strings.HasSuffix(before, "*") || strings.HasPrefix(after, "*") || strings.HasPrefix(after, "/") {
+	if len(cutoffs) == 1 {
+		placeholderAt := cutoffs[0][2]
+		if len(spans) == 0 {
+			return quantity(x, bound(placeholderAt), "")
+		}
+		if isFactor := placeholderAt == spans[0][0]; !isFactor {
+			return 0
+		}
+	}
+	if len(spans) == 0 || isScaled(text, spans[0]) {
 		return 0
+	}
+	return spanLength(x, text, spans[0], bound)
+}
+
+// isScaled reports whether a match of span is multiplied or divided by a value outside of the match.
+func isScaled(text string, match []int) bool {
+	before := strings.TrimSpace(text[:match[0]])
+	after := strings.TrimSpace(strings.TrimPrefix(text[match[1]:], "::interval"))
+	return strings.HasSuffix(before, "*") || strings.HasPrefix(after, "*") || strings.HasPrefix(after, "/")
+}
+
+// spanLength returns the duration of a match of span, or 0.
+func spanLength(x *provenance.Index, text string, match []int, bound func(offset int) string) time.Duration {
+	group := func(i int) string {
+		start, end := match[2*i], match[2*i+1]
+		switch {
+		case start < 0:
+			return ""
+		case text[start] == '$' || text[start] == '?':
+			return bound(start)
+		}
+		return text[start:end]
 	}
 	// Only one alternative matches, so the groups of the others are empty.
-	group := func(i int) string {
-		if m[2*i] < 0 {
-			return ""
-		}
-		if c := text[m[2*i]]; c == '$' || c == '?' {
-			return bound(m[2*i])
-		}
-		return text[m[2*i]:m[2*i+1]]
-	}
-	d := quantity(x, group(2)+group(4)+group(7), group(3)+group(5)+group(6))
-	if m[2] < 0 || d == 0 {
+	number := group(quotedAmount) + group(unquotedAmount) + group(computedAmount)
+	unit := group(quotedUnit) + group(unquotedUnit) + group(computedUnit)
+	d := quantity(x, number, unit)
+	hasFactor := match[2*factorGroup] >= 0
+	if !hasFactor || d == 0 {
 		return d
 	}
-	factor := group(1)
+	factor := group(factorGroup)
 	if strings.HasPrefix(factor, provenance.Duration) { // d.Seconds() * interval '1 second'
 		return quantity(x, factor, "")
 	}

@@ -18,27 +18,33 @@ import (
 // retries returns the retry loops of a function, and its calls of retry helpers, libraries and clients.
 func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Retry {
 	var out []codefacts.Retry
-	loops := map[string]int{}
+	loops := map[string]int{} // by the place of a loop: its index in out
 	for _, s := range f.Sites {
-		retry := codefacts.Retry{Position: s.Pos, Function: f.Subject()}
-		if limit, ok := delegates(x, s); ok {
-			retry.Attempts, retry.Calls = limit, calls(p, nil, s)
-			out = append(out, retry)
+		if attempts, ok := delegates(x, s); ok {
+			out = append(out, codefacts.Retry{Position: s.Pos, Function: f.Subject(), Attempts: attempts, Calls: appendCalls(p, nil, s)})
 		}
 		place := s.Notes[note.RetryLoop]
-		if place == "" || repeatsParameter(s) && len(f.Callers) > 0 {
+		countsInCallers := repeatsParameter(s) && len(f.Callers) > 0
+		if place == "" || countsInCallers {
 			continue
 		}
 		if _, ok := loops[place]; !ok {
-			line, column, _ := strings.Cut(place, ":")
-			retry.Position.Line, _ = strconv.Atoi(line)
-			retry.Position.Column, _ = strconv.Atoi(column)
-			retry.Attempts, retry.Calls = x.Turns(x.Root(f), place), nil
-			loops[place], out = len(out), append(out, retry)
+			loops[place] = len(out)
+			out = append(out, retryLoop(x, s, place))
 		}
-		out[loops[place]].Calls = calls(p, out[loops[place]].Calls, s)
+		loop := &out[loops[place]]
+		loop.Calls = appendCalls(p, loop.Calls, s)
 	}
 	return out
+}
+
+// retryLoop returns the loop at LINE:COLUMN around a site, without its calls.
+func retryLoop(x *provenance.Index, s *link.Site, place string) codefacts.Retry {
+	loop := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Attempts: x.Turns(x.Root(s.In), place)}
+	line, column, _ := strings.Cut(place, ":")
+	loop.Position.Line, _ = strconv.Atoi(line)
+	loop.Position.Column, _ = strconv.Atoi(column)
+	return loop
 }
 
 // repeatsParameter reports whether a site is the call in a retry helper, which counts where the helper is called.
@@ -48,7 +54,7 @@ func repeatsParameter(s *link.Site) bool {
 
 // delegates reports whether a site calls a library, client or helper that retries, and returns its attempts or 0.
 func delegates(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
-	if s.Site.Has(catalog.Retry) || s.Site.Has(catalog.RetrySend) || s.Notes["retry"] == "true" {
+	if s.Site.Has(catalog.Retry) || s.Site.Has(catalog.RetrySend) || s.Notes[note.Retry] == "true" {
 		return x.Attempts(s), true
 	}
 	for _, t := range s.Targets {
@@ -64,12 +70,10 @@ func delegates(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
 	return 0, false
 }
 
-// calls appends the remote calls that a site leads to.
-func calls(p *link.Program, list []codefacts.Call, s *link.Site) []codefacts.Call {
+// appendCalls appends the remote calls that a site leads to, unless the list has them.
+func appendCalls(p *link.Program, list []codefacts.Call, s *link.Site) []codefacts.Call {
 	for _, e := range s.Effects {
-		switch e.Kind {
-		case catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Read:
-		default:
+		if !isRemote(e.Kind) {
 			continue
 		}
 		constant := func(role catalog.Role) string {
@@ -80,7 +84,7 @@ func calls(p *link.Program, list []codefacts.Call, s *link.Site) []codefacts.Cal
 		}
 		call := codefacts.Call{
 			Effect: string(e.Kind), Sink: e.Sink,
-			Method: cmp.Or(constant(catalog.Method), e.At().Notes["method"]),
+			Method: cmp.Or(constant(catalog.Method), e.At().Notes[note.Method]),
 			Target: cmp.Or(constant(catalog.Path), constant(catalog.Topic), e.Table),
 		}
 		if !slices.Contains(list, call) {
@@ -88,4 +92,12 @@ func calls(p *link.Program, list []codefacts.Call, s *link.Site) []codefacts.Cal
 		}
 	}
 	return list
+}
+
+func isRemote(kind catalog.Effect) bool {
+	switch kind {
+	case catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Read:
+		return true
+	}
+	return false
 }

@@ -2,16 +2,13 @@ package facts
 
 import (
 	"cmp"
-	"iter"
 	"net/http"
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -22,38 +19,68 @@ type Route struct {
 	Path     effects.Value
 	Handlers []*link.Func
 
-	ownPath bool       // Path is that of the registration, not of its group
-	named   *link.Site // names the methods, unless the path does
-	handled *link.Site // names the handlers
+	ownPath     bool       // Path is that of the registration, not of its group
+	methodSite  *link.Site // names the methods, unless the path does
+	handlerSite *link.Site // names the handlers
 }
 
-// RouteOf collects what a site and the calls that it is chained to say of a route:
-// r.HandleFunc("/orders", h).Methods("POST").
+// maxChain bounds the chained calls of one registration.
+const maxChain = 5
+
+// RouteOf returns the route that a site and the calls that it is chained to describe:
+//
+//	r.HandleFunc("/orders", h).Methods("POST")
 func RouteOf(p *link.Program, s *link.Site) Route {
 	var r Route
-	for range 5 {
-		if r.Methods == nil {
-			r.Methods, r.named = methods(s), s
-		}
-		if r.Path.Kind == effects.Unknown {
-			r.Path, r.ownPath = s.Roles[catalog.Path], s.Site.Has(catalog.Route)
-		}
-		if len(r.Handlers) == 0 {
-			r.Handlers = p.Registered(s)
-		}
-		if r.handled == nil && registers(s) {
-			r.handled = s
-		}
-		next := chainedTo(s)
-		if next == nil || registers(s) && registers(next) { // r.POST(…).Any(…) are two routes
+	for range maxChain {
+		r.fillFrom(p, s)
+		if chainedTo(s) == nil || startsNewRoute(s) {
 			break
 		}
-		s = next
+		s = chainedTo(s)
 	}
-	if words := strings.Fields(r.Path.Text); len(words) == 2 && (r.Methods == nil || r.Methods[0] == words[0]) { // HandleFunc("POST /orders", …)
-		r.Methods, r.Path.Text, r.named = words[:1], words[1], nil
-	}
+	r.splitPattern()
 	return r
+}
+
+// fillFrom takes from one call of the chain the properties that the route still lacks.
+func (r *Route) fillFrom(p *link.Program, s *link.Site) {
+	if r.Methods == nil {
+		r.Methods, r.methodSite = methods(s), s
+	}
+	if r.Path.Kind == effects.Unknown {
+		r.Path, r.ownPath = s.Roles[catalog.Path], s.Site.Has(catalog.Route)
+	}
+	if len(r.Handlers) == 0 {
+		r.Handlers = p.Registered(s)
+	}
+	if r.handlerSite == nil && registers(s) {
+		r.handlerSite = s
+	}
+}
+
+// splitPattern takes the method out of a path such as "POST /orders".
+func (r *Route) splitPattern() {
+	words := strings.Fields(r.Path.Text)
+	if len(words) != 2 {
+		return
+	}
+	if r.Methods == nil || r.Methods[0] == words[0] {
+		r.Methods, r.methodSite = words[:1], nil
+		r.Path.Text = words[1]
+	}
+}
+
+// startsNewRoute reports whether a site is chained to the registration of another route, as in r.POST(…).Any(…).
+func startsNewRoute(s *link.Site) bool {
+	before := chainedTo(s)
+	return before != nil && registers(s) && registers(before)
+}
+
+// onlyReads reports whether a route takes no other methods than GET and HEAD.
+func (r Route) onlyReads() bool {
+	mayChange := func(method string) bool { return method != http.MethodGet && method != http.MethodHead }
+	return len(r.Methods) > 0 && !slices.ContainsFunc(r.Methods, mayChange)
 }
 
 // registers reports whether a site names the handler of a route.
@@ -71,7 +98,7 @@ func chainedTo(s *link.Site) *link.Site {
 }
 
 func methods(s *link.Site) []string {
-	first := cmp.Or(s.Roles[catalog.Method].Text, s.Notes["method"])
+	first := cmp.Or(s.Roles[catalog.Method].Text, s.Notes[note.Method])
 	if first == "" {
 		return nil
 	}
@@ -90,7 +117,7 @@ func isMutating(method string) bool { return method == "POST" || method == "PATC
 // There is no name unless its path is known.
 func (r Route) Names() (names []string) {
 	for _, method := range r.Methods {
-		if isMutating(method) && r.known() {
+		if isMutating(method) && r.hasKnownPath() {
 			names = append(names, method+" "+r.path())
 		}
 	}
@@ -107,7 +134,7 @@ func (r Route) starred() Route {
 	return r
 }
 
-func (r Route) known() bool { return r.ownPath && r.Path.Kind == effects.Const }
+func (r Route) hasKnownPath() bool { return r.ownPath && r.Path.Kind == effects.Const }
 
 // path leaves out an unknown part at the start, and puts "*" for any other.
 func (r Route) path() string {
@@ -117,9 +144,9 @@ func (r Route) path() string {
 // allMethods returns the methods in upper case. Known is false unless each is a constant.
 func (r Route) allMethods() (all []string, known bool) {
 	all = slices.Clone(r.Methods)
-	if len(all) > 0 && r.named != nil {
-		if _, isArgument := r.named.Roles[catalog.Method]; isArgument {
-			all = strings.Fields(r.named.Notes[note.Methods])
+	if len(all) > 0 && r.methodSite != nil {
+		if _, isArgument := r.methodSite.Roles[catalog.Method]; isArgument {
+			all = strings.Fields(r.methodSite.Notes[note.Methods])
 		}
 		if len(all) == 0 {
 			return nil, false
@@ -132,52 +159,4 @@ func (r Route) allMethods() (all []string, known bool) {
 		all[i] = strings.ToUpper(method)
 	}
 	return all, true
-}
-
-// registrations visits each route that a function registers, at the last call of its chain.
-func registrations(p *link.Program, f *link.Func) iter.Seq2[*link.Site, Route] {
-	return func(yield func(*link.Site, Route) bool) {
-		continued := map[*link.Site]bool{}
-		for _, s := range f.Sites {
-			if !s.Site.Has(catalog.Route) || registers(s) && chainedTo(s) != nil && registers(chainedTo(s)) {
-				continue
-			}
-			for before := chainedTo(s); before != nil && !continued[before]; before = chainedTo(before) {
-				continued[before] = true
-			}
-		}
-		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Route) && (!continued[s] || registers(s) && methods(s) != nil) && !yield(s, RouteOf(p, s)) {
-				return
-			}
-		}
-	}
-}
-
-// routes returns all routes of a program, and what each does with an idempotency key.
-func routes(p *link.Program) (out []codefacts.Route) {
-	var index *keys.Index
-	for _, f := range p.Funcs {
-		for s, r := range registrations(p, f) {
-			if f.Library || s.Notes["kind"] == "mount" {
-				continue
-			}
-			if index == nil {
-				index = keys.New(p, func(s *link.Site) bool {
-					methods := RouteOf(p, s).Methods
-					return len(methods) > 0 && !slices.ContainsFunc(methods, func(m string) bool { return m != http.MethodGet && m != http.MethodHead })
-				})
-			}
-			methods, known := r.allMethods()
-			route := index.Route(cmp.Or(r.handled, s), methods)
-			if route.Methods = methods; !known && route.Key == codefacts.IgnoresKey {
-				route.Key = codefacts.MayReadKey
-			}
-			if route.Position = s.Pos; r.known() {
-				route.Path = r.starred().path()
-			}
-			out = append(out, route)
-		}
-	}
-	return out
 }

@@ -5,168 +5,105 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
-	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A router identifies a value that routes are registered with.
-type router struct {
-	kind  effects.Kind
-	of    string // the key of the function whose parameter or site the value is
-	index int
-	text  string
-}
+// This file finds the middleware that may deal with keys, and the routes that it may stand before.
 
 // A middleware may deal with the keys of a router's requests.
 type middleware struct {
 	site    *link.Site
-	routers []router // any of them may be the one; none if it is not known
-	parents []router // that they are groups of
+	routers []router // the candidates for its router; none if that is not known
+	parents []router // the same, with the routers that they are groups of
 }
 
-// findMiddleware lists the middleware that deals with keys, and returns the functions of all
+// findMiddleware records the middleware that deals with keys, and returns the functions of all
 // routes and middleware.
-func (x *Index) findMiddleware() set {
-	placed := set{}
+func (x *Index) findMiddleware() funcSet {
+	attached := funcSet{}
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			funcs, routers := x.attached(s)
+			funcs, routers := x.attachedBy(s)
 			for _, g := range funcs {
-				placed[g] = true
+				attached[g] = true
 			}
-			library := slices.ContainsFunc(s.Args, func(v effects.Value) bool { return x.isLibraryMiddleware(f, v) })
-			if routers == nil || !library && !x.library.Takes(s) && !x.mayUse(funcs) {
+			if routers == nil {
 				continue
 			}
-			m := middleware{site: s}
-			for _, v := range routers {
-				m.routers = append(m.routers, x.follow(origin{f, v}, reach{sole: true}, 0)...)
-				m.parents = append(m.parents, x.follow(origin{f, v}, reach{sole: true, parents: true}, 0)...)
+			if x.takesLibraryMiddleware(s) || x.library.Takes(s) || x.mayUse(funcs) {
+				x.addMiddleware(s, routers)
 			}
-			x.middleware = append(x.middleware, m)
 		}
 	}
-	return placed
+	return attached
 }
 
-// attached returns the functions that a site puts before requests and, unless they serve
-// one route, the values of which one is their router.
-func (x *Index) attached(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
-	result := effects.Value{Kind: effects.Result, Index: s.Index}
+func (x *Index) addMiddleware(s *link.Site, routers []effects.Value) {
+	m := middleware{site: s}
+	for _, o := range trace.Operands(s.In, routers...) {
+		m.routers = append(m.routers, routerSearch{Index: x, skipsFactories: true}.find(o)...)
+		m.parents = append(m.parents, routerSearch{Index: x, skipsFactories: true, withParents: true}.find(o)...)
+	}
+	x.middleware = append(x.middleware, m)
+}
+
+// attachedBy returns the functions that a site puts before requests and, unless they serve
+// one route, the candidates for their router.
+func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
 	switch {
-	case s.Site.Has(catalog.Route):
-	case s.Site.Has(catalog.Group):
-		routers = []effects.Value{result}
-	case s.Site.Has(catalog.Middleware):
+	case s.Site.Has(catalog.Route): // router.POST(path, handlers...)
+	case s.Site.Has(catalog.Group): // router.Group(path, middleware...)
+		routers = []effects.Value{resultOf(s)}
+	case s.Site.Has(catalog.Middleware): // router.Use(middleware...)
 		routers = []effects.Value{s.Recv}
-	case len(s.Args) > 0 && slices.ContainsFunc(s.Targets, func(t link.Target) bool { return x.wrappers[t.Func] }): // withKeys(mux)
-		funcs = x.functions(s.In, result, 0)
-		if slices.ContainsFunc(funcs, func(f *link.Func) bool { return !x.wrappers[f] }) || !slices.ContainsFunc(funcs, func(f *link.Func) bool { return f.Request.Delegates }) {
-			return nil, nil
-		}
-		return funcs, s.Args
 	default:
+		return x.wrappedAround(s)
+	}
+	for _, arg := range trace.Operands(s.In, s.Args...) {
+		funcs = append(funcs, x.functions(arg)...)
+	}
+	return slices.DeleteFunc(funcs, x.routing.has), routers
+}
+
+// wrappedAround is attachedBy for a call that wraps a whole router, such as withKeys(mux).
+func (x *Index) wrappedAround(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
+	callsWrapper := slices.ContainsFunc(s.Targets, func(t link.Target) bool { return x.wrappers[t.Func] })
+	if len(s.Args) == 0 || !callsWrapper {
 		return nil, nil
 	}
-	for _, arg := range s.Args {
-		funcs = append(funcs, x.functions(s.In, arg, 0)...)
+	funcs = x.functions(trace.Operand{Value: resultOf(s), In: s.In})
+	delegates := slices.ContainsFunc(funcs, func(f *link.Func) bool { return f.Request.Delegates })
+	if !delegates || !all(funcs, x.wrappers.has) {
+		return nil, nil
 	}
-	return slices.DeleteFunc(funcs, func(f *link.Func) bool { return x.routing[f] }), routers
+	return funcs, s.Args
 }
 
-// isLibraryMiddleware reports whether a value is made by a function that the catalogue knows to read the key.
-func (x *Index) isLibraryMiddleware(f *link.Func, v effects.Value) bool {
-	made := x.producer(f, v)
-	return made != nil && made.Site.Has(catalog.ReadKey) && len(made.Roles) == 0
-}
+func resultOf(s *link.Site) effects.Value { return effects.Value{Kind: effects.Result, Index: s.Index} }
 
-// mayCover reports whether a middleware that deals with keys may stand before a route. That of an
-// unrelated router may, because one router may be mounted in the other.
-func (x *Index) mayCover(route *link.Site) bool {
-	lineage := x.follow(origin{route.In, route.Recv}, reach{parents: true}, 0)
-	within := func(r router) bool { return slices.Contains(lineage, r) }
-	return slices.ContainsFunc(x.middleware, func(m middleware) bool {
-		if slices.ContainsFunc(m.routers, within) {
-			return m.site.Notes[note.Ordered] == "" || m.site.In != route.In || m.site.Index <= route.Index
-		}
-		return !slices.ContainsFunc(m.parents, within)
+// takesLibraryMiddleware reports whether an argument of a site is made by a function that the catalogue knows to read the key.
+func (x *Index) takesLibraryMiddleware(s *link.Site) bool {
+	return slices.ContainsFunc(trace.Operands(s.In, s.Args...), func(arg trace.Operand) bool {
+		call := x.funcs.Producer(arg)
+		return call != nil && call.Site.Has(catalog.ReadKey) && len(call.Roles) == 0
 	})
 }
 
-// An origin is a value of a function.
-type origin struct {
-	in    *link.Func
-	value effects.Value
-}
-
-// A reach says how far a router is followed.
-type reach struct {
-	parents bool // to the routers that it is a group of
-	sole    bool // not into a function with several callers, which makes another router for each
-}
-
-// identify returns the router that a value is, if it can be told from others.
-func (x *Index) identify(o origin) []router {
-	switch f, v := x.owner(o.in, o.value), o.value; {
-	case v.Kind == effects.Unknown || v.Kind == effects.Const || f == nil:
-		return nil
-	case v.Kind == effects.Param || v.Kind == effects.Result || v.Kind == effects.Recv:
-		return []router{{kind: v.Kind, of: f.Key, index: v.Index}}
+// mayCover reports whether a middleware that deals with keys may stand before a route. The middleware of an
+// unrelated router may, because one router may be mounted in the other.
+func (x *Index) mayCover(route *link.Site) bool {
+	if x.hasUnattachedMiddleware {
+		return true
 	}
-	return []router{{kind: o.value.Kind, text: o.value.Text}}
-}
-
-// follow returns the routers that a value may be.
-func (x *Index) follow(o origin, far reach, depth int) []router {
-	found := x.identify(o)
-	if depth <= maxDepth {
-		for _, from := range x.origins(o, far) {
-			found = append(found, x.follow(from, far, depth+1)...)
+	routers := routerSearch{Index: x, withParents: true}.find(trace.Operand{Value: route.Recv, In: route.In})
+	holdsRoute := func(r router) bool { return slices.Contains(routers, r) }
+	return slices.ContainsFunc(x.middleware, func(m middleware) bool {
+		if slices.ContainsFunc(m.routers, holdsRoute) {
+			return !paved.AddedTooLate(m.site, route)
 		}
-	}
-	return found
-}
-
-// origins returns where a router comes from: the callers of its function, the inside of a
-// wrapper around it, or the function that returns it.
-func (x *Index) origins(o origin, far reach) (found []origin) {
-	f, v := x.owner(o.in, o.value), o.value
-	if f == nil {
-		return nil
-	}
-	add := func(in *link.Func, values ...effects.Value) {
-		for _, v := range values {
-			found = append(found, origin{in, v})
-		}
-	}
-	v.Of = ""
-	switch made := x.producer(f, v); {
-	case made != nil && len(made.Site.Effects) > 0:
-		if far.parents || !made.Site.Has(catalog.Group) {
-			add(f, made.Recv)
-		}
-	case made != nil:
-		for _, t := range made.Targets {
-			if !far.sole || len(t.Func.Callers) <= 1 {
-				add(t.Func, t.Returns...)
-			}
-			if x.wrappers[t.Func] {
-				add(f, made.Args...)
-			}
-		}
-	case v.Kind == effects.Param:
-		for _, s := range f.Callers {
-			if v.Index < len(s.Args) && !s.Site.Has(catalog.Group) {
-				add(s.In, s.Args[v.Index])
-			}
-		}
-		for _, s := range x.groups[f.Key] {
-			if far.parents {
-				add(s.In, s.Recv)
-			}
-		}
-	case v.Kind == effects.Unknown:
-		add(f, v.Parts...)
-	}
-	return found
+		inOtherGroup := slices.ContainsFunc(m.parents, holdsRoute)
+		return !inOtherGroup
+	})
 }

@@ -5,46 +5,72 @@ import (
 
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/trace"
-	"github.com/evctl/evctl/lint/link"
 )
 
-// param answers for a parameter of a function that has a caller which is not known, given what the known callers pass.
-func (q *query) param(a question, passed origins) origins {
-	n := a.Def()
-	name, own, handles := "the receiver", "", false
-	if i := slices.IndexFunc(a.Frame.Funcs, func(callee *link.Func) bool { return callee.Key == n.Text }); i >= 0 {
-		callee := a.Frame.Funcs[i]
-		if 0 < n.Index && n.Index <= len(callee.Params) {
-			own = callee.Params[n.Index-1].Name
-			name = "parameter " + own
-		}
-		name, handles = name+" of "+callee.Name, callee.Request.Takes || callee.Consumer
-	}
-	mayBeFresh := !a.search && n.Index > 0 && !handles
+// This file classifies a parameter of a function that has an unknown caller.
+
+// param returns the origins of such a parameter, given the origins that the known callers pass.
+func (q *query) param(v trace.Value, passed origins) origins {
+	p := describeParam(v.Ref)
 	switch {
-	case a.Frame.Above >= trace.MaxCalls:
-		return a.invisible(Unknown, "a long chain of callers")
-	case mayBeFresh && (a.Lost || slices.ContainsFunc(q.Callers(a.Frame, n.Text), q.passesFresh)):
-		return passed.or(one(Unknown, name+", which is called through a function value"))
+	case v.Frame.Above >= trace.MaxCalls:
+		return only(Unknown, "a long chain of callers")
+	case !p.isReceiver && !p.ofHandler && q.mayGetFreshValue(v):
+		return passed.union(only(Unknown, p.description+", which is called through a function value"))
 	case len(passed) > 0:
 		return passed
-	case a.search:
-		return one(unseen, "")
-	case n.Index == 0 && a.InField(): // a field of a service, as likely as one of an order
-		return one(setting, "a field of "+name)
-	case ofAttempt(own) != nil:
-		return ofAttempt(own)
-	case a.isPlain() && changing(own) != nil:
-		return changing(own)
+	case p.isReceiver && v.InField(): // a field of a service, as likely as one of an order
+		return only(setting, "a field of "+p.description)
+	case namesAttempt(p.name):
+		return ofAttempt(p.name)
+	case !v.InField() && namesChangingValue(p.name):
+		return ofChangingValue(p.name)
 	}
-	return one(Stable, name)
+	return only(Stable, p.description)
 }
 
-// passesFresh reports whether a library is given a random value beside a function, which it may call with that value.
+// A parameter describes a Param node.
+type parameter struct {
+	name        string // empty for a receiver
+	description string // for a finding
+	isReceiver  bool
+	ofHandler   bool // the function handles requests or messages
+}
+
+func describeParam(r trace.Ref) parameter {
+	n := r.Def()
+	p := parameter{description: "the receiver", isReceiver: n.Index == 0}
+	f := r.Frame.FuncWithKey(n.Text)
+	if f == nil {
+		return p
+	}
+	if 0 < n.Index && n.Index <= len(f.Params) {
+		p.name = f.Params[n.Index-1].Name
+		p.description = "parameter " + p.name
+	}
+	p.description += " of " + f.Name
+	p.ofHandler = f.Request.Takes || f.Consumer
+	return p
+}
+
+// mayGetFreshValue reports whether a caller that is not followed may pass a random value for a parameter.
+func (q *query) mayGetFreshValue(param trace.Value) bool {
+	return param.Lost || slices.ContainsFunc(q.Callers(param.Frame, param.Def().Text), q.passesFresh)
+}
+
+// passesFresh reports whether a library gets a random value beside a function, which it may call with that value:
+//
+//	lib.Run(charge, uuid.NewString())
 func (q *query) passesFresh(caller *trace.Context) bool {
-	taker := caller.Taker
-	return taker.Frame != nil && slices.ContainsFunc(taker.Def().In[1:], func(in int) bool {
-		n := taker.To(in).Def()
-		return n.Op != lineage.Func && n.Holds != lineage.Context && !q.aside().value(taker.To(in)).below(Fresh)
+	call := caller.Taker
+	if call.Frame == nil {
+		return false
+	}
+	return slices.ContainsFunc(call.Def().In[1:], func(in int) bool {
+		argument := call.To(in)
+		if n := argument.Def(); n.Op == lineage.Func || n.Holds == lineage.Context {
+			return false
+		}
+		return q.sideQuery().value(argument).has(Fresh)
 	})
 }

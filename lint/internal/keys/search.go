@@ -1,107 +1,131 @@
 package keys
 
 import (
-	"cmp"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
-	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// holdsNoKey reports whether the type of a value has no place for the key of the request.
-func (q *query) holdsNoKey(n *lineage.Node) bool {
-	return n.Holds == lineage.Context && !q.context || n.Holds == lineage.Scalar && n.Op == lineage.Field
+// maxSearchCallers bounds the chain of callers that may have put a key into a value.
+const maxSearchCallers = 4
+
+// A keySearch finds the key that stands anywhere in a value, such as a request, its headers or its options.
+// It is a [trace.Analysis]. Once it has found the key, [valueAnalysis] classifies that key.
+type keySearch struct{ *query }
+
+// Direct ends the search at a value that is not followed, or whose type has no place for the key.
+func (s keySearch) Direct(v trace.Value) (origins, bool) {
+	switch n := v.Def(); {
+	case v.Frame == nil:
+		return notVisible(), true
+	case s.beyondLimit(v):
+		return tooManySources(), true
+	case n.Holds == lineage.Context && !s.contextCarriesKey, n.Holds == lineage.Scalar && n.Op == lineage.Field:
+		return absent(), true
+	}
+	return nil, false
 }
 
-// completeSearch adds the key that an option sets, or that the type of a value shows where the code shows none.
-func (q *query) completeSearch(r source, found origins) origins {
-	n, call := r.Def(), r.Maker()
-	if s := r.Frame.Sites[call.Node]; isOwnArgument(r) && s != nil && s.Called.Kind != "" {
-		if option := q.answer(keyIn(call.In(0))); !option.below(Empty) {
-			found = option
+// Transfer searches one source of a value. It searches a collection as a whole,
+// because the name of an entry tells whether the entry is the key.
+func (s keySearch) Transfer(v trace.Value, from trace.Source) origins {
+	if from.PassedBy.Frame != nil && v.Frame.Above >= maxSearchCallers {
+		return notVisible()
+	}
+	return s.crossCall(v, from, s.searches.Of(samePartOf(from.Value, from.Ref)))
+}
+
+// AtOrigin searches a value at which the trace ends, given the keys in its known sources.
+func (s keySearch) AtOrigin(v trace.Value, known origins) origins {
+	switch n := v.Def(); n.Op {
+	case lineage.Unknown, lineage.Global:
+		return notVisible()
+	case lineage.Param:
+		if v.Frame.Above >= trace.MaxCalls || len(known) == 0 {
+			return notVisible()
+		}
+		return known
+	case lineage.Result:
+		return known.union(s.inResult(samePartOf(v, v.Maker())))
+	case lineage.After:
+		mayGetKey := passedToUnknownCode(v.Ref) && n.Holds == lineage.Carrier && known.allBelow(Empty)
+		if mayGetKey || v.In(0).Def().Op == lineage.Zero {
+			return notVisible()
+		}
+		return known
+	case lineage.Const:
+		spellsKey := catalog.IsKeyName(n.Text) && strings.ContainsAny(n.Text, `="`) // in a query string or in JSON
+		if spellsKey && !v.InField() {
+			return only(Unknown, "a key inside a text")
+		}
+		return absent()
+	case lineage.Part:
+		found, _ := s.inPart(v)
+		return found.orAbsent()
+	case lineage.Update:
+		return s.inUpdate(v).orAbsent()
+	}
+	return mixInputs(nil, s.searches, v).orAbsent()
+}
+
+// inResult searches the result of a call whose body is not followed. The result may hold the key of an operand.
+func (s keySearch) inResult(call trace.Value) origins {
+	switch {
+	case generates(call.Ref):
+		return absent()
+	case runsStep(call.Ref), returnsState(call.Ref), hasEffect(call.Ref, catalog.ReadKey):
+		return notVisible()
+	}
+	inOperands := mixInputs(absent(), s.searches, call)
+	if classOf(call.Ref) == lineage.Pure || isCatalogued(call.Ref) {
+		return inOperands.visible()
+	}
+	return inOperands.mix(notVisible())
+}
+
+// Refine corrects the keys of a choice or an element, and adds the key of an option or of the value's type.
+func (s keySearch) Refine(v trace.Value, found origins) origins {
+	switch n := v.Def(); {
+	case isChoice(n):
+		found = refineChoice(n, found)
+	case n.Op == lineage.Element:
+		found = found.orAbsent()
+		if n.Holds != "" && n.Holds != lineage.Scalar {
+			found = found.replace(Absent, notVisible())
 		}
 	}
-	switch {
-	case n.Op == lineage.Part, n.Holds == "", n.Holds == lineage.Scalar, n.Holds == lineage.Context:
+	if v.InField() {
 		return found
-	case n.Holds == lineage.Carrier:
-		return found.replace(unseen, func() origins { return one(hidden, "parameters or headers that are built elsewhere") })
 	}
-	return found.replace(unseen, func() origins { return q.answer(question{Value: whole(r).Field(n.Holds)}) })
+	if option := s.inOption(v.Ref); !option.allBelow(Empty) {
+		found = option
+	}
+	return s.addKeyOfType(v.Ref, found)
 }
 
-// update answers for a whole value of which one part has been set.
-func (q *query) update(a question) origins {
-	part := a.In(1)
-	added, isKey := q.part(a.about(part))
-	if isKey {
-		return added
+// inOption searches the function value that has been applied to a value, as in option(&request).
+func (s keySearch) inOption(r trace.Ref) origins {
+	call := r.Maker()
+	if !wasOwnArgument(r) || call.Site() == nil || call.Site().Called.Kind == "" {
+		return nil
 	}
-	return added.and(q.answer(a.about(a.In(0))).each(func(o *Origin) {
-		if isOverwritten := a.search && o.under != "" && o.under == part.Def().Text; isOverwritten {
-			*o = Origin{}
-		}
-	}))
+	return s.keyIn(call.In(0))
 }
 
-// part returns what a field, entry or header adds to the value that holds it, and whether it replaces an earlier key.
-func (q *query) part(a question) (origins, bool) {
-	n := a.Def()
-	switch {
-	case n.Op != lineage.Part: // an embedded struct, or a map of headers
-		return q.answer(a), false
-	case a.InField():
-		return nil, false
-	case !a.search:
-		return q.value(a.In(0)), false
+// addKeyOfType adds the key that the type of a value has a place for, where the code does not show the contents.
+func (s keySearch) addKeyOfType(r trace.Ref, found origins) origins {
+	n := r.Def()
+	if n.Op == lineage.Part || !found.has(unseen) {
+		return found
 	}
-	switch name := q.nameOf(a.Ref); {
-	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a vendor only stores these
-		return nil, false
-	case q.isKey(name) || q.isKey(n.Holds):
-		key := q.value(a.In(0)).each(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
-		return key, catalog.IsKeyField(name) || note.IsKeyHeader(name)
-	case q.flat && name != "Headers" && len(n.In) == 1: // a field, and not the element of a collection
-		return nil, false
+	switch n.Holds {
+	case "", lineage.Scalar, lineage.Context:
+		return found
+	case lineage.Carrier:
+		return found.replace(unseen, only(hidden, "parameters or headers that are built elsewhere"))
 	}
-	return q.answer(keyIn(a.In(0))).seen().each(func(o *Origin) {
-		if o.Kind > Absent {
-			o.under = n.Text
-		}
-	}), false
-}
-
-// nameOf returns the name of a Part. For a computed name that is no constant, it returns that of the field or variable.
-func (q *query) nameOf(part source) string {
-	computed := part.In(1)
-	if computed.Frame == nil || computed.Def().Text == lineage.MapKey { // the search goes on in the entries of that map
-		return part.Def().Text
-	}
-	if name := q.constantName(computed, 0); name != "" {
-		return name
-	}
-	if n := computed.Def(); n.Op == lineage.Field || n.Op == lineage.Global {
-		return n.Text[strings.LastIndexByte(n.Text, ' ')+1:]
-	}
-	return ""
-}
-
-// constantName returns the first constant that a name may be, or "" if the name may be something else.
-// A pure function of one argument, such as strings.ToLower, is taken to keep the name.
-func (q *query) constantName(r source, depth int) (first string) {
-	for _, origin := range q.Origins(whole(r).Value) {
-		name := ""
-		switch call := origin.Maker(); {
-		case origin.Is(lineage.Const):
-			name = origin.Def().Text
-		case origin.Is(lineage.Result) && classOf(call) == lineage.Pure && len(call.Def().In) == 2 && depth < 2:
-			name = q.constantName(call.In(1), depth+1)
-		}
-		if name == "" {
-			return ""
-		}
-		first = cmp.Or(first, name)
-	}
-	return first
+	keyField := whole(r).Field(n.Holds)
+	return found.replace(unseen, s.values.Of(keyField))
 }

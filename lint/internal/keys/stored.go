@@ -3,163 +3,168 @@ package keys
 import (
 	"slices"
 
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// end stands for the return of a frame's function, in the place of a call.
-const end = 0
+// This file finds out whether a fresh key is stored before it is sent.
 
-// settle says what has become of fresh values when a frame reaches a call: an earlier call
-// has stored them, or they outlast the retries of the call.
-func (q *query) settle(f *frame, call int, values origins) origins {
-	if q.noKey || values.below(Fresh) {
+// returnOf returns the position that stands for the return of a frame's function, in the place of a call.
+func returnOf(f *trace.Frame) trace.Ref { return trace.Ref{Frame: f} }
+
+func isReturn(at trace.Ref) bool { return at.Node == 0 }
+
+// atCall updates the fresh origins of a value that reaches a call: an earlier call
+// may have stored them, or they may outlast the retries of the call.
+func (q *query) atCall(call trace.Ref, values origins) origins {
+	if q.ignoresStores || !values.has(Fresh) {
 		return values
 	}
-	stored, s := q.aside().stored(f, call, true), f.Sites[call]
-	retried := s != nil && (s.Notes[note.RetryLoop] != "" || s.Notes["retry"] != "" || s.In.Retried)
-	return values.each(func(o *Origin) {
-		if o.Kind != Fresh {
-			return
+	stored := q.sideQuery().storedBefore(call, true)
+	return values.update(func(o *Origin) {
+		if o.Kind == Fresh {
+			o.applyStores(stored)
 		}
-		for _, kind := range []Kind{Stable, Doubtful, Unknown} {
-			if i := stored.index(kind, o.source); i >= 0 {
-				o.Kind, o.Text = max(kind, made), o.Text+stored[i].Text
-				for _, write := range stored {
-					if write.Kind == Stable && write.source == o.source {
-						o.writes = append(slices.Clip(o.writes), write.call)
-					}
-				}
-				return
-			}
+		if o.Kind == Fresh && outlastsRetries(o.generator, call) {
+			o.Spans = true
 		}
-		at := within(f, o.source)
-		o.Spans = o.Spans || retried && (at == 0 || f.Graph[at].Depth < f.Graph[call].Depth)
 	})
 }
 
-// stored returns the fresh values that a frame writes before a call. A value is Stable if it is
-// written on every path and committed; Unknown if it goes to an interface without
-// a known implementation; else Doubtful. With outermost, transactions of the callers count too.
-func (q *query) stored(f *frame, before int, outermost bool) (out origins) {
-	for call := range f.Graph {
-		s := f.Sites[call]
-		if s == nil || before != end && call >= before {
+// applyStores changes a fresh origin according to the most certain of its stores, if it has any.
+func (o *Origin) applyStores(stored origins) {
+	for _, certainty := range []Kind{Stable, Doubtful, Unknown} {
+		store, ok := stored.find(certainty, o.generator)
+		if !ok {
 			continue
 		}
-		written := q.written(f, call)
-		if len(written) == 0 {
-			continue
-		}
-		run := runner(f, s, before)
-		if run != nil && (run.How == effects.Go || run.How == effects.Deferred && before != end) {
-			continue
-		}
-		open := run != nil && (run.InTx || outermost && run.In.InTx) && !commits(f, call, before)
-		if at := f.Sites[before]; open && at != nil && (run.InTx && at.InTx || run.In.HeldTx) {
-			continue // a rollback would lose the value
-		}
-		out = out.or(written.each(func(o *Origin) {
-			switch {
-			case o.Kind != Stable:
-			case run == nil || !f.Graph.Between(within(f, o.source), call, before):
-				o.Kind, o.Text = Doubtful, somePaths
-			case open:
-				o.Kind, o.Text = Doubtful, ", stored in a transaction that may not have committed"
+		o.Kind = max(certainty, justStored)
+		o.Text += store.Text
+		for _, write := range stored.ofKind(Stable) {
+			if write.generator == o.generator {
+				o.writes = append(slices.Clip(o.writes), write.access)
 			}
-		}))
+		}
+		return
+	}
+}
+
+// outlastsRetries reports whether a call is retried, and a value is generated outside of the retry.
+func outlastsRetries(generator, call trace.Ref) bool {
+	s := call.Site()
+	if s == nil {
+		return false
+	}
+	retried := s.Notes[note.RetryLoop] != "" || s.Notes[note.Retry] != "" || s.In.Retried
+	if !retried {
+		return false
+	}
+	generated := generator.Within(call.Frame)
+	return generated == 0 || call.To(generated).Def().Depth < call.Def().Depth
+}
+
+const onSomePaths = ", stored on some paths only"
+
+// storedBefore returns the fresh values that a frame writes before a call. A value is Stable if it is
+// written on every path and committed; Unknown if it goes to an interface without
+// a known implementation; else Doubtful. With callersTx, the transactions of the callers count too.
+func (q *query) storedBefore(end trace.Ref, callersTx bool) (out origins) {
+	for node := range end.Frame.Graph {
+		if !isReturn(end) && node >= end.Node {
+			break
+		}
+		if write := end.To(node); write.Site() != nil {
+			out = out.union(q.storedBy(write, end, callersTx))
+		}
 	}
 	return out
 }
 
-const somePaths = ", stored on some paths only"
-
-// written returns the fresh values that one call writes.
-func (q *query) written(f *frame, call int) (out origins) {
-	s, callees := f.Sites[call], q.Callees(source{Frame: f, Node: call})
-	kind, text := Stable, ", stored before the call"
-	switch i := slices.IndexFunc(s.Effects, stores); {
-	case s.Iface != nil && len(s.Targets)+len(s.Effects) == 0:
-		kind, text = Unknown, ", which "+f.Graph[call].Text+" may store"
-	case i < 0:
+// storedBy is storedBefore for one earlier call.
+func (q *query) storedBy(write, end trace.Ref, callersTx bool) origins {
+	written := q.written(write)
+	if len(written) == 0 {
 		return nil
-	case len(callees) > 0:
-		var each []origins
-		for _, callee := range callees {
-			each = append(each, q.stored(callee, end, false))
-			out = out.or(each[len(each)-1])
-		}
-		return out.each(func(o *Origin) {
-			if o.Kind == Stable && slices.ContainsFunc(each, func(one origins) bool { return one.index(Stable, o.source) < 0 }) {
-				o.Kind, o.Text = Doubtful, somePaths
-			}
-		})
-	case s.Effects[i].Ignore:
-		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
-	out = q.operands(whole(source{Frame: f, Node: call})).without(func(o Origin) bool { return o.Kind != Fresh })
-	return out.each(func(o *Origin) { o.Kind, o.Text, o.call = kind, text, source{Frame: f, Node: call} })
+	run := runningSite(write, end)
+	if run == nil {
+		return doubtStable(written, onSomePaths, func(Origin) bool { return true })
+	}
+	if runsAfter(run, end) {
+		return nil
+	}
+	inTx := run.InTx
+	if callersTx && run.In.InTx {
+		inTx = true
+	}
+	uncommitted := inTx && !commitsBetween(write, end)
+	if uncommitted && sharesTx(run, end.Site()) {
+		return nil // a rollback would lose the value
+	}
+	written = doubtStable(written, onSomePaths, func(o Origin) bool {
+		return !end.Frame.Graph.Between(o.generator.Within(end.Frame), write.Node, end.Node)
+	})
+	return doubtStable(written, ", stored in a transaction that may not have committed", func(Origin) bool { return uncommitted })
 }
 
-func stores(e *link.Effect) bool {
-	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == link.Queue || e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard
-}
-
-// runner returns a site itself or, if it stands in a literal that does not contain the later
-// call, the site that runs the literal. It returns nil if there is no such site.
-func runner(f *frame, s *link.Site, before int) *link.Site {
-	key := f.Key
-	if at := f.Sites[before]; at != nil {
-		key = at.In.Key
-	}
-	for range trace.MaxCalls {
-		if s.In.Outer == "" || encloses(f, s.In.Key, key) || s.How != effects.Now {
-			return s
+// doubtStable makes the stable stores doubtful that pass a test, with a reason as their text.
+func doubtStable(stores origins, reason string, test func(Origin) bool) origins {
+	return stores.update(func(o *Origin) {
+		if o.Kind == Stable && test(*o) {
+			o.Kind, o.Text = Doubtful, reason
 		}
-		if len(s.In.Callers) != 1 || s.In.Callers[0].In.Key != s.In.Outer {
-			break
-		}
-		s = s.In.Callers[0]
-	}
-	return nil
-}
-
-// encloses reports whether a function of the declaration is or contains another.
-func encloses(d *frame, outer, inner string) bool {
-	return outer == inner || slices.ContainsFunc(d.Funcs, func(f *link.Func) bool {
-		return f.Key == inner && f.Outer != "" && encloses(d, outer, f.Outer)
 	})
 }
 
-// commits reports whether every path between two calls commits a transaction that began earlier.
-func commits(f *frame, from, to int) bool {
-	for call, s := range f.Sites {
-		does := func(kind catalog.Effect) bool {
-			return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == kind })
-		}
-		if from < call && (to == end || call < to && s.How == effects.Now) && does(catalog.Commit) && !does(catalog.Begin) && f.Graph.Between(from, call, to) {
-			return true
-		}
+// written returns the fresh values that one call writes, with the kinds of storedBefore.
+func (q *query) written(call trace.Ref) origins {
+	s, callees := call.Site(), q.Callees(call)
+	store := slices.IndexFunc(s.Effects, stores)
+	kind, text := Stable, ", stored before the call"
+	switch {
+	case s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0:
+		kind, text = Unknown, ", which "+call.Def().Text+" may store"
+	case store < 0:
+		return nil
+	case len(callees) > 0:
+		return q.writtenByCallees(callees)
+	case s.Effects[store].Ignore:
+		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
-	return false
+	fresh := q.operands(whole(call)).ofKind(Fresh)
+	return fresh.update(func(o *Origin) { o.Kind, o.Text, o.access = kind, text, call })
+}
+
+// writtenByCallees returns the fresh values that the callees of one call write. A value is Stable only if all write it.
+func (q *query) writtenByCallees(callees []*trace.Frame) origins {
+	var all origins
+	var byCallee []origins
+	for _, callee := range callees {
+		stored := q.storedBefore(returnOf(callee), false)
+		byCallee = append(byCallee, stored)
+		all = all.union(stored)
+	}
+	return doubtStable(all, onSomePaths, func(o Origin) bool {
+		return slices.ContainsFunc(byCallee, func(stored origins) bool {
+			_, ok := stored.find(Stable, o.generator)
+			return !ok
+		})
+	})
 }
 
 // Stores reports whether the function of a site writes the random value that the site
 // generates, before it next sends anything.
-func (t *Tracer) Stores(made *link.Site) bool {
-	q := t.query()
-	f, before := q.Frame(frame{Declaration: t.Declaration(made.In.Key), Key: made.In.Key}), end
-	for _, s := range slices.Backward(made.In.Sites[made.Index+1:]) {
+func (t *Tracer) Stores(generator *link.Site) bool {
+	key := generator.In.Key
+	f := t.Frame(trace.Frame{Declaration: t.Declaration(key), Key: key})
+	end := returnOf(f)
+	for _, s := range generator.In.Sites[generator.Index+1:] {
 		if slices.ContainsFunc(s.Effects, sends) && !slices.ContainsFunc(s.Effects, stores) {
-			before = f.Calls[s]
+			end.Node = f.Calls[s]
+			break
 		}
 	}
-	return slices.ContainsFunc(q.stored(f, before, true), func(o Origin) bool { return o.Kind != Unknown && o.MadeAt(made.Pos) })
-}
-
-func sends(e *link.Effect) bool {
-	return e.Kind == catalog.Send || e.Kind == catalog.Mutate || e.Kind == catalog.RPC || e.Kind == catalog.Publish
+	stored := t.newQuery().storedBefore(end, true)
+	return slices.ContainsFunc(stored, func(o Origin) bool { return o.Kind != Unknown && o.MadeAt(generator.Pos) })
 }

@@ -34,5 +34,11 @@ func ReadGuards(text string) (guards []Guard) {
 
 // Contradicts reports whether two guards cannot hold for one value of their subject.
 func (g Guard) Contradicts(h Guard) bool {
-	return g.Subject == h.Subject && (g.Value == h.Value && g.Equal != h.Equal || g.Value != h.Value && g.Equal && h.Equal)
+	if g.Subject != h.Subject {
+		return false
+	}
+	if g.Value == h.Value {
+		return g.Equal != h.Equal // x == 1 and x != 1
+	}
+	return g.Equal && h.Equal // x == 1 and x == 2
 }

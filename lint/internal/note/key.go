@@ -38,6 +38,12 @@ func IsKeyHeader(name string) bool {
 // IsAboutMoney reports whether the full name of a function, with its import path, speaks of payments.
 func IsAboutMoney(name string) bool {
 	name = strings.ReplaceAll(strings.ToLower(name), "payload", "")
-	return slices.ContainsFunc([]string{"pay", "charge", "refund", "debit", "withdraw", "billing", "bank", "wallet", "transactiongateway"},
-		func(word string) bool { return strings.Contains(name, word) })
+	words := []string{"pay", "charge", "refund", "debit", "withdraw", "billing", "bank", "wallet", "transactiongateway"}
+	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
 }
+
+// Notes that the catalogue gives a call that sends a request.
+const (
+	Method = "method" // the HTTP method, if the function fixes it
+	Retry  = "retry"  // flag: the library sends the request again after a failure
+)

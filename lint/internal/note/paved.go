@@ -48,5 +48,6 @@ const (
 
 // IsWrap reports whether a function is a method of the middleware that has RoleWrap.
 func IsWrap(name string) bool {
-	return strings.Contains(name, LibraryPackage+"/idempotency.") && (strings.HasSuffix(name, ").Wrap") || strings.HasSuffix(name, ").Handle"))
+	wraps := strings.HasSuffix(name, ").Wrap") || strings.HasSuffix(name, ").Handle")
+	return wraps && strings.Contains(name, LibraryPackage+"/idempotency.")
 }

@@ -1,11 +1,10 @@
 package paved
 
 import (
-	"cmp"
+	"slices"
 
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,97 +17,101 @@ type Handler struct {
 	Doubtful   bool // its router or its methods are not known, so the middleware may not handle its requests
 }
 
-// Handlers returns the handlers that are given to the library, those of the keyed routes that it wraps, and
+// Handlers returns the handlers that are given to the library, the handlers of the keyed routes that it wraps, and
 // the functions without a caller that ask for its transaction or run a step, such as the methods of an RPC service.
-func (x *Index) Handlers(keyed func(route *link.Site) Cover) (handlers []Handler) {
-	seen, deprecated := map[*link.Func]bool{}, false
-	add := func(h Handler, funcs ...*link.Func) {
-		if len(funcs) == 0 {
-			handlers = append(handlers, h)
-		}
-		for _, h.Func = range funcs {
-			if !seen[h.Func] {
-				seen[h.Func], handlers = true, append(handlers, h)
-			}
+func (x *Index) Handlers(keyed func(route *link.Site) Cover) []Handler {
+	wraps := x.sites[note.RoleWrap]
+	l := handlerList{Index: x, seen: map[*link.Func]bool{}, deprecated: slices.ContainsFunc(wraps, isDeprecated)}
+	l.addInboxes()
+	inboxes := len(l.handlers)
+	l.addWrapped()
+	l.addRoutes(keyed)
+	l.addEntryPoints()
+	if len(l.handlers) == inboxes && len(wraps) > 0 { // the middleware is used, but no handler was found
+		l.add(Handler{Given: wraps[0]})
+	}
+	return l.handlers
+}
+
+// isDeprecated reports whether a site with RoleWrap is a call of Wrap, and not of Handle.
+func isDeprecated(wrap *link.Site) bool { return Note(wrap, note.Deprecated) != "" }
+
+// A handlerList collects handlers, each function once.
+type handlerList struct {
+	*Index
+	handlers   []Handler
+	seen       map[*link.Func]bool
+	deprecated bool // the program calls Wrap
+}
+
+// add adds a copy of a handler for each function, or the handler itself if there are no functions.
+func (l *handlerList) add(h Handler, funcs ...*link.Func) {
+	if len(funcs) == 0 {
+		l.handlers = append(l.handlers, h)
+	}
+	for _, f := range funcs {
+		if !l.seen[f] {
+			l.seen[f] = true
+			h.Func = f
+			l.handlers = append(l.handlers, h)
 		}
 	}
-	for _, s := range x.sites[note.RoleNew] {
-		if v, ok := s.Roles[catalog.Func]; ok {
-			add(Handler{Given: s, Inbox: true}, x.functions(s.In, v, 0)...)
+}
+
+func (l *handlerList) addInboxes() {
+	for _, s := range l.sites[note.RoleNew] {
+		if takesHandler(s) {
+			l.add(Handler{Given: s, Inbox: true}, l.functions(handlerOf(s), 0)...)
 		}
 	}
-	inboxes := len(handlers)
-	for _, s := range x.sites[note.RoleWrap] {
-		h := Handler{Given: s, Deprecated: Note(s, note.Deprecated) != ""}
-		deprecated = deprecated || h.Deprecated
-		v, given := s.Roles[catalog.Func]
-		if funcs := x.functions(s.In, v, 0); len(funcs) > 0 || given && !h.Deprecated { // or else a router
-			add(h, funcs...)
+}
+
+// addWrapped adds the arguments of Handle and Wrap. An argument of Wrap that is no known function is taken for a router.
+func (l *handlerList) addWrapped() {
+	for _, s := range l.sites[note.RoleWrap] {
+		funcs := l.functions(handlerOf(s), 0)
+		isHandle := takesHandler(s) && !isDeprecated(s)
+		if isHandle || len(funcs) > 0 {
+			l.add(Handler{Given: s, Deprecated: isDeprecated(s)}, funcs...)
 		}
 	}
+}
+
+// addRoutes adds the handlers of keyed routes behind the middleware. The certain routes go first,
+// so that a handler of several routes is doubtful only if all of them are.
+func (l *handlerList) addRoutes(keyed func(route *link.Site) Cover) {
 	var doubtful []*link.Site
-	for _, f := range x.program.Funcs {
-		for _, s := range f.Sites {
-			v, ok := s.Roles[catalog.Func]
-			if !ok || f.Library || !s.Site.Has(catalog.Route) || !x.Wraps(s) {
-				continue
-			}
-			if made := x.producer(f, v); made != nil && Note(made, note.Role) == note.RoleWrap && Note(made, note.Deprecated) == "" {
-				continue // the call of Handle has the answer
-			}
-			switch min(x.cover(s), keyed(s)) {
-			case Surely:
-				add(Handler{Given: s, Deprecated: deprecated}, x.functions(f, v, 0)...)
-			case Maybe:
-				doubtful = append(doubtful, s)
-			}
+	for _, route := range l.routes() {
+		if !takesHandler(route) || !l.Wraps(route) || l.isResultOfHandle(handlerOf(route)) {
+			continue
+		}
+		switch min(l.cover(route), keyed(route)) {
+		case Surely:
+			l.add(Handler{Given: route, Deprecated: l.deprecated}, l.functions(handlerOf(route), 0)...)
+		case Maybe:
+			doubtful = append(doubtful, route)
 		}
 	}
-	for _, s := range doubtful {
-		for _, f := range x.functions(s.In, s.Roles[catalog.Func], 0) {
-			add(Handler{Given: s, Deprecated: deprecated, Doubtful: x.Reaches(f, note.RoleTx) == nil}, f)
+	for _, route := range doubtful {
+		for _, f := range l.functions(handlerOf(route), 0) {
+			usesTx := l.Reaches(f, note.RoleTx) != nil
+			l.add(Handler{Given: route, Deprecated: l.deprecated, Doubtful: !usesTx}, f)
 		}
 	}
-	for _, f := range x.program.Funcs {
+}
+
+// isResultOfHandle reports whether a handler is the result of Handle, whose argument addWrapped has added.
+func (l *handlerList) isResultOfHandle(handler trace.Operand) bool {
+	call := l.funcs.Producer(handler)
+	return call != nil && hasRole(call, note.RoleWrap) && !isDeprecated(call)
+}
+
+// addEntryPoints adds the functions without a caller that reach the transaction other than through a known handler.
+func (l *handlerList) addEntryPoints() {
+	for _, f := range l.program.Funcs {
 		isEntry := len(f.Callers) == 0 && !f.Library
-		if isEntry && x.reachesAvoiding(f, note.RoleTx, seen) != nil {
-			add(Handler{Deprecated: deprecated}, f)
+		if isEntry && l.reachesAvoiding(f, note.RoleTx, l.seen) != nil {
+			l.add(Handler{Deprecated: l.deprecated}, f)
 		}
 	}
-	if wraps := x.sites[note.RoleWrap]; len(handlers) == inboxes && len(wraps) > 0 {
-		add(Handler{Given: wraps[0]})
-	}
-	return handlers
-}
-
-// functions returns what a handler of f may be: through parameters, the library's wrappers and ServeHTTP.
-func (x *Index) functions(f *link.Func, v effects.Value, depth int) []*link.Func {
-	found := x.program.Registered(&link.Site{Site: &effects.Site{Roles: map[catalog.Role]effects.Value{catalog.Func: v}}, In: f})
-	switch made := x.producer(f, v); {
-	case len(found) > 0 || depth > maxDepth:
-	case made != nil && Note(made, note.Role) == note.RoleWrap:
-		return x.functions(made.In, made.Roles[catalog.Func], depth+1)
-	case made != nil: // another wrapper
-		for _, arg := range made.Args {
-			found = append(found, x.functions(made.In, arg, depth+1)...)
-		}
-	case v.Kind == effects.Param && v.Of == "":
-		for _, c := range f.Callers {
-			if v.Index < len(c.Args) {
-				found = append(found, x.functions(c.In, c.Args[v.Index], depth+1)...)
-			}
-		}
-	case x.server(v) != nil:
-		return []*link.Func{x.server(v)}
-	default:
-		for _, part := range v.Parts {
-			found = append(found, x.functions(f, part, depth+1)...)
-		}
-	}
-	return found
-}
-
-// server returns the method ServeHTTP of a value of the repository's type, or nil.
-func (x *Index) server(v effects.Value) *link.Func {
-	return cmp.Or(x.funcs["(*"+v.Type+").ServeHTTP"], x.funcs["("+v.Type+").ServeHTTP"])
 }

@@ -6,19 +6,13 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/naming"
 	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A Cover says whether the middleware handles the requests of a route.
-type Cover int
-
-// The covers, in ascending strength.
-const (
-	Never Cover = iota
-	Maybe
-	Surely
-)
+// This file finds the routers that a value may be.
 
 // A router identifies a value that routes may be registered with.
 type router struct {
@@ -27,191 +21,147 @@ type router struct {
 	index int
 }
 
-// A routers is what a value may be or hold. A router that a function with several callers makes is only Maybe the value.
-type routers struct {
-	found map[router]Cover
-	open  bool // the value may also be a router of unknown origin
+// A routerSet holds the routers that a value may be or hold.
+type routerSet struct {
+	found map[router]Cover // Maybe for a router that a function with several callers makes
+	open  bool             // the value may also be a router of unknown origin
 }
 
-func (a *routers) meets(b *routers) (cover Cover) {
-	for r, sure := range a.found {
-		cover = max(cover, min(sure, b.found[r]))
+func newRouterSet() *routerSet { return &routerSet{found: map[router]Cover{}} }
+
+// overlap tells how surely two sets have a router in common.
+func (a *routerSet) overlap(b *routerSet) (cover Cover) {
+	for r, certainty := range a.found {
+		cover = max(cover, min(certainty, b.found[r]))
 	}
 	return cover
 }
 
-// A scope holds the routers that one call puts behind the middleware.
-type scope struct {
-	site    *link.Site
-	inside  *routers
-	parents *routers // that a group with the middleware belongs to
+// routersOf returns the routers that a route is registered with, and the routers that they are groups of.
+func (x *Index) routersOf(route *link.Site) *routerSet {
+	if set := x.routeRouters[route]; set != nil {
+		return set
+	}
+	on := route.Recv
+	if strings.HasPrefix(route.Func, "net/http.Handle") {
+		on = effects.Value{Kind: effects.Global, Text: "net/http.DefaultServeMux"}
+	}
+	set := newRouterSet()
+	routerSearch{Index: x, set: set, withParents: true}.visit(operand(route, on), Surely, 0)
+	x.routeRouters[route] = set
+	return set
 }
 
-// covers tells whether a scope holds a route, which is registered with one of the routers or with a group of it.
-func (s scope) covers(route *link.Site, on *routers) Cover {
-	switch cover := on.meets(s.inside); {
-	case cover != Never && s.site.Notes[note.Ordered] != "" && s.site.In == route.In && route.Index < s.site.Index:
-		return Never
-	case cover != Never:
-		return cover
-	case (on.open || s.inside.open) && on.meets(s.parents) == Never:
-		return Maybe
-	}
-	return Never
-}
-
-// findScopes lists the routers that are given to Wrap or have it as middleware, and those mounted in them.
-func (x *Index) findScopes() {
-	var routes []*link.Site
-	for _, f := range x.program.Funcs {
-		for _, s := range f.Sites {
-			v := s.Roles[catalog.Func]
-			if s.Site.Has(catalog.Group) && v.Kind == effects.FuncRef {
-				x.groups[v.Text] = append(x.groups[v.Text], s)
-			}
-			if s.Site.Has(catalog.Route) && !f.Library {
-				routes = append(routes, s)
-			}
-		}
-	}
-	for _, f := range x.program.Funcs {
-		for _, s := range f.Sites {
-			next, on := scope{s, newRouters(), newRouters()}, s.Recv
-			if s.Site.Has(catalog.Group) {
-				on = effects.Value{Kind: effects.Result, Index: s.Index}
-			}
-			if h, ok := s.Roles[catalog.Func]; ok && Note(s, note.Deprecated) != "" && Note(s, note.Role) == note.RoleWrap {
-				x.behind(next.inside, f, h, Surely)
-			} else if (s.Site.Has(catalog.Middleware) || s.Site.Has(catalog.Group)) && x.inArguments(s, 0) {
-				trail{x, next.inside, false}.follow(f, on, Surely, 0)
-				trail{x, next.parents, true}.follow(f, on, Surely, 0)
-			}
-			if len(next.inside.found) > 0 || next.inside.open {
-				x.mount(next.inside, routes)
-				x.scopes = append(x.scopes, next)
-			}
-		}
-	}
-}
-
-// mount adds the routers that are the handlers of a router's routes.
-func (x *Index) mount(inside *routers, routes []*link.Site) {
-	for size := -1; size < len(inside.found); {
-		size = len(inside.found)
-		for _, s := range routes {
-			if cover := x.lineage(s).meets(inside); cover != Never && len(s.Args) > 0 {
-				x.behind(inside, s.In, s.Args[len(s.Args)-1], cover)
-			}
-		}
-	}
-}
-
-// behind adds the routers that a handler is made of. A handler that ends in functions of the repository has none.
-func (x *Index) behind(to *routers, f *link.Func, h effects.Value, sure Cover) {
-	funcs := x.functions(f, h, 0)
-	passes := func(g *link.Func) bool {
-		return g.Request.Delegates || g.Request.Escapes && strings.HasSuffix(g.Name, ".ServeHTTP")
-	}
-	switch {
-	case h.Kind == effects.Const || h.Kind == effects.FuncRef:
-	case slices.ContainsFunc(funcs, func(g *link.Func) bool { return !passes(g) }):
-	default:
-		trail{x, to, false}.follow(f, h, sure, 0)
-		to.open = to.open || x.server(h) != nil
-	}
-}
-
-// lineage returns the routers that a route is registered with, and those that they are groups of.
-func (x *Index) lineage(route *link.Site) *routers {
-	if x.lineages[route] == nil {
-		on := route.Recv
-		if strings.HasPrefix(route.Func, "net/http.Handle") {
-			on = effects.Value{Kind: effects.Global, Text: "net/http.DefaultServeMux"}
-		}
-		x.lineages[route] = newRouters()
-		trail{x, x.lineages[route], true}.follow(route.In, on, Surely, 0)
-	}
-	return x.lineages[route]
-}
-
-func newRouters() *routers { return &routers{found: map[router]Cover{}} }
-
-// A trail collects where a value comes from.
-type trail struct {
+// A routerSearch adds the routers that an operand comes from to a set.
+type routerSearch struct {
 	*Index
-	to      *routers
-	parents bool // it leads from a group to its router
+	set         *routerSet
+	withParents bool // it goes on from a group to its router
 }
 
-func (t trail) follow(f *link.Func, v effects.Value, sure Cover, depth int) {
-	if v.Of != "" {
-		f, v.Of = t.funcs[v.Of], ""
-	}
-	if f == nil || depth > 2*maxDepth {
-		t.to.open = true
+func (s routerSearch) visit(o trace.Operand, certainty Cover, depth int) {
+	o.In, o.Of = s.funcs.Owner(o), ""
+	if o.In == nil || depth > 2*maxDepth {
+		s.set.open = true
 		return
 	}
-	all := func(in *link.Func, sure Cover, values ...effects.Value) {
-		for _, v := range values {
-			t.follow(in, v, sure, depth+1)
-		}
-	}
-	r := router{v.Kind, v.Text, v.Index}
-	switch v.Kind {
+	switch o.Kind {
 	case effects.Const, effects.FuncRef:
-		return
 	case effects.Unknown:
-		t.to.open = t.to.open || len(v.Parts) == 0 && t.parents
-		all(f, sure, v.Parts...)
-		return
-	case effects.Param, effects.Result, effects.Recv:
-		r.text = f.Key
+		s.openIf(len(o.Parts) == 0 && s.withParents)
+		s.visitAll(o.In, o.Parts, certainty, depth)
 	case effects.Local:
-		if !strings.Contains(v.Text, "/") { // a variable, an element or a literal; a library's constructor names its package
-			r.text, t.to.open = packageOf(f)+"/"+v.Text, t.to.open || len(v.Parts) == 0
-			all(f, sure, v.Parts...)
-		}
-		if strings.Contains(v.Text, ".go:") {
-			t.to.found[r] = max(t.to.found[r], sure)
-		}
+		s.visitLocal(o, certainty, depth)
+	default:
+		s.visitNamed(o, certainty, depth)
+	}
+}
+
+// visitAll visits values of a function, one step deeper than depth.
+func (s routerSearch) visitAll(in *link.Func, values []effects.Value, certainty Cover, depth int) {
+	for _, o := range trace.Operands(in, values...) {
+		s.visit(o, certainty, depth+1)
+	}
+}
+
+func (s routerSearch) openIf(open bool) { s.set.open = s.set.open || open }
+
+// visitLocal visits a variable, an element, a literal, or the result of a library's constructor.
+func (s routerSearch) visitLocal(o trace.Operand, certainty Cover, depth int) {
+	r := router{o.Kind, o.Text, o.Index}
+	fromConstructor := strings.Contains(o.Text, "/") // only that text names a package
+	if !fromConstructor {
+		r.text = packageOf(o.In) + "/" + o.Text
+		s.openIf(len(o.Parts) == 0)
+		s.visitAll(o.In, o.Parts, certainty, depth)
+	}
+	if naming.HasPlace(o.Text) {
+		s.set.found[r] = max(s.set.found[r], certainty)
+	}
+}
+
+// visitNamed visits a parameter, a receiver, a result, a field or a package variable.
+func (s routerSearch) visitNamed(o trace.Operand, certainty Cover, depth int) {
+	r := router{o.Kind, o.Text, o.Index}
+	if o.Kind == effects.Param || o.Kind == effects.Result || o.Kind == effects.Recv {
+		r.text = o.In.Key
+	}
+	if s.set.found[r] >= certainty {
 		return
 	}
-	if t.to.found[r] >= sure {
+	s.set.found[r] = certainty
+	switch call := s.funcs.Producer(o); {
+	case call != nil && isRouterMethod(call):
+		if s.withParents || !call.Site.Has(catalog.Group) {
+			s.visit(operand(call, call.Recv), certainty, depth+1)
+		}
+	case call != nil:
+		s.visitCall(call, certainty, depth)
+	case o.Kind == effects.Param:
+		s.visitArguments(o, certainty, depth)
+	default:
+		s.set.open = true
+	}
+}
+
+func isRouterMethod(call *link.Site) bool {
+	return call.Site.Has(catalog.Group) || call.Site.Has(catalog.Route) || call.Site.Has(catalog.Middleware)
+}
+
+// visitCall visits the results of the callees and, if the call may wrap a handler, its arguments.
+func (s routerSearch) visitCall(call *link.Site, certainty Cover, depth int) {
+	for _, callee := range call.Targets {
+		ofResult := certainty
+		if len(callee.Callers) > 1 {
+			ofResult = Maybe
+		}
+		s.visitAll(callee.Func, callee.Returns, ofResult, depth)
+	}
+	isUnknown := len(call.Targets) == 0
+	wraps := isUnknown || slices.ContainsFunc(call.Targets, mayWrapHandler)
+	if wraps && !s.withParents {
+		s.visitAll(call.In, call.Args, certainty, depth)
+	}
+	s.openIf(isUnknown && Note(call, note.Role) == "")
+}
+
+func mayWrapHandler(callee link.Target) bool {
+	return callee.Library || slices.ContainsFunc(callee.Params, func(p effects.Parameter) bool { return p.Type == "net/http.Handler" })
+}
+
+// visitArguments visits the arguments for a parameter, and the parent of a parameter that is a group.
+func (s routerSearch) visitArguments(param trace.Operand, certainty Cover, depth int) {
+	callers, groups := param.In.Callers, s.groups[param.In.Key]
+	for _, call := range callers {
+		if param.Index < len(call.Args) && !call.Site.Has(catalog.Group) {
+			s.visit(operand(call, call.Args[param.Index]), certainty, depth+1)
+		}
+	}
+	if !s.withParents {
 		return
 	}
-	t.to.found[r] = sure
-	switch made := t.producer(f, v); {
-	case made != nil && (made.Site.Has(catalog.Group) || made.Site.Has(catalog.Route) || made.Site.Has(catalog.Middleware)):
-		if t.parents || !made.Site.Has(catalog.Group) {
-			all(f, sure, made.Recv)
-		}
-	case made != nil:
-		wrapper := len(made.Targets) == 0
-		for _, target := range made.Targets {
-			if len(target.Callers) > 1 {
-				all(target.Func, Maybe, target.Returns...)
-			} else {
-				all(target.Func, sure, target.Returns...)
-			}
-			wrapper = wrapper || target.Library || slices.ContainsFunc(target.Params, func(p effects.Parameter) bool { return p.Type == "net/http.Handler" })
-		}
-		if wrapper && !t.parents {
-			all(f, sure, made.Args...)
-		}
-		t.to.open = t.to.open || len(made.Targets) == 0 && Note(made, note.Role) == ""
-	case v.Kind == effects.Param:
-		for _, s := range f.Callers {
-			if v.Index < len(s.Args) && !s.Site.Has(catalog.Group) {
-				all(s.In, sure, s.Args[v.Index])
-			}
-		}
-		for _, s := range t.groups[f.Key] {
-			if t.parents {
-				all(s.In, sure, s.Recv)
-			}
-		}
-		t.to.open = t.to.open || t.parents && len(f.Callers)+len(t.groups[f.Key]) == 0
-	default: // a field or a package variable
-		t.to.open = true
+	for _, group := range groups {
+		s.visit(operand(group, group.Recv), certainty, depth+1)
 	}
+	s.openIf(len(callers) == 0 && len(groups) == 0)
 }

@@ -1,16 +1,12 @@
 package provenance
 
 import (
-	"fmt"
-	"maps"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/trace"
-	"github.com/evctl/evctl/lint/link"
 )
 
 // Duration starts a constant that is a duration, or a distance from a time, in nanoseconds.
@@ -25,25 +21,33 @@ const maxTimeCalls = 8
 // now stands for a time that no constant has shifted.
 const now = Duration
 
+// constant is Constant within depth calls of package time. Only there may the result be now.
 func (x *Index) constant(r trace.Ref, depth int) (found string) {
 	w := x.walk(trace.AllCallers)
 	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global } // a flag may set it
 	for _, origin := range w.Origins(trace.Value{Ref: r}) {
-		text := ""
-		switch n, call := origin.Def(), origin.Maker(); {
-		case origin.Is(lineage.Const) && n.Key == lineage.Duration:
-			text = Duration + strings.TrimPrefix(n.Text, "-")
-		case origin.Is(lineage.Const):
-			text = n.Text
-		case origin.Is(lineage.Result) && strings.HasPrefix(call.Def().Key, "time.") && depth < maxTimeCalls:
-			text = x.shift(call, depth+1)
-		}
-		if text == "" || found != "" && text != found || text == now && depth == 0 {
+		text := x.constantOf(origin, depth)
+		differs := found != "" && text != found
+		isBareTime := text == now && depth == 0
+		if text == "" || differs || isBareTime {
 			return ""
 		}
 		found = text
 	}
 	return found
+}
+
+// constantOf returns the constant that one origin is, or "".
+func (x *Index) constantOf(origin trace.Value, depth int) string {
+	switch n, call := origin.Def(), origin.Maker(); {
+	case origin.Is(lineage.Const) && n.Key == lineage.Duration:
+		return Duration + strings.TrimPrefix(n.Text, "-")
+	case origin.Is(lineage.Const):
+		return n.Text
+	case origin.Is(lineage.Result) && strings.HasPrefix(call.Def().Key, "time.") && depth < maxTimeCalls:
+		return x.shift(call, depth+1)
+	}
+	return ""
 }
 
 // shift follows a duration through package time: time.Now().Add(-d).UTC() and d.Seconds() both stand for d.
@@ -53,81 +57,37 @@ func (x *Index) shift(call trace.Ref, depth int) string {
 		return now
 	}
 	receiver := x.constant(call.In(0), depth)
-	// A time from a parameter or a clock counts as now, unless the declaration has shifted it.
-	unshifted := receiver == now || receiver == "" && !call.Frame.MadeOf(n.In[0], func(n *lineage.Node) bool {
-		return n.Key == "time.Time.Add" || n.Key == "time.Time.AddDate" || n.Key == "time.Time.Truncate"
-	})
-	switch {
-	case len(n.In) == 1, n.Name() == "Format", n.Name() == "In":
+	if len(n.In) == 1 || n.Name() == "Format" || n.Name() == "In" {
 		return receiver
-	case n.Name() == "Add" && unshifted:
+	}
+	// A time from a parameter or a clock counts as now, unless the declaration has shifted it.
+	countsAsNow := receiver == "" && !call.Frame.MadeOf(n.In[0], shiftsTime)
+	if receiver != now && !countsAsNow {
+		return ""
+	}
+	switch n.Name() {
+	case "Add":
 		return x.constant(call.In(1), depth)
-	case n.Name() == "AddDate" && unshifted:
-		days := 0
-		for i, length := range []int{365, 30, 1} {
-			count, err := strconv.Atoi(x.constant(call.In(i+1), depth))
-			if err != nil {
-				return ""
-			}
-			days += count * length
-		}
-		return Duration + strconv.FormatInt(int64((time.Duration(days)*24*time.Hour).Abs()), 10)
+	case "AddDate":
+		return x.dateShift(call, depth)
 	}
 	return ""
 }
 
-// Turns returns how often the loop at LINE:COLUMN of a frame runs at most, or 0.
-func (x *Index) Turns(f *trace.Frame, place string) int {
-	i := slices.IndexFunc(f.Graph, func(n lineage.Node) bool {
-		return n.Op == lineage.Loop && fmt.Sprint(n.Start.Line, ":", n.Start.Column) == place
-	})
-	if i < 0 || len(f.Graph[i].With) == 0 {
-		return 0
-	}
-	loop := &f.Graph[i]
-	turns, err := strconv.Atoi(x.Constant(trace.Ref{Frame: f, Node: loop.With[0]}))
-	if err != nil {
-		return 0
-	}
-	if len(loop.With) > 1 && loop.With[1] != 0 {
-		start, err := strconv.Atoi(x.Constant(trace.Ref{Frame: f, Node: loop.With[1]}))
-		if err != nil {
-			return 0
-		}
-		turns -= start
-	}
-	if loop.Text == "<=" {
-		turns++
-	}
-	return max(turns, 0)
+func shiftsTime(n *lineage.Node) bool {
+	return n.Key == "time.Time.Add" || n.Key == "time.Time.AddDate" || n.Key == "time.Time.Truncate"
 }
 
-// Attempts returns the one limit in the options of a call of a retry library, or 0.
-func (x *Index) Attempts(s *link.Site) int {
-	call, ok := x.CallAt(s)
-	if !ok {
-		return 0
-	}
-	limits := map[int]bool{}
-	note := func(v trace.Value) bool {
-		option := v.Maker()
-		first, isOption := map[string]int{"Attempts": 0, "WithMaxTries": 0, "WithMaxAttempts": 0, "WithMaxRetries": 1}[option.Def().Name()]
-		if isOption && v.Is(lineage.Result) {
-			limit := 0
-			for i := range option.Def().In {
-				if n, err := strconv.Atoi(x.Constant(option.In(i))); err == nil && n >= 0 {
-					limit = n + first
-				}
-			}
-			limits[limit] = true
+// dateShift returns the distance of AddDate(years, months, days) as a constant, or "".
+func (x *Index) dateShift(call trace.Ref, depth int) string {
+	days := 0
+	for i, length := range []int{365, 30, 1} {
+		count, err := strconv.Atoi(x.constant(call.In(i+1), depth))
+		if err != nil {
+			return ""
 		}
-		return false
+		days += count * length
 	}
-	for i := range call.Def().In {
-		madeOf(x.walk(trace.Bound), call.In(i), note)
-	}
-	if len(limits) != 1 {
-		return 0
-	}
-	return slices.Collect(maps.Keys(limits))[0]
+	distance := (time.Duration(days) * 24 * time.Hour).Abs()
+	return Duration + strconv.FormatInt(int64(distance), 10)
 }

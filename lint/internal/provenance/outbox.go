@@ -1,7 +1,6 @@
 package provenance
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
@@ -12,54 +11,75 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file recognises the insert of an event into an outbox, and reads its columns.
+
 // InsertsEvent reports whether an effect's site is the innermost handwritten call that adds an event to an outbox.
 func InsertsEvent(e *link.Effect) bool {
-	if e.Kind != catalog.Outbox || paved.Note(e.At(), note.Role) == note.RoleInsert || e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated {
+	if e.Kind != catalog.Outbox || relay.IsOwnTable(e.Table) {
 		return false
 	}
-	mentions := func(text string, words ...string) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
-	}
-	if relay.IsOwnTable(e.Table) {
+	byPavedroad := paved.Note(e.At(), note.Role) == note.RoleInsert
+	byCallee := e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated
+	if byPavedroad || byCallee || copiesRows(e.Site) {
 		return false
 	}
-	if statement, ok := StatementOf(e.Site, "select"); ok && !strings.ContainsAny(statement.Text, "$?@") {
-		return false // copies stored rows
+	if e.Verb != sqltext.Unknown {
+		return e.Verb == sqltext.Insert
 	}
 	method := e.Sink[strings.LastIndexByte(e.Sink, '.')+1:]
-	return e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && (e.At().Site.Has(catalog.Publish) || mentions(e.Table, "outbox") && mentions(method, "Create", "Insert", "PutItem"))
+	creates := strings.Contains(method, "Create") || strings.Contains(method, "Insert") || strings.Contains(method, "PutItem")
+	createsRow := creates && strings.Contains(e.Table, "outbox")
+	return createsRow || e.At().Site.Has(catalog.Publish)
 }
 
-// A Column is one of an INSERT statement, with what is inserted into it.
+// copiesRows reports whether a statement has a SELECT and no placeholder, so that it inserts only stored rows.
+func copiesRows(s *link.Site) bool {
+	statement, ok := StatementOf(s, "select")
+	return ok && !strings.ContainsAny(statement.Text, "$?@")
+}
+
+// A Column is a column of an INSERT statement, with the value that is inserted into it.
 type Column struct {
 	Name     string
 	Argument int    // the index of the site's argument, or -1
 	Constant string // a quoted text
 }
 
-// Columns returns those of INSERT INTO table (a, b) VALUES (…), or nil for another form.
+// Columns returns the columns of INSERT INTO table (a, b) VALUES (…), or nil for another form.
 func (s Statement) Columns() (out []Column) {
 	head, values, ok := strings.Cut(s.Text, "values")
+	if !ok {
+		return nil
+	}
 	_, names, _ := strings.Cut(head, "(")
 	names, _, _ = strings.Cut(names, ")")
-	offset := len(s.Text) - len(values) + strings.IndexByte(values, '(') + 1
+	offset := len(s.Text) - len(values) + strings.IndexByte(values, '(') + 1 // of the next value
 	for name := range strings.SplitSeq(names, ",") {
-		if !ok || offset >= len(s.Text) {
+		if offset >= len(s.Text) {
 			break
 		}
 		value := s.Text[offset : offset+expressionLength(s.Text[offset:])]
 		c := Column{Name: strings.Trim(name, " \t\r\n\"`"), Argument: -1}
 		if _, quoted, ok := strings.Cut(value, "'"); ok {
-			c.Constant, _, _ = strings.Cut(quoted, "'")
-			if at := strings.Index(strings.ToLower(s.spelled), "'"+c.Constant+"'") + 1; at > 0 && at+len(c.Constant) <= len(s.spelled) {
-				c.Constant = s.spelled[at : at+len(c.Constant)]
-			}
+			constant, _, _ := strings.Cut(quoted, "'")
+			c.Constant = s.spelling(constant)
 		} else if at := strings.IndexAny(value, "$?"); at >= 0 {
 			c.Argument = s.Argument(offset + at)
 		}
-		out, offset = append(out, c), offset+len(value)+1
+		out = append(out, c)
+		offset += len(value) + len(",")
 	}
 	return out
+}
+
+// spelling returns a quoted constant of the lower-case text in the case that the code has.
+func (s Statement) spelling(constant string) string {
+	quote := strings.Index(strings.ToLower(s.spelled), "'"+constant+"'")
+	start, end := quote+1, quote+1+len(constant)
+	if quote < 0 || end > len(s.spelled) {
+		return constant
+	}
+	return s.spelled[start:end]
 }
 
 // expressionLength returns the bytes before the comma or the parenthesis that ends an expression.

@@ -2,11 +2,13 @@ package provenance
 
 import (
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -18,17 +20,17 @@ type Statement struct {
 }
 
 // StatementOf returns the first constant argument of a site that contains a keyword, or the text
-// that its receiver was prepared with.
+// that its receiver was prepared with. A prepared statement counts where it is executed.
 func StatementOf(s *link.Site, keyword string) (Statement, bool) {
-	if s.Site.Has(catalog.Prepare) && s.Roles[catalog.SQL].Kind == effects.Const && executed(s) {
+	if s.Site.Has(catalog.Prepare) && s.Roles[catalog.SQL].Kind == effects.Const && isExecuted(s) {
 		return Statement{}, false
 	}
-	if made := prepared(s); made != nil {
+	if prepare := preparedBy(s); prepare != nil {
 		first := 0
 		if strings.HasSuffix(s.Func, "Context") {
 			first = 1
 		}
-		return statement(made.Roles[catalog.SQL], keyword, first)
+		return statement(prepare.Roles[catalog.SQL], keyword, first)
 	}
 	for i, arg := range s.Args {
 		if found, ok := statement(arg, keyword, i+1); ok {
@@ -50,20 +52,17 @@ func statement(v effects.Value, keyword string, first int) (Statement, bool) {
 	return Statement{text, v.Text, first}, strings.Contains(text, keyword)
 }
 
-func prepared(s *link.Site) *link.Site {
-	if r := s.Recv; s.Site.Has(catalog.Query) && r.Kind == effects.Result && r.Of == "" && r.Index < len(s.In.Sites) && s.In.Sites[r.Index].Site.Has(catalog.Prepare) {
-		return s.In.Sites[r.Index]
+// preparedBy returns the site of the same function that has prepared the statement which a site executes, or nil.
+func preparedBy(s *link.Site) *link.Site {
+	call := trace.Operand{Value: s.Recv, In: s.In}.LocalProducer()
+	if call == nil || !call.Site.Has(catalog.Prepare) || !s.Site.Has(catalog.Query) {
+		return nil
 	}
-	return nil
+	return call
 }
 
-func executed(prepare *link.Site) bool {
-	for _, s := range prepare.In.Sites {
-		if prepared(s) == prepare {
-			return true
-		}
-	}
-	return false
+func isExecuted(prepare *link.Site) bool {
+	return slices.ContainsFunc(prepare.In.Sites, func(s *link.Site) bool { return preparedBy(s) == prepare })
 }
 
 // Argument returns the index of the site's argument for the placeholder, $n or ?, at an offset of the text.
@@ -72,8 +71,10 @@ func (s Statement) Argument(offset int) int {
 		return s.first + strings.Count(s.Text[:offset], "?")
 	}
 	rest := s.Text[offset+1:]
-	n, _ := strconv.Atoi(rest[:len(rest)-len(strings.TrimLeft(rest, "0123456789"))])
-	return s.first + max(min(n, math.MaxUint16)-1, 0)
+	digits := strings.TrimSuffix(rest, strings.TrimLeft(rest, "0123456789"))
+	n, _ := strconv.Atoi(digits)
+	n = min(n, math.MaxUint16) // the sum must not overflow
+	return s.first + max(n-1, 0)
 }
 
 // cutAll replaces each comment from start to end with a space.

@@ -25,12 +25,15 @@ func NewLookalikes(p *link.Program) *Lookalikes {
 		if f.Library {
 			continue
 		}
-		publishes := slices.ContainsFunc(f.Effects, isPublish)
+		mayRelay := slices.ContainsFunc(f.Effects, isPublish)
 		for _, e := range f.Effects {
-			if publishes && l.relays[e.Table] == nil && takesRows(f, e) {
+			if mayRelay && l.relays[e.Table] == nil && takesRows(f, e) {
 				l.relays[e.Table] = f
+				l.hasOutbox = true
 			}
-			l.hasOutbox = l.hasOutbox || e.Kind == catalog.Outbox || isOutboxTable(e.Table) || len(l.relays) > 0
+			if e.Kind == catalog.Outbox || isOutboxTable(e.Table) {
+				l.hasOutbox = true
+			}
 		}
 	}
 	return l
@@ -39,32 +42,41 @@ func NewLookalikes(p *link.Program) *Lookalikes {
 // takesRows reports whether a function publishes the rows of a statement, and does not see them again:
 // it changes or deletes them, or reads above a position. A function that changes other state first is no relay.
 func takesRows(f *link.Func, take *link.Effect) bool {
-	if take.Table == "" || !isStatement(take) || isInsert(take) || slices.ContainsFunc(take.Site.Effects, isPublish) || !publishesAfter(take.Site) ||
-		!slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return isPublish(e) && e.InLoop }) && !readsMany(take) {
+	if !feedsPublishes(f, take) {
 		return false
 	}
-	if take.Kind != catalog.Read {
+	if take.Kind != catalog.Read { // UPDATE or DELETE … RETURNING
 		return strings.Contains(sqlOf(take), " returning ") && readsMany(take)
 	}
-	marks := false
+	writes, marks := false, false
 	for _, e := range f.Effects {
-		if e.IsWrite() && publishesAfter(e.Site) && (e.Table != take.Table || isInsert(e)) {
+		if !e.IsWrite() {
+			continue
+		}
+		writes = true
+		changesRows := e.Table == take.Table && !isInsert(e)
+		if !changesRows && publishesAfter(e.Site) {
 			return false
 		}
-		marks = marks || e.IsWrite() && e.Table == take.Table && !isInsert(e) && e.Site.Index > take.Site.Index
+		if changesRows && e.Site.Index > take.Site.Index {
+			marks = true
+		}
 	}
-	return marks || slices.ContainsFunc(f.Effects, (*link.Effect).IsWrite) && cursorColumn(sqlOf(take)) != ""
+	if marks {
+		return true
+	}
+	return writes && cursorColumn(sqlOf(take)) != ""
 }
 
-// readsMany reports whether a library's function returns a list of rows, by its name.
-func readsMany(e *link.Effect) bool {
-	return slices.Contains([]string{"Query", "Queryx", "Select", "Find", "All"}, strings.TrimSuffix(e.Sink[strings.LastIndexByte(e.Sink, '.')+1:], "Context"))
-}
-
-// isInsert reports whether a statement inserts, or a library's function is named for that.
-func isInsert(e *link.Effect) bool {
-	return e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown && e.Kind != catalog.Read &&
-		containsAny(strings.ToLower(e.Sink[strings.LastIndexByte(e.Sink, '.')+1:]), "insert", "create", "put", "copyfrom")
+// feedsPublishes reports whether a statement may return several rows of a known table, and a publish follows it.
+func feedsPublishes(f *link.Func, e *link.Effect) bool {
+	if e.Table == "" || !isStatement(e) || isInsert(e) {
+		return false
+	}
+	if publishes(e.Site) || !publishesAfter(e.Site) {
+		return false
+	}
+	return readsMany(e) || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
 }
 
 // Named returns why a write looks like an outbox insert, or "".
@@ -82,9 +94,12 @@ func (l *Lookalikes) Named(e *link.Effect) string {
 // Possible returns why a write may fill an outbox although its table shows no sign of one, or "".
 // SQL that a dependency makes is about the tables of that dependency.
 func (l *Lookalikes) Possible(e *link.Effect) string {
+	if !mayAdd(e) || origin(e).Site.In.Dependency {
+		return ""
+	}
+	mayInsert := e.Kind == catalog.Query || e.Verb == sqltext.Insert
 	switch {
-	case !mayAdd(e) || origin(e).Site.In.Dependency:
-	case l.hasOutbox && e.Table == "" && (e.Kind == catalog.Query || e.Verb == sqltext.Insert):
+	case l.hasOutbox && e.Table == "" && mayInsert:
 		return "its table is not known"
 	case e.IsWrite() && !namesReceived(e.Table) && e.InOutboxCode():
 		return "the code around it is named for an outbox"
@@ -94,44 +109,61 @@ func (l *Lookalikes) Possible(e *link.Effect) string {
 
 // mayAdd reports whether a write may add a row. A sink or a directive that declares a write says that it is no outbox insert.
 func mayAdd(e *link.Effect) bool {
-	if !e.IsWrite() && !e.MayWrite() || e.SQL.Kind == effects.Param || e.Verb != sqltext.Insert && e.Verb != sqltext.Unknown {
+	mayWrite := e.IsWrite() || e.MayWrite()
+	mayInsert := e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown
+	if !mayWrite || !mayInsert || e.SQL.Kind == effects.Param {
 		return false
 	}
-	return !e.At().Configured && e.Sink != e.Func && !containsAny(e.Sink[strings.LastIndexByte(e.Sink, '.')+1:], "Update", "Delete", "Remove")
+	isDeclared := e.At().Configured || e.Sink == e.Func
+	return !isDeclared && !containsAny(lastName(e.Sink), "Update", "Delete", "Remove")
 }
 
+// reason is Named without the cache, for an effect in the function that supplies its text.
 func (l *Lookalikes) reason(e *link.Effect) string {
 	switch {
 	case l.relays[e.Table] != nil:
 		return fmt.Sprintf("%s publishes the rows of %s", l.relays[e.Table].Display(), e.Table)
-	case e.MayWrite() && namesEvents(e.Sink[strings.IndexByte(e.Sink, '.')+1:]), e.Table == "" && !e.MayWrite() && namesEvents(e.Site.In.Name):
+	case functionNamesEvents(e):
 		return "its function is named for events"
 	case e.Verb != sqltext.Insert && namesEvents(e.Table):
 		return e.Table + " is named for events"
 	case e.Verb != sqltext.Insert || namesReceived(e.Table):
 		return ""
-	}
-	text := sqlOf(e)
-	if strings.Contains(text, "payload") && containsAny(text, "topic", "aggregate", "event_type", "routing_key") ||
-		namesEvents(e.Table) && (!strings.Contains(text, "(") || containsAny(text, "payload", "data", "body", "content", "topic", "aggregate", "event_type")) {
+	case hasOutboxColumns(e):
 		return e.Object() + " has the columns of an outbox"
-	}
-	if slices.ContainsFunc(e.Site.Args, holdsEvent) {
+	case slices.ContainsFunc(e.Site.Args, holdsEvent):
 		return "it stores a value whose type is named for an event"
 	}
 	return ""
 }
 
+// functionNamesEvents reports whether the callee of a possible write, or the function around a write
+// to an unknown table, is named for events.
+func functionNamesEvents(e *link.Effect) bool {
+	if e.MayWrite() {
+		withoutPackage := e.Sink[strings.IndexByte(e.Sink, '.')+1:]
+		return namesEvents(withoutPackage)
+	}
+	return e.Table == "" && namesEvents(e.Site.In.Name)
+}
+
+// hasOutboxColumns reports whether an insert has a payload and a destination. In a table that is named
+// for events, one such column is enough, and so is an insert without a list of columns.
+func hasOutboxColumns(insert *link.Effect) bool {
+	text := sqlOf(insert)
+	if strings.Contains(text, "payload") && containsAny(text, "topic", "aggregate", "event_type", "routing_key") {
+		return true
+	}
+	if !namesEvents(insert.Table) {
+		return false
+	}
+	return !strings.Contains(text, "(") || containsAny(text, "payload", "data", "body", "content", "topic", "aggregate", "event_type")
+}
+
 // holdsEvent reports whether a value is an event by its type, or a library's encoding of one.
 func holdsEvent(v effects.Value) bool {
-	return strings.HasSuffix(v.Type, "Event") || v.Kind == effects.Unknown && slices.ContainsFunc(v.Parts, holdsEvent)
-}
-
-func namesEvents(name string) bool {
-	name = strings.ToLower(name)
-	return containsAny(name, "event", "outbox", "outgoing", "unsent", "unpublished", "enqueue", "publish") && !namesReceived(name)
-}
-
-func namesReceived(name string) bool {
-	return containsAny(name, "inbox", "processed", "consumed", "received", "dedup", "audit") || IsOwnTable(name)
+	if strings.HasSuffix(v.Type, "Event") {
+		return true
+	}
+	return v.Kind == effects.Unknown && slices.ContainsFunc(v.Parts, holdsEvent)
 }

@@ -2,47 +2,13 @@ package relay
 
 import (
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
-// The patterns apply to normalized text.
-const placeholder = `(?:\$\d+|\?|[:@]\w+|\x00)`
-
-var (
-	byKey       = &pattern{expr: `\b(?:\w*id|seq\w*) ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder}
-	onlyKey     = &pattern{expr: `^ ?(?:\w+\.)?\w*id ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder + `[ );]*$`}
-	byAge       = &pattern{expr: `\binterval\b|(?:_at|_on|time\w*|date|created|\bts) ?<`}
-	stateFilter = &pattern{expr: `\b(\w+) is (?:null|false|not true)|\bnot (\w+)|\b(\w+) ?(?:=|<>|!=| in ?\() ?(?:false|0|'[^']*')|\b(\w*stat(?:us|e)) ?(?:=|<>|!=| in\b)`}
-	doneFilter  = &pattern{expr: `\bis (?:not null|true)|= ?true|\w*stat(?:us|e) ?(?:=| in\b)`}
-	greater     = &pattern{expr: `\b(\w+) ?\)? ?>=? ?(?:\(? ?` + placeholder + `|(?:coalesce ?\( ?)?\( ?select\b)`}
-	position    = &pattern{expr: `^(?:id|\w+_id|\w*seq\w*|offset|position|ts|timestamp|(?:created|occurred|inserted)\w*)$`}
-	setClause   = &pattern{expr: `\b(?:set|key update) (.*?)(?: where | from | returning |$)`}
-	sum         = &pattern{expr: `^(?:\w+\.)?(\w+) ?[+-] ?` + placeholder}
-	orZero      = &pattern{expr: `\b(?:coalesce|ifnull) ?\( ?([\w.]+) ?, ?0 ?\)`}
-	inserted    = &pattern{expr: `\binto [^(]+\(([^)]*)\)(.*)`}
-	ownsKeys    = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
-	removal     = &pattern{expr: `\bdelete\b|\binsert into \S*(?:archive|history)`}
-	noPayload   = &pattern{expr: `\b(?:delete|insert)\b|\bselect count from\b`}
-	onlyID      = &pattern{expr: `^ ?(?:\w+\.)?(?:id|seq|1) ?;?$`}
-	lockedAlias = &pattern{expr: `\bfor (?:no key )?update of (\w+)`}
-)
-
-// A pattern is compiled on first use, so that no work is done before main.
-type pattern struct {
-	expr     string
-	once     sync.Once
-	compiled *regexp.Regexp
-}
-
-func (p *pattern) regexp() *regexp.Regexp {
-	p.once.Do(func() { p.compiled = regexp.MustCompile(p.expr) })
-	return p.compiled
-}
+// This file reads the clauses of normalized SQL.
 
 // conditions returns the text from the first WHERE on. Fragments from a query
 // builder have no verb and are returned whole.
@@ -57,7 +23,9 @@ func conditions(text string) string {
 func stateColumns(text string) []string {
 	var columns []string
 	for _, m := range stateFilter.regexp().FindAllStringSubmatch(conditions(text), -1) {
-		if column := strings.Join(m[1:], ""); column != "exists" && column != "null" && !containsAny(column, "type", "topic", "tenant") {
+		column := strings.Join(m[1:], "")
+		isKeyword := column == "exists" || column == "null"
+		if !isKeyword && !containsAny(column, "type", "topic", "tenant") {
 			columns = append(columns, column)
 		}
 	}
@@ -68,15 +36,25 @@ func stateColumns(text string) []string {
 // rows that the relay holds.
 func isCleanup(text string) bool {
 	where := conditions(text)
-	if byKey.regexp().MatchString(where) || strings.Contains(where, "skip locked") && strings.Contains(where, "returning") {
+	takesRows := strings.Contains(where, "skip locked") && strings.Contains(where, "returning")
+	if takesRows || byKey.regexp().MatchString(where) {
 		return false
 	}
-	return byAge.regexp().MatchString(where) || doneFilter.regexp().MatchString(where) || containsAny(where, "attempts >", "retries >", "retry_count >")
+	byAttempts := containsAny(where, "attempts >", "retries >", "retry_count >")
+	return byAttempts || byAge.regexp().MatchString(where) || doneFilter.regexp().MatchString(where)
 }
 
 // onlyRemoves reports whether a statement deletes or archives rows and returns no payload.
 func onlyRemoves(text string) bool {
-	var outer strings.Builder // the text outside of parentheses
+	statement, returned, returns := strings.Cut(outsideParentheses(text), "returning")
+	if returns && !onlyID.regexp().MatchString(returned) {
+		return false
+	}
+	return removal.regexp().MatchString(text) && noPayload.regexp().MatchString(statement)
+}
+
+func outsideParentheses(text string) string {
+	var outer strings.Builder
 	depth := 0
 	for _, r := range text {
 		switch {
@@ -88,8 +66,7 @@ func onlyRemoves(text string) bool {
 			outer.WriteRune(r)
 		}
 	}
-	statement, returned, returns := strings.Cut(outer.String(), "returning")
-	return removal.regexp().MatchString(text) && noPayload.regexp().MatchString(statement) && (!returns || onlyID.regexp().MatchString(returned))
+	return outer.String()
 }
 
 // cursorColumn returns the column that a query uses as its only record of
@@ -118,7 +95,8 @@ func skipLockedQuery(text string) string {
 		case ')':
 			depth++
 		case '(':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return before[i+1:]
 			}
 		}
@@ -128,13 +106,16 @@ func skipLockedQuery(text string) string {
 
 // lockedTable returns the table whose rows a query locks, or "".
 func lockedTable(query string) string {
-	if m := lockedAlias.regexp().FindStringSubmatch(query); m != nil {
-		if table := regexp.MustCompile(`(?:from|join|,) (?:\w+\.)?(\w+) (?:as )?` + m[1] + `\b`).FindStringSubmatch(query); table != nil {
-			return table[1]
-		}
-		return m[1]
+	m := lockedAlias.regexp().FindStringSubmatch(query)
+	if m == nil {
+		return sqltext.Read(query).Table
 	}
-	return sqltext.Read(query).Table
+	alias := m[1]
+	declaration := regexp.MustCompile(`(?:from|join|,) (?:\w+\.)?(\w+) (?:as )?` + alias + `\b`)
+	if table := declaration.FindStringSubmatch(query); table != nil {
+		return table[1]
+	}
+	return alias
 }
 
 // An assignment is one item of a SET clause.
@@ -149,26 +130,23 @@ func assignments(text string) []assignment {
 	if span == nil {
 		return nil
 	}
+	before, list := text[:span[2]], text[span[2]:span[3]]
 	var out []assignment
-	marks := strings.Count(text[:span[2]], "?")
-	for item := range strings.SplitSeq(text[span[2]:span[3]], ",") {
-		marks += strings.Count(item, "?")
+	questionMarks := strings.Count(before, "?")
+	for item := range strings.SplitSeq(list, ",") {
+		questionMarks += strings.Count(item, "?")
 		column, value, ok := strings.Cut(item, "=")
 		if !ok {
 			continue
 		}
 		value, _, _ = strings.Cut(strings.TrimSpace(value), "::")
-		a := assignment{column: strings.TrimSpace(column[strings.LastIndexByte(column, '.')+1:]), value: value}
+		a := assignment{column: strings.TrimSpace(lastName(column)), value: value}
 		if value == "?" {
-			a.parameter = marks
+			a.parameter = questionMarks
 		} else if number, ok := strings.CutPrefix(value, "$"); ok {
 			a.parameter, _ = strconv.Atoi(number)
 		}
 		out = append(out, a)
 	}
 	return out
-}
-
-func containsAny(text string, words ...string) bool {
-	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(text, word) })
 }

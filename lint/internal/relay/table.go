@@ -9,6 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file finds faults in how a relay reads and empties its table.
+
 // A Cursor is a relay's query for the rows above the last one that it published.
 type Cursor struct {
 	Read   *link.Effect
@@ -21,17 +23,19 @@ func Cursors(p *link.Program) []Cursor {
 	var out []Cursor
 	for _, read := range relayReads(p) {
 		column, query := cursorColumn(sqlOf(read)), origin(read)
-		if column == "" || slices.ContainsFunc(out, func(c Cursor) bool { return c.Read.Site.Pos == query.Site.Pos }) {
-			continue
-		}
-		deletes := slices.ContainsFunc(read.Site.In.Effects, func(e *link.Effect) bool {
-			return e.Table == read.Table && e.Verb == sqltext.Delete && !isCleanup(sqlOf(e))
-		})
-		if !deletes {
+		isListed := slices.ContainsFunc(out, func(c Cursor) bool { return c.Read.Site.Pos == query.Site.Pos })
+		if column != "" && !isListed && !deletesPublished(read) {
 			out = append(out, Cursor{query, column})
 		}
 	}
 	return out
+}
+
+// deletesPublished reports whether the function of a relay's read deletes rows of that table, other than in a cleanup.
+func deletesPublished(read *link.Effect) bool {
+	return slices.ContainsFunc(read.Site.In.Effects, func(e *link.Effect) bool {
+		return e.Table == read.Table && e.Verb == sqltext.Delete && !isCleanup(sqlOf(e))
+	})
 }
 
 // SkipLocked returns the statements that take outbox rows in order and skip the
@@ -42,19 +46,12 @@ func SkipLocked(p *link.Program) []*link.Effect {
 		if !strings.Contains(e.Table, "outbox") && e.Kind != catalog.Outbox {
 			continue
 		}
-		text := sqlOf(e)
-		query, table := skipLockedQuery(text), e.Table
-		switch {
-		case query == "", onlyRemoves(text):
+		query, table := orderedSkipLocked(e)
+		if query == "" {
 			continue
-		case sqltext.Read(text).Verb == sqltext.Unknown: // a query builder: the clauses come in any order
-			query = text
-		case !strings.Contains(query, "order by"):
-			continue
-		default:
-			table = lockedTable(query)
 		}
-		holdsEvents := isOutboxTable(table) || e.Kind == catalog.Outbox && table == e.Table && !strings.Contains(table, "outbox")
+		isOutboxByUse := e.Kind == catalog.Outbox && table == e.Table && !strings.Contains(table, "outbox")
+		holdsEvents := isOutboxTable(table) || isOutboxByUse
 		if holdsEvents && !ownsKeys.regexp().MatchString(query) && !underAdvisoryLock(e.Site) {
 			out = append(out, e)
 		}
@@ -62,15 +59,39 @@ func SkipLocked(p *link.Program) []*link.Effect {
 	return out
 }
 
+// orderedSkipLocked returns the query by which a statement takes rows in order with SKIP LOCKED, and the locked table.
+// The query is empty if there is none.
+func orderedSkipLocked(e *link.Effect) (query, table string) {
+	text := sqlOf(e)
+	query = skipLockedQuery(text)
+	switch {
+	case query == "", onlyRemoves(text):
+		return "", ""
+	case sqltext.Read(text).Verb == sqltext.Unknown: // a query builder: the clauses come in any order
+		return text, e.Table
+	case !strings.Contains(query, "order by"):
+		return "", ""
+	}
+	return query, lockedTable(query)
+}
+
 // underAdvisoryLock reports whether an advisory lock is taken before a site, in
 // its function or in every direct caller.
 func underAdvisoryLock(s *link.Site) bool {
-	unlocked := func(s *link.Site) bool {
-		return !slices.ContainsFunc(s.In.Sites[:s.Index], func(before *link.Site) bool {
-			return slices.ContainsFunc(before.Effects, func(e *link.Effect) bool { return isStatement(e) && strings.Contains(sqlOf(e), "advisory") })
-		})
+	if followsAdvisoryLock(s) {
+		return true
 	}
-	return !unlocked(s) || len(s.In.Callers) > 0 && !slices.ContainsFunc(s.In.Callers, unlocked)
+	for _, call := range s.In.Callers {
+		if !followsAdvisoryLock(call) {
+			return false
+		}
+	}
+	return len(s.In.Callers) > 0
+}
+
+func followsAdvisoryLock(s *link.Site) bool {
+	locks := func(e *link.Effect) bool { return isStatement(e) && strings.Contains(sqlOf(e), "advisory") }
+	return slices.ContainsFunc(s.In.Sites[:s.Index], func(before *link.Site) bool { return slices.ContainsFunc(before.Effects, locks) })
 }
 
 // NeverEmptied returns one relay's read of each outbox from which no statement
@@ -93,19 +114,18 @@ func NeverEmptied(p *link.Program) []*link.Effect {
 // mayEmpty reports whether a statement may remove rows of a table. A delete from
 // an unknown table may, and so may a procedure that is named for the table.
 func mayEmpty(e *link.Effect, table string) bool {
-	if deletes(e) && (e.Table == "" || e.Table == table || e.Verb == sqltext.Unknown && e.Kind == catalog.Outbox) {
+	isOutboxMethod := e.Verb == sqltext.Unknown && e.Kind == catalog.Outbox
+	mayUseTable := e.Table == "" || e.Table == table || isOutboxMethod
+	if deletes(e) && mayUseTable {
 		return true
 	}
 	text := sqlOf(e)
-	if strings.Contains(text+e.Table, "outbox") && (e.Verb == sqltext.Call || e.Table == "" && namesCleanup(text)) {
+	runsCleanup := e.Table == "" && namesCleanup(text) // SELECT prune_outbox()
+	runsProcedure := e.Verb == sqltext.Call || runsCleanup
+	if runsProcedure && strings.Contains(text+e.Table, "outbox") {
 		return true
 	}
 	return containsAny(text, "delete", "truncate", "drop", "partition", "run_maintenance", "retention") && sqltext.Removes(text, table)
-}
-
-// deletes reports whether an effect is a DELETE, or a library's method for one.
-func deletes(e *link.Effect) bool {
-	return e.Verb == sqltext.Delete || e.Verb == sqltext.Unknown && strings.Contains(e.Func[strings.LastIndexByte(e.Func, '/')+1:], "Delete")
 }
 
 // OutboxReads returns the reads by which relays take rows from an outbox.

@@ -11,10 +11,10 @@ import (
 // maxValues bounds the values that are followed for one handler.
 const maxValues = 50_000
 
-// A search follows the inputs of steps back to their sources.
+// A search follows the data and control dependences of steps back to their sources.
 type search struct {
 	*attempt
-	input Input // what the next source is an input of
+	input Input // the template for the next source that is found
 	seen  map[question]bool
 	found []Input
 }
@@ -25,11 +25,12 @@ type question struct {
 	onlyFailure bool
 }
 
-// step follows what decides whether a step runs and, if a resumed attempt may run it, what it passes on and returns.
+// step follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
 func (s *search) step(step *step) {
-	chain := callers(step.Ref)
-	s.input = Input{Step: s.nameOf(step), Call: position(chain[len(chain)-1]), Decides: true, First: !step.later, Final: step.isFinal()}
-	for _, call := range chain {
+	stack := slices.Collect(step.Stack())
+	inHandler := stack[len(stack)-1]
+	s.input = Input{Step: s.nameOf(step), Call: position(inHandler), Decides: true, First: !step.later, Final: step.isFinal()}
+	for _, call := range stack {
 		s.conditions(call)
 		if inLoopOverMap(call) {
 			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
@@ -46,21 +47,22 @@ func (s *search) step(step *step) {
 		}
 	}
 	for _, f := range step.funcs {
-		s.follow(trace.Value{Ref: trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, 0)}}, false)
+		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, 0)}
+		s.follow(trace.Value{Ref: result}, false)
 	}
 }
 
-// arguments follows the arguments of a call, and what decides whether the call is made. The receiver is a dependency.
+// arguments follows the arguments of a call, and the conditions under which it is made. The receiver is a dependency.
 func (s *search) arguments(call trace.Ref) {
 	for i := 1; i < len(call.Def().In); i++ {
 		s.follow(trace.Value{Ref: call.In(i)}, false)
 	}
-	for _, caller := range callers(call) {
+	for caller := range call.Stack() {
 		s.conditions(caller)
 	}
 }
 
-// conditions follows what decides whether a node is reached.
+// conditions follows the conditions that decide whether a node is reached.
 func (s *search) conditions(r trace.Ref) {
 	for _, choice := range r.Frame.Choices(r.Node) {
 		s.followAll(r, r.To(choice).Def().With, false)
@@ -73,6 +75,7 @@ func (s *search) followAll(r trace.Ref, nodes []int, onlyFailure bool) {
 	}
 }
 
+// follow finds the sources of a value, of its index, and of the conditions that choose among its alternatives.
 func (s *search) follow(v trace.Value, onlyFailure bool) {
 	q := question{v.Key(), onlyFailure}
 	if v.Frame == nil || s.seen[q] || len(s.seen) > maxValues {
@@ -91,7 +94,7 @@ func (s *search) follow(v trace.Value, onlyFailure bool) {
 	}
 }
 
-// isChosen reports whether the branches that meet in a node give a value different origins.
+// isChosen reports whether the branches that join in a node give a value different origins.
 func (s *search) isChosen(v trace.Value) bool {
 	n := v.Def()
 	joins := slices.Contains([]lineage.Op{lineage.Either, lineage.Default, lineage.Return, lineage.Exit}, n.Op)
@@ -130,16 +133,20 @@ func (s *search) origin(v trace.Value, onlyFailure bool) {
 // isFilled reports whether a call without a body puts its output into the operand of an After.
 func (s *search) isFilled(after trace.Value) bool {
 	call := after.Maker()
-	if after.Def().Index == 0 {
+	if after.Def().Index == 0 { // the receiver
 		return false
 	}
-	isBlank := func(v trace.Value) bool {
-		return v.Def().Op == lineage.Zero || v.Is(lineage.Mix) && has(call, catalog.Read)
+	if call.Def().Fills() {
+		return true
 	}
-	return call.Def().Fills() || reads(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isBlank)
+	isDestination := func(v trace.Value) bool {
+		isModel := v.Is(lineage.Mix) && has(call, catalog.Read) // db.First(&Order{ID: id})
+		return isModel || v.Def().Op == lineage.Zero
+	}
+	return reads(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isDestination)
 }
 
-// result follows what a call without a body returns or fills.
+// result follows a value that a call without a body returns or fills.
 func (s *search) result(v trace.Value, onlyFailure bool) {
 	call := v.Maker()
 	if part, ok := s.requestPart(call, v.Path); ok {
@@ -150,12 +157,10 @@ func (s *search) result(v trace.Value, onlyFailure bool) {
 	case isTelemetry(call):
 	case source.Text != "":
 		s.add(source)
-	case reads(call) && onlyFailure:
-	case reads(call) && s.isOutside(call):
-		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
-	case reads(call): // its arguments are followed if a resumed attempt may run its step
-	default:
+	case !reads(call):
 		s.followAll(call, call.Def().In, onlyFailure)
+	case !onlyFailure && s.isOutside(call): // inside a step, the arguments of a read are followed with that step
+		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
 	}
 }
 

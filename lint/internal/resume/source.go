@@ -23,7 +23,7 @@ const (
 	MapOrder             // each loop has another order
 )
 
-// A Source is where a value comes from that may differ on a resumed attempt.
+// A Source is the origin of a value that may differ on a resumed attempt.
 type Source struct {
 	Kind     Kind
 	Text     string
@@ -71,7 +71,8 @@ func inRequest(v trace.Value) Source {
 	return Source{}
 }
 
-// dropped returns the source that a call is if it returns what the resolver's request lacks, or else the zero Source.
+// dropped returns the source for a call that reads a part of the request which the resolver's request lacks.
+// For any other call it returns the zero Source.
 func dropped(call trace.Ref) Source {
 	switch n := call.Def(); {
 	case readsHeaders.MatchString(n.Key):
@@ -109,13 +110,16 @@ func reads(call trace.Ref) bool {
 
 // hasEffect reports whether a call without a body may do more than compute, log or measure.
 func hasEffect(call trace.Ref) bool {
+	if isTelemetry(call) {
+		return false
+	}
 	computes := lineage.Class(call.Def().Index) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
-	return !isTelemetry(call) && (reads(call) || !computes)
+	return reads(call) || !computes
 }
 
 // has reports whether the catalogue gives one of some effects to a call, or to the method that it calls through an interface.
 func has(call trace.Ref, effects ...catalog.Effect) bool {
-	s := call.Frame.Sites[call.Node]
+	s := call.Site()
 	if s == nil {
 		return false
 	}

@@ -7,10 +7,12 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A change is that of one part of a value, at a node in whichever frame.
+// This file decides whether a call may change a part of an operand.
+
+// A change identifies the question whether the call of an After changes one part of its operand, in any frame.
 type change struct {
-	node *lineage.Node
-	part Step
+	after *lineage.Node
+	part  Step
 }
 
 // mayChange reports whether the call of an After may change the part that a path leads into. The answer holds for all
@@ -19,14 +21,19 @@ func (t *Tracer) mayChange(after Value) bool {
 	if len(after.Path) == 0 {
 		return true
 	}
-	key := change{after.Def(), Step{Name: after.Path[0].Name, Role: after.Path[0].Role}}
+	first := after.Path[0]
+	key := change{after.Def(), Step{Name: first.Name, Role: first.Role}}
 	may, known := t.changes[key]
 	if !known {
 		s := changeSearch{t, key.part, map[*lineage.Node]bool{}}
-		may = s.inCall(after.Frame.Declaration, key.node)
+		may = s.inCall(after.Frame.Declaration, key.after)
 		t.changes[key] = may
 	}
-	return may || after.Path[0].embeds() && t.mayChange(Value{Ref: after.Ref, Path: after.Path[1:]})
+	if may {
+		return true
+	}
+	// A field of an embedded struct can also be assigned under its promoted name.
+	return first.embeds() && t.mayChange(Value{Ref: after.Ref, Path: after.Path[1:]})
 }
 
 // A changeSearch looks for an assignment to a part of an operand.
@@ -36,38 +43,47 @@ type changeSearch struct {
 	seen map[*lineage.Node]bool
 }
 
+// inCall reports whether the call of an After may assign to the part. An unknown callee may.
 func (s changeSearch) inCall(d *Declaration, after *lineage.Node) bool {
 	call := after.In[1]
-	if d.Graph[call].Key == "" || len(d.targets[call]) == 0 {
+	if callsValue(&d.Graph[call]) || len(d.targets[call]) == 0 {
 		return true
 	}
 	return slices.ContainsFunc(d.targets[call], func(f *link.Func) bool {
 		callee := s.Declaration(f.Key)
+		if !callee.HasBody() {
+			return true
+		}
+		param := callee.Find(lineage.Param, f.Key, after.Index)
 		exit := callee.Find(lineage.Exit, f.Key, after.Index)
-		return len(callee.Graph) == 0 || exit > 0 && s.since(callee, callee.Find(lineage.Param, f.Key, after.Index), exit)
+		return exit > 0 && s.between(callee, param, exit)
 	})
 }
 
-// since reports whether the part may differ between a parameter and a later state of that parameter.
-func (s changeSearch) since(d *Declaration, param, state int) bool {
+// between reports whether the part may differ between a parameter and a later state of that parameter.
+func (s changeSearch) between(d *Declaration, param, state int) bool {
 	n := &d.Graph[state]
 	if state == param || s.seen[n] {
 		return false
 	}
 	s.seen[n] = true
-	earlier := func(in int) bool { return s.since(d, param, in) }
+	changedBefore := func(earlier int) bool { return s.between(d, param, earlier) }
 	switch n.Op {
 	case lineage.Exit, lineage.Either, lineage.Default:
-		return slices.ContainsFunc(n.In, earlier)
+		return slices.ContainsFunc(n.In, changedBefore)
 	case lineage.Update:
-		part := &d.Graph[n.In[1]]
-		may, _ := s.part.selects(part)
-		if part.Is(lineage.Embedded) {
-			may = s.part.mayBePromoted(part) || s.part.Name == d.Graph[part.In[0]].Text
-		}
-		return may || earlier(n.In[0])
+		return s.maySet(d, &d.Graph[n.In[1]]) || changedBefore(n.In[0])
 	case lineage.After:
-		return s.inCall(d, n) || earlier(n.In[0])
+		return s.inCall(d, n) || changedBefore(n.In[0])
 	}
 	return true
+}
+
+// maySet reports whether the Part or Embedded of an Update may set the part.
+func (s changeSearch) maySet(d *Declaration, assigned *lineage.Node) bool {
+	if assigned.Is(lineage.Embedded) {
+		return s.part.mayBePromoted(assigned) || s.part.Name == d.Graph[assigned.In[0]].Text
+	}
+	may, _ := s.part.selects(assigned)
+	return may
 }

@@ -1,65 +1,27 @@
-// Package trace answers where a value comes from, and where it goes. It follows the graphs of
-// package lineage across calls, function values, fields and package variables. The analyses of keys,
-// payloads and arguments add their knowledge of libraries, and take what is not followed for undecided.
 package trace
 
 import (
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/naming"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
-
-// A Tracer follows the values of one program. It is not safe for concurrent use.
-type Tracer struct {
-	funcs        map[string][]*link.Func // by the key of their declaration
-	declarations map[string]*Declaration
-	labelled     map[string][]string // keys of declarations by label, once asked for
-	frames       map[Frame]*Frame
-	callees      map[question]callees
-	callers      map[question][]*Context
-	changes      map[change]bool
-	depth        int // of the questions that the current one has raised
-	steps        int // of all questions
-	lastStep     int // that the current question may take
-}
-
-// Of returns the tracer of a program, which all rules share.
-func Of(p *link.Program) *Tracer {
-	return link.Shared(p, func(p *link.Program) *Tracer {
-		t := &Tracer{
-			funcs: map[string][]*link.Func{}, declarations: map[string]*Declaration{}, frames: map[Frame]*Frame{},
-			callees: map[question]callees{}, callers: map[question][]*Context{}, changes: map[change]bool{},
-		}
-		for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
-			t.funcs[declared(f.Key)] = append(t.funcs[declared(f.Key)], f)
-		}
-		return t
-	})
-}
-
-// declared returns the key of the declaration that is or contains a function.
-func declared(key string) string {
-	key, _, _ = strings.Cut(key, "$")
-	return key
-}
 
 // A Declaration is the graph of a function and its literals, with the sites of its calls.
 // The graph is empty if the function has no body that is known.
 type Declaration struct {
 	lineage.Graph
-	Func  *link.Func   // nil if the graph is empty
-	Funcs []*link.Func // with the literals, once for each list of type arguments
-	Sites map[int]*link.Site
-	Calls map[*link.Site]int
+	Func  *link.Func         // nil if the graph is empty
+	Funcs []*link.Func       // with the literals, once for each list of type arguments
+	Sites map[int]*link.Site // by the node of the call
+	Calls map[*link.Site]int // the node of each site
 
-	targets map[int][]*link.Func // by node: what link says that the call may run
+	targets map[int][]*link.Func // by the node of a call: the callees that link has found
 	named   map[name]int
-	users   [][]int // by node, once asked for
+	users   [][]int // by node; built on first use
 }
 
 // A name identifies a Param, Return, Exit or literal Func.
@@ -71,14 +33,21 @@ type name struct {
 
 // Declaration returns the declaration that is or contains the function with a key.
 func (t *Tracer) Declaration(key string) *Declaration {
-	key = declared(key)
-	if d := t.declarations[key]; d != nil {
-		return d
+	key = naming.Declaration(key)
+	if t.declarations[key] == nil {
+		t.declarations[key] = newDeclaration(key, t.funcs[key])
 	}
-	d := &Declaration{Funcs: t.funcs[key], Sites: map[int]*link.Site{}, Calls: map[*link.Site]int{}, targets: map[int][]*link.Func{}, named: map[name]int{}}
-	t.declarations[key] = d
-	if i := slices.IndexFunc(d.Funcs, func(f *link.Func) bool { return f.Key == key }); i >= 0 {
-		d.Func, d.Graph = d.Funcs[i], lineage.Decode(d.Funcs[i].Lineage)
+	return t.declarations[key]
+}
+
+func newDeclaration(key string, funcs []*link.Func) *Declaration {
+	d := &Declaration{
+		Func: withKey(funcs, key), Funcs: funcs,
+		Sites: map[int]*link.Site{}, Calls: map[*link.Site]int{},
+		targets: map[int][]*link.Func{}, named: map[name]int{},
+	}
+	if d.Func != nil {
+		d.Graph = lineage.Decode(d.Func.Lineage)
 	}
 	calls := map[lineage.Place]int{}
 	for i := range d.Graph {
@@ -89,9 +58,10 @@ func (t *Tracer) Declaration(key string) *Declaration {
 			d.named[name{n.Op, n.Text, n.Index}] = i
 		}
 	}
-	for _, f := range d.Funcs {
+	for _, f := range funcs {
 		for _, s := range f.Sites {
-			if call, ok := calls[lineage.Place{Line: s.Pos.Line, Column: s.Pos.Column}]; ok && s.Notes[note.Store] == "" {
+			call, ok := calls[lineage.Place{Line: s.Pos.Line, Column: s.Pos.Column}]
+			if ok && s.Notes[note.Store] == "" {
 				d.addSite(call, s)
 			}
 		}
@@ -99,17 +69,28 @@ func (t *Tracer) Declaration(key string) *Declaration {
 	return d
 }
 
+// addSite records a site of a call. In a generic function a call has several sites, and the first resolved one counts.
 func (d *Declaration) addSite(call int, s *link.Site) {
 	d.Calls[s] = call
-	if old := d.Sites[call]; old == nil || len(old.Targets)+len(old.Site.Effects) == 0 {
+	if old := d.Sites[call]; old == nil || IsUnresolved(old) {
 		d.Sites[call] = s
 	}
 	for _, t := range s.Targets {
-		if t.Arg < 0 && !slices.ContainsFunc(d.targets[call], func(f *link.Func) bool { return f.Key == t.Key }) {
+		isCallback := t.Arg >= 0
+		if !isCallback && withKey(d.targets[call], t.Key) == nil {
 			d.targets[call] = append(d.targets[call], t.Func)
 		}
 	}
 }
+
+// IsUnresolved reports whether a site has neither a callee nor an effect from the catalogue.
+func IsUnresolved(s *link.Site) bool { return len(s.Targets) == 0 && len(s.Site.Effects) == 0 }
+
+// HasBody reports whether the body of the function is known.
+func (d *Declaration) HasBody() bool { return len(d.Graph) > 0 }
+
+// FuncWithKey returns the declared function or the literal with a key, or nil.
+func (d *Declaration) FuncWithKey(key string) *link.Func { return withKey(d.Funcs, key) }
 
 // Position returns a place of the declaration with its file.
 func (d *Declaration) Position(at lineage.Place) evctl.Position {
@@ -121,45 +102,37 @@ func (d *Declaration) Find(op lineage.Op, key string, index int) int {
 	return d.named[name{op, key, index}]
 }
 
-// Users returns the nodes that have a node as an input, or that a Call has written.
+// Users returns the nodes that have a node as an input. For a Call, they include the writers that the call has written to.
 func (d *Declaration) Users(node int) []int {
 	if d.users == nil {
-		d.users = make([][]int, len(d.Graph))
-		for i := range d.Graph {
-			inputs := d.Graph[i].In
-			if d.Graph[i].Is(lineage.Written) {
-				inputs = slices.Concat(inputs, d.Graph[i].With)
-			}
-			for at, in := range inputs {
-				if in != 0 && slices.Index(inputs, in) == at {
-					d.users[in] = append(d.users[in], i)
-				}
-			}
-		}
+		d.indexUsers()
 	}
 	return d.users[node]
 }
 
-// Labelled returns the nodes of the program that have a label, or a role that starts with it.
-// Their frames have a number of callers below them.
-func (t *Tracer) Labelled(label string, above int) (out []Ref) {
-	if t.labelled == nil {
-		t.labelled = map[string][]string{}
-		for _, key := range slices.Sorted(maps.Keys(t.funcs)) {
-			if i := slices.IndexFunc(t.funcs[key], func(f *link.Func) bool { return f.Key == key }); i >= 0 {
-				for _, label := range lineage.Labels(t.funcs[key][i].Lineage) {
-					t.labelled[label] = append(t.labelled[label], key)
-				}
+func (d *Declaration) indexUsers() {
+	d.users = make([][]int, len(d.Graph))
+	for user := range d.Graph {
+		n := &d.Graph[user]
+		inputs := n.In
+		if n.Is(lineage.Written) {
+			inputs = slices.Concat(inputs, n.With)
+		}
+		for i, in := range inputs {
+			isFirst := slices.Index(inputs, in) == i
+			if in != 0 && isFirst {
+				d.users[in] = append(d.users[in], user)
 			}
 		}
 	}
-	for _, key := range t.labelled[label] {
-		f := t.Frame(Frame{Declaration: t.Declaration(key), Above: above})
-		for i := range f.Graph {
-			if n := &f.Graph[i]; n.Role != "" && n.Role[:1] == label || n.Label() == label {
-				out = append(out, Ref{f, i})
-			}
+}
+
+// withKey returns the first function with a key, or nil.
+func withKey(funcs []*link.Func, key string) *link.Func {
+	for _, f := range funcs {
+		if f.Key == key {
+			return f
 		}
 	}
-	return out
+	return nil
 }

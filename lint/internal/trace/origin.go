@@ -1,13 +1,9 @@
 package trace
 
-import (
-	"slices"
+import "github.com/evctl/evctl/lint/internal/lineage"
 
-	"github.com/evctl/evctl/lint/internal/lineage"
-)
-
-// Origins returns what a value may be: constants, literals, computed values, results of calls
-// without a body, parameters and their like. An After among them is a call that may have changed the value.
+// Origins returns the values at which the traces from a value end: constants, literals, computed values,
+// results of calls without a body, and parameters. An After among them is a call that may have changed the value.
 // There is at least one origin.
 func (w Walk) Origins(v Value) []Value {
 	defer w.begin()()
@@ -18,8 +14,10 @@ func (w Walk) Origins(v Value) []Value {
 		v.Lost = true
 		return []Value{v}
 	}
-	if i := slices.IndexFunc(s.found, func(v Value) bool { return v.Is(lineage.Box) && v.Type.SameNode(w.Only) }); i >= 0 {
-		return s.found[i : i+1]
+	for _, origin := range s.found {
+		if origin.Is(lineage.Box) && origin.Type.SameNode(w.Only) {
+			return []Value{origin}
+		}
 	}
 	return s.found
 }
@@ -38,14 +36,18 @@ func (s *originSearch) visit(from Source) {
 	}
 	s.seen[key] = true
 	s.steps++
-	if from.Lost = s.exhausted(); from.Lost {
+	from.Lost = s.exhausted()
+	if from.Lost {
 		s.found = append(s.found, from.Value)
 		return
 	}
-	switch origin, ends := s.Sources(from.Value, s.visit); {
-	case ends && origin.Is(lineage.Box) && !s.Unbox:
+	origin, ends := s.Sources(from.Value, s.visit)
+	if !ends {
+		return
+	}
+	if origin.Is(lineage.Box) && !s.Unbox {
 		s.addTypes(origin.Ref)
-	case ends:
+	} else {
 		s.found = append(s.found, origin)
 	}
 }

@@ -1,9 +1,8 @@
 package trace
 
 import (
-	"slices"
-
 	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/naming"
 )
 
 // A Use is a node that takes a value and does not merely hand it on: a call without a body, the
@@ -15,12 +14,12 @@ type Use struct {
 	Context *Context // with the callers that the value was returned to
 }
 
-// calls reports whether the use is a call of the value.
-func (u Use) calls() bool {
-	return u.Def().Op == lineage.Call && u.Def().Key == "" && u.Operand == 0 && len(u.Path) == 0 && !u.Lost
+// callsValue reports whether the use is a call of the value.
+func (u Use) callsValue() bool {
+	return callsValue(u.Def()) && u.Operand == 0 && len(u.Path) == 0 && !u.Lost
 }
 
-// Uses returns where a value goes.
+// Uses follows a value forward, along def-use edges and across calls, and returns its uses.
 func (w Walk) Uses(v Value) []Use {
 	defer w.begin()()
 	f := forward{seen: map[position]bool{}}
@@ -28,16 +27,19 @@ func (w Walk) Uses(v Value) []Use {
 	return f.found
 }
 
+// A forward is one search for uses.
 type forward struct {
 	seen  map[position]bool
 	found []Use
 }
 
+// A position is a value in a calling context.
 type position struct {
 	Key
 	context *Context
 }
 
+// visit finds the uses of the value at a path within a node.
 func (f *forward) visit(w Walk, r Ref, path []Step) {
 	at := position{Value{Ref: r, Path: path}.Key(), w.Context}
 	if f.seen[at] {
@@ -45,55 +47,66 @@ func (f *forward) visit(w Walk, r Ref, path []Step) {
 	}
 	f.seen[at] = true
 	for _, user := range r.Frame.Users(r.Node) {
-		for i, in := range r.Frame.Graph[user].In {
-			if in != r.Node {
-				continue
-			}
-			w.steps++
-			use := Use{Value{Ref: r.To(user), Path: path, Lost: w.exhausted() || len(path) > maxPath}, i, w.Context}
-			if use.Lost || w.Stop != nil && w.Stop(use.Value) || !f.follow(w, use) {
-				f.found = append(f.found, use)
+		for operand, in := range r.Frame.Graph[user].In {
+			if in == r.Node {
+				f.visitUse(w, Use{Value{Ref: r.To(user), Path: path}, operand, w.Context})
 			}
 		}
 	}
 }
 
-// follow visits what a use hands the value on to, and reports whether that is all.
-func (f *forward) follow(w Walk, u Use) bool {
+// visitUse records a use, unless the use only passes the value on to places that are followed.
+func (f *forward) visitUse(w Walk, u Use) {
+	w.steps++
+	u.Lost = w.exhausted() || u.TooDeep()
+	complete := false
+	if !u.Lost && !w.stopsAt(u.Value) {
+		complete = f.follow(w, u)
+	}
+	if !complete {
+		f.found = append(f.found, u)
+	}
+}
+
+// follow visits the nodes that a use passes the value on to, and reports whether the use does nothing else with the value.
+func (f *forward) follow(w Walk, u Use) (complete bool) {
 	n, path := u.Def(), u.Path
-	within := func(name string) []Step { return slices.Concat([]Step{{Name: name}}, path) }
 	switch n.Op {
 	case lineage.Call:
-		return !u.calls() && f.call(w, u)
+		return !u.callsValue() && f.enterCallees(w, u)
 	case lineage.Return, lineage.Exit:
-		return f.leave(w, u)
+		return f.returnToCallers(w, u)
 	case lineage.Func:
-		return isLiteral(n.Text)
+		return naming.IsLiteral(n.Text)
 	case lineage.Store:
 		return false
 	case lineage.Field, lineage.Element:
 		if len(path) == 0 {
 			return false
 		}
-		if n.Op == lineage.Field && path[0].isField() && path[0].Name != n.Text {
+		selectsOtherField := n.Op == lineage.Field && path[0].isField() && path[0].Name != n.Text
+		if selectsOtherField {
 			return true
 		}
 		path = path[1:]
 	case lineage.Part:
-		if u.Operand > 0 {
+		if u.Operand > 0 { // the value is the key of an entry
 			return false
 		}
-		if path = within(n.Text); len(n.In) > 1 {
-			path[0].Name = element
+		step := Step{Name: n.Text}
+		if hasComputedName(n) {
+			step.Name = element
 		}
+		path = prepend(step, path)
 	case lineage.Update:
-		if u.Operand == 0 && len(path) > 0 && path[0].Name == u.In(1).Def().Text { // overwritten
+		isOverwritten := u.Operand == 0 && len(path) > 0 && path[0].Name == u.In(1).Def().Text
+		if isOverwritten {
 			return true
 		}
 	case lineage.Mix:
 		switch {
 		case n.Is(lineage.List), n.Is(lineage.Appended) && u.Operand > 0:
-			path = within(element)
+			path = prepend(Step{Name: element}, path)
 		case n.Is(lineage.Written), n.Is(lineage.Copy) && u.Operand < len(n.In)-1:
 			return true
 		case n.Is(lineage.Blend), n.Is(lineage.Concat), n.Is(lineage.Sum), n.Is(lineage.Ordered):
@@ -104,46 +117,51 @@ func (f *forward) follow(w Walk, u Use) bool {
 	return true
 }
 
-func (f *forward) call(w Walk, u Use) bool {
-	found := w.resolve(u.Ref)
-	for _, callee := range found.frames {
+// enterCallees follows an argument into the callees, and reports whether all callees are followed.
+func (f *forward) enterCallees(w Walk, u Use) (complete bool) {
+	callees := w.resolve(u.Ref)
+	for _, callee := range callees.frames {
 		if param := callee.Find(lineage.Param, callee.Key, u.Operand); param > 0 {
 			f.visit(w, Ref{callee, param}, u.Path)
 		}
 	}
-	return found.whole && len(found.frames) > 0
+	return callees.isFollowed()
 }
 
-// leave follows a result, or a changed operand, into the callers.
-func (f *forward) leave(w Walk, u Use) (known bool) {
+// returnToCallers follows a result, or a changed operand, into the callers. It reports whether all callers are known.
+func (f *forward) returnToCallers(w Walk, u Use) (complete bool) {
 	n := u.Def()
-	callers := []*Context{w.Caller(u.Frame, n.Text)}
-	given := callers[0] != nil
 	if n.Op == lineage.Exit && len(u.Path) == 0 { // the caller has the value already
 		return true
 	}
-	if !given && u.Frame.Above >= MaxCalls {
+	if chosen := w.Caller(u.Frame, n.Text); chosen != nil {
+		return f.returnTo(w, chosen.Call, u)
+	}
+	if u.Frame.Above >= MaxCalls {
 		return false
 	}
-	if !given {
-		callers = w.Callers(u.Frame, n.Text)
+	complete = true
+	for _, c := range w.Callers(u.Frame, n.Text) {
+		w.Context = c
+		known := f.returnTo(w, c.Call, u)
+		complete = complete && known
 	}
-	known = true
-	for _, c := range callers {
-		if c.Call.Frame == nil {
-			known = false
-			continue
-		}
-		if !given {
-			w.Context = c
-		}
-		for _, user := range c.Call.Frame.Users(c.Call.Node) {
-			got := c.Call.To(user).Def()
-			fits := got.Op == lineage.Result && n.Op == lineage.Return || got.Op == lineage.After && n.Op == lineage.Exit
-			if fits && got.Index == n.Index {
-				f.visit(w, c.Call.To(user), u.Path)
-			}
+	return complete
+}
+
+// returnTo visits the Result or After of a call that matches a Return or Exit. It reports whether the call is known.
+func (f *forward) returnTo(w Walk, call Ref, u Use) (known bool) {
+	if call.Frame == nil {
+		return false
+	}
+	want := lineage.Result
+	if u.Def().Op == lineage.Exit {
+		want = lineage.After
+	}
+	for _, user := range call.Frame.Users(call.Node) {
+		if got := call.To(user).Def(); got.Op == want && got.Index == u.Def().Index {
+			f.visit(w, call.To(user), u.Path)
 		}
 	}
-	return known
+	return true
 }

@@ -13,8 +13,8 @@ type Value struct {
 	Ref
 	Path []Step // selects the part, the outermost step first
 	Type Ref    // of a Box: the Box that has its type
-	Open bool   // the node is a parameter, and a caller would tell more
-	Lost bool   // a limit or a function that is not known ends the trace here
+	Open bool   // the node is a parameter whose caller is not chosen
+	Lost bool   // a limit or an unknown function ends the trace here
 }
 
 // A Step selects a field, the entry of a map, or an element.
@@ -24,6 +24,7 @@ type Step struct {
 	At   Ref    // the Field or Element in the code, if there is one
 }
 
+// element starts the name of a step that selects an element.
 const element = "[]"
 
 func (s Step) isField() bool { return !strings.HasPrefix(s.Name, element) }
@@ -38,17 +39,30 @@ func (s Step) embeds() bool {
 
 // mayBePromoted reports whether an Embedded may hold the field of a step.
 func (s Step) mayBePromoted(embedded *lineage.Node) bool {
-	return embedded.Promotes(s.Name) || s.Name == "" && embedded.Text != ""
+	if s.Name == "" && embedded.Text != "" { // any promoted field may have the role
+		return true
+	}
+	return embedded.Promotes(s.Name)
 }
 
-// selects reports whether a step is that to a Part, and whether it surely is.
+// selects reports whether a step may select a Part, and whether it surely does.
 func (s Step) selects(part *lineage.Node) (may, surely bool) {
 	if s.Name == "" {
-		return part.Role == s.Role, part.Role == s.Role
+		hasRole := part.Role == s.Role
+		return hasRole, hasRole
 	}
-	computed := len(part.In) > 1
-	return computed || !s.isField() || part.Text == s.Name, !computed && part.Text == s.Name
+	if hasComputedName(part) {
+		return true, false
+	}
+	hasName := part.Text == s.Name
+	return hasName || !s.isField(), hasName
 }
+
+// hasComputedName reports whether a Part is an entry whose key is no constant, as in m[k] = v.
+func hasComputedName(part *lineage.Node) bool { return len(part.In) > 1 }
+
+// prepend returns a new path that starts with a step.
+func prepend(s Step, path []Step) []Step { return slices.Concat([]Step{s}, path) }
 
 // Is reports whether a value is a whole node with an operation.
 func (v Value) Is(op lineage.Op) bool { return v.Def().Op == op && len(v.Path) == 0 && !v.Lost }
@@ -92,15 +106,16 @@ type Key struct {
 	path string
 }
 
-// Key returns what identifies a value.
+// Key returns the identity of a value.
 func (v Value) Key() Key {
+	const roleMark, stepEnd = 1, 0
 	path := make([]byte, 0, 128)
 	for _, s := range v.Path {
 		if s.Role != "" {
-			path = append(path, 1)
+			path = append(path, roleMark)
 		}
 		path = append(path, cmp.Or(s.Role, s.Name)...)
-		path = append(path, 0)
+		path = append(path, stepEnd)
 	}
 	return Key{v.Ref, string(path)}
 }
@@ -110,42 +125,8 @@ func (k Key) Overlaps(other Key) bool {
 	return k.Ref == other.Ref && (strings.HasPrefix(k.path, other.path) || strings.HasPrefix(other.path, k.path))
 }
 
-// A Reach says what a walk does at a parameter whose caller is not given.
-type Reach int
-
-// The reaches.
-const (
-	Bound      Reach = iota // it ends, with an open value
-	AllCallers              // it goes on in each caller
-	AllStores               // the same, but a field is whatever the program stores in that field
-)
-
-// A Walk is a way to follow values.
-type Walk struct {
-	*Tracer
-	Context *Context
-	Reach   Reach
-	Unbox   bool             // it goes on to the value in an interface
-	Only    Ref              // a Box: where it is one of several origins, it is the only one
-	Stop    func(Value) bool // it also ends at these values; may be nil
-}
-
-// Limits of one question, with those that it raises.
-const (
-	maxSteps = 3_000
-	maxDepth = 12
-	maxPath  = 8
-)
+// maxPath bounds the steps of a path.
+const maxPath = 8
 
 // TooDeep reports whether the path of a value is beyond the limit. Such a value is lost.
 func (v Value) TooDeep() bool { return len(v.Path) > maxPath }
-
-// begin starts a question, and returns the function that ends it.
-func (t *Tracer) begin() (end func()) {
-	if t.depth++; t.depth == 1 {
-		t.lastStep = t.steps + maxSteps
-	}
-	return func() { t.depth-- }
-}
-
-func (t *Tracer) exhausted() bool { return t.steps > t.lastStep || t.depth > maxDepth }

@@ -1,0 +1,79 @@
+package facts
+
+import (
+	"cmp"
+	"iter"
+	"sync"
+
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file lists the routes of a program.
+
+// routes returns all routes of a program, each with its use of an idempotency key.
+func routes(p *link.Program) (out []codefacts.Route) {
+	index := sync.OnceValue(func() *keys.Index { // a program without routes needs none
+		return keys.New(p, func(s *link.Site) bool { return RouteOf(p, s).onlyReads() })
+	})
+	for _, f := range p.Funcs {
+		if f.Library {
+			continue
+		}
+		for s, r := range registrations(p, f) {
+			if s.Notes["kind"] != "mount" {
+				out = append(out, r.fact(index(), s))
+			}
+		}
+	}
+	return out
+}
+
+// fact returns the fact for a route whose registration ends at a site.
+func (r Route) fact(index *keys.Index, s *link.Site) codefacts.Route {
+	methods, known := r.allMethods()
+	route := index.Route(cmp.Or(r.handlerSite, s), methods)
+	route.Position, route.Methods = s.Pos, methods
+	if !known && route.Key == codefacts.IgnoresKey {
+		route.Key = codefacts.MayReadKey
+	}
+	if r.hasKnownPath() {
+		route.Path = r.starred().path()
+	}
+	return route
+}
+
+// registrations visits each route that a function registers, at the last call of its chain.
+func registrations(p *link.Program, f *link.Func) iter.Seq2[*link.Site, Route] {
+	return func(yield func(*link.Site, Route) bool) {
+		continued := continuedCalls(f)
+		for _, s := range f.Sites {
+			if !s.Site.Has(catalog.Route) {
+				continue
+			}
+			isComplete := registers(s) && methods(s) != nil
+			if continued[s] && !isComplete {
+				continue
+			}
+			if !yield(s, RouteOf(p, s)) {
+				return
+			}
+		}
+	}
+}
+
+// continuedCalls returns the calls of a function to which a later call for the same route is chained.
+func continuedCalls(f *link.Func) map[*link.Site]bool {
+	continued := map[*link.Site]bool{}
+	for _, s := range f.Sites {
+		if !s.Site.Has(catalog.Route) || startsNewRoute(s) {
+			continue
+		}
+		for before := chainedTo(s); before != nil && !continued[before]; before = chainedTo(before) {
+			continued[before] = true
+		}
+	}
+	return continued
+}

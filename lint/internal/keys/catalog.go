@@ -1,0 +1,83 @@
+package keys
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file holds the predicates on calls, by the catalogue and by the classes of package lineage.
+
+func classOf(call trace.Ref) lineage.Class { return lineage.Class(call.Def().Index) }
+
+// followsFromOperands reports whether the result of a call depends only on its operands.
+func followsFromOperands(call trace.Ref) bool {
+	return classOf(call) == lineage.Pure || classOf(call) == lineage.Computed
+}
+
+// isCatalogued reports whether the catalogue gives a call any effect.
+func isCatalogued(call trace.Ref) bool {
+	s := call.Site()
+	return s != nil && len(s.Site.Effects) > 0
+}
+
+// hasEffect reports whether the catalogue gives a call one of some effects.
+func hasEffect(call trace.Ref, kinds ...catalog.Effect) bool {
+	s := call.Site()
+	return s != nil && slices.ContainsFunc(kinds, s.Site.Has)
+}
+
+// generates reports whether a call returns a random value or the time.
+func generates(call trace.Ref) bool {
+	class := classOf(call)
+	return class == lineage.Random || class == lineage.Clock || hasEffect(call, catalog.NewID, catalog.NewOrderedID)
+}
+
+// returnsState reports whether the result of a call is stored state, here or in another system.
+func returnsState(call trace.Ref) bool {
+	return hasEffect(call, catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead,
+		catalog.Fetch, catalog.Mutate, catalog.RPC, catalog.Send)
+}
+
+// runsStep reports whether a call runs a step of pavedroad, which stores its result for later attempts.
+func runsStep(call trace.Ref) bool {
+	return hasEffect(call, catalog.RunTx, catalog.Run) && call.Site().Notes[note.Role] == note.RoleTx
+}
+
+// selectsWithoutTable reports whether a call runs a query such as SELECT gen_random_uuid().
+func selectsWithoutTable(call trace.Ref) bool {
+	readsNoTable := func(e *link.Effect) bool { return e.Verb == sqltext.Select && e.Table == "" }
+	return hasEffect(call, catalog.Query, catalog.Read) && slices.ContainsFunc(call.Site().Effects, readsNoTable)
+}
+
+// truncatesToDay reports whether a call reduces a time to its day or a longer period.
+func truncatesToDay(call trace.Ref) bool {
+	switch n := call.Def(); n.Text {
+	case "time.Year", "time.Month", "time.Day", "time.Date", "time.YearDay", "time.ISOWeek":
+		return len(n.In) == 1
+	case "time.Format":
+		const timeOfDay = "345" // the layouts of hours, minutes and seconds have these digits
+		layout := call.In(1).Def()
+		return len(n.In) == 2 && layout.Op == lineage.Const && !strings.ContainsAny(layout.Text, timeOfDay)
+	}
+	return false
+}
+
+// wasOwnArgument reports whether a value has been the argument of a function that is no library's.
+// Only the name of a library's function has a package.
+func wasOwnArgument(r trace.Ref) bool {
+	n := r.Def()
+	return n.Op == lineage.After && n.Index > 0 && !strings.Contains(r.Maker().Def().Text, ".")
+}
+
+// passedToUnknownCode reports whether a value has been the argument of the program's own call whose callee is not known.
+func passedToUnknownCode(r trace.Ref) bool {
+	s := r.Maker().Site()
+	return wasOwnArgument(r) && s != nil && trace.IsUnresolved(s)
+}

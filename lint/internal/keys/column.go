@@ -1,0 +1,62 @@
+package keys
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+)
+
+// This file reads in the text of a statement whether a repeat gets the same columns.
+
+// keeps reports whether the RETURNING clause of a statement has a column that the statement does not change in an existing row.
+// For anyColumn, this must hold for all columns.
+func keeps(statement string, column int) bool {
+	const returning = " returning "
+	text := sqltext.Normalize(statement)
+	i := strings.LastIndex(text, returning)
+	if i < 0 || strings.Contains(text, sqltext.Hole) {
+		return false
+	}
+	write, clause := text[:i], text[i+len(returning):]
+	returned := strings.Split(strings.TrimRight(clause, "; "), ",")
+	isPlainList := !strings.ContainsAny(clause, "*(")
+	if isPlainList && 0 <= column && column < len(returned) {
+		returned = returned[column : column+1]
+	}
+	_, set, _ := strings.Cut(write, " set ")
+	set, _, _ = strings.Cut(set, " where ")
+	return !slices.ContainsFunc(returned, func(name string) bool { return mayChange(set, unqualified(name)) })
+}
+
+// mayChange reports whether an item of a RETURNING clause may get another value, given the SET clause.
+func mayChange(set, item string) bool {
+	isExpression := strings.ContainsAny(item, "( ")
+	assignsRow := strings.HasPrefix(set, "(") // SET (a, b) = …
+	if isExpression || assignsRow {
+		return true
+	}
+	if item == "*" {
+		return set != ""
+	}
+	for assignment := range strings.SplitSeq(set, ",") {
+		target, value, _ := strings.Cut(strings.ReplaceAll(assignment, " ", ""), "=")
+		value = strings.TrimPrefix(value, "coalesce(")
+		keepsValue := unqualified(value) == item && !strings.HasPrefix(value, "excluded.") // a = COALESCE(a, …)
+		if value != "" && unqualified(target) == item && !keepsValue {
+			return true
+		}
+	}
+	return false
+}
+
+// computes reports whether a query returns a value that the next attempt may not get again.
+func computes(query string) bool {
+	columns, _, _ := strings.Cut(sqltext.Normalize(query), " from ")
+	functions := []string{"count(", "max(", "nextval(", "now(", "current_timestamp", "random(", "uuid(", "uuid_generate", "uuidv"}
+	return slices.ContainsFunc(functions, func(function string) bool { return strings.Contains(columns, function) })
+}
+
+func unqualified(column string) string {
+	return strings.TrimSpace(column[strings.IndexByte(column, '.')+1:])
+}

@@ -1,0 +1,95 @@
+package keys
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file holds the part of [keySearch] that tells by its name whether a field, entry or header is the key.
+
+// inUpdate searches a value of which one part has been set. That part overwrites an earlier key in the same place.
+func (s keySearch) inUpdate(v trace.Value) origins {
+	part := v.In(1)
+	added, replacesKey := s.inPart(samePartOf(v, part))
+	if replacesKey {
+		return added
+	}
+	earlier := s.searches.Of(samePartOf(v, v.In(0))).update(func(o *Origin) {
+		if o.field != "" && o.field == part.Def().Text {
+			*o = Origin{Kind: Absent}
+		}
+	})
+	return added.mix(earlier)
+}
+
+// inPart returns the key that a field, entry or header is or contains, and whether it replaces any earlier key.
+func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
+	n := v.Def()
+	if n.Op != lineage.Part { // an embedded struct, or a map of headers
+		return s.searches.Of(v), false
+	}
+	if v.InField() {
+		return nil, false
+	}
+	name := s.nameOf(v.Ref)
+	isField := len(n.In) == 1 // and not the element of a collection
+	switch {
+	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a vendor only stores these
+		return nil, false
+	case s.isKey(name) || s.isKey(n.Holds):
+		key := s.value(v.In(0)).update(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
+		return key, catalog.IsKeyField(name) || note.IsKeyHeader(name)
+	case s.topLevelOnly && isField && name != "Headers":
+		return nil, false
+	}
+	nested := s.keyIn(v.In(0)).visible().update(func(o *Origin) {
+		if o.Kind > Absent {
+			o.field = n.Text
+		}
+	})
+	return nested, false
+}
+
+// nameOf returns the name of a Part. For a computed name that is no constant, it returns that of the field or variable.
+func (s keySearch) nameOf(part trace.Ref) string {
+	computed := part.In(1)
+	if computed.Frame == nil || computed.Def().Text == lineage.MapKey { // the search goes on in the entries of that map
+		return part.Def().Text
+	}
+	if name := s.constantName(computed, 0); name != "" {
+		return name
+	}
+	if n := computed.Def(); n.Op == lineage.Field || n.Op == lineage.Global {
+		return n.Text[strings.LastIndexByte(n.Text, ' ')+1:]
+	}
+	return ""
+}
+
+// maxNameCalls bounds the nested calls around a constant name.
+const maxNameCalls = 2
+
+// constantName returns the first constant that a name may be, or "" if the name may be something else.
+// A pure function of one argument, such as strings.ToLower, is taken to keep the name.
+func (s keySearch) constantName(r trace.Ref, calls int) (first string) {
+	for _, origin := range s.Origins(whole(r)) {
+		call := origin.Maker()
+		keepsName := origin.Is(lineage.Result) && classOf(call) == lineage.Pure && len(call.Def().In) == 2
+		name := ""
+		switch {
+		case origin.Is(lineage.Const):
+			name = origin.Def().Text
+		case keepsName && calls < maxNameCalls:
+			name = s.constantName(call.In(1), calls+1)
+		}
+		if name == "" {
+			return ""
+		}
+		first = cmp.Or(first, name)
+	}
+	return first
+}

@@ -1,0 +1,115 @@
+package keys
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/cover"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// An Index tells which routes of a program read the idempotency key of their request.
+type Index struct {
+	program *link.Program
+	library *paved.Index
+	funcs   trace.Funcs
+
+	// A function is in one of these sets for its own code, or for that of its literals or callees.
+	reads    funcSet // reads the key
+	mayRead  funcSet // deals with keys, or reads a header whose name is not known
+	escapes  funcSet // gives the request to code that is not followed
+	forwards funcSet // passes the request to another handler
+	routing  funcSet // registers routes
+
+	wrappers   funcSet                 // pass the request on to a parameter, themselves or in a literal
+	groups     map[string][]*link.Site // by the key of a function: the sites that give it a router
+	proofs     cover.Proofs
+	middleware []middleware
+
+	hasUnattachedMiddleware bool // some middleware reads a key, and its routes are not known
+}
+
+// New indexes a program. Safe tells the routes whose methods need no key.
+func New(p *link.Program, safe func(*link.Site) bool) *Index {
+	x := &Index{
+		program: p, library: paved.New(p), funcs: trace.Funcs{}, groups: paved.Groups(p),
+		reads: funcSet{}, mayRead: funcSet{}, escapes: funcSet{}, forwards: funcSet{}, routing: funcSet{}, wrappers: funcSet{},
+	}
+	for _, f := range p.Funcs {
+		x.funcs[f.Key] = f
+		x.classify(f)
+	}
+	graph := x.callGraph()
+	for _, s := range []funcSet{x.reads, x.mayRead, x.escapes, x.forwards, x.routing} {
+		s.addReachable(graph.callers)
+	}
+	x.wrappers.addReachable(graph.enclosing)
+
+	x.proofs = cover.Prove(p, cover.Facts{
+		Reads:   x.readsItself,
+		MayRead: func(f *link.Func) bool { return x.reads[f] || x.mayRead[f] },
+		Changes: hasLasting,
+		Safe:    safe,
+	})
+	attached := x.findMiddleware()
+	attached.addReachable(graph.callees)
+	x.hasUnattachedMiddleware = slices.ContainsFunc(p.Funcs, func(f *link.Func) bool {
+		return !attached[f] && x.mayBeKeyMiddleware(f)
+	})
+	return x
+}
+
+// classify puts a function into the sets for its own code.
+func (x *Index) classify(f *link.Func) {
+	for _, s := range f.Sites {
+		for _, e := range s.Effects {
+			if e.Kind == catalog.ReadKey {
+				x.classifyRead(f, e)
+			}
+		}
+	}
+	x.reads.addIf(f, f.Request.BindsKey)
+	x.mayRead.addIf(f, f.Request.KeyLibrary || f.Request.IndexesKey)
+	x.escapes.addIf(f, f.Request.Escapes || slices.Contains(x.program.Skipped, f.Key))
+	x.forwards.addIf(f, f.Request.Delegates || slices.ContainsFunc(f.Sites, callsServeHTTP))
+	x.routing.addIf(f, f.Has(catalog.Route))
+	x.wrappers.addIf(f, f.Request.Delegates)
+}
+
+// classifyRead records the read of a header for the function that supplies the header's name.
+func (x *Index) classifyRead(f *link.Func, read *link.Effect) {
+	namedByCallee := read.Next != nil && x.program.Role(read.Next, catalog.Key).Kind != effects.Param
+	if namedByCallee {
+		return
+	}
+	name := x.program.Role(read, catalog.Key)
+	isConstant := name.Kind == effects.Const && len(name.Parts) == 0
+	namedByCaller := name.Kind == effects.Param && name.Of == ""
+	x.reads.addIf(f, isConstant && note.IsKeyHeader(name.Text))
+	x.mayRead.addIf(f, !isConstant && !namedByCaller)
+}
+
+// mayBeKeyMiddleware reports whether a function uses a library for keys, or reads the key and passes the request on.
+func (x *Index) mayBeKeyMiddleware(f *link.Func) bool {
+	if f.Request.KeyLibrary {
+		return true
+	}
+	return x.reads[f] && (f.Request.Delegates || f.Request.Escapes)
+}
+
+// readsItself reports whether a handler reads the key, or is given it in a parameter.
+func (x *Index) readsItself(h *link.Func) bool { return x.reads[h] || x.program.CarriesKey(h) }
+
+// mayUse reports whether one of the functions may do something with a key.
+func (x *Index) mayUse(funcs []*link.Func) bool {
+	return slices.ContainsFunc(funcs, func(f *link.Func) bool {
+		if x.readsItself(f) || x.mayRead[f] || About(f) {
+			return true
+		}
+		return !x.wrappers[f] && Handles(x.program, f) // a wrapper has the effects of all handlers
+	})
+}

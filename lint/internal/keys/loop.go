@@ -1,0 +1,79 @@
+package keys
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file finds a key that the different payments of a loop share:
+//
+//	for _, item := range order.Items {
+//		charge(item.Amount, order.ID)
+//	}
+
+// sharedInLoop reports whether a loop on the way to the request gives a call other
+// arguments in each iteration, while no part of the key changes.
+func (q *query) sharedInLoop() bool {
+	return slices.ContainsFunc(q.callsToRequest, q.repeatsWithSameKey)
+}
+
+// repeatsWithSameKey reports whether an operand of a call varies in a loop that starts after the key's last change.
+func (q *query) repeatsWithSameKey(call trace.Ref) bool {
+	loops := call.Frame.Graph.Loops(call.Node)
+	if len(loops) == 0 {
+		return false
+	}
+	keyChange, ok := q.lastKeyChange(call.Frame)
+	if !ok {
+		return false
+	}
+	retried := call.Site() != nil && call.Site().Notes[note.RetryLoop] != ""
+	return call.DependsOn(func(r trace.Ref) bool {
+		inLaterLoop := slices.ContainsFunc(loops, func(loop int) bool { return keyChange < loop && loop < r.Node })
+		if !inLaterLoop {
+			return false
+		}
+		if r.Def().Op == lineage.Element {
+			return true
+		}
+		// The iterations of a retry loop are one payment, even if they read new values.
+		return !retried && (r.Def().Op == lineage.Unknown || isVolatile(r))
+	})
+}
+
+// lastKeyChange returns the last node of a frame that can give the key another value, or 0.
+// Ok is false if the key can change in a callee that was left for its callers, and so at each call.
+func (q *query) lastKeyChange(f *trace.Frame) (node int, ok bool) {
+	for part := range q.values.Visited() {
+		volatile := isVolatile(part.Ref)
+		switch {
+		case part.Frame == f && (volatile || part.Def().Op == lineage.Element):
+			node = max(node, part.Node)
+		case volatile && part.Frame.Above < f.Above:
+			return 0, false
+		case volatile:
+			node = max(node, part.Within(f))
+		}
+	}
+	return node, true
+}
+
+// isVolatile reports whether a node may have another value each time, although its inputs are the same.
+func isVolatile(r trace.Ref) bool {
+	op := r.Def().Op
+	if op != lineage.Result && op != lineage.After {
+		return false
+	}
+	call := r.Maker()
+	s := call.Site()
+	callsOwnFunction := s != nil && len(s.Targets) > 0 && !s.Targets[0].Library
+	if callsOwnFunction {
+		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind != catalog.SetKey })
+	}
+	return op == lineage.After || !followsFromOperands(call) || returnsState(call) || generates(call)
+}

@@ -1,0 +1,99 @@
+package keys
+
+import (
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A router identifies a value that routes are registered with.
+type router struct {
+	kind  effects.Kind
+	owner string // the key of the function whose parameter or site the value is
+	index int
+	text  string
+}
+
+// A routerSearch finds the routers that an operand may be.
+type routerSearch struct {
+	*Index
+	withParents    bool // also the routers that the operand is a group of
+	skipsFactories bool // not the result of a function with several callers, which makes another router for each
+}
+
+func (s routerSearch) find(start trace.Operand) (found []router) {
+	for o := range trace.Expand(start, maxDepth+1, s.sources) {
+		if r, ok := s.identify(o); ok {
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+// identify returns the router that an operand is, if it can be told from others.
+func (s routerSearch) identify(o trace.Operand) (router, bool) {
+	owner := s.funcs.Owner(o)
+	if owner == nil {
+		return router{}, false
+	}
+	switch o.Kind {
+	case effects.Unknown, effects.Const:
+		return router{}, false
+	case effects.Param, effects.Result, effects.Recv:
+		return router{kind: o.Kind, owner: owner.Key, index: o.Index}, true
+	}
+	return router{kind: o.Kind, text: o.Text}, true
+}
+
+// sources takes one step back from a router.
+func (s routerSearch) sources(o trace.Operand) []trace.Operand {
+	owner, call := s.funcs.Owner(o), s.funcs.Producer(o)
+	switch {
+	case owner == nil:
+		return nil
+	case call != nil:
+		return s.sourcesOfResult(owner, call)
+	case o.Kind == effects.Param:
+		return s.sourcesOfParam(owner, o.Index)
+	case o.Kind == effects.Unknown:
+		return trace.Operands(owner, o.Parts...)
+	}
+	return nil
+}
+
+// sourcesOfResult returns the receiver of a library's method. For the repository's function, it returns
+// the results and, if the function is a wrapper, the arguments.
+func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources []trace.Operand) {
+	if len(call.Site.Effects) > 0 {
+		if call.Site.Has(catalog.Group) && !s.withParents {
+			return nil
+		}
+		return trace.Operands(in, call.Recv)
+	}
+	for _, callee := range call.Targets {
+		isFactory := len(callee.Func.Callers) > 1
+		if !isFactory || !s.skipsFactories {
+			sources = append(sources, trace.Operands(callee.Func, callee.Returns...)...)
+		}
+		if s.wrappers[callee.Func] {
+			sources = append(sources, trace.Operands(in, call.Args...)...)
+		}
+	}
+	return sources
+}
+
+// sourcesOfParam returns the arguments for a parameter. In parent.Group(func(r Router) {…}), the parent of r counts as well.
+func (s routerSearch) sourcesOfParam(f *link.Func, index int) (sources []trace.Operand) {
+	for _, call := range f.Callers {
+		if index < len(call.Args) && !call.Site.Has(catalog.Group) {
+			sources = append(sources, trace.Operand{Value: call.Args[index], In: call.In})
+		}
+	}
+	if s.withParents {
+		for _, group := range s.groups[f.Key] {
+			sources = append(sources, trace.Operand{Value: group.Recv, In: group.In})
+		}
+	}
+	return sources
+}

@@ -1,0 +1,89 @@
+package paved
+
+import (
+	"cmp"
+	"strconv"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/naming"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file finds the values that a program gives the options of the library's constructors.
+
+// Numbers returns the values that a site's option is given. Fallback stands for zero, and for an option
+// that is not set. Numbers returns nil unless all values are constants.
+func (x *Index) Numbers(s *link.Site, fallback int64) (numbers []int64) {
+	fields, ok := x.Options(s)
+	if !ok {
+		return nil
+	}
+	if len(fields) == 0 {
+		return []int64{fallback}
+	}
+	for _, field := range fields {
+		v := field.Roles[catalog.Value]
+		n, err := strconv.ParseInt(v.Text, 10, 64)
+		if err != nil || !isConstant(v) {
+			return nil
+		}
+		numbers = append(numbers, cmp.Or(n, fallback))
+	}
+	return numbers
+}
+
+func isConstant(v effects.Value) bool { return v.Kind == effects.Const && len(v.Parts) == 0 }
+
+// Setters returns the sites that may give an option of a constructor another value than false.
+func (x *Index) Setters(constructor *link.Site, option string) (setters []*link.Site) {
+	fields, ok := x.option(operand(constructor, constructor.Roles[catalog.Value]), option, 0)
+	if !ok {
+		fields = x.sites[note.RoleField]
+	}
+	for _, s := range fields {
+		v := s.Roles[catalog.Value]
+		isFalse := isConstant(v) && v.Text == "false"
+		if s.Notes[note.Option] == option && !isFalse && !x.inOtherCommand(s, constructor) {
+			setters = append(setters, s)
+		}
+	}
+	return setters
+}
+
+// Options returns the sites that set a site's option. Ok is false if the options are neither a
+// literal or local variable, nor the result of a function that returns one.
+func (x *Index) Options(s *link.Site) (fields []*link.Site, ok bool) {
+	return x.option(operand(s, s.Roles[catalog.Value]), s.Notes[note.Option], 0)
+}
+
+// option returns the sites that set one field of a struct of options, and whether these are all.
+func (x *Index) option(options trace.Operand, name string, depth int) (fields []*link.Site, ok bool) {
+	call := x.funcs.Producer(options)
+	if call == nil || len(call.Targets) != 1 || depth >= maxDepth {
+		isLocal := options.Kind == effects.Local && naming.HasPlace(options.Text)
+		return x.assignments(options, name), isLocal
+	}
+	callee := call.Targets[0].Func
+	for _, returned := range trace.Operands(callee, callee.Returns...) {
+		inCallee, ok := x.option(returned, name, depth+1)
+		if !ok {
+			return nil, false
+		}
+		fields = append(fields, inCallee...)
+	}
+	return append(fields, x.assignments(options, name)...), len(callee.Returns) > 0
+}
+
+// assignments returns the sites that set a field directly in a struct of options.
+func (x *Index) assignments(options trace.Operand, name string) (fields []*link.Site) {
+	for _, s := range x.sites[note.RoleField] {
+		sameStruct := s.Recv.Kind == options.Kind && s.Recv.Text == options.Text
+		if sameStruct && s.Notes[note.Option] == name && packageOf(s.In) == packageOf(options.In) {
+			fields = append(fields, s)
+		}
+	}
+	return fields
+}

@@ -1,0 +1,88 @@
+package provenance
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file finds how often a loop or a retry library repeats a call.
+
+// Turns returns how often the loop at LINE:COLUMN of a frame runs at most, or 0.
+func (x *Index) Turns(f *trace.Frame, place string) int {
+	i := slices.IndexFunc(f.Graph, func(n lineage.Node) bool {
+		return n.Op == lineage.Loop && fmt.Sprint(n.Start.Line, ":", n.Start.Column) == place
+	})
+	if i < 0 || len(f.Graph[i].With) == 0 {
+		return 0
+	}
+	loop := &f.Graph[i] // With holds its limit and its start
+	turns, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[0]})
+	if !ok {
+		return 0
+	}
+	if len(loop.With) > 1 && loop.With[1] != 0 {
+		start, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[1]})
+		if !ok {
+			return 0
+		}
+		turns -= start
+	}
+	if loop.Text == "<=" {
+		turns++
+	}
+	return max(turns, 0)
+}
+
+// Attempts returns the one limit in the options of a call of a retry library, or 0.
+func (x *Index) Attempts(s *link.Site) int {
+	call, ok := x.CallAt(s)
+	if !ok {
+		return 0
+	}
+	limits := map[int]bool{}
+	collect := func(v trace.Value) bool {
+		if limit, ok := x.limitOf(v); ok {
+			limits[limit] = true
+		}
+		return false // so that madeOf visits all options
+	}
+	for i := range call.Def().In {
+		madeOf(x.walk(trace.Bound), call.In(i), collect)
+	}
+	if len(limits) != 1 {
+		return 0
+	}
+	return slices.Collect(maps.Keys(limits))[0]
+}
+
+// limitOf reports whether a value is an option such as retry.Attempts(3), and returns its attempts, or 0 for no constant.
+func (x *Index) limitOf(v trace.Value) (attempts int, isOption bool) {
+	if !v.Is(lineage.Result) {
+		return 0, false
+	}
+	option, uncounted := v.Maker(), 0
+	switch option.Def().Name() {
+	case "Attempts", "WithMaxTries", "WithMaxAttempts":
+	case "WithMaxRetries":
+		uncounted = 1 // the first attempt is no retry
+	default:
+		return 0, false
+	}
+	for i := range option.Def().In {
+		if n, ok := x.integer(option.In(i)); ok && n >= 0 {
+			attempts = n + uncounted
+		}
+	}
+	return attempts, true
+}
+
+func (x *Index) integer(r trace.Ref) (int, bool) {
+	n, err := strconv.Atoi(x.Constant(r))
+	return n, err == nil
+}

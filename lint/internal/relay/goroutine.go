@@ -1,0 +1,40 @@
+package relay
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file relates the goroutines of the sites of one function.
+
+// Inline reports whether an effect has happened when its site returns, in the site's goroutine.
+func Inline(e *link.Effect) bool {
+	if e.How == effects.Now {
+		return true
+	}
+	inlineInCallee := e.Next == nil || e.Next.How == effects.Now
+	return e.Site.How == effects.Go && inlineInCallee
+}
+
+// Awaited reports whether the goroutine of the later of two sites waits between them.
+func Awaited(from, to *link.Site) bool {
+	waits := func(e *link.Effect) bool { return e.Kind == catalog.Await && Inline(e) }
+	return slices.ContainsFunc(to.In.Sites[from.Index+1:to.Index], func(s *link.Site) bool {
+		return to.Before.Has(s.Index) && SameGoroutine(s, to) && slices.ContainsFunc(s.Effects, waits)
+	})
+}
+
+// SameGoroutine reports whether two sites of a function run in one goroutine.
+func SameGoroutine(a, b *link.Site) bool {
+	return a.Notes[note.Goroutine] == b.Notes[note.Goroutine]
+}
+
+// Starts reports whether the goroutine of parent starts the one of child.
+func Starts(parent, child *link.Site) bool {
+	return !SameGoroutine(parent, child) && strings.HasPrefix(child.Notes[note.Goroutine], parent.Notes[note.Goroutine])
+}

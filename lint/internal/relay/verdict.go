@@ -1,0 +1,81 @@
+package relay
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file judges whether the value that a write assigns to a column says that the row is done.
+
+// A verdict is the meaning of an assignment for the row. Of several assignments, the greatest verdict counts.
+type verdict int
+
+const (
+	unrelated verdict = iota
+	done
+	fromRow // the value is a field of the row
+	notDone // also: it depends on a value that is not known
+)
+
+// judge returns the verdict for a value in a column.
+func judge(column string, v effects.Value) verdict {
+	switch {
+	case namesBookkeeping(column):
+		return unrelated
+	case v.Kind == effects.Field:
+		return fromRow
+	case v.Kind == effects.Const:
+		varies := slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return part.Kind == effects.Const })
+		if varies || namesPending(v.Text) {
+			return notDone
+		}
+		return done
+	case isStateColumn(column) || v.Kind == effects.Local:
+		return notDone
+	case namesTime(column):
+		return done
+	case namesDone(column): // a flag that is computed
+		return notDone
+	}
+	return unrelated
+}
+
+// valueOf returns the value that an item of a SET clause assigns.
+func valueOf(e *link.Effect, a assignment) effects.Value {
+	startsWith := func(prefix string) bool { return strings.HasPrefix(a.value, prefix) }
+	switch {
+	case a.parameter > 0:
+		return boundValue(e, a.parameter)
+	case startsWith("excluded."), startsWith(":"), startsWith("values"): // a value of the given row
+		return effects.Value{Kind: effects.Field}
+	case startsWith("case "):
+		return effects.Value{Kind: effects.Local, Text: a.value}
+	case startsWith("current_"), strings.ContainsAny(a.value, "(@"+sqltext.Hole): // computed
+		return effects.Value{}
+	}
+	return effects.Value{Kind: effects.Const, Text: strings.Trim(a.value, "'")}
+}
+
+// boundValue returns the argument for a statement's placeholder, counted from 1. For a field of a struct of
+// parameters, it returns the state that the struct's literal names.
+func boundValue(e *link.Effect, placeholder int) effects.Value {
+	args, text := e.At().Args, e.At().Roles[catalog.SQL]
+	textIndex := slices.IndexFunc(args, func(v effects.Value) bool { return v.Kind == text.Kind && v.Text == text.Text })
+	if textIndex+placeholder >= len(args) {
+		return effects.Value{}
+	}
+	v := args[textIndex+placeholder]
+	if v.Kind == effects.Field && v.Base != nil && isStateColumn(lastName(v.Text)) {
+		for _, part := range resolve(e, *v.Base).Parts {
+			if part.Kind == effects.Const && namesDone(part.Text) {
+				return part
+			}
+		}
+	}
+	return resolve(e, v)
+}

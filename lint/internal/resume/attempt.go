@@ -1,0 +1,148 @@
+package resume
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/trace"
+)
+
+// This file finds the steps of a handler, by visiting its calls in the order in which they run.
+
+// A step is one call of Step or Call, or the work that follows a call of Tx after the last of them.
+type step struct {
+	trace.Ref
+	later bool           // another step may have committed before it
+	calls []trace.Ref    // the calls without a body that its function makes
+	funcs []*trace.Frame // its function
+}
+
+// An attempt is one run of a handler.
+type attempt struct {
+	trace.Walk
+	steps   []*step
+	outside map[*lineage.Node]bool // the calls that are made outside any step
+	visited int
+}
+
+// visitCalls visits the calls of one function, which runs inside a step unless that is nil.
+// Later says that a step may have committed before the function.
+func (a *attempt) visitCalls(calls []trace.Ref, inside *step, later bool) {
+	var earlier []stepCall
+	for _, call := range calls {
+		a.visited++
+		if a.visited > maxCalls {
+			return
+		}
+		previous := stepBefore(call, earlier)
+		owner := inside
+		if previous != nil && previous.isFinal() {
+			owner = previous
+		}
+		repeats := len(call.Frame.Loops(call.Node)) > 0
+		known := len(a.steps)
+		a.visitCall(call, owner, later || previous != nil || repeats)
+		if len(a.steps) > known {
+			earlier = append(earlier, stepCall{call, a.steps[len(a.steps)-1]})
+		}
+	}
+}
+
+// visitCall records a call as a step, as a call of a step or as a call outside, and visits its callees.
+func (a *attempt) visitCall(call trace.Ref, inside *step, later bool) {
+	callees := a.Callees(call)
+	afterSteps := inside == nil && later && len(a.steps) > 0
+	switch {
+	case isTx(call) && afterSteps:
+		a.steps = append(a.steps, &step{Ref: call, later: true})
+		return
+	case isStep(call):
+		callees = a.Callbacks(call, funcOperand)
+		inside = &step{Ref: call, later: later, funcs: callees}
+		a.steps = append(a.steps, inside)
+	case inside == nil:
+		a.outside[call.Def()] = true
+	case len(callees) == 0:
+		inside.calls = append(inside.calls, call)
+	}
+	if len(callees) == 0 {
+		callees = a.functionArguments(call)
+	}
+	for _, f := range callees {
+		if !isRecursive(f) {
+			a.visitCalls(f.CallsOf(f.Key), inside, later)
+		}
+	}
+}
+
+// A stepCall is a call that is or leads to steps, with the last of them.
+type stepCall struct {
+	call trace.Ref
+	last *step
+}
+
+// stepBefore returns the last step that may have run before a call, or nil.
+func stepBefore(call trace.Ref, earlier []stepCall) *step {
+	for _, c := range slices.Backward(earlier) {
+		if mayPrecede(c.call, call) {
+			return c.last
+		}
+	}
+	return nil
+}
+
+// mayPrecede reports whether a call may have run before a later call of the same function.
+func mayPrecede(earlier, call trace.Ref) bool {
+	first, second := earlier.Site(), call.Site()
+	if first == nil || second == nil || first.In != second.In {
+		return true
+	}
+	handlesError := len(second.Arms) > 0
+	return handlesError || second.Before.Has(first.Index)
+}
+
+// mayResume reports whether a resumed attempt may run the step. The start of a Call commits before its function runs.
+func (s *step) mayResume() bool { return s.later || isCall(s.Ref) }
+
+func (s *step) isFinal() bool { return isTx(s.Ref) }
+
+// functionArguments returns the functions that a library is given, and is taken to run.
+func (a *attempt) functionArguments(call trace.Ref) (funcs []*trace.Frame) {
+	for i := 1; i < len(call.Def().In); i++ {
+		if call.In(i).Def().Op == lineage.Func {
+			funcs = append(funcs, a.Callbacks(call, i)...)
+		}
+	}
+	return funcs
+}
+
+// isOutside reports whether a call is made outside any step. One helper may be called both inside and outside.
+func (a *attempt) isOutside(call trace.Ref) bool {
+	for ; call.Frame != nil; call = call.Frame.Entry() {
+		if !a.outside[call.Def()] {
+			return false
+		}
+	}
+	return true
+}
+
+func isRecursive(f *trace.Frame) bool {
+	for caller := f.Caller; caller != nil; caller = caller.Caller {
+		if caller.Key == f.Key {
+			return true
+		}
+	}
+	return false
+}
+
+// nameOf returns the name of a step, or "" if that is not one constant.
+func (a *attempt) nameOf(s *step) string {
+	if s.isFinal() {
+		return ""
+	}
+	names := a.Origins(trace.Value{Ref: s.In(nameOperand)})
+	if len(names) > 1 || !names[0].Is(lineage.Const) {
+		return ""
+	}
+	return names[0].Def().Text
+}

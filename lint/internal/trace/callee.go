@@ -1,0 +1,152 @@
+package trace
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/naming"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file finds the functions that a call may run.
+
+// A resolution holds the callees of one call.
+type resolution struct {
+	frames   []*Frame
+	waits    Value // an open parameter whose argument would tell more, or the zero Value
+	complete bool  // the call runs no other function
+	foreign  bool  // the call may run a function that a library has returned, which link does not know
+}
+
+// isFollowed reports whether the call has callees, and all of them have frames.
+func (r resolution) isFollowed() bool { return r.complete && len(r.frames) > 0 }
+
+// Callees returns a frame for each function with a body that a call may run.
+func (w Walk) Callees(call Ref) []*Frame { return w.resolve(call).frames }
+
+// resolve returns the callees of a call. It keeps the answer, unless a limit has cut the search short.
+func (w Walk) resolve(call Ref) resolution {
+	key := cacheKey{Ref: call, context: w.Context, reach: w.Reach, only: w.Only}
+	found, ok := w.callees[key]
+	if ok || call.Frame.depth >= MaxCalls {
+		return found
+	}
+	defer w.begin()()
+	w.callees[key] = resolution{} // ends recursion
+	if callsValue(call.Def()) {
+		found = w.resolveValue(call)
+	} else {
+		found = w.resolveNamed(call)
+	}
+	w.callees[key] = found
+	if w.exhausted() {
+		delete(w.callees, key)
+	}
+	return found
+}
+
+// callsValue reports whether a node is the call of a function value.
+func callsValue(n *lineage.Node) bool { return n.Op == lineage.Call && n.Key == "" }
+
+// resolveValue resolves the call of a function value. Link's targets stand in for origins that are not followed.
+func (w Walk) resolveValue(call Ref) resolution {
+	found := w.functionsIn(call, 0)
+	if found.complete {
+		return found
+	}
+	targets := call.Frame.targets[call.Node]
+	found.frames = w.enterTargets(found.frames, call, targets)
+	found.complete = len(targets) > 0 && !found.foreign
+	return found
+}
+
+// resolveNamed resolves the call of a function or a method.
+func (w Walk) resolveNamed(call Ref) resolution {
+	found := resolution{complete: true}
+	targets := call.Frame.targets[call.Node]
+	usesReceiverType := w.Reach == Bound || w.Only.Frame != nil
+	if len(targets) > 1 && usesReceiverType {
+		targets, found.waits = w.dispatch(call, targets)
+	}
+	found.frames = w.enterTargets(nil, call, targets)
+	return found
+}
+
+// enterTargets appends a frame for each target that has a body and no frame yet.
+func (w Walk) enterTargets(frames []*Frame, call Ref, targets []*link.Func) []*Frame {
+	for _, target := range targets {
+		entered := slices.ContainsFunc(frames, func(f *Frame) bool { return f.Key == target.Key })
+		if !entered && w.Declaration(target.Key).HasBody() {
+			frames = append(frames, w.Enter(call, target.Key))
+		}
+	}
+	return frames
+}
+
+// Callbacks returns a frame for each function with a body that a call is given as an operand.
+func (w Walk) Callbacks(call Ref, operand int) []*Frame {
+	if call.Frame.depth >= MaxCalls {
+		return nil
+	}
+	return w.functionsIn(call, operand).frames
+}
+
+// functionsIn returns the functions that an operand of a call may hold. Operand 0 is the called value.
+func (w Walk) functionsIn(call Ref, operand int) resolution {
+	w.Stop, w.Unbox = nil, true
+	found := resolution{complete: true}
+	for _, v := range w.Origins(Value{Ref: call.In(operand)}) {
+		switch n := v.Def(); {
+		case v.Is(lineage.Func) && w.Declaration(n.Text).HasBody():
+			found.frames = append(found.frames, w.enter(call, n.Text, v.Ref))
+		case v.Open && len(v.Path) < 2 && !v.InField(): // link knows the functions of a field
+			found.waits, found.complete = v, false
+		case n.Op != lineage.Zero && n.Op != lineage.After:
+			found.complete = false
+			found.foreign = found.foreign || v.Is(lineage.Result)
+		}
+	}
+	found.complete = found.isFollowed()
+	return found
+}
+
+// yields returns the values that an iterator passes to yield for an Element of a range loop.
+// It returns nil unless all are known.
+func (w Walk) yields(element Ref) (out []Ref) {
+	w.Stop, w.Unbox = nil, true
+	operand := 1 + element.Def().Index - int(lineage.Yielded)
+	for _, iterator := range w.Origins(Value{Ref: element.In(0)}) {
+		key := iterator.Def().Text
+		if !iterator.Is(lineage.Func) || !naming.IsLiteral(key) {
+			return nil
+		}
+		yield := iterator.To(iterator.Frame.Find(lineage.Param, key, 1))
+		for _, use := range w.Uses(Value{Ref: yield}) {
+			if !use.callsValue() {
+				return nil
+			}
+			out = append(out, use.In(operand))
+		}
+	}
+	return out
+}
+
+// dispatch returns the targets of an interface's method that fit the types in the receiver.
+func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, waits Value) {
+	w.Stop, w.Unbox = nil, false
+	for _, v := range w.Origins(Value{Ref: call.In(0)}) {
+		i := slices.IndexFunc(targets, func(f *link.Func) bool { return f.Recv == v.Type.Def().Key })
+		switch {
+		case v.Open:
+			return targets, v
+		case v.Is(lineage.Box) && i >= 0:
+			fitting = append(fitting, targets[i])
+		case v.Def().Op != lineage.After && v.Def().Op != lineage.Zero:
+			return targets, Value{}
+		}
+	}
+	if fitting == nil {
+		return targets, Value{}
+	}
+	return fitting, Value{}
+}

@@ -1,0 +1,117 @@
+package trace
+
+import "github.com/evctl/evctl/lint/internal/lineage"
+
+// This file takes the step back from a field or an element to the value that was put there.
+
+// element visits the sources of an Element, and reports whether there are no others.
+func (b *backward) element(v *Value) (complete bool) {
+	switch n := v.Def(); {
+	case n.Is(lineage.Received):
+		v.Lost = true
+		return false
+	case n.Is(lineage.Yielded), n.Is(lineage.YieldedSecond):
+		yields := b.yields(v.Ref)
+		for _, r := range yields {
+			b.visit(r, v.Path)
+		}
+		v.Lost = len(yields) == 0
+		return !v.Lost
+	default:
+		b.visit(v.In(0), prepend(Step{Name: element + n.Text, At: v.Ref}, v.Path))
+		return true
+	}
+}
+
+// mix visits the inputs of a Mix that hold the selected part, and reports whether there are no other sources.
+func (b *backward) mix(v Value) (complete bool) {
+	n := v.Def()
+	switch {
+	case n.Is(lineage.Copy):
+		b.visit(v.In(len(n.In)-1), v.Path)
+	case len(v.Path) == 0:
+		return false
+	case n.Is(lineage.Record):
+		b.record(v)
+	case v.Path[0].isField():
+		return false
+	case n.Is(lineage.List):
+		b.visitInputs(v.Ref, n.In, v.Path[1:])
+	case n.Is(lineage.Appended):
+		b.visit(v.In(0), v.Path)
+		b.visitInputs(v.Ref, n.In[1:], v.Path[1:])
+	case n.Is(lineage.Joined):
+		b.visitInputs(v.Ref, n.In, v.Path)
+	default:
+		return false
+	}
+	return true
+}
+
+// update visits the assigned value of an Update if the path may select it, and the earlier state unless the path surely does.
+func (b *backward) update(v Value) {
+	if b.part(v.In(1), v.Path) {
+		return
+	}
+	if b.promoted(v) {
+		return
+	}
+	b.visit(v.In(0), v.Path)
+}
+
+// promoted is like part, for an Update and a path of which only one names the embedded struct that holds a field:
+//
+//	v.Base = b; use(v.ID)
+//	v.ID = id;  use(v.Base.ID)
+func (b *backward) promoted(update Value) (surely bool) {
+	step, rest := update.Path[0], update.Path[1:]
+	part := update.In(1)
+	switch n := part.Def(); {
+	case n.Is(lineage.Embedded):
+		isShadowed := step.owner() != "" && step.owner() == part.In(0).Def().Key
+		if isShadowed || !step.mayBePromoted(n) {
+			return false
+		}
+		b.visit(part.In(1), update.Path)
+		return n.Promotes(step.Name)
+	case !step.embeds() || step.owner() == n.Key:
+		return false
+	case len(rest) == 0: // the outer struct stands for the embedded one
+		b.visit(update.Ref, nil)
+		return true
+	}
+	return b.part(part, rest) || b.promoted(Value{Ref: update.Ref, Path: rest})
+}
+
+// record visits the part of a literal that a path selects. Any other field is promoted, or zero.
+func (b *backward) record(v Value) {
+	var embedded []int
+	for _, in := range v.Def().In {
+		if b.part(v.To(in), v.Path) {
+			return
+		}
+		if n := v.To(in).Def(); n.Is(lineage.Embedded) && v.Path[0].mayBePromoted(n) {
+			embedded = append(embedded, n.In[1])
+		}
+	}
+	if embedded == nil {
+		embedded = []int{0}
+	}
+	b.visitInputs(v.Ref, embedded, v.Path)
+}
+
+// part visits a Part if a path may select it, and reports whether it surely does.
+func (b *backward) part(part Ref, path []Step) bool {
+	if part.Def().Is(lineage.Embedded) {
+		part = part.In(0)
+	}
+	if path[0].Name == element+lineage.MapKey {
+		b.visit(part.In(1), path[1:]) // a constant key has no node, and is lost
+		return false
+	}
+	may, surely := path[0].selects(part.Def())
+	if may {
+		b.visit(part.In(0), path[1:])
+	}
+	return surely
+}

@@ -1,0 +1,129 @@
+package trace
+
+import (
+	"iter"
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Ref is a node in a frame.
+type Ref struct {
+	Frame *Frame
+	Node  int
+}
+
+// Site returns the site of a call, or nil.
+func (r Ref) Site() *link.Site {
+	if r.Frame == nil {
+		return nil
+	}
+	return r.Frame.Sites[r.Node]
+}
+
+// Stack yields a node and then the calls that have entered its frame, the innermost first.
+func (r Ref) Stack() iter.Seq[Ref] {
+	return func(yield func(Ref) bool) {
+		for at := r; at.Frame != nil; at = (Ref{at.Frame.Caller, at.Frame.Call}) {
+			if !yield(at) {
+				return
+			}
+		}
+	}
+}
+
+// Within returns the node of a frame that is r, or is the call that leads to r. It returns 0 if r lies outside.
+func (r Ref) Within(f *Frame) int {
+	for at := range r.Stack() {
+		if at.Frame == f {
+			return at.Node
+		}
+	}
+	return 0
+}
+
+// DependsOn reports whether a node, or one of its direct or indirect inputs within the frame, passes a test.
+func (r Ref) DependsOn(test func(Ref) bool) bool {
+	seen := map[int]bool{}
+	var visit func(node int) bool
+	visit = func(node int) bool {
+		if seen[node] {
+			return false
+		}
+		seen[node] = true
+		at := r.To(node)
+		return test(at) || slices.ContainsFunc(at.Def().In, visit)
+	}
+	return visit(r.Node)
+}
+
+// ChainArguments returns the arguments of a call and of the calls that it is chained to, without contexts.
+// For db.WithContext(ctx).Where(a, b).First(c), they are c, a and b.
+func (r Ref) ChainArguments() []Ref {
+	var arguments []Ref
+	for call := r; ; call = call.In(0).Maker() {
+		last := len(call.Def().In) - 1
+		for i := 1; i <= last; i++ {
+			argument := call.In(i)
+			n := argument.Def()
+			isVariadic := i == last && n.Op == lineage.Mix && !n.Is(lineage.Sum)
+			if !isVariadic {
+				arguments = append(arguments, argument)
+				continue
+			}
+			for _, element := range n.In {
+				arguments = append(arguments, r.To(element))
+			}
+		}
+		if call.In(0).Def().Op != lineage.Result {
+			return slices.DeleteFunc(arguments, func(a Ref) bool { return a.Def().Holds == lineage.Context })
+		}
+	}
+}
+
+// Def returns the node. The zero Ref is an Unknown.
+func (r Ref) Def() *lineage.Node {
+	if r.Frame == nil {
+		return &lineage.Node{Op: lineage.Unknown}
+	}
+	return &r.Frame.Graph[r.Node]
+}
+
+// SameNode reports whether two Refs are one node, in whichever frames.
+func (r Ref) SameNode(other Ref) bool {
+	return r.Frame != nil && other.Frame != nil && r.Def() == other.Def()
+}
+
+// To returns another node of the frame.
+func (r Ref) To(node int) Ref { return Ref{r.Frame, node} }
+
+// In returns an input of the node, or the zero Ref.
+func (r Ref) In(i int) Ref {
+	if in := r.Def().In; 0 <= i && i < len(in) {
+		return r.To(in[i])
+	}
+	return Ref{}
+}
+
+// Maker returns the call that has returned or changed a value, or the zero Ref.
+func (r Ref) Maker() Ref {
+	switch n := r.Def(); {
+	case n.Op == lineage.Result, n.Op == lineage.After:
+		return r.In(len(n.In) - 1)
+	case n.Is(lineage.Written):
+		return r.To(n.With[0])
+	}
+	return Ref{}
+}
+
+// Argument returns an argument of a call as the code counts them. In the graph, the variadic arguments are one List.
+func (r Ref) Argument(i int) Ref {
+	last := len(r.Def().In) - 1
+	rest := r.In(last)
+	isImplicitList := rest.Def().Is(lineage.List) && rest.Def().Start.Line == 0
+	if last > 0 && i+1 >= last && isImplicitList {
+		return rest.In(i + 1 - last)
+	}
+	return r.In(i + 1)
+}

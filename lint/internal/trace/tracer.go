@@ -1,0 +1,100 @@
+// Package trace answers where a value comes from, and where it goes. It follows the graphs of
+// package lineage across calls, function values, fields and package variables.
+//
+// [Walk.Sources] takes one step back from a value. [Walk.Origins] repeats that step and returns the ends,
+// and an [Evaluation] repeats it and computes an abstract value on the way. [Walk.Uses] goes forward.
+// [Expand] walks the coarser values of function summaries.
+//
+// The analyses of keys, payloads and arguments add their knowledge of libraries. They take a value
+// that is not followed for undecided.
+package trace
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/naming"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// A Tracer follows the values of one program. It is not safe for concurrent use.
+type Tracer struct {
+	funcs        map[string][]*link.Func // by the key of their declaration
+	declarations map[string]*Declaration
+	labelled     map[string][]string // keys of declarations by label; built on first use
+	frames       map[Frame]*Frame
+	callees      map[cacheKey]resolution
+	callers      map[cacheKey][]*Context
+	changes      map[change]bool
+
+	nesting  int // the number of queries in progress
+	steps    int // of all queries
+	lastStep int // the value of steps at which the outermost query must end
+}
+
+// A cacheKey holds the inputs of a search for callees or callers.
+type cacheKey struct {
+	Ref
+	function string
+	context  *Context
+	reach    Reach
+	only     Ref
+}
+
+// Of returns the tracer of a program, which all rules share.
+func Of(p *link.Program) *Tracer { return link.Shared(p, newTracer) }
+
+func newTracer(p *link.Program) *Tracer {
+	t := &Tracer{
+		funcs:        map[string][]*link.Func{},
+		declarations: map[string]*Declaration{},
+		frames:       map[Frame]*Frame{},
+		callees:      map[cacheKey]resolution{},
+		callers:      map[cacheKey][]*Context{},
+		changes:      map[change]bool{},
+	}
+	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
+		key := naming.Declaration(f.Key)
+		t.funcs[key] = append(t.funcs[key], f)
+	}
+	return t
+}
+
+// A Reach says how a walk treats a parameter whose caller is not given.
+type Reach int
+
+// The reaches.
+const (
+	Bound      Reach = iota // the walk ends, with an open value
+	AllCallers              // the walk goes on in each caller
+	AllStores               // like AllCallers, but a field has every value that the program stores in that field
+)
+
+// A Walk is a tracer with the options for following values.
+type Walk struct {
+	*Tracer
+	Context *Context
+	Reach   Reach
+	Unbox   bool             // the walk goes on to the value in an interface
+	Only    Ref              // a Box that, where it is one of several origins, is taken for the only one
+	Stop    func(Value) bool // the walk also ends at these values; may be nil
+}
+
+func (w Walk) stopsAt(v Value) bool { return w.Stop != nil && w.Stop(v) }
+
+// Limits of one query, including the queries that it starts.
+const (
+	maxSteps   = 3_000
+	maxNesting = 12
+)
+
+// begin starts a query, and returns the function that ends it.
+func (t *Tracer) begin() (end func()) {
+	t.nesting++
+	if t.nesting == 1 {
+		t.lastStep = t.steps + maxSteps
+	}
+	return func() { t.nesting-- }
+}
+
+// exhausted reports whether the current query has passed a limit.
+func (t *Tracer) exhausted() bool { return t.steps > t.lastStep || t.nesting > maxNesting }
