@@ -8,33 +8,51 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A Directive is one that stands in the code.
+// A Directive is an //evctl: comment in the code.
 type Directive struct {
 	effects.Directive
-	Used bool // it names the exception or the reason for a finding
+	Used bool // the directive gives a finding its exception, or a reason to ignore it
 }
 
-// Exception returns the exception that the code names for a finding, or "", and
-// marks the directives that do.
+func directivesOf(packages []*effects.Package) []*Directive {
+	var directives []*Directive
+	for _, pkg := range packages {
+		for _, d := range pkg.Directives {
+			directives = append(directives, &Directive{Directive: d})
+		}
+	}
+	return directives
+}
+
+// covers reports whether a position lies in the lines to which the directive applies.
+func (d *Directive) covers(pos evctl.Position) bool {
+	return pos.File == d.Pos.File && d.Pos.Line <= pos.Line && pos.Line <= d.Last
+}
+
+// Exception returns the exception that a directive names for a finding, or "", and marks the directive as used.
 func (p *Program) Exception(f evctl.Finding) string {
 	p.ApplyIgnores(&f)
 	return f.Exempt
 }
 
-// ApplyIgnores gives a finding the exception or else the reason that the code names for it, and
-// marks the directives that do.
+// ApplyIgnores gives a finding the exception, or else the reason, that an //evctl:ignore
+// directive names for it. It marks each such directive as used.
 func (p *Program) ApplyIgnores(f *evctl.Finding) {
 	f.Exempt, f.Ignore = "", nil
 	for _, d := range p.Directives {
-		if d.Pos.File != f.Position.File || f.Position.Line < d.Pos.Line || f.Position.Line > d.Last {
+		if !d.covers(f.Position) {
 			continue
 		}
-		switch rule, exception := d.Ignores(); {
-		case rule != f.Rule:
-		case exception != "":
-			d.Used, f.Exempt = true, exception
-		case d.Reason() != "":
-			d.Used, f.Ignore = true, &evctl.IgnoreState{Reason: d.Reason()}
+		rule, exception := d.Ignores()
+		if rule != f.Rule {
+			continue
+		}
+		if exception != "" {
+			f.Exempt = exception
+			d.Used = true
+		} else if reason := d.Reason(); reason != "" {
+			f.Ignore = &evctl.IgnoreState{Reason: reason}
+			d.Used = true
 		}
 	}
 	if f.Exempt != "" {
@@ -42,21 +60,17 @@ func (p *Program) ApplyIgnores(f *evctl.Finding) {
 	}
 }
 
-// directed returns what a directive says that a call of the site does: on the
-// method of an interface, //evctl:publish, //evctl:outbox or //evctl:store, or
-// on the function that is called. Nobody looks further then.
-func (p *Program) directed(s *Site) (catalog.Effect, bool) {
+// declaredEffect returns the effect that a directive such as //evctl:publish declares for a site.
+// The directive stands on the interface method or on the callee.
+func (d *declarations) declaredEffect(s *Site) (catalog.Effect, bool) {
 	if s.Iface != nil {
-		if i := p.interfaces[s.Iface.Name]; i != nil {
-			return directive(i.Directives[methodName(s.Method)])
+		if iface := d.interfaces[s.Iface.Name]; iface != nil {
+			return effectOfDirective(iface.Directives[methodName(s.Method)])
 		}
 	}
-	for _, t := range s.Targets {
-		if t.Arg >= 0 {
-			continue
-		}
-		for _, word := range t.Directive {
-			if effect, ok := directive(word); ok {
+	for _, t := range s.callees() {
+		for _, text := range t.Directive {
+			if effect, ok := effectOfDirective(text); ok {
 				return effect, true
 			}
 		}
@@ -64,19 +78,12 @@ func (p *Program) directed(s *Site) (catalog.Effect, bool) {
 	return "", false
 }
 
-func directive(text string) (catalog.Effect, bool) {
-	word, _, _ := strings.Cut(text, " ")
-	if word == "" {
+// effectOfDirective returns the effect that the first word of a directive names.
+func effectOfDirective(text string) (catalog.Effect, bool) {
+	verb, _, _ := strings.Cut(text, " ")
+	if verb == "" {
 		return "", false
 	}
-	effect, err := catalog.Directive(word)
+	effect, err := catalog.Directive(verb)
 	return effect, err == nil
-}
-
-// called names what a site calls, for people.
-func (s *Site) called() string {
-	if s.Iface != nil {
-		return sinkName(s.Iface.Name + "." + methodName(s.Method))
-	}
-	return sinkName(s.Func)
 }

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/evctl/evctl/lint/effects"
@@ -9,58 +8,71 @@ import (
 )
 
 // Escapes reports whether the function with a key is passed, returned or stored as a value
-// in a place from which no known call takes it.
+// in a slot from which no known call loads it.
 func (p *Program) Escapes(key string) bool {
-	var places []string
-	for slot, flows := range p.into {
-		if slices.ContainsFunc(flows, func(f effects.Flow) bool { return f.Func == key && !f.Typed }) {
-			places = append(places, slot)
-		}
-	}
-	if len(places) == 0 {
+	holders := p.graph.slots.holdersOf(key)
+	if len(holders) == 0 {
 		return false
 	}
 	called := map[string]bool{}
-	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
-		for _, s := range f.Sites {
-			for _, t := range s.Targets {
-				if t.Key != key {
-					continue
-				}
-				slots := s.slotsOf(s.Called)
-				if t.Arg >= 0 {
-					slots = s.parameters()
-				}
-				for _, slot := range slots {
-					for _, from := range p.reach(slot).slots {
-						called[from] = true
-					}
-				}
+	for s := range p.graph.sites {
+		for _, slot := range s.slotsOfTarget(key) {
+			for _, source := range p.graph.slots.sources(slot).slots {
+				called[source] = true
 			}
 		}
 	}
-	return slices.ContainsFunc(places, func(slot string) bool { return !called[slot] })
+	return slices.ContainsFunc(holders, func(slot string) bool { return !called[slot] })
 }
 
-// slotsOf returns the slots that a value of the site's function is taken from.
-func (s *Site) slotsOf(v effects.Value) (slots []string) {
-	switch {
-	case v.Kind == effects.Field || v.Kind == effects.Global:
-		return []string{v.Text}
-	case v.Kind == effects.Result && v.Of == "" && v.Index < len(s.In.Sites):
-		made := s.In.Sites[v.Index]
-		return append(made.parameters(), valueflow.Result(cmp.Or(made.Method, made.Func)))
+// holdersOf returns the slots in which the program stores the function with a key.
+func (g *slotGraph) holdersOf(key string) []string {
+	storesFunc := func(flow effects.Flow) bool { return flow.Func == key && !flow.Typed }
+	var holders []string
+	for slot, flows := range g.flowsInto {
+		if slices.ContainsFunc(flows, storesFunc) {
+			holders = append(holders, slot)
+		}
 	}
-	for _, part := range v.Parts {
-		slots = append(slots, s.slotsOf(part)...)
+	return holders
+}
+
+// slotsOfTarget returns the slots from which the site may load its target with a key.
+func (s *Site) slotsOfTarget(key string) []string {
+	var slots []string
+	for _, t := range s.Targets {
+		switch {
+		case t.Key != key:
+		case t.isCallback():
+			slots = append(slots, s.parameterSlots()...)
+		default:
+			slots = append(slots, s.In.slotsOf(s.Called)...)
+		}
 	}
 	return slots
 }
 
-// parameters returns the slots of the callee's parameters.
-func (s *Site) parameters() (slots []string) {
+// slotsOf returns the slots from which a value of the function is loaded.
+// The result of a call may also wrap the call's arguments.
+func (f *Func) slotsOf(v effects.Value) []string {
+	if isStored(v) {
+		return []string{v.Text}
+	}
+	if call := f.definingCall(v); call != nil {
+		return append(call.parameterSlots(), valueflow.Result(call.calleeKey()))
+	}
+	var slots []string
+	for _, part := range v.Parts {
+		slots = append(slots, f.slotsOf(part)...)
+	}
+	return slots
+}
+
+// parameterSlots returns the slots of the callee's parameters.
+func (s *Site) parameterSlots() []string {
+	var slots []string
 	for i := range s.Args {
-		slots = append(slots, valueflow.Param(cmp.Or(s.Method, s.Func), i))
+		slots = append(slots, valueflow.Param(s.calleeKey(), i))
 	}
 	return slots
 }

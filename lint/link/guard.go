@@ -2,34 +2,51 @@ package link
 
 import "github.com/evctl/evctl/lint/internal/note"
 
-// separateGuarded takes each site from the predecessors of those under a contrary condition.
-// If other code may change the condition between the two, the sites are only marked.
-func (f *Func) separateGuarded() {
-	type guarded struct {
-		note.Guard
-		*Site
+// A guardedSite is a site with one of its path conditions.
+type guardedSite struct {
+	site  *Site
+	guard note.Guard
+}
+
+// separateByGuards removes from the predecessors of each site the sites under a contrary condition:
+//
+//	if dryRun { publish() }
+//	if !dryRun { save() } // publish is no predecessor
+//
+// If other code may change the condition between the two tests, the predecessor stays and is marked as contrary.
+func (f *Func) separateByGuards() {
+	for _, sites := range f.guardedSitesBySubject() {
+		for _, a := range sites {
+			for _, b := range sites {
+				a.separateFrom(b)
+			}
+		}
 	}
-	bySubject := map[int][]guarded{}
+}
+
+// guardedSitesBySubject groups the sites that have effects by the expressions that their conditions test.
+func (f *Func) guardedSitesBySubject() map[int][]guardedSite {
+	bySubject := map[int][]guardedSite{}
 	for _, s := range f.Sites {
 		if len(s.Effects) == 0 {
 			continue
 		}
-		for _, g := range note.ReadGuards(s.Notes[note.Guards]) {
-			bySubject[g.Subject] = append(bySubject[g.Subject], guarded{g, s})
+		for _, guard := range note.ReadGuards(s.Notes[note.Guards]) {
+			bySubject[guard.Subject] = append(bySubject[guard.Subject], guardedSite{s, guard})
 		}
 	}
-	for _, all := range bySubject {
-		for _, a := range all {
-			for _, b := range all {
-				switch {
-				case !a.Contradicts(b.Guard):
-				case a.Fixed && b.Fixed:
-					a.Before.remove(b.Index)
-					a.Turn.remove(b.Index)
-				case a.Turn.Has(b.Index):
-					a.contrary.add(b.Index)
-				}
-			}
-		}
+	return bySubject
+}
+
+func (g guardedSite) separateFrom(other guardedSite) {
+	if !g.guard.Contradicts(other.guard) {
+		return
+	}
+	s, predecessor := g.site, other.site.Index
+	if g.guard.Fixed && other.guard.Fixed {
+		s.Before.remove(predecessor)
+		s.Turn.remove(predecessor)
+	} else if s.Turn.Has(predecessor) {
+		s.contrary.add(predecessor)
 	}
 }

@@ -3,77 +3,89 @@ package link
 import (
 	"strconv"
 	"strings"
+
+	"github.com/evctl/evctl/lint/internal/naming"
 )
 
-// A type parameter is written ‹0›, ‹1› … in the text of a type.
-const (
-	open  = "‹"
-	close = "›"
-)
+// This file unifies and instantiates types and signatures, which summaries hold as text.
+// A type parameter is written ‹0›, ‹1› … in such a text.
 
-// substitute puts type arguments in the place of parameters. A parameter
-// without an argument stays.
+func hasTypeParam(text string) bool        { return strings.Contains(text, naming.TypeParamOpen) }
+func startsWithTypeParam(text string) bool { return strings.HasPrefix(text, naming.TypeParamOpen) }
+
+// cutTypeParam splits a text that starts with a type parameter into the parameter's number and the rest.
+func cutTypeParam(text string) (number, rest string) {
+	number, rest, _ = strings.Cut(strings.TrimPrefix(text, naming.TypeParamOpen), naming.TypeParamClose)
+	return number, rest
+}
+
+// substitute replaces the type parameters in a text by their arguments. A parameter without an argument stays.
 func substitute(text string, args []string) string {
-	if len(args) == 0 || !strings.Contains(text, open) {
+	if len(args) == 0 || !hasTypeParam(text) {
 		return text
 	}
 	var b strings.Builder
 	for {
-		before, rest, ok := strings.Cut(text, open)
-		b.WriteString(before)
-		if !ok {
-			return b.String()
+		start := strings.Index(text, naming.TypeParamOpen)
+		if start < 0 {
+			return b.String() + text
 		}
-		number, after, _ := strings.Cut(rest, close)
+		b.WriteString(text[:start])
+		number, rest := cutTypeParam(text[start:])
 		if i, err := strconv.Atoi(number); err == nil && i < len(args) {
 			b.WriteString(args[i])
 		} else {
-			b.WriteString(open + number + close)
+			b.WriteString(naming.TypeParamOpen + number + naming.TypeParamClose)
 		}
-		text = after
+		text = rest
 	}
 }
 
+// substituteAll applies substitute to each text.
 func substituteAll(texts, args []string) []string {
 	if len(args) == 0 {
 		return texts
 	}
-	out := make([]string, len(texts))
-	for i, t := range texts {
-		out[i] = substitute(t, args)
+	replaced := make([]string, len(texts))
+	for i, text := range texts {
+		replaced[i] = substitute(text, args)
 	}
-	return out
+	return replaced
 }
 
-// match reports whether a text fits a pattern whose parameters may each stand
-// for any one type, and binds them. A parameter left in the text fits anything.
+// substituteBound replaces the type parameters that match has bound. An unbound parameter stays.
+func substituteBound(texts, bound []string) []string {
+	replaced := make([]string, len(texts))
+	for i, text := range texts {
+		for number, arg := range bound {
+			if arg != "" {
+				text = strings.ReplaceAll(text, naming.TypeParam(number), arg)
+			}
+		}
+		replaced[i] = text
+	}
+	return replaced
+}
+
+// match reports whether a text is an instance of a pattern, and stores the type for each
+// parameter of the pattern in bound. A type parameter in the text matches any type.
 func match(text, pattern string, bound []string) bool {
 	for pattern != "" {
 		switch {
-		case strings.HasPrefix(pattern, open):
-			number, rest, _ := strings.Cut(pattern[len(open):], close)
-			i, err := strconv.Atoi(number)
-			if err != nil || i >= len(bound) {
+		case startsWithTypeParam(pattern):
+			number, rest := cutTypeParam(pattern)
+			length := typeLength(text)
+			if length == 0 || !bindTypeParam(bound, number, text[:length]) {
 				return false
 			}
-			n := span(text)
-			if n == 0 {
+			text, pattern = text[length:], rest
+		case startsWithTypeParam(text):
+			_, rest := cutTypeParam(text)
+			length := typeLength(pattern)
+			if length == 0 {
 				return false
 			}
-			switch {
-			case bound[i] == "" || strings.HasPrefix(bound[i], open):
-				bound[i] = text[:n]
-			case bound[i] != text[:n] && !strings.HasPrefix(text, open):
-				return false
-			}
-			text, pattern = text[n:], rest
-		case strings.HasPrefix(text, open):
-			_, rest, _ := strings.Cut(text, close)
-			n := span(pattern)
-			if n == 0 {
-				return false
-			}
-			text, pattern = rest, pattern[n:]
+			text, pattern = rest, pattern[length:]
 		case text == "" || text[0] != pattern[0]:
 			return false
 		default:
@@ -83,8 +95,33 @@ func match(text, pattern string, bound []string) bool {
 	return text == ""
 }
 
-// span returns the length of the type at the start of a text.
-func span(text string) int {
+// bindTypeParam binds a type parameter to a type. It reports false if the parameter is bound to another type.
+func bindTypeParam(bound []string, number, typ string) bool {
+	i, err := strconv.Atoi(number)
+	if err != nil || i >= len(bound) {
+		return false
+	}
+	if bound[i] == "" || startsWithTypeParam(bound[i]) {
+		bound[i] = typ
+	}
+	return bound[i] == typ || startsWithTypeParam(typ)
+}
+
+// matchAll applies match to two lists of type arguments. An empty list matches any list.
+func matchAll(texts, patterns, bound []string) bool {
+	if len(texts) != len(patterns) {
+		return len(texts) == 0 || len(patterns) == 0
+	}
+	for i := range texts {
+		if !match(texts[i], patterns[i], bound) {
+			return false
+		}
+	}
+	return true
+}
+
+// typeLength returns the length of the type at the start of a text.
+func typeLength(text string) int {
 	depth := 0
 	for i := range len(text) {
 		switch text[i] {
@@ -104,7 +141,7 @@ func span(text string) int {
 	return len(text)
 }
 
-// methodName returns the name in front of a signature.
+// methodName returns the name at the start of a signature.
 func methodName(signature string) string {
 	name, _, _ := strings.Cut(signature, "(")
 	return name

@@ -4,26 +4,27 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A Meet is a write-publish pair: a publish and a write of state, or an open
+// A Meet is an unsafe write-publish pair: a publish and a write of state, or an open
 // transaction, in the lowest function that reaches both through different calls.
 type Meet struct {
 	*Func
-	Write   *Effect // nil if the transaction alone is known
+	Write   *Effect // nil if only the transaction is known
 	Publish *Effect
 	Others  []*Effect // further publishes of the same call
 	InTx    bool      // the publish happens before the transaction commits
 
-	call       string // tells the call from the others of its function
-	carried    bool   // both effects are in the generated code that it calls
-	again      bool   // a callee has a meet of the same publish
-	first      *Meet  // that meet, or the one in generated code, whose finding stood for this one in releases up to 0.2
-	group      *group
-	middleware *Func          // that publishes, around the function
-	route      evctl.Position // where both are registered, if known
+	again         bool  // a callee has a meet of the same publish
+	fromGenerated bool  // both effects are in the generated code that the function calls
+	original      *Meet // the callee's meet in these two cases; its finding stood for this meet up to release 0.2
+
+	callID string // tells the publishing call from the other calls of its group
+	group  *meetGroup
+
+	middleware *Func          // publishes around the function, if any
+	route      evctl.Position // where the middleware and the function are registered, if known
 }
 
 // Confidence says how sure both effects are.
@@ -36,150 +37,65 @@ func (m Meet) Confidence() Confidence {
 
 // Meets returns the write-publish pairs that are unsafe: one for each call that
 // publishes, in the lowest function that pairs it. The other pairs are in Answers.
-func (p *Program) Meets() []Meet { return p.meets }
+func (p *Program) Meets() []Meet { return p.pairs.meets }
 
-// meet judges the publishes of a function whose callees were looked at.
-func (p *Program) meet(f *Func) {
-	publishes := f.publishes()
-	if f.Library || len(publishes) == 0 {
-		return
-	}
-	drains := f.drains(publishes)
-	for _, table := range drains {
-		p.drained[table] = true
-	}
-	relay := f.isRelay()
-	var met []*Effect // marked last, because the mark says that a callee answers for an effect
-	for _, publish := range publishes {
-		if publish.Told {
-			met = append(met, p.meetAgain(pairing{Func: f, publish: publish, relay: relay})...)
-			continue
-		}
-		pair := pairing{Func: f, publish: publish, eager: f.eagerRow(publish), relay: relay || publish.relayLike || f.savesCursor(publish)}
-		v := pair.judge()
-		publish.relayLike = pair.relay
-		if f.Dependency { // the publish stays open for the writes of the callers, unless a relay does it
-			publish.mixed = v.grade >= undecided && v.write != nil
-			publish.Told = pair.relay && len(drains) > 0
-			continue
-		}
-		if v.grade == unsafe && !(f.Generated && publish.carried) {
-			inTx := (publish.Site.InTx || publish.InTx) && publish.How != effects.Later
-			p.meets = append(p.meets, Meet{Func: f, Write: v.write, Publish: publish, InTx: inTx, carried: publish.carried})
-		} else if v.grade != unrelated && v.grade != unsafe {
-			p.verdicts = append(p.verdicts, v)
-		}
-		publish.mixed, publish.carried = false, f.Generated && v.grade == unsafe && v.write != nil
-		fault := !publish.carried && v.grade == unsafe || v.grade == undecided && publish.Kind == mayPublish
-		publish.Told = fault || pair.eager != nil || pair.relay && (v.grade >= safe || len(drains) > 0)
-		if fault && pair.eager == nil && !pair.relay {
-			met = append(append(met, publish), pair.partners()...)
+// settle reduces the meets to one for each publishing call, and returns the answers for the other calls.
+// The calling contexts and the drained tables must be known.
+func (pf *pairFinder) settle() []Answer {
+	meets := mergeByCall(pf.meets)
+	for i, original := range originalsOf(meets) {
+		if original != nil {
+			meets[i].InTx = original.InTx // under one rule, so that an exception for the callee still applies
 		}
 	}
-	for _, e := range met {
-		e.met = true
+	identify(meets) // sorts the meets
+	for i, original := range originalsOf(meets) {
+		meets[i].original = original
 	}
+
+	reported := byPosition(meets)
+	var answers []Answer
+	for _, v := range pf.verdicts {
+		if reported[v.publish.Site.Pos] == nil {
+			answers = append(answers, v.answer(pf.drained))
+		}
+	}
+	pf.meets = withoutReportedGenerated(meets, pf.meets)
+	return answers
 }
 
-// meetAgain pairs a publish that a callee answers for with the writes that the caller
-// adds, and returns those writes.
-func (p *Program) meetAgain(pair pairing) []*Effect {
-	if !pair.publish.met || pair.Dependency {
-		return nil
-	}
-	pair.eager, pair.relay = pair.eagerRow(pair.publish), pair.relay || pair.savesCursor(pair.publish)
-	if v := pair.complete(pair.worst()); v.grade == unsafe {
-		p.meets = append(p.meets, Meet{Func: pair.Func, Write: v.write, Publish: pair.publish, again: true})
-	} else if v.grade == undecided {
-		p.verdicts = append(p.verdicts, v)
-	}
-	return pair.partners()
-}
-
-// partners returns the writes beside which the publish is unsafe.
-func (p pairing) partners() []*Effect {
-	return slices.DeleteFunc(p.writes(), func(e *Effect) bool { return p.beside(e).grade != unsafe })
-}
-
-// settleMeets makes one meet or one answer of each call that publishes, once it is
-// known which functions run in transactions and which tables a relay drains.
-func (p *Program) settleMeets() {
-	slices.SortStableFunc(p.meets, func(a, b Meet) int { return compareFuncs(a.Func, b.Func) })
-	at := map[evctl.Position]int{}
-	var out []Meet
-	for _, m := range p.meets {
-		m.InTx = m.InTx || m.HeldTx && m.Publish.How != effects.Later
-		if i, seen := at[m.Publish.Site.Pos]; seen {
-			out[i].join(m)
-			continue
-		}
-		at[m.Publish.Site.Pos] = len(out)
-		out = append(out, m)
-	}
-	for i, m := range out {
-		if j := m.firstAmong(out, at); j >= 0 {
-			out[i].InTx = out[j].InTx // under one rule, so that an exception for the callee still applies
-		}
-	}
-	identify(out)
-	for i, m := range out {
-		at[m.Publish.Site.Pos] = i
-	}
-	for i, m := range out {
-		if j := m.firstAmong(out, at); j >= 0 {
-			out[i].first = &out[j]
-		}
-	}
-	p.meets = slices.DeleteFunc(slices.Clone(out), carriedAway(p.meets))
-	for _, v := range p.verdicts {
-		if _, reported := at[v.publish.Site.Pos]; !reported {
-			p.Answers = append(p.Answers, v.answer(p.drained))
-		}
-	}
-}
-
-// carriedAway returns a test for the meets in generated code whose publish is reported at a call that was
-// written by hand. The others stay, so that the header of a generated file hides nothing.
-func carriedAway(meets []Meet) func(Meet) bool {
-	reported := map[*Site]bool{}
+// mergeByCall returns one meet for each publishing call, in the order of the functions.
+func mergeByCall(meets []Meet) []Meet {
+	slices.SortStableFunc(meets, func(a, b Meet) int { return compareFuncs(a.Func, b.Func) })
+	var merged []Meet
+	indexOf := map[evctl.Position]int{}
 	for _, m := range meets {
-		if m.carried {
-			reported[m.Publish.lastGenerated()] = true
+		if m.HeldTx && m.Publish.How != effects.Later {
+			m.InTx = true
+		}
+		pos := m.Publish.Site.Pos
+		if i, seen := indexOf[pos]; seen {
+			merged[i] = merge(merged[i], m)
+		} else {
+			indexOf[pos] = len(merged)
+			merged = append(merged, m)
 		}
 	}
-	return func(m Meet) bool { return m.Generated && reported[m.Publish.lastGenerated()] }
+	return merged
 }
 
-// lastGenerated returns the last call on the way to an effect that stands in a generated file of the repository.
-func (e *Effect) lastGenerated() (last *Site) {
-	for ; e != nil; e = e.Next {
-		if e.Site.In.Generated && !e.Site.In.Dependency {
-			last = e.Site
-		}
+// merge returns the better of two meets of one call, with the publishes of both.
+func merge(kept, other Meet) Meet {
+	if other.isBetterThan(kept) {
+		kept, other = other, kept
 	}
-	return last
+	kept.Others = append(kept.Others, other.Publish)
+	kept.Others = append(kept.Others, other.Others...)
+	return kept
 }
 
-// firstAmong returns the index of the meet that a meet repeats for a caller, or -1.
-func (m Meet) firstAmong(meets []Meet, at map[evctl.Position]int) int {
-	for e := m.Publish.Next; e != nil && (m.again || m.carried); e = e.Next {
-		if i, ok := at[e.Site.Pos]; ok && !meets[i].again && !meets[i].carried {
-			return i
-		}
-	}
-	return -1
-}
-
-// join makes one of two meets of a call: the surer one, with what else is published.
-func (m *Meet) join(other Meet) {
-	if other.surer(*m) {
-		*m, other = other, *m
-	}
-	m.Others = append(append(m.Others, other.Publish), other.Others...)
-}
-
-// surer reports whether a meet tells more than another, or as much more surely.
-func (m Meet) surer(other Meet) bool {
+// isBetterThan prefers a meet that repeats no callee's, then a meet with a known write, then the surer meet.
+func (m Meet) isBetterThan(other Meet) bool {
 	if m.again != other.again {
 		return other.again
 	}
@@ -189,37 +105,56 @@ func (m Meet) surer(other Meet) bool {
 	return m.Confidence() > other.Confidence()
 }
 
-// siteEffects returns the effects of a kind at the sites of a function, in
-// their order.
-func (f *Func) siteEffects(kind catalog.Effect) []*Effect {
-	var out []*Effect
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			if e.Kind == kind {
-				out = append(out, e)
+// byPosition indexes merged meets by the position of their publishing call.
+func byPosition(meets []Meet) map[evctl.Position]*Meet {
+	index := map[evctl.Position]*Meet{}
+	for i, m := range meets {
+		index[m.Publish.Site.Pos] = &meets[i]
+	}
+	return index
+}
+
+// originalsOf returns, for each merged meet, the meet in a callee that it repeats, or nil.
+func originalsOf(meets []Meet) []*Meet {
+	index := byPosition(meets)
+	originals := make([]*Meet, len(meets))
+	for i, m := range meets {
+		if !m.repeatsCallee() {
+			continue
+		}
+		for e := m.Publish.Next; e != nil; e = e.Next {
+			if inner := index[e.Site.Pos]; inner != nil && !inner.repeatsCallee() {
+				originals[i] = inner
+				break
 			}
 		}
 	}
-	return out
+	return originals
 }
 
-// apart reports whether one of two effects belongs to a consumer or worker that
-// the function only starts.
-func (f *Func) apart(a, b *Effect) bool {
-	return a.Apart || b.Apart || between(a, b) == endless || (a.Site.How == effects.Go) != (b.Site.How == effects.Go) && f.fetchesApart()
-}
+func (m Meet) repeatsCallee() bool { return m.again || m.fromGenerated }
 
-// fetchesApart reports whether a goroutine of the function fetches messages.
-func (f *Func) fetchesApart() bool {
-	return slices.ContainsFunc(f.Effects, func(e *Effect) bool { return e.Kind == catalog.Fetch && e.How == effects.Go })
-}
-
-// Together reports whether two effects of one function come from different
-// calls, and may both happen in one run that goes well: neither stands on an
-// error path that the other does not.
-func Together(a, b *Effect) bool {
-	if a.Site == b.Site {
-		return a.Arg != b.Arg || a.step != b.step
+// withoutReportedGenerated returns the merged meets, except for each meet in generated code that one of all meets
+// reports at a handwritten call. The other generated meets stay, so that the header of a file hides nothing.
+func withoutReportedGenerated(merged, all []Meet) []Meet {
+	reported := map[*Site]bool{}
+	for _, m := range all {
+		if m.fromGenerated {
+			reported[m.Publish.lastGeneratedSite()] = true
+		}
 	}
-	return (a.Site.Before.Has(b.Site.Index) || b.Site.Before.Has(a.Site.Index)) && slices.Equal(a.Site.Arms, b.Site.Arms)
+	return slices.DeleteFunc(slices.Clone(merged), func(m Meet) bool {
+		return m.Generated && reported[m.Publish.lastGeneratedSite()]
+	})
+}
+
+// lastGeneratedSite returns the last site of the effect's chain in a generated file of the repository, or nil.
+func (e *Effect) lastGeneratedSite() *Site {
+	var last *Site
+	for ; e != nil; e = e.Next {
+		if e.Site.In.Generated && !e.Site.In.Dependency {
+			last = e.Site
+		}
+	}
+	return last
 }

@@ -2,109 +2,101 @@ package link
 
 import "slices"
 
-// order returns the functions in groups of those that call each other, callees
-// first.
-func (p *Program) order() [][]*Func {
-	t := tarjan{program: p, state: map[*Func]*visit{}}
-	for _, f := range p.Funcs {
-		if t.state[f] == nil {
-			t.walk(f)
+// calleesFirst returns the strongly connected components of the call graph, each after
+// the components that it calls. A component is a group of mutually recursive functions.
+func calleesFirst(graph *callGraph) [][]*Func {
+	t := tarjan{graph: graph, visits: map[*Func]*tarjanVisit{}}
+	for _, f := range graph.funcs {
+		if t.visits[f] == nil {
+			t.search(f)
 		}
 	}
-	for i, group := range t.groups {
-		for _, f := range group {
-			f.order = i
+	for i, component := range t.components {
+		for _, f := range component {
+			f.component = i
 		}
-		slices.SortFunc(group, func(a, b *Func) int { return compareFuncs(a, b) })
+		slices.SortFunc(component, compareFuncs)
 	}
-	return t.groups
+	return t.components
 }
 
-func compareFuncs(a, b *Func) int {
-	if a.Key != b.Key {
-		if a.Key < b.Key {
-			return -1
-		}
-		return 1
-	}
-	return slices.Compare(a.Args, b.Args)
-}
-
-// tarjan finds strongly connected components without recursion: chains of
-// calls may be long.
+// tarjan runs Tarjan's algorithm. It uses no recursion, because call chains may be long.
 type tarjan struct {
-	program *Program
-	state   map[*Func]*visit
-	stack   []*Func
-	groups  [][]*Func
+	graph      *callGraph
+	visits     map[*Func]*tarjanVisit
+	stack      []*Func // the visited functions that have no component yet
+	components [][]*Func
 }
 
-type visit struct {
-	index, low int
+// A tarjanVisit is the state of one function in the search.
+type tarjanVisit struct {
+	index      int // in the order of the search
+	lowLink    int // the lowest index on the stack that the function reaches
 	onStack    bool
-	next       []*Func
+	successors []*Func // not yet followed
 }
 
-func (t *tarjan) open(f *Func) *visit {
-	v := &visit{index: len(t.state), low: len(t.state), onStack: true, next: t.program.leadsTo(f)}
-	t.state[f] = v
-	t.stack = append(t.stack, f)
-	return v
-}
-
-func (t *tarjan) walk(root *Func) {
-	t.open(root)
-	for path := []*Func{root}; len(path) > 0; {
+// search does a depth-first search from a function.
+func (t *tarjan) search(root *Func) {
+	t.enter(root)
+	path := []*Func{root}
+	for len(path) > 0 {
 		f := path[len(path)-1]
-		v := t.state[f]
-		if len(v.next) > 0 {
-			g := v.next[0]
-			v.next = v.next[1:]
-			if w := t.state[g]; w == nil {
-				t.open(g)
-				path = append(path, g)
-			} else if w.onStack {
-				v.low = min(v.low, w.index)
+		visit := t.visits[f]
+		if len(visit.successors) > 0 {
+			next := visit.successors[0]
+			visit.successors = visit.successors[1:]
+			if earlier := t.visits[next]; earlier == nil {
+				t.enter(next)
+				path = append(path, next)
+			} else if earlier.onStack {
+				visit.lowLink = min(visit.lowLink, earlier.index)
 			}
 			continue
 		}
 		path = path[:len(path)-1]
 		if len(path) > 0 {
-			parent := t.state[path[len(path)-1]]
-			parent.low = min(parent.low, v.low)
+			parent := t.visits[path[len(path)-1]]
+			parent.lowLink = min(parent.lowLink, visit.lowLink)
 		}
-		if v.low == v.index {
-			t.closeGroup(f)
+		if visit.lowLink == visit.index {
+			t.popComponent(f)
 		}
 	}
 }
 
-func (t *tarjan) closeGroup(root *Func) {
-	var group []*Func
+func (t *tarjan) enter(f *Func) {
+	index := len(t.visits)
+	t.visits[f] = &tarjanVisit{index: index, lowLink: index, onStack: true, successors: t.successors(f)}
+	t.stack = append(t.stack, f)
+}
+
+// popComponent moves the stack's functions, down to root, into a new component.
+func (t *tarjan) popComponent(root *Func) {
+	var component []*Func
 	for {
 		f := t.stack[len(t.stack)-1]
 		t.stack = t.stack[:len(t.stack)-1]
-		t.state[f].onStack = false
-		group = append(group, f)
+		t.visits[f].onStack = false
+		component = append(component, f)
 		if f == root {
 			break
 		}
 	}
-	t.groups = append(t.groups, group)
+	t.components = append(t.components, component)
 }
 
-// leadsTo returns the functions that a function may call, also those it hands
-// to others.
-func (p *Program) leadsTo(f *Func) []*Func {
-	var out []*Func
+// successors returns the functions that a function may call, run indirectly, or pass as arguments.
+func (t *tarjan) successors(f *Func) []*Func {
+	var funcs []*Func
 	for _, s := range f.Sites {
-		for _, t := range slices.Concat(s.Targets, s.candidates) {
-			out = append(out, t.Func)
+		for _, target := range slices.Concat(s.Targets, s.candidates) {
+			funcs = append(funcs, target.Func)
 		}
-		out = append(out, s.indirect.funcs()...)
+		funcs = append(funcs, s.indirect.funcs()...)
 		for _, arg := range s.Args {
-			out = append(out, p.functions(arg, f)...)
+			funcs = append(funcs, t.graph.funcsOf(arg, f)...)
 		}
 	}
-	return out
+	return funcs
 }

@@ -6,27 +6,108 @@ import (
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 )
 
-// isRelay reports whether a function seems to hand on what somebody stored for it: it
-// is named so and acts so, it drains an outbox, or it publishes in a loop what
-// it read and then changes the same rows. That rules out an error, and proves nothing.
+// This file recognises relays. A relay reads stored messages, publishes them and records its
+// progress, so its write beside a publish is no dual write:
+//
+//	for _, row := range unsent() { publish(row); markSent(row) }
+
+// isRelay reports whether the function seems to be a relay. That rules out an error, and proves nothing.
 func (f *Func) isRelay() bool {
-	name := strings.ToLower(lastName(f.Key))
+	name := strings.ToLower(trimImportPath(f.Key))
 	named := strings.Contains(name, "outbox") || strings.Contains(name, "relay")
-	return named && f.actsAsRelay() || f.drainsOutbox() || f.empties() != ""
+	if named && f.actsAsRelay() {
+		return true
+	}
+	return every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) || f.emptiedTable() != ""
 }
 
-// empties returns the table whose rows a function reads, publishes in a loop,
-// and then changes; "" if there is none.
-func (f *Func) empties() string {
+// actsAsRelay reports whether a function that is named like a relay also behaves like one:
+// it handles stored rows, and inserts none before it publishes.
+func (f *Func) actsAsRelay() bool {
+	publishes := f.siteEffects(catalog.Publish)
+	handlesRows := false
+	for _, s := range f.Sites {
+		if s.isUnresolved() && isStoreName(s.Iface.Name) {
+			handlesRows = true
+		}
+		for _, e := range s.Effects {
+			if e.insertsBefore(publishes) {
+				return false
+			}
+			handlesRows = handlesRows || e.isTypicalOfRelay(publishes)
+		}
+	}
+	return handlesRows
+}
+
+// insertsBefore reports whether the effect inserts a new row before a publish that no callee has settled.
+// An insert that only records a duplicate does not count.
+func (e *Effect) insertsBefore(publishes []*Effect) bool {
+	inserts := e.writesDatabase() && e.Verb == sqltext.Insert
+	if !inserts || e.Ignore || isBookkeepingTable(e.Table) {
+		return false
+	}
+	return slices.ContainsFunc(publishes, func(publish *Effect) bool { return !publish.Told && precedes(e, publish) })
+}
+
+// isTypicalOfRelay reports whether the effect is a read, a write of an outbox,
+// a publish in a long-running loop, or a write after one of the publishes.
+func (e *Effect) isTypicalOfRelay(publishes []*Effect) bool {
+	switch e.Kind {
+	case catalog.Read, catalog.Outbox:
+		return true
+	case catalog.Publish:
+		return e.lifetime() > finite
+	}
+	comesEarlier := func(publish *Effect) bool { return publish.Site == e.Site || e.Site.Before.Has(publish.Site.Index) }
+	return e.IsWrite() && slices.ContainsFunc(publishes, comesEarlier)
+}
+
+// publishesFromOutbox reports whether the function reads or claims the rows of an outbox before a publish,
+// and neither writes state nor adds a row before it.
+func (f *Func) publishesFromOutbox(publish *Effect) bool {
+	earlier := f.effectsWhere(func(e *Effect) bool { return precedes(e, publish) })
+	produces := func(e *Effect) bool {
+		addsRow := e.Kind == catalog.Outbox && e.Verb == sqltext.Insert
+		return addsRow || e.IsWrite()
+	}
+	return !slices.ContainsFunc(earlier, produces) && slices.ContainsFunc(earlier, (*Effect).takesOutboxRows)
+}
+
+// takesOutboxRows reports whether the effect reads the rows of an outbox, or claims them by an update or a delete.
+func (e *Effect) takesOutboxRows() bool {
+	switch {
+	case e.Kind == catalog.Outbox:
+		return e.changesExistingRows()
+	case e.Kind != catalog.Read:
+		return false
+	case e.Table == "":
+		return isOutboxCode(e.At().In.Key)
+	}
+	return isOutboxName(e.Table)
+}
+
+// relayedTables returns the tables that a relay empties, and that are named for events.
+func relayedTables(funcs []*Func) map[string]bool {
+	tables := map[string]bool{}
+	for _, f := range funcs {
+		if table := f.emptiedTable(); mentions(table, "event", "message", "notification") {
+			tables[table] = true
+		}
+	}
+	return tables
+}
+
+// emptiedTable returns the table whose rows the function reads, publishes in a loop, and then changes, or "".
+func (f *Func) emptiedTable() string {
 	for _, publish := range f.siteEffects(catalog.Publish) {
 		if !publish.Site.InLoop {
 			continue
 		}
 		for _, read := range f.siteEffects(catalog.Read) {
-			if read.Table != "" && read.Site.Index < publish.Site.Index && f.marks(read.Table, publish) {
+			if read.Table != "" && read.Site.Index < publish.Site.Index && f.onlyMarksRows(read.Table, publish) {
 				return read.Table
 			}
 		}
@@ -34,179 +115,10 @@ func (f *Func) empties() string {
 	return ""
 }
 
-// relayed returns the tables of events, by their name, that a relay empties.
-func (p *Program) relayed() map[string]bool {
-	tables := map[string]bool{}
-	for _, f := range p.Funcs {
-		if table := f.empties(); table != "" && hasWord(table, "event", "message", "notification") {
-			tables[table] = true
-		}
-	}
-	return tables
-}
-
-// marks reports whether all that the function writes is rows of the table,
-// after the publish.
-func (f *Func) marks(table string, publish *Effect) bool {
-	found := false
-	for _, s := range f.Sites {
-		for _, e := range s.Effects {
-			if !e.IsWrite() || !Together(e, publish) {
-				continue
-			}
-			if e.Table != table || e.Verb == sqltext.Insert || e.Site.Index < publish.Site.Index {
-				return false
-			}
-			found = true
-		}
-	}
-	return found
-}
-
-// actsAsRelay reports whether a function that is named like a relay behaves like
-// one: it handles stored rows, and does not insert them before it publishes.
-func (f *Func) actsAsRelay() bool {
-	rows := false
-	publishes := f.siteEffects(catalog.Publish)
-	for _, s := range f.Sites {
-		rows = rows || s.isUnresolved() && isStoreName(s.Iface.Name)
-		for _, e := range s.Effects {
-			writes := e.IsWrite() || e.Kind == catalog.Outbox
-			if writes && e.Verb == sqltext.Insert && !e.Ignore && !isGuard(e.Table) && slices.ContainsFunc(publishes, func(p *Effect) bool { return !p.Told && precedes(e, p) }) {
-				return false
-			}
-			marks := writes && slices.ContainsFunc(publishes, func(p *Effect) bool { return e.Site.Before.Has(p.Site.Index) || e.Site == p.Site })
-			rows = rows || marks || e.Kind == catalog.Outbox || e.Kind == catalog.Read || e.Kind == catalog.Publish && e.lifetime() > finite
-		}
-	}
-	return rows
-}
-
-// drainsOutbox reports whether a function publishes after it reads or claims the
-// rows of an outbox, and writes no state before.
-func (f *Func) drainsOutbox() bool {
-	return every(f.siteEffects(catalog.Publish), func(publish *Effect) bool {
-		reads := false
-		for _, s := range f.Sites {
-			for _, e := range s.Effects {
-				switch {
-				case !precedes(e, publish):
-				case e.IsWrite() || e.Kind == catalog.Outbox && e.Verb == sqltext.Insert:
-					return false
-				case e.Kind == catalog.Read:
-					reads = reads || isOutbox(e.Table) || e.Table == "" && isOutbox(lastName(e.At().In.Key))
-				case e.Kind == catalog.Outbox:
-					reads = reads || e.Verb == sqltext.Update || e.Verb == sqltext.Delete
-				}
-			}
-		}
-		return reads
+// onlyMarksRows reports whether there are writes beside a publish, and all follow it and change rows of the table.
+func (f *Func) onlyMarksRows(table string, publish *Effect) bool {
+	writes := f.effectsWhere(func(e *Effect) bool { return e.IsWrite() && Together(e, publish) })
+	return every(writes, func(write *Effect) bool {
+		return write.Table == table && write.Verb != sqltext.Insert && write.Site.Index >= publish.Site.Index
 	})
-}
-
-// drains returns the tables whose rows a function takes before a publish and removes
-// from its view, by a write or a cursor. "" stands for an outbox whose table is unknown.
-func (f *Func) drains(publishes []*Effect) (tables []string) {
-	rows := slices.Concat(f.siteEffects(catalog.Read), f.siteEffects(catalog.Outbox))
-	for _, take := range rows {
-		if take.Verb == sqltext.Insert || !slices.ContainsFunc(publishes, func(p *Effect) bool { return precedes(take, p) }) {
-			continue
-		}
-		changes := func(e *Effect) bool {
-			return e.Kind == catalog.Outbox && e.Verb != sqltext.Insert && (e.Table == take.Table || take.Table == "") &&
-				(e.Site.Index > take.Site.Index || e == take && slices.Contains(e.words(), "returning"))
-		}
-		if i := slices.IndexFunc(rows, changes); i >= 0 {
-			tables = append(tables, rows[i].Table)
-		} else if take.cursor() != "" {
-			tables = append(tables, take.Table)
-		}
-	}
-	return tables
-}
-
-// readsBefore returns the reads of a function that precede an effect.
-func (f *Func) readsBefore(e *Effect) []*Effect {
-	return slices.DeleteFunc(f.siteEffects(catalog.Read), func(read *Effect) bool { return !precedes(read, e) })
-}
-
-// savesCursor reports whether all writes beside a publish follow it and may save the
-// position of a relay: an update after a read above a cursor, or a table named for it.
-func (f *Func) savesCursor(publish *Effect) bool {
-	reads := f.readsBefore(publish)
-	cursor := slices.ContainsFunc(reads, func(read *Effect) bool { return read.cursor() != "" })
-	writes := slices.DeleteFunc(f.writes(), func(e *Effect) bool { return e.unread || !Together(e, publish) })
-	return every(writes, func(e *Effect) bool {
-		return precedes(publish, e) && (cursor && len(e.assigned()) > 0 || isNamed(e.Table, "checkpoint", "cursor", "offset", "watermark"))
-	})
-}
-
-// progress says how a write after a publish records that the relay is done with the row,
-// or returns "". A crash before the write then repeats the publish, and loses nothing.
-func (f *Func) progress(write, publish *Effect) string {
-	if !precedes(publish, write) || write.Table == "" {
-		return ""
-	}
-	reads, set := f.readsBefore(publish), write.assigned()
-	loaded := slices.ContainsFunc(reads, func(read *Effect) bool { return read.Table == write.Table })
-	for _, read := range reads {
-		filter, cursor := after(read.words(), "where"), read.cursor()
-		switch {
-		case read.Table == write.Table:
-			if write.Verb == sqltext.Delete || slices.ContainsFunc(set, func(column string) bool { return slices.Contains(filter, column) }) {
-				return "a relay publishes rows of " + read.Table + " and then marks them"
-			}
-		case cursor != "" && len(set) > 0 && (loaded || slices.Contains(set, cursor) || slices.Contains(set, "last_"+cursor)):
-			return "a relay publishes rows of " + read.Table + " in order and then saves its position in " + write.Table
-		}
-	}
-	return ""
-}
-
-// words returns the names and the operators = and > of an effect's SQL, in lower case.
-func (e *Effect) words() []string {
-	var text effects.Value
-	for ; e != nil && text.Kind != effects.Const; e = e.Next {
-		if e.Next == nil {
-			text = statement(e.Site)
-		} else if v := e.Next.SQL; v.Kind == effects.Param && v.Index < len(e.Site.Args) {
-			text = e.Site.Args[v.Index]
-		}
-	}
-	if text.Kind != effects.Const {
-		return nil
-	}
-	spaced := strings.NewReplacer("<>", " ", ">=", " > ", ">", " > ", "=", " = ").Replace(sqltext.Normalize(text.Text))
-	return strings.FieldsFunc(spaced, func(r rune) bool { return strings.ContainsRune(" ,.();", r) })
-}
-
-// cursor returns the column of a read that takes the rows above a value, in its order.
-func (e *Effect) cursor() string {
-	words := e.words()
-	filter, order := after(words, "where"), after(words, "order")
-	for i := 1; i < len(filter); i++ {
-		if filter[i] == ">" && slices.Contains(order, filter[i-1]) {
-			return filter[i-1]
-		}
-	}
-	return ""
-}
-
-// assigned returns the columns that an update or an upsert sets.
-func (e *Effect) assigned() (columns []string) {
-	set := after(e.words(), "set")
-	for i := 1; i < len(set) && set[i] != "where"; i++ {
-		if set[i] == "=" {
-			columns = append(columns, set[i-1])
-		}
-	}
-	return columns
-}
-
-// after returns the words that follow a keyword.
-func after(words []string, keyword string) []string {
-	if i := slices.Index(words, keyword); i >= 0 {
-		return words[i+1:]
-	}
-	return nil
 }

@@ -8,36 +8,43 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// This file tells the reply to a request from other publishes.
+// This file tells the reply to a request from other publishes:
+//
+//	conn.Publish(request.Reply, data)
 
 const (
 	natsPackage = "github.com/nats-io/nats.go"
-	mayBeAnswer = "a reply through a broker may be only the answer to a request"
+	replyReason = "a reply through a broker may be only the answer to a request"
 )
 
-// replies reports whether a publish goes to the sender of a request, as far as a function shows.
-// The function role returns the arguments of the publish in the words of that function.
-func (p *Program) replies(callee string, in *Func, role func(catalog.Role) effects.Value) bool {
-	if strings.Contains(callee, "PublishMsg") {
-		return p.isReplyAddress(role(catalog.Message), in, 0)
-	}
-	return p.isReplyAddress(role(catalog.Topic), in, 0)
+// isReply reports whether a catalogued publish always goes to the sender of a request.
+func isReply(g *callGraph, s *Site) bool {
+	return s.hasNote(noteReply) || isReplyAddress(g, s.Roles[addressRole(s.Func)], s.In, 0)
 }
 
-// isReplyAddress reports whether a subject, or the subject of a message, is always the one on which a requester waits.
-func (p *Program) isReplyAddress(v effects.Value, in *Func, depth int) bool {
-	if v.Of != "" {
-		in = p.enclosing(v.Of, in)
+// addressRole returns the role of the argument that holds the subject, for a function that publishes.
+func addressRole(function string) catalog.Role {
+	if strings.Contains(function, "PublishMsg") {
+		return catalog.Message
 	}
+	return catalog.Topic
+}
+
+// isReplyAddress reports whether a subject, or the subject of a message, is the reply subject of a request on all paths.
+func isReplyAddress(g *callGraph, v effects.Value, in *Func, depth int) bool {
+	v, in = g.inOwner(v, in)
 	switch {
-	case len(v.Parts) > 0 && v.Parts[0].Text == note.Subject:
-		return every(v.Parts[0].Parts, func(subject effects.Value) bool { return p.isReplyAddress(subject, in, depth) })
+	case isMarked(v, note.Subject):
+		subjects := v.Parts[0].Parts
+		return every(subjects, func(subject effects.Value) bool { return isReplyAddress(g, subject, in, depth) })
 	case v.Kind == effects.Field:
 		return v.Text == natsPackage+".Msg.Reply"
-	case in == nil || depth == maxLookups:
+	case in == nil || depth == maxTraceDepth:
 		return false
 	case v.Kind == effects.Param:
-		return every(p.origins.callers[in], func(s *Site) bool { return v.Index < len(s.Args) && p.isReplyAddress(s.Args[v.Index], s.In, depth+1) })
+		return g.everyArgument(in, v.Index, func(arg effects.Value, caller *Func) bool {
+			return isReplyAddress(g, arg, caller, depth+1)
+		})
 	}
 	return false
 }

@@ -2,7 +2,7 @@ package link
 
 import "math/bits"
 
-// A Set is a set of site indexes.
+// A Set is a bit set of the indexes of sites within one function.
 type Set []uint64
 
 // Has reports whether i is in the set.

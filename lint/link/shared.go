@@ -2,7 +2,7 @@ package link
 
 import "reflect"
 
-// Shared returns what build makes of a program, and calls build only once for each type of result.
+// Shared returns the result of build for a program, and calls build only once for each type of result.
 // It lets rules share an index. It is not safe for concurrent use.
 func Shared[T any](p *Program, build func(*Program) T) T {
 	key := reflect.TypeFor[T]()

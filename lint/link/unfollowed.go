@@ -1,118 +1,108 @@
 package link
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// The effects of calls whose outcome is not known. Func holds the reason. Beside a
-// write or a publish, they make a pair undecided.
-const (
-	mayPublish catalog.Effect = "may-publish"
-	mayWrite   catalog.Effect = "may-write"
-)
+// This file guesses the effects of calls that the analysis cannot follow, mostly from their names.
 
-// fromUnfollowed adds what a call may do that leads nowhere: what its name says or, for code
-// that was not read and a command to an interface of the repository that nothing implements, both.
-func (p *Program) fromUnfollowed(s *Site, add func(*Effect)) {
-	may := func(name, reason string, kinds ...catalog.Effect) {
-		for _, kind := range kinds {
-			add(&Effect{Kind: kind, Sink: name, Func: reason, Arg: -1})
-		}
+const notFollowed = "it was not followed"
+
+// unfollowedEffects returns the guessed effects of a site whose callee is unknown, or was not analysed in full.
+func unfollowedEffects(g *callGraph, s *Site) []*Effect {
+	var guesses []*Effect
+	if s.isUnresolved() && isPublishName(methodName(s.Method)) && isBrokerName(s.Iface.Name) {
+		guesses = append(guesses, s.effectOfCallee(catalog.Publish, Low))
 	}
-	const lost = "it was not followed"
-	holder, name := s.named()
-	open := s.isUnresolved() && len(p.into[holder]) == 0 && p.ownInterfaces[holder]
-	switch {
-	case s.Notes[note.Unread] != "":
-		may(sinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
-	case s.unfollowed() != "":
-		may(s.unfollowed(), lost, mayPublish)
-	case s.Notes[note.MayStore] != "":
-		may(sinkName(s.Notes[note.MayStore]), "its library is not in the catalogue", mayWrite)
-	case isWriteName(name) && (open || isStoreName(holder)):
-		may(sinkName(holder+"."+name), lost, mayWrite)
-	case open && strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0:
-		may(s.called(), lost, mayWrite)
-		if !isStoreName(holder) {
-			may(s.called(), lost, mayPublish)
-		}
-	}
-	callees := slices.DeleteFunc(slices.Clone(s.Targets), func(t Target) bool { return t.Arg >= 0 })
+	guesses = append(guesses, guessUnknownCallee(&g.decls, s)...)
+
+	callees := s.callees()
 	for _, t := range callees {
-		if t.Dependency && slices.Contains(p.Skipped, t.Key) {
-			may(t.Display(), "it exceeds a limit of the analysis", mayPublish, mayWrite)
+		if t.Dependency && slices.Contains(g.skipped, t.Key) {
+			guesses = append(guesses, guess(t.Display(), "it exceeds a limit of the analysis", mayPublish, mayWrite)...)
 		}
 	}
-	if len(s.Site.Effects) == 0 && every(callees, func(t Target) bool { return t.order != s.In.order && p.publishesOnlyByName(t.Func, s.In) }) {
-		may(callees[0].Display(), "it ends in no known broker or store", mayPublish)
+	hasUnexplainedName := func(t Target) bool {
+		isComplete := t.component != s.In.component // a recursive callee may still gain effects
+		return isComplete && isNamedForPublishing(&g.decls, t.Func, s.In) && !t.explainsPublishName()
 	}
+	if !s.isCatalogued() && every(callees, hasUnexplainedName) {
+		guesses = append(guesses, guess(callees[0].Display(), "it ends in no known broker or store", mayPublish)...)
+	}
+	return guesses
 }
 
-// publishesOnlyByName reports whether a function is named for publishing, and
-// nothing that it leads to explains the name.
-func (p *Program) publishesOnlyByName(f, caller *Func) bool {
-	name := f.Name[strings.LastIndexByte(f.Name, '.')+1:]
-	inLibrary := p.inPublisher[f.Key] != "" && p.inPublisher[f.Key] != p.inPublisher[caller.Key] && (f.Dependency || len(f.Effects) == 0)
-	named := valueflow.Queues(name) || f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name) ||
-		inLibrary && valueflow.Sends(name)
-	if f.Library || f.Outer != "" || !named {
+// guess returns a possible effect of each kind, for a callee and a reason.
+func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
+	var guesses []*Effect
+	for _, kind := range kinds {
+		guesses = append(guesses, &Effect{Kind: kind, Sink: callee, Func: reason, Arg: noArg, Confidence: Low})
+	}
+	return guesses
+}
+
+// guessUnknownCallee returns the possible effects of a callee without a summary. An interface of
+// the repository that nothing implements may both write and publish in a command, such as Do(x) error.
+func guessUnknownCallee(d *declarations, s *Site) []*Effect {
+	if s.hasNote(note.Unread) {
+		return guess(SinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
+	}
+	if name := s.unfollowedPublisher(); name != "" {
+		return guess(name, notFollowed, mayPublish)
+	}
+	if s.hasNote(note.MayStore) {
+		return guess(SinkName(s.Notes[note.MayStore]), "its library is not in the catalogue", mayWrite)
+	}
+	owner, name := s.unknownCallee()
+	unimplemented := s.isUnresolved() && len(d.flowsInto[owner]) == 0 && d.ownInterfaces[owner]
+	mayBeStore := unimplemented || isStoreName(owner)
+	isCommand := strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0
+	switch {
+	case mayBeStore && isWriteName(name):
+		return guess(SinkName(owner+"."+name), notFollowed, mayWrite)
+	case !unimplemented || !isCommand:
+		return nil
+	case isStoreName(owner):
+		return guess(s.calleeName(), notFollowed, mayWrite)
+	}
+	return guess(s.calleeName(), notFollowed, mayWrite, mayPublish)
+}
+
+// isNamedForPublishing reports whether the name of a declared function says that it publishes.
+// A vague verb such as Send counts only in another package that publishes somewhere.
+func isNamedForPublishing(d *declarations, f, caller *Func) bool {
+	if f.Library || f.isClosure() {
 		return false
 	}
-	explains := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, Queue, Call, sms, mayPublish}
-	return !slices.ContainsFunc(explains, f.does) && !slices.ContainsFunc(f.Sites, func(s *Site) bool {
-		inProcess := len(s.indirect.funcs()) > 0 || s.Func == "" && s.Iface == nil && len(s.Targets) > 0
-		return inProcess || s.unfollowed() != ""
+	name := unqualified(f.Name)
+	if valueflow.Queues(name) {
+		return true
+	}
+	if f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name) {
+		return true
+	}
+	pkg := d.publisherOf[f.Key]
+	inOtherPublisher := pkg != "" && pkg != d.publisherOf[caller.Key]
+	isOpaque := f.Dependency || len(f.Effects) == 0
+	return inOtherPublisher && isOpaque && valueflow.Sends(name)
+}
+
+// explainsPublishName reports whether the function delivers a message in a known way:
+// to a broker, to a store, or to other functions of the process.
+func (f *Func) explainsPublishName() bool {
+	deliveries := []catalog.Effect{
+		catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, Queue, Call, sms, mayPublish,
+	}
+	if slices.ContainsFunc(deliveries, f.does) {
+		return true
+	}
+	return slices.ContainsFunc(f.Sites, func(s *Site) bool {
+		callsFuncValue := s.Func == "" && s.Iface == nil && len(s.Targets) > 0
+		return callsFuncValue || len(s.indirect.funcs()) > 0 || s.unfollowedPublisher() != ""
 	})
-}
-
-// unfollowed returns the name of what a site calls or sends on, if the name says
-// that it may publish and the site was not resolved.
-func (s *Site) unfollowed() string {
-	if name := s.Notes[note.Library]; name != "" {
-		return sinkName(name)
-	}
-	if slots := s.Notes[note.Sends]; slots != "" {
-		slot, _, _ := strings.Cut(slots, "\n")
-		if name := sinkName(slot); len(s.indirect.workers)+len(s.indirect.tasks) == 0 && holdsMessages(name) {
-			return "a send on " + name
-		}
-		return ""
-	}
-	if holder, name := s.named(); isPublishName(name) || name != "" && valueflow.Publishes(lastName(holder), name) {
-		return sinkName(holder + "." + name)
-	}
-	v := s.Called
-	for v.Kind == effects.Local && len(v.Parts) > 0 {
-		v = v.Parts[0]
-	}
-	if len(s.Targets) == 0 && (v.Kind == effects.Field || v.Kind == effects.Global) {
-		name := sinkName(v.Text)
-		if isPublishName(name) || holdsMessages(name) && !hasWord(name, "new") {
-			return name
-		}
-	}
-	return ""
-}
-
-// holdsMessages reports whether a field or variable is named for messages, or for
-// the handlers of a bus. The name of its type alone does not count: EventBus.cancel.
-func holdsMessages(name string) bool {
-	return valueflow.IsMessaging(name[strings.LastIndexByte(name, '.')+1:]) ||
-		valueflow.IsMessaging(name) && hasWord(name, "handler", "listener", "subscriber", "hook", "msg", "message", "out")
-}
-
-// markUnfollowed adds the note by which reports list the site. The summary is
-// shared, so the site gets a copy.
-func (s *Site) markUnfollowed(name string) {
-	site := *s.Site
-	site.Notes = map[string]string{note.Unfollowed: name}
-	maps.Copy(site.Notes, s.Notes)
-	s.Site = &site
 }

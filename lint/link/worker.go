@@ -4,8 +4,11 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 )
+
+// This file tells the effects of long-running loops and consumers from the effects around them.
 
 // A lifetime says how long the loops around an effect run.
 type lifetime int
@@ -16,10 +19,10 @@ const (
 	endless                   // until shutdown or failure: a worker loop
 )
 
-// lifetime returns that of the loop around a site. The input of a loop that fetches
+// lifetime returns the lifetime of the loop around a site. The input of a loop that fetches
 // messages seldom ends, so such a loop ranks one higher.
 func (s *Site) lifetime() lifetime {
-	if s.Notes[note.Worker] == "" {
+	if !s.hasNote(note.Worker) {
 		return finite
 	}
 	life := endless
@@ -29,27 +32,49 @@ func (s *Site) lifetime() lifetime {
 	case note.WithInput:
 		life = finite
 	}
-	if life < endless && slices.ContainsFunc(s.In.siteEffects(catalog.Fetch), func(e *Effect) bool { return e.Site.Notes[note.Worker] == s.Notes[note.Worker] }) {
+	if life < endless && s.loopFetchesMessages() {
 		life++
 	}
 	return life
 }
 
-// lifetime returns the longest of the loops around the effect, in the function or a callee.
-func (e *Effect) lifetime() lifetime { return max(e.worker, e.Site.lifetime()) }
+// loopFetchesMessages reports whether a site in the same loop fetches messages.
+func (s *Site) loopFetchesMessages() bool {
+	fetches := s.In.siteEffects(catalog.Fetch)
+	return slices.ContainsFunc(fetches, func(e *Effect) bool { return inSameWorkerLoop(e.Site, s) })
+}
 
-// between returns the longest lifetime of the loops that have only one of two effects
-// of a function. A worker loop reports no single write outside it.
-func between(a, b *Effect) (life lifetime) {
-	for _, e := range []*Effect{a, b} {
-		switch {
-		case a.Site == b.Site && e.Next != nil:
-			life = max(life, e.Next.lifetime())
-		case a.Site.Notes[note.Worker] != b.Site.Notes[note.Worker]:
-			life = max(life, e.lifetime())
-		default:
-			life = max(life, e.worker)
-		}
+// inSameWorkerLoop reports whether two sites of a function are in the same long-running loop, or both in none.
+func inSameWorkerLoop(a, b *Site) bool { return a.Notes[note.Worker] == b.Notes[note.Worker] }
+
+// lifetime returns the longest lifetime of the loops around the effect, in its function or a callee.
+func (e *Effect) lifetime() lifetime { return max(e.loops, e.Site.lifetime()) }
+
+// loopsBetween returns the longest lifetime of the loops that contain only one of two effects of a function.
+// The publishes of a worker loop do not announce a single write outside of the loop.
+func loopsBetween(a, b *Effect) lifetime { return max(a.loopsWithout(b), b.loopsWithout(a)) }
+
+// loopsWithout returns the longest lifetime of the loops that contain the effect, and not the other effect.
+func (e *Effect) loopsWithout(other *Effect) lifetime {
+	switch {
+	case e.Site == other.Site && e.Next != nil:
+		return e.Next.lifetime()
+	case !inSameWorkerLoop(e.Site, other.Site):
+		return e.lifetime()
 	}
-	return life
+	return e.loops
+}
+
+// startsConsumer reports whether a goroutine of the function fetches messages.
+func (f *Func) startsConsumer() bool {
+	return slices.ContainsFunc(f.Effects, func(e *Effect) bool { return e.Kind == catalog.Fetch && e.How == effects.Go })
+}
+
+// runApart reports whether one of two effects belongs to a consumer or a worker that the function only starts.
+func (f *Func) runApart(a, b *Effect) bool {
+	if a.Apart || b.Apart || loopsBetween(a, b) == endless {
+		return true
+	}
+	onlyOneInGoroutine := (a.Site.How == effects.Go) != (b.Site.How == effects.Go)
+	return onlyOneInGoroutine && f.startsConsumer()
 }

@@ -1,0 +1,96 @@
+package link
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// This file tells the publishes of a middleware that accompany its handler from the publishes that replace it.
+
+// Announces returns the known and possible publishes of the function that could announce another function's
+// write. It omits the publishes of consumers, the publishes that replace the handler, and those that a callee settled.
+func (f *Func) Announces() []*Effect {
+	return slices.DeleteFunc(f.publishes(), func(e *Effect) bool {
+		settledInCallee := e.Next != nil && e.Next.Told
+		return e.Apart || settledInCallee || e.Site.replacesHandler()
+	})
+}
+
+// replacesHandler reports whether a site of a middleware runs only if the handler fails or does not run.
+func (s *Site) replacesHandler() bool {
+	f := s.In
+	handlerFailed, handlerRan := false, false
+	for _, call := range f.Sites {
+		if call.callsHandler() {
+			handlerFailed = handlerFailed || s.failed.Has(call.Index)
+			handlerRan = handlerRan || s.Turn.Has(call.Index)
+		}
+	}
+	if f.Request.Takes && !handlerFailed {
+		if handlerRan {
+			return false
+		}
+		if slices.ContainsFunc(f.Params, continuesUnlessAborted) {
+			return s.isAbortedIn(f.Body)
+		}
+	}
+	return s.path() == failurePath
+}
+
+// callsHandler reports whether a site of a middleware may call the next handler.
+func (s *Site) callsHandler() bool {
+	return s.hasNote(note.Next) || s.Has(catalog.Handler) || s.Called.Kind == effects.Param
+}
+
+// continuesUnlessAborted reports whether a parameter is the context of Gin or Hertz.
+// These routers run the next handler after a middleware returns.
+func continuesUnlessAborted(p effects.Parameter) bool {
+	return strings.HasSuffix(p.Type, "/gin.Context") || strings.HasSuffix(p.Type, "/app.RequestContext")
+}
+
+// isAbortedIn reports whether the steps abort the request in the block of the site, or earlier in a block around it:
+//
+//	if !authorized { publish(denied); c.Abort(); return }
+func (s *Site) isAbortedIn(steps []effects.Step) bool {
+	for _, step := range steps {
+		if s.isStep(step) {
+			return s.In.aborts(steps, 0)
+		}
+		abortsEarlier := s.In.stepAborts(step, 0) && s.Turn.Has(step.Site) && s.isAmong(steps)
+		if abortsEarlier || anyNestedBlock(step, s.isAbortedIn) {
+			return true
+		}
+	}
+	return false
+}
+
+// isAmong reports whether the site is one of the steps, at any depth.
+func (s *Site) isAmong(steps []effects.Step) bool {
+	return slices.ContainsFunc(steps, func(step effects.Step) bool {
+		return s.isStep(step) || anyNestedBlock(step, s.isAmong)
+	})
+}
+
+// anyNestedBlock reports whether the body or an arm of a step passes a test.
+func anyNestedBlock(step effects.Step, test func([]effects.Step) bool) bool {
+	return test(step.Steps) || slices.ContainsFunc(step.Arms, func(arm effects.Arm) bool { return test(arm.Steps) })
+}
+
+// aborts reports whether one of the function's steps aborts the request, outside of any branch.
+func (f *Func) aborts(steps []effects.Step, depth int) bool {
+	return slices.ContainsFunc(steps, func(step effects.Step) bool { return f.stepAborts(step, depth) })
+}
+
+// stepAborts reports whether a step is a call that aborts the request, itself or in all its targets.
+func (f *Func) stepAborts(step effects.Step, depth int) bool {
+	if step.Op != effects.Do || depth >= maxTraceDepth {
+		return false
+	}
+	call := f.Sites[step.Site]
+	targetAborts := func(t Target) bool { return t.Request.Takes && t.aborts(t.Body, depth+1) }
+	return call.hasNote(note.Abort) || every(call.Targets, targetAborts)
+}

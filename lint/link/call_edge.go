@@ -1,0 +1,152 @@
+package link
+
+import (
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// A callEdge copies the effects of one target to its call site, and restates them for the caller.
+type callEdge struct {
+	*siteUpdate
+	target Target
+
+	inConsumer     bool // the target runs in a goroutine that fetches messages
+	startsConsumer bool // the target starts such a goroutine
+	besideOutbox   bool // the target publishes, and another target of the site writes to an outbox instead
+}
+
+func newCallEdge(u *siteUpdate, t Target) callEdge {
+	isConsumerGoroutine := u.site.How == effects.Go && t.does(catalog.Fetch)
+	return callEdge{
+		siteUpdate:     u,
+		target:         t,
+		inConsumer:     t.Apart || isConsumerGoroutine,
+		startsConsumer: t.startsConsumer(),
+		besideOutbox:   !t.Concrete && t.does(catalog.Publish) && u.site.hasOutboxAlternative(t),
+	}
+}
+
+func (c callEdge) inheritEffects() {
+	for _, inner := range c.target.Effects {
+		switch {
+		case inner.Kind == Call:
+			c.resolveCallback(inner)
+		case inner.Kind == catalog.HandOff && !c.target.isClosure():
+			// A send on a channel counts only in the declaration that contains it.
+		case inner.unknownSQL && inner.SQL.Kind == effects.Param:
+			// The caller's text decides whether the query may write; see bindSQL.
+		default:
+			c.inherit(inner)
+		}
+	}
+}
+
+// inherit adds a copy of the target's effect to the site, unless the site's arguments rule it out.
+func (c callEdge) inherit(inner *Effect) {
+	e := new(*inner)
+	if !c.narrower.bindDispatch(e, c.site, c.target) {
+		return
+	}
+	e.Site, e.Next, e.Arg = c.site, inner, c.target.Arg
+	e.Tx = c.site.toCaller(inner.Tx, c.target)
+	c.setContext(e)
+	c.bindSQL(e)
+	c.bindRow(e)
+	c.refineKind(e)
+	c.limitConfidence(e)
+	if bindHandlerKey(&c.graph.slots, e, c.site, c.target) {
+		c.add(e)
+	}
+}
+
+// setContext records how the site runs the target: in a transaction, a retry, a loop or a consumer.
+func (c callEdge) setContext(e *Effect) {
+	t, inner := c.target, e.Next
+	e.InTx = inner.InTx || t.Tx
+	e.Retried = inner.Retried || t.Retry
+	e.Apart = c.isApart(inner)
+
+	e.loops = max(t.loops, inner.lifetime())
+	if c.site.Has(catalog.HandOff) {
+		e.loops = finite
+	}
+	e.outcome = anyOutcome
+	if t.isCallee() {
+		e.outcome = inner.outcomeOfFunc()
+	}
+	e.element = nil
+	if t.listed {
+		e.element = t.Func
+	}
+}
+
+// isApart reports whether an effect of the target belongs to a goroutine that fetches messages.
+func (c callEdge) isApart(inner *Effect) bool {
+	inStartedConsumer := c.startsConsumer && inner.How == effects.Go
+	return inner.Apart || c.inConsumer || inStartedConsumer
+}
+
+// bindSQL classifies a query whose text is a parameter of the target by the site's argument.
+func (c callEdge) bindSQL(e *Effect) {
+	inner := e.Next
+	if inner.SQL.Kind != effects.Param {
+		return
+	}
+	e.Kind, e.SQL = catalog.Query, effects.Value{}
+	q := sqlQuery{text: c.site.toCaller(inner.SQL, c.target), in: c.site.In, returnsRows: inner.Kind == catalog.Read}
+	if possibleWrite := q.classify(c.graph, e); possibleWrite != nil {
+		c.add(possibleWrite)
+	}
+	if e.IsWrite() && isOutboxName(e.Table) {
+		e.setKindByName(catalog.Outbox)
+	}
+}
+
+// bindRow names the table of a write whose row is a parameter of the target after the type of the site's argument.
+func (c callEdge) bindRow(e *Effect) {
+	s, row := c.site, e.row
+	switch {
+	case row.Kind != effects.Param:
+	case row.Of == s.In.Key: // the target is a closure that captures the caller's parameter
+		e.row.Of = ""
+	case !belongsTo(row, c.target.Func): // a parameter of a function further out
+	case c.target.isCallback() || row.Index >= len(s.Args):
+		e.row = effects.Value{}
+	default:
+		e.row = s.Args[row.Index]
+		if e.row.Type != "" {
+			e.Table, e.tableInferred = tableOfModel(e.row.Type), true
+			e.row = effects.Value{}
+		}
+		if e.IsWrite() && c.graph.decls.isOutboxTable(e.Table) {
+			e.setKindByName(catalog.Outbox)
+		}
+	}
+}
+
+// refineKind recognises the replies and the queue tables that only the caller shows.
+func (c callEdge) refineKind(e *Effect) {
+	isOpenNATSPublish := e.isPublish() && !e.Told && strings.Contains(e.Func, natsPackage)
+	if isOpenNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, 0) {
+		e.setMayPublish(replyReason)
+	}
+	if e.IsWrite() && c.site.isQueueInTable(c.target) {
+		e.Kind = Queue
+	}
+}
+
+// limitConfidence lowers the confidence of an effect if the site may call another function instead.
+func (c callEdge) limitConfidence(e *Effect) {
+	if c.target.Concrete {
+		return
+	}
+	e.Confidence = min(e.Confidence, Medium)
+	if e.Next.isPublish() && c.besideOutbox {
+		e.perUse = c.site.reached[c.target.Func] == certain
+		if !e.perUse {
+			e.Confidence = Low
+		}
+	}
+}

@@ -1,0 +1,134 @@
+package link
+
+import (
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// This file follows function arguments to the code that calls them. A function that calls
+// its parameter has the effect Call, and each caller resolves that effect by its argument:
+//
+//	func inTx(f func() error) error { begin(); f(); commit() } // Call of parameter 0, in a transaction
+//	inTx(save)                                                 // save becomes a target of this site
+
+// A cataloguedCallback is a function argument that a library runs.
+type cataloguedCallback struct {
+	value         effects.Value
+	inTx, retried bool
+}
+
+// cataloguedCallback returns the argument that the site's callee runs, according to the catalogue.
+func (s *Site) cataloguedCallback() (cataloguedCallback, bool) {
+	value, ok := s.Roles[catalog.Func]
+	inTx := s.Has(catalog.RunTx) || s.Has(catalog.BindTx)
+	retried := s.Has(catalog.Retry)
+	runs := inTx || retried || s.Has(catalog.Run)
+	return cataloguedCallback{value: value, inTx: inTx, retried: retried}, ok && runs
+}
+
+// target returns the target for a function that the callback may be. It counts as the first argument.
+func (cb cataloguedCallback) target(f *Func) Target {
+	return Target{Func: f, Concrete: true, Arg: 0, Tx: cb.inTx, Retry: cb.retried, listed: isElement(cb.value)}
+}
+
+// parameterCalls returns a Call, with the other fields of template, for each parameter that a
+// called value may be or be an element of. Lookups in maps are left to handler_map.go.
+func parameterCalls(called effects.Value, template Effect) []*Effect {
+	if called.Kind == effects.Param {
+		template.Kind, template.Callee = Call, called
+		return []*Effect{new(template)}
+	}
+	if called.Kind != effects.Local || isLookup(called) {
+		return nil
+	}
+	template.listed = template.listed || isElement(called)
+	if !template.listed && !isBranchMerge(called) {
+		return nil
+	}
+	var calls []*Effect
+	for _, part := range called.Parts {
+		calls = append(calls, parameterCalls(part, template)...)
+	}
+	return calls
+}
+
+// resolveCallback resolves a Call of the target by the site's arguments.
+func (c callEdge) resolveCallback(call *Effect) {
+	s, t, param := c.site, c.target, call.Callee
+	if !belongsTo(param, t.Func) {
+		c.inheritCapturedCall(call)
+		return
+	}
+	if param.Index >= len(s.Args) || t.isCallback() {
+		return
+	}
+	last := param.Index
+	if call.listed && param.Index == len(t.Params)-1 { // the parameter may be variadic
+		last = len(s.Args) - 1
+	}
+	for arg := param.Index; arg <= last; arg++ {
+		c.forwardCall(call, arg)
+		c.addCallbacks(call, arg)
+	}
+}
+
+// inheritCapturedCall adds a closure's Call of a parameter of an enclosing function.
+func (c callEdge) inheritCapturedCall(call *Effect) {
+	e := *call
+	e.Next, e.Arg = call, c.target.Arg
+	e.InTx = call.InTx || c.target.Tx
+	e.Apart = c.isApart(call)
+	if e.Callee.Of == c.site.In.Key {
+		e.Callee.Of = ""
+	}
+	c.add(&e)
+}
+
+// forwardCall adds a Call to the site if the argument that the target calls is a parameter of the caller.
+func (c callEdge) forwardCall(call *Effect, arg int) {
+	template := Effect{
+		Arg: arg, Next: call, How: call.How, Confidence: call.Confidence,
+		InTx: call.InTx, Retried: call.Retried, Apart: c.isApart(call),
+		loops: call.lifetime(), listed: call.listed,
+	}
+	for _, e := range parameterCalls(c.site.Args[arg], template) {
+		isParamOfTarget := e.Callee.Of != "" && e.Callee.Of == c.target.Key
+		if !isParamOfTarget {
+			c.add(e)
+		}
+	}
+}
+
+// addCallbacks makes targets of the functions in the argument that the target calls.
+func (c callEdge) addCallbacks(call *Effect, arg int) {
+	s := c.site
+	value := s.Args[arg]
+	funcs := c.graph.funcsOf(value, s.In)
+	if listMaker := s.In.definingCall(value); listMaker != nil && call.listed {
+		funcs = c.graph.funcsReturnedBy(listMaker)
+	}
+	for _, wrapped := range wrappedFuncs(c.graph, value, s.In) {
+		t := s.ensureTarget(wrapped.Func, arg)
+		t.loops = max(t.loops, wrapped.loops)
+		funcs = append(funcs, wrapped.Func)
+	}
+	for _, f := range funcs {
+		t := s.ensureTarget(f, arg)
+		t.Tx = t.Tx || call.InTx
+		t.Retry = t.Retry || call.Retried
+		t.Apart = t.Apart || c.isApart(call)
+		t.loops = max(t.loops, call.lifetime())
+		t.listed = t.listed || call.listed || isElement(value)
+	}
+}
+
+// ensureTarget returns the site's target for a function and an argument, and adds it if it is new.
+func (s *Site) ensureTarget(f *Func, arg int) *Target {
+	for i, t := range s.Targets {
+		if t.Func == f && t.Arg == arg {
+			return &s.Targets[i]
+		}
+	}
+	s.Targets = append(s.Targets, Target{Func: f, Concrete: arg != noArg, Arg: arg})
+	return &s.Targets[len(s.Targets)-1]
+}

@@ -1,0 +1,93 @@
+package link
+
+import (
+	"cmp"
+
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// A dispatch is the condition of an effect behind an interface call: the call must run a certain method.
+// The callers of a function decide the condition if the interface is a parameter or a field of the receiver:
+//
+//	func place(p Publisher) { p.Publish(e) } // reaches a broker only for callers that pass a Kafka publisher
+type dispatch struct {
+	call   *Site // nil if the effect has no condition
+	method *Func
+
+	// The interface value is a parameter of the function owner, or a field of its receiver.
+	owner string
+	param int
+	field string // empty for a parameter
+}
+
+// restate returns the condition for a value of a function: the interface itself or, if d names a
+// field, the struct with that field. It returns no condition if the function's callers do not decide the value.
+func (d dispatch) restate(v effects.Value, in *Func) dispatch {
+	if d.field == "" && v.Kind == effects.Field && v.Base != nil {
+		d.field, v = v.Text, *v.Base
+	}
+	decidedBy := effects.Param
+	if d.field != "" {
+		decidedBy = effects.Recv
+	}
+	if v.Kind != decidedBy {
+		return dispatch{}
+	}
+	d.param, d.owner = v.Index, cmp.Or(v.Of, in.Key)
+	return d
+}
+
+// passedAt returns the argument or receiver of a site that decides the condition of its target.
+func (d dispatch) passedAt(s *Site, t Target) (effects.Value, bool) {
+	switch {
+	case d.owner != t.Key || t.isCallback():
+		return effects.Value{}, false
+	case d.field != "":
+		return s.Recv, true
+	case d.param < len(s.Args):
+		return s.Args[d.param], true
+	}
+	return effects.Value{}, false
+}
+
+// bindDispatch checks the condition of a target's effect against the receiver and arguments of a site,
+// and restates the condition for the site's function. It reports whether the effect can happen at the site.
+func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
+	found := n.checkDispatch(e, s, t)
+	if found == absent {
+		return false
+	}
+	if e.perUse && found != certain {
+		e.Confidence, e.perUse = Low, false
+	}
+	choosesMethod := s.Iface != nil && t.isCallee() && len(s.Targets) > 1
+	if e.dispatch.call == nil && choosesMethod {
+		e.dispatch = dispatch{call: s, method: t.Func}.restate(s.Recv, s.In)
+	}
+	return true
+}
+
+// checkDispatch returns how surely a site passes the implementation that an effect needs, and updates the condition.
+func (n *narrower) checkDispatch(e *Effect, s *Site, t Target) presence {
+	d := e.dispatch
+	if d.call == nil {
+		return possible
+	}
+	if d.owner != t.Key && t.isClosure() {
+		return certain // the callers of the enclosing function will decide
+	}
+	passed, ok := d.passedAt(s, t)
+	if !ok {
+		e.dispatch = dispatch{}
+		return possible
+	}
+	e.dispatch = d.restate(passed, s.In)
+	reached := n.reachedMethods(d.call, passed, query{in: s.In, field: d.field})
+	if reached == nil {
+		return possible
+	}
+	if reached[d.method] == certain && len(reached) == 1 {
+		e.perUse = false // every use of this site runs the method
+	}
+	return reached[d.method]
+}

@@ -1,0 +1,148 @@
+package link
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/naming"
+)
+
+// This file gives findings their identity: a subject, a key, and the fingerprints of earlier releases.
+
+// About completes a finding about some effects of the function. It sets the subject
+// and the key, and adds the call chain of each effect. Nil effects are skipped.
+func (f *Func) About(finding evctl.Finding, about ...*Effect) evctl.Finding {
+	finding.Subject = f.Subject()
+	var keys []string
+	for _, e := range about {
+		if e == nil {
+			continue
+		}
+		keys = append(keys, e.findingKey())
+		finding.Related = append(finding.Related, e.Chain()...)
+	}
+	finding.Key = strings.Join(keys, keySeparator)
+	return finding
+}
+
+// keySeparator stands between the effects in the key of a finding.
+const keySeparator = "|"
+
+// findingKey returns the effect's part of a finding's key.
+func (e *Effect) findingKey() string {
+	if e.tableInferred {
+		return e.Sink + " "
+	}
+	return e.Sink + " " + e.Table
+}
+
+// About completes a finding about the meet with the call chains of the write and the publish,
+// and with its fingerprints. The only meet of a function has the fingerprint of the function.
+func (m Meet) About(finding evctl.Finding) evctl.Finding {
+	finding = m.Func.About(finding, m.Write, m.Publish)
+	finding.Path = m.Publish.Sink
+	if m.route.File != "" {
+		finding.Related = append(finding.Related, evctl.Related{Position: m.route, Message: "the route"})
+	}
+	if m.middleware != nil {
+		finding.Key = "behind " + m.middleware.Subject()
+		return finding
+	}
+	byCall := finding
+	byCall.Key = m.callID
+	finding.Site = byCall.ID()
+	finding.FormerIDs = append(finding.FormerIDs, codefacts.Spell(byCall))
+	if m.group.size > 1 {
+		finding.Key = m.callID
+	}
+	m.group.addFormerIDs(&finding, finding.Subject)
+	if m.original != nil {
+		finding.FormerSubjects = []string{m.original.Subject()}
+		m.original.group.addFormerIDs(&finding, m.original.Subject())
+	}
+	return finding
+}
+
+// A meetGroup holds the meets of a function and its closures that one rule reports. Releases up to 0.2
+// made one finding of a group, and identified it by any one write and publish of the group.
+type meetGroup struct {
+	size       int
+	labels     map[string]int  // the number of calls with each label
+	former     []evctl.Finding // each path and key that the group's finding may have had
+	formerKeys map[string]bool
+}
+
+// identify sorts meets by position, and gives each meet its group and the id of its call.
+func identify(meets []Meet) {
+	slices.SortStableFunc(meets, func(a, b Meet) int { return a.Publish.Site.Pos.Compare(b.Publish.Site.Pos) })
+	type groupID struct {
+		declaration string
+		inTx        bool // selects the rule
+	}
+	groups := map[groupID]*meetGroup{}
+	for i := range meets {
+		m := &meets[i]
+		id := groupID{naming.Declaration(m.Key), m.InTx}
+		if groups[id] == nil {
+			groups[id] = &meetGroup{labels: map[string]int{}, formerKeys: map[string]bool{}}
+		}
+		groups[id].add(m)
+	}
+}
+
+func (g *meetGroup) add(m *Meet) {
+	label := m.Publish.Site.label()
+	m.group = g
+	m.callID = fmt.Sprintf("%s %d", label, g.labels[label])
+	g.labels[label]++
+	g.size++
+	g.addFormerKeys(m.Publish)
+	for _, publish := range m.Others {
+		g.addFormerKeys(publish)
+	}
+}
+
+// addFormerKeys records the keys that a finding about a publish had: alone, and with each write of its function.
+func (g *meetGroup) addFormerKeys(publish *Effect) {
+	keys := []string{publish.findingKey()}
+	for _, write := range publish.Site.In.writes() {
+		keys = append(keys, write.findingKey()+keySeparator+publish.findingKey())
+	}
+	for _, key := range keys {
+		if !g.formerKeys[key] {
+			g.formerKeys[key] = true
+			g.former = append(g.former, evctl.Finding{Path: publish.Sink, Key: key})
+		}
+	}
+}
+
+// addFormerIDs gives a finding the fingerprints and paths that the group's finding had under a subject.
+func (g *meetGroup) addFormerIDs(finding *evctl.Finding, subject string) {
+	for _, former := range g.former {
+		former.Rule, former.Subject = finding.Rule, subject
+		finding.FormerIDs = append(finding.FormerIDs, former.ID(), codefacts.Spell(former))
+		if !slices.Contains(finding.FormerPaths, former.Path) {
+			finding.FormerPaths = append(finding.FormerPaths, former.Path)
+		}
+	}
+}
+
+// label names a call by the parts that survive an edit elsewhere: the callee, and the constants and
+// the repository's types among its arguments, such as the topic or the event.
+func (s *Site) label() string {
+	callee := cmp.Or(s.Func, methodName(s.Method))
+	parts := []string{naming.Declaration(callee)} // the number of a closure changes with edits
+	for _, arg := range s.Args {
+		if arg.Kind == effects.Const {
+			parts = append(parts, arg.Text)
+		} else if arg.Type != "" && !startsWithTypeParam(arg.Type) {
+			parts = append(parts, trimImportPath(arg.Type))
+		}
+	}
+	return strings.Join(parts, " ")
+}

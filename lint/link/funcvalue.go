@@ -1,0 +1,115 @@
+package link
+
+import (
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
+)
+
+// This file finds the points-to set of a function value: the functions that the value may hold.
+
+// funcsOf returns the functions that a value of the function in may hold.
+func (g *callGraph) funcsOf(v effects.Value, in *Func) []*Func {
+	switch v.Kind {
+	case effects.FuncRef:
+		return g.funcsNamedBy(v, in)
+	case effects.Field, effects.Global:
+		return g.funcsStoredIn(v.Text, in)
+	case effects.Recv: // of a named function type
+		return g.funcsStoredIn(in.Recv, in)
+	case effects.Local, effects.Unknown:
+		return g.funcsOfParts(v, in)
+	case effects.Result:
+		if call := in.definingCall(v); call != nil {
+			return g.funcsBehindResult(call)
+		}
+	}
+	return nil
+}
+
+// funcsNamedBy returns the function that a reference names, or the implementations of an interface's method value.
+func (g *callGraph) funcsNamedBy(ref effects.Value, in *Func) []*Func {
+	if ref.Iface != nil {
+		iface := *ref.Iface
+		iface.Args = substituteAll(iface.Args, in.Args)
+		return g.methods(iface, substitute(ref.Text, in.Args), in)
+	}
+	var typeArgs []string
+	if inSameDeclaration(ref.Text, in.Key) {
+		typeArgs = in.Args
+	}
+	if f := g.node(ref.Text, typeArgs); f != nil {
+		return []*Func{f}
+	}
+	return nil
+}
+
+// funcsOfParts returns the functions in the parts of a value. Only the parts of a
+// local variable are followed to other variables and to the results of calls.
+func (g *callGraph) funcsOfParts(v effects.Value, in *Func) []*Func {
+	var funcs []*Func
+	for _, part := range v.Parts {
+		call := in.definingCall(part)
+		switch {
+		case part.Kind == effects.FuncRef || isStored(part):
+			funcs = append(funcs, g.funcsOf(part, in)...)
+		case v.Kind != effects.Local:
+		case part.Kind == effects.Local:
+			funcs = append(funcs, g.funcsOf(part, in)...)
+		case call != nil:
+			funcs = append(funcs, g.funcsReturnedBy(call)...)
+		}
+	}
+	return funcs
+}
+
+// funcsStoredIn returns the functions that flow into a slot or a named function type.
+// Queued tasks are left out: a task counts at the call that queues it.
+func (g *callGraph) funcsStoredIn(slot string, in *Func) []*Func {
+	if !g.slots.hasSources(slot) {
+		return nil
+	}
+	queueing := g.slots.queueingSources(slot)
+	var funcs []*Func
+	for _, flow := range g.slots.sources(slot).funcs {
+		if queueing[flow.Into.Name] && g.decls.isTask(flow.Func) {
+			continue
+		}
+		ref := effects.Value{Kind: effects.FuncRef, Text: flow.Func, Iface: flow.From}
+		funcs = append(funcs, g.funcsNamedBy(ref, in)...)
+	}
+	return funcs
+}
+
+// funcsReturnedBy returns the functions that the callees of a site return.
+func (g *callGraph) funcsReturnedBy(call *Site) []*Func {
+	var funcs []*Func
+	for _, t := range call.Targets {
+		if t.isCallee() {
+			funcs = append(funcs, g.funcsStoredIn(valueflow.Result(t.Key), t.Func)...)
+		}
+	}
+	return funcs
+}
+
+// funcsBehindResult returns the functions that may run when the result of a call is called:
+// the returned functions, and the function arguments, which the result may wrap.
+//
+//	h := withLogging(handle) // h runs the closure of withLogging, and handle
+func (g *callGraph) funcsBehindResult(call *Site) []*Func {
+	funcs := g.funcsReturnedBy(call)
+	resolved := len(call.Targets) > 0
+	if resolved && len(funcs) == 0 {
+		return nil
+	}
+	for _, arg := range call.Args {
+		isInnerWrapper := resolved && arg.Kind == effects.Result && arg.Index < call.Index
+		if arg.Kind == effects.FuncRef || isInnerWrapper {
+			funcs = append(funcs, g.funcsOf(arg, call.In)...)
+		}
+	}
+	return funcs
+}
+
+// registeredAt returns the functions that a site passes to a catalogued library as its callback.
+func (g *callGraph) registeredAt(s *Site) []*Func { return g.funcsOf(s.Roles[catalog.Func], s.In) }

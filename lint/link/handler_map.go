@@ -1,0 +1,74 @@
+package link
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// A handlerKey is the condition of an effect behind a map of handlers: the key must select the handler.
+//
+//	handlers["created"] = onCreated
+//	handlers[kind](event) // has the effects of onCreated only if kind is "created"
+type handlerKey struct {
+	key        effects.Value // of the lookup, as a value of the effect's function
+	registered []string      // the constant keys under which the handler is stored
+	mixed      bool          // another handler of the map lacks the effect
+}
+
+// bindHandlerKey checks the condition of a target's effect against the key at a site, and reports
+// whether the effect can happen there. If the key is a parameter, the callers decide.
+// If the key is unknown and the handlers differ, the confidence is low.
+func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
+	var h handlerKey
+	if lookup, ok := findMapLookup(s.Called); ok {
+		h = lookup.condition(slots, e, s, t)
+	} else if e.handler != nil {
+		h = *e.handler
+		h.key = s.toCaller(h.key, t)
+	} else {
+		return true
+	}
+	e.handler = nil
+	switch {
+	case h.key.Kind == effects.Const && len(h.registered) > 0:
+		return slices.Contains(h.registered, h.key.Text)
+	case h.key.Kind == effects.Param && h.key.Of == "":
+		e.handler = &h
+	case h.mixed:
+		e.Confidence = Low
+	}
+	return true
+}
+
+// A mapLookup is the expression m[key].
+type mapLookup struct {
+	slot string // of the map
+	key  effects.Value
+}
+
+// findMapLookup returns the lookup from which a called value comes, directly or through variables.
+func findMapLookup(v effects.Value) (mapLookup, bool) {
+	for v.Kind == effects.Local && len(v.Parts) > 0 {
+		if isLookup(v) && len(v.Parts) == 2 {
+			return mapLookup{slot: v.Parts[0].Text, key: v.Parts[1]}, true
+		}
+		v = v.Parts[0]
+	}
+	return mapLookup{}, false
+}
+
+// condition returns the condition of an effect of the handler t, which the site s looks up and calls.
+func (l mapLookup) condition(slots *slotGraph, e *Effect, s *Site, t Target) handlerKey {
+	h := handlerKey{key: l.key}
+	storedIndirectly := false // through another slot, such as the parameter of a function Register
+	for _, flow := range slots.sources(l.slot).funcs {
+		if flow.Func == t.Key {
+			h.registered = append(h.registered, flow.Into.Args...)
+			storedIndirectly = storedIndirectly || flow.Into.Name != l.slot
+		}
+	}
+	lacksEffect := func(other Target) bool { return !other.does(e.Kind) }
+	h.mixed = storedIndirectly && slices.ContainsFunc(s.Targets, lacksEffect)
+	return h
+}

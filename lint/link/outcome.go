@@ -1,0 +1,109 @@
+package link
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// An outcome says how a function ends whenever it has a certain effect. A higher outcome is a surer failure.
+// In this function, the outcome of the publish is errorResult:
+//
+//	if err != nil {
+//		publish(rejected)
+//		return err
+//	}
+type outcome int8
+
+const (
+	anyOutcome     outcome = iota
+	negativeResult         // it returns false or nil, which may or may not mean a failure
+	refusal                // it returns false or nil, after an error
+	likelyError            // it returns the result of a call that is passed an error, which may be nil
+	errorResult            // it returns an error
+)
+
+// siteOutcomes holds the outcomes of a function after one of its sites.
+type siteOutcomes struct {
+	always       outcome // on all paths from the site
+	afterFailure outcome // on all paths from the site's failure
+}
+
+// outcomeOfFunc returns how the function of a write or a publish ends whenever it has that effect.
+func (e *Effect) outcomeOfFunc() outcome {
+	writesOrPublishes := e.IsWrite() || e.isAnyPublish()
+	if !writesOrPublishes || e.How != effects.Now || e.Apart {
+		return anyOutcome
+	}
+	s := e.Site
+	if s.outcomes == nil {
+		s.outcomes = &siteOutcomes{always: s.outcomeAfter(false), afterFailure: s.outcomeAfter(true)}
+	}
+	if e.outcome < likelyError {
+		return s.outcomes.always
+	}
+	// The effect implies that the site's callee fails.
+	return max(s.outcomes.always, min(e.outcome, s.outcomes.afterFailure))
+}
+
+// outcomeAfter returns the lowest outcome among the paths from the site, or among the paths from its failure.
+func (s *Site) outcomeAfter(failed bool) outcome {
+	lowest, returns := errorResult, false
+	skips := func(arm effects.Arm) bool { return failed && s.succeededIn(arm) }
+	reachesEnd := s.Follow(skips, func(at Passage) bool {
+		if at.Op != effects.Exit || at.Inner {
+			return lowest != anyOutcome
+		}
+		returns = true
+		lowest = min(lowest, s.outcomeOfReturn(at, failed))
+		return false
+	})
+	if reachesEnd || !returns {
+		return anyOutcome
+	}
+	return lowest
+}
+
+// outcomeOfReturn classifies a return statement that follows the site. Failed means that the site has failed.
+func (s *Site) outcomeOfReturn(at Passage, failed bool) outcome {
+	returnsErrorOfSite := failed && !at.Again && slices.Contains(at.Failed, s.Index)
+	switch {
+	case at.Error && (at.Fails || returnsErrorOfSite):
+		return errorResult
+	case at.Error && at.Passes:
+		return likelyError
+	case at.Fails && len(s.Arms) > 0:
+		return refusal
+	case at.Fails && !endsNegatively(s.In.Body):
+		return negativeResult
+	}
+	return anyOutcome
+}
+
+// endsNegatively reports whether the last step of a body returns false, nil or an error.
+func endsNegatively(body []effects.Step) bool { return body[len(body)-1].Fails }
+
+// succeededIn reports whether an arm runs only after a success of the site.
+func (s *Site) succeededIn(arm effects.Arm) bool { return slices.Contains(arm.Succeeded, s.Index) }
+
+// excludes reports whether the effect happens only if its call fails, and the function does
+// not reach a later effect after that failure, within the same iteration.
+func (e *Effect) excludes(later *Effect) bool {
+	if e.outcome < likelyError || !later.Site.Turn.Has(e.Site.Index) {
+		return false
+	}
+	reached := false
+	e.Site.Follow(e.Site.succeededIn, func(at Passage) bool {
+		if at.Again {
+			return false
+		}
+		if later.Site.isStep(at.Step) {
+			reached = true
+		}
+		return true
+	})
+	return !reached
+}
+
+// isStep reports whether a step of the site's function is the site's call.
+func (s *Site) isStep(step effects.Step) bool { return step.Op == effects.Do && step.Site == s.Index }

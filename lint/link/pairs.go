@@ -1,0 +1,107 @@
+package link
+
+import "github.com/evctl/evctl/lint/effects"
+
+// A pairFinder judges the publishes of each function, callees first, and collects the results.
+// It marks each judged publish, so that the callers do not report the same pair again.
+type pairFinder struct {
+	meets    []Meet          // the unsafe pairs
+	verdicts []verdict       // on the other pairs
+	drained  map[string]bool // the tables from which a relay takes rows
+}
+
+// judge judges the publishes of a function whose callees have been judged.
+func (pf *pairFinder) judge(f *Func) {
+	publishes := f.publishes()
+	if f.Library || len(publishes) == 0 {
+		return
+	}
+	drained := f.drainedTables(publishes)
+	for _, table := range drained {
+		pf.drained[table] = true
+	}
+	relay := f.isRelay()
+	var paired []*Effect
+	for _, publish := range publishes {
+		if publish.Told {
+			paired = append(paired, pf.judgeAgain(f, publish, relay)...)
+			continue
+		}
+		p := newPairing(f, publish, relay || publish.relayLike)
+		paired = append(paired, pf.judgeFirst(p, len(drained) > 0)...)
+	}
+	for _, e := range paired { // marked last: within this function, the mark means that a callee reported the effect
+		e.paired = true
+	}
+}
+
+// newPairing returns the pairing for a publish. Relay means that the function is already taken for a relay.
+func newPairing(f *Func, publish *Effect, relay bool) pairing {
+	return pairing{
+		in:        f,
+		publish:   publish,
+		outboxRow: f.outboxRowBefore(publish),
+		relay:     relay || f.savesCursor(publish),
+	}
+}
+
+// judgeFirst judges a publish that no callee has settled, and returns the effects of the reported pairs.
+// Drains means that the function takes rows from an outbox.
+func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
+	f, publish := p.in, p.publish
+	v := p.judge()
+	publish.relayLike = p.relay
+	if f.Dependency { // the publish stays open for the writes of the callers, unless it belongs to a relay
+		publish.pairedInDependency = v.grade >= undecided && v.write != nil
+		publish.Told = p.relay && drains
+		return nil
+	}
+	pf.record(p, v)
+	publish.pairedInDependency = false
+	publish.pairedInGenerated = f.Generated && v.grade == unsafe && v.write != nil
+
+	reportedUnsafe := v.grade == unsafe && !publish.pairedInGenerated
+	reportedPossible := v.grade == undecided && publish.MayPublish()
+	reported := reportedUnsafe || reportedPossible
+	settledAsRelay := p.relay && (v.grade >= safe || drains)
+	publish.Told = reported || settledAsRelay || p.outboxRow != nil
+	if !reported || p.outboxRow != nil || p.relay {
+		return nil
+	}
+	return append(p.unsafeWrites(), publish)
+}
+
+// record stores the first verdict on a publish as a meet, or for an answer.
+func (pf *pairFinder) record(p pairing, v verdict) {
+	publish := p.publish
+	switch {
+	case v.grade == unrelated:
+	case v.grade != unsafe:
+		pf.verdicts = append(pf.verdicts, v)
+	case p.in.Generated && publish.pairedInGenerated: // the generated callee has the meet
+	default:
+		inTx := publish.Site.InTx || publish.InTx
+		pf.meets = append(pf.meets, Meet{
+			Func: p.in, Write: v.write, Publish: publish,
+			InTx:          inTx && publish.How != effects.Later,
+			fromGenerated: publish.pairedInGenerated,
+		})
+	}
+}
+
+// judgeAgain pairs a publish that a callee has reported with the further writes of the caller f.
+// It returns the unsafe writes.
+func (pf *pairFinder) judgeAgain(f *Func, publish *Effect, relay bool) []*Effect {
+	if !publish.paired || f.Dependency {
+		return nil
+	}
+	p := newPairing(f, publish, relay)
+	v := p.complete(p.worstWrite())
+	switch v.grade {
+	case unsafe:
+		pf.meets = append(pf.meets, Meet{Func: f, Write: v.write, Publish: publish, again: true})
+	case undecided:
+		pf.verdicts = append(pf.verdicts, v)
+	}
+	return p.unsafeWrites()
+}

@@ -1,0 +1,188 @@
+package link
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+)
+
+// This file decides on which paths of a function two of its effects both happen.
+
+// Together reports whether two effects of one function come from different calls, and may both
+// happen in one successful run: neither stands in an error branch without the other.
+func Together(a, b *Effect) bool {
+	if a.Site == b.Site {
+		return a.Arg != b.Arg || a.element != b.element
+	}
+	ordered := a.Site.Before.Has(b.Site.Index) || b.Site.Before.Has(a.Site.Index)
+	return ordered && slices.Equal(a.Site.Arms, b.Site.Arms)
+}
+
+// precedes reports whether the effect a runs before b on a successful path, within one iteration.
+func precedes(a, b *Effect) bool {
+	comesFirst := a.Site == b.Site || b.Site.Turn.Has(a.Site.Index)
+	return comesFirst && Together(a, b)
+}
+
+// A pathKind says which runs of a function have both of two effects.
+type pathKind int
+
+const (
+	noPath      pathKind = iota
+	failurePath          // only runs in which some call fails
+	successPath
+)
+
+// pathOf returns the kind of path that has both effects. An effect that a callee has only
+// when it fails counts like an effect in an error branch of the caller.
+func pathOf(a, b *Effect) pathKind {
+	path := pathBySites(a, b)
+	if path != successPath || a.Site == b.Site {
+		return path
+	}
+	return min(a.pathByOutcome(b), b.pathByOutcome(a))
+}
+
+// pathByOutcome returns the kind of path by how the effect's call ends whenever it has the effect.
+func (e *Effect) pathByOutcome(other *Effect) pathKind {
+	comesFirst := other.Site.Turn.Has(e.Site.Index)
+	comesLast := e.Site.Turn.Has(other.Site.Index)
+	excludes := e.excludes(other)
+	mayGuardOther := e.outcome == negativeResult && !e.IsWrite() && comesFirst // if !check() { return }
+	failsAfterOther := e.outcome >= likelyError && comesLast
+	switch {
+	case excludes && e.outcome == errorResult:
+		return noPath
+	case excludes, mayGuardOther, failsAfterOther, e.outcome == refusal:
+		return failurePath
+	}
+	return successPath
+}
+
+// pathBySites returns the kind of path by the positions of the effects' sites. An error branch that goes
+// on to the other effect, as in find-or-create, is a success path unless a write or a publish has failed.
+func pathBySites(a, b *Effect) pathKind {
+	if Together(a, b) {
+		return successPath
+	}
+	if !b.Site.follows(a) {
+		a, b = b, a
+	}
+	first, second := a.Site, b.Site
+	if !second.follows(a) || second.followsRollbackOf(first) {
+		return noPath
+	}
+	rejoins := second.Turn.Has(first.Index) && first.isNestedInArmsOf(second)
+	if rejoins && !first.followsFailedEffect() {
+		return successPath
+	}
+	return failurePath
+}
+
+// isNestedInArmsOf reports whether the site stands in all error branches of another site, and in a further one.
+func (s *Site) isNestedInArmsOf(other *Site) bool {
+	depth := len(other.Arms)
+	return len(s.Arms) > depth && slices.Equal(s.Arms[:depth], other.Arms)
+}
+
+// follows reports whether an effect may have succeeded before the site, within one iteration. That holds also
+// if the site handles the error of the effect's call, but the error may come from a later call.
+func (s *Site) follows(e *Effect) bool {
+	if s.Turn.Has(e.Site.Index) {
+		return true
+	}
+	if !s.failed.Has(e.Site.Index) {
+		return false
+	}
+	failsLater := func(other *Site) bool { return s.failed.Has(other.Index) && other.Turn.Has(e.Site.Index) }
+	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, failsLater)
+}
+
+// outlivesFailure reports whether a callee may return an error after the effect has become final.
+func (e *Effect) outlivesFailure() bool {
+	canRollBack := !e.isAnyPublish()
+	for ; e.Next != nil; e = e.Next {
+		inner := e.Next.Site
+		callee := inner.In
+		isTxCallback := e.InTx && !e.Site.InTx && !e.Next.InTx
+		switch {
+		case canRollBack && isTxCallback: // the callback's error rolls its transaction back
+			return false
+		case canRollBack && inner.InTx:
+			return callee.mayFailAfterCommit()
+		case callee.beforeError.Has(inner.Index) || inner.InLoop:
+			return true
+		}
+	}
+	return false
+}
+
+// mayFailAfterCommit reports whether the function may return an error after a successful commit.
+func (f *Func) mayFailAfterCommit() bool {
+	commits := f.siteEffects(catalog.Commit)
+	return slices.ContainsFunc(commits, func(commit *Effect) bool { return f.beforeError.Has(commit.Site.Index) })
+}
+
+// followsFailedEffect reports whether the failure of a write or a publish leads to the site.
+func (s *Site) followsFailedEffect() bool {
+	writesOrPublishes := func(e *Effect) bool { return e.IsWrite() || e.isPublish() }
+	return slices.ContainsFunc(s.In.Sites, func(other *Site) bool {
+		return s.failed.Has(other.Index) && slices.ContainsFunc(other.Effects, writesOrPublishes)
+	})
+}
+
+// followsRollbackOf reports whether the site runs after the transaction of an earlier site has ended
+// without a commit. A rollback does not undo a publish.
+func (s *Site) followsRollbackOf(earlier *Site) bool {
+	txEnded := earlier.InTx && !s.InTx
+	if !txEnded || slices.ContainsFunc(earlier.Effects, (*Effect).isPublish) {
+		return false
+	}
+	return !slices.ContainsFunc(s.In.siteEffects(catalog.Commit), s.follows)
+}
+
+// path returns failurePath for a site that only handles a failure. A site in an error branch
+// is on a success path if the function goes on from it, and no write or publish has failed.
+func (s *Site) path() pathKind {
+	if len(s.Arms) == 0 {
+		return successPath
+	}
+	goesOn := slices.ContainsFunc(s.In.Sites, func(next *Site) bool {
+		return len(next.Arms) == 0 && next.How != effects.Deferred && next.Turn.Has(s.Index)
+	})
+	if goesOn && !s.followsFailedEffect() {
+		return successPath
+	}
+	return failurePath
+}
+
+// inDifferentElements reports whether two effects come from different elements of a list that a loop calls:
+//
+//	for _, step := range []func(){save, publish} { step() }
+func inDifferentElements(a, b *Effect) bool {
+	s := a.Site
+	if s != b.Site {
+		return false
+	}
+	if a.element != nil && b.element != nil { // the callee has the loop
+		return a.element != b.element && loopsBetween(a, b) != endless
+	}
+	if !s.InLoop || a.inCallback() || b.inCallback() || a.Next == nil {
+		return false
+	}
+	inSameCallee := b.Next != nil && a.Next.Site.In == b.Next.Site.In
+	return !inSameCallee && s.callsElement()
+}
+
+// callsElement reports whether the site calls an element of a list, or a method or field of an element.
+func (s *Site) callsElement() bool {
+	v := s.Called
+	if s.Iface != nil {
+		v = s.Recv
+	}
+	if v.Base != nil {
+		v = *v.Base
+	}
+	return isElement(v)
+}

@@ -1,0 +1,126 @@
+package link
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// A siteUpdate adds to one site the effects that are known so far, from all their sources.
+type siteUpdate struct {
+	*propagator
+	site   *Site
+	known  map[effectKey]bool
+	counts map[effectClass]int
+}
+
+func newSiteUpdate(p *propagator, s *Site) *siteUpdate {
+	u := &siteUpdate{propagator: p, site: s, known: map[effectKey]bool{}, counts: map[effectClass]int{}}
+	for _, e := range s.Effects {
+		u.known[e.key()] = true
+		u.counts[e.class()]++
+	}
+	return u
+}
+
+// add gives the site effects, except for duplicates and effects beyond the limit of their class.
+func (u *siteUpdate) add(found ...*Effect) {
+	s := u.site
+	for _, e := range found {
+		e.Site = s
+		e.InLoop = e.InLoop || s.InLoop
+		if e.How == effects.Now {
+			e.How = s.How
+		}
+		key, class := e.key(), e.class()
+		switch {
+		case u.known[key]:
+		case u.counts[class] < maxPerSite:
+			u.known[key] = true
+			u.counts[class]++
+			s.Effects = append(s.Effects, e)
+		default:
+			s.noteDropped(e)
+		}
+	}
+}
+
+func (u *siteUpdate) run() {
+	s := u.site
+	if kind, ok := u.graph.decls.declaredEffect(s); ok {
+		u.add(s.effectOfCallee(kind, High)) // a directive replaces all analysis of the callee
+		return
+	}
+	if s.trustsCatalogue() {
+		u.add(u.classifier.effectsOf(s)...)
+	}
+	u.add(unfollowedEffects(u.graph, s)...)
+	u.add(s.indirectEffects()...)
+	if s.Called.Kind != effects.Unknown {
+		u.add(parameterCalls(s.Called, Effect{Arg: noArg, Retried: s.isRetried(), Confidence: High})...)
+		u.addWrappedCallees()
+	}
+	if !u.publishesThroughOutbox() {
+		u.addTargetEffects()
+	}
+}
+
+// addTargetEffects adds the effects of the site's callees and callbacks.
+func (u *siteUpdate) addTargetEffects() {
+	for i := 0; i < len(u.site.Targets); i++ { // a callee may add callbacks to the list
+		t := u.site.Targets[i]
+		if t.Library {
+			u.addLibraryEffects(t)
+		} else {
+			newCallEdge(u, t).inheritEffects()
+		}
+	}
+}
+
+// addLibraryEffects adds the effects of a library's method that the site reaches through
+// an interface or a function value.
+func (u *siteUpdate) addLibraryEffects(library Target) {
+	s := u.site
+	if s.isCatalogued() && !s.Shape {
+		return // the catalogue describes the interface itself
+	}
+	for _, e := range u.classifier.effectsOf(s.asDirectCall(library)) {
+		if !library.Concrete {
+			e.Confidence = min(e.Confidence, Medium)
+		}
+		u.add(e)
+	}
+}
+
+// publishesThroughOutbox reports whether the site is a catalogued publish on an interface value that
+// is known to write to an outbox. The other implementations of the interface then do not count.
+func (u *siteUpdate) publishesThroughOutbox() bool {
+	s := u.site
+	return s.Iface != nil && s.Has(catalog.Publish) && !s.reachesOnlyOutboxes() && usesOutboxPublisher(u.graph, s)
+}
+
+// trustsCatalogue reports whether the catalogue's entry applies to the site. The bodies of the callees
+// overrule an entry that matches only the signature, and a publish that reaches only outboxes.
+func (s *Site) trustsCatalogue() bool {
+	if s.Shape && slices.ContainsFunc(s.Targets, Target.isCallee) {
+		return false
+	}
+	return !s.Has(catalog.Publish) || !s.reachesOnlyOutboxes()
+}
+
+// effectOfCallee returns an effect whose sink is the site's callee.
+func (s *Site) effectOfCallee(kind catalog.Effect, confidence Confidence) *Effect {
+	name := s.calleeName()
+	return &Effect{Kind: kind, Sink: name, Func: name, Arg: noArg, Confidence: confidence}
+}
+
+// isRetried reports whether the site's function runs the site again after a failure:
+// in a loop, or by recursion if the function is named for retrying.
+func (s *Site) isRetried() bool {
+	if s.hasNote(note.RetryLoop) {
+		return true
+	}
+	return mentions(s.In.Name, "retry") && s.In.callsItself()
+}

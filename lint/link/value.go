@@ -1,0 +1,109 @@
+package link
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/naming"
+	"github.com/evctl/evctl/lint/internal/valueflow"
+)
+
+// This file holds tests of the abstract values in summaries, and the ways to
+// restate a value for another function.
+
+// maxTraceDepth bounds the calls that are followed to the origin of a value.
+const maxTraceDepth = 4
+
+// isStored reports whether a value is loaded from a field or a package variable. Its text names the slot.
+func isStored(v effects.Value) bool { return v.Kind == effects.Field || v.Kind == effects.Global }
+
+// isOwnResult reports whether a value is the result of a call in its own function, and not in an enclosing function.
+func isOwnResult(v effects.Value) bool { return v.Kind == effects.Result && v.Of == "" }
+
+// isBranchMerge reports whether a value is a variable that differs between branches. Its parts are the alternatives.
+func isBranchMerge(v effects.Value) bool {
+	return v.Kind == effects.Local && naming.IsBranchMerge(v.Text)
+}
+
+// isElement reports whether a value is an element of a list.
+func isElement(v effects.Value) bool {
+	return v.Kind == effects.Local && strings.HasPrefix(v.Text, valueflow.Element)
+}
+
+// isLookup reports whether a value is an element of a map. Its parts are the map and the key.
+func isLookup(v effects.Value) bool { return v.Kind == effects.Local && v.Text == valueflow.Lookup }
+
+// belongsTo reports whether a value that f uses is its own, and not captured from an enclosing function.
+func belongsTo(v effects.Value, f *Func) bool { return v.Of == "" || v.Of == f.Key }
+
+// isMarked reports whether the first part of a value is a marker, such as note.Phone.
+func isMarked(v effects.Value, marker string) bool {
+	return len(v.Parts) > 0 && v.Parts[0].Text == marker
+}
+
+// Role returns the argument of the effect's sink that has a role, as a value of the
+// outermost function of the call chain.
+func (p *Program) Role(e *Effect, role catalog.Role) effects.Value { return e.argument(role) }
+
+func (e *Effect) argument(role catalog.Role) effects.Value {
+	if e.Next == nil {
+		return e.Site.In.handleOrigin(e.Described().Roles[role])
+	}
+	callee := Target{Func: e.Next.Site.In, Arg: e.Arg}
+	return e.Site.toCaller(e.Next.argument(role), callee)
+}
+
+// toCaller restates a value of a target as a value of the site's function.
+// A parameter becomes the site's argument, and the receiver becomes the site's receiver.
+func (s *Site) toCaller(v effects.Value, t Target) effects.Value {
+	if v.Of == s.In.Key { // the target is a closure that captures the value from the caller
+		v.Of = ""
+		return v
+	}
+	if !belongsTo(v, t.Func) {
+		return v
+	}
+	if passed, ok := s.passedFor(v); ok && t.isCallee() {
+		origin := s.In.handleOrigin(passed)
+		origin.Tx = origin.Tx || v.Tx
+		return origin
+	}
+	switch v.Kind {
+	case effects.Param, effects.Result, effects.Recv:
+		v.Of = t.Key
+	}
+	return v
+}
+
+// passedFor returns the value that the site passes for a parameter or the receiver of its callee.
+func (s *Site) passedFor(v effects.Value) (effects.Value, bool) {
+	switch {
+	case v.Kind == effects.Recv:
+		return s.Recv, true
+	case v.Kind == effects.Param && v.Index < len(s.Args):
+		return s.Args[v.Index], true
+	}
+	return effects.Value{}, false
+}
+
+// inOwner restates a value that a closure captures as a value of the enclosing function that owns it.
+// The returned function is nil if the call graph lacks it. Other values are returned with f.
+func (g *callGraph) inOwner(v effects.Value, f *Func) (effects.Value, *Func) {
+	if v.Of != "" && f != nil {
+		f = g.enclosing(v.Of, f)
+	}
+	v.Of = ""
+	return v, f
+}
+
+// everyArgument reports whether f has callers, and all pass an argument at the index that passes the test.
+func (g *callGraph) everyArgument(f *Func, index int, test func(arg effects.Value, caller *Func) bool) bool {
+	return every(g.callers[f], func(s *Site) bool { return index < len(s.Args) && test(s.Args[index], s.In) })
+}
+
+// every reports whether there are items and all of them pass the test.
+func every[T any](items []T, test func(T) bool) bool {
+	return len(items) > 0 && !slices.ContainsFunc(items, func(item T) bool { return !test(item) })
+}
