@@ -1,35 +1,40 @@
 // Package lint is internal to evctl: it checks Go code that writes state and publishes
 // events. The package finds dual writes, publishes inside transactions, and mutating calls
-// without an idempotency key. Call [Run].
+// without an idempotency key. Call [Run]. A clean result is no proof: [Result] counts
+// the code that could not be followed.
 //
-// It loads the code (lint/load), summarises one package at a time what its
-// functions do (lint/effects, by the words of lint/catalog), joins the
-// summaries (lint/link), and asks the rules (lint/rules). A clean result is no
-// proof: [Result] counts what could not be followed.
+// # Phases
 //
-// The analysis has two phases, so that each can be kept and run on its own. Unit: a package is
-// type-checked from source, with what it imports but without their bodies, and summarised: per
-// function its control flow as a tree of sites — calls, with where their arguments come from — and
-// whatever is put into interfaces. A summary is data: no types, no syntax, keyed by names, so it
-// can be cached and read in another process. Link: summaries are joined; interfaces are resolved
-// by what is put into them, generic functions once for each list of type arguments; effects flow
-// from callees to callers in strongly connected groups; a walk over each tree finds what may come
-// before what, on which error path, in which transaction. Rules look at the joined program alone
-// and never at syntax. Each publish site beside a write, and each payment, gets one answer
-// (link.Answer): safe with its reason, unsafe, or undecided. A dependency that imports a
-// catalogued library is summarised like the module's own packages.
+// The first phase works on one package at a time, so that its results can be cached.
+// lint/load type-checks the package, without the function bodies of its imports. lint/effects
+// then summarizes each function, and lint/catalog tells it what the functions of libraries do.
+// A dependency that imports a catalogued library is summarized like the module's own packages.
 //
-// The catalogue describes pavedroad by notes (lint/internal/note), from which lint/internal/paved
-// finds wrapped routes, options and loops. A summary also holds the exact wiring of each function
-// (lint/internal/wiring). lint/internal/cover runs it symbolically to prove that a middleware
-// covers a route, and that a request without the key never reaches the next handler; what it does
-// not follow proves nothing. lint/internal/transaction runs the same wiring to find the
-// transaction of each write.
+// A summary is data without types or syntax, and holds a function in three forms: steps, wiring
+// and lineage. To learn the forms, start with the comment of [github.com/evctl/evctl/lint/effects],
+// which follows one small function through all three.
 //
-// lint/internal/lineage records where the values of a function come from, and lint/internal/trace
-// follows those records across calls. Three analyses ask the tracer: lint/internal/keys about
-// idempotency keys, lint/internal/provenance about arguments (validated, sorted, a constant
-// duration), and lint/internal/payload about the types of payloads, which internal/app/payloads
-// compares with their schemas. Pruning statements and retries leave lint as plain data for the
-// RFC rules (internal/codefacts).
+// The second phase works on the whole program. lint/link joins the summaries into a call graph.
+// An interface resolves to the types that are assigned to it, and a generic function is
+// instantiated for each list of type arguments. Effects propagate from callees to callers.
+// The rules in lint/rules read the linked program, and never syntax. Each publish beside a write,
+// and each payment, gets one link.Answer: safe with a reason, unsafe, or undecided.
+//
+// # Analyses of the three forms
+//
+// Steps: lint/link finds which effect may precede which, on which error path, and in which
+// transaction. lint/internal/paved finds the routes, options and loops of pavedroad,
+// which the catalogue describes by notes (lint/internal/note).
+//
+// Wiring: two abstract interpreters execute this form. lint/internal/cover proves that a middleware
+// covers a route, and that a request without the key never reaches the next handler.
+// lint/internal/transaction finds the transaction of each write. Code that an
+// interpreter does not follow proves nothing.
+//
+// Lineage: lint/internal/trace follows this form across calls, for three analyses.
+// lint/internal/keys asks about idempotency keys. lint/internal/provenance asks whether an argument is
+// validated, sorted or a constant duration. lint/internal/payload asks for the types of payloads,
+// which internal/app/payloads compares with their schemas.
+//
+// Pruning statements and retries leave lint as plain data for the RFC rules (internal/codefacts).
 package lint

@@ -11,11 +11,11 @@ import (
 )
 
 // A wirer translates one declaration into a tree of wiring nodes (package wiring).
+// The wirer handles functions and statements, and leaves expressions to its exprWirer.
 type wirer struct {
-	wiringInput
-	results     *types.Tuple      // of the innermost function
-	elements    map[string]string // within a loop over x with the index i: maps the text x[i] to the loop's variable
-	onErrorPath bool              // the current statement runs only after an error
+	exprWirer
+	results     *types.Tuple // of the innermost function
+	onErrorPath bool         // the current statement runs only after an error
 }
 
 // A wiringInput holds the results of the walk of a declaration that a wirer needs.
@@ -30,7 +30,9 @@ type wiringInput struct {
 }
 
 func newWirer(input wiringInput) *wirer {
-	return &wirer{wiringInput: input, elements: map[string]string{}}
+	w := &wirer{}
+	w.exprWirer = exprWirer{wiringInput: input, elements: map[string]string{}, funcLiteral: w.function}
+	return w
 }
 
 // wire stores the wiring of a function in its summary. A function with a goto gets no wiring.
@@ -110,12 +112,12 @@ func (w *wirer) function(key string, sig *types.Signature, body *ast.BlockStmt) 
 }
 
 // variable names a local variable by the offset of its declaration in the file.
-func (w *wirer) variable(declared token.Pos) string {
+func (w *wiringInput) variable(declared token.Pos) string {
 	return strconv.Itoa(w.pkg.Fset.PositionFor(declared, false).Offset)
 }
 
 // zero returns the zero value of a type.
-func (w *wirer) zero(t types.Type) wiring.Node {
+func (w *wiringInput) zero(t types.Type) wiring.Node {
 	if isStruct(t) {
 		return node(wiring.Struct, w.ownType(t))
 	}

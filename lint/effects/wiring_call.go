@@ -11,7 +11,7 @@ import (
 )
 
 // call translates a call expression, which may also be a conversion or a call of a built-in function.
-func (w *wirer) call(call *ast.CallExpr) wiring.Node {
+func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 	args := w.arguments(call)
 	if w.isType(call.Fun) && len(args) == 1 {
 		return w.conversion(w.typeOf(call.Fun), args[0])
@@ -44,7 +44,7 @@ func (w *wirer) call(call *ast.CallExpr) wiring.Node {
 }
 
 // arguments translates the arguments of a call. In f(list...), the last argument is a Spread.
-func (w *wirer) arguments(call *ast.CallExpr) []wiring.Node {
+func (w *exprWirer) arguments(call *ast.CallExpr) []wiring.Node {
 	args := w.values(call.Args...)
 	if call.Ellipsis.IsValid() {
 		last := len(args) - 1
@@ -56,7 +56,7 @@ func (w *wirer) arguments(call *ast.CallExpr) []wiring.Node {
 }
 
 // calledSelector returns x.F of a call x.F(…), unless F is a field or a variable. Otherwise the result is nil.
-func (w *wirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
+func (w *exprWirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
 	if _, isVar := w.callee(call).(*types.Var); isVar {
 		return nil
 	}
@@ -65,7 +65,7 @@ func (w *wirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
 }
 
 // conversion translates T(x). Only a conversion to a concrete type of the repository gets a node, because T may have methods.
-func (w *wirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
+func (w *exprWirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
 	typeName := w.ownType(t)
 	if typeName == "" || isInterface(t) {
 		return operand
@@ -73,7 +73,7 @@ func (w *wirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
 	return node(wiring.Convert, typeName, operand)
 }
 
-func (w *wirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node {
+func (w *exprWirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node {
 	switch name := nameOf(call.Fun); {
 	case name == "append" && len(args) > 0:
 		args[0] = node(wiring.Spread, "", args[0])
@@ -92,13 +92,13 @@ func (w *wirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node 
 //
 //	c.ShouldBindHeader(&headers)
 //	c.ShouldBindWith(&headers, binding.Header)
-func (w *wirer) bindsKeyHeader(call *ast.CallExpr) bool {
+func (w *exprWirer) bindsKeyHeader(call *ast.CallExpr) bool {
 	bindsHeaders := takesAllHeaders(nameOf(call.Fun)) || slices.ContainsFunc(call.Args, w.isHeaderBinding)
 	return bindsHeaders && slices.ContainsFunc(call.Args, w.hasKeyHeader)
 }
 
 // keyBinding translates a call that bindsKeyHeader has recognised.
-func (w *wirer) keyBinding(call *ast.CallExpr, args []wiring.Node) wiring.Node {
+func (w *exprWirer) keyBinding(call *ast.CallExpr, args []wiring.Node) wiring.Node {
 	target := slices.IndexFunc(call.Args, w.hasKeyHeader)
 	field, tag := w.keyHeader(call.Args[target])
 	n := node(wiring.ReadKey, field, args[target])

@@ -10,11 +10,19 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// An exprWirer translates expressions into wiring nodes.
+type exprWirer struct {
+	wiringInput
+	elements map[string]string // within a loop over x with the index i: maps the text x[i] to the loop's variable
+	// funcLiteral translates a function literal, whose body consists of statements.
+	funcLiteral func(key string, sig *types.Signature, body *ast.BlockStmt) wiring.Node
+}
+
 // maxWiredText bounds the bytes of a string constant in the wiring.
 const maxWiredText = 64
 
 // value translates an expression, and classifies the node by the expression's type.
-func (w *wirer) value(e ast.Expr) wiring.Node {
+func (w *exprWirer) value(e ast.Expr) wiring.Node {
 	t := w.typeOf(e)
 	if results, ok := t.(*types.Tuple); ok && results.Len() > 0 {
 		t = results.At(0).Type()
@@ -32,7 +40,7 @@ func (w *wirer) value(e ast.Expr) wiring.Node {
 }
 
 // values translates expressions whose values are assigned or passed. A struct is copied, unless the struct is new.
-func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
+func (w *exprWirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 	for _, e := range list {
 		n := w.value(e)
 		isNew := n.Op == wiring.Struct || n.Op == wiring.Call
@@ -45,7 +53,7 @@ func (w *wirer) values(list ...ast.Expr) (nodes []wiring.Node) {
 }
 
 // optionalValue is like value, for an expression that may be absent.
-func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
+func (w *exprWirer) optionalValue(e ast.Expr) wiring.Node {
 	if e == nil {
 		return opaqueNode()
 	}
@@ -54,7 +62,7 @@ func (w *wirer) optionalValue(e ast.Expr) wiring.Node {
 
 // expression translates an expression without outer parentheses.
 // A struct and a pointer to the struct have the same node.
-func (w *wirer) expression(e ast.Expr) wiring.Node {
+func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 	switch {
 	case w.constantOf(e) != nil:
 		return w.constant(w.info().Types[e])
@@ -78,7 +86,7 @@ func (w *wirer) expression(e ast.Expr) wiring.Node {
 		return node(wiring.Opaque, wiring.Foreign, w.value(e.Key), w.value(e.Value))
 	case *ast.FuncLit:
 		if sig, ok := w.typeOf(e).(*types.Signature); ok {
-			return w.function(w.literals[e], sig, e.Body)
+			return w.funcLiteral(w.literals[e], sig, e.Body)
 		}
 	case *ast.TypeAssertExpr:
 		return w.value(e.X)
@@ -97,7 +105,7 @@ func (w *wirer) expression(e ast.Expr) wiring.Node {
 }
 
 // opaque translates a construct that has no Op of its own. The direct subexpressions become the operands.
-func (w *wirer) opaque(construct ast.Node) wiring.Node {
+func (w *exprWirer) opaque(construct ast.Node) wiring.Node {
 	var operands []wiring.Node
 	ast.Inspect(construct, func(inner ast.Node) bool {
 		e, isExpr := inner.(ast.Expr)
@@ -111,7 +119,7 @@ func (w *wirer) opaque(construct ast.Node) wiring.Node {
 }
 
 // constant translates a constant. The node keeps a named type, which distinguishes the keys of a context.
-func (w *wirer) constant(c types.TypeAndValue) wiring.Node {
+func (w *exprWirer) constant(c types.TypeAndValue) wiring.Node {
 	n := node(wiring.Text, "")
 	if c.Value.Kind() == constant.String {
 		s := constant.StringVal(c.Value)
@@ -125,7 +133,7 @@ func (w *wirer) constant(c types.TypeAndValue) wiring.Node {
 	return n
 }
 
-func (w *wirer) identifier(id *ast.Ident) wiring.Node {
+func (w *exprWirer) identifier(id *ast.Ident) wiring.Node {
 	switch obj := w.object(id).(type) {
 	case *types.Func:
 		return w.markDriver(obj, node(wiring.Func, obj.Origin().FullName()))
@@ -138,7 +146,7 @@ func (w *wirer) identifier(id *ast.Ident) wiring.Node {
 	return opaqueNode()
 }
 
-func (w *wirer) selector(e *ast.SelectorExpr) wiring.Node {
+func (w *exprWirer) selector(e *ast.SelectorExpr) wiring.Node {
 	sel := w.info().Selections[e]
 	switch {
 	case w.packageOf(e.X) != nil: // pkg.Name
@@ -161,7 +169,7 @@ func (w *wirer) selector(e *ast.SelectorExpr) wiring.Node {
 
 // selectEmbedded makes the embedded fields of a selection explicit: for s.Get, which means s.Router.Get,
 // the result is s.Router with its type. The embedded fields of a library's struct stay implicit.
-func (w *wirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wiring.Node, types.Type) {
+func (w *exprWirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wiring.Node, types.Type) {
 	t := sel.Recv()
 	indexes := sel.Index()
 	for _, i := range indexes[:len(indexes)-1] {
@@ -176,7 +184,7 @@ func (w *wirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wiring.
 	return owner, t
 }
 
-func (w *wirer) unary(e *ast.UnaryExpr) wiring.Node {
+func (w *exprWirer) unary(e *ast.UnaryExpr) wiring.Node {
 	switch {
 	case e.Op == token.AND && isStruct(w.typeOf(e.X)):
 		return w.value(e.X)
@@ -189,7 +197,7 @@ func (w *wirer) unary(e *ast.UnaryExpr) wiring.Node {
 }
 
 // binary translates a binary operation whose left operand is translated already.
-func (w *wirer) binary(left wiring.Node, op token.Token, right ast.Expr) wiring.Node {
+func (w *exprWirer) binary(left wiring.Node, op token.Token, right ast.Expr) wiring.Node {
 	if !w.isNil(right) {
 		return node(wiring.Operator, op.String(), left, w.value(right))
 	}
@@ -200,7 +208,7 @@ func (w *wirer) binary(left wiring.Node, op token.Token, right ast.Expr) wiring.
 	return notNil
 }
 
-func (w *wirer) index(e *ast.IndexExpr) wiring.Node {
+func (w *exprWirer) index(e *ast.IndexExpr) wiring.Node {
 	if loopVariable, ok := w.elements[types.ExprString(e)]; ok {
 		return node(wiring.Var, loopVariable)
 	}
@@ -211,7 +219,7 @@ func (w *wirer) index(e *ast.IndexExpr) wiring.Node {
 }
 
 // isHTTPMethod recognises r.Method and c.Method() for a request r or c.
-func (w *wirer) isHTTPMethod(e ast.Expr) bool {
+func (w *exprWirer) isHTTPMethod(e ast.Expr) bool {
 	if call, ok := e.(*ast.CallExpr); ok && len(call.Args) == 0 {
 		e = call.Fun
 	}
@@ -220,7 +228,7 @@ func (w *wirer) isHTTPMethod(e ast.Expr) bool {
 }
 
 // isNonNilError recognises a new error, such as errors.New("…"), and a sentinel error, such as ErrMissing.
-func (w *wirer) isNonNilError(e ast.Expr) bool {
+func (w *exprWirer) isNonNilError(e ast.Expr) bool {
 	if call, ok := e.(*ast.CallExpr); ok {
 		f, ok := w.callee(call).(*types.Func)
 		if !ok {

@@ -11,7 +11,7 @@ import (
 )
 
 // compositeLiteral translates a composite literal. Only slices and the repository's structs are exact.
-func (w *wirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
+func (w *exprWirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
 	t := w.typeOf(e)
 	switch u := underlying(t).(type) {
 	case *types.Slice:
@@ -25,7 +25,7 @@ func (w *wirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
 }
 
 // structFields returns a Field node for each element of a struct literal.
-func (w *wirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields []wiring.Node) {
+func (w *exprWirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields []wiring.Node) {
 	for i, element := range e.Elts {
 		if keyed, ok := element.(*ast.KeyValueExpr); ok {
 			fields = append(fields, node(wiring.Field, nameOf(keyed.Key), w.values(keyed.Value)...))
@@ -37,7 +37,7 @@ func (w *wirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields []wir
 }
 
 // opaqueLiteral translates a literal of a map, an array or a library's struct. The elements escape.
-func (w *wirer) opaqueLiteral(e *ast.CompositeLit, t types.Type) wiring.Node {
+func (w *exprWirer) opaqueLiteral(e *ast.CompositeLit, t types.Type) wiring.Node {
 	n := w.opaque(e)
 	if isStruct(t) {
 		n.Name = wiring.Foreign

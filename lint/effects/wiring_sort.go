@@ -7,7 +7,7 @@ import (
 )
 
 // sort classifies a type by its role in database transactions.
-func (w *wirer) sort(t types.Type) wiring.Sort {
+func (w *wiringInput) sort(t types.Type) wiring.Sort {
 	if t == nil {
 		return wiring.Any
 	}
@@ -30,7 +30,7 @@ func (w *wirer) sort(t types.Type) wiring.Sort {
 
 // isPool reports whether a type of a database library is a connection pool, such as sql.DB.
 // A type with a Commit method, such as gorm.DB, may also be a transaction, and does not count.
-func (w *wirer) isPool(n *types.Named) bool {
+func (w *wiringInput) isPool(n *types.Named) bool {
 	hasPoolName := n.Obj().Name() == "DB" || n.Obj().Name() == "Pool"
 	if !hasPoolName || isInterface(n) {
 		return false
@@ -40,7 +40,7 @@ func (w *wirer) isPool(n *types.Named) bool {
 }
 
 // markDriver gives the node of a function the sort Driver if a database library declares the function.
-func (w *wirer) markDriver(f *types.Func, n wiring.Node) wiring.Node {
+func (w *wiringInput) markDriver(f *types.Func, n wiring.Node) wiring.Node {
 	if w.libs.drivers[pkgPath(f)] {
 		n.Sort = wiring.Driver
 	}

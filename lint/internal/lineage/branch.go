@@ -60,17 +60,17 @@ type emptinessTest struct {
 }
 
 // emptinessTest recognises the test in a condition. Of a && b and a || b, only b counts.
-func (b *builder) emptinessTest(condition ast.Expr) emptinessTest {
+func (s *Source) emptinessTest(condition ast.Expr) emptinessTest {
 	e, ok := ast.Unparen(condition).(*ast.BinaryExpr)
 	if !ok {
 		return emptinessTest{}
 	}
 	if e.Op == token.LAND || e.Op == token.LOR {
-		return b.emptinessTest(e.Y)
+		return s.emptinessTest(e.Y)
 	}
-	right := b.Info.Types[e.Y]
+	right := s.Info.Types[e.Y]
 	rightIs := func(literal string) bool { return right.Value != nil && right.Value.String() == literal }
-	if measured := b.lenArgument(e.X); measured != nil && rightIs("0") {
+	if measured := s.lenArgument(e.X); measured != nil && rightIs("0") {
 		return emptinessTest{subject: measured, trueIfEmpty: e.Op == token.EQL}
 	}
 	if right.IsNil() || rightIs(`""`) {
@@ -80,9 +80,9 @@ func (b *builder) emptinessTest(condition ast.Expr) emptinessTest {
 }
 
 // lenArgument returns x of the expression len(x), or nil.
-func (b *builder) lenArgument(e ast.Expr) ast.Expr {
+func (s *Source) lenArgument(e ast.Expr) ast.Expr {
 	call, ok := e.(*ast.CallExpr)
-	if ok && len(call.Args) == 1 && b.object(call.Fun) == types.Universe.Lookup("len") {
+	if ok && len(call.Args) == 1 && s.object(call.Fun) == types.Universe.Lookup("len") {
 		return call.Args[0]
 	}
 	return nil

@@ -17,11 +17,11 @@ type callSite struct {
 	library  bool              // a library declares fn
 }
 
-func (b *builder) newCallSite(e *ast.CallExpr, fun ast.Expr) *callSite {
-	callee := b.object(fun)
+func (s *Source) newCallSite(e *ast.CallExpr, fun ast.Expr) *callSite {
+	callee := s.object(fun)
 	c := &callSite{expr: e, fun: fun, resolved: callee != nil, operands: append([]ast.Expr{fun}, e.Args...)}
 	c.fn, _ = callee.(*types.Func)
-	c.library = c.fn != nil && b.inLibrary(c.fn)
+	c.library = c.fn != nil && s.inLibrary(c.fn)
 	if selector, ok := fun.(*ast.SelectorExpr); ok && (c.fn != nil || !c.resolved) {
 		c.selector = selector
 		c.operands[0] = selector.X
@@ -163,7 +163,7 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 }
 
 // hasRole reports whether an expression names a field that has a role for events.
-func (b *builder) hasRole(e ast.Expr) bool {
-	field := b.object(e)
-	return b.Types != nil && field != nil && b.Types.FieldRole(field) != ""
+func (s *Source) hasRole(e ast.Expr) bool {
+	field := s.object(e)
+	return s.Types != nil && field != nil && s.Types.FieldRole(field) != ""
 }

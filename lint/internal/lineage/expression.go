@@ -128,7 +128,7 @@ func (b *builder) binary(e *ast.BinaryExpr) int {
 }
 
 // operatorForm returns the form of the Mix for a binary operator whose result has the given type.
-func (b *builder) operatorForm(op token.Token, result types.Type) Form {
+func (s *Source) operatorForm(op token.Token, result types.Type) Form {
 	switch op {
 	case token.LSS, token.GTR, token.LEQ, token.GEQ:
 		return Ordered
@@ -136,7 +136,7 @@ func (b *builder) operatorForm(op token.Token, result types.Type) Form {
 		if isString(result) {
 			return Concat
 		}
-		if b.holdsOf(result) == Scalar {
+		if s.holdsOf(result) == Scalar {
 			return Sum
 		}
 	}
@@ -169,14 +169,14 @@ func (b *builder) selector(e *ast.SelectorExpr) int {
 
 // isRequestTarget recognises a field or method such as r.Method, r.URL.Path or c.FullPath().
 // Many different requests share that value.
-func (b *builder) isRequestTarget(e *ast.SelectorExpr) bool {
-	if url, ok := e.X.(*ast.SelectorExpr); ok && url.Sel.Name == "URL" && isNamed(b.Info.TypeOf(url.X), "net/http", "Request") {
+func (s *Source) isRequestTarget(e *ast.SelectorExpr) bool {
+	if url, ok := e.X.(*ast.SelectorExpr); ok && url.Sel.Name == "URL" && isNamed(s.Info.TypeOf(url.X), "net/http", "Request") {
 		return e.Sel.Name != "Query" && e.Sel.Name != "RawQuery"
 	}
 	switch e.Sel.Name {
 	case "Method", "Host", "Proto", "RequestURI", "Pattern", "Path", "FullPath", "OriginalURL":
-		owner := named(b.Info.TypeOf(e.X))
-		return owner != nil && b.inLibrary(owner.Obj()) && slices.Contains([]string{"Request", "Context", "Ctx"}, owner.Obj().Name())
+		owner := named(s.Info.TypeOf(e.X))
+		return owner != nil && s.inLibrary(owner.Obj()) && slices.Contains([]string{"Request", "Context", "Ctx"}, owner.Obj().Name())
 	}
 	return false
 }

@@ -150,11 +150,11 @@ func (b *builder) returnsError(s *ast.ReturnStmt) bool {
 }
 
 // isNewError recognises errors.New(…), fmt.Errorf(…), and a sentinel error such as ErrMissing.
-func (b *builder) isNewError(e ast.Expr) bool {
+func (s *Source) isNewError(e ast.Expr) bool {
 	if call, ok := e.(*ast.CallExpr); ok {
 		e = call.Fun
 	}
-	obj := b.object(e)
+	obj := s.object(e)
 	if obj == nil || obj.Pkg() == nil {
 		return false
 	}

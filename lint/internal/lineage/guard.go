@@ -33,8 +33,8 @@ func (b *builder) guarded(guards []guard, walk func()) {
 }
 
 // equals returns the guard that a node equals an expression, or nil if the expression is no string constant.
-func (b *builder) equals(node int, e ast.Expr) []guard {
-	if text, ok := b.constant(e); ok && isString(b.Info.TypeOf(e)) {
+func (s *Source) equals(node int, e ast.Expr) []guard {
+	if text, ok := s.constant(e); ok && isString(s.Info.TypeOf(e)) {
 		return []guard{{node, []string{text}}}
 	}
 	return nil

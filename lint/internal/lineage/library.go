@@ -46,11 +46,11 @@ func (b *builder) markPrintedAddresses(c *callSite, inputs []int) {
 
 // printsAddress reports whether an argument makes package fmt print an address: a format with
 // the verb %p, a channel, a function, or a pointer to a string or number.
-func (b *builder) printsAddress(arg ast.Expr) bool {
-	if format, ok := b.constant(arg); ok {
+func (s *Source) printsAddress(arg ast.Expr) bool {
+	if format, ok := s.constant(arg); ok {
 		return hasPointerVerb(format)
 	}
-	t := b.Info.TypeOf(arg)
+	t := s.Info.TypeOf(arg)
 	if t == nil {
 		return false
 	}

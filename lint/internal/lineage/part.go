@@ -87,19 +87,19 @@ func lookupField(owner types.Type, name string) (field *types.Var, tag string) {
 }
 
 // fieldNode returns a Field or a Part, still without inputs, for a field of a struct.
-func (b *builder) fieldNode(op Op, owner types.Type, field types.Object, at token.Pos) Node {
+func (s *Source) fieldNode(op Op, owner types.Type, field types.Object, at token.Pos) Node {
 	n := Node{Op: op, Text: field.Name()}
-	if t := named(owner); t != nil && b.isOwn(field) {
+	if t := named(owner); t != nil && s.isOwn(field) {
 		n.Key = TypeKey(t)
 	}
 	if n.Key != "" && embeddedStruct(field) != nil {
 		n.Index = int(Embedded)
 	}
-	if b.Types != nil {
-		n.Role = b.Types.FieldRole(field)
+	if s.Types != nil {
+		n.Role = s.Types.FieldRole(field)
 	}
 	if n.Role != "" {
-		n.Start = b.place(at)
+		n.Start = s.place(at)
 	}
 	return n
 }

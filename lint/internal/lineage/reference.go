@@ -24,9 +24,9 @@ func newReferences() references {
 }
 
 // declaredReference returns the variable that an expression declares, if the variable has a reference type. Otherwise it returns nil.
-func (b *builder) declaredReference(e ast.Expr) types.Object {
+func (s *Source) declaredReference(e ast.Expr) types.Object {
 	id, _ := e.(*ast.Ident)
-	if v := b.Info.Defs[id]; v != nil && isReference(v.Type()) {
+	if v := s.Info.Defs[id]; v != nil && isReference(v.Type()) {
 		return v
 	}
 	return nil
@@ -76,12 +76,12 @@ func (b *builder) referent(e ast.Expr) ast.Expr {
 }
 
 // returnsKeyCarrier recognises p.GetParams() and r.Header(), which return the part of their receiver that takes a key.
-func (b *builder) returnsKeyCarrier(e *ast.CallExpr) bool {
-	f, ok := b.object(e.Fun).(*types.Func)
+func (s *Source) returnsKeyCarrier(e *ast.CallExpr) bool {
+	f, ok := s.object(e.Fun).(*types.Func)
 	if !ok || f.Pkg() == nil || len(e.Args) > 0 {
 		return false
 	}
-	hasSummary := b.isOwn(f) && !isAbstract(f)
+	hasSummary := s.isOwn(f) && !isAbstract(f)
 	if hasSummary || isProtoMethod(f) {
 		return false
 	}
@@ -89,6 +89,6 @@ func (b *builder) returnsKeyCarrier(e *ast.CallExpr) bool {
 	if !getsParams && f.Name() != "Header" {
 		return false
 	}
-	result := b.Info.TypeOf(e)
-	return isReference(result) && b.holdsOf(result) == Carrier
+	result := s.Info.TypeOf(e)
+	return isReference(result) && s.holdsOf(result) == Carrier
 }

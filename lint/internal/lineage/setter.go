@@ -109,10 +109,10 @@ func (b *builder) changedReceiver(c *callSite) ast.Expr {
 }
 
 // chainedReceiver returns x of a call x.M(…) whose result has the type of x, or nil.
-func (b *builder) chainedReceiver(call *ast.CallExpr) ast.Expr {
+func (s *Source) chainedReceiver(call *ast.CallExpr) ast.Expr {
 	selector, ok := call.Fun.(*ast.SelectorExpr)
-	result := b.Info.TypeOf(call)
-	if ok && result != nil && types.Identical(b.Info.TypeOf(selector.X), result) {
+	result := s.Info.TypeOf(call)
+	if ok && result != nil && types.Identical(s.Info.TypeOf(selector.X), result) {
 		return selector.X
 	}
 	return nil
@@ -139,9 +139,9 @@ func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
 }
 
 // isKeyCarrier reports whether a type, or the element of a slice type, is a [Carrier].
-func (b *builder) isKeyCarrier(t types.Type) bool {
+func (s *Source) isKeyCarrier(t types.Type) bool {
 	if slice, ok := underlying(t).(*types.Slice); ok {
 		t = slice.Elem()
 	}
-	return b.holdsOf(t) == Carrier
+	return s.holdsOf(t) == Carrier
 }
