@@ -57,7 +57,7 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 	implementations := n.graph.implementations[methodID{call.ifaceInstance().String(), call.methodInstance()}]
 	decorators := n.graph.decls.skippedDecorators(call.Iface.Name, call.Method, call.In)
 	reached := map[*Func]presence{}
-	for name, alone := range types {
+	for name, definite := range types {
 		if slices.Contains(decorators, name) {
 			return nil // the call skips this decorator, and the type behind it is unknown
 		}
@@ -65,7 +65,7 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 		for _, impl := range implementations {
 			if impl.dynamicType == name {
 				implemented = true
-				reached[impl.Func] = max(reached[impl.Func], impl.presence(alone))
+				reached[impl.Func] = max(reached[impl.Func], impl.presence(definite))
 			}
 		}
 		if !implemented && !n.isTestDouble(name) {
@@ -78,11 +78,11 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 	return reached
 }
 
-// presence says how surely a value of the dynamic type runs the implementation. Alone means that
+// presence says how surely a value of the dynamic type runs the implementation. Definite means that
 // some use has no other type. A method from an embedded field is never certain.
-func (impl implementation) presence(alone bool) presence {
+func (impl implementation) presence(definite bool) presence {
 	isOwnMethod := impl.Recv == impl.dynamicType || impl.Library
-	if alone && isOwnMethod {
+	if definite && isOwnMethod {
 		return certain
 	}
 	return possible
