@@ -31,6 +31,7 @@ type guardRecorder struct {
 	*source
 	body   *bodyBuilder
 	decl   *ast.FuncDecl // nil in an initializer
+	panics panicRecorder
 	guards []guard
 }
 
@@ -40,6 +41,7 @@ func (r *guardRecorder) under(cond ast.Expr, result bool, walk func()) {
 	walk()
 	if from < r.body.nextSite() {
 		r.add(cond, result, from)
+		r.panics.mark(cond, result, from)
 	}
 }
 

@@ -60,7 +60,8 @@ func newWalker(s *summarizer, decl *declaration, fn *Func, sig *types.Signature)
 
 	w.body = &bodyBuilder{fn: fn, pkg: s.out}
 	w.flows = &flowRecorder{source: src, table: s.table, out: s.out, body: w.body, fn: fn, results: s.results}
-	w.guards = &guardRecorder{source: src, body: w.body, decl: decl.syntax}
+	panics := panicRecorder{source: src, errors: w.errors, fn: fn, decl: decl.syntax}
+	w.guards = &guardRecorder{source: src, body: w.body, decl: decl.syntax, panics: panics}
 	w.channels = channelRecorder{source: src, body: w.body, flows: w.flows}
 	w.keys = keyRecorder{source: src, libs: s.libs, body: w.body}
 	w.paved = pavedRecorder{source: src, libs: s.libs, body: w.body, keys: w.keys}

@@ -30,7 +30,7 @@ type effectKey struct {
 
 	loops                           lifetime
 	outcome                         outcome
-	low, inTx, retried              bool
+	low, inTx, retried, afterPanic  bool
 	told, paired, pairedInGenerated bool
 }
 
@@ -40,7 +40,7 @@ func (e *Effect) key() effectKey {
 		txKind: e.Tx.Kind, txIndex: e.Tx.Index, txOf: e.Tx.Of, txText: e.Tx.Text,
 		calleeOf: e.Callee.Of, callee: e.Callee.Index, sql: e.SQL.Index, row: -1,
 		loops: e.loops, outcome: e.outcome, low: e.Confidence == Low, inTx: e.InTx, retried: e.Retried,
-		told: e.Told, paired: e.paired, pairedInGenerated: e.pairedInGenerated,
+		told: e.Told, paired: e.paired, pairedInGenerated: e.pairedInGenerated, afterPanic: e.followsPanic(),
 	}
 	if e.accessesKey() {
 		k.keyName = e.keyName()

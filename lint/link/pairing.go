@@ -60,10 +60,10 @@ func (p pairing) complete(v verdict) verdict {
 }
 
 // publishesBeforeCommit reports whether the publish runs in a transaction that no callee has judged.
-// A queued task does not count: it runs after the commit.
+// A queued task does not count: it runs after the commit. Nor does a publish after a panic.
 func (p pairing) publishesBeforeCommit() bool {
 	publish := p.publish
-	if publish.How == effects.Later || publish.Apart {
+	if publish.How == effects.Later || publish.Apart || publish.followsPanic() {
 		return false
 	}
 	inTxOfCallee := publish.Next != nil && publish.Next.InTx
@@ -90,7 +90,7 @@ func (p pairing) judgeTransaction() verdict {
 // judgeWrite judges the publish beside one write. It first decides whether the two happen together.
 func (p pairing) judgeWrite(write *Effect) verdict {
 	publish := p.publish
-	path := pathOf(write, publish)
+	path := min(pathOf(write, publish), pathByPanic(write, publish))
 	inSameCall := write.Site == publish.Site && write.Arg == publish.Arg
 	sameUnknownCallee := write.MayWrite() && publish.MayPublish() && write.Sink == publish.Sink
 	switch {

@@ -2,15 +2,12 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
-// DualWrite is a write of state and a publish that no outbox joins.
+// DualWrite reports a write of state and a publish that no outbox joins.
 var DualWrite = evctl.Rule{
 	ID:       "lint/dual-write",
 	Severity: evctl.Error,
@@ -28,7 +25,8 @@ provides the table, the insert and the relay.
 Alternatively, derive the events from the table with change data capture.
 
 Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
-through interfaces and closures. A caller that adds a write of its own to such a function has a finding too.
+through interfaces and closures. A caller that adds a write of its own to such a function has a finding too,
+except in Java and Kotlin.
 
 A broadcast over Redis Pub/Sub is a warning: Redis stores no such message, so its loss is often accepted.
 A pair in generated code, such as an ent mutation with a hook, is reported at the calls of that code.
@@ -53,6 +51,7 @@ writes, the worst verdict counts. An undecided publish is reported as ` + "`lint
 | The write goes to a catalogued cache or search index, or the transaction is read-only. | safe |
 | Only a name suggests that the code is a relay, an outbox, a cache, an inbox, a rate limit or a counter. | undecided |
 | One step handles the failure of a third call, or an error that a function returns after its write. The other step runs too. | undecided |
+| One step runs only after ` + "`recover`" + ` has stopped a panic, such as a deferred alert. | undecided |
 | A helper takes one step only when it fails. The helper runs after the other step, or reports its failure with ` + "`false`" + ` or ` + "`nil`" + `. | undecided |
 | A helper takes one step only when it fails, and returns what another function makes of the error, as in ` + "`return h.reject(err)`" + `. | undecided |
 | One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |
@@ -165,21 +164,21 @@ is undecided beside a write.`,
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, m := range p.Meets() {
-		if m.InTx {
+		if m.InTx { // see PublishInTx
 			continue
 		}
 		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			m.Name, m.Write.Object(), m.Write.Sink, m.Publish.Sink)
 		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
-		if isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, func(e *link.Effect) bool { return !isBroadcast(e) }) {
+		if onlyBroadcasts(m) {
 			f.Severity = evctl.Warning
 		}
 		report(m.About(f), m.Confidence())
 	}
 }
 
-// isBroadcast reports whether a publish reaches only those who listen at that moment.
-func isBroadcast(e *link.Effect) bool {
-	at := e.Described()
-	return e.Kind == catalog.Publish && (at.Notes[note.Durable] == "no" || strings.HasSuffix(strings.ToUpper(at.Roles[catalog.Command].Text), "PUBLISH"))
+// onlyBroadcasts reports whether every publish of a pair's call is a broadcast, whose loss is often accepted.
+func onlyBroadcasts(m link.Meet) bool {
+	isDurable := func(publish *link.Effect) bool { return !isBroadcast(publish) }
+	return isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, isDurable)
 }

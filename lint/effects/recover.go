@@ -1,0 +1,130 @@
+package effects
+
+// This file finds the call sites that run only after a panic.
+
+import (
+	"go/ast"
+	"go/token"
+	"go/types"
+
+	"github.com/evctl/evctl/lint/internal/note"
+)
+
+// A panicRecorder marks the call sites whose path condition requires a panic:
+//
+//	if cause := recover(); cause != nil { alert() }
+type panicRecorder struct {
+	*source
+	errors *errorTracker
+	fn     *Func
+	decl   *ast.FuncDecl // nil in an initializer
+}
+
+// mark marks the sites from an index on, if the outcome of their condition requires a panic.
+func (r panicRecorder) mark(cond ast.Expr, holds bool, from int) {
+	if !r.requiresPanic(cond, holds) {
+		return
+	}
+	for i := from; i < len(r.fn.Sites); i++ {
+		r.fn.Sites[i].setNote(note.AfterPanic, "yes")
+	}
+}
+
+// requiresPanic reports whether a condition has an outcome only after a panic.
+// An error may be the alternative to the panic, as in cause != nil || err != nil.
+func (r panicRecorder) requiresPanic(cond ast.Expr, holds bool) bool {
+	switch e := ast.Unparen(cond).(type) {
+	case *ast.Ident: // _, ok := recover().(error)
+		return holds && r.isRecovered(e)
+	case *ast.UnaryExpr:
+		return e.Op == token.NOT && r.requiresPanic(e.X, !holds)
+	case *ast.BinaryExpr:
+		if e.Op == token.LAND || e.Op == token.LOR {
+			return r.operandsRequirePanic(e, holds)
+		}
+		differs := holds == (e.Op == token.NEQ)
+		return differs && (r.isRecoveredAndNil(e.X, e.Y) || r.isRecoveredAndNil(e.Y, e.X))
+	}
+	return false
+}
+
+// operandsRequirePanic is requiresPanic for && and ||.
+func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, holds bool) bool {
+	left, right := r.requiresPanic(e.X, holds), r.requiresPanic(e.Y, holds)
+	bothHaveOutcome := holds == (e.Op == token.LAND)
+	switch {
+	case bothHaveOutcome:
+		return left || right
+	case left:
+		return right || r.requiresError(e.Y, holds)
+	}
+	return right && r.requiresError(e.X, holds)
+}
+
+// requiresError reports whether a condition has an outcome only after an error.
+func (r panicRecorder) requiresError(cond ast.Expr, holds bool) bool {
+	ifTrue, ifFalse := r.errors.condition(cond)
+	if holds {
+		return ifTrue.failed
+	}
+	return ifFalse.failed
+}
+
+func (r panicRecorder) isRecoveredAndNil(value, other ast.Expr) bool {
+	return r.isNil(other) && r.isRecovered(value)
+}
+
+// isRecovered reports whether an expression is a call of recover, a type assertion on such a call,
+// or a local variable that is assigned nothing else.
+func (r panicRecorder) isRecovered(e ast.Expr) bool {
+	id, isIdent := ast.Unparen(e).(*ast.Ident)
+	if !isIdent {
+		return r.callsRecover(e)
+	}
+	variable, isVariable := r.object(id).(*types.Var)
+	if !isVariable || variable.Kind() != types.LocalVar || r.decl == nil {
+		return false
+	}
+	recovered := false
+	for n := range ast.Preorder(r.decl) {
+		value := r.assignedValue(n, variable)
+		if value == nil {
+			continue
+		}
+		if !r.callsRecover(value) {
+			return false
+		}
+		recovered = true
+	}
+	return recovered
+}
+
+// assignedValue returns the expression that a node assigns to a variable, or nil.
+func (r panicRecorder) assignedValue(n ast.Node, variable *types.Var) ast.Expr {
+	switch n := n.(type) {
+	case *ast.AssignStmt:
+		for i, target := range n.Lhs {
+			if id, ok := target.(*ast.Ident); ok && r.object(id) == variable {
+				return n.Rhs[min(i, len(n.Rhs)-1)]
+			}
+		}
+	case *ast.ValueSpec:
+		for i, id := range n.Names {
+			if len(n.Values) > 0 && r.object(id) == variable {
+				return n.Values[min(i, len(n.Values)-1)]
+			}
+		}
+	}
+	return nil
+}
+
+// callsRecover reports whether an expression is recover() or recover().(T).
+func (r panicRecorder) callsRecover(e ast.Expr) bool {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.TypeAssertExpr:
+		return r.callsRecover(e.X)
+	case *ast.CallExpr:
+		return r.callee(e) == types.Universe.Lookup("recover")
+	}
+	return false
+}

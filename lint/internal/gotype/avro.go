@@ -1,0 +1,39 @@
+package gotype
+
+import (
+	"go/types"
+	"reflect"
+	"slices"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
+)
+
+// An AvroType pairs the two shapes of a struct with avro tags.
+type AvroType struct {
+	JSON int // an index of Table.Shapes
+	Avro int // an index of Table.AvroShapes
+}
+
+// addAvro records the Avro shape of a type that has avro tags. The type's JSON shape has the index.
+func (d *Describer) addAvro(t types.Type, index int) {
+	if !hasAvroTags(t) {
+		return
+	}
+	pair := AvroType{JSON: index, Avro: d.avro.shape(t)}
+	if !slices.Contains(d.avroTypes, pair) {
+		d.avroTypes = append(d.avroTypes, pair)
+	}
+}
+
+func hasAvroTags(t types.Type) bool {
+	fields, ok := lineage.Deref(t).Underlying().(*types.Struct)
+	if !ok {
+		return false
+	}
+	for i := range fields.NumFields() {
+		if reflect.StructTag(fields.Tag(i)).Get(avroTag) != "" {
+			return true
+		}
+	}
+	return false
+}
