@@ -33,7 +33,7 @@ envelope: {version: 2, max-bytes: 1000, events: ["testdata/events/*.ndjson"]}
 kafka:
   tls: {enabled: true, ca: ca.pem, cert: /run/secrets/cert.pem, key: /run/secrets/key.pem}
   sasl: {mechanism: oauthbearer, token-file: token, extensions: {logicalCluster: lkc-1}}
-lint: {packages: [./cmd/...], min-confidence: high, sinks: [{match: acme.Publish}, {match: (*acme.Store).Put, effect: write, args: {tx: recv, value: 1}}]}
+lint: {packages: [./cmd/...], min-confidence: high, proof-steps: 900000, sinks: [{match: acme.Publish}, {match: (*acme.Store).Put, effect: write, args: {tx: recv, value: 1}}]}
 contracts: [contract.yaml]
 consumers: [consumers]
 org: {topics: t.yaml, calendar: c.yaml, regions: [eu], quarantine: q.yaml, adopted: 2026-10-01, approvers: ["@platform"], replay: r.yaml, replay-requests: [r.json]}
@@ -61,7 +61,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 			TLS:  KafkaTLS{true, "services/orders/ca.pem", "/run/secrets/cert.pem", "/run/secrets/key.pem"},
 			SASL: SASL{Mechanism: "oauthbearer", TokenFile: "services/orders/token", Extensions: map[string]string{"logicalCluster": "lkc-1"}},
 		},
-		Lint: Lint{Packages: []string{"./cmd/..."}, MinConfidence: "high", Sinks: []catalog.Sink{
+		Lint: Lint{Packages: []string{"./cmd/..."}, MinConfidence: "high", ProofSteps: 900000, Sinks: []catalog.Sink{
 			{Match: "acme.Publish"},
 			{Match: "(*acme.Store).Put", Effect: "write", Args: map[catalog.Role]catalog.Argument{catalog.Tx: catalog.Receiver, catalog.Value: 1}},
 		}},

@@ -102,7 +102,7 @@ func TestSchemaTellsTheDefaults(t *testing.T) {
 		"semantics/protobuf": string(c.Semantics.Protobuf), "envelope/max-bytes": float64(c.Envelope.MaxBytes),
 		"lint/packages": []any{"./..."}, "lint/min-confidence": c.Lint.MinConfidence, "contracts": []any{c.Contracts[0]},
 		"exceptions/file": c.Exceptions.File, "exceptions/same-change": c.Exceptions.SameChange, "fail-on": c.FailOn.String(),
-		"asyncapi/messages": c.AsyncAPI.Messages, "": c.Compatibility.String(),
+		"asyncapi/messages": c.AsyncAPI.Messages, "lint/proof-steps": float64(c.Lint.ProofSteps), "": c.Compatibility.String(),
 	} {
 		node := schema
 		for key := range strings.SplitSeq(path, "/") {
