@@ -13,7 +13,7 @@ import (
 //go:embed data
 var data embed.FS
 
-// A Catalog finds what a function does.
+// A Catalog maps the functions and fields of libraries to their effects.
 type Catalog struct {
 	functions  index
 	fields     index
@@ -24,7 +24,7 @@ type Catalog struct {
 
 // Default returns the libraries that evctl knows.
 func Default() (*Catalog, error) {
-	c := &Catalog{index{}, index{}, map[string][]shape{}, nil, map[string]string{}}
+	c := &Catalog{functions: index{}, fields: index{}, shapes: map[string][]shape{}, modules: map[string]string{}}
 	files, err := fs.ReadDir(data, "data")
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func Default() (*Catalog, error) {
 	return c, nil
 }
 
-// With returns a catalog in which entries stand before those of c.
+// With returns a copy of the catalogue in which the given entries take precedence.
 func (c *Catalog) With(entries ...Entry) *Catalog {
 	out := *c
 	out.functions = maps.Clone(c.functions)
@@ -51,20 +51,17 @@ func (c *Catalog) With(entries ...Entry) *Catalog {
 	return &out
 }
 
-// Lookup returns what the function does. Its name is what
-// (*types.Func).FullName prints, with type parameters or without. A major
-// version of a library that the data do not name counts as the nearest one that
-// they do.
+// Lookup returns the entry of a function. The name is that of (*types.Func).FullName, with or without
+// type parameters. A major version that the catalogue does not list counts as the nearest listed version.
 func (c *Catalog) Lookup(function string) (Entry, bool) { return c.functions.find(function) }
 
-// Field returns what it means to give a struct's field a value. The name is
-// like that of a method: (github.com/stripe/stripe-go/v82.Params).IdempotencyKey.
+// Field returns the entry for an assignment to a struct's field. The name has the form
+// of a method's name: (github.com/stripe/stripe-go/v82.Params).IdempotencyKey.
 func (c *Catalog) Field(name string) (Entry, bool) { return c.fields.find(name) }
 
-// Shape returns what a method that the data do not name does if its name and
-// its signature say so: ExecContext of an interface that the user's code
-// declares, Save of a generated builder. Whoever has the method's body, and
-// learns more from it, is right.
+// Shape returns the entry of an unlisted method that is recognised by its name and signature, such as
+// ExecContext of the user's own interface, or Save of a generated builder.
+// An analysis of the method's body takes precedence over this entry.
 func (c *Catalog) Shape(f *types.Func) (Entry, bool) {
 	for _, name := range [...]string{f.Name(), "*"} {
 		for _, s := range c.shapes[name] {
@@ -86,9 +83,8 @@ func (c *Catalog) Entries(visit func(Entry) bool) { c.functions.each(visit) }
 // false.
 func (c *Catalog) Fields(visit func(Entry) bool) { c.fields.each(visit) }
 
-// Modules maps the path of each module that the data name to the version that
-// they were checked against; the standard library is "std". "unchecked" stands
-// for a module that could not be had.
+// Modules maps the path of each listed module to the version against which its entries were checked.
+// The standard library is "std". The version is "unchecked" for a module that was not available.
 func (c *Catalog) Modules() map[string]string { return maps.Clone(c.modules) }
 
 // Acting returns the modules, as [Catalog.Module] names them, with functions that
@@ -120,23 +116,25 @@ func (c *Catalog) Messaging() func(path string) bool {
 	return c.declaring(func(e Entry) bool { return slices.ContainsFunc([]Effect{Publish, Fetch, Consume}, e.Has) })
 }
 
+// declaring returns a test for the packages, in any major version, that declare a wanted entry.
+// An entry of an internal package counts for the package above the folder internal.
 func (c *Catalog) declaring(wanted func(Entry) bool) func(path string) bool {
 	packages := map[family]bool{}
 	c.Entries(func(e Entry) bool {
 		if wanted(e) {
 			public, _, _ := strings.Cut(e.Package(), "/internal/")
-			f, _ := split(public + "/")
+			f, _ := cutMajor(public + "/")
 			packages[f] = true
 		}
 		return true
 	})
 	return func(path string) bool {
-		f, _ := split(path + "/")
+		f, _ := cutMajor(path + "/")
 		return packages[f]
 	}
 }
 
-// acts reports whether what an effect does outlasts the process.
+// acts reports whether the effect outlasts the process.
 func (f Effect) acts() bool {
 	switch f {
 	case Write, Query, Begin, Commit, RunTx, Publish, Outbox, OutboxPublisher, Fetch, Ack, Consume, Mutate, CacheGuard:
@@ -148,9 +146,9 @@ func (f Effect) acts() bool {
 // Module returns the module of the catalogue that a package belongs to, whatever
 // the major version of either; ok is false if there is none.
 func (c *Catalog) Module(path string) (module string, ok bool) {
-	f, _ := split(path + "/")
+	f, _ := cutMajor(path + "/")
 	for m := range c.modules {
-		if root, _ := split(m + "/"); strings.HasPrefix(string(f), string(root)) && len(root) > len(module) {
+		if root, _ := cutMajor(m + "/"); strings.HasPrefix(string(f), string(root)) && len(root) > len(module) {
 			module = string(root)
 		}
 	}

@@ -7,9 +7,9 @@ import (
 	"strings"
 )
 
-// Check says whether the entry can be true of the function: whether its
-// arguments exist and can mean what the entry says. It does not see whether the
-// function has the effect.
+// Check returns an error unless the entry fits the function's signature: each argument with a role must
+// exist and have a suitable type, and each effect must have the roles that it needs.
+// Check cannot tell whether the function really has the effects.
 func (e Entry) Check(f *types.Func) error {
 	signature := f.Signature()
 	for role, index := range e.Args {
@@ -46,7 +46,7 @@ func argument(s *types.Signature, index int) (types.Type, error) {
 	return t, nil
 }
 
-// want says what an argument with the role has to be.
+// want describes the type that an argument with the role must have.
 func (r Role) want() string {
 	switch r {
 	case Func:
@@ -67,7 +67,7 @@ func (r Role) want() string {
 
 // accepts reports whether an argument of the type can have the role.
 func (r Role) accepts(t types.Type, e Entry) bool {
-	holds := r == Value || r == Message
+	takesAnyType := r == Value || r == Message
 	switch under := t.Underlying().(type) {
 	case *types.Interface:
 		switch {
@@ -77,19 +77,25 @@ func (r Role) accepts(t types.Type, e Entry) bool {
 			publish, _, _ := types.LookupFieldOrMethod(t, false, nil, "Publish")
 			return publish != nil
 		}
-		return under.Empty() || holds || r == Func || r == Tx || r == Req
+		return under.Empty() || takesAnyType || r == Func || r == Tx || r == Req
 	case *types.Basic:
 		isString, isBool := under.Info()&types.IsString != 0, under.Info()&types.IsBoolean != 0
-		return holds || r == Auto && isBool || r.isText() && isString
+		if r == Auto {
+			return isBool
+		}
+		return takesAnyType || (r.isText() && isString)
 	case *types.Slice:
 		isList := r == Func || r == Method || r == Key || r == Topic || r == Path
-		return holds || isList && r.accepts(under.Elem(), e)
+		return takesAnyType || isList && r.accepts(under.Elem(), e)
 	case *types.Signature:
-		return holds || r == Func
+		return takesAnyType || r == Func
 	case *types.Map:
-		return holds || r == Key
+		return takesAnyType || r == Key
 	}
-	return holds || r == Tx || r == Req || r == Publisher || r == Func && types.NewMethodSet(t).Len() > 0
+	if r == Func { // a handler object
+		return types.NewMethodSet(t).Len() > 0
+	}
+	return takesAnyType || r == Tx || r == Req || r == Publisher
 }
 
 func (r Role) isText() bool {
@@ -105,7 +111,7 @@ func isContext(t types.Type) bool {
 	return ok && named.Obj().Name() == "Context" && named.Obj().Pkg() != nil && named.Obj().Pkg().Path() == "context"
 }
 
-// lacks names what the effect needs and the entry does not say.
+// lacks names the argument or result that the effect needs and the entry does not give, or returns "".
 func (f Effect) lacks(e Entry, s *types.Signature) string {
 	has := func(roles ...Role) bool {
 		return slices.ContainsFunc(roles, func(r Role) bool { _, ok := e.Args[r]; return ok })
@@ -118,7 +124,8 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	case Prepare:
 		return unless(has(SQL), "argument sql")
 	case Begin:
-		return unless(has(Tx) || s.Results().Len() > 0 && s.Results().At(0).Type().String() != "error", "a result of a transaction type")
+		returnsValue := s.Results().Len() > 0 && s.Results().At(0).Type().String() != "error"
+		return unless(has(Tx) || returnsValue, "a result of a transaction type")
 	case Commit, Rollback, BindTx, OutboxPublisher:
 		return unless(has(Tx), "argument tx")
 	case RunTx, Consume, Retry, Run, Middleware:

@@ -5,11 +5,10 @@ import (
 	"strings"
 )
 
-// An Effect is what one call does to the outside.
+// An Effect is an externally visible action of a call.
 type Effect string
 
-// The effects. Where a call may or may not have one, the line that it stands
-// on says by its arguments what decides.
+// The effects. If an effect depends on the call, the entry's roles name the arguments that decide.
 const (
 	Write           Effect = "write"            // changes stored state
 	Read            Effect = "read"             // reads stored state
@@ -89,7 +88,7 @@ type Entry struct {
 	Effects   []Effect
 	Interface bool              // implementers of the interface count as well
 	Args      map[Role]int      // index of each argument with a meaning
-	Notes     map[string]string // anything else that stands on the line as name=value: see the package comment
+	Notes     map[string]string // the line's other name=value pairs: see the package comment
 }
 
 // Has reports whether the function has the effect.

@@ -6,28 +6,30 @@ import (
 	"strings"
 )
 
-// An index finds entries by name, across major versions: family names the
-// entries of all majors, [index.find] takes the nearest.
+// An index holds the entries of all major versions of a name under one key.
 type index map[family][]Entry
+
+// majorLimit exceeds every major version. A larger number in a path is no version.
+const majorLimit = 1000
 
 // A family is a name without the major version in its import path.
 type family string
 
 func (x index) add(e Entry) {
-	f, _ := split(e.Func)
+	f, _ := cutMajor(e.Func)
 	x[f] = append(slices.DeleteFunc(slices.Clone(x[f]), func(old Entry) bool { return old.Func == e.Func }), e)
 }
 
-// find returns the entry of that name, or of the highest major version below
-// that of the name, or of the lowest above.
+// find returns the entry of a name. If the name's major version has none, it returns the entry
+// of the nearest lower version, or else of the nearest higher version.
 func (x index) find(name string) (Entry, bool) {
-	f, major := split(name)
+	f, major := cutMajor(name)
 	best, distance := Entry{}, -1
 	for _, e := range x[f] {
-		_, m := split(e.Func)
+		_, m := cutMajor(e.Func)
 		d := major - m
 		if d < 0 {
-			d = 1000 - d
+			d = majorLimit - d // ranks after all lower versions
 		}
 		if distance < 0 || d < distance {
 			best, distance = e, d
@@ -37,7 +39,7 @@ func (x index) find(name string) (Entry, bool) {
 }
 
 func (x index) has(name string) bool {
-	f, _ := split(name)
+	f, _ := cutMajor(name)
 	return slices.ContainsFunc(x[f], func(e Entry) bool { return e.Func == name })
 }
 
@@ -51,9 +53,9 @@ func (x index) each(visit func(Entry) bool) {
 	}
 }
 
-// split takes type parameters and the major version out of a name: 9 out of
-// (github.com/redis/go-redis/v9.Cmdable).Set; 1 if there is none.
-func split(name string) (family, int) {
+// cutMajor removes the type parameters and the major version from a name, and returns the version:
+// 9 for (github.com/redis/go-redis/v9.Cmdable).Set, and 1 for a name without a version.
+func cutMajor(name string) (family, int) {
 	if open, end := strings.IndexByte(name, '['), strings.LastIndexByte(name, ']'); 0 <= open && open < end {
 		name = name[:open] + name[end+1:]
 	}
@@ -67,8 +69,9 @@ func split(name string) (family, int) {
 		for end < len(name) && '0' <= name[end] && name[end] <= '9' {
 			end++
 		}
-		if major, err := strconv.Atoi(name[start+len("/v") : end]); err == nil && major < 1000 &&
-			end < len(name) && strings.IndexByte("./", name[end]) >= 0 {
+		major, err := strconv.Atoi(name[start+len("/v") : end])
+		endsElement := end < len(name) && strings.IndexByte("./", name[end]) >= 0
+		if err == nil && major < majorLimit && endsElement {
 			return family(name[:start] + name[end:]), major
 		}
 		i = end

@@ -5,10 +5,10 @@ import "strings"
 // IsKeyName reports whether a header, field, column or variable of that name
 // carries an idempotency key.
 func IsKeyName(name string) bool {
-	if strings.EqualFold(name, "Webhook-Id") || strings.EqualFold(name, "Svix-Id") { // Standard Webhooks; a field of that name is none
+	if strings.EqualFold(name, "Webhook-Id") || strings.EqualFold(name, "Svix-Id") { // headers of Standard Webhooks; a field WebhookID is no key
 		return true
 	}
-	name = bare(name)
+	name = normalize(name)
 	for _, part := range [...]string{
 		"idempoten",                                                  // Idempotency-Key, X-Idempotency, IdempotentId
 		"deduplicationid", "dedupid", "dedupkey", "deduplicationkey", // SQS, SNS, Formance
@@ -37,7 +37,7 @@ func IsKeyField(name string) bool {
 // IsEventID reports whether a header, or a field with its struct's name in
 // front, holds the id of an event: ce-id, EventID, OrderPlacedEvent.ID.
 func IsEventID(name string) bool {
-	name = bare(name)
+	name = normalize(name)
 	for _, end := range [...]string{"eventid", "eventuuid", "eventheaderid", "eventmetadataid", "eventenvelopeid"} {
 		if strings.HasSuffix(name, end) {
 			return true
@@ -46,8 +46,8 @@ func IsEventID(name string) bool {
 	return name == "ceid" || name == "cloudevents:id"
 }
 
-// bare leaves what differs between the styles of writing a name out.
-func bare(name string) string {
+// normalize returns a name in lower case and without separators: Event-ID becomes eventid.
+func normalize(name string) string {
 	return strings.ToLower(strings.Map(func(r rune) rune {
 		if strings.ContainsRune("-_. ", r) {
 			return -1

@@ -15,33 +15,51 @@ type operation struct {
 	entry    Entry
 }
 
-// Operation returns what a function of an SDK does if the data do not name it, but describe
+// Operation returns the entry of an unlisted SDK function that is recognised by the type of
 // its last parameter. That parameter has the role [Value].
 func (c *Catalog) Operation(f *types.Func) (Entry, bool) {
-	last := f.Signature().Params().Len() - 1
-	if last < 0 || f.Pkg() == nil {
-		return Entry{}, false
-	}
-	pointer, ok := f.Signature().Params().At(last).Type().(*types.Pointer)
-	if !ok {
-		return Entry{}, false
-	}
-	params, ok := types.Unalias(pointer.Elem()).(*types.Named)
-	if !ok || params.Obj().Pkg() == nil || !strings.HasPrefix(f.Pkg().Path()+"/", params.Obj().Pkg().Path()+"/") {
+	params := paramsType(f)
+	if params == nil {
 		return Entry{}, false
 	}
 	for _, o := range c.operations {
-		if embeds(params, o.params) && slices.ContainsFunc(o.patterns, func(pattern string) bool {
-			matched, _ := path.Match(pattern, params.Obj().Name()+"."+f.Name())
-			return matched
-		}) {
+		if embeds(params, o.params) && o.matches(params.Obj().Name()+"."+f.Name()) {
 			e := o.entry
 			e.Func, e.Args = f.Origin().FullName(), maps.Clone(e.Args)
-			e.Args[Value] = last
+			e.Args[Value] = f.Signature().Params().Len() - 1
 			return e, len(e.Effects) > 0
 		}
 	}
 	return Entry{}, false
+}
+
+// paramsType returns T if the function's last parameter is a *T, and T is declared in the
+// function's package or in a package above it. Otherwise it returns nil.
+func paramsType(f *types.Func) *types.Named {
+	last := f.Signature().Params().Len() - 1
+	if last < 0 || f.Pkg() == nil {
+		return nil
+	}
+	pointer, ok := f.Signature().Params().At(last).Type().(*types.Pointer)
+	if !ok {
+		return nil
+	}
+	params, ok := types.Unalias(pointer.Elem()).(*types.Named)
+	if !ok || params.Obj().Pkg() == nil {
+		return nil
+	}
+	if !strings.HasPrefix(f.Pkg().Path()+"/", params.Obj().Pkg().Path()+"/") {
+		return nil
+	}
+	return params
+}
+
+// matches reports whether a pattern of the operation matches a name of the form TYPE.FUNCTION.
+func (o operation) matches(name string) bool {
+	return slices.ContainsFunc(o.patterns, func(pattern string) bool {
+		matched, _ := path.Match(pattern, name)
+		return matched
+	})
 }
 
 func embeds(t *types.Named, embedded family) bool {
@@ -50,7 +68,7 @@ func embeds(t *types.Named, embedded family) bool {
 		if !field.Embedded() {
 			return false
 		}
-		name, _ := split(typeName(field.Type(), false))
+		name, _ := cutMajor(typeName(field.Type(), false))
 		return name == embedded
 	})
 }

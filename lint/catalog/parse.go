@@ -6,6 +6,8 @@ import (
 	"strings"
 )
 
+// This file parses the data files. The package comment describes their lines.
+
 func (c *Catalog) parse(file, text string) error {
 	number := 0
 	for line := range strings.Lines(text) {
@@ -35,8 +37,8 @@ func (c *Catalog) parseLine(fields []string) error {
 		c.shapes[s.method] = append(c.shapes[s.method], s)
 		return nil
 	case fields[0] == "operation" && len(fields) > 3:
-		params, _ := split(fields[1])
-		c.operations = append(c.operations, operation{params, list(fields[2]), parseEntry(fields[2:])})
+		params, _ := cutMajor(fields[1])
+		c.operations = append(c.operations, operation{params: params, patterns: list(fields[2]), entry: parseEntry(fields[2:])})
 		return nil
 	case len(fields) == 1:
 		return fmt.Errorf("%s: want an effect after the function name", fields[0])
@@ -52,6 +54,8 @@ func (x index) addOnce(e Entry) error {
 	return nil
 }
 
+// parseEntry reads FUNCTION EFFECT,… NAME=VALUE…. A VALUE that is a number or recv gives an
+// argument its role, and any other VALUE is a note.
 func parseEntry(fields []string) Entry {
 	e := Entry{Func: fields[0], Args: map[Role]int{}, Notes: map[string]string{}}
 	for effect := range strings.SplitSeq(fields[1], ",") {

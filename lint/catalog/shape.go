@@ -4,17 +4,17 @@ import (
 	"fmt"
 	"go/types"
 	"path"
+	"slices"
 	"strings"
 )
 
-// A shape describes methods by name and signature instead of by who declares
-// them.
+// A shape describes methods by name and signature, whichever type declares them.
 type shape struct {
 	method   string
-	params   []string // types; "*" fits any, a last "..." any number
+	params   []string // types; "*" fits any type, and a final "..." any further parameters
 	results  []string
-	receiver string // of the receiver type's name, a path.Match pattern
-	imports  string // a package that the declaring one imports
+	receiver string // a path.Match pattern for the name of the receiver's type
+	imports  string // a package that the declaring package must import
 	entry    Entry
 }
 
@@ -45,7 +45,7 @@ func (s shape) fits(f *types.Func) bool {
 	if signature.Recv() == nil || !s.fitsReceiver(signature.Recv().Type()) || !s.fitsPackage(f.Pkg()) {
 		return false
 	}
-	return fit(s.params, signature.Params(), signature.Variadic()) && fit(s.results, signature.Results(), false)
+	return fitsTuple(s.params, signature.Params(), signature.Variadic()) && fitsTuple(s.results, signature.Results(), false)
 }
 
 func (s shape) fitsReceiver(t types.Type) bool {
@@ -78,7 +78,8 @@ func (s shape) fitsPackage(p *types.Package) bool {
 	return false
 }
 
-func fit(want []string, have *types.Tuple, variadic bool) bool {
+// fitsTuple reports whether the parameters or results of a signature match a list of type patterns.
+func fitsTuple(want []string, have *types.Tuple, variadic bool) bool {
 	for i := range have.Len() {
 		switch {
 		case i >= len(want):
@@ -89,7 +90,8 @@ func fit(want []string, have *types.Tuple, variadic bool) bool {
 			return false
 		}
 	}
-	return len(want) == have.Len() || len(want) == have.Len()+1 && want[have.Len()] == "..."
+	unmatched := want[have.Len():]
+	return len(unmatched) == 0 || slices.Equal(unmatched, []string{"..."})
 }
 
 // typeName writes a type with whole import paths and without aliases; the empty

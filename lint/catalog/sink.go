@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -32,28 +33,27 @@ func (a *Argument) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// Entry returns what the sink says. Whether there is such a function, and
-// whether its arguments can mean that, is for whoever loads the code to see:
-// [Entry.Check]. An error says what to write instead.
+// Entry converts the sink to an entry. An error says how to correct the sink.
+// The caller that loads the code must check the entry against the function, with [Entry.Check].
 func (s Sink) Entry() (Entry, error) {
 	if !isName(s.Match) {
 		return Entry{}, fmt.Errorf("match %q, want a function like example.com/bus.Emit or (*example.com/bus.Client).Emit", s.Match)
 	}
-	// Without a pointer it may be an interface, whose implementers count.
-	e := Entry{Func: s.Match, Interface: strings.HasPrefix(s.Match, "(") && !strings.HasPrefix(s.Match, "(*"),
-		Args: map[Role]int{}, Notes: map[string]string{}}
+	// A receiver without a pointer may be an interface, whose implementers count.
+	mayBeInterface := strings.HasPrefix(s.Match, "(") && !strings.HasPrefix(s.Match, "(*")
+	e := Entry{Func: s.Match, Interface: mayBeInterface, Args: map[Role]int{}, Notes: map[string]string{}}
 	if s.Effect == "" {
 		s.Effect = string(Publish)
 	}
 	for name := range strings.SplitSeq(s.Effect, ",") {
 		name = strings.TrimSpace(name)
-		if err := known("effect", name, effects()); err != nil {
+		if err := checkKnown("effect", name, effects()); err != nil {
 			return Entry{}, err
 		}
 		e.Effects = append(e.Effects, Effect(name))
 	}
 	for role, index := range s.Args {
-		if err := known("argument", string(role), roles()); err != nil {
+		if err := checkKnown("argument", string(role), roles()); err != nil {
 			return Entry{}, err
 		}
 		e.Args[role] = int(index)
@@ -61,25 +61,28 @@ func (s Sink) Entry() (Entry, error) {
 	return e, nil
 }
 
-// isName reports whether the text has the form of a function's name.
+// isName reports whether a text has the form PATH.Func, (PATH.Type).Method or (*PATH.Type).Method.
 func isName(text string) bool {
-	receiver, method, isMethod := strings.Cut(strings.TrimPrefix(text, "("), ").")
-	path := strings.TrimPrefix(receiver, "*")
-	dot := strings.LastIndexByte(path, '.')
-	switch {
-	case strings.HasPrefix(text, "(") != isMethod || !isMethod && path != text:
-		return false
-	case isMethod && strings.ContainsAny(method, "./()* ") || isMethod && method == "":
-		return false
+	rest, hasReceiver := strings.CutPrefix(text, "(")
+	if !hasReceiver {
+		return isQualified(text)
 	}
-	return 0 < dot && dot < len(path)-1 && strings.LastIndexByte(path, '/') < dot && !strings.ContainsAny(path, "()* ")
+	receiver, method, _ := strings.Cut(rest, ").")
+	isMethodName := method != "" && !strings.ContainsAny(method, "./()* ")
+	return isMethodName && isQualified(strings.TrimPrefix(receiver, "*"))
 }
 
-func known(what, name string, among []string) error {
-	for _, k := range among {
-		if k == name {
-			return nil
-		}
+// isQualified reports whether a text has the form PATH.Name.
+func isQualified(text string) bool {
+	dot := strings.LastIndexByte(text, '.')
+	hasBothParts := 0 < dot && dot < len(text)-1
+	return hasBothParts && strings.LastIndexByte(text, '/') < dot && !strings.ContainsAny(text, "()* ")
+}
+
+// checkKnown returns an error, with a suggestion, unless a name is among the known names.
+func checkKnown(what, name string, among []string) error {
+	if slices.Contains(among, name) {
+		return nil
 	}
 	hint := suggest.Hint(name, among)
 	if hint == "" {
@@ -99,7 +102,7 @@ func Directive(name string) (Effect, error) {
 	case "store":
 		return Write, nil
 	}
-	return "", known("directive", name, []string{"outbox", "publish", "store"})
+	return "", checkKnown("directive", name, []string{"outbox", "publish", "store"})
 }
 
 func effects() []string {

@@ -34,7 +34,7 @@ func (d Directive) Verb() (verb string, words []string) {
 	return words[0], words[1:]
 }
 
-// IsComment reports whether Go takes the directive for a plain comment, as with a space after the slashes.
+// IsComment reports whether Go treats the directive as a plain comment, as with a space after the slashes.
 func (d Directive) IsComment() bool { return !strings.HasPrefix(d.Text, directivePrefix) }
 
 // Ignores returns the rule and the exception of //evctl:ignore RULE EX-…. An omitted part is

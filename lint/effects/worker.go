@@ -7,7 +7,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A loopEnd is a reason why a loop ends. A higher value makes it surer that the loop is finite.
+// A loopEnd is a reason why a loop ends. The reasons are ordered from "surely endless" to "surely finite".
+// A loop with several exits is as finite as its most finite exit, so exits combine by max.
 type loopEnd int
 
 const (
@@ -36,7 +37,8 @@ type workerRecorder struct {
 	vars   *variables
 }
 
-// noteLoop marks the sites of a loop, if it may be a worker loop.
+// noteLoop marks the sites of a loop that may be a worker loop. The note Worker holds the loop's
+// position, and the note Ends says why the loop may stop before shutdown.
 func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
 	var endsNote string // empty if the loop surely runs until shutdown
 	switch r.endOf(loop) {
@@ -57,7 +59,7 @@ func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
 	}
 }
 
-// endOf returns the highest reason for which a loop ends, by its header or by an exit in its body.
+// endOf returns the most finite reason for which a loop ends, by its header or by an exit in its body.
 func (r workerRecorder) endOf(loop ast.Stmt) loopEnd {
 	inBody := exitContext{reason: endsNormally, breakLeavesLoop: true}
 	switch loop := loop.(type) {
@@ -89,7 +91,7 @@ func (c exitContext) withReason(reason loopEnd) exitContext {
 	return c
 }
 
-// exits returns the highest reason for which the code below root leaves the loop.
+// exits returns the most finite reason for which the code below root leaves the loop.
 func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 	end := endsNever
 	ast.Inspect(root, func(n ast.Node) bool {
@@ -97,7 +99,7 @@ func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 			return true
 		}
 		switch n := n.(type) {
-		case *ast.FuncLit:
+		case *ast.FuncLit: // its returns do not leave the loop
 		case *ast.ReturnStmt:
 			end = max(end, r.reasonOfReturn(n, c))
 		case *ast.BranchStmt:
@@ -105,7 +107,7 @@ func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 		case *ast.IfStmt:
 			end = max(end, r.exitsOfIf(n, root, c))
 		case *ast.CommClause:
-			reason := min(c.reason, r.reasonOfCase(n))
+			reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the less finite one counts
 			end = max(end, r.exits(n, c.withReason(reason)))
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
 			end = max(end, r.exits(n, exitContext{reason: c.reason}))
@@ -127,7 +129,10 @@ func (r workerRecorder) exitsOfIf(s *ast.IfStmt, block ast.Node, c exitContext) 
 	return max(end, r.exits(&ast.BlockStmt{List: []ast.Stmt{s.Else}}, c))
 }
 
-// reasonOfReturn takes `return nil` after an error for an expected end.
+// reasonOfReturn returns the reason of a return statement. Code that drops the error has
+// expected it, so the error may mean shutdown or the end of the input:
+//
+//	if err != nil { return nil }
 func (r workerRecorder) reasonOfReturn(s *ast.ReturnStmt, c exitContext) loopEnd {
 	returnsNil := len(s.Results) > 0 && r.isNil(s.Results[len(s.Results)-1])
 	if c.reason == endsOnError && returnsNil {
@@ -136,7 +141,8 @@ func (r workerRecorder) reasonOfReturn(s *ast.ReturnStmt, c exitContext) loopEnd
 	return c.reason
 }
 
-// reasonOfJump takes a break or goto after an error for an expected end.
+// reasonOfJump returns the reason of a branch statement, or endsNever if the statement stays in the loop.
+// A break or goto after an error drops the error, as in reasonOfReturn.
 func reasonOfJump(s *ast.BranchStmt, c exitContext) loopEnd {
 	leavesByBreak := s.Tok == token.BREAK && (c.breakLeavesLoop || s.Label != nil)
 	switch {

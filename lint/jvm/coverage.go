@@ -14,50 +14,65 @@ import (
 
 const compile = "compile first, with mvn compile or gradle classes"
 
-// addCoverage lists what was analysed, and adds a finding for all that was not.
+// addCoverage lists the analysed sources, and adds a finding for all code that was not analysed.
 func (r *Result) addCoverage(p *project.Project, program *flow.Program, required bool) {
 	rule := rules.NotAnalysed
 	if required {
 		rule = rules.Incomplete
 	}
-	report := func(rule evctl.Rule, file, message, remedy string) *evctl.Finding {
-		f := rule.At(evctl.Position{File: file}, "%s", message)
-		f.Subject, f.Remedy, f.Confidence = file, remedy, link.High.String()
-		r.Findings = append(r.Findings, f)
-		return &r.Findings[len(r.Findings)-1]
-	}
 	for _, m := range p.Modules {
 		r.Modules = append(r.Modules, m.Dir)
 		unread := r.addSources(m)
-		if m.Classes == 0 && len(unread) > 1 {
-			message := fmt.Sprintf("this file and %s of its module have no classes and were not analysed: compile first", text.Count(len(unread)-1, "other", "others"))
-			f := report(rule, unread[0].File, message, compile)
-			for _, s := range unread[1:] {
-				f.Related = append(f.Related, evctl.Related{Position: evctl.Position{File: s.File}, Message: "not compiled"})
-			}
-			continue
-		}
-		for _, s := range unread {
-			if s.State == project.Stale {
-				report(rule, s.File, "this file is newer than its class and was not analysed: compile first", compile+"; if that leaves the class alone, clean the build")
-			} else {
-				report(rule, s.File, "this file has no class and was not analysed: compile first", compile+"; name another folder of classes in lint.jvm.classes")
-			}
-		}
+		r.Findings = append(r.Findings, uncompiledFindings(rule, m, unread)...)
 	}
 	for _, fault := range slices.Concat(p.Faults, program.Faults) {
-		f := report(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, "clean the build and compile again, or fetch the jar again")
+		f := fileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, "clean the build and compile again, or fetch the jar again")
 		if !required {
 			f.Severity = evctl.Warning
 		}
+		r.Findings = append(r.Findings, f)
 		r.Unanalysed = append(r.Unanalysed, fault.File)
 	}
 	for _, routine := range program.Routines {
 		if routine.TooLong && routine.Class.Source != nil {
-			f := report(rules.Incomplete, routine.Class.Source.File, display(routine)+" exceeds a limit of the analysis and was only partly analysed", "split the method, or review it manually")
-			f.Position.Line, f.Subject, f.Severity = routine.Line, subject(routine), evctl.Warning
+			r.Findings = append(r.Findings, tooLongFinding(routine))
 		}
 	}
+}
+
+// uncompiledFindings reports the sources of a module that have no fresh class. A module without any class gets one finding.
+func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.Source) (found []evctl.Finding) {
+	if m.Classes == 0 && len(unread) > 1 {
+		message := fmt.Sprintf("this file and %s of its module have no classes and were not analysed: compile first", text.Count(len(unread)-1, "other", "others"))
+		f := fileFinding(rule, unread[0].File, message, compile)
+		for _, s := range unread[1:] {
+			f.Related = append(f.Related, evctl.Related{Position: evctl.Position{File: s.File}, Message: "not compiled"})
+		}
+		return []evctl.Finding{f}
+	}
+	for _, s := range unread {
+		message := "this file has no class and was not analysed: compile first"
+		remedy := compile + "; name another folder of classes in lint.jvm.classes"
+		if s.State == project.Stale {
+			message = "this file is newer than its class and was not analysed: compile first"
+			remedy = compile + "; if that leaves the class alone, clean the build"
+		}
+		found = append(found, fileFinding(rule, s.File, message, remedy))
+	}
+	return found
+}
+
+func tooLongFinding(r *flow.Routine) evctl.Finding {
+	message := display(r) + " exceeds a limit of the analysis and was only partly analysed"
+	f := fileFinding(rules.Incomplete, r.Class.Source.File, message, "split the method, or review it manually")
+	f.Position.Line, f.Subject, f.Severity = r.Line, subject(r), evctl.Warning
+	return f
+}
+
+func fileFinding(rule evctl.Rule, file, message, remedy string) evctl.Finding {
+	f := rule.At(evctl.Position{File: file}, "%s", message)
+	f.Subject, f.Remedy, f.Confidence = file, remedy, link.High.String()
+	return f
 }
 
 // addSources lists the sources of a module, and returns those that need a class and have no fresh one.

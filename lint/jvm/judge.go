@@ -2,9 +2,7 @@ package jvm
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/effects"
@@ -14,22 +12,26 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// A judge turns the pairs of a linked program into findings and answers.
+// A judge applies the rules to a linked program. A broken rule gives a finding.
+// A call that is safe or undecided gets an answer, in Program.Answers.
 type judge struct {
 	*link.Program
 	*summary
-	flow   *flow.Program
-	least  link.Confidence
-	funcs  map[*flow.Routine]*link.Func
-	faults []evctl.Finding
-	judged map[evctl.Position]bool // the publishes that have their last answer
+	flow          *flow.Program
+	minConfidence link.Confidence
+	funcs         map[*flow.Routine]*link.Func
+	findings      []evctl.Finding
+	judged        map[evctl.Position]bool // the publishes that have their final verdict
 }
 
-func newJudge(p *flow.Program, sources []*project.Source, least link.Confidence) *judge {
-	j := &judge{summary: summarize(p), flow: p, least: least, funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{}}
+func newJudge(p *flow.Program, sources []*project.Source, minConfidence link.Confidence) *judge {
+	j := &judge{
+		summary: summarize(p), flow: p, minConfidence: minConfidence,
+		funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{},
+	}
 	j.Package.Directives = directives(sources)
 	j.Program = link.Join([]*effects.Package{&j.Package})
-	if tables := relayedTables(j.Program); len(tables) > 0 {
+	if tables := relayedTables(j.Program); len(tables) > 0 { // link again, with these tables as outboxes
 		j.Outboxes = append(j.Outboxes, tables...)
 		j.Program = link.Join([]*effects.Package{&j.Package})
 	}
@@ -46,50 +48,58 @@ func (j *judge) routine(f *link.Func) *flow.Routine { return j.routines[f.Key] }
 
 func (j *judge) call(s *link.Site) *flow.Call { return j.calls[j.routine(s.In)][s.Index] }
 
-// findings judges the program. It must be called once, before safe.
-func (j *judge) findings() []evctl.Finding {
-	open := j.Answers
+// run judges the program, and returns the findings. It must be called once, before safe.
+func (j *judge) run() []evctl.Finding {
+	linkAnswers := j.Answers // each stays only if no rule decides its call
 	j.Answers = nil
 	j.judgeListeners()
-	j.judgePairs(open)
+	j.judgePairs(linkAnswers)
 	j.judgeOutboxes()
-	for _, a := range open {
+	for _, a := range linkAnswers {
 		if !j.judged[a.Position] {
 			a.Remedy = declareCall
 			j.Answers = append(j.Answers, a)
 		}
 	}
 	j.addUndecided()
-	numberCalls(j.faults)
-	for i := range j.faults {
-		j.ApplyIgnores(&j.faults[i])
+	numberCalls(j.findings)
+	for i := range j.findings {
+		j.ApplyIgnores(&j.findings[i])
 	}
-	return append(j.faults, j.directiveFaults()...)
+	return append(j.findings, j.directiveFaults()...)
 }
 
-// report adds a finding about effects of a function. It is at the first of them, and
-// undecided if it is not sure enough.
+// report adds a finding about some effects of a function, and names it for the call of the effect at.
+// If the effects' confidence is too low, the finding becomes an undecided answer.
 func (j *judge) report(f evctl.Finding, at *link.Effect, about ...*link.Effect) {
-	sure := link.High
+	confidence := link.High
 	for _, e := range about {
-		sure = min(sure, e.Confidence)
+		confidence = min(confidence, e.Confidence)
 	}
 	f = at.Site.In.About(f, about...)
 	f.Subject, f.Path, f.Key = subject(j.routine(at.Site.In)), at.Sink, j.callName(at.Site)
-	f.Confidence = sure.String()
-	if sure >= j.least {
-		j.faults = append(j.faults, f)
+	f.Confidence = confidence.String()
+	if confidence >= j.minConfidence {
+		j.findings = append(j.findings, f)
 		return
 	}
-	j.answer(link.Question(f.Rule), at.Site, false, fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, sure), f.Remedy, f.Related...)
+	reason := fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, confidence)
+	j.answerUndecided(link.Question(f.Rule), at.Site, reason, f.Remedy, f.Related...)
 }
 
-func (j *judge) answer(q link.Question, s *link.Site, safe bool, reason, remedy string, chain ...evctl.Related) {
-	a := link.Answer{Question: q, Position: s.Pos, Safe: safe, Reason: reason, Remedy: remedy}
+// answerSafe records the reason why a call is safe.
+func (j *judge) answerSafe(q link.Question, s *link.Site, reason string) {
+	a := link.Answer{Question: q, Position: s.Pos, Safe: true, Reason: reason}
+	j.Answers = append(j.Answers, a.Showing(nil))
+}
+
+// answerUndecided records that a call is neither proved safe nor proved wrong.
+func (j *judge) answerUndecided(q link.Question, s *link.Site, reason, remedy string, chain ...evctl.Related) {
+	a := link.Answer{Question: q, Position: s.Pos, Reason: reason, Remedy: remedy}
 	j.Answers = append(j.Answers, a.Showing(chain))
 }
 
-// callName names a call by what survives a recompile and an edit elsewhere.
+// callName returns a name for a call that survives a recompile, and an edit elsewhere in the file.
 func (j *judge) callName(s *link.Site) string {
 	c := j.call(s)
 	if c.Kind == flow.Publish {
@@ -98,7 +108,7 @@ func (j *judge) callName(s *link.Site) string {
 	return c.Label
 }
 
-// numberCalls tells apart the findings about calls of one name in a method and its overloads.
+// numberCalls appends a serial number to each key, so that equal calls in a method and its overloads have distinct IDs.
 func numberCalls(found []evctl.Finding) {
 	evctl.SortFindings(found)
 	earlier := map[string]int{}
@@ -108,9 +118,10 @@ func numberCalls(found []evctl.Finding) {
 	}
 }
 
+// addUndecided adds a finding for each undecided call that has no other finding.
 func (j *judge) addUndecided() {
 	reported := map[evctl.Position]bool{}
-	for _, f := range j.faults {
+	for _, f := range j.findings {
 		reported[f.Position] = true
 	}
 	for _, a := range j.Settled() {
@@ -120,7 +131,7 @@ func (j *judge) addUndecided() {
 		f := rules.Undecided.At(a.Position, "undecided: %s", a.Reason)
 		f.Subject, f.Path, f.Key = subject(j.routine(a.Site.In)), string(a.Question), j.callName(a.Site)
 		f.Remedy, f.Confidence, f.Related = a.Remedy, link.High.String(), a.Chains()
-		j.faults = append(j.faults, f)
+		j.findings = append(j.findings, f)
 	}
 }
 
@@ -133,44 +144,4 @@ func (j *judge) safe() (answers []link.Answer) {
 		}
 	}
 	return answers
-}
-
-// directives returns the directives of the analysed sources in Go's form. Formatters
-// put a space after the slashes, so that is allowed, and so is a block comment.
-func directives(sources []*project.Source) (all []effects.Directive) {
-	directive := regexp.MustCompile(`(?s)^/[/*]+\s*(evctl:\w.*?)(\*/)?$`)
-	for _, s := range sources {
-		for _, c := range s.Comments {
-			if m := directive.FindStringSubmatch(c.Text); m != nil && s.State == project.Fresh {
-				at := evctl.Position{File: s.File, Line: c.Line, Column: c.Column}
-				all = append(all, effects.Directive{Pos: at, Text: "//" + strings.TrimSpace(m[1]), Last: c.Last})
-			}
-		}
-	}
-	return all
-}
-
-// directiveFaults reports the directives that are wrong or unused. It must follow ApplyIgnores.
-func (j *judge) directiveFaults() (found []evctl.Finding) {
-	var ignores link.Program
-	for _, d := range j.Program.Directives {
-		verb, _ := d.Verb()
-		if verb == "ignore" {
-			ignores.Directives = append(ignores.Directives, d)
-			continue
-		}
-		f := rules.BadDirective.At(d.Pos, "//evctl:%s has no effect in Java and Kotlin, which have only //evctl:ignore", verb)
-		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks ("+guide+")", link.High.String()
-		found = append(found, f)
-	}
-	checks := rules.Checks()
-	for i, rule := range rules.All() {
-		if rule.ID == rules.BadDirective.ID || rule.ID == rules.UnusedIgnore.ID {
-			checks[i](&ignores, func(f evctl.Finding, sure link.Confidence) {
-				f.Confidence = sure.String()
-				found = append(found, f)
-			})
-		}
-	}
-	return found
 }

@@ -5,7 +5,9 @@
 // method into a graph of calls (internal/flow) by a catalogue of frameworks (internal/frameworks).
 // The graphs become summaries for lint/link, which pairs writes with publishes as it does for Go.
 // A transaction belongs to the thread and has no handle, so internal/flow passes it down the
-// calls, and this package decides by it which rule a pair breaks.
+// calls. This package compares the transactions of a write and a publish, to find the rule that the pair breaks.
+//
+// The rules are in listener.go, pair.go and outbox.go; judge.go runs them in that order.
 package jvm
 
 import (
@@ -28,8 +30,8 @@ type Options struct {
 	Jars       []string               // globs of jars whose code is followed
 	Skips      func(file string) bool // the sources to leave out; may be nil
 	Excludes   func(file string) bool // the sources whose code is followed, but not reported on; may be nil
-	Sinks      []catalog.Sink         // those for which IsSink is false are ignored
-	Confidence link.Confidence        // least that is reported as an error
+	Sinks      []catalog.Sink         // the configured methods; sinks for Go are ignored
+	Confidence link.Confidence        // the lowest confidence that is reported as an error
 	// Required makes code that could not be read an error of lint/incomplete, and not a note.
 	Required bool
 }
@@ -39,7 +41,7 @@ type Result struct {
 	Findings   []evctl.Finding // sorted
 	Safe       []link.Answer
 	Directives []*link.Directive
-	Modules    []string // their folders
+	Modules    []string // the folders of the modules
 	Analysed   []string // the sources with fresh classes
 	Unanalysed []string // the other sources of the modules
 	Unused     []int    // the indexes of the sinks that no code calls
@@ -61,22 +63,13 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if err := p.Read(ctx, files, project.Layout{Root: o.Root, Classes: o.Classes, Jars: o.Jars}); err != nil {
 		return Result{}, err
 	}
-	known, err := frameworks.Load()
+	program, err := readProgram(ctx, p.Classes, o.Sinks)
 	if err != nil {
 		return Result{}, err
-	}
-	if err := declareSinks(known, o.Sinks); err != nil {
-		return Result{}, err
-	}
-	program, err := flow.Read(ctx, p.Classes, known)
-	if err != nil {
-		return Result{}, err
-	}
-	for _, class := range p.Classes {
-		class.DropCode()
 	}
 	j := newJudge(program, p.Sources, o.Confidence)
-	r := Result{Findings: j.findings(), Safe: j.safe(), Directives: j.Program.Directives}
+	findings := j.run()
+	r := Result{Findings: findings, Safe: j.safe(), Directives: j.Program.Directives}
 	hasExcluded := dropSources(p, o.Excludes)
 	r.addCoverage(p, program, o.Required)
 	if hasExcluded {
@@ -88,4 +81,23 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	evctl.SortFindings(r.Findings)
 	r.Findings = slices.CompactFunc(r.Findings, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() })
 	return r, nil
+}
+
+// readProgram builds the routines of the classes, and then frees their bytecode.
+func readProgram(ctx context.Context, classes []*project.Class, sinks []catalog.Sink) (*flow.Program, error) {
+	known, err := frameworks.Load()
+	if err != nil {
+		return nil, err
+	}
+	if err := declareSinks(known, sinks); err != nil {
+		return nil, err
+	}
+	program, err := flow.Read(ctx, classes, known)
+	if err != nil {
+		return nil, err
+	}
+	for _, class := range classes {
+		class.DropCode()
+	}
+	return program, nil
 }

@@ -10,22 +10,24 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
+// This file judges the publishes of listeners that run after a commit, such as a @TransactionalEventListener.
+
 const notStored = "nothing stores the event, so a crash or a failed send loses it"
 
-// A cause is what the transactions do that raise the events of a listener.
+// A cause describes the transactions that raise the events of a listener.
 type cause struct {
-	raise     *link.Site   // in a transaction with a write and without an outbox row
-	write     *link.Effect // of that transaction
-	row       *link.Effect // of another transaction
-	raised    bool
-	uncertain bool // a call may raise the event, or may write
+	write     *link.Effect // a write in a transaction without an outbox row
+	raise     *link.Site   // the call that raises the event in the transaction of write
+	row       *link.Effect // an outbox row in another raising transaction
+	raised    bool         // a call that raises or creates the event was found
+	uncertain bool         // a call may raise the event, or may write
 }
 
 // judgeListeners judges each publish of a listener that runs after the commit, once, at the listener.
 func (j *judge) judgeListeners() {
-	met := map[evctl.Position]bool{}
+	paired := map[evctl.Position]bool{}
 	for _, m := range j.Meets() {
-		met[m.Publish.Site.Pos] = true
+		paired[m.Publish.Site.Pos] = true
 	}
 	for _, f := range j.Program.Funcs {
 		r := j.routine(f)
@@ -34,7 +36,7 @@ func (j *judge) judgeListeners() {
 		}
 		why := j.causeOf(r)
 		for _, publish := range effectsOf(f, isPublish) {
-			if at := publish.Site.Pos; !j.judged[at] && !met[at] {
+			if at := publish.Site.Pos; !j.judged[at] && !paired[at] {
 				j.judged[at] = true
 				j.judgeListener(r, publish, why)
 			}
@@ -42,7 +44,7 @@ func (j *judge) judgeListeners() {
 		for _, e := range effectsOf(f, j.mayPublish) {
 			if why.write != nil && !j.judged[e.Site.Pos] {
 				reason := fmt.Sprintf("%s runs after the write of %s commits, and may publish (%s); it was not followed", display(r), why.write.Object(), e.Sink)
-				j.answer(link.PublishQuestion, e.Site, false, reason, declareCall, e.Chain()...)
+				j.answerUndecided(link.PublishQuestion, e.Site, reason, declareCall, e.Chain()...)
 			}
 		}
 	}
@@ -50,20 +52,23 @@ func (j *judge) judgeListeners() {
 
 func (j *judge) mayPublish(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayPublish }
 
+func (j *judge) mayWrite(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }
+
+// judgeListener gives one publish of a listener its verdict.
 func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, why cause) {
 	at := publish.Site
 	does := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
 	hasRegistry := r.Class.Module.HasEventRegistry()
 	waits := j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }) && !j.anyCall(publish, isAsynchronous)
-	lapse := "does not wait for the broker"
+	flaw := "does not wait for the broker"
 	if waits && j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Swallowed }) {
-		waits, lapse = false, "catches the failure"
+		waits, flaw = false, "catches the failure"
 	}
 	switch {
 	case hasRegistry && waits:
-		j.answer(link.PublishQuestion, at, true, does+" and waits for the broker; Spring Modulith's registry keeps the event until then", "")
+		j.answerSafe(link.PublishQuestion, at, does+" and waits for the broker; Spring Modulith's registry keeps the event until then")
 	case hasRegistry:
-		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", does, lapse)
+		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", does, flaw)
 		f.Remedy = "wait for the result of the send, with join() or get(), and let its exception leave the listener"
 		j.report(f, publish, publish)
 	case why.write != nil:
@@ -75,18 +80,19 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, why cause) 
 		f.Remedy = frameworkOf(r).listenerRemedy()
 		j.report(f, publish, publish)
 	case why.row != nil:
-		j.answer(link.PublishQuestion, at, true, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", does, why.row.Sink), "")
+		j.answerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", does, why.row.Sink))
 	case why.uncertain || !why.raised:
-		j.answer(link.PublishQuestion, at, false, does+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
+		j.answerUndecided(link.PublishQuestion, at, does+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
 	default:
-		j.answer(link.PublishQuestion, at, true, does+" of transactions that write nothing", "")
+		j.answerSafe(link.PublishQuestion, at, does+" of transactions that write nothing")
 	}
 }
 
 // isAsynchronous reports whether a call returns before its target has run.
 func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches(target) && !c.Awaited }
 
-// causeOf looks for writes beside each call that raises a listener's event or, if none is seen, creates it.
+// causeOf looks for writes beside each call that raises a listener's event.
+// If no such call is known, the calls that create the event stand in.
 func (j *judge) causeOf(listener *flow.Routine) (why cause) {
 	kind := flow.Create
 	if slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer }) {
@@ -113,11 +119,11 @@ func (j *judge) findWrite(why *cause, raise *link.Site) {
 		seen[s] = true
 		beside := func(passes func(*link.Effect) bool) []*link.Effect {
 			return effectsOf(s.In, func(e *link.Effect) bool {
-				return passes(e) && (e.Site == s || e.Site.Before.Has(s.Index) || s.Before.Has(e.Site.Index))
+				return passes(e) && onOnePath(e.Site, s)
 			})
 		}
-		rows, writes := beside(j.isRow), beside((*link.Effect).IsWrite)
-		why.uncertain = why.uncertain || beside(func(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }) != nil
+		rows, writes := beside(j.addsOutboxRow), beside((*link.Effect).IsWrite)
+		why.uncertain = why.uncertain || beside(j.mayWrite) != nil
 		switch {
 		case rows != nil:
 			why.row = rows[0]
@@ -129,7 +135,10 @@ func (j *judge) findWrite(why *cause, raise *link.Site) {
 	}
 }
 
-// siteOf returns nil for a call without an effect.
+// onOnePath reports whether one execution of a function may pass both sites.
+func onOnePath(a, b *link.Site) bool { return a == b || a.Before.Has(b.Index) || b.Before.Has(a.Index) }
+
+// siteOf returns the site of a call, or nil for a call without an effect.
 func (j *judge) siteOf(c *flow.Call) *link.Site {
 	if i := slices.Index(j.calls[c.In], c); i >= 0 && j.funcs[c.In] != nil {
 		return j.funcs[c.In].Sites[i]

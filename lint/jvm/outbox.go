@@ -14,6 +14,8 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
+// This file recognises outbox tables, and checks that an outbox row is written in the transaction of its state.
+
 // relayedTables returns the tables that are named for messages and that a relay empties: it reads
 // rows, publishes in a loop, and changes no other table. Each step may be in another method.
 func relayedTables(p *link.Program) (tables []string) {
@@ -24,29 +26,35 @@ func relayedTables(p *link.Program) (tables []string) {
 			continue
 		}
 		table := writes[0].Table
-		isState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
+		changesState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
 		publishes := effectsOf(f, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
 		feeds := func(read *link.Effect) bool {
-			return read.Kind == catalog.Read && read.Table == table && !strings.HasSuffix(read.Sink, "ById") &&
-				slices.ContainsFunc(publishes, func(publish *link.Effect) bool { return precedes(read, publish) })
+			scansTable := read.Kind == catalog.Read && read.Table == table && !strings.HasSuffix(read.Sink, "ById")
+			return scansTable && slices.ContainsFunc(publishes, func(publish *link.Effect) bool { return precedes(read, publish) })
 		}
-		if !slices.ContainsFunc(writes, isState) && effectsOf(f, feeds) != nil {
+		if !slices.ContainsFunc(writes, changesState) && effectsOf(f, feeds) != nil {
 			tables = append(tables, table)
 		}
 	}
 	return tables
 }
 
-// isRow reports whether an effect adds a row to an outbox.
-func (j *judge) isRow(e *link.Effect) bool {
-	return e.Kind == catalog.Outbox && (e.Verb == sqltext.Insert || e.Verb == sqltext.Merge || j.call(e.At()).Verb == sqltext.Unknown && e.At().Has(catalog.Outbox))
+// addsOutboxRow reports whether an effect adds a row to an outbox: by an insert, or by a library's outbox call without SQL.
+func (j *judge) addsOutboxRow(e *link.Effect) bool {
+	if e.Kind != catalog.Outbox {
+		return false
+	}
+	if e.Verb == sqltext.Insert || e.Verb == sqltext.Merge {
+		return true
+	}
+	return j.call(e.At()).Verb == sqltext.Unknown && e.At().Has(catalog.Outbox)
 }
 
 // judgeOutboxes judges each outbox row in the lowest function that writes state beside it.
 func (j *judge) judgeOutboxes() {
 	for _, f := range j.Program.Funcs {
 		judged := map[*link.Site]bool{}
-		for _, row := range effectsOf(f, j.isRow) {
+		for _, row := range effectsOf(f, j.addsOutboxRow) {
 			if writes := writesBeside(row); len(writes) > 0 && !judged[row.Site] && !isPairedBelow(row) {
 				judged[row.Site] = true
 				j.judgeRow(row, writes)
@@ -60,6 +68,7 @@ func writesBeside(e *link.Effect) []*link.Effect {
 	return effectsOf(e.Site.In, func(write *link.Effect) bool { return write.IsWrite() && link.Together(write, e) })
 }
 
+// isPairedBelow reports whether a callee on the way to an outbox row writes state beside the row.
 func isPairedBelow(row *link.Effect) bool {
 	for e := row.Next; e != nil; e = e.Next {
 		if !e.Site.In.Dependency && len(writesBeside(e)) > 0 {
@@ -71,30 +80,38 @@ func isPairedBelow(row *link.Effect) bool {
 
 // judgeRow requires that, for every caller, a row shares its transaction with one of the writes.
 func (j *judge) judgeRow(row *link.Effect, writes []*link.Effect) {
-	r, write := j.routine(row.Site.In), writes[0]
+	r := j.routine(row.Site.In)
 	for _, state := range []flow.TxState{flow.NoTx, flow.OpenTx} {
 		caller, runs := r.Contexts[state]
 		shares := func(write *link.Effect) bool { return j.share(write, row, state) }
 		if !runs || slices.ContainsFunc(writes, shares) {
 			continue
 		}
-		f := rules.OutboxWrongHandle.At(row.Site.Pos, "%s writes the outbox (%s) and %s (%s) in separate transactions", display(r), row.Sink, write.Object(), write.Sink)
-		f.Remedy = "write both in one transaction: remove REQUIRES_NEW, NOT_SUPPORTED or the asynchronous call on the way to either"
-		if state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx {
-			f.Message += ": no transaction is open, so each commits alone"
-			f.Remedy = "annotate " + display(r) + " with @Transactional"
-			if j.explainCaller(&f, r, caller) {
-				j.answer(link.OutboxQuestion, row.Site, false, f.Message+", unless the library that calls it begins one", f.Remedy, slices.Concat(write.Chain(), row.Chain())...)
-				return
-			}
-		}
-		j.report(f, row, write, row)
+		j.reportSeparateRow(row, writes[0], state, caller)
 		return
 	}
-	j.answer(link.OutboxQuestion, row.Site, true, fmt.Sprintf("%s writes the outbox (%s) in the transaction of its state", display(r), row.Sink), "")
+	j.answerSafe(link.OutboxQuestion, row.Site, fmt.Sprintf("%s writes the outbox (%s) in the transaction of its state", display(r), row.Sink))
 }
 
-// maxCallers bounds the calls that a finding shows of the way from an entry point.
+// reportSeparateRow reports a row and a write that commit separately when a caller runs their function in a state.
+func (j *judge) reportSeparateRow(row, write *link.Effect, state flow.TxState, caller *flow.Call) {
+	r := j.routine(row.Site.In)
+	f := rules.OutboxWrongHandle.At(row.Site.Pos, "%s writes the outbox (%s) and %s (%s) in separate transactions", display(r), row.Sink, write.Object(), write.Sink)
+	f.Remedy = "write both in one transaction: remove REQUIRES_NEW, NOT_SUPPORTED or the asynchronous call on the way to either"
+	if state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx {
+		f.Message += ": no transaction is open, so each commits alone"
+		f.Remedy = "annotate " + display(r) + " with @Transactional"
+		calledByLibrary := j.explainCaller(&f, r, caller)
+		if calledByLibrary {
+			chain := slices.Concat(write.Chain(), row.Chain())
+			j.answerUndecided(link.OutboxQuestion, row.Site, f.Message+", unless the library that calls it begins one", f.Remedy, chain...)
+			return
+		}
+	}
+	j.report(f, row, write, row)
+}
+
+// maxCallers bounds the length of the call chain that a finding shows.
 const maxCallers = 16
 
 // explainCaller adds the calls that lead to a routine without a transaction. It reports

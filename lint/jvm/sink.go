@@ -22,6 +22,7 @@ func CheckSink(s catalog.Sink) error {
 	return nil
 }
 
+// sinkEffect translates the effect of a sink to the JVM's catalogue, or returns "".
 func sinkEffect(s catalog.Sink) frameworks.Effect {
 	return map[catalog.Effect]frameworks.Effect{
 		"": frameworks.Publish, catalog.Publish: frameworks.Publish, catalog.Write: frameworks.Save, catalog.Read: frameworks.Read,
@@ -29,11 +30,14 @@ func sinkEffect(s catalog.Sink) frameworks.Effect {
 	}[catalog.Effect(s.Effect)]
 }
 
-// sinkMethod returns the class of a sink in the JVM's form, and the name of its method.
+// sinkMethod returns the class of a sink in the JVM's form, and the name of its method:
+// com.example.Bus.Inner.emit gives com/example/Bus$Inner and emit.
 func sinkMethod(s catalog.Sink) (class, method string) {
 	dot := strings.LastIndexByte(s.Match, '.')
 	outer := regexp.MustCompile(`\.[A-Z]`).FindStringIndex(s.Match)[0] + 1
-	return strings.ReplaceAll(s.Match[:outer], ".", "/") + strings.ReplaceAll(s.Match[outer:dot], ".", "$"), s.Match[dot+1:]
+	pkg := strings.ReplaceAll(s.Match[:outer], ".", "/")
+	nested := strings.ReplaceAll(s.Match[outer:dot], ".", "$")
+	return pkg + nested, s.Match[dot+1:]
 }
 
 func declareSinks(known *frameworks.Catalog, sinks []catalog.Sink) error {

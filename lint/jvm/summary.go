@@ -21,23 +21,23 @@ type summary struct {
 	keys     map[*flow.Routine]string
 	routines map[string]*flow.Routine       // by key
 	calls    map[*flow.Routine][]*flow.Call // by the index of their sites
-	sends    map[*flow.Routine]bool         // it may lead to a publish
+	sends    map[*flow.Routine]bool         // the routines that may lead to a publish
 }
 
 func summarize(p *flow.Program) *summary {
 	s := &summary{keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
 	s.Outboxes = p.Outboxes
 	s.sends = leadingTo(p, func(c *flow.Call) bool { return c.Kind == flow.Publish || c.Kind == flow.MayPublish })
-	acts := leadingTo(p, func(c *flow.Call) bool { return c.Kind != flow.Invoke })
+	hasEffect := leadingTo(p, func(c *flow.Call) bool { return c.Kind != flow.Invoke })
 	for i, r := range p.Routines {
-		if acts[r] {
+		if hasEffect[r] {
 			// link shows the part between the last slash and the dot, and drops the part after $.
 			s.keys[r] = fmt.Sprintf("%s.%s$%d", flow.ClassName(r.Class.Name), r.Name, i)
 			s.routines[s.keys[r]] = r
 		}
 	}
 	for _, r := range p.Routines {
-		if acts[r] {
+		if hasEffect[r] {
 			s.Funcs = append(s.Funcs, s.function(r))
 		}
 	}
@@ -62,6 +62,7 @@ func leadingTo(p *flow.Program, passes func(*flow.Call) bool) map[*flow.Routine]
 	return found
 }
 
+// function translates a routine to link's form, and records the call of each site.
 func (s *summary) function(r *flow.Routine) *effects.Func {
 	f := &effects.Func{Key: s.keys[r], Name: r.Name, Recv: r.Class.Name, Pos: position(r, r.Line), Dependency: r.Class.Source == nil}
 	for _, b := range r.Blocks {
@@ -76,7 +77,7 @@ func (s *summary) function(r *flow.Routine) *effects.Func {
 	return f
 }
 
-// site describes a call to link, unless it has no effect.
+// site translates a call to link's form. The result ok is false for a call without an effect.
 func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	if c == nil {
 		return site, false
@@ -85,7 +86,8 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	sends := slices.ContainsFunc(c.Targets, func(t *flow.Routine) bool { return s.sends[t] })
 	switch c.Kind {
 	case flow.Invoke:
-		return site, s.aim(&site, c)
+		ok = s.setTargets(&site, c)
+		return site, ok
 	case flow.Store, flow.Change:
 		site.Effects = []catalog.Effect{catalog.Query}
 		site.Roles = map[catalog.Role]effects.Value{catalog.SQL: {Kind: effects.Const, Text: statement(c)}}
@@ -113,9 +115,9 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 // maxTargets bounds the implementations with effects that one call leads to. A call with more is not followed.
 const maxTargets = 16
 
-// aim gives a site the targets that have effects, and reports whether there is one.
+// setTargets gives a site the targets that have effects, and reports whether there is one.
 // Several targets become the implementations of an interface that only this site calls.
-func (s *summary) aim(site *effects.Site, c *flow.Call) bool {
+func (s *summary) setTargets(site *effects.Site, c *flow.Call) bool {
 	targets := slices.DeleteFunc(slices.Clone(c.Targets), func(t *flow.Routine) bool { return s.keys[t] == "" })
 	if len(targets) == 0 || !c.Several {
 		site.Func = s.keys[c.Targets[0]]

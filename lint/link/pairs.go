@@ -35,7 +35,7 @@ func (pf *pairFinder) judge(f *Func) {
 	}
 }
 
-// newPairing returns the pairing for a publish. Relay means that the function is already taken for a relay.
+// newPairing returns the pairing for a publish. Relay means that the function is already classified as a relay.
 func newPairing(f *Func, publish *Effect, relay bool) pairing {
 	return pairing{
 		in:        f,

@@ -9,37 +9,38 @@ import (
 
 // This file recognises how a relay records its progress: it marks or deletes the rows, or it saves a cursor.
 
-// drainedTables returns the tables whose rows the function takes before a publish and does not take again,
-// because of a write or a cursor. The name "" stands for an outbox whose table is unknown.
+// drainedTables returns the tables that the function works off as a relay: it fetches rows, publishes,
+// and avoids a second fetch of those rows by a mark, a delete or a cursor.
+// The name "" stands for an outbox whose table is unknown.
 func (f *Func) drainedTables(publishes []*Effect) []string {
 	var tables []string
 	accesses := slices.Concat(f.siteEffects(catalog.Read), f.siteEffects(catalog.Outbox))
-	for _, take := range accesses {
-		comesLater := func(publish *Effect) bool { return precedes(take, publish) }
-		if take.Verb == sqltext.Insert || !slices.ContainsFunc(publishes, comesLater) {
+	for _, fetch := range accesses {
+		followsFetch := func(publish *Effect) bool { return precedes(fetch, publish) }
+		if fetch.Verb == sqltext.Insert || !slices.ContainsFunc(publishes, followsFetch) {
 			continue
 		}
-		if i := slices.IndexFunc(accesses, func(e *Effect) bool { return e.marksRowsOf(take) }); i >= 0 {
-			tables = append(tables, accesses[i].Table)
-		} else if take.sqlWords().cursorColumn() != "" {
-			tables = append(tables, take.Table)
+		if mark := slices.IndexFunc(accesses, func(e *Effect) bool { return e.marksRowsOf(fetch) }); mark >= 0 {
+			tables = append(tables, accesses[mark].Table)
+		} else if fetch.sqlWords().cursorColumn() != "" {
+			tables = append(tables, fetch.Table)
 		}
 	}
 	return tables
 }
 
-// marksRowsOf reports whether the effect changes the outbox rows that an earlier effect took.
+// marksRowsOf reports whether the effect changes the outbox rows that an earlier effect fetched.
 // One statement does both if it has a RETURNING clause.
-func (e *Effect) marksRowsOf(take *Effect) bool {
+func (e *Effect) marksRowsOf(fetch *Effect) bool {
 	changesOutbox := e.Kind == catalog.Outbox && e.Verb != sqltext.Insert
-	sameTable := e.Table == take.Table || take.Table == ""
+	sameTable := e.Table == fetch.Table || fetch.Table == ""
 	if !changesOutbox || !sameTable {
 		return false
 	}
-	if e == take {
+	if e == fetch {
 		return slices.Contains(e.sqlWords(), "returning")
 	}
-	return e.Site.Index > take.Site.Index
+	return e.Site.Index > fetch.Site.Index
 }
 
 // readsBefore returns the reads of the function that precede an effect.
@@ -47,17 +48,21 @@ func (f *Func) readsBefore(later *Effect) []*Effect {
 	return f.effectsWhere(func(e *Effect) bool { return e.Kind == catalog.Read && precedes(e, later) })
 }
 
-// savesCursor reports whether all writes beside a publish follow it, and may save the position of a relay.
-// Such a write is an update after a read above a cursor, or goes to a table that is named for positions.
+// savesCursor reports whether every write beside a publish follows it, and may save the position of a relay.
+// A write qualifies by the name of its table, or as an update after a read with a cursor:
+//
+//	SELECT … FROM events WHERE id > $1 ORDER BY id
+//	(publish)
+//	UPDATE relays SET last_id = $1
 func (f *Func) savesCursor(publish *Effect) bool {
 	hasCursor := func(read *Effect) bool { return read.sqlWords().cursorColumn() != "" }
-	readsAboveCursor := slices.ContainsFunc(f.readsBefore(publish), hasCursor)
+	readsByCursor := slices.ContainsFunc(f.readsBefore(publish), hasCursor)
 	writes := slices.DeleteFunc(f.writes(), func(e *Effect) bool { return e.unknownSQL || !Together(e, publish) })
 	return every(writes, func(write *Effect) bool {
 		if !precedes(publish, write) {
 			return false
 		}
-		movesCursor := readsAboveCursor && len(write.sqlWords().assignedColumns()) > 0
+		movesCursor := readsByCursor && len(write.sqlWords().assignedColumns()) > 0
 		return movesCursor || isTableNamed(write.Table, "checkpoint", "cursor", "offset", "watermark")
 	})
 }
@@ -71,20 +76,25 @@ func (f *Func) proveProgress(write, publish *Effect) string {
 	reads := f.readsBefore(publish)
 	assigned := write.sqlWords().assignedColumns()
 	readsWrittenTable := slices.ContainsFunc(reads, func(read *Effect) bool { return read.Table == write.Table })
-	for _, read := range reads {
-		words := read.sqlWords()
-		if read.Table == write.Table {
-			if write.Verb == sqltext.Delete || slices.ContainsFunc(assigned, words.filtersBy) {
-				return "a relay publishes rows of " + read.Table + " and then marks them"
-			}
-			continue
-		}
-		cursor := words.cursorColumn()
+
+	// The write deletes the rows, or assigns a column by which the read filters.
+	hidesRows := func(read *Effect) bool {
+		return write.Verb == sqltext.Delete || slices.ContainsFunc(assigned, read.sqlWords().filtersBy)
+	}
+	// The write assigns a column that is named for the read's cursor, or updates a table that was read before.
+	advancesCursor := func(read *Effect) bool {
+		cursor := read.sqlWords().cursorColumn()
 		if cursor == "" || len(assigned) == 0 {
-			continue
+			return false
 		}
-		assignsCursor := slices.Contains(assigned, cursor) || slices.Contains(assigned, "last_"+cursor)
-		if assignsCursor || readsWrittenTable {
+		return slices.Contains(assigned, cursor) || slices.Contains(assigned, "last_"+cursor) || readsWrittenTable
+	}
+	for _, read := range reads {
+		sameTable := read.Table == write.Table
+		switch {
+		case sameTable && hidesRows(read):
+			return "a relay publishes rows of " + read.Table + " and then marks them"
+		case !sameTable && advancesCursor(read):
 			return "a relay publishes rows of " + read.Table + " in order and then saves its position in " + write.Table
 		}
 	}

@@ -14,8 +14,7 @@ import (
 	"github.com/evctl/evctl/lint/load"
 )
 
-// check parses and type-checks the files. Types of imports come from what the
-// compiler wrote.
+// check parses and type-checks the files. The types of imports come from the compiler's export data.
 func (c *config) check(files []string) (*load.Package, error) {
 	fset := token.NewFileSet()
 	p := &load.Package{Path: c.path(), Dir: c.Dir, Fset: fset, Matched: !c.VetxOnly, Clean: true, Info: &types.Info{
@@ -34,7 +33,7 @@ func (c *config) check(files []string) (*load.Package, error) {
 		p.Files = append(p.Files, file)
 	}
 	conf := types.Config{
-		Importer:  imports{c, importer.ForCompiler(fset, "gc", c.open)},
+		Importer:  mappedImporter{c, importer.ForCompiler(fset, "gc", c.open)},
 		Sizes:     types.SizesFor("gc", goarch()),
 		GoVersion: c.GoVersion,
 	}
@@ -43,7 +42,7 @@ func (c *config) check(files []string) (*load.Package, error) {
 	return p, err
 }
 
-// goarch is what the go command builds for.
+// goarch returns the architecture for which the go command builds.
 func goarch() string {
 	if arch := os.Getenv("GOARCH"); arch != "" {
 		return arch
@@ -60,15 +59,15 @@ func (c *config) open(path string) (io.ReadCloser, error) {
 	return os.Open(name)
 }
 
-// imports finds packages by what source code calls them.
-type imports struct {
+// A mappedImporter translates an import path of the source, such as a vendored one, before it imports the package.
+type mappedImporter struct {
 	*config
 	types.Importer
 }
 
-func (i imports) Import(path string) (*types.Package, error) {
+func (i mappedImporter) Import(path string) (*types.Package, error) {
 	if mapped, ok := i.ImportMap[path]; ok {
 		path = mapped
 	}
-	return i.Importer.Import(path) // it knows unsafe
+	return i.Importer.Import(path) // also handles package unsafe
 }

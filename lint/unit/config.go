@@ -7,23 +7,22 @@ import (
 	"strings"
 )
 
-// A config is what the go command says of one unit: vetConfig in
-// cmd/go/internal/work.
+// A config is the go command's description of one unit: vetConfig in cmd/go/internal/work.
 type config struct {
-	ImportPath    string // with " [path.test]" behind it if it is built for a test
+	ImportPath    string // has the suffix " [path.test]" if the package is built for a test
 	Dir           string
-	GoFiles       []string          // absolute; for cgo, what cgo made of them
+	GoFiles       []string          // absolute; for cgo, the generated files
 	GoVersion     string            // such as go1.24
 	ModulePath    string            // empty for the standard library
 	ModuleVersion string            // empty for a module of the work tree
-	ImportMap     map[string]string // by what source code says
-	PackageFile   map[string]string // compiled types, by package
-	PackageVetx   map[string]string // facts of direct imports, by package
+	ImportMap     map[string]string // package paths, by the import path in the source
+	PackageFile   map[string]string // the files with export data, by package
+	PackageVetx   map[string]string // the fact files of direct imports, by package
 	VetxOnly      bool              // facts are wanted, and no findings
-	VetxOutput    string            // where they go
-	Stdout        string            // where findings go with -json
+	VetxOutput    string            // the file for the unit's facts
+	Stdout        string            // the file for the findings, with -json
 
-	SucceedOnTypecheckFailure bool // the compiler will say it better
+	SucceedOnTypecheckFailure bool // leave type errors to the compiler
 }
 
 func readConfig(name string) (*config, error) {
@@ -38,19 +37,22 @@ func readConfig(name string) (*config, error) {
 	return c, nil
 }
 
-// own reports whether the unit is code of the work tree as it is shipped. What
-// is built anew for a test is looked at as it is without.
-func (c *config) own() bool {
+// needsAnalysis reports whether the unit's findings are wanted, or the unit is a dependency in the work tree.
+// A dependency that is rebuilt for a test is skipped.
+func (c *config) needsAnalysis() bool {
 	if !c.VetxOnly {
 		return true
 	}
-	return c.ModulePath != "" && c.ModuleVersion == "" && !strings.Contains(c.ImportPath, " ")
+	inWorkTree := c.ModulePath != "" && c.ModuleVersion == ""
+	isTestVariant := strings.Contains(c.ImportPath, " ")
+	return inWorkTree && !isTestVariant
 }
 
-// inModule reports whether a package bears the name of the unit's module. The
-// go command hands over no facts of a package whose unit failed.
+// inModule reports whether an import path belongs to the unit's module. The facts
+// cannot always tell, because the go command passes none for a package whose unit failed.
 func (c *config) inModule(path string) bool {
-	return path == c.path() || path == c.ModulePath || c.ModulePath != "" && strings.HasPrefix(path, c.ModulePath+"/")
+	isBelowModule := c.ModulePath != "" && strings.HasPrefix(path, c.ModulePath+"/")
+	return path == c.path() || path == c.ModulePath || isBelowModule
 }
 
 // path returns the package's import path.
@@ -59,7 +61,7 @@ func (c *config) path() string {
 	return path
 }
 
-// sources returns the files that are no tests.
+// sources returns the unit's files without its tests.
 func (c *config) sources() []string {
 	var out []string
 	for _, name := range c.GoFiles {

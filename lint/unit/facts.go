@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,34 +18,36 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// Facts are what packages do, by import path: of one package and of all of the
-// repository that it imports, directly or not.
+// Facts are the summaries of one package and of all packages of the repository that it imports,
+// directly or not. The key is the import path.
 type Facts map[string]*effects.Package
 
-// Add notes what a package does whose imports are there. Its Own says which
-// packages are of the repository.
+// Add summarizes a package. The facts must already hold the package's imports, and
+// p.Own must tell which packages belong to the repository.
 func (f Facts) Add(p *load.Package, sinks ...catalog.Entry) error {
 	known, err := catalog.Default()
 	if err != nil {
 		return err
 	}
-	f[p.Path] = effects.Summarize(p, effects.Config{Catalog: known.With(sinks...), Own: p.Own, File: slashed, Sinks: sinks})
+	f[p.Path] = effects.Summarize(p, effects.Config{Catalog: known.With(sinks...), Own: p.Own, File: filepath.ToSlash, Sinks: sinks})
 	return nil
 }
 
-// Judge returns what is found in one package, whose files are those of a folder;
-// file names are absolute, with slashes. Hints are left out, since for drivers
-// that ask for one package whatever is found is a failure; so is what the code
-// names an exception or a reason for, which evctl lint judges, and what only the importers can decide.
+// Judge returns the findings in the package of a folder. File names are absolute, with slashes.
+//
+// A driver fails on any finding, so Judge leaves out hints, and findings with an exception or an
+// ignore directive, which evctl lint judges. It also leaves out the rules that need the whole program.
 func (f Facts) Judge(folder string, least link.Confidence) []evctl.Finding {
 	found := lint.Judge(link.Join(f.packages()), least)
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		needsAll := f.Rule == rules.UnusedIgnore.ID || f.Rule == rules.OutboxNeverEmptied.ID || f.Rule == rules.Undecided.ID
-		return f.Severity < evctl.Warning || f.Exempt != "" || f.Ignore != nil || needsAll || !stands(f.Position, folder)
+		isHint := f.Severity < evctl.Warning
+		isWaived := f.Exempt != "" || f.Ignore != nil
+		needsWholeProgram := f.Rule == rules.UnusedIgnore.ID || f.Rule == rules.OutboxNeverEmptied.ID || f.Rule == rules.Undecided.ID
+		return isHint || isWaived || needsWholeProgram || !isInFolder(f.Position, folder)
 	})
 }
 
-// packages returns all, sorted by path.
+// packages returns the summaries, sorted by import path.
 func (f Facts) packages() []*effects.Package {
 	var out []*effects.Package
 	for _, p := range f {
@@ -54,9 +57,8 @@ func (f Facts) packages() []*effects.Package {
 	return out
 }
 
-// readFacts joins the facts of all imports: the go command hands over those of
-// direct imports alone. A file that is empty belongs to a package that is not of
-// the work tree.
+// readFacts joins the fact files of the direct imports. Each file also holds the facts of
+// the indirect imports. An empty file belongs to a package outside the work tree.
 func (c *config) readFacts() (Facts, error) {
 	all := Facts{}
 	for _, name := range c.PackageVetx {
@@ -78,8 +80,7 @@ func (c *config) readFacts() (Facts, error) {
 	return all, nil
 }
 
-// writeFacts writes the facts for those that import the unit; none at all for a
-// unit that is not of the work tree.
+// writeFacts writes the fact file for the unit's importers. Without facts, the file is empty.
 func (c *config) writeFacts(f Facts) error {
 	if c.VetxOutput == "" {
 		return nil

@@ -11,8 +11,8 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// A selection is what the flags of the rules say, as those of go vet's own
-// checks do: if one is on, all that are not named are off.
+// A selection holds the values of the rules' flags, by rule ID. As with go vet's own
+// checks, turning one rule on turns off all rules that have no flag.
 type selection map[string]bool
 
 func (s selection) has(rule string) bool {

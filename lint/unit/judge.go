@@ -8,11 +8,10 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// judge writes the unit's facts, and returns what the wanted rules find in its
-// own files.
+// judge writes the unit's facts, and returns the findings of the wanted rules in the unit's own files.
 func (c *config) judge(wanted selection) ([]evctl.Finding, error) {
-	if !c.own() {
-		return nil, c.writeFacts(nil) // before anything is parsed: these are most units
+	if !c.needsAnalysis() {
+		return nil, c.writeFacts(nil) // most units are dependencies, and are not parsed
 	}
 	known, err := c.facts()
 	if err != nil && c.SucceedOnTypecheckFailure {
@@ -21,13 +20,16 @@ func (c *config) judge(wanted selection) ([]evctl.Finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.writeFacts(known); err != nil || c.VetxOnly || len(c.sources()) == 0 {
+	if err := c.writeFacts(known); err != nil {
 		return nil, err
+	}
+	if c.VetxOnly || len(c.sources()) == 0 {
+		return nil, nil
 	}
 	return slices.DeleteFunc(known.Judge(c.Dir, link.Medium), func(f evctl.Finding) bool { return !wanted.has(f.Rule) }), nil
 }
 
-// facts returns what the unit and its imports do.
+// facts returns the summaries of the unit and of its imports.
 func (c *config) facts() (Facts, error) {
 	known, err := c.readFacts()
 	if err != nil {
@@ -45,10 +47,7 @@ func (c *config) facts() (Facts, error) {
 	return known, known.Add(p)
 }
 
-// slashed names a file as positions do.
-func slashed(name string) string { return filepath.ToSlash(name) }
-
-// stands reports whether a position is in a folder, not below it.
-func stands(p evctl.Position, folder string) bool {
+// isInFolder reports whether a position is in a folder, and not in a subfolder.
+func isInFolder(p evctl.Position, folder string) bool {
 	return filepath.Dir(filepath.FromSlash(p.File)) == folder
 }

@@ -14,11 +14,10 @@ import (
 // The exit codes that the go command is given.
 const (
 	exitClean  = 0
-	exitFailed = 1 // findings that stand on stderr, or an error
+	exitFailed = 1 // findings on stderr, or an error
 )
 
-// Asked reports whether a command line, without the program's name, is one of
-// those that the go command gives to a vet tool.
+// Asked reports whether the go command calls the program as a vet tool. The arguments exclude the program's name.
 func Asked(args []string) bool {
 	if len(args) == 0 {
 		return false
@@ -29,12 +28,14 @@ func Asked(args []string) bool {
 			return false
 		}
 	}
-	return strings.HasSuffix(last, ".cfg") || len(flags) == 0 && (last == "-V=full" || last == "-flags")
+	isQuery := last == "-V=full" || last == "-flags"
+	isLoneQuery := isQuery && len(flags) == 0
+	return isLoneQuery || strings.HasSuffix(last, ".cfg")
 }
 
-// Main answers such a command line and returns the exit code. Findings go to
-// stderr, one a line, as `file:line:col: message [rule]`; with -json, which the
-// go command gives since 1.26, to a file of its choice.
+// Main runs a command line that [Asked] accepts, and returns the exit code. Findings go to
+// stderr, one per line, as `file:line:col: message [rule]`. With -json, which the go command
+// passes since 1.26, they go to the file that the go command names.
 func Main(args []string, stdout, stderr io.Writer) int {
 	failed, err := answer(args, stdout, stderr)
 	if err != nil {

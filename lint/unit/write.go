@@ -30,8 +30,8 @@ type diagnostic struct {
 	Message  string `json:"message"`
 }
 
-// writeJSON writes findings by unit and rule, where the go command asks for
-// them or else to stdout. It prints them, and keeps them with the result.
+// writeJSON writes the findings by unit and rule, to the file that the go command names
+// or else to stdout. The go command prints and caches them.
 func (c *config) writeJSON(findings []evctl.Finding, stdout io.Writer) error {
 	byRule := map[string][]diagnostic{}
 	for _, f := range findings {

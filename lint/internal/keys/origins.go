@@ -94,7 +94,7 @@ func (a origins) replace(kind Kind, by origins) origins {
 	return a.without(func(o Origin) bool { return o.Kind == kind }).union(by)
 }
 
-// visible takes a key that was not seen for absent.
+// visible replaces the kind unseen by Absent.
 func (a origins) visible() origins { return a.replace(unseen, absent()) }
 
 // markFallbacks marks the new keys among the alternatives of one choice, if another alternative is read from a store:

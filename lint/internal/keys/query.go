@@ -10,19 +10,27 @@ import (
 // maxValues bounds the values that one query visits.
 const maxValues = 50_000
 
-// A query holds the state of one question about a key or a row, and the rules that its two analyses share.
+// A query holds the state of one question about a key or a row. It runs two backward analyses
+// of the def-use graph, which both yield [origins]:
+//
+//   - [valueAnalysis] finds where a value comes from, such as id in Header.Set("Idempotency-Key", id).
+//   - [keySearch] finds the key somewhere inside a larger value, such as a request.
+//
+// This file holds the transfer functions that both analyses share.
 type query struct {
 	*Tracer
-	values   *trace.Evaluation[origins] // of [valueAnalysis]
-	searches *trace.Evaluation[origins] // of [keySearch]
+	values   *trace.Evaluation[origins] // the results of [valueAnalysis]
+	searches *trace.Evaluation[origins] // the results of [keySearch]
 
-	isKey             func(name string) bool // the receiver takes this field or header for its key
-	contextCarriesKey bool
-	topLevelOnly      bool // the receiver ignores a key in a nested field
-	ignoresStores     bool // the values are no key, so the long search for calls that store them is left out
+	// Where the remote API looks for its key.
+	isKey             func(name string) bool // a field or header of this name is the key
+	contextCarriesKey bool                   // the key may be in the context
+	topLevelOnly      bool                   // a key in a nested field does not count
 
-	callsToRequest []trace.Ref
-	side           *query // see sideQuery
+	ignoresStores bool // skip the costly search for calls that store a fresh value
+
+	callsToRequest []trace.Ref // the calls that lead to the request, or pass the key to it
+	side           *query      // see sideQuery
 }
 
 func (t *Tracer) newQuery() *query {
@@ -50,7 +58,8 @@ func (q *query) keyIn(r trace.Ref) origins { return q.searches.Of(whole(r)) }
 
 func whole(r trace.Ref) trace.Value { return trace.Value{Ref: r} }
 
-// samePartOf returns the part of an input that a value selects. An element is made of the whole input.
+// samePartOf carries the field path of v over to one of its inputs: x.Key of `x := y` is y.Key.
+// If v selects no field, the whole input counts.
 func samePartOf(v trace.Value, input trace.Ref) trace.Value {
 	if !v.InField() {
 		return whole(input)
@@ -65,31 +74,34 @@ func (q *query) beyondLimit(v trace.Value) bool {
 
 func tooManySources() origins { return only(Unknown, "a value with too many sources") }
 
-// Join combines the origins of two sources of a value. A loop may make one key of all elements of
-// a collection, but a constant in a field of an element is a key of its own.
+// Join combines the origins of two sources of a value. If the value is one of its sources, all
+// origins remain (union). If the value is computed from both, the greater [Kind] wins (mix):
+//
+//	if c { key = "a" } else { key = id } // union: Constant or Stable
+//	key = "a" + id                       // mix: Stable
 func (q *query) Join(v trace.Value, a, b origins) origins {
 	switch op := v.Def().Op; {
 	case op != lineage.Mix && op != lineage.Update:
 		return a.union(b)
-	case v.InField():
+	case v.InField(): // the field of one element may be a key of its own, so a constant survives the mix
 		constants := a.union(b).ofKind(Constant)
 		return a.mix(b).union(constants)
 	}
 	return a.mix(b)
 }
 
-// crossCall updates the origins of a source that a call passes or returns to a value.
-// A fresh key may have been stored before that call.
+// crossCall updates the origins of a source that reaches a value across a function boundary.
+// At each boundary, atCall checks whether an earlier call has stored a fresh key.
 func (q *query) crossCall(v trace.Value, from trace.Source, found origins) origins {
 	switch op := from.Def().Op; {
-	case from.PassedBy.Frame != nil:
+	case from.PassedBy.Frame != nil: // an argument, from a caller
 		return q.atCall(from.PassedBy, found).update(func(o *Origin) { o.Passed = true })
-	case op == lineage.Return:
+	case op == lineage.Return: // a result, from a callee
 		call := v.Frame.Position(v.Maker().Def().At)
 		return q.atCall(returnOf(from.Frame), found).update(func(o *Origin) {
 			o.Calls = append(slices.Clip(o.Calls), call)
 		})
-	case op == lineage.Exit:
+	case op == lineage.Exit: // a parameter, as a callee has left it
 		return q.atCall(returnOf(from.Frame), found)
 	}
 	return found
@@ -113,7 +125,9 @@ func refineChoice(n *lineage.Node, found origins) origins {
 	if len(n.In) == 0 {
 		return absent()
 	}
-	if n.Op == lineage.Default && !found.allBelow(Empty) { // if key == "" { key = … }
+	// After `if key == "" { key = … }`, the paths without a key are gone.
+	hasKeyOnSomePath := !found.allBelow(Empty)
+	if n.Op == lineage.Default && hasKeyOnSomePath {
 		found = found.atLeast(Empty)
 	}
 	return found.markFallbacks()

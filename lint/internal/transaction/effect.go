@@ -34,7 +34,7 @@ func isOutboxInsert(e *link.Effect) bool {
 }
 
 // mayInsert reports whether an effect is an outbox insert, or looks like one. Beside a known insert,
-// a statement whose table shows no sign of an outbox is taken for the write.
+// a statement whose table shows no sign of an outbox is assumed to be the write.
 func (x *codeIndex) mayInsert(e *link.Effect) bool {
 	if isOutboxInsert(e) || x.lookalikes.Named(e) != "" {
 		return true

@@ -6,7 +6,7 @@ type heap struct {
 	log     []overwrite
 	clock   int       // counts allocations
 	steps   int       // counts the work of the run, joins included
-	assumed []carrier // that are taken to bring no transaction from outside
+	assumed []carrier // the carriers that are assumed to bring no transaction from a caller
 }
 
 // A cell is a field of a value, or a variable of a scope.

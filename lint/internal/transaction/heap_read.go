@@ -4,15 +4,16 @@ package transaction
 
 import "slices"
 
-// A carrier is a way by which a transaction may reach a function unseen: the key of a context, or a field.
+// A carrier is a hidden way in which a caller could pass a transaction: a context key, or any field.
+// A run assumes that callers pass none, and lists the carriers on which this assumption rests.
 type carrier string
 
 const (
 	fieldCarrier carrier = "a field"
-	unknownKey           = "" // of a context
+	unknownKey           = "" // a context key that the run cannot identify
 )
 
-// assume records that a carrier is taken to bring no transaction from outside.
+// assume records the assumption that a carrier brings no transaction from a caller.
 func (h *heap) assume(c carrier) {
 	if !slices.Contains(h.assumed, c) {
 		h.assumed = append(h.assumed, c)
@@ -31,8 +32,9 @@ func parameter() valueSet {
 	return v
 }
 
-// field returns a field of a value, or a variable of a scope.
-// The first read of an external or unknown value's field creates the field, so that two reads agree.
+// field returns a field of a value, or a variable of a scope. An assignment during the run (h.cells)
+// hides the initial value (owner.fields). The first read of an external or unknown value's field
+// creates the initial value, so that two reads agree.
 func (h *heap) field(owner *abstractValue, name string) valueSet {
 	if assigned, ok := h.cells[cell{owner, name}]; ok {
 		return assigned
@@ -42,18 +44,18 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 	}
 	switch owner.kind {
 	case kindStruct:
-		if owner.from == nil {
+		if isCopy := owner.from != nil; !isCopy {
 			return nilValue()
 		}
 		return owner.from.flatMap(func(original *abstractValue) valueSet { return h.field(original, name) })
 	case kindExternal:
 		v := external()
 		v[0].fromParameter = owner.fromParameter
-		v[0].beganTx = owner.beganTx // client.Order, in ent
+		v[0].beganTx = owner.beganTx // a part of a pool is a pool, as client.Order is in the ORM ent
 		owner.fields[name] = v
 		return v
 	case kindUnknown:
-		if isScope := owner.born != 0; isScope {
+		if isScope := owner.born != 0; isScope { // the heap allocates unknown values only as scopes
 			return unknown()
 		}
 		if owner.fields == nil {
@@ -99,7 +101,7 @@ func (h *heap) contextValue(contexts valueSet, key string) valueSet {
 			return unknown()
 		case hasKey:
 			return own
-		case ctx.from == nil:
+		case ctx.from == nil: // no parent context
 			return nilValue()
 		}
 		return h.contextValue(ctx.from, key)

@@ -30,7 +30,7 @@ type outcome struct {
 	finished     bool // a higher limit would change nothing
 
 	pairs   map[*link.Site][]Pair      // by the call that leads to the outbox
-	assumed []carrier                  // that are taken to bring no transaction from outside
+	assumed []carrier                  // the carriers that are assumed to bring no transaction from a caller
 	leaked  map[carrier]evctl.Position // the call at which each carrier takes a transaction to code that is not followed
 	handler handlerOutcome
 }

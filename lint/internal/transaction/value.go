@@ -14,7 +14,7 @@ type abstractValue struct {
 	frame *frame       // that a closure captures, or that made an error
 
 	fromParameter bool // an external value comes from a parameter, and so may be a caller's transaction
-	beganTx       bool // an external value has begun a transaction, and so is taken for a pool
+	beganTx       bool // an external value has begun a transaction, and so is assumed to be a pool
 	begin         *use // of a transaction that the run began
 	lent          bool // pavedroad commits the transaction
 	savepoint     bool // a commit of the value leaves its transaction open
@@ -105,7 +105,7 @@ func (t truth) values() valueSet {
 	return constant(falseText)
 }
 
-// isPool reports whether a value is a pool. An external value is taken for a
+// isPool reports whether a value is a pool. An external value is assumed to be a
 // pool if it comes from no parameter, or if it has begun a transaction.
 func (a *abstractValue) isPool() bool {
 	if a.kind == kindExternal {
@@ -114,7 +114,7 @@ func (a *abstractValue) isPool() bool {
 	return a.kind == kindPool
 }
 
-// mayBeCallersTx reports whether a value is taken for a pool, but is a transaction
+// mayBeCallersTx reports whether a value is assumed to be a pool, but is a transaction
 // if a caller passes one. The value's Begin then sets a savepoint.
 func (a *abstractValue) mayBeCallersTx() bool { return a.beganTx && a.fromParameter }
 

@@ -90,7 +90,7 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 	})
 }
 
-// mayJoin reports whether a caller could put a handle that is taken for a pool into the transaction of another handle.
+// mayJoin reports whether a caller could put an assumed pool into the transaction of another handle.
 func (v valueSet) mayJoin(other valueSet) bool {
 	bothFromOutside := !v.allOf(kindPool) && !other.every((*abstractValue).isOwnTx)
 	return bothFromOutside || v.some((*abstractValue).mayBeCallersTx)

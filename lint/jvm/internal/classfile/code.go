@@ -76,33 +76,14 @@ func (m *Method) Code() (Code, error) {
 	if len(body.data) > maxCode {
 		return Code{}, errors.New("a method is longer than the JVM allows")
 	}
-	code := Code{Instructions: make([]Instruction, 0, len(body.data)/2)}
-	indexes := make([]int, len(body.data)+1) // of the instruction at each offset, plus 1
-	for body.at < len(body.data) && body.err == nil {
-		indexes[body.at] = len(code.Instructions) + 1
-		code.Instructions = append(code.Instructions, m.Class.decode(body))
-	}
+	instructions, indexes := m.Class.decodeAll(body)
 	r.fail(body.err)
-	indexes[len(body.data)] = len(code.Instructions) + 1
-	index := func(offset int) int {
-		if offset < 0 || offset >= len(indexes) || indexes[offset] == 0 {
-			r.fail(fmt.Errorf("no instruction begins at offset %d", offset))
-			return 0
-		}
-		return indexes[offset] - 1
-	}
-	for _, in := range code.Instructions {
+	for _, in := range instructions {
 		for i, offset := range in.Targets {
-			in.Targets[i] = index(offset)
+			in.Targets[i] = indexes.at(r, offset)
 		}
 	}
-	for i := range r.count() {
-		if i == maxHandlers {
-			r.fail(fmt.Errorf("it has more than %d exception handlers", maxHandlers))
-		}
-		code.Handlers = append(code.Handlers, Handler{Start: index(r.u2()), End: index(r.u2()), Target: index(r.u2())})
-		r.u2() // the class of the exception
-	}
+	code := Code{Instructions: instructions, Handlers: readHandlers(r, indexes)}
 	m.Class.attributes(r, func(name string, table *reader) {
 		if name == "LineNumberTable" {
 			m.Class.readLines(table, code.Instructions, indexes[:len(body.data)])
@@ -119,8 +100,48 @@ func (m *Method) Code() (Code, error) {
 	return code, nil
 }
 
-// readLines gives its line to each instruction that begins one.
-func (c *Class) readLines(r *reader, instructions []Instruction, indexes []int) {
+// An offsetTable maps each byte offset of a body to the index of its instruction plus 1,
+// or to 0 if no instruction begins there. The end of the body has an entry too.
+type offsetTable []int
+
+// at returns the index of the instruction at an offset. It reports a wrong offset to the reader.
+func (t offsetTable) at(r *reader, offset int) int {
+	if offset < 0 || offset >= len(t) || t[offset] == 0 {
+		r.fail(fmt.Errorf("no instruction begins at offset %d", offset))
+		return 0
+	}
+	return t[offset] - 1
+}
+
+// decodeAll reads the instructions of a body. Their Targets are still offsets.
+func (c *Class) decodeAll(body *reader) ([]Instruction, offsetTable) {
+	instructions := make([]Instruction, 0, len(body.data)/2)
+	indexes := make(offsetTable, len(body.data)+1)
+	for body.at < len(body.data) && body.err == nil {
+		indexes[body.at] = len(instructions) + 1
+		instructions = append(instructions, c.decode(body))
+	}
+	indexes[len(body.data)] = len(instructions) + 1
+	return instructions, indexes
+}
+
+// readHandlers reads the exception table of a method.
+func readHandlers(r *reader, indexes offsetTable) (handlers []Handler) {
+	for i := range r.count() {
+		if i == maxHandlers {
+			r.fail(fmt.Errorf("it has more than %d exception handlers", maxHandlers))
+		}
+		start := indexes.at(r, r.u2())
+		end := indexes.at(r, r.u2())
+		target := indexes.at(r, r.u2())
+		r.u2() // the class of the exception
+		handlers = append(handlers, Handler{Start: start, End: end, Target: target})
+	}
+	return handlers
+}
+
+// readLines sets the Line of each instruction that begins a source line.
+func (c *Class) readLines(r *reader, instructions []Instruction, indexes offsetTable) {
 	for range r.count() {
 		offset := r.u2()
 		line := r.u2()

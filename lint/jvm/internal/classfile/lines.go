@@ -13,7 +13,8 @@ type lineRange struct {
 	call         int // the line that calls the inline function
 }
 
-// readInlinedLines reads the stratum KotlinDebug of a source map (JSR 45).
+// readInlinedLines reads the stratum KotlinDebug of a source map (JSR 45). An entry has the form
+// CALL[#FILE][,REPEAT]:FIRST[,INCREMENT], and maps REPEAT×INCREMENT lines from FIRST on to the line CALL.
 func readInlinedLines(sourceMap string) (ranges []lineRange) {
 	_, stratum, _ := strings.Cut(sourceMap, "*S KotlinDebug")
 	entry := regexp.MustCompile(`(?m)^(\d+)(?:#\d+)?(?:,(\d+))?:(\d+)(?:,(\d+))?$`)

@@ -58,7 +58,7 @@ func (c *Class) decode(r *reader) Instruction {
 		return c.loadConstant(r, r.u2())
 	case op <= opLastStore:
 		return variable(r, op, 1)
-	case op <= opSwap:
+	case op <= opSwap: // dup, dup_x1, dup_x2, dup2, dup2_x1, dup2_x2, swap
 		order := [...]string{"00", "101", "2012", "0101", "12012", "230123", "10"}[op-opDup]
 		return Instruction{Op: Shuffle, Text: order, Pop: [...]int{1, 2, 3, 2, 3, 4, 2}[op-opDup]}
 	case op < opIfCompare, op == opIfNull, op == opIfNonNull:
@@ -76,7 +76,7 @@ func (c *Class) decode(r *reader) Instruction {
 		return Instruction{Op: Jump}
 	case op <= opLookupSwitch:
 		return Instruction{Op: Jump, Pop: 1, Targets: switchTargets(r, op, start)}
-	case op <= opReturnVoid:
+	case op <= opReturnVoid: // of int, long, float, double, reference, void
 		return Instruction{Op: Return, Pop: [...]int{1, 2, 1, 2, 1, 0}[op-opReturn]}
 	case op <= opPutField:
 		return field(op, c.pool.member(r, r.u2()))
@@ -116,19 +116,20 @@ func variable(r *reader, op, size int) Instruction {
 	if op >= opStore {
 		first = opStore
 	}
-	kind, local := op-first, 0 // the kinds are int, long, float, double and reference
-	if short := kind - (opLoad0 - opLoad); short >= 0 {
+	kind, local := op-first, 0                          // the kinds are int, long, float, double and reference
+	if short := kind - (opLoad0 - opLoad); short >= 0 { // as in iload_2: four opcodes for each kind
 		kind, local = short/4, short%4
 	} else {
 		local = r.unsigned(size)
 	}
-	slots := 1 + kind%2
+	slots := 1 + kind%2 // long and double take two
 	if first == opStore {
 		return Instruction{Op: Store, Pop: slots, Local: local}
 	}
 	return Instruction{Op: Load, Push: slots, Local: local}
 }
 
+// wide reads the instruction after the prefix wide, whose operands have two bytes.
 func wide(r *reader) Instruction {
 	switch op := r.u1(); {
 	case op >= opLoad && op < opLoad0, op >= opStore && op < opStore0:
@@ -144,16 +145,21 @@ func wide(r *reader) Instruction {
 	return Instruction{}
 }
 
+// switchTargets reads a tableswitch or a lookupswitch, and returns its offsets, the default first.
 func switchTargets(r *reader, op, start int) []int {
 	r.bytes(-r.at & 3) // padding
 	targets := []int{start + r.s4()}
-	cases := r.s4()
+	var cases int
 	if op == opTableSwitch {
-		cases = r.s4() - cases + 1
+		low := r.s4()
+		high := r.s4()
+		cases = high - low + 1
+	} else {
+		cases = r.s4()
 	}
 	for range r.times(cases) {
 		if op == opLookupSwitch {
-			r.s4()
+			r.s4() // the case's value
 		}
 		targets = append(targets, start+r.s4())
 	}
@@ -202,6 +208,8 @@ const (
 	handleConstructor = 8
 )
 
+// invokeDynamic reads an invokedynamic instruction. Its bootstrap method tells a string concatenation from a lambda.
+// The arguments of a lambda's bootstrap method are the erased signature, the implementation, and the full signature.
 func (c *Class) invokeDynamic(r *reader) Instruction {
 	site := c.pool.at(r, r.u2(), tagInvokeDynamic, tagInvokeDynamic)
 	r.bytes(2)

@@ -10,6 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
+// This file resolves a call instruction, and reads the calls of the project's own code.
+
 // An invocation is a call instruction with its values.
 type invocation struct {
 	classfile.Member
@@ -50,20 +52,20 @@ func (in invocation) call(kind Kind) *Call {
 	return &Call{Kind: kind, Label: label(in.Owner, in.Name), Topic: in.text(), self: in.receiver.self, InLoop: slices.ContainsFunc(in.args, isCollection)}
 }
 
-// invoke reads a call, and returns its result. The call may open or close the scope of its frame.
+// invoke reads a call, and returns its result. A call that begins or ends a transaction updates current.
 func (r *reader) invoke(in invocation, at place, current **scope) value {
 	_, typ := classfile.Types(in.Descriptor)
 	owner := r.class(in.Owner, r.module)
 	declared := r.resolve(owner, in.signature())
-	hasCode := declared.Method != nil && declared.HasCode()
+	isKotlinCheck := in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V"
 	var result value
 	switch {
-	case in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V":
+	case isKotlinCheck:
 	case in.Name == "<init>" && in.receiver.function != nil:
 		r.capture(in.receiver.function, declared, in.all)
-	case in.op == classfile.Invoke && in.receiver.function != nil && in.receiver.function.typ == in.Owner && in.receiver.function.lambda != nil:
+	case in.callsLambda():
 		result = r.run(in.receiver.function, nil, at)
-	case hasCode && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
+	case declared.hasBody() && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
 		at.ownLines = hasOwnLines(declared.Method) && declared.class.Source == r.routine.Class.Source
 		result, _ = r.splice(declared, in.all, at)
 	default:
@@ -72,10 +74,23 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 	return result.as(typ)
 }
 
-// dispatch reads a call of a method that the code or the catalogue has.
+// callsLambda reports whether the invocation calls the interface method of a known lambda, as task.run() does.
+func (in invocation) callsLambda() bool {
+	c := in.receiver.function
+	return in.op == classfile.Invoke && c != nil && c.lambda != nil && c.typ == in.Owner
+}
+
+// mayBeExtension reports whether a call may be a Kotlin extension function of a library that the catalogue does not list.
+func (r *reader) mayBeExtension(in invocation) bool {
+	isTopLevel := in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt")
+	return isTopLevel && len(in.all) > 0 && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner)
+}
+
+// dispatch reads a call that is not inlined. The first source that knows the method decides:
+// the configuration, the project's code, the catalogue, and last an inference from names.
 func (r *reader) dispatch(in invocation, owner *project.Class, declared method, at place, current **scope) value {
 	runsStatement := owner == nil && r.takesUnknownWrite(in)
-	if owner == nil && !runsStatement && in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt") && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner) && len(in.all) > 0 {
+	if owner == nil && !runsStatement && r.mayBeExtension(in) {
 		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
 	}
 	effect, describedBy := r.effect(in.Owner, in.Name, r.module)
@@ -125,7 +140,10 @@ func (r *reader) implementations(in invocation, owner *project.Class) (targets [
 	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.field != ""} // a decorator calls another bean
 	for _, class := range receivers {
 		m := r.bridged(class, r.resolve(class, in.signature()))
-		if m.Method == nil || !m.HasCode() || seen[m.Method] || !r.accepts(m, in.args) || r.catalog.Effect(m.class.Name, m.Name) != "" && m.class.Module == nil {
+		if !m.hasBody() || seen[m.Method] || !r.accepts(m, in.args) {
+			continue
+		}
+		if inJar := m.class.Module == nil; inJar && r.catalog.Effect(m.class.Name, m.Name) != "" {
 			continue
 		}
 		seen[m.Method] = true
@@ -134,7 +152,8 @@ func (r *reader) implementations(in invocation, owner *project.Class) (targets [
 	return targets
 }
 
-// accepts reports whether a method takes the arguments whose classes are known, as one of several generic handlers may not.
+// accepts reports whether a method's parameters fit the arguments whose classes are known.
+// This selects among the implementations of a generic interface, such as Handler<T>.
 func (r *reader) accepts(m method, args []value) bool {
 	types, _ := classfile.Types(m.Descriptor)
 	for i, typ := range types[:min(len(types), len(args))] {
@@ -155,13 +174,14 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 		if in.Name != "<init>" {
 			r.change(in.receiver.as(in.Owner), t.changes, methodName(in.Name), at)
 		}
-		result.loaded = result.loaded || t.returnsLoaded || in.receiver.loaded && in.op == classfile.Invoke
+		isPartOfLoaded := in.receiver.loaded && in.op == classfile.Invoke
+		result.loaded = result.loaded || t.returnsLoaded || isPartOfLoaded
 		how = cmp.Or(how, t.wraps)
-		if !call.self || !t.boundary.byProxy {
+		if !call.skipsProxy(t) {
 			how = cmp.Or(how, t.boundary.propagation)
 		}
 		switch {
-		case t.complete && t.raises > 0 && len(t.Calls) == t.raisingCalls && t.raises <= len(in.args):
+		case t.onlyRaisesParameter() && t.raises <= len(in.args):
 			t.replaced = true
 			r.raise(in, in.args[t.raises-1], at)
 		case !t.complete || len(t.Calls) > 0:
@@ -171,13 +191,14 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 	if call.Targets != nil {
 		result.result = r.add(call, at)
 	} else if in.receiver.field != "" && at.handlers != nil {
-		r.follow(nil, at.handlers)
+		r.follow(nil, at.handlers) // a collaborator may throw
 	}
 	r.runAll(in.args, value{}, r.scoped(in, at, how), false)
 	return result
 }
 
 // scoped returns the place of the closures that a call runs with a propagation.
+// If the routine passes on a function parameter, its summary records the propagation for its callers.
 func (r *reader) scoped(in invocation, at place, how propagation) place {
 	if how == joins {
 		return at
@@ -187,7 +208,7 @@ func (r *reader) scoped(in invocation, at place, how propagation) place {
 		r.routine.wraps = cmp.Or(r.routine.wraps, how)
 	}
 	at.scope = &scope{outer: at.scope, propagation: how}
-	if how == requires || how == requiresNew {
+	if how.ensuresTx() {
 		r.follow(nil, at.handlers) // an exception rolls back all that the closure has written
 	}
 	at.handlers = nil
@@ -202,69 +223,4 @@ func (r *reader) takesFunction() bool {
 		return hasAnyPrefix(typ, "java/util/function/", "kotlin/jvm/functions/", "java/lang/Runnable", "java/util/concurrent/Callable") ||
 			class != nil && class.Flags.Has(classfile.Interface)
 	})
-}
-
-// callLibrary reads a call of code that is not read. Its result is made of its receiver.
-func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
-	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
-	inner := at
-	switch effect {
-	case frameworks.Publish, frameworks.PublishAsync:
-		result = value{result: r.add(in.call(Publish), at)}
-		result.result.Awaited = effect == frameworks.Publish
-	case frameworks.Outbox:
-		r.add(in.call(Outbox), at)
-	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
-		result = r.callStore(in, effect, declared, at)
-	case mayPublish:
-		r.add(in.call(MayPublish), at)
-	case mayWrite:
-		r.add(in.call(MayWrite), at)
-	case frameworks.Raise:
-		if len(in.args) > 0 {
-			r.raise(in, in.args[0], at)
-		}
-	case frameworks.Await:
-		if in.receiver.result != nil {
-			r.follow(nil, at.handlers)
-			in.receiver.result.Awaited, in.receiver.result.fails = true, r.current
-		}
-	case frameworks.Begin:
-		*current = &scope{outer: at.scope, propagation: requires, explicit: true}
-	case frameworks.End:
-		if at.scope != nil && at.scope.explicit {
-			*current = at.scope.outer
-		}
-	case frameworks.WrapTx:
-		r.routine.boundary = boundary{propagation: requires}
-	case frameworks.RunTx:
-		inner = r.scoped(in, at, requires)
-	case frameworks.Register:
-		return result
-	case frameworks.RunApart:
-		inner = r.scoped(in, at, leaves)
-	default:
-		inner.inLoop = true
-		r.callUnknown(in, &result, at)
-	}
-	returned := r.runAll(in.args, in.receiver, inner, effect == frameworks.OnFailure)
-	result.loaded = result.loaded || returned.loaded
-	result.result = cmp.Or(result.result, returned.result)
-	return result
-}
-
-// callUnknown notes what a call without an effect does to strings, to entities and to the control flow.
-func (r *reader) callUnknown(in invocation, result *value, at place) {
-	switch {
-	case in.Name == "append" && len(in.args) == 1:
-		*result = concatenate(in.receiver.text+"\x01", in.args)
-	case in.Name == "registerSynchronization":
-		r.scoped(in, at, afterCommit) // the callback may run a parameter
-	case in.receiver.field != "" && strings.HasPrefix(in.Owner, "java/util/"):
-		if beginsWith(in.Name, "add remove clear put") {
-			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
-		}
-	case in.receiver.field != "" && at.handlers != nil:
-		r.follow(nil, at.handlers) // a collaborator may throw
-	}
 }

@@ -36,6 +36,7 @@ func (r *reader) instance(name string, at place) value {
 	return r.track(&closure{typ: name, class: class, line: at.line, used: !class.Local})
 }
 
+// track records a new closure, and returns its value.
 func (r *reader) track(c *closure) value {
 	r.closures = append(r.closures, c)
 	return value{typ: c.typ, exact: c.class != nil, function: c}
@@ -43,7 +44,7 @@ func (r *reader) track(c *closure) value {
 
 // capture notes the strings that the constructor of a closure's object stores in its fields.
 func (r *reader) capture(c *closure, constructor method, args []value) {
-	if constructor.Method == nil || !constructor.HasCode() {
+	if !constructor.hasBody() {
 		return
 	}
 	variables := &frame{state: &state{}, method: constructor}
@@ -71,7 +72,7 @@ func (r *reader) callbacks(class *project.Class) (methods []*classfile.Method) {
 	for _, m := range class.Methods {
 		switch {
 		case !m.HasCode() || isHelper(m) || m.Flags.Has(classfile.Static|classfile.Private) || m.Name == "<init>":
-		case m.Name == "invokeSuspend":
+		case m.Name == "invokeSuspend": // the body of a suspending lambda
 			return []*classfile.Method{m}
 		case !isTask || m.Name == "run" || m.Name == "call":
 			methods = append(methods, m)
@@ -87,7 +88,8 @@ func (r *reader) runAll(args []value, given value, at place, onFailure bool) (re
 		if arg.function == nil {
 			continue
 		}
-		if r.current = start; onFailure {
+		r.current = start
+		if onFailure {
 			r.beginHandler()
 		}
 		result = result.merge(r.run(arg.function, &given, at))
@@ -102,33 +104,46 @@ func (r *reader) runAll(args []value, given value, at place, onFailure bool) (re
 // beginHandler continues in a block that only a failure of the current block's call leads to.
 func (r *reader) beginHandler() { r.arrive(&target{catches: []int{r.current}}) }
 
-// run reads a closure into the routine. Its parameters are loaded entities if given is one.
-func (r *reader) run(c *closure, given *value, at place) (result value) {
+// run inlines a closure into the routine. If given is a loaded entity, so are the closure's parameters.
+func (r *reader) run(c *closure, given *value, at place) value {
 	c.used = true
-	if at.nesting++; at.nesting > maxNesting || r.work > maxWork {
+	at.nesting++
+	if at.nesting > maxNesting || r.work > maxWork {
 		r.routine.TooLong = true
 		return value{}
 	}
 	loaded := given != nil && given.loaded
 	if c.lambda != nil {
-		args := slices.Clone(c.captured)
-		types, _ := classfile.Types(c.lambda.Site.Signature)
-		for _, typ := range types {
-			args = append(args, value{typ: typ, loaded: loaded})
-		}
-		at.line = c.line
-		at = r.enterCallback(c.typ, c.lambda.Site.Name, at)
-		return r.invoke(newInvocation(c.lambda.Site.Call, c.lambda.Member, args), at, &at.scope)
+		return r.runLambda(c, loaded, at)
 	}
+	return r.runCallbacks(c, loaded, at)
+}
+
+// runLambda reads the call for which a lambda or a method reference stands.
+func (r *reader) runLambda(c *closure, loaded bool, at place) value {
+	args := slices.Clone(c.captured)
+	types, _ := classfile.Types(c.lambda.Site.Signature)
+	for _, typ := range types {
+		args = append(args, value{typ: typ, loaded: loaded})
+	}
+	at.line = c.line
+	at = r.enterCallback(c.typ, c.lambda.Site.Name, at)
+	return r.invoke(newInvocation(c.lambda.Site.Call, c.lambda.Member, args), at, &at.scope)
+}
+
+// runCallbacks reads the callbacks of an object as alternatives. Only a local class is inlined.
+func (r *reader) runCallbacks(c *closure, loaded bool, at place) (result value) {
 	start, end := r.current, target{jumps: []int{r.current}}
 	for _, m := range r.callbacks(c.class) {
 		r.current = start
+		callback := method{m, c.class}
 		inner := r.enterCallback(c.typ, m.Name, at)
 		if c.class.Local {
 			inner.ownLines = c.class.Source == r.routine.Class.Source
-			result, _ = r.splice(method{m, c.class}, []value{{typ: c.typ, body: c}, {loaded: loaded}}, inner)
+			this, parameter := value{typ: c.typ, body: c}, value{loaded: loaded}
+			result, _ = r.splice(callback, []value{this, parameter}, inner)
 		} else {
-			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(method{m, c.class})}}, inner)
+			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(callback)}}, inner)
 		}
 		end.jumps = append(end.jumps, r.current)
 	}

@@ -9,6 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
+// This file connects application events, which stay in the process, with their listeners.
+
 // A listener is a method that receives application events.
 type listener struct {
 	method
@@ -50,7 +52,7 @@ func (p *Program) listenerOf(m method) (l listener, events []string) {
 			annotation, ok, l.afterCommit = a, true, true
 		}
 	}
-	if !ok && (m.Name != "onApplicationEvent" || !p.is(m.class.Name, frameworks.Listener, m.class.Module)) {
+	if !ok && (m.Name != "onApplicationEvent" || !p.typeHas(m.class.Name, frameworks.Listener, m.class.Module)) {
 		return l, nil
 	}
 	switch annotation.Value("phase", "during", "value") {
@@ -74,15 +76,27 @@ func (r *reader) raise(in invocation, event value, at place) {
 	calls := len(r.routine.Calls)
 	types := r.eventTypes(event)
 	has := func(role frameworks.Role) bool {
-		return slices.ContainsFunc(types, func(typ string) bool { return r.is(typ, role, r.module) })
+		return slices.ContainsFunc(types, func(typ string) bool { return r.typeHas(typ, role, r.module) })
 	}
-	if has(frameworks.OutboxEvent) || has(frameworks.Externalized) && r.module.HasEventRegistry() {
+	isInRegistry := has(frameworks.Externalized) && r.module.HasEventRegistry()
+	if has(frameworks.OutboxEvent) || isInRegistry {
 		r.add(in.call(Outbox), at)
 	} else if has(frameworks.Externalized) {
 		later := at
 		later.scope = &scope{outer: at.scope, propagation: afterCommit}
 		r.add(in.call(Publish), later)
 	}
+	r.callListeners(in, types, at)
+	isVague := types[0] == anyEvent || len(r.subtypes[event.typ]) > 0
+	if event.param > 0 && isVague { // the callers know the type better
+		r.routine.raises = event.param
+		r.routine.raisingCalls += len(r.routine.Calls) - calls
+	}
+}
+
+// callListeners adds a call for each listener that runs at once, one call for the listeners
+// that run after the commit, and one call for the listeners of an event of unknown type.
+func (r *reader) callListeners(in invocation, types []string, at place) {
 	deferred, guessed := in.call(Defer), in.call(Guess)
 	for _, l := range r.listenersOf(types) {
 		routine := r.Program.routine(l.method)
@@ -100,10 +114,6 @@ func (r *reader) raise(in invocation, event value, at place) {
 			call.self = false
 			r.add(call, at)
 		}
-	}
-	if event.param > 0 && (types[0] == anyEvent || len(r.subtypes[event.typ]) > 0) { // the callers know the type better
-		r.routine.raises = event.param
-		r.routine.raisingCalls += len(r.routine.Calls) - calls
 	}
 }
 
@@ -124,7 +134,8 @@ func (r *reader) create(class string, at place) {
 
 // eventTypes returns the types under which listeners may receive an event, or anyEvent.
 func (r *reader) eventTypes(event value) (types []string) {
-	if isPlatform(event.typ) && event.typ != "java/lang/String" || strings.HasSuffix(event.typ, "/ApplicationEvent") {
+	isGeneral := isPlatform(event.typ) && event.typ != "java/lang/String"
+	if isGeneral || strings.HasSuffix(event.typ, "/ApplicationEvent") {
 		return []string{anyEvent}
 	}
 	classes := []string{event.typ}

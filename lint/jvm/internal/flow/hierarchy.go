@@ -25,11 +25,13 @@ type ancestor struct {
 
 type signature struct{ name, descriptor string }
 
-// A method is a method with its origin. The zero value stands for none.
+// A method is a method with its declaring class. The zero value stands for no method.
 type method struct {
 	*classfile.Method
 	class *project.Class
 }
+
+func (m method) hasBody() bool { return m.Method != nil && m.HasCode() }
 
 // maxAncestors bounds the supertypes of a class.
 const maxAncestors = 200
@@ -147,12 +149,13 @@ func (h *hierarchy) bridged(class *project.Class, m method) method {
 	return m
 }
 
-// receivers returns a type and its subtypes. Those of other applications count only if there are no others.
+// receivers returns the classes that a virtual call on a type may reach: the type and its subtypes.
+// Subtypes in other applications count only for an abstract type without a subtype in the caller's applications.
 func (h *hierarchy) receivers(owner *project.Class, from *project.Module) []*project.Class {
 	var near, far []*project.Class
 	for _, class := range h.subtypes[owner.Name] {
 		switch {
-		case !slices.Contains(h.lineage(class), ancestor{owner.Name, owner}):
+		case !slices.Contains(h.lineage(class), ancestor{owner.Name, owner}): // it extends another class of that name
 		case from.RunsWith(class.Module):
 			near = append(near, class)
 		default:
@@ -165,71 +168,12 @@ func (h *hierarchy) receivers(owner *project.Class, from *project.Module) []*pro
 	return append(near, owner)
 }
 
-// effect returns what the catalogue says of a method of a type or of its supertypes, and of which type.
-func (h *hierarchy) effect(owner, name string, from *project.Module) (frameworks.Effect, string) {
+// effect returns the catalogued effect of a method, and the type or supertype that lists the method.
+func (h *hierarchy) effect(owner, name string, from *project.Module) (_ frameworks.Effect, listedBy string) {
 	for _, a := range h.ancestors(owner, from) {
 		if effect := h.catalog.Effect(a.name, name); effect != "" {
 			return effect, a.name
 		}
 	}
 	return "", ""
-}
-
-// maxMetaAnnotations bounds how deep annotations of annotations are followed.
-const maxMetaAnnotations = 2
-
-// annotation returns the annotation with a role, which may be on another annotation.
-func (h *hierarchy) annotation(list []classfile.Annotation, role frameworks.Role, from *project.Module) (classfile.Annotation, bool) {
-	for range maxMetaAnnotations + 1 {
-		var meta []classfile.Annotation
-		for _, a := range list {
-			if h.catalog.Has(a.Type, role) {
-				return a, true
-			}
-			if class := h.class(a.Type, from); class != nil && len(meta) < maxAncestors {
-				meta = append(meta, class.Annotations...)
-			}
-		}
-		list = meta
-	}
-	return classfile.Annotation{}, false
-}
-
-// classAnnotation returns the annotation with a role that a type has or inherits.
-func (h *hierarchy) classAnnotation(name string, role frameworks.Role, from *project.Module) (classfile.Annotation, bool) {
-	for _, a := range h.ancestors(name, from) {
-		if a.class == nil {
-			continue
-		}
-		if found, ok := h.annotation(a.class.Annotations, role, from); ok {
-			return found, true
-		}
-	}
-	return classfile.Annotation{}, false
-}
-
-// methodAnnotation returns the annotation with a role that a method has, or one that it overrides.
-func (h *hierarchy) methodAnnotation(m method, role frameworks.Role) (classfile.Annotation, bool) {
-	if m.Method == nil {
-		return classfile.Annotation{}, false
-	}
-	for _, a := range h.lineage(m.class) {
-		if overridden := h.declared(a.class, signature{m.Name, m.Descriptor}); overridden != nil {
-			if found, ok := h.annotation(overridden.Annotations, role, m.class.Module); ok {
-				return found, true
-			}
-		}
-	}
-	return classfile.Annotation{}, false
-}
-
-func (h *hierarchy) methodHas(m method, role frameworks.Role) bool {
-	_, ok := h.methodAnnotation(m, role)
-	return ok
-}
-
-// is reports whether a type has a role, by a supertype or by an annotation.
-func (h *hierarchy) is(name string, role frameworks.Role, from *project.Module) bool {
-	_, annotated := h.classAnnotation(name, role, from)
-	return annotated || slices.ContainsFunc(h.ancestors(name, from), func(a ancestor) bool { return h.catalog.Has(a.name, role) })
 }

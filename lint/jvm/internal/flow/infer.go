@@ -9,6 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
+// This file infers the effects of methods that have neither a body nor a line in the catalogue.
+
 // The effects of calls that cannot be followed.
 const (
 	mayPublish frameworks.Effect = "may-publish"
@@ -69,7 +71,7 @@ func (r *reader) frameworkEffect(typ, name string, declared method) frameworks.E
 	switch {
 	case effect != "":
 		return effect
-	case r.is(typ, frameworks.Publisher, r.module):
+	case r.typeHas(typ, frameworks.Publisher, r.module):
 		return frameworks.Publish
 	case r.methodHas(declared, frameworks.Modifying):
 		return frameworks.Execute
@@ -77,9 +79,9 @@ func (r *reader) frameworkEffect(typ, name string, declared method) frameworks.E
 		return frameworks.Execute
 	case r.methodHas(declared, frameworks.Statement):
 		return frameworks.Query
-	case r.is(typ, frameworks.Repository, r.module):
+	case r.typeHas(typ, frameworks.Repository, r.module):
 		return repositoryEffect(name)
-	case r.is(typ, frameworks.Client, r.module) || r.methodHas(declared, frameworks.Client):
+	case r.typeHas(typ, frameworks.Client, r.module) || r.methodHas(declared, frameworks.Client):
 		return frameworks.None
 	}
 	return ""

@@ -10,13 +10,19 @@ import (
 )
 
 // ClassName returns the name of a class as its source has it, with slashes after the package
-// and the outer classes. A class that the compiler has named counts as the one around it.
+// and the outer classes. A class that the compiler has named counts as its enclosing class:
+// shop/Order$Line$1 becomes shop/Order/Line.
 func ClassName(name string) string {
 	parts := strings.Split(path.Base(name), "$")
-	end := 1 + slices.IndexFunc(append(parts[1:], ""), func(part string) bool {
-		return part == "" || !unicode.IsUpper(rune(part[0])) || part == "DefaultImpls" || part == "Companion"
-	})
-	return path.Join(path.Dir(name), strings.Join(parts[:end], "/"))
+	if i := slices.IndexFunc(parts[1:], isCompilerName); i >= 0 {
+		parts = parts[:1+i]
+	}
+	return path.Join(path.Dir(name), strings.Join(parts, "/"))
+}
+
+// isCompilerName reports whether the compiler has chosen the name of a nested class.
+func isCompilerName(name string) bool {
+	return name == "" || !unicode.IsUpper(rune(name[0])) || name == "DefaultImpls" || name == "Companion"
 }
 
 func simpleName(class string) string { return path.Base(ClassName(class)) }
@@ -73,7 +79,8 @@ func hasAnyPrefix(name string, prefixes ...string) bool {
 
 // isPlatform reports whether a class belongs to the language or to a library of streams.
 func isPlatform(class string) bool {
-	return !strings.Contains(class, "/") && len(class) <= 1 ||
+	isUnnamed := len(class) <= 1 && class != "/" // a primitive type, an array, or unknown
+	return isUnnamed ||
 		hasAnyPrefix(class, "java/", "javax/", "jakarta/", "kotlin/", "kotlinx/", "reactor/core/", "io/smallrye/mutiny/", "io/reactivex/", "io/micrometer/")
 }
 

@@ -38,7 +38,8 @@ type Routine struct {
 	TooLong bool // it exceeds a limit, and was read in part
 	// AfterCommit is set for a listener that the framework calls after the commit.
 	AfterCommit bool
-	// Contexts are the transactions in which its code may run, each with a call that leads to it; nil for an entry point.
+	// Contexts maps each transaction state in which the routine may run to a call that
+	// causes the state. The call is nil if the routine is an entry point.
 	Contexts map[TxState]*Call
 
 	method   *classfile.Method
@@ -47,15 +48,22 @@ type Routine struct {
 	summary
 }
 
-// A summary is what the callers of a routine need to know while they are read.
+// A summary holds the facts about a routine that the readers of its callers need.
 type summary struct {
-	complete      bool
-	wraps         propagation // how it runs the functions that it is given
-	returnsLoaded bool
-	changes       []string // the fields of its receiver that it changes
-	raises        int      // the parameter, from 1, that it passes on as an application event
-	raisingCalls  int      // the calls that this adds
-	replaced      bool     // it does nothing else, so a caller raises the event in its place
+	complete      bool        // the routine has been read; false during recursion
+	wraps         propagation // the transaction in which the routine runs its function parameters
+	returnsLoaded bool        // the result comes from a database read
+	changes       []string    // the fields of the receiver that the routine assigns
+	raises        int         // the parameter, from 1, that the routine raises as an application event
+	raisingCalls  int         // the number of Calls that stem from raising that parameter
+	replaced      bool        // a caller raises the event in the routine's place
+}
+
+// onlyRaisesParameter reports whether the routine is a mere wrapper, whose callers know the event's type better:
+//
+//	void raise(Object event) { publisher.publishEvent(event); }
+func (r *Routine) onlyRaisesParameter() bool {
+	return r.complete && r.raises > 0 && len(r.Calls) == r.raisingCalls
 }
 
 // A Block is a node of a routine's control-flow graph.
@@ -77,8 +85,8 @@ const (
 	Defer                  // raises an event for its targets, which run after the commit
 	Create                 // creates an event for such targets
 	Guess                  // raises an event of an unknown type, which its targets may receive
-	MayPublish             // was not followed
-	MayWrite
+	MayPublish             // was not followed, and may publish
+	MayWrite               // was not followed, and may write
 )
 
 // A Call is a place where a routine may have an effect.
@@ -96,7 +104,7 @@ type Call struct {
 
 	Verb    sqltext.Verb // of Store and Change
 	Table   string
-	Clauses string // those of the statement from SET or WHERE on
+	Clauses string // the statement from SET or WHERE on
 
 	scope *scope
 	self  bool // the receiver is this
@@ -129,7 +137,7 @@ func Read(ctx context.Context, classes []*project.Class, catalog *frameworks.Cat
 	return p, nil
 }
 
-// findCallers also empties the routines that all their callers have replaced.
+// findCallers sets the Callers of each routine. It first empties a wrapper that all its callers have replaced.
 func (p *Program) findCallers() {
 	called := map[*Routine]bool{}
 	for _, r := range p.Routines {

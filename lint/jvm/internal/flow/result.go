@@ -8,6 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 )
 
+// This file recognises the methods whose result a framework publishes, as with @SendTo or Spring Cloud Stream.
+
 const streamLabel = "Cloud Stream's output binding"
 
 // sendResult ends a method with the publish of its result, if a framework sends that. The line is that of the last return.
@@ -45,8 +47,10 @@ func (r *reader) sendAfterCalls(send *Call, at place) {
 // isStreamFunction reports whether Spring Cloud Stream can bind the results of a bean of a type.
 func isStreamFunction(typ string) bool {
 	name, isJava := strings.CutPrefix(typ, "java/util/function/")
-	return isJava && slices.Contains([]string{"Function", "BiFunction", "UnaryOperator", "Supplier"}, name) ||
-		strings.HasPrefix(typ, "kotlin/jvm/functions/")
+	if isJava {
+		return slices.Contains([]string{"Function", "BiFunction", "UnaryOperator", "Supplier"}, name)
+	}
+	return strings.HasPrefix(typ, "kotlin/jvm/functions/")
 }
 
 // returnsNothing reports whether the last type argument of a method's result stands for no value, as in Function<Flux<Order>, Mono<Void>>.

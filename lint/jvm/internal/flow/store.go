@@ -2,36 +2,14 @@ package flow
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
-	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
-// indexEntities finds the tables of the entities, for the queries that name their classes.
-func (p *Program) indexEntities(classes []*project.Class) {
-	p.tables = map[string]string{}
-	for _, class := range classes {
-		if !p.is(class.Name, frameworks.Entity, class.Module) && !p.is(class.Name, frameworks.Table, class.Module) {
-			continue
-		}
-		table := p.tableOf(class.Name, class.Module)
-		p.tables[strings.ToLower(simpleName(class.Name))] = table
-		if mentions(simpleName(class.Name), "outbox") {
-			p.Outboxes = append(p.Outboxes, table)
-		}
-	}
-}
-
-// tableOf returns the table of an entity: the one that it declares, or else its name in snake case.
-func (h *hierarchy) tableOf(entity string, from *project.Module) string {
-	declared, _ := h.classAnnotation(entity, frameworks.Table, from)
-	name := strings.Trim(declared.Value("name", "value", "collection"), "\"`")
-	return strings.ToLower(cmp.Or(name, strings.Join(words(simpleName(entity)), "_")))
-}
+// This file reads database calls: it finds the verb, the table and the clauses of each statement.
 
 // callStore reads a call of a database, and returns its result.
 func (r *reader) callStore(in invocation, effect frameworks.Effect, declared method, at place) value {
@@ -40,7 +18,7 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 	call.Table = r.table(in)
 	var row value
 	if len(in.all) > 0 {
-		row = in.all[min(1, len(in.all)-1)]
+		row = in.all[min(1, len(in.all)-1)] // repository.save(row), or row.persist()
 	}
 	switch effect {
 	case frameworks.Execute, frameworks.Query:
@@ -60,9 +38,11 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 		call.Verb, call.Clauses = sqltext.Update, assignments(r.changed[call.Table])
 	case frameworks.Save:
 		call.Verb = sqltext.Merge
-		if row.exact && !isPlatform(row.typ) {
+		isNew := row.exact && !isPlatform(row.typ)
+		isChangedParameter := row.param > 0 && r.changed[call.Table] != nil
+		if isNew {
 			call.Verb = sqltext.Insert
-		} else if row.loaded || row.param > 0 && r.changed[call.Table] != nil {
+		} else if row.loaded || isChangedParameter {
 			call.Verb, call.Clauses = sqltext.Update, assignments(r.changed[call.Table])
 		}
 	}
@@ -88,10 +68,10 @@ func (r *reader) table(in invocation) string {
 		if a.class == nil {
 			continue
 		}
-		if r.is(a.name, frameworks.Entity, r.module) {
+		if r.typeHas(a.name, frameworks.Entity, r.module) {
 			return r.tableOf(a.name, r.module)
 		}
-		_, argument, _ := strings.Cut(a.class.Signature, "<L")
+		_, argument, _ := strings.Cut(a.class.Signature, "<L") // the first type argument, as in JpaRepository<Order, Long>
 		if end := strings.IndexAny(argument, ";<"); end > 0 && !isPlatform(argument[:end]) {
 			return r.tableOf(argument[:end], r.module)
 		}
@@ -126,7 +106,8 @@ func filterOf(name string) string {
 	var fields []string
 	field := ""
 	for i, word := range words(filter) {
-		if field += word; word == "and" || word == "or" {
+		field += word
+		if word == "and" || word == "or" {
 			field = ""
 		}
 		if i < maxFilterWords {
@@ -136,51 +117,10 @@ func filterOf(name string) string {
 	return strings.Join(fields, " ")
 }
 
+// assignments returns the SET clause for some fields, or "".
 func assignments(fields []string) string {
 	if len(fields) == 0 {
 		return ""
 	}
 	return "set " + strings.ToLower(strings.Join(fields, " = ?, ")) + " = ?"
-}
-
-// change notes that fields of an object are assigned. For a loaded JPA entity, that is a call.
-func (r *reader) change(object value, fields []string, name string, at place) {
-	if len(fields) == 0 {
-		return
-	}
-	if object.self {
-		r.routine.changes = union(r.routine.changes, fields)
-		return
-	}
-	isEntity := r.is(object.typ, frameworks.Entity, r.module)
-	if !isEntity && !r.is(object.typ, frameworks.Table, r.module) {
-		return
-	}
-	table := r.tableOf(object.typ, r.module)
-	r.changed[table] = union(r.changed[table], fields)
-	if isEntity && object.loaded {
-		r.add(&Call{Kind: Change, Label: label(object.typ, name), Verb: sqltext.Update, Table: table, Clauses: assignments(fields)}, at)
-	}
-}
-
-// maxFields bounds the changed fields that are kept of an object.
-const maxFields = 64
-
-func union(fields, more []string) []string {
-	for _, field := range more {
-		if len(fields) < maxFields && !slices.Contains(fields, field) {
-			fields = append(fields, field)
-		}
-	}
-	return fields
-}
-
-// addLifecycleWrite begins a JPA callback with the write that causes it.
-func (r *reader) addLifecycleWrite(m method, parameters []string) {
-	callback, _ := r.methodAnnotation(m, frameworks.Lifecycle)
-	call := &Call{Kind: Store, Label: "@" + path.Base(callback.Type), Verb: sqltext.Merge}
-	if entity := append(parameters, m.class.Name)[0]; entity != object {
-		call.Table = r.tableOf(entity, r.module)
-	}
-	r.add(call, place{})
 }

@@ -1,23 +1,26 @@
 package flow
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+)
 
-// A value is what is known of a slot of the stack or of a variable.
+// A value is an abstract value: the facts about a slot of the stack or a variable. The zero value is null or unknown.
 type value struct {
-	typ      string // the most specific class that is known
-	exact    bool   // it was created here, with that class
-	text     string // the string, or the statement that it was made from
-	literal  string // of a class literal
-	self     bool   // it is this
-	field    string // the field of this that holds it, as one does an injected bean
-	param    int    // the routine's parameter that it is, from 1
-	loaded   bool   // it is or holds the result of a read
-	function *closure
-	body     *closure // it is this, in the code of that object
-	result   *Call    // whose result it is or is made of
+	typ      string   // the most specific known class
+	exact    bool     // the routine created the object, so its class is exactly typ
+	text     string   // the text of a string, or of the SQL statement from which the value was made
+	literal  string   // the class that a class literal names
+	self     bool     // the value is this
+	field    string   // the field of this from which the value was read, as for an injected bean
+	param    int      // the number of the routine's parameter, from 1; 0 for other values
+	loaded   bool     // the value is or holds the result of a database read
+	function *closure // the code that the value stands for
+	body     *closure // for this in a closure's method: that closure
+	result   *Call    // the call from whose result the value derives
 }
 
-// merge returns what is known where two paths meet.
+// merge returns the join of the values of two paths.
 func (v value) merge(other value) value {
 	if v.typ == "" { // null
 		return other
@@ -73,10 +76,10 @@ func (s *state) store(local int, v value) {
 	s.locals[local] = v
 }
 
-// join returns the state where s, which may be nil, meets another. It may change s.
+// join returns the join of two states. The receiver may be nil, and may be changed.
 func (s *state) join(other *state) *state {
 	if s == nil {
-		return &state{append([]value(nil), other.stack...), append([]value(nil), other.locals...), other.scope}
+		return &state{stack: slices.Clone(other.stack), locals: slices.Clone(other.locals), scope: other.scope}
 	}
 	for i := range min(len(s.stack), len(other.stack)) {
 		s.stack[i] = s.stack[i].merge(other.stack[i])

@@ -10,7 +10,7 @@ import (
 type parser struct {
 	*Catalog
 	prefix  string  // the current package
-	current []*Type // that indented lines describe
+	current []*Type // the types that the following indented lines describe
 }
 
 func (p *parser) line(line string) error {
@@ -40,6 +40,7 @@ func (p *parser) line(line string) error {
 	return nil
 }
 
+// open makes the named types of the current package the subject of the following lines.
 func (p *parser) open(names []string) {
 	p.current = nil
 	for _, name := range names {

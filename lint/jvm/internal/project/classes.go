@@ -1,14 +1,11 @@
 package project
 
 import (
-	"archive/zip"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -17,30 +14,17 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
 
-// The limits of one jar.
-const (
-	maxJarClasses = 100_000
-	maxJarSize    = 256 << 20 // of its classes, unpacked
-)
-
-// readClasses reads the classes of a module, and sets the states of its sources. It drops a class
-// whose source is gone.
+// readClasses reads the classes of a module, and sets the states of its sources.
+// It drops a class whose source is gone.
 func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 	sources := map[string][]*Source{} // by package and file name
 	for _, s := range m.Sources {
 		key := path.Join(s.pkg, path.Base(s.File))
 		sources[key] = append(sources[key], s)
 	}
-	generated := map[string]bool{} // by file name
-	walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
-		generated[path.Base(name)] = true
-	})
+	generated := generatedSources(files, m)
 	folders := append([]string{"target/classes", "build/classes/*/main"}, configured...)
-	for _, folder := range folders { // a glob hides this error
-		if _, err := fs.Stat(files, path.Join(m.Dir, folder)); confined.Refused(err) {
-			p.Faults = append(p.Faults, Fault{path.Join(m.Dir, folder), causeOf(err)})
-		}
-	}
+	p.addRefused(files, m, folders)
 	var outdated []*Class
 	walk(files, m.Dir, folders, func(name string, d fs.DirEntry) {
 		class, written := p.readClass(files, name, d)
@@ -50,10 +34,10 @@ func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 		m.Classes++
 		c := &Class{Class: class, File: name, Module: m}
 		candidates := sources[path.Join(path.Dir(class.Name), sourceName(class))]
-		if len(candidates) == 0 && (generated[sourceName(class)] || class.Local) { // an inlined lambda names the library's source
-			p.Classes = append(p.Classes, c)
-		}
 		if len(candidates) == 0 {
+			if generated[sourceName(class)] || class.Local { // an inlined lambda names the library's source
+				p.Classes = append(p.Classes, c)
+			}
 			return
 		}
 		c.Source = candidates[0]
@@ -65,7 +49,32 @@ func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 			p.Classes = append(p.Classes, c)
 		}
 	})
-	for _, c := range outdated { // the old class of a fresh source is a leftover
+	p.addStale(outdated)
+}
+
+// generatedSources returns the file names of the sources that a module's build has generated.
+func generatedSources(files fs.FS, m *Module) map[string]bool {
+	names := map[string]bool{}
+	walk(files, m.Dir, []string{"target/generated-sources", "build/generated*"}, func(name string, _ fs.DirEntry) {
+		names[path.Base(name)] = true
+	})
+	return names
+}
+
+// addRefused adds a fault for each folder that the confined file system refuses. A glob would hide this error.
+func (p *Project) addRefused(files fs.FS, m *Module, folders []string) {
+	for _, folder := range folders {
+		dir := path.Join(m.Dir, folder)
+		if _, err := fs.Stat(files, dir); confined.Refused(err) {
+			p.Faults = append(p.Faults, Fault{dir, causeOf(err)})
+		}
+	}
+}
+
+// addStale keeps the classes of stale sources, so that calls into them are followed without findings.
+// An outdated class of a fresh source is a leftover of an earlier build, and is dropped.
+func (p *Project) addStale(outdated []*Class) {
+	for _, c := range outdated {
 		if c.Source.State == Stale {
 			c.Source = nil
 			p.Classes = append(p.Classes, c)
@@ -118,66 +127,6 @@ func walk(files fs.FS, module string, globs []string, visit func(name string, d 
 			return nil
 		})
 	}
-}
-
-func (p *Project) readJars(root, pattern string) {
-	glob := filepath.FromSlash(pattern)
-	if rest, inHome := strings.CutPrefix(pattern, "~/"); inHome {
-		home, _ := os.UserHomeDir() // without one, nothing matches
-		glob = filepath.Join(home, rest)
-	}
-	var jars []string
-	if filepath.IsAbs(glob) {
-		jars, _ = filepath.Glob(glob)
-	} else {
-		jars, _ = filepath.Glob(filepath.Join(escape(root), glob))
-	}
-	if len(jars) == 0 {
-		p.Faults = append(p.Faults, Fault{pattern, "no jar matches this entry of lint.jvm.jars"})
-	}
-	for _, jar := range jars {
-		name := filepath.ToSlash(strings.TrimPrefix(jar, root+string(filepath.Separator)))
-		err := confined.Check(root, jar)
-		if err == nil {
-			err = p.readJar(jar, name)
-		}
-		if err != nil {
-			p.Faults = append(p.Faults, Fault{name, causeOf(err)})
-		}
-	}
-}
-
-// escape makes a glob that matches only the given path.
-func escape(name string) string {
-	return strings.NewReplacer("[", "[[]", "*", "[*]", "?", "[?]").Replace(name)
-}
-
-// readJar reads what it can, and returns the first error.
-func (p *Project) readJar(file, name string) (first error) {
-	jar, err := zip.OpenReader(file)
-	if err != nil {
-		return err
-	}
-	defer jar.Close()
-	var size uint64
-	entries := slices.DeleteFunc(slices.Clone(jar.File), func(entry *zip.File) bool {
-		return path.Ext(entry.Name) != ".class" || strings.HasPrefix(entry.Name, "META-INF/")
-	})
-	for _, entry := range entries {
-		size += min(entry.UncompressedSize64, maxJarSize+1) // archive/zip refuses an entry that is larger than it says
-	}
-	if len(entries) > maxJarClasses || size > maxJarSize {
-		return fmt.Errorf("it holds more than %d classes or %d MiB of them", maxJarClasses, maxJarSize>>20)
-	}
-	for _, entry := range entries {
-		class, err := parse(jar, entry.Name)
-		if err == nil {
-			p.Classes = append(p.Classes, &Class{Class: class, File: name})
-		} else if first == nil {
-			first = fmt.Errorf("%s: %s", entry.Name, causeOf(err))
-		}
-	}
-	return first
 }
 
 func parse(files fs.FS, name string) (*classfile.Class, error) {

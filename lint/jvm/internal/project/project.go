@@ -42,11 +42,18 @@ type Fault struct {
 	Cause string
 }
 
-// Find returns the modules and their sources, without reading a class. It leaves out the files that skips, which may be nil, accepts.
+// Find returns the modules and their sources, without reading a class.
+// It leaves out each file for which skips, which may be nil, returns true.
 func Find(files fs.FS, skips func(file string) bool) *Project {
 	p := &Project{}
-	builds := map[string]bool{} // folders
-	var names []string
+	names, builds := p.listFiles(files, skips)
+	p.addSources(names, builds)
+	return p
+}
+
+// listFiles returns the names of the sources, and the folders that have a build file.
+func (p *Project) listFiles(files fs.FS, skips func(file string) bool) (names []string, builds map[string]bool) {
+	builds = map[string]bool{}
 	_ = fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error { // the function returns no error
 		switch {
 		case err != nil:
@@ -61,6 +68,11 @@ func Find(files fs.FS, skips func(file string) bool) *Project {
 		}
 		return nil
 	})
+	return names, builds
+}
+
+// addSources groups the sources into modules.
+func (p *Project) addSources(names []string, builds map[string]bool) {
 	modules := map[string]*Module{}
 	for _, name := range names {
 		dir, ok := moduleOf(name, builds)
@@ -76,7 +88,6 @@ func Find(files fs.FS, skips func(file string) bool) *Project {
 		p.Sources = append(p.Sources, source)
 	}
 	slices.SortFunc(p.Modules, func(a, b *Module) int { return cmp.Compare(a.Dir, b.Dir) })
-	return p
 }
 
 // addUnlisted notes a folder of sources that could not be listed.
@@ -145,7 +156,9 @@ func moduleOf(file string, builds map[string]bool) (dir string, ok bool) {
 			return "", false
 		}
 	}
-	if i := strings.LastIndex("/"+file, mainSources); i > len(dir) || dir == "." && i > 0 {
+	i := strings.LastIndex("/"+file, mainSources)
+	belowRoot := dir == "." && i > 0
+	if belowRoot || i > len(dir) { // src/main is in a subfolder without a build file of its own
 		return file[:i-1], true
 	}
 	return dir, true

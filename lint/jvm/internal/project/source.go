@@ -54,20 +54,32 @@ func (s *Source) read(files fs.FS) error {
 	return nil
 }
 
-// scan finds the package and the comments, and whether anything is declared.
+// scan finds the package and the directive comments, and whether anything is declared.
 func (s *Source) scan(text string) {
 	code, comments := withoutComments(text)
 	for _, c := range comments {
-		if comment := text[c.start:c.end]; strings.Contains(comment, "evctl:") && len(s.Comments) < maxComments {
-			line := 1 + strings.Count(text[:c.start], "\n")
-			lineStart := strings.LastIndexByte(text[:c.start], '\n') + 1
-			last := line
-			if strings.TrimSpace(code[lineStart:c.start]) == "" {
-				last += strings.Count(text[c.start:c.end+statementEnd(code[c.end:])], "\n")
-			}
-			s.Comments = append(s.Comments, Comment{line, c.start - lineStart + 1, strings.TrimSpace(comment), last})
+		if strings.Contains(text[c.start:c.end], "evctl:") && len(s.Comments) < maxComments {
+			s.Comments = append(s.Comments, commentAt(c, text, code))
 		}
 	}
+	s.scanHeader(code)
+}
+
+// commentAt describes a comment of a text; code is the text without comments.
+// A comment after code covers its own line, and any other comment covers the next statement.
+func commentAt(c span, text, code string) Comment {
+	line := 1 + strings.Count(text[:c.start], "\n")
+	lineStart := strings.LastIndexByte(text[:c.start], '\n') + 1
+	last := line
+	if strings.TrimSpace(code[lineStart:c.start]) == "" {
+		end := c.end + statementEnd(code[c.end:])
+		last += strings.Count(text[c.start:end], "\n")
+	}
+	return Comment{Line: line, Column: c.start - lineStart + 1, Text: strings.TrimSpace(text[c.start:c.end]), Last: last}
+}
+
+// scanHeader reads up to the first declaration. It sets the package, and the state Empty or Uncompiled.
+func (s *Source) scanHeader(code string) {
 	s.State = Empty
 	for statement := range strings.FieldsFuncSeq(code, func(r rune) bool { return r == '\n' || r == ';' }) {
 		switch words := strings.Fields(statement); {
@@ -83,77 +95,3 @@ func (s *Source) scan(text string) {
 
 // maxComments bounds the directives of one file.
 const maxComments = 1000
-
-// A span is a range of bytes.
-type span struct{ start, end int }
-
-// withoutComments returns the text with spaces in the place of comments and of the content of literals.
-func withoutComments(text string) (code string, comments []span) {
-	blanked := []byte(text)
-	for i := 0; i < len(text); i++ {
-		length, isComment := token(text[i:])
-		if length == 0 {
-			continue
-		}
-		if isComment {
-			comments = append(comments, span{i, i + length})
-		}
-		for end := i + length; i < end; i++ {
-			blanked[i] = ' '
-		}
-		i--
-	}
-	return string(blanked), comments
-}
-
-// token returns the length of the comment or the literal that a text begins with, or 0.
-func token(text string) (length int, isComment bool) {
-	through := func(opening int, closing string) int {
-		if i := strings.Index(text[opening:], closing); i >= 0 {
-			return opening + i + len(closing)
-		}
-		return len(text)
-	}
-	switch {
-	case strings.HasPrefix(text, "//"):
-		return len(strings.TrimSuffix(text[:through(2, "\n")], "\n")), true
-	case strings.HasPrefix(text, "/*"):
-		return through(2, "*/"), true
-	case strings.HasPrefix(text, `"""`):
-		return through(3, `"""`), false
-	case text[0] != '"' && text[0] != '\'':
-		return 0, false
-	}
-	for length = 1; length < len(text) && text[length] != text[0] && text[length] != '\n'; length++ {
-		if text[length] == '\\' {
-			length++
-		}
-	}
-	return min(length+1, len(text)), false
-}
-
-// statementEnd returns the offset of the end of the first statement or declaration: the first
-// end of a line at which all brackets are closed and nothing continues.
-func statementEnd(code string) int {
-	depth, end := 0, 0
-	inAnnotation := false
-	for line := range strings.Lines(code) {
-		text := strings.TrimSpace(line)
-		if depth == 0 {
-			inAnnotation = strings.HasPrefix(text, "@")
-		}
-		if strings.HasSuffix(text, "}") && depth <= 1 { // the method began on the annotation's line
-			inAnnotation = false
-		}
-		depth += strings.Count(line, "(") + strings.Count(line, "{") - strings.Count(line, ")") - strings.Count(line, "}")
-		end += len(line)
-		if text == "" || depth > 0 || inAnnotation || strings.HasSuffix(text, "=") {
-			continue
-		}
-		next := strings.TrimLeft(code[end:], " \t\r\n")
-		if !strings.HasPrefix(next, ".") && !strings.HasPrefix(next, "{") && !strings.HasPrefix(next, "throws ") {
-			return end - 1
-		}
-	}
-	return len(code)
-}

@@ -1,0 +1,54 @@
+package jvm
+
+import (
+	"regexp"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// This file reads the //evctl: comments of the sources, and reports their misuse.
+
+// directives returns the directives of the analysed sources in Go's form. Formatters
+// put a space after the slashes, so that is allowed, and so is a block comment.
+func directives(sources []*project.Source) (all []effects.Directive) {
+	directive := regexp.MustCompile(`(?s)^/[/*]+\s*(evctl:\w.*?)(\*/)?$`)
+	for _, s := range sources {
+		for _, c := range s.Comments {
+			if m := directive.FindStringSubmatch(c.Text); m != nil && s.State == project.Fresh {
+				at := evctl.Position{File: s.File, Line: c.Line, Column: c.Column}
+				all = append(all, effects.Directive{Pos: at, Text: "//" + strings.TrimSpace(m[1]), Last: c.Last})
+			}
+		}
+	}
+	return all
+}
+
+// directiveFaults reports the directives that are wrong or unused. It must follow ApplyIgnores.
+func (j *judge) directiveFaults() (found []evctl.Finding) {
+	var ignores link.Program
+	for _, d := range j.Program.Directives {
+		verb, _ := d.Verb()
+		if verb == "ignore" {
+			ignores.Directives = append(ignores.Directives, d)
+			continue
+		}
+		f := rules.BadDirective.At(d.Pos, "//evctl:%s has no effect in Java and Kotlin, which have only //evctl:ignore", verb)
+		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks ("+guide+")", link.High.String()
+		found = append(found, f)
+	}
+	checks := rules.Checks()
+	for i, rule := range rules.All() {
+		if rule.ID == rules.BadDirective.ID || rule.ID == rules.UnusedIgnore.ID {
+			checks[i](&ignores, func(f evctl.Finding, sure link.Confidence) {
+				f.Confidence = sure.String()
+				found = append(found, f)
+			})
+		}
+	}
+	return found
+}

@@ -1,0 +1,78 @@
+package flow
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+	"github.com/evctl/evctl/lint/jvm/internal/project"
+)
+
+// This file tracks entities: their tables, and the assignments that JPA writes without a call.
+
+// indexEntities finds the tables of the entities, for the queries that name their classes.
+func (p *Program) indexEntities(classes []*project.Class) {
+	p.tables = map[string]string{}
+	for _, class := range classes {
+		if !p.typeHas(class.Name, frameworks.Entity, class.Module) && !p.typeHas(class.Name, frameworks.Table, class.Module) {
+			continue
+		}
+		table := p.tableOf(class.Name, class.Module)
+		p.tables[strings.ToLower(simpleName(class.Name))] = table
+		if mentions(simpleName(class.Name), "outbox") {
+			p.Outboxes = append(p.Outboxes, table)
+		}
+	}
+}
+
+// tableOf returns the table of an entity: the one that it declares, or else its name in snake case.
+func (h *hierarchy) tableOf(entity string, from *project.Module) string {
+	declared, _ := h.classAnnotation(entity, frameworks.Table, from)
+	name := strings.Trim(declared.Value("name", "value", "collection"), "\"`")
+	return strings.ToLower(cmp.Or(name, strings.Join(words(simpleName(entity)), "_")))
+}
+
+// change notes that fields of an object are assigned. For a loaded JPA entity, that is a call.
+func (r *reader) change(object value, fields []string, name string, at place) {
+	if len(fields) == 0 {
+		return
+	}
+	if object.self {
+		r.routine.changes = union(r.routine.changes, fields)
+		return
+	}
+	isEntity := r.typeHas(object.typ, frameworks.Entity, r.module)
+	if !isEntity && !r.typeHas(object.typ, frameworks.Table, r.module) {
+		return
+	}
+	table := r.tableOf(object.typ, r.module)
+	r.changed[table] = union(r.changed[table], fields)
+	if isEntity && object.loaded {
+		r.add(&Call{Kind: Change, Label: label(object.typ, name), Verb: sqltext.Update, Table: table, Clauses: assignments(fields)}, at)
+	}
+}
+
+// maxFields bounds the changed fields that are kept of an object.
+const maxFields = 64
+
+func union(fields, more []string) []string {
+	for _, field := range more {
+		if len(fields) < maxFields && !slices.Contains(fields, field) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+// addLifecycleWrite begins a JPA callback with the write that causes it.
+func (r *reader) addLifecycleWrite(m method, parameters []string) {
+	callback, _ := r.methodAnnotation(m, frameworks.Lifecycle)
+	call := &Call{Kind: Store, Label: "@" + path.Base(callback.Type), Verb: sqltext.Merge}
+	if entity := append(parameters, m.class.Name)[0]; entity != object {
+		call.Table = r.tableOf(entity, r.module)
+	}
+	r.add(call, place{})
+}

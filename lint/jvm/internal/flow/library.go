@@ -1,0 +1,76 @@
+package flow
+
+import (
+	"cmp"
+	"strings"
+
+	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
+)
+
+// This file reads the calls of libraries, whose code is not analysed.
+
+// callLibrary applies the effect of a library's method, and reads the closures among the arguments.
+// By default, the result inherits the facts of the receiver, as in a chain of builder calls.
+func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
+	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
+	inner := at
+	switch effect {
+	case frameworks.Publish, frameworks.PublishAsync:
+		result = value{result: r.add(in.call(Publish), at)}
+		result.result.Awaited = effect == frameworks.Publish
+	case frameworks.Outbox:
+		r.add(in.call(Outbox), at)
+	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
+		result = r.callStore(in, effect, declared, at)
+	case mayPublish:
+		r.add(in.call(MayPublish), at)
+	case mayWrite:
+		r.add(in.call(MayWrite), at)
+	case frameworks.Raise:
+		if len(in.args) > 0 {
+			r.raise(in, in.args[0], at)
+		}
+	case frameworks.Await:
+		if in.receiver.result != nil {
+			r.follow(nil, at.handlers)
+			in.receiver.result.Awaited, in.receiver.result.fails = true, r.current
+		}
+	case frameworks.Begin:
+		*current = &scope{outer: at.scope, propagation: requires, explicit: true}
+	case frameworks.End:
+		if at.scope != nil && at.scope.explicit {
+			*current = at.scope.outer
+		}
+	case frameworks.WrapTx:
+		r.routine.boundary = boundary{propagation: requires}
+	case frameworks.RunTx:
+		inner = r.scoped(in, at, requires)
+	case frameworks.Register:
+		return result
+	case frameworks.RunApart:
+		inner = r.scoped(in, at, leaves)
+	default:
+		inner.inLoop = true // the method may call a closure many times, as forEach does
+		r.callUnknown(in, &result, at)
+	}
+	returned := r.runAll(in.args, in.receiver, inner, effect == frameworks.OnFailure)
+	result.loaded = result.loaded || returned.loaded
+	result.result = cmp.Or(result.result, returned.result)
+	return result
+}
+
+// callUnknown notes what a call without an effect does to strings, to entities and to the control flow.
+func (r *reader) callUnknown(in invocation, result *value, at place) {
+	switch {
+	case in.Name == "append" && len(in.args) == 1:
+		*result = concatenate(in.receiver.text+"\x01", in.args)
+	case in.Name == "registerSynchronization":
+		r.scoped(in, at, afterCommit) // the callback may run a parameter
+	case in.receiver.field != "" && strings.HasPrefix(in.Owner, "java/util/"):
+		if beginsWith(in.Name, "add remove clear put") {
+			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
+		}
+	case in.receiver.field != "" && at.handlers != nil:
+		r.follow(nil, at.handlers) // a collaborator may throw
+	}
+}

@@ -1,0 +1,79 @@
+package project
+
+import "strings"
+
+// This file finds comments, literals and the ends of statements in Java and Kotlin text, without parsing it.
+
+// A span is a range of bytes.
+type span struct{ start, end int }
+
+// withoutComments returns the text with spaces in the place of comments and of the content of literals.
+func withoutComments(text string) (code string, comments []span) {
+	blanked := []byte(text)
+	for i := 0; i < len(text); i++ {
+		length, isComment := token(text[i:])
+		if length == 0 {
+			continue
+		}
+		if isComment {
+			comments = append(comments, span{i, i + length})
+		}
+		for end := i + length; i < end; i++ {
+			blanked[i] = ' '
+		}
+		i--
+	}
+	return string(blanked), comments
+}
+
+// token returns the length of the comment or the literal that a text begins with, or 0.
+func token(text string) (length int, isComment bool) {
+	through := func(opening int, closing string) int {
+		if i := strings.Index(text[opening:], closing); i >= 0 {
+			return opening + i + len(closing)
+		}
+		return len(text)
+	}
+	switch {
+	case strings.HasPrefix(text, "//"):
+		return len(strings.TrimSuffix(text[:through(2, "\n")], "\n")), true
+	case strings.HasPrefix(text, "/*"):
+		return through(2, "*/"), true
+	case strings.HasPrefix(text, `"""`):
+		return through(3, `"""`), false
+	case text[0] != '"' && text[0] != '\'':
+		return 0, false
+	}
+	for length = 1; length < len(text) && text[length] != text[0] && text[length] != '\n'; length++ {
+		if text[length] == '\\' {
+			length++
+		}
+	}
+	return min(length+1, len(text)), false
+}
+
+// statementEnd returns the offset of the end of the first statement or declaration: the first
+// end of a line at which all brackets are closed and nothing continues.
+func statementEnd(code string) int {
+	depth, end := 0, 0
+	inAnnotation := false
+	for line := range strings.Lines(code) {
+		text := strings.TrimSpace(line)
+		if depth == 0 {
+			inAnnotation = strings.HasPrefix(text, "@")
+		}
+		if strings.HasSuffix(text, "}") && depth <= 1 { // the method began on the annotation's line
+			inAnnotation = false
+		}
+		depth += strings.Count(line, "(") + strings.Count(line, "{") - strings.Count(line, ")") - strings.Count(line, "}")
+		end += len(line)
+		if text == "" || depth > 0 || inAnnotation || strings.HasSuffix(text, "=") {
+			continue
+		}
+		next := strings.TrimLeft(code[end:], " \t\r\n")
+		if !strings.HasPrefix(next, ".") && !strings.HasPrefix(next, "{") && !strings.HasPrefix(next, "throws ") {
+			return end - 1
+		}
+	}
+	return len(code)
+}

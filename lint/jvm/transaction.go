@@ -1,0 +1,59 @@
+package jvm
+
+import (
+	"github.com/evctl/evctl/lint/jvm/internal/flow"
+	"github.com/evctl/evctl/lint/link"
+)
+
+// This file finds the transaction of an effect, by following the effect's call chain.
+
+// isInTransaction reports whether a publish always happens while the transaction of a write is open.
+func (j *judge) isInTransaction(write, publish *link.Effect) bool {
+	if j.anyCall(publish, (*flow.Call).Detaches) {
+		return false
+	}
+	for state := range j.routine(publish.Site.In).Contexts {
+		tx := j.transaction(write, state)
+		if tx.State == flow.NoTx || tx != j.call(publish.Site).Within(flow.Tx{State: state}) {
+			return false
+		}
+	}
+	return true
+}
+
+// alwaysShare reports whether two effects of a function are in one transaction in every calling context.
+func (j *judge) alwaysShare(a, b *link.Effect) bool {
+	for state := range j.routine(a.Site.In).Contexts {
+		if !j.share(a, b, state) {
+			return false
+		}
+	}
+	return true
+}
+
+// share reports whether two effects are in one transaction when their function runs in a state.
+// It first descends the calls that both effects have in common.
+func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
+	tx := flow.Tx{State: state}
+	for a.Site == b.Site && a.Next != nil && b.Next != nil && a.Next.Site.In == b.Next.Site.In {
+		tx = j.call(a.Site).Enter(tx, j.routine(a.Next.Site.In))
+		a, b = a.Next, b.Next
+	}
+	first := j.transaction(a, tx.State)
+	return first.State != flow.NoTx && first == j.transaction(b, tx.State)
+}
+
+// transaction returns the transaction of an effect when its function runs in a state. A transaction that
+// a callee begins is identified by the function's call site, so that two calls of one callee give two transactions.
+func (j *judge) transaction(e *link.Effect, state flow.TxState) flow.Tx {
+	site, tx := e.Site, flow.Tx{State: state}
+	atSite := j.call(site).Within(tx)
+	for ; e.Next != nil; e = e.Next {
+		tx = j.call(e.Site).Enter(tx, j.routine(e.Next.Site.In))
+	}
+	tx = j.call(e.Site).Within(tx)
+	if begunByCallee := tx != atSite && tx.State != flow.NoTx; begunByCallee {
+		tx.Start = site
+	}
+	return tx
+}
