@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -121,12 +122,19 @@ func TestGitHubWritesTheDashboard(t *testing.T) {
 	}
 }
 
-func TestGitHubDownloadsGoModules(t *testing.T) {
+func TestGitHubDownloadsGoModulesAndKeepsTheCache(t *testing.T) {
 	s := newServer(t)
 	dependency := s.addModule()
+	s.Setenv("HOME", s.Path("home"))
+	s.Setenv("XDG_CACHE_HOME", "")
+	s.Setenv("EVCTL_CACHE", "")
 	job := s.github(push("refs/heads/main", s.tip, s.Git("origin", "rev-parse", "main")), "check", false)
 	if _, err := os.Stat(s.Path("gopath", dependency)); err != nil || job.code != 0 || strings.Contains(job.log, "lint/incomplete") {
 		t.Errorf("exit code %d, %v\n%s", job.code, err, job.log)
+	}
+	isFilled := func(cache string) bool { return len(lintEntries(strings.Replace(cache, "~", s.Path("home"), 1))) > 0 }
+	if !slices.ContainsFunc(job.caches, isFilled) {
+		t.Errorf("lint's entries are in none of %q", job.caches)
 	}
 }
 
@@ -167,6 +175,7 @@ func TestLaterStepsCanCallEvctl(t *testing.T) {
 type githubJob struct {
 	log, sarif string
 	code       int
+	caches     []string // the paths that the job keeps, besides the binary's
 }
 
 // github runs a job of the workflow that the event triggers.
@@ -246,10 +255,11 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 		switch uses, _, _ := strings.Cut(step.Uses, "@"); uses {
 		case "actions/setup-go":
 		case "actions/cache":
+			path := cijob.Interpolate(t, step.With["path"].(string), values)
 			if step.ID != "binary" { // any other cache is empty
+				job.caches = append(job.caches, strings.Fields(path)...)
 				continue
 			}
-			path := cijob.Interpolate(t, step.With["path"].(string), values)
 			s.script(map[string]string{"FROM": evctl, "TO": filepath.Clean(path)}, `mkdir -p "$TO"; ln -s "$FROM" "$TO"`)
 			values["steps."+step.ID+".outputs.cache-hit"] = "true"
 		case "github/codeql-action/upload-sarif":

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -113,10 +114,27 @@ func TestABranchPipelineFindsItsBaseAndItsRequest(t *testing.T) {
 func TestGitLabDownloadsGoModulesIntoItsCache(t *testing.T) {
 	s := newServer(t)
 	dependency := s.addModule()
-	_, log, code := s.gitlab(onMain("push", s.tip, s.Git("origin", "rev-parse", "main")), "evctl")
+	s.Setenv("EVCTL_CACHE", "")
+	pushed := onMain("push", s.tip, s.Git("origin", "rev-parse", "main"))
+	_, log, code := s.gitlab(maps.Clone(pushed), "evctl")
 	if _, err := os.Stat(s.Path("work", ".evctl-cache/go", dependency)); err != nil || code != 0 || strings.Contains(log, "lint/incomplete") {
 		t.Errorf("exit code %d, %v\n%s", code, err, log)
 	}
+
+	// The next job finds all entries of lint, and so adds none.
+	cache := s.Path("work", ".evctl-cache/evctl")
+	first := lintEntries(cache)
+	s.Git("work", "remote", "remove", "origin") // the next checkout adds it
+	_, log, code = s.gitlab(pushed, "evctl")
+	if second := lintEntries(cache); code != 0 || len(first) == 0 || !slices.Equal(first, second) {
+		t.Errorf("exit code %d, %d entries, and then %d\n%s", code, len(first), len(second), log)
+	}
+}
+
+// lintEntries returns the files that lint has stored in evctl's cache folder.
+func lintEntries(cache string) []string {
+	files, _ := filepath.Glob(filepath.Join(cache, "lint/*/*")) // the pattern is valid
+	return files
 }
 
 // gitlab lists the jobs of a pipeline and runs one, with a restored cache that
