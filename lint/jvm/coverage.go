@@ -12,9 +12,10 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-const compile = "compile first, with mvn compile or gradle classes"
+const compileFirst = "compile first, with mvn compile or gradle classes"
 
 // addCoverage lists the analysed sources, and adds a finding for all code that was not analysed.
+// If required is set, code that could not be read is an error.
 func (r *Result) addCoverage(p *project.Project, program *flow.Program, required bool) {
 	rule := rules.NotAnalysed
 	if required {
@@ -44,7 +45,7 @@ func (r *Result) addCoverage(p *project.Project, program *flow.Program, required
 func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.Source) (found []evctl.Finding) {
 	if m.Classes == 0 && len(unread) > 1 {
 		message := fmt.Sprintf("this file and %s of its module have no classes and were not analysed: compile first", text.Count(len(unread)-1, "other", "others"))
-		f := fileFinding(rule, unread[0].File, message, compile)
+		f := fileFinding(rule, unread[0].File, message, compileFirst)
 		for _, s := range unread[1:] {
 			f.Related = append(f.Related, evctl.Related{Position: evctl.Position{File: s.File}, Message: "not compiled"})
 		}
@@ -52,10 +53,10 @@ func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.So
 	}
 	for _, s := range unread {
 		message := "this file has no class and was not analysed: compile first"
-		remedy := compile + "; name another folder of classes in lint.jvm.classes"
+		remedy := compileFirst + "; name another folder of classes in lint.jvm.classes"
 		if s.State == project.Stale {
 			message = "this file is newer than its class and was not analysed: compile first"
-			remedy = compile + "; if that leaves the class alone, clean the build"
+			remedy = compileFirst + "; if that leaves the class alone, clean the build"
 		}
 		found = append(found, fileFinding(rule, s.File, message, remedy))
 	}

@@ -41,11 +41,12 @@ func (j *judge) directiveFaults() (found []evctl.Finding) {
 		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks ("+guide+")", link.High.String()
 		found = append(found, f)
 	}
+	// The two checks of Go directives run on a program that holds only the ignore directives.
 	checks := rules.Checks()
 	for i, rule := range rules.All() {
 		if rule.ID == rules.BadDirective.ID || rule.ID == rules.UnusedIgnore.ID {
-			checks[i](&ignores, func(f evctl.Finding, sure link.Confidence) {
-				f.Confidence = sure.String()
+			checks[i](&ignores, func(f evctl.Finding, confidence link.Confidence) {
+				f.Confidence = confidence.String()
 				found = append(found, f)
 			})
 		}

@@ -11,7 +11,8 @@ import (
 
 // This file holds the queries on effects that several rules use.
 
-// anyCall reports whether a call on the way to an effect passes a test. The last call has no target.
+// anyCall reports whether a call in the call chain of an effect passes a test.
+// The test also gets the called routine, which is nil for the library call at the end of the chain.
 func (j *judge) anyCall(e *link.Effect, passes func(c *flow.Call, target *flow.Routine) bool) bool {
 	for ; e.Next != nil; e = e.Next {
 		if passes(j.call(e.Site), j.routine(e.Next.Site.In)) {

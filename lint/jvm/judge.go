@@ -24,6 +24,7 @@ type judge struct {
 	judged        map[evctl.Position]bool // the publishes that have their final verdict
 }
 
+// newJudge summarizes and links a program.
 func newJudge(p *flow.Program, sources []*project.Source, minConfidence link.Confidence) *judge {
 	j := &judge{
 		summary: summarize(p), flow: p, minConfidence: minConfidence,
@@ -69,8 +70,8 @@ func (j *judge) run() []evctl.Finding {
 	return append(j.findings, j.directiveFaults()...)
 }
 
-// report adds a finding about some effects of a function, and names it for the call of the effect at.
-// If the effects' confidence is too low, the finding becomes an undecided answer.
+// report adds a finding that shows the call chains of the effects about. The call of the effect at gives the
+// finding its subject and key. If the lowest confidence among about is too low, the finding becomes an undecided answer.
 func (j *judge) report(f evctl.Finding, at *link.Effect, about ...*link.Effect) {
 	confidence := link.High
 	for _, e := range about {

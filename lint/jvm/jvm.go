@@ -8,6 +8,11 @@
 // calls. This package compares the transactions of a write and a publish, to find the rule that the pair breaks.
 //
 // The rules are in listener.go, pair.go and outbox.go; judge.go runs them in that order.
+//
+// A routine is a method together with its lambdas. An effect (link.Effect) is a write or a publish as one
+// function sees it, and Effect.Next is the same effect one call deeper. A pair is a write and a publish
+// that one function reaches. A row is an insert into an outbox. To raise an event is to hand it to
+// listeners in the same process, as Spring's publishEvent does; to publish is to send to a broker.
 package jvm
 
 import (

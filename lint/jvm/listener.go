@@ -25,7 +25,7 @@ type cause struct {
 
 // judgeListeners judges each publish of a listener that runs after the commit, once, at the listener.
 func (j *judge) judgeListeners() {
-	paired := map[evctl.Position]bool{}
+	paired := map[evctl.Position]bool{} // publishes beside a write of the same function, which judgePairs judges
 	for _, m := range j.Meets() {
 		paired[m.Publish.Site.Pos] = true
 	}
@@ -34,30 +34,32 @@ func (j *judge) judgeListeners() {
 		if !r.AfterCommit || !j.sends[r] {
 			continue
 		}
-		why := j.causeOf(r)
+		origin := j.causeOf(r)
 		for _, publish := range effectsOf(f, isPublish) {
 			if at := publish.Site.Pos; !j.judged[at] && !paired[at] {
 				j.judged[at] = true
-				j.judgeListener(r, publish, why)
+				j.judgeListener(r, publish, origin)
 			}
 		}
 		for _, e := range effectsOf(f, j.mayPublish) {
-			if why.write != nil && !j.judged[e.Site.Pos] {
-				reason := fmt.Sprintf("%s runs after the write of %s commits, and may publish (%s); it was not followed", display(r), why.write.Object(), e.Sink)
+			if origin.write != nil && !j.judged[e.Site.Pos] {
+				reason := fmt.Sprintf("%s runs after the write of %s commits, and may publish (%s); it was not followed", display(r), origin.write.Object(), e.Sink)
 				j.answerUndecided(link.PublishQuestion, e.Site, reason, declareCall, e.Chain()...)
 			}
 		}
 	}
 }
 
+// mayPublish reports whether an effect is a call that was not followed, and may publish.
 func (j *judge) mayPublish(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayPublish }
 
+// mayWrite reports whether an effect is a call that was not followed, and may write.
 func (j *judge) mayWrite(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }
 
 // judgeListener gives one publish of a listener its verdict.
-func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, why cause) {
+func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin cause) {
 	at := publish.Site
-	does := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
+	action := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
 	hasRegistry := r.Class.Module.HasEventRegistry()
 	waits := j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }) && !j.anyCall(publish, isAsynchronous)
 	flaw := "does not wait for the broker"
@@ -66,25 +68,25 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, why cause) 
 	}
 	switch {
 	case hasRegistry && waits:
-		j.answerSafe(link.PublishQuestion, at, does+" and waits for the broker; Spring Modulith's registry keeps the event until then")
+		j.answerSafe(link.PublishQuestion, at, action+" and waits for the broker; Spring Modulith's registry keeps the event until then")
 	case hasRegistry:
-		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", does, flaw)
+		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", action, flaw)
 		f.Remedy = "wait for the result of the send, with join() or get(), and let its exception leave the listener"
 		j.report(f, publish, publish)
-	case why.write != nil:
-		f := rules.DualWrite.At(at.Pos, "%s of the write of %s (%s): %s", does, why.write.Object(), why.write.Sink, notStored)
+	case origin.write != nil:
+		f := rules.DualWrite.At(at.Pos, "%s of the write of %s (%s): %s", action, origin.write.Object(), origin.write.Sink, notStored)
 		f.Related = []evctl.Related{
-			{Position: why.write.Site.Pos, Message: "the write, in " + display(j.routine(why.write.Site.In))},
-			{Position: why.raise.Pos, Message: "raises the event"},
+			{Position: origin.write.Site.Pos, Message: "the write, in " + display(j.routine(origin.write.Site.In))},
+			{Position: origin.raise.Pos, Message: "raises the event"},
 		}
 		f.Remedy = frameworkOf(r).listenerRemedy()
 		j.report(f, publish, publish)
-	case why.row != nil:
-		j.answerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", does, why.row.Sink))
-	case why.uncertain || !why.raised:
-		j.answerUndecided(link.PublishQuestion, at, does+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
+	case origin.row != nil:
+		j.answerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", action, origin.row.Sink))
+	case origin.uncertain || !origin.raised:
+		j.answerUndecided(link.PublishQuestion, at, action+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
 	default:
-		j.answerSafe(link.PublishQuestion, at, does+" of transactions that write nothing")
+		j.answerSafe(link.PublishQuestion, at, action+" of transactions that write nothing")
 	}
 }
 
@@ -93,25 +95,26 @@ func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches
 
 // causeOf looks for writes beside each call that raises a listener's event.
 // If no such call is known, the calls that create the event stand in.
-func (j *judge) causeOf(listener *flow.Routine) (why cause) {
+func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
 	kind := flow.Create
 	if slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer }) {
 		kind = flow.Defer
 	}
 	for _, c := range listener.Callers {
-		why.uncertain = why.uncertain || c.Kind == flow.Guess || kind == flow.Create
+		origin.uncertain = origin.uncertain || c.Kind == flow.Guess || kind == flow.Create
 		if raise := j.siteOf(c); c.Kind == kind && raise != nil {
-			why.raised = true
-			j.findWrite(&why, raise)
+			origin.raised = true
+			j.findWrite(&origin, raise)
 		}
 	}
-	return why
+	return origin
 }
 
 // findWrite searches the routine of a call that raises an event, and then its callers.
-func (j *judge) findWrite(why *cause, raise *link.Site) {
+// It records in origin the nearest outbox row or write that may run on one path with the call.
+func (j *judge) findWrite(origin *cause, raise *link.Site) {
 	seen := map[*link.Site]bool{}
-	for work := []*link.Site{raise}; len(work) > 0 && why.write == nil; work = work[1:] {
+	for work := []*link.Site{raise}; len(work) > 0 && origin.write == nil; work = work[1:] {
 		s := work[0]
 		if seen[s] {
 			continue
@@ -123,12 +126,12 @@ func (j *judge) findWrite(why *cause, raise *link.Site) {
 			})
 		}
 		rows, writes := beside(j.addsOutboxRow), beside((*link.Effect).IsWrite)
-		why.uncertain = why.uncertain || beside(j.mayWrite) != nil
+		origin.uncertain = origin.uncertain || beside(j.mayWrite) != nil
 		switch {
 		case rows != nil:
-			why.row = rows[0]
+			origin.row = rows[0]
 		case writes != nil:
-			why.raise, why.write = raise, writes[0]
+			origin.raise, origin.write = raise, writes[0]
 		default:
 			work = append(work, s.In.Callers...)
 		}

@@ -50,7 +50,7 @@ func (j *judge) addsOutboxRow(e *link.Effect) bool {
 	return j.call(e.At()).Verb == sqltext.Unknown && e.At().Has(catalog.Outbox)
 }
 
-// judgeOutboxes judges each outbox row in the lowest function that writes state beside it.
+// judgeOutboxes judges each outbox row in the innermost function that also writes state.
 func (j *judge) judgeOutboxes() {
 	for _, f := range j.Program.Funcs {
 		judged := map[*link.Site]bool{}

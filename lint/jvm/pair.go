@@ -43,7 +43,8 @@ func (j *judge) pairByTransaction(f *link.Func, publish *link.Effect) {
 }
 
 // innermostPairs returns the pairs of link, without those whose publish has a finding in a callee.
-// The conditions of compiled code are not compared, so a caller's own write may never happen with that publish.
+// For Go, a caller that adds its own write gets a finding too. Here branch conditions are not compared,
+// so that write may never happen together with the callee's publish.
 func (j *judge) innermostPairs() []link.Meet {
 	faulty := map[*link.Site]bool{}
 	for _, m := range j.Meets() {

@@ -43,6 +43,7 @@ func frameworkOf(r *flow.Routine) framework {
 	return plain
 }
 
+// outboxRemedy returns the remedy for a publish beside a write.
 func (f framework) outboxRemedy() string {
 	return map[framework]string{
 		plain:     "insert the event into an outbox table in the transaction of the write, and let a relay publish it",
@@ -52,6 +53,7 @@ func (f framework) outboxRemedy() string {
 	}[f] + " (" + guide + ")"
 }
 
+// listenerRemedy returns the remedy for a publish in a listener that runs after the commit.
 func (f framework) listenerRemedy() string {
 	if f != spring {
 		return f.outboxRemedy()

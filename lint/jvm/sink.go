@@ -40,6 +40,7 @@ func sinkMethod(s catalog.Sink) (class, method string) {
 	return pkg + nested, s.Match[dot+1:]
 }
 
+// declareSinks adds the configured JVM methods (lint.sinks) to the catalogue.
 func declareSinks(known *frameworks.Catalog, sinks []catalog.Sink) error {
 	for _, s := range sinks {
 		if err := CheckSink(s); err != nil {
@@ -53,6 +54,7 @@ func declareSinks(known *frameworks.Catalog, sinks []catalog.Sink) error {
 	return nil
 }
 
+// unusedSinks returns the indexes of the JVM sinks that no code calls.
 func unusedSinks(sinks []catalog.Sink, called map[string]bool) (indexes []int) {
 	for i, s := range sinks {
 		if !IsSink(s) {

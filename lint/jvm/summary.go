@@ -24,6 +24,7 @@ type summary struct {
 	sends    map[*flow.Routine]bool         // the routines that may lead to a publish
 }
 
+// summarize translates the routines that lead to an effect into link's form.
 func summarize(p *flow.Program) *summary {
 	s := &summary{keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
 	s.Outboxes = p.Outboxes
@@ -31,7 +32,7 @@ func summarize(p *flow.Program) *summary {
 	hasEffect := leadingTo(p, func(c *flow.Call) bool { return c.Kind != flow.Invoke })
 	for i, r := range p.Routines {
 		if hasEffect[r] {
-			// link shows the part between the last slash and the dot, and drops the part after $.
+			// A key such as shop/Checkout.place$7 is shown as Checkout.place. The number tells overloads apart.
 			s.keys[r] = fmt.Sprintf("%s.%s$%d", flow.ClassName(r.Class.Name), r.Name, i)
 			s.routines[s.keys[r]] = r
 		}

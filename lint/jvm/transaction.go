@@ -31,7 +31,7 @@ func (j *judge) alwaysShare(a, b *link.Effect) bool {
 	return true
 }
 
-// share reports whether two effects are in one transaction when their function runs in a state.
+// share reports whether two effects are in one transaction, given the transaction state at the entry of their function.
 // It first descends the calls that both effects have in common.
 func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
 	tx := flow.Tx{State: state}

@@ -28,7 +28,7 @@ Correct the directive as the message says. Like all Go directives, it has no spa
 
 func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, d := range p.Directives {
-		message, remedy := fault(d)
+		message, remedy := directiveFault(d)
 		if message == "" {
 			continue
 		}
@@ -41,8 +41,8 @@ func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confiden
 // verbs are the names of the directives, which follow "//evctl:".
 var verbs = [...]string{"ignore", "publish", "outbox", "store", "event"}
 
-// fault returns the mistake in a directive and its remedy. Both are empty for a correct directive.
-func fault(d *link.Directive) (message, remedy string) {
+// directiveFault returns the mistake in a directive and its remedy. Both are empty for a correct directive.
+func directiveFault(d *link.Directive) (message, remedy string) {
 	verb, words := d.Verb()
 	wantVerb := "want one of " + strings.Join(verbs[:], ", ")
 	switch {
@@ -65,7 +65,7 @@ func fault(d *link.Directive) (message, remedy string) {
 	return "", ""
 }
 
-// eventFault is fault for //evctl:event.
+// eventFault is directiveFault for //evctl:event.
 func eventFault(d *link.Directive) (message, remedy string) {
 	_, words := d.Verb()
 	if _, err := gotype.ParseDirective(strings.Join(words, " ")); err != nil {
@@ -77,7 +77,7 @@ func eventFault(d *link.Directive) (message, remedy string) {
 	return "", ""
 }
 
-// ignoreFault is fault for //evctl:ignore.
+// ignoreFault is directiveFault for //evctl:ignore.
 func ignoreFault(d *link.Directive) (message, remedy string) {
 	const usage = "write //evctl:ignore RULE, and then a reason or the id of an exception"
 	var known []string

@@ -54,6 +54,9 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 
 // lookupThenInsert returns a function's first read of keys, and a later insert of a key.
 // The insert may be on the error path of the read: for many clients a missing row is an error.
+//
+//	err := db.QueryRow("SELECT … FROM idempotency_keys WHERE key = $1", key).Scan(&row)
+//	if errors.Is(err, sql.ErrNoRows) { db.Exec("INSERT INTO idempotency_keys …", key) }
 func lookupThenInsert(f *link.Func) (lookup, insert *link.Effect) {
 	lookup = firstEffectAt(f.Sites, readsKeys)
 	if lookup == nil {
@@ -70,7 +73,7 @@ func lookupThenInsert(f *link.Func) (lookup, insert *link.Effect) {
 
 // createsBusinessRecord reports whether an insert creates a record such as an order, with the key as one column.
 func createsBusinessRecord(insert *link.Effect) bool {
-	return namesTransaction(insert.Table) && !isKeyTable(insert.Table)
+	return namesBusinessTransaction(insert.Table) && !isKeyTable(insert.Table)
 }
 
 // readsAfterConflict reports whether the key is read on the error path of its insert.

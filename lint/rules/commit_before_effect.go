@@ -46,8 +46,8 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 	}
 }
 
-// plainAck returns the acknowledgement of a call site that does no lasting work itself, or nil.
-func plainAck(s *link.Site) *link.Effect {
+// ackWithoutWork returns the acknowledgement of a call site that does no lasting work itself, or nil.
+func ackWithoutWork(s *link.Site) *link.Effect {
 	ack := firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
 	if ack == nil || hasLastingEffect(s) {
 		return nil
@@ -61,7 +61,7 @@ func plainAck(s *link.Site) *link.Effect {
 //	store(msg)
 func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 	for _, s := range f.Sites {
-		ack := plainAck(s)
+		ack := ackWithoutWork(s)
 		if ack == nil || endsIteration(f.Body, s.Index) {
 			continue
 		}
@@ -80,8 +80,9 @@ func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 	return nil, nil
 }
 
-// workAfterAck returns the effect of a call site that counts as processing, or nil. If processing has begun
-// before the acknowledgement, a broadcast only announces its end. If it has not, even a read is its first step.
+// workAfterAck returns the effect of a call site that counts as processing the message, or nil.
+// hasBegun says that a read or a lasting effect precedes the acknowledgement. A later broadcast then only
+// announces that the work is done, and does not count. Without hasBegun, even a read counts, as the first step of the work.
 func workAfterAck(s *link.Site, ack *link.Effect, hasBegun bool) *link.Effect {
 	work := keys.Lasting(s)
 	switch {
@@ -112,7 +113,7 @@ func endsIteration(steps []effects.Step, site int) bool {
 //	msg.Ack()
 func ackDuringWork(f *link.Func) (ack, work *link.Effect) {
 	for _, s := range f.Sites {
-		ack := plainAck(s)
+		ack := ackWithoutWork(s)
 		if ack == nil || followsSynchronousWork(s) {
 			continue
 		}
@@ -203,7 +204,7 @@ func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool 
 		if call.Site.Has(catalog.Fetch) || l.isMessage(f, call.Recv, depth+1) {
 			return true
 		}
-		if isConstructor := v.Type != "" && len(call.Effects) == 0; isConstructor { // or a decoder
+		if buildsFromArgs := v.Type != "" && len(call.Effects) == 0; buildsFromArgs { // a constructor or a decoder
 			parts = call.Args
 		}
 	}

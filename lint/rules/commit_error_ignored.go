@@ -37,6 +37,8 @@ func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Co
 
 // droppedCommit returns the commit of a call site that discards its error, or nil.
 // A call that also begins the transaction does not count: its error is about the whole operation.
+//
+//	_ = tx.Commit()
 func droppedCommit(s *link.Site) *link.Effect {
 	if !s.Dropped || has(s, catalog.Begin) || onlyReads(s.In) {
 		return nil

@@ -71,7 +71,7 @@ func franzHandlers(p *link.Program) map[*link.Func]bool {
 }
 
 // repeatedWork returns the effect that a function repeats for a second copy of a message, or nil.
-// It also returns the acknowledgement, if that identifies the function as a consumer.
+// It tries the four forms of a consumer in turn. It also returns the acknowledgement, if that identifies the function as a consumer.
 func (c consumers) repeatedWork(f *link.Func) (work, ack *link.Effect) {
 	if work, ack := c.workBeforeAck(f, isDirectAck); work != nil {
 		return work, ack
@@ -153,6 +153,7 @@ func (c consumers) worksAndAcks(f *link.Func) bool {
 	return work != nil
 }
 
+// isDirectAck reports whether an effect is an acknowledgement by a call of the library itself, as in msg.Ack().
 func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Next == nil }
 
 // isAckByHelper reports whether a callee acknowledges the messages of its caller.
@@ -186,7 +187,7 @@ func (c consumers) isRepeated(e *link.Effect) bool {
 
 // hasStableKey reports whether a request has a stable key. An SDK's key that cannot be traced is left to [Undecided].
 func (c consumers) hasStableKey(request *link.Effect) bool {
-	if takesKey(request) {
+	if hasKeyParameter(request) {
 		return only(c.of(request), keys.Stable, keys.Unknown)
 	}
 	return only(c.of(request), keys.Stable)
@@ -227,8 +228,10 @@ func (c consumers) confidence(work *link.Effect) link.Confidence {
 	return work.Confidence
 }
 
-// keyRefuses reports whether some work is, or shares a transaction with, an insert
-// that is given the row's id, and no id is generated before that insert.
+// keyRefuses reports whether a primary key or a unique index probably refuses the repeat of some work.
+// The work must be, or share a transaction with, an insert whose id is not generated anew for each delivery:
+//
+//	db.Exec("INSERT INTO orders (id, total) VALUES ($1, $2)", event.OrderID, event.Total)
 func (c consumers) keyRefuses(work *link.Effect) bool {
 	if work.IsWrite() && adds(work) && c.tracer.SetsID(work) {
 		return true
@@ -248,6 +251,10 @@ func (c consumers) keyRefuses(work *link.Effect) bool {
 }
 
 // stateRefuses reports whether a function in the call chain of some work tests the state of a row, and changes that row.
+// A second delivery then probably stops at the test:
+//
+//	if order.State != "open" { return nil }
+//	db.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", order.ID)
 func (c consumers) stateRefuses(work *link.Effect) bool {
 	if work == nil {
 		return false

@@ -26,5 +26,6 @@ Without evctl's envelope, lint takes the event from the constants of a compariso
 Failing that, lint takes the constant topic of the reader or the subscription.`,
 }
 
-// checkDecodedFieldMismatch reports nothing: lint has no schemas, so the gate compares its facts.
+// checkDecodedFieldMismatch reports nothing: lint has no schemas.
+// evctl check makes the findings of this rule, from the payload types that lint records.
 func checkDecodedFieldMismatch(*link.Program, func(evctl.Finding, link.Confidence)) {}

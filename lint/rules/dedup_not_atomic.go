@@ -62,6 +62,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 }
 
 // checkPavedHandler reports a handler of pavedroad that writes outside pavedroad's transaction.
+// For a handler that is safe or undecided, it records an answer instead.
 func checkPavedHandler(p *link.Program, h provedHandler, report func(evctl.Finding, link.Confidence)) {
 	question, record, keyPrefix := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
 	if h.Inbox {

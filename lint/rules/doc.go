@@ -2,6 +2,18 @@
 // publishes events. Each rule has one file with its check, and an archive as its test.
 // Package lint runs the checks; [All] lists the rules for explain, the pages and the
 // reports, and [Checks] lists their checks. The files shared_….go hold the code that several rules use.
+//
+// The checks read the linked program of package link, in these terms:
+//
+//   - A site is a call site. An effect is something that the call leads to, such as a write or a publish.
+//     Effect.Next is the same effect one call deeper, and Effect.At is the library call that ends this call chain.
+//     Effect.Arg is -1 for an effect of the callee, and otherwise the index of the callback that has the effect.
+//   - b.Before.Has(a.Index) means that site a may have run, without failing, before site b.
+//     b.Turn.Has(a.Index) also requires the same loop iteration. Site.Arms are the error branches around a site.
+//   - A lasting effect changes state outside the process. A consumer's work is its lasting effects for one message.
+//   - A key is an idempotency key, except in the rules about locks and in Finding.Key.
+//   - A finding says that a call is unsafe. An answer (link.Answer) says that a call is safe or undecided.
+//   - pavedroad is evctl's library of an outbox, an inbox and an idempotency middleware.
 package rules
 
 import (

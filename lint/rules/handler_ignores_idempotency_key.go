@@ -63,6 +63,7 @@ type routeCheck struct {
 	byHandler map[*link.Func]*unkeyedHandler
 }
 
+// An unkeyedHandler is the finding about a handler that reads no idempotency key. Further routes may be added to it.
 type unkeyedHandler struct {
 	finding    evctl.Finding
 	confidence link.Confidence
@@ -97,7 +98,8 @@ func (c *routeCheck) checkRoute(s *link.Site) {
 	}
 }
 
-// add records a handler's effect. The format takes the handler, the route and the effect.
+// add records a finding about a handler's effect, or adds the route to the handler's earlier finding.
+// The format takes the names of the handler, the route and the effect.
 func (c *routeCheck) add(r registration, e *link.Effect, format string) {
 	handler := e.Site.In
 	if known := c.byHandler[handler]; known != nil {
@@ -123,7 +125,7 @@ func (c *routeCheck) add(r registration, e *link.Effect, format string) {
 // severity is a warning with pavedroad, or if the path, the table or the handler names a business transaction.
 func (r registration) severity(e *link.Effect) evctl.Severity {
 	resource := lastSegment(strings.TrimSuffix(r.Path.Text, "/"))
-	if r.usesPavedRoad || namesTransaction(resource+" "+e.Table+" "+e.Site.In.Name) {
+	if r.usesPavedRoad || namesBusinessTransaction(resource+" "+e.Table+" "+e.Site.In.Name) {
 		return evctl.Warning
 	}
 	return evctl.Info
@@ -141,7 +143,7 @@ func (c *routeCheck) unkeyedCreation(handler *link.Func) *link.Effect {
 		if !addsDuplicate(e) {
 			continue
 		}
-		isHarmless := e.Kind == catalog.Mutate && takesNoKey(c.Program, e)
+		isHarmless := e.Kind == catalog.Mutate && needsNoKey(c.Program, e)
 		if !isHarmless {
 			return e
 		}

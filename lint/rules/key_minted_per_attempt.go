@@ -27,7 +27,7 @@ Alternatively, generate the key once, store it with the operation, and reuse it 
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	for _, m := range mintedPerAttempt(p, keys.NewTracer(p)) {
+	for _, m := range generatedPerAttempt(p, keys.NewTracer(p)) {
 		f, key := m.generator.In, keyName(p, m.set)
 		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
 		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
@@ -37,16 +37,18 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 	}
 }
 
-// A mintedKey is a key that one function generates and sets in each attempt:
+// A generatedKey is a key that one function generates and sets in each attempt:
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
-type mintedKey struct {
+type generatedKey struct {
 	generator *link.Site
 	set       *link.Effect
 	attempt   string // describes the code that runs again
 }
 
-func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (minted []mintedKey) {
+// generatedPerAttempt returns the random keys that differ between the attempts of one operation.
+// A key that is stored for later attempts is left out.
+func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []generatedKey) {
 	attempts := attemptFuncs(p)
 	for _, f := range p.Funcs {
 		for set := range effectsAt(f.Sites) {
@@ -65,11 +67,11 @@ func mintedPerAttempt(p *link.Program, tracer *keys.Tracer) (minted []mintedKey)
 			isRetried := attempts[f] || inRetryLoop(generator)
 			ignoresStoredKey := isRetried && !looksUpFirst(generator)
 			if ignoresStoredKey || !tracer.Stores(generator) {
-				minted = append(minted, mintedKey{generator, set, attempt})
+				generated = append(generated, generatedKey{generator, set, attempt})
 			}
 		}
 	}
-	return minted
+	return generated
 }
 
 // describeAttempt names the code that generates and sets a key again for one operation.
@@ -155,7 +157,7 @@ func onlyStores(sites []*link.Site) bool {
 	return anyEffect(sites, stores) && !anyEffect(sites, sends)
 }
 
-// isCallStep reports whether a site is a Call of pavedroad/idempotency.
+// isCallStep reports whether a site calls idempotency.Call of pavedroad, whose function a resumed request may run again.
 func isCallStep(s *link.Site) bool {
 	return s.Notes[note.Role] == note.RoleTx && s.Site.Has(catalog.Run)
 }

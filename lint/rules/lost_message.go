@@ -35,7 +35,7 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 		if f.Library || !slices.ContainsFunc(f.Effects, commitsOffset) {
 			continue
 		}
-		for _, work := range workOf(f) {
+		for _, work := range workEffects(f) {
 			commit := followFailure(work).commit
 			if commit == nil || commit.Site.In != f {
 				continue
@@ -55,8 +55,8 @@ func commitsOffset(e *link.Effect) bool {
 	return isKind(e, catalog.Ack, catalog.Fetch) && !e.Apart && e.Described().Notes[note.Cumulative] != ""
 }
 
-// workOf returns the synchronous writes of a function or, if it has none, its other lasting effects.
-func workOf(f *link.Func) []*link.Effect {
+// workEffects returns the synchronous writes of a function or, if it has none, its other lasting effects.
+func workEffects(f *link.Func) []*link.Effect {
 	var writes, others []*link.Effect
 	for e := range effectsAt(f.Sites) {
 		switch {
@@ -83,6 +83,10 @@ type failureOutcome struct {
 }
 
 // followFailure follows the failure of an effect up its call chain, from the library's call to the effect's function.
+// It finds the commit in a loop such as:
+//
+//	if err := store(m); err != nil { log.Print(err); continue }
+//	reader.CommitMessages(ctx, m) // in the next iteration, this covers the failed message too
 func followFailure(e *link.Effect) failureOutcome {
 	s := e.Site
 	isRetried := e.Retried || inRetryLoop(s)
@@ -127,6 +131,7 @@ type failureWalk struct {
 }
 
 // followCall follows the paths from a call whose work has failed.
+// returnsError says whether the call returns that failure, or has swallowed it and returns nil.
 func followCall(call *link.Site, returnsError bool) failureOutcome {
 	w := &failureWalk{call: call, returnsError: returnsError}
 	if reachesEnd := call.Follow(w.isInfeasible, w.visit); reachesEnd {
@@ -158,6 +163,8 @@ func (w *failureWalk) visit(at link.Passage) bool {
 	return true
 }
 
+// visitCall records a call that commits an offset. It ends the path at a call that keeps the failed
+// message, such as the insert of a dead letter.
 func (w *failureWalk) visitCall(at link.Passage) bool {
 	next := w.call.In.Sites[at.Site]
 	if inSameIteration := !at.Again; inSameIteration {
@@ -177,6 +184,8 @@ func (w *failureWalk) visitCall(at link.Passage) bool {
 	return true
 }
 
+// visitReturn records whether a return statement passes the failure on or swallows it.
+// A return in a later iteration (at.Again) is about another message.
 func (w *failureWalk) visitReturn(at link.Passage) bool {
 	reportsSuccess := !at.Error && !at.Fails
 	switch {

@@ -90,7 +90,7 @@ as a retrying layer that adds a key to every HTTP request of the module. A payme
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	c := requestCheck{keyOrigins: newKeyOrigins(p), report: report}
-	c.mintedKeys = sync.OnceValue(func() []mintedKey { return mintedPerAttempt(p, c.tracer) })
+	c.generatedKeys = sync.OnceValue(func() []generatedKey { return generatedPerAttempt(p, c.tracer) })
 	p.Answers = append(p.Answers, unfollowedPayments(p)...)
 	for _, f := range p.Funcs {
 		if !f.Generated && !f.Library {
@@ -102,11 +102,12 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 // A requestCheck judges the keys of a program's outgoing requests.
 type requestCheck struct {
 	keyOrigins
-	mintedKeys func() []mintedKey // the findings of KeyMintedPerAttempt
-	report     func(evctl.Finding, link.Confidence)
+	generatedKeys func() []generatedKey // the findings of KeyMintedPerAttempt
+	report        func(evctl.Finding, link.Confidence)
 }
 
-// checkFunc judges each payment of a function, and one of each kind of its other requests.
+// checkFunc judges the requests of a function. Each payment gets a finding or an answer,
+// unless [KeyMintedPerAttempt] reports it. Similar requests that move no money share one finding.
 func (c requestCheck) checkFunc(f *link.Func) {
 	var reported []*link.Effect
 	occurrences := map[string]int{} // by Finding.Key
@@ -120,13 +121,13 @@ func (c requestCheck) checkFunc(f *link.Func) {
 		if request.Kind == catalog.Request {
 			call = sendOf(f, request)
 		}
-		if v.severity == evctl.Off {
+		if v.severity == evctl.Off { // safe or undecided
 			if payment {
 				c.Answers = append(c.Answers, paymentAnswer(call, v))
 			}
 			continue
 		}
-		if c.isMintedPerAttempt(v) {
+		if c.isGeneratedPerAttempt(v) {
 			continue
 		}
 		finding := missingKeyFinding(call, v)
@@ -142,16 +143,16 @@ func (c requestCheck) checkFunc(f *link.Func) {
 // isCoveredBy reports whether a similar request of at least the same severity is reported already.
 func isCoveredBy(reported []*link.Effect, request *link.Effect) bool {
 	return slices.ContainsFunc(reported, func(other *link.Effect) bool {
-		neitherTakesKey := !takesKey(other) && !takesKey(request)
+		neitherTakesKey := !hasKeyParameter(other) && !hasKeyParameter(request)
 		isSimilar := other.Sink == request.Sink || neitherTakesKey
-		return isSimilar && (repeatCosts(other) || !repeatCosts(request))
+		return isSimilar && (repeatIsHarmful(other) || !repeatIsHarmful(request))
 	})
 }
 
-// isMintedPerAttempt reports whether the fault is a fresh key, and [KeyMintedPerAttempt] reports each of its origins.
-func (c requestCheck) isMintedPerAttempt(v keyVerdict) bool {
+// isGeneratedPerAttempt reports whether the fault is a fresh key, and [KeyMintedPerAttempt] reports each of its origins.
+func (c requestCheck) isGeneratedPerAttempt(v keyVerdict) bool {
 	for _, origin := range v.fresh {
-		isReported := slices.ContainsFunc(c.mintedKeys(), func(m mintedKey) bool { return origin.MadeAt(m.generator.Pos) })
+		isReported := slices.ContainsFunc(c.generatedKeys(), func(m generatedKey) bool { return origin.MadeAt(m.generator.Pos) })
 		if !isReported {
 			return false
 		}
@@ -165,6 +166,7 @@ func paymentAnswer(call *link.Effect, v keyVerdict) link.Answer {
 	return a.Showing(call.Chain())
 }
 
+// missingKeyFinding returns the finding for an unsafe verdict.
 func missingKeyFinding(call *link.Effect, v keyVerdict) evctl.Finding {
 	f := call.Site.In
 	finding := f.About(MissingIdempotencyKey.At(call.Site.Pos, "%s changes state in another system (%s) %s", f.Name, call.Sink, v.reason), call)
@@ -186,7 +188,7 @@ func (c requestCheck) judge(request *link.Effect) keyVerdict {
 		switch {
 		case !lacksKey(origins):
 			return keyVerdict{}
-		case repeatCosts(request):
+		case repeatIsHarmful(request):
 			return missingKey(request, evctl.Warning)
 		}
 		return missingKey(request, evctl.Info)

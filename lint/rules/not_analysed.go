@@ -33,7 +33,7 @@ Review the file manually, or give the SARIF report of another analyzer in the co
 // checkNotAnalysed reports nothing: a program holds only Go. See [OtherLanguage].
 func checkNotAnalysed(*link.Program, func(evctl.Finding, link.Confidence)) {}
 
-// The packages and modules of clients, each with all below it.
+// The import names of broker clients, separated by spaces. A name also covers its subpackages.
 const (
 	jvmClients = `org.apache.kafka io.confluent.kafka reactor.kafka io.vertx.kafka io.micronaut.configuration.kafka
 		com.rabbitmq reactor.rabbitmq io.micronaut.rabbitmq org.apache.qpid io.nats org.apache.pulsar org.apache.rocketmq

@@ -87,25 +87,25 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 
 // wrongHandleFinding returns the finding about an unsafe pair, and the call site of the write that misses the transaction.
 func wrongHandleFinding(pair transaction.Pair) (evctl.Finding, *link.Site) {
-	stray, written, other := pair.Row, "the outbox", pair.Write.Object()
+	outside, written, other := pair.Row, "the outbox", pair.Write.Object()
 	how := "through the connection pool (%s), not in the same transaction as"
 	switch {
 	case pair.Late:
 		how = "(%s) after the end of its transaction, not with"
 	case pair.OnPool == pair.Write:
-		stray, written, other = pair.Write, other, written
+		outside, written, other = pair.Write, other, written
 	case pair.OnPool == nil:
 		how = "in a separate transaction (%s), not in that of"
 	}
 	f := pair.Row.Site.In
-	finding := OutboxWrongHandle.At(stray.Site.Pos, "%s writes %s %s %s", f.Name, written, fmt.Sprintf(how, stray.Sink), other)
+	finding := OutboxWrongHandle.At(outside.Site.Pos, "%s writes %s %s %s", f.Name, written, fmt.Sprintf(how, outside.Sink), other)
 	finding = f.About(finding, pair.Write, pair.Row)
 	if pair.Caller.Line > 0 {
 		finding.Related = append(finding.Related, evctl.Related{Position: pair.Caller, Message: "this call gives no common transaction"})
 	}
-	finding.Path = stray.Sink
+	finding.Path = outside.Sink
 	finding.Remedy = "write both through the same transaction"
-	return finding, stray.Site
+	return finding, outside.Site
 }
 
 // distinguish gives a further finding of a function its own fingerprint. The waivers of the first

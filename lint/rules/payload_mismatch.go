@@ -106,5 +106,6 @@ If a change puts an existing Go file under a different ` + "`evctl.yaml`" + `, t
 until the merge.`,
 }
 
-// checkPayloadMismatch reports nothing: lint has no schemas, so the gate compares its facts.
+// checkPayloadMismatch reports nothing: lint has no schemas.
+// evctl check makes the findings of this rule, from the payload types that lint records.
 func checkPayloadMismatch(*link.Program, func(evctl.Finding, link.Confidence)) {}

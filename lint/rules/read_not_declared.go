@@ -22,5 +22,6 @@ contract whose folder has no Go code.
 ` + "`evctl init --contracts`" + ` fills the contract's ` + "`events`" + ` and ` + "`reads`" + ` from the decoded fields.`,
 }
 
-// checkReadNotDeclared reports nothing: lint has no contracts, so the gate compares its facts.
+// checkReadNotDeclared reports nothing: lint has no contracts.
+// evctl check makes the findings of this rule, from the payload types that lint records.
 func checkReadNotDeclared(*link.Program, func(evctl.Finding, link.Confidence)) {}

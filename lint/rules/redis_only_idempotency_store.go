@@ -55,7 +55,8 @@ func checkKeyStore(f *link.Func, report func(evctl.Finding, link.Confidence)) {
 	report(finding, confidence)
 }
 
-// cacheClaim returns the effect that claims a key in a cache: a set-if-absent, or a write after a read.
+// cacheClaim returns the effect that claims a key in a cache, so that a repeat finds the key taken.
+// That is a set-if-absent, such as SETNX, or a write after a read. Without one, the effect is nil.
 func cacheClaim(f *link.Func) (*link.Effect, link.Confidence) {
 	var read *link.Effect
 	for e := range effectsAt(f.Sites) {

@@ -71,7 +71,7 @@ func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Ef
 		if !isRetriedAtSite(e) || isDeduplicatedInCallee(origins.tracer, e) {
 			continue
 		}
-		if changesOtherSystem(p, e) && !takesNoKey(p, e) && lacksKey(origins.of(e)) {
+		if changesOtherSystem(p, e) && !needsNoKey(p, e) && lacksKey(origins.of(e)) {
 			return e, nil
 		}
 		if step := stepAfterInsert(e); step != nil && !carriesKey(p, e) {
@@ -106,7 +106,8 @@ func isDeduplicatedInCallee(tracer *keys.Tracer, e *link.Effect) bool {
 	return false
 }
 
-// loopsUntilSuccess reports whether some steps have a loop that the success of a site ends, and its failure does not:
+// loopsUntilSuccess reports whether some steps have a loop that returns when the call at a site succeeds,
+// and goes on when the call fails. inLoop says that the steps are already inside a loop.
 //
 //	for { if err := send(); err == nil { return nil } }
 func loopsUntilSuccess(steps []effects.Step, site int, inLoop bool) bool {
@@ -150,7 +151,7 @@ func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 	case catalog.Send:
 		builder := producerOf(e.Site.In, p.Role(e, catalog.Req))
 		return builder != nil && slices.ContainsFunc(builder.Effects, func(request *link.Effect) bool {
-			return request.Kind == catalog.Request && changesState(p, request) && !takesNoKey(p, request)
+			return request.Kind == catalog.Request && changesState(p, request) && !needsNoKey(p, request)
 		})
 	case catalog.Mutate:
 		return sdkCallChangesState(p, e)

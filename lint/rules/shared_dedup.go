@@ -35,8 +35,11 @@ func takesLock(e *link.Effect) bool {
 	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
 }
 
-// marksLater reports whether the function that looks into a cache also writes a mark there.
-// The sequence lookup, load, write, work is no mark: it only caches the loaded data.
+// marksLater reports whether the function that looks into a cache also writes to a cache, to mark the message
+// as handled. A write that only caches loaded data before the work is no such mark:
+//
+//	if !cache.Get(id, &user) { user = db.Load(id); cache.Set(id, user) }
+//	work(user)
 func marksLater(lookup, work *link.Effect) bool {
 	sites := work.Site.In.Sites
 	return anyEffect(sites, func(write *link.Effect) bool {
@@ -51,7 +54,8 @@ func marksLater(lookup, work *link.Effect) bool {
 	})
 }
 
-// showsOutcome reports whether the code learns if a statement has changed a row.
+// showsOutcome reports whether the code learns if a statement has changed a row: it reads
+// the count of affected rows, or runs the statement as a query, as for INSERT … RETURNING.
 func showsOutcome(tracer *keys.Tracer, e *link.Effect) bool {
 	return tracer.CountsRows(e) || containsAny(e.Sink, ".Query", ".Get")
 }

@@ -15,7 +15,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// has reports whether a call site leads to an effect of a kind.
+// has reports whether a call site leads to an effect of a kind, also through its callees.
+// In contrast, s.Site.Has asks only about the catalogue's entry for the called function.
 func has(s *link.Site, kind catalog.Effect) bool { return effectOfKind(s, kind) != nil }
 
 // effectOfKind returns the first effect of a kind at a call site, or nil.
@@ -107,7 +108,7 @@ func adds(e *link.Effect) bool {
 	return strings.HasPrefix(method, "Insert") || strings.HasPrefix(method, "Create")
 }
 
-// addsDuplicate is adds for the effects that no ON CONFLICT clause makes idempotent.
+// addsDuplicate reports whether an effect creates something on each run, and has no ON CONFLICT clause to prevent that.
 func addsDuplicate(e *link.Effect) bool { return adds(e) && !e.Ignore }
 
 // isBroadcast reports whether a publish reaches only the subscribers that listen at that moment.

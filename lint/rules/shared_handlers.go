@@ -82,7 +82,8 @@ func receives(s *link.Site) bool {
 	})
 }
 
-// mayRedeliver reports whether the broker of a subscription stores messages until they are acknowledged.
+// mayRedeliver reports whether the broker of a subscription may deliver a message again:
+// the subscription is durable, and does not acknowledge automatically.
 func mayRedeliver(s *link.Site) bool {
 	return s.Notes[note.Durable] != "no" && s.Notes["auto-ack"] == ""
 }

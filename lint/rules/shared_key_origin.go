@@ -45,7 +45,8 @@ func addsKeyInInterceptor(p *link.Program, f *link.Func) bool {
 	return hasParam(f, "google.golang.org/grpc.UnaryInvoker") && setsKey(p, f)
 }
 
-// of returns the origins of the key that reaches a request.
+// of returns the origins of the key that reaches a request, such as a parameter, a constant or a random generator.
+// If a plain request has no key, but a RoundTripper or an interceptor may add one, the origin is unknown.
 func (k keyOrigins) of(request *link.Effect) []keys.Origin {
 	origins := []keys.Origin{{Kind: keys.Absent}}
 	for _, send := range sendsOf(request) {
@@ -55,7 +56,7 @@ func (k keyOrigins) of(request *link.Effect) []keys.Origin {
 		}
 	}
 	switch {
-	case takesKey(request):
+	case hasKeyParameter(request):
 		return origins
 	case request.Kind == catalog.RPC && k.interceptor:
 		return []keys.Origin{{Kind: keys.Unknown, Text: "a client interceptor, which may add a key"}}
@@ -74,7 +75,7 @@ func keyNameTest(request *link.Effect) func(name string) bool {
 			return false
 		case notes[note.KeyName] != "":
 			return strings.EqualFold(name, notes[note.KeyName]) || catalog.IsKeyField(name)
-		case takesKey(request):
+		case hasKeyParameter(request):
 			return catalog.IsKeyField(name) || strings.EqualFold(name, "Idempotency-Key")
 		}
 		isRequestID := request.Kind == catalog.RPC && name == note.RequestID
@@ -129,9 +130,9 @@ func lacksKey(origins []keys.Origin) bool {
 	return only(origins, keys.Absent, keys.Empty) && !slices.ContainsFunc(origins, isEmptyArgument)
 }
 
-// takesKey reports whether an effect is a call of an SDK that has one place for
-// its key. A reference or an event id among its parameters is not a key.
-func takesKey(e *link.Effect) bool { return e.Described().Notes[note.Keyed] != "" }
+// hasKeyParameter reports whether an effect is a call of an SDK that has a dedicated place for its key,
+// such as Stripe's IdempotencyKey. A reference or an event id among its other parameters is not a key.
+func hasKeyParameter(e *link.Effect) bool { return e.Described().Notes[note.Keyed] != "" }
 
 // setsKey reports whether a function sets a key, or the id of an event.
 func setsKey(p *link.Program, f *link.Func) bool {

@@ -19,7 +19,7 @@ func requestsOf(p *link.Program, f *link.Func) (requests []*link.Effect) {
 		}
 		isSameCall := func(other *link.Effect) bool {
 			sameSites := other.Site == e.Site && other.At() == e.At()
-			return sameSites && (!takesKey(e) || other.Func == e.Func)
+			return sameSites && (!hasKeyParameter(e) || other.Func == e.Func)
 		}
 		if !slices.ContainsFunc(requests, isSameCall) {
 			requests = append(requests, e)
@@ -30,12 +30,12 @@ func requestsOf(p *link.Program, f *link.Func) (requests []*link.Effect) {
 
 // isExempt reports whether a request needs no key, because it notifies or seems to read.
 func isExempt(p *link.Program, request *link.Effect) bool {
-	return !isCertainPayment(p, request) && (takesNoKey(p, request) || seemsToRead(request))
+	return !isCertainPayment(p, request) && (needsNoKey(p, request) || seemsToRead(request))
 }
 
 // seemsToRead reports whether an HTTP request is made by a function with a name such as Search.
 func seemsToRead(request *link.Effect) bool {
-	if takesKey(request) || request.Kind == catalog.RPC {
+	if hasKeyParameter(request) || request.Kind == catalog.RPC {
 		return false
 	}
 	builderReads := request.Kind == catalog.Request && readsByName(request.At().In.Name)
@@ -43,13 +43,14 @@ func seemsToRead(request *link.Effect) bool {
 }
 
 // ownsKey reports whether an effect is a request that changes state, and the effect's function must give it a key.
-// That is the innermost function written by hand that knows enough about the request.
+// That is the innermost handwritten function that knows the HTTP method and sends the request, builds the
+// SDK's parameters, or names the remote procedure. A caller whose URL makes the request a payment counts too.
 func ownsKey(p *link.Program, e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Request:
 		sendsChange := changesState(p, e) && anySiteHas(e.Site.In.Sites, catalog.Send)
 		return sendsChange && (!calleeSends(p, e) || becomesPayment(p, e))
-	case e.Kind == catalog.Mutate && takesKey(e):
+	case e.Kind == catalog.Mutate && hasKeyParameter(e):
 		return sdkCallChangesState(p, e) && buildsParams(p, e)
 	case e.Kind == catalog.Mutate:
 		return sdkCallChangesState(p, e) && (!hasHandwrittenCallee(e) || becomesPayment(p, e))
@@ -94,6 +95,9 @@ func calleeSends(p *link.Program, request *link.Effect) bool {
 // becomesPayment reports whether a function turns a helper's request into a payment, by the URL that it passes:
 //
 //	c.post(ctx, "/v1/refunds", body)
+//
+// The function must add a part to the URL. Unless the payment is certain, that part must
+// be a further constant path, or the URL must have no constant path at all.
 func becomesPayment(p *link.Program, request *link.Effect) bool {
 	inHelper := request.Next
 	if !isPayment(p, request) || isPayment(p, inHelper) {

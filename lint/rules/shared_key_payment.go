@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// The remedies for a key that is wrong, and for one that is doubtful.
 const (
 	deriveKey = "derive the key from the order or message id, or store the key with the operation before the call and reuse the stored key"
 	reuseKey  = "use one key for each payment: derive it from the payment's id, or commit it before the call and look it up on a repeat"
@@ -111,6 +112,8 @@ func undecidedKey(origins []keys.Origin) keyVerdict {
 
 // judgePossiblePayment softens a verdict that is not safe, for a call that may or may not move money.
 // The catalogue may list the parameters under which the call pays, as "field:value,field:value".
+// If one of them has that value, the verdict is at most a warning. If none of the listed fields is set,
+// the call is safe. Otherwise the call is undecided.
 func (k keyOrigins) judgePossiblePayment(call *link.Effect, v keyVerdict) keyVerdict {
 	conditions := call.Described().Notes[note.PaysIf]
 	mayPay := conditions == ""

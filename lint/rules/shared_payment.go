@@ -16,14 +16,14 @@ func isPayment(p *link.Program, request *link.Effect) bool {
 	if isCertainPayment(p, request) {
 		return true
 	}
-	if request.Kind == catalog.RPC || takesKey(request) {
+	if request.Kind == catalog.RPC || hasKeyParameter(request) {
 		return false
 	}
 	sender := senderName(request)
 	if !movesMoney(sender) {
 		return false
 	}
-	return hasAny(nameWords(sender), "payment", "payout", "refund", "charge") || repeatCosts(request)
+	return hasAny(nameWords(sender), "payment", "payout", "refund", "charge") || repeatIsHarmful(request)
 }
 
 // isCertainPayment reports whether a request moves money: by the catalogue, by the name of its procedure,

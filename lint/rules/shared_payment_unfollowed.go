@@ -15,8 +15,8 @@ import (
 // unfollowedPayments returns an undecided answer for each call that is named like a payment and has no
 // known callee, and for each payment function that is used as a value whose calls are not known.
 func unfollowedPayments(p *link.Program) (answers []link.Answer) {
-	var values []*link.Site // where a library's payment function is used as a value
-	called := map[string]bool{}
+	var values []*link.Site     // where a library's payment function is used as a value
+	called := map[string]bool{} // by key: the library functions that some site is known to call
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		for _, s := range f.Sites {
 			for _, t := range s.Targets {
@@ -68,7 +68,7 @@ func paysForCallers(p *link.Program, s *link.Site) bool {
 		return false
 	}
 	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
-		needsKey := e.Kind == catalog.Mutate && takesKey(e) && e.Described().Notes[note.Idempotent] == ""
+		needsKey := e.Kind == catalog.Mutate && hasKeyParameter(e) && e.Described().Notes[note.Idempotent] == ""
 		return needsKey && isPayment(p, e) && isGivenParams(p, e)
 	})
 }

@@ -14,21 +14,23 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// proofs say in which transactions a program writes. The runs behind them are not kept.
+// proofs hold the results of package transaction, which finds the transaction of each write.
 type proofs struct {
-	pairs    []transaction.Pair
+	pairs    []transaction.Pair // each outbox row with a write of state beside it
 	handlers []provedHandler
 }
 
+// A provedHandler is a handler under pavedroad's inbox or idempotency middleware, with the results about it.
 type provedHandler struct {
 	paved.Handler
-	found transaction.Handling
-	steps resume.Report
+	found transaction.Handling // whether its writes use pavedroad's transaction
+	steps resume.Report        // the inputs of its steps that a resumed attempt may not get again
 }
 
+// proofsOf returns the proofs of a program. Only the first call computes them.
 func proofsOf(p *link.Program) proofs {
 	return link.Shared(p, func(p *link.Program) proofs {
-		handlers := paved.New(p).Handlers(func(s *link.Site) paved.Cover { return isRecorded(facts.RouteOf(p, s)) })
+		handlers := paved.New(p).Handlers(func(s *link.Site) paved.Cover { return middlewareCover(facts.RouteOf(p, s)) })
 		pairs, handlings := transaction.Prove(p, handlers)
 		out := proofs{pairs: pairs}
 		for i, h := range handlers {
@@ -48,8 +50,9 @@ func awaitsProof(p *link.Program, rule, file string) bool {
 	return codefacts.NeedsProofs(rule) && slices.ContainsFunc(transaction.AccountOf(p).Unfinished, isInFile)
 }
 
-// isRecorded tells whether the middleware keeps a record of a route's requests.
-func isRecorded(r facts.Route) paved.Cover {
+// middlewareCover tells whether the idempotency middleware keeps a record of a route's requests,
+// as it does for POST and PATCH. The answer is Maybe if the route's method is not known.
+func middlewareCover(r facts.Route) paved.Cover {
 	switch {
 	case len(r.Methods) == 0:
 		return paved.Maybe

@@ -60,23 +60,24 @@ func procedure(p *link.Program, rpc *link.Effect) string {
 	return unqualified(lastSegment(path))
 }
 
-// repeatCosts reports whether a request is known to do harm when it is repeated.
-func repeatCosts(request *link.Effect) bool {
+// repeatIsHarmful reports whether a request is known to do harm when it is repeated. An RPC or a catalogued
+// SDK call does, unless the catalogue marks it as minor. Plain HTTP does if its path ends in a word such as orders.
+func repeatIsHarmful(request *link.Effect) bool {
 	notes := request.Described().Notes
-	if request.Kind == catalog.RPC || takesKey(request) || notes[note.NoKey] != "" {
+	if request.Kind == catalog.RPC || hasKeyParameter(request) || notes[note.NoKey] != "" {
 		return notes[note.Minor] == ""
 	}
-	return slices.ContainsFunc(urlPaths(request), func(path string) bool { return namesTransaction(lastSegment(path)) })
+	return slices.ContainsFunc(urlPaths(request), func(path string) bool { return namesBusinessTransaction(lastSegment(path)) })
 }
 
-// takesNoKey reports whether a request goes to a chat, SMS or mail service, or is idempotent.
+// needsNoKey reports whether a request goes to a chat, SMS or mail service, or is idempotent.
 // For plain HTTP, the names in its URL and the names of the sending functions decide.
-func takesNoKey(p *link.Program, request *link.Effect) bool {
+func needsNoKey(p *link.Program, request *link.Effect) bool {
 	notes := request.Described().Notes
-	if notes["kind"] != "" || notes[note.Idempotent] != "" {
+	if notes["kind"] != "" || notes[note.Idempotent] != "" { // the catalogue gives a notifier a kind
 		return true
 	}
-	if request.Kind == catalog.RPC || takesKey(request) || isCertainPayment(p, request) {
+	if request.Kind == catalog.RPC || hasKeyParameter(request) || isCertainPayment(p, request) {
 		return false
 	}
 	names := []string{request.At().In.Display(), request.Site.In.Display()}

@@ -76,7 +76,7 @@ func parseRowLock(values *provenance.Index, chain []*link.Effect, statement prov
 	}
 	condition := sql[where:]
 	for _, match := range values.Pattern(keyCondition).FindAllStringSubmatchIndex(condition, -1) {
-		column, placeholder := condition[match[2]:match[3]], where+match[4]
+		column, placeholder := condition[match[2]:match[3]], where+match[4] // the offset of the placeholder in sql
 		arg := outerArgument(chain, statement.Argument(placeholder))
 		if arg >= 0 && isKeyColumn(column) {
 			lock.keys = append(lock.keys, lockKey{column, arg})
@@ -85,11 +85,13 @@ func parseRowLock(values *provenance.Index, chain []*link.Effect, statement prov
 	return lock, true
 }
 
+// isKeyColumn reports whether a column's name suggests that it identifies one row.
 func isKeyColumn(name string) bool {
 	return slices.ContainsFunc([]string{"id", "key", "sku", "number", "code", "name"}, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 }
 
 // outerArgument returns the argument of a chain's first call that supplies an argument of its last call, or -1.
+// Both are indexes. For lock(ctx, from), whose body runs tx.Exec(ctx, sql, id), it maps 2 (id) to 1 (from).
 func outerArgument(chain []*link.Effect, arg int) int {
 	for _, e := range slices.Backward(chain[1:]) {
 		if arg >= len(e.Site.Args) {

@@ -37,9 +37,9 @@ const lockQuestion link.Question = "lock"
 type keyWidth int
 
 const (
-	wideKey keyWidth = iota // or no advisory lock
-	untracedKey
-	shortKey
+	wideKey     keyWidth = iota // the key has 64 bits, or the call takes no advisory lock
+	untracedKey                 // the key could not be followed to its origin
+	shortKey                    // the key is a 32-bit hash
 )
 
 func checkShortLockKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {

@@ -55,7 +55,7 @@ These cases are undecided too:
 - The encoder is not ` + "`encoding/json`" + `, or the bytes were encoded elsewhere, as in a relay. Name the event on the type, and file an exception for the call.`,
 }
 
-// checkUndecided must come after the checks that add answers.
+// checkUndecided turns each answer that is not safe into a finding. It must run after the checks that add answers.
 func checkUndecided(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, a := range p.Settled() {
 		if a.Safe {

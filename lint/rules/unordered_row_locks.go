@@ -37,7 +37,7 @@ func checkUnorderedRowLocks(p *link.Program, report func(evctl.Finding, link.Con
 				continue
 			}
 			report(unorderedLockFinding(first, lock), min(lock.Confidence, link.Medium))
-			taken = append(taken, rowLock{Effect: lock.Effect, table: lock.table, ordered: true}) // so a table gets one finding
+			taken = append(taken, rowLock{Effect: lock.Effect, table: lock.table, ordered: true}) // an ordered lock suppresses further findings on this table
 		}
 	}
 }
@@ -74,6 +74,9 @@ func locksInTransaction(values *provenance.Index, f *link.Func) (locks []rowLock
 
 // conflictingLock returns an earlier lock on another row of the table, if the input decides the order of the two rows.
 // In a loop over the input, a lock conflicts with itself.
+//
+//	tx.Exec("UPDATE accounts SET … WHERE id = $1", from)
+//	tx.Exec("UPDATE accounts SET … WHERE id = $1", to)
 func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *link.Effect {
 	held := heldAt(taken, lock)
 	ordersRows := func(h rowLock) bool { return h.ordered && !guardsOneRow(values, h, append(held, lock)) }

@@ -18,12 +18,11 @@ readers of a waiver that the code no longer needs.
 Delete the directive.`,
 }
 
-// checkUnusedIgnore must come after all other checks, whose findings use
-// directives up.
+// checkUnusedIgnore must run after all other checks: a directive is marked as used when it matches one of their findings.
 func checkUnusedIgnore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, d := range p.Directives {
 		rule, exception := d.Ignores()
-		if message, _ := fault(d); rule == "" || message != "" || d.Used {
+		if message, _ := directiveFault(d); rule == "" || message != "" || d.Used {
 			continue
 		}
 		if awaitsProof(p, rule, d.Pos.File) {

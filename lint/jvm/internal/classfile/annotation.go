@@ -45,6 +45,9 @@ func (p pool) annotation(r *reader, depth int) Annotation {
 	return a
 }
 
+// appendValues reads one element_value (JVM specification, 4.7.16.1), and appends it as text. Its tag is s for a string,
+// e for an enum constant, c for a class, [ for an array, @ for a nested annotation, or the letter of a primitive type.
+// An array is flattened, and a nested annotation is skipped.
 func (p pool) appendValues(values []string, r *reader, depth int) []string {
 	if depth > maxNesting {
 		r.fail(fmt.Errorf("an annotation is nested more than %d levels deep", maxNesting))

@@ -89,7 +89,7 @@ func Parse(data []byte) (*Class, error) {
 		c.Supertypes = append(c.Supertypes, c.pool.class(r, r.u2()))
 	}
 	for range r.count() { // the fields
-		r.bytes(6)
+		r.bytes(6) // the flags, the name and the descriptor
 		c.attributes(r, func(string, *reader) {})
 	}
 	for range r.count() {
@@ -172,6 +172,7 @@ func Types(descriptor string) (parameters []string, result string) {
 	return parameters, result
 }
 
+// cutType splits the first type off a descriptor: "Ljava/lang/String;I" gives "java/lang/String" and "I".
 func cutType(descriptor string) (name, rest string) {
 	element := strings.TrimLeft(descriptor, "[")
 	switch {
@@ -187,7 +188,8 @@ func cutType(descriptor string) (name, rest string) {
 	return name, rest
 }
 
-// Slots returns how many places a value of a type takes on the stack and among the local variables.
+// Slots returns how many places a value of a type takes on the stack and among the local variables:
+// none for void (V), two for long (J) and double (D), and one for any other type.
 func Slots(typ string) int {
 	switch typ {
 	case "V":

@@ -38,6 +38,7 @@ func (r *reader) unsigned(size int) (n int) {
 	return n
 }
 
+// u1, u2 and u4 read an unsigned number of that many bytes, and s2 and s4 a signed one.
 func (r *reader) u1() int { return r.unsigned(1) }
 func (r *reader) u2() int { return r.unsigned(2) }
 func (r *reader) u4() int { return r.unsigned(4) }

@@ -44,7 +44,8 @@ func (in invocation) text() string {
 	return ""
 }
 
-// call returns a call with the invocation's names. One that is given a collection counts as a loop.
+// call returns a Call of a kind with the invocation's label and topic. An invocation that is given
+// a collection, as in saveAll(orders), counts as being in a loop.
 func (in invocation) call(kind Kind) *Call {
 	isCollection := func(v value) bool {
 		return slices.Contains([]string{"java/util/List", "java/util/Collection", "java/util/Set", "java/lang/Iterable", "java/util/ArrayList"}, v.typ)
@@ -67,7 +68,7 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 		result = r.run(in.receiver.function, nil, at)
 	case declared.hasBody() && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
 		at.ownLines = hasOwnLines(declared.Method) && declared.class.Source == r.routine.Class.Source
-		result, _ = r.splice(declared, in.all, at)
+		result, _ = r.inline(declared, in.all, at)
 	default:
 		result = r.dispatch(in, owner, declared, at, current)
 	}
@@ -137,7 +138,7 @@ func (r *reader) implementations(in invocation, owner *project.Class) (targets [
 		receivers = r.receivers(owner, r.module)
 	}
 	r.work += len(receivers)
-	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.field != ""} // a decorator calls another bean
+	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.field != ""} // a call on a field, as in a decorator, does not reach this method again
 	for _, class := range receivers {
 		m := r.bridged(class, r.resolve(class, in.signature()))
 		if !m.hasBody() || seen[m.Method] || !r.accepts(m, in.args) {
@@ -165,7 +166,8 @@ func (r *reader) accepts(m method, args []value) bool {
 	return true
 }
 
-// callOwn reads a call of routines, and the closures that it passes.
+// callOwn reads a call of the project's own routines: it applies their summaries, adds the call
+// if a target has calls of its own, and reads the closures among the arguments.
 func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result value) {
 	call := in.call(Invoke)
 	call.Several = len(targets) > 1
@@ -191,7 +193,7 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 	if call.Targets != nil {
 		result.result = r.add(call, at)
 	} else if in.receiver.field != "" && at.handlers != nil {
-		r.follow(nil, at.handlers) // a collaborator may throw
+		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
 	r.runAll(in.args, value{}, r.scoped(in, at, how), false)
 	return result
@@ -209,7 +211,7 @@ func (r *reader) scoped(in invocation, at place, how propagation) place {
 	}
 	at.scope = &scope{outer: at.scope, propagation: how}
 	if how.ensuresTx() {
-		r.follow(nil, at.handlers) // an exception rolls back all that the closure has written
+		r.appendBlock(nil, at.handlers) // an exception rolls back all that the closure has written
 	}
 	at.handlers = nil
 	return at

@@ -16,9 +16,10 @@ type closure struct {
 	class    *project.Class    // of an object
 	texts    map[string]string // the strings that an object has captured, by field
 	line     int
-	used     bool
+	used     bool // the code has been inlined, or is a routine of its own; see runUnusedClosures
 }
 
+// lambda returns the closure that an invokedynamic instruction creates.
 func (r *reader) lambda(in *classfile.Instruction, captured []value, line int) value {
 	_, typ := classfile.Types(in.Site.Descriptor)
 	return r.track(&closure{typ: typ, lambda: in, captured: captured, line: line})
@@ -81,7 +82,8 @@ func (r *reader) callbacks(class *project.Class) (methods []*classfile.Method) {
 	return methods
 }
 
-// runAll reads the closures among the arguments of a call as alternatives.
+// runAll reads the closures among the arguments of a call as alternative branches, each of which may be skipped.
+// given is the value that the closures receive. With onFailure, they run only if the preceding call has failed.
 func (r *reader) runAll(args []value, given value, at place, onFailure bool) (result value) {
 	start, end := r.current, target{jumps: []int{r.current}}
 	for _, arg := range args {
@@ -96,13 +98,13 @@ func (r *reader) runAll(args []value, given value, at place, onFailure bool) (re
 		end.jumps = append(end.jumps, r.current)
 	}
 	if len(end.jumps) > 1 {
-		r.arrive(&end)
+		r.joinAt(&end)
 	}
 	return result
 }
 
 // beginHandler continues in a block that only a failure of the current block's call leads to.
-func (r *reader) beginHandler() { r.arrive(&target{catches: []int{r.current}}) }
+func (r *reader) beginHandler() { r.joinAt(&target{catches: []int{r.current}}) }
 
 // run inlines a closure into the routine. If given is a loaded entity, so are the closure's parameters.
 func (r *reader) run(c *closure, given *value, at place) value {
@@ -141,13 +143,13 @@ func (r *reader) runCallbacks(c *closure, loaded bool, at place) (result value) 
 		if c.class.Local {
 			inner.ownLines = c.class.Source == r.routine.Class.Source
 			this, parameter := value{typ: c.typ, body: c}, value{loaded: loaded}
-			result, _ = r.splice(callback, []value{this, parameter}, inner)
+			result, _ = r.inline(callback, []value{this, parameter}, inner)
 		} else {
 			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(callback)}}, inner)
 		}
 		end.jumps = append(end.jumps, r.current)
 	}
-	r.arrive(&end)
+	r.joinAt(&end)
 	return result
 }
 

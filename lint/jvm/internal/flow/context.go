@@ -16,12 +16,14 @@ func (p *Program) findContexts() {
 		TxState
 	}
 	var work []context
+	// reach queues a routine for a state that is new to it, and records the call that causes the state.
 	reach := func(r *Routine, tx Tx, by *Call) {
 		if _, known := r.Contexts[tx.State]; !known {
 			r.Contexts[tx.State] = by
 			work = append(work, context{r, tx.State})
 		}
 	}
+	// enter starts at an entry point, without a transaction, and follows all calls from there.
 	enter := func(r *Routine) {
 		reach(r, Tx{}.cross(r.boundary, r), nil)
 		for ; len(work) > 0; work = work[1:] {

@@ -35,7 +35,10 @@ func (h *hierarchy) tableOf(entity string, from *project.Module) string {
 	return strings.ToLower(cmp.Or(name, strings.Join(words(simpleName(entity)), "_")))
 }
 
-// change notes that fields of an object are assigned. For a loaded JPA entity, that is a call.
+// change notes that fields of an object are assigned. For a loaded JPA entity, it adds a Call of the kind Change,
+// because JPA writes the assignment at the commit:
+//
+//	orders.findById(id).get().setPaid(true);
 func (r *reader) change(object value, fields []string, name string, at place) {
 	if len(fields) == 0 {
 		return
@@ -58,6 +61,7 @@ func (r *reader) change(object value, fields []string, name string, at place) {
 // maxFields bounds the changed fields that are kept of an object.
 const maxFields = 64
 
+// union appends the fields of more that are new, up to maxFields.
 func union(fields, more []string) []string {
 	for _, field := range more {
 		if len(fields) < maxFields && !slices.Contains(fields, field) {
@@ -67,7 +71,8 @@ func union(fields, more []string) []string {
 	return fields
 }
 
-// addLifecycleWrite begins a JPA callback with the write that causes it.
+// addLifecycleWrite begins a JPA callback, such as a @PostPersist method, with the write that causes it.
+// The entity is the callback's first parameter, or else its class.
 func (r *reader) addLifecycleWrite(m method, parameters []string) {
 	callback, _ := r.methodAnnotation(m, frameworks.Lifecycle)
 	call := &Call{Kind: Store, Label: "@" + path.Base(callback.Type), Verb: sqltext.Merge}

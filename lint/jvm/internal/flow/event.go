@@ -64,7 +64,7 @@ func (p *Program) listenerOf(m method) (l listener, events []string) {
 		l.afterCommit = true
 	}
 	events = slices.Concat(annotation.Values["value"], annotation.Values["classes"])
-	events = slices.DeleteFunc(events, func(name string) bool { return !strings.Contains(name, "/") })
+	events = slices.DeleteFunc(events, func(name string) bool { return !strings.Contains(name, "/") }) // keep only class names
 	if parameters, _ := classfile.Types(m.Descriptor); len(events) == 0 && len(parameters) > 0 {
 		events = parameters[:1]
 	}
@@ -117,8 +117,8 @@ func (r *reader) callListeners(in invocation, types []string, at place) {
 	}
 }
 
-// create notes a new object that listeners receive after the commit. It stands in for a call
-// that raises it, where that is hidden, as behind @DomainEvents.
+// create notes the creation of an object for which there are after-commit listeners. The creation
+// stands in for the call that raises the event where a framework makes that call, as with @DomainEvents.
 func (r *reader) create(class string, at place) {
 	call := &Call{Kind: Create, Label: label(class, "<init>")}
 	types := r.eventTypes(value{typ: class, exact: true})

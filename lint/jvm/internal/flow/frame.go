@@ -32,8 +32,8 @@ type frame struct {
 	result  value           // the join of the returned values
 }
 
-// splice inlines a method into the routine. It returns the result, and the line of the last return.
-func (r *reader) splice(m method, args []value, at place) (result value, line int) {
+// inline inlines a method into the routine. It returns the result, and the line of the last return.
+func (r *reader) inline(m method, args []value, at place) (result value, line int) {
 	code, err := m.Code()
 	if err != nil {
 		r.Faults = append(r.Faults, project.Fault{File: m.class.File, Cause: err.Error()})
@@ -48,7 +48,7 @@ func (r *reader) splice(m method, args []value, at place) (result value, line in
 	f.findTargets()
 	f.bind(args)
 	for f.at = range code.Instructions {
-		r.work += 1 + len(code.Handlers)/16
+		r.work += 1 + len(code.Handlers)/16 // an instruction may scan all handlers, which costs little for each
 		if r.work > maxWork {
 			r.routine.TooLong = true
 			break
@@ -62,7 +62,7 @@ func (r *reader) splice(m method, args []value, at place) (result value, line in
 		}
 		f.step(in)
 	}
-	r.arrive(&f.end)
+	r.joinAt(&f.end)
 	return f.result, line
 }
 
@@ -122,7 +122,7 @@ func (f *frame) reach() bool {
 		return false
 	}
 	f.loopEnd = max(f.loopEnd, t.loopEnd)
-	f.arrive(t)
+	f.joinAt(t)
 	f.enterTryBlocks()
 	return true
 }
@@ -158,7 +158,7 @@ func (f *frame) enterTryBlocks() {
 	}
 }
 
-// jump adds an edge from the current block.
+// jump adds an edge from the current block to a target. Only a forward jump passes its state on.
 func (f *frame) jump(t *target) {
 	if t.block != 0 {
 		f.routine.Blocks[f.current].Next = append(f.routine.Blocks[f.current].Next, t.block)

@@ -136,6 +136,7 @@ func (h *hierarchy) resolve(class *project.Class, s signature) (abstract method)
 }
 
 // bridged returns the method that a bridge calls in a class, or else the method itself.
+// A bridge is a method that the compiler adds for generics: handle(Object) calls handle(Order).
 func (h *hierarchy) bridged(class *project.Class, m method) method {
 	if m.Method == nil || !m.Flags.Has(classfile.Bridge) {
 		return m

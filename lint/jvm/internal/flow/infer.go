@@ -106,8 +106,9 @@ func repositoryEffect(name string) frameworks.Effect {
 	return mayWrite
 }
 
-// guessEffect returns what a call that cannot be followed may do. A bean of the same organisation
-// may do anything. In other libraries, only a name raises the doubt.
+// guessEffect returns what a call that cannot be followed may do, or "" for nothing. A bean of the project's own
+// organisation may write if it is named like a repository, and may publish otherwise. A method of
+// another library may publish only if its name suggests so. A method named like a read never publishes.
 func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 	holder := in.Owner
 	if declared.Method == nil { // inherited from a class that was not read
@@ -139,6 +140,7 @@ func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 	return ""
 }
 
+// soundsLikePublish reports whether the names of a class and its method suggest a publish, as KafkaClient.send does.
 func soundsLikePublish(class, method string) bool {
 	isBroker := mentions(class, "kafka pulsar rocket nats producer publisher queue topic bus broker event events")
 	return beginsWith(method, "publish produce enqueue") || isBroker && mentions(method, "send emit dispatch")

@@ -65,7 +65,7 @@ func (f *frame) leave(in *classfile.Instruction, popped []value) {
 			f.result = f.result.merge(popped[0])
 		}
 	case in.Op == classfile.Throw:
-		f.follow(nil, f.currentPlace().handlers)
+		f.appendBlock(nil, f.currentPlace().handlers)
 	case len(targets) > 1 && f.resumesCoroutine():
 		targets = targets[1:2] // the first state has all statements, in the order of the source
 	}
@@ -77,7 +77,8 @@ func (f *frame) leave(in *classfile.Instruction, popped []value) {
 	}
 }
 
-// resumesCoroutine reports whether the current switch is that of a suspending function.
+// resumesCoroutine reports whether the current switch selects the point at which a Kotlin suspending
+// function resumes. The compiler writes it as a switch on the int field label of the continuation.
 func (f *frame) resumesCoroutine() bool {
 	if f.at == 0 {
 		return false

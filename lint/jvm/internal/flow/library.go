@@ -11,6 +11,7 @@ import (
 
 // callLibrary applies the effect of a library's method, and reads the closures among the arguments.
 // By default, the result inherits the facts of the receiver, as in a chain of builder calls.
+// current points to the caller's scope, which a begin, a commit or a rollback replaces.
 func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
 	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
 	inner := at
@@ -32,7 +33,7 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 		}
 	case frameworks.Await:
 		if in.receiver.result != nil {
-			r.follow(nil, at.handlers)
+			r.appendBlock(nil, at.handlers)
 			in.receiver.result.Awaited, in.receiver.result.fails = true, r.current
 		}
 	case frameworks.Begin:
@@ -65,12 +66,12 @@ func (r *reader) callUnknown(in invocation, result *value, at place) {
 	case in.Name == "append" && len(in.args) == 1:
 		*result = concatenate(in.receiver.text+"\x01", in.args)
 	case in.Name == "registerSynchronization":
-		r.scoped(in, at, afterCommit) // the callback may run a parameter
+		r.scoped(in, at, afterCommit) // only for the summary: a function parameter may run after the commit
 	case in.receiver.field != "" && strings.HasPrefix(in.Owner, "java/util/"):
 		if beginsWith(in.Name, "add remove clear put") {
 			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
 		}
 	case in.receiver.field != "" && at.handlers != nil:
-		r.follow(nil, at.handlers) // a collaborator may throw
+		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
 }

@@ -41,6 +41,7 @@ func methodName(name string) string {
 	return name
 }
 
+// label names a method in messages: Checkout.place.
 func label(class, method string) string { return simpleName(class) + "." + methodName(method) }
 
 // isHelper reports whether the compiler has made a method out of a part of another.
@@ -65,7 +66,7 @@ func words(name string) (all []string) {
 	return append(all, strings.ToLower(name[start:]))
 }
 
-// beginsWith reports whether the first word of a name is in a list.
+// beginsWith reports whether the first word of a camel-case name is in a list of words, such as "get find".
 func beginsWith(name, list string) bool { return slices.Contains(strings.Fields(list), words(name)[0]) }
 
 // mentions reports whether any word of a name is in a list.

@@ -1,6 +1,11 @@
 // Package flow turns the methods of class files into routines: graphs of the calls that may
 // write, publish or lead to either. Lambdas and the compilers' helper methods become part of
 // the routine that uses them. It also finds the transactions in which each routine runs.
+//
+// A reader interprets the bytecode of one routine over abstract values. The catalogue (package frameworks) says
+// what the methods of libraries do. To raise an event is to hand it to listeners in the same process, and to
+// publish is to send to a broker. A loaded value comes from a database read: JPA writes the changes of a
+// loaded entity at the commit, without a call. Class names are in the JVM's form, as in java/lang/String.
 package flow
 
 import (
@@ -69,13 +74,13 @@ func (r *Routine) onlyRaisesParameter() bool {
 // A Block is a node of a routine's control-flow graph.
 type Block struct {
 	Call        *Call // nil where paths only meet or part
-	Next, Catch []int
+	Next, Catch []int // the indexes of the successors, by normal and by exceptional edges
 }
 
 // A Kind says what a call does.
 type Kind int
 
-// The kinds.
+// The kinds of calls.
 const (
 	Invoke     Kind = iota // runs one of its targets
 	Store                  // runs a statement
@@ -108,7 +113,7 @@ type Call struct {
 
 	scope *scope
 	self  bool // the receiver is this
-	fails int  // the block in which its failure is thrown
+	fails int  // the index of the block that throws if the call fails: its own, or the one that awaits its result
 }
 
 // maxDepth bounds the calls that are read for the sake of a caller. Deeper ones are read later.
@@ -138,6 +143,7 @@ func Read(ctx context.Context, classes []*project.Class, catalog *frameworks.Cat
 }
 
 // findCallers sets the Callers of each routine. It first empties a wrapper that all its callers have replaced.
+// See onlyRaisesParameter.
 func (p *Program) findCallers() {
 	called := map[*Routine]bool{}
 	for _, r := range p.Routines {

@@ -50,7 +50,7 @@ func (r *reader) readMethod() {
 	if r.methodHas(m, frameworks.Lifecycle) {
 		r.addLifecycleWrite(m, parameters)
 	}
-	returned, returnLine := r.splice(m, entryValues(m, parameters), place{ownLines: true})
+	returned, returnLine := r.inline(m, entryValues(m, parameters), place{ownLines: true})
 	r.routine.returnsLoaded = returned.loaded
 	r.markSwallowed()
 	r.sendResult(m, returned, returnLine)
@@ -85,7 +85,8 @@ func (r *reader) runUnusedClosures() {
 	}
 }
 
-// markSwallowed finds the calls with a handler that leads to the current block, which is the routine's end.
+// markSwallowed sets Swallowed for each call whose exception handler can reach a normal return.
+// The current block must be the routine's exit. A backward edge is assumed to reach it.
 func (r *reader) markSwallowed() {
 	blocks := r.routine.Blocks
 	returns := make([]bool, len(blocks))
@@ -97,9 +98,9 @@ func (r *reader) markSwallowed() {
 	}
 }
 
-// follow appends a block to the current block, and continues there. The call may be nil.
+// appendBlock appends a block to the current block, and continues there. The call may be nil.
 // Each handler gets an exceptional edge from the new block.
-func (r *reader) follow(call *Call, handlers []*target) {
+func (r *reader) appendBlock(call *Call, handlers []*target) {
 	blocks := r.routine.Blocks
 	blocks[r.current].Next = append(blocks[r.current].Next, len(blocks))
 	r.current = len(blocks)
@@ -118,13 +119,13 @@ func (r *reader) add(call *Call, at place) *Call {
 		return call
 	}
 	r.routine.Calls = append(r.routine.Calls, call)
-	r.follow(call, at.handlers)
+	r.appendBlock(call, at.handlers)
 	call.fails = r.current
 	return call
 }
 
-// arrive adds the block that joins the predecessors of a target, and continues there.
-func (r *reader) arrive(t *target) {
+// joinAt adds the block that joins the predecessors of a target, and continues there.
+func (r *reader) joinAt(t *target) {
 	blocks := r.routine.Blocks
 	t.block = len(blocks)
 	for _, from := range t.jumps {

@@ -31,14 +31,14 @@ func (r *reader) sendResult(m method, returned value, line int) {
 		if r.module.HasCloudStream() {
 			call.Kind = Publish
 		}
-		r.sendAfterCalls(call, at)
+		r.addSendIfCalls(call, at)
 	case m.Name == "apply" && slices.ContainsFunc(m.class.Supertypes, isStreamFunction) && r.module.HasCloudStream():
-		r.sendAfterCalls(&Call{Kind: MayPublish, Label: streamLabel}, at)
+		r.addSendIfCalls(&Call{Kind: MayPublish, Label: streamLabel}, at)
 	}
 }
 
-// sendAfterCalls adds the send unless the function has no calls, and so only converts a value.
-func (r *reader) sendAfterCalls(send *Call, at place) {
+// addSendIfCalls adds the send unless the function has no calls, and so only converts a value.
+func (r *reader) addSendIfCalls(send *Call, at place) {
 	if len(r.routine.Calls) > 0 {
 		r.add(send, at)
 	}

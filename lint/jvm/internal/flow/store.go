@@ -71,7 +71,7 @@ func (r *reader) table(in invocation) string {
 		if r.typeHas(a.name, frameworks.Entity, r.module) {
 			return r.tableOf(a.name, r.module)
 		}
-		_, argument, _ := strings.Cut(a.class.Signature, "<L") // the first type argument, as in JpaRepository<Order, Long>
+		_, argument, _ := strings.Cut(a.class.Signature, "<L") // the first type argument: JpaRepository<Order, Long> has <Lshop/Order;…
 		if end := strings.IndexAny(argument, ";<"); end > 0 && !isPlatform(argument[:end]) {
 			return r.tableOf(argument[:end], r.module)
 		}
@@ -88,7 +88,8 @@ func (r *reader) table(in invocation) string {
 	return ""
 }
 
-// clauses returns a statement from its SET or WHERE on, with names in the form of lower-case fields.
+// clauses returns a statement from its SET or WHERE on, in lower case and without underscores,
+// so that the column sent_at and the field sentAt become the same word.
 func clauses(text string) string {
 	all := strings.Fields(strings.ReplaceAll(strings.ToLower(text), "_", ""))
 	if i := slices.IndexFunc(all, func(word string) bool { return word == "set" || word == "where" }); i >= 0 {
@@ -100,7 +101,8 @@ func clauses(text string) string {
 // maxFilterWords bounds the words of a derived query's name that are read.
 const maxFilterWords = 16
 
-// filterOf returns the fields that a derived query may test: findBySentAtIsNull gives sent, sentat and more.
+// filterOf returns the fields that a Spring Data query method may test, by its name. The end of a field's
+// name is not known, so each prefix counts: findBySentAtIsNull gives "sent sentat sentatis sentatisnull".
 func filterOf(name string) string {
 	_, filter, _ := strings.Cut(name, "By")
 	var fields []string

@@ -142,6 +142,7 @@ func (h *hierarchy) boundaryOf(m method) boundary {
 
 func isSpring(a classfile.Annotation) bool { return strings.HasPrefix(a.Type, "org/springframework/") }
 
+// propagationOf translates the propagation that @Transactional names. The default is REQUIRED.
 func propagationOf(name string) propagation {
 	switch name {
 	case "SUPPORTS":

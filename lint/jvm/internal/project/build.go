@@ -15,7 +15,8 @@ type build struct {
 	dependencies []string
 }
 
-// readBuild returns no dependencies for a file that it cannot read: the build has refused such a file too.
+// readBuild reads the pom.xml of a folder, or else its Gradle scripts. A file that cannot be read
+// gives no dependencies and no error: Maven or Gradle would have reported that file.
 func readBuild(files fs.FS, dir string) build {
 	if text, err := readFile(files, path.Join(dir, "pom.xml")); err == nil {
 		return readPOM(string(text))

@@ -28,6 +28,7 @@ func withoutComments(text string) (code string, comments []span) {
 
 // token returns the length of the comment or the literal that a text begins with, or 0.
 func token(text string) (length int, isComment bool) {
+	// through returns the length up to the end of a closing delimiter, which is searched after the opening bytes.
 	through := func(opening int, closing string) int {
 		if i := strings.Index(text[opening:], closing); i >= 0 {
 			return opening + i + len(closing)

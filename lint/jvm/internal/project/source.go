@@ -40,6 +40,7 @@ func (s *Source) IsProduction() bool {
 	return strings.Contains("/"+s.File, mainSources+"java/") || strings.Contains("/"+s.File, mainSources+"kotlin/")
 }
 
+// read notes when the source was modified, and scans its text.
 func (s *Source) read(files fs.FS) error {
 	info, err := fs.Stat(files, s.File)
 	if err != nil {
