@@ -15,8 +15,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// interactions returns the mutating routes, publishes and subscriptions of a program. A topic
-// counts in the lowest function in which it is a constant. Subscribed says that a subscription is known already.
+// interactions returns the mutating routes, publishes and subscriptions of a program. A publish counts in the
+// innermost function in which its topic is a constant: at send("orders", e), and not inside the helper send.
+// Subscribed says that the caller has found a subscription already.
 func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 	l := interactionList{program: p, unnamed: map[*link.Site]codefacts.Interaction{}, named: map[*link.Site]bool{}}
 	for _, f := range p.Funcs {
@@ -24,6 +25,7 @@ func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 			l.addFunc(f)
 		}
 	}
+	// Only now is it known which topics no caller names.
 	for _, f := range p.Funcs {
 		l.addUnnamed(f)
 		if !subscribed {
@@ -79,7 +81,7 @@ func (l *interactionList) addMessage(s *link.Site, e *link.Effect) {
 	case catalog.Fetch:
 		found.Kind, found.Tables = codefacts.Consumes, written(s.In)
 	case catalog.Publish:
-		found.Tables = sources(s)
+		found.Tables = tablesReadFor(s)
 	case catalog.Outbox:
 		found.Outbox, found.Validated = true, isValidated(l.program, e)
 		if e.Table != "" {
@@ -123,6 +125,7 @@ func isValidated(p *link.Program, e *link.Effect) bool {
 
 func isConsumer(i codefacts.Interaction) bool { return i.Kind == codefacts.Consumes }
 
+// wholeConstant returns the text of a constant that has no unknown part, or "".
 func wholeConstant(v effects.Value) string {
 	if v.Kind != effects.Const || strings.Contains(v.Text, sqltext.Hole) {
 		return ""
@@ -143,9 +146,9 @@ func written(funcs ...*link.Func) []string {
 	return out
 }
 
-// sources returns the tables that a function reads for a publish: at its site, or before it in
+// tablesReadFor returns the tables that a function reads for a publish: at its site, or before it in
 // calls that publish nothing themselves.
-func sources(publish *link.Site) []string {
+func tablesReadFor(publish *link.Site) []string {
 	var out []string
 	for _, s := range publish.In.Sites {
 		publishes := slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Publish })

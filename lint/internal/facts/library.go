@@ -131,7 +131,8 @@ func exposesMetrics(s *link.Site) bool {
 	})
 }
 
-// migrationsOf returns the migrations of some parts: of all, unless each is a constant.
+// migrationsOf returns the migrations of the parts that a call of Migrate names.
+// If the call names no part, or one that is no constant, it returns all migrations.
 func migrationsOf(files fs.FS, parts []effects.Value) (out []codefacts.Migration) {
 	if files == nil {
 		return nil

@@ -11,7 +11,10 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the statements that delete rows by age, and reads that age.
+// This file finds the statements that delete rows by age, and reads that age:
+//
+//	DELETE FROM inbox WHERE created_at < now() - interval '7 days'
+//	DELETE FROM inbox WHERE created_at < $1 -- with time.Now().Add(-retention)
 
 // Regular expressions for the parts of a statement in lower case.
 const (
@@ -62,7 +65,8 @@ func pruneAt(x *provenance.Index, s *link.Site) (codefacts.Prune, bool) {
 	return codefacts.Prune{Position: s.Pos, Function: s.In.Subject(), Table: read.Table, Interval: interval, Constant: interval > 0}, true
 }
 
-// age returns the one interval of a statement, or 0. bound returns the constant of the placeholder at an offset.
+// age returns the age at which a statement deletes rows, or 0 unless that is one known interval.
+// The function bound returns the constant argument for the placeholder at an offset of the text.
 func age(x *provenance.Index, text string, bound func(offset int) string) time.Duration {
 	spans := x.Pattern(span).FindAllStringSubmatchIndex(text, 2)
 	cutoffs := x.Pattern(cutoff).FindAllStringSubmatchIndex(text, 2)
@@ -70,11 +74,11 @@ func age(x *provenance.Index, text string, bound func(offset int) string) time.D
 		return 0
 	}
 	if len(cutoffs) == 1 {
-		placeholderAt := cutoffs[0][2]
+		placeholderAt := cutoffs[0][2] // the start of the first submatch
 		if len(spans) == 0 {
 			return quantity(x, bound(placeholderAt), "")
 		}
-		if isFactor := placeholderAt == spans[0][0]; !isFactor {
+		if isFactor := placeholderAt == spans[0][0]; !isFactor { // only now() - $1 * interval … may have both
 			return 0
 		}
 	}
@@ -138,7 +142,7 @@ func quantity(x *provenance.Index, text, unit string) time.Duration {
 	return max(sum, 0)
 }
 
-// length counts a month as 30 days and a year as 365.
+// length returns the duration of an SQL unit of time. A month has 30 days and a year 365.
 func length(unit string) time.Duration {
 	const day = 24 * time.Hour
 	if unit == "mon" {

@@ -23,7 +23,7 @@ func routes(p *link.Program) (out []codefacts.Route) {
 			continue
 		}
 		for s, r := range registrations(p, f) {
-			if s.Notes["kind"] != "mount" {
+			if s.Notes["kind"] != "mount" { // Mount attaches a router, and is no route
 				out = append(out, r.fact(index(), s))
 			}
 		}
@@ -46,6 +46,7 @@ func (r Route) fact(index *keys.Index, s *link.Site) codefacts.Route {
 }
 
 // registrations visits each route that a function registers, at the last call of its chain.
+// In r.HandleFunc("/orders", h).Methods("POST"), that is the call of Methods.
 func registrations(p *link.Program, f *link.Func) iter.Seq2[*link.Site, Route] {
 	return func(yield func(*link.Site, Route) bool) {
 		continued := continuedCalls(f)

@@ -47,7 +47,10 @@ func retryLoop(x *provenance.Index, s *link.Site, place string) codefacts.Retry 
 	return loop
 }
 
-// repeatsParameter reports whether a site is the call in a retry helper, which counts where the helper is called.
+// repeatsParameter reports whether a site calls a parameter in a retry loop. Its function is then a retry helper,
+// which counts where it is called:
+//
+//	func retry(n int, f func() error) { for range n { if f() == nil { return } } }
 func repeatsParameter(s *link.Site) bool {
 	return s.Notes[note.RetryLoop] != "" && s.Called.Kind == effects.Param && s.Called.Of == ""
 }
@@ -59,7 +62,8 @@ func delegates(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
 	}
 	for _, t := range s.Targets {
 		i := slices.IndexFunc(t.Sites, repeatsParameter)
-		if i < 0 || t.Arg >= 0 {
+		isCallback := t.Arg >= 0
+		if i < 0 || isCallback {
 			continue
 		}
 		if call, ok := x.CallAt(s); ok {

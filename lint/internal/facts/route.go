@@ -97,6 +97,7 @@ func chainedTo(s *link.Site) *link.Site {
 	return s.In.Sites[s.Recv.Index]
 }
 
+// methods returns the HTTP methods that one call names, or nil: its first method, and any further POST or PATCH.
 func methods(s *link.Site) []string {
 	first := cmp.Or(s.Roles[catalog.Method].Text, s.Notes[note.Method])
 	if first == "" {
@@ -127,6 +128,7 @@ func (r Route) Names() (names []string) {
 // Patterns are the names with "*" for an unknown part at the start of the path.
 func (r Route) Patterns() []string { return r.starred().Names() }
 
+// starred returns the route with "*" for an unknown start of its path: prefix + "/orders" gives "*/orders".
 func (r Route) starred() Route {
 	if rest, ok := strings.CutPrefix(r.Path.Text, sqltext.Hole); ok {
 		r.Path.Text = "*" + rest
@@ -136,7 +138,7 @@ func (r Route) starred() Route {
 
 func (r Route) hasKnownPath() bool { return r.ownPath && r.Path.Kind == effects.Const }
 
-// path leaves out an unknown part at the start, and puts "*" for any other.
+// path returns the path without an unknown part at its start, and with "*" for any other unknown part.
 func (r Route) path() string {
 	return cmp.Or(strings.ReplaceAll(strings.TrimPrefix(r.Path.Text, sqltext.Hole), sqltext.Hole, "*"), "/")
 }

@@ -11,7 +11,7 @@ import (
 
 // This file classifies the results of calls whose bodies are not followed, and the operands that such calls change.
 
-// result returns the origins of a call's result. The path of v selects a part of the result.
+// result returns the origins of a call's result. v is the Call node, with the path of the wanted part of the result.
 func (q *query) result(v trace.Value) origins {
 	call, n := v.Ref, v.Def()
 	switch {
@@ -46,7 +46,7 @@ func (q *query) computed(call trace.Value) origins {
 	isPure := classOf(call.Ref) == lineage.Pure || hasEffect(call.Ref, catalog.DeriveID)
 	return q.operands(call).update(func(o *Origin) {
 		isClock := o.Kind == Fresh && classOf(o.generator) == lineage.Clock
-		needsPurity := o.Kind < Stable || o.Kind == Fresh
+		needsPurity := o.Kind < Stable || o.Kind == Fresh // constant, empty or fresh
 		switch {
 		case isClock && truncatesToDay(call.Ref):
 			*o = Origin{Kind: Periodic, Text: o.Text}
@@ -68,13 +68,14 @@ func (q *query) operands(call trace.Value) origins {
 }
 
 // after returns the origins of an operand that a call may have changed, given its origins before the call.
+// In fill(&x), v is x after the call.
 func (q *query) after(v trace.Value, before origins) origins {
 	call := v.Maker()
 	isID := slices.Equal(v.Fields(), []string{"ID"})
 	switch {
 	case call.Def().Fills():
 		return q.filled(call, v.Def().Index, before)
-	case before.allBelow(Empty):
+	case before.allBelow(Empty): // the operand was unset, so the call supplies its value
 		return q.result(whole(call))
 	case passedToUnknownCode(v.Ref) && before.allBelow(setting):
 		return only(Unknown, "what "+call.Def().Text+" does to its argument")
@@ -90,7 +91,8 @@ func (q *query) filled(call trace.Ref, operand int, before origins) origins {
 	rows := call.In(0)
 	scansResult := strings.HasSuffix(call.Def().Text, ".Scan") && rows.Def().Op == lineage.Result
 	if scansResult && writeOf(rows.Maker()) != nil { // db.QueryRow("INSERT … RETURNING id").Scan(&id)
-		return q.row(rows.Maker(), operand-1)
+		column := operand - 1 // operand 0 is the receiver
+		return q.row(rows.Maker(), column)
 	}
 	var found origins
 	if followsFromOperands(call) && !isCatalogued(call) {

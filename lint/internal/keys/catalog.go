@@ -69,14 +69,14 @@ func truncatesToDay(call trace.Ref) bool {
 	return false
 }
 
-// wasOwnArgument reports whether a value has been the argument of a function that is no library's.
-// Only the name of a library's function has a package.
+// wasOwnArgument reports whether a value is x after f(x), where f is the program's own function or a function value.
+// The name of a library's function has a dot, as in "json.Unmarshal".
 func wasOwnArgument(r trace.Ref) bool {
 	n := r.Def()
 	return n.Op == lineage.After && n.Index > 0 && !strings.Contains(r.Maker().Def().Text, ".")
 }
 
-// passedToUnknownCode reports whether a value has been the argument of the program's own call whose callee is not known.
+// passedToUnknownCode is wasOwnArgument for a call whose callee is not known.
 func passedToUnknownCode(r trace.Ref) bool {
 	s := r.Maker().Site()
 	return wasOwnArgument(r) && s != nil && trace.IsUnresolved(s)

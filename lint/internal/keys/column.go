@@ -7,10 +7,12 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
-// This file reads in the text of a statement whether a repeat gets the same columns.
+// This file decides from the text of an SQL statement whether a repeat of the statement returns the same values.
 
-// keeps reports whether the RETURNING clause of a statement has a column that the statement does not change in an existing row.
-// For anyColumn, this must hold for all columns.
+// keeps reports whether a write leaves a returned column of an existing row unchanged. Column is a position
+// in the RETURNING clause, or anyColumn for all of them. This statement keeps column 0, but not column 1:
+//
+//	INSERT … ON CONFLICT (id) DO UPDATE SET tries = tries + 1 RETURNING key, tries
 func keeps(statement string, column int) bool {
 	const returning = " returning "
 	text := sqltext.Normalize(statement)

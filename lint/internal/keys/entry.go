@@ -10,9 +10,14 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// This file holds the part of [keySearch] that tells by its name whether a field, entry or header is the key.
+// This file holds the part of [keySearch] that tells by its name whether a field, map entry or header is the key.
+// In the graph, each of the three is a Part node:
+//
+//	Params{IdempotencyKey: id}
+//	req.Header.Set("Idempotency-Key", id)
 
-// inUpdate searches a value of which one part has been set. That part overwrites an earlier key in the same place.
+// inUpdate searches x after x.F = y. It combines the key in y with the earlier key in x,
+// unless the assignment overwrites that key.
 func (s keySearch) inUpdate(v trace.Value) origins {
 	part := v.In(1)
 	added, replacesKey := s.inPart(samePartOf(v, part))
@@ -39,9 +44,10 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	name := s.nameOf(v.Ref)
 	isField := len(n.In) == 1 // and not the element of a collection
 	switch {
-	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a vendor only stores these
+	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a remote API stores these, and reads no key from them
 		return nil, false
-	case s.isKey(name) || s.isKey(n.Holds):
+	case s.isKey(name) || s.isKey(n.Holds): // Holds is the field's name on the wire
+		// A key that is set is at least Empty, and never Absent.
 		key := s.value(v.In(0)).update(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
 		return key, catalog.IsKeyField(name) || note.IsKeyHeader(name)
 	case s.topLevelOnly && isField && name != "Headers":

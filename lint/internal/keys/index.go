@@ -33,7 +33,7 @@ type Index struct {
 	hasUnattachedMiddleware bool // some middleware reads a key, and its routes are not known
 }
 
-// New indexes a program. Safe tells the routes whose methods need no key.
+// New indexes a program. The function safe reports whether the route of a site needs no key, as with GET.
 func New(p *link.Program, safe func(*link.Site) bool) *Index {
 	x := &Index{
 		program: p, library: paved.New(p), funcs: trace.Funcs{}, groups: paved.Groups(p),
@@ -81,6 +81,7 @@ func (x *Index) classify(f *link.Func) {
 }
 
 // classifyRead records the read of a header for the function that supplies the header's name.
+// In readHeader(r, "Idempotency-Key"), that is the caller and not readHeader.
 func (x *Index) classifyRead(f *link.Func, read *link.Effect) {
 	namedByCallee := read.Next != nil && x.program.Role(read.Next, catalog.Key).Kind != effects.Param
 	if namedByCallee {

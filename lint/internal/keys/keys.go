@@ -1,6 +1,13 @@
 // Package keys finds how the functions and routes of a program use idempotency keys.
 // A [Tracer] classifies the key of an outgoing request, and an [Index] tells whether a route reads the key
 // of an incoming one. Both leave the traversal of values to package trace.
+//
+// Terms:
+//   - An operation, such as one payment, may take several attempts. A repeat is any attempt after the first.
+//   - A key is fresh if each attempt generates a new one, and stable if all attempts have the same one.
+//   - The origins of a value are its alternatives, one for each kind of path. Each has a [Kind].
+//   - To mix two values is to compute one value from both, as in prefix + id. The greater kind wins.
+//   - A store is a database or a cache, and a lookup is a read from a store.
 package keys
 
 import (

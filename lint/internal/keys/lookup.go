@@ -10,7 +10,13 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file decides whether the next attempt looks up the key that this attempt stores.
+// This file decides whether the next attempt looks up the key that this attempt stores:
+//
+//	key := load(order.ID) // the lookup
+//	if key == "" {
+//		key = uuid.NewString()
+//		save(order.ID, key) // the write, to the same row
+//	}
 
 // findsAgain reports whether one of a key's lookups selects a row to which the key is written.
 func (q *query) findsAgain(key Origin) bool {
@@ -64,7 +70,7 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 	selecting, written := q.newQuery(), q.newQuery()
 	for _, argument := range lookup.ChainArguments() {
 		if selecting.value(argument).has(Fresh) {
-			return false
+			return false // each attempt looks up another row
 		}
 	}
 	hasSQL := write.Site().Roles[catalog.SQL].Kind != ""

@@ -32,6 +32,7 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 	if !ok {
 		return false
 	}
+	// Nodes, and so loops, are numbered in source order.
 	retried := call.Site() != nil && call.Site().Notes[note.RetryLoop] != ""
 	return call.DependsOn(func(r trace.Ref) bool {
 		inLaterLoop := slices.ContainsFunc(loops, func(loop int) bool { return keyChange < loop && loop < r.Node })
@@ -47,7 +48,8 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 }
 
 // lastKeyChange returns the last node of a frame that can give the key another value, or 0.
-// Ok is false if the key can change in a callee that was left for its callers, and so at each call.
+// Ok is false if the key has a volatile part in a function that the frame calls on the way to the
+// request: the key may then change with each call.
 func (q *query) lastKeyChange(f *trace.Frame) (node int, ok bool) {
 	for part := range q.values.Visited() {
 		volatile := isVolatile(part.Ref)

@@ -32,7 +32,8 @@ func (x *Index) findMiddleware() funcSet {
 			if routers == nil {
 				continue
 			}
-			if x.takesLibraryMiddleware(s) || x.library.Takes(s) || x.mayUse(funcs) {
+			dealsWithKeys := x.takesLibraryMiddleware(s) || x.library.Takes(s) || x.mayUse(funcs)
+			if dealsWithKeys {
 				x.addMiddleware(s, routers)
 			}
 		}
@@ -49,8 +50,8 @@ func (x *Index) addMiddleware(s *link.Site, routers []effects.Value) {
 	x.middleware = append(x.middleware, m)
 }
 
-// attachedBy returns the functions that a site puts before requests and, unless they serve
-// one route, the candidates for their router.
+// attachedBy returns the handlers and middleware that a site registers, and the values that may be their router.
+// Routers is nil for the registration of a single route.
 func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
 	switch {
 	case s.Site.Has(catalog.Route): // router.POST(path, handlers...)

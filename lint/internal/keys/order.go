@@ -9,7 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file relates a write to a later call of the same frame, or to the frame's return.
+// This file decides whether a write has run and committed before a later point of its frame.
+// That point, named later, is a call or the frame's return (see returnOf).
 
 // runningSite returns the site of a write. If the write stands in a function literal that does not contain
 // the later call, it returns the site that runs the literal, or nil if there is no single such site.

@@ -7,7 +7,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// A Kind says where a key comes from. A mixture of two values, such as a concatenation, has the greater kind.
+// A Kind says where a key comes from. The order matters: a value that is computed from two values has the
+// greater of their kinds. So "order-" + id is Stable, and id + uuid.NewString() is Fresh.
 type Kind int
 
 // The kinds. The unexported ones occur only during a query.
@@ -15,9 +16,9 @@ const (
 	Absent     Kind = iota // there is no key
 	unseen                 // no key was seen, in a value whose contents are not visible
 	Empty                  // the key is set to an empty value
-	hidden                 // a type has a place for a key that is not visible: yields to a visible key, unknown alone
+	hidden                 // a value such as an http.Header is built elsewhere and may hold a key; alone, it becomes Unknown
 	Constant               // the same for every operation
-	setting                // shared by many operations: harmless in a mixture, unknown alone
+	setting                // shared by many operations, such as a package variable; alone, it becomes Unknown
 	Stable                 // a parameter or stored state
 	justStored             // generated and stored in this attempt: stable only if the next attempt looks it up
 	Doubtful               // followed, but it may not identify the operation

@@ -9,7 +9,8 @@ import (
 
 // This file classifies a parameter of a function that has an unknown caller.
 
-// param returns the origins of such a parameter, given the origins that the known callers pass.
+// param returns the origins of such a parameter. Passed holds the origins of the arguments of the known callers.
+// Without a known caller, a parameter counts as Stable unless its name says otherwise.
 func (q *query) param(v trace.Value, passed origins) origins {
 	p := describeParam(v.Ref)
 	switch {
@@ -19,7 +20,7 @@ func (q *query) param(v trace.Value, passed origins) origins {
 		return passed.union(only(Unknown, p.description+", which is called through a function value"))
 	case len(passed) > 0:
 		return passed
-	case p.isReceiver && v.InField(): // a field of a service, as likely as one of an order
+	case p.isReceiver && v.InField(): // s.id may belong to a shared service or to one order
 		return only(setting, "a field of "+p.description)
 	case namesAttempt(p.name):
 		return ofAttempt(p.name)

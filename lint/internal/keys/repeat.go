@@ -9,9 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file answers questions about a write that tell whether a repeat of the write does harm.
+// This file inspects the values that a write is given, for the rules that ask whether a repeat of the write does harm.
 
-// rowQuery returns a query about the values of a row, which are no key.
+// rowQuery returns a query for the values of a row. It skips the search for stores, which matters only for keys.
 func (t *Tracer) rowQuery() *query {
 	q := t.newQuery()
 	q.ignoresStores = true
@@ -86,14 +86,17 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 	return out
 }
 
-// columnOf returns the constant that names a value: its key in a map, or the argument before it in an update of one column.
+// columnOf returns the column that a value is assigned to, or "":
+//
+//	map[string]any{"balance": value}
+//	db.Update("balance", value)
 func columnOf(value trace.Ref) string {
 	for node, n := range value.Frame.Graph {
 		user := value.To(node)
 		operand := slices.Index(n.In, value.Node)
 		isUpdate := n.Op == lineage.Call && strings.Contains(n.Text, "Update")
 		switch {
-		case n.Op == lineage.Box && operand == 0:
+		case n.Op == lineage.Box && operand == 0: // go on with the value as an interface
 			value = user
 		case n.Op == lineage.Part && operand == 0:
 			return n.Text
@@ -130,7 +133,7 @@ func (t *Tracer) SetsID(e *link.Effect) bool {
 	q := t.rowQuery()
 	hasStableID := slices.ContainsFunc(write.ChainArguments(), func(row trace.Ref) bool {
 		id := q.values.Of(whole(row).Field("ID"))
-		return id.least() == Stable && id.allBelow(Stable+1)
+		return id.least() == Stable && id.allBelow(Stable+1) // Stable on every path
 	})
 	return hasStableID && q.visitedAssignment("ID")
 }

@@ -16,7 +16,8 @@ import (
 const maxDepth = 6
 
 // Route returns the handler of the site that registers a route, and whether requests with the methods
-// have their key read. Only a proof makes a middleware count; the values of sites tell whether one may.
+// have their key read. A middleware gives ReadsKey only if package cover proves that it runs before the
+// handler. A middleware that merely may run gives MayReadKey.
 func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	chain := x.chainOf(s)
 	for _, h := range chain.handlers {
@@ -26,7 +27,7 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	}
 	proof := x.proofs.Of(s, methods)
 	wrapped := x.library.Wraps(s)
-	// A handler that asks for the transaction of pavedroad's middleware gets it from no other reader of the key.
+	// A handler that uses the transaction of pavedroad's middleware needs that very middleware.
 	lacksWrap := !wrapped && x.library.Used(s) && slices.ContainsFunc(chain.handlers, x.needsWrap)
 	handlerReads := proof == cover.ByHandler || x.handlersRead(chain)
 	switch {

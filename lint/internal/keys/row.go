@@ -49,7 +49,8 @@ func writeOf(call trace.Ref) *link.Effect {
 	return nil
 }
 
-// withStatement returns the effect of a call. If the statement is a parameter, it returns the effect of the caller that passes the text.
+// withStatement returns the effect e of a call as seen from the caller that supplies its SQL text. This matters
+// in a helper such as func exec(query string) { db.Exec(query) }, where the verb and the table are not known.
 func withStatement(call trace.Ref, e *link.Effect) *link.Effect {
 	for caller := range call.Stack() {
 		if caller == call {

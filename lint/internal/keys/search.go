@@ -13,6 +13,7 @@ const maxSearchCallers = 4
 
 // A keySearch finds the key that stands anywhere in a value, such as a request, its headers or its options.
 // It is a [trace.Analysis]. Once it has found the key, [valueAnalysis] classifies that key.
+// The result is Absent for a value without a key, and unseen for a value whose contents the code does not show.
 type keySearch struct{ *query }
 
 // Direct ends the search at a value that is not followed, or whose type has no place for the key.
@@ -114,7 +115,8 @@ func (s keySearch) inOption(r trace.Ref) origins {
 	return s.keyIn(call.In(0))
 }
 
-// addKeyOfType adds the key that the type of a value has a place for, where the code does not show the contents.
+// addKeyOfType decides by its type about a value whose contents are unseen. A struct with a key field
+// gets the origins of that field. A type that can hold any key, such as http.Header, gets the kind hidden.
 func (s keySearch) addKeyOfType(r trace.Ref, found origins) origins {
 	n := r.Def()
 	if n.Op == lineage.Part || !found.has(unseen) {
@@ -126,6 +128,6 @@ func (s keySearch) addKeyOfType(r trace.Ref, found origins) origins {
 	case lineage.Carrier:
 		return found.replace(unseen, only(hidden, "parameters or headers that are built elsewhere"))
 	}
-	keyField := whole(r).Field(n.Holds)
+	keyField := whole(r).Field(n.Holds) // any other value of Holds names the key field
 	return found.replace(unseen, s.values.Of(keyField))
 }

@@ -8,7 +8,14 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds out whether a fresh key is stored before it is sent.
+// This file finds out whether a fresh key is stored before it is sent:
+//
+//	key := uuid.NewString()
+//	save(order.ID, key)
+//	charge(order, key)
+//
+// The writes are described as [origins] too, but their Kind is the certainty of the write (see storedBefore).
+// Their generator identifies the written value, and their access is the call that writes it.
 
 // returnOf returns the position that stands for the return of a frame's function, in the place of a call.
 func returnOf(f *trace.Frame) trace.Ref { return trace.Ref{Frame: f} }
@@ -39,7 +46,7 @@ func (o *Origin) applyStores(stored origins) {
 		if !ok {
 			continue
 		}
-		o.Kind = max(certainty, justStored)
+		o.Kind = max(certainty, justStored) // a certain write gives justStored; conclude may make that Stable
 		o.Text += store.Text
 		for _, write := range stored.ofKind(Stable) {
 			if write.generator == o.generator {
@@ -66,9 +73,13 @@ func outlastsRetries(generator, call trace.Ref) bool {
 
 const onSomePaths = ", stored on some paths only"
 
-// storedBefore returns the fresh values that a frame writes before a call. A value is Stable if it is
-// written on every path and committed; Unknown if it goes to an interface without
-// a known implementation; else Doubtful. With callersTx, the transactions of the callers count too.
+// storedBefore returns the fresh values that a frame writes before end, which is a call or the frame's return.
+// The kind of each is the certainty of the write:
+//   - Stable: the value is written on every path, and committed.
+//   - Unknown: the value goes to an interface without a known implementation.
+//   - Doubtful: any other write.
+//
+// With callersTx, a transaction that a caller holds also leaves a write uncommitted.
 func (q *query) storedBefore(end trace.Ref, callersTx bool) (out origins) {
 	for node := range end.Frame.Graph {
 		if !isReturn(end) && node >= end.Node {

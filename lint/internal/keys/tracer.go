@@ -75,6 +75,7 @@ func (q *query) keyInRequest(hop trace.Hop) origins {
 	if !hop.Found || slices.ContainsFunc(e.Site.Targets, isLibraryCallback) {
 		return only(Unknown, "the arguments of "+e.Sink)
 	}
+	// The receiver is searched in req.Post(url), but not in client.Do(req).
 	_, takesRequest := e.Described().Roles[catalog.Req]
 	receiverIsRequest := !takesRequest && e.Kind != catalog.RPC && !q.topLevelOnly
 	var found origins

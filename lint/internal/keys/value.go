@@ -8,7 +8,7 @@ import (
 // A valueAnalysis finds the kinds of key that a value may be. It is a [trace.Analysis].
 type valueAnalysis struct{ *query }
 
-// Direct classifies a value that is not followed, or that its name gives away.
+// Direct classifies a value without its sources: a value that is not followed, or a field such as RemoteAddr.
 func (a valueAnalysis) Direct(v trace.Value) (origins, bool) {
 	switch n := v.Def(); {
 	case v.Frame == nil:

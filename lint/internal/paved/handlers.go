@@ -19,6 +19,7 @@ type Handler struct {
 
 // Handlers returns the handlers that are given to the library, the handlers of the keyed routes that it wraps, and
 // the functions without a caller that ask for its transaction or run a step, such as the methods of an RPC service.
+// The function keyed tells how surely the methods of a route need an idempotency key.
 func (x *Index) Handlers(keyed func(route *link.Site) Cover) []Handler {
 	wraps := x.sites[note.RoleWrap]
 	l := handlerList{Index: x, seen: map[*link.Func]bool{}, deprecated: slices.ContainsFunc(wraps, isDeprecated)}

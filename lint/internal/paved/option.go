@@ -12,7 +12,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the values that a program gives the options of the library's constructors.
+// This file finds the values that a program gives the options of the library's constructors. An option is
+// a field of a struct, and each assignment to it, also in a literal, is a site with RoleField. A site's option
+// is the one that the catalogue names in the site's note Option.
 
 // Numbers returns the values that a site's option is given. Fallback stands for zero, and for an option
 // that is not set. Numbers returns nil unless all values are constants.

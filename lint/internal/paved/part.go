@@ -11,8 +11,8 @@ import (
 
 // This file finds how the library's parts, such as a relay or an inbox, are put to work.
 
-// Runs reports whether the program starts the loop of the part that a constructor makes. A receiver of Run
-// whose constructor is not known stands for every value of its part in the same command.
+// Runs reports whether the program calls Run on the part that a constructor makes. If the constructor of
+// a receiver is not known, its call of Run counts for every part of that kind in the same command.
 func (x *Index) Runs(constructor *link.Site) bool {
 	return slices.ContainsFunc(x.sites[note.RoleRun], func(run *link.Site) bool {
 		if known := x.Constructor(run); known != nil {
@@ -38,7 +38,8 @@ func (x *Index) Constructor(s *link.Site) *link.Site {
 	return call
 }
 
-// Deduplicates returns the use of an inbox's Handle to which a call of Consume passes its messages, or nil.
+// Deduplicates returns the site of an inbox's Handle that gets the messages of a call of Consume, or nil.
+// The handler of Consume either calls inbox.Handle, or is that method value.
 func (x *Index) Deduplicates(consume *link.Site) *link.Site {
 	handlers := x.program.Registered(consume)
 	for _, h := range handlers {
@@ -58,7 +59,7 @@ func (x *Index) Deduplicates(consume *link.Site) *link.Site {
 func (x *Index) handleValueFor(consume *link.Site) (found *link.Site) {
 	for _, s := range x.sites[note.RoleHandle] {
 		switch {
-		case s.How != effects.Later: // a call
+		case s.How != effects.Later: // a call of Handle, and no method value
 		case s.In == consume.In && s.Index < consume.Index:
 			found = s
 		case found == nil && !x.inOtherCommand(s, consume):

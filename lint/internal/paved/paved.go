@@ -1,5 +1,12 @@
 // Package paved finds how a program uses pavedroad, called the library here: which routes its middleware wraps,
 // which options its parts are given, and whether their loops run.
+//
+// Terms:
+//   - A part is a component of the library, such as its relay, its inbox or its idempotency middleware.
+//   - The middleware is the idempotency middleware. Its methods Handle and Wrap (deprecated) wrap a handler.
+//   - The role of a site says which of the library's functions it calls; package note lists the roles.
+//   - A command is a main package. Sites in different commands do not affect each other.
+//   - A group is a subrouter, as in router.Group("/orders"), and that router is its parent.
 package paved
 
 import (

@@ -12,7 +12,12 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the routers that a value may be.
+// This file finds the routers that a value may be, by following the value back through calls and parameters.
+// A route is behind the middleware if its set of routers overlaps with the set that the middleware wraps:
+//
+//	mux := http.NewServeMux()
+//	addRoutes(mux) // the parameter of addRoutes is the same router
+//	serve(keys.Wrap(mux))
 
 // A router identifies a value that routes may be registered with.
 type router struct {
@@ -23,8 +28,8 @@ type router struct {
 
 // A routerSet holds the routers that a value may be or hold.
 type routerSet struct {
-	found map[router]Cover // Maybe for a router that a function with several callers makes
-	open  bool             // the value may also be a router of unknown origin
+	found      map[router]Cover // Maybe for a router that a function with several callers makes
+	incomplete bool             // the value may also be a router of unknown origin
 }
 
 func newRouterSet() *routerSet { return &routerSet{found: map[router]Cover{}} }
@@ -62,13 +67,13 @@ type routerSearch struct {
 func (s routerSearch) visit(o trace.Operand, certainty Cover, depth int) {
 	o.In, o.Of = s.funcs.Owner(o), ""
 	if o.In == nil || depth > 2*maxDepth {
-		s.set.open = true
+		s.set.incomplete = true
 		return
 	}
 	switch o.Kind {
 	case effects.Const, effects.FuncRef:
 	case effects.Unknown:
-		s.openIf(len(o.Parts) == 0 && s.withParents)
+		s.incompleteIf(len(o.Parts) == 0 && s.withParents)
 		s.visitAll(o.In, o.Parts, certainty, depth)
 	case effects.Local:
 		s.visitLocal(o, certainty, depth)
@@ -84,7 +89,7 @@ func (s routerSearch) visitAll(in *link.Func, values []effects.Value, certainty 
 	}
 }
 
-func (s routerSearch) openIf(open bool) { s.set.open = s.set.open || open }
+func (s routerSearch) incompleteIf(unknown bool) { s.set.incomplete = s.set.incomplete || unknown }
 
 // visitLocal visits a variable, an element, a literal, or the result of a library's constructor.
 func (s routerSearch) visitLocal(o trace.Operand, certainty Cover, depth int) {
@@ -92,10 +97,10 @@ func (s routerSearch) visitLocal(o trace.Operand, certainty Cover, depth int) {
 	fromConstructor := strings.Contains(o.Text, "/") // only that text names a package
 	if !fromConstructor {
 		r.text = packageOf(o.In) + "/" + o.Text
-		s.openIf(len(o.Parts) == 0)
+		s.incompleteIf(len(o.Parts) == 0)
 		s.visitAll(o.In, o.Parts, certainty, depth)
 	}
-	if naming.HasPlace(o.Text) {
+	if naming.HasPlace(o.Text) { // only a source position tells one local value from another
 		s.set.found[r] = max(s.set.found[r], certainty)
 	}
 }
@@ -120,7 +125,7 @@ func (s routerSearch) visitNamed(o trace.Operand, certainty Cover, depth int) {
 	case o.Kind == effects.Param:
 		s.visitArguments(o, certainty, depth)
 	default:
-		s.set.open = true
+		s.set.incomplete = true
 	}
 }
 
@@ -142,7 +147,7 @@ func (s routerSearch) visitCall(call *link.Site, certainty Cover, depth int) {
 	if wraps && !s.withParents {
 		s.visitAll(call.In, call.Args, certainty, depth)
 	}
-	s.openIf(isUnknown && Note(call, note.Role) == "")
+	s.incompleteIf(isUnknown && Note(call, note.Role) == "")
 }
 
 func mayWrapHandler(callee link.Target) bool {
@@ -163,5 +168,5 @@ func (s routerSearch) visitArguments(param trace.Operand, certainty Cover, depth
 	for _, group := range groups {
 		s.visit(operand(group, group.Recv), certainty, depth+1)
 	}
-	s.openIf(len(callers) == 0 && len(groups) == 0)
+	s.incompleteIf(len(callers) == 0 && len(groups) == 0)
 }

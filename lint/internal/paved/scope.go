@@ -28,7 +28,7 @@ func (s scope) covers(route *link.Site, routers *routerSet) Cover {
 		return cover
 	}
 	inOtherGroup := routers.overlap(s.parents) != Never
-	mayOverlap := routers.open || s.inside.open
+	mayOverlap := routers.incomplete || s.inside.incomplete
 	if mayOverlap && !inOtherGroup {
 		return Maybe
 	}
@@ -73,7 +73,7 @@ func (x *Index) findScopes() {
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
 			scope := x.scopeOf(s)
-			if len(scope.inside.found) > 0 || scope.inside.open {
+			if len(scope.inside.found) > 0 || scope.inside.incomplete {
 				x.addMounted(scope.inside, routes)
 				x.scopes = append(x.scopes, scope)
 			}
@@ -130,7 +130,7 @@ func (x *Index) addRoutersIn(set *routerSet, handler trace.Operand, certainty Co
 		return
 	}
 	routerSearch{Index: x, set: set}.visit(handler, certainty, 0)
-	set.open = set.open || x.serveHTTP(handler) != nil
+	set.incomplete = set.incomplete || x.serveHTTP(handler) != nil
 }
 
 // endsRequest reports whether a function passes its request to no further handler.

@@ -11,7 +11,7 @@ import (
 
 // This file decides whether the library's middleware stands before a route.
 
-// A Cover says whether the middleware handles the requests of a route.
+// A Cover is a degree of certainty, mostly that the middleware handles the requests of a route.
 type Cover int
 
 // The covers, in ascending strength.
@@ -38,6 +38,9 @@ func (x *Index) cover(route *link.Site) (cover Cover) {
 }
 
 // Takes reports whether an argument of a site may be Wrap, or a handler that went through Wrap.
+//
+//	router.Use(keys.Wrap)
+//	mux.Handle("POST /orders", logged(keys.Wrap(h)))
 func (x *Index) Takes(s *link.Site) bool {
 	return len(x.sites[note.RoleWrap]) > 0 && x.anyWrapped(s.In, s.Args, 0)
 }

@@ -13,7 +13,8 @@ import (
 
 // This file finds how often a loop or a retry library repeats a call.
 
-// Turns returns how often the loop at LINE:COLUMN of a frame runs at most, or 0.
+// Turns returns the greatest number of iterations of a counting loop, or 0 if that is not known.
+// Place is the LINE:COLUMN of the loop in the frame.
 func (x *Index) Turns(f *trace.Frame, place string) int {
 	i := slices.IndexFunc(f.Graph, func(n lineage.Node) bool {
 		return n.Op == lineage.Loop && fmt.Sprint(n.Start.Line, ":", n.Start.Column) == place
@@ -21,7 +22,7 @@ func (x *Index) Turns(f *trace.Frame, place string) int {
 	if i < 0 || len(f.Graph[i].With) == 0 {
 		return 0
 	}
-	loop := &f.Graph[i] // With holds its limit and its start
+	loop := &f.Graph[i] // for i := With[1]; i < With[0]; i++, and Text is the comparison
 	turns, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[0]})
 	if !ok {
 		return 0
@@ -39,7 +40,7 @@ func (x *Index) Turns(f *trace.Frame, place string) int {
 	return max(turns, 0)
 }
 
-// Attempts returns the one limit in the options of a call of a retry library, or 0.
+// Attempts returns the limit in a call such as retry.Do(f, retry.Attempts(3)), or 0 unless there is exactly one.
 func (x *Index) Attempts(s *link.Site) int {
 	call, ok := x.CallAt(s)
 	if !ok {

@@ -10,9 +10,9 @@ import (
 
 // A check is an operation that code applies to a value before it uses the value, such as validation or sorting.
 type check struct {
-	// subjects returns the nodes that a node checks. Its result counts as checked too.
+	// subjects returns the values that a node checks, such as event for validate(event), or nil.
 	subjects func(node trace.Ref) []int
-	// covers reports whether the check of a value holds for a part of it.
+	// covers reports whether the check of a value also holds for the field or element that a step selects.
 	covers func(trace.Step) bool
 }
 
@@ -31,6 +31,7 @@ type checkSearch struct {
 	answers map[valueUse]bool               // caches holds
 }
 
+// A valueUse is the cache key of holds: a value, the call that uses it, and the last field of its path.
 type valueUse struct {
 	value, use trace.Ref
 	field      string

@@ -9,7 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// Duration starts a constant that is a duration, or a distance from a time, in nanoseconds.
+// Duration is the prefix of a constant that is a duration, or a distance from a time. The absolute
+// number of nanoseconds follows: time.Second is "duration=1000000000".
 const Duration = "duration="
 
 // Constant returns the one constant that a value is for all callers, or "".
@@ -18,10 +19,10 @@ func (x *Index) Constant(r trace.Ref) string { return x.constant(r, 0) }
 // maxTimeCalls bounds the calls of package time in a row.
 const maxTimeCalls = 8
 
-// now stands for a time that no constant has shifted.
+// now is the constant for a time such as time.Now(), to which no duration has been added: the prefix without a number.
 const now = Duration
 
-// constant is Constant within depth calls of package time. Only there may the result be now.
+// constant is Constant for an operand of depth nested calls of package time. At depth 0, the result is never now.
 func (x *Index) constant(r trace.Ref, depth int) (found string) {
 	w := x.walk(trace.AllCallers)
 	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global } // a flag may set it

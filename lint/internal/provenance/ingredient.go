@@ -10,7 +10,8 @@ import (
 // maxIngredients bounds the values that one question looks at.
 const maxIngredients = 2_000
 
-// origins returns the origins of a value. The field of a struct that no caller shows has every value that the program stores in it.
+// origins returns the origins of a value. If a trace ends at a field of a parameter without a known caller,
+// it goes on with every value that the program assigns to that field.
 func origins(w trace.Walk, v trace.Value) (out []trace.Value) {
 	stored := w
 	stored.Reach = trace.AllStores
@@ -61,7 +62,8 @@ func madeOf(w trace.Walk, r trace.Ref, test func(trace.Value) bool) (found, foll
 			if test(origin) {
 				return true, true
 			}
-			isRequest := origin.Def().Op == lineage.Param && origin.Def().Holds != lineage.Scalar // of a handler in a table
+			// A handler in a table has unknown callers, but its parameter is only the request.
+			isRequest := origin.Def().Op == lineage.Param && origin.Def().Holds != lineage.Scalar
 			if origin.Lost && !isRequest {
 				followed = false
 			}

@@ -1,5 +1,8 @@
 // Package provenance tells the properties of an argument that rules ask for: whether it is constant,
 // validated, sorted or a short hash.
+//
+// Package trace follows a value to its origins, such as a constant, a parameter or the result of a library's call.
+// The ingredients of an origin are the values that it is computed from: a and b for a + b or for hash(a, b).
 package provenance
 
 import (

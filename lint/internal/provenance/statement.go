@@ -28,7 +28,7 @@ func StatementOf(s *link.Site, keyword string) (Statement, bool) {
 	if prepare := preparedBy(s); prepare != nil {
 		first := 0
 		if strings.HasSuffix(s.Func, "Context") {
-			first = 1
+			first = 1 // stmt.ExecContext(ctx, a, b)
 		}
 		return statement(prepare.Roles[catalog.SQL], keyword, first)
 	}
@@ -40,6 +40,8 @@ func StatementOf(s *link.Site, keyword string) (Statement, bool) {
 	return Statement{}, false
 }
 
+// statement reads a value as SQL, and reports whether it is a constant with the keyword outside of comments.
+// First is the index of the argument for $1.
 func statement(v effects.Value, keyword string, first int) (Statement, bool) {
 	if v.Kind != effects.Const || len(v.Text) <= len(keyword) {
 		return Statement{}, false

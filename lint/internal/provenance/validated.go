@@ -83,7 +83,10 @@ func mayBeEvent(call trace.Ref, operand int) bool {
 	return !isTx
 }
 
-// passesOn reports whether a call has a callee that validates an operand, and that has one result, which is taken for an error.
+// passesOn reports whether a call passes an operand to a helper that validates it. The helper must have
+// one result, which is taken for an error:
+//
+//	func check(e Event) error { return schema.Validate(e) }
 func (x *Index) passesOn(call trace.Ref, operand, depth int) bool {
 	if depth == maxHelpers || call.Def().Key == "" {
 		return false

@@ -8,6 +8,10 @@ import (
 )
 
 // This file follows the failure of a publish forward through the steps of its function.
+// Here the failure reaches markSent, because the error branch neither returns nor continues:
+//
+//	if err := publish(row); err != nil { log.Print(err) }
+//	markSent(row)
 
 // reachedAfterFailure reports whether a site runs in an iteration in which the publish failed.
 func reachedAfterFailure(publish, target *link.Site) bool {
@@ -49,7 +53,8 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 	return failed, false
 }
 
-// branch is run for the arms of a branch. If the branch tests the error of the publish, only the error's arm gets the failure.
+// branch follows the arms of a branch, and has the results of run.
+// If the branch tests the error of the publish, only the error's arm gets the failure.
 func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool) {
 	testsPublish := slices.ContainsFunc(arms, func(a effects.Arm) bool { return a.Error && slices.Contains(a.Failed, t.publish) })
 	if !testsPublish && t.mayGuard(arms) {

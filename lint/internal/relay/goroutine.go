@@ -35,6 +35,7 @@ func SameGoroutine(a, b *link.Site) bool {
 }
 
 // Starts reports whether the goroutine of parent starts the one of child.
+// The note of a nested goroutine starts with that of its parent.
 func Starts(parent, child *link.Site) bool {
 	return !SameGoroutine(parent, child) && strings.HasPrefix(child.Notes[note.Goroutine], parent.Notes[note.Goroutine])
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Lookalikes finds the writes of a program that may be outbox inserts, although linking does not take them for one.
+// Lookalikes finds the writes of a program that may be outbox inserts, although linking does not fetch them for one.
 type Lookalikes struct {
 	relays    map[string]*link.Func // by the table whose rows they publish
 	hasOutbox bool
@@ -27,7 +27,7 @@ func NewLookalikes(p *link.Program) *Lookalikes {
 		}
 		mayRelay := slices.ContainsFunc(f.Effects, isPublish)
 		for _, e := range f.Effects {
-			if mayRelay && l.relays[e.Table] == nil && takesRows(f, e) {
+			if mayRelay && l.relays[e.Table] == nil && relaysRows(f, e) {
 				l.relays[e.Table] = f
 				l.hasOutbox = true
 			}
@@ -39,14 +39,15 @@ func NewLookalikes(p *link.Program) *Lookalikes {
 	return l
 }
 
-// takesRows reports whether a function publishes the rows of a statement, and does not see them again:
-// it changes or deletes them, or reads above a position. A function that changes other state first is no relay.
-func takesRows(f *link.Func, take *link.Effect) bool {
-	if !feedsPublishes(f, take) {
+// relaysRows reports whether a function is a relay for the rows that the statement fetch returns. A relay publishes
+// the rows, and does not see them again: it changes or deletes them, or reads above a stored position.
+// A function that makes any other write before a publish is no relay.
+func relaysRows(f *link.Func, fetch *link.Effect) bool {
+	if !feedsPublishes(f, fetch) {
 		return false
 	}
-	if take.Kind != catalog.Read { // UPDATE or DELETE … RETURNING
-		return strings.Contains(sqlOf(take), " returning ") && readsMany(take)
+	if fetch.Kind != catalog.Read { // UPDATE or DELETE … RETURNING
+		return strings.Contains(sqlOf(fetch), " returning ") && readsMany(fetch)
 	}
 	writes, marks := false, false
 	for _, e := range f.Effects {
@@ -54,18 +55,18 @@ func takesRows(f *link.Func, take *link.Effect) bool {
 			continue
 		}
 		writes = true
-		changesRows := e.Table == take.Table && !isInsert(e)
+		changesRows := e.Table == fetch.Table && !isInsert(e)
 		if !changesRows && publishesAfter(e.Site) {
 			return false
 		}
-		if changesRows && e.Site.Index > take.Site.Index {
+		if changesRows && e.Site.Index > fetch.Site.Index {
 			marks = true
 		}
 	}
 	if marks {
 		return true
 	}
-	return writes && cursorColumn(sqlOf(take)) != ""
+	return writes && cursorColumn(sqlOf(fetch)) != ""
 }
 
 // feedsPublishes reports whether a statement may return several rows of a known table, and a publish follows it.
@@ -79,7 +80,7 @@ func feedsPublishes(f *link.Func, e *link.Effect) bool {
 	return readsMany(e) || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
 }
 
-// Named returns why a write looks like an outbox insert, or "".
+// Named returns why a write looks like an outbox insert, by its names, columns or relay, or "".
 func (l *Lookalikes) Named(e *link.Effect) string {
 	if !mayAdd(e) {
 		return ""
@@ -107,7 +108,8 @@ func (l *Lookalikes) Possible(e *link.Effect) string {
 	return ""
 }
 
-// mayAdd reports whether a write may add a row. A sink or a directive that declares a write says that it is no outbox insert.
+// mayAdd reports whether a write may add a row to an outbox. A call that the configuration or a directive
+// declares as a plain write does not.
 func mayAdd(e *link.Effect) bool {
 	mayWrite := e.IsWrite() || e.MayWrite()
 	mayInsert := e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown

@@ -11,11 +11,11 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A mark is a write that takes a row out of a relay's view.
+// A mark is a write after which the relay no longer reads a row, such as UPDATE outbox SET sent_at = now().
 type mark struct {
 	*link.Effect
 	// decided is the site that decides that the row is done: the write itself, or
-	// the assignment to a field of the row that the write saves.
+	// the assignment in row.Status = "sent"; db.Save(&row).
 	decided *link.Site
 }
 
@@ -100,7 +100,7 @@ func (c candidate) verdict(items []assignment) verdict {
 	return result
 }
 
-// hidesRow reports whether a change of a column may take the row out of the relay's view.
+// hidesRow reports whether a change of a column may keep the relay from reading the row again.
 func (c candidate) hidesRow(column string) bool {
 	if slices.ContainsFunc(c.filter, func(filtered string) bool { return sameName(filtered, column) }) {
 		return true
@@ -131,13 +131,15 @@ func readFilter(f *link.Func, write *link.Effect) (columns []string, read bool) 
 	return columns, read
 }
 
-// assignedDone returns the site before a save that sets a field of the row to
-// done, by itself or in a method of the row. It returns nil if another site sets
-// the same field.
+// assignedDone returns the site before a save that sets a field of the row to done.
+// It returns nil if there is none, or if another site sets the same field.
+//
+//	row.Status = "sent" // or row.MarkSent(), with that assignment in the method
+//	db.Save(&row)
 func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bool) *link.Site {
 	var found *link.Site
 	var field string
-	times := map[string]int{}
+	timesSet := map[string]int{}
 	for _, s := range f.Sites[:save.Index] {
 		setters := []*link.Site{s}
 		if len(s.Targets) == 1 && len(s.Effects) == 0 { // row.MarkSent()
@@ -148,14 +150,14 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 			if name == "" {
 				continue
 			}
-			times[name]++
+			timesSet[name]++
 			conditional := setter != s && slices.ContainsFunc(setter.In.Body, isBranch)
 			if !conditional && hidesRow(name) && judge(name, setter.Args[0]) == done {
 				found, field = s, name
 			}
 		}
 	}
-	if times[field] != 1 {
+	if timesSet[field] != 1 {
 		return nil
 	}
 	return found

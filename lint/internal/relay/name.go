@@ -16,8 +16,8 @@ func isOutboxTable(table string) bool {
 	return strings.Contains(table, "outbox") && !IsOwnTable(table) && !hasWord(table, "shard partition position state")
 }
 
-// hasWord reports whether a table's name has one of the words, or its plural. A name in camel case
-// arrives in lower case, so "outbox" also ends a word.
+// hasWord reports whether a table's name has one of the space-separated words, or its plural.
+// "outbox" counts as a separator, because OutboxLocks arrives as "outboxlocks".
 func hasWord(table, words string) bool {
 	isSeparator := func(r rune) bool { return r < 'a' || r > 'z' }
 	parts := strings.FieldsFunc(strings.ReplaceAll(table, "outbox", "_"), isSeparator)

@@ -45,8 +45,11 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 	return nil, nil, ""
 }
 
-// MayMiss reports whether a mark may find no row after a failed publish: the failure path has deleted
-// the row, or has changed it and the mark is not seen to select by the key alone.
+// MayMiss reports whether a mark may match no row after a failed publish, and so does no harm. That is so if
+// the failure path deletes the row, or if it updates the row and the mark may have further conditions:
+//
+//	UPDATE outbox SET status = 'failed' WHERE id = $1                      -- on failure
+//	UPDATE outbox SET status = 'sent' WHERE id = $1 AND status = 'pending' -- the mark
 func MayMiss(mark, publish *link.Effect) bool {
 	from, at := publish.Site, mark.Site
 	if at.Index < from.Index {
@@ -71,7 +74,7 @@ func MayMiss(mark, publish *link.Effect) bool {
 // tooEarly says why a mark may be made of an event that was not published, or "".
 func tooEarly(m mark, publish *link.Site, marks []mark) string {
 	at := m.Site
-	detached := Starts(at, publish)
+	detached := Starts(at, publish) // go publish(row)
 	switch {
 	case !detached && !SameGoroutine(at, publish):
 		return ""
@@ -80,13 +83,13 @@ func tooEarly(m mark, publish *link.Site, marks []mark) string {
 			return "before publishing it"
 		}
 		return ""
-	case !at.Turn.Has(publish.Index):
+	case !at.Turn.Has(publish.Index): // the publish does not precede the mark in one iteration
 		return ""
 	case detached && !Awaited(publish, at):
 		return "without waiting for the publish"
 	case usesOutcome(at, publish):
 		return ""
-	case publish.Dropped:
+	case publish.Dropped: // its error is discarded
 		return "whether or not it was published"
 	case m.followsFailure(publish):
 		return "even when the publish failed"

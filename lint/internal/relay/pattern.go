@@ -7,6 +7,7 @@ import (
 
 // This file holds the regular expressions for normalized SQL, each after an example of a match.
 
+// placeholder matches $1, ?, :name, @name, and the byte that stands for an unknown part of the text.
 const placeholder = `(?:\$\d+|\?|[:@]\w+|\x00)`
 
 // Conditions.

@@ -96,6 +96,7 @@ func statements(p *link.Program) []*link.Effect {
 }
 
 // suppliesText reports whether the function of an effect is the innermost one in which the SQL is no parameter.
+// That is the caller of a helper such as func exec(query string) { db.Exec(query) }.
 func suppliesText(e *link.Effect) bool {
 	if e.SQL.Kind == effects.Param {
 		return false
@@ -103,7 +104,7 @@ func suppliesText(e *link.Effect) bool {
 	return e.Next == nil || e.Next.SQL.Kind == effects.Param
 }
 
-// origin returns the part of an effect's path that starts where its text is supplied.
+// origin returns the rest of an effect's call path from the function that supplies the SQL text.
 func origin(e *link.Effect) *link.Effect {
 	for e.Next != nil && !suppliesText(e) {
 		e = e.Next

@@ -17,8 +17,8 @@ type Cursor struct {
 	Column string
 }
 
-// Cursors returns the queries that are a relay's only record of progress. A relay
-// that also marks its rows uses the comparison for paging, and has none.
+// Cursors returns the queries, such as … WHERE id > $1 ORDER BY id, that are a relay's only record of progress.
+// A relay that also marks its rows uses the comparison for paging, and has no cursor.
 func Cursors(p *link.Program) []Cursor {
 	var out []Cursor
 	for _, read := range relayReads(p) {

@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file reads in the text of a write whether a repeat of the write does harm.
+// This file decides from the SQL of a write whether a repeat of the write does harm.
 
 // Accumulates reports whether an update adds a value that it is given to a column, or subtracts
 // one, whatever the state of the row. A repeat then changes the column again. The expressions
@@ -77,6 +77,8 @@ func NamesKey(e *link.Effect) bool {
 
 // ChangesState reports whether an update takes a row out of the state by which it selects the row.
 // A repeat then finds no row.
+//
+//	UPDATE orders SET status = 'paid' WHERE id = $1 AND status = 'open'
 func ChangesState(e *link.Effect) bool {
 	if !e.IsWrite() || e.Verb != sqltext.Update {
 		return false

@@ -16,10 +16,10 @@ import (
 type verdict int
 
 const (
-	unrelated verdict = iota
-	done
-	fromRow // the value is a field of the row
-	notDone // also: it depends on a value that is not known
+	unrelated verdict = iota // tries = tries + 1
+	done                     // status = 'sent'
+	fromRow                  // status = row.Status: an earlier assignment to that field decides
+	notDone                  // status = 'pending', or a value that is not known
 )
 
 // judge returns the verdict for a value in a column.
@@ -45,7 +45,8 @@ func judge(column string, v effects.Value) verdict {
 	return unrelated
 }
 
-// valueOf returns the value that an item of a SET clause assigns.
+// valueOf returns the value that an item of a SET clause assigns. An SQL expression is translated
+// into the kind of Go value that judge treats alike.
 func valueOf(e *link.Effect, a assignment) effects.Value {
 	startsWith := func(prefix string) bool { return strings.HasPrefix(a.value, prefix) }
 	switch {
@@ -61,8 +62,8 @@ func valueOf(e *link.Effect, a assignment) effects.Value {
 	return effects.Value{Kind: effects.Const, Text: strings.Trim(a.value, "'")}
 }
 
-// boundValue returns the argument for a statement's placeholder, counted from 1. For a field of a struct of
-// parameters, it returns the state that the struct's literal names.
+// boundValue returns the argument for a statement's placeholder, counted from 1. If the argument is a field such as
+// arg.Status, and the caller passes Params{Status: "sent"}, it returns that constant.
 func boundValue(e *link.Effect, placeholder int) effects.Value {
 	args, text := e.At().Args, e.At().Roles[catalog.SQL]
 	textIndex := slices.IndexFunc(args, func(v effects.Value) bool { return v.Kind == text.Kind && v.Text == text.Text })

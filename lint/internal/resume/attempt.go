@@ -9,12 +9,13 @@ import (
 
 // This file finds the steps of a handler, by visiting its calls in the order in which they run.
 
-// A step is one call of Step or Call, or the work that follows a call of Tx after the last of them.
+// A step is one call of Step or Call. The final step is a call of Middleware.Tx after those,
+// with the work that follows it.
 type step struct {
 	trace.Ref
 	later bool           // another step may have committed before it
-	calls []trace.Ref    // the calls without a body that its function makes
-	funcs []*trace.Frame // its function
+	calls []trace.Ref    // the calls that its function makes, directly or not, to functions without a known body
+	funcs []*trace.Frame // the functions that it may be given
 }
 
 // An attempt is one run of a handler.
@@ -22,12 +23,12 @@ type attempt struct {
 	trace.Walk
 	steps   []*step
 	outside map[*lineage.Node]bool // the calls that are made outside any step
-	visited int
+	visited int                    // the number of calls, for maxCalls
 }
 
-// visitCalls visits the calls of one function, which runs inside a step unless that is nil.
-// Later says that a step may have committed before the function.
-func (a *attempt) visitCalls(calls []trace.Ref, inside *step, later bool) {
+// visitCalls visits the calls of one function. Inside is the step in which the function runs, or nil.
+// AfterCommit says that a step may have committed before the function.
+func (a *attempt) visitCalls(calls []trace.Ref, inside *step, afterCommit bool) {
 	var earlier []stepCall
 	for _, call := range calls {
 		a.visited++
@@ -40,25 +41,25 @@ func (a *attempt) visitCalls(calls []trace.Ref, inside *step, later bool) {
 			owner = previous
 		}
 		repeats := len(call.Frame.Loops(call.Node)) > 0
-		known := len(a.steps)
-		a.visitCall(call, owner, later || previous != nil || repeats)
-		if len(a.steps) > known {
+		stepsBefore := len(a.steps)
+		a.visitCall(call, owner, afterCommit || previous != nil || repeats)
+		if len(a.steps) > stepsBefore {
 			earlier = append(earlier, stepCall{call, a.steps[len(a.steps)-1]})
 		}
 	}
 }
 
 // visitCall records a call as a step, as a call of a step or as a call outside, and visits its callees.
-func (a *attempt) visitCall(call trace.Ref, inside *step, later bool) {
+func (a *attempt) visitCall(call trace.Ref, inside *step, afterCommit bool) {
 	callees := a.Callees(call)
-	afterSteps := inside == nil && later && len(a.steps) > 0
+	afterSteps := inside == nil && afterCommit && len(a.steps) > 0
 	switch {
 	case isTx(call) && afterSteps:
 		a.steps = append(a.steps, &step{Ref: call, later: true})
 		return
 	case isStep(call):
 		callees = a.Callbacks(call, funcOperand)
-		inside = &step{Ref: call, later: later, funcs: callees}
+		inside = &step{Ref: call, later: afterCommit, funcs: callees}
 		a.steps = append(a.steps, inside)
 	case inside == nil:
 		a.outside[call.Def()] = true
@@ -70,7 +71,7 @@ func (a *attempt) visitCall(call trace.Ref, inside *step, later bool) {
 	}
 	for _, f := range callees {
 		if !isRecursive(f) {
-			a.visitCalls(f.CallsOf(f.Key), inside, later)
+			a.visitCalls(f.CallsOf(f.Key), inside, afterCommit)
 		}
 	}
 }
@@ -101,7 +102,8 @@ func mayPrecede(earlier, call trace.Ref) bool {
 	return handlesError || second.Before.Has(first.Index)
 }
 
-// mayResume reports whether a resumed attempt may run the step. The start of a Call commits before its function runs.
+// mayResume reports whether a resumed attempt may run the step. An attempt is resumed only after a commit:
+// that of an earlier step, or the one that a Call makes before its function runs.
 func (s *step) mayResume() bool { return s.later || isCall(s.Ref) }
 
 func (s *step) isFinal() bool { return isTx(s.Ref) }

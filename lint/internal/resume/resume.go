@@ -1,4 +1,12 @@
 // Package resume finds the inputs of a handler's named steps that a resumed attempt may not get again.
+//
+// A handler under pavedroad's middleware divides its work into steps, with idempotency.Step and idempotency.Call.
+// The result of each step is stored. After a crash, the library's resolver runs the handler again with a stored
+// copy of the request, and finished steps return their stored results. That copy lacks most headers and all
+// values of the context, and the database may have changed. So user is an unsafe input here:
+//
+//	user := r.Header.Get("X-User")
+//	idempotency.Call(ctx, m, "charge", func(…) { return charge(user) })
 package resume
 
 import (
@@ -13,7 +21,7 @@ import (
 // maxCalls bounds the calls that are visited for one handler.
 const maxCalls = 50_000
 
-// The operands of Step and Call.
+// The operands of Step(ctx, m, name, f) and of Call, counted from 1.
 const (
 	nameOperand = 3
 	funcOperand = 4

@@ -19,7 +19,8 @@ type search struct {
 	found []Input
 }
 
-// A question asks for the sources of a value. If only its failure matters, a read is no source: a failed read is retried.
+// A question asks for the sources of a value. OnlyFailure is set within a test such as err != nil.
+// There a read is no source, because a failed read is retried.
 type question struct {
 	trace.Key
 	onlyFailure bool
@@ -41,7 +42,7 @@ func (s *search) step(step *step) {
 	}
 	s.input.Decides = false
 	for _, call := range step.calls {
-		mayAnswer := step.isFinal() && !reads(call) // the response may echo a header
+		mayAnswer := step.isFinal() && !reads(call) // it may only write the response, which may echo a header
 		if hasEffect(call) && !mayAnswer {
 			s.arguments(call)
 		}
@@ -52,7 +53,8 @@ func (s *search) step(step *step) {
 	}
 }
 
-// arguments follows the arguments of a call, and the conditions under which it is made. The receiver is a dependency.
+// arguments follows the arguments of a call, and the conditions under which it is made.
+// It skips the receiver, which is a client or a pool, and the same on each attempt.
 func (s *search) arguments(call trace.Ref) {
 	for i := 1; i < len(call.Def().In); i++ {
 		s.follow(trace.Value{Ref: call.In(i)}, false)
@@ -95,6 +97,7 @@ func (s *search) follow(v trace.Value, onlyFailure bool) {
 }
 
 // isChosen reports whether the branches that join in a node give a value different origins.
+// The condition is then a source too, as c is for x in: if c { x = a } else { x = b }.
 func (s *search) isChosen(v trace.Value) bool {
 	n := v.Def()
 	joins := slices.Contains([]lineage.Op{lineage.Either, lineage.Default, lineage.Return, lineage.Exit}, n.Op)
@@ -130,7 +133,8 @@ func (s *search) origin(v trace.Value, onlyFailure bool) {
 	}
 }
 
-// isFilled reports whether a call without a body puts its output into the operand of an After.
+// isFilled reports whether a library's call puts its output into an argument, as rows.Scan(&x) does.
+// After is that argument after the call.
 func (s *search) isFilled(after trace.Value) bool {
 	call := after.Maker()
 	if after.Def().Index == 0 { // the receiver

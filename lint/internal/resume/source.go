@@ -18,9 +18,9 @@ type Kind int
 
 // The kinds.
 const (
-	Dropped  Kind = iota // the resolver's request lacks it
-	Read                 // the state may have changed
-	MapOrder             // each loop has another order
+	Dropped  Kind = iota // the stored copy of the request lacks it
+	Read                 // it is read from a database or a service, whose state may have changed
+	MapOrder             // each loop over a map has another order
 )
 
 // A Source is the origin of a value that may differ on a resumed attempt.
@@ -47,16 +47,18 @@ var (
 	telemetry      = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
 )
 
-// isStored reports whether the resolver's request has a header. The list is that of encodeRequest in pavedroad/idempotency, and the key.
+// isStored reports whether the stored copy of a request has a header. The list must match
+// encodeRequest in pavedroad/idempotency, with Idempotency-Key added.
 func isStored(header string) bool {
 	stored := []string{"Content-Type", "Content-Encoding", "Content-Length", "Accept", "Accept-Language", "Traceparent", "Idempotency-Key"}
 	return slices.Contains(stored, textproto.CanonicalMIMEHeaderKey(header))
 }
 
-// inRequest returns the source that a part of a handler's parameter is, or the zero Source.
+// inRequest returns the source for a field of a handler's parameter that the stored request lacks,
+// such as r.RemoteAddr. For any other value it returns the zero Source.
 func inRequest(v trace.Value) Source {
 	for i, step := range v.Path {
-		isOwnField := step.At.Def().Key != ""
+		isOwnField := step.At.Def().Key != "" // of the repository's struct
 		rest := trace.Value{Path: v.Path[i+1:]}.Fields()
 		switch {
 		case isOwnField:

@@ -13,7 +13,7 @@ import (
 // A resolution holds the callees of one call.
 type resolution struct {
 	frames   []*Frame
-	waits    Value // an open parameter whose argument would tell more, or the zero Value
+	waits    Value // an open parameter on which the callee depends, or the zero Value
 	complete bool  // the call runs no other function
 	foreign  bool  // the call may run a function that a library has returned, which link does not know
 }
@@ -48,7 +48,8 @@ func (w Walk) resolve(call Ref) resolution {
 // callsValue reports whether a node is the call of a function value.
 func callsValue(n *lineage.Node) bool { return n.Op == lineage.Call && n.Key == "" }
 
-// resolveValue resolves the call of a function value. Link's targets stand in for origins that are not followed.
+// resolveValue resolves the call of a function value. If the trace does not find all functions
+// that the value may be, it adds the callees that package link has found.
 func (w Walk) resolveValue(call Ref) resolution {
 	found := w.functionsIn(call, 0)
 	if found.complete {
@@ -114,7 +115,7 @@ func (w Walk) functionsIn(call Ref, operand int) resolution {
 // It returns nil unless all are known.
 func (w Walk) yields(element Ref) (out []Ref) {
 	w.Stop, w.Unbox = nil, true
-	operand := 1 + element.Def().Index - int(lineage.Yielded)
+	operand := 1 + element.Def().Index - int(lineage.Yielded) // of yield(k, v): 1 for k, 2 for v
 	for _, iterator := range w.Origins(Value{Ref: element.In(0)}) {
 		key := iterator.Def().Text
 		if !iterator.Is(lineage.Func) || !naming.IsLiteral(key) {
@@ -132,6 +133,7 @@ func (w Walk) yields(element Ref) (out []Ref) {
 }
 
 // dispatch returns the targets of an interface's method that fit the types in the receiver.
+// If a type is not known, it returns all targets. Waits is the open parameter that the receiver comes from, if any.
 func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, waits Value) {
 	w.Stop, w.Unbox = nil, false
 	for _, v := range w.Origins(Value{Ref: call.In(0)}) {

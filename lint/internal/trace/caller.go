@@ -9,7 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the calls of a function.
+// This file finds the calls of a function in two ways. Linked calls come from the call graph of package link.
+// Traced calls are found by following the function as a value, as in f := charge; f().
 
 // Callers returns a context for each call of a function of a frame, also through a function value.
 // A function that is never called, or whose value is lost, gets a context without a call.
@@ -29,8 +30,8 @@ func (w Walk) Callers(f *Frame, key string) []*Context {
 	return callers
 }
 
-// findCallers returns a copy of the context unknown for each call of its function.
-// It adds unknown itself if a call may be missing.
+// findCallers returns a context for each call of a function. Unknown is the function's context without a call:
+// the others are copies of it, and it is itself among the results if a call may be missing or there is none.
 func (w Walk) findCallers(f *Frame, unknown *Context) []*Context {
 	traced, escapes := w.valueCallers(unknown)
 	linked, skipped := w.linkedCallers(f, unknown, traced)

@@ -7,9 +7,13 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file decides whether a call may change a part of an operand.
+// This file decides whether a call may change a part of an operand. In the graph, an After node
+// is the operand after the call. Here the field ID of the After is still that of the earlier order:
+//
+//	func (o *Order) Close() { o.State = "closed" }
+//	order.Close(); use(order.ID)
 
-// A change identifies the question whether the call of an After changes one part of its operand, in any frame.
+// A change is the key of the cache of mayChange: an After node, and a field or element of its operand.
 type change struct {
 	after *lineage.Node
 	part  Step

@@ -32,7 +32,7 @@ func (c *Context) Operand(param *lineage.Node) Ref {
 	if typeArguments := from.Def().With; param.Index < len(typeArguments) {
 		return from.To(typeArguments[param.Index])
 	}
-	return Ref{from.Frame, 0} // the value may show its type
+	return Ref{from.Frame, 0} // no type argument is recorded; node 0 is a Zero
 }
 
 // Caller returns the call of the function with a key that a frame or the walk's context has chosen, or nil.

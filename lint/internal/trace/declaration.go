@@ -61,7 +61,8 @@ func newDeclaration(key string, funcs []*link.Func) *Declaration {
 	for _, f := range funcs {
 		for _, s := range f.Sites {
 			call, ok := calls[lineage.Place{Line: s.Pos.Line, Column: s.Pos.Column}]
-			if ok && s.Notes[note.Store] == "" {
+			isCall := s.Notes[note.Store] == "" // other sites are assignments
+			if ok && isCall {
 				d.addSite(call, s)
 			}
 		}

@@ -9,8 +9,8 @@ import (
 
 // This file finds nodes throughout the program by their labels, such as all stores to one field.
 
-// Labelled returns the nodes of the program that have a label, or a role that starts with the label.
-// Their frames get a value for [Frame.Above].
+// Labelled returns the nodes of the program that have a label (see [lineage.Node.Label]). A label of one
+// character also selects the nodes whose role starts with it. Above becomes the [Frame.Above] of their frames.
 func (t *Tracer) Labelled(label string, above int) (out []Ref) {
 	if t.labelled == nil {
 		t.indexLabels()

@@ -14,7 +14,7 @@ func (w Walk) Origins(v Value) []Value {
 		v.Lost = true
 		return []Value{v}
 	}
-	for _, origin := range s.found {
+	for _, origin := range s.found { // see Walk.Only
 		if origin.Is(lineage.Box) && origin.Type.SameNode(w.Only) {
 			return []Value{origin}
 		}
@@ -52,7 +52,8 @@ func (s *originSearch) visit(from Source) {
 	}
 }
 
-// addTypes adds a Box once for each type that it may have.
+// addTypes adds a Box, which is the conversion of a value to an interface, once for each dynamic type.
+// There may be several if the converted value has the type of a type parameter.
 func (s *originSearch) addTypes(box Ref) {
 	typeParam := box.Def().With
 	if len(typeParam) == 0 {

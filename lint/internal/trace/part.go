@@ -2,7 +2,11 @@ package trace
 
 import "github.com/evctl/evctl/lint/internal/lineage"
 
-// This file takes the step back from a field or an element to the value that was put there.
+// This file takes the step back from a field or an element to the value that was put there:
+//
+//	x := T{ID: a}; use(x.ID)     // record: a
+//	x.ID = b; use(x.ID)          // update: b
+//	l = append(l, c); use(l[i])  // mix: c, or an earlier element of l
 
 // element visits the sources of an Element, and reports whether there are no others.
 func (b *backward) element(v *Value) (complete bool) {
@@ -23,7 +27,8 @@ func (b *backward) element(v *Value) (complete bool) {
 	}
 }
 
-// mix visits the inputs of a Mix that hold the selected part, and reports whether there are no other sources.
+// mix visits the inputs of a Mix, such as a literal, an append or a conversion, that hold the selected part.
+// It reports whether there are no other sources.
 func (b *backward) mix(v Value) (complete bool) {
 	n := v.Def()
 	switch {
@@ -59,7 +64,8 @@ func (b *backward) update(v Value) {
 	b.visit(v.In(0), v.Path)
 }
 
-// promoted is like part, for an Update and a path of which only one names the embedded struct that holds a field:
+// promoted visits the assigned value of an Update where either the assignment or the path uses a promoted field.
+// It reports whether the path surely selects that value:
 //
 //	v.Base = b; use(v.ID)
 //	v.ID = id;  use(v.Base.ID)
@@ -83,7 +89,8 @@ func (b *backward) promoted(update Value) (surely bool) {
 	return b.part(part, rest) || b.promoted(Value{Ref: update.Ref, Path: rest})
 }
 
-// record visits the part of a literal that a path selects. Any other field is promoted, or zero.
+// record visits the field or entry of a composite literal that a path selects.
+// If the literal does not set it, the source is an embedded struct that may hold it, or else the zero value.
 func (b *backward) record(v Value) {
 	var embedded []int
 	for _, in := range v.Def().In {
@@ -95,7 +102,7 @@ func (b *backward) record(v Value) {
 		}
 	}
 	if embedded == nil {
-		embedded = []int{0}
+		embedded = []int{0} // node 0 is a Zero
 	}
 	b.visitInputs(v.Ref, embedded, v.Path)
 }

@@ -20,7 +20,8 @@ func (w Walk) Sources(v Value, visit func(Source)) (origin Value, ends bool) {
 	return v, !complete
 }
 
-// A backward takes one step back, and passes each source to yield.
+// A backward takes one step back from a value, and passes each source to yield.
+// Its methods are named for the operations of the nodes that they handle.
 type backward struct {
 	Walk
 	yield func(Source)
@@ -38,7 +39,7 @@ func (b *backward) visitInputs(r Ref, inputs []int, path []Step) {
 // Otherwise the value is an origin, which follow may mark as open or lost.
 func (b *backward) follow(v *Value) (complete bool) {
 	switch n := v.Def(); n.Op {
-	case lineage.Zero: // has no elements
+	case lineage.Zero: // an element of a nil list has no source; any other part is an origin
 		return len(v.Path) > 0 && !v.Path[0].isField()
 	case lineage.Either, lineage.Default, lineage.Return, lineage.Exit:
 		b.visitInputs(v.Ref, n.In, v.Path)

@@ -5,8 +5,17 @@
 // and an [Evaluation] repeats it and computes an abstract value on the way. [Walk.Uses] goes forward.
 // [Expand] walks the coarser values of function summaries.
 //
-// The analyses of keys, payloads and arguments add their knowledge of libraries. They take a value
-// that is not followed for undecided.
+// The analyses of keys, payloads and arguments add their knowledge of libraries. They treat a value
+// that is not followed as undecided.
+//
+// Terms:
+//   - Capitalised words such as Part, After and Box are the operations and forms of nodes in package lineage.
+//   - A [Frame] is a function during one call, and a [Ref] is a node in a frame.
+//   - A [Value] is a Ref with an access path: req.Header["Key"] is the node req with the path Header, Key.
+//   - A source is one step back from a value. An origin is a value at which the steps end.
+//   - A parameter is open if its caller is not chosen yet.
+//   - A value is lost if a limit or unknown code ends the trace.
+//   - The key of a function is its unique name in package link.
 package trace
 
 import (

@@ -7,7 +7,7 @@ import (
 
 // A Use is a node that takes a value and does not merely hand it on: a call without a body, the
 // call of the value itself, a computation, a selection from it, a Store, or the Return to an unknown caller.
-// Its path leads to the value within the operand.
+// Its path leads to the value within the operand: after x := T{ID: v}, the call f(x) uses v with the path ID.
 type Use struct {
 	Value
 	Operand int
@@ -69,6 +69,7 @@ func (f *forward) visitUse(w Walk, u Use) {
 }
 
 // follow visits the nodes that a use passes the value on to, and reports whether the use does nothing else with the value.
+// The path grows when the value is put into a struct or list, and shrinks when the value is taken out.
 func (f *forward) follow(w Walk, u Use) (complete bool) {
 	n, path := u.Def(), u.Path
 	switch n.Op {
@@ -76,7 +77,7 @@ func (f *forward) follow(w Walk, u Use) (complete bool) {
 		return !u.callsValue() && f.enterCallees(w, u)
 	case lineage.Return, lineage.Exit:
 		return f.returnToCallers(w, u)
-	case lineage.Func:
+	case lineage.Func: // the body of a literal is in the same graph
 		return naming.IsLiteral(n.Text)
 	case lineage.Store:
 		return false
