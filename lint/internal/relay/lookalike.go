@@ -11,7 +11,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Lookalikes finds the writes of a program that may be outbox inserts, although linking does not fetch them for one.
+// Lookalikes finds the writes of a program that may be outbox inserts, although package link does not classify them so.
 type Lookalikes struct {
 	relays    map[string]*link.Func // by the table whose rows they publish
 	hasOutbox bool
