@@ -12,9 +12,13 @@ const (
 	snsPhoneSuffix = "/sns.PublishInput.PhoneNumber"
 )
 
-// withAddress returns a message after the assignment of v to one of its fields. The result has
-// a marker among its parts if the message became an SMS, or got a subject from a field or a
-// parameter. The marker comes first, so that the limit on parts keeps it.
+// withAddress returns the abstract value of a message after v is assigned to one of its fields.
+// Two assignments add a marker to the message's parts, which tells the rules where the message goes:
+//
+//	msg.Subject = cfg.Subject // NATS, from a field or a parameter: note.Subject
+//	input.PhoneNumber = phone // SNS, so the message is an SMS: note.Phone
+//
+// The marker becomes the first part, because parts beyond maxParts are dropped.
 func withAddress(message Value, field string, v Value) Value {
 	var marker Value
 	comesFromOutside := v.Kind == Field || v.Kind == Param

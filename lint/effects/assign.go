@@ -99,7 +99,8 @@ func (w assignWalker) assignVariable(lhs *ast.Ident, rhs ast.Expr, v Value) {
 	}
 }
 
-// assignField handles x.f = rhs, and pkg.Variable = rhs.
+// assignField handles x.f = rhs, and pkg.Variable = rhs. It records the flows into the field, and
+// adds a site if the field is an idempotency key or an option of a library.
 func (w assignWalker) assignField(lhs *ast.SelectorExpr, rhs ast.Expr, v Value) {
 	target := w.exprs.walk(lhs)
 	if target.isStored() {
@@ -135,7 +136,7 @@ func (w assignWalker) updateAddress(message ast.Expr, field string, v Value) {
 }
 
 // noteRowMark adds a hint if a field of an own type is set to a constant or a time.
-// A relay that saves whole rows marks them this way:
+// An outbox relay that saves whole rows marks a row as published this way:
 //
 //	row.PublishedAt = time.Now()
 func (w assignWalker) noteRowMark(field *ast.SelectorExpr, v Value) {

@@ -103,8 +103,8 @@ func (b *bodyBuilder) markSkipped() {
 	}
 }
 
-// noteGoroutine notes that the sites from index first on run in one new goroutine.
-// The note is a path of such indexes, with the outermost goroutine first.
+// noteGoroutine notes that the sites from index first on run in one new goroutine. The index of its
+// first site identifies a goroutine, so the note "2/5/" means goroutine 5 within goroutine 2.
 func (b *bodyBuilder) noteGoroutine(first int) {
 	for _, site := range b.sitesFrom(first) {
 		site.setNote(note.Goroutine, strconv.Itoa(first)+"/"+site.Notes[note.Goroutine])

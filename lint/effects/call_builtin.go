@@ -46,10 +46,10 @@ func (w callWalker) recordAppended(call *ast.CallExpr, args []Value) {
 	}
 }
 
-// appendResult returns the value of append(args...). A list of functions or channels is kept
-// flat, because the limit on depth would drop the first elements of a list that keeps growing.
+// appendResult returns the value of append(args...). A list of functions or channels is kept flat.
+// Otherwise each `list = append(list, f)` would nest one level deeper, and maxPartDepth would drop the first elements.
 func (w callWalker) appendResult(call *ast.CallExpr, args []Value) Value {
-	if !carries(w.typeOf(call)) {
+	if !holdsFuncOrChan(w.typeOf(call)) {
 		return Value{Kind: Local, Text: w.place(call), Parts: knownParts(args...)}
 	}
 	list := Value{Kind: Local, Text: w.place(call), List: true}

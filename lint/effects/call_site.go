@@ -24,7 +24,7 @@ func (w callWalker) siteOf(c staticCall) (Site, bool) {
 		site.Iface = &iface
 		site.Method = signature(c.callee)
 		w.markUnitOfWork(&site, c)
-	case isCatalogued:
+	case isCatalogued: // the site is complete
 	case w.isOwn(origin):
 		site.Func = origin.FullName()
 	default:
@@ -39,7 +39,8 @@ func (w callWalker) mayHaveOwnImplementation(c staticCall) bool {
 	return w.isOwn(c.callee) || isTypeParam(c.recvType) || !isStandard(pkgPath(c.callee))
 }
 
-// cataloguedSite returns the site of a call that the catalogue knows by the callee's name or shape.
+// cataloguedSite returns the site of a call that the catalogue knows by the callee's full name, or by
+// its shape: the name and signature of a method, such as ExecContext of any type.
 func (w callWalker) cataloguedSite(c staticCall) (Site, bool) {
 	entry, byName := w.libs.lookup(c.callee.Origin(), c.recvType)
 	byShape := false
@@ -80,7 +81,9 @@ func rolesOf(entry catalog.Entry, recv Value, args []Value) map[catalog.Role]Val
 }
 
 // markUnitOfWork gives the Commit or Rollback of a transaction interface its effect,
-// although the catalogue does not know the interface.
+// although the catalogue does not know the interface:
+//
+//	type UnitOfWork interface { Commit() error; Rollback() error }
 func (w callWalker) markUnitOfWork(site *Site, c staticCall) {
 	name := strings.ToLower(c.callee.Name())
 	endsTx := isOneOf(name, "commit", "rollback") && w.libs.isTx(c.recvType)
@@ -109,13 +112,15 @@ func (w callWalker) typeArguments(c staticCall) []string {
 
 // nameGenericModels sets the type of each argument of a database library that is a T, *T
 // or []T, for a type parameter T. The linker replaces T in each instance, and finds the table.
+//
+//	func (r Repo[T]) Save(row *T) error { return r.db.Create(row).Error }
 func (w callWalker) nameGenericModels(c staticCall) {
 	if !w.libs.drivers[pkgPath(c.callee)] {
 		return
 	}
 	for i, arg := range c.syntax.Args {
 		if param := typeParamIn(w.typeOf(arg)); param != nil && c.args[i].Type == "" {
-			c.args[i].Type = text(param)
+			c.args[i].Type = typeText(param)
 		}
 	}
 }

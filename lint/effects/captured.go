@@ -10,8 +10,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// This file finds the variables that a step of pavedroad shares with the code after it. A resumed
-// request skips its completed steps, so such a variable then has another value:
+// This file finds the variables that an idempotency step shares with the code after the step. Here, a
+// step is a function literal that pavedroad runs once for a request, and not a [Step] of the summary.
+// A resumed request skips its completed steps, so below it charges an empty id:
 //
 //	var id string
 //	idempotency.Step(ctx, "create", func(…) error { id = insert(); return nil })
@@ -40,8 +41,8 @@ func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
 	}
 }
 
-// note adds notes for the variables that the step captures and that later code reads.
-// The first write ends the search.
+// note notes on the step's site the variables that the step captures and that later code reads.
+// A write is the gravest case, so the first write ends the search.
 func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
 	for i, a := range c.accesses {
 		isCaptured := encloses(step, a.at) && !encloses(step, a.variable.Pos())
@@ -60,7 +61,8 @@ func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
 	}
 }
 
-// isWrite reports whether an access writes, or hands out a pointer to a value that nothing else sets.
+// isWrite reports whether an access in the step writes its variable. Passing a pointer counts as a write
+// if no other code sets the value, as in `var id string` followed by load(&id) in the step.
 func (c captureAnalysis) isWrite(a access, earlier []access) bool {
 	switch {
 	case a.writes:

@@ -36,13 +36,13 @@ func (r channelRecorder) send(s *ast.SendStmt, channel, sent Value) {
 
 // await adds a site for a receive or a range that waits for the senders of a channel.
 func (r channelRecorder) await(channel ast.Expr, pos token.Pos) {
-	if !r.isSignal(channel) {
+	if !r.isTimerOrDone(channel) {
 		r.body.addAwait(r.position(pos))
 	}
 }
 
-// receive adds a site for a received value that the function uses. The expression e has
-// the value channel. If e is no channel with data, receive does nothing.
+// receive adds a site for a receive whose value the function uses, as in v := <-e. The abstract
+// value of e is channel. Only a channel that passes isDataChannel gets a site.
 func (r channelRecorder) receive(e ast.Expr, channel Value) {
 	if slots := r.slotsOf(e, channel); slots != "" {
 		r.body.addNoteSite(r.position(e.Pos()), note.Receives, slots)
@@ -63,12 +63,12 @@ func (r channelRecorder) slotsOf(e ast.Expr, channel Value) string {
 	return strings.Join(slots, "\n")
 }
 
-// isDataChannel reports whether an expression is a channel whose elements are more than
-// a signal, such as a wake-up or an error.
+// isDataChannel reports whether an expression is a channel whose elements are data, and not
+// a wake-up or an error. A channel of struct{}, bool or time.Time only wakes its receiver.
 func (r channelRecorder) isDataChannel(e ast.Expr) bool {
 	c, ok := underlying(r.typeOf(e)).(*types.Chan)
-	if !ok || r.isSignal(e) || isError(c.Elem()) {
+	if !ok || r.isTimerOrDone(e) || isError(c.Elem()) {
 		return false
 	}
-	return !isOneOf(text(c.Elem().Underlying()), "struct{}", "bool")
+	return !isOneOf(typeText(c.Elem().Underlying()), "struct{}", "bool")
 }

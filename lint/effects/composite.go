@@ -67,8 +67,8 @@ func (c *compositeWalker) containerElement(elemType types.Type, element ast.Expr
 // addElement keeps the functions and channels of a container as parts of its value.
 func (c *compositeWalker) addElement(elemType types.Type, e ast.Expr, v Value) {
 	c.flows.intoType(elemType, e, v)
-	mayCarry := v.Kind != Unknown && carries(elemType)
-	isTracked := v.Kind == FuncRef || mayCarry
+	isKnownFuncOrChan := v.Kind != Unknown && holdsFuncOrChan(elemType)
+	isTracked := v.Kind == FuncRef || isKnownFuncOrChan
 	if isTracked && len(c.value.Parts) < maxSources {
 		c.value.Parts = append(c.value.Parts, v)
 		c.value.List = true
@@ -98,6 +98,7 @@ type structMember struct {
 	tag   string
 }
 
+// setField records that the expression e, with the value v, initializes a field of the struct literal.
 func (c *compositeWalker) setField(m structMember, e ast.Expr, v Value) {
 	c.flows.intoType(m.field.Type(), e, v)
 	if m.owner == nil {

@@ -8,7 +8,9 @@ import (
 )
 
 // This file folds constants and the texts that are built from them. An unknown operand
-// becomes a hole in the text, and a part of the value.
+// becomes a placeholder (a hole) in the text, and a part of the value. For example, "DELETE FROM " + table
+// is a constant that ends with sqltext.Hole, and has the value of table as its only part.
+// A constant operand contributes only its text, and not its own parts.
 
 // maxText bounds the bytes of a constant.
 const maxText = 64 << 10

@@ -8,6 +8,10 @@ import (
 
 // A countingLoop is a loop that repeats its body without taking items from a collection or
 // a cursor. Only such a loop can retry one operation.
+//
+//	for attempt := range 3 {…}       // a counting loop
+//	for _, delay := range delays {…} // a counting loop, if delays is a []time.Duration
+//	for rows.Next() {…}              // a loop over items
 type countingLoop struct {
 	body   *ast.BlockStmt
 	header []ast.Expr // the counter and the bound; an element may be nil
@@ -46,7 +50,7 @@ func (s *source) countsItems(bound ast.Expr) bool {
 	})
 }
 
-func isDelayList(t types.Type) bool { return text(elem(t)) == "time.Duration" }
+func isDelayList(t types.Type) bool { return typeText(elem(t)) == "time.Duration" }
 
 // mentionsAttempts reports whether an expression has an identifier like attempt or maxRetries.
 func mentionsAttempts(e ast.Expr) bool {

@@ -85,8 +85,9 @@ func isTestHelper(sig *types.Signature) bool {
 	return false
 }
 
-// replaceByCatalogue reports whether the catalogue describes a function of a dependency by
-// its name, an interface or its shape. The description then replaces the body.
+// replaceByCatalogue reports whether the catalogue describes a function of a dependency, whose body
+// then gets no summary. A function that is known by its name or by an interface gets a stub instead.
+// A method that is known only by its signature needs no stub, because each call site has the effects.
 func (s *summarizer) replaceByCatalogue(f *types.Func) bool {
 	if entry, ok := s.libs.lookup(f, recvType(f.Signature())); ok {
 		s.table.addLibraryFunc(f, entry)

@@ -53,7 +53,8 @@ func (d Directive) Ignores() (rule, exception string) {
 	return words[0], ""
 }
 
-// resemblesExceptionID also accepts a mistyped id, which must not become a reason that never expires.
+// resemblesExceptionID reports whether a word is meant as the id of an exception, which starts with "EX-".
+// A mistyped id, such as ex12, counts too. Otherwise it would be read as a free-text reason, which never expires.
 func resemblesExceptionID(word string) bool {
 	rest, ok := strings.CutPrefix(strings.ToUpper(word), "EX")
 	isNumbered := ok && strings.IndexAny(strings.TrimLeft(rest, "-_"), "0123456789") == 0

@@ -7,6 +7,19 @@
 // and types, so that it can be cached and joined with the summaries of other packages. This package
 // resolves no interface, follows no call and reports no finding; packages link and rules do that.
 //
+// # Terms
+//
+//   - The catalogue (package catalog) lists the effects of library functions. A role, such as tx or
+//     topic, is the meaning that the catalogue gives to an argument.
+//   - Own code is summarized: the repository, and the dependencies whose bodies are loaded.
+//     All other code is a library.
+//   - A site is a call or another operation that rules look at. A note is a named fact on a site
+//     (package note). A hint is a site with only a note, which a long function may omit.
+//   - A [Value] is the abstract value of an expression. Its parts are the values that it is built from.
+//   - A slot is a field, a package variable, a parameter or a result. A [Flow] is an assignment
+//     to a slot or to an interface type. The linker (package link) resolves dynamic calls by the flows.
+//   - pavedroad is evctl's own library of idempotency middleware, outbox and inbox.
+//
 // # One function in three forms
 //
 // A summary holds each function in three forms, and each form answers one kind of question.

@@ -58,7 +58,9 @@ func (t *errorTracker) sitesOf(e ast.Expr) (sites []int, ok bool) {
 	return t.producingSites(e)
 }
 
-// producingSites returns the site whose result is or holds an expression. It returns false if there is none.
+// producingSites returns the site whose result is or holds an expression, as a list of at most one site.
+// It returns false if the expression comes from no site. It returns true and no site for an error that does
+// not show whether the site failed, as in db.QueryRow(…).Scan(&x).
 func (t *errorTracker) producingSites(e ast.Expr) (sites []int, ok bool) {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
@@ -127,7 +129,7 @@ func (t *errorTracker) constructsError(call *ast.CallExpr) bool {
 		return false
 	}
 	name := nameOf(call.Fun)
-	if hasAnyPrefix(name, "Wrap", "With") || name == "Join" { // these keep nil
+	if hasAnyPrefix(name, "Wrap", "With") || name == "Join" { // these return nil for a nil error
 		return t.receivesNonNil(call)
 	}
 	return strings.HasPrefix(strings.ToLower(name), "new") || isOneOf(name, "Errorf", "Error")

@@ -123,7 +123,8 @@ func (w *exprWalker) typeAssertion(e *ast.TypeAssertExpr) Value {
 	return v
 }
 
-// index walks an element x[i], or an instantiation f[T].
+// index walks an element x[i], or an instantiation f[T]. The first part of an element is its container.
+// A map of functions or channels also keeps the key, so that the linker can resolve handlers[topic].
 func (w *exprWalker) index(e *ast.IndexExpr) Value {
 	container := w.walk(e.X)
 	if w.isType(e.Index) {
@@ -134,7 +135,7 @@ func (w *exprWalker) index(e *ast.IndexExpr) Value {
 	switch {
 	case !isMap:
 		return Value{Kind: Local, Text: valueflow.Element + w.place(e), Parts: []Value{container.bounded()}}
-	case carries(m.Elem()):
+	case holdsFuncOrChan(m.Elem()):
 		return Value{Kind: Local, Text: valueflow.Lookup, Parts: []Value{container.bounded(), key.bounded()}}
 	}
 	return Value{Kind: Local, Text: w.place(e), Parts: []Value{container.bounded()}}
@@ -165,7 +166,8 @@ func (w *exprWalker) qualifiedIdent(e *ast.SelectorExpr) Value {
 	return w.ident(e.Sel)
 }
 
-// field returns the value of base.f. Only one level of bases is kept.
+// field returns the value of base.f. Only one level of bases is kept: the Base of a.b.c is a.b, which has no Base.
+// A field of a computed value has the origin of that value.
 func (w *exprWalker) field(sel *types.Selection, base Value) Value {
 	if base.isComputed() {
 		return base

@@ -8,6 +8,9 @@ import (
 // A flowRecorder records the assignments of one function that the linker needs to resolve
 // dynamic calls. This file handles the flows into types, flow_slot.go the flows of functions
 // and channels, and flow_store.go the stores of interfaces and SQL statements.
+// After the following flow into a type, a call of Bus.Publish may reach (*Kafka).Publish:
+//
+//	var bus Bus = &Kafka{}
 //
 // In its methods, the expression e is the assigned operand, and v is its abstract value.
 type flowRecorder struct {
@@ -21,7 +24,7 @@ type flowRecorder struct {
 
 func (r *flowRecorder) add(f Flow) { r.out.Flows = append(r.out.Flows, f) }
 
-// intoGlobal records an assignment to a package variable, which may be blank.
+// intoGlobal records an assignment to a package variable, which may be the blank identifier.
 func (r *flowRecorder) intoGlobal(variable types.Object, e ast.Expr, v Value) {
 	if variable == nil {
 		return

@@ -16,17 +16,17 @@ const maxSources = 64
 
 // callResults holds the sources of each call result that is a function or a channel.
 // A function literal also looks up the calls of its enclosing functions.
-type callResults map[callSite][]Flow
+type callResults map[siteID][]Flow
 
-// A callSite identifies a site within a package.
-type callSite struct {
+// A siteID identifies a site within a package.
+type siteID struct {
 	function string
 	index    int
 }
 
-// carries reports whether a type is a function, a channel or a container of either.
+// holdsFuncOrChan reports whether a type is a function, a channel or a container of either.
 // Only the values of these types are traced through slots.
-func carries(t types.Type) bool {
+func holdsFuncOrChan(t types.Type) bool {
 	const maxNesting = 4
 	for range maxNesting {
 		switch underlying(t).(type) {
@@ -49,7 +49,7 @@ func (r *flowRecorder) sources(v Value) []Flow {
 	case v.Kind == Param:
 		return fromSlot(valueflow.Param(owner, v.Index))
 	case v.Kind == Result:
-		return r.results[callSite{owner, v.Index}]
+		return r.results[siteID{owner, v.Index}]
 	}
 	parts := v.Parts
 	if v.isMapLookup() {
@@ -65,9 +65,11 @@ func (r *flowRecorder) sources(v Value) []Flow {
 func fromSlot(slot string) []Flow { return []Flow{{From: &Ref{Name: slot}}} }
 
 // intoSlot records that a value of type t is assigned to a slot. The constants among
-// keys tell under which map key or topic the value is registered.
+// keys tell under which map key or topic the value is registered, such as "created" in:
+//
+//	s.handlers["created"] = onCreated
 func (r *flowRecorder) intoSlot(slot string, t types.Type, v Value, keys ...Value) {
-	if !carries(t) {
+	if !holdsFuncOrChan(t) {
 		return
 	}
 	into := Ref{Name: slot}
@@ -85,10 +87,10 @@ func (r *flowRecorder) intoSlot(slot string, t types.Type, v Value, keys ...Valu
 	}
 }
 
-// intoResult records a value of the function's first result. The function's own parameters
-// are omitted: each caller gets back its own arguments, and not the arguments of all callers.
+// intoResult records a value of the function's first result. The function's own parameters are omitted,
+// or each caller would get back the arguments of all callers. resultSources adds the arguments of each call instead.
 func (r *flowRecorder) intoResult(t types.Type, v Value) {
-	if !carries(t) {
+	if !holdsFuncOrChan(t) {
 		return
 	}
 	for _, flow := range r.sources(v) {
@@ -115,7 +117,7 @@ func isTask(t types.Type) bool {
 		return false
 	}
 	params := sig.Params()
-	takesOnlyContext := params.Len() == 1 && text(params.At(0).Type()) == "context.Context"
+	takesOnlyContext := params.Len() == 1 && typeText(params.At(0).Type()) == "context.Context"
 	return params.Len() == 0 || takesOnlyContext
 }
 
@@ -133,8 +135,8 @@ func (r *flowRecorder) throughCall(index int, call *ast.CallExpr) {
 			r.intoSlot(valueflow.Param(callee, param), r.typeOf(arg), site.Args[i], site.Args...)
 		}
 	}
-	if carries(firstResult(sig.Results())) {
-		r.results[callSite{r.fn.Key, index}] = r.resultSources(callee, call, site.Args)
+	if holdsFuncOrChan(firstResult(sig.Results())) {
+		r.results[siteID{r.fn.Key, index}] = r.resultSources(callee, call, site.Args)
 	}
 }
 
@@ -146,7 +148,7 @@ func (r *flowRecorder) resultSources(callee string, call *ast.CallExpr, args []V
 		flows = fromSlot(valueflow.Result(callee))
 	}
 	for i, arg := range call.Args {
-		if carries(r.typeOf(arg)) {
+		if holdsFuncOrChan(r.typeOf(arg)) {
 			flows = append(flows, r.sources(args[i])...)
 		}
 	}

@@ -12,7 +12,10 @@ import (
 )
 
 // This file records the interface values and SQL statements that are stored in fields
-// and package variables.
+// and package variables:
+//
+//	s.bus = kafka.New()
+//	s.insert, err = db.Prepare("INSERT INTO orders …")
 
 // store records the assignment of a value to a slot of type target. If the slot is a field in
 // a composite literal, literal identifies that literal.

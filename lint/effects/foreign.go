@@ -80,7 +80,7 @@ func isCallback(t types.Type, v Value) bool {
 }
 
 // runsArguments guesses from its name whether and how a function runs its function arguments.
-// A function that registers them for future events does not run them.
+// For example, group.Go(f) runs f in a goroutine, but mux.HandleFunc(path, f) only registers f.
 func runsArguments(f *types.Func) (how How, runs bool) {
 	name := strings.ToLower(f.Name())
 	switch {
@@ -88,7 +88,7 @@ func runsArguments(f *types.Func) (how How, runs bool) {
 		return Go, true
 	case strings.HasPrefix(name, "afterfunc"):
 		return Later, true
-	case name == "once":
+	case name == "once": // not the prefix "on" below
 		return Now, true
 	}
 	registers := hasAnyPrefix(name,
@@ -98,7 +98,8 @@ func runsArguments(f *types.Func) (how How, runs bool) {
 	return Now, !registers
 }
 
-// suspectedEffect returns the note for a function that may publish, write or pay, and otherwise "".
+// suspectedEffect returns the name of the note for a function that may publish, write or pay, or whose
+// package is too large to analyse. For any other function, it returns "".
 func (r foreignRecorder) suspectedEffect(f *types.Func) string {
 	path := pkgPath(f)
 	if r.reading(path) == load.TooLarge {

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// maxGuards bounds the tests of one expression that are compared.
+// maxGuards bounds the guards on one expression. An expression with more guards gets no notes.
 const maxGuards = 32
 
 // A guard is a path condition on a range of sites: an expression equals a constant, or
@@ -19,11 +19,11 @@ const maxGuards = 32
 //	if mode == "sync" { publish() }
 //	if mode != "sync" { enqueue() }
 type guard struct {
-	subject  ast.Expr
-	value    string // the constant; "true" if the subject is a whole condition
-	equal    bool
+	subject  ast.Expr // the tested expression: mode
+	value    string   // the constant; "true" if the subject is a whole condition
+	equal    bool     // the subject equals the value; otherwise the subject differs
 	inLoop   bool
-	from, to int // the indexes of the guarded sites, without to
+	from, to int // the guarded sites are Sites[from:to]
 }
 
 // A guardRecorder collects the guards of one function, and writes them as notes of its sites.

@@ -8,10 +8,16 @@ import (
 	"slices"
 )
 
-// This file decides whether two guards with the same text test the same value.
+// This file decides whether two guards with the same text test the same value. The two tests
+// below see different versions of mode, so they do not exclude each other:
+//
+//	if mode == "sync" { publish() }
+//	mode = fallback
+//	if mode != "sync" { enqueue() }
 
-// versionOf identifies the value of a guard's subject: by its text, its variables, and the number
-// of earlier assignments to its operands. The subject is fixed if only such assignments change it.
+// versionOf returns a text that identifies the value of a guard's subject: the subject's source text, the
+// declarations of its variables, and the number of earlier assignments to its operands.
+// isFixed means that nothing but those counted assignments can change the value.
 func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string, isFixed bool) {
 	operands := r.operandsOf(g)
 	isFixed = r.decl != nil && !operands.mayChange

@@ -67,7 +67,10 @@ func (r keyRecorder) foreignCall(c staticCall) {
 	}
 }
 
-// awsOperation completes and adds the site of an AWS operation, if its input has a client token.
+// awsOperation completes and adds the site of an AWS operation, if its input has a field for a client token,
+// which is AWS's name for an idempotency key:
+//
+//	client.RunInstances(ctx, &ec2.RunInstancesInput{ClientToken: &key})
 func (r keyRecorder) awsOperation(c staticCall, site Site) {
 	operation := strings.TrimSuffix(c.callee.Name(), "WithContext")
 	if onlyReads := hasAnyPrefix(operation, "Get", "List", "Describe"); onlyReads {
@@ -94,7 +97,8 @@ func isInputWithToken(t types.Type, operation string) bool {
 	return typeName(t) == operation+"Input" && hasField(named(t), isToken)
 }
 
-// completeKeyRoles sets the roles of a catalogued call whose key name is not in a fixed argument.
+// completeKeyRoles sets the roles of a catalogued call that takes the name of the key in no fixed argument.
+// The catalogue supplies the name, as for SetIdempotencyKey(key), or the arguments are pairs of names and values.
 func completeKeyRoles(site *Site, entry catalog.Entry) {
 	if name := entry.Notes[note.KeyName]; name != "" {
 		site.Roles[catalog.Key] = Value{Kind: Const, Text: name}

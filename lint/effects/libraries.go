@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// libraries looks up the functions and types that one package uses in the catalogue.
+// libraries finds the catalogue's entries for the functions and types that one package uses.
 type libraries struct {
 	*source
 	catalog          *catalog.Catalog
@@ -51,7 +51,7 @@ func (l *libraries) addImports(p *types.Package) {
 }
 
 // usesDatabase reports whether a function runs a statement or begins a transaction.
-// A step of pavedroad does not count.
+// The functions of pavedroad that begin a transaction, which have the note Role, do not count.
 func usesDatabase(e catalog.Entry) bool {
 	beginsTx := e.Has(catalog.Begin) && e.Notes[note.Role] == ""
 	return beginsTx || e.Has(catalog.Write) || e.Has(catalog.Query)

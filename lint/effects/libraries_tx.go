@@ -30,7 +30,8 @@ func (l *libraries) isTx(t types.Type) bool {
 	return result
 }
 
-// hasTxMethods judges the methods of libraries by the catalogue, and own methods by their names.
+// hasTxMethods reports whether a type has a library's catalogued Commit, or own methods named Commit and Rollback.
+// A type that also begins transactions as a pool does, such as gorm.DB or a type with an own Begin, does not count.
 func (l *libraries) hasTxMethods(n *types.Named) bool {
 	methods := pointerMethods(n)
 	if types.IsInterface(n) {
@@ -58,6 +59,7 @@ func (l *libraries) hasTxMethods(n *types.Named) bool {
 	return hasLibraryCommit || isUnitOfWork
 }
 
+// beginsOnPool reports whether a method begins an outermost transaction on a type that is also a pool.
 func beginsOnPool(e catalog.Entry) bool {
 	return e.Has(catalog.Begin) && e.Notes[noteNested] == "" && e.Notes[notePool] != ""
 }

@@ -29,7 +29,7 @@ type Func struct {
 	Outer      string // of a literal: the key of the enclosing function
 	Pos        evctl.Position
 	Generic    int         // the number of type parameters, including the receiver's
-	Library    bool        // the summary is a stub of a catalogued library function
+	Library    bool        // the summary is a stub: a catalogued library function, whose only site has its effects
 	Generated  bool        // the code is generated or in a dependency, so findings go to its callers
 	Dependency bool        `json:",omitempty"` // the code is in a dependency
 	Params     []Parameter // without the receiver
@@ -47,6 +47,7 @@ type Func struct {
 }
 
 // A RequestUse lists the uses of an HTTP request that the sites of a function do not show.
+// In its fields, "key" means the request's idempotency key.
 type RequestUse struct {
 	Takes      bool // a parameter is a request
 	Delegates  bool // the request goes to a handler that is a parameter, the receiver, or the router's next handler
@@ -62,5 +63,5 @@ type RequestUse struct {
 type Parameter struct {
 	Name string
 	Type string
-	Tx   bool // the type is a library's transaction
+	Tx   bool // the parameter is a transaction, by its type or by a name such as tx
 }

@@ -31,7 +31,7 @@ type Step struct {
 
 	Error  bool  `json:",omitempty"` // an Exit may return an error
 	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
-	Fails  bool  `json:",omitempty"` // an Exit surely returns an error or, without Error, false or nil
+	Fails  bool  `json:",omitempty"` // an Exit surely returns an error; in a function without an error result, false or nil
 	Passes bool  `json:",omitempty"` // an Exit returns the result of a call that receives a non-nil error
 	Stops  bool  `json:",omitempty"` // an Exit panics or ends the program
 	Breaks bool  `json:",omitempty"` // a Leave ends the loop
@@ -44,8 +44,8 @@ type Arm struct {
 	// Unproved are the sites whose error is tested by a predicate of unknown meaning.
 	// For these sites, Failed is a guess.
 	Unproved []int `json:",omitempty"`
-	// Succeeded are the sites that have surely not failed. Spared adds the sites that can only
-	// have failed with a specific error that the condition tests, as errors.Is does.
+	// Succeeded are the sites that have surely not failed. Spared are the sites that have no unexpected
+	// error: they succeeded, or failed with the error that the condition names, as in errors.Is(err, ErrExists).
 	Succeeded, Spared []int `json:",omitempty"`
 	Steps             []Step
 }
@@ -72,15 +72,15 @@ const (
 // A Site is a call, a channel operation, or another operation that rules look at.
 type Site struct {
 	Pos        evctl.Position
-	Func       string           `json:",omitempty"` // the static callee; empty for a dynamic call
-	Iface      *Ref             `json:",omitempty"` // the interface whose Method is called
-	Method     string           `json:",omitempty"` // name and signature
-	Called     Value            `json:",omitzero"`  // the function value that is called
-	TypeArgs   []string         `json:",omitempty"` // of Func or its receiver
-	Effects    []catalog.Effect `json:",omitempty"` // of a catalogued function
-	Shape      bool             `json:",omitempty"` // Effects are guessed from the signature, so a known body overrides them
-	Configured bool             `json:",omitempty"` // Effects come from the configuration, and override the body
-	Notes      map[string]string
+	Func       string                 `json:",omitempty"` // the static callee; empty for a dynamic call
+	Iface      *Ref                   `json:",omitempty"` // the interface whose Method is called
+	Method     string                 `json:",omitempty"` // name and signature
+	Called     Value                  `json:",omitzero"`  // the function value that is called
+	TypeArgs   []string               `json:",omitempty"` // of Func or its receiver
+	Effects    []catalog.Effect       `json:",omitempty"` // of a catalogued function
+	Shape      bool                   `json:",omitempty"` // Effects are guessed from the signature, so a known body overrides them
+	Configured bool                   `json:",omitempty"` // Effects come from the configuration, and override the body
+	Notes      map[string]string      // further facts, by the names in package note
 	Roles      map[catalog.Role]Value // the arguments to which the catalogue gives a meaning
 	Recv       Value                  `json:",omitzero"`
 	Args       []Value                `json:",omitempty"`

@@ -2,10 +2,10 @@ package effects
 
 import "strings"
 
-// A Ref names a type. Type parameters in it are written ‹0›, ‹1› …
+// A Ref names a type or, in a [Flow], a slot. Type parameters are written ‹0›, ‹1› …
 type Ref struct {
 	Name string   // import path and name, or the text of an unnamed type
-	Args []string `json:",omitempty"`
+	Args []string `json:",omitempty"` // the type arguments; of a slot, the constants that accompany the assignment, such as a map key
 	Ptr  bool     `json:",omitempty"`
 }
 
@@ -23,7 +23,7 @@ func (r Ref) String() string {
 // A Type is a concrete named type, with the method set of its pointer.
 type Type struct {
 	Name    string
-	Generic int
+	Generic int // the number of type parameters
 	Methods []Method
 	Fields  []string // the types of the fields that are interfaces, embedded or not
 	Key     bool     // a field is named like an idempotency key
@@ -40,7 +40,7 @@ type Method struct {
 // An Interface is an interface type with its method set.
 type Interface struct {
 	Name    string
-	Generic int
+	Generic int      // the number of type parameters
 	Methods []string // name and signature, sorted
 	// Directives are the //evctl: directives of its methods, by method name.
 	Directives map[string]string `json:",omitempty"`

@@ -7,13 +7,14 @@ import (
 )
 
 // An outcome is a path condition on errors: the facts that hold if a condition is true, or if
-// it is false. The zero outcome holds no facts.
+// it is false. The zero outcome holds no facts. If err comes from site 1, then `err != nil`
+// has failedSites [1] as its true outcome, and succeeded [1] as its false outcome.
 type outcome struct {
 	failed      bool           // some operation failed
 	failedSites []int          // the sites that failed, as far as known
 	unproved    []int          // the sites whose error is tested by a predicate of unknown meaning
-	succeeded   []int          // see [Arm]
-	spared      []int          // see [Arm]
+	succeeded   []int          // the sites that have surely not failed
+	spared      []int          // the sites that succeeded, or failed with an error that the condition names
 	nonNil      []types.Object // the error variables that are not nil
 }
 
@@ -111,7 +112,7 @@ func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
 	case e.Op == token.EQL:
 		return t.specificFailure(err, sites), outcome{}
 	}
-	return outcome{}, outcome{spared: sites}
+	return outcome{}, outcome{spared: sites} // err != ErrNotFound
 }
 
 // predicateCall returns the outcomes of a call that tests an error, such as
@@ -123,11 +124,12 @@ func (t *errorTracker) predicateCall(call *ast.CallExpr) (ifTrue, ifFalse outcom
 			continue
 		}
 		switch resultsForNil(t.source, call, i, 0) {
-		case exactly(false):
+		case exactly(false): // false for a nil error, so true proves a failure
 			return t.specificFailure(arg, sites), outcome{}
 		case exactly(true):
 			return outcome{}, t.specificFailure(arg, sites)
 		}
+		// The meaning of the predicate is unknown. The guess is that true means a failure.
 		return outcome{failed: true, unproved: sites}, outcome{unproved: sites}
 	}
 	return outcome{}, outcome{}

@@ -46,8 +46,8 @@ func (r pavedRecorder) listOption(field string, list *ast.CompositeLit) {
 	}
 }
 
-// assignOptions makes a struct the receiver of the option sites from index first on,
-// unless a nested struct already is.
+// assignOptions links the sites that set an option, from index first on, to the struct that holds the
+// option. The struct becomes the site's Recv, unless a nested struct literal has already claimed the site.
 func (r pavedRecorder) assignOptions(first int, options Value) {
 	for _, site := range r.body.sitesFrom(first) {
 		if site.Notes[note.Role] == note.RoleField && site.Recv.Kind == Unknown {
@@ -66,8 +66,8 @@ func (r pavedRecorder) methodValue(e *ast.SelectorExpr, method *types.Func, recv
 	r.body.addSite(Site{Pos: r.position(e.Sel.Pos()), Func: entry.Func, Notes: entry.Notes, Recv: recv, How: Later})
 }
 
-// isDeadRun reports whether a node with the given notes starts a loop of pavedroad in dead
-// code: in an unexported function that its package never mentions.
+// isDeadRun reports whether a use of a Run method of pavedroad, such as relay.Run, is in dead code: in an
+// unexported function that its package never mentions. The notes are those of the method's catalogue entry.
 func (r pavedRecorder) isDeadRun(notes map[string]string, n ast.Node) bool {
 	if notes[note.Role] != note.RoleRun {
 		return false

@@ -20,9 +20,9 @@ type panicRecorder struct {
 	decl   *ast.FuncDecl // nil in an initializer
 }
 
-// mark marks the sites from an index on, if the outcome of their condition requires a panic.
-func (r panicRecorder) mark(cond ast.Expr, holds bool, from int) {
-	if !r.requiresPanic(cond, holds) {
+// mark notes AfterPanic on the sites from an index on, if cond can have the given result only after a panic.
+func (r panicRecorder) mark(cond ast.Expr, result bool, from int) {
+	if !r.requiresPanic(cond, result) {
 		return
 	}
 	for i := from; i < len(r.fn.Sites); i++ {
@@ -30,41 +30,42 @@ func (r panicRecorder) mark(cond ast.Expr, holds bool, from int) {
 	}
 }
 
-// requiresPanic reports whether a condition has an outcome only after a panic.
+// requiresPanic reports whether a condition has the given result only after a panic.
 // An error may be the alternative to the panic, as in cause != nil || err != nil.
-func (r panicRecorder) requiresPanic(cond ast.Expr, holds bool) bool {
+func (r panicRecorder) requiresPanic(cond ast.Expr, result bool) bool {
 	switch e := ast.Unparen(cond).(type) {
 	case *ast.Ident: // _, ok := recover().(error)
-		return holds && r.isRecovered(e)
+		return result && r.isRecovered(e)
 	case *ast.UnaryExpr:
-		return e.Op == token.NOT && r.requiresPanic(e.X, !holds)
+		return e.Op == token.NOT && r.requiresPanic(e.X, !result)
 	case *ast.BinaryExpr:
 		if e.Op == token.LAND || e.Op == token.LOR {
-			return r.operandsRequirePanic(e, holds)
+			return r.operandsRequirePanic(e, result)
 		}
-		differs := holds == (e.Op == token.NEQ)
+		differs := result == (e.Op == token.NEQ)
 		return differs && (r.isRecoveredAndNil(e.X, e.Y) || r.isRecoveredAndNil(e.Y, e.X))
 	}
 	return false
 }
 
-// operandsRequirePanic is requiresPanic for && and ||.
-func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, holds bool) bool {
-	left, right := r.requiresPanic(e.X, holds), r.requiresPanic(e.Y, holds)
-	bothHaveOutcome := holds == (e.Op == token.LAND)
+// operandsRequirePanic is requiresPanic for && and ||. If both operands must have the result, one that requires
+// a panic is enough. Otherwise one operand must require a panic, and the other a panic or an error.
+func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, result bool) bool {
+	left, right := r.requiresPanic(e.X, result), r.requiresPanic(e.Y, result)
+	bothHaveResult := result == (e.Op == token.LAND)
 	switch {
-	case bothHaveOutcome:
+	case bothHaveResult:
 		return left || right
 	case left:
-		return right || r.requiresError(e.Y, holds)
+		return right || r.requiresError(e.Y, result)
 	}
-	return right && r.requiresError(e.X, holds)
+	return right && r.requiresError(e.X, result)
 }
 
-// requiresError reports whether a condition has an outcome only after an error.
-func (r panicRecorder) requiresError(cond ast.Expr, holds bool) bool {
+// requiresError reports whether a condition has the given result only after an error.
+func (r panicRecorder) requiresError(cond ast.Expr, result bool) bool {
 	ifTrue, ifFalse := r.errors.condition(cond)
-	if holds {
+	if result {
 		return ifTrue.failed
 	}
 	return ifFalse.failed

@@ -51,7 +51,7 @@ func (r *requestScanner) scan(n ast.Node) {
 	}
 }
 
-// headerIndex handles r.Header[index].
+// headerIndex handles r.Header[index]. An index that is no constant may name the idempotency key.
 func (r *requestScanner) headerIndex(index ast.Expr) {
 	r.use.Escapes = true
 	if name := r.constantOf(index); name == nil || note.IsKeyHeader(constText(name)) {
@@ -64,6 +64,8 @@ func (r *requestScanner) isInKeyLibrary(f *types.Func) bool {
 	return catalog.IsKeyName(pkgPath(f)) && !r.inRepository(f) && !isPaved(pkgPath(f))
 }
 
+// call records whether a call passes the request to the next handler (Delegates), or lets code that
+// is not analysed read the request's headers (Escapes).
 func (r *requestScanner) call(call *ast.CallExpr) {
 	sig, ok := underlying(r.typeOf(call.Fun)).(*types.Signature)
 	if !ok || r.isType(call.Fun) {

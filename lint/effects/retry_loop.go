@@ -69,7 +69,9 @@ func (r retryRecorder) exitArms(body *ast.BlockStmt) (arms []ast.Stmt, onSuccess
 }
 
 // tailAfterContinue returns the statements after the last continue of a loop body that ends
-// with a return or break. Such a loop repeats only by continue, so the tail runs once.
+// with a return or break. Such a loop repeats only by continue, so the tail runs once:
+//
+//	for { if charge() != nil { continue }; notify(); return }
 func tailAfterContinue(body *ast.BlockStmt) (tail []ast.Stmt, ok bool) {
 	if !leavesLoop(body) {
 		return nil, false
@@ -129,8 +131,8 @@ func (r retryRecorder) testsStatus(e *ast.BinaryExpr, test token.Token) bool {
 	return e.Op == test && strings.HasPrefix(status.String(), "2")
 }
 
-// notePositions notes the position of each loop that ends on success, on the sites within the
-// loop. The functions are a declaration and its literals. An inner loop comes later, and wins.
+// notePositions finds each loop that ends on success, and writes its position into the RetryLoop note of the sites
+// within the loop. funcs holds a declaration and its literals. An inner loop overwrites the note of an outer loop.
 func (r retryRecorder) notePositions(declBody *ast.BlockStmt, funcs []*Func) {
 	for n := range ast.Preorder(declBody) {
 		body := r.repeatedBody(n)

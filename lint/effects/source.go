@@ -75,7 +75,7 @@ func (s *source) position(pos token.Pos) evctl.Position {
 	return evctl.Position{File: s.config.File(p.Filename), Line: p.Line, Column: p.Column}
 }
 
-// place names a variable, a literal or a statement by its position.
+// place names a variable, a literal or a statement by its position: "main.go:12:3".
 func (s *source) place(n ast.Node) string {
 	p := s.pkg.Fset.PositionFor(n.Pos(), false)
 	return naming.Place(path.Base(p.Filename), p.Line, p.Column)
@@ -140,9 +140,9 @@ func (s *source) ownType(t types.Type) string {
 	return ""
 }
 
-// isSignal reports whether a channel is a timer or ctx.Done(). A receive from such a
+// isTimerOrDone reports whether a channel is a timer or ctx.Done(). A receive from such a
 // channel does not show that any work is done.
-func (s *source) isSignal(channel ast.Expr) bool {
+func (s *source) isTimerOrDone(channel ast.Expr) bool {
 	if isTypeNamed(elem(s.typeOf(channel)), "time", "Time") {
 		return true
 	}

@@ -38,8 +38,13 @@ func clausesOf(s *ast.SwitchStmt) []switchClause {
 	return append(cases, defaultClause)
 }
 
-// switchClauses adds a branch with one arm for each clause. A case that tests the error
-// of a call begins a nested branch, because earlier clauses run without that call.
+// switchClauses adds a branch with one arm for each clause. A later case whose expression calls a function
+// that may fail begins a nested branch, because the earlier clauses run without that call:
+//
+//	switch {
+//	case cached:
+//	case save() != nil:
+//	}
 func (w *stmtWalker) switchClauses(tag ast.Expr, clauses []switchClause) {
 	var alternatives []alternative
 	var noneMatched outcome // holds if no earlier case matched

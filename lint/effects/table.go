@@ -8,7 +8,8 @@ import (
 )
 
 // A typeTable adds types, interfaces and stubs of library functions to the summary of a
-// package, each once. The linker needs them to resolve dynamic calls.
+// package, each once. The linker needs them to resolve dynamic calls. A stub is a summary that is
+// made from a function's catalogue entry instead of its body.
 type typeTable struct {
 	*source
 	libs *libraries
@@ -35,7 +36,7 @@ func newTypeTable(src *source, libs *libraries, out *Package) *typeTable {
 // the summary, unless the package declares it and addDeclaredTypes will add it.
 func (t *typeTable) interfaceRef(typ types.Type) Ref {
 	if isTypeParam(typ) {
-		return Ref{Name: text(typ)}
+		return Ref{Name: typeText(typ)}
 	}
 	r := ref(typ)
 	n := named(typ)

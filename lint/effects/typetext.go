@@ -13,8 +13,8 @@ import (
 // maxTypeDepth bounds the nesting in the text of a type.
 const maxTypeDepth = 12
 
-// text returns the text of a type. A type parameter is written by its index.
-func text(t types.Type) string {
+// typeText returns the text of a type. A type parameter is written by its index.
+func typeText(t types.Type) string {
 	var w typeWriter
 	w.typ(t, 0)
 	return w.String()
@@ -23,7 +23,7 @@ func text(t types.Type) string {
 func typeTexts(list *types.TypeList) []string {
 	var texts []string
 	for i := range list.Len() {
-		texts = append(texts, text(list.At(i)))
+		texts = append(texts, typeText(list.At(i)))
 	}
 	return texts
 }
@@ -52,7 +52,7 @@ func ref(t types.Type) Ref {
 		r.Name = qualified(n.Obj())
 		r.Args = typeTexts(n.TypeArgs())
 	} else {
-		r.Name = text(t)
+		r.Name = typeText(t)
 	}
 	return r
 }

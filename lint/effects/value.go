@@ -62,7 +62,7 @@ func joinValues(variable types.Object, a, b Value) Value {
 }
 
 // joinConstants keeps one of two constants, and prefers an SQL statement that writes.
-// The result always has a part, which shows that the text varies.
+// A constant without parts counts as exact, so the result gets an empty part if it has none.
 func joinConstants(a, b Value) Value {
 	kept := a
 	if sqltext.Read(b.Text).Verb.Writes() {
@@ -111,7 +111,8 @@ func knownParts(operands ...Value) []Value {
 	return parts
 }
 
-// capturedFrom returns a value of the given function as a function literal in it sees the value.
+// capturedFrom returns the value as it appears within a function literal that captures it. The index of
+// a parameter or a result then refers to the enclosing function, so Of is set to that function's key.
 func (v Value) capturedFrom(function string) Value {
 	isRelative := v.Kind == Param || v.Kind == Recv || v.Kind == Result
 	if isRelative && v.Of == "" {

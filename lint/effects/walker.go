@@ -106,12 +106,12 @@ func (w *walker) bindReceiver(recv *ast.FieldList) {
 func (w *walker) bindParams(field *ast.Field) {
 	t := w.typeOf(field.Type)
 	if len(field.Names) == 0 {
-		w.fn.Params = append(w.fn.Params, Parameter{Type: text(t), Tx: w.libs.isTx(t)})
+		w.fn.Params = append(w.fn.Params, Parameter{Type: typeText(t), Tx: w.libs.isTx(t)})
 	}
 	for _, name := range field.Names {
 		isTx := w.libs.isTx(t) || w.libs.isTxByName(name.Name, t)
 		w.vars.set(w.info().Defs[name], Value{Kind: Param, Index: len(w.fn.Params), Text: name.Name, Tx: isTx})
-		w.fn.Params = append(w.fn.Params, Parameter{Name: name.Name, Type: text(t), Tx: isTx})
+		w.fn.Params = append(w.fn.Params, Parameter{Name: name.Name, Type: typeText(t), Tx: isTx})
 	}
 }
 

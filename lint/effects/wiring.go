@@ -35,7 +35,8 @@ func newWirer(input wiringInput) *wirer {
 	return w
 }
 
-// wire stores the wiring of a function in its summary. A function with a goto gets no wiring.
+// wire stores the wiring of a function in its summary, and sets [Func.Routes] if the function may
+// matter to HTTP routing. A function with a goto gets no wiring.
 func (w *wirer) wire(decl *ast.FuncDecl) {
 	routes := isStringPredicate(w.sig)
 	for n := range ast.Preorder(decl) {
@@ -53,13 +54,13 @@ func (w *wirer) wire(decl *ast.FuncDecl) {
 }
 
 // isStringPredicate recognises a signature such as func(method string) bool.
-// Such a function may test the method or the key of a request.
+// Such a function may test the HTTP method or the idempotency key of a request.
 func isStringPredicate(sig *types.Signature) bool {
-	if sig.Results().Len() != 1 || text(sig.Results().At(0).Type()) != "bool" {
+	if sig.Results().Len() != 1 || typeText(sig.Results().At(0).Type()) != "bool" {
 		return false
 	}
 	for param := range sig.Params().Variables() {
-		if text(param.Type()) != "string" {
+		if typeText(param.Type()) != "string" {
 			return false
 		}
 	}
@@ -70,7 +71,7 @@ func isStringPredicate(sig *types.Signature) bool {
 // middleware, and nil for any other variable. The initializer is a function without parameters.
 func (w *wirer) wireInitial(spec *ast.ValueSpec) []byte {
 	t := w.typeOf(spec.Values[0])
-	if len(spec.Names) > 1 || !carries(t) {
+	if len(spec.Names) > 1 || !holdsFuncOrChan(t) {
 		return nil
 	}
 	if !w.shapes.concernsRouting(t) && !w.shapes.concernsRouting(elem(t)) {

@@ -76,7 +76,7 @@ func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node
 	}
 	for _, clause := range slices.Backward(cases) {
 		condition := w.caseCondition(clause.List, tagVariable)
-		if hasFallthrough { // the conditions do not decide which arms run, and a Jumps has an unknown value
+		if hasFallthrough { // the conditions do not decide which arms run, so a Jumps hides the condition's value
 			condition = node(wiring.Jumps, "", condition)
 		}
 		chain = node(wiring.Branch, "", condition, w.caseBody(clause), chain)

@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// compositeLiteral translates a composite literal. Only slices and the repository's structs are exact.
+// compositeLiteral translates a composite literal. A slice becomes a List, and an own struct a Struct.
+// Any other literal is opaque.
 func (w *exprWirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
 	t := w.typeOf(e)
 	switch u := underlying(t).(type) {
@@ -42,7 +43,8 @@ func (w *exprWirer) opaqueLiteral(e *ast.CompositeLit, t types.Type) wiring.Node
 	if isStruct(t) {
 		n.Name = wiring.Foreign
 	}
-	// A router in pavedroad's options does not escape: pavedroad reads the key before it sends the router a request.
+	// A router in pavedroad's options does not escape, because pavedroad reads the idempotency key
+	// before it passes a request to that router.
 	if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) {
 		n.Kids = slices.DeleteFunc(n.Kids, hasRouterOperand)
 	}

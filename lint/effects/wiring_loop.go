@@ -32,7 +32,7 @@ func (w *wirer) rangeStmt(s *ast.RangeStmt) wiring.Node {
 func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Node {
 	element := w.place(body) // the variable of the Each
 	var statements []wiring.Node
-	if index != nil {
+	if index != nil { // within the body, list[index] is the element, and the index itself is unknown
 		indexed := types.ExprString(&ast.IndexExpr{X: list, Index: index})
 		w.elements[indexed] = element
 		defer delete(w.elements, indexed)

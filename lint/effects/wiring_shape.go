@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// A shapeCache classifies the types of one package by their role in HTTP routing.
+// A shapeCache classifies the types of one package by their role in HTTP routing, which package
+// wiring calls a shape: router, handler, middleware and so on.
 type shapeCache struct {
 	*source
 	shapes  map[types.Type]wiring.Shape
@@ -72,7 +73,7 @@ func isHandlerSignature(sig *types.Signature) bool {
 	if isError(last) { // the function reports an error
 		return false
 	}
-	switch text(params.At(0).Type()) {
+	switch typeText(params.At(0).Type()) {
 	case "net/http.ResponseWriter":
 		return true
 	case "*net/http.Request": // the function has no writer for an answer

@@ -6,7 +6,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// sort classifies a type by its role in database transactions.
+// sort classifies a type by its role in database transactions, which package wiring calls a sort.
+// For example, *sql.Tx is a Tx, *sql.DB is a Pool, and a string is Data.
 func (w *wiringInput) sort(t types.Type) wiring.Sort {
 	if t == nil {
 		return wiring.Any

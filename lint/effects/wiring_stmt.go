@@ -130,7 +130,8 @@ func (w *wirer) returnStmt(s *ast.ReturnStmt) wiring.Node {
 	return n
 }
 
-// returnsFailure reports whether the last result of a return statement is taken to be a non-nil error.
+// returnsFailure reports whether the last result of a return statement is taken to be a non-nil error:
+// a new error, a sentinel, or an error that is returned under a test such as `if err != nil`.
 func (w *wirer) returnsFailure(results []wiring.Node) bool {
 	last := w.results.Len() - 1
 	if last < 0 || !isError(w.results.At(last).Type()) {

@@ -7,17 +7,18 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A loopEnd is a reason why a loop ends. The reasons are ordered from "surely endless" to "surely finite".
-// A loop with several exits is as finite as its most finite exit, so exits combine by max.
+// A loopEnd is a reason why a loop ends. The reasons are ordered by how strongly they suggest that the
+// loop is an ordinary, finite loop instead of a worker that runs until shutdown. One ordinary exit makes
+// the whole loop ordinary, so the exits of a loop combine by max.
 type loopEnd int
 
 const (
-	endsNever       loopEnd = iota
-	endsOnError             // any error, which may be the end of the input
-	endsOnShutdown          // a context or a signal
-	endsAmbiguously         // a closed channel or a flag, which may mean shutdown or the end of the input
-	endsWithInput           // io.EOF, or a result such as "more"
-	endsNormally            // any other reason
+	endsNever       loopEnd = iota // the loop has no exit
+	endsOnError                    // any error, which may be the end of the input
+	endsOnShutdown                 // a cancelled context, an OS signal or a stop channel
+	endsAmbiguously                // a closed channel or a flag, which may mean shutdown or the end of the input
+	endsWithInput                  // io.EOF, or a result such as "more"
+	endsNormally                   // any other reason
 )
 
 // A workerRecorder marks the sites in a worker loop, which may run until shutdown:
@@ -50,7 +51,8 @@ func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
 		endsNote = note.WithInput
 	}
 	for _, site := range sites {
-		// An inner loop that may end is a batch, and belongs to the worker around it.
+		// Inner loops are marked first. A site keeps the notes of an endless inner loop. An inner
+		// loop that may end only handles one batch, so this loop replaces its notes.
 		isInEndlessLoop := site.Notes[note.Worker] != "" && site.Notes[note.Ends] == ""
 		if site.InLoop && !isInEndlessLoop {
 			site.setNote(note.Worker, r.place(loop))
@@ -59,7 +61,7 @@ func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
 	}
 }
 
-// endOf returns the most finite reason for which a loop ends, by its header or by an exit in its body.
+// endOf returns the greatest loopEnd among the header of a loop and the exits in its body.
 func (r workerRecorder) endOf(loop ast.Stmt) loopEnd {
 	inBody := exitContext{reason: endsNormally, breakLeavesLoop: true}
 	switch loop := loop.(type) {
@@ -91,7 +93,7 @@ func (c exitContext) withReason(reason loopEnd) exitContext {
 	return c
 }
 
-// exits returns the most finite reason for which the code below root leaves the loop.
+// exits returns the greatest loopEnd among the statements below root that leave the loop.
 func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 	end := endsNever
 	ast.Inspect(root, func(n ast.Node) bool {
@@ -107,7 +109,7 @@ func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 		case *ast.IfStmt:
 			end = max(end, r.exitsOfIf(n, root, c))
 		case *ast.CommClause:
-			reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the less finite one counts
+			reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the lesser reason counts
 			end = max(end, r.exits(n, c.withReason(reason)))
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
 			end = max(end, r.exits(n, exitContext{reason: c.reason}))

@@ -6,7 +6,11 @@ import (
 	"go/types"
 )
 
-// This file finds the reason for leaving a loop that a condition or a channel suggests.
+// This file guesses why a loop ends from the condition or the channel that leads to an exit:
+//
+//	if ctx.Err() != nil { return }      // endsOnShutdown
+//	if errors.Is(err, io.EOF) { break } // endsWithInput
+//	if err != nil { return err }        // endsOnError
 
 // reasonOfCondition returns the meaning of an exit under a condition in a block.
 // If the condition suggests no reason, the outer reason stays.
@@ -76,13 +80,13 @@ func (r workerRecorder) channelOfFlag(flag *ast.Ident, block ast.Node) ast.Expr 
 	return nil
 }
 
-// reasonOfClose returns the meaning of a closed channel.
+// reasonOfClose returns the reason for a loop that ends because a channel is closed.
 func (r workerRecorder) reasonOfClose(channel ast.Expr) loopEnd {
-	if r.isSignal(channel) || r.carriesDeliveries(channel) {
+	if r.isTimerOrDone(channel) || r.carriesDeliveries(channel) {
 		return endsOnShutdown
 	}
 	if r.isVariableOfKind(channel, Unknown) {
-		return endsWithInput // the channel may carry the results of this call
+		return endsWithInput // a local channel of unknown origin, which may stream the results of one library call
 	}
 	return endsAmbiguously
 }
@@ -98,7 +102,7 @@ func (r workerRecorder) carriesDeliveries(channel ast.Expr) bool {
 }
 
 // reasonOfCase returns the meaning of an exit in a case of a select. Only a case that
-// discards its value, `case <-channel:`, can be a signal.
+// discards its value, `case <-channel:`, can wait for shutdown.
 func (r workerRecorder) reasonOfCase(clause *ast.CommClause) loopEnd {
 	s, ok := clause.Comm.(*ast.ExprStmt)
 	if !ok {
@@ -114,7 +118,7 @@ func (r workerRecorder) reasonOfCase(clause *ast.CommClause) loopEnd {
 		return endsNormally
 	case isTypeNamed(elemType, "os", "Signal"):
 		return endsOnShutdown
-	case r.isVariableOfKind(receive.X, Local): // the channel may say that the work of this call is done
+	case r.isVariableOfKind(receive.X, Local): // a channel that the function made may announce the end of its own work
 		return endsAmbiguously
 	}
 	return endsOnShutdown

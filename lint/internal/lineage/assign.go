@@ -24,7 +24,8 @@ func (b *builder) assignAll(targets, sources []ast.Expr, op token.Token) {
 	}
 }
 
-// forgetOldValue removes the facts that an assignment to a target invalidates.
+// forgetOldValue removes the facts that an assignment to a target invalidates: the points-to facts of a
+// variable, or the idempotency key in an embedded struct.
 func (b *builder) forgetOldValue(target ast.Expr) {
 	switch e := target.(type) {
 	case *ast.Ident:
@@ -77,7 +78,7 @@ func (b *builder) addStore(global types.Object, value int) {
 	b.add(Node{Op: Store, Key: globalKey(global), In: []int{value}})
 }
 
-// update assigns a Part to a struct, a map or a list. The owner may be nil.
+// update gives a struct, a map or a list a new Update node that sets one Part, as in owner.f = v. The owner may be nil.
 func (b *builder) update(owner ast.Expr, part int) {
 	switch ast.Unparen(owner).(type) {
 	case *ast.CallExpr, *ast.TypeAssertExpr:

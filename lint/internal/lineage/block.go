@@ -12,7 +12,10 @@ const (
 )
 
 // within adds a Block or a Loop around the nodes that walk adds, and returns the Block or Loop.
-// If the walked code may jump, the code after the walked code may be skipped too, and starts a new Block.
+// If the walked code may jump, the code after it may be skipped too, and starts a new Block:
+//
+//	if done { return nil } // one Block
+//	save()                 // another Block, to the end of the enclosing block
 func (b *builder) within(op Op, walk func()) int {
 	outerFarthest, blocksBefore := b.farthestJump, len(b.openBlocks)
 	b.farthestJump = noJump

@@ -6,6 +6,7 @@ import (
 )
 
 // This file adds the Box nodes, which keep the concrete type of a value in an interface or of a type argument.
+// After `var v any = order`, v is a Box with the input order, whose Key names the type of order.
 
 // convert returns the node of a value after its assignment to a type.
 // The value is boxed if the type is an interface other than error or a context.

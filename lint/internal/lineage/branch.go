@@ -33,7 +33,7 @@ func (b *builder) ifStmt(s *ast.IfStmt) {
 	}
 	b.vars = b.join(op, afterThen, b.vars)
 	b.endChoice(choice)
-	if b.graph[condition].Text == Failure { // the return of an error does not extend the enclosing choices
+	if b.graph[condition].Text == Failure { // `if err != nil { return err }` does not count as a return for the enclosing choices
 		b.fn.returns = choice.returnsBefore
 	}
 }
@@ -88,7 +88,7 @@ func (s *Source) lenArgument(e ast.Expr) ast.Expr {
 	return nil
 }
 
-// mentions reports whether some code contains the last name of an expression.
+// mentions reports whether some code contains an identifier with the last name of an expression, such as Key for req.Key.
 func mentions(code ast.Node, e ast.Expr) bool {
 	if star, ok := e.(*ast.StarExpr); ok {
 		e = star.X

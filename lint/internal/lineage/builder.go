@@ -30,10 +30,10 @@ type variables map[types.Object]int
 // A controlFlow holds the builder's state about the statements that enclose the current point.
 type controlFlow struct {
 	depth          int         // the number of enclosing loops and function literals
-	jumps          []variables // at each break and continue of the innermost loop or switch
+	jumps          []variables // the variables at each break and continue of the innermost loop or switch
 	jumpingChoices []int       // the Choice nodes of the innermost loop that have an arm with a jump
 	openBlocks     []int       // the Block and Loop nodes that have not ended
-	farthestJump   jumpKind    // in the innermost block so far
+	farthestJump   jumpKind    // the farthest jump in the innermost block so far
 
 	guard      int                         // the innermost Guard node that holds
 	equalities map[*ast.BinaryExpr][]guard // for each comparison, the guards that hold if the operands are equal
@@ -63,7 +63,7 @@ func (s *Source) newBuilder(key string) *builder {
 		references:  newReferences(),
 		controlFlow: controlFlow{equalities: map[*ast.BinaryExpr][]guard{}},
 		key:         key,
-		graph:       make(Graph, 1, 64),
+		graph:       make(Graph, 1, 64), // node 0 is zero
 		vars:        variables{},
 	}
 }
@@ -80,6 +80,7 @@ func (b *builder) addTyped(e ast.Expr, n Node) int {
 	return b.add(n)
 }
 
+// addMix adds a value that is computed from all the inputs.
 func (b *builder) addMix(form Form, inputs ...int) int {
 	return b.add(Node{Op: Mix, Index: int(form), In: inputs})
 }

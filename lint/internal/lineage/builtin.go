@@ -28,10 +28,11 @@ func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	default:
 		result = b.addMix(Blend, args...)
 	}
-	if name == "uintptr" && len(e.Args) == 1 && b.Info.TypeOf(e.Args[0]) == types.Typ[types.UnsafePointer] {
+	convertsPointer := name == "uintptr" && len(e.Args) == 1 && b.Info.TypeOf(e.Args[0]) == types.Typ[types.UnsafePointer]
+	if convertsPointer {
 		return b.addUnknown(memoryAddress)
 	}
-	if name == "copy" {
+	if name == "copy" { // copy(dst, src) assigns to dst
 		b.assign(b.referent(e.Args[0]), result)
 	}
 	return result

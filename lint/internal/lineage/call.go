@@ -44,7 +44,10 @@ func (b *builder) call(e *ast.CallExpr) int {
 		return result
 	}
 	b.markPrintedAddresses(c, n.In)
-	isSetter := c.mayBeSetter() && b.applySetter(c, n.In)
+	isSetter := false // the callee only sets a header or an idempotency key; see setter.go
+	if c.mayBeSetter() {
+		isSetter = b.applySetter(c, n.In)
+	}
 	n.In = b.packVariadic(e, n.In)
 	if isSetter {
 		n.Index = int(Pure)
@@ -136,6 +139,7 @@ func (b *builder) packVariadic(e *ast.CallExpr, inputs []int) []int {
 }
 
 // changeOperand gives operand i of a call a new node, if the callee may change the operand.
+// After load(&order), for example, order is an After node whose inputs are the old order and the call.
 func (b *builder) changeOperand(c *callSite, i, call int) {
 	operand := c.operands[i]
 	target := b.referent(operand)
@@ -162,7 +166,7 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 	}
 }
 
-// hasRole reports whether an expression names a field that has a role for events.
+// hasRole reports whether an expression names a field that has a role for events, such as the body of a message.
 func (s *Source) hasRole(e ast.Expr) bool {
 	field := s.object(e)
 	return s.Types != nil && field != nil && s.Types.FieldRole(field) != ""

@@ -1,12 +1,16 @@
 package lineage
 
 // This file adds the Choice nodes, which record the conditions that a node is control-dependent on.
+// A Choice covers a range of nodes. The range below includes save(), which runs only if the condition is false:
+//
+//	if cached { return nil }
+//	save()
 
 // A branchChoice is the open Choice node of an if, switch or select statement.
 type branchChoice struct {
 	node          int
-	returnsBefore int // the function's return statements before the Choice
-	jumpsBefore   int
+	returnsBefore int // the number of the function's return statements before the Choice
+	jumpsBefore   int // the number of break and continue statements before the Choice
 }
 
 func (b *builder) beginChoice(condition int) branchChoice {

@@ -20,7 +20,8 @@ func (n *Node) Label() string {
 	return ""
 }
 
-// labels returns the sorted labels of a graph's nodes, and the first byte of each role.
+// labels returns the sorted index by which package trace finds a graph without decoding it:
+// the label of each node, and the first byte of each role, which is the kind of the role.
 func (g Graph) labels() []string {
 	var labels []string
 	for i := range g {

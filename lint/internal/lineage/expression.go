@@ -73,6 +73,7 @@ func (b *builder) values(list []ast.Expr, n int) []int {
 	return nodes
 }
 
+// constantValue adds a constant with the given text. The empty string is the zero value.
 func (b *builder) constantValue(e ast.Expr, text string) int {
 	if text == "" {
 		return zero
@@ -167,8 +168,8 @@ func (b *builder) selector(e *ast.SelectorExpr) int {
 	return b.addTyped(e, n)
 }
 
-// isRequestTarget recognises a field or method such as r.Method, r.URL.Path or c.FullPath().
-// Many different requests share that value.
+// isRequestTarget recognises the method or address of an HTTP request, such as r.Method, r.URL.Path or c.FullPath().
+// Many different requests share that value, so it is modelled as a Global. The query string does not count.
 func (s *Source) isRequestTarget(e *ast.SelectorExpr) bool {
 	if url, ok := e.X.(*ast.SelectorExpr); ok && url.Sel.Name == "URL" && isNamed(s.Info.TypeOf(url.X), "net/http", "Request") {
 		return e.Sel.Name != "Query" && e.Sel.Name != "RawQuery"

@@ -13,11 +13,11 @@ type function struct {
 	operands []*types.Var // the receiver, which may be nil, and then the parameters
 
 	// The states at the return statements.
-	results [][]int     // by result: the returned nodes
-	exits   [][]int     // by operand: the operand's nodes
-	ends    []variables // all variables
+	results [][]int     // for each result, the nodes that are returned
+	exits   [][]int     // for each operand, its final nodes
+	ends    []variables // for each return, all variables
 
-	returns          int   // the return statements so far, without those in branches that handle an error
+	returns          int   // the number of return statements so far, without those in branches that handle an error
 	returningChoices []int // the Choice nodes that have an arm with a return statement
 
 	handlesError bool // the current branch handles an error
@@ -69,7 +69,7 @@ func (b *builder) defineOperands(key string, f *function) {
 			continue
 		}
 		holds := b.holdsOf(v.Type())
-		if isLiteral && types.Identical(v.Type(), types.Typ[types.Int]) { // retry(func(attempt int) error { … })
+		if isLiteral && types.Identical(v.Type(), types.Typ[types.Int]) { // taken to be a counter, as in retry(func(attempt int) error { … })
 			b.vars[v] = b.addUnknown("the counter " + v.Name())
 		} else {
 			b.vars[v] = b.add(Node{Op: Param, Text: key, Index: i, Holds: holds})
@@ -91,7 +91,8 @@ func (b *builder) addExits(key string, f *function) (exits []int) {
 	return exits
 }
 
-// endPath leaves the function. The variables are recorded, unless the path is exceptional.
+// endPath ends the current path at a return statement or at the end of the function, and records the final
+// values of the variables. A path that handles an error or an empty value is not recorded.
 func (b *builder) endPath() {
 	if b.vars != nil && !b.fn.exceptional {
 		for i, v := range b.fn.operands {

@@ -12,8 +12,8 @@ import (
 // memoryAddress describes a value that differs between processes.
 const memoryAddress = "a memory address"
 
-// intrinsic adds the result of a call that is modelled without a Call node, and reports whether the call is such a call.
-// n is the Call node, which has not been added.
+// intrinsic models a few well-known calls, such as cmp.Or(a, b), directly and without a Call node.
+// It returns false for any other call. n is the Call node, which has not been added.
 func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
 	name := lastName(c.fun)
 	field, isGetter := strings.CutPrefix(name, "Get")
@@ -75,7 +75,8 @@ func hasPointerVerb(format string) bool {
 	return false
 }
 
-// classify returns the Class of a call of a library's function.
+// classify guesses how the result of a library's function depends on its operands.
+// A function that takes a context is assumed to do I/O, so its result is Opaque.
 func (b *builder) classify(c *callSite) Class {
 	path, pkg, name := c.fn.Pkg().Path(), c.fn.Pkg().Name(), c.fn.Name()
 	root, _, _ := strings.Cut(path, "/")

@@ -4,6 +4,17 @@
 // The graph resembles static single assignment form. A variable has no node of its own,
 // and a join of branches adds an [Either] node. Further nodes record the control flow.
 //
+// # Terms
+//
+//   - The operands of a function or a call are the receiver, as operand 0, and then the parameters or arguments.
+//   - A [Mix] is a value that is computed from all its inputs, such as a + b or a composite literal.
+//   - A [Part] is a named member of a value: a field, a map entry or a header. The statement x.f = v
+//     gives x the new node Update(x, Part "f" (v)).
+//   - A key carrier ([Carrier]) is a type that can bring an idempotency key to a library, such as
+//     http.Header or stripe.Params.
+//   - Own code has a summary. A library has none, so its calls are modelled by name and by the catalogue.
+//   - A role is the meaning of a call or a field for events, such as "encodes JSON" (package gotype).
+//
 // Package effects stores the graph in a function's summary, and package trace follows
 // the graph across calls. The comment of package effects has an example.
 package lineage
@@ -26,7 +37,7 @@ type Node struct {
 	// callee of a Call. Key is empty for the call of a function value.
 	Key string
 	// Holds classifies the value's type: [Scalar], [Context], [Carrier], or the name of the type's
-	// field for an idempotency key. In a Part for a struct's field, Holds is the field's name on the wire.
+	// field for an idempotency key. In a Part for a struct's field, Holds is the field's name in JSON.
 	Holds string
 
 	Role  string // of a Call, a Field or a Part: the role that [Types] gives
@@ -40,7 +51,6 @@ type Node struct {
 type Place struct{ Line, Column int }
 
 // An Op says how a node's value follows from its inputs.
-// The operands of a function are its receiver, as operand 0, and then its parameters.
 type Op int
 
 // The operations. The comment of a node without a value starts with "no value".
@@ -52,7 +62,7 @@ const (
 	Param               // operand Index of the function with the key Text
 	Mix                 // a combination of all inputs, in the Form Index
 	Either              // one of the inputs
-	Default             // one of the inputs, chosen by a test for an empty value, or by a loop or a return
+	Default             // like Either, after `if x == "" { x = … }`, a loop or several returns: an empty input may have been replaced
 	Field               // the field or map entry Text of In[0]
 	Element             // an element of In[0], obtained in the Form Index; Text is the element's index or variable
 	Part                // the value In[0] as a field, map entry or header; the name is Text, or else the value In[1]
@@ -77,7 +87,7 @@ type Form int
 
 // The forms of a Mix, and then those of an Element.
 const (
-	Blend    Form = iota // any other way; for an Element, list[i]
+	Blend    Form = iota // none of the forms below, such as a * b; for an Element, list[i]
 	Record               // a struct or a map, whose inputs are Part nodes
 	Embedded             // the Part In[0], which embeds the struct In[1]; also the Index of a Field that selects an embedded struct
 	List                 // a list of the inputs

@@ -11,9 +11,9 @@ import (
 
 func (b *builder) forStmt(s *ast.ForStmt) {
 	b.statement(s.Init)
-	counts := b.Counts(s)
-	var bounds []int
-	var comparison string
+	counts := b.Counts(s) // the loop repeats an operation, instead of visiting items
+	var bounds []int      // of a counter: the limit, and then the start
+	var comparison string // "<" or "<="
 	if limit := upperLimit(s); counts && limit != nil {
 		bounds = []int{b.value(limit.Y), b.value(limit.X)}
 		comparison = limit.Op.String()
@@ -22,7 +22,7 @@ func (b *builder) forStmt(s *ast.ForStmt) {
 	loop := b.within(Loop, func() {
 		if counts {
 			b.statement(s.Post)
-		} else if step, ok := s.Post.(*ast.IncDecStmt); ok { // the index stands for its item
+		} else if step, ok := s.Post.(*ast.IncDecStmt); ok { // like the item, the index differs for each item
 			b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
 		}
 		b.loopBody(s.Body, func() {
@@ -73,7 +73,8 @@ func (b *builder) rangeStmt(s *ast.RangeStmt) {
 	b.endLoopChoice(choice)
 }
 
-// rangeVariables adds the nodes for the two variables of a range loop. The index of a list stands for its item.
+// rangeVariables adds the nodes for the two variables of a range loop. The index of a list gets the node
+// of its item, because both identify the item.
 func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value int) {
 	element := func(form Form, text string) int {
 		return b.add(Node{Op: Element, Index: int(form), Text: text, In: []int{collection}})
@@ -116,8 +117,9 @@ func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	}
 }
 
-// addLoopCarried adds a Default node for each outer variable that a loop's body assigns, and returns the
-// variables by node. The node's first input is the value before the loop. The caller adds the value after the body.
+// addLoopCarried adds a Default node, like a phi node, for each assignment in a loop's body to an outer variable,
+// and returns the variables by node. The node's first input is the value before the loop. The caller adds the
+// value after the body.
 func (b *builder) addLoopCarried(body *ast.BlockStmt) map[int]types.Object {
 	carried := map[int]types.Object{}
 	for n := range ast.Preorder(body) {

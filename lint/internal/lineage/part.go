@@ -55,8 +55,9 @@ func (b *builder) namedPart(name string, value int) int {
 	return b.add(Node{Op: Part, Text: name, In: []int{value}})
 }
 
-// fieldPart adds the Part for a field of a struct. Holds is the field's name on the wire, or
-// "Order.ID" for the id of an Order. The Part for an embedded field is wrapped in a Mix of the form Embedded.
+// fieldPart adds the Part for a field of a struct. The Part's Holds is a second name of the field: the name in
+// its json tag, or "Order.ID" for the id of an Order. The Part for an embedded field is wrapped in a Mix of
+// the form Embedded, which lists the promoted fields.
 func (b *builder) fieldPart(owner types.Type, name string, value int, at token.Pos) int {
 	n := Node{Op: Part, Text: name}
 	field, tag := lookupField(owner, name)
@@ -68,7 +69,7 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 		part := b.add(n)
 		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promotedFields(field, 0), In: []int{part, value}})
 	}
-	n.Holds = wireName(tag)
+	n.Holds = jsonName(tag)
 	if t := named(owner); t != nil && strings.EqualFold(name, "id") {
 		n.Holds = t.Obj().Name() + "." + name
 	}

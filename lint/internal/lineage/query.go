@@ -18,6 +18,7 @@ func (n *Node) Is(form Form) bool {
 func (n *Node) Promotes(name string) bool { return strings.Contains(n.Text, promotedEntry(name)) }
 
 // promotedEntry returns the entry for a promoted field in the Text of a Mix of the form Embedded.
+// The spaces delimit the name, so that a search for ID does not find OrderID.
 func promotedEntry(name string) string { return " " + name + " " }
 
 // valueSeparator separates the constants in the Text of a Guard.
@@ -103,7 +104,8 @@ func (g Graph) enclosing(node int, op Op) (found []int) {
 	return found
 }
 
-// Between reports whether every path from the node from to the later node to passes through a call.
+// Between reports whether every path from node from to the later node to passes through the node call.
+// The answer is false if the call is in a branch or a loop that starts after from and does not contain to.
 // from is 0 for the start of a function, and to is 0 for the end of the function.
 func (g Graph) Between(from, call, to int) bool {
 	for i := call - 1; i > from; i-- {

@@ -75,7 +75,8 @@ func (b *builder) referent(e ast.Expr) ast.Expr {
 	return nil
 }
 
-// returnsKeyCarrier recognises p.GetParams() and r.Header(), which return the part of their receiver that takes a key.
+// returnsKeyCarrier recognises p.GetParams() and r.Header(). Both return a reference into their receiver,
+// so an idempotency key that is set on the result changes the receiver.
 func (s *Source) returnsKeyCarrier(e *ast.CallExpr) bool {
 	f, ok := s.object(e.Fun).(*types.Func)
 	if !ok || f.Pkg() == nil || len(e.Args) > 0 {

@@ -119,7 +119,10 @@ func (s *Source) chainedReceiver(call *ast.CallExpr) ast.Expr {
 }
 
 // updateWithAliases assigns a setter's part to the receiver. A receiver that comes from a call or a literal may
-// be an alias of any key carrier in that expression, so each of those carriers gets an unknown part.
+// be an alias of any variable in that expression that can hold a key. Each such variable gets an unknown part:
+//
+//	p := pick(first, second)
+//	p.SetIdempotencyKey(key) // may change first or second
 func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
 	origin := receiver
 	if target := b.referent(receiver); target != nil {
@@ -138,7 +141,8 @@ func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
 	}
 }
 
-// isKeyCarrier reports whether a type, or the element of a slice type, is a [Carrier].
+// isKeyCarrier reports whether a type, or the element of a slice type, can bring an idempotency key
+// to a library, as http.Header does.
 func (s *Source) isKeyCarrier(t types.Type) bool {
 	if slice, ok := underlying(t).(*types.Slice); ok {
 		t = slice.Elem()

@@ -26,9 +26,9 @@ type Source struct {
 
 // Types gives the meaning of a package's types for events. The graph only stores the answers.
 type Types interface {
-	Shape(types.Type) int
-	CallRole(*ast.CallExpr, *types.Func) string
-	FieldRole(types.Object) string
+	Shape(types.Type) int                       // the index of the type's description in the package's table
+	CallRole(*ast.CallExpr, *types.Func) string // such as encoding or publishing; "" for none
+	FieldRole(types.Object) string              // such as the body of a message; "" for none
 }
 
 // object returns the object that an identifier or a selector names, or nil.
@@ -93,7 +93,8 @@ func (s *Source) uninstantiated(e ast.Expr) ast.Expr {
 	return ast.Unparen(e)
 }
 
-// holdsOf returns Node.Holds for a type.
+// holdsOf returns Node.Holds for a type: Scalar for a basic type, Context for a context, Carrier for headers or a map
+// of strings, and the result of holdsOfStruct for a struct. For any other type, it returns "".
 func (s *Source) holdsOf(t types.Type) string {
 	holds, cached := s.holds[t]
 	if cached || t == nil {
@@ -123,7 +124,7 @@ func (s *Source) holdsOf(t types.Type) string {
 func (s *Source) holdsOfStruct(t *types.Struct) (holds string) {
 	for i := range t.NumFields() {
 		field := t.Field(i)
-		isKey := catalog.IsKeyName(field.Name()) || catalog.IsKeyName(wireName(t.Tag(i)))
+		isKey := catalog.IsKeyName(field.Name()) || catalog.IsKeyName(jsonName(t.Tag(i)))
 		switch {
 		case isKey && s.inLibrary(field):
 			holds = Carrier
@@ -138,8 +139,8 @@ func (s *Source) holdsOfStruct(t *types.Struct) (holds string) {
 	return holds
 }
 
-// wireName returns the name in a field's json tag.
-func wireName(tag string) string {
+// jsonName returns the name in a field's json tag.
+func jsonName(tag string) string {
 	name, _, _ := strings.Cut(reflect.StructTag(tag).Get("json"), ",")
 	return name
 }

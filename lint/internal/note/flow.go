@@ -14,13 +14,17 @@ const (
 	Abort = "abort"
 )
 
-// Notes about stored functions and channels; see package valueflow.
+// Notes about channels. A slot names a location that holds a channel; see package valueflow.
 const (
-	Sends      = "sends"      // the slots of the channel that the site sends on, one per line
-	Receives   = "receives"   // the slots of the channel whose value the site binds, one per line
-	Library    = "library"    // the uncatalogued library function that the site calls
-	MayStore   = "may-store"  // the same, if its name says that it writes to a database
-	MayPay     = "may-pay"    // the same, if it may send HTTP and its name is about money
-	Unread     = "unread"     // the function that the site calls, of a dependency that is too large
-	Unfollowed = "unfollowed" // the name of a callee that may publish and was not resolved
+	Sends    = "sends"    // the slots of the channel that the site sends on, one per line
+	Receives = "receives" // the slots of the channel whose value the site receives and uses, one per line
+)
+
+// Notes about calls whose effects are unknown. The value of each note names the callee.
+const (
+	Library    = "library"    // an uncatalogued library function whose name says that it publishes
+	MayStore   = "may-store"  // an uncatalogued library function whose name says that it writes to a database
+	MayPay     = "may-pay"    // an uncatalogued library function that may send HTTP, and whose name is about money
+	Unread     = "unread"     // a function of a dependency that is too large to analyse
+	Unfollowed = "unfollowed" // a callee that may publish and was not resolved
 )

@@ -8,9 +8,10 @@ import (
 // Guards holds the conditions under which a site runs, one per line.
 const Guards = "guards"
 
-// A Guard says that an expression of a function has, or has not, a constant value.
+// A Guard is a path condition: an expression of a function equals a constant, or differs from it.
+// Within `if mode != "sync"`, Subject stands for mode, Value is `"sync"` and Equal is false.
 type Guard struct {
-	Subject int // numbers the expression
+	Subject int // the same number for all guards of a function that test the same value
 	Value   string
 	Equal   bool
 	Fixed   bool // no other code can change the expression

@@ -11,13 +11,13 @@ const (
 	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
 	Context    = "context"    // flag: the call also takes its key from a context.Context
 	Payment    = "payment"    // the call moves money: "true", or Maybe
-	PaysIf     = "pays-if"    // of a Maybe: the fields and values that make the call move money, as F:V,F:V
+	PaysIf     = "pays-if"    // if Payment is Maybe: the settings that make the call move money, as Field:value,Field:value
 	Minor      = "minor"      // flag: a second call is usually refused, or only leaves an unused object behind
 	NoKey      = "no-key"     // flag: the SDK has no place for a key in this call
 	Instead    = "instead"    // the method that does the same with a key
 	Idempotent = "idempotent" // flag: a second call changes nothing more
 	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
-	RetryLoop  = "retry-loop" // a loop runs the site again after a failure: LINE:COLUMN of one that ends on success, or "true"
+	RetryLoop  = "retry-loop" // a loop retries the site: the loop's LINE:COLUMN if it surely ends on success, or else "true"
 
 	PaymentValue = "payment-value" // the payment function that the site uses as a value
 )

@@ -2,7 +2,8 @@ package note
 
 import "strings"
 
-// LibraryModule is the module of pavedroad, and LibraryPackage its root package.
+// LibraryModule is the module of pavedroad, evctl's library of idempotency middleware, outbox and inbox.
+// LibraryPackage is its root package.
 const (
 	LibraryModule  = "github.com/evctl/evctl"
 	LibraryPackage = LibraryModule + "/pavedroad"
@@ -15,22 +16,23 @@ const EnvelopePackage = LibraryModule + "/envelope"
 // bodies lint does not analyse.
 const (
 	Role    = "paved"   // one of the roles below
-	Part    = "part"    // what a constructor makes and Run runs: idempotency, relay, pruner or inbox
-	Option  = "option"  // of a constructor and a field: the option that the RFC rules read
-	Default = "default" // of a constructor: the zero value of that option, as a duration
-	Rows    = "rows"    // the table that the part keeps
+	Part    = "part"    // the component that a constructor makes or a Run method runs: idempotency, relay, pruner or inbox
+	Option  = "option"  // of a constructor and a field: the name of the option that rules check, such as TTL
+	Default = "default" // of a constructor: the duration that applies if that option is unset, such as 72h
+	Rows    = "rows"    // the table that the call writes, such as outbox
 
-	Deprecated = "deprecated" // flag: the method is Wrap
+	Deprecated = "deprecated" // flag: the method is deprecated, as Middleware.Wrap is
 )
 
-// Notes of a Step or Call. Each names an outer variable that is read after the step.
+// Notes of a call that runs a function literal as an idempotency step, which a resumed request skips.
+// Each names an outer variable that is read after the step.
 const (
 	WritesOuter = "writes-outer" // the step's function writes the variable
 	FreshOuter  = "fresh-outer"  // the variable holds a random id from before the step
 	LendsOuter  = "lends-outer"  // the step's function passes on the variable's address
 )
 
-// The roles.
+// The values of the note Role. Each comment says what the function or the field does.
 const (
 	RoleNew       = "new"       // makes a value with a loop to run; argument value holds the options, argument func runs in a transaction
 	RoleField     = "field"     // is an option

@@ -3,7 +3,8 @@
 //
 // A slot is a location that holds a function or a channel: a field, a package variable, a
 // parameter or a result. A container and its elements share one slot. A flow stores a
-// function in a slot, or copies the contents of one slot to another.
+// function in a slot, or copies the contents of one slot to another. For example,
+// `s.onSave = notify` stores the function notify in the slot "a/b.Store.onSave".
 //
 // The package also classifies a function that the catalogue does not know, by the function's name.
 package valueflow
@@ -17,7 +18,7 @@ import (
 // slice or sent on a channel: after-commit hooks and the jobs of a worker pool.
 const Tasks = "tasks"
 
-// Markers in the text of a local value.
+// Markers in the Text of an abstract value of the kind Local (package effects).
 const (
 	Lookup    = "lookup"     // an element of a map; the value's parts are the map and the key
 	Channel   = "chan "      // the prefix of a new channel, followed by the channel's position
@@ -48,7 +49,7 @@ func IsParam(slot string) bool {
 }
 
 // Texts returns the slot for the SQL statements and scripts that a field, a variable or
-// a result holds. A flow into that slot has the text as its only argument.
+// a result holds. A flow into that slot holds the statement in its Into.Args.
 func Texts(slot string) string { return textsPrefix + slot }
 
 // IsScript reports whether a text is a Lua script that calls Redis or Valkey.

@@ -2,7 +2,8 @@ package wiring
 
 import "github.com/evctl/evctl/lint/internal/varint"
 
-// Required, Shape and Sort are encoded as one number, with this layout of bits.
+// Required, Shape and Sort are encoded as one number, in which bit 0 is Required,
+// bits 1 to 3 are the Shape, and the higher bits are the Sort.
 const (
 	requiredBit = 1
 	shapeShift  = 1
@@ -50,7 +51,7 @@ func Decode(data []byte) *Node {
 }
 
 func (n *Node) read(r *varint.Reader) {
-	n.Op = Op(r.Number(int(Stop)))
+	n.Op = Op(r.Number(int(Stop))) // Stop is the last Op
 	flags := r.Number(varint.Max)
 	n.Required = flags&requiredBit != 0
 	n.Shape = Shape(flags >> shapeShift & shapeMask)

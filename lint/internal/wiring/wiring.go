@@ -2,7 +2,8 @@
 // the function does with its values, such as routers and transactions, and can be stored without
 // Go's types. Package effects builds the tree, and packages cover and transaction interpret the tree.
 //
-// A node is exact, or else is [Opaque]. The comment of package effects has an example.
+// A construct that the tree cannot express becomes an [Opaque] node. Its operands escape: an interpreter
+// must assume that unknown code uses them. The comment of package effects has an example of a tree.
 package wiring
 
 import (
@@ -47,7 +48,7 @@ const (
 	Literal            // the function with the key Name, the parameters Names and the body Kids
 	Call               // Kids[0](Kids[1:]); Names holds the index of an argument that may be an HTTP status
 	ReadKey            // a call that copies the request's idempotency key into the field Name of Kids[0]
-	Result             // in an Assign or a Return, a further result of the first value
+	Result             // in an Assign or a Return, a further result of the call before it, such as err in a, err := f()
 	Verb               // the HTTP method of the request
 	Error              // an error that is not nil; Kids[0] is the expression
 	Operator           // the operator Name, applied to Kids; Name is a token of Go, Length or NotNil
