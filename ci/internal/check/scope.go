@@ -27,7 +27,7 @@ type Scope struct {
 
 	// Code is an earlier analysis. Services use it unless the check makes its own.
 	Code Code
-	// Folders, if not nil, are hold the lint findings that are read from a check of everything. Their proofs go first.
+	// Folders hold the proved faults that are read from a check of everything. Their proofs go first, with a larger budget.
 	Folders []string
 	// FixedModules limits the analysis to lint, and to the modules that Code has read.
 	FixedModules bool

@@ -17,7 +17,9 @@ import (
 	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/match"
+	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // A baseBranch finds the base branch's findings under the policy of one check, at most once
@@ -102,22 +104,24 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 	}
 }
 
-// foldersOf returns the folders in which the base branch may have lint's findings among the open ones:
-// their own, and those from which the change removes a file or moves code.
+// foldersOf returns the folders in which the base branch may have the proved faults among the open findings:
+// their own, and those from which the change removes a file or moves code. Without such a fault there
+// are no folders, so the base branch gets the change's budget and order, and leaves the same proofs unfinished.
 func (b *baseBranch) foldersOf(open []evctl.Finding) []string {
 	c, folders := b.own.Input.Change, []string{}
 	for _, f := range open {
-		if finding.Family(f) == "lint" {
+		isProved := finding.Family(f) == "lint" && codefacts.NeedsProofs(f.Rule) && f.Rule != lintrules.Undecided.ID
+		if isProved {
 			folders = append(folders, path.Dir(f.Position.File))
 		}
+	}
+	if len(folders) == 0 {
+		return folders
 	}
 	for file := range c.Paths {
 		if change.IsGo(file) && !change.Exists(c.Head.Files, file) {
 			folders = append(folders, path.Dir(file))
 		}
-	}
-	if len(folders) == 0 {
-		return folders
 	}
 	return b.own.Renames.OfChange().WithOrigins(folders)
 }

@@ -113,7 +113,7 @@ func (a *analysis) options(module string) lint.Options {
 	o := lint.Options{
 		Root: a.config.Root, Dir: filepath.Join(a.config.Root, filepath.FromSlash(module)),
 		Packages: a.config.Lint.Packages, Sinks: a.config.Lint.Sinks, Overlay: a.overlay, Confidence: link.Medium, Changed: a.edited,
-		ProofSteps: a.config.Lint.ProofSteps, BuildsFor: a.buildsFor,
+		ProofSteps: a.proofSteps(), BuildsFor: a.buildsFor,
 	}
 	for _, c := range []link.Confidence{link.Low, link.Medium, link.High} {
 		if c.String() == a.config.Lint.MinConfidence {
@@ -121,6 +121,19 @@ func (a *analysis) options(module string) lint.Options {
 		}
 	}
 	return o
+}
+
+// repeatFactor enlarges the budget of former code that is searched for the change's findings. The proofs
+// run in another order there, and an old fault would count as new if its proof stayed unfinished.
+const repeatFactor = 4
+
+func (a *analysis) proofSteps() int {
+	steps := a.config.Lint.ProofSteps
+	repeatsProofs := a.focus != nil && len(a.focus.Folders) > 0
+	if !repeatsProofs {
+		return steps
+	}
+	return max(steps, repeatFactor*min(steps, codefacts.MaxProofSteps/repeatFactor))
 }
 
 func (a *analysis) add(module string, r lint.Result) {
