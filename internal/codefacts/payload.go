@@ -31,6 +31,8 @@ type Payload struct {
 	Settings []string   // what a producer's topic is called in its configuration, if it is no constant
 	Member   string
 	Inner    *Payload
+	// EnvelopeOnly is set if //evctl:event stands for Inner. The payload then only tells the envelope's field names.
+	EnvelopeOnly bool
 }
 
 // A Shape is how encoding/json treats a Go type.

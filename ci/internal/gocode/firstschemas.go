@@ -17,7 +17,7 @@ func (l linter) firstSchemas(ctx context.Context, a *analysis) ([]string, error)
 	}
 	own := slices.DeleteFunc(slices.Clone(a.facts.Payloads), func(p codefacts.Payload) bool {
 		nested, _ := l.configOf(p.Position.File)
-		return nested != ""
+		return nested != "" || p.EnvelopeOnly
 	})
 	project, err := a.projectOf(".")
 	if err != nil {

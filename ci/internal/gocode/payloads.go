@@ -122,6 +122,9 @@ func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []str
 func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Result, err error) {
 	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
 	for _, p := range a.facts.Payloads {
+		if p.EnvelopeOnly {
+			continue
+		}
 		var result payloads.Result
 		project, err := a.projectOf(p.Position.File)
 		if errors.Is(err, errNestedConfig) {

@@ -51,7 +51,7 @@ func publications(all []codefacts.Payload) (found []publication) {
 		if p.Shapes != nil && !isAvro {
 			found = append(found, publication{payload: p, format: evctl.JSON})
 		}
-		if hasTypedInner(p) {
+		if hasTypedInner(p) && !p.EnvelopeOnly {
 			found = append(found, publication{payload: p, format: evctl.JSON, isInner: true})
 		}
 		if p.AvroShapes != nil {

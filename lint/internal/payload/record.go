@@ -20,9 +20,16 @@ func (q query) record(p codefacts.Payload, node trace.Ref) {
 
 // add adds a located payload, unless a directive on its type makes the payload needless.
 func (c *collector) add(p codefacts.Payload) {
-	if !c.isCoveredByDirective(p) {
+	p.EnvelopeOnly = c.publishesDeclaredInner(p)
+	if p.EnvelopeOnly || !c.isCoveredByDirective(p) {
 		c.found = append(c.found, p)
 	}
+}
+
+// publishesDeclaredInner reports whether a message is a known envelope, and only its content has a directive.
+func (c *collector) publishesDeclaredInner(p codefacts.Payload) bool {
+	isKnownMessage := p.Message && !p.Consumer && p.Shapes != nil
+	return isKnownMessage && c.hasDirective(p.Inner) && !c.hasDirective(&p)
 }
 
 // locate completes the payload of a node with the calls of the context, and with the position of its report.
