@@ -19,7 +19,7 @@ func (in *interpreter) evalCall(f *frame, n *wiring.Node) *value {
 	case c.normalizesMissingKey():
 		return c.args[0].value
 	case in.probe != nil && c.setsKeyHeader():
-		in.probe.key = unknown()
+		in.probe.key = unknown() // the middleware supplies a key, so the key is no longer missing
 	case c.registers():
 		return in.register(c)
 	case c.makesKeyMiddleware():
@@ -44,7 +44,8 @@ func (in *interpreter) evalCall(f *frame, n *wiring.Node) *value {
 		result = in.callUnresolved(c)
 		in.noteStateChange(c.site)
 	}
-	// The callee was not executed, or is only one of several candidates.
+	// The callee was not executed, or is only one of several candidates. So its further results
+	// are unknown, and it may have changed a struct in which a probed middleware keeps the key.
 	in.lastResults = nil
 	if in.probe != nil && slices.ContainsFunc(slices.Concat(c.receiver, valuesOf(c.args)), (*value).holdsAllocation) {
 		in.probe.structEscaped = true

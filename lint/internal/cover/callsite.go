@@ -98,7 +98,8 @@ func (c *call) hasKnownCallee() bool {
 	return c.fn.isFunc() || c.fn.readsKey || len(c.fn.alternatives) > 0
 }
 
-// normalizesMissingKey recognises strings.TrimSpace(key) or strings.ToLower(key) for an empty key.
+// normalizesMissingKey recognises strings.TrimSpace(key) or strings.ToLower(key) for an empty key,
+// which stays empty.
 func (c *call) normalizesMissingKey() bool {
 	name := c.callee.Name
 	normalizes := strings.HasPrefix(name, "strings.Trim") || strings.HasPrefix(name, "strings.To")
@@ -122,6 +123,7 @@ func (c *call) registers() bool {
 }
 
 // makesKeyMiddleware reports whether a call constructs a library's middleware that reads the key.
+// Unlike r.Header.Get(name), such a call has no argument with a role in the catalogue.
 func (c *call) makesKeyMiddleware() bool { return c.is(catalog.ReadKey) && len(c.site.Roles) == 0 }
 
 // is reports whether the catalogue gives the callee an effect.

@@ -11,7 +11,7 @@ import (
 // key == "". A constant is a literal, or notNil, or empty if nothing is known.
 type constant string
 
-// literalPrefix starts a constant that is a literal. The literal's text follows.
+// literalPrefix starts a constant that is a literal: "=POST" is the string POST, and "=" is the empty string.
 const literalPrefix = "="
 
 const (

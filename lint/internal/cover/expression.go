@@ -17,7 +17,7 @@ func (in *interpreter) eval(f *frame, n *wiring.Node) *value {
 		return nil
 	case wiring.Text:
 		return &value{text: n.Name, known: in.ifFolding(literal(n.Name))}
-	case wiring.Verb:
+	case wiring.Verb: // r.Method
 		return &value{known: in.ifFolding(literal(in.method))}
 	case wiring.Error:
 		in.eval(f, &n.Kids[0])
@@ -49,7 +49,7 @@ func (in *interpreter) eval(f *frame, n *wiring.Node) *value {
 		return &value{code: n, captured: maps.Clone(f.vars), shape: n.Shape}
 	case wiring.Call:
 		return in.evalCall(f, n)
-	case wiring.Opaque:
+	case wiring.Opaque: // any construct that is not modelled
 		operands := in.evalAll(f, n.Kids)
 		in.escape(operands...)
 		return &value{shape: derivedShape(operands)}
@@ -132,7 +132,7 @@ func (in *interpreter) bindKey(f *frame, n *wiring.Node) *value {
 	in.keyRead = true
 	target := in.eval(f, &n.Kids[0])
 	in.storeField(target, n.Name, in.key())
-	if n.Required && in.key().known == missingKey {
+	if n.Required && in.key().known == missingKey { // the binding fails without the header
 		return &value{known: notNil}
 	}
 	return unknown()

@@ -1,3 +1,5 @@
+// This file follows a request from one handler to the next.
+
 package cover
 
 import (
@@ -33,6 +35,7 @@ func (in *interpreter) forward(handler *value) {
 }
 
 // serve gives the current request to a handler, which is nil if it is unknown.
+// The pairing mode only collects the handler, and a probe ends its path here.
 func (in *interpreter) serve(handler *value) {
 	if in.pairing {
 		in.forwardedTo = append(in.forwardedTo, handler)
@@ -79,8 +82,8 @@ func (in *interpreter) visitHandler(handler *value) {
 	}
 }
 
-// beginHandler sets enforcesKey for a handler, which run executes.
-// A lenient run takes the key for read if the handler may read the key and may reject a request.
+// beginHandler sets enforcesKey to a lazy probe of a handler. The argument run executes that handler.
+// A lenient run counts the key as read if the handler may read the key and may reject a request.
 func (in *interpreter) beginHandler(handler *value, run func()) {
 	if in.keyRead { // an earlier middleware has enforced the key
 		in.enforcesKey = func() bool { return true }

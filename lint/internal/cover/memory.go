@@ -157,11 +157,11 @@ func (in *interpreter) copyStruct(v *value) *value {
 // arguments, change a list, and send a handler requests that no middleware saw.
 func (in *interpreter) escape(values ...*value) {
 	for _, v := range values {
-		if v == nil || in.escaped[v] || v.text != "" {
+		if v == nil || in.escaped[v] || v.text != "" { // a constant cannot be changed or called
 			continue
 		}
 		in.escaped[v] = true
-		v.isList = false
+		v.isList = false // the elements are no longer certain
 		switch {
 		case v.isPlainFunc():
 			in.callFromExternalCode(v)

@@ -21,7 +21,8 @@ func (in *interpreter) protects(m middleware) bool {
 	return result
 }
 
-// wrapperProtects is protects for a middleware of the form func(next http.Handler) http.Handler.
+// wrapperProtects implements protects for a middleware of the form func(next http.Handler) http.Handler.
+// It wraps an unknown handler, and checks that no request reaches that handler with its key unread.
 func (in *interpreter) wrapperProtects(wrapper *value) bool {
 	t := in.traverse(false, func() {
 		next := argument{unknown(), wiring.Handler}
@@ -31,7 +32,7 @@ func (in *interpreter) wrapperProtects(wrapper *value) bool {
 	return !t.arrivedUnread
 }
 
-// chainedHandlerProtects is protects for a middleware of the form func(c *gin.Context).
+// chainedHandlerProtects implements protects for a middleware of the form func(c *gin.Context).
 // The router forwards the request when such a middleware returns.
 func (in *interpreter) chainedHandlerProtects(handler *value) bool {
 	run := func() {
@@ -73,7 +74,7 @@ func (in *interpreter) rejectsMissingKey(run func()) bool {
 	return !withoutKey.mayForward
 }
 
-// runProbe probes a middleware, which run executes, with a request that has the given key.
+// runProbe probes a middleware with a request that has the given key. The argument run executes the middleware.
 func (in *interpreter) runProbe(key *value, run func()) *probe {
 	p := &probe{key: key}
 	outerActive := in.active

@@ -27,7 +27,11 @@ func Pair(p *link.Program) {
 	reportUnrouted(p, pairs, complete)
 }
 
-// publishesForHandler reports whether a function takes a request and may publish on behalf of a handler.
+// publishesForHandler reports whether a function takes a request and may publish on behalf of a handler:
+//
+//	func(c *gin.Context) { c.Next(); producer.Publish(event) }
+//
+// A function that passes the request to no handler counts only for a publish that is not yet judged (Told).
 func publishesForHandler(f *link.Func) bool {
 	if f == nil || !f.Request.Takes {
 		return false

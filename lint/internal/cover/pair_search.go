@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A pairSearch follows requests through every middleware that a route may have, and collects the pairs.
+// A pairSearch follows requests through every middleware that a route may have. It pairs each
+// publisher, which is a middleware that publishes an event, with each handler behind that publisher.
 type pairSearch struct {
 	*interpreter
 	onPath     map[*value]bool      // the handlers that the current request has passed
@@ -30,7 +31,8 @@ func findPairs(p *link.Program, funcs []*link.Func) (pairs []pair, complete bool
 	return s.pairs, !in.exhausted()
 }
 
-// A chainEnd is a handler that is more than a middleware: a router, a function, or an unknown handler.
+// A chainEnd is a handler that may answer the request instead of forwarding it:
+// a router, a function, or an unknown handler.
 type chainEnd struct {
 	handler    *value
 	fn         *link.Func   // nil unless the handler is a function

@@ -15,7 +15,7 @@ type requestState struct {
 	adapters     []*value // the values whose ServeHTTP method is executing
 	forwardedTo  []*value // in pairing mode, the handlers that were given the request
 
-	entered   map[*value]bool // by router: whether every request so far came with its key read
+	entered   map[*value]bool // has each router that got a request: whether every request so far came with its key read
 	protected map[*value]bool // by middleware: the cached result of protects
 }
 
@@ -41,12 +41,12 @@ func (t traversal) proof() Proof {
 }
 
 // sendRequests sends a request with the current method to each place where a client may reach the program:
-// to the exposed handlers, and to the routers that no such request has entered.
+// to the handlers that have escaped (in.exposed), and to the routers that no such request has entered.
 func (in *interpreter) sendRequests() {
 	in.entered = map[*value]bool{}
 	in.protected = map[*value]bool{}
 	mounted := in.mountedRouters()
-	served := in.serveExposed(0)
+	served := in.serveExposed(0)      // repeated below, because each request may expose further handlers
 	in.enterRemainingRouters(mounted) // outer routers first, because their middleware covers the mounted routers
 	served = in.serveExposed(served)
 	in.enterRemainingRouters(nil)

@@ -83,11 +83,11 @@ func (in *interpreter) register(c *call) *value {
 			r.handler = a.value
 		case a.shape == wiring.Callback && c.is(catalog.Group): // r.Route("/v1", func(r chi.Router) { … })
 			in.apply(a.value, []argument{{group, wiring.Router}}, wiring.Other)
-		case a.shape != wiring.Handler && a.shape != wiring.Wrapper:
+		case a.shape != wiring.Handler && a.shape != wiring.Wrapper: // a path or an option
 			in.escape(a.value)
 		case c.is(catalog.Route):
 			r.middleware = append(r.middleware, m)
-		case !c.limitsMiddlewareToPrefix():
+		case !c.limitsMiddlewareToPrefix(): // a middleware of the router or of the new group
 			in.addMiddleware(group, m)
 		}
 	}
@@ -117,7 +117,10 @@ func (c *call) limitsMiddlewareToPrefix() bool {
 	return !isPathOfGroup && slices.ContainsFunc(c.args, func(a argument) bool { return a.shape == wiring.Other })
 }
 
-// addMiddleware registers a middleware. The registration is conditional if the router comes from another region.
+// addMiddleware registers a middleware. The registration is conditional if the router comes from another region:
+//
+//	r := chi.NewRouter()
+//	if cfg.Strict { r.Use(requireKey) } // certain only within the braces
 func (in *interpreter) addMiddleware(group *value, m middleware) {
 	if group.createdIn != in.region && !in.pairing {
 		m.onlyIn = in.region

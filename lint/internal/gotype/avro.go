@@ -14,12 +14,12 @@ type AvroType struct {
 	Avro int // an index of Table.AvroShapes
 }
 
-// addAvro records the Avro shape of a type that has avro tags. The type's JSON shape has the index.
-func (d *Describer) addAvro(t types.Type, index int) {
+// addAvro records the Avro shape of a type that has avro tags. jsonShape is the index of its JSON shape.
+func (d *Describer) addAvro(t types.Type, jsonShape int) {
 	if !hasAvroTags(t) {
 		return
 	}
-	pair := AvroType{JSON: index, Avro: d.avro.shape(t)}
+	pair := AvroType{JSON: jsonShape, Avro: d.avro.shape(t)}
 	if !slices.Contains(d.avroTypes, pair) {
 		d.avroTypes = append(d.avroTypes, pair)
 	}

@@ -22,10 +22,10 @@ func (d *Describer) moduleRole(call *ast.CallExpr, f *types.Func) Call {
 	isOwn := d.Own(f.Pkg().Path())
 	receiver := f.Signature().Recv()
 	isAbstract := receiver != nil && types.IsInterface(receiver.Type())
-	hasOwnBody := isOwn && !isAbstract // the body shows more than a catalogue entry
+	hasOwnBody := isOwn && !isAbstract // such a callee gets no role, because its code is traced instead
 	switch {
 	case key == inboxPackage+".New", key == inboxPackage+".NewBatch":
-		return Call{Kind: Inbox, Other: 2}
+		return Call{Kind: Inbox, Other: 2} // the second argument holds the options
 	case entry.Has(catalog.Consume), entry.Notes[note.Role] == note.RoleConsume:
 		return Call{Kind: Subscribes, Other: topicOperand(entry)}
 	case hasOwnBody:
@@ -54,7 +54,7 @@ func operandOf(f *types.Func, argument int) int {
 // publishRole returns the role of a call that publishes according to the catalogue.
 func (d *Describer) publishRole(call *ast.CallExpr, f *types.Func, entry catalog.Entry) Call {
 	if len(call.Args) == 0 || sendsNoEvent(entry) {
-		return Call{Kind: Spends}
+		return Call{Kind: Spends} // uses the bytes, but publishes no event
 	}
 	message, isListed := entry.Args[catalog.Message]
 	if !isListed || message < 0 || message >= len(call.Args) {

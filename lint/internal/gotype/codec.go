@@ -10,6 +10,7 @@ import (
 )
 
 // This file recognises the functions that encode, decode, copy or wrap bytes.
+// Data and Other number the operands: Call{Kind: Decodes, Data: 1, Other: 2} is json.Unmarshal(data, &target).
 
 // standardRole returns the role of a function of the standard library.
 func standardRole(f *types.Func) Call {

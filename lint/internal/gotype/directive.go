@@ -13,7 +13,10 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 )
 
-// This file reads the directive that names the event of a type.
+// This file reads the directive that names the event of a type:
+//
+//	//evctl:event order.paid@2
+//	type OrderPaid struct{ … }
 
 const directivePrefix = "//evctl:event"
 
@@ -97,7 +100,7 @@ func parseComment(text string) (p codefacts.Payload, isValid bool) {
 	return p, err == nil
 }
 
-// documentedType returns the type that has a doc comment, or nil.
+// documentedType returns the type whose doc comment is the given comment, or nil.
 func (d *Describer) documentedType(file *ast.File, comment *ast.CommentGroup) types.Object {
 	for n := range ast.Preorder(file) {
 		for doc, spec := range TypeDocs(n) {

@@ -1,6 +1,10 @@
 // Package gotype describes the parts of one package that payloads depend on: the encoded shapes of its
 // types, the events that its directives name, and the roles of its calls and fields.
 // Package lineage stores the roles and the indexes of shapes in its graphs, and package payload reads them.
+//
+// A shape ([codefacts.Shape]) is the JSON form of a type. A role says what a call or a field does with
+// a payload: json.Unmarshal decodes, and kafka.Message.Value is a body (see role.go). A client is a
+// broker's library. The operands of a call are numbered: 0 is the receiver, and 1 the first argument.
 package gotype
 
 import (
@@ -77,7 +81,7 @@ func (d *Describer) Encode() (table, fields []byte) {
 	return encoded.Bytes(), fields
 }
 
-// Decode is the inverse of [Describer.Encode]. It returns an empty table for damaged data.
+// Decode reads the table that [Describer.Encode] returns. It returns an empty table for damaged data.
 func Decode(table []byte) (t Table) {
 	if err := gob.NewDecoder(bytes.NewReader(table)).Decode(&t); err != nil {
 		return Table{}

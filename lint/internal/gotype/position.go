@@ -73,7 +73,9 @@ const positionFormat = "%q %d %d"
 // linePrefix returns the text before the position of a key.
 func linePrefix(key string) []byte { return []byte("\n" + key + " ") }
 
-// encodeFieldPositions returns a line for each field of a package.
+// encodeFieldPositions returns a line for each field of a package, such as:
+//
+//	Order.Lines.SKU "shop/order.go" 12 3
 func encodeFieldPositions(pkg *types.Package, position func(token.Pos) evctl.Position) (lines []byte) {
 	for f, key := range fieldKeys(pkg) {
 		at := position(f.Pos())

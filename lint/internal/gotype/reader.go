@@ -12,7 +12,8 @@ import (
 
 // This file recognises the calls that read bytes without decoding them: HTTP responses, logs, hashes and measures.
 
-// readerKind returns Answers, Spends or "", by the name, the owner and the result of a callee.
+// readerKind returns Answers for a call that writes an HTTP response, Spends for a call that only
+// logs, hashes, validates or measures its arguments, and "" for any other call.
 func (d *Describer) readerKind(call *ast.CallExpr, callee *types.Func) string {
 	if len(call.Args) == 0 {
 		return ""

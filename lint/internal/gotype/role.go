@@ -41,7 +41,8 @@ const (
 	Spends       = "s" // measures, logs or validates its arguments, and does not decode them
 )
 
-// A Call is the role of a call. Data and Other are operands; 0 is the receiver.
+// A Call is the role of a call. Data and Other are the numbers of operands: 0 is the receiver,
+// and 1 is the first argument. json.Unmarshal(data, &v) is Call{Kind: Decodes, Data: 1, Other: 2}.
 type Call struct {
 	Kind        string
 	Data, Other int

@@ -16,6 +16,7 @@ const (
 )
 
 // A shaper turns Go types into shapes by the rules of encoding/json, with the names in one kind of tag.
+// A shape has two JSON kinds: Writes for encoding, and Reads for decoding. The zero kind, Opaque, is unknown.
 type shaper struct {
 	tag     string
 	fields  *fieldLocator

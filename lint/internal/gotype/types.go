@@ -41,7 +41,7 @@ func isAny(t types.Type) bool {
 	return isInterface && methods.Empty()
 }
 
-// isPointer reports whether [lineage.Deref] changes a type.
+// isPointer reports whether a type is a pointer, by the test of [lineage.Deref].
 func isPointer(t types.Type) bool { return lineage.Deref(t) != types.Unalias(t) }
 
 func isInvalid(t types.Type) bool { return t.Underlying() == types.Typ[types.Invalid] }

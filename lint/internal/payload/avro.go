@@ -13,7 +13,7 @@ import (
 func (t *shapeTables) avroShapes(table *gotype.Table, jsonShape int) (shapes []codefacts.Shape) {
 	for _, pair := range table.AvroTypes {
 		if pair.JSON == jsonShape {
-			t.copyShape(&shapes, table.AvroShapes, pair.Avro)
+			t.copyShape(&shapes, table.AvroShapes, pair.Avro) // the root becomes shapes[0]
 		}
 	}
 	return shapes

@@ -7,6 +7,15 @@
 // as pending, and is repeated for each caller. So each call of this helper gets a payload of its own:
 //
 //	func send(topic string, event any) { body, _ := json.Marshal(event); conn.Publish(topic, body) }
+//
+// The code reads the data-flow graphs of package lineage. Their main terms:
+//
+//   - A Box node converts a value to an interface, and so knows the dynamic type. A Part node sets a field,
+//     an Update node is the struct after an assignment, and an After node is an operand after a call.
+//   - The Maker of a value is the call that returned or changed the value.
+//   - A role is the label that package gotype gives to a call or a field, such as "decodes" or "body".
+//   - A shape describes the JSON form of a Go type. Shapes refer to each other by their index in a list.
+//   - A reference with a nil Frame is the zero Ref: there is no such node, or no single one.
 package payload
 
 import (

@@ -16,6 +16,7 @@ func evaluate(w trace.Walk, v trace.Value) (constant string, pending trace.Value
 	return evaluateNested(w, v, 0)
 }
 
+// evaluateNested also folds a concatenation such as prefix + ".paid". depth counts the concatenations around v.
 func evaluateNested(w trace.Walk, v trace.Value, depth int) (constant string, pending trace.Value) {
 	origin := single(slices.DeleteFunc(contentOrigins(w, v), isFromEnvironment))
 	if origin.Open {
@@ -94,7 +95,7 @@ func (q query) constantList(list trace.Value) (constants []string, pending trace
 //	cfg.Topics.Paid                // Topics, Paid
 func (q query) settingNames(v trace.Value) (names []string) {
 	origin := single(contentOrigins(q.wholeProgram(), v))
-	key := origin.Maker().In(1).Def()
+	key := origin.Maker().In(1).Def() // the first argument; input 0 is the receiver
 	if origin.Is(lineage.Result) && key.Op == lineage.Const {
 		lastPart := key.Text[strings.LastIndexByte(key.Text, '.')+1:]
 		return []string{lastPart, key.Text}
@@ -108,5 +109,6 @@ func (q query) settingNames(v trace.Value) (names []string) {
 	return names
 }
 
-// isInSource reports whether the analysed code has the selection of a step. A query adds other steps.
+// isInSource reports whether a step is a selection in the analysed code, such as cfg.Topic,
+// and not a step that this package has added to ask for a field.
 func isInSource(step trace.Step) bool { return step.At.Frame != nil }

@@ -76,7 +76,8 @@ func isCustomEnvelope(p codefacts.Payload) bool {
 	return hasEventType && hasPayload && rootShape(p).Type != gotype.Envelope
 }
 
-// setInner records the payload field of an envelope, with the static type of that field.
+// setInner records the payload field of an envelope as its inner payload, with the static type of that field.
+// The inner payload is unknown if the type is opaque, as json.RawMessage and any are.
 func setInner(envelope *codefacts.Payload, f codefacts.Field) {
 	inner := &codefacts.Payload{Consumer: envelope.Consumer, Shapes: envelope.Shapes, Shape: f.Shape}
 	if _, kind := envelope.Resolve(f.Shape); kind == codefacts.Opaque {

@@ -22,9 +22,10 @@ func (c *collector) collectDecoders() {
 	}
 }
 
+// recordDecoder records the target type of one decoder, whose input is the payload of evctl's envelope or other bytes.
 func (q query) recordDecoder(call trace.Ref) (pending trace.Value) {
 	all := contentOrigins(q.walk, dataOperand(call))
-	if i := slices.IndexFunc(all, isExistingBody); i >= 0 {
+	if i := slices.IndexFunc(all, isExistingBody); i >= 0 { // the first message body stands for all origins
 		for _, origin := range all {
 			q.reachesDecoder[readOf(origin)] = true
 		}
@@ -64,10 +65,10 @@ func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending 
 // eventsReaching returns the event types that can reach a decoder, by its path conditions and by the
 // options of the inbox. The result is nil if nothing restricts the event type.
 func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (events []string, pending trace.Value) {
-	envelope := trace.Value{Ref: bytes.Ref, Path: bytes.Path[:len(bytes.Path)-1]}
+	envelope := trace.Value{Ref: bytes.Ref, Path: bytes.Path[:len(bytes.Path)-1]} // e, for e.Payload
 	eventType := fieldWithRole(envelope, gotype.EventType)
 	for _, guard := range q.guardsOf(call) {
-		compared := valueOf(guard.To(guard.Def().With[0]))
+		compared := valueOf(guard.To(guard.Def().With[0])) // x in switch x, or in x == "order.paid"
 		if q.content(compared).Same(eventType) {
 			events = restrict(events, guard.Def().Values())
 		}
@@ -91,7 +92,8 @@ func restrict(possible, allowed []string) []string {
 	return slices.DeleteFunc(allowed, func(event string) bool { return !slices.Contains(possible, event) })
 }
 
-// guardsOf returns the Guard nodes that hold at a call and at the call sites of the context, the innermost first.
+// guardsOf returns the path conditions (Guard nodes) that hold at a call and at the call sites
+// of the context, the innermost first. Each says that a value is one of some constants.
 func (q query) guardsOf(call trace.Ref) (guards []trace.Ref) {
 	for _, node := range slices.Concat([]trace.Ref{call}, q.callSites()) {
 		for node.Def().Guard != 0 {
@@ -111,7 +113,8 @@ func (q query) registration(bytes trace.Value, kind string) (call trace.Ref, ok 
 	if caller == nil {
 		return trace.Ref{}, false
 	}
-	return caller.Taker, kindOf(caller.Taker) == kind
+	registering := caller.Taker // the call that got the handler as an argument
+	return registering, kindOf(registering) == kind
 }
 
 // locateDecoded places a payload at its decoder or, if a caller passes the target, at the outermost call.

@@ -50,7 +50,8 @@ func (q query) boxOf(v trace.Value) trace.Value {
 	return single(all)
 }
 
-// hasSameShape reports whether an origin is a Box with the type of another. Two maps may differ in their keys.
+// hasSameShape reports whether an origin is a Box with the same type as box.
+// Maps never count as the same, because the shape of a map depends on its keys.
 func (q query) hasSameShape(origin, box trace.Value) bool {
 	if !origin.Is(lineage.Box) {
 		return false
@@ -62,8 +63,12 @@ func (q query) hasSameShape(origin, box trace.Value) bool {
 	return shape.Name == q.shapeOf(box).Name && typeKeyOf(origin) == typeKeyOf(box)
 }
 
-// possibleTypes returns a Box for each dynamic type of an interface value that has no single origin.
-// It returns nil unless all types are known, and within [query.forEachType].
+// possibleTypes returns a Box for each dynamic type of an interface value that has several origins:
+//
+//	var event any = Paid{}
+//	if refund { event = Refunded{} }
+//
+// It returns nil if a type is unknown, or if [query.forEachType] has chosen one of the types already.
 func (q query) possibleTypes(v trace.Value) (boxes []trace.Ref) {
 	box := q.boxOf(v)
 	hasSingleOrigin := box.Open || box.Is(lineage.Box)

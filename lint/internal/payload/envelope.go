@@ -57,7 +57,8 @@ func (q query) isIntermediate(state trace.Ref) bool {
 		if readsOtherField {
 			continue
 		}
-		if !assignsEnvelopeField(use.Ref) || use.Operand > 0 {
+		isAssignedValue := use.Operand > 0 // operand 0 is the struct that is assigned to
+		if !assignsEnvelopeField(use.Ref) || isAssignedValue {
 			return false
 		}
 		isAssignedAgain = true
@@ -65,7 +66,10 @@ func (q query) isIntermediate(state trace.Ref) bool {
 	return isAssignedAgain
 }
 
-// firstState returns the state at which a function starts to fill an envelope.
+// firstState returns the state at which a function starts to fill an envelope, where the payload is reported:
+//
+//	e := envelope.Envelope{EventType: "order.paid"} // the first state
+//	e.Payload = body                                // the final state
 func (q query) firstState(state trace.Ref) trace.Ref {
 	for state.Def().Op == lineage.Update {
 		previous := state.In(0)
@@ -88,7 +92,7 @@ func (q query) firstState(state trace.Ref) trace.Ref {
 func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 	envelope := valueOf(state)
 	bytes := q.content(fieldWithRole(envelope, gotype.Payload))
-	lacksPayload := bytes.Def().Op == lineage.Zero && !isInSource(bytes.Last())
+	lacksPayload := bytes.Def().Op == lineage.Zero && !isInSource(bytes.Last()) // Payload was never set
 	if lacksPayload || q.isIntermediate(state) {
 		return resolved()
 	}

@@ -16,7 +16,8 @@ import (
 // maxMapNesting bounds the maps within each other whose keys are compared.
 const maxMapNesting = 6
 
-// copyWrittenShape appends the shape that an encoder writes for a Box, and returns its index.
+// copyWrittenShape appends the shape that an encoder writes for a Box to a list, and returns its index there.
+// For a map with constant keys, that shape is a struct with a field for each key.
 func (q query) copyWrittenShape(to *[]codefacts.Shape, box trace.Value, depth int) (index int, pending trace.Value) {
 	shape := q.shapeOf(box)
 	index = q.copyBoxShape(to, box)
@@ -96,6 +97,7 @@ func addsNoEntry(origin trace.Value) bool {
 	return origin.Def().Op == lineage.Zero
 }
 
+// hasComputedKey reports whether a Part node is a map entry whose key is no constant. Such a key is the second input.
 func hasComputedKey(part *lineage.Node) bool { return len(part.In) > 1 }
 
 func appendNewKey(entries []trace.Ref, entry trace.Ref) []trace.Ref {

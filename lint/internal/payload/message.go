@@ -82,7 +82,8 @@ func isRecordedElsewhere(site messageSite, b body) bool {
 	return isExistingBody(b.bytes) || isOneOfSeveral
 }
 
-// isNeedless reports whether a site only builds a body that is published elsewhere, or is only an HTTP response.
+// isNeedless reports whether a site publishes nothing itself, and its body is
+// either recorded at a publish call already, or only sent as an HTTP response.
 func (q query) isNeedless(site messageSite, b body, key bodyKey) bool {
 	if !site.onlyBuilds {
 		return false

@@ -10,7 +10,11 @@ import (
 
 // This file follows a value back to the origins that decide its content.
 
-// A relevance ranks the origins of one value. Only the origins with the highest rank count.
+// A relevance ranks the origins of one value, from the lowest rank up. Only the origins with the highest rank count:
+//
+//	var e Event              // zeroValue
+//	json.Unmarshal(data, &e) // filledByCall: the origin that counts
+//	log.Print(&e)            // unchangedByCall
 type relevance int
 
 const (
@@ -30,7 +34,7 @@ func relevanceOf(origin trace.Value) relevance {
 		return assigned
 	case isDecoder(call) && isTargetOf(call, n):
 		return filledByCall
-	case !hasKind(call, "", gotype.EncodesOther): // the role of another encoder is only a guess
+	case !hasKind(call, "", gotype.EncodesOther): // any role but EncodesOther, which is only a guess
 		return unchangedByCall
 	case call.Def().Fills():
 		return filledByCall
@@ -47,7 +51,7 @@ func origins(w trace.Walk, v trace.Value) []trace.Value {
 	}
 	all = slices.DeleteFunc(all, func(origin trace.Value) bool { return relevanceOf(origin) < highest })
 	for i, origin := range all {
-		if pending := w.Waits(origin); pending.Open {
+		if pending := w.Waits(origin); pending.Open { // a caller decides which function has changed the value
 			all[i] = pending
 		}
 	}

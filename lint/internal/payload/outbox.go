@@ -30,7 +30,8 @@ func (c *collector) collectOutboxInserts(p *link.Program) {
 	}
 }
 
-// outboxInsertAt returns the call of a site that inserts into an outbox, and that is no publish call too.
+// outboxInsertAt returns the call of a site that inserts into an outbox. It skips a call
+// that also publishes, because collectPublishCalls records that call.
 func (c *collector) outboxInsertAt(site *link.Site) (call trace.Ref, ok bool) {
 	isInsert := slices.ContainsFunc(site.Effects, provenance.InsertsEvent) || isModelInsert(site)
 	if !isInsert {
@@ -62,7 +63,7 @@ func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Valu
 		return r.open[0].Value
 	}
 	if len(bodies) == 0 {
-		withoutCallers := query{q.collector, q.Walk}
+		withoutCallers := query{q.collector, q.Walk} // q.Walk is the collector's walk, which has no context
 		withoutCallers.record(codefacts.Payload{Message: true, Unknown: "no argument of the insert into the outbox comes from json.Marshal"}, call)
 	}
 	message := q.siteOfRow(call, r)
@@ -75,7 +76,7 @@ func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Valu
 	return resolved()
 }
 
-// maxNameLength is the length from which a constant is a statement rather than a name.
+// maxNameLength is the length from which a constant is taken for SQL text rather than an event's name.
 const maxNameLength = 80
 
 // siteOfRow returns a site without a body, with the cells that may name the event. Columns for the event type come first.
@@ -89,7 +90,7 @@ func (q query) siteOfRow(call trace.Ref, r *row) messageSite {
 	}
 	for _, c := range cells {
 		switch {
-		case c.column.isEventType():
+		case c.column.isEventType(): // added above
 		case c.column.isTopic():
 			site.topics = append(site.topics, c.Value)
 		default:

@@ -55,10 +55,10 @@ func (c *collector) collectPublishCalls() {
 
 // messageArguments returns the message of a publish call, or each message of a variadic call.
 func messageArguments(call trace.Ref) (messages []trace.Value) {
-	first := gotype.CallOf(call.Def()).Data - 1 // operand 0 is the receiver
+	first := gotype.CallOf(call.Def()).Data - 1 // operands count the receiver, and arguments do not
 	for i := first; call.Argument(i).Frame != nil; i++ {
 		messages = append(messages, valueOf(call.Argument(i)))
-		isVariadic := call.Argument(i) != call.In(i+1)
+		isVariadic := call.Argument(i) != call.In(i+1) // the variadic arguments share one operand, a list
 		if !isVariadic {
 			break
 		}
@@ -71,7 +71,7 @@ func siteOfArgument(call trace.Ref, message trace.Value) messageSite {
 	role := gotype.CallOf(call.Def())
 	site := messageSite{node: call, body: message}
 	switch role.Kind {
-	case gotype.Publishes:
+	case gotype.Publishes: // the argument is a message struct, and not the body itself
 		site = siteOfMessage(call, message)
 	case gotype.Offers:
 		site.unknown = "the message goes to an interface whose implementation was not found"

@@ -6,7 +6,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// A query examines values in one calling context: one choice of a caller for each open parameter so far.
+// A query examines values in one calling context: the chain of callers that has been chosen so far
+// to give the open parameters their values.
 type query struct {
 	*collector
 	walk trace.Walk
@@ -51,7 +52,7 @@ func (q query) callerNames() (names []string) {
 // the call site is the call that registers the callback. An unknown call site is the zero Ref.
 func (q query) callSites() (calls []trace.Ref) {
 	for _, caller := range q.walk.Context.Chain() {
-		calls = append(calls, cmp.Or(caller.Call, caller.Taker))
+		calls = append(calls, cmp.Or(caller.Call, caller.Taker)) // Taker got the callback as an argument
 	}
 	return calls
 }

@@ -61,13 +61,13 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 		switch {
 		case !isEnvelope && readsOnlyEventType(p):
 			return resolved()
-		case d.isSecondStage:
+		case d.isSecondStage: // the target is the envelope's inner payload
 			if !isEnvelope || !d.decodesField(field) {
 				return resolved()
 			}
 			p.Inner = &decoded
 			q.reachesDecoder[keyOf(d.outerCall)] = true
-		case isEnvelope && p.Inner.Unknown != "" && kindOf(call) == gotype.Decodes:
+		case isEnvelope && p.Inner.Unknown != "" && kindOf(call) == gotype.Decodes: // the first stage
 			q.deferRawEnvelope(call, q.locateDecoded(p, call, target))
 			return resolved()
 		}
@@ -115,13 +115,14 @@ func (q query) namesAround(call trace.Ref) (names [][]string, pending trace.Valu
 		names = append(names, guard.Def().Values())
 	}
 	for _, caller := range q.walk.Context.Chain() {
-		role := gotype.CallOf(caller.Taker.Def())
-		subscribesToTopic := role.Kind == gotype.Subscribes && role.Other > 0
+		registering := caller.Taker // the call that got the handler as an argument
+		role := gotype.CallOf(registering.Def())
+		subscribesToTopic := role.Kind == gotype.Subscribes && role.Other > 0 // 0: no argument is the topic
 		if !subscribesToTopic {
 			continue
 		}
 		var topic string
-		topic, pending = q.topic(otherOperand(caller.Taker))
+		topic, pending = q.topic(otherOperand(registering))
 		if topic != "" {
 			names = append(names, []string{topic})
 		}
@@ -134,7 +135,7 @@ func (q query) namesAround(call trace.Ref) (names [][]string, pending trace.Valu
 //	kafka.NewReader(kafka.ReaderConfig{Topic: "orders"}).FetchMessage(ctx)
 func (q query) readerTopic(message trace.Value) string {
 	call := message.Maker()
-	for range maxCopies {
+	for range maxCopies { // from each call back to the call that made its receiver
 		if call.Frame == nil {
 			break
 		}

@@ -21,8 +21,8 @@ type cell struct {
 
 // A row holds the cells of one insert.
 type row struct {
-	bodies   []cell // from json.Marshal, or in a column that is named for the payload
-	others   []cell
+	bodies   []cell   // from json.Marshal, or in a column that is named for the payload
+	others   []cell   // constants, and the values of other named columns
 	open     []cell   // whose values depend on a further caller
 	literals []string // the constants in the SQL text, apart from metadata
 	hasSQL   bool     // the text of the statement is known
@@ -119,14 +119,14 @@ func (r *rowReader) addParts(origin trace.Value, whole cell) {
 	}
 	r.visited[origin.Ref] = true
 	switch n := origin.Def(); {
-	case n.Op == lineage.Update:
+	case n.Op == lineage.Update: // row.Topic = topic
 		r.addField(origin.In(1), whole)
 		r.addEarlierParts(origin.In(0), whole)
-	case n.Is(lineage.Record):
+	case n.Is(lineage.Record): // Row{Topic: topic}
 		for i := range n.In {
 			r.addField(origin.In(i), whole)
 		}
-	case n.Is(lineage.List), n.Is(lineage.Appended), n.Is(lineage.Joined):
+	case n.Is(lineage.List), n.Is(lineage.Appended), n.Is(lineage.Joined): // []any{topic, body}
 		for i := range n.In {
 			r.addUnnamed(origin.In(i))
 		}

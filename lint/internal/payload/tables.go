@@ -90,7 +90,7 @@ func (c shapeCopier) copy(old int) int {
 	index := len(*c.to)
 	c.newIndex[old] = index
 	*c.to = append(*c.to, codefacts.Shape{})
-	if old >= len(c.from) {
+	if old >= len(c.from) { // the package has no shapes, so the copy stays opaque
 		return index
 	}
 	shape := c.from[old]

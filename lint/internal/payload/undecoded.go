@@ -37,7 +37,7 @@ func bytesOfRead(read trace.Ref) trace.Value {
 	if read.Def().Op != lineage.Call {
 		return valueOf(read)
 	}
-	result := slices.Max(read.Frame.Users(read.Node))
+	result := slices.Max(read.Frame.Users(read.Node)) // the last node that depends on the call
 	return valueOf(read.To(result))
 }
 
@@ -46,6 +46,8 @@ func mayBeReceived(origin trace.Value) bool {
 	return isExistingBody(origin) || origin.Open || origin.Lost
 }
 
+// mayReachUnknownDecoder reports whether bytes escape, or else lack a known decoder
+// although they are passed to a decoder or have no visible use at all.
 func (c *collector) mayReachUnknownDecoder(read trace.Ref, bytes trace.Value) bool {
 	uses := c.usageOf(bytes)
 	if uses.has(escaped) {
@@ -55,7 +57,8 @@ func (c *collector) mayReachUnknownDecoder(read trace.Ref, bytes trace.Value) bo
 	return needsDecoder && !c.reachesDecoder[keyOf(read)]
 }
 
-// collectUndecodedEnvelopes records the custom envelopes whose raw payload has no second stage, or escapes.
+// collectUndecodedEnvelopes records the decoded custom envelopes whose raw payload field,
+// such as a json.RawMessage, reaches no second decoder, or escapes.
 func (c *collector) collectUndecodedEnvelopes() {
 	for _, call := range c.nodesWithRole(gotype.Decodes) {
 		envelopes := c.rawEnvelopes[keyOf(call)]

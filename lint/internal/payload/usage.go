@@ -61,6 +61,7 @@ func firstResults(call trace.Ref) (results []trace.Value) {
 	return results
 }
 
+// classify returns the way in which one node uses bytes. An unrecognised use counts as an escape.
 func classify(use trace.Use) usage {
 	switch kindOf(use.Ref) {
 	case gotype.Decodes, gotype.DecodesOther:

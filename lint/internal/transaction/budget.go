@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	// funcsPerAllowance is the number of functions for which a program gets Budget.Steps once more.
+	// The total budget grows by Budget.Steps for every funcsPerAllowance functions of the program.
 	funcsPerAllowance = 1000
-	// quickDivisor gives the part of Budget.Steps that is the whole of a quick budget.
+	// The total of a quick budget is Budget.Steps / quickDivisor.
 	quickDivisor = 8
-	// lookalikeDivisor gives the part of Budget.Steps for a run about a write that only looks like
-	// an outbox insert. Such a run finds no error, and a program may have hundreds.
+	// A run for a lookalike gets at most Budget.Steps / lookalikeDivisor,
+	// because its verdict is never an error, and a program may have hundreds.
 	lookalikeDivisor = 40
 )
 
@@ -55,8 +55,9 @@ func (b Budget) ceiling(t task) int {
 	return b.steps()
 }
 
-// IsAmple reports whether proofs that need some steps finish in any order. Attempts that are cut short
-// cost a run less than twice its need, and the proofs that go first have three quarters of the total.
+// IsAmple reports whether the budget lets all proofs finish in any order, given the steps that they need.
+// The factor 4 is a margin: aborted attempts cost a run less than twice its need on top of that need,
+// and the proofs that go first get only three quarters of the total.
 func (b Budget) IsAmple(needed, funcs int) bool { return 4*needed <= b.total(funcs) }
 
 // exhausted returns the verdict of a proof that waits for a run of f.

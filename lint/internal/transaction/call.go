@@ -27,7 +27,7 @@ func (c call) operands() valueSet { return append(slices.Concat(c.args...), c.re
 
 // contextArg returns the first argument that is a context, or nil.
 func (c call) contextArg() valueSet {
-	for i, arg := range c.Kids[1:] {
+	for i, arg := range c.Kids[1:] { // Kids[0] is the callee
 		if arg.Sort == wiring.Context {
 			return c.args[i]
 		}
@@ -59,7 +59,8 @@ func (c call) beginsOn(e *link.Effect) valueSet {
 	return c.recv
 }
 
-// hasDeclaredEffect reports whether a sink or a directive says what the call does, so that its body does not count.
+// hasDeclaredEffect reports whether the configuration, the catalogue or a directive
+// says what the call does, so that the callee's body is not run.
 func (c call) hasDeclaredEffect() bool {
 	s := c.site
 	switch {
@@ -67,14 +68,14 @@ func (c call) hasDeclaredEffect() bool {
 		return false
 	case s.Configured:
 		return true
-	case s.Shape:
+	case s.Shape: // the effect is only guessed from the signature
 		return false
 	case s.Site.Has(catalog.Outbox):
 		return true
-	case len(s.Site.Effects) > 0:
+	case len(s.Site.Effects) > 0: // any other effect from the catalogue
 		return false
 	}
-	e := directEffect(s)
+	e := directEffect(s) // added by linking
 	return e != nil && !e.MayWrite() && !callsLibrary(s)
 }
 
@@ -84,7 +85,8 @@ func (c call) callsTypeParameter() bool {
 	return c.site != nil && slices.ContainsFunc(c.site.Targets, isCallee)
 }
 
-// isDriver reports whether the callee, which must be a function, is of a database library or generated for one.
+// isDriver reports whether the callee, which must be a function, belongs to a database library or is
+// generated for one. A static call of which the catalogue knows nothing is assumed to be such a call.
 func (c call) isDriver() bool {
 	if c.callee.code.Sort == wiring.Driver {
 		return true

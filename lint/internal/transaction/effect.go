@@ -33,8 +33,8 @@ func isOutboxInsert(e *link.Effect) bool {
 	return !strings.Contains(e.Sink, "Update") && !strings.Contains(e.Sink, "Delete")
 }
 
-// mayInsert reports whether an effect is an outbox insert, or looks like one. Beside a known insert,
-// a statement whose table shows no sign of an outbox is assumed to be the write.
+// mayInsert reports whether an effect is an outbox insert or a lookalike. A write whose table shows no sign
+// of an outbox is no lookalike if its function also has a known outbox insert.
 func (x *codeIndex) mayInsert(e *link.Effect) bool {
 	if isOutboxInsert(e) || x.lookalikes.Named(e) != "" {
 		return true
@@ -82,8 +82,8 @@ func isCallback(t link.Target) bool { return t.Arg >= 0 }
 // isOwnCallee reports whether a site's target is a function of the repository that the site itself calls.
 func isOwnCallee(t link.Target) bool { return !isCallback(t) && !t.Library }
 
-// belongsToRow reports whether an effect is a write whose event an outbox row may hold.
-// A write to the row's own table is the work of a relay.
+// belongsToRow reports whether an outbox insert (row) may announce a write, so that the two form a pair.
+// A write to the outbox table itself is excluded: that is a relay, which marks or deletes sent rows.
 func belongsToRow(write, row *link.Effect) bool {
 	isState := changesState(write) || mayBeState(write, row)
 	isInOutbox := write.Table != "" && write.Table == row.Table
@@ -101,6 +101,7 @@ func onOnePath(a, b *link.Effect) bool {
 // reaches reports whether a path leads from one site to another, in one iteration and without a further error.
 // The first site may stand on an error path, as the insert of a find-or-create does.
 func reaches(first, second *link.Site) bool {
+	// Turn holds the predecessors in the same iteration, and Arms the error branches around a site.
 	if !second.Turn.Has(first.Index) || len(second.Arms) > len(first.Arms) {
 		return false
 	}

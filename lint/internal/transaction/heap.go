@@ -4,7 +4,7 @@ package transaction
 type heap struct {
 	cells   map[cell]valueSet
 	log     []overwrite
-	clock   int       // counts allocations
+	clock   int       // counts allocations; dates each value (abstractValue.born)
 	steps   int       // counts the work of the run, joins included
 	assumed []carrier // the carriers that are assumed to bring no transaction from a caller
 }
@@ -21,7 +21,7 @@ type overwrite struct {
 	old valueSet
 }
 
-// A mark is a moment of a run.
+// A mark is a moment of a run, to which undo rolls the heap back.
 type mark struct{ logSize, clock int }
 
 // A pathState holds the assignments of one path since a mark.
@@ -87,7 +87,7 @@ func (h *heap) either(arms ...arm) bool {
 	return len(states) > 0
 }
 
-// joinStates gives each cell that a path assigns the values that the cell has at the ends of all paths.
+// joinStates merges paths: each cell that any path assigns gets the union of its values at the ends of all paths.
 func (h *heap) joinStates(start mark, states []pathState) {
 	joined := map[cell]valueSet{}
 	for _, assigning := range states {
@@ -116,11 +116,11 @@ func (h *heap) valueAtEnd(c cell, state pathState, start mark) valueSet {
 	switch {
 	case !existedBefore && !bornOnPath:
 		return nil
-	case h.cells[c] != nil:
+	case h.cells[c] != nil: // assigned before the paths split
 		return h.cells[c]
 	case c.owner.kind == kindUnknown: // a scope in which the path does not define the variable
 		return nil
-	case c.name == boundTxCell:
+	case c.name == boundTxCell: // not bound to a transaction on this path
 		return nilValue()
 	}
 	return h.field(c.owner, c.name)

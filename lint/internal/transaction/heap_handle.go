@@ -4,7 +4,10 @@ package transaction
 
 import "slices"
 
-// boundTxCell names the cell of a session or a context that holds the transaction to which it is bound.
+// boundTxCell names the cell that holds the transaction to which a context or a library's session is bound:
+//
+//	session.Begin()       // binds the session
+//	session.Insert(order) // runs in that transaction
 const boundTxCell = "bound transaction"
 
 // handle returns the transactions and pools that a statement on a value may run on.
@@ -31,9 +34,10 @@ func (h *heap) boundTx(a *abstractValue) valueSet {
 	return h.cells[cell{a, boundTxCell}]
 }
 
+// unboundHandle is handle for a value without a boundTxCell.
 func (h *heap) unboundHandle(a *abstractValue) valueSet {
 	switch a.kind {
-	case kindTx, kindPool, kindExternal, kindUnknown: // the last two may yet begin a transaction
+	case kindTx, kindPool, kindExternal, kindUnknown: // a later Begin may show that the last two are pools
 		return valueSet{a}
 	case kindDerived:
 		return h.handle(a.from)
@@ -66,7 +70,8 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 	return found
 }
 
-// wrappedTransactions returns the transactions that a library's value is made of: directly, or within decorators.
+// wrappedTransactions returns the transactions among the operands from which a library builds a value.
+// The search goes two structs deep, as in New(logged{traced{tx}}), and skips operands that are contexts.
 func (h *heap) wrappedTransactions(parts []valueSet) valueSet {
 	return h.transactionsIn(2, slices.Concat(parts...).without(kindContext))
 }

@@ -9,17 +9,18 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A Pair is an outbox insert and a write beside it, in the lowest function that reaches both through different calls.
+// A Pair is a write and the outbox insert (Row) that announces it. The pair belongs
+// to the innermost function that reaches the two through different calls.
 type Pair struct {
 	Write, Row *link.Effect
 	Verdict
-	OnPool *link.Effect   // of an unsafe pair: Write or Row; nil if they are in two transactions
+	OnPool *link.Effect   // of an unsafe pair: Write or Row, whichever runs on a pool; nil if neither does
 	Late   bool           // of an unsafe pair: the transaction of the row has ended
 	Caller evctl.Position // of an unsafe pair: the call that gives no transaction, if other calls may
 
 	callerMayFix bool // a caller's transaction could make the pair safe
 	inCallersTx  bool // the pair is safe in a transaction that the caller passes
-	guessed      bool // the pair is on the way through one of several callees
+	guessed      bool // the path to the pair has a call with several possible callees
 	separate     bool // the write happens while the transaction of the row is not open
 }
 
@@ -31,8 +32,8 @@ func (p Pair) asUndecided(reason string) Pair {
 	return p
 }
 
-// worst returns the worst of the pairs of one site. A fault with a certain write comes first.
-// A fault that only some implementations of an interface have is undecided.
+// worst returns the worst of the pairs of one site. An unsafe pair that is not guessed wins, preferably one
+// whose write surely changes state. Guessed unsafe pairs give an undecided pair, unless all pairs are unsafe.
 func worst(pairs []Pair) Pair {
 	for _, isCertainWrite := range []bool{true, false} {
 		for _, p := range pairs {
@@ -57,13 +58,14 @@ func (p Pair) limitToKnownWrite() Pair {
 	case p.Write.MayWrite():
 		return p.asUndecided(fmt.Sprintf("%s may write outside the transaction of the outbox insert: %s", p.Write.Sink, p.Write.Func))
 	}
+	// The write goes to a table that is only guessed to be an outbox.
 	p.Verdict = undecided(
 		fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
 		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)")
 	return p
 }
 
-// limitToKnownOutbox makes an unsafe pair undecided if its row only looks like an outbox insert.
+// limitToKnownOutbox handles a pair whose row is only a lookalike: a safe pair stays safe, and any other is undecided.
 func (x *codeIndex) limitToKnownOutbox(p Pair) Pair {
 	if isOutboxInsert(p.Row) {
 		return p

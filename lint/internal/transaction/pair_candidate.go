@@ -51,19 +51,19 @@ func (x *codeIndex) postponedPairs(closure *link.Func) (pairs []Pair) {
 	if !mayBeOutboxHook(closure) {
 		return nil
 	}
-	around := slices.Clone(x.declaration(closure).Effects)
+	outerEffects := slices.Clone(x.declaration(closure).Effects)
 	if outer := x.function(closure.Outer, nil); outer != nil {
-		around = append(around, outer.Effects...)
+		outerEffects = append(outerEffects, outer.Effects...)
 	}
 	firstRow := closure.Effects[slices.IndexFunc(closure.Effects, isOutboxInsert)]
 	isState := func(e *link.Effect) bool { return changesState(e) || mayBeState(e, firstRow) }
 	callsClosure := func(e *link.Effect) bool { return isOutboxInsert(e) && slices.Contains(e.Through(), closure) }
-	i := slices.IndexFunc(around, isState)
-	if i < 0 || slices.ContainsFunc(around, callsClosure) {
+	i := slices.IndexFunc(outerEffects, isState)
+	if i < 0 || slices.ContainsFunc(outerEffects, callsClosure) {
 		return nil
 	}
 
-	write := around[i]
+	write := outerEffects[i]
 	for _, row := range closure.Effects {
 		if !isOutboxInsert(row) {
 			continue

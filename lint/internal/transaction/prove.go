@@ -23,7 +23,7 @@ func newProver(p *link.Program, budget Budget) *prover {
 
 // Prove returns a pair for each call that inserts into an outbox beside a write, and the handling of
 // each handler. The proofs share the budget of the program's [Account], and are recorded there.
-// The functions that the program asks for go first. An unfinished proof is never safe.
+// The functions that [link.Program.Asks] selects go first. An unfinished proof is never safe.
 func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 	account := AccountOf(p)
 	x := newProver(p, account.Budget)
@@ -57,7 +57,7 @@ func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 // A pairResult is the latest result of the proof of a pair.
 type pairResult struct {
 	pair     Pair
-	reported bool // false if a callee has the pair
+	reported bool // false if the pair is reported in a callee instead
 }
 
 func reportedPairs(results []*pairResult) (pairs []Pair) {
@@ -92,19 +92,21 @@ func (x *prover) handlerProof(h paved.Handler, result *Handling) *proof {
 	return p
 }
 
-// asksFor reports whether the program asks for a function, or for a callee that leads to one of the effects.
+// asksFor reports whether a proof has priority: [link.Program.Asks] selects its function,
+// or a callee that leads to one of the effects.
 func (x *prover) asksFor(f *link.Func, effects ...*link.Effect) bool {
 	leadsThroughAsked := func(e *link.Effect) bool { return slices.ContainsFunc(e.Through(), x.program.Asks) }
 	return x.program.Asks(f) || slices.ContainsFunc(effects, leadsThroughAsked)
 }
 
-// unlessWaiting replaces the verdict of an unfinished proof. An error stands, since further runs cannot refute it.
+// unlessWaiting returns v if the proof has finished, and else the verdict that the budget ran out.
+// An unsafe verdict stands, since further runs cannot refute it.
 func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
 	if len(p.waitsFor) == 0 || v.State == Unsafe {
 		return v
 	}
 	isAsked := func(t task) bool { return x.program.Asks(t.fn) }
-	shown := p.waitsFor[max(slices.IndexFunc(p.waitsFor, isAsked), 0)].fn
+	shown := p.waitsFor[max(slices.IndexFunc(p.waitsFor, isAsked), 0)].fn // the first with priority, or else the first
 	v = x.scheduler.budget.exhausted(shown)
 	if shown != p.fn {
 		v.Related = []evctl.Related{{Position: shown.Pos, Depth: 1, Message: "the proof needs " + shown.Display()}}

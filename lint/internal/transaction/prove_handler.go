@@ -12,7 +12,7 @@ import (
 // A Handling says where a handler of pavedroad writes.
 type Handling struct {
 	Verdict
-	Effect *link.Effect // that decides the state: a write, or the begin of another transaction; nil if nothing is written
+	Effect *link.Effect // the cause of the verdict: a write, or the begin of another transaction; nil if nothing is written
 	Mistakes
 }
 
@@ -23,7 +23,7 @@ type Mistakes struct {
 	Repeat   *Repeat
 }
 
-// handling judges a handler of the idempotency middleware or of an inbox. The handler must write.
+// handling judges a handler of the idempotency middleware or of an inbox. h.Effects must contain a write.
 func (x *prover) handling(h paved.Handler) Handling {
 	why := forRequestHandler
 	if h.Inbox {

@@ -1,5 +1,9 @@
 // This file checks a run's assumption that no transaction comes from outside.
-// A middleware can break that assumption, because a library makes the call that leads to the write.
+// A middleware can break that assumption unseen, because the call graph has no edge to its handler.
+// Such a transaction leaks:
+//
+//	tx, _ := db.Begin()
+//	next.ServeHTTP(w, r.WithContext(context.WithValue(ctx, txKey, tx)))
 
 package transaction
 
@@ -17,7 +21,7 @@ func (x *prover) leak(carriers []carrier) (reason string) {
 	if len(carriers) == 0 {
 		return ""
 	}
-	carriers = append(slices.Clip(carriers), unknownKey)
+	carriers = append(slices.Clip(carriers), unknownKey) // an unidentified key may be any of the carriers
 	for _, f := range x.findLeakSources() {
 		o, final := x.scheduler.outcomeOf(task{f, forOutbox})
 		if !final {

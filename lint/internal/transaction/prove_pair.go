@@ -18,7 +18,8 @@ const maxCallers = 64
 type funcSet = map[*link.Func]bool
 
 // settle decides a pair by a run of f, and by runs of f's callers where the verdict depends on them.
-// The pair is not to be reported if a callee has a write beside the same insert.
+// If the run does not judge the pair, the candidate stays undecided. It is then not reported
+// if a callee on the way to the insert has a candidate of its own.
 func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, reported bool) {
 	visited[f] = true
 	root, o := x.outcomeFor(candidate, f)
@@ -40,8 +41,9 @@ func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, 
 	return x.unlessLeaked(p, assumed), true
 }
 
-// outcomeFor returns the function to run for a pair, and the outcome. For a closure, that
-// function is the declaration around it, unless the closure is called only later.
+// outcomeFor returns the function to run for a pair, and the outcome. For a closure, that function is
+// the declaration around it, so that the captured variables are known. If that run ends without
+// judging the pair, the closure is run alone.
 func (x *prover) outcomeFor(p Pair, f *link.Func) (*link.Func, outcome) {
 	why := forLookalike
 	if isOutboxInsert(p.Row) {

@@ -6,8 +6,8 @@ import "github.com/evctl/evctl"
 // The facts that depend on the path are cells of the heap, so that branches join them.
 type requestState struct {
 	heap    *heap
-	owner   *abstractValue // of the cells
-	noWrite *use           // stands for no write, where nil stands for no knowledge
+	owner   *abstractValue // a dummy value whose fields are the request's cells
+	noWrite *use           // a sentinel for "nothing was written"; a nil *use means "not known"
 
 	point        *abstractValue // the result of RecoveryPoint; nil before the call
 	pointEscaped bool           // the handler decodes its state, or uses the point in a way that is not followed
@@ -21,12 +21,12 @@ type requestState struct {
 type requestCell string
 
 const (
-	lentTxCell      requestCell = "lent transaction" // that the middleware gives next
-	firstWriteCell  requestCell = "first write"      // in that transaction
+	lentTxCell      requestCell = "lent transaction" // the transaction that idempotency.Tx returns now
+	firstWriteCell  requestCell = "first write"      // the first write in that transaction
 	lateWriteCell   requestCell = "late write"       // the first uncommitted write after a recovery point
 	droppedCell     requestCell = "dropped"          // the refusal that rolls back the late write
 	pastPointCell   requestCell = "past a point"     // true after a recovery point
-	keepsWritesCell requestCell = "keeps writes"     // true after KeepWrites
+	keepsWritesCell requestCell = "keeps writes"     // true after idempotency.KeepWrites, which lets a refusal commit
 	guardedCell     requestCell = "guarded"          // true if the path depends on the recovery point
 	retryAfterCell  requestCell = "retry after"      // set once the response has the header Retry-After
 )
@@ -57,7 +57,7 @@ func (s *requestState) renewTransaction() {
 	s.set(firstWriteCell, nilValue())
 }
 
-// recordWrite places a write in pavedroad's transaction among the recovery points.
+// recordWrite notes a write in the lent transaction, which may be the first write, the late write, or both.
 func (s *requestState) recordWrite(u *use) {
 	u.guarded = s.pointEscaped || s.mayBeTrue(guardedCell)
 	u.afterPoint = s.mayBeTrue(pastPointCell) && !s.mayBeTrue(keepsWritesCell)
@@ -69,7 +69,8 @@ func (s *requestState) recordWrite(u *use) {
 	}
 }
 
-// writeMarker returns a value by which a cell holds a write.
+// writeMarker wraps a write in an abstract value, so that a cell can hold the write.
+// The value is no real error: kindError only makes markers of the same write equal.
 func writeMarker(u *use) valueSet { return valueSet{{kind: kindError, priorWrite: u}} }
 
 // markedWrite returns the first write that a cell's value holds, or nil.

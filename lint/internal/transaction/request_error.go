@@ -29,7 +29,8 @@ func (c *condition) observe(n *wiring.Node, v valueSet) {
 	}
 }
 
-// errors returns the tested values: only the sentinel, if that is among them.
+// errors returns the tested values. For a test such as errors.Is(err, ErrNoFunds), the result
+// is narrowed to that sentinel if the sentinel is among the values.
 func (c *condition) errors() valueSet {
 	matching := c.tested.filter(func(a *abstractValue) bool { return a.knowsPriorWrite() && a.text == c.sentinel })
 	if len(matching) == 0 || c.sentinel == "" {
@@ -38,7 +39,8 @@ func (c *condition) errors() valueSet {
 	return matching
 }
 
-// enterErrorArm sets the writes to the ones that the tested errors allow. The result joins the former writes in again.
+// enterErrorArm sets the first write and the late write to the state in which the tested errors arose.
+// The caller calls restore at the end of the arm, which joins the former state in again.
 func (s *requestState) enterErrorArm(c *condition) (restore func()) {
 	tested := c.errors()
 	restoreLate := s.correctLateWrite(tested)
@@ -61,8 +63,8 @@ func (s *requestState) correctFirstWrite(tested valueSet) (restore func()) {
 	return restore
 }
 
-// correctLateWrite corrects the write after a recovery point. A callee leaves the state
-// of its success, so only the callee's error tells which write came before that error.
+// correctLateWrite corrects the write after a recovery point. After a call, the heap has the state of the
+// callee's successful paths. Only the error's priorWrite tells which write came before a failure.
 func (s *requestState) correctLateWrite(tested valueSet) (restore func()) {
 	if !s.mayBeTrue(pastPointCell) {
 		return func() {}
@@ -90,7 +92,8 @@ func followsLateWriteOfCallee(err *abstractValue) bool {
 	return write != nil && write.afterPoint && write.effectIn[originOf(err)] != nil
 }
 
-// excludes reports whether an error means that a write has not happened.
+// excludes reports whether an error means that a write has not happened. Either the error is the result
+// of the request's first write, or the error comes from the call that makes the write when it succeeds.
 func (s *requestState) excludes(err *abstractValue, write *use) bool {
 	if isResultOfWrite := err.kind == kindDerived; isResultOfWrite {
 		return err.priorWrite == s.noWrite

@@ -28,12 +28,13 @@ func (s *requestState) readPoint(c call) []valueSet {
 	return []valueSet{{s.point}, unknown()}
 }
 
-// usePoint records the use of a value that may be the recovery point. Only a use in a condition is followed.
-func (s *requestState) usePoint(v valueSet, in *condition) {
+// usePoint records a read of a value that may be the result of RecoveryPoint. cond is nil outside a condition.
+// After a read there, the run cannot tell which branches depend on the point.
+func (s *requestState) usePoint(v valueSet, cond *condition) {
 	switch {
 	case s.point == nil || !v.contains(s.point):
-	case in != nil:
-		in.testsPoint = true
+	case cond != nil:
+		cond.testsPoint = true
 	default:
 		s.pointEscaped = true
 	}

@@ -23,7 +23,7 @@ const (
 	keepWritesFunc = note.LibraryPackage + "/idempotency.KeepWrites"
 )
 
-// respond records a call that is not followed, and that may send a refusal:
+// respond examines a call whose body is not run, and records a refusal if the call may send one after a write:
 //
 //	http.Error(w, "no funds", http.StatusPaymentRequired)
 func (s *requestState) respond(c call, top *frame) {
@@ -35,7 +35,7 @@ func (s *requestState) respond(c call, top *frame) {
 		s.set(retryAfterCell, constant(trueText))
 	}
 	hasWrite := s.hasWritten() || s.lateWrite() != nil
-	mayUseWriter := operands.some((*abstractValue).isFromParameter)
+	mayUseWriter := operands.some((*abstractValue).isFromParameter) // the response writer is a parameter of the handler
 	if !hasWrite || !mayUseWriter {
 		return
 	}
@@ -63,14 +63,14 @@ func (s *requestState) keepWrites() {
 
 // isStored reports whether the middleware stores a status as a refusal, by the table in docs/library/idempotency.md.
 func (s *requestState) isStored(status int) bool {
-	if status == http.StatusConflict {
+	if status == http.StatusConflict { // with Retry-After, a 409 is temporary
 		return s.assigned(retryAfterCell) == nil
 	}
 	notStored := []int{400, 401, 403, 404, 405, 408, 413, 415, 425, 429, 499}
 	return status/100 == 4 && !slices.Contains(notStored, status)
 }
 
-// refuse records a refusal against the late write and against the first write.
+// refuse records the two faults of a refusal: it rolls back a late write, and it follows the first write.
 func (s *requestState) refuse(at evctl.Position, status int) {
 	if late := s.lateWrite(); late != nil {
 		dropping := s.refusalAfter(late, at, status)

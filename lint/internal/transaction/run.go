@@ -12,16 +12,16 @@ type run struct {
 	request *requestState
 	limit   int // of steps
 
-	root, top *frame
+	root, top *frame         // the bottom and the top of the call stack
 	globals   *abstractValue // has the package variables as its fields
 	goroutine int            // tells the present goroutine from others; 0 for the root's
 
-	begun   []*abstractValue // transactions
+	begun   []*abstractValue // the transactions that were begun or lent so far
 	uses    []*use
 	lentEnd *use // the first commit or rollback of pavedroad's transaction
 
-	pairs  map[*link.Site][]Pair
-	leaked map[carrier]evctl.Position
+	pairs  map[*link.Site][]Pair      // see outcome
+	leaked map[carrier]evctl.Position // see outcome
 }
 
 // An outcome is the part of a run that proofs need. The whole run can take tens of megabytes.
@@ -48,7 +48,7 @@ func execute(code *codeIndex, t task, limit int) outcome {
 	if body := code.body(t.fn); body != nil {
 		results := r.enter(r.root, body, external(), args)
 		if isClosure(t.fn) {
-			r.escape(t.fn.Pos, results...)
+			r.escape(t.fn.Pos, results...) // the closure may return to a library
 		}
 	}
 
@@ -95,6 +95,7 @@ func (r *run) escape(at evctl.Position, values ...valueSet) {
 	}
 }
 
+// escapeValue searches a struct three levels deep, or the values of a context and its parents two levels deep.
 func (r *run) escapeValue(at evctl.Position, a *abstractValue) {
 	switch a.kind {
 	case kindStruct:

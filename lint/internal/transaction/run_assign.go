@@ -21,7 +21,8 @@ func (r *run) assign(target *wiring.Node, v valueSet) {
 	}
 }
 
-// assignField interprets x.f = v. The update is strong if x has one value, and weak otherwise.
+// assignField interprets x.f = v. If x has one possible value, v replaces the field's values (a strong
+// update). Otherwise v is added to them (a weak update).
 func (r *run) assignField(target *wiring.Node, v valueSet) {
 	owners := r.evaluate(&target.Kids[0])
 	for _, owner := range owners {

@@ -16,7 +16,7 @@ func (r *run) branch(n *wiring.Node) bool {
 		return func() bool {
 			r.refine(test, result)
 			isNegated := test.Name == "!"
-			if isErrorArm := result != isNegated; isErrorArm { // if err != nil { … }
+			if isErrorArm := result != isNegated; isErrorArm { // if err != nil { … }; no effect unless c has an error
 				restore := r.request.enterErrorArm(c)
 				defer restore()
 			}
@@ -36,9 +36,13 @@ func (r *run) branch(n *wiring.Node) bool {
 	return r.either(arms...)
 }
 
-// branchOnRecoveryPoint runs the arms of a branch that tests the recovery point. The code after
-// the branch depends on the point if an arm does not continue, or if no arm writes:
-// such arms may set a flag instead.
+// branchOnRecoveryPoint runs the arms of a branch that tests the result of RecoveryPoint. Writes in the arms
+// are guarded: a resumed attempt may skip them. The code after the branch stays guarded if an arm
+// does not continue, or if no arm has a use, since such an arm may set a flag:
+//
+//	if point == "" { debit(ctx) }  // guards only debit
+//	if point != "" { return }      // guards the rest
+//	if point != "" { skip = true } // may guard the rest
 func (r *run) branchOnRecoveryPoint(arms []arm) bool {
 	before := r.request.get(guardedCell)
 	r.request.set(guardedCell, constant(trueText))
@@ -102,6 +106,7 @@ func (r *run) refineFailedConjunction(left, right *wiring.Node) {
 	}
 }
 
+// refineVariable keeps the values of a variable that agree with a test. For a pointer or an interface, false means nil.
 func (r *run) refineVariable(variable *wiring.Node, result bool) {
 	c, defined := r.variable(variable.Name)
 	if !defined {

@@ -29,7 +29,8 @@ func (r *run) call(n *wiring.Node) []valueSet {
 	})
 }
 
-// oneOf runs n calls of which one happens, and joins their results. A call without results makes all results uncertain.
+// oneOf runs n calls of which one happens, and joins their results.
+// If one of the calls gives no results, each joined result may also be unknown.
 func (r *run) oneOf(n int, runCall func(i int) []valueSet) (joined []valueSet) {
 	someUnknown := false
 	arms := make([]arm, n)
@@ -98,6 +99,8 @@ func (r *run) callInterface(c call) []valueSet {
 	return r.oneOf(len(receivers), func(i int) []valueSet { return r.callMethod(c, receivers[i]) })
 }
 
+// callMethod calls an interface's method on one receiver: the method of a known struct type,
+// the library's method of a handle or a context, or else the callees that linking has found.
 func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
 	c.recv = valueSet{recv}
 	if recv.kind == kindStruct && recv.text != "" {
@@ -116,7 +119,8 @@ func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
 	return r.callTargets(c)
 }
 
-// embeddedHandle returns the only field of a struct such as struct{ *sql.Tx }, which has the promoted methods.
+// embeddedHandle returns the only field of a struct such as struct{ *sql.Tx }, whose methods the struct promotes.
+// The result is unknown for any other struct.
 func (r *run) embeddedHandle(s *abstractValue) valueSet {
 	transactions := r.transactionsIn(1, valueSet{s})
 	if len(transactions) == 1 && len(s.fields) == 1 {
@@ -139,7 +143,7 @@ func (r *run) callTargets(c call) []valueSet {
 	}
 	alternatives := len(targets)
 	if len(targets) == 0 || callsLibrary(c.site) {
-		alternatives++
+		alternatives++ // the last alternative is a call of a library
 	}
 	return r.oneOf(alternatives, func(i int) []valueSet {
 		if i < len(targets) {
@@ -152,7 +156,7 @@ func (r *run) callTargets(c call) []valueSet {
 // follow runs a function of the repository. The result is nil if the body is not run.
 func (r *run) follow(c call, fn *link.Func) []valueSet {
 	passesFunc := slices.Concat(c.args...).someOf(kindFunc)
-	maxActive := 0
+	maxActive := 0  // the calls of fn that may be on the stack already
 	if passesFunc { // withTx(func() { withTx(…) }) is no recursion
 		maxActive = 1
 	}

@@ -33,8 +33,9 @@ func (r *run) runCallbacks(c call, tx valueSet) {
 	}
 }
 
-// findCallback finds the site that calls a function value: the call itself,
-// or a site that linking has added for the function up to the call's line.
+// findCallback finds the site that stands for the call of a function value. That is the call itself if the
+// catalogue says that the callee runs its argument. Otherwise it is a site without arguments that
+// names the function, at or before the call's line. wantsTx selects the callbacks that get a transaction.
 func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback, bool) {
 	for _, s := range r.top.fn.Sites {
 		fn := r.code.function(value.text, s)

@@ -13,7 +13,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// hooksNote is the note of a site whose statement runs the hooks of its model.
+// hooksNote marks a site at which an ORM also calls methods of the model, such as GORM's AfterCreate.
 const hooksNote = "hooks"
 
 // applyEffect applies the direct effect of a call, and returns the call's first result.
@@ -26,8 +26,8 @@ func (r *run) applyEffect(c call, result valueSet) valueSet {
 	begins := e != nil && e.Kind == catalog.Begin
 	switch {
 	case usesLentTx && !begins:
-		r.passRecoveryPoint(c)
-	case e == nil:
+		r.passRecoveryPoint(c) // idempotency.Checkpoint, Step or Call
+	case e == nil: // no effect on a database
 	case e.MayWrite() && !r.isQueryInTx(c):
 		r.record(&use{effect: e, handle: unknown()}, r.top)
 	case usesLentTx: // idempotency.Tx(ctx)
@@ -53,6 +53,7 @@ func (r *run) noteLentEnd(c call, e *link.Effect) {
 	}
 }
 
+// applyDatabaseEffect begins, ends or binds a transaction, or records a write. It returns the call's first result.
 func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) valueSet {
 	switch e.Kind {
 	case catalog.Begin:
@@ -61,10 +62,10 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 			return tx
 		}
 		r.set(cell{c.recv[0], boundTxCell}, tx)
-	case catalog.RunTx:
+	case catalog.RunTx: // db.Transaction(func(tx *gorm.DB) error { … })
 		tx := r.begin(c, e)
 		r.runCallbacks(c, tx)
-		if isNew := tx[0].begin != nil && tx[0].begin.direct == e; isNew {
+		if isNew := tx[0].begin != nil && tx[0].begin.direct == e; isNew { // and no savepoint
 			r.commit(tx)
 		}
 	case catalog.Commit:
@@ -75,14 +76,14 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 		if !c.recv.inSavepoint() {
 			r.end(r.handle(c.recv))
 		}
-	case catalog.BindTx:
+	case catalog.BindTx: // queries.WithTx(tx)
 		if c.Sort == wiring.Context {
 			return r.newContext(c.contextArg(), map[string]valueSet{boundTxCell: c.txOperand()})
 		}
 		r.runCallbacks(c, c.txOperand())
 		return r.derive(c.txOperand())
 	default:
-		if isWrite(e) || e.SQL.Kind == effects.Param {
+		if isWrite(e) || e.SQL.Kind == effects.Param { // SQL from a caller may be a write
 			return r.write(c, e, result)
 		}
 	}

@@ -33,7 +33,8 @@ func (r *run) evaluateList(list []wiring.Node) []valueSet {
 	return values
 }
 
-// decidesTypeAssertion reports whether a type assertion succeeds exactly if its operand is not nil.
+// decidesTypeAssertion reports whether the ok of a type assertion is taken to be "the operand is not nil".
+// That is so if the operand is nil, or holds a transaction.
 func (r *run) decidesTypeAssertion(operand valueSet) bool {
 	return operand.allOf(kindNil) || r.transactionsIn(2, operand) != nil
 }
@@ -48,7 +49,7 @@ func (r *run) evaluateAll(n *wiring.Node) (results []valueSet) {
 		r.request.usePoint(results[0], r.top.condition)
 	}
 	if len(results) == 0 {
-		results = []valueSet{unknown(), unknown()}
+		results = []valueSet{unknown(), unknown()} // two, so that v, ok := f() is not taken for a type assertion
 	}
 	results[0] = r.refineByType(results[0], n.Sort)
 	r.top.condition.observe(n, results[0])
@@ -74,7 +75,7 @@ func (r *run) operation(n *wiring.Node) valueSet {
 	switch n.Op {
 	case wiring.Nil:
 		return nilValue()
-	case wiring.Text:
+	case wiring.Text: // the text and the type, so that context keys of two types differ
 		return constant(strings.Join(append([]string{n.Name}, n.Names...), " "))
 	case wiring.Var:
 		return r.readVariable(n)
@@ -90,7 +91,7 @@ func (r *run) operation(n *wiring.Node) valueSet {
 		return r.copyOf(&n.Kids[0])
 	case wiring.Struct:
 		return r.structLiteral(n)
-	case wiring.Address:
+	case wiring.Address: // after &x, the variable may change unseen
 		r.assign(&n.Kids[0], unknown())
 		return unknown()
 	case wiring.Func, wiring.Method:
@@ -111,7 +112,7 @@ func (r *run) readVariable(n *wiring.Node) valueSet {
 	}
 	capturedBeforeRun := r.top.caller == nil && isClosure(r.top.fn)
 	if capturedBeforeRun && n.Sort != wiring.Data {
-		return r.field(r.globals, n.Name)
+		return r.field(r.globals, n.Name) // an external value, the same at each read
 	}
 	return unknown()
 }
@@ -168,8 +169,8 @@ func (r *run) operator(n *wiring.Node) valueSet {
 	left, right := operands[0].truth(), operands[len(operands)-1].truth()
 	switch n.Name {
 	case wiring.NotNil:
-		isOpen := left.mayBeTrue && left.mayBeFalse
-		if isOpen && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil
+		mayBeEither := left.mayBeTrue && left.mayBeFalse
+		if mayBeEither && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil
 			r.assume(fieldCarrier)
 		}
 		return left.values()
@@ -192,7 +193,8 @@ func (r *run) errorValue(n *wiring.Node) valueSet {
 	return r.newError("", slices.Concat(args...))
 }
 
-// newError returns an error that remembers the write before it. An error that wraps others stands for them.
+// newError returns an error that remembers the request's first write so far.
+// If some causes are errors, the result is these errors instead, because wrapping keeps their history.
 func (r *run) newError(sentinel string, causes valueSet) valueSet {
 	var wrapped valueSet
 	for _, cause := range causes {

@@ -17,13 +17,13 @@ type frame struct {
 	site   *link.Site // of the call that is in progress
 
 	depth           int
-	irrelevantDepth int  // counts the nested calls, up to this one, of functions that are not relevant
+	irrelevantDepth int  // the consecutive frames, ending in this one, whose function fails isRelevant
 	guessed         bool // the function, or one of its callers, is one of several callees of a call
 	inline          bool // a literal that is called where it stands, and whose sites belong to fn
 	captured        bool // a closure may outlive the call
 	finished        bool
 
-	start     mark
+	start     mark // the heap at the entry
 	exits     []exit
 	deferred  []*wiring.Node
 	condition *condition // that is being evaluated
@@ -57,6 +57,7 @@ func (r *run) enter(f *frame, body *wiring.Node, recv valueSet, args []valueSet)
 	}
 
 	if !f.inline {
+		// The uses of the function are complete, so its outbox inserts can be paired with its writes.
 		r.judgeRows(r.uses[firstUse:])
 		r.doubtSafeRows(r.uses[firstUse:])
 	}

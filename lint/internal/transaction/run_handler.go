@@ -33,7 +33,8 @@ func (r *run) handlerOutcome() handlerOutcome {
 	return o
 }
 
-// judgeHandlerWrite says whether a write is in pavedroad's transaction. group is the write with its alternatives.
+// judgeHandlerWrite says whether a write is in pavedroad's transaction. group is the same write with
+// the handles of all uses that its call has on that table; see useGroups.
 func (r *run) judgeHandlerWrite(write, group *use) Handling {
 	e := write.effectIn[r.root]
 	result := Handling{Verdict: Verdict{State: Unsafe}, Effect: e}

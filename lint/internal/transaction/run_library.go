@@ -59,7 +59,7 @@ func (r *run) libraryResult(c call) valueSet {
 	return r.handleResult(c)
 }
 
-// contextResult returns the context that a library gives. A library keeps the values of a context.
+// contextResult returns the context that a library's call returns. That context is assumed to keep its parent's values.
 func (r *run) contextResult(c call) valueSet {
 	parent := c.contextArg()
 	switch {
@@ -71,7 +71,8 @@ func (r *run) contextResult(c call) valueSet {
 	return unknown()
 }
 
-// handleResult returns a result that may be a handle. A library keeps the handle that it is called on or with.
+// handleResult returns a result that may be a handle. The result is assumed to run on the same
+// transaction or pool as the receiver, as in tx.Where(…), or as an argument, as in New(tx).
 func (r *run) handleResult(c call) valueSet {
 	if c.recv != nil {
 		keepsReceiver := c.isDriver() || r.transactionsIn(0, c.recv) != nil

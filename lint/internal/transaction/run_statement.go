@@ -25,7 +25,7 @@ func (r *run) statement(n *wiring.Node) bool {
 		r.widenLoopVariables(n)
 		return r.either(func() bool { return r.loopBody(n) }, emptyArm)
 	case wiring.Return, wiring.Stop:
-		if n.Name == wiring.Abort {
+		if n.Name == wiring.Abort { // c.Abort() skips later handlers, but the function goes on
 			return true
 		}
 		r.leave(n)
@@ -76,7 +76,8 @@ func (r *run) leave(n *wiring.Node) {
 	}
 }
 
-// widenLoopVariables makes the constants unknown that a loop assigns, because not all iterations are run.
+// widenLoopVariables makes a variable unknown if it holds a constant or nil and the loop assigns it.
+// The run executes at most two iterations, and so would miss later values.
 func (r *run) widenLoopVariables(loop *wiring.Node) {
 	walk(loop, func(n *wiring.Node) {
 		if n.Op != wiring.Assign {
@@ -116,6 +117,7 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 	}
 
 	// Only a loop over a collection, without a break or a continue, surely goes on after a write.
+	// Any other loop may be a retry, which ends at its first success.
 	mayBeRetry := loop.Op == wiring.Loop || loop.Kids[0].Sort == wiring.Data
 	wasInRetry := r.request.mayBeInRetry
 	r.request.mayBeInRetry = wasInRetry || mayBeRetry

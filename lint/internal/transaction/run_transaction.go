@@ -18,19 +18,25 @@ func (r *run) begin(c call, e *link.Effect) valueSet {
 	if outer := r.transactionsIn(0, c.operands()); outer != nil {
 		return r.allocate(abstractValue{kind: kindDerived, from: outer, savepoint: true})
 	}
-	for _, handle := range r.handle(c.beginsOn(e)) {
-		if handle.kind == kindUnknown { // in place, so that all aliases are taken for a pool
+	assumePool(r.handle(c.beginsOn(e)))
+	u := &use{effect: e}
+	r.record(u, r.top)
+	tx := r.allocate(abstractValue{kind: kindTx, begin: u})
+	r.open(tx[0])
+	return tx
+}
+
+// assumePool marks the unknown and external values on which a transaction begins as pools.
+// The values change in place, so that all aliases change too.
+func assumePool(handles valueSet) {
+	for _, handle := range handles {
+		if handle.kind == kindUnknown {
 			handle.kind = kindExternal
 			handle.fromParameter = true
 			handle.fields = map[string]valueSet{}
 		}
 		handle.beganTx = handle.kind == kindExternal
 	}
-	u := &use{effect: e}
-	r.record(u, r.top)
-	tx := r.allocate(abstractValue{kind: kindTx, begin: u})
-	r.open(tx[0])
-	return tx
 }
 
 // lend returns pavedroad's present transaction, which no recovery point has committed yet.

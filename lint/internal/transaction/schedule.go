@@ -13,10 +13,10 @@ const firstAttempt = 2000
 type purpose int
 
 const (
-	forOutbox purpose = iota
-	forLookalike
-	forRequestHandler
-	forInboxHandler
+	forOutbox         purpose = iota // a pair with a known outbox insert, or a search for leaked transactions
+	forLookalike                     // a pair whose row only may be an outbox insert
+	forRequestHandler                // a handler behind the idempotency middleware
+	forInboxHandler                  // a handler of an inbox
 )
 
 // A task is a function to run. Proofs share the outcome of a task.
@@ -29,7 +29,7 @@ type task struct {
 // tasks the proof needs, so the proof is evaluated again whenever one of its tasks ends.
 type proof struct {
 	fn       *link.Func // holds the call that the verdict is about
-	urgent   bool       // the program asks for the code
+	urgent   bool       // the proof goes first; see link.Program.Asks
 	evaluate func()
 	waitsFor []task // that the last evaluation needed, and that have not finished
 }
@@ -42,9 +42,9 @@ type scheduler struct {
 	current  *proof           // that is being evaluated
 }
 
-// outcomeOf returns the latest outcome of a task, and whether that outcome is final.
-// The current proof waits for the task unless the run has finished. A lookalike that
-// has had its ceiling hides no error, and a directive decides it, so no proof waits for it.
+// outcomeOf returns the latest outcome of a task, and whether that outcome is final. If the run has not
+// finished, the task is added to the current proof's waitsFor. The exception is a lookalike that has used
+// up its ceiling: its verdict could not be an error, and its remedy is a directive, not a larger budget.
 func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
 	o, final := s.outcomes[t], s.isFinal(t)
 	isGivenUp := final && t.purpose == forLookalike
@@ -60,8 +60,8 @@ func (s *scheduler) isFinal(t task) bool {
 	return o.finished || o.limit >= s.budget.ceiling(t)
 }
 
-// prove spends at most total steps on the proofs. The urgent proofs go first,
-// but leave a quarter, because a change can cause a fault in any package.
+// prove spends at most total steps on the proofs. The urgent proofs go first, but leave a quarter
+// of the steps to the others, because a change of code can cause a fault in any package.
 func (s *scheduler) prove(proofs []*proof, total int) {
 	var urgent []*proof
 	for _, p := range proofs {

@@ -9,27 +9,29 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A use is one execution of a statement, or of a begin.
+// A use is one execution of a database statement, or of a begin. Linking gives each function on the
+// call stack its own link.Effect for that statement, at the call that leads to the statement.
 type use struct {
-	direct   *link.Effect            // as the function that executes the statement has it
-	effect   *link.Effect            // as the outermost function has it
-	effectIn map[*frame]*link.Effect // as each function on the stack has it
+	direct   *link.Effect            // in the function that executes the statement
+	effect   *link.Effect            // in the outermost function
+	effectIn map[*frame]*link.Effect // in each function on the stack
 
 	handle    valueSet
 	open      valueSet // the transactions that are surely open
 	late      bool     // the handle is a transaction that has surely ended
 	doubt     string   // why the statement may miss the commit of its transaction
-	goroutine int      // see run
-	guessed   bool     // see frame
+	goroutine int      // 0 for the goroutine in which the run starts
+	guessed   bool     // a call on the stack has several possible callees
 
-	paired   bool  // an outbox insert has its pair
+	paired   bool  // the use is an outbox insert, and has been paired with a write
 	safePair *Pair // of an outbox insert that is safe so far
 
 	guarded    bool // a resumed attempt may skip the write
 	afterPoint bool // the write may follow a recovery point, and no KeepWrites
 }
 
-// record adds a use to the run. Its effect belongs to the frame owner or, if that is nil, to a callee without a frame.
+// record adds a use to the run. owner is the top frame if the top function executes the statement,
+// and nil if the statement is in a callee whose body is not run.
 func (r *run) record(u *use, owner *frame) {
 	u.liftToStack(r.top, owner)
 	for _, tx := range r.begun {

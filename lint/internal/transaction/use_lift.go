@@ -9,8 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// liftToStack finds the effect of a use in each frame of a stack. The use's effect
-// belongs to the frame owner or, if that is nil, to a callee without a frame.
+// liftToStack fills u.effectIn. If create calls save, which calls tx.Exec, then the effect in save is at
+// the call of Exec, and the effect in create is at the call of save. owner is top if the top
+// function executes the statement, and nil if the statement is in a callee whose body is not run.
 func (u *use) liftToStack(top, owner *frame) {
 	u.direct = u.effect
 	u.effectIn = map[*frame]*link.Effect{}
@@ -66,7 +67,7 @@ func isOfPassedCallback(inner *link.Effect, f *frame) bool {
 // has merged it with an equal effect or has not resolved the call.
 func synthesize(inner *link.Effect, s *link.Site) *link.Effect {
 	e := *inner
-	e.Site, e.Next, e.Arg = s, inner, -1
+	e.Site, e.Next, e.Arg = s, inner, -1 // -1: the effect of the callee, not of a callback
 	if e.How == effects.Now {
 		e.How = s.How
 	}

@@ -5,8 +5,8 @@ import "github.com/evctl/evctl/lint/internal/wiring"
 // An abstractValue stands for one value at run time. The heap holds the assignments to its fields.
 type abstractValue struct {
 	kind   kind
-	text   string              // see the kinds
-	from   valueSet            // see the kinds
+	text   string              // a constant or a name; each kind below says which
+	from   valueSet            // the values that this value is made from; each kind below says how
 	fields map[string]valueSet // the initial values of the fields
 	born   int                 // the heap's clock at the allocation; 0 if the heap did not allocate the value
 
@@ -30,15 +30,15 @@ type kind int
 const (
 	kindUnknown  kind = iota
 	kindNil           // nil, or a zero value
-	kindConstant      // the constant text
-	kindError         // an error; text names its package variable
+	kindConstant      // a constant with the value .text
+	kindError         // an error; .text names its package variable, if it has one
 	kindExternal      // a value that existed before the run
 	kindPool          // a connection pool
 	kindTx            // a transaction
-	kindDerived       // a value that a database library made of from; text names the field of from, if it is one
-	kindStruct        // a struct of the type text with its fields, or a copy of from
-	kindContext       // the context from, with fields as further values
-	kindFunc          // the function text with the receiver from, or the closure code
+	kindDerived       // a database library's value, such as a session, made from .from; or the field .text of .from
+	kindStruct        // a struct of the type .text with .fields, or a copy of .from
+	kindContext       // a context with the parent .from, and its own values in .fields
+	kindFunc          // the function .text with the receiver .from, or the closure .code
 )
 
 // The texts of the boolean constants.
@@ -70,7 +70,7 @@ func (a *abstractValue) truth() truth {
 		return truth{mayBeTrue: true, mayBeFalse: true}
 	case kindTx:
 		return truth{mayBeTrue: true, mayBeFalse: !a.isOwnTx()}
-	case kindDerived:
+	case kindDerived: // a field, or the error of a write, may be nil
 		return truth{mayBeTrue: true, mayBeFalse: a.text != "" || a.priorWrite != nil}
 	}
 	return truth{mayBeTrue: true}

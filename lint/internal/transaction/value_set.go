@@ -90,7 +90,8 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 	})
 }
 
-// mayJoin reports whether a caller could put an assumed pool into the transaction of another handle.
+// mayJoin reports whether v, which is assumed to be a pool, could be the same transaction as
+// the other handle if a caller passed a transaction.
 func (v valueSet) mayJoin(other valueSet) bool {
 	bothFromOutside := !v.allOf(kindPool) && !other.every((*abstractValue).isOwnTx)
 	return bothFromOutside || v.some((*abstractValue).mayBeCallersTx)
