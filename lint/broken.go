@@ -14,9 +14,8 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// addBroken adds a finding for each package that does not type-check, unless it
-// is for want of a library that is reported there already. The finding is an error
-// if a changed file is in the package or imports it.
+// addBroken adds a finding for each package that does not type-check, unless a missing library is already
+// reported at the same position. The finding is an error if a changed file is in the package or imports it.
 func (o Options) addBroken(found []evctl.Finding, loaded load.Result) []evctl.Finding {
 	for _, b := range loaded.Broken {
 		f, importers := o.broken(b), loaded.Importers(map[string]bool{b.Dir: true})
@@ -63,6 +62,7 @@ func (o Options) nameFetchCommand(f *evctl.Finding, importPath string) {
 	f.Message += "; " + f.Remedy
 }
 
+// fetchCommand returns the go command that makes a missing import available.
 func (o Options) fetchCommand(importPath string) string {
 	words := o.words(o.Dir)
 	command := "mod download"

@@ -114,6 +114,7 @@ func (r *Result) merge(other Result) {
 	maps.Copy(r.paths, other.paths)
 }
 
+// usedDirectives returns the positions of the directives that no finding reports as unused.
 func (r *Result) usedDirectives() map[evctl.Position]bool {
 	used := map[evctl.Position]bool{}
 	for _, d := range r.Directives {

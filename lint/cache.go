@@ -28,7 +28,7 @@ type cache struct {
 	entries map[string]*entry // by key, for all builds of the run
 }
 
-// An entry is the summary of a package, with the package's faults.
+// An entry is the summary of a package, with the package's compile errors and missing imports.
 type entry struct {
 	faults  load.Faults
 	summary *effects.Package
@@ -50,7 +50,7 @@ func (o Options) openCache() *cache {
 	return c
 }
 
-// salt covers all inputs of a summary besides the code.
+// salt returns the part of every cache key that stands for the inputs other than the code.
 func (o Options) salt() string {
 	return fmt.Sprintln(diskcache.BuildID(), build.Default.GOARCH, o.FirstParty, o.Sinks)
 }

@@ -20,6 +20,12 @@
 // The rules in lint/rules read the linked program, and never syntax. Each publish beside a write,
 // and each payment, gets one link.Answer: safe with a reason, unsafe, or undecided.
 //
+// # Terms
+//
+// A build is a module under one choice of platform and build tags. A judgement is the cached result
+// of the second phase for one build. Options.Sinks adds configured functions to the catalogue.
+// A proof is the search for the transaction of a write; all proofs of a build share a budget of steps.
+//
 // # Analyses of the three forms
 //
 // Steps: lint/link finds which effect may precede which, on which error path, and in which

@@ -10,23 +10,24 @@ import (
 )
 
 // A Focus says which part of a result matters most to its caller. The proofs of transactions share
-// one budget, and those in the packages of Options.Changed and in Folders go first.
+// one budget of steps, which may run out. The packages of Options.Changed and of Folders are proved first.
 type Focus struct {
-	// All lets no proof go first for being in Folders.
+	// All means that all folders matter equally: Folders is ignored.
 	All     bool
 	Folders []string // relative to the root
-	// Below are folders, each with all folders below it. Unless a package is there, Result.Facts holds only payloads.
+	// Below lists the folder trees whose facts the caller needs.
+	// If no package lies in them, Result.Facts holds only payloads.
 	Below []string
 	// Quick asks for a small budget that does not grow with the program, as in a hook.
 	Quick bool
 }
 
-// A demand is what a judgement has to cover.
+// A demand holds the options that decide how much work a judgement does: its proofs, and its facts for the RFC rules.
 type demand struct {
 	budget transaction.Budget
 	first  []string // folders whose proofs go first, sorted
-	facts  bool     // are read, wherever the packages are
-	below  []string // facts are read if a package is in or below one of these folders
+	facts  bool     // facts are collected in any case
+	below  []string // otherwise, facts are collected if a package is in or below one of these folders
 }
 
 func (o Options) demand() demand {
@@ -46,7 +47,7 @@ func (o Options) demand() demand {
 	return d
 }
 
-// needsFacts reports whether the facts of a build with some folders are read.
+// needsFacts reports whether facts must be collected for a build whose packages are in the folders.
 func (d demand) needsFacts(folders []string) bool {
 	return d.facts || slices.ContainsFunc(folders, d.isBelow)
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/evctl/evctl/lint/load"
 )
 
-// A judgement is what linking and the rules make of one build. The cache stores it, so all
-// fields are exported, at every depth.
+// A judgement is the result of linking one build and running the rules on it. The cache stores it
+// with encoding/gob, so all fields are exported, at every depth. Most fields are described at [Result].
 type judgement struct {
 	Findings                 []evctl.Finding
 	Safe                     []link.Answer
@@ -33,7 +33,8 @@ type judgement struct {
 	ProofSteps               int  // that the finished proofs needed
 }
 
-// isIndependent reports whether the proofs would give the same verdicts under a demand, whatever their order.
+// isIndependent reports whether all proofs finished, and fit the demand's budget in any order.
+// Such a judgement does not depend on which folders go first.
 func (j judgement) isIndependent(d demand) bool {
 	return j.AllProved && d.budget.IsAmple(j.ProofSteps, j.Funcs)
 }
@@ -42,6 +43,7 @@ func (j judgement) isIndependent(d demand) bool {
 func (j judgement) hasFactsFor(d demand) bool { return j.HasFacts || !d.needsFacts(j.Folders) }
 
 // judgement returns the judgement of the packages with the keys, from the cache if no input has changed.
+// A judgement is stored under a key that all demands share or, if it is not independent, under a key for this demand.
 func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
 	o := m.options
 	h := sha256.New()
@@ -85,6 +87,7 @@ func (m module) stored(key string) (j judgement, ok bool) {
 	return j, ok
 }
 
+// judge links the packages with the keys, and runs the rules. The library is the folder of pavedroad, or nil.
 func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d demand) (judgement, error) {
 	o := m.options
 	packages, dependencies, err := m.cache.summaries(keys)

@@ -8,10 +8,9 @@ import (
 	"strings"
 )
 
-// Unaffected returns those of the repository's modules whose results the files of
-// o.Changed cannot alter: they hold none of the files, and depend on no module that
-// does, through a replace directive or a workspace. Modules are folders relative to
-// o.Root. It runs no go command.
+// Unaffected returns the modules whose results the files of o.Changed cannot alter. Such a module holds
+// no changed file, and uses no changed module through a replace directive or a workspace.
+// Modules are folders relative to o.Root. Unaffected runs no go command.
 func (o Options) Unaffected(modules []string) []string {
 	left, changed := map[string]bool{}, map[string]bool{} // by absolute folder
 	for _, module := range modules {
@@ -33,13 +32,14 @@ func (o Options) Unaffected(modules []string) []string {
 			changed[dir] = true
 		}
 	}
-	byPath := map[string]string{}
+	byPath := map[string]string{} // the folder of each module, by the path in its module directive
 	for _, module := range union(slices.Collect(maps.Keys(left)), slices.Collect(maps.Keys(changed))) {
 		if words := o.words(module); slices.Contains(words[:max(len(words)-1, 0)], "module") {
 			byPath[words[slices.Index(words, "module")+1]] = module
 		}
 	}
 	maps.DeleteFunc(left, func(module string, _ bool) bool { return changed[module] })
+	// Remove the modules that use a changed module, directly or not. The modules that are left are unaffected.
 	users := map[string][]string{}
 	for module := range left {
 		for _, used := range o.uses(module, byPath) {
@@ -93,10 +93,11 @@ func (o Options) replacements(file string) (folders []string) {
 	return folders
 }
 
-// MayDeclare reports whether one of some modules is, or requires, the module of a
-// sink's function. All modules of the repository decide which module that is.
+// MayDeclare reports whether a function, such as (*example.com/bus.Client).Send, belongs to a module that the
+// go.mod of a module in some declares or requires. The list all holds all modules of the repository.
+// The function's module is the longest prefix of its import path that any of their go.mod files names.
 func (o Options) MayDeclare(function string, some, all []string) bool {
-	named := map[string]bool{} // by one of some
+	named := map[string]bool{} // each word of any go.mod; true if the go.mod of a module in some has it
 	for _, module := range all {
 		for _, word := range o.words(o.absolute(module)) {
 			named[word] = named[word] || slices.Contains(some, module)

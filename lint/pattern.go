@@ -22,7 +22,7 @@ func (o Options) narrow(r *Result, sources []source) {
 	}
 	for _, s := range sources { // folders with only tests or excluded files are packages too
 		if dir := filepath.Dir(s.name); r.paths[dir] == "" {
-			r.paths[dir] = ""
+			r.paths[dir] = "" // adds the folder, without an import path
 		}
 	}
 	all, matched := false, map[string]bool{}

@@ -23,7 +23,7 @@ const (
 	Unfinished  PlaceKind = "unfinished-proofs"   // a function with a proof for which the budget did not suffice
 )
 
-// A Place is code that a result without findings says nothing about.
+// A Place is code that the analysis did not cover, so that the absence of findings there proves nothing.
 type Place struct {
 	Kind     PlaceKind
 	Position evctl.Position

@@ -30,8 +30,8 @@ type Options struct {
 	FirstParty []string          // import paths that count as the repository's own
 	Network    bool              // modules may be downloaded
 	Env        []string          // more of the environment of the go command
-	Confidence link.Confidence   // least that is reported
-	Sinks      []catalog.Sink    // what functions do that the catalogue does not know
+	Confidence link.Confidence   // the lowest confidence that is reported
+	Sinks      []catalog.Sink    // the effects of functions that the catalogue lacks
 	NoCache    bool              // neither read nor write the cache, as with EVCTL_CACHE=off
 	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
 	Messages   bool              // follow Go types to the messages of brokers, also in code without evctl's envelope
@@ -55,13 +55,13 @@ type Result struct {
 	Directives                            []*link.Directive // that stand in the code
 	Broken                                []load.Broken
 	Missing                               []load.Missing
-	Sinks                                 map[string]string // functions of Options.Sinks that are there, and what is wrong with each
+	Sinks                                 map[string]string // the functions of Options.Sinks that the code declares, each with its fault or ""
 	Skipped                               []string          // functions too large to be looked at whole
 
 	Safe      []link.Answer // the undecided answers are findings
 	Uncovered []Place       // sorted
 	Unmatched []string      // patterns of Options.Packages that match no package
-	// Facts are what the code shows the RFC's rules. They are opaque: pass them on in service.Lint.
+	// Facts hold the data about the code that the RFC rules need. They are opaque: pass them on in service.Lint.
 	Facts codefacts.Sealed
 
 	facts codefacts.Facts
@@ -226,11 +226,11 @@ func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
 	return found
 }
 
-// judge is Judge, and also returns the places of the warnings that it holds back.
-// An error that it holds back is undecided.
+// judge is like Judge, and also returns the places of the warnings below the confidence least.
+// An error below that confidence becomes an undecided answer.
 func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
 	report := func(f evctl.Finding, sure link.Confidence) {
-		p.ApplyIgnores(&f) // also of what is not sure enough
+		p.ApplyIgnores(&f) // first, so that a directive counts as used even if its finding is held back
 		switch {
 		case sure >= least:
 			f.Confidence = sure.String()
@@ -246,7 +246,7 @@ func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []
 	}
 	cover.Pair(p)
 	all, checks := rules.All(), rules.Checks()
-	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil} // they report what the others leave
+	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil} // these two depend on the results of all other rules
 	for i, check := range checks {
 		if _, waits := last[all[i].ID]; waits {
 			last[all[i].ID] = check

@@ -20,7 +20,7 @@ import (
 // A source is a Go file of the module, whichever build includes it.
 type source struct {
 	name       string // absolute
-	test       bool   // nothing but the name is known
+	test       bool   // a _test.go file, which is not read: only name is set
 	generated  bool   // by a tool whose output is recognised by its API alone
 	text       []byte
 	imports    []string
@@ -104,6 +104,7 @@ func (s source) parse(mode parser.Mode) *ast.File {
 	return file // partial after a syntax error, and never nil
 }
 
+// header reads a file, and parses its imports, its build constraint and its generator comment.
 func (o Options) header(name string) source {
 	s := source{name: name, text: o.read(name)}
 	file := s.parse(parser.ImportsOnly | parser.ParseComments)

@@ -29,6 +29,7 @@ func (o Options) withoutTestCode(packages []*effects.Package, sources []source) 
 		}
 		out = append(out, &p)
 	}
+	// A type that is named like a mock (Double) counts as real code if one of its methods writes, publishes or sends.
 	for _, p := range out {
 		p.Types = slices.Clone(p.Types)
 		for i, t := range p.Types {
@@ -66,7 +67,7 @@ func (o Options) testPackages(packages []*effects.Package, sources []source) map
 		dir := filepath.Dir(s.name)
 		imports[dir] = append(imports[dir], s.imports...)
 	}
-	var use func(dir string)
+	var use func(dir string) // clears support for the packages that a folder imports, directly or not
 	use = func(dir string) {
 		for _, path := range imports[dir] {
 			if imported := dirs[path]; support[imported] {

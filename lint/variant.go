@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/load"
 )
 
-// Limits of the search for other builds. Files beyond them are counted.
+// Limits of the search for other builds. Files beyond them are listed as Unbuilt.
 const (
 	maxVariants = 8
 	maxTags     = 8 // of one file that are tried in every combination
@@ -56,6 +56,7 @@ func (o Options) defaultBuild() variant {
 	return v
 }
 
+// includes reports whether the build includes a file, by the file's name and its build constraint.
 func (v variant) includes(s source) bool {
 	header := "package p\n"
 	if s.constraint != nil {
@@ -111,7 +112,7 @@ func (v variant) nearest(s source) (variant, bool) {
 	kept := slices.DeleteFunc(slices.Clone(v.tags), func(tag string) bool { return slices.Contains(tags, tag) })
 	for _, platform := range append([]string{v.goos + "/" + v.goarch}, platforms()...) {
 		goos, goarch, _ := strings.Cut(platform, "/")
-		for set := range 2 << len(tags) { // a bit for each tag, and the highest for cgo
+		for set := range 2 << len(tags) { // bit i turns tag i on, and the highest bit turns cgo off
 			next := variant{goos, goarch, set>>len(tags) == 0, slices.Clone(kept), []string{s.name}}
 			for i, tag := range tags {
 				if set>>i&1 == 1 {

@@ -9,7 +9,10 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// This file tells the publishes of a middleware that accompany its handler from the publishes that replace it.
+// This file separates two kinds of publishes in a middleware. Only the first can report the handler's write:
+//
+//	next(w, r); publish(done)                  // accompanies the handler
+//	if !authorized { publish(denied); return } // replaces the handler
 
 // Announces returns the known and possible publishes of the function that could announce another function's
 // write. It omits the publishes of consumers, the publishes that replace the handler, and those that a callee settled.
@@ -30,7 +33,7 @@ func (s *Site) replacesHandler() bool {
 			handlerRan = handlerRan || s.Turn.Has(call.Index)
 		}
 	}
-	if f.Request.Takes && !handlerFailed {
+	if f.Request.Takes && !handlerFailed { // f has a request as a parameter
 		if handlerRan {
 			return false
 		}

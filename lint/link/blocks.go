@@ -11,6 +11,7 @@ import (
 // orderSitesOfBlocks finds the predecessors of each site, and the exception handler around it.
 // It finds no transactions: the front end of compiled code does.
 func (f *Func) orderSitesOfBlocks() {
+	// Site.Before follows all edges. Site.Turn omits earlier iterations, so its back edges lead out of the loop.
 	ends := loopEnds(f.Blocks)
 	keepEdge := func(_, to int) int { return to }
 	leaveLoop := func(from, to int) int {
@@ -36,6 +37,7 @@ func (f *Func) orderSitesOfBlocks() {
 }
 
 // isBackEdge reports whether an edge between two blocks repeats a loop.
+// The arguments are indexes of blocks.
 func isBackEdge(from, to int) bool { return to <= from }
 
 // predecessors returns, for each block, the sites that may have succeeded before it.
@@ -82,6 +84,7 @@ func loopEnds(blocks []effects.Block) map[int]int {
 
 // handlersOf returns, for each block, the first block of the exception handler that it belongs to.
 // The result is 0 for a block that is reached without an exception.
+// The search follows only normal edges, so each unseen block after the entry starts a handler.
 func handlersOf(blocks []effects.Block) []int {
 	handlers := make([]int, len(blocks))
 	seen := make([]bool, len(blocks))

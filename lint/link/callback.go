@@ -26,7 +26,8 @@ func (s *Site) cataloguedCallback() (cataloguedCallback, bool) {
 	return cataloguedCallback{value: value, inTx: inTx, retried: retried}, ok && runs
 }
 
-// target returns the target for a function that the callback may be. It counts as the first argument.
+// target returns the target for a function that the callback may be.
+// Its Arg is 0 wherever the callback stands among the arguments: the value only marks it as a callback.
 func (cb cataloguedCallback) target(f *Func) Target {
 	return Target{Func: f, Concrete: true, Arg: 0, Tx: cb.inTx, Retry: cb.retried, listed: isElement(cb.value)}
 }

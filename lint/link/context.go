@@ -20,7 +20,7 @@ func markPavedHandlers(graph *callGraph) {
 		}
 		for _, handler := range graph.registeredAt(s) {
 			handler.Consumer = true
-			if role == note.RoleNew {
+			if role == note.RoleNew { // a constructor, such as that of an inbox
 				handler.givenTx = true
 			}
 		}

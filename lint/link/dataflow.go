@@ -23,8 +23,8 @@ func (f *Func) orderSites() {
 // A flowState holds the facts that may be true at a point of the function.
 type flowState struct {
 	unreachable bool
-	before      Set // the sites that ran and did not fail
-	turn        Set // of these, the sites that ran in the current iteration of each enclosing loop
+	before      Set // the sites that ran and did not fail; becomes Site.Before
+	turn        Set // of these, the sites that ran in the current iteration of each enclosing loop; becomes Site.Turn
 	tx          txState
 }
 
@@ -139,8 +139,12 @@ func (d *dataflow) call(s *Site, state flowState) flowState {
 	return state
 }
 
-// recordErrorReturn records the sites that may have succeeded when the function returns the error
-// of one of the sources. A source has failed, unless a later source may be the cause of the error.
+// recordErrorReturn records the sites that may have succeeded when the function returns an error.
+// The sources are the sites from which the error may come. A source counts as failed, unless another follows it:
+//
+//	err := save() // may have succeeded
+//	if err == nil { err = publish() }
+//	return err
 func (d *dataflow) recordErrorReturn(sources []int, state flowState) {
 	succeeded := state.before.clone()
 	for _, source := range sources {

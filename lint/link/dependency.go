@@ -34,7 +34,8 @@ func isRequestInDependency(s *Site, kind catalog.Effect) bool {
 }
 
 // ForeignCallee returns the full name of a site's callee if the callee belongs to an uncatalogued dependency,
-// whose requests are not followed. Among the functions that are not read, only those about money have a site.
+// whose requests are not followed. Otherwise it returns "". A callee without a summary is known only
+// by a note: its name suggests a payment, or its package is too large to be read.
 func (p *Program) ForeignCallee(s *Site) string {
 	callees := s.callees()
 	if every(callees, func(t Target) bool { return t.Dependency }) {

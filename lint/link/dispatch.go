@@ -11,8 +11,8 @@ import (
 //
 //	func place(p Publisher) { p.Publish(e) } // reaches a broker only for callers that pass a Kafka publisher
 type dispatch struct {
-	call   *Site // nil if the effect has no condition
-	method *Func
+	call   *Site // the interface call; nil if the effect has no condition
+	method *Func // the implementation that has the effect
 
 	// The interface value is a parameter of the function owner, or a field of its receiver.
 	owner string
@@ -22,6 +22,8 @@ type dispatch struct {
 
 // restate returns the condition for a value of a function: the interface itself or, if d names a
 // field, the struct with that field. It returns no condition if the function's callers do not decide the value.
+//
+//	func run(q Publisher) { place(q) } // the condition on place's parameter becomes a condition on q
 func (d dispatch) restate(v effects.Value, in *Func) dispatch {
 	if d.field == "" && v.Kind == effects.Field && v.Base != nil {
 		d.field, v = v.Text, *v.Base
@@ -57,6 +59,7 @@ func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
 	if found == absent {
 		return false
 	}
+	// If another implementation uses an outbox, a publish is sure only while callers surely pass the broker.
 	if e.perUse && found != certain {
 		e.Confidence, e.perUse = Low, false
 	}

@@ -39,10 +39,10 @@ const (
 type Effect struct {
 	Kind       catalog.Effect
 	Sink       string // the short name of the library's function, for messages
-	Func       string // the full name of the library's function
+	Func       string // the full name of the library's function; of a possible write or publish: the reason
 	Verb       sqltext.Verb
 	Table      string
-	Ignore     bool          // an existing row is no error: ON CONFLICT
+	Ignore     bool          // the insert tolerates an existing row, as with ON CONFLICT
 	SQL        effects.Value // of a query whose text is a parameter: that parameter
 	Tx         effects.Value // the database handle, as a value of the site's function
 	Callee     effects.Value // of a Call: the parameter
@@ -63,7 +63,7 @@ type Effect struct {
 	outcome   outcome       // how the call at Site ends whenever it has the effect
 	loops     lifetime      // of the loops around the effect in the callees
 	element   *Func         // the callback with the effect, if the argument is a list
-	listed    bool          // of a Call: the elements of the parameter are called
+	listed    bool          // of a Call: the parameter is a list of functions, and its elements are called
 
 	// Facts about a write.
 	row           effects.Value // the stored value, while the table is unknown

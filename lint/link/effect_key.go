@@ -10,6 +10,7 @@ import (
 )
 
 // An effectKey identifies an effect within its function. Effects with equal keys are duplicates.
+// Most fields copy the field of Effect with the same name, in a comparable form.
 type effectKey struct {
 	site, arg int
 	kind      catalog.Effect

@@ -9,6 +9,9 @@ import (
 
 // Escapes reports whether the function with a key is passed, returned or stored as a value
 // in a slot from which no known call loads it.
+// Such a function may have callers that the call graph lacks:
+//
+//	server.OnClose = flush // and no known code calls server.OnClose
 func (p *Program) Escapes(key string) bool {
 	holders := p.graph.slots.holdersOf(key)
 	if len(holders) == 0 {

@@ -13,6 +13,8 @@ import (
 )
 
 // This file gives findings their identity: a subject, a key, and the fingerprints of earlier releases.
+// The subject names the function, and the key tells its findings apart. Both go into the fingerprint.
+// The former fingerprints let a finding match the records that an earlier release made of it.
 
 // About completes a finding about some effects of the function. It sets the subject
 // and the key, and adds the call chain of each effect. Nil effects are skipped.

@@ -23,10 +23,11 @@ func (s *Site) Follow(skips func(effects.Arm) bool, visit func(Passage) bool) bo
 }
 
 // A successorWalk walks a body from its beginning, and visits the steps that are reachable from a site.
-// In its methods, reached means that a path from the site enters the steps.
+// In its methods, reached means that a path from the site enters the steps,
+// and at holds the current step with the flags of its surroundings.
 type successorWalk struct {
-	start   int // the index of the site
-	started bool
+	start   int  // the index of the site
+	started bool // the walk has passed the site
 	skips   func(effects.Arm) bool
 	visit   func(Passage) bool
 }
@@ -60,6 +61,7 @@ func (w *successorWalk) sequence(steps []effects.Step, reached bool, at Passage)
 	return after
 }
 
+// step walks one step. The step of the site itself starts the paths.
 func (w *successorWalk) step(reached bool, at Passage) continuations {
 	switch at.Op {
 	case effects.Do:

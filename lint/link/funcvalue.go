@@ -7,6 +7,7 @@ import (
 )
 
 // This file finds the points-to set of a function value: the functions that the value may hold.
+// The parameter named in is always the function in which the value occurs.
 
 // funcsOf returns the functions that a value of the function in may hold.
 func (g *callGraph) funcsOf(v effects.Value, in *Func) []*Func {
@@ -64,7 +65,7 @@ func (g *callGraph) funcsOfParts(v effects.Value, in *Func) []*Func {
 }
 
 // funcsStoredIn returns the functions that flow into a slot or a named function type.
-// Queued tasks are left out: a task counts at the call that queues it.
+// Queued tasks are left out: a task counts at the call that queues it (see tasksOf).
 func (g *callGraph) funcsStoredIn(slot string, in *Func) []*Func {
 	if !g.slots.hasSources(slot) {
 		return nil

@@ -47,7 +47,7 @@ func gormHooks(g *callGraph, s *Site) []Target {
 			continue
 		}
 		if f := g.node(m.Func, nil); f != nil {
-			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: 0, Tx: true})
+			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: 0, Tx: true}) // like the callback of a transaction
 		}
 	}
 	return hooks

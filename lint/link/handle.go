@@ -37,6 +37,10 @@ func (f *Func) traceHandle(handle effects.Value, depth int) effects.Value {
 }
 
 // traceResult returns the origin of a handle that a call returned.
+// The origin's Tx flag is set if the handle is known to be a transaction:
+//
+//	tx, err := db.Begin()  // the result is its own origin
+//	repo := r.WithTx(tx)   // the origin is tx
 func (f *Func) traceResult(handle effects.Value, call *Site, depth int) effects.Value {
 	if call.Has(catalog.BindTx) {
 		tx := f.traceHandle(call.Roles[catalog.Tx], depth+1)

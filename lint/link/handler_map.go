@@ -11,9 +11,9 @@ import (
 //	handlers["created"] = onCreated
 //	handlers[kind](event) // has the effects of onCreated only if kind is "created"
 type handlerKey struct {
-	key        effects.Value // of the lookup, as a value of the effect's function
-	registered []string      // the constant keys under which the handler is stored
-	mixed      bool          // another handler of the map lacks the effect
+	key            effects.Value // of the lookup, as a value of the effect's function
+	registered     []string      // the constant keys under which the handler is stored
+	handlersDiffer bool          // the handler is stored through another slot, and another handler lacks the effect
 }
 
 // bindHandlerKey checks the condition of a target's effect against the key at a site, and reports
@@ -35,7 +35,7 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 		return slices.Contains(h.registered, h.key.Text)
 	case h.key.Kind == effects.Param && h.key.Of == "":
 		e.handler = &h
-	case h.mixed:
+	case h.handlersDiffer:
 		e.Confidence = Low
 	}
 	return true
@@ -69,6 +69,6 @@ func (l mapLookup) condition(slots *slotGraph, e *Effect, s *Site, t Target) han
 		}
 	}
 	lacksEffect := func(other Target) bool { return !other.does(e.Kind) }
-	h.mixed = storedIndirectly && slices.ContainsFunc(s.Targets, lacksEffect)
+	h.handlersDiffer = storedIndirectly && slices.ContainsFunc(s.Targets, lacksEffect)
 	return h
 }

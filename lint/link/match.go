@@ -69,6 +69,8 @@ func substituteBound(texts, bound []string) []string {
 
 // match reports whether a text is an instance of a pattern, and stores the type for each
 // parameter of the pattern in bound. A type parameter in the text matches any type.
+//
+//	match("Save(Order)", "Save(‹0›)", bound) // true, and bound[0] is "Order"
 func match(text, pattern string, bound []string) bool {
 	for pattern != "" {
 		switch {

@@ -7,8 +7,10 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A Meet is an unsafe write-publish pair: a publish and a write of state, or an open
-// transaction, in the lowest function that reaches both through different calls.
+// A Meet is an unsafe write-publish pair: a publish and a write of state, or an open transaction.
+// Its Func is the function deepest in the call graph that reaches both through different calls:
+//
+//	func place(o Order) { repo.Save(o); bus.Publish(o) } // the meet is here, and not in the callers of place
 type Meet struct {
 	*Func
 	Write   *Effect // nil if only the transaction is known
@@ -40,7 +42,7 @@ func (m Meet) Confidence() Confidence {
 func (p *Program) Meets() []Meet { return p.pairs.meets }
 
 // settle reduces the meets to one for each publishing call, and returns the answers for the other calls.
-// The calling contexts and the drained tables must be known.
+// The calling contexts and the tables that relays drain must be known.
 func (pf *pairFinder) settle() []Answer {
 	meets := mergeByCall(pf.meets)
 	for i, original := range originalsOf(meets) {
@@ -48,8 +50,8 @@ func (pf *pairFinder) settle() []Answer {
 			meets[i].InTx = original.InTx // under one rule, so that an exception for the callee still applies
 		}
 	}
-	identify(meets) // sorts the meets
-	for i, original := range originalsOf(meets) {
+	identify(meets)                               // sorts the meets
+	for i, original := range originalsOf(meets) { // again, because sorting has moved the meets
 		meets[i].original = original
 	}
 
@@ -134,8 +136,9 @@ func originalsOf(meets []Meet) []*Meet {
 
 func (m Meet) repeatsCallee() bool { return m.again || m.fromGenerated }
 
-// withoutReportedGenerated returns the merged meets, except for each meet in generated code that one of all meets
-// reports at a handwritten call. The other generated meets stay, so that the header of a file hides nothing.
+// withoutReportedGenerated drops a merged meet in generated code if its handwritten caller has a meet
+// for the same publish. The list all holds the meets before merging. Other meets in generated code stay,
+// so that a "Code generated" comment cannot hide a finding.
 func withoutReportedGenerated(merged, all []Meet) []Meet {
 	reported := map[*Site]bool{}
 	for _, m := range all {

@@ -10,7 +10,10 @@ import (
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// This file pairs the publishes of a middleware or a consumer framework with the writes of its handlers.
+// This file pairs the publishes of a middleware or a consumer framework with the writes of its handlers:
+//
+//	func audit(next Handler) Handler { return func(r Request) { next(r); publish(r) } }
+//	audit(saveOrder) // the publish is paired with the write in saveOrder
 
 // Wrap records that a middleware stands around the handler of a route. It pairs the middleware's publish with the
 // handler's writes, and reports the pair in the handler, so that each handler has its own answer.
@@ -50,6 +53,7 @@ func (pf *pairFinder) hasMeetOf(middleware, handler *Func) bool {
 
 // judgeHandler judges the writes of a handler beside the publish of a middleware.
 // The verdict has a copy of the publish, which stands at the site of the worst write.
+// The effect outer is the middleware's publish, and doubt is as for [Program.Wrap].
 func judgeHandler(handler *Func, outer *Effect, doubt string) verdict {
 	publish := new(*outer)
 	publish.Next, publish.Confidence = outer, min(outer.Confidence, Medium)

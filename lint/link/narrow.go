@@ -6,7 +6,10 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A narrower restricts the targets of an interface call to the types that reach its receiver.
+// A narrower restricts the targets of an interface call to the types that reach its receiver:
+//
+//	var p Publisher = &Kafka{}
+//	p.Publish(e) // calls only Kafka.Publish, whichever other publishers exist
 type narrower struct {
 	graph   *callGraph
 	origins *origins
@@ -18,7 +21,7 @@ type presence int
 const (
 	absent   presence = iota
 	possible          // a branch or a later assignment decides
-	certain           // in at least one use
+	certain           // at least one use, such as one caller, gives the value this implementation alone
 )
 
 func newNarrower(graph *callGraph) *narrower {

@@ -17,6 +17,9 @@ const maxOrigins = 256
 // A typeSet holds the concrete types of an interface value; nil means unknown.
 // An entry is true if the type is definite: some use gets that type alone.
 // It is false if a branch or a later assignment chooses the type.
+//
+//	NewService(kafka); NewService(fake) // for the parameter, both types are definite
+//	p = kafka; if dry { p = fake }      // for p, neither is
 type typeSet map[string]bool
 
 func (s typeSet) add(name string, definite bool) { s[name] = s[name] || definite }

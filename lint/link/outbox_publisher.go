@@ -26,13 +26,14 @@ func usesOutboxPublisher(g *callGraph, s *Site) bool {
 
 // reachesBroker reports whether a publish is known to reach a broker, whatever its receiver is called.
 func (s *Site) reachesBroker() bool {
-	if s.Shape {
+	if s.Shape { // only the signature suggests a publish, so the callees decide
 		return slices.ContainsFunc(s.Targets, func(t Target) bool { return t.does(catalog.Publish) })
 	}
 	return strings.HasPrefix(s.Func, "(*") // a method of a library's concrete client
 }
 
 // isOutboxPublisher reports whether a value may come from the catalogued constructor of an outbox publisher.
+// A constructor that accepts a connection pool counts only if it is passed a transaction.
 func isOutboxPublisher(g *callGraph, v effects.Value, in *Func, depth int) bool {
 	if depth > maxPublisherDepth {
 		return false
@@ -97,6 +98,9 @@ func (s *Site) hasOutboxAlternative(t Target) bool {
 
 // isQueueInTable reports whether a callee implements a publisher's interface without publishing, while
 // another implementation only publishes. The row that such a callee writes is the message itself.
+//
+//	func (k *Kafka) Publish(m Msg)   { k.client.Produce(m) }
+//	func (q *DBQueue) Publish(m Msg) { q.db.Exec("INSERT INTO jobs …") } // a queue in a table
 func (s *Site) isQueueInTable(t Target) bool {
 	if s.Iface == nil || t.isCallback() || len(s.candidates) < 2 {
 		return false

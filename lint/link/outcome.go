@@ -68,13 +68,15 @@ func (s *Site) outcomeAfter(failed bool) outcome {
 func (s *Site) outcomeOfReturn(at Passage, failed bool) outcome {
 	returnsErrorOfSite := failed && !at.Again && slices.Contains(at.Failed, s.Index)
 	switch {
+	// Error: the statement returns an error value. Fails: that value is surely not nil or,
+	// without Error, the result is false or nil.
 	case at.Error && (at.Fails || returnsErrorOfSite):
 		return errorResult
 	case at.Error && at.Passes:
 		return likelyError
 	case at.Fails && len(s.Arms) > 0:
 		return refusal
-	case at.Fails && !endsNegatively(s.In.Body):
+	case at.Fails && !endsNegatively(s.In.Body): // false or nil is not the function's usual result
 		return negativeResult
 	}
 	return anyOutcome
@@ -88,6 +90,9 @@ func (s *Site) succeededIn(arm effects.Arm) bool { return slices.Contains(arm.Su
 
 // excludes reports whether the effect happens only if its call fails, and the function does
 // not reach a later effect after that failure, within the same iteration.
+//
+//	if err := check(); err != nil { return err } // check publishes only when it fails
+//	save()                                       // so that publish excludes this write
 func (e *Effect) excludes(later *Effect) bool {
 	if e.outcome < likelyError || !later.Site.Turn.Has(e.Site.Index) {
 		return false

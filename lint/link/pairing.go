@@ -40,15 +40,16 @@ func (p pairing) unsafeWrites() []*Effect {
 	return slices.DeleteFunc(p.in.writes(), func(write *Effect) bool { return p.judgeWrite(write).grade != unsafe })
 }
 
-// complete adjusts the worst verdict by the facts about the publish itself.
-// A possible publish is undecided at worst, and counts only beside a doubtful or unsafe write.
+// complete attaches the publish to the worst verdict, and adjusts the grade in two cases.
+// A publish whose callee in a dependency also writes is undecided at best.
+// A possible publish is undecided at worst, and counts only beside an undecided or unsafe write.
 func (p pairing) complete(v verdict) verdict {
 	publish := p.publish
 	writesInDependency := publish.pairedInDependency && !publish.Apart && publish.loops < endless
 	switch {
 	case writesInDependency && v.grade < undecided:
 		v = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
-	case !publish.MayPublish():
+	case !publish.MayPublish(): // a known publish keeps its verdict
 	case v.grade >= undecided && v.write != nil:
 		v.grade, v.remedy = undecided, declareCall
 		v.reason = publish.Func + ", and stands beside " + describeWrite(v.write)
@@ -158,7 +159,8 @@ func (p pairing) judgeWriteOnPath(write *Effect, path pathKind) verdict {
 	return verdict{grade: unsafe, write: write}
 }
 
-// doubtAbout returns a reason for verdictOn why a write beside the publish may be harmless, or "".
+// doubtAbout returns a reason why a write beside the publish may be harmless, or "".
+// In the reason, %s stands for the write; see verdictOn.
 func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 	publish := p.publish
 	a, b := write.Site, publish.Site

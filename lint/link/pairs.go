@@ -4,6 +4,10 @@ import "github.com/evctl/evctl/lint/effects"
 
 // A pairFinder judges the publishes of each function, callees first, and collects the results.
 // It marks each judged publish, so that the callers do not report the same pair again.
+//
+// The mark Told means that the publish is reported, or is explained by a relay or an outbox row.
+// The mark paired means that the effect is part of a reported pair. A caller pairs a publish
+// that has both marks only with writes that are not paired yet.
 type pairFinder struct {
 	meets    []Meet          // the unsafe pairs
 	verdicts []verdict       // on the other pairs

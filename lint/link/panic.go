@@ -2,7 +2,9 @@ package link
 
 import "github.com/evctl/evctl/lint/internal/note"
 
-// This file treats the code that runs only after recover as a failure path.
+// This file treats the code that runs only after recover as a failure path:
+//
+//	defer func() { if recover() != nil { publish(crashed) } }()
 
 // followsPanic reports whether an effect is a write or a publish that happens only after a panic,
 // because of a test of recover at any call in its call chain.

@@ -26,6 +26,7 @@ func precedes(a, b *Effect) bool {
 }
 
 // A pathKind says which runs of a function have both of two effects.
+// The kinds are ordered, so that min picks the stricter of two results.
 type pathKind int
 
 const (
@@ -61,7 +62,10 @@ func (e *Effect) pathByOutcome(other *Effect) pathKind {
 }
 
 // pathBySites returns the kind of path by the positions of the effects' sites. An error branch that goes
-// on to the other effect, as in find-or-create, is a success path unless a write or a publish has failed.
+// on to the other effect is a success path, unless a write or a publish has failed:
+//
+//	if err := find(id); err != nil { create(id) }
+//	publish(id)
 func pathBySites(a, b *Effect) pathKind {
 	if Together(a, b) {
 		return successPath
@@ -100,6 +104,8 @@ func (s *Site) follows(e *Effect) bool {
 }
 
 // outlivesFailure reports whether a callee may return an error after the effect has become final.
+//
+//	func place() error { save(); return notify() } // the write stays if notify fails
 func (e *Effect) outlivesFailure() bool {
 	canRollBack := !e.isAnyPublish()
 	for ; e.Next != nil; e = e.Next {

@@ -21,8 +21,9 @@ const (
 	listTrim
 	listRemove // removes a value, which also trims the list
 	listMoveTo // the key is the destination of a move
-	listDrain  // one function reads and trims without a push, as a consumer of batches does
-	listCap    // one function pushes and trims
+	// The next two combine several commands; see addCombinedOps.
+	listDrain // one function reads and trims without a push, as a consumer of batches does
+	listCap   // one function pushes and trims
 
 	sortedAdd
 	sortedScan

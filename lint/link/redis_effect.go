@@ -69,6 +69,9 @@ func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
 // kindOfPush returns the effect of a push onto a list. The list is a queue if the program pops it, or
 // leaves it to other programs. It is a cache if the program reads it, and trims it after a push.
 // Any other list is undecided: a list that is only read may be a queue that another program pops.
+//
+//	LPUSH jobs …; BRPOP jobs                            // a queue
+//	LPUSH recent …; LTRIM recent 0 99; LRANGE recent …  // a cache
 func (r *redisKeys) kindOfPush(key string) catalog.Effect {
 	surely := func(op redisOp) bool { return r.byOp.has(op, key) }
 	perhaps := func(op redisOp) bool { return r.byOp.mayHave(op, key) }

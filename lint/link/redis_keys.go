@@ -17,7 +17,8 @@ type redisKeys struct {
 	byOp  keysByOp
 }
 
-// keysByOp holds the texts of keys for each operation. An unknown part of a text is sqltext.Hole.
+// keysByOp holds the texts of keys for each operation.
+// The marker sqltext.Hole stands for an unknown part of a text, such as id in "jobs:" + id.
 type keysByOp [redisOpCount][]string
 
 func (k *keysByOp) has(op redisOp, key string) bool { return slices.Contains(k[op], key) }

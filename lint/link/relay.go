@@ -13,7 +13,8 @@ import (
 //
 //	for _, row := range unsent() { publish(row); markSent(row) }
 
-// isRelay reports whether the function seems to be a relay. That rules out an error, and proves nothing.
+// isRelay reports whether the function seems to be a relay. Its writes beside a publish are then
+// undecided instead of unsafe, or safe if proveProgress shows that they only record progress.
 func (f *Func) isRelay() bool {
 	name := strings.ToLower(trimImportPath(f.Key))
 	named := strings.Contains(name, "outbox") || strings.Contains(name, "relay")
@@ -89,7 +90,7 @@ func (e *Effect) takesOutboxRows() bool {
 	return isOutboxName(e.Table)
 }
 
-// relayedTables returns the tables that a relay empties, and that are named for events.
+// relayedTables returns the results of emptiedTable that are named for events, messages or notifications.
 func relayedTables(funcs []*Func) map[string]bool {
 	tables := map[string]bool{}
 	for _, f := range funcs {

@@ -9,7 +9,7 @@ import (
 
 // This file recognises how a relay records its progress: it marks or deletes the rows, or it saves a cursor.
 
-// drainedTables returns the tables that the function works off as a relay: it fetches rows, publishes,
+// drainedTables returns the tables that the function drains as a relay: it fetches rows, publishes,
 // and avoids a second fetch of those rows by a mark, a delete or a cursor.
 // The name "" stands for an outbox whose table is unknown.
 func (f *Func) drainedTables(publishes []*Effect) []string {

@@ -34,7 +34,7 @@ func addressRole(function string) catalog.Role {
 func isReplyAddress(g *callGraph, v effects.Value, in *Func, depth int) bool {
 	v, in = g.inOwner(v, in)
 	switch {
-	case isMarked(v, note.Subject):
+	case isMarked(v, note.Subject): // a message, whose first part lists its possible subjects
 		subjects := v.Parts[0].Parts
 		return every(subjects, func(subject effects.Value) bool { return isReplyAddress(g, subject, in, depth) })
 	case v.Kind == effects.Field:

@@ -18,8 +18,9 @@ type Site struct {
 	// Before holds the indexes of the predecessors: the sites that may have run earlier without failing.
 	Before Set
 	// Turn holds the predecessors that ran in the same iteration of each loop around both sites.
+	// In for { a(); b() }, b is in the Before of a, but not in its Turn.
 	Turn Set
-	// Arms number the error branches around the site, outermost first.
+	// Arms identifies the error branches around the site, outermost first. Each branch of a function has a number.
 	Arms []int
 	// InTx means that the site runs in a transaction that its own function began, or will commit.
 	InTx bool

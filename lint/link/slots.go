@@ -127,6 +127,8 @@ func (g *slotGraph) sources(slot string) *slotSources {
 }
 
 // queueingSources returns the parameters and results that reach a slot through a parameter that queues tasks.
+//
+//	func (t *Tx) AfterCommit(f func()) { t.hooks = append(t.hooks, f) } // f is such a parameter for the slot hooks
 func (g *slotGraph) queueingSources(slot string) map[string]bool {
 	queueing := map[string]bool{}
 	for _, param := range g.sources(slot).slots {

@@ -13,7 +13,7 @@ import (
 type txState struct {
 	open    int  // the transactions that began and did not end
 	shared  bool // the transaction of pavedroad's middleware is open; it does not nest
-	pending Set  // the sites since the last begin or end, to which a commit without a begin may belong
+	pending Set  // the sites since the last begin or end, which a commit without a visible begin would commit
 }
 
 // join merges the state of another path into t.
@@ -40,7 +40,7 @@ func (t *txState) apply(s *Site) {
 		t.open++
 		t.pending = nil
 	case txCommit:
-		if t.open == 0 { // the begin is hidden, as in a unit of work
+		if t.open == 0 { // the begin is hidden, as in uow.Save(order); uow.Commit()
 			t.markPending(s.In)
 		}
 		t.end()
@@ -78,7 +78,7 @@ const (
 
 // txStep returns the step that the site takes. A callee that both begins and commits takes none.
 func (s *Site) txStep() txStep {
-	var begins, beginsDirectly, commits, commitsCallers, rollsBackCallers bool
+	var begins, beginsDirectly, commits, commitsCallersTx, rollsBackCallersTx bool
 	for _, e := range s.Effects {
 		if e.inCallback() || e.isOnSharedTx() {
 			continue
@@ -89,9 +89,9 @@ func (s *Site) txStep() txStep {
 			beginsDirectly = beginsDirectly || e.Next == nil
 		case catalog.Commit:
 			commits = true
-			commitsCallers = commitsCallers || e.mayEndCallersTx()
+			commitsCallersTx = commitsCallersTx || e.mayEndCallersTx()
 		case catalog.Rollback:
-			rollsBackCallers = rollsBackCallers || e.mayEndCallersTx()
+			rollsBackCallersTx = rollsBackCallersTx || e.mayEndCallersTx()
 		}
 	}
 	switch {
@@ -99,9 +99,9 @@ func (s *Site) txStep() txStep {
 		return noTxStep
 	case beginsDirectly, begins && s.returnsTx():
 		return txBegin
-	case commitsCallers:
+	case commitsCallersTx:
 		return txCommit
-	case rollsBackCallers && !begins:
+	case rollsBackCallersTx && !begins:
 		return txRollback
 	}
 	return noTxStep

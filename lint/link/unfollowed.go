@@ -27,6 +27,7 @@ func unfollowedEffects(g *callGraph, s *Site) []*Effect {
 			guesses = append(guesses, guess(t.Display(), "it exceeds a limit of the analysis", mayPublish, mayWrite)...)
 		}
 	}
+	// A callee that is named Publish, but in which no delivery was found, may use an unknown broker.
 	hasUnexplainedName := func(t Target) bool {
 		isComplete := t.component != s.In.component // a recursive callee may still gain effects
 		return isComplete && isNamedForPublishing(&g.decls, t.Func, s.In) && !t.explainsPublishName()
@@ -46,8 +47,8 @@ func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
 	return guesses
 }
 
-// guessUnknownCallee returns the possible effects of a callee without a summary. An interface of
-// the repository that nothing implements may both write and publish in a command, such as Do(x) error.
+// guessUnknownCallee returns the possible effects of a callee without a summary. If nothing implements
+// an interface of the repository, a method that takes arguments and returns only an error may write and publish.
 func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	if s.hasNote(note.Unread) {
 		return guess(SinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)

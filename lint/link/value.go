@@ -57,6 +57,9 @@ func (e *Effect) argument(role catalog.Role) effects.Value {
 
 // toCaller restates a value of a target as a value of the site's function.
 // A parameter becomes the site's argument, and the receiver becomes the site's receiver.
+//
+//	func save(tx *sql.Tx) { tx.Exec(…) }
+//	save(outer) // the value tx of save becomes outer
 func (s *Site) toCaller(v effects.Value, t Target) effects.Value {
 	if v.Of == s.In.Key { // the target is a closure that captures the value from the caller
 		v.Of = ""

@@ -14,11 +14,11 @@ type grade int
 
 const (
 	unrelated grade = iota // no write stands beside the publish
-	separate               // safe, because the two do not happen together
-	safe
-	relayed // safe if a relay drains the table of the write
-	undecided
-	unsafe
+	separate               // safe, because the two do not happen together, or the write changes no state
+	safe                   // proved harmless, as in a read-only transaction
+	relayed                // safe if a relay drains the table of the write
+	undecided              // neither proved safe nor shown to be unsafe
+	unsafe                 // a dual write, or a publish before the commit
 )
 
 // The remedies of undecided verdicts.

@@ -14,7 +14,7 @@ import (
 type lifetime int
 
 const (
-	finite    lifetime = iota // or there is no loop
+	finite    lifetime = iota // until its input ends, as in a range over a slice; also without a loop
 	openEnded                 // until shutdown, or only until the work is done
 	endless                   // until shutdown or failure: a worker loop
 )
@@ -51,7 +51,10 @@ func inSameWorkerLoop(a, b *Site) bool { return a.Notes[note.Worker] == b.Notes[
 func (e *Effect) lifetime() lifetime { return max(e.loops, e.Site.lifetime()) }
 
 // loopsBetween returns the longest lifetime of the loops that contain only one of two effects of a function.
-// The publishes of a worker loop do not announce a single write outside of the loop.
+// The publishes of a worker loop are unrelated to a single write outside of the loop:
+//
+//	migrate()
+//	for { publish(heartbeat); time.Sleep(time.Minute) }
 func loopsBetween(a, b *Effect) lifetime { return max(a.loopsWithout(b), b.loopsWithout(a)) }
 
 // loopsWithout returns the longest lifetime of the loops that contain the effect, and not the other effect.

@@ -39,8 +39,8 @@ func wrappedFuncs(g *callGraph, v effects.Value, in *Func) []wrappedFunc {
 	return wrapped
 }
 
-// funcsWrappedAt returns the function arguments of a call whose result calls a parameter.
-// A result that calls no parameter, such as an option, only stores the arguments.
+// funcsWrappedAt returns the function arguments of a call such as forever(sync), if the returned closure
+// calls a parameter. A closure that calls no parameter, such as a functional option, only stores the arguments.
 func funcsWrappedAt(g *callGraph, call *Site) []wrappedFunc {
 	funcs := g.funcsBehindResult(call)
 	callsParameter, loops := false, finite

@@ -11,13 +11,13 @@ import (
 	"strings"
 )
 
-// A Broken package did not type-check whole.
+// A Broken package has syntax errors or type errors.
 type Broken struct {
 	Path  string
 	Dir   string
-	First error // the first that is wrong
+	First error // the first error
 	More  int   // further errors
-	Whole bool  // nothing of it could be analysed
+	Whole bool  // the whole package is broken: no file could be analysed
 }
 
 // At returns where the first error is, as far as that is known, and what it
@@ -44,14 +44,14 @@ func (b Broken) String() string {
 	return fmt.Sprintf("%s: only partly analysed: %s", b.Path, b.First)
 }
 
-// Faults are what is wrong with an own package, as data that a cache can keep.
+// Faults are the errors and the missing imports of an own package, as data that a cache can keep.
 type Faults struct {
 	First   scanner.Error
 	Errors  int
 	Missing []Missing
 }
 
-// faults returns the errors of a checked package, and where it imports what is missing.
+// faults returns the first error of a checked package, the number of its errors, and its missing imports.
 func (k *checker) faults(u *unit, fset *token.FileSet, files []*ast.File, errs []error) (f Faults) {
 	if !u.own || len(errs) == 0 {
 		return f

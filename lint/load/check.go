@@ -70,7 +70,7 @@ func (k *checker) run(ctx context.Context) error {
 	return context.Cause(ctx)
 }
 
-// provide sets the types of a package from their origin.
+// provide waits for a package's imports, and then sets its types: from source, from the store, or as an empty package.
 func (k *checker) provide(ctx context.Context, u *unit) error {
 	var source syntax
 	if u.origin == fromSource && ctx.Err() == nil {

@@ -11,7 +11,7 @@ const (
 	maxDependenciesBytes = 8 << 20 // of all; those nearest to the repository come first
 )
 
-// A Reading says what becomes of the function bodies of a dependency.
+// A Reading says whether the function bodies of a dependency are analysed.
 type Reading int
 
 // The readings.
@@ -21,9 +21,13 @@ const (
 	TooLarge                    // the bodies matter, and exceed a limit
 )
 
-// findDependencies marks the dependencies whose bodies matter: those that lead to a
-// library with effects, or to a missing package, and that own code reaches through
-// no other kind of package.
+// findDependencies marks the dependencies whose bodies matter: the uncatalogued packages on a chain
+// of imports from own code to a library with effects, or to a missing package.
+//
+//	own code → example.com/company/bus (marked) → a Kafka client
+//
+// The first loop finds the packages that lead to such a library. The second goes breadth-first
+// from own code, and marks these packages within the limits of size.
 func (k *checker) findDependencies() {
 	if k.config.Acts == nil || k.config.Known == nil {
 		return

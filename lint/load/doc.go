@@ -9,6 +9,9 @@
 // network unless [Config.Network] is set. It judges nothing: code that does not
 // type-check is passed on as far as it does, and listed.
 //
+// An own package belongs to the repository. The visitor is the function passed to [Load]; it makes
+// the summary of a package, which the caller caches. The overlay replaces files on the disk.
+//
 // With a [Config.Store], an unchanged package is not parsed again. The store keeps
 // the answer of `go list` (storedlist.go) and the types of imports (storedtypes.go).
 // All keys are hashes of content and settings; none holds a file's time.

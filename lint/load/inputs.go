@@ -16,7 +16,8 @@ import (
 	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
-// inputs hashes the files that go list reads, as the overlay shows them.
+// inputs hashes the files that go list reads, as the overlay shows them. The hash tells whether a stored
+// answer of go list is current. Of a Go file, only the header counts: the text up to the end of its imports.
 type inputs struct {
 	config Config
 	hash   hash.Hash

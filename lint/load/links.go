@@ -13,7 +13,8 @@ import (
 
 func (c Config) root() string { return cmp.Or(c.Root, c.Dir) }
 
-// readSource reads a Go file. The toolchain and the module cache are not confined, wherever they are.
+// readSource reads a Go file, and refuses a symbolic link that leads out of the repository.
+// The files of the toolchain and of the module cache are read wherever they are.
 func (k *checker) readSource(u *unit, name string) ([]byte, error) {
 	text, err := k.config.read(name)
 	if !confined.Refused(err) {
@@ -25,7 +26,8 @@ func (k *checker) readSource(u *unit, name string) ([]byte, error) {
 	return nil, scanner.ErrorList{{Pos: token.Position{Filename: name}, Msg: err.Error()}}
 }
 
-// checkModuleFiles refuses the links that the go command would follow, and quote in an error.
+// checkModuleFiles refuses a module file that is a symbolic link out of the repository.
+// The go command would follow the link, and could quote the foreign file in an error.
 func (c Config) checkModuleFiles() (err error) {
 	names := []string{"go.work", "go.work.sum", "go.mod", "go.sum", "vendor/modules.txt"}
 	for dir := c.Dir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {

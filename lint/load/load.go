@@ -152,14 +152,15 @@ func (c Config) isOwn(p *listed) bool {
 	return p.Module.Main || isOwnFolder || c.named(p.ImportPath)
 }
 
-// isStub reports whether a folder replaces a module of another name inside a
-// folder named third_party, vendor or testdata: a copy, not own code.
+// isStub reports whether the folder that replaces a package's module is in or below a folder
+// named third_party, vendor or testdata. Such a folder holds a copy of foreign code.
 func isStub(p *listed) bool {
 	return slices.ContainsFunc(strings.Split(filepath.ToSlash(p.Module.Replace.Path), "/"), func(part string) bool {
 		return part == "third_party" || part == "vendor" || part == "testdata"
 	})
 }
 
+// named reports whether FirstParty covers an import path.
 func (c Config) named(path string) bool {
 	return slices.ContainsFunc(c.FirstParty, func(prefix string) bool {
 		return path == prefix || strings.HasPrefix(path, strings.TrimSuffix(prefix, "/")+"/")

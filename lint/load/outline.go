@@ -2,10 +2,13 @@ package load
 
 import "bytes"
 
-// outline returns the source with another body in each function: what other
-// packages can see of it. It reads bytes, which is several times faster than
-// parsing what nobody looks at. Source that it does not understand comes back
-// as it is, for the parser to judge.
+// outline returns the source with the given body in place of each function body, and without the
+// elements of long literals. The result declares the same names and types:
+//
+//	func F() int { return 1 } // becomes func F() int {}
+//
+// It scans bytes, which is several times faster than parsing. Source that it does not
+// understand is returned unchanged, so that the parser reports the error.
 func outline(src []byte, body string) []byte {
 	o := outliner{src: src, body: body, out: make([]byte, 0, len(src)/2)}
 	for o.at < len(src) {
@@ -16,11 +19,13 @@ func outline(src []byte, body string) []byte {
 	return append(o.out, src[o.kept:]...)
 }
 
+// An outliner scans src and copies it to out, except for the parts that it replaces.
+// Each method that returns a bool advances the offset at, and reports false for malformed source.
 type outliner struct {
 	src, out []byte
 	body     string
 	at       int
-	kept     int // src before it is in out, or left out
+	kept     int // src[:kept] is already copied or replaced
 }
 
 // declaration moves over one token outside of any body, or over a function.
@@ -71,8 +76,8 @@ func (o *outliner) function() bool {
 	return true
 }
 
-// variables moves over the declaration of one variable or of a group, and leaves
-// out what long literals consist of: it says nothing about their types.
+// variables moves over the declaration of one variable or of a group. It empties long literals,
+// whose elements do not affect the types.
 func (o *outliner) variables() bool {
 	depth, last := 0, ""
 	for o.at < len(o.src) {
@@ -101,11 +106,11 @@ func (o *outliner) variables() bool {
 	return true
 }
 
-// longLiteral is from how many bytes on a literal is worth leaving out.
+// longLiteral is the size in bytes above which a literal is emptied.
 const longLiteral = 200
 
-// literal moves over braces, and leaves out what is inside if it is much. The
-// length of an array may be given by its elements.
+// literal moves over braces, and empties them if they are long. It keeps a struct or interface type, which
+// the preceding word last shows, and an array [...]T, whose elements give its length.
 func (o *outliner) literal(last string) bool {
 	start := o.at
 	if !o.group() {

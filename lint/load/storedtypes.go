@@ -21,7 +21,8 @@ var errStoredTypes = errors.New("unreadable export data")
 
 func (u *unit) storeKey() diskcache.Key { return diskcache.KeyOf([]byte("types"), []byte(u.typesKey)) }
 
-// findStored reads a package's entry, and returns the origin of all its declarations.
+// findStored reads a package's entry from the store. It returns fromStore if the entry can replace
+// a type check, and otherwise fromSource.
 func (k *checker) findStored(u *unit) origin {
 	u.stored, _ = k.config.Store.Get(u.storeKey())
 	if u.stored == nil || u.needsVisit() {

@@ -33,9 +33,9 @@ type origin int
 
 const (
 	unused        origin = iota // no package that needs a visit imports the package, directly or not
-	fromImporters               // restored importers add the declarations that they refer to
-	fromStore
-	fromSource
+	fromImporters               // the package starts empty; the export data of its importers adds the declarations that they use
+	fromStore                   // export data
+	fromSource                  // a type check
 )
 
 // add appends a package. Its imports must have been added.
