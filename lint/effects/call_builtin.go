@@ -84,9 +84,9 @@ func (w callWalker) evaluatePure(c staticCall) (result Value, ok bool) {
 	case "fmt.Errorf", "errors.New", "errors.Join", "errors.Is", "errors.As":
 		return Value{}, true
 	case "strings.TrimSpace", "strings.ToUpper", "strings.ToLower":
-		return c.args[0], true
+		return firstArgument(c.args), true
 	case "github.com/nats-io/nats.go.NewMsg":
-		return withAddress(Value{Parts: knownParts(c.args...)}, natsSubject, c.args[0]), true
+		return withAddress(Value{Parts: knownParts(c.args...)}, natsSubject, firstArgument(c.args)), true
 	}
 	if w.isOwn(c.callee) {
 		return Value{}, false
@@ -103,10 +103,16 @@ func (w callWalker) evaluatePure(c staticCall) (result Value, ok bool) {
 	return Value{}, false
 }
 
+// firstArgument returns an unknown value for a call without arguments, which ill-typed code can have.
+func firstArgument(args []Value) Value {
+	if len(args) == 0 {
+		return Value{}
+	}
+	return args[0]
+}
+
 // contextValue returns the value of ctx.Value(key). The text and the type of the key identify it.
 func contextValue(args []Value) Value {
-	if len(args) == 0 {
-		return Value{Kind: Context}
-	}
-	return Value{Kind: Context, Text: args[0].Text + args[0].Type}
+	key := firstArgument(args)
+	return Value{Kind: Context, Text: key.Text + key.Type}
 }
