@@ -2,7 +2,10 @@
 
 package transaction
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // boundTxCell names the cell that holds the transaction to which a context or a library's session is bound:
 //
@@ -62,7 +65,7 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 			}
 		case isContainer && depth > 0:
 			found = join(found, h.transactionsIn(depth, a.from))
-			for name := range a.fields {
+			for _, name := range slices.Sorted(maps.Keys(a.fields)) {
 				found = join(found, h.transactionsIn(depth-1, h.field(a, name)))
 			}
 		}
