@@ -45,7 +45,8 @@ func (c callEdge) inheritEffects() {
 
 // inherit adds a copy of the target's effect to the site, unless the site's arguments rule it out.
 func (c callEdge) inherit(inner *Effect) {
-	e := new(*inner)
+	e := &c.candidate
+	*e = *inner
 	if !c.narrower.bindDispatch(e, c.site, c.target) {
 		return
 	}
@@ -56,8 +57,8 @@ func (c callEdge) inherit(inner *Effect) {
 	c.bindRow(e)
 	c.refineKind(e)
 	c.limitConfidence(e)
-	if bindHandlerKey(&c.graph.slots, e, c.site, c.target) {
-		c.add(e)
+	if bindHandlerKey(&c.graph.slots, e, c.site, c.target) && c.admit(e) {
+		c.site.Effects = append(c.site.Effects, new(*e))
 	}
 }
 

@@ -11,6 +11,8 @@ type propagator struct {
 	narrower   *narrower
 	classifier *classifier
 	pairs      *pairFinder
+
+	candidate Effect // the effect that a site is inheriting; most are refused, and need no allocation
 }
 
 // Limits of the propagation. Only the first effects of a class are kept: a rule needs one example.

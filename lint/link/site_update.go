@@ -25,26 +25,35 @@ func newSiteUpdate(p *propagator, s *Site) *siteUpdate {
 	return u
 }
 
-// add gives the site effects, except for duplicates and effects beyond the limit of their class.
+// add gives the site the effects that it admits.
 func (u *siteUpdate) add(found ...*Effect) {
-	s := u.site
 	for _, e := range found {
-		e.Site = s
-		e.InLoop = e.InLoop || s.InLoop
-		if e.How == effects.Now {
-			e.How = s.How
-		}
-		key, class := e.key(), e.class()
-		switch {
-		case u.known[key]:
-		case u.counts[class] < maxPerSite:
-			u.known[key] = true
-			u.counts[class]++
-			s.Effects = append(s.Effects, e)
-		default:
-			s.noteDropped(e)
+		if u.admit(e) {
+			u.site.Effects = append(u.site.Effects, e)
 		}
 	}
+}
+
+// admit places an effect at the site, and counts it. It refuses duplicates and effects beyond the limit of their class.
+func (u *siteUpdate) admit(e *Effect) bool {
+	s := u.site
+	e.Site = s
+	e.InLoop = e.InLoop || s.InLoop
+	if e.How == effects.Now {
+		e.How = s.How
+	}
+	key := e.key()
+	if u.known[key] {
+		return false
+	}
+	class := e.class()
+	if u.counts[class] >= maxPerSite {
+		s.noteDropped(e)
+		return false
+	}
+	u.known[key] = true
+	u.counts[class]++
+	return true
 }
 
 func (u *siteUpdate) run() {
