@@ -42,6 +42,12 @@ func Initializer(pkg, variable string) string { return pkg + initializerMarker +
 // IsInitializer reports whether a key names an initializer, or a function literal in an initializer.
 func IsInitializer(key string) bool { return strings.Contains(key, initializerMarker) }
 
+// InitializerPackage returns the import path in a key for which [IsInitializer] holds.
+func InitializerPackage(key string) string {
+	pkg, _, _ := strings.Cut(key, initializerMarker)
+	return pkg
+}
+
 // BranchMerge returns the text of a variable whose value differs between branches: "query@120".
 // The position distinguishes variables of the same name.
 func BranchMerge(variable string, pos int) string { return variable + "@" + strconv.Itoa(pos) }

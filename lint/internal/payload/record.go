@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/naming"
 	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -74,13 +75,10 @@ func positionOf(node trace.Ref) evctl.Position {
 	return node.Frame.Position(node.Def().Start)
 }
 
-// initializerMarker follows the import path in the key of a package variable's initializer.
-const initializerMarker = ".var "
-
 // functionName returns the name of a declaration in fingerprints. An initializer has the name of its package.
 func functionName(f *link.Func) string {
-	if pkg, _, isInitializer := strings.Cut(f.Key, initializerMarker); isInitializer {
-		return pkg
+	if naming.IsInitializer(f.Key) {
+		return naming.InitializerPackage(f.Key)
 	}
 	if _, method, isMethod := strings.Cut(f.Name, "."); isMethod {
 		return f.Recv + "." + method

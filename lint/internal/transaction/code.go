@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/naming"
 	"github.com/evctl/evctl/lint/internal/relay"
 	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/link"
@@ -62,7 +63,7 @@ func funcsByKey(p *link.Program) map[string]*link.Func {
 
 // declaration returns the declared function around a closure, or else the function itself.
 func (x *codeIndex) declaration(f *link.Func) *link.Func {
-	outer := x.function(declarationKey(f), nil)
+	outer := x.function(naming.Declaration(f.Key), nil)
 	if isClosure(f) && outer != nil {
 		return outer
 	}
@@ -116,13 +117,6 @@ func walk(n *wiring.Node, visit func(*wiring.Node)) {
 	for i := range n.Kids {
 		walk(&n.Kids[i], visit)
 	}
-}
-
-// declarationKey returns the key of a function or, for a closure, of the declaration around it.
-func declarationKey(f *link.Func) string {
-	const closureSeparator = "$" // as in pkg.F$1
-	key, _, _ := strings.Cut(f.Key, closureSeparator)
-	return key
 }
 
 func isClosure(f *link.Func) bool { return f.Outer != "" }

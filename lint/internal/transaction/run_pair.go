@@ -5,6 +5,8 @@ package transaction
 import (
 	"fmt"
 	"slices"
+
+	"github.com/evctl/evctl/lint/internal/naming"
 )
 
 // judgeRows pairs each outbox insert among the uses of the top frame, unless a callee has done so.
@@ -103,7 +105,7 @@ func (r *run) doubtSafeRows(uses []*use) {
 		if row.safePair == nil || row.effectIn[f] == nil {
 			continue
 		}
-		if declarationKey(row.safePair.Row.Site.In) != declarationKey(f.fn) {
+		if naming.Declaration(row.safePair.Row.Site.In.Key) != naming.Declaration(f.fn.Key) {
 			continue
 		}
 		write := r.writeOutside(row, uses)
