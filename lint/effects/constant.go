@@ -10,7 +10,7 @@ import (
 // This file folds constants and the texts that are built from them. An unknown operand
 // becomes a placeholder (a hole) in the text, and a part of the value. For example, "DELETE FROM " + table
 // is a constant that ends with sqltext.Hole, and has the value of table as its only part.
-// A constant operand contributes only its text, and not its own parts.
+// A constant operand contributes its text and its parts, so "a" + x + "b" has the part x.
 
 // maxText bounds the bytes of a constant.
 const maxText = 64 << 10
@@ -39,12 +39,15 @@ type textBuilder struct {
 func (b *textBuilder) add(v Value) {
 	if v.Kind == Const {
 		b.text.WriteString(v.Text)
+		b.addParts(v.Parts...)
 		return
 	}
 	b.text.WriteString(sqltext.Hole)
-	if len(b.holes) < maxParts {
-		b.holes = append(b.holes, v.bounded())
-	}
+	b.addParts(v.bounded())
+}
+
+func (b *textBuilder) addParts(parts ...Value) {
+	b.holes = atMost(maxParts, append(b.holes, parts...))
 }
 
 func (b *textBuilder) value() Value {
