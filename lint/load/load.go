@@ -26,15 +26,16 @@ type Config struct {
 	Network    bool              // modules may be downloaded
 	Env        []string          // more of the environment of the go command
 
-	// Acts reports whether a package writes, publishes or pays, and Known whether it
-	// belongs to a described library. If both are set, a dependency that is not known
-	// and leads to a package that acts is visited too.
+	// Acts reports whether a package writes, publishes or pays. Known reports whether the catalogue
+	// describes a package. If both are set, Load also visits each unknown dependency that imports
+	// an acting package, directly or not, such as a company's wrapper around a Kafka client.
 	Acts, Known func(path string) bool
 	// Messaging reports whether a package is a broker's client. It may be nil. See [Package.Events].
 	Messaging func(path string) bool
 
-	// Cached reports whether the caller has the summary of a package, which then is not
-	// visited. The key covers Salt and all inputs of the summary, but not the place of Root.
+	// Cached reports whether the caller has kept its result of an earlier visit (the summary) under a key.
+	// Load then does not visit the package. The key is a hash of Salt and of all inputs of the summary.
+	// Moving Root does not change the key.
 	Cached func(path, key string) bool
 	Salt   string
 	// Faults returns [Package.Faults] of a package that is cached. It may be nil.
@@ -44,9 +45,9 @@ type Config struct {
 	Texts map[string][]byte
 	// Store keeps the answers of go list and the types of imports. It may be nil.
 	Store *diskcache.Cache
-	// Searched reports whether the visitor looks up names in a dependency that the visited package
-	// imports only indirectly. With a Store, any other such dependency may hold only the
-	// declarations that the direct imports refer to. It may be nil.
+	// Searched reports whether the visitor looks up names in a package, and so needs all its declarations.
+	// Otherwise an indirect import that comes from the Store may be partial: it may hold only the
+	// declarations that the direct imports refer to. Searched may be nil.
 	Searched func(path string) bool
 }
 
@@ -102,9 +103,9 @@ type Missing struct {
 }
 
 // Load type-checks the packages that match and what they import, and calls
-// visit once for each that is the repository's own, after those it imports; two
-// may be visited at once. The error is [ErrNoModule], [ErrNoGo], or what the
-// go command says.
+// visit once for each own package and each dependency that [Config.Acts] selects, unless the
+// package is cached. Imports are visited first, and visits may run concurrently.
+// The error is [ErrNoModule], [ErrNoGo], or what the go command says.
 func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 	if len(c.Patterns) == 0 {
 		c.Patterns = []string{"./..."}
@@ -115,7 +116,7 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 	}
 	k := newChecker(c, listing, visit)
 	err = k.run(ctx)
-	if errors.Is(err, errStoredTypes) {
+	if errors.Is(err, errStoredTypes) { // start again from the sources
 		c.Store = nil
 		k = newChecker(c, listing, visit)
 		err = k.run(ctx)
@@ -142,14 +143,14 @@ func (c Config) isOwn(p *listed) bool {
 		return false
 	}
 	if p.Module == nil {
-		return !strings.Contains(filepath.ToSlash(p.Dir), "/vendor/") || c.named(p.ImportPath)
+		return !strings.Contains(filepath.ToSlash(p.Dir), "/vendor/") || c.isFirstParty(p.ImportPath)
 	}
 	if p.Module.Path == note.LibraryModule { // a dependency wherever it comes from: the catalogue describes it
-		return p.Module.Main || c.named(p.ImportPath)
+		return p.Module.Main || c.isFirstParty(p.ImportPath)
 	}
 	isInFolder := p.Module.Replace != nil && p.Module.Replace.Version == ""
 	isOwnFolder := isInFolder && !isStub(p)
-	return p.Module.Main || isOwnFolder || c.named(p.ImportPath)
+	return p.Module.Main || isOwnFolder || c.isFirstParty(p.ImportPath)
 }
 
 // isStub reports whether the folder that replaces a package's module is in or below a folder
@@ -160,8 +161,8 @@ func isStub(p *listed) bool {
 	})
 }
 
-// named reports whether FirstParty covers an import path.
-func (c Config) named(path string) bool {
+// isFirstParty reports whether FirstParty covers an import path.
+func (c Config) isFirstParty(path string) bool {
 	return slices.ContainsFunc(c.FirstParty, func(prefix string) bool {
 		return path == prefix || strings.HasPrefix(path, strings.TrimSuffix(prefix, "/")+"/")
 	})

@@ -39,10 +39,12 @@ func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
 	if s.Site.Has(catalog.Consume) && !isPavedRoad && mayRedeliver(s) {
 		handlers = append(handlers, p.Registered(s)...)
 	}
-	for _, argument := range s.Targets {
-		runsArgument := func(callee link.Target) bool { return callee.Arg < 0 && callsPerMessage(callee.Func, argument.Arg) }
-		if argument.Arg >= 0 && slices.ContainsFunc(s.Targets, runsArgument) {
-			handlers = append(handlers, argument.Func)
+	// The targets of a site are its callees, and the callbacks among its arguments.
+	isCallback := func(t link.Target) bool { return t.Arg >= 0 }
+	for _, target := range s.Targets {
+		runsTarget := func(callee link.Target) bool { return !isCallback(callee) && callsPerMessage(callee.Func, target.Arg) }
+		if isCallback(target) && slices.ContainsFunc(s.Targets, runsTarget) {
+			handlers = append(handlers, target.Func)
 		}
 	}
 	return handlers
@@ -53,12 +55,13 @@ func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
 //	for { m, err := reader.Fetch(ctx); …; handle(m) }
 func callsPerMessage(f *link.Func, param int) bool {
 	return slices.ContainsFunc(f.Effects, func(call *link.Effect) bool {
-		callsParam := call.Kind == link.Call && call.Callee.Of == "" && call.Callee.Index == param
-		return callsParam && followsFetch(call)
+		callsOwnParam := call.Kind == link.Call && call.Callee.Of == "" // and no parameter of an enclosing function
+		return callsOwnParam && call.Callee.Index == param && followsFetch(call)
 	})
 }
 
-// followsFetch reports whether some call in an effect's call chain follows a fetch, and none is on an error path.
+// followsFetch reports whether some call in an effect's call chain follows a fetch in the same
+// iteration of a loop (Site.Turn), and no call is on an error path.
 func followsFetch(effect *link.Effect) bool {
 	fetched := false
 	for e := effect; e != nil; e = e.Next {
@@ -77,8 +80,9 @@ func receives(s *link.Site) bool {
 		if e.Kind != catalog.Fetch || !mayRedeliver(e.At()) {
 			return false
 		}
-		calleeReturnsMessage := e.Next != nil && e.How == effects.Now && !e.Next.InLoop
-		return e.Next == nil || calleeReturnsMessage
+		fetchesItself := e.Next == nil
+		calleeReturnsMessage := !fetchesItself && e.How == effects.Now && !e.Next.InLoop
+		return fetchesItself || calleeReturnsMessage
 	})
 }
 

@@ -12,12 +12,12 @@ import (
 type value struct {
 	shape     wiring.Shape
 	typeName  string  // the value's type, if the repository declares that type
-	allocated bool    // the run executed the allocation, and therefore sees every use
-	createdIn *region // of a group, or of the result of an external call
+	allocated bool    // the interpreter executed the allocation, and therefore sees every use
+	createdIn *region // the conditional code that created the value; set only for a route group and an external result
 
 	// A constant.
 	text  string   // as written in the source
-	known constant // for conditions; read it through the method constant
+	known constant // the value that decides a condition; the method constant also covers joins
 
 	// A function.
 	code     *wiring.Node
@@ -28,7 +28,7 @@ type value struct {
 	fields map[string]*cell
 
 	// A slice.
-	isList bool // items holds exactly the elements
+	isList bool // items holds all elements; if false, the slice may have more
 	items  []*value
 
 	// A join of several values, or a conversion of one.
@@ -36,8 +36,9 @@ type value struct {
 
 	// A library's handler or middleware.
 	wrapped  []*value // the handlers that get the request next
-	readsKey bool
+	readsKey bool     // the library's code reads the idempotency key
 
+	// A router, or a group of routes.
 	router
 }
 
@@ -61,8 +62,8 @@ func join(values ...*value) *value {
 	return &value{alternatives: all}
 }
 
-// distinctAlternatives returns the non-nil values without duplicates. An earlier join is replaced by
-// its alternatives, unless that join is the only value and can keep its identity.
+// distinctAlternatives returns the non-nil values without duplicates, and flattens joins: join(a, b) and c
+// give a, b and c. A join that is the only value stays whole, so that its pointer stays the same.
 func distinctAlternatives(values []*value) (all []*value) {
 	for _, v := range values {
 		differs := func(other *value) bool { return other != v && other != nil }
@@ -79,6 +80,7 @@ func distinctAlternatives(values []*value) (all []*value) {
 	return all
 }
 
+// isJoin tells a join from a conversion, which also has alternatives but has a type name.
 func (v *value) isJoin() bool { return v != nil && v.typeName == "" && len(v.alternatives) > 0 }
 
 func (v *value) isListOrConstant() bool { return v.isList || v.text != "" || v.constant() != "" }
@@ -95,7 +97,7 @@ func (v *value) isPlainFunc() bool {
 // The run knows every field of such a struct.
 func (v *value) isTrackedStruct() bool { return v != nil && v.allocated && v.typeName != "" }
 
-// isInformative reports whether a proof could rest on a value.
+// isInformative reports whether anything is known about a value that a proof could use.
 func (v *value) isInformative() bool {
 	if v == nil {
 		return false
