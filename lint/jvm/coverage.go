@@ -35,13 +35,14 @@ func (r *Result) addCoverage(p *project.Project, program *flow.Program, required
 		r.Unanalysed = append(r.Unanalysed, fault.File)
 	}
 	for _, routine := range program.Routines {
-		if routine.TooLong && routine.Class.Source != nil {
+		if routine.TooLong && hasSource(routine) {
 			r.Findings = append(r.Findings, tooLongFinding(routine))
 		}
 	}
 }
 
-// uncompiledFindings reports the sources of a module that have no fresh class. A module without any class gets one finding.
+// uncompiledFindings reports the sources of a module whose class is missing or older than the source.
+// A module without any class gets one finding for all its sources.
 func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.Source) (found []evctl.Finding) {
 	if m.Classes == 0 && len(unread) > 1 {
 		message := fmt.Sprintf("this file and %s of its module have no classes and were not analysed: compile first", text.Count(len(unread)-1, "other", "others"))

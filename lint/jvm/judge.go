@@ -18,8 +18,8 @@ type judge struct {
 	*link.Program
 	*summary
 	flow          *flow.Program
-	minConfidence link.Confidence
-	funcs         map[*flow.Routine]*link.Func
+	minConfidence link.Confidence              // a finding with less confidence becomes an undecided answer
+	funcs         map[*flow.Routine]*link.Func // the linked function of each routine
 	findings      []evctl.Finding
 	judged        map[evctl.Position]bool // the publishes that have their final verdict
 }
@@ -51,7 +51,7 @@ func (j *judge) call(s *link.Site) *flow.Call { return j.calls[j.routine(s.In)][
 
 // run judges the program, and returns the findings. It must be called once, before safe.
 func (j *judge) run() []evctl.Finding {
-	linkAnswers := j.Answers // each stays only if no rule decides its call
+	linkAnswers := j.Answers // an answer of link is kept only if no rule here decides its call
 	j.Answers = nil
 	j.judgeListeners()
 	j.judgePairs(linkAnswers)
@@ -70,22 +70,22 @@ func (j *judge) run() []evctl.Finding {
 	return append(j.findings, j.directiveFaults()...)
 }
 
-// report adds a finding that shows the call chains of the effects about. The call of the effect at gives the
-// finding its subject and key. If the lowest confidence among about is too low, the finding becomes an undecided answer.
-func (j *judge) report(f evctl.Finding, at *link.Effect, about ...*link.Effect) {
+// report adds a finding. The effect primary gives the finding its subject and key, and the finding shows the
+// call chain of each involved effect. If an involved effect has too little confidence, report adds an undecided answer instead.
+func (j *judge) report(f evctl.Finding, primary *link.Effect, involved ...*link.Effect) {
 	confidence := link.High
-	for _, e := range about {
+	for _, e := range involved {
 		confidence = min(confidence, e.Confidence)
 	}
-	f = at.Site.In.About(f, about...)
-	f.Subject, f.Path, f.Key = subject(j.routine(at.Site.In)), at.Sink, j.callName(at.Site)
+	f = primary.Site.In.About(f, involved...)
+	f.Subject, f.Path, f.Key = subject(j.routine(primary.Site.In)), primary.Sink, j.callName(primary.Site)
 	f.Confidence = confidence.String()
 	if confidence >= j.minConfidence {
 		j.findings = append(j.findings, f)
 		return
 	}
 	reason := fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, confidence)
-	j.answerUndecided(link.Question(f.Rule), at.Site, reason, f.Remedy, f.Related...)
+	j.answerUndecided(link.Question(f.Rule), primary.Site, reason, f.Remedy, f.Related...)
 }
 
 // answerSafe records the reason why a call is safe.

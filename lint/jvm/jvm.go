@@ -37,19 +37,19 @@ type Options struct {
 	Excludes   func(file string) bool // the sources whose code is followed, but not reported on; may be nil
 	Sinks      []catalog.Sink         // the configured methods; sinks for Go are ignored
 	Confidence link.Confidence        // the lowest confidence that is reported as an error
-	// Required makes code that could not be read an error of lint/incomplete, and not a note.
+	// Required demands that all code is analysed. If it is set, unreadable code is an error of lint/incomplete.
 	Required bool
 }
 
 // A Result is what was found, and what was read.
 type Result struct {
-	Findings   []evctl.Finding // sorted
-	Safe       []link.Answer
-	Directives []*link.Directive
-	Modules    []string // the folders of the modules
-	Analysed   []string // the sources with fresh classes
-	Unanalysed []string // the other sources of the modules
-	Unused     []int    // the indexes of the sinks that no code calls
+	Findings   []evctl.Finding   // sorted
+	Safe       []link.Answer     // the calls that are proved safe, with the reasons
+	Directives []*link.Directive // the //evctl: comments of the sources
+	Modules    []string          // the folders of the modules
+	Analysed   []string          // the sources whose classes are up to date
+	Unanalysed []string          // the other sources of the modules
+	Unused     []int             // the indexes of the sinks that no code calls
 }
 
 // IsSource reports whether a file is Java or Kotlin code that is not part of a test.

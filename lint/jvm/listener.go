@@ -11,16 +11,17 @@ import (
 )
 
 // This file judges the publishes of listeners that run after a commit, such as a @TransactionalEventListener.
+// To raise an event is to hand it to listeners in the same process. To publish is to send it to a broker.
 
 const notStored = "nothing stores the event, so a crash or a failed send loses it"
 
 // A cause describes the transactions that raise the events of a listener.
 type cause struct {
-	write     *link.Effect // a write in a transaction without an outbox row
+	write     *link.Effect // a write in a raising transaction that has no outbox row; nil if none was found
 	raise     *link.Site   // the call that raises the event in the transaction of write
-	row       *link.Effect // an outbox row in another raising transaction
-	raised    bool         // a call that raises or creates the event was found
-	uncertain bool         // a call may raise the event, or may write
+	row       *link.Effect // an outbox insert in a raising transaction; nil if none was found
+	raised    bool         // the search found a call that raises or creates the event
+	uncertain bool         // the search may have missed a raising call or a write
 }
 
 // judgeListeners judges each publish of a listener that runs after the commit, once, at the listener.
@@ -94,14 +95,15 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin caus
 func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches(target) && !c.Awaited }
 
 // causeOf looks for writes beside each call that raises a listener's event.
-// If no such call is known, the calls that create the event stand in.
+// If no such call is known, it uses the calls that construct the event instead.
 func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
-	kind := flow.Create
+	kind := flow.Create // the calls that construct the event
 	if slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer }) {
-		kind = flow.Defer
+		kind = flow.Defer // the calls that raise the event
 	}
 	for _, c := range listener.Callers {
-		origin.uncertain = origin.uncertain || c.Kind == flow.Guess || kind == flow.Create
+		raiseIsUncertain := c.Kind == flow.Guess || kind == flow.Create
+		origin.uncertain = origin.uncertain || raiseIsUncertain
 		if raise := j.siteOf(c); c.Kind == kind && raise != nil {
 			origin.raised = true
 			j.findWrite(&origin, raise)

@@ -15,9 +15,11 @@ import (
 )
 
 // This file recognises outbox tables, and checks that an outbox row is written in the transaction of its state.
+// A row is an insert into an outbox table. State is the business data, which is in the other tables.
 
-// relayedTables returns the tables that are named for messages and that a relay empties: it reads
-// rows, publishes in a loop, and changes no other table. Each step may be in another method.
+// relayedTables returns the tables that the code uses as outboxes. Such a table has a name like "events",
+// and a relay function reads its rows, publishes in a loop, and updates or deletes rows of that table only.
+// The relay may leave each step to a callee.
 func relayedTables(p *link.Program) (tables []string) {
 	holdsMessages := regexp.MustCompile(`event|message|msg|notification|publication|outgoing|outbound`)
 	for _, f := range p.Funcs {
@@ -55,7 +57,8 @@ func (j *judge) judgeOutboxes() {
 	for _, f := range j.Program.Funcs {
 		judged := map[*link.Site]bool{}
 		for _, row := range effectsOf(f, j.addsOutboxRow) {
-			if writes := writesBeside(row); len(writes) > 0 && !judged[row.Site] && !isPairedBelow(row) {
+			writes := writesBeside(row)
+			if len(writes) > 0 && !judged[row.Site] && !isPairedInCallee(row) {
 				judged[row.Site] = true
 				j.judgeRow(row, writes)
 			}
@@ -68,10 +71,11 @@ func writesBeside(e *link.Effect) []*link.Effect {
 	return effectsOf(e.Site.In, func(write *link.Effect) bool { return write.IsWrite() && link.Together(write, e) })
 }
 
-// isPairedBelow reports whether a callee on the way to an outbox row writes state beside the row.
-func isPairedBelow(row *link.Effect) bool {
+// isPairedInCallee reports whether a callee on the way to an outbox row writes state beside the row.
+func isPairedInCallee(row *link.Effect) bool {
 	for e := row.Next; e != nil; e = e.Next {
-		if !e.Site.In.Dependency && len(writesBeside(e)) > 0 {
+		isOwnCode := !e.Site.In.Dependency
+		if isOwnCode && len(writesBeside(e)) > 0 {
 			return true
 		}
 	}
@@ -98,7 +102,8 @@ func (j *judge) reportSeparateRow(row, write *link.Effect, state flow.TxState, c
 	r := j.routine(row.Site.In)
 	f := rules.OutboxWrongHandle.At(row.Site.Pos, "%s writes the outbox (%s) and %s (%s) in separate transactions", display(r), row.Sink, write.Object(), write.Sink)
 	f.Remedy = "write both in one transaction: remove REQUIRES_NEW, NOT_SUPPORTED or the asynchronous call on the way to either"
-	if state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx {
+	outsideTransaction := state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx
+	if outsideTransaction {
 		f.Message += ": no transaction is open, so each commits alone"
 		f.Remedy = "annotate " + display(r) + " with @Transactional"
 		calledByLibrary := j.explainCaller(&f, r, caller)
@@ -114,14 +119,14 @@ func (j *judge) reportSeparateRow(row, write *link.Effect, state flow.TxState, c
 // maxCallers bounds the length of the call chain that a finding shows.
 const maxCallers = 16
 
-// explainCaller adds the calls that lead to a routine without a transaction. It reports
-// whether they begin in a method that an unknown library may call.
+// explainCaller adds to a finding the calls that lead to a routine without a transaction.
+// It reports whether those calls begin in unknown code, which may have opened a transaction.
 func (j *judge) explainCaller(f *evctl.Finding, r *flow.Routine, caller *flow.Call) (unknown bool) {
 	for range maxCallers {
-		if caller == nil {
+		if isEntryPoint := caller == nil; isEntryPoint {
 			return j.flow.MayBeCalledBack(r)
 		}
-		if caller.Kind == flow.Guess {
+		if raisesUnknownEvent := caller.Kind == flow.Guess; raisesUnknownEvent {
 			return true
 		}
 		message := display(caller.In) + " calls " + display(r) + " without a transaction"
@@ -129,11 +134,11 @@ func (j *judge) explainCaller(f *evctl.Finding, r *flow.Routine, caller *flow.Ca
 			message += ": a call on this bypasses Spring's proxy, so @Transactional has no effect"
 			f.Remedy = "annotate " + display(caller.In) + " with @Transactional, or move " + r.Name + " to another bean"
 		}
-		if caller.In.Class.Source != nil {
+		if hasSource(caller.In) {
 			f.Related = append(f.Related, evctl.Related{Position: position(caller.In, caller.Line), Message: message})
 		}
-		next, inherited := caller.In.Contexts[flow.NoTx]
-		if !inherited {
+		next, runsWithoutTx := caller.In.Contexts[flow.NoTx]
+		if !runsWithoutTx {
 			return false
 		}
 		r, caller = caller.In, next

@@ -10,7 +10,10 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// This file judges a publish together with a write of the same function.
+// This file judges a publish together with a write of the same function. The two form a pair (link.Meet):
+//
+//	orders.save(order);
+//	kafka.send("orders", event);
 
 // judgePairs judges the pairs that link has found, and then the publishes that link has left undecided.
 func (j *judge) judgePairs(linkAnswers []link.Answer) {
@@ -25,7 +28,7 @@ func (j *judge) judgePairs(linkAnswers []link.Answer) {
 	}
 	for _, f := range j.Program.Funcs {
 		for _, publish := range effectsOf(f, isPublish) {
-			if undecided[publish.Site.Pos] && !publish.Told {
+			if undecided[publish.Site.Pos] && !isJudgedByLink(publish) {
 				j.pairByTransaction(f, publish)
 			}
 		}
@@ -42,9 +45,9 @@ func (j *judge) pairByTransaction(f *link.Func, publish *link.Effect) {
 	}
 }
 
-// innermostPairs returns the pairs of link, without those whose publish has a finding in a callee.
-// For Go, a caller that adds its own write gets a finding too. Here branch conditions are not compared,
-// so that write may never happen together with the callee's publish.
+// innermostPairs returns the pairs that link has found, except those whose publish already has a finding in a callee.
+// The Go analysis also reports a caller that adds its own write. The JVM analysis does not, because it
+// ignores branch conditions and so cannot tell whether that write ever runs together with the publish.
 func (j *judge) innermostPairs() []link.Meet {
 	faulty := map[*link.Site]bool{}
 	for _, m := range j.Meets() {
@@ -53,7 +56,7 @@ func (j *judge) innermostPairs() []link.Meet {
 	return slices.DeleteFunc(slices.Clone(j.Meets()), func(m link.Meet) bool {
 		for inner := m.Publish.Next; inner != nil; inner = inner.Next {
 			isCallee := inner.Site != m.Publish.Site
-			if isCallee && inner.Told && faulty[inner.Site] {
+			if isCallee && isJudgedByLink(inner) && faulty[inner.Site] {
 				return true
 			}
 		}

@@ -18,9 +18,9 @@ import (
 // A summary is a program in the form that link takes, without the routines that reach no effect.
 type summary struct {
 	effects.Package
-	keys     map[*flow.Routine]string
-	routines map[string]*flow.Routine       // by key
-	calls    map[*flow.Routine][]*flow.Call // by the index of their sites
+	keys     map[*flow.Routine]string       // the key that names each routine in link
+	routines map[string]*flow.Routine       // the inverse of keys
+	calls    map[*flow.Routine][]*flow.Call // calls[r][i] is the call from which site i of routine r was made
 	sends    map[*flow.Routine]bool         // the routines that may lead to a publish
 }
 
@@ -63,11 +63,14 @@ func leadingTo(p *flow.Program, passes func(*flow.Call) bool) map[*flow.Routine]
 	return found
 }
 
+// noSite is the site index of a block that has no call with an effect.
+const noSite = -1
+
 // function translates a routine to link's form, and records the call of each site.
 func (s *summary) function(r *flow.Routine) *effects.Func {
-	f := &effects.Func{Key: s.keys[r], Name: r.Name, Recv: r.Class.Name, Pos: position(r, r.Line), Dependency: r.Class.Source == nil}
+	f := &effects.Func{Key: s.keys[r], Name: r.Name, Recv: r.Class.Name, Pos: position(r, r.Line), Dependency: !hasSource(r)}
 	for _, b := range r.Blocks {
-		block := effects.Block{Site: -1, Next: b.Next, Catch: b.Catch}
+		block := effects.Block{Site: noSite, Next: b.Next, Catch: b.Catch}
 		if site, ok := s.site(b.Call); ok {
 			block.Site = len(f.Sites)
 			f.Sites = append(f.Sites, site)
@@ -79,6 +82,7 @@ func (s *summary) function(r *flow.Routine) *effects.Func {
 }
 
 // site translates a call to link's form. The result ok is false for a call without an effect.
+// A call that was not followed gets a note: note.Library if it may publish, or note.MayStore if it may write.
 func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	if c == nil {
 		return site, false
@@ -98,11 +102,11 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 		site.Effects = []catalog.Effect{catalog.Publish}
 	case flow.Outbox:
 		site.Effects = []catalog.Effect{catalog.Outbox}
-	case flow.Defer:
+	case flow.Defer: // Spring Modulith's registry stores an event for its after-commit listeners, as an outbox does
 		if sends && c.In.Class.Module.HasEventRegistry() {
 			site.Effects = []catalog.Effect{catalog.Outbox}
 		}
-	case flow.Guess:
+	case flow.Guess: // the event's type is unknown, so the call counts only if a possible listener publishes
 		site.Notes = map[string]string{note.Library: c.Label}
 		return site, sends
 	case flow.MayPublish:
@@ -164,7 +168,7 @@ func statement(c *flow.Call) string {
 }
 
 func position(r *flow.Routine, line int) evctl.Position {
-	if r.Class.Source == nil {
+	if !hasSource(r) {
 		return evctl.Position{File: r.Class.File}
 	}
 	return evctl.Position{File: r.Class.Source.File, Line: cmp.Or(line, r.Line)}
@@ -177,3 +181,6 @@ func subject(r *flow.Routine) string {
 
 // display names a routine in messages: Checkout.place.
 func display(r *flow.Routine) string { return path.Base(flow.ClassName(r.Class.Name)) + "." + r.Name }
+
+// hasSource reports whether a routine was compiled from a source file of the project.
+func hasSource(r *flow.Routine) bool { return r.Class.Source != nil }

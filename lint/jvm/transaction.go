@@ -6,6 +6,7 @@ import (
 )
 
 // This file finds the transaction of an effect, by following the effect's call chain.
+// A calling context is a transaction state (none, read-only or open) in which a function may start.
 
 // isInTransaction reports whether a publish always happens while the transaction of a write is open.
 func (j *judge) isInTransaction(write, publish *link.Effect) bool {
@@ -14,7 +15,8 @@ func (j *judge) isInTransaction(write, publish *link.Effect) bool {
 	}
 	for state := range j.routine(publish.Site.In).Contexts {
 		tx := j.transaction(write, state)
-		if tx.State == flow.NoTx || tx != j.call(publish.Site).Within(flow.Tx{State: state}) {
+		atPublish := j.call(publish.Site).Within(flow.Tx{State: state})
+		if tx.State == flow.NoTx || tx != atPublish {
 			return false
 		}
 	}
@@ -35,8 +37,8 @@ func (j *judge) alwaysShare(a, b *link.Effect) bool {
 // It first descends the calls that both effects have in common.
 func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
 	tx := flow.Tx{State: state}
-	for a.Site == b.Site && a.Next != nil && b.Next != nil && a.Next.Site.In == b.Next.Site.In {
-		tx = j.call(a.Site).Enter(tx, j.routine(a.Next.Site.In))
+	for a.Site == b.Site && isInCallee(a) && isInCallee(b) && a.Next.Site.In == b.Next.Site.In {
+		tx = j.call(a.Site).Enter(tx, j.callee(a))
 		a, b = a.Next, b.Next
 	}
 	first := j.transaction(a, tx.State)
@@ -48,8 +50,8 @@ func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
 func (j *judge) transaction(e *link.Effect, state flow.TxState) flow.Tx {
 	site, tx := e.Site, flow.Tx{State: state}
 	atSite := j.call(site).Within(tx)
-	for ; e.Next != nil; e = e.Next {
-		tx = j.call(e.Site).Enter(tx, j.routine(e.Next.Site.In))
+	for ; isInCallee(e); e = e.Next {
+		tx = j.call(e.Site).Enter(tx, j.callee(e))
 	}
 	tx = j.call(e.Site).Within(tx)
 	if begunByCallee := tx != atSite && tx.State != flow.NoTx; begunByCallee {

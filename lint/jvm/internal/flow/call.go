@@ -14,11 +14,11 @@ import (
 
 // An invocation is a call instruction with its values.
 type invocation struct {
-	classfile.Member
-	op       classfile.Op
-	receiver value // of a static method: its first argument, as in a Kotlin extension
-	args     []value
-	all      []value // with the receiver
+	classfile.Member // the called method
+	op               classfile.Op
+	receiver         value   // for a static method, the first argument, which is the receiver of a Kotlin extension
+	args             []value // the arguments that the descriptor declares
+	all              []value // the receiver of an instance method, followed by args
 }
 
 func newInvocation(op classfile.Op, m classfile.Member, values []value) invocation {
@@ -26,13 +26,20 @@ func newInvocation(op classfile.Op, m classfile.Member, values []value) invocati
 	if len(values) > 0 {
 		in.receiver = values[0]
 	}
-	if op != classfile.Function && len(values) > 0 {
+	if !in.isStatic() && len(values) > 0 {
 		in.args = values[1:]
 	}
 	return in
 }
 
 func (in invocation) signature() signature { return signature{in.Name, in.Descriptor} }
+
+func (in invocation) isStatic() bool { return in.op == classfile.Function }
+
+// isVirtual reports whether the class of the receiver selects the method at run time.
+func (in invocation) isVirtual() bool { return in.op == classfile.Invoke }
+
+func (in invocation) isConstructor() bool { return in.Name == "<init>" }
 
 // text returns the first string among the receiver and the arguments.
 func (in invocation) text() string {
@@ -53,7 +60,8 @@ func (in invocation) call(kind Kind) *Call {
 	return &Call{Kind: kind, Label: label(in.Owner, in.Name), Topic: in.text(), self: in.receiver.self, InLoop: slices.ContainsFunc(in.args, isCollection)}
 }
 
-// invoke reads a call, and returns its result. A call that begins or ends a transaction updates current.
+// invoke reads a call, and returns its result. A call that begins or ends a transaction replaces
+// the caller's transaction scope, to which current points.
 func (r *reader) invoke(in invocation, at place, current **scope) value {
 	_, typ := classfile.Types(in.Descriptor)
 	owner := r.class(in.Owner, r.module)
@@ -61,8 +69,8 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 	isKotlinCheck := in.Owner == "kotlin/jvm/internal/Intrinsics" && typ == "V"
 	var result value
 	switch {
-	case isKotlinCheck:
-	case in.Name == "<init>" && in.receiver.function != nil:
+	case isKotlinCheck: // a check that the compiler inserts has no effect
+	case in.isConstructor() && in.receiver.isClosure():
 		r.capture(in.receiver.function, declared, in.all)
 	case in.callsLambda():
 		result = r.run(in.receiver.function, nil, at)
@@ -78,20 +86,21 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 // callsLambda reports whether the invocation calls the interface method of a known lambda, as task.run() does.
 func (in invocation) callsLambda() bool {
 	c := in.receiver.function
-	return in.op == classfile.Invoke && c != nil && c.lambda != nil && c.typ == in.Owner
+	return in.isVirtual() && c != nil && c.lambda != nil && c.typ == in.Owner
 }
 
 // mayBeExtension reports whether a call may be a Kotlin extension function of a library that the catalogue does not list.
 func (r *reader) mayBeExtension(in invocation) bool {
-	isTopLevel := in.op == classfile.Function && strings.HasSuffix(in.Owner, "Kt")
+	isTopLevel := in.isStatic() && strings.HasSuffix(in.Owner, "Kt")
 	return isTopLevel && len(in.all) > 0 && r.catalog.Types[in.Owner] == nil && !isPlatform(in.Owner)
 }
 
 // dispatch reads a call that is not inlined. The first source that knows the method decides:
 // the configuration, the project's code, the catalogue, and last an inference from names.
 func (r *reader) dispatch(in invocation, owner *project.Class, declared method, at place, current **scope) value {
-	runsStatement := owner == nil && r.takesUnknownWrite(in)
-	if owner == nil && !runsStatement && r.mayBeExtension(in) {
+	isLibrary := owner == nil // the class was not read
+	runsStatement := isLibrary && r.takesUnknownWrite(in)
+	if isLibrary && !runsStatement && r.mayBeExtension(in) {
 		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
 	}
 	effect, describedBy := r.effect(in.Owner, in.Name, r.module)
@@ -116,7 +125,7 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 }
 
 // isImplementedByFramework reports whether an annotation has a framework implement a method.
-// A class that implements it too only stands in for that in tests.
+// A class that also implements such a method is taken for a test double, and is not followed.
 func (r *reader) isImplementedByFramework(m method) bool {
 	if m.Method == nil || m.HasCode() {
 		return false
@@ -132,13 +141,13 @@ func (r *reader) implementations(in invocation, owner *project.Class) (targets [
 		return nil
 	}
 	receivers := []*project.Class{owner}
-	if created := r.class(in.receiver.typ, r.module); in.op == classfile.Invoke && in.receiver.exact && created != nil {
+	if created := r.class(in.receiver.typ, r.module); in.isVirtual() && in.receiver.exact && created != nil {
 		receivers[0] = created
-	} else if in.op == classfile.Invoke {
+	} else if in.isVirtual() {
 		receivers = r.receivers(owner, r.module)
 	}
 	r.work += len(receivers)
-	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.field != ""} // a call on a field, as in a decorator, does not reach this method again
+	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.isOwnField()} // a call on a field, as in a decorator, does not reach this method again
 	for _, class := range receivers {
 		m := r.bridged(class, r.resolve(class, in.signature()))
 		if !m.hasBody() || seen[m.Method] || !r.accepts(m, in.args) {
@@ -171,12 +180,12 @@ func (r *reader) accepts(m method, args []value) bool {
 func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result value) {
 	call := in.call(Invoke)
 	call.Several = len(targets) > 1
-	how := joins
+	how := joins // the transaction in which the closures among the arguments run
 	for _, t := range targets {
-		if in.Name != "<init>" {
+		if !in.isConstructor() {
 			r.change(in.receiver.as(in.Owner), t.changes, methodName(in.Name), at)
 		}
-		isPartOfLoaded := in.receiver.loaded && in.op == classfile.Invoke
+		isPartOfLoaded := in.receiver.loaded && in.isVirtual()
 		result.loaded = result.loaded || t.returnsLoaded || isPartOfLoaded
 		how = cmp.Or(how, t.wraps)
 		if !call.skipsProxy(t) {
@@ -192,20 +201,21 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 	}
 	if call.Targets != nil {
 		result.result = r.add(call, at)
-	} else if in.receiver.field != "" && at.handlers != nil {
+	} else if in.receiver.isOwnField() && at.handlers != nil {
 		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
 	r.runAll(in.args, value{}, r.scoped(in, at, how), false)
 	return result
 }
 
-// scoped returns the place of the closures that a call runs with a propagation.
-// If the routine passes on a function parameter, its summary records the propagation for its callers.
+// scoped returns the place at which a call runs its closure arguments, as in transactionTemplate.execute(s -> …).
+// The parameter how says in which transaction they run. If the routine passes on a function
+// parameter of its own, scoped also records how in the routine's summary, for the callers.
 func (r *reader) scoped(in invocation, at place, how propagation) place {
 	if how == joins {
 		return at
 	}
-	passesParameter := slices.ContainsFunc(in.args, func(v value) bool { return v.param > 0 || v.function != nil })
+	passesParameter := slices.ContainsFunc(in.args, func(v value) bool { return v.isParameter() || v.isClosure() })
 	if passesParameter && r.takesFunction() {
 		r.routine.wraps = cmp.Or(r.routine.wraps, how)
 	}

@@ -10,13 +10,13 @@ import (
 
 // A closure is code that is passed as a value: a lambda, a method reference, or an object with callbacks.
 type closure struct {
-	typ      string
-	lambda   *classfile.Instruction
-	captured []value
-	class    *project.Class    // of an object
-	texts    map[string]string // the strings that an object has captured, by field
-	line     int
-	used     bool // the code has been inlined, or is a routine of its own; see runUnusedClosures
+	typ      string                 // the interface of a lambda, or the class of an object
+	lambda   *classfile.Instruction // the instruction that creates a lambda or method reference; nil for an object
+	captured []value                // the values that a lambda has captured
+	class    *project.Class         // the class of an object; nil for a lambda
+	texts    map[string]string      // the strings that an object has captured, by field
+	line     int                    // the source line that creates the closure
+	used     bool                   // the code has been inlined, or is a routine of its own; see runUnusedClosures
 }
 
 // lambda returns the closure that an invokedynamic instruction creates.
@@ -83,11 +83,11 @@ func (r *reader) callbacks(class *project.Class) (methods []*classfile.Method) {
 }
 
 // runAll reads the closures among the arguments of a call as alternative branches, each of which may be skipped.
-// given is the value that the closures receive. With onFailure, they run only if the preceding call has failed.
+// The closures receive the value given. If onFailure is set, they run only if the preceding call has failed.
 func (r *reader) runAll(args []value, given value, at place, onFailure bool) (result value) {
 	start, end := r.current, target{jumps: []int{r.current}}
 	for _, arg := range args {
-		if arg.function == nil {
+		if !arg.isClosure() {
 			continue
 		}
 		r.current = start

@@ -17,7 +17,7 @@ type listener struct {
 	afterCommit bool
 }
 
-// anyEvent is the key of all listeners in the index.
+// anyEvent stands for an event of unknown type. The index holds every listener under this key.
 const anyEvent = ""
 
 // indexListeners finds the listeners, by the type of their events.
@@ -73,7 +73,7 @@ func (p *Program) listenerOf(m method) (l listener, events []string) {
 
 // raise reads a call that hands an application event to its listeners.
 func (r *reader) raise(in invocation, event value, at place) {
-	calls := len(r.routine.Calls)
+	callsBefore := len(r.routine.Calls)
 	types := r.eventTypes(event)
 	has := func(role frameworks.Role) bool {
 		return slices.ContainsFunc(types, func(typ string) bool { return r.typeHas(typ, role, r.module) })
@@ -88,9 +88,9 @@ func (r *reader) raise(in invocation, event value, at place) {
 	}
 	r.callListeners(in, types, at)
 	isVague := types[0] == anyEvent || len(r.subtypes[event.typ]) > 0
-	if event.param > 0 && isVague { // the callers know the type better
+	if event.isParameter() && isVague { // the callers know the type better
 		r.routine.raises = event.param
-		r.routine.raisingCalls += len(r.routine.Calls) - calls
+		r.routine.raisingCalls += len(r.routine.Calls) - callsBefore
 	}
 }
 
@@ -117,8 +117,8 @@ func (r *reader) callListeners(in invocation, types []string, at place) {
 	}
 }
 
-// create notes the creation of an object for which there are after-commit listeners. The creation
-// stands in for the call that raises the event where a framework makes that call, as with @DomainEvents.
+// create records the construction of an event that has after-commit listeners. If a framework raises
+// the event, as with @DomainEvents, the code has no raising call, and the rules use the construction instead.
 func (r *reader) create(class string, at place) {
 	call := &Call{Kind: Create, Label: label(class, "<init>")}
 	types := r.eventTypes(value{typ: class, exact: true})

@@ -11,10 +11,11 @@ import (
 
 // A target is an instruction to which control may jump.
 type target struct {
-	state          *state // the join of the incoming states; nil until a jump is found
-	jumps, catches []int  // the predecessor blocks, by normal and by exceptional edges
-	block          int    // 0 until the instruction is read
-	loopEnd        int    // the last instruction that jumps back to the target
+	state   *state // the join of the incoming states; nil until a jump is found
+	jumps   []int  // the blocks that lead here by a normal edge
+	catches []int  // the blocks that lead here by an exception
+	block   int    // the block that begins at the instruction; 0 until the instruction is read
+	loopEnd int    // the index of the last instruction that jumps back here; 0 if none does
 }
 
 // A frame interprets the instructions of one method or lambda, once and in their order.
@@ -114,7 +115,8 @@ func (f *frame) reach() bool {
 	if f.state != nil {
 		f.jump(t)
 	}
-	if t.state == nil && t.loopEnd > 0 && f.at > 0 {
+	onlyBackwardJumps := t.state == nil && t.loopEnd > 0
+	if onlyBackwardJumps && f.at > 0 {
 		f.enterRotatedLoop(t)
 	}
 	f.state = t.state
@@ -160,7 +162,7 @@ func (f *frame) enterTryBlocks() {
 
 // jump adds an edge from the current block to a target. Only a forward jump passes its state on.
 func (f *frame) jump(t *target) {
-	if t.block != 0 {
+	if isBackward := t.block != 0; isBackward {
 		f.routine.Blocks[f.current].Next = append(f.routine.Blocks[f.current].Next, t.block)
 		return
 	}
@@ -179,7 +181,8 @@ func (f *frame) currentPlace() place {
 		at.line = line
 	}
 	for _, h := range f.code.Handlers {
-		if h.Start <= f.at && f.at < h.End && h.Target > f.at {
+		isInTryBlock := h.Start <= f.at && f.at < h.End
+		if isInTryBlock && h.Target > f.at {
 			f.work += len(at.handlers)
 			at.handlers = append(slices.Clip(at.handlers), f.targets[h.Target])
 		}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
@@ -23,7 +22,7 @@ const readVerbs = "find get read query search stream count exists select list pa
 // inferEffect returns the effect of a method that has no body and that the catalogue does not
 // list. If a subtype gives it the effect, that type becomes the invocation's owner.
 func (r *reader) inferEffect(in *invocation, owner *project.Class, declared method) frameworks.Effect {
-	if isPlatform(in.Owner) || in.Name == "<init>" || slices.Contains([]string{"toString", "equals", "hashCode", "getClass"}, in.Name) {
+	if isPlatform(in.Owner) || in.isConstructor() || slices.Contains([]string{"toString", "equals", "hashCode", "getClass"}, in.Name) {
 		return ""
 	}
 	types := []string{in.Owner}
@@ -58,7 +57,7 @@ func startsWriteStatement(text string) bool {
 
 // takesUnknownWrite reports whether a library that the catalogue does not list is given a statement that changes rows.
 func (r *reader) takesUnknownWrite(in invocation) bool {
-	if isPlatform(in.Owner) || in.Name == "<init>" || r.catalog.Types[in.Owner] != nil {
+	if isPlatform(in.Owner) || in.isConstructor() || r.catalog.Types[in.Owner] != nil {
 		return false
 	}
 	isStatement := func(v value) bool { return v.typ == "java/lang/String" && startsWriteStatement(v.text) }
@@ -111,7 +110,8 @@ func repositoryEffect(name string) frameworks.Effect {
 // another library may publish only if its name suggests so. A method named like a read never publishes.
 func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 	holder := in.Owner
-	if declared.Method == nil { // inherited from a class that was not read
+	isUnread := declared.Method == nil // the method belongs to a class that was not read
+	if isUnread {
 		ancestors := r.ancestors(in.Owner, r.module)
 		i := slices.IndexFunc(ancestors, func(a ancestor) bool { return a.class == nil && !isPlatform(a.name) })
 		if i < 0 {
@@ -120,15 +120,15 @@ func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 		holder = ancestors[i].name
 	}
 	name := simpleName(holder)
-	isBean := in.op != classfile.Function && (in.receiver.field != "" || in.receiver.self)
-	isOwn := declared.Method != nil || organisation(holder) == organisation(r.routine.Class.Name)
+	isBean := !in.isStatic() && (in.receiver.isOwnField() || in.receiver.self)
+	isOwn := !isUnread || organisation(holder) == organisation(r.routine.Class.Name)
 	switch {
 	case isOwn && isBean && mentions(name, "repository repo dao mapper store"):
 		effect := repositoryEffect(in.Name)
-		if mentions(name, "mapper") && (effect == mayWrite || declared.Method == nil) {
+		if mentions(name, "mapper") && (effect == mayWrite || isUnread) {
 			return "" // it may map objects, and not rows
 		}
-		if declared.Method == nil && effect != frameworks.Read {
+		if isUnread && effect != frameworks.Read {
 			return mayWrite
 		}
 		return effect

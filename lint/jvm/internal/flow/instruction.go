@@ -25,7 +25,7 @@ func (f *frame) step(in *classfile.Instruction) {
 		v = f.load(in.Local)
 	case classfile.Store:
 		f.store(in.Local, popped[0])
-	case classfile.Shuffle:
+	case classfile.Shuffle: // such as dup or swap: each digit of Text is the index of a popped slot to push
 		for _, digit := range in.Text {
 			f.push(popped[digit-'0'], 1)
 		}
@@ -67,7 +67,7 @@ func (f *frame) leave(in *classfile.Instruction, popped []value) {
 	case in.Op == classfile.Throw:
 		f.appendBlock(nil, f.currentPlace().handlers)
 	case len(targets) > 1 && f.resumesCoroutine():
-		targets = targets[1:2] // the first state has all statements, in the order of the source
+		targets = targets[1:2] // the coroutine's first state leads through all statements, in the order of the source
 	}
 	for _, index := range targets {
 		f.jump(f.targets[index])
@@ -127,13 +127,16 @@ func arguments(descriptor string, slots []value) []value {
 // maxText bounds the bytes of a string that is put together.
 const maxText = 1 << 14
 
+// recipeHole marks the place of one part in the recipe of a string concatenation, as the JVM defines it.
+const recipeHole = "\x01"
+
 // concatenate fills the recipe of a string concatenation. A part that is not known becomes a placeholder.
 func concatenate(recipe string, parts []value) value {
 	for _, part := range parts {
 		if part.text == "" || len(recipe)+len(part.text) > maxText {
 			part.text = "?"
 		}
-		recipe = strings.Replace(recipe, "\x01", part.text, 1)
+		recipe = strings.Replace(recipe, recipeHole, part.text, 1)
 	}
 	return value{typ: "java/lang/String", text: recipe}
 }

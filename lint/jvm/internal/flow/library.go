@@ -14,7 +14,7 @@ import (
 // current points to the caller's scope, which a begin, a commit or a rollback replaces.
 func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
 	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
-	inner := at
+	inner := at // the place at which the closures among the arguments run
 	switch effect {
 	case frameworks.Publish, frameworks.PublishAsync:
 		result = value{result: r.add(in.call(Publish), at)}
@@ -32,9 +32,9 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 			r.raise(in, in.args[0], at)
 		}
 	case frameworks.Await:
-		if in.receiver.result != nil {
+		if awaited := in.receiver.result; awaited != nil { // as in kafka.send(…).get()
 			r.appendBlock(nil, at.handlers)
-			in.receiver.result.Awaited, in.receiver.result.fails = true, r.current
+			awaited.Awaited, awaited.fails = true, r.current
 		}
 	case frameworks.Begin:
 		*current = &scope{outer: at.scope, propagation: requires, explicit: true}
@@ -64,14 +64,14 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 func (r *reader) callUnknown(in invocation, result *value, at place) {
 	switch {
 	case in.Name == "append" && len(in.args) == 1:
-		*result = concatenate(in.receiver.text+"\x01", in.args)
+		*result = concatenate(in.receiver.text+recipeHole, in.args)
 	case in.Name == "registerSynchronization":
 		r.scoped(in, at, afterCommit) // only for the summary: a function parameter may run after the commit
-	case in.receiver.field != "" && strings.HasPrefix(in.Owner, "java/util/"):
+	case in.receiver.isOwnField() && strings.HasPrefix(in.Owner, "java/util/"):
 		if beginsWith(in.Name, "add remove clear put") {
 			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
 		}
-	case in.receiver.field != "" && at.handlers != nil:
+	case in.receiver.isOwnField() && at.handlers != nil:
 		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
 }

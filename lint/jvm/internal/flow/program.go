@@ -26,13 +26,13 @@ type Program struct {
 
 	*hierarchy
 	routines  map[*classfile.Method]*Routine
-	waiting   []*Routine // whose code is not read yet
-	depth     int        // of the routines that are being read
+	waiting   []*Routine // the routines whose code is not read yet
+	depth     int        // the number of nested routines that are being read
 	listeners map[string][]listener
 	tables    map[string]string // by the simple name of an entity, in lower case
 }
 
-// A Routine is a method as its source shows it.
+// A Routine is a method together with its lambdas and the compiler's helper methods.
 type Routine struct {
 	Class   *project.Class
 	Name    string // as in the source
@@ -49,7 +49,7 @@ type Routine struct {
 
 	method   *classfile.Method
 	boundary boundary
-	listens  bool // to application events
+	listens  bool // the routine is a listener of application events
 	summary
 }
 
@@ -88,7 +88,7 @@ const (
 	Publish                // hands a message to a broker
 	Outbox                 // stores a message in the current transaction
 	Defer                  // raises an event for its targets, which run after the commit
-	Create                 // creates an event for such targets
+	Create                 // creates an event for its targets, which run after the commit
 	Guess                  // raises an event of an unknown type, which its targets may receive
 	MayPublish             // was not followed, and may publish
 	MayWrite               // was not followed, and may write
@@ -97,12 +97,12 @@ const (
 // A Call is a place where a routine may have an effect.
 type Call struct {
 	Kind      Kind
-	In        *Routine
+	In        *Routine // the routine that makes the call
 	Line      int
 	Label     string // Class.method
 	Topic     string // the first constant among the arguments
 	Targets   []*Routine
-	Several   bool // it has several implementations, of which Targets leaves out those without calls
+	Several   bool // the method has several implementations; Targets omits those that have no calls
 	InLoop    bool
 	Awaited   bool // the code waits until the result is there
 	Swallowed bool // the routine may catch its failure and return

@@ -23,14 +23,14 @@ type reader struct {
 	routine  *Routine
 	module   *project.Module
 	current  int                 // the block that control has reached
-	closures []*closure          // that the routine creates
+	closures []*closure          // the closures that the routine creates
 	changed  map[string][]string // by table, the fields of entities that were assigned so far
-	work     int
+	work     int                 // the effort spent so far, which maxWork bounds
 }
 
 // A place is the context of some code within its routine.
 type place struct {
-	scope    *scope
+	scope    *scope // the innermost transaction scope; nil for the routine's own
 	line     int
 	ownLines bool // the code's line numbers refer to the routine's source file
 	inLoop   bool

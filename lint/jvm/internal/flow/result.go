@@ -15,7 +15,8 @@ const streamLabel = "Cloud Stream's output binding"
 // sendResult ends a method with the publish of its result, if a framework sends that. The line is that of the last return.
 func (r *reader) sendResult(m method, returned value, line int) {
 	_, result := classfile.Types(m.Descriptor)
-	if result == "V" || line == 0 {
+	isVoid, neverReturns := result == "V", line == 0
+	if isVoid || neverReturns {
 		return
 	}
 	at := place{line: line, nesting: 1, scope: &scope{propagation: leaves}}
@@ -24,7 +25,7 @@ func (r *reader) sendResult(m method, returned value, line int) {
 	case isSent && !r.methodHas(m, frameworks.Reply):
 		r.add(&Call{Kind: Publish, Label: "@" + simpleName(sender.Type)}, at)
 	case returnsNothing(m):
-	case returned.function != nil && isStreamFunction(result) && r.methodHas(m, frameworks.Bean):
+	case returned.isClosure() && isStreamFunction(result) && r.methodHas(m, frameworks.Bean):
 		r.current, at.line = 0, returned.function.line
 		r.run(returned.function, nil, at)
 		call := &Call{Kind: MayPublish, Label: streamLabel} // a parent or a starter may bring Cloud Stream

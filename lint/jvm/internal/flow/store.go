@@ -36,10 +36,10 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 		call.Verb = sqltext.Delete
 	case frameworks.Update:
 		call.Verb, call.Clauses = sqltext.Update, assignments(r.changed[call.Table])
-	case frameworks.Save:
+	case frameworks.Save: // a save inserts a new entity and updates a loaded one; otherwise it may do either
 		call.Verb = sqltext.Merge
 		isNew := row.exact && !isPlatform(row.typ)
-		isChangedParameter := row.param > 0 && r.changed[call.Table] != nil
+		isChangedParameter := row.isParameter() && r.changed[call.Table] != nil
 		if isNew {
 			call.Verb = sqltext.Insert
 		} else if row.loaded || isChangedParameter {

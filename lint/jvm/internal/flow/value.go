@@ -10,15 +10,24 @@ type value struct {
 	typ      string   // the most specific known class
 	exact    bool     // the routine created the object, so its class is exactly typ
 	text     string   // the text of a string, or of the SQL statement from which the value was made
-	literal  string   // the class that a class literal names
-	self     bool     // the value is this
-	field    string   // the field of this from which the value was read, as for an injected bean
+	literal  string   // the class that a class literal, such as Order.class, names
+	self     bool     // the value is the routine's receiver, "this"
+	field    string   // the name of the receiver's field from which the value was read, or ""
 	param    int      // the number of the routine's parameter, from 1; 0 for other values
 	loaded   bool     // the value is or holds the result of a database read
-	function *closure // the code that the value stands for
-	body     *closure // for this in a closure's method: that closure
-	result   *Call    // the call from whose result the value derives
+	function *closure // the closure that the value is, as seen by the code that creates or passes it
+	body     *closure // the closure whose "this" the value is, as seen inside the closure's own methods
+	result   *Call    // the call that produced the value, such as the send that returned a future
 }
+
+// isParameter reports whether the value is a parameter of the routine.
+func (v value) isParameter() bool { return v.param > 0 }
+
+// isOwnField reports whether the value was read from a field of the routine's receiver, as an injected bean is.
+func (v value) isOwnField() bool { return v.field != "" }
+
+// isClosure reports whether the value is a known lambda, method reference or object with callbacks.
+func (v value) isClosure() bool { return v.function != nil }
 
 // merge returns the join of the values of two paths.
 func (v value) merge(other value) value {
@@ -47,7 +56,8 @@ func (s *state) push(v value, slots int) {
 	}
 }
 
-// pop returns unknown values where damaged code takes more than there is.
+// pop removes slots from the top of the stack and returns them, the deepest first.
+// If damaged code pops more slots than the stack holds, the missing values are unknown.
 func (s *state) pop(slots int) []value {
 	popped := make([]value, slots)
 	kept := max(len(s.stack)-slots, 0)
