@@ -8,11 +8,12 @@ import (
 	"strings"
 )
 
-// An access is one use of a local variable, or of one of its fields.
+// An access is one use of a local variable, or of one of its fields. Several flags may hold at once: x += 1
+// both reads and writes x.
 type access struct {
 	variable      types.Object
-	path          string    // such as "order.ID"
-	at            token.Pos // where the access takes effect
+	path          string    // the variable with its selected fields, such as "order.ID"
+	at            token.Pos // the position of the use; an assignment takes effect at its end
 	block         ast.Node  // the innermost block or clause around the access
 	reads         bool
 	writes        bool
@@ -65,7 +66,8 @@ func accessAt(src *source, id *ast.Ident, stack []ast.Node) access {
 			isElement = true
 		default:
 			a.classify(operand, parent)
-			if a.takesAddress && isDecodingCall(src, stack[max(i-1, 0)]) { // row.Scan(&x)
+			grandparent := stack[max(i-1, 0)]
+			if a.takesAddress && isDecodingCall(src, grandparent) { // row.Scan(&x) overwrites x
 				a.writes, a.reads = true, false
 			}
 			if isElement {

@@ -8,8 +8,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// An assignWalker walks assignments and variable declarations. It updates the state of
-// local variables, and records the flows into all other targets.
+// An assignWalker walks assignments and variable declarations. For a local variable, the walker remembers the
+// assigned value. For any other target, such as a field, the walker records a [Flow], from which package link
+// learns what the target may hold.
 type assignWalker struct{ *walker }
 
 func (w assignWalker) assignment(s *ast.AssignStmt) {
@@ -54,7 +55,8 @@ func (w assignWalker) declaration(s *ast.DeclStmt) {
 		for i, rhs := range spec.Values {
 			v := w.exprs.walk(rhs)
 			for j, name := range spec.Names {
-				if j == i || len(spec.Values) == 1 { // var a, b = f()
+				receivesValue := j == i || len(spec.Values) == 1 // in var a, b = f(), both names receive the call
+				if receivesValue {
 					w.assign(name, rhs, v)
 					w.recordConversion(name, rhs, v)
 				}
@@ -109,14 +111,14 @@ func (w assignWalker) assignField(lhs *ast.SelectorExpr, rhs ast.Expr, v Value) 
 	}
 	w.noteRowMark(lhs, v)
 
-	first := w.body.nextSite()
+	firstOptionSite := w.body.nextSite()
 	if w.keys.isCataloguedField(target.Text) {
 		w.keys.setCataloguedField(lhs.Sel.Pos(), target.Text, v)
 	} else {
 		w.keys.setByName(lhs.Sel.Pos(), v, lhs.Sel.Name)
 	}
-	if target.Base != nil {
-		w.paved.assignOptions(first, *target.Base)
+	if owner := target.Base; owner != nil { // the x of x.f
+		w.paved.assignOptions(firstOptionSite, *owner)
 	}
 	if target.Kind == Field {
 		w.flows.intoSlot(target.Text, w.typeOf(lhs), v)
@@ -135,8 +137,8 @@ func (w assignWalker) updateAddress(message ast.Expr, field string, v Value) {
 	}
 }
 
-// noteRowMark adds a hint if a field of an own type is set to a constant or a time.
-// An outbox relay that saves whole rows marks a row as published this way:
+// noteRowMark adds a site with the note Assigns if the code sets a field of one of its own types to a constant
+// or a time. An outbox relay that saves whole rows marks a row as published this way:
 //
 //	row.PublishedAt = time.Now()
 func (w assignWalker) noteRowMark(field *ast.SelectorExpr, v Value) {
@@ -152,7 +154,8 @@ func (w assignWalker) noteRowMark(field *ast.SelectorExpr, v Value) {
 	}
 }
 
-// assignElement handles x[key] = rhs. A container shares its slot with its elements.
+// assignElement handles x[key] = rhs. The elements of a container are not told apart, so the assignment counts
+// as a flow into the field or package variable x.
 func (w assignWalker) assignElement(lhs *ast.IndexExpr, rhs ast.Expr, v Value) {
 	container := w.exprs.walk(lhs.X)
 	key := w.exprs.walk(lhs.Index)

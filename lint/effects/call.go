@@ -11,7 +11,8 @@ import (
 // A callWalker walks calls, and adds their call sites.
 type callWalker struct{ *walker }
 
-// A staticCall is a call of a declared function or method, with its walked operands.
+// A staticCall is a call that names a declared function, method or interface method, unlike a call of a
+// function value. The fields recv and args hold the abstract values of its operands.
 type staticCall struct {
 	syntax   *ast.CallExpr
 	callee   *types.Func
@@ -85,7 +86,7 @@ func siteCalling(f Value, pos evctl.Position) Site {
 	switch {
 	case f.Kind != FuncRef:
 		return Site{Pos: pos, Called: f}
-	case f.Iface != nil:
+	case f.isInterfaceMethod():
 		return Site{Pos: pos, Iface: f.Iface, Method: f.Text}
 	}
 	return Site{Pos: pos, Func: f.Text}
@@ -167,7 +168,8 @@ func paramType(sig *types.Signature, call *ast.CallExpr, i int) types.Type {
 	return nil
 }
 
-// addCallSite adds the site of a call, and returns the call's first result.
+// addCallSite adds the site of a call, and records the functions and channels that flow through the call. It
+// returns the abstract value of the call's first result.
 func (w callWalker) addCallSite(site Site, call *ast.CallExpr) Value {
 	index := w.body.addSite(site)
 	w.flows.throughCall(index, call)

@@ -10,6 +10,8 @@ import (
 // This file evaluates the calls that need no call site: builtins, and library
 // functions whose result follows from their operands.
 
+// builtin walks the arguments of a built-in function, and returns the result. Only append, new and make(chan
+// T) have a known result.
 func (w callWalker) builtin(name string, call *ast.CallExpr) Value {
 	var args []Value
 	for _, arg := range call.Args {

@@ -8,8 +8,9 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 )
 
-// siteOf returns the call site of a static call, without its position. It returns false
-// for a library function that the catalogue does not know.
+// siteOf returns the call site of a static call, without its position. It returns false if the callee is a
+// library function that the catalogue does not know, unless the callee is an interface method that the
+// analysed code may implement.
 func (w callWalker) siteOf(c staticCall) (Site, bool) {
 	origin := c.callee.Origin()
 	site, isCatalogued := w.cataloguedSite(c)
@@ -17,9 +18,9 @@ func (w callWalker) siteOf(c staticCall) (Site, bool) {
 		site = Site{Recv: c.recv, Args: c.args}
 	}
 
-	isDynamic := isInterface(c.recvType) || isTypeParam(c.recvType)
+	isAbstractMethod := isInterface(c.recvType) || isTypeParam(c.recvType)
 	switch {
-	case isDynamic && (isCatalogued || w.mayHaveOwnImplementation(c)):
+	case isAbstractMethod && (isCatalogued || w.mayHaveOwnImplementation(c)):
 		iface := w.table.interfaceRef(c.recvType)
 		site.Iface = &iface
 		site.Method = signature(c.callee)
@@ -110,8 +111,9 @@ func (w callWalker) typeArguments(c staticCall) []string {
 	return typeTexts(list)
 }
 
-// nameGenericModels sets the type of each argument of a database library that is a T, *T
-// or []T, for a type parameter T. The linker replaces T in each instance, and finds the table.
+// nameGenericModels handles a call of a database library in generic code. If an argument has the type T, *T or
+// []T for a type parameter T, nameGenericModels records T as the type of the argument. Package link later
+// replaces T by each type argument, and so finds the table that the call uses.
 //
 //	func (r Repo[T]) Save(row *T) error { return r.db.Create(row).Error }
 func (w callWalker) nameGenericModels(c staticCall) {

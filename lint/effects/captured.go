@@ -29,7 +29,8 @@ type captureAnalysis struct {
 // noteCaptures notes the captured variables on the site of a call, if the call runs a function literal as a step.
 func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
 	decl := w.decl.syntax
-	if site.Notes[note.Role] != note.RoleTx || len(site.Args) == 0 || decl == nil {
+	mayRunStep := site.Notes[note.Role] == note.RoleTx // the catalogue gives this role to idempotency.Step
+	if !mayRunStep || len(site.Args) == 0 || decl == nil {
 		return
 	}
 	step := site.Args[len(site.Args)-1]
@@ -41,8 +42,9 @@ func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
 	}
 }
 
-// note notes on the step's site the variables that the step captures and that later code reads.
-// A write is the gravest case, so the first write ends the search.
+// note examines the variables that the step captures and that code after the step reads. It notes on the site
+// whether the step writes such a variable (WritesOuter), uses one that holds a random id (FreshOuter), or
+// passes on its address (LendsOuter). A write is the worst case, so the first write ends the search.
 func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
 	for i, a := range c.accesses {
 		isCaptured := encloses(step, a.at) && !encloses(step, a.variable.Pos())

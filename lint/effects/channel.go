@@ -10,8 +10,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A channelRecorder adds the sites of channel operations. Their notes name the slots of the
-// channel, by which the linker connects sends to receives.
+// A channelRecorder adds the sites of channel operations. The notes of a site name the slots of the channel:
+// the fields, variables, parameters and results that the channel comes from. Package link uses the slots to
+// connect each send to its receives.
 type channelRecorder struct {
 	*source
 	body  *bodyBuilder
@@ -49,14 +50,15 @@ func (r channelRecorder) receive(e ast.Expr, channel Value) {
 	}
 }
 
-// slotsOf returns the slots of a channel with data, one per line, and otherwise "".
+// slotsOf returns the names of the slots that a channel comes from, one per line. It returns "" if the channel
+// carries no data. The abstract value of e is channel.
 func (r channelRecorder) slotsOf(e ast.Expr, channel Value) string {
 	if !r.isDataChannel(e) {
 		return ""
 	}
 	var slots []string
 	for _, origin := range r.flows.sources(channel) {
-		if origin.Func == "" {
+		if origin.comesFromSlot() {
 			slots = append(slots, origin.From.Name)
 		}
 	}

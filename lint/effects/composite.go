@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// A compositeWalker walks the elements of one composite literal and builds its value.
+// A compositeWalker walks the elements of one composite literal, such as Order{ID: id}. The field value is the
+// abstract value of the literal, to which the walker adds the elements as parts.
 type compositeWalker struct {
 	*walker
 	value Value
@@ -20,7 +21,7 @@ func walkComposite(w *walker, lit *ast.CompositeLit) Value {
 	if t == nil {
 		return Value{}
 	}
-	empty := Value{Kind: Local, Text: w.place(lit), Type: w.ownType(t)}
+	empty := Value{Kind: Local, Text: w.place(lit), Type: w.ownType(t)} // the literal before any element is added
 	w.paved.newValue(lit, t, empty)
 
 	first := w.body.nextSite()
@@ -30,6 +31,7 @@ func walkComposite(w *walker, lit *ast.CompositeLit) Value {
 	return c.value
 }
 
+// elements walks the elements of a literal of type t, which is a struct or a container.
 func (c *compositeWalker) elements(lit *ast.CompositeLit, t types.Type) {
 	structType := t
 	if pointer, ok := t.Underlying().(*types.Pointer); ok { // the elided &T in []*T{{…}}
@@ -114,7 +116,9 @@ func (c *compositeWalker) setField(m structMember, e ast.Expr, v Value) {
 	}
 }
 
-// setFieldOfNamed records the value of a field of a named struct. Only such a field has a slot.
+// setFieldOfNamed records the value of a field of a named struct type. Unlike a field of an anonymous struct,
+// such a field has a global name (its slot, pkg.Type.Field), under which flows and the catalogue refer to the
+// field.
 func (c *compositeWalker) setFieldOfNamed(m structMember, e ast.Expr, v Value) {
 	slot := qualified(m.owner.Obj()) + "." + m.field.Name()
 	c.flows.store(slot, m.field.Type(), e, v, c.value.Text)

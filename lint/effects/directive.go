@@ -13,7 +13,8 @@ const directivePrefix = "//evctl:"
 type Directive struct {
 	Pos  evctl.Position
 	Text string // the whole comment
-	// Declares means that the directive is in the comment of a function or of an interface's method.
+	// Declares means that the directive is in the comment of a function or of an interface method, and so can
+	// describe that function, as //evctl:publish does.
 	Declares bool
 	OnType   bool // the directive is in the comment of a type
 	// Last is the last line to which the directive applies: the end of the function

@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// An errorTracker traces error values to the call sites that return them. Its answers
-// hold at the current point of the walk.
+// An errorTracker traces error values to the call sites that return them. A site is identified by its index in
+// [Func.Sites]. The answers hold at the current point of the walk: after err := save(), err comes from the
+// site of save, until the code assigns err again.
 type errorTracker struct {
 	*source
 	vars      *variables
@@ -58,9 +59,12 @@ func (t *errorTracker) sitesOf(e ast.Expr) (sites []int, ok bool) {
 	return t.producingSites(e)
 }
 
-// producingSites returns the site whose result is or holds an expression, as a list of at most one site.
-// It returns false if the expression comes from no site. It returns true and no site for an error that does
-// not show whether the site failed, as in db.QueryRow(…).Scan(&x).
+// producingSites returns the call site whose failure an expression shows, as a list of at most one site. There
+// are three cases:
+//
+//	db.Create(order).Error  // the site of Create, and true
+//	db.QueryRow(…).Scan(&x) // no site, and true: Scan may fail although the query succeeded
+//	s.lastError             // no site, and false: the expression comes from no call site
 func (t *errorTracker) producingSites(e ast.Expr) (sites []int, ok bool) {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:

@@ -192,8 +192,9 @@ func (w *exprWalker) methodValue(e *ast.SelectorExpr, sel *types.Selection, recv
 	return Value{Kind: FuncRef, Text: method.FullName()}
 }
 
-// declareFuncValue adds the stub of a catalogued function that sends something and is used as
-// a value, such as nc.Publish or refund.New. A call of the value then resolves to the stub.
+// declareFuncValue handles a library function that is used as a value, as in send := nc.Publish. If the
+// catalogue says that the function publishes, sends or changes remote state, declareFuncValue adds a stub
+// summary with those effects. Package link then resolves a call of the value to the stub.
 func (w *exprWalker) declareFuncValue(f *types.Func, recvType types.Type, use *ast.Ident) {
 	if w.isOwn(f) {
 		return
@@ -204,7 +205,7 @@ func (w *exprWalker) declareFuncValue(f *types.Func, recvType types.Type, use *a
 		return
 	}
 	key := w.table.addLibraryFunc(f, entry)
-	if entry.Notes[note.Payment] != "" {
+	if mayMoveMoney := entry.Notes[note.Payment] != ""; mayMoveMoney {
 		w.body.addNoteSite(w.position(use.Pos()), note.PaymentValue, key)
 	}
 }

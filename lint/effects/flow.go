@@ -41,7 +41,7 @@ func (r *flowRecorder) intoGlobal(variable types.Object, e ast.Expr, v Value) {
 // intoType records an assignment to a target of an interface type or a named function type.
 // It ignores other targets, and nil.
 func (r *flowRecorder) intoType(target types.Type, e ast.Expr, v Value) {
-	isStaticFunc := v.Kind == FuncRef && v.Iface == nil
+	isStaticFunc := v.Kind == FuncRef && !v.isInterfaceMethod()
 	if n := named(target); n != nil && isStaticFunc {
 		if _, isFuncType := n.Underlying().(*types.Signature); isFuncType {
 			r.add(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text, Typed: true})

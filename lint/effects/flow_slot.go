@@ -40,7 +40,10 @@ func holdsFuncOrChan(t types.Type) bool {
 
 // sources returns the functions and slots that a value comes from, as flows without a destination.
 func (r *flowRecorder) sources(v Value) []Flow {
-	owner := cmp.Or(v.Of, r.fn.Key)
+	owner := r.fn.Key // the function whose parameter or call result v may be
+	if v.isCaptured() {
+		owner = v.Of
+	}
 	switch {
 	case v.Kind == FuncRef:
 		return []Flow{{Func: v.Text, From: v.Iface}}
@@ -62,6 +65,10 @@ func (r *flowRecorder) sources(v Value) []Flow {
 	return atMost(maxSources, flows)
 }
 
+// comesFromSlot reports whether a flow that sources returned starts at the slot From, and not at a function.
+func (f Flow) comesFromSlot() bool { return f.Func == "" }
+
+// fromSlot returns the sources of a value that is read from one slot.
 func fromSlot(slot string) []Flow { return []Flow{{From: &Ref{Name: slot}}} }
 
 // intoSlot records that a value of type t is assigned to a slot. The constants among
@@ -79,7 +86,7 @@ func (r *flowRecorder) intoSlot(slot string, t types.Type, v Value, keys ...Valu
 		}
 	}
 	for _, flow := range r.sources(v) {
-		isSelfAssignment := flow.Func == "" && flow.From.Name == slot
+		isSelfAssignment := flow.comesFromSlot() && flow.From.Name == slot
 		if !isSelfAssignment {
 			flow.Into = into
 			r.add(flow)
@@ -87,14 +94,15 @@ func (r *flowRecorder) intoSlot(slot string, t types.Type, v Value, keys ...Valu
 	}
 }
 
-// intoResult records a value of the function's first result. The function's own parameters are omitted,
-// or each caller would get back the arguments of all callers. resultSources adds the arguments of each call instead.
+// intoResult records that the function returns v as its first result. A returned parameter is left out,
+// because every caller would otherwise seem to get back the arguments of all callers. Instead, resultSources
+// adds the arguments of a call to the result of that one call.
 func (r *flowRecorder) intoResult(t types.Type, v Value) {
 	if !holdsFuncOrChan(t) {
 		return
 	}
 	for _, flow := range r.sources(v) {
-		isOwnSlot := flow.Func == "" && valueflow.IsSlotOf(flow.From.Name, r.fn.Key)
+		isOwnSlot := flow.comesFromSlot() && valueflow.IsSlotOf(flow.From.Name, r.fn.Key)
 		if !isOwnSlot {
 			flow.Into = Ref{Name: valueflow.Result(r.fn.Key)}
 			r.add(flow)

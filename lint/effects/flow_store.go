@@ -17,11 +17,12 @@ import (
 //	s.bus = kafka.New()
 //	s.insert, err = db.Prepare("INSERT INTO orders …")
 
-// store records the assignment of a value to a slot of type target. If the slot is a field in
-// a composite literal, literal identifies that literal.
+// store records the assignment of e, whose abstract value is v, to a slot (a field or a package variable) of
+// type target. If the slot is a field in a composite literal, literal is the position of that literal.
+// Otherwise literal is empty.
 //
-// A store of an interface gets a site, from which the linker learns the dynamic type. The site
-// has no effect, and so no step.
+// If the slot holds an interface, store adds a site, from which package link learns the dynamic type. The site
+// has no effect, so the site is not part of the control flow.
 func (r *flowRecorder) store(slot string, target types.Type, e ast.Expr, v Value, literal string) {
 	r.storeTexts(slot, target, e, v)
 	holdsInterface := hasImplementers(target) || r.wrapsInterface(target)
@@ -92,11 +93,13 @@ func (r *flowRecorder) storeTexts(slot string, target types.Type, e ast.Expr, v 
 		candidates = append(candidates, r.body.site(v.Index).Args...)
 	}
 	for _, c := range candidates {
+		texts := Ref{Name: valueflow.Texts(slot)} // names the statements that the slot may hold
 		switch {
 		case c.Kind == Const && isStatementText(c.Text):
-			r.add(Flow{Into: Ref{Name: valueflow.Texts(slot), Args: []string{c.Text}}})
-		case isPrepared && c.isStored():
-			r.add(Flow{Into: Ref{Name: valueflow.Texts(slot)}, From: &Ref{Name: valueflow.Texts(c.Text)}})
+			texts.Args = []string{c.Text}
+			r.add(Flow{Into: texts})
+		case isPrepared && c.isStored(): // db.Prepare(s.query) takes its statement from another slot
+			r.add(Flow{Into: texts, From: &Ref{Name: valueflow.Texts(c.Text)}})
 		}
 	}
 }

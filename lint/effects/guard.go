@@ -22,8 +22,8 @@ type guard struct {
 	subject  ast.Expr // the tested expression: mode
 	value    string   // the constant; "true" if the subject is a whole condition
 	equal    bool     // the subject equals the value; otherwise the subject differs
-	inLoop   bool
-	from, to int // the guarded sites are Sites[from:to]
+	inLoop   bool     // the test is inside a loop
+	from, to int      // the guarded sites are Sites[from:to]
 }
 
 // A guardRecorder collects the guards of one function, and writes them as notes of its sites.
@@ -45,8 +45,9 @@ func (r *guardRecorder) under(cond ast.Expr, result bool, walk func()) {
 	}
 }
 
-// add records the guards that follow from the result of a condition, for the sites from an index
-// on. It normalizes comparisons to == and <, so that opposite tests get the same subject.
+// add records the guards that hold if cond has the given result. The guards cover the sites from index from to
+// the latest site. Comparisons are rewritten to == and <, so that opposite tests, such as a < b and a >= b,
+// get the same subject.
 func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
 	cond = ast.Unparen(cond)
 	if not, ok := cond.(*ast.UnaryExpr); ok && not.Op == token.NOT {
@@ -57,6 +58,7 @@ func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
 	if e, ok := cond.(*ast.BinaryExpr); ok {
 		switch e.Op {
 		case token.LAND, token.LOR:
+			// If a && b is true, both operands are true. If a || b is false, both operands are false.
 			if decidesBoth := result == (e.Op == token.LAND); decidesBoth {
 				r.add(e.X, result, from)
 				r.add(e.Y, result, from)

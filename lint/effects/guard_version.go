@@ -38,8 +38,8 @@ func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string
 
 // guardOperands describes the operands of a guard's subject.
 type guardOperands struct {
-	texts       []string    // of variables, fields, elements and calls
-	definitions []token.Pos // of variables
+	texts       []string    // the source text of each variable, field, element and call
+	definitions []token.Pos // the position at which each variable is declared
 	mayChange   bool        // an operand may change without an assignment in the function
 }
 
@@ -74,9 +74,9 @@ func (r *guardRecorder) operandsOf(g guard) guardOperands {
 
 // A mutation is a statement or expression that may assign to a target.
 type mutation struct {
-	target  string
-	end     token.Pos
-	anyTime bool // the time of the assignment is unknown, as through a pointer or in a function literal
+	target  string    // the source text of the assigned expression
+	end     token.Pos // the end of the statement or expression
+	anyTime bool      // the time of the assignment is unknown, as through a pointer or in a function literal
 }
 
 // mutationsIn returns the mutations in a declaration, which may be nil. A definition is no mutation.
@@ -89,7 +89,8 @@ func mutationsIn(src *source, decl *ast.FuncDecl) []mutation {
 		targets, anyTime := mutatedBy(src, n)
 		for _, target := range targets {
 			id, _ := target.(*ast.Ident)
-			if target == nil || src.info().Defs[id] != nil {
+			isDefinition := src.info().Defs[id] != nil
+			if target == nil || isDefinition {
 				continue
 			}
 			mutations = append(mutations, mutation{

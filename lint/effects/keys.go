@@ -16,7 +16,8 @@ type keyRecorder struct {
 	body *bodyBuilder
 }
 
-// keyRoles returns the roles of a site that assigns v to the field or header with the given name.
+// keyRoles describes the assignment of v to a field or a header. The role Key holds the name of the field or
+// header, and the role Value holds v.
 func keyRoles(name string, v Value) map[catalog.Role]Value {
 	return map[catalog.Role]Value{catalog.Key: {Kind: Const, Text: name}, catalog.Value: v}
 }
@@ -97,16 +98,19 @@ func isInputWithToken(t types.Type, operation string) bool {
 	return typeName(t) == operation+"Input" && hasField(named(t), isToken)
 }
 
-// completeKeyRoles sets the roles of a catalogued call that takes the name of the key in no fixed argument.
-// The catalogue supplies the name, as for SetIdempotencyKey(key), or the arguments are pairs of names and values.
+// completeKeyRoles sets the roles Key (the name of a header) and Value for two kinds of catalogued calls, in
+// which no fixed argument holds the name:
+//
+//	params.SetIdempotencyKey(key)  // the catalogue supplies the name
+//	metadata.Pairs("a", x, "b", y) // the arguments are pairs of names and values
 func completeKeyRoles(site *Site, entry catalog.Entry) {
 	if name := entry.Notes[note.KeyName]; name != "" {
 		site.Roles[catalog.Key] = Value{Kind: Const, Text: name}
 	}
-	if entry.Notes[note.Pairs] == "" {
+	if takesPairs := entry.Notes[note.Pairs] != ""; !takesPairs {
 		return
 	}
-	// In metadata.Pairs("a", x, "b", y), an idempotency key wins over an event id.
+	// Choose the pair that names an idempotency key, or else a pair that names an event id.
 	for i := entry.Args[catalog.Key]; i+1 < len(site.Args); i += 2 {
 		name, value := site.Args[i], site.Args[i+1]
 		hasKey := catalog.IsKeyName(site.Roles[catalog.Key].Text)

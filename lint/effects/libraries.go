@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // libraries finds the catalogue's entries for the functions and types that one package uses.
@@ -50,10 +49,10 @@ func (l *libraries) addImports(p *types.Package) {
 	}
 }
 
-// usesDatabase reports whether a function runs a statement or begins a transaction.
-// The functions of pavedroad that begin a transaction, which have the note Role, do not count.
+// usesDatabase reports whether a function of a database library runs a statement or begins a transaction. The
+// functions of pavedroad, evctl's own library, also begin transactions, but pavedroad is no database library.
 func usesDatabase(e catalog.Entry) bool {
-	beginsTx := e.Has(catalog.Begin) && e.Notes[note.Role] == ""
+	beginsTx := e.Has(catalog.Begin) && !isPavedEntry(e)
 	return beginsTx || e.Has(catalog.Write) || e.Has(catalog.Query)
 }
 

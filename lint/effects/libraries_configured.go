@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 )
 
-// A Named function is a function of the configuration that exists in the code.
+// A Named is a function that the configuration names, and that the package declares or imports.
 type Named struct {
 	Func  string
 	Fault string // why the configuration does not fit the function's signature; empty if it fits

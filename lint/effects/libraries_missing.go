@@ -12,19 +12,23 @@ import (
 // unknownTypePrefix begins the name of an interface that stands for a type which could not be loaded.
 const unknownTypePrefix = "?."
 
-// untypedSite returns the site of a call x.M(…) without type information. If the catalogue
-// suggests no entry, the site of a method is an unresolvable interface call, so that reports
-// can count it. For any other call, untypedSite returns false.
+// untypedSite returns the site of a call x.M(…) that has no type information. If the catalogue suggests an
+// entry, the site gets the effects of that entry. Otherwise a method call becomes an interface call that
+// cannot be resolved, so that reports can count the call. For any other call, untypedSite returns false.
 func (l *libraries) untypedSite(call *ast.CallExpr, recv Value, args []Value) (Site, bool) {
 	selector, ok := uninstantiated(call.Fun).(*ast.SelectorExpr)
-	if !ok || l.info().Uses[selector.Sel] != nil || l.info().Selections[selector] != nil {
+	if !ok {
+		return Site{}, false
+	}
+	hasTypeInfo := l.info().Uses[selector.Sel] != nil || l.info().Selections[selector] != nil
+	if hasTypeInfo {
 		return Site{}, false
 	}
 	pos := l.position(selector.Sel.Pos())
 	if entry, ok := l.guessEntry(selector, len(args)); ok {
 		site := siteOfEntry(entry, recv, args)
 		site.Pos = pos
-		site.Shape = true
+		site.Shape = true // the effects are only a guess
 		return site, true
 	}
 	if l.packageOf(selector.X) != nil {

@@ -30,8 +30,10 @@ func (l *libraries) isTx(t types.Type) bool {
 	return result
 }
 
-// hasTxMethods reports whether a type has a library's catalogued Commit, or own methods named Commit and Rollback.
-// A type that also begins transactions as a pool does, such as gorm.DB or a type with an own Begin, does not count.
+// hasTxMethods reports whether a type has the methods of a transaction. The type must have either a library's
+// Commit method that the catalogue knows, or methods named Commit and Rollback that the analysed code
+// declares. A type that may also be a connection pool does not count. Examples are gorm.DB, and a type for
+// which the analysed code declares Begin.
 func (l *libraries) hasTxMethods(n *types.Named) bool {
 	methods := pointerMethods(n)
 	if types.IsInterface(n) {

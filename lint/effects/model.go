@@ -15,8 +15,8 @@ type Package struct {
 	Skipped    []string     // the keys of functions that are too large for a complete summary
 	Directives []Directive  `json:",omitempty"`
 	Outboxes   []string     `json:",omitempty"` // tables that the front end knows to be outboxes, whatever their names
-	// Payloads and Fields are encoded: the types that become events, and the positions of their fields.
-	// A vet tool has no schemas, so its facts omit both.
+	// Payloads holds the encoded descriptions of the types that become events. Fields holds the encoded positions
+	// of their fields. The vet tool checks no schemas, so the JSON form omits both.
 	Payloads, Fields []byte `json:"-"`
 }
 
@@ -24,26 +24,36 @@ type Package struct {
 type Func struct {
 	// Key is the full name of the generic origin, as go/types writes it. A literal has
 	// the key of its declaration with the suffix $1, $2 …
-	Key        string
-	Name       string // the name in messages: Task.Create
-	Outer      string // of a literal: the key of the enclosing function
-	Pos        evctl.Position
-	Generic    int         // the number of type parameters, including the receiver's
-	Library    bool        // the summary is a stub: a catalogued library function, whose only site has its effects
+	Key  string
+	Name string // the name in messages: Task.Create
+	// Outer is the key of the function that encloses a function literal. Outer is empty for a declaration.
+	Outer   string
+	Pos     evctl.Position
+	Generic int // the number of type parameters, including the receiver's
+	// Library means that the summary is a stub for a library function. A stub has one site, which holds the
+	// effects that the catalogue lists for the function.
+	Library    bool
 	Generated  bool        // the code is generated or in a dependency, so findings go to its callers
 	Dependency bool        `json:",omitempty"` // the code is in a dependency
 	Params     []Parameter // without the receiver
 	Recv       string      // the receiver's type, without pointer and type arguments
-	Body       []Step
-	Blocks     []Block `json:",omitempty"` // replaces Body for compiled code
-	Sites      []Site
-	Directive  []string // the //evctl: directives of the declaration, such as publish
-	Returns    []Value  `json:",omitempty"` // the possible values of the first result
+	// Body is the control flow of the function. Its steps refer to Sites by index.
+	Body []Step
+	// Blocks is the control flow of compiled code, which has no Body.
+	Blocks []Block `json:",omitempty"`
+	// Sites are the calls and the other operations that rules look at.
+	Sites     []Site
+	Directive []string // the //evctl: directives of the declaration, such as publish
+	Returns   []Value  `json:",omitempty"` // the possible values of the first result
 
 	Request RequestUse `json:",omitzero"`
-	Wiring  []byte     `json:",omitempty"` // of a declaration: its encoded wiring tree
-	Routes  bool       `json:",omitempty"` // the wiring deals with routers, handlers or requests, or is a predicate
-	Lineage []byte     `json:",omitempty"` // of a declaration: its encoded def-use graph
+	// Wiring is the encoded, simplified syntax tree (package wiring). A function literal has no tree of its own.
+	Wiring []byte `json:",omitempty"`
+	// Routes means that the function may matter to HTTP routing: the function uses a router, a handler or a
+	// request, or has a signature like func(method string) bool.
+	Routes bool `json:",omitempty"`
+	// Lineage is the encoded def-use graph (package lineage). A function literal has no graph of its own.
+	Lineage []byte `json:",omitempty"`
 }
 
 // A RequestUse lists the uses of an HTTP request that the sites of a function do not show.

@@ -25,16 +25,24 @@ const (
 // A Step is a node of a function's control flow. Code without a site or a jump has no step.
 type Step struct {
 	Op    Op
-	Site  int    `json:",omitempty"`
-	Steps []Step `json:",omitempty"`
-	Arms  []Arm  `json:",omitempty"`
+	Site  int    `json:",omitempty"` // the index in [Func.Sites] of the site that a Do runs
+	Steps []Step `json:",omitempty"` // the body of a Loop, Scope or Defer
+	Arms  []Arm  `json:",omitempty"` // the alternatives of a Branch
 
-	Error  bool  `json:",omitempty"` // an Exit may return an error
-	Failed []int `json:",omitempty"` // the sites that this error comes from, as far as known
-	Fails  bool  `json:",omitempty"` // an Exit surely returns an error; in a function without an error result, false or nil
-	Passes bool  `json:",omitempty"` // an Exit returns the result of a call that receives a non-nil error
-	Stops  bool  `json:",omitempty"` // an Exit panics or ends the program
-	Breaks bool  `json:",omitempty"` // a Leave ends the loop
+	// Error means that an Exit may return an error, as `return save()` does.
+	Error bool `json:",omitempty"`
+	// Failed lists the sites from which the error of an Exit is known to come.
+	Failed []int `json:",omitempty"`
+	// Fails means that an Exit surely returns an error, as `return errors.New("…")` does. In a function without an
+	// error result, Fails means that the last result is false or nil.
+	Fails bool `json:",omitempty"`
+	// Passes means that an Exit returns the result of a call that receives a non-nil error, as in `if err != nil {
+	// return translate(err) }`.
+	Passes bool `json:",omitempty"`
+	// Stops means that an Exit panics or ends the program.
+	Stops bool `json:",omitempty"`
+	// Breaks means that a Leave is a break, and not a continue.
+	Breaks bool `json:",omitempty"`
 }
 
 // An Arm is one path through a branch, with its path condition on errors.
@@ -44,8 +52,10 @@ type Arm struct {
 	// Unproved are the sites whose error is tested by a predicate of unknown meaning.
 	// For these sites, Failed is a guess.
 	Unproved []int `json:",omitempty"`
-	// Succeeded are the sites that have surely not failed. Spared are the sites that have no unexpected
-	// error: they succeeded, or failed with the error that the condition names, as in errors.Is(err, ErrExists).
+	// Succeeded lists the sites that have surely not failed, as under `if err == nil`.
+	//
+	// Spared is a weaker fact. Spared lists the sites that either succeeded or failed with an error that the code
+	// expects, as under `if errors.Is(err, ErrExists)`.
 	Succeeded, Spared []int `json:",omitempty"`
 	Steps             []Step
 }
@@ -71,14 +81,16 @@ const (
 
 // A Site is a call, a channel operation, or another operation that rules look at.
 type Site struct {
-	Pos        evctl.Position
-	Func       string                 `json:",omitempty"` // the static callee; empty for a dynamic call
-	Iface      *Ref                   `json:",omitempty"` // the interface whose Method is called
-	Method     string                 `json:",omitempty"` // name and signature
-	Called     Value                  `json:",omitzero"`  // the function value that is called
-	TypeArgs   []string               `json:",omitempty"` // of Func or its receiver
-	Effects    []catalog.Effect       `json:",omitempty"` // of a catalogued function
-	Shape      bool                   `json:",omitempty"` // Effects are guessed from the signature, so a known body overrides them
+	Pos      evctl.Position
+	Func     string           `json:",omitempty"` // the static callee; empty for a dynamic call
+	Iface    *Ref             `json:",omitempty"` // the interface whose Method is called
+	Method   string           `json:",omitempty"` // the name and signature of the interface method
+	Called   Value            `json:",omitzero"`  // the function value that is called
+	TypeArgs []string         `json:",omitempty"` // the type arguments of Func or of its receiver
+	Effects  []catalog.Effect `json:",omitempty"` // the effects that the catalogue lists for the callee
+	// Shape means that Effects are only a guess from the name and signature of the callee. If the body of the
+	// callee is known, the body overrides the guess.
+	Shape      bool                   `json:",omitempty"`
 	Configured bool                   `json:",omitempty"` // Effects come from the configuration, and override the body
 	Notes      map[string]string      // further facts, by the names in package note
 	Roles      map[catalog.Role]Value // the arguments to which the catalogue gives a meaning

@@ -2,11 +2,15 @@ package effects
 
 import "strings"
 
-// A Ref names a type or, in a [Flow], a slot. Type parameters are written ‹0›, ‹1› …
+// A Ref names a type. In a [Flow], a Ref may instead name a slot: a field, a package variable, a parameter or
+// a result. Type parameters are written ‹0›, ‹1› …
 type Ref struct {
-	Name string   // import path and name, or the text of an unnamed type
-	Args []string `json:",omitempty"` // the type arguments; of a slot, the constants that accompany the assignment, such as a map key
-	Ptr  bool     `json:",omitempty"`
+	Name string // import path and name, or the text of an unnamed type
+	// Args are the type arguments of a type. For a slot, Args are the constants that accompany the assignment,
+	// such as "created" in handlers["created"] = f.
+	Args []string `json:",omitempty"`
+	// Ptr means that the type is a pointer to the named type.
+	Ptr bool `json:",omitempty"`
 }
 
 func (r Ref) String() string {
@@ -46,8 +50,12 @@ type Interface struct {
 	Directives map[string]string `json:",omitempty"`
 }
 
-// A Flow is an assignment that decides the callee of a dynamic call: of a type to an
-// interface, or of a function to a slot or a named function type.
+// A Flow is an assignment that decides which function a dynamic call reaches. Into is the target of the
+// assignment, and From or Func is the source:
+//
+//	var bus Bus = &Kafka{} // Into is the interface Bus, and From is the type *Kafka
+//	s.handle = onCreated   // Into is the field handle, and Func is onCreated
+//	s.handle = s.fallback  // Into is the field handle, and From is the field fallback
 type Flow struct {
 	Into  Ref    // an interface type; or a slot or named function type, as Name
 	From  *Ref   `json:",omitempty"` // the assigned type, or the slot whose content is assigned

@@ -6,9 +6,14 @@ import (
 	"go/types"
 )
 
-// An outcome is a path condition on errors: the facts that hold if a condition is true, or if
-// it is false. The zero outcome holds no facts. If err comes from site 1, then `err != nil`
-// has failedSites [1] as its true outcome, and succeeded [1] as its false outcome.
+// An outcome holds the facts about errors that follow from one result of a condition. The zero outcome holds
+// no facts. Sites are indexes into [Func.Sites]. If err comes from site 1, then:
+//
+//	if err != nil {
+//		// failedSites is [1]
+//	} else {
+//		// succeeded and spared are [1]
+//	}
 type outcome struct {
 	failed      bool           // some operation failed
 	failedSites []int          // the sites that failed, as far as known
@@ -123,7 +128,7 @@ func (t *errorTracker) predicateCall(call *ast.CallExpr) (ifTrue, ifFalse outcom
 		if !ok {
 			continue
 		}
-		switch resultsForNil(t.source, call, i, 0) {
+		switch resultsForNil(t.source, call, i, 0) { // what would the call return if the error were nil?
 		case exactly(false): // false for a nil error, so true proves a failure
 			return t.specificFailure(arg, sites), outcome{}
 		case exactly(true):

@@ -9,8 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A pavedRecorder adds the sites for uses of the pavedroad library that are not calls:
-// struct literals, options and method values.
+// A pavedRecorder handles pavedroad, which is evctl's own library of idempotency middleware, outbox and inbox.
+// The recorder adds sites for the uses of pavedroad that are not calls: struct literals, options and method
+// values.
 type pavedRecorder struct {
 	*source
 	libs *libraries
@@ -20,6 +21,9 @@ type pavedRecorder struct {
 
 // isPaved reports whether an import path or a qualified name belongs to pavedroad.
 func isPaved(name string) bool { return strings.HasPrefix(name, note.LibraryPackage) }
+
+// isPavedEntry reports whether a catalogue entry describes a part of pavedroad. Only such entries have the note Role.
+func isPavedEntry(e catalog.Entry) bool { return e.Notes[note.Role] != "" }
 
 // newValue adds a site for T{…} or new(T), if T is a type of pavedroad without a constructor.
 func (r pavedRecorder) newValue(e ast.Expr, t types.Type, v Value) {
@@ -46,11 +50,13 @@ func (r pavedRecorder) listOption(field string, list *ast.CompositeLit) {
 	}
 }
 
-// assignOptions links the sites that set an option, from index first on, to the struct that holds the
-// option. The struct becomes the site's Recv, unless a nested struct literal has already claimed the site.
+// assignOptions records which struct an option belongs to. Each site from index first on that sets an option
+// gets the struct options as its Recv. A site that already belongs to a nested struct literal stays as it is.
 func (r pavedRecorder) assignOptions(first int, options Value) {
 	for _, site := range r.body.sitesFrom(first) {
-		if site.Notes[note.Role] == note.RoleField && site.Recv.Kind == Unknown {
+		setsOption := site.Notes[note.Role] == note.RoleField
+		hasOwner := site.Recv.Kind != Unknown
+		if setsOption && !hasOwner {
 			site.Recv = Value{Kind: options.Kind, Index: options.Index, Text: options.Text, Of: options.Of}
 		}
 	}
@@ -60,7 +66,7 @@ func (r pavedRecorder) assignOptions(first int, options Value) {
 // loops. The method is assumed to be called later. The site has notes but no effect.
 func (r pavedRecorder) methodValue(e *ast.SelectorExpr, method *types.Func, recv Value) {
 	entry, ok := r.libs.catalog.Lookup(method.FullName())
-	if !ok || entry.Notes[note.Role] == "" || r.isDeadRun(entry.Notes, e) {
+	if !ok || !isPavedEntry(entry) || r.isDeadRun(entry.Notes, e) {
 		return
 	}
 	r.body.addSite(Site{Pos: r.position(e.Sel.Pos()), Func: entry.Func, Notes: entry.Notes, Recv: recv, How: Later})

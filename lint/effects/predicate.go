@@ -34,8 +34,9 @@ func (a boolSet) union(b boolSet) boolSet {
 // maxPredicateDepth bounds the nested calls that are followed from a predicate.
 const maxPredicateDepth = 3
 
-// resultsForNil returns the possible results of a call whose argument arg is a nil error. It
-// evaluates the functions of the package, and trusts the names of library functions.
+// resultsForNil returns the possible results of a call if the argument at index arg is a nil error. It
+// evaluates the body of a function of this package, and judges a library function by its name. depth counts
+// the nested calls that have been followed so far.
 func resultsForNil(src *source, call *ast.CallExpr, arg, depth int) boolSet {
 	f, ok := src.callee(call).(*types.Func)
 	if !ok || depth == maxPredicateDepth {
@@ -70,8 +71,8 @@ func isNamedLikeErrorTest(name string) bool {
 // on statements return the possible results, and whether the statements always return.
 type nilEvaluator struct {
 	*source
-	err   types.Object // the parameter
-	depth int
+	err   types.Object // the error parameter, which is assumed to be nil
+	depth int          // the number of nested calls that have been followed so far
 }
 
 func (n nilEvaluator) list(stmts []ast.Stmt) (results boolSet, returns bool) {

@@ -48,8 +48,10 @@ func (r panicRecorder) requiresPanic(cond ast.Expr, result bool) bool {
 	return false
 }
 
-// operandsRequirePanic is requiresPanic for && and ||. If both operands must have the result, one that requires
-// a panic is enough. Otherwise one operand must require a panic, and the other a panic or an error.
+// operandsRequirePanic is requiresPanic for && and ||. If a && b is true, or a || b is false, then both
+// operands have that result, so one operand that requires a panic is enough. In the other two cases, either
+// operand may have caused the result. Then one operand must require a panic, and the other must require a
+// panic or an error.
 func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, result bool) bool {
 	left, right := r.requiresPanic(e.X, result), r.requiresPanic(e.Y, result)
 	bothHaveResult := result == (e.Op == token.LAND)

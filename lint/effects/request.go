@@ -24,7 +24,8 @@ func requestUse(s *summarizer, sig *types.Signature, body *ast.BlockStmt) Reques
 	r.use.Takes = takesRequest(sig)
 	ast.Inspect(body, func(n ast.Node) bool {
 		if lit, ok := n.(*ast.FuncLit); ok {
-			return s.literals[lit] == ""
+			hasOwnSummary := s.literals[lit] != ""
+			return !hasOwnSummary
 		}
 		r.scan(n)
 		return true
@@ -87,6 +88,7 @@ func (r *requestScanner) call(call *ast.CallExpr) {
 	case f.Name() == "Next" && isOnRequest:
 		r.use.Delegates = true
 	case r.inRepository(f):
+		// A concrete callee has its own summary. The callee behind an interface is not known here.
 		if takesRequest(sig) && isInterface(recvType(f.Signature())) {
 			r.use.Escapes = true
 		}

@@ -20,8 +20,9 @@ import (
 //		}
 //	}
 //
-// During the walk, noteLoop marks the sites of every loop that looks like a retry. After
-// the walk, notePositions adds the position of each loop that surely ends on success.
+// The recorder writes the note RetryLoop in two passes. During the walk, noteLoop sets the note to "true"
+// in every loop that looks like a retry. After the walk, notePositions applies a different test: if a loop
+// surely ends on success, the note of its sites becomes the position of the loop, as "line:column".
 type retryRecorder struct {
 	*source
 	errors *errorTracker
@@ -105,7 +106,8 @@ const (
 	forFailure = token.NEQ
 )
 
-// testsResult reports whether a condition tests an error or an HTTP status, forSuccess or forFailure.
+// testsResult reports whether a condition tests an error or an HTTP status. The argument test selects the kind
+// of test to look for: forSuccess finds err == nil, and forFailure finds err != nil.
 func (r retryRecorder) testsResult(cond ast.Expr, test token.Token) bool {
 	e, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	switch {
@@ -126,6 +128,7 @@ func (r retryRecorder) testsStatus(e *ast.BinaryExpr, test token.Token) bool {
 		return false
 	}
 	if e.Op == token.LSS {
+		// A status below a bound such as 500 means success, but a status below 200 does not.
 		return test == forSuccess && status.String() != "200"
 	}
 	return e.Op == test && strings.HasPrefix(status.String(), "2")

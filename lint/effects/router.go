@@ -92,7 +92,7 @@ func noteRouteMethods(src *source, site *Site, call *ast.CallExpr) {
 	}
 	var methods []string
 	for _, v := range methodArguments(src, site, call) {
-		if v.Kind != Const || len(v.Parts) > 0 {
+		if !v.isExactConstant() {
 			return
 		}
 		methods = append(methods, v.Text)

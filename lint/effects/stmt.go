@@ -8,8 +8,10 @@ import (
 // A stmtWalker walks statements and turns their control flow into steps.
 type stmtWalker struct {
 	*walker
-	returnsTo  *types.Signature // of the function, or of the innermost inlined literal
-	breaksLoop bool             // a break without a label leaves a loop, and not a switch or select
+	// returnsTo is the signature that a return statement belongs to. Within func() {…}(), which is walked as part
+	// of the enclosing function, returnsTo is the signature of the literal.
+	returnsTo  *types.Signature
+	breaksLoop bool // a break without a label leaves a loop, and not a switch or select
 }
 
 func (w *stmtWalker) block(b *ast.BlockStmt) {
@@ -110,7 +112,8 @@ func (w *stmtWalker) goStmt(s *ast.GoStmt) {
 	w.body.noteGoroutine(first)
 }
 
-// deferStmt undoes the assignments of the deferred call, which has not run yet.
+// deferStmt walks a deferred call and adds a Defer step. The call runs only when the function returns, so the
+// variables get back the values that they had before the statement.
 func (w *stmtWalker) deferStmt(s *ast.DeferStmt) {
 	before := w.vars.save()
 	steps := w.body.collect(func() { w.detachedCall(s.Call, Deferred) })

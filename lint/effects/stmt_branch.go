@@ -49,8 +49,9 @@ func (w *stmtWalker) ifStmt(s *ast.IfStmt) {
 	w.branch(alternative{ifTrue, walkThen}, alternative{ifFalse, walkElse})
 }
 
-// noteFilter adds a hint for an if statement that selects the elements of a list, such as
-// the rows that were published:
+// noteFilter adds a site with the note Filters for an if statement that selects the elements of a list, such
+// as the rows that were published. The statement must be in a loop, or in a function literal, which a loop may
+// call.
 //
 //	if err == nil { sent = append(sent, row.ID) }
 func (w *stmtWalker) noteFilter(s *ast.IfStmt) {

@@ -20,10 +20,11 @@ func (w *stmtWalker) returnStmt(s *ast.ReturnStmt) {
 	if hasErrorResult {
 		exit.Fails = w.errors.isNonNil(last)
 	} else {
+		// A function without an error result reports a failure by returning nil or false.
 		exit.Fails = w.isNil(last) || nameOf(last) == "false"
 	}
 
-	isInlined := w.returnsTo != w.sig
+	isInlined := w.returnsTo != w.sig // the statement only leaves a literal that is called in place: func() {…}()
 	for i, e := range s.Results {
 		v := w.exprs.walk(e)
 		if hasErrorResult && e == last {

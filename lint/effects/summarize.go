@@ -97,8 +97,8 @@ func (s *summarizer) addFile(file *ast.File) {
 	}
 }
 
-// hasOpaqueGenerator reports whether a file comes from a generator whose code is
-// recognized by its API alone.
+// hasOpaqueGenerator reports whether the header of a file names a code generator whose output gets no summary.
+// Calls into such code are recognized by their names and signatures alone.
 func hasOpaqueGenerator(file *ast.File) bool {
 	for _, group := range file.Comments {
 		if group.Pos() > file.Package {

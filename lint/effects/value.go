@@ -14,7 +14,9 @@ import (
 
 // Limits on the size of one value.
 const (
-	maxParts     = 6
+	// maxParts bounds the number of parts, which are the operands that a value is built from.
+	maxParts = 6
+	// maxPartDepth bounds the nesting of parts within parts.
 	maxPartDepth = 3
 )
 
@@ -24,7 +26,16 @@ func sameOrigin(a, b Value) bool {
 }
 
 // isLocalResult reports whether a value is the result of a site of the current function.
-func (v Value) isLocalResult() bool { return v.Kind == Result && v.Of == "" }
+func (v Value) isLocalResult() bool { return v.Kind == Result && !v.isCaptured() }
+
+// isCaptured reports whether a value is a parameter, receiver or result of an enclosing function.
+func (v Value) isCaptured() bool { return v.Of != "" }
+
+// isInterfaceMethod reports whether a value is a method value of an interface, such as bus.Publish.
+func (v Value) isInterfaceMethod() bool { return v.Kind == FuncRef && v.Iface != nil }
+
+// isExactConstant reports whether a value is a constant that has no unknown pieces.
+func (v Value) isExactConstant() bool { return v.Kind == Const && len(v.Parts) == 0 }
 
 // isStored reports whether a value is read from a field or a package variable, which Text names.
 func (v Value) isStored() bool { return v.Kind == Field || v.Kind == Global }
@@ -61,14 +72,15 @@ func joinValues(variable types.Object, a, b Value) Value {
 	}
 }
 
-// joinConstants keeps one of two constants, and prefers an SQL statement that writes.
-// A constant without parts counts as exact, so the result gets an empty part if it has none.
+// joinConstants returns the value of a variable that holds the constant a or the constant b. The result is b
+// if b is an SQL statement that writes, and otherwise a. The result always has a part, if only an empty one,
+// so that no rule takes the result for an exact constant.
 func joinConstants(a, b Value) Value {
 	kept := a
 	if sqltext.Read(b.Text).Verb.Writes() {
 		kept = b
 	}
-	if len(kept.Parts) == 0 {
+	if kept.isExactConstant() {
 		kept.Parts = []Value{{Kind: Const}}
 	}
 	return kept
@@ -115,7 +127,7 @@ func knownParts(operands ...Value) []Value {
 // a parameter or a result then refers to the enclosing function, so Of is set to that function's key.
 func (v Value) capturedFrom(function string) Value {
 	isRelative := v.Kind == Param || v.Kind == Recv || v.Kind == Result
-	if isRelative && v.Of == "" {
+	if isRelative && !v.isCaptured() {
 		v.Of = function
 	}
 	if v.Base != nil {

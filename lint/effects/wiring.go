@@ -10,11 +10,12 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// A wirer translates one declaration into a tree of wiring nodes (package wiring).
-// The wirer handles functions and statements, and leaves expressions to its exprWirer.
+// A wirer translates one declaration into its wiring: a simplified syntax tree (package wiring) that later
+// analyses execute to find the middleware of a route or the transaction of a write. The wirer handles
+// functions and statements, and leaves expressions to its exprWirer.
 type wirer struct {
 	exprWirer
-	results     *types.Tuple // of the innermost function
+	results     *types.Tuple // the results of the innermost function
 	onErrorPath bool         // the current statement runs only after an error
 }
 
@@ -23,7 +24,7 @@ type wiringInput struct {
 	*source
 	libs     *libraries
 	shapes   *shapeCache
-	errors   *errorTracker           // in its state at the end of the declaration
+	errors   *errorTracker           // the tracker, as the walk left it at the end of the declaration
 	literals map[*ast.FuncLit]string // the keys of function literals
 	fn       *Func
 	sig      *types.Signature
@@ -136,5 +137,6 @@ func node(op wiring.Op, name string, kids ...wiring.Node) wiring.Node {
 
 func blockNode(statements ...wiring.Node) wiring.Node { return node(wiring.Block, "", statements...) }
 
-// opaqueNode returns an unknown value, whose operands escape.
+// opaqueNode returns a node for an unknown value. The operands are still evaluated, and they escape: an
+// analysis must assume that unknown code uses them.
 func opaqueNode(operands ...wiring.Node) wiring.Node { return node(wiring.Opaque, "", operands...) }

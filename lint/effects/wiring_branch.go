@@ -76,7 +76,9 @@ func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node
 	}
 	for _, clause := range slices.Backward(cases) {
 		condition := w.caseCondition(clause.List, tagVariable)
-		if hasFallthrough { // the conditions do not decide which arms run, so a Jumps hides the condition's value
+		if hasFallthrough {
+			// An arm may run although its condition is false. A Jumps node evaluates the condition
+			// but hides the result, so that an analysis considers both arms.
 			condition = node(wiring.Jumps, "", condition)
 		}
 		chain = node(wiring.Branch, "", condition, w.caseBody(clause), chain)
@@ -98,6 +100,8 @@ func (w *wirer) caseCondition(list []ast.Expr, tagVariable string) wiring.Node {
 	return node(wiring.Operator, "||", first, w.caseCondition(list[1:], tagVariable))
 }
 
+// caseBody translates the statements of a clause. If a jump such as break may skip some statements, the result
+// is a Jumps node, which is a Block that may be left at any point.
 func (w *wirer) caseBody(clause *ast.CaseClause) wiring.Node {
 	n := w.statements(clause.Body...)
 	if maySkipCode(clause) {

@@ -38,6 +38,7 @@ func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 	n := wiring.Node{Op: wiring.Call, Pos: w.position(pos)}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
 	if i := statusParameter(w.typeOf(call.Fun)); i >= 0 && i < len(args) {
+		// In a Call node, Names holds the index of the argument that is an HTTP status.
 		n.Names = []string{strconv.Itoa(i)}
 	}
 	return n
@@ -64,7 +65,8 @@ func (w *exprWirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
 	return selector
 }
 
-// conversion translates T(x). Only a conversion to a concrete type of the repository gets a node, because T may have methods.
+// conversion translates T(x). The conversion gets a node only if T is a concrete type that a summarized
+// package declares, because the methods of T may be called later.
 func (w *exprWirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
 	typeName := w.ownType(t)
 	if typeName == "" || isInterface(t) {
@@ -97,7 +99,8 @@ func (w *exprWirer) bindsKeyHeader(call *ast.CallExpr) bool {
 	return bindsHeaders && slices.ContainsFunc(call.Args, w.hasKeyHeader)
 }
 
-// keyBinding translates a call that bindsKeyHeader has recognised.
+// keyBinding translates a call that bindsKeyHeader has recognised. The ReadKey node names the field that
+// receives the idempotency key, and says whether the tag of the field requires the header.
 func (w *exprWirer) keyBinding(call *ast.CallExpr, args []wiring.Node) wiring.Node {
 	target := slices.IndexFunc(call.Args, w.hasKeyHeader)
 	field, tag := w.keyHeader(call.Args[target])

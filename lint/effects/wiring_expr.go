@@ -13,7 +13,9 @@ import (
 // An exprWirer translates expressions into wiring nodes.
 type exprWirer struct {
 	wiringInput
-	elements map[string]string // within a loop over x with the index i: maps the text x[i] to the loop's variable
+	// elements maps the source text x[i] to the variable that holds the current element, while the body of a loop
+	// over x with the index i is translated.
+	elements map[string]string
 	// funcLiteral translates a function literal, whose body consists of statements.
 	funcLiteral func(key string, sig *types.Signature, body *ast.BlockStmt) wiring.Node
 }
@@ -21,7 +23,9 @@ type exprWirer struct {
 // maxWiredText bounds the bytes of a string constant in the wiring.
 const maxWiredText = 64
 
-// value translates an expression, and classifies the node by the expression's type.
+// value translates an expression. It also labels the node with two roles of the expression's type: the Shape
+// is the role in HTTP routing, such as handler, and the Sort is the role in database transactions, such as
+// pool.
 func (w *exprWirer) value(e ast.Expr) wiring.Node {
 	t := w.typeOf(e)
 	if results, ok := t.(*types.Tuple); ok && results.Len() > 0 {
@@ -30,7 +34,7 @@ func (w *exprWirer) value(e ast.Expr) wiring.Node {
 	e = ast.Unparen(e)
 	n := w.expression(e)
 	n.Shape = w.shapes.shape(t)
-	if n.Sort != wiring.Driver {
+	if isDatabaseFunc := n.Sort == wiring.Driver; !isDatabaseFunc {
 		n.Sort = w.sort(t)
 	}
 	if w.isNonNilError(e) {
@@ -60,8 +64,8 @@ func (w *exprWirer) optionalValue(e ast.Expr) wiring.Node {
 	return w.value(e)
 }
 
-// expression translates an expression without outer parentheses.
-// A struct and a pointer to the struct have the same node.
+// expression builds the node that value then labels. The expression e has no outer parentheses. A struct and a
+// pointer to the struct have the same node.
 func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 	switch {
 	case w.constantOf(e) != nil:

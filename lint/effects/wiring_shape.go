@@ -131,7 +131,8 @@ func (c *shapeCache) isRoutingType(t types.Type) bool {
 	return isRequest(t)
 }
 
-// hasRoutingPart reports whether a parameter, a result, or a field of the repository's struct concerns routing.
+// hasRoutingPart reports whether a parameter or a result of a function type concerns routing, or a field
+// of a struct that a summarized package declares.
 func (c *shapeCache) hasRoutingPart(t types.Type, depth int) bool {
 	var parts []*types.Var
 	switch u := t.Underlying().(type) {

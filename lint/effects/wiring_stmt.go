@@ -58,7 +58,8 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 	return w.opaque(s)
 }
 
-// delayedCall translates a go or defer statement into a Branch, because the call may not have run at the next statement.
+// delayedCall translates a go or defer statement. The call may or may not have run when the next statement
+// starts, so the result is a Branch with an unknown condition, in which only one arm holds the call.
 func (w *wirer) delayedCall(kind string, call *ast.CallExpr) wiring.Node {
 	return node(wiring.Branch, kind, opaqueNode(), blockNode(w.value(call)), blockNode())
 }
@@ -151,7 +152,8 @@ func (w *wirer) failsSetup(values []wiring.Node) bool {
 	if last < 1 || last >= w.results.Len() || !isError(w.results.At(last).Type()) {
 		return false
 	}
-	if values[0].Op != wiring.Nil || values[last].Op == wiring.Nil {
+	returnsNilAndError := values[0].Op == wiring.Nil && values[last].Op != wiring.Nil
+	if !returnsNilAndError {
 		return false
 	}
 	constructed := w.results.At(0).Type()

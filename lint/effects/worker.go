@@ -7,9 +7,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// A loopEnd is a reason why a loop ends. The reasons are ordered by how strongly they suggest that the
-// loop is an ordinary, finite loop instead of a worker that runs until shutdown. One ordinary exit makes
-// the whole loop ordinary, so the exits of a loop combine by max.
+// A loopEnd is a reason why a loop ends. A greater value suggests more strongly that the loop is an ordinary,
+// finite loop, and not a worker that runs until shutdown. One ordinary exit makes the whole loop ordinary, so
+// the reason of a loop is the greatest reason among its exits.
 type loopEnd int
 
 const (
@@ -82,9 +82,9 @@ func (r workerRecorder) endOf(loop ast.Stmt) loopEnd {
 	return endsNormally
 }
 
-// An exitContext describes a position in the body of a loop.
+// An exitContext describes the conditions and statements that enclose a point in the body of a loop.
 type exitContext struct {
-	reason          loopEnd // the meaning of an exit here, from the enclosing conditions
+	reason          loopEnd // why the loop ends if a return or break stands at this point
 	breakLeavesLoop bool    // false within a nested loop, switch or select
 }
 

@@ -12,8 +12,9 @@ import (
 //	if errors.Is(err, io.EOF) { break } // endsWithInput
 //	if err != nil { return err }        // endsOnError
 
-// reasonOfCondition returns the meaning of an exit under a condition in a block.
-// If the condition suggests no reason, the outer reason stays.
+// reasonOfCondition returns why the loop ends if the exit is inside `if cond {…}`. The if statement is part of
+// block, and outer is the reason that the enclosing conditions suggest. If cond suggests no reason, the result
+// is outer.
 func (r workerRecorder) reasonOfCondition(cond ast.Expr, block ast.Node, outer loopEnd) loopEnd {
 	if outer == endsOnShutdown || r.testsContext(cond) {
 		return endsOnShutdown
@@ -98,7 +99,7 @@ func (r workerRecorder) carriesDeliveries(channel ast.Expr) bool {
 		return false
 	}
 	module, ok := r.libs.catalog.Module(pkgPath(n.Obj()))
-	return ok && r.libs.catalog.Acting()[module]
+	return ok && r.libs.catalog.Acting()[module] // the module has functions that write, publish or consume
 }
 
 // reasonOfCase returns the meaning of an exit in a case of a select. Only a case that
