@@ -15,11 +15,12 @@ import (
 //	if !authorized { publish(denied); return } // replaces the handler
 
 // Announces returns the known and possible publishes of the function that could announce another function's
-// write. It omits the publishes of consumers, the publishes that replace the handler, and those that a callee settled.
+// write. It omits a publish that belongs to a consumer, that replaces the handler, or that a callee
+// has already reported or explained.
 func (f *Func) Announces() []*Effect {
 	return slices.DeleteFunc(f.publishes(), func(e *Effect) bool {
-		settledInCallee := e.Next != nil && e.Next.Told
-		return e.Apart || settledInCallee || e.Site.replacesHandler()
+		settledInCallee := !e.isSink() && e.Next.isSettled()
+		return e.inStartedConsumer() || settledInCallee || e.Site.replacesHandler()
 	})
 }
 
@@ -30,7 +31,7 @@ func (s *Site) replacesHandler() bool {
 	for _, call := range f.Sites {
 		if call.callsHandler() {
 			handlerFailed = handlerFailed || s.failed.Has(call.Index)
-			handlerRan = handlerRan || s.Turn.Has(call.Index)
+			handlerRan = handlerRan || s.mayFollow(call.Index)
 		}
 	}
 	if f.Request.Takes && !handlerFailed { // f has a request as a parameter
@@ -63,7 +64,7 @@ func (s *Site) isAbortedIn(steps []effects.Step) bool {
 		if s.isStep(step) {
 			return s.In.aborts(steps, 0)
 		}
-		abortsEarlier := s.In.stepAborts(step, 0) && s.Turn.Has(step.Site) && s.isAmong(steps)
+		abortsEarlier := s.In.stepAborts(step, 0) && s.mayFollow(step.Site) && s.isAmong(steps)
 		if abortsEarlier || anyNestedBlock(step, s.isAbortedIn) {
 			return true
 		}

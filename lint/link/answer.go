@@ -34,7 +34,7 @@ type Answer struct {
 	chains *[]evctl.Related // a pointer keeps answers comparable
 }
 
-// Showing returns an undecided answer with the call chains that its finding lists.
+// Showing adds to an undecided answer the call chains that its finding lists. It returns a safe answer unchanged.
 func (a Answer) Showing(chains ...[]evctl.Related) Answer {
 	if !a.Safe {
 		a.chains = new(slices.Concat(chains...))

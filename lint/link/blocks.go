@@ -11,7 +11,8 @@ import (
 // orderSitesOfBlocks finds the predecessors of each site, and the exception handler around it.
 // It finds no transactions: the front end of compiled code does.
 func (f *Func) orderSitesOfBlocks() {
-	// Site.Before follows all edges. Site.Turn omits earlier iterations, so its back edges lead out of the loop.
+	// Site.Before holds all predecessors, so its search follows every edge. Site.Turn holds only the
+	// predecessors in the same loop iteration, so its search redirects each back edge to the block after the loop.
 	ends := loopEnds(f.Blocks)
 	keepEdge := func(_, to int) int { return to }
 	leaveLoop := func(from, to int) int {
@@ -24,17 +25,20 @@ func (f *Func) orderSitesOfBlocks() {
 	turn := predecessors(f.Blocks, leaveLoop)
 	handlers := handlersOf(f.Blocks)
 	for i, b := range f.Blocks {
-		if b.Site < 0 {
+		if !hasCall(b) {
 			continue
 		}
 		s := f.Sites[b.Site]
 		s.Before = before[i]
 		s.Turn = turn[i]
-		if handlers[i] != 0 {
-			s.Arms = []int{handlers[i]}
+		if inHandler := handlers[i] != 0; inHandler {
+			s.Arms = []int{handlers[i]} // an exception handler counts as an error branch
 		}
 	}
 }
+
+// hasCall reports whether a block holds a call site.
+func hasCall(b effects.Block) bool { return b.Site >= 0 }
 
 // isBackEdge reports whether an edge between two blocks repeats a loop.
 // The arguments are indexes of blocks.
@@ -60,7 +64,7 @@ func predecessors(blocks []effects.Block, redirect func(from, to int) int) []Set
 		for i, b := range blocks {
 			propagate(i, b.Catch, before[i])
 			after := before[i].clone()
-			if b.Site >= 0 {
+			if hasCall(b) {
 				after.add(b.Site)
 			}
 			propagate(i, b.Next, after)

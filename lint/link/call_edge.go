@@ -7,7 +7,9 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// A callEdge copies the effects of one target to its call site, and restates them for the caller.
+// A callEdge copies the effects of one target (a callee or a callback) to its call site. It rewrites each copy
+// in the caller's terms: a parameter of the target becomes the site's argument. In the methods,
+// inner is the target's effect and e is the copy, whose field Next points to inner.
 type callEdge struct {
 	*siteUpdate
 	target Target
@@ -105,15 +107,19 @@ func (c callEdge) bindSQL(e *Effect) {
 	}
 }
 
-// bindRow names the table of a write whose row is a parameter of the target after the type of the site's argument.
+// bindRow finds the table of a write if the target stores one of its parameters.
+// The type of the site's argument names the table:
+//
+//	func save(row any) { db.Create(row) }
+//	save(&Order{}) // writes the table order
 func (c callEdge) bindRow(e *Effect) {
 	s, row := c.site, e.row
 	switch {
-	case row.Kind != effects.Param:
+	case row.Kind != effects.Param: // the callers do not supply the row
 	case row.Of == s.In.Key: // the target is a closure that captures the caller's parameter
 		e.row.Of = ""
 	case !belongsTo(row, c.target.Func): // a parameter of a function further out
-	case c.target.isCallback() || row.Index >= len(s.Args):
+	case c.target.isCallback() || row.Index >= len(s.Args): // the argument is unknown
 		e.row = effects.Value{}
 	default:
 		e.row = s.Args[row.Index]
@@ -127,10 +133,11 @@ func (c callEdge) bindRow(e *Effect) {
 	}
 }
 
-// refineKind recognises the replies and the queue tables that only the caller shows.
+// refineKind corrects the kind of an effect by facts that only the caller has. A NATS publish to the reply
+// subject of a request becomes a possible publish. A write that stands in for a broker becomes a Queue.
 func (c callEdge) refineKind(e *Effect) {
-	isOpenNATSPublish := e.isPublish() && !e.Told && strings.Contains(e.Func, natsPackage)
-	if isOpenNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, 0) {
+	isUnsettledNATSPublish := e.isPublish() && !e.isSettled() && strings.Contains(e.Func, natsPackage)
+	if isUnsettledNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, 0) {
 		e.setMayPublish(replyReason)
 	}
 	if e.IsWrite() && c.site.isQueueInTable(c.target) {
@@ -140,13 +147,14 @@ func (c callEdge) refineKind(e *Effect) {
 
 // limitConfidence lowers the confidence of an effect if the site may call another function instead.
 func (c callEdge) limitConfidence(e *Effect) {
-	if c.target.Concrete {
+	if c.target.Concrete { // the site has no alternative to the target
 		return
 	}
 	e.Confidence = min(e.Confidence, Medium)
 	if e.Next.isPublish() && c.besideOutbox {
-		e.perUse = c.site.reached[c.target.Func] == certain
-		if !e.perUse {
+		someUsePassesBroker := c.site.reached[c.target.Func] == certain
+		e.perUse = someUsePassesBroker // bindDispatch then checks each caller
+		if !someUsePassesBroker {
 			e.Confidence = Low
 		}
 	}

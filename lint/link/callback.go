@@ -32,8 +32,9 @@ func (cb cataloguedCallback) target(f *Func) Target {
 	return Target{Func: f, Concrete: true, Arg: 0, Tx: cb.inTx, Retry: cb.retried, listed: isElement(cb.value)}
 }
 
-// parameterCalls returns a Call, with the other fields of template, for each parameter that a
-// called value may be or be an element of. Lookups in maps are left to handler_map.go.
+// parameterCalls returns a Call effect for each parameter from which a called value may come. The value may be
+// the parameter itself, as in f(), or an element of the parameter, as in steps[i](). Each effect is a copy
+// of template. Lookups in maps are left to handler_map.go.
 func parameterCalls(called effects.Value, template Effect) []*Effect {
 	if called.Kind == effects.Param {
 		template.Kind, template.Callee = Call, called
@@ -79,7 +80,7 @@ func (c callEdge) inheritCapturedCall(call *Effect) {
 	e.Next, e.Arg = call, c.target.Arg
 	e.InTx = call.InTx || c.target.Tx
 	e.Apart = c.isApart(call)
-	if e.Callee.Of == c.site.In.Key {
+	if callerOwnsParam := e.Callee.Of == c.site.In.Key; callerOwnsParam {
 		e.Callee.Of = ""
 	}
 	c.add(&e)
@@ -93,14 +94,15 @@ func (c callEdge) forwardCall(call *Effect, arg int) {
 		loops: call.lifetime(), listed: call.listed,
 	}
 	for _, e := range parameterCalls(c.site.Args[arg], template) {
-		isParamOfTarget := e.Callee.Of != "" && e.Callee.Of == c.target.Key
+		isParamOfTarget := isCaptured(e.Callee) && e.Callee.Of == c.target.Key
 		if !isParamOfTarget {
 			c.add(e)
 		}
 	}
 }
 
-// addCallbacks makes targets of the functions in the argument that the target calls.
+// addCallbacks handles an argument that the target calls. Each function that the argument may hold becomes
+// a further target of the site, and runs in the transaction, retry and loops of that call.
 func (c callEdge) addCallbacks(call *Effect, arg int) {
 	s := c.site
 	value := s.Args[arg]

@@ -12,12 +12,12 @@ type callGraph struct {
 	slots slotGraph
 
 	funcs   []*Func           // sorted, including the functions of dependencies
-	callers map[*Func][]*Site // before narrowing
+	callers map[*Func][]*Site // the sites that may run each function, before narrow.go removes targets
 	skipped []string          // the keys of the functions that exceeded a limit
 
 	nodes           map[string]*Func              // by instanceID
 	unresolved      []*Func                       // the nodes whose sites have no targets yet
-	implementations map[methodID][]implementation // by instance of an interface, and signature
+	implementations map[methodID][]implementation // caches the implementations of each interface method
 	sealed          bool                          // no more nodes are created
 }
 

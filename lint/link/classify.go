@@ -72,7 +72,7 @@ func (c *classifier) effectsOfKind(s *Site, kind catalog.Effect) []*Effect {
 		e.row = s.Roles[catalog.Value] // a caller may know its type
 	}
 	c.refineDestination(s, e)
-	if s.Shape {
+	if s.hasGuessedEffects() {
 		e.Confidence = Medium
 	}
 	return append(found, e)
@@ -83,7 +83,7 @@ func (c *classifier) refineDestination(s *Site, e *Effect) {
 	switch {
 	case e.isPublish() && isSMS(c.graph, s.Roles[catalog.Message], s.In, 0):
 		e.Kind = sms
-	case !e.IsWrite():
+	case !e.IsWrite(): // the other cases apply only to writes
 	case c.graph.decls.isOutboxTable(e.Table) || isWrittenByOutboxCode(s, e):
 		e.setKindByName(catalog.Outbox)
 	case isCacheWrite(s, e):

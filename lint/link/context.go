@@ -10,7 +10,7 @@ import (
 
 // This file finds the calling context of each function: in a transaction, in a retry, or for each message.
 
-// markPavedHandlers marks the functions that pavedroad calls with each message.
+// markPavedHandlers marks the functions that pavedroad, evctl's runtime library, calls with each message.
 // An inbox calls its handler in a transaction.
 func markPavedHandlers(graph *callGraph) {
 	for s := range graph.sites {
@@ -79,7 +79,7 @@ func markInTx(funcs []*Func) {
 	}
 }
 
-// markHeldTx marks the functions that never run outside of a transaction. It starts with all candidates,
+// markHeldTx marks the functions that always run in a transaction. It starts with all candidates,
 // and removes each function with a caller outside of a transaction until nothing changes.
 func markHeldTx(funcs []*Func) {
 	for _, f := range funcs {

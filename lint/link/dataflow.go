@@ -59,7 +59,7 @@ type dataflow struct {
 type errorPath struct {
 	arms     []int // the numbers of the enclosing error branches
 	failed   []int // the sites whose failure leads here
-	unproved []int // the sites whose error a predicate of unknown meaning tests on the way
+	unproved []int // the sites that may have failed: an unknown test such as isGone(err) leads here
 }
 
 // truncate removes the conditions that were added since the path was outer.
@@ -148,7 +148,7 @@ func (d *dataflow) call(s *Site, state flowState) flowState {
 func (d *dataflow) recordErrorReturn(sources []int, state flowState) {
 	succeeded := state.before.clone()
 	for _, source := range sources {
-		runsLater := func(other int) bool { return d.f.Sites[other].Turn.Has(source) }
+		runsLater := func(other int) bool { return d.f.Sites[other].mayFollow(source) }
 		if !slices.ContainsFunc(sources, runsLater) {
 			succeeded.remove(source)
 		}

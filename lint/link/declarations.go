@@ -17,11 +17,11 @@ type declarations struct {
 	flowsInto  map[string][]effects.Flow // by destination: an interface or a slot
 	skipped    []string                  // the keys of the functions that were too large to summarise
 
-	typesByMethod map[string][]*effects.Type // by the name of a method
+	typesByMethod map[string][]*effects.Type // the types that have a method of each name
 	ownInterfaces map[string]bool            // the interfaces that the repository declares
 	outboxes      map[string]bool            // the tables that are outboxes, whatever their names
-	publisherOf   map[string]string          // by the key of a function: its package, if that package publishes
-	decorators    map[methodID][]string      // by interface and method name; see findDecorators
+	publisherOf   map[string]string          // maps the key of a function to its package, if that package publishes
+	decorators    map[methodID][]string      // the types that implement each method by delegation; see findDecorators
 
 	implementerCache map[string][]implementer // by interface, with its type arguments
 }

@@ -29,7 +29,8 @@ func (d *declarations) findDecorators() {
 
 // delegates reports whether a site calls the interface method that its function f implements.
 func (d *declarations) delegates(f *effects.Func, s *effects.Site) bool {
-	if s.Iface == nil || f.Recv == "" || !isMethodNamed(f, methodName(s.Method)) {
+	callsInterface, isMethod := s.Iface != nil, f.Recv != ""
+	if !callsInterface || !isMethod || !isMethodNamed(f, methodName(s.Method)) {
 		return false
 	}
 	receiver := d.types[f.Recv]

@@ -23,8 +23,9 @@ func splitDependencies(funcs []*Func) (own, dependencies []*Func) {
 	return own, dependencies
 }
 
-// isRequestInDependency reports whether an effect is a dependency's request, other than a payment.
-// Such effects are left out, so that the dependencies that are read count like all others.
+// isRequestInDependency reports whether a site in a dependency sends a request other than a payment.
+// Lint reads the source of only some dependencies. It ignores their requests, because it cannot
+// see the requests of the other dependencies either.
 func isRequestInDependency(s *Site, kind catalog.Effect) bool {
 	switch kind {
 	case catalog.Request, catalog.Send, catalog.RPC, catalog.Mutate:

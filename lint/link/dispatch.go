@@ -15,13 +15,17 @@ type dispatch struct {
 	method *Func // the implementation that has the effect
 
 	// The interface value is a parameter of the function owner, or a field of its receiver.
-	owner string
-	param int
-	field string // empty for a parameter
+	owner string // the key of the function
+	param int    // the index of the parameter
+	field string // the name of the field; empty for a parameter
 }
 
-// restate returns the condition for a value of a function: the interface itself or, if d names a
-// field, the struct with that field. It returns no condition if the function's callers do not decide the value.
+// isSet reports whether there is a condition. The zero dispatch stands for an unconditional effect.
+func (d dispatch) isSet() bool { return d.call != nil }
+
+// restate moves the condition to the value v of the function in. The value is the interface or, if d.field
+// is set, the struct that holds the interface. The result is the zero dispatch unless v comes from
+// a parameter or the receiver, because only then can the callers decide the condition.
 //
 //	func run(q Publisher) { place(q) } // the condition on place's parameter becomes a condition on q
 func (d dispatch) restate(v effects.Value, in *Func) dispatch {
@@ -59,12 +63,13 @@ func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
 	if found == absent {
 		return false
 	}
-	// If another implementation uses an outbox, a publish is sure only while callers surely pass the broker.
+	// The mark perUse means that the interface may hold an outbox instead of the broker. The publish
+	// then keeps its confidence only if this caller certainly passes the broker.
 	if e.perUse && found != certain {
 		e.Confidence, e.perUse = Low, false
 	}
 	choosesMethod := s.Iface != nil && t.isCallee() && len(s.Targets) > 1
-	if e.dispatch.call == nil && choosesMethod {
+	if !e.dispatch.isSet() && choosesMethod {
 		e.dispatch = dispatch{call: s, method: t.Func}.restate(s.Recv, s.In)
 	}
 	return true
@@ -73,7 +78,7 @@ func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
 // checkDispatch returns how surely a site passes the implementation that an effect needs, and updates the condition.
 func (n *narrower) checkDispatch(e *Effect, s *Site, t Target) presence {
 	d := e.dispatch
-	if d.call == nil {
+	if !d.isSet() {
 		return possible
 	}
 	if d.owner != t.Key && t.isClosure() {

@@ -32,8 +32,8 @@ func (e *Effect) Chain() []evctl.Related {
 // describeCall describes the first call of the effect's chain.
 func (e *Effect) describeCall() string {
 	switch {
-	case e.Next != nil:
-		return "calls " + e.Next.Site.In.Display()
+	case !e.isSink():
+		return "calls " + e.callee().Display()
 	case e.Table != "":
 		return fmt.Sprintf("%s (%s %s)", e.Sink, e.Verb, e.Table)
 	}
@@ -59,8 +59,8 @@ func (e *Effect) Path() string {
 // Through returns the callees on the call chain of the effect, outermost first.
 func (e *Effect) Through() []*Func {
 	var callees []*Func
-	for ; e.Next != nil; e = e.Next {
-		callees = append(callees, e.Next.Site.In)
+	for ; !e.isSink(); e = e.Next {
+		callees = append(callees, e.callee())
 	}
 	return callees
 }
@@ -99,7 +99,7 @@ func (s *Site) calleeName() string {
 }
 
 // SinkName shortens the full name of a library's function: kgo.Client.Produce.
-// A major version gives way to the path element before it.
+// If the import path ends in a major version, the element before it names the package: pgx/v5.Conn becomes pgx.Conn.
 func SinkName(function string) string {
 	name := function
 	for _, punctuation := range []string{"(", ")", "*"} {

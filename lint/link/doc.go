@@ -35,7 +35,7 @@
 //   - s.Before and s.Turn hold the sites that may have succeeded before the site s. Turn omits
 //     the sites of earlier loop iterations. s.Arms lists the error branches around s.
 //   - e.Next is the effect e in the callee, and nil at the sink.
-//   - e.Told means that the publish is already judged, so that callers do not report the same pair again.
+//   - e.Told means that the publish is reported or explained, so that callers do not report the same pair again.
 //   - e.Apart means that the effect runs in a consumer's goroutine, which the function only starts.
 //   - v.Of is the key of the function that owns the value v, as for a parameter that a closure
 //     captures. It is empty for a function's own value.

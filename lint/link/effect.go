@@ -38,50 +38,63 @@ const (
 // the sink: the call of a library. A query with known SQL has the kind of its statement.
 type Effect struct {
 	Kind       catalog.Effect
-	Sink       string // the short name of the library's function, for messages
-	Func       string // the full name of the library's function; of a possible write or publish: the reason
+	Sink       string // the short name of the library's function, for messages: kgo.Client.Produce
+	Func       string // the full name of that function; a possible write or publish stores the reason for the guess here
 	Verb       sqltext.Verb
 	Table      string
 	Ignore     bool          // the insert tolerates an existing row, as with ON CONFLICT
-	SQL        effects.Value // of a query whose text is a parameter: that parameter
+	SQL        effects.Value // the parameter that holds the text of a query, if the callers supply the text
 	Tx         effects.Value // the database handle, as a value of the site's function
-	Callee     effects.Value // of a Call: the parameter
-	InTx       bool          // in a transaction of the function itself, or of a callee
-	InLoop     bool
-	Retried    bool
-	How        effects.How
+	Callee     effects.Value // the parameter that is called, if Kind is Call
+	InTx       bool          // the effect runs in a transaction of the function itself, or of a callee
+	InLoop     bool          // a call on the chain stands in a loop
+	Retried    bool          // a call on the chain runs again after a failure
+	How        effects.How   // when the effect runs: at once, deferred, in a goroutine or as a queued task
 	Confidence Confidence
-	Site       *Site
+	Site       *Site   // the first call of the chain
 	Arg        int     // the index of the argument whose callback has the effect; -1 for the callee
 	Next       *Effect // the same effect in the callee; nil at the sink
 	Apart      bool    // the effect belongs to a goroutine that fetches messages, and not to its starter
-	Told       bool    // the publish is already judged, here or in a callee
+	Told       bool    // this function or a callee has reported the publish, or explained it by a relay or an outbox row
 
 	described *effects.Site // the sink, with the catalogue's notes and roles
 	dispatch  dispatch      // the implementation of an interface that the effect depends on
 	handler   *handlerKey   // the key of a handler map that the effect depends on
 	outcome   outcome       // how the call at Site ends whenever it has the effect
-	loops     lifetime      // of the loops around the effect in the callees
+	loops     lifetime      // how long the callees' loops around the effect run
 	element   *Func         // the callback with the effect, if the argument is a list
-	listed    bool          // of a Call: the parameter is a list of functions, and its elements are called
+	listed    bool          // the parameter in Callee is a list of functions, and its elements are called
 
 	// Facts about a write.
 	row           effects.Value // the stored value, while the table is unknown
 	tableInferred bool          // a caller's argument or type argument names the table; fingerprints omit it
 	byName        bool          // only a name says that the write goes to an outbox or a cache
-	unknownSQL    bool          // of a mayWrite: the text of the query is unknown
+	unknownSQL    bool          // the write is only possible, because the text of a query is unknown
 
 	// Facts about write-publish pairs.
-	paired             bool // part of a reported pair; callers may still pair the publish with other writes
+	paired             bool // the effect is part of a reported pair; callers may still pair the publish with other writes
 	pairedInDependency bool // the publish stands beside a write in a dependency
 	pairedInGenerated  bool // the publish stands beside a write in generated code, and is reported at the caller
 	relayLike          bool // the publish belongs to a function that seems to be a relay
-	perUse             bool // another implementation uses an outbox; Confidence holds for callers that pass the broker
+	perUse             bool // the interface may also hold an outbox, so Confidence holds only for callers that pass the broker
 }
+
+// isSink reports whether the effect ends its call chain: its site has the effect itself, and not through a callee.
+func (e *Effect) isSink() bool { return e.Next == nil }
+
+// callee returns the next function on the call chain. The effect must not be the sink.
+func (e *Effect) callee() *Func { return e.Next.Site.In }
+
+// isSettled reports whether a publish is already reported, or is explained by a relay or an outbox row.
+func (e *Effect) isSettled() bool { return e.Told }
+
+// inStartedConsumer reports whether the effect runs in a goroutine that fetches messages,
+// and that the effect's function only starts.
+func (e *Effect) inStartedConsumer() bool { return e.Apart }
 
 // sink returns the last effect of the call chain.
 func (e *Effect) sink() *Effect {
-	for e.Next != nil {
+	for !e.isSink() {
 		e = e.Next
 	}
 	return e

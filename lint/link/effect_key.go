@@ -23,7 +23,7 @@ type effectKey struct {
 	txIndex          int
 	txOf, txText     string
 	calleeOf         string
-	callee, sql, row int // indexes of parameters
+	callee, sql, row int // the indexes of the parameters in Callee, SQL and row; row is -1 if it is no parameter
 
 	handlerKeys                   string
 	dispatchMethod, dispatchField string
@@ -52,14 +52,15 @@ func (e *Effect) key() effectKey {
 	if e.handler != nil {
 		k.handlerKeys = fmt.Sprint(e.handler.registered)
 	}
-	if d := e.dispatch; d.call != nil {
+	if d := e.dispatch; d.isSet() {
 		k.dispatchMethod, k.dispatchField, k.dispatchParam = d.method.Key, d.field, d.param
 	}
 	return k
 }
 
-// An effectClass groups the effects that can stand for each other in a rule. Limits apply to
-// each class, so that harmless effects do not displace an effect that a rule needs.
+// An effectClass is coarser than an effectKey: it omits details such as the site and the table, and so groups
+// the effects that rules treat alike. A site or a function keeps a limited number of effects of each class,
+// so that many harmless effects cannot displace an effect that a rule needs.
 type effectClass struct {
 	kind       catalog.Effect
 	verb       sqltext.Verb

@@ -7,8 +7,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// Escapes reports whether the function with a key is passed, returned or stored as a value
-// in a slot from which no known call loads it.
+// Escapes reports whether the program puts the function with the given key into a slot, and no known call
+// loads the function from there. A slot is a field, a package variable, a parameter or a result.
 // Such a function may have callers that the call graph lacks:
 //
 //	server.OnClose = flush // and no known code calls server.OnClose
@@ -30,7 +30,10 @@ func (p *Program) Escapes(key string) bool {
 
 // holdersOf returns the slots in which the program stores the function with a key.
 func (g *slotGraph) holdersOf(key string) []string {
-	storesFunc := func(flow effects.Flow) bool { return flow.Func == key && !flow.Typed }
+	storesFunc := func(flow effects.Flow) bool {
+		onlyConverts := flow.Typed // the destination is a named function type, and not a slot
+		return flow.Func == key && !onlyConverts
+	}
 	var holders []string
 	for slot, flows := range g.flowsInto {
 		if slices.ContainsFunc(flows, storesFunc) {

@@ -13,6 +13,7 @@ import (
 )
 
 // This file gives findings their identity: a subject, a key, and the fingerprints of earlier releases.
+// A Meet is an unsafe pair of a write and a publish.
 // The subject names the function, and the key tells its findings apart. Both go into the fingerprint.
 // The former fingerprints let a finding match the records that an earlier release made of it.
 
@@ -73,10 +74,10 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 // A meetGroup holds the meets of a function and its closures that one rule reports. Releases up to 0.2
 // made one finding of a group, and identified it by any one write and publish of the group.
 type meetGroup struct {
-	size       int
+	size       int             // the number of meets
 	labels     map[string]int  // the number of calls with each label
 	former     []evctl.Finding // each path and key that the group's finding may have had
-	formerKeys map[string]bool
+	formerKeys map[string]bool // the keys in former
 }
 
 // identify sorts meets by position, and gives each meet its group and the id of its call.
@@ -97,6 +98,7 @@ func identify(meets []Meet) {
 	}
 }
 
+// add puts a meet into the group. The id of its call is the call's label, and a counter among equal labels.
 func (g *meetGroup) add(m *Meet) {
 	label := m.Publish.Site.label()
 	m.group = g

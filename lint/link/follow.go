@@ -23,8 +23,8 @@ func (s *Site) Follow(skips func(effects.Arm) bool, visit func(Passage) bool) bo
 }
 
 // A successorWalk walks a body from its beginning, and visits the steps that are reachable from a site.
-// In its methods, reached means that a path from the site enters the steps,
-// and at holds the current step with the flags of its surroundings.
+// Its methods share two parameters. The flag reached means that a path from the site enters the steps.
+// The Passage at holds the current step, with the flags that the enclosing steps have set.
 type successorWalk struct {
 	start   int  // the index of the site
 	started bool // the walk has passed the site
@@ -89,7 +89,8 @@ func (w *successorWalk) step(reached bool, at Passage) continuations {
 func (w *successorWalk) loop(reached bool, at Passage) continuations {
 	end := w.sequence(at.Steps, reached, at)
 	endsIteration := end.next || end.leave
-	if !reached && endsIteration {
+	pathStartsInBody := !reached && endsIteration
+	if pathStartsInBody {
 		at.Again = true
 		w.sequence(at.Steps, true, at)
 	}

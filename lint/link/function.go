@@ -14,7 +14,7 @@ type Func struct {
 	*effects.Func
 	Args    []string // type arguments
 	Sites   []*Site
-	Effects []*Effect // of a call of the function, including the effects of its callees
+	Effects []*Effect // the effects that a call of the function has, including those of its callees
 	Callers []*Site
 	// InTx means that the function may run in a transaction that a caller holds.
 	InTx bool
@@ -35,7 +35,7 @@ func (f *Func) Has(effect catalog.Effect) bool {
 	return slices.ContainsFunc(f.Sites, func(s *Site) bool { return s.Has(effect) })
 }
 
-// does reports whether the function has an effect of the kind, itself or through a callee.
+// does reports whether the function has an effect of the kind. Unlike Has, it includes the effects of callees.
 func (f *Func) does(kind catalog.Effect) bool {
 	return slices.ContainsFunc(f.Effects, func(e *Effect) bool { return e.Kind == kind })
 }

@@ -54,7 +54,7 @@ func (g *callGraph) funcsOfParts(v effects.Value, in *Func) []*Func {
 		switch {
 		case part.Kind == effects.FuncRef || isStored(part):
 			funcs = append(funcs, g.funcsOf(part, in)...)
-		case v.Kind != effects.Local:
+		case v.Kind != effects.Local: // the other cases apply only to a local variable
 		case part.Kind == effects.Local:
 			funcs = append(funcs, g.funcsOf(part, in)...)
 		case call != nil:

@@ -47,7 +47,8 @@ func gormHooks(g *callGraph, s *Site) []Target {
 			continue
 		}
 		if f := g.node(m.Func, nil); f != nil {
-			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: 0, Tx: true}) // like the callback of a transaction
+			// A hook acts like the callback of a transaction. Arg 0 only marks the target as a callback.
+			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: 0, Tx: true})
 		}
 	}
 	return hooks

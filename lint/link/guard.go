@@ -38,15 +38,17 @@ func (f *Func) guardedSitesBySubject() map[int][]guardedSite {
 	return bySubject
 }
 
+// separateFrom updates the predecessors of g's site if the conditions of the two sites contradict each other.
 func (g guardedSite) separateFrom(other guardedSite) {
 	if !g.guard.Contradicts(other.guard) {
 		return
 	}
 	s, predecessor := g.site, other.site.Index
-	if g.guard.Fixed && other.guard.Fixed {
+	cannotChange := g.guard.Fixed && other.guard.Fixed
+	if cannotChange {
 		s.Before.remove(predecessor)
 		s.Turn.remove(predecessor)
-	} else if s.Turn.Has(predecessor) {
+	} else if s.mayFollow(predecessor) {
 		s.contrary.add(predecessor)
 	}
 }

@@ -11,9 +11,9 @@ import (
 //	handlers["created"] = onCreated
 //	handlers[kind](event) // has the effects of onCreated only if kind is "created"
 type handlerKey struct {
-	key            effects.Value // of the lookup, as a value of the effect's function
+	key            effects.Value // the key that is looked up (kind above), as a value of the effect's function
 	registered     []string      // the constant keys under which the handler is stored
-	handlersDiffer bool          // the handler is stored through another slot, and another handler lacks the effect
+	handlersDiffer bool          // a function such as Register stores the handler, and another handler in the map lacks the effect
 }
 
 // bindHandlerKey checks the condition of a target's effect against the key at a site, and reports
@@ -33,7 +33,7 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 	switch {
 	case h.key.Kind == effects.Const && len(h.registered) > 0:
 		return slices.Contains(h.registered, h.key.Text)
-	case h.key.Kind == effects.Param && h.key.Of == "":
+	case h.key.Kind == effects.Param && !isCaptured(h.key):
 		e.handler = &h
 	case h.handlersDiffer:
 		e.Confidence = Low
@@ -43,7 +43,7 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 
 // A mapLookup is the expression m[key].
 type mapLookup struct {
-	slot string // of the map
+	slot string // the name of the field or variable that holds the map
 	key  effects.Value
 }
 

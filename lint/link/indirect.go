@@ -76,11 +76,12 @@ func sentFuncs(g *callGraph, s *Site) []*Func {
 	return nil
 }
 
-// isTask reports whether a queued function works for one request. That holds for
-// a closure outside of start-up code; a closure of start-up code observes all requests.
+// isTask reports whether a queued function is a task: a closure that works for one request. A closure that
+// start-up code creates, as in main or NewServer, is no task, because it serves all requests.
 func (d *declarations) isTask(key string) bool {
 	f := d.funcs[key]
-	if f == nil || f.Outer == "" {
+	isClosure := f != nil && f.Outer != ""
+	if !isClosure {
 		return false
 	}
 	name := strings.ToLower(unqualified(f.Name))
@@ -93,7 +94,7 @@ func (d *declarations) isTask(key string) bool {
 //	func audit(next Handler) Handler { return func(r Request) { next(r) } }
 func wrappedHandlersOf(g *callGraph, s *Site) []*Func {
 	next := s.Called
-	isCapturedParam := next.Kind == effects.Param && next.Of != ""
+	isCapturedParam := next.Kind == effects.Param && isCaptured(next)
 	if !isCapturedParam {
 		return nil
 	}

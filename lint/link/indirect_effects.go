@@ -13,6 +13,7 @@ func (s *Site) indirectEffects() []*Effect {
 	return slices.Concat(s.taskPublishes(), s.workerPublishes(), s.wrappedWrites())
 }
 
+// taskPublishes returns the publishes of the closures that the site queues, as in tx.AfterCommit(func() { … }).
 func (s *Site) taskPublishes() []*Effect {
 	var inherited []*Effect
 	for _, task := range s.indirect.tasks {
@@ -25,6 +26,7 @@ func (s *Site) taskPublishes() []*Effect {
 	return inherited
 }
 
+// workerPublishes returns the publishes of the functions that receive the value that the site sends on a channel.
 func (s *Site) workerPublishes() []*Effect {
 	var inherited []*Effect
 	for _, w := range s.indirect.workers {
@@ -42,6 +44,7 @@ func (s *Site) workerPublishes() []*Effect {
 	return inherited
 }
 
+// wrappedWrites returns the writes of the handlers that a publishing middleware calls at the site, as in next(r).
 func (s *Site) wrappedWrites() []*Effect {
 	if len(s.indirect.wrapped) == 0 || !s.In.does(catalog.Publish) {
 		return nil
@@ -57,8 +60,8 @@ func (s *Site) wrappedWrites() []*Effect {
 	return inherited
 }
 
-// inheritIndirectly copies an effect to the site that causes it. The copy has no facts
-// that depend on arguments or on the calling context, and at most the confidence limit.
+// inheritIndirectly copies an effect for the site that causes it. The copy drops the facts that
+// depend on arguments or on the calling context, and its confidence does not exceed limit.
 func inheritIndirectly(inner *Effect, how effects.How, limit Confidence) *Effect {
 	e := *inner
 	e.Next, e.Arg, e.How = inner, noArg, how
@@ -80,6 +83,10 @@ func (w worker) publishesAfterReceive() []*Effect {
 		return nil
 	}
 	return w.effectsWhere(func(e *Effect) bool {
-		return e.isPublish() && e.Site.Turn.Has(w.receive) && len(e.Site.Arms) <= len(w.Sites[w.receive].Arms)
+		if !e.isPublish() || !e.Site.mayFollow(w.receive) {
+			return false
+		}
+		inFurtherErrorBranch := len(e.Site.Arms) > len(w.Sites[w.receive].Arms)
+		return !inFurtherErrorBranch
 	})
 }

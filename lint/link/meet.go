@@ -18,14 +18,14 @@ type Meet struct {
 	Others  []*Effect // further publishes of the same call
 	InTx    bool      // the publish happens before the transaction commits
 
-	again         bool  // a callee has a meet of the same publish
+	again         bool  // a callee already has a meet of the same publish, with another write
 	fromGenerated bool  // both effects are in the generated code that the function calls
-	original      *Meet // the callee's meet in these two cases; its finding stood for this meet up to release 0.2
+	original      *Meet // the callee's meet if again or fromGenerated is set; releases up to 0.2 reported only that meet
 
-	callID string // tells the publishing call from the other calls of its group
-	group  *meetGroup
+	callID string     // tells the publishing call from the other calls of its group
+	group  *meetGroup // the meets of the same function and rule; see fingerprint.go
 
-	middleware *Func          // publishes around the function, if any
+	middleware *Func          // the middleware that publishes around the function, or nil
 	route      evctl.Position // where the middleware and the function are registered, if known
 }
 
@@ -47,7 +47,7 @@ func (pf *pairFinder) settle() []Answer {
 	meets := mergeByCall(pf.meets)
 	for i, original := range originalsOf(meets) {
 		if original != nil {
-			meets[i].InTx = original.InTx // under one rule, so that an exception for the callee still applies
+			meets[i].InTx = original.InTx // InTx selects the rule; with the same rule, an exception for the callee still applies
 		}
 	}
 	identify(meets)                               // sorts the meets
@@ -72,7 +72,8 @@ func mergeByCall(meets []Meet) []Meet {
 	var merged []Meet
 	indexOf := map[evctl.Position]int{}
 	for _, m := range meets {
-		if m.HeldTx && m.Publish.How != effects.Later {
+		isQueued := m.Publish.How == effects.Later // a queued task runs after the commit
+		if m.HeldTx && !isQueued {
 			m.InTx = true
 		}
 		pos := m.Publish.Site.Pos
@@ -96,7 +97,8 @@ func merge(kept, other Meet) Meet {
 	return kept
 }
 
-// isBetterThan prefers a meet that repeats no callee's, then a meet with a known write, then the surer meet.
+// isBetterThan ranks two meets of one call. A new meet beats a repetition of a callee's meet.
+// Next, a meet with a known write wins. Last, the higher confidence wins.
 func (m Meet) isBetterThan(other Meet) bool {
 	if m.again != other.again {
 		return other.again

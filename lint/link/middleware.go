@@ -32,7 +32,7 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 	surest := slices.MaxFunc(publishes, func(a, b *Effect) int { return cmp.Compare(a.Confidence, b.Confidence) })
 	v := judgeHandler(handler, surest, doubt)
 	switch v.grade {
-	case unrelated:
+	case unrelated: // the handler has no write that matters
 	case unsafe:
 		m := Meet{Func: handler, Write: v.write, Publish: v.publish, middleware: middleware, route: route}
 		p.pairs.meets = append(p.pairs.meets, m)
@@ -41,24 +41,25 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 	}
 }
 
-// hasMeetOf reports whether a middleware and a handler already have a meet, in either function.
+// hasMeetOf reports whether an unsafe pair (a Meet) of a middleware and a handler is already recorded in either function.
 func (pf *pairFinder) hasMeetOf(middleware, handler *Func) bool {
 	return slices.ContainsFunc(pf.meets, func(m Meet) bool {
 		if m.Func == handler && m.middleware == middleware {
 			return true
 		}
-		return m.Func == middleware && m.Write != nil && m.Write.Next != nil && m.Write.Next.Site.In == handler
+		writesInCallee := m.Write != nil && !m.Write.isSink()
+		return m.Func == middleware && writesInCallee && m.Write.callee() == handler
 	})
 }
 
 // judgeHandler judges the writes of a handler beside the publish of a middleware.
-// The verdict has a copy of the publish, which stands at the site of the worst write.
-// The effect outer is the middleware's publish, and doubt is as for [Program.Wrap].
+// The effect outer is that publish, and doubt is as for [Program.Wrap]. The result must point into the handler,
+// so the verdict gets a copy of the publish, placed at the site of the worst write.
 func judgeHandler(handler *Func, outer *Effect, doubt string) verdict {
 	publish := new(*outer)
 	publish.Next, publish.Confidence = outer, min(outer.Confidence, Medium)
 	p := pairing{in: handler, publish: publish}
-	writes := slices.DeleteFunc(handler.writes(), func(e *Effect) bool { return e.Apart })
+	writes := slices.DeleteFunc(handler.writes(), func(e *Effect) bool { return e.inStartedConsumer() })
 	if i := slices.IndexFunc(writes, (*Effect).commitsOutboxRow); i >= 0 {
 		p.outboxRow = writes[i]
 	}
@@ -93,9 +94,9 @@ func (p *Program) wrapHandlers() {
 // wrapConsumers pairs the writes of a handler with the publishes that a consumer framework makes after calling it.
 func (p *Program) wrapConsumers() {
 	for _, framework := range slices.Concat(p.Funcs, p.Dependencies) {
-		publishes := slices.DeleteFunc(framework.Announces(), func(e *Effect) bool { return e.Told || e.relayLike })
+		publishes := slices.DeleteFunc(framework.Announces(), func(e *Effect) bool { return e.isSettled() || e.relayLike })
 		for _, s := range framework.Sites {
-			followsSite := func(publish *Effect) bool { return publish.Site.Turn.Has(s.Index) }
+			followsSite := func(publish *Effect) bool { return publish.Site.mayFollow(s.Index) }
 			if !slices.ContainsFunc(publishes, followsSite) {
 				continue
 			}

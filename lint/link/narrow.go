@@ -19,9 +19,9 @@ type narrower struct {
 type presence int
 
 const (
-	absent   presence = iota
-	possible          // a branch or a later assignment decides
-	certain           // at least one use, such as one caller, gives the value this implementation alone
+	absent   presence = iota // the value never has the implementation
+	possible                 // a branch or a later assignment decides
+	certain                  // at least one use, such as one caller, gives the value this implementation alone
 )
 
 func newNarrower(graph *callGraph) *narrower {

@@ -27,7 +27,7 @@ func (s typeSet) add(name string, definite bool) { s[name] = s[name] || definite
 // origins traces interface values back to their concrete types.
 type origins struct {
 	graph  *callGraph
-	stores map[string][]*Site // by field or package variable
+	stores map[string][]*Site // the assignments to each field or package variable; Args[0] is the assigned value
 	cache  map[originKey]typeSet
 }
 
@@ -43,9 +43,9 @@ func newOrigins(graph *callGraph) *origins {
 
 // A query holds the calling context of a value, and selects the value itself or one of its fields.
 type query struct {
-	in    *Func
-	call  *Site  // the call that entered the function; nil: any
-	field string // asks for the types of this field of the value
+	in    *Func  // the function in which the value occurs
+	call  *Site  // the call that entered the function, or nil if all its callers count
+	field string // if set, the query asks for the types of this field of the value
 }
 
 // An originKey identifies a query about a value.
@@ -92,7 +92,7 @@ func (t typeSearch) visit(v effects.Value, q query, definite bool) (known bool) 
 		t.found.add(v.Type, definite)
 		return true
 	}
-	if v.Of != "" { // captured from an enclosing function
+	if isCaptured(v) { // continue in the enclosing function that owns the value
 		q.in, q.call = t.graph.enclosing(v.Of, q.in), nil
 		v.Of = ""
 	}
@@ -145,8 +145,8 @@ func (t typeSearch) arguments(index int, q query, definite bool) (known bool) {
 	})
 }
 
-// stored visits the values that are assigned to a field or package variable. Each struct literal
-// makes a value of its own, whereas one of several assignments is a choice.
+// stored visits the values that are assigned to a field or package variable. Several struct literals make
+// separate structs, so their types stay definite. Several assignments may overwrite each other, so theirs do not.
 func (t typeSearch) stored(name, field string, definite bool) (known bool) {
 	stores := t.stores[name]
 	if len(stores) > 1 && !every(stores, inLiteral) {
@@ -177,6 +177,7 @@ func (t typeSearch) fieldOfLiteral(literal effects.Value, q query, definite bool
 	return t.visit(stores[i].Args[0], query{in: q.in, call: q.call}, definite)
 }
 
+// inLiteral reports whether a store sets a field in a struct literal, and not by an assignment.
 func inLiteral(store *Site) bool { return store.Notes[note.Literal] != "" }
 
 // maxReturns is the number of return values at which a summary stops recording them.

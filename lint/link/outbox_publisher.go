@@ -14,7 +14,8 @@ import (
 const maxPublisherDepth = 14
 
 // usesOutboxPublisher reports whether the receiver of a publish writes to an outbox.
-// The receiver's constructor decides, or else its name, unless the call is known to reach a broker.
+// That holds if the receiver comes from the constructor of an outbox publisher. It also holds if the
+// receiver's field or type is named for an outbox, and the call is not known to reach a broker.
 func usesOutboxPublisher(g *callGraph, s *Site) bool {
 	if isOutboxPublisher(g, s.Recv, s.In, 0) {
 		return true
@@ -26,7 +27,7 @@ func usesOutboxPublisher(g *callGraph, s *Site) bool {
 
 // reachesBroker reports whether a publish is known to reach a broker, whatever its receiver is called.
 func (s *Site) reachesBroker() bool {
-	if s.Shape { // only the signature suggests a publish, so the callees decide
+	if s.hasGuessedEffects() { // the bodies of the callees overrule a guess
 		return slices.ContainsFunc(s.Targets, func(t Target) bool { return t.does(catalog.Publish) })
 	}
 	return strings.HasPrefix(s.Func, "(*") // a method of a library's concrete client

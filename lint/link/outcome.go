@@ -32,7 +32,7 @@ type siteOutcomes struct {
 // outcomeOfFunc returns how the function of a write or a publish ends whenever it has that effect.
 func (e *Effect) outcomeOfFunc() outcome {
 	writesOrPublishes := e.IsWrite() || e.isAnyPublish()
-	if !writesOrPublishes || e.How != effects.Now || e.Apart {
+	if !writesOrPublishes || e.How != effects.Now || e.inStartedConsumer() {
 		return anyOutcome
 	}
 	s := e.Site
@@ -51,8 +51,9 @@ func (s *Site) outcomeAfter(failed bool) outcome {
 	lowest, returns := errorResult, false
 	skips := func(arm effects.Arm) bool { return failed && s.succeededIn(arm) }
 	reachesEnd := s.Follow(skips, func(at Passage) bool {
-		if at.Op != effects.Exit || at.Inner {
-			return lowest != anyOutcome
+		leavesFunction := at.Op == effects.Exit && !at.Inner
+		if !leavesFunction {
+			return lowest != anyOutcome // go on only while the result can still fall
 		}
 		returns = true
 		lowest = min(lowest, s.outcomeOfReturn(at, failed))
@@ -67,16 +68,17 @@ func (s *Site) outcomeAfter(failed bool) outcome {
 // outcomeOfReturn classifies a return statement that follows the site. Failed means that the site has failed.
 func (s *Site) outcomeOfReturn(at Passage, failed bool) outcome {
 	returnsErrorOfSite := failed && !at.Again && slices.Contains(at.Failed, s.Index)
+	returnsNonNilError := at.Error && (at.Fails || returnsErrorOfSite)
+	passesErrorToCall := at.Error && at.Passes // return wrap(err)
+	returnsFalseOrNil := at.Fails && !at.Error
 	switch {
-	// Error: the statement returns an error value. Fails: that value is surely not nil or,
-	// without Error, the result is false or nil.
-	case at.Error && (at.Fails || returnsErrorOfSite):
+	case returnsNonNilError:
 		return errorResult
-	case at.Error && at.Passes:
+	case passesErrorToCall:
 		return likelyError
-	case at.Fails && len(s.Arms) > 0:
+	case returnsFalseOrNil && s.inErrorBranch():
 		return refusal
-	case at.Fails && !endsNegatively(s.In.Body): // false or nil is not the function's usual result
+	case returnsFalseOrNil && !endsNegatively(s.In.Body): // false or nil is not the function's usual result
 		return negativeResult
 	}
 	return anyOutcome
@@ -94,12 +96,12 @@ func (s *Site) succeededIn(arm effects.Arm) bool { return slices.Contains(arm.Su
 //	if err := check(); err != nil { return err } // check publishes only when it fails
 //	save()                                       // so that publish excludes this write
 func (e *Effect) excludes(later *Effect) bool {
-	if e.outcome < likelyError || !later.Site.Turn.Has(e.Site.Index) {
+	if e.outcome < likelyError || !later.Site.mayFollow(e.Site.Index) {
 		return false
 	}
 	reached := false
 	e.Site.Follow(e.Site.succeededIn, func(at Passage) bool {
-		if at.Again {
+		if at.Again { // the path has entered the next iteration
 			return false
 		}
 		if later.Site.isStep(at.Step) {

@@ -10,6 +10,7 @@ import (
 )
 
 // A pairing judges one publish of a function against the function's writes and its open transaction.
+// The grades of a verdict rise in this order: unrelated, separate, safe, relayed, undecided, unsafe.
 type pairing struct {
 	in        *Func
 	publish   *Effect
@@ -40,12 +41,12 @@ func (p pairing) unsafeWrites() []*Effect {
 	return slices.DeleteFunc(p.in.writes(), func(write *Effect) bool { return p.judgeWrite(write).grade != unsafe })
 }
 
-// complete attaches the publish to the worst verdict, and adjusts the grade in two cases.
-// A publish whose callee in a dependency also writes is undecided at best.
-// A possible publish is undecided at worst, and counts only beside an undecided or unsafe write.
+// complete attaches the publish to the worst verdict, and adjusts the grade in two cases:
+//   - If a dependency both publishes and writes within the call, a harmless grade rises to undecided.
+//   - If the publish is only a guess, unsafe falls to undecided, and a harmless grade becomes unrelated.
 func (p pairing) complete(v verdict) verdict {
 	publish := p.publish
-	writesInDependency := publish.pairedInDependency && !publish.Apart && publish.loops < endless
+	writesInDependency := publish.pairedInDependency && !publish.inStartedConsumer() && publish.loops < endless
 	switch {
 	case writesInDependency && v.grade < undecided:
 		v = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
@@ -64,10 +65,10 @@ func (p pairing) complete(v verdict) verdict {
 // A queued task does not count: it runs after the commit. Nor does a publish after a panic.
 func (p pairing) publishesBeforeCommit() bool {
 	publish := p.publish
-	if publish.How == effects.Later || publish.Apart || publish.followsPanic() {
+	if publish.How == effects.Later || publish.inStartedConsumer() || publish.followsPanic() {
 		return false
 	}
-	inTxOfCallee := publish.Next != nil && publish.Next.InTx
+	inTxOfCallee := !publish.isSink() && publish.Next.InTx
 	inTxOfCallback := publish.InTx && !inTxOfCallee
 	return publish.Site.InTx || inTxOfCallback
 }
@@ -110,7 +111,7 @@ func (p pairing) judgeWrite(write *Effect) verdict {
 	}
 	v := p.judgeWriteOnPath(write, path)
 	switch {
-	case v.grade != unsafe:
+	case v.grade != unsafe: // only an unsafe verdict needs the two checks below
 	case loopsBetween(write, publish) == openEnded:
 		return verdictOn(write, undecided, "a loop separates it from %s, and may run until shutdown or end with its work")
 	case p.in.Name == "main" && write.isInCallOnConstants() && publish.isInCallOnConstants():
@@ -122,13 +123,16 @@ func (p pairing) judgeWrite(write *Effect) verdict {
 // mayBeStepsOfOneLoop reports whether a write of state and the publish are different elements of a list of steps.
 func (p pairing) mayBeStepsOfOneLoop(write *Effect) bool {
 	mayWriteState := write.IsWrite() || write.MayWrite()
-	return mayWriteState && !write.Apart && !p.publish.Apart && inDifferentElements(write, p.publish)
+	return mayWriteState && !write.inStartedConsumer() && !p.publish.inStartedConsumer() && inDifferentElements(write, p.publish)
 }
 
 // isInCallOnConstants reports whether the effect's callee is a plain function that is passed constants only.
 func (e *Effect) isInCallOnConstants() bool {
-	callsFunction := e.Next != nil && e.Next.Site.In.Recv == ""
-	return callsFunction && every(e.Site.Args, func(arg effects.Value) bool { return arg.Kind == effects.Const })
+	if e.isSink() {
+		return false
+	}
+	callsMethod := e.callee().Recv != ""
+	return !callsMethod && every(e.Site.Args, func(arg effects.Value) bool { return arg.Kind == effects.Const })
 }
 
 // judgeWriteOnPath judges a write that happens together with the publish, on a path of the given kind.
@@ -164,6 +168,8 @@ func (p pairing) judgeWriteOnPath(write *Effect, path pathKind) verdict {
 func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 	publish := p.publish
 	a, b := write.Site, publish.Site
+	dependsOnErrorTest := a.unproved.Has(b.Index) || b.unproved.Has(a.Index)
+	underContraryConditions := a.contrary.Has(b.Index) || b.contrary.Has(a.Index)
 	switch {
 	case p.mayMarkOutboxRow(write):
 		return "%s may mark the outbox row, or change other state"
@@ -171,9 +177,9 @@ func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 		return "only a name says that %s goes to a cache"
 	case isBookkeepingTable(write.Table):
 		return "only a name says that %s records a duplicate or a limit, and no state"
-	case a.unproved.Has(b.Index) || b.unproved.Has(a.Index):
+	case dependsOnErrorTest:
 		return "a function that tests an error decides whether both %s and the publish happen"
-	case a.contrary.Has(b.Index) || b.contrary.Has(a.Index):
+	case underContraryConditions:
 		return "%s and the publish both happen only if a condition changes between its tests"
 	case path == failurePath:
 		return "%s and the publish both happen if another call fails"
@@ -194,7 +200,7 @@ func (p pairing) mayMarkOutboxRow(write *Effect) bool {
 // isInErrorBranchOfCallee reports whether a callee on the effect's chain has the effect in an error branch.
 func (e *Effect) isInErrorBranchOfCallee() bool {
 	for inner := e.Next; inner != nil; inner = inner.Next {
-		if len(inner.Site.Arms) > 0 {
+		if inner.Site.inErrorBranch() {
 			return true
 		}
 	}

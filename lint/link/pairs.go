@@ -5,12 +5,15 @@ import "github.com/evctl/evctl/lint/effects"
 // A pairFinder judges the publishes of each function, callees first, and collects the results.
 // It marks each judged publish, so that the callers do not report the same pair again.
 //
-// The mark Told means that the publish is reported, or is explained by a relay or an outbox row.
-// The mark paired means that the effect is part of a reported pair. A caller pairs a publish
-// that has both marks only with writes that are not paired yet.
+// A pair is a write and a publish that one function makes. There are two marks:
+//   - Effect.Told settles a publish: it is reported, or a relay or an outbox row explains it.
+//   - Effect.paired marks the write and the publish of a reported pair.
+//
+// A caller skips a publish that is only settled. If the publish is also paired,
+// the caller judges it again, but only against the writes that are not paired yet.
 type pairFinder struct {
 	meets    []Meet          // the unsafe pairs
-	verdicts []verdict       // on the other pairs
+	verdicts []verdict       // the verdicts on the safe and the undecided pairs
 	drained  map[string]bool // the tables from which a relay takes rows
 }
 
@@ -27,7 +30,7 @@ func (pf *pairFinder) judge(f *Func) {
 	relay := f.isRelay()
 	var paired []*Effect
 	for _, publish := range publishes {
-		if publish.Told {
+		if publish.isSettled() {
 			paired = append(paired, pf.judgeAgain(f, publish, relay)...)
 			continue
 		}
@@ -75,7 +78,7 @@ func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
 	return append(p.unsafeWrites(), publish)
 }
 
-// record stores the first verdict on a publish as a meet, or for an answer.
+// record stores the first verdict on a publish. An unsafe verdict becomes a Meet, and the others later become answers.
 func (pf *pairFinder) record(p pairing, v verdict) {
 	publish := p.publish
 	switch {

@@ -13,15 +13,17 @@ import (
 // happen in one successful run: neither stands in an error branch without the other.
 func Together(a, b *Effect) bool {
 	if a.Site == b.Site {
-		return a.Arg != b.Arg || a.element != b.element
+		inDifferentCallbacks := a.Arg != b.Arg || a.element != b.element
+		return inDifferentCallbacks
 	}
 	ordered := a.Site.Before.Has(b.Site.Index) || b.Site.Before.Has(a.Site.Index)
-	return ordered && slices.Equal(a.Site.Arms, b.Site.Arms)
+	inSameErrorBranches := slices.Equal(a.Site.Arms, b.Site.Arms)
+	return ordered && inSameErrorBranches
 }
 
 // precedes reports whether the effect a runs before b on a successful path, within one iteration.
 func precedes(a, b *Effect) bool {
-	comesFirst := a.Site == b.Site || b.Site.Turn.Has(a.Site.Index)
+	comesFirst := a.Site == b.Site || b.Site.mayFollow(a.Site.Index)
 	return comesFirst && Together(a, b)
 }
 
@@ -30,9 +32,9 @@ func precedes(a, b *Effect) bool {
 type pathKind int
 
 const (
-	noPath      pathKind = iota
-	failurePath          // only runs in which some call fails
-	successPath
+	noPath      pathKind = iota // no run has both
+	failurePath                 // only a run in which some call fails has both
+	successPath                 // a run without a failure may have both
 )
 
 // pathOf returns the kind of path that has both effects. An effect that a callee has only
@@ -45,10 +47,11 @@ func pathOf(a, b *Effect) pathKind {
 	return min(a.pathByOutcome(b), b.pathByOutcome(a))
 }
 
-// pathByOutcome returns the kind of path by how the effect's call ends whenever it has the effect.
+// pathByOutcome returns the kind of path that has both effects, judging by e.outcome: the result that
+// e's callee returns whenever it has the effect. A callee that publishes only when it fails is an example.
 func (e *Effect) pathByOutcome(other *Effect) pathKind {
-	comesFirst := other.Site.Turn.Has(e.Site.Index)
-	comesLast := e.Site.Turn.Has(other.Site.Index)
+	comesFirst := other.Site.mayFollow(e.Site.Index)
+	comesLast := e.Site.mayFollow(other.Site.Index)
 	excludes := e.excludes(other)
 	mayGuardOther := e.outcome == negativeResult && !e.IsWrite() && comesFirst // if !check() { return }
 	failsAfterOther := e.outcome >= likelyError && comesLast
@@ -77,7 +80,7 @@ func pathBySites(a, b *Effect) pathKind {
 	if !second.follows(a) || second.followsRollbackOf(first) {
 		return noPath
 	}
-	rejoins := second.Turn.Has(first.Index) && first.isNestedInArmsOf(second)
+	rejoins := second.mayFollow(first.Index) && first.isNestedInArmsOf(second)
 	if rejoins && !first.followsFailedEffect() {
 		return successPath
 	}
@@ -90,16 +93,16 @@ func (s *Site) isNestedInArmsOf(other *Site) bool {
 	return len(s.Arms) > depth && slices.Equal(s.Arms[:depth], other.Arms)
 }
 
-// follows reports whether an effect may have succeeded before the site, within one iteration. That holds also
-// if the site handles the error of the effect's call, but the error may come from a later call.
+// follows reports whether an effect may have succeeded before the site, within one iteration. Unlike mayFollow,
+// it also accepts a site that handles the error of the effect's call, if the error may arise after the effect.
 func (s *Site) follows(e *Effect) bool {
-	if s.Turn.Has(e.Site.Index) {
+	if s.mayFollow(e.Site.Index) {
 		return true
 	}
 	if !s.failed.Has(e.Site.Index) {
 		return false
 	}
-	failsLater := func(other *Site) bool { return s.failed.Has(other.Index) && other.Turn.Has(e.Site.Index) }
+	failsLater := func(other *Site) bool { return s.failed.Has(other.Index) && other.mayFollow(e.Site.Index) }
 	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, failsLater)
 }
 
@@ -108,7 +111,7 @@ func (s *Site) follows(e *Effect) bool {
 //	func place() error { save(); return notify() } // the write stays if notify fails
 func (e *Effect) outlivesFailure() bool {
 	canRollBack := !e.isAnyPublish()
-	for ; e.Next != nil; e = e.Next {
+	for ; !e.isSink(); e = e.Next {
 		inner := e.Next.Site
 		callee := inner.In
 		isTxCallback := e.InTx && !e.Site.InTx && !e.Next.InTx
@@ -151,11 +154,11 @@ func (s *Site) followsRollbackOf(earlier *Site) bool {
 // path returns failurePath for a site that only handles a failure. A site in an error branch
 // is on a success path if the function goes on from it, and no write or publish has failed.
 func (s *Site) path() pathKind {
-	if len(s.Arms) == 0 {
+	if !s.inErrorBranch() {
 		return successPath
 	}
 	goesOn := slices.ContainsFunc(s.In.Sites, func(next *Site) bool {
-		return len(next.Arms) == 0 && next.How != effects.Deferred && next.Turn.Has(s.Index)
+		return !next.inErrorBranch() && next.How != effects.Deferred && next.mayFollow(s.Index)
 	})
 	if goesOn && !s.followsFailedEffect() {
 		return successPath
@@ -174,10 +177,10 @@ func inDifferentElements(a, b *Effect) bool {
 	if a.element != nil && b.element != nil { // the callee has the loop
 		return a.element != b.element && loopsBetween(a, b) != endless
 	}
-	if !s.InLoop || a.inCallback() || b.inCallback() || a.Next == nil {
+	if !s.InLoop || a.inCallback() || b.inCallback() || a.isSink() {
 		return false
 	}
-	inSameCallee := b.Next != nil && a.Next.Site.In == b.Next.Site.In
+	inSameCallee := !b.isSink() && a.callee() == b.callee()
 	return !inSameCallee && s.callsElement()
 }
 

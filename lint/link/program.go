@@ -26,7 +26,8 @@ type Program struct {
 	Directives []*Directive
 	// Answers are the safe and the undecided results of linking and of the rules, in no order.
 	Answers []Answer
-	// Asked accepts the functions whose transactions are proved first, within the budget of steps. Nil accepts all.
+	// Asked selects the functions whose transactions the rules try to prove first. The order matters,
+	// because all proofs share a limited number of steps. If Asked is nil, it selects all functions.
 	Asked func(*Func) bool
 
 	graph  callGraph
@@ -34,8 +35,8 @@ type Program struct {
 	shared map[reflect.Type]any // see Shared
 }
 
-// Join links packages. If it finds relays, it links a second time, in which an insert into
-// a table that a relay empties counts as the write of an outbox.
+// Join links packages. A relay is a function that reads the rows of a table, publishes them and marks them.
+// If Join finds relays, it links a second time, and then treats their tables as outboxes.
 func Join(packages []*effects.Package) *Program {
 	p := join(packages, map[string]bool{})
 	if tables := relayedTables(p.Funcs); len(tables) > 0 {

@@ -12,17 +12,18 @@ type propagator struct {
 	classifier *classifier
 	pairs      *pairFinder
 
-	candidate Effect // the effect that a site is inheriting; most are refused, and need no allocation
+	candidate Effect // scratch space for the effect that a site is inheriting, so that a refused effect needs no allocation
 }
 
 // Limits of the propagation. Only the first effects of a class are kept: a rule needs one example.
 const (
 	maxPerSite = 4  // effects of a class at one site
 	maxPerFunc = 24 // effects of a class in one function
-	maxRounds  = 32 // for recursive functions; beyond it, the first of them counts as skipped
+	maxRounds  = 32 // rounds over a group of recursive functions; if the group needs more, its first function counts as skipped
 )
 
-// run computes the effects and the write-publish pairs of each component. Callees must come first.
+// run computes the effects and the write-publish pairs of each component: a single function,
+// or a group of mutually recursive functions. Callees must come first.
 func (p *propagator) run(components [][]*Func) {
 	for _, component := range components {
 		p.runToFixpoint(component)

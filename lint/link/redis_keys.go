@@ -86,7 +86,7 @@ func (r *redisKeys) textsOf(key effects.Value, in *Func, depth int) []string {
 		return []string{key.Text}
 	case isStored(key):
 		return []string{sqltext.Hole + key.Text}
-	case depth == maxTraceDepth:
+	case depth == maxTraceDepth: // give up: the text is unknown
 	case key.Kind == effects.Param:
 		for _, s := range r.graph.callers[in] {
 			if key.Index < len(s.Args) {

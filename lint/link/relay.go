@@ -47,10 +47,11 @@ func (f *Func) actsAsRelay() bool {
 // An insert that only records a duplicate does not count.
 func (e *Effect) insertsBefore(publishes []*Effect) bool {
 	inserts := e.writesDatabase() && e.Verb == sqltext.Insert
-	if !inserts || e.Ignore || isBookkeepingTable(e.Table) {
+	toleratesExistingRow := e.Ignore // as with ON CONFLICT
+	if !inserts || toleratesExistingRow || isBookkeepingTable(e.Table) {
 		return false
 	}
-	return slices.ContainsFunc(publishes, func(publish *Effect) bool { return !publish.Told && precedes(e, publish) })
+	return slices.ContainsFunc(publishes, func(publish *Effect) bool { return !publish.isSettled() && precedes(e, publish) })
 }
 
 // isTypicalOfRelay reports whether the effect is a read, a write of an outbox,
@@ -90,7 +91,8 @@ func (e *Effect) takesOutboxRows() bool {
 	return isOutboxName(e.Table)
 }
 
-// relayedTables returns the results of emptiedTable that are named for events, messages or notifications.
+// relayedTables returns the tables that some function empties like a relay, and that
+// are named for events, messages or notifications. Such a table counts as an outbox.
 func relayedTables(funcs []*Func) map[string]bool {
 	tables := map[string]bool{}
 	for _, f := range funcs {

@@ -25,13 +25,13 @@ type Site struct {
 	// InTx means that the site runs in a transaction that its own function began, or will commit.
 	InTx bool
 
-	failed     Set                // the sites whose failure leads to the Arms
-	unproved   Set                // the sites whose error a predicate of unknown meaning tests on the way here
-	contrary   Set                // the predecessors under a contrary condition, which may have changed since
-	candidates []Target           // the targets before narrowing
+	failed     Set                // the sites whose failure leads into the error branches around this site
+	unproved   Set                // the sites that may have failed: an unknown test such as isGone(err) leads here
+	contrary   Set                // the predecessors that run too only if a condition changes between two tests
+	candidates []Target           // the targets before narrow.go removed the methods that the receiver cannot have
 	reached    map[*Func]presence // the methods that the receiver's types provide; nil if unknown
-	indirect   indirectCalls
-	outcomes   *siteOutcomes // nil until needed
+	indirect   indirectCalls      // the workers, tasks and wrapped handlers that the site causes to run
+	outcomes   *siteOutcomes      // how the function ends after the site; nil until needed
 }
 
 // A Target is a function that a site may run: a callee, or a callback that is passed to the callee.
@@ -52,6 +52,15 @@ const noArg = -1
 
 func (t Target) isCallee() bool   { return t.Arg < 0 }
 func (t Target) isCallback() bool { return t.Arg >= 0 }
+
+// mayFollow reports whether the site with the index earlier may have succeeded before s, in the same loop iteration.
+func (s *Site) mayFollow(earlier int) bool { return s.Turn.Has(earlier) }
+
+// inErrorBranch reports whether the site runs only after an error, as in if err != nil { … }.
+func (s *Site) inErrorBranch() bool { return len(s.Arms) > 0 }
+
+// hasGuessedEffects reports whether the site's catalogued effects are only a guess from the callee's name and signature.
+func (s *Site) hasGuessedEffects() bool { return s.Shape }
 
 // hasTarget reports whether a function is among the targets.
 func hasTarget(targets []Target, f *Func) bool {

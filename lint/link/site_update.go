@@ -12,8 +12,8 @@ import (
 type siteUpdate struct {
 	*propagator
 	site   *Site
-	known  map[effectKey]bool
-	counts map[effectClass]int
+	known  map[effectKey]bool  // the effects that the site already has
+	counts map[effectClass]int // the number of those effects in each class
 }
 
 func newSiteUpdate(p *propagator, s *Site) *siteUpdate {
@@ -56,6 +56,7 @@ func (u *siteUpdate) admit(e *Effect) bool {
 	return true
 }
 
+// run adds the effects from the catalogue, from guesses about unknown callees, from indirect calls and from the targets.
 func (u *siteUpdate) run() {
 	s := u.site
 	if kind, ok := u.graph.decls.declaredEffect(s); ok {
@@ -67,7 +68,7 @@ func (u *siteUpdate) run() {
 	}
 	u.add(unfollowedEffects(u.graph, s)...)
 	u.add(s.indirectEffects()...)
-	if s.Called.Kind != effects.Unknown {
+	if callsFuncValue := s.Called.Kind != effects.Unknown; callsFuncValue {
 		u.add(parameterCalls(s.Called, Effect{Arg: noArg, Retried: s.isRetried(), Confidence: High})...)
 		u.addWrappedCallees()
 	}
@@ -92,7 +93,7 @@ func (u *siteUpdate) addTargetEffects() {
 // an interface or a function value.
 func (u *siteUpdate) addLibraryEffects(library Target) {
 	s := u.site
-	if s.isCatalogued() && !s.Shape {
+	if s.isCatalogued() && !s.hasGuessedEffects() {
 		return // the catalogue describes the interface itself
 	}
 	for _, e := range u.classifier.effectsOf(s.asDirectCall(library)) {
@@ -111,9 +112,10 @@ func (u *siteUpdate) publishesThroughOutbox() bool {
 }
 
 // trustsCatalogue reports whether the catalogue's entry applies to the site. The bodies of the callees
-// overrule an entry that matches only the signature, and a publish that reaches only outboxes.
+// overrule the entry in two cases: the entry is only a guess, or the entry
+// names a publish while all callees write to an outbox.
 func (s *Site) trustsCatalogue() bool {
-	if s.Shape && slices.ContainsFunc(s.Targets, Target.isCallee) {
+	if s.hasGuessedEffects() && slices.ContainsFunc(s.Targets, Target.isCallee) {
 		return false
 	}
 	return !s.Has(catalog.Publish) || !s.reachesOnlyOutboxes()

@@ -11,10 +11,10 @@ import (
 // A slotGraph holds the flow of functions, channels and SQL texts between slots.
 // A slot is a field, a package variable, a parameter or a result; see package valueflow.
 type slotGraph struct {
-	flowsInto  map[string][]effects.Flow
-	aliases    map[string][]string   // by slot: further sources, across interface calls
-	taskParams map[string]bool       // the parameters whose function is queued as a task
-	receivers  map[string][]receiver // by the slot of a channel
+	flowsInto  map[string][]effects.Flow // the flows into each slot
+	aliases    map[string][]string       // the slots that flow into each slot through interface calls; see aliasMethod
+	taskParams map[string]bool           // the parameters whose function is queued as a task
+	receivers  map[string][]receiver     // the sites that receive from the channel in each slot
 	cache      map[string]*slotSources
 }
 
@@ -41,7 +41,7 @@ func newSlotGraph(decls *declarations) slotGraph {
 	for _, name := range sortedKeys(decls.types) {
 		t := decls.types[name]
 		for _, m := range t.Methods {
-			if f := decls.funcs[m.Func]; f != nil && !t.Double {
+			if f := decls.funcs[m.Func]; f != nil && !t.Double { // Double marks a mock, a fake or a stub
 				g.aliasMethod(f, m.Sig)
 			}
 		}

@@ -25,7 +25,7 @@ func (e *Effect) sqlWords() sqlWords {
 // constantSQL returns the statement of the effect: the first constant on its call chain
 // that is passed as the SQL of a callee or of the sink.
 func (e *Effect) constantSQL() (string, bool) {
-	for ; e.Next != nil; e = e.Next {
+	for ; !e.isSink(); e = e.Next {
 		param := e.Next.SQL
 		if param.Kind != effects.Param || param.Index >= len(e.Site.Args) {
 			continue

@@ -10,7 +10,7 @@ import (
 // such as SQL statements or scripts.
 type textFinder struct {
 	graph   *callGraph
-	accepts func(text string) bool // other constants are fragments, and do not count
+	accepts func(text string) bool // selects the whole texts, such as statements; a rejected constant is a fragment
 }
 
 // maxTextDepth bounds the calls and variables that are followed to a text.
@@ -41,8 +41,9 @@ func (f textFinder) storedIn(slot string) []string {
 	slots := &f.graph.slots
 	for _, source := range slots.sources(valueflow.Texts(slot)).slots {
 		for _, flow := range slots.flowsInto[source] {
-			if len(flow.Into.Args) > 0 && f.accepts(flow.Into.Args[0]) {
-				texts = append(texts, flow.Into.Args[0])
+			stored := flow.Into.Args // a flow of a text holds the constant as its first argument
+			if len(stored) > 0 && f.accepts(stored[0]) {
+				texts = append(texts, stored[0])
 			}
 		}
 	}

@@ -11,9 +11,9 @@ import (
 
 // A txState holds the transactions that may be open at a point of a function.
 type txState struct {
-	open    int  // the transactions that began and did not end
+	open    int  // the number of transactions that began and did not end
 	shared  bool // the transaction of pavedroad's middleware is open; it does not nest
-	pending Set  // the sites since the last begin or end, which a commit without a visible begin would commit
+	pending Set  // the sites since the last begin or end; they ran in a transaction if a commit follows without a begin
 }
 
 // join merges the state of another path into t.
@@ -86,7 +86,7 @@ func (s *Site) txStep() txStep {
 		switch e.Kind {
 		case catalog.Begin:
 			begins = true
-			beginsDirectly = beginsDirectly || e.Next == nil
+			beginsDirectly = beginsDirectly || e.isSink()
 		case catalog.Commit:
 			commits = true
 			commitsCallersTx = commitsCallersTx || e.mayEndCallersTx()
@@ -113,7 +113,10 @@ const maxUnitOfWork = 2
 
 // mayEndCallersTx reports whether a commit or a rollback may end a transaction of the site's function:
 // its call chain is short, and its handle is not local to a callee.
-func (e *Effect) mayEndCallersTx() bool { return e.Tx.Of == "" && len(e.Through()) <= maxUnitOfWork }
+func (e *Effect) mayEndCallersTx() bool {
+	ownsHandle := !isCaptured(e.Tx)
+	return ownsHandle && len(e.Through()) <= maxUnitOfWork
+}
 
 // returnsTx reports whether a target of the site returns a transaction.
 func (s *Site) returnsTx() bool {
@@ -127,7 +130,8 @@ func (s *Site) returnsTx() bool {
 	return false
 }
 
-// hasSharedTxEffect reports whether the site begins or commits, by kind, the transaction of pavedroad's middleware.
+// hasSharedTxEffect reports whether the site begins or commits the shared transaction: the one that the
+// idempotency middleware of pavedroad, evctl's runtime library, holds. The kind is Begin or Commit.
 func (s *Site) hasSharedTxEffect(kind catalog.Effect) bool {
 	return slices.ContainsFunc(s.Effects, func(e *Effect) bool {
 		return e.Kind == kind && e.How == effects.Now && e.isOnSharedTx()

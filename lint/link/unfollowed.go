@@ -47,8 +47,9 @@ func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
 	return guesses
 }
 
-// guessUnknownCallee returns the possible effects of a callee without a summary. If nothing implements
-// an interface of the repository, a method that takes arguments and returns only an error may write and publish.
+// guessUnknownCallee returns the possible effects of a callee without a summary. The names of the callee decide.
+// If the repository declares an interface and nothing implements it, each of its commands may write and,
+// unless the interface is named for a store, publish.
 func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	if s.hasNote(note.Unread) {
 		return guess(SinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
@@ -63,7 +64,7 @@ func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	unimplemented := s.isUnresolved() && len(d.flowsInto[owner]) == 0 && d.ownInterfaces[owner]
 	mayBeStore := unimplemented || isStoreName(owner)
 	isCommand := strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0
-	switch {
+	switch { // a command takes arguments and returns only an error
 	case mayBeStore && isWriteName(name):
 		return guess(SinkName(owner+"."+name), notFollowed, mayWrite)
 	case !unimplemented || !isCommand:

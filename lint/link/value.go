@@ -19,8 +19,12 @@ const maxTraceDepth = 4
 // isStored reports whether a value is loaded from a field or a package variable. Its text names the slot.
 func isStored(v effects.Value) bool { return v.Kind == effects.Field || v.Kind == effects.Global }
 
+// isCaptured reports whether a value belongs to another function than the one that uses it,
+// as a variable that a closure captures does. The field Of then holds the key of the owner.
+func isCaptured(v effects.Value) bool { return v.Of != "" }
+
 // isOwnResult reports whether a value is the result of a call in its own function, and not in an enclosing function.
-func isOwnResult(v effects.Value) bool { return v.Kind == effects.Result && v.Of == "" }
+func isOwnResult(v effects.Value) bool { return v.Kind == effects.Result && !isCaptured(v) }
 
 // isBranchMerge reports whether a value is a variable that differs between branches. Its parts are the alternatives.
 func isBranchMerge(v effects.Value) bool {
@@ -36,7 +40,7 @@ func isElement(v effects.Value) bool {
 func isLookup(v effects.Value) bool { return v.Kind == effects.Local && v.Text == valueflow.Lookup }
 
 // belongsTo reports whether a value that f uses is its own, and not captured from an enclosing function.
-func belongsTo(v effects.Value, f *Func) bool { return v.Of == "" || v.Of == f.Key }
+func belongsTo(v effects.Value, f *Func) bool { return !isCaptured(v) || v.Of == f.Key }
 
 // isMarked reports whether the first part of a value is a marker, such as note.Phone.
 func isMarked(v effects.Value, marker string) bool {
@@ -48,10 +52,10 @@ func isMarked(v effects.Value, marker string) bool {
 func (p *Program) Role(e *Effect, role catalog.Role) effects.Value { return e.argument(role) }
 
 func (e *Effect) argument(role catalog.Role) effects.Value {
-	if e.Next == nil {
+	if e.isSink() {
 		return e.Site.In.handleOrigin(e.Described().Roles[role])
 	}
-	callee := Target{Func: e.Next.Site.In, Arg: e.Arg}
+	callee := Target{Func: e.callee(), Arg: e.Arg}
 	return e.Site.toCaller(e.Next.argument(role), callee)
 }
 
@@ -75,7 +79,7 @@ func (s *Site) toCaller(v effects.Value, t Target) effects.Value {
 	}
 	switch v.Kind {
 	case effects.Param, effects.Result, effects.Recv:
-		v.Of = t.Key
+		v.Of = t.Key // the caller has no name for the value, so the target stays its owner
 	}
 	return v
 }
@@ -94,7 +98,7 @@ func (s *Site) passedFor(v effects.Value) (effects.Value, bool) {
 // inOwner restates a value that a closure captures as a value of the enclosing function that owns it.
 // The returned function is nil if the call graph lacks it. Other values are returned with f.
 func (g *callGraph) inOwner(v effects.Value, f *Func) (effects.Value, *Func) {
-	if v.Of != "" && f != nil {
+	if isCaptured(v) && f != nil {
 		f = g.enclosing(v.Of, f)
 	}
 	v.Of = ""

@@ -14,9 +14,9 @@ import (
 type lifetime int
 
 const (
-	finite    lifetime = iota // until its input ends, as in a range over a slice; also without a loop
-	openEnded                 // until shutdown, or only until the work is done
-	endless                   // until shutdown or failure: a worker loop
+	finite    lifetime = iota // there is no loop, or the loop ends with its input, as a range over a slice does
+	openEnded                 // the code does not show whether the loop ends with its work or runs until shutdown
+	endless                   // the loop runs until shutdown or failure, as a worker does
 )
 
 // lifetime returns the lifetime of the loop around a site. The input of a loop that fetches
@@ -60,7 +60,7 @@ func loopsBetween(a, b *Effect) lifetime { return max(a.loopsWithout(b), b.loops
 // loopsWithout returns the longest lifetime of the loops that contain the effect, and not the other effect.
 func (e *Effect) loopsWithout(other *Effect) lifetime {
 	switch {
-	case e.Site == other.Site && e.Next != nil:
+	case e.Site == other.Site && !e.isSink(): // the two effects share the loops around the site
 		return e.Next.lifetime()
 	case !inSameWorkerLoop(e.Site, other.Site):
 		return e.lifetime()
@@ -75,7 +75,7 @@ func (f *Func) startsConsumer() bool {
 
 // runApart reports whether one of two effects belongs to a consumer or a worker that the function only starts.
 func (f *Func) runApart(a, b *Effect) bool {
-	if a.Apart || b.Apart || loopsBetween(a, b) == endless {
+	if a.inStartedConsumer() || b.inStartedConsumer() || loopsBetween(a, b) == endless {
 		return true
 	}
 	onlyOneInGoroutine := (a.Site.How == effects.Go) != (b.Site.How == effects.Go)

@@ -15,7 +15,7 @@ type wrappedFunc struct {
 	loops lifetime // of the loops in which the wrapper calls the function
 }
 
-// addWrappedCallees makes targets of the functions that the site calls through wrappers.
+// addWrappedCallees adds to the site's targets the functions that the site calls through wrappers.
 func (u *siteUpdate) addWrappedCallees() {
 	s := u.site
 	for _, wrapped := range wrappedFuncs(u.graph, s.Called, s.In) {
