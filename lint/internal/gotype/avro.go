@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
-// An AvroType pairs the two shapes of a struct with avro tags.
+// An AvroType links the two shapes of a struct with avro tags. A shape describes an encoded form of a type:
+// the JSON shape has the field names of the json tags, and the Avro shape has those of the avro tags.
 type AvroType struct {
 	JSON int // an index of Table.Shapes
 	Avro int // an index of Table.AvroShapes

@@ -14,8 +14,11 @@ import (
 )
 
 // This file recognises the calls that publish or subscribe.
+//
+// The result is the role of the call, a [Call]. Its fields Data and Other are the numbers of the operands that hold
+// the message and the topic: 0 is the receiver, and 1 is the first argument. The zero Call means no role.
 
-// moduleRole returns the role of a function outside the standard library.
+// moduleRole returns the role of a call whose callee is in the repository or in a third-party module.
 func (d *Describer) moduleRole(call *ast.CallExpr, f *types.Func) Call {
 	entry, _ := d.catalog.Lookup(f.FullName())
 	key := lineage.FuncKey(f)
@@ -38,7 +41,8 @@ func (d *Describer) moduleRole(call *ast.CallExpr, f *types.Func) Call {
 	return d.libraryCodecRole(f)
 }
 
-// topicOperand returns the operand with the topic, or 0 for the receiver.
+// topicOperand returns the number of the operand that holds the topic. If the catalogue
+// names no argument as the topic, the result is 0, because the receiver may then hold the topic.
 func topicOperand(entry catalog.Entry) int {
 	if i, exists := entry.Args[catalog.Topic]; exists && i >= 0 {
 		return i + 1
@@ -57,12 +61,13 @@ func (d *Describer) publishRole(call *ast.CallExpr, f *types.Func, entry catalog
 		return Call{Kind: Spends} // uses the bytes, but publishes no event
 	}
 	message, isListed := entry.Args[catalog.Message]
-	if !isListed || message < 0 || message >= len(call.Args) {
-		message = len(call.Args) - 1
+	isArgument := isListed && message >= 0 && message < len(call.Args)
+	if !isArgument {
+		message = len(call.Args) - 1 // by convention, the message comes last
 	}
 	role := Call{Kind: Sends, Data: operandOf(f, message), Other: topicOperand(entry)}
 	if d.messages.containsMessage(d.typeOf(call.Args[message])) {
-		role.Kind = Publishes
+		role.Kind = Publishes // the argument is a struct such as kafka.Message, and not the bare body
 	}
 	return role
 }
@@ -72,8 +77,9 @@ func sendsNoEvent(entry catalog.Entry) bool {
 	return entry.Notes["job"] != "" || entry.Notes["reply"] != "" || entry.Notes["channel"] != ""
 }
 
-// ownInterfaceRole returns the role of a method of the repository's own interface, if the method is named like
-// a publisher. The body is the last argument that is bytes, or else the last that is a struct or of any type.
+// ownInterfaceRole returns the role of a call such as bus.Publish(ctx, event), where the repository declares
+// the interface of bus, and the method is named like a publisher. The last argument that is a byte slice counts
+// as the body. Without such an argument, the last struct or value of type any counts as the body.
 func (d *Describer) ownInterfaceRole(call *ast.CallExpr, method *types.Func) Call {
 	qualifiedName := path.Base(lineage.TypeKey(method.Signature().Recv().Type()))
 	_, interfaceName, _ := strings.Cut(qualifiedName, ".")
@@ -86,7 +92,7 @@ func (d *Describer) ownInterfaceRole(call *ast.CallExpr, method *types.Func) Cal
 		role := Call{Kind: Offers, Data: operandOf(method, i)}
 		switch {
 		case d.messages.containsMessage(t): // a client's message is examined where it is built
-			return Call{Kind: Spends}
+			return Call{Kind: Spends} // so this call only uses the message
 		case isBytes(t):
 			lastBytes = role
 		case isStruct(lineage.Deref(t)), isAny(t):

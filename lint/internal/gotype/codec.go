@@ -10,7 +10,10 @@ import (
 )
 
 // This file recognises the functions that encode, decode, copy or wrap bytes.
-// Data and Other number the operands: Call{Kind: Decodes, Data: 1, Other: 2} is json.Unmarshal(data, &target).
+// A role is a Call. Its field Data is the number of the input operand, and Other is the number of a decoder's
+// target. Operand 0 is the receiver, so json.Unmarshal(data, &target) is Call{Kind: Decodes, Data: 1, Other: 2}.
+// The kind Keeps means that the result has the content of the input, and Wraps that the result is a message around it.
+// DecodesOther and EncodesOther stand for any format but JSON.
 
 // standardRole returns the role of a function of the standard library.
 func standardRole(f *types.Func) Call {
@@ -47,9 +50,9 @@ func (d *Describer) libraryCodecRole(f *types.Func) Call {
 		return Call{Kind: Encodes, Data: 1}
 	case isJSON && strings.HasPrefix(f.Name(), "Unmarshal") && params == 2:
 		return Call{Kind: Decodes, Data: 1, Other: 2}
-	case d.messages.isBody(f):
+	case d.messages.isBody(f): // a getter such as msg.Data()
 		return Call{Kind: Body}
-	case isAWSStringConversion(f):
+	case isAWSStringConversion(f): // aws.String(body)
 		return Call{Kind: Keeps, Data: 1}
 	case d.isMessageConstructor(f):
 		return Call{Kind: Wraps, Data: params}

@@ -25,9 +25,9 @@ type Describer struct {
 	catalog   *catalog.Catalog
 	position  func(token.Pos) evctl.Position
 	messages  *messageTypes // nil unless the package is analysed for events
-	json      *shaper
-	avro      *shaper
-	avroTypes []AvroType
+	json      *shaper       // collects the shapes by json tags
+	avro      *shaper       // collects the shapes by avro tags
+	avroTypes []AvroType    // links the two shapes of each type with avro tags
 }
 
 // New returns the describer of a package.
@@ -55,10 +55,10 @@ func (d *Describer) Shape(t types.Type) int {
 
 // A Table holds the shapes of a package, and the types that name their events.
 type Table struct {
-	Shapes     []codefacts.Shape
-	Declared   []codefacts.Payload
-	AvroShapes []codefacts.Shape
-	AvroTypes  []AvroType
+	Shapes     []codefacts.Shape   // the JSON forms of the types; Describer.Shape returns an index into this list
+	Declared   []codefacts.Payload // one payload for each //evctl:event directive
+	AvroShapes []codefacts.Shape   // the Avro forms of the types that have avro tags
+	AvroTypes  []AvroType          // links each such type in Shapes with its entry in AvroShapes
 }
 
 // Encode returns the encoded table, and the encoded positions of the package's fields.

@@ -18,8 +18,8 @@ func newMessageTypes(known *catalog.Catalog) *messageTypes {
 	return &messageTypes{isClient: known.Messaging(), bodies: map[*types.Package]map[types.Object]bool{}}
 }
 
-// bodyMembers returns the fields and methods that hold the bodies of a package's messages.
-// The result is nil for a package that belongs to no client.
+// bodyMembers returns the fields and methods that hold the bodies of a package's messages, such as
+// kafka.Message.Value. The result is nil unless the package belongs to a client, which is a broker's library.
 func (m *messageTypes) bodyMembers(pkg *types.Package) map[types.Object]bool {
 	members, isCached := m.bodies[pkg]
 	if isCached || pkg == nil {
@@ -81,6 +81,7 @@ func (m *messageTypes) isMessage(t types.Type) bool { return m.hasBodyWithin(t, 
 // containsMessage reports whether a type is a message, or has one in its elements or exported fields.
 func (m *messageTypes) containsMessage(t types.Type) bool { return m.hasBodyWithin(t, maxMessageDepth) }
 
+// hasBodyWithin reports whether a type has a body field, at most depth slices or structs further in.
 func (m *messageTypes) hasBodyWithin(t types.Type, depth int) bool {
 	switch t := lineage.Deref(t).Underlying().(type) {
 	case *types.Slice:

@@ -11,9 +11,9 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 )
 
-// This file gives struct fields their positions. The summary of a package must not depend on positions
-// in its imports. So an imported field gets a key such as "Order.Lines.SKU", and the declaring package
-// lists the position of each key.
+// This file gives struct fields their positions in the source. The cached result for a package must stay valid
+// when lines move in an imported package. So an imported field gets a key such as "Order.Lines.SKU" in place of
+// a position. The declaring package lists the position of each key, and Locate looks the key up later.
 
 // A fieldLocator gives each field a position or a key.
 type fieldLocator struct {
@@ -26,6 +26,8 @@ func newFieldLocator(own *types.Package, position func(token.Pos) evctl.Position
 	return &fieldLocator{own: own, position: position, keys: map[*types.Package]map[*types.Var]string{}}
 }
 
+// locate sets the Position of f if the analysed package declares the field v. For an imported field,
+// locate sets f.Key to the import path, a space and the field's key.
 func (l *fieldLocator) locate(v *types.Var, f *codefacts.Field) {
 	pkg := v.Pkg()
 	if pkg == l.own {

@@ -10,6 +10,8 @@ import (
 )
 
 // This file defines the roles of fields and calls, and their encoding in lineage.Node.Role.
+// A role says what a field or a call does with the payload of an event. The letters below have no meaning
+// of their own; they only have to be distinct and one byte long.
 
 // Envelope is the key of evctl's envelope.
 const Envelope = note.EnvelopePackage + ".Envelope"
@@ -24,17 +26,18 @@ const (
 	Payload   = "P" // Envelope.Payload
 )
 
-// The kinds of calls. Data and Other are the operands that [Call] names.
+// The kinds of calls. Each comment says what such a call does. Data and Other stand for
+// the two operands (the receiver or an argument) whose numbers a [Call] holds.
 const (
 	Encodes      = "e" // encodes Data as JSON, into its result or its writer
 	EncodesOther = "g" // may encode Data in another format, such as Avro
 	Decodes      = "d" // decodes the JSON in Data into Other
 	DecodesOther = "f" // like Decodes, but not by the rules of encoding/json
-	Keeps        = "k" // returns the content of Data
+	Keeps        = "k" // returns the content of Data in another form, as bytes.NewReader does
 	Wraps        = "w" // returns a message with the body Data
-	Publishes    = "m" // publishes the message Data, or a list of messages, to the topic Other
-	Sends        = "b" // publishes the body Data to the topic Other
-	Offers       = "o" // like Sends, but known only by the name of an interface's method
+	Publishes    = "m" // publishes Data, a struct such as kafka.Message or a list of such structs, to the topic Other
+	Sends        = "b" // publishes Data, a bare body without a message struct, to the topic Other
+	Offers       = "o" // probably publishes the body Data: the callee is an interface's method that is named like a publisher
 	Subscribes   = "u" // subscribes its function arguments to the topic Other
 	Inbox        = "i" // calls its function argument for the event types in the options Other
 	Answers      = "a" // writes its arguments as an HTTP response

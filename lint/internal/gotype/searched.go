@@ -7,8 +7,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// Searches reports whether a [Describer] looks up names in a library's package, even without a direct import.
-// The loader must provide all declarations of such a package. isClient tests for the client of a broker.
+// Searches reports whether a [Describer] may look up type names in a library's package, such as kafka.Message.
+// The loader must then provide all declarations of that package, even if the analysed code imports it only indirectly.
+// isClient reports whether an import path is the client library of a broker.
 func Searches(importPath string, isClient func(importPath string) bool) bool {
 	return importPath == note.EnvelopePackage || mayDeclareMessages(importPath, isClient)
 }

@@ -54,8 +54,8 @@ func isBroken(t types.Type) bool {
 	return isInvalid(t)
 }
 
-// hasCodecMethod reports whether a type has a method such as MarshalJSON or UnmarshalText.
-// These methods have two results, or one parameter and one result.
+// hasCodecMethod reports whether a type has a method such as MarshalJSON or UnmarshalText. The signature
+// is checked only by counting: a marshaller has two results, and an unmarshaller has a parameter and a result.
 func hasCodecMethod(t types.Type, name string) bool {
 	member, _, _ := types.LookupFieldOrMethod(t, false, nil, name)
 	method, isMethod := member.(*types.Func)

@@ -6,12 +6,15 @@ import (
 	"go/types"
 )
 
+// This file walks assignments. b.vars maps each variable to the node of its current value, so x = v only changes
+// that map. The statement x.f = v adds a Part node for "f is v", and gives x the new node Update(old x, part).
+
 // assignAll walks an assignment or a declaration. The operator may be =, := or one such as +=.
 func (b *builder) assignAll(targets, sources []ast.Expr, op token.Token) {
 	nodes := b.values(sources, len(targets))
 	for i, target := range targets {
 		node := nodes[i]
-		if op != token.ASSIGN && op != token.DEFINE {
+		if isCompound := op != token.ASSIGN && op != token.DEFINE; isCompound { // x += y is x = x + y
 			old := b.value(target)
 			node = b.addMix(b.operatorForm(op, b.Info.TypeOf(target)), old, node)
 		}
@@ -24,15 +27,17 @@ func (b *builder) assignAll(targets, sources []ast.Expr, op token.Token) {
 	}
 }
 
-// forgetOldValue removes the facts that an assignment to a target invalidates: the points-to facts of a
-// variable, or the idempotency key in an embedded struct.
+// forgetOldValue removes the facts that an assignment to a target invalidates. A variable no longer points
+// to its old target. A struct loses its idempotency key if the embedded struct with that key is replaced.
 func (b *builder) forgetOldValue(target ast.Expr) {
 	switch e := target.(type) {
 	case *ast.Ident:
 		delete(b.pointsTo, b.object(e))
 		delete(b.elementOf, b.object(e))
 	case *ast.SelectorExpr: // p.Params = stripe.Params{} clears the key of p
-		if field, ok := b.object(e).(*types.Var); ok && field.Embedded() && b.holdsOf(field.Type()) == Carrier {
+		field, isField := b.object(e).(*types.Var)
+		embedsKey := isField && field.Embedded() && b.holdsOf(field.Type()) == Carrier
+		if embedsKey {
 			b.update(e.X, b.namedPart(keyField, zero))
 		}
 	}
@@ -61,15 +66,16 @@ func (b *builder) assign(target ast.Expr, value int) {
 func (b *builder) assignVariable(v types.Object, value int) {
 	switch {
 	case v == nil: // the blank identifier
-	case b.pointsTo[v] != nil:
+	case b.pointsTo[v] != nil: // after p := &order, *p = x assigns to order
 		b.assign(b.pointsTo[v], value)
 	case isGlobal(v):
 		b.addStore(v, value)
 		b.vars[v] = value
 	default:
 		b.vars[v] = value
-		if collection := b.elementOf[v]; collection != nil { // the element changes too, at an unknown index
-			b.update(collection, b.add(Node{Op: Part, In: []int{value, zero}}))
+		if collection := b.elementOf[v]; collection != nil { // after p := &orders[i], a change of p changes orders
+			const unknownIndex = zero
+			b.update(collection, b.add(Node{Op: Part, In: []int{value, unknownIndex}}))
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package lineage
 
 // This file adds the Block and Loop nodes, which mark the ranges of nodes that may be skipped.
+// A range starts at the Block or Loop node. The field Index of that node is the first node after the range.
 
 // A jumpKind says how far a statement jumps. The return of an error does not count as a jump.
 type jumpKind int
@@ -23,7 +24,7 @@ func (b *builder) within(op Op, walk func()) int {
 	walk()
 	b.endBlocks(blocksBefore)
 	if op == Loop && b.farthestJump == leavesIteration {
-		b.farthestJump = noJump
+		b.farthestJump = noJump // break and continue skip nothing after the loop
 	}
 	if b.farthestJump != noJump {
 		b.beginBlock(Block)

@@ -22,7 +22,7 @@ func (b *builder) convert(value int, from, to types.Type) int {
 
 // box returns a node that records the type of a value. An interface or nil has no type to record.
 func (b *builder) box(value int, t types.Type) int {
-	if p, ok := Deref(t).(*types.TypeParam); ok {
+	if p, ok := Deref(t).(*types.TypeParam); ok { // the caller's type argument decides the type
 		param := b.add(Node{Op: TypeParam, Text: b.key, Index: p.Index()})
 		return b.add(Node{Op: Box, In: []int{value}, With: []int{param}})
 	}
@@ -36,8 +36,9 @@ func (b *builder) box(value int, t types.Type) int {
 	return b.add(n)
 }
 
-// typeArguments adds a boxed zero value for each type argument of the function f, which the expression e names.
-// A method has the type arguments of its receiver. A function without a summary gets no nodes.
+// typeArguments records the type arguments of a generic function f, such as Order in the expression e = f[Order].
+// Each type argument becomes a Box around a zero value. A method has the type arguments of its receiver.
+// A library's function or an interface's method has no analysed body, and so gets no nodes.
 func (b *builder) typeArguments(e ast.Expr, f *types.Func) (nodes []int) {
 	if !b.isOwn(f) || isAbstract(f) {
 		return nil

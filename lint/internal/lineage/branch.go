@@ -9,6 +9,10 @@ import (
 )
 
 // This file walks if, switch and select statements, and joins the variables of their arms.
+//
+// b.vars maps each variable to the node of its current value, and is nil in unreachable code.
+// A Choice node records the condition of a statement (choice.go). A guard is a condition
+// such as kind == "paid" that is known to hold within an arm (guard.go).
 
 func (b *builder) ifStmt(s *ast.IfStmt) {
 	b.statement(s.Init)
@@ -23,17 +27,19 @@ func (b *builder) ifStmt(s *ast.IfStmt) {
 	if s.Else != nil {
 		b.guarded(b.implied(s.Cond, false), func() { b.statement(s.Else) })
 	}
-	if afterThen == nil { // the first arm has left, so the condition is false from here on
+	if afterThen == nil { // the first arm has returned or jumped, so the condition is false from here on
 		b.assume(b.implied(s.Cond, false))
 	}
 
-	op := Either
-	if test.subject != nil && mentions(s.Body, test.subject) { // if key == "" { key = newKey() }
+	op := Either                                                             // a variable has the value from one of the arms
+	mayReplaceEmpty := test.subject != nil && mentions(s.Body, test.subject) // if key == "" { key = newKey() }
+	if mayReplaceEmpty {
 		op = Default
 	}
 	b.vars = b.join(op, afterThen, b.vars)
 	b.endChoice(choice)
-	if b.graph[condition].Text == Failure { // `if err != nil { return err }` does not count as a return for the enclosing choices
+	if testsError := b.graph[condition].Text == Failure; testsError {
+		// The return in `if err != nil { return err }` must not extend the Choice of an enclosing statement.
 		b.fn.returns = choice.returnsBefore
 	}
 }

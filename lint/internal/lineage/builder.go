@@ -17,11 +17,11 @@ type builder struct {
 	references
 	controlFlow
 
-	key      string       // of the declaration
-	receiver types.Object // of the declaration
-	graph    Graph
-	vars     variables
-	fn       *function // the innermost function
+	key      string       // the unique name of the declared function
+	receiver types.Object // the receiver of the declared function, if it is a method
+	graph    Graph        // the nodes so far
+	vars     variables    // the values of the variables at the current point
+	fn       *function    // the innermost function
 }
 
 // variables maps each variable to its reaching definition. The map is nil in unreachable code.
@@ -31,11 +31,11 @@ type variables map[types.Object]int
 type controlFlow struct {
 	depth          int         // the number of enclosing loops and function literals
 	jumps          []variables // the variables at each break and continue of the innermost loop or switch
-	jumpingChoices []int       // the Choice nodes of the innermost loop that have an arm with a jump
+	jumpingChoices []int       // the Choice nodes (if, switch) in the innermost loop that contain break or continue
 	openBlocks     []int       // the Block and Loop nodes that have not ended
 	farthestJump   jumpKind    // the farthest jump in the innermost block so far
 
-	guard      int                         // the innermost Guard node that holds
+	guard      int                         // the innermost Guard node (path condition) that holds here, or 0
 	equalities map[*ast.BinaryExpr][]guard // for each comparison, the guards that hold if the operands are equal
 }
 

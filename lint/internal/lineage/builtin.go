@@ -5,8 +5,10 @@ import (
 	"go/types"
 )
 
-// builtin adds a conversion or a call of a built-in function, and returns the result.
-// name is the last name of the type or the function.
+// builtin adds a conversion or a call of a built-in function, and returns the node of the result.
+// name is the unqualified name of the type or the function. The result is usually a Mix, a node that is
+// computed from all its inputs. The form of the Mix says how: Copy keeps the last input, Ordered picks
+// an input by size, Appended and Joined build lists, and Blend stands for any other computation.
 func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	allocatesZero := name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType()
 	if name == "make" || allocatesZero {
@@ -18,7 +20,7 @@ func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	switch {
 	case len(args) == 0:
 		return b.addMix(Blend)
-	case isConversion, name == "new", name == "copy":
+	case isConversion, name == "new", name == "copy": // T(x), new(x) and copy(dst, x) all keep the value of x
 		args[0] = b.convert(args[0], b.typeAt(e.Args, 0), b.Info.TypeOf(e))
 		result = b.addMix(Copy, args...)
 	case name == "append":
@@ -41,7 +43,7 @@ func (b *builder) builtin(name string, e *ast.CallExpr) int {
 // appendCall adds the result of append, whose arguments have the given nodes.
 func (b *builder) appendCall(e *ast.CallExpr, args []int) int {
 	if e.Ellipsis.IsValid() {
-		if b.graph.Plain(args[0]) == zero { // append([]T(nil), list...)
+		if startsEmpty := b.graph.Plain(args[0]) == zero; startsEmpty { // append([]T(nil), list...)
 			return b.addMix(Copy, args...)
 		}
 		return b.addMix(Joined, args...)

@@ -6,14 +6,17 @@ import (
 	"slices"
 )
 
+// This file adds the nodes of a call: one Call node, one Result node, and a new node for each operand that the callee
+// may change. The operands are the receiver, as operand 0, and then the arguments. An int is the index of a node.
+
 // A callSite is a call expression with its resolved callee.
 type callSite struct {
 	expr     *ast.CallExpr
 	fun      ast.Expr          // the called expression, without type arguments
 	fn       *types.Func       // the declared callee; nil for a function value or an unresolved name
-	resolved bool              // fun names an object, which may be a variable
-	selector *ast.SelectorExpr // fun, if fun is x.F and F is no variable or field
-	operands []ast.Expr        // x of the selector or else fun, and then the arguments
+	resolved bool              // the type checker knows the function or variable that fun names
+	selector *ast.SelectorExpr // fun, if it has the form x.Method or pkg.Func; otherwise nil
+	operands []ast.Expr        // first the x of x.Method, or fun if there is no selector; then the arguments
 	library  bool              // a library declares fn
 }
 
@@ -50,7 +53,7 @@ func (b *builder) call(e *ast.CallExpr) int {
 	}
 	n.In = b.packVariadic(e, n.In)
 	if isSetter {
-		n.Index = int(Pure)
+		n.Index = int(Pure) // the Index of a Call is its Class; a setter's result depends only on the operands
 	}
 	call := b.add(n)
 	if !isSetter {
@@ -148,17 +151,19 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 	}
 	t := b.Info.TypeOf(operand)
 	isReceiver := i == 0
-	if c.library && isReceiver && !isWriter(t) { // a library's client keeps its identity
+	if c.library && isReceiver && !isWriter(t) { // client.Do(req) is taken not to change client
 		return
 	}
-	if _, isAddress := operand.(*ast.UnaryExpr); !isAddress && b.hasRole(target) { // the bytes of a message are only read
+	_, isAddress := operand.(*ast.UnaryExpr)
+	if !isAddress && b.hasRole(target) { // f(msg.Value) only reads the body, but f(&msg.Value) may write it
 		return
 	}
 	if isReceiver && c.fn != nil && c.fn.Signature().Recv() != nil {
 		t = c.fn.Signature().Recv().Type()
 	}
+	isWrittenTo := c.library && (isReceiver || isWriter(paramType(c.fn.Type(), i-1))) // h in h.Write(data) or fmt.Fprint(h, x)
 	switch {
-	case c.library && (isReceiver || isWriter(paramType(c.fn.Type(), i-1))): // h.Write(data), fmt.Fprint(h, x)
+	case isWrittenTo: // the writer now holds a combination of all operands
 		b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: b.graph[call].In, With: []int{call}}))
 	case isReference(t):
 		old := b.value(target)

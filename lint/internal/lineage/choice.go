@@ -1,7 +1,8 @@
 package lineage
 
 // This file adds the Choice nodes, which record the conditions that a node is control-dependent on.
-// A Choice covers a range of nodes. The range below includes save(), which runs only if the condition is false:
+// A Choice covers the nodes from itself up to its Index, and its field With lists the conditions.
+// In the following code, the range includes save(), which runs only if the condition is false:
 //
 //	if cached { return nil }
 //	save()

@@ -20,8 +20,9 @@ func (n *Node) Label() string {
 	return ""
 }
 
-// labels returns the sorted index by which package trace finds a graph without decoding it:
-// the label of each node, and the first byte of each role, which is the kind of the role.
+// labels returns the sorted search terms of a graph. Package trace reads these terms to find the graphs that
+// it must decode. The terms are the label of each node, and the kind of each role (the role's first byte).
+// A role says what a call or a field does with an event, such as "decodes JSON".
 func (g Graph) labels() []string {
 	var labels []string
 	for i := range g {

@@ -7,6 +7,9 @@ import (
 	"slices"
 )
 
+// This file walks expressions. Each method adds the nodes of an expression to the graph, and returns the index of
+// the result's node. A Mix node is computed from all its inputs, and its Form says how, such as Concat for strings.
+
 // maxText bounds the bytes that are kept of a constant.
 const maxText = 80
 
@@ -62,9 +65,11 @@ func (b *builder) values(list []ast.Expr, n int) []int {
 	for i, e := range list {
 		nodes[i] = b.value(e)
 	}
-	if len(list) != 1 || b.graph[nodes[0]].Op != Result {
+	isSingleCall := len(list) == 1 && b.graph[nodes[0]].Op == Result
+	if !isSingleCall {
 		return nodes
 	}
+	// nodes[0] is the first result. Each further result has the same input, which is the Call node.
 	call := b.graph[nodes[0]].In
 	results, _ := b.Info.TypeOf(list[0]).(*types.Tuple)
 	for i := 1; i < min(n, results.Len()); i++ {
@@ -115,13 +120,15 @@ func (b *builder) binary(e *ast.BinaryExpr) int {
 	left := b.value(e.X)
 	var right int
 	if e.Op == token.LAND || e.Op == token.LOR {
-		b.within(Block, func() { right = b.value(e.Y) })
+		b.within(Block, func() { right = b.value(e.Y) }) // the right operand may be skipped
 	} else {
 		right = b.value(e.Y)
 	}
 	if e.Op == token.EQL || e.Op == token.NEQ {
+		// An enclosing if statement turns a comparison with a constant into a path condition; see guard.go.
 		b.equalities[e] = append(b.equals(left, e.Y), b.equals(right, e.X)...)
-		if isError(b.Info.TypeOf(e.X)) && b.Info.Types[e.Y].IsNil() {
+		comparesErrorWithNil := isError(b.Info.TypeOf(e.X)) && b.Info.Types[e.Y].IsNil()
+		if comparesErrorWithNil {
 			return b.add(Node{Op: Mix, Text: Failure, In: []int{left, right}})
 		}
 	}
@@ -171,7 +178,9 @@ func (b *builder) selector(e *ast.SelectorExpr) int {
 // isRequestTarget recognises the method or address of an HTTP request, such as r.Method, r.URL.Path or c.FullPath().
 // Many different requests share that value, so it is modelled as a Global. The query string does not count.
 func (s *Source) isRequestTarget(e *ast.SelectorExpr) bool {
-	if url, ok := e.X.(*ast.SelectorExpr); ok && url.Sel.Name == "URL" && isNamed(s.Info.TypeOf(url.X), "net/http", "Request") {
+	url, isSelector := e.X.(*ast.SelectorExpr)
+	isRequestURL := isSelector && url.Sel.Name == "URL" && isNamed(s.Info.TypeOf(url.X), "net/http", "Request")
+	if isRequestURL {
 		return e.Sel.Name != "Query" && e.Sel.Name != "RawQuery"
 	}
 	switch e.Sel.Name {

@@ -7,6 +7,10 @@ import (
 	"slices"
 )
 
+// This file walks a function or a function literal. An int is the index of a node in the graph. A function gets
+// a Param node for each operand (the receiver and the parameters), a Return node for each result, and an Exit node
+// for the final value of each operand that it changes, as `func fill(o *Order) { o.ID = 1 }` changes o.
+
 // A function holds the builder's state about a declared function or a function literal.
 type function struct {
 	sig      *types.Signature
@@ -69,7 +73,9 @@ func (b *builder) defineOperands(key string, f *function) {
 			continue
 		}
 		holds := b.holdsOf(v.Type())
-		if isLiteral && types.Identical(v.Type(), types.Typ[types.Int]) { // taken to be a counter, as in retry(func(attempt int) error { … })
+		// An int parameter of a literal is taken to be a counter, as in retry(func(attempt int) error { … }).
+		isCounter := isLiteral && types.Identical(v.Type(), types.Typ[types.Int])
+		if isCounter {
 			b.vars[v] = b.addUnknown("the counter " + v.Name())
 		} else {
 			b.vars[v] = b.add(Node{Op: Param, Text: key, Index: i, Holds: holds})
@@ -112,7 +118,7 @@ func (b *builder) returnStmt(s *ast.ReturnStmt) {
 		b.farthestJump = leavesFunction
 	}
 	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
-		b.vars = nil // the caller will not use the operands
+		b.vars = nil // endPath then records nothing, because a caller ignores the operands after an error
 	}
 	b.endPath()
 }
@@ -122,13 +128,14 @@ func (b *builder) returnStmt(s *ast.ReturnStmt) {
 func (b *builder) recordResults(s *ast.ReturnStmt) {
 	f := b.fn
 	nodes := b.values(s.Results, len(f.results))
-	zeroIsResult := len(nodes) == 1 && !f.exceptional
+	zeroIsResult := len(nodes) == 1 && !f.exceptional // a sole result on an ordinary path counts even if it is zero
 	for i := range f.results {
 		node, result := nodes[i], f.sig.Results().At(i)
 		if len(s.Results) == 0 {
 			node = b.vars[result]
 		}
-		if node != zero || !b.returnsError(s) {
+		isPlaceholder := node == zero && b.returnsError(s) // Order{} in `return Order{}, err`
+		if !isPlaceholder {
 			node = b.convert(node, b.typeAt(s.Results, i), result.Type())
 		}
 		if node != zero || zeroIsResult {

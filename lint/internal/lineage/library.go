@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// This file models the functions of libraries, which have no summary.
+// This file models the functions of libraries, whose bodies are not analysed.
 
 // memoryAddress describes a value that differs between processes.
 const memoryAddress = "a memory address"
@@ -22,12 +22,14 @@ func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
 	case c.library && c.inPackage("reflect") && returnsAddress:
 		return b.addUnknown(memoryAddress), true
 	case n.Text == "cmp.Or":
-		return b.addTyped(c.expr, Node{Op: Default, In: n.In[1:]}), true
+		arguments := n.In[1:] // input 0 is the receiver
+		return b.addTyped(c.expr, Node{Op: Default, In: arguments}), true
 	case n.Text == "http.Del" && len(c.expr.Args) == 1: // header.Del(name)
 		b.update(b.referent(c.operands[0]), b.entryPart(c.expr.Args[0], zero))
 		return zero, true
 	case isGetter && c.fn != nil && len(c.expr.Args) == 0 && isProtoMethod(c.fn): // m.GetId() is m.Id
-		return b.addTyped(c.expr, Node{Op: Field, Text: field, In: n.In[:1]}), true
+		receiver := n.In[:1]
+		return b.addTyped(c.expr, Node{Op: Field, Text: field, In: receiver}), true
 	}
 	return zero, false
 }
@@ -57,8 +59,12 @@ func (s *Source) printsAddress(arg ast.Expr) bool {
 	switch t.Underlying().(type) {
 	case *types.Chan, *types.Signature, *types.Pointer:
 		_, pointsToBasic := underlying(t).(*types.Basic)
-		isOtherPointer := !pointsToBasic && Deref(t) != types.Unalias(t) // fmt prints the data behind the pointer
-		return !isOtherPointer && types.NewMethodSet(t).Len() == 0       // a type with methods may format itself
+		isPointer := Deref(t) != types.Unalias(t)
+		if isPointer && !pointsToBasic { // fmt prints the data behind a pointer to a struct, a slice or a map
+			return false
+		}
+		mayFormatItself := types.NewMethodSet(t).Len() > 0
+		return !mayFormatItself
 	}
 	return false
 }
@@ -75,7 +81,8 @@ func hasPointerVerb(format string) bool {
 	return false
 }
 
-// classify guesses how the result of a library's function depends on its operands.
+// classify guesses how the result of a library's function depends on its operands. A Pure result certainly follows
+// from the operands, a Computed result probably does, and an Opaque result depends on other state.
 // A function that takes a context is assumed to do I/O, so its result is Opaque.
 func (b *builder) classify(c *callSite) Class {
 	path, pkg, name := c.fn.Pkg().Path(), c.fn.Pkg().Name(), c.fn.Name()

@@ -12,7 +12,7 @@
 //     gives x the new node Update(x, Part "f" (v)).
 //   - A key carrier ([Carrier]) is a type that can bring an idempotency key to a library, such as
 //     http.Header or stripe.Params.
-//   - Own code has a summary. A library has none, so its calls are modelled by name and by the catalogue.
+//   - Own code is analysed, and the stored result is its summary. A library is not analysed, so its calls are modelled by name and by the catalogue.
 //   - A role is the meaning of a call or a field for events, such as "encodes JSON" (package gotype).
 //
 // Package effects stores the graph in a function's summary, and package trace follows
@@ -26,9 +26,9 @@ type Graph []Node
 // A Node is one value, or a record of control flow. The comment of each [Op] says how Text, Index and In are used.
 type Node struct {
 	Op    Op
-	Text  string
-	Index int
-	In    []int // the inputs
+	Text  string // a name, a constant or a description, depending on Op
+	Index int    // a position, a Form, a Class or the end of a range of nodes, depending on Op
+	In    []int  // the inputs
 
 	// With holds related nodes that are no inputs: the type arguments of a Call or a Func,
 	// the first node of a function literal, or the index of an Element.
@@ -62,7 +62,7 @@ const (
 	Param               // operand Index of the function with the key Text
 	Mix                 // a combination of all inputs, in the Form Index
 	Either              // one of the inputs
-	Default             // like Either, after `if x == "" { x = … }`, a loop or several returns: an empty input may have been replaced
+	Default             // one of the inputs, where an empty input may have been replaced: after `if x == "" { x = … }`, a loop or several returns
 	Field               // the field or map entry Text of In[0]
 	Element             // an element of In[0], obtained in the Form Index; Text is the element's index or variable
 	Part                // the value In[0] as a field, map entry or header; the name is Text, or else the value In[1]
@@ -89,7 +89,7 @@ type Form int
 const (
 	Blend    Form = iota // none of the forms below, such as a * b; for an Element, list[i]
 	Record               // a struct or a map, whose inputs are Part nodes
-	Embedded             // the Part In[0], which embeds the struct In[1]; also the Index of a Field that selects an embedded struct
+	Embedded             // an embedded field: In[0] is its Part, and In[1] its value; a Field that selects such a field has this Index too
 	List                 // a list of the inputs
 	Appended             // the list In[0], followed by the other inputs
 	Joined               // the concatenation of lists

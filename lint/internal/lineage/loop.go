@@ -8,6 +8,9 @@ import (
 )
 
 // This file walks loops. The body of a loop is walked once, inside a Loop node and a Choice node.
+//
+// The Loop node marks the nodes that may be repeated, and the Choice node records the condition that decides this.
+// A counting loop repeats one operation, as a retry does. Any other loop visits a new item in each iteration.
 
 func (b *builder) forStmt(s *ast.ForStmt) {
 	b.statement(s.Init)
@@ -18,11 +21,14 @@ func (b *builder) forStmt(s *ast.ForStmt) {
 		bounds = []int{b.value(limit.Y), b.value(limit.X)}
 		comparison = limit.Op.String()
 	}
-	choice := b.beginLoopChoice(zero) // the condition is added after the loop-carried variables
+	// The condition may read variables that the body changes, so loopBody walks it later. zero holds its place.
+	choice := b.beginLoopChoice(zero)
 	loop := b.within(Loop, func() {
 		if counts {
 			b.statement(s.Post)
-		} else if step, ok := s.Post.(*ast.IncDecStmt); ok { // like the item, the index differs for each item
+		} else if step, ok := s.Post.(*ast.IncDecStmt); ok {
+			// In `for i := 0; i < len(items); i++`, i identifies an item. So i becomes an Element
+			// of the condition's node, which is computed from items.
 			b.assign(step.X, b.add(Node{Op: Element, In: []int{b.value(s.Cond)}}))
 		}
 		b.loopBody(s.Body, func() {
@@ -65,9 +71,9 @@ func (b *builder) rangeStmt(s *ast.RangeStmt) {
 	})
 	b.graph[loop].Start = b.place(s.Pos())
 	switch underlying(b.Info.TypeOf(s.X)).(type) {
-	case *types.Basic: // for range n
+	case *types.Basic: // in `for range n`, n is the counter's limit
 		b.graph[loop].With = []int{collection}
-	case *types.Map:
+	case *types.Map: // marks the loop as a loop over a map
 		b.graph[choice.node].Text = MapKey
 	}
 	b.endLoopChoice(choice)
@@ -100,7 +106,8 @@ func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value i
 	return value, value
 }
 
-// loopBody walks the head of an iteration and then the body.
+// loopBody walks one iteration. It first calls head, which walks the condition or assigns the range variables.
+// Afterwards, a variable has its value from before the loop, from a break or continue, or from the end of the body.
 func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	carried := b.addLoopCarried(body)
 	outerJumps, varsBefore := b.jumps, maps.Clone(b.vars)

@@ -8,6 +8,9 @@ import (
 )
 
 // This file adds composite literals, and the Part nodes for their fields and entries.
+//
+// A Part node pairs a name with a value. Order{ID: id} becomes a Mix node (a combination of its inputs)
+// of the form Record, whose only input is the Part "ID" with the input id.
 
 // compositeLiteral adds a Mix of the form Record or List. An empty literal is a zero value.
 func (b *builder) compositeLiteral(e *ast.CompositeLit) int {
@@ -55,9 +58,12 @@ func (b *builder) namedPart(name string, value int) int {
 	return b.add(Node{Op: Part, Text: name, In: []int{value}})
 }
 
-// fieldPart adds the Part for a field of a struct. The Part's Holds is a second name of the field: the name in
-// its json tag, or "Order.ID" for the id of an Order. The Part for an embedded field is wrapped in a Mix of
-// the form Embedded, which lists the promoted fields.
+// fieldPart adds the Part for a field of a struct, and returns its node.
+//
+// The Part's Holds gets an alias of the field, which is the name in the json tag. A field
+// called ID gets the alias "Order.ID" instead, where Order is the name of the struct.
+//
+// For an embedded field, the result is a Mix of the form Embedded around the Part. The Mix lists the promoted fields.
 func (b *builder) fieldPart(owner types.Type, name string, value int, at token.Pos) int {
 	n := Node{Op: Part, Text: name}
 	field, tag := lookupField(owner, name)
@@ -93,13 +99,14 @@ func (s *Source) fieldNode(op Op, owner types.Type, field types.Object, at token
 	if t := named(owner); t != nil && s.isOwn(field) {
 		n.Key = TypeKey(t)
 	}
-	if n.Key != "" && embeddedStruct(field) != nil {
+	isOwnStruct := n.Key != ""
+	if isOwnStruct && embeddedStruct(field) != nil {
 		n.Index = int(Embedded)
 	}
 	if s.Types != nil {
 		n.Role = s.Types.FieldRole(field)
 	}
-	if n.Role != "" {
+	if mattersForEvents := n.Role != ""; mattersForEvents { // a finding may be reported at the field
 		n.Start = s.place(at)
 	}
 	return n

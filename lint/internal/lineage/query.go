@@ -42,7 +42,8 @@ func (n *Node) Fills() bool {
 	return slices.Contains([]string{"Read", "ReadFull", "ReadAtLeast", "BodyParser"}, name)
 }
 
-// Plain returns the original of a node, by skipping conversions, copies and After nodes.
+// Plain returns the node that a node is a mere copy of, or else the node itself. It skips conversions to an
+// interface (Box), other conversions (Copy), and the nodes for a value after a call that may have changed it (After).
 func (g Graph) Plain(node int) int {
 	for {
 		switch n := &g[node]; {
@@ -65,9 +66,9 @@ func (g Graph) Identity(node int) string {
 		return ""
 	case n.Op == Global:
 		return n.Key
-	case n.Op == Update:
+	case n.Op == Update: // x is still the same variable after x.f = v
 		return g.Identity(n.In[0])
-	case n.Op == Field, n.Op == Element && n.Is(Blend):
+	case n.Op == Field, n.Op == Element && n.Is(Blend): // x.f or x[i]
 		return g.Identity(n.In[0]) + "." + n.Text
 	}
 	return strconv.Itoa(node)
@@ -104,9 +105,12 @@ func (g Graph) enclosing(node int, op Op) (found []int) {
 	return found
 }
 
-// Between reports whether every path from node from to the later node to passes through the node call.
-// The answer is false if the call is in a branch or a loop that starts after from and does not contain to.
-// from is 0 for the start of a function, and to is 0 for the end of the function.
+// Between reports whether the node call runs on every path from the node from to the later node to.
+// Pass 0 as from for the start of the function, and 0 as to for its end. Here, the answer is false:
+//
+//	begin()           // from
+//	if ok { save() }  // call
+//	commit()          // to
 func (g Graph) Between(from, call, to int) bool {
 	for i := call - 1; i > from; i-- {
 		mayBeSkipped := g[i].Op == Block || g[i].Op == Loop

@@ -10,9 +10,9 @@ import (
 // references holds the points-to facts of the local variables that are pointers, maps, slices or
 // interfaces. A fact comes from the variable's declaration.
 type references struct {
-	pointsTo     map[types.Object]ast.Expr // order, after p := &order
-	elementOf    map[types.Object]ast.Expr // orders, after p := &orders[i]
-	initializers map[types.Object]ast.Expr // the whole right side of the declaration
+	pointsTo     map[types.Object]ast.Expr // maps p to order after p := &order
+	elementOf    map[types.Object]ast.Expr // maps p to orders after p := &orders[i]
+	initializers map[types.Object]ast.Expr // maps p to the whole right side of its declaration
 }
 
 func newReferences() references {
@@ -53,7 +53,7 @@ func (b *builder) referent(e ast.Expr) ast.Expr {
 			return e
 		}
 	case *ast.SelectorExpr:
-		if b.referent(e.X) == e.X {
+		if startsAtVariable := b.referent(e.X) == e.X; startsAtVariable { // x.f or x.f.g
 			return e
 		}
 	case *ast.UnaryExpr:
@@ -65,7 +65,8 @@ func (b *builder) referent(e ast.Expr) ast.Expr {
 	case *ast.TypeAssertExpr:
 		return b.referent(e.X)
 	case *ast.CallExpr:
-		if len(e.Args) == 1 && isWriter(paramType(b.Info.TypeOf(e.Fun), 0)) { // json.NewEncoder(&body)
+		wrapsWriter := len(e.Args) == 1 && isWriter(paramType(b.Info.TypeOf(e.Fun), 0))
+		if wrapsWriter { // a write to json.NewEncoder(&body) changes body
 			return b.referent(e.Args[0])
 		}
 		if method, ok := e.Fun.(*ast.SelectorExpr); ok && b.returnsKeyCarrier(e) {
@@ -82,8 +83,8 @@ func (s *Source) returnsKeyCarrier(e *ast.CallExpr) bool {
 	if !ok || f.Pkg() == nil || len(e.Args) > 0 {
 		return false
 	}
-	hasSummary := s.isOwn(f) && !isAbstract(f)
-	if hasSummary || isProtoMethod(f) {
+	hasAnalysedBody := s.isOwn(f) && !isAbstract(f)
+	if hasAnalysedBody || isProtoMethod(f) {
 		return false
 	}
 	getsParams := strings.HasPrefix(f.Name(), "Get") && strings.HasSuffix(f.Name(), "Params")

@@ -14,10 +14,14 @@ import (
 //	params.SetIdempotencyKey(key)
 //	req.Header.Set("Idempotency-Key", key)
 
+// Each setter is treated like the assignment params.IdempotencyKey = key. A Part node stands for such
+// a pair of a name and a value. The inputs of a Call node are the receiver and then the arguments.
+
 // keyField is the name of the Part for a key that a setter assigns.
 const keyField = "IdempotencyKey"
 
-// mayBeSetter reports whether a callee has no body that could show what the callee sets.
+// mayBeSetter reports whether the callee's body is unavailable, so that only the catalogue or the name can tell
+// what the callee sets. That holds for a library, an unresolved name, and an interface's method without results.
 func (c *callSite) mayBeSetter() bool {
 	isAbstractProcedure := isAbstract(c.fn) && c.fn.Signature().Results().Len() == 0
 	return c.library || !c.resolved || isAbstractProcedure
@@ -68,6 +72,7 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 	nameArg, hasName := entry.Args[catalog.Key]
 	valueArg, hasValue := entry.Args[catalog.Value]
 	takesPairs := entry.Notes[note.Pairs] != ""
+	passesValue := hasValue && valueArg >= 0 && valueArg+1 < len(inputs) // the call has the argument that holds the value
 	switch {
 	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
 		for i := nameArg + 1; i+1 < len(inputs); i += 2 {
@@ -76,7 +81,7 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 			parts = append(parts, part)
 		}
 		return parts
-	case hasValue && valueArg >= 0 && valueArg+1 < len(inputs): // SetKey(value)
+	case passesValue: // SetKey(value)
 		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueArg+1])
 		inputs[valueArg+1] = part
 		return []int{part}
@@ -88,10 +93,10 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 // In a chain such as r.SetHeader(…).SetHeader(…), each setter changes r.
 func (b *builder) changedReceiver(c *callSite) ast.Expr {
 	receiver := c.operands[0]
-	if !b.Info.Types[c.expr].IsValue() {
+	if returnsValue := b.Info.Types[c.expr].IsValue(); !returnsValue {
 		return receiver
 	}
-	for b.referent(receiver) == nil {
+	for b.referent(receiver) == nil { // goes back along the chain, until the receiver is a variable or a field
 		previous, ok := ast.Unparen(receiver).(*ast.CallExpr)
 		if !ok {
 			break
@@ -128,7 +133,8 @@ func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
 	if target := b.referent(receiver); target != nil {
 		b.update(target, part)
 		origin = b.initializers[b.object(target)]
-		if origin == nil || b.referent(origin) != nil {
+		mayHaveUnknownAlias := origin != nil && b.referent(origin) == nil // update has handled p := &params
+		if !mayHaveUnknownAlias {
 			return
 		}
 	}

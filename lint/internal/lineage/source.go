@@ -15,8 +15,8 @@ import (
 type Source struct {
 	Fset     *token.FileSet
 	Info     *types.Info
-	Own      func(importPath string) bool      // reports whether a package is summarized, and so is no library
-	Literals map[*ast.FuncLit]string           // the keys of the function literals
+	Own      func(importPath string) bool      // reports whether a package's code is analysed; any other package is a library
+	Literals map[*ast.FuncLit]string           // the unique name of each function literal
 	Lookup   func(*ast.CallExpr) catalog.Entry // returns the catalogue's entry for a callee
 	Counts   func(loop ast.Stmt) bool          // reports whether a loop counts iterations instead of taking items
 	Types    Types                             // nil if events are not analysed
@@ -42,7 +42,7 @@ func (s *Source) object(e ast.Expr) types.Object {
 	return nil
 }
 
-// isOwn reports whether a summarized package declares an object.
+// isOwn reports whether an analysed package declares an object.
 func (s *Source) isOwn(obj types.Object) bool { return obj.Pkg() != nil && s.Own(obj.Pkg().Path()) }
 
 // inLibrary reports whether a library declares an object. A predeclared object is neither own nor in a library.
@@ -93,8 +93,12 @@ func (s *Source) uninstantiated(e ast.Expr) ast.Expr {
 	return ast.Unparen(e)
 }
 
-// holdsOf returns Node.Holds for a type: Scalar for a basic type, Context for a context, Carrier for headers or a map
-// of strings, and the result of holdsOfStruct for a struct. For any other type, it returns "".
+// holdsOf classifies a type for the search for idempotency keys. The result is stored in Node.Holds:
+//
+//   - Scalar for a basic type, and Context for context.Context.
+//   - Carrier for a type that can take a key to a library: http.Header, a map of strings, or stripe.Params.
+//   - The name of the key's field, for a struct of the analysed code that has such a field.
+//   - "" for any other type.
 func (s *Source) holdsOf(t types.Type) string {
 	holds, cached := s.holds[t]
 	if cached || t == nil {

@@ -7,7 +7,8 @@ import (
 	"maps"
 )
 
-// statements walks a list of statements. A guard that a statement establishes holds to the end of the list.
+// statements walks a list of statements. A statement such as `if kind != "paid" { return }` establishes
+// a path condition (b.guard), which holds to the end of the list. b.vars is nil in unreachable code.
 func (b *builder) statements(list []ast.Stmt) {
 	varsAtStart, outerGuard := b.vars, b.guard
 	for _, s := range list {
@@ -39,7 +40,7 @@ func (b *builder) statement(s ast.Stmt) {
 	case *ast.DeferStmt:
 		b.value(s.Call)
 	case *ast.SendStmt:
-		b.add(Node{Op: Store, In: []int{b.value(s.Value)}})
+		b.add(Node{Op: Store, In: []int{b.value(s.Value)}}) // a Store without a variable: the value leaves the function
 	case *ast.IncDecStmt:
 		b.assign(s.X, b.addUnknown("the counter "+types.ExprString(s.X)))
 	case *ast.AssignStmt:

@@ -8,8 +8,12 @@ import (
 )
 
 // This file finds the published structs that have avro tags.
+//
+// Such a struct has two shapes (descriptions of its encoded form): one by its json tags, and one by its avro tags.
+// A box is the node that converts a value to an interface, and so knows the dynamic type.
 
-// avroShapes returns the shapes of a table's type by its avro tags, or nil if the type has no such tags.
+// avroShapes returns the Avro shapes of the type whose JSON shape has the index jsonShape in a table.
+// The type's own shape comes first. The result is nil if the type has no avro tags.
 func (t *shapeTables) avroShapes(table *gotype.Table, jsonShape int) (shapes []codefacts.Shape) {
 	for _, pair := range table.AvroTypes {
 		if pair.JSON == jsonShape {
@@ -27,9 +31,9 @@ func (t *shapeTables) avroShapesOf(box trace.Value) []codefacts.Shape {
 	return t.avroShapes(t.tableOf(box), box.Type.Def().Index)
 }
 
-// otherEncodedBox returns the origin of v for bytes that come from a call such as avro.Marshal(schema, v).
+// nonJSONEncodedBox returns the origin of v for bytes that come from a call such as avro.Marshal(schema, v).
 // It returns the zero Value in a program without avro tags.
-func (q query) otherEncodedBox(bytes trace.Value) trace.Value {
+func (q query) nonJSONEncodedBox(bytes trace.Value) trace.Value {
 	call := bytes.Maker()
 	if !q.hasAvro || kindOf(call) != gotype.EncodesOther {
 		return trace.Value{}
@@ -54,6 +58,7 @@ func (c *collector) collectAvroEncoders() {
 }
 
 // recordAvroTypes records each type with avro tags that a call may encode, apart from the skipped types.
+// If the encoded value is a parameter, the function returns that parameter, and runs again for each caller.
 func (q query) recordAvroTypes(call trace.Ref, skipped map[string]bool) (pending trace.Value) {
 	value := dataOperand(call)
 	if box := q.boxOf(value); box.Open {

@@ -15,7 +15,7 @@
 //   - The Maker of a value is the call that returned or changed the value.
 //   - A role is the label that package gotype gives to a call or a field, such as "decodes" or "body".
 //   - A shape describes the JSON form of a Go type. Shapes refer to each other by their index in a list.
-//   - A reference with a nil Frame is the zero Ref: there is no such node, or no single one.
+//   - The zero Ref means that there is no such node, or no single one (see isNode).
 package payload
 
 import (
@@ -33,14 +33,15 @@ type collector struct {
 	trace.Walk
 	*shapeTables
 
-	declared []codefacts.Payload // by //evctl:event
-	found    []codefacts.Payload
+	declared []codefacts.Payload // the payloads that //evctl:event directives name
+	found    []codefacts.Payload // the payloads that the analysis has found in the code
 
 	// overridesVersion is set if a function sets the version of an envelope that another function has built.
 	overridesVersion bool
 	// publishedBodies holds the bodies that reach a publish call.
 	publishedBodies map[bodyKey]bool
-	// reachesDecoder holds the reads of a body, and the decoders of a custom envelope, whose bytes reach a decoder.
+	// reachesDecoder marks the nodes whose bytes are known to be decoded. Such a node either reads
+	// a body, as msg.Value does, or decodes a custom envelope whose payload a second call decodes.
 	reachesDecoder map[nodeKey]bool
 	// rawEnvelopes holds the custom envelopes with a raw payload, by the call that decodes the envelope.
 	rawEnvelopes map[nodeKey][]codefacts.Payload
@@ -53,7 +54,7 @@ type nodeKey struct {
 }
 
 func keyOf(r trace.Ref) nodeKey {
-	if r.Frame == nil {
+	if !isNode(r) {
 		return nodeKey{}
 	}
 	return nodeKey{r.Frame.Declaration, r.Node}
@@ -118,5 +119,7 @@ func (c *collector) fieldWrites(roles ...string) (writes []trace.Ref) {
 // isFilledInPlace reports whether a call writes a field through its address, as in rows.Scan(&e.Payload).
 func isFilledInPlace(field trace.Ref) bool {
 	value := field.In(0)
-	return value.Def().Op == lineage.After && value.In(0).Def().Role == field.Def().Role
+	isOperandAfterCall := value.Def().Op == lineage.After
+	beforeCall := value.In(0)
+	return isOperandAfterCall && beforeCall.Def().Role == field.Def().Role
 }

@@ -9,9 +9,14 @@ import (
 )
 
 // This file evaluates the constants that name an event: event types, versions and topics.
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
-// evaluate returns the one constant that a value has, or "". A value from the environment is ignored,
-// so the default beside os.Getenv counts as the constant.
+// evaluate returns the one constant that a value has, or "". It ignores a value from the environment,
+// so the following topic counts as "orders":
+//
+//	topic := cmp.Or(os.Getenv("TOPIC"), "orders")
 func evaluate(w trace.Walk, v trace.Value) (constant string, pending trace.Value) {
 	return evaluateNested(w, v, 0)
 }
@@ -26,7 +31,7 @@ func evaluateNested(w trace.Walk, v trace.Value, depth int) (constant string, pe
 		return origin.Def().Text, resolved()
 	}
 	isConcatenation := origin.Is(lineage.Mix) && origin.Def().Is(lineage.Concat)
-	if !isConcatenation || depth >= maxCopies {
+	if !isConcatenation || depth >= maxSteps {
 		return "", resolved()
 	}
 	for i := range origin.Def().In {
@@ -45,7 +50,7 @@ func isFromEnvironment(origin trace.Value) bool {
 }
 
 // isOpenParameter reports whether a pending value is a whole parameter, and not a field of a parameter.
-func isOpenParameter(v trace.Value) bool { return v.Open && len(v.Path) == 0 }
+func isOpenParameter(v trace.Value) bool { return v.Open && isWhole(v) }
 
 // constant evaluates a value in the query's context, or else in the whole program.
 func (q query) constant(v trace.Value) (constant string, pending trace.Value) {
@@ -62,8 +67,8 @@ func (q query) globalConstant(v trace.Value) string {
 	return constant
 }
 
-// topic is like constant. A topic in a field is usually configuration, so the callers are examined
-// only if the program stores several constants in that field.
+// topic returns the constant value of a topic, or "". Unlike [query.constant], it avoids a search of the callers
+// for a field such as cfg.Topic, because the whole program usually stores one value in that field.
 func (q query) topic(v trace.Value) (constant string, pending trace.Value) {
 	constant, pending = evaluate(q.walk, v)
 	if constant != "" || isOpenParameter(pending) {
@@ -72,7 +77,8 @@ func (q query) topic(v trace.Value) (constant string, pending trace.Value) {
 	if constant = q.globalConstant(v); constant != "" {
 		return constant, resolved()
 	}
-	if slices.ContainsFunc(contentOrigins(q.wholeProgram(), v), isConstant) {
+	callerMayDecide := slices.ContainsFunc(contentOrigins(q.wholeProgram(), v), isConstant)
+	if callerMayDecide {
 		return "", pending
 	}
 	return "", resolved()
@@ -111,4 +117,4 @@ func (q query) settingNames(v trace.Value) (names []string) {
 
 // isInSource reports whether a step is a selection in the analysed code, such as cfg.Topic,
 // and not a step that this package has added to ask for a field.
-func isInSource(step trace.Step) bool { return step.At.Frame != nil }
+func isInSource(step trace.Step) bool { return isNode(step.At) }

@@ -15,6 +15,9 @@ import (
 //		Type    string          `json:"event_type"`
 //		Payload json.RawMessage `json:"payload"`
 //	}
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
 func rootShape(p codefacts.Payload) codefacts.Shape {
 	shape, _ := p.Resolve(p.Shape)
@@ -124,14 +127,14 @@ func ownEventTypeField(p codefacts.Payload) (codefacts.Field, bool) {
 // refineInner replaces an unknown inner payload with the dynamic type of the field's value,
 // or with the type that the field's bytes encode.
 func (q query) refineInner(envelope *codefacts.Payload, field trace.Value) (pending trace.Value) {
-	if envelope.Inner.Unknown == "" {
+	if isKnown(*envelope.Inner) {
 		return resolved()
 	}
 	if value, isJSON := marshalledValue(q.content(field)); isJSON {
 		field = value
 	}
 	inner, origin := q.payloadOf(field, producing)
-	if inner.Unknown == "" {
+	if isKnown(inner) {
 		envelope.Inner = &inner
 	}
 	return firstOpen(origin)

@@ -14,6 +14,9 @@ import (
 //
 //	case "order.paid":
 //		json.Unmarshal(e.Payload, &paid)
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
 // collectDecoders records the types that payloads and messages are decoded into.
 func (c *collector) collectDecoders() {
@@ -22,16 +25,17 @@ func (c *collector) collectDecoders() {
 	}
 }
 
-// recordDecoder records the target type of one decoder, whose input is the payload of evctl's envelope or other bytes.
+// recordDecoder records the type that one call decodes into. The input of the call is either
+// the payload of evctl's envelope, or other bytes that may be a message (see receive.go).
 func (q query) recordDecoder(call trace.Ref) (pending trace.Value) {
-	all := contentOrigins(q.walk, dataOperand(call))
-	if i := slices.IndexFunc(all, isExistingBody); i >= 0 { // the first message body stands for all origins
-		for _, origin := range all {
-			q.reachesDecoder[readOf(origin)] = true
+	inputs := contentOrigins(q.walk, dataOperand(call))
+	bytes := single(inputs)
+	if i := slices.IndexFunc(inputs, isExistingBody); i >= 0 {
+		bytes = inputs[i] // the first message body stands for all inputs
+		for _, input := range inputs {
+			q.reachesDecoder[readOf(input)] = true
 		}
-		all = all[i : i+1]
 	}
-	bytes := single(all)
 	if bytes.Last().Role == gotype.Payload {
 		return q.recordDecodedPayload(call, bytes)
 	}
@@ -44,18 +48,19 @@ func readOf(bytes trace.Value) nodeKey { return keyOf(cmp.Or(bytes.Last().At, by
 // recordDecodedPayload records the type that the payload of evctl's envelope is decoded into,
 // unless the type or the event depends on a further caller.
 func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending trace.Value) {
-	p, target := q.payloadOf(otherOperand(call), consuming)
+	p, target := q.payloadOf(decoderTarget(call), consuming)
 	p.Events, pending = q.eventsReaching(call, bytes)
+	isUnrestricted := p.Events == nil // any event may reach the call
 	switch {
 	case target.Open || pending.Open:
 		return firstOpen(target, pending)
-	case p.Events == nil && bytes.Open:
+	case isUnrestricted && bytes.Open:
 		return bytes
 	case kindOf(call) == gotype.DecodesOther:
 		p.Unknown = "the payload is not decoded by encoding/json"
-	case p.Events == nil:
+	case isUnrestricted:
 		p.Unknown = "no comparison, switch or list of types tells which event is decoded"
-	case len(p.Events) == 0: // no event reaches the call
+	case len(p.Events) == 0: // the conditions exclude each other, so no event reaches the call
 		return resolved()
 	}
 	q.add(q.locateDecoded(p, call, target))
@@ -84,7 +89,7 @@ func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (events []strin
 	return events, pending
 }
 
-// restrict returns the allowed events that are also possible. Nil stands for all possible events.
+// restrict returns the intersection of two lists of events. If possible is nil, every event is possible.
 func restrict(possible, allowed []string) []string {
 	if possible == nil {
 		return allowed
@@ -104,7 +109,10 @@ func (q query) guardsOf(call trace.Ref) (guards []trace.Ref) {
 	return guards
 }
 
-// registration returns the call of a kind that registers a handler, if the bytes come from that handler's parameter.
+// registration returns the call that has registered a handler, if the bytes come from the handler's parameter.
+// ok is true only if that call has the given kind. For the bytes data below, the call is Subscribe:
+//
+//	bus.Subscribe("orders", func(data []byte) { … })
 func (q query) registration(bytes trace.Value, kind string) (call trace.Ref, ok bool) {
 	if bytes.Def().Op != lineage.Param {
 		return trace.Ref{}, false

@@ -9,6 +9,9 @@ import (
 )
 
 // This file finds the dynamic type of an interface value, such as the argument of json.Marshal.
+//
+// A box is the node that converts a value to an interface, and so knows the dynamic type.
+// An origin is open if it is a parameter whose caller is not chosen yet.
 
 // A direction says whether a payload is encoded or decoded.
 type direction int
@@ -44,7 +47,8 @@ func (q query) boxOf(v trace.Value) trace.Value {
 	all := origins(q.walk, v)
 	first := all[0]
 	differs := func(origin trace.Value) bool { return !q.hasSameShape(origin, first) }
-	if typeKeyOf(first) != "" && !slices.ContainsFunc(all, differs) {
+	isNamedType := typeKeyOf(first) != ""
+	if isNamedType && !slices.ContainsFunc(all, differs) {
 		return first
 	}
 	return single(all)
@@ -72,8 +76,8 @@ func (q query) hasSameShape(origin, box trace.Value) bool {
 func (q query) possibleTypes(v trace.Value) (boxes []trace.Ref) {
 	box := q.boxOf(v)
 	hasSingleOrigin := box.Open || box.Is(lineage.Box)
-	isNarrowed := q.walk.Only.Frame != nil
-	if v.Frame == nil || hasSingleOrigin || isNarrowed {
+	isNarrowed := isNode(q.walk.Only)
+	if !isNode(v.Ref) || hasSingleOrigin || isNarrowed {
 		return nil
 	}
 	for _, origin := range origins(q.wholeProgram(), v) {

@@ -15,6 +15,9 @@ import (
 //	envelope.Envelope{EventType: "order.paid", SchemaVersion: 2, Payload: body}
 //
 // A state is the value of an envelope after its literal, or after an assignment to one of these three fields.
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
 // collectEnvelopes records the payload of each envelope in its final state.
 func (c *collector) collectEnvelopes() {
@@ -27,20 +30,29 @@ func (c *collector) collectEnvelopes() {
 
 // setsVersionOfForeignEnvelope reports whether a state sets the version of an envelope that another function has built.
 func setsVersionOfForeignEnvelope(state trace.Ref) bool {
-	setsVersion := state.Def().Op == lineage.Update && state.In(1).Def().Role == gotype.Version
+	setsVersion := state.Def().Op == lineage.Update && assignedRole(state) == gotype.Version
 	if !setsVersion {
 		return false
 	}
 	for state.Def().Op == lineage.Update {
-		state = state.In(0)
+		state = beforeAssignment(state)
 	}
-	isBuiltHere := state.Def().Op == lineage.Zero || state.Def().Is(lineage.Record)
+	isBuiltHere := state.Def().Op == lineage.Zero || isStructLiteral(state)
 	return !isBuiltHere
 }
 
+// beforeAssignment returns the old value of x for the Update node of an assignment x.f = v.
+func beforeAssignment(update trace.Ref) trace.Ref { return update.In(0) }
+
+// assignedRole returns the role of the field f for the Update node of an assignment x.f = v.
+func assignedRole(update trace.Ref) string { return update.In(1).Def().Role }
+
+// isStructLiteral reports whether a node is a literal such as Envelope{EventType: name}.
+func isStructLiteral(node trace.Ref) bool { return node.Def().Is(lineage.Record) }
+
 // assignsEnvelopeField reports whether a node assigns the event type, the version or the payload.
 func assignsEnvelopeField(node trace.Ref) bool {
-	switch node.In(1).Def().Role {
+	switch assignedRole(node) {
 	case gotype.EventType, gotype.Version, gotype.Payload:
 		return node.Def().Op == lineage.Update
 	}
@@ -50,7 +62,7 @@ func assignsEnvelopeField(node trace.Ref) bool {
 // isIntermediate reports whether the only uses of a state are further assignments to the envelope.
 func (q query) isIntermediate(state trace.Ref) bool {
 	w := q.walk
-	w.Stop = func(v trace.Value) bool { return assignsEnvelopeField(v.Ref) || len(v.Path) > 0 }
+	w.Stop = func(v trace.Value) bool { return assignsEnvelopeField(v.Ref) || !isWhole(v) }
 	isAssignedAgain := false
 	for _, use := range w.Uses(valueOf(state)) {
 		readsOtherField := use.Def().Op == lineage.Field && use.Def().Role == ""
@@ -72,11 +84,11 @@ func (q query) isIntermediate(state trace.Ref) bool {
 //	e.Payload = body                                // the final state
 func (q query) firstState(state trace.Ref) trace.Ref {
 	for state.Def().Op == lineage.Update {
-		previous := state.In(0)
+		previous := beforeAssignment(state)
 		for previous.Def().Op == lineage.Update && !assignsEnvelopeField(previous) {
-			previous = previous.In(0)
+			previous = beforeAssignment(previous)
 		}
-		isState := assignsEnvelopeField(previous) || previous.Def().Is(lineage.Record)
+		isState := assignsEnvelopeField(previous) || isStructLiteral(previous)
 		if !isState || !q.isIntermediate(previous) {
 			break
 		}
@@ -114,7 +126,8 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 		if isJSON || isOpenParameter(pending) {
 			return pending
 		}
-		p.Chain = q.callersNamingEvent(envelope) // each caller would only repeat the unknown payload
+		// The payload is unknown for every caller, so one record with the callers' names is enough.
+		p.Chain = q.callersNamingEvent(envelope)
 	}
 	if event.name != "" {
 		p.Events = []string{event.name}

@@ -12,8 +12,12 @@ import (
 // This file gives a map with constant keys the shape of a struct:
 //
 //	json.Marshal(map[string]any{"id": id, "total": total})
+//
+// A shape describes the JSON form of a type; shapes refer to each other by their index in a list.
+// A box is the node that converts a value to an interface, and so knows the dynamic type.
+// A pending result is a parameter whose caller must be chosen first; the search then runs again for each caller.
 
-// maxMapNesting bounds the maps within each other whose keys are compared.
+// maxMapNesting bounds the depth to which nested maps are turned into structs.
 const maxMapNesting = 6
 
 // copyWrittenShape appends the shape that an encoder writes for a Box to a list, and returns its index there.
@@ -43,7 +47,8 @@ func (q query) copyWrittenShape(to *[]codefacts.Shape, box trace.Value, depth in
 	return len(*to) - 1, resolved()
 }
 
-// entryShape returns the shape of a map entry: that of the map's elements or, for an interface, of the dynamic type.
+// entryShape returns the index of the shape of one map entry. element is the index of the shape of the map's
+// element type. If that type is opaque, as in map[string]any, the entry gets the shape of its dynamic type.
 func (q query) entryShape(to *[]codefacts.Shape, entry trace.Value, element, depth int) (index int, pending trace.Value) {
 	if (*to)[element].Writes != codefacts.Opaque {
 		return element, resolved()
@@ -55,7 +60,8 @@ func (q query) entryShape(to *[]codefacts.Shape, entry trace.Value, element, dep
 	return q.copyWrittenShape(to, box, depth+1)
 }
 
-// constantEntries returns a Part node for each key of a map, or nil unless all keys are known constants.
+// constantEntries returns the node that sets each key of a map, or nil unless all keys are known constants.
+// The search goes back through the assignments to the map, until it reaches the map's literal.
 func (q query) constantEntries(mapValue trace.Value) (entries []trace.Ref, pending trace.Value) {
 	w := q.walk
 	w.Unbox = true
@@ -63,14 +69,15 @@ func (q query) constantEntries(mapValue trace.Value) (entries []trace.Ref, pendi
 	for work := []trace.Value{mapValue}; len(work) > 0; work = work[1:] {
 		for _, origin := range w.Origins(work[0]) {
 			n := origin.Def()
-			var added []int
+			var added []int // the nodes of the entries that this origin sets
 			switch {
 			case origin.Open:
 				return nil, origin
 			case seen[origin.Ref], addsNoEntry(origin):
 			case origin.Is(lineage.Update): // m[key] = value
 				added = n.In[1:]
-				work = append(work, valueOf(origin.In(0)))
+				mapBefore := valueOf(origin.In(0))
+				work = append(work, mapBefore)
 			case origin.Is(lineage.Mix) && n.Is(lineage.Record): // a map literal
 				added = n.In
 			default:

@@ -10,17 +10,21 @@ import (
 )
 
 // This file finds the Go type and the event names of the message at one site.
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
 const notMarshalled = "the message does not come from one call of json.Marshal"
 
 // A body is the traced content of a message.
 type body struct {
-	bytes  trace.Value // the single origin of the content, or zero
+	bytes  trace.Value // the single origin of the content, or zero if there are several origins
 	value  trace.Value // the argument of json.Marshal, or else the content itself
 	isJSON bool        // the bytes come from json.Marshal
 }
 
-// A bodyKey identifies a body by the origin of its bytes, and by the Box of the encoded value.
+// A bodyKey identifies a body by two nodes: the origin of its bytes, and the conversion
+// of the encoded value to an interface. The second node tells the types of one json.Marshal call apart.
 type bodyKey struct{ bytes, box nodeKey }
 
 func (q query) traceBody(site messageSite) body {
@@ -41,7 +45,7 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	if isRecordedElsewhere(site, b) {
 		return resolved()
 	}
-	if boxes := q.possibleTypes(b.value); b.isJSON && boxes != nil {
+	if boxes := q.possibleTypes(b.value); b.isJSON && boxes != nil { // each type gets its own payload
 		q.forEachType(boxes, func(q query) trace.Value { return q.recordMessage(site) })
 		return resolved()
 	}
@@ -54,7 +58,7 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	}
 	key := bodyKey{keyOf(b.bytes.Ref), keyOf(origin.Type)}
 	isEvctlEnvelope := typeKeyOf(origin) == gotype.Envelope // collectEnvelopes records its payload
-	if isEvctlEnvelope || q.isNeedless(site, b, key) {
+	if isEvctlEnvelope || q.isRedundantBuild(site, b, key) {
 		return resolved()
 	}
 	if pending := q.nameEvent(&p, site, b); pending.Open {
@@ -78,13 +82,13 @@ func isBodyOfParameter(bytes trace.Value) bool {
 // isRecordedElsewhere reports whether a site forwards the body of another message, or publishes one
 // of several messages. Each of these messages is recorded where it is built.
 func isRecordedElsewhere(site messageSite, b body) bool {
-	isOneOfSeveral := b.bytes.Frame == nil && isExistingBody(site.body) && !site.onlyBuilds
+	isOneOfSeveral := !isNode(b.bytes.Ref) && isExistingBody(site.body) && !site.onlyBuilds
 	return isExistingBody(b.bytes) || isOneOfSeveral
 }
 
-// isNeedless reports whether a site publishes nothing itself, and its body is
+// isRedundantBuild reports whether a site publishes nothing itself, and its body is
 // either recorded at a publish call already, or only sent as an HTTP response.
-func (q query) isNeedless(site messageSite, b body, key bodyKey) bool {
+func (q query) isRedundantBuild(site messageSite, b body, key bodyKey) bool {
 	if !site.onlyBuilds {
 		return false
 	}
@@ -95,11 +99,12 @@ func (q query) isNeedless(site messageSite, b body, key bodyKey) bool {
 }
 
 // payloadOfBody returns the payload of a body, and the origin of its type, which may be open.
+// hasContent is false if the body is nil or was never set.
 func (q query) payloadOfBody(site messageSite, b body) (p codefacts.Payload, origin trace.Value, hasContent bool) {
 	p, origin = q.payloadOf(b.value, producing)
 	p.Message = true
 	switch {
-	case b.isJSON, site.encodesJSON && isStruct(p):
+	case b.isJSON, site.encodesJSON && isStruct(p): // the program or the callee encodes the value as JSON
 		return p, origin, true
 	case isStruct(p): // the client encodes the struct in an unknown format
 		p.Unknown = notMarshalled
@@ -108,7 +113,8 @@ func (q query) payloadOfBody(site messageSite, b body) (p codefacts.Payload, ori
 	case b.bytes.Is(lineage.Zero):
 		return p, origin, false
 	}
-	encodedBox := q.otherEncodedBox(b.bytes)
+	// The body is bytes from another source, perhaps from an Avro encoder.
+	encodedBox := q.nonJSONEncodedBox(b.bytes)
 	p = codefacts.Payload{Message: true, Unknown: notMarshalled, AvroShapes: q.avroShapesOf(encodedBox)}
 	if encodedBox.Open {
 		return p, encodedBox, true
@@ -118,7 +124,7 @@ func (q query) payloadOfBody(site messageSite, b body) (p codefacts.Payload, ori
 
 // nameEvent adds the names that may identify the event: from the fields of the body, and from the site.
 func (q query) nameEvent(p *codefacts.Payload, site messageSite, b body) (pending trace.Value) {
-	if p.Unknown == "" {
+	if isKnown(*p) {
 		if pending := q.readEnvelopeFields(p, b.value); pending.Open {
 			return pending
 		}

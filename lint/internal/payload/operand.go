@@ -8,7 +8,14 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// This file reads the roles that package gotype has given to calls and fields.
+// This file holds small tests on traced values, and reads the roles of calls and fields. A role is a label
+// from package gotype: json.Unmarshal has the role "decodes", and kafka.Message.Value has the role "body".
+
+// isNode reports whether a reference names a node. The zero Ref stands for an absent or ambiguous node.
+func isNode(r trace.Ref) bool { return r.Frame != nil }
+
+// isWhole reports whether a value is a whole node, such as x, and not a field or an element, such as x.f.
+func isWhole(v trace.Value) bool { return len(v.Path) == 0 }
 
 // valueOf returns the whole value of a node.
 func valueOf(node trace.Ref) trace.Value { return trace.Value{Ref: node} }
@@ -16,7 +23,7 @@ func valueOf(node trace.Ref) trace.Value { return trace.Value{Ref: node} }
 // fieldWithRole selects the field of a value that has a role, such as the body of a message.
 func fieldWithRole(v trace.Value, role string) trace.Value { return v.Select(trace.Step{Role: role}) }
 
-// kindOf returns the kind of a call, or "" for a node without a role.
+// kindOf returns the kind of a call's role, such as gotype.Decodes, or "" for a node without a role.
 func kindOf(call trace.Ref) string { return gotype.CallOf(call.Def()).Kind }
 
 func hasKind(call trace.Ref, kinds ...string) bool { return slices.Contains(kinds, kindOf(call)) }
@@ -33,6 +40,9 @@ func otherOperand(call trace.Ref) trace.Value {
 	return valueOf(call.In(gotype.CallOf(call.Def()).Other))
 }
 
+// decoderTarget returns the operand that a decoder fills, such as &v in json.Unmarshal(data, &v).
+func decoderTarget(call trace.Ref) trace.Value { return otherOperand(call) }
+
 // isTargetOf reports whether a node is the target of a decoder after the call, as v after json.Unmarshal(data, &v).
 func isTargetOf(decoder trace.Ref, n *lineage.Node) bool {
 	return n.Op == lineage.After && n.Index == gotype.CallOf(decoder.Def()).Other
@@ -43,7 +53,7 @@ func isFirstResult(n *lineage.Node) bool { return n.Op == lineage.Result && n.In
 // marshalledValue returns the value v of bytes that come from json.Marshal(v).
 func marshalledValue(bytes trace.Value) (value trace.Value, isJSON bool) {
 	call := bytes.Maker()
-	isJSON = kindOf(call) == gotype.Encodes && len(bytes.Path) == 0
+	isJSON = kindOf(call) == gotype.Encodes && isWhole(bytes)
 	return dataOperand(call), isJSON
 }
 

@@ -9,6 +9,9 @@ import (
 )
 
 // This file follows a value back to the origins that decide its content.
+//
+// An origin is a value at which the backward trace ends: a constant, a literal, a call's result or a parameter.
+// An origin is open if it is a parameter whose caller is not chosen yet.
 
 // A relevance ranks the origins of one value, from the lowest rank up. Only the origins with the highest rank count:
 //
@@ -19,7 +22,7 @@ type relevance int
 
 const (
 	unchangedByCall relevance = iota // an operand of a call that is known to leave its operands alone
-	zeroValue                        // usually accompanies an error
+	zeroValue                        // a declaration without a value, or the nil in `return nil, err`
 	passedToCall                     // an operand of an unknown call, which may fill the operand
 	assigned                         // any ordinary origin
 	filledByCall                     // the target of a decoder, or of a call with a name such as Scan
@@ -27,14 +30,17 @@ const (
 
 func relevanceOf(origin trace.Value) relevance {
 	n, call := origin.Def(), origin.Maker()
+	isOperandAfterCall := n.Op == lineage.After // such as e after f(&e)
+	// EncodesOther is only guessed from the callee's name, so it proves nothing about the callee.
+	isKnownCallee := kindOf(call) != "" && kindOf(call) != gotype.EncodesOther
 	switch {
 	case n.Op == lineage.Zero:
 		return zeroValue
-	case n.Op != lineage.After:
+	case !isOperandAfterCall:
 		return assigned
 	case isDecoder(call) && isTargetOf(call, n):
 		return filledByCall
-	case !hasKind(call, "", gotype.EncodesOther): // any role but EncodesOther, which is only a guess
+	case isKnownCallee:
 		return unchangedByCall
 	case call.Def().Fills():
 		return filledByCall
@@ -90,8 +96,8 @@ func firstOpen(values ...trace.Value) trace.Value {
 	return trace.Value{}
 }
 
-// maxCopies bounds a chain of calls that copy or wrap bytes, and the nesting of concatenations.
-const maxCopies = 12
+// maxSteps bounds a chain of calls that copy or wrap bytes, and the nesting of concatenations.
+const maxSteps = 12
 
 // contentOrigins returns the origins of bytes or of a string. The search passes through interfaces,
 // and through calls that preserve the content, such as bytes.NewReader(body).
@@ -100,7 +106,7 @@ func contentOrigins(w trace.Walk, v trace.Value) (found []trace.Value) {
 	var visit func(v trace.Value, depth int)
 	visit = func(v trace.Value, depth int) {
 		for _, origin := range origins(w, v) {
-			isWithinLimits := depth < maxCopies && len(found) < maxCopies
+			isWithinLimits := depth < maxSteps && len(found) < maxSteps
 			if isWithinLimits && isCopyOfOperand(origin) {
 				visit(dataOperand(origin.Maker()), depth+1)
 			} else {
@@ -115,9 +121,9 @@ func contentOrigins(w trace.Walk, v trace.Value) (found []trace.Value) {
 // isCopyOfOperand reports whether an origin has the content of the data operand of the call that returns it.
 func isCopyOfOperand(origin trace.Value) bool {
 	switch kindOf(origin.Maker()) {
-	case gotype.Keeps:
-		return len(origin.Path) == 0
-	case gotype.Wraps:
+	case gotype.Keeps: // bytes.Clone(data)
+		return isWhole(origin)
+	case gotype.Wraps: // message.NewMessage(id, data).Payload
 		return len(origin.Path) == 1 && origin.Last().Role == gotype.Body
 	}
 	return false

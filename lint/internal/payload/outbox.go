@@ -12,6 +12,9 @@ import (
 )
 
 // This file treats an insert into a team's own outbox table like a publish call.
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
 // collectOutboxInserts records the events that are inserted into outbox tables.
 func (c *collector) collectOutboxInserts(p *link.Program) {
@@ -63,7 +66,7 @@ func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Valu
 		return r.open[0].Value
 	}
 	if len(bodies) == 0 {
-		withoutCallers := query{q.collector, q.Walk} // q.Walk is the collector's walk, which has no context
+		withoutCallers := query{q.collector, q.Walk} // reports at the insert itself, and not at a caller
 		withoutCallers.record(codefacts.Payload{Message: true, Unknown: "no argument of the insert into the outbox comes from json.Marshal"}, call)
 	}
 	message := q.siteOfRow(call, r)
@@ -79,7 +82,8 @@ func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Valu
 // maxNameLength is the length from which a constant is taken for SQL text rather than an event's name.
 const maxNameLength = 80
 
-// siteOfRow returns a site without a body, with the cells that may name the event. Columns for the event type come first.
+// siteOfRow describes an insert as a publish site, still without a body. The site's topics are the values
+// of the event type columns, and then of the topic columns. Any other short constant may name the event too.
 func (q query) siteOfRow(call trace.Ref, r *row) messageSite {
 	site := messageSite{node: call, names: r.literals, encodesJSON: r.hasSQL}
 	cells := slices.Concat(r.others, r.open)

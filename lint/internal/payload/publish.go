@@ -13,10 +13,10 @@ import (
 
 // A messageSite is a node that publishes a message, or builds one.
 type messageSite struct {
-	node   trace.Ref
-	body   trace.Value
-	topics []trace.Value // values that may name the event, the most specific first
-	names  []string      // constants that may name the event
+	node   trace.Ref     // the call, the struct literal or the assignment
+	body   trace.Value   // the bytes or the Go value that the message holds
+	topics []trace.Value // expressions that may name the event and are not evaluated yet, the most specific first
+	names  []string      // constants that may name the event, such as a literal in SQL text
 	// onlyBuilds is set if the node does not publish. The site is then left out if its body
 	// reaches a publish call, or is only an HTTP response.
 	onlyBuilds bool
@@ -43,8 +43,8 @@ func (c *collector) collectSite(site messageSite) {
 // collectPublishCalls records the messages that are passed to a client, or to an interface without an implementation.
 func (c *collector) collectPublishCalls() {
 	for _, call := range c.nodesWithRole(gotype.Publishes, gotype.Sends, gotype.Offers) {
-		isImplemented := kindOf(call) == gotype.Offers && len(c.Callees(call)) > 0
-		if isImplemented {
+		isInterfaceMethod := kindOf(call) == gotype.Offers
+		if isInterfaceMethod && len(c.Callees(call)) > 0 { // the implementation has its own publish call
 			continue
 		}
 		for _, message := range messageArguments(call) {
@@ -56,7 +56,7 @@ func (c *collector) collectPublishCalls() {
 // messageArguments returns the message of a publish call, or each message of a variadic call.
 func messageArguments(call trace.Ref) (messages []trace.Value) {
 	first := gotype.CallOf(call.Def()).Data - 1 // operands count the receiver, and arguments do not
-	for i := first; call.Argument(i).Frame != nil; i++ {
+	for i := first; isNode(call.Argument(i)); i++ {
 		messages = append(messages, valueOf(call.Argument(i)))
 		isVariadic := call.Argument(i) != call.In(i+1) // the variadic arguments share one operand, a list
 		if !isVariadic {
@@ -77,7 +77,7 @@ func siteOfArgument(call trace.Ref, message trace.Value) messageSite {
 		site.unknown = "the message goes to an interface whose implementation was not found"
 	}
 	topic := otherOperand(call)
-	if isReceiver := role.Other == 0; isReceiver {
+	if topicIsInReceiver := role.Other == 0; topicIsInReceiver { // as in kafka.Writer{Topic: "orders"}
 		topic = topic.Field("Topic")
 	}
 	site.topics = append(site.topics, topic)
@@ -96,7 +96,7 @@ func (c *collector) collectBuiltMessages() {
 
 func (c *collector) collectBuiltMessage(node trace.Ref) {
 	site := siteOfMessage(node, valueOf(node))
-	if node.Def().Op == lineage.Call {
+	if isConstructor := node.Def().Op == lineage.Call; isConstructor { // message.NewMessage(id, body)
 		site = messageSite{node: node, body: dataOperand(node)}
 	}
 	site.onlyBuilds = true
@@ -106,13 +106,15 @@ func (c *collector) collectBuiltMessage(node trace.Ref) {
 // collectCustomEnvelopes records the custom envelopes that are marshalled and that reach no known publish call.
 func (c *collector) collectCustomEnvelopes() {
 	for _, call := range c.nodesWithRole(gotype.Encodes) {
-		bytes, isKept := encoderOutput(call)
-		if isKept && c.encodesCustomEnvelope(call) {
+		bytes, hasOutput := encoderOutput(call)
+		if hasOutput && c.encodesCustomEnvelope(call) {
 			c.collectSite(messageSite{node: call, body: bytes, onlyBuilds: true})
 		}
 	}
 }
 
+// encodesCustomEnvelope reports whether the static type of an encoder's argument is a team's own envelope:
+// a struct with fields for the event type and the payload. A Box converts that argument to an interface.
 func (c *collector) encodesCustomEnvelope(call trace.Ref) bool {
 	if !dataOperand(call).Is(lineage.Box) {
 		return false
@@ -127,7 +129,7 @@ func (c *collector) encodesCustomEnvelope(call trace.Ref) bool {
 }
 
 // encoderOutput returns the bytes that an encoder returns, or writes into a buffer that is read later.
-func encoderOutput(call trace.Ref) (bytes trace.Value, isKept bool) {
+func encoderOutput(call trace.Ref) (bytes trace.Value, hasOutput bool) {
 	returnsBytes := call.Def().Name() != "Encode"
 	for _, user := range call.Frame.Users(call.Node) {
 		output := call.To(user)

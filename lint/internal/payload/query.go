@@ -6,8 +6,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// A query examines values in one calling context: the chain of callers that has been chosen so far
-// to give the open parameters their values.
+// A query examines values in one calling context, which is a chain of chosen callers. In the function
+// send(topic string), the parameter topic is open: it has no value until the context chooses a call of send.
+// A query that needs an open parameter returns that parameter as pending.
 type query struct {
 	*collector
 	walk trace.Walk
@@ -41,7 +42,7 @@ func (q query) wholeProgram() trace.Walk {
 // callerNames returns the names of the callers in the context.
 func (q query) callerNames() (names []string) {
 	for _, caller := range q.walk.Context.Chain() {
-		if caller.Call.Frame != nil {
+		if isNode(caller.Call) {
 			names = append(names, functionName(caller.Call.Frame.Func))
 		}
 	}
@@ -60,7 +61,7 @@ func (q query) callSites() (calls []trace.Ref) {
 // outermostCall returns the outermost call of the context that is not in a dependency, or else the node.
 func (q query) outermostCall(node trace.Ref) trace.Ref {
 	for _, caller := range q.walk.Context.Chain() {
-		if caller.Call.Frame != nil && !caller.Call.Frame.Func.Dependency {
+		if isNode(caller.Call) && !caller.Call.Frame.Func.Dependency {
 			node = caller.Call
 		}
 	}

@@ -11,8 +11,11 @@ import (
 //
 //	json.Unmarshal(msg.Value, &event)     // the outer call
 //	json.Unmarshal(event.Payload, &paid)  // a second stage
+//
+// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
+// as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
-// A decoding is a decoder together with the call that decodes the whole message.
+// A decoding describes one call of a decoder. In a second stage, the call decodes a field that an outer call has filled.
 type decoding struct {
 	call          trace.Ref
 	bytes         trace.Value // the origin of the input of call
@@ -23,7 +26,7 @@ type decoding struct {
 
 func (q query) traceDecoding(call trace.Ref, bytes trace.Value) decoding {
 	d := decoding{call: call, bytes: bytes, outerCall: call, outerBytes: bytes}
-	isFieldAfterCall := bytes.Def().Op == lineage.After && len(bytes.Path) > 0
+	isFieldAfterCall := bytes.Def().Op == lineage.After && !isWhole(bytes)
 	d.isSecondStage = isFieldAfterCall && !isExistingBody(bytes) && isDecoder(bytes.Maker())
 	if d.isSecondStage {
 		d.outerCall = bytes.Maker()
@@ -39,13 +42,15 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 	if d.outerBytes.Open {
 		return d.outerBytes
 	}
-	p, outerTarget := q.payloadOf(otherOperand(d.outerCall), consuming)
+	// p describes the whole message. In a second stage, decoded describes the inner payload.
+	p, outerTarget := q.payloadOf(decoderTarget(d.outerCall), consuming)
 	p.Message = true
 	isEvent := q.isReceivedBody(d.outerBytes) || isCustomEnvelope(p)
-	if !isEvent || typeKeyOf(outerTarget) == gotype.Envelope {
+	isEvctlEnvelope := typeKeyOf(outerTarget) == gotype.Envelope // recordDecodedPayload handles its payload
+	if !isEvent || isEvctlEnvelope {
 		return resolved()
 	}
-	decoded, target := q.payloadOf(otherOperand(call), consuming)
+	decoded, target := q.payloadOf(decoderTarget(call), consuming)
 	if pending = firstOpen(target, outerTarget); pending.Open {
 		return pending
 	}
@@ -53,11 +58,12 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 	if pending.Open {
 		return pending
 	}
-	if p.Unknown == "" {
+	if isKnown(p) {
 		field, isEnvelope := payloadField(p)
 		if isEnvelope {
 			setInner(&p, field)
 		}
+		hasRawPayload := isEnvelope && !isKnown(*p.Inner) // such as a json.RawMessage
 		switch {
 		case !isEnvelope && readsOnlyEventType(p):
 			return resolved()
@@ -67,7 +73,7 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 			}
 			p.Inner = &decoded
 			q.reachesDecoder[keyOf(d.outerCall)] = true
-		case isEnvelope && p.Inner.Unknown != "" && kindOf(call) == gotype.Decodes: // the first stage
+		case hasRawPayload && kindOf(call) == gotype.Decodes: // the first stage
 			q.deferRawEnvelope(call, q.locateDecoded(p, call, target))
 			return resolved()
 		}
@@ -90,7 +96,7 @@ func (d decoding) decodesField(f codefacts.Field) bool {
 // isReceivedBody reports whether bytes are the body of a client's message, or a subscribed handler's parameter.
 func (q query) isReceivedBody(bytes trace.Value) bool {
 	_, isSubscribed := q.registration(bytes, gotype.Subscribes)
-	isParameter := isSubscribed && len(bytes.Path) == 0
+	isParameter := isSubscribed && isWhole(bytes)
 	return isParameter || bytes.Last().Role == gotype.Body || kindOf(bytes.Maker()) == gotype.Body
 }
 
@@ -135,8 +141,8 @@ func (q query) namesAround(call trace.Ref) (names [][]string, pending trace.Valu
 //	kafka.NewReader(kafka.ReaderConfig{Topic: "orders"}).FetchMessage(ctx)
 func (q query) readerTopic(message trace.Value) string {
 	call := message.Maker()
-	for range maxCopies { // from each call back to the call that made its receiver
-		if call.Frame == nil {
+	for range maxSteps { // from each call back to the call that made its receiver
+		if !isNode(call) {
 			break
 		}
 		for i := 1; i < len(call.Def().In); i++ {

@@ -19,7 +19,8 @@ func (q query) record(p codefacts.Payload, node trace.Ref) {
 	q.add(q.locate(p, node, q.outermostCall(node)))
 }
 
-// add adds a located payload, unless a directive on its type makes the payload needless.
+// add adds a located payload, unless the directive //evctl:event has declared its type already.
+// An envelope around a declared type is still added, because the envelope tells its own field names.
 func (c *collector) add(p codefacts.Payload) {
 	p.EnvelopeOnly = c.publishesDeclaredInner(p)
 	if p.EnvelopeOnly || !c.isCoveredByDirective(p) {
@@ -33,14 +34,15 @@ func (c *collector) publishesDeclaredInner(p codefacts.Payload) bool {
 	return isKnownMessage && c.hasDirective(p.Inner) && !c.hasDirective(&p)
 }
 
-// locate completes the payload of a node with the calls of the context, and with the position of its report.
+// locate sets the positions and function names of a payload. The payload was found at node, and a finding
+// is reported at reportAt. Chain and Via list the functions and the calls from node out to its callers.
 func (q query) locate(p codefacts.Payload, node, reportAt trace.Ref) codefacts.Payload {
 	p.Position = positionOf(reportAt)
 	p.Function = functionName(reportAt.Frame.Func)
 	p.Chain = slices.Concat(p.Chain, []string{functionName(node.Frame.Func)}, q.callerNames())
 	p.Via = []evctl.Position{positionOf(node)}
 	for _, call := range q.callSites() {
-		if call.Frame != nil {
+		if isNode(call) {
 			p.Via = append(p.Via, positionOf(call))
 		}
 	}
@@ -49,13 +51,14 @@ func (q query) locate(p codefacts.Payload, node, reportAt trace.Ref) codefacts.P
 
 // isCoveredByDirective reports whether //evctl:event names the event of a payload that the code leaves in doubt.
 func (c *collector) isCoveredByDirective(p codefacts.Payload) bool {
-	isInDoubt := p.Message || p.Unknown != ""
+	isInDoubt := p.Message || !isKnown(p)
 	if !isInDoubt {
 		return false
 	}
 	return c.hasDirective(&p) || c.hasDirective(p.Inner)
 }
 
+// hasDirective reports whether //evctl:event declares the type of a payload, for the same side: producer or consumer.
 func (c *collector) hasDirective(p *codefacts.Payload) bool {
 	if p == nil || p.Shapes == nil {
 		return false
@@ -85,3 +88,6 @@ func functionName(f *link.Func) string {
 	}
 	return f.Key
 }
+
+// isKnown reports whether the analysis has followed a payload completely. Otherwise Unknown holds the obstacle.
+func isKnown(p codefacts.Payload) bool { return p.Unknown == "" }

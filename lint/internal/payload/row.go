@@ -21,9 +21,9 @@ type cell struct {
 
 // A row holds the cells of one insert.
 type row struct {
-	bodies   []cell   // from json.Marshal, or in a column that is named for the payload
-	others   []cell   // constants, and the values of other named columns
-	open     []cell   // whose values depend on a further caller
+	bodies   []cell   // the cells that come from json.Marshal, or whose column has a name such as payload
+	others   []cell   // the remaining cells that are constants or have a column name
+	open     []cell   // the cells that come from a parameter whose caller is not chosen yet
 	literals []string // the constants in the SQL text, apart from metadata
 	hasSQL   bool     // the text of the statement is known
 }
@@ -41,7 +41,7 @@ func (r *row) likelyBodies() []cell {
 type rowReader struct {
 	row
 	walk    trace.Walk
-	visited map[trace.Ref]bool // origins whose parts are added
+	visited map[trace.Ref]bool // the structs, lists and calls that have been split already
 }
 
 // maxOrigins bounds the origins that one row is read from.
@@ -51,7 +51,7 @@ const maxOrigins = 200
 func (q query) readRow(call trace.Ref, site *link.Site) *row {
 	r := rowReader{walk: q.walk, visited: map[trace.Ref]bool{}}
 	columnOfArgument := r.readStatement(site)
-	for i := 0; call.Argument(i).Frame != nil; i++ {
+	for i := 0; isNode(call.Argument(i)); i++ {
 		isTransaction := i < len(site.Args) && site.Args[i].Tx
 		if !isTransaction {
 			r.add(cell{valueOf(call.Argument(i)), columnOfArgument[i]})
@@ -82,7 +82,8 @@ func (r *rowReader) readStatement(site *link.Site) map[int]column {
 
 func (r *rowReader) addUnnamed(node trace.Ref) { r.add(cell{Value: valueOf(node)}) }
 
-// add adds a cell, and the parts of its value.
+// add sorts a cell into bodies, open or others. If the value is a struct, a list or
+// a builder chain, add also adds the parts of the value as cells.
 func (r *rowReader) add(c cell) {
 	isIrrelevant := c.column.isMetadata() || c.Def().Holds == lineage.Context
 	if isIrrelevant || len(r.visited) > maxOrigins {
@@ -101,7 +102,7 @@ func (r *rowReader) add(c cell) {
 		r.others = append(r.others, c)
 	}
 	for _, origin := range all {
-		if len(origin.Path) == 0 {
+		if isWhole(origin) {
 			r.addParts(origin, c)
 		}
 	}
@@ -120,8 +121,9 @@ func (r *rowReader) addParts(origin trace.Value, whole cell) {
 	r.visited[origin.Ref] = true
 	switch n := origin.Def(); {
 	case n.Op == lineage.Update: // row.Topic = topic
-		r.addField(origin.In(1), whole)
-		r.addEarlierParts(origin.In(0), whole)
+		structBefore, field := origin.In(0), origin.In(1)
+		r.addField(field, whole)
+		r.addEarlierParts(structBefore, whole)
 	case n.Is(lineage.Record): // Row{Topic: topic}
 		for i := range n.In {
 			r.addField(origin.In(i), whole)
@@ -130,7 +132,7 @@ func (r *rowReader) addParts(origin trace.Value, whole cell) {
 		for i := range n.In {
 			r.addUnnamed(origin.In(i))
 		}
-	case n.Op == lineage.Result && whole.column == "":
+	case n.Op == lineage.Result && whole.column == "": // a call's result that belongs to no column may be a builder
 		r.addBuilderCall(origin.Maker())
 	}
 }
@@ -139,7 +141,8 @@ func (r *rowReader) addParts(origin trace.Value, whole cell) {
 func (r *rowReader) addField(part trace.Ref, whole cell) {
 	n := part.Def()
 	if n.Is(lineage.Embedded) {
-		r.addUnnamed(part.In(1))
+		embeddedStruct := part.In(1)
+		r.addUnnamed(embeddedStruct)
 		return
 	}
 	name := columnNamed(n.Text)
@@ -171,7 +174,7 @@ func (r *rowReader) addBuilderCall(call trace.Ref) {
 	if receiver := call.In(0); receiver.Def().Op == lineage.Result {
 		r.addUnnamed(receiver)
 	}
-	for i := 0; call.Argument(i).Frame != nil; i++ {
+	for i := 0; isNode(call.Argument(i)); i++ {
 		r.add(cell{valueOf(call.Argument(i)), name})
 	}
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// shapeTables holds the shapes that package gotype has stored in the summary of each package.
-// A Box node, which converts a value to an interface, has an index into the table of its package.
+// shapeTables holds one table of shapes for each package. A shape describes the JSON form of a Go type, and
+// refers to other shapes by their index in the table. A payload needs a list of its own, so shapes are copied.
+// A Box node converts a value to an interface, and holds the index of the shape of the value's type.
 type shapeTables struct {
 	packageOf      map[string]*effects.Package // by the key of a function
 	tables         map[*effects.Package]*gotype.Table

@@ -11,7 +11,8 @@ import (
 
 // This file records the received payloads that may reach a decoder that the analysis does not see.
 
-// collectUndecodedReads records each read of a received body that is not known to end in the decoders found.
+// collectUndecodedReads records an unknown payload for each read of a received body, such as msg.Value,
+// that may reach a decoder which the analysis has not found.
 func (c *collector) collectUndecodedReads() {
 	for _, read := range c.nodesWithRole(gotype.Body, gotype.Payload) {
 		if isWrite := read.Def().Op == lineage.Part; isWrite {
@@ -41,13 +42,15 @@ func bytesOfRead(read trace.Ref) trace.Value {
 	return valueOf(read.To(result))
 }
 
-// mayBeReceived reports whether an origin may lie outside the program.
+// mayBeReceived reports whether an origin may lie outside the program: it is the body of a message,
+// a parameter without a chosen caller (Open), or a value that the trace could not follow (Lost).
 func mayBeReceived(origin trace.Value) bool {
 	return isExistingBody(origin) || origin.Open || origin.Lost
 }
 
-// mayReachUnknownDecoder reports whether bytes escape, or else lack a known decoder
-// although they are passed to a decoder or have no visible use at all.
+// mayReachUnknownDecoder reports whether the bytes of a read may be decoded unseen. That is so if the bytes
+// go to code that is not followed. It is also so if the bytes go to a decoder or have no visible use,
+// and yet no recorded decoder was traced back to the read.
 func (c *collector) mayReachUnknownDecoder(read trace.Ref, bytes trace.Value) bool {
 	uses := c.usageOf(bytes)
 	if uses.has(escaped) {

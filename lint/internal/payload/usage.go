@@ -32,7 +32,7 @@ func (c *collector) usageOf(bytes trace.Value) (all usage) {
 	work := []trace.Value{bytes}
 	for i := 0; i < len(work); i++ {
 		for _, use := range w.Uses(work[i]) {
-			isCopy := kindOf(use.Ref) == gotype.Keeps
+			isCopy := kindOf(use.Ref) == gotype.Keeps // such as bytes.NewReader(data)
 			if isCopy && len(work) <= maxForwardCopies {
 				work = append(work, firstResults(use.Ref)...)
 			} else {
@@ -65,7 +65,7 @@ func firstResults(call trace.Ref) (results []trace.Value) {
 func classify(use trace.Use) usage {
 	switch kindOf(use.Ref) {
 	case gotype.Decodes, gotype.DecodesOther:
-		if len(use.Path) > 0 { // the decoder overwrites the struct that holds the bytes
+		if !isWhole(use.Value) { // the operand is a struct around the bytes, which the decoder overwrites
 			return unused
 		}
 		return passedToDecoder
@@ -74,12 +74,12 @@ func classify(use trace.Use) usage {
 	case gotype.Spends, gotype.Publishes, gotype.Sends, gotype.Offers, gotype.Wraps:
 		return usedUndecoded
 	}
-	if use.Lost {
+	if use.Lost { // the trace has hit a limit or an unknown function
 		return escaped
 	}
 	n := use.Def()
-	isComputation := n.Op == lineage.Mix || n.Op == lineage.Element
-	fillsMessage := n.Op == lineage.Part && n.Role != ""
+	isComputation := n.Op == lineage.Mix || n.Op == lineage.Element // len(data), data[0]
+	fillsMessage := n.Op == lineage.Part && n.Role != ""            // kafka.Message{Value: data}
 	if isComputation || fillsMessage {
 		return usedUndecoded
 	}

@@ -14,11 +14,12 @@ import (
 	"strings"
 )
 
-// Tasks is the slot of functions without data parameters that are appended to a
-// slice or sent on a channel: after-commit hooks and the jobs of a worker pool.
+// Tasks is one slot that the whole program shares. It holds each function without data parameters that is
+// appended to a slice or sent on a channel, such as an after-commit hook or the job of a worker pool.
 const Tasks = "tasks"
 
-// Markers in the Text of an abstract value of the kind Local (package effects).
+// Package effects describes a value that a function creates itself by the kind Local and by a text.
+// These markers in that text tell package link what the value is.
 const (
 	Lookup    = "lookup"     // an element of a map; the value's parts are the map and the key
 	Channel   = "chan "      // the prefix of a new channel, followed by the channel's position
@@ -48,8 +49,8 @@ func IsParam(slot string) bool {
 	return strings.Contains(slot, operandMarker) && !strings.HasSuffix(slot, resultSuffix)
 }
 
-// Texts returns the slot for the SQL statements and scripts that a field, a variable or
-// a result holds. A flow into that slot holds the statement in its Into.Args.
+// Texts returns the companion of a slot. The companion holds the SQL statements and scripts that are stored in
+// the same field, variable or result, as in `s.query = "INSERT …"`. A flow lists such a text in its Into.Args.
 func Texts(slot string) string { return textsPrefix + slot }
 
 // IsScript reports whether a text is a Lua script that calls Redis or Valkey.

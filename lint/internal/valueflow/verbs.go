@@ -20,13 +20,15 @@ func Publishes(owner, name string) bool {
 	return hasGeneralVerb && IsMessaging(owner+" "+name)
 }
 
-// Sends is like [Publishes], for a function whose package is known to publish. More verbs count.
+// Sends reports whether a function sends a message, given that its package is known to publish.
+// Sends accepts all verbs of [Publishes], and also vaguer verbs such as Notify.
 func Sends(name string) bool {
-	const messagingOwner = "broker"
+	const messagingOwner = "broker" // passes IsMessaging, so the general verbs count
 	return Publishes(messagingOwner, name) || startsWithVerb(name, "Notify", "Raise", "Announce", "Queue", "Track", "Trigger")
 }
 
-// Queues is like [Publishes], for a function with an unknown owner. Only unambiguous verbs count.
+// Queues reports whether a function sends a message, given that nothing is known about its owner.
+// Queues accepts only the three least ambiguous verbs of [Publishes].
 func Queues(name string) bool { return startsWithVerb(name, "Publish", "Produce", "Enqueue") }
 
 // IsMessaging reports whether a name refers to a broker, a queue or their messages.
