@@ -1,3 +1,7 @@
+// This file executes calls. It follows the functions of the repository, and models all other (external) code. "The
+// key" is the request's idempotency key. A probe is a trial run of one middleware, which shows whether the
+// middleware rejects a request without the key.
+
 package cover
 
 import (
@@ -23,7 +27,7 @@ func (in *interpreter) evalCall(f *frame, n *wiring.Node) *value {
 	case c.registers():
 		return in.register(c)
 	case c.makesKeyMiddleware():
-		maySkipRequests := derivedShape(valuesOf(c.args)) == wiring.Callback // an option holds a function
+		maySkipRequests := derivedShape(valuesOf(c.args)) == wiring.Callback // a function among the options may exempt requests
 		return &value{readsKey: !maySkipRequests, shape: wiring.Handler}
 	case c.is(catalog.ReadKey): // r.Header.Get(name)
 		if c.namesKeyHeader() {
@@ -68,10 +72,11 @@ func (in *interpreter) canSkip(c *call) bool {
 		return false
 	}
 	takesRequest := c.callee.Shape == wiring.Handler || c.callee.Shape == wiring.Reader
-	if takesRequest || c.result != wiring.Other || slices.ContainsFunc(c.args, argument.mayLeadToHandler) {
+	resultAffectsRouting := c.result != wiring.Other
+	if takesRequest || resultAffectsRouting || slices.ContainsFunc(c.args, argument.mayLeadToHandler) {
 		return false
 	}
-	if c.fn == nil {
+	if isExternal := c.fn == nil; isExternal {
 		return true
 	}
 	// The callee may be a predicate, such as valid(key) in a probe, or isWrite(r.Method).
@@ -143,7 +148,7 @@ func (in *interpreter) callTargets(c *call) {
 		if fn.code == nil {
 			return
 		}
-		if targets[i].Recv != "" {
+		if isMethod := targets[i].Recv != ""; isMethod {
 			fn.receiver = []*value{unknown()}
 		}
 		in.escape(in.invoke(fn, valuesOf(c.args)))

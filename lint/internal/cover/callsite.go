@@ -12,13 +12,13 @@ import (
 
 // A call is a call expression with its evaluated operands.
 type call struct {
-	site     *link.Site
+	site     *link.Site // the facts that linking has about the call; empty, but not nil, if there are none
 	callee   *wiring.Node
 	direct   bool     // the callee is named, as in f() or x.M(), and is no function value
 	fn       *value   // the called function; nil if a named callee is external
 	receiver []*value // empty, or the receiver of a named method
 	args     []argument
-	result   wiring.Shape
+	result   wiring.Shape // the role of the first result in routing
 }
 
 // An argument is a value with the shape of its expression.
@@ -134,16 +134,21 @@ func (c *call) callsServeHTTP() bool { return c.direct && isServeHTTP(c.callee) 
 
 // callsPavedroadWrap reports whether a call through an interface has pavedroad's Wrap as its only target.
 func (c *call) callsPavedroadWrap() bool {
-	if c.site.Iface == nil || len(c.site.Targets) != 1 {
+	throughInterface := c.site.Iface != nil
+	if !throughInterface || len(c.site.Targets) != 1 {
 		return false
 	}
 	target := c.site.Targets[0]
-	return target.Library && target.Func.Func.Sites[0].Notes[note.Role] == note.RoleWrap
+	if !target.Library {
+		return false
+	}
+	stub := target.Func.Func.Sites[0] // the summary of a library function has one site, with the catalogue's notes
+	return stub.Notes[note.Role] == note.RoleWrap
 }
 
 // makesRouter recognises a call such as chi.NewRouter(), whose router has no routes or middleware yet.
 func (c *call) makesRouter() bool {
-	hasSite := c.site.In != nil // a call with a site may return a router that the repository has filled
-	mayReuseRouter := hasSite || len(c.receiver) > 0 || slices.ContainsFunc(c.args, argument.servesRequests)
+	isLinked := c.site.In != nil // linking knows the call, so the call may return a router that the repository has filled
+	mayReuseRouter := isLinked || len(c.receiver) > 0 || slices.ContainsFunc(c.args, argument.servesRequests)
 	return c.result == wiring.Router && !mayReuseRouter
 }

@@ -10,7 +10,7 @@ import (
 
 // A callStack holds the interpreter's state about the calls in progress.
 type callStack struct {
-	depth       int
+	depth       int                  // the number of calls in progress
 	active      map[*wiring.Node]int // the number of calls in progress, by function
 	lastResults []*value             // the constants among the results of the last call; nil after an external call
 }
@@ -19,7 +19,7 @@ type callStack struct {
 type frame struct {
 	vars          map[string]*cell
 	returns       [][]*value // the results of each executed return statement
-	returnsUnread bool       // some return statement was reached with the key unread
+	returnsUnread bool       // some path returns before it has read the idempotency key
 }
 
 // newFrame binds the parameters of a function. If args is nil, the arguments are unknown.

@@ -1,4 +1,5 @@
-// This file follows a request from one handler to the next.
+// This file follows a request from one handler to the next, and records whether the idempotency key is read before
+// the request reaches its last handler.
 
 package cover
 
@@ -22,7 +23,8 @@ type visit struct {
 	inAdapter bool
 }
 
-// forward executes a call of a handler. Outside of a request, the handler escapes.
+// forward executes a call of a handler, as in next.ServeHTTP(w, r). Unlike serve, forward lets the caller go on with
+// its own path state, except in a probe. During the setup there is no request, so the handler escapes.
 func (in *interpreter) forward(handler *value) {
 	switch {
 	case !in.inRequest():
@@ -34,8 +36,8 @@ func (in *interpreter) forward(handler *value) {
 	}
 }
 
-// serve gives the current request to a handler, which is nil if it is unknown.
-// The pairing mode only collects the handler, and a probe ends its path here.
+// serve gives the current request to a handler, which is nil if it is unknown. Two modes do not run the handler. The
+// pairing mode only collects the handler. A probe, which is a trial run of one middleware, ends its path here.
 func (in *interpreter) serve(handler *value) {
 	if in.pairing {
 		in.forwardedTo = append(in.forwardedTo, handler)
@@ -82,8 +84,9 @@ func (in *interpreter) visitHandler(handler *value) {
 	}
 }
 
-// beginHandler sets enforcesKey to a lazy probe of a handler. The argument run executes that handler.
-// A lenient run counts the key as read if the handler may read the key and may reject a request.
+// beginHandler sets in.enforcesKey for a handler that is about to run. That function probes the handler on first
+// use: it calls run, which executes the handler, to see whether a request without the key is rejected. The lenient
+// mode probes at once if the handler may read the key, and counts the key as read if the probe succeeds.
 func (in *interpreter) beginHandler(handler *value, run func()) {
 	if in.keyRead { // an earlier middleware has enforced the key
 		in.enforcesKey = func() bool { return true }

@@ -30,7 +30,7 @@ func newIndex(funcs []*link.Func) *index {
 		x.funcs[f.Key] = f
 		if f.Wiring != nil && naming.IsInitializer(f.Key) {
 			x.initializers[f.Key] = wiring.Decode(f.Wiring)
-		} else if f.Routes {
+		} else if dealsWithRouting := f.Routes; dealsWithRouting {
 			x.code[f.Key] = wiring.Decode(f.Wiring)
 		}
 		for _, s := range f.Sites {
@@ -45,7 +45,8 @@ func newIndex(funcs []*link.Func) *index {
 // isCall reports whether a site is a call expression, and not a callback or a channel operation.
 func isCall(s *link.Site) bool {
 	hasCallee := s.Func != "" || s.Iface != nil || callsValue(s)
-	return hasCallee && s.How != effects.Later
+	isCalledLater := s.How == effects.Later // the site only hands a function to other code
+	return hasCallee && !isCalledLater
 }
 
 // callsValue reports whether the callee of a site is a function value.

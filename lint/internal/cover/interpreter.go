@@ -23,17 +23,19 @@ type interpreter struct {
 	pathState
 	requestState
 
-	steps   int
+	steps   int            // the work so far, which maxSteps bounds
 	entries []*wiring.Node // the functions that the setup calls with unknown arguments
 	routers []*value       // the root routers that have routes
-	proofs  Proofs
+	proofs  Proofs         // the results for the requests that were sent so far
 }
 
 // A mode selects the variant of the analysis. The zero mode is the strict proof.
 type mode struct {
-	// lenient accepts a middleware that only may read the key and may end a request.
+	// lenient weakens the test of a middleware. The middleware passes if some path may read the
+	// idempotency key and some path rejects a request. Such a route is doubtful, not proved.
 	lenient bool
-	// pairing counts a middleware that a router has on any path, and collects handlers instead of running them.
+	// pairing serves [Pair], which finds the handlers behind each middleware. A middleware then counts even
+	// if only some paths register it, and a call of a handler records the handler instead of running it.
 	pairing bool
 }
 

@@ -11,8 +11,8 @@ type memory struct {
 	region       *region            // the innermost open region
 	globals      *value             // has a field for each package variable
 	cellsByField map[string][]*cell // the fields of all values, by field name
-	escaped      map[*value]bool
-	exposed      []*value // the escaped values to which external code may send requests
+	escaped      map[*value]bool    // the values that external code, such as a library, can reach
+	exposed      []*value           // the escaped values to which external code may send requests
 }
 
 // A cell is a variable or a field.
@@ -165,7 +165,7 @@ func (in *interpreter) escape(values ...*value) {
 		switch {
 		case v.isPlainFunc():
 			in.callFromExternalCode(v)
-		case v.allocated || v.isFunc() || v.parent != nil || len(v.parts()) > 0:
+		case v.mayServeRequests():
 			in.exposed = append(in.exposed, v)
 			in.escape(slices.Concat(v.items, v.alternatives)...)
 		}
@@ -175,4 +175,10 @@ func (in *interpreter) escape(values ...*value) {
 // callFromExternalCode models a possible call with unknown arguments, whose result escapes.
 func (in *interpreter) callFromExternalCode(fn *value) {
 	in.maybe(func() { in.escape(in.invoke(fn, nil)) })
+}
+
+// mayServeRequests reports whether a value may be a handler, a router or a group of routes, or may hold one.
+func (v *value) mayServeRequests() bool {
+	isGroup := v.parent != nil
+	return v.allocated || v.isFunc() || isGroup || len(v.parts()) > 0
 }

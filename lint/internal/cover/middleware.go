@@ -1,3 +1,5 @@
+// This file decides whether a middleware enforces the idempotency key ("the key").
+
 package cover
 
 import "github.com/evctl/evctl/lint/internal/wiring"

@@ -31,16 +31,27 @@ func Pair(p *link.Program) {
 //
 //	func(c *gin.Context) { c.Next(); producer.Publish(event) }
 //
-// A function that passes the request to no handler counts only for a publish that is not yet judged (Told).
+// A function that passes the request to no handler counts only if one of its publishes is not yet judged.
 func publishesForHandler(f *link.Func) bool {
-	if f == nil || !f.Request.Takes {
+	if f == nil || !takesRequest(f) {
 		return false
 	}
-	return slices.ContainsFunc(f.Announces(), func(e *link.Effect) bool { return f.Request.Delegates || !e.Told })
+	publishes := f.Announces()
+	return slices.ContainsFunc(publishes, func(e *link.Effect) bool { return callsNextHandler(f) || !isJudged(e) })
 }
 
-// reportPairs gives the pairs to the program. If some handlers set the values that a middleware
-// reads from the router's context, the middleware may publish nothing for the other handlers.
+// takesRequest reports whether a function has an HTTP request among its parameters.
+func takesRequest(f *link.Func) bool { return f.Request.Takes }
+
+// callsNextHandler reports whether a function passes its request on, as in next.ServeHTTP(w, r) or c.Next().
+func callsNextHandler(f *link.Func) bool { return f.Request.Delegates }
+
+// isJudged reports whether linking has already judged a publish, in its function or in a callee.
+func isJudged(publish *link.Effect) bool { return publish.Told }
+
+// reportPairs records each pair in the program. A middleware may publish only the data that a handler has stored in
+// the router's context, as in c.Set("event", e). So if some of its handlers store such data, the pairs of the other
+// handlers are recorded with a doubt.
 func reportPairs(p *link.Program, pairs []pair) {
 	setsValues := map[pair]bool{}
 	needsValues := map[*link.Func]bool{} // by middleware
@@ -69,7 +80,8 @@ func reportUnrouted(p *link.Program, pairs []pair, complete bool) {
 		routesKnown[x.middleware] = complete
 	}
 	for _, f := range p.Funcs {
-		isMiddleware := publishesForHandler(f) && f.Request.Delegates
+		isMiddleware := publishesForHandler(f) && callsNextHandler(f)
+		// If the program itself passes handlers to the middleware (f.Wraps), linking knows these handlers.
 		if isMiddleware && !routesKnown[f] && !f.Wraps() {
 			reportUndecided(p, f.Announces()[0].Site.Pos, f, "its routes are not known")
 		}
@@ -89,7 +101,7 @@ func reportUndecided(p *link.Program, at evctl.Position, middleware *link.Func, 
 // setsAny reports whether a function sets one of the named values in the router's context,
 // as in c.Set("event", e). The callees that take the request count too.
 func setsAny(f *link.Func, names []string, seen map[*link.Func]bool) bool {
-	if seen[f] || !f.Request.Takes {
+	if seen[f] || !takesRequest(f) {
 		return false
 	}
 	seen[f] = true

@@ -47,7 +47,8 @@ func (s *pairSearch) searchHandler(handler *value, publishers []*link.Func, rout
 			s.searchRouter(end.handler.root(), end.publishers)
 			return
 		}
-		if end.fn == nil && route.File == "" { // an answer would have no position
+		hasRoute := route.File != ""
+		if end.fn == nil && !hasRoute { // neither a function nor a route gives a position to report
 			return
 		}
 		for _, publisher := range end.publishers {
@@ -119,7 +120,7 @@ func (s *pairSearch) walkChain(handler *value, publishers []*link.Func, yield fu
 		fn = s.funcs[handler.code.Name]
 	}
 	successors := s.successorsOf(handler)
-	answersItself := fn != nil && !fn.Request.Delegates
+	answersItself := fn != nil && !callsNextHandler(fn)
 	if answersItself || len(successors) == 0 {
 		yield(chainEnd{handler: handler, fn: fn, publishers: publishers})
 	}

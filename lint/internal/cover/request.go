@@ -1,3 +1,6 @@
+// This file sends abstract requests to the routers and handlers that the setup has built. "The key" is a request's
+// idempotency key.
+
 package cover
 
 import "slices"
@@ -15,13 +18,16 @@ type requestState struct {
 	adapters     []*value // the values whose ServeHTTP method is executing
 	forwardedTo  []*value // in pairing mode, the handlers that were given the request
 
-	entered   map[*value]bool // has each router that got a request: whether every request so far came with its key read
-	protected map[*value]bool // by middleware: the cached result of protects
+	// entered has an entry for each router that got a request.
+	// The entry is true if the key of every such request had been read before.
+	entered map[*value]bool
+	// protected caches the result of the method protects for each middleware.
+	protected map[*value]bool
 }
 
 func (in *interpreter) inRequest() bool { return in.method != "" }
 
-// A traversal is the way of one request through handlers.
+// A traversal records the path of one request through the handlers.
 type traversal struct {
 	visited         map[visit]bool
 	handlersReached int  // how often a handler was given the request
@@ -68,7 +74,8 @@ func (in *interpreter) mountedRouters() map[*value]bool {
 	return mounted
 }
 
-// serveExposed sends a request to each exposed value from an index on, and returns the next index.
+// serveExposed sends a request to each value in in.exposed[next:], and returns the index of the first value that a
+// later call must serve.
 func (in *interpreter) serveExposed(next int) int {
 	for ; next < len(in.exposed); next++ { // a request may expose further values
 		in.traverse(false, func() { in.serve(in.exposed[next]) })

@@ -19,7 +19,7 @@ type router struct {
 // A middleware is one registration of a middleware with a router or a route.
 type middleware struct {
 	argument
-	onlyIn  *region // the registration is certain only while this region is open; nil for always
+	onlyIn  *region // the branch that registers the middleware, outside of which the middleware is uncertain; nil if unconditional
 	ordered bool    // the middleware applies only to the routes and groups that are registered later
 }
 
@@ -77,7 +77,7 @@ func (in *interpreter) register(c *call) *value {
 	r := &route{pos: c.site.Pos, group: group, middleware: group.certainMiddleware()}
 	handlerIndex := c.handlerIndex()
 	for i, a := range c.args {
-		m := middleware{argument: a, ordered: c.site.Notes[note.Ordered] != ""}
+		m := middleware{argument: a, ordered: c.appliesInOrder()}
 		switch {
 		case i == handlerIndex:
 			r.handler = a.value
@@ -135,3 +135,6 @@ func (in *interpreter) addRoute(r *route) {
 	}
 	root.routes = append(root.routes, r)
 }
+
+// appliesInOrder reports whether the catalogue says that the router applies a middleware only to later routes.
+func (c *call) appliesInOrder() bool { return c.site.Notes[note.Ordered] != "" }

@@ -13,11 +13,11 @@ type value struct {
 	shape     wiring.Shape
 	typeName  string  // the value's type, if the repository declares that type
 	allocated bool    // the interpreter executed the allocation, and therefore sees every use
-	createdIn *region // the conditional code that created the value; set only for a route group and an external result
+	createdIn *region // the branch that created the value; set only for a route group and for the result of a library
 
 	// A constant.
-	text  string   // as written in the source
-	known constant // the value that decides a condition; the method constant also covers joins
+	text  string   // the text of the constant in the source
+	known constant // the value for deciding conditions; read it with the method constant, which handles joins
 
 	// A function.
 	code     *wiring.Node

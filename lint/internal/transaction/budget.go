@@ -13,7 +13,7 @@ const (
 	funcsPerAllowance = 1000
 	// The total of a quick budget is Budget.Steps / quickDivisor.
 	quickDivisor = 8
-	// A run for a lookalike gets at most Budget.Steps / lookalikeDivisor,
+	// A lookalike is a write that only may be an outbox insert. Its run gets at most Budget.Steps / lookalikeDivisor,
 	// because its verdict is never an error, and a program may have hundreds.
 	lookalikeDivisor = 40
 )
@@ -55,9 +55,9 @@ func (b Budget) ceiling(t task) int {
 	return b.steps()
 }
 
-// IsAmple reports whether the budget lets all proofs finish in any order, given the steps that they need.
-// The factor 4 is a margin: aborted attempts cost a run less than twice its need on top of that need,
-// and the proofs that go first get only three quarters of the total.
+// IsAmple reports whether the budget lets all proofs finish in any order, given the steps that they need. The factor
+// 4 covers two losses. A run that restarts with doubled limits may spend up to three times its need, and the proofs
+// that go first get only three quarters of the total.
 func (b Budget) IsAmple(needed, funcs int) bool { return 4*needed <= b.total(funcs) }
 
 // exhausted returns the verdict of a proof that waits for a run of f.

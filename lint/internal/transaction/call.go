@@ -16,7 +16,7 @@ import (
 // A call is a call of one callee, with the receiver and the arguments evaluated.
 type call struct {
 	*wiring.Node
-	site   *link.Site // may be nil
+	site   *link.Site // the facts that linking has about the call; nil if there are none
 	callee *abstractValue
 	recv   valueSet // nil for a function
 	args   []valueSet
@@ -66,16 +66,16 @@ func (c call) hasDeclaredEffect() bool {
 	switch {
 	case s == nil:
 		return false
-	case s.Configured:
+	case s.Configured: // the configuration overrides the body
 		return true
-	case s.Shape: // the effect is only guessed from the signature
+	case isGuessedFromSignature(s): // the body overrides a guess
 		return false
 	case s.Site.Has(catalog.Outbox):
 		return true
-	case len(s.Site.Effects) > 0: // any other effect from the catalogue
+	case hasCatalogEffect(s): // any effect but an outbox insert
 		return false
 	}
-	e := directEffect(s) // added by linking
+	e := directEffect(s) // the catalogue has no effect for the call, so linking has added this one
 	return e != nil && !e.MayWrite() && !callsLibrary(s)
 }
 
@@ -94,14 +94,19 @@ func (c call) isDriver() bool {
 	if c.site == nil {
 		return false
 	}
-	isStatic := c.site.Iface == nil && c.site.Func != ""
+	isStatic := !isInterfaceCall(c.site) && c.site.Func != ""
 	hasNotes := c.site.Notes[note.Library] != "" || c.site.Notes[note.Role] != ""
-	return isStatic && !hasNotes && len(c.site.Site.Effects) == 0
+	return isStatic && !hasNotes && !hasCatalogEffect(c.site)
 }
 
 // readsContext reports whether the call is ctx.Value(key).
 func (c call) readsContext() bool {
-	return c.callee.text == "Value" && len(c.args) == 1 && c.Kids[0].Kids[0].Sort == wiring.Context
+	if c.callee.text != "Value" || len(c.args) != 1 {
+		return false
+	}
+	method := &c.Kids[0]
+	receiver := &method.Kids[0]
+	return receiver.Sort == wiring.Context
 }
 
 // letsArgumentsEscape reports whether the arguments may reach other code of the repository:
@@ -120,7 +125,8 @@ func (c call) pavedRole() string { return paved.Note(c.site, note.Role) }
 // endsTransaction reports whether a call commits or rolls back the transaction of its handle, by a method or by SQL.
 func (c call) endsTransaction(e *link.Effect) bool {
 	if e.Kind == catalog.Commit || e.Kind == catalog.Rollback {
-		return c.pavedRole() == "" && !c.recv.inSavepoint()
+		callsPavedroad := c.pavedRole() != ""
+		return !callsPavedroad && !c.recv.inSavepoint()
 	}
 	statement := strings.ToLower(c.site.Roles[catalog.SQL].Text)
 	words := strings.Fields(strings.ReplaceAll(statement, ";", " "))

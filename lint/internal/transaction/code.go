@@ -14,7 +14,7 @@ import (
 // A codeIndex looks up the functions, bodies and call sites of a program. Its tables fill on demand.
 type codeIndex struct {
 	program    *link.Program
-	lookalikes *relay.Lookalikes
+	lookalikes *relay.Lookalikes       // finds the writes that may be outbox inserts
 	funcs      map[string]*link.Func   // by key; methods also by receiver and name
 	bodies     map[string]*wiring.Node // by key
 	sites      map[*link.Func]map[evctl.Position]*link.Site
@@ -29,8 +29,8 @@ func newCodeIndex(p *link.Program) *codeIndex {
 	}
 }
 
-// function returns the function with a key, or nil. If the function is a callee of
-// the site, which may be nil, the result has the type arguments of that call.
+// function returns the function that has a key, or nil. The site s is optional. If s calls that function, the result
+// is the instance with the type arguments of that call.
 func (x *codeIndex) function(key string, s *link.Site) *link.Func {
 	if x.funcs == nil {
 		x.funcs = funcsByKey(x.program)
@@ -97,7 +97,7 @@ func sitesByPosition(f *link.Func) map[evctl.Position]*link.Site {
 	sites := map[evctl.Position]*link.Site{}
 	for _, s := range f.Sites {
 		isResolved := len(s.Effects) > 0 || len(s.Targets) > 0
-		namesCallee := s.Func != "" || s.Iface != nil
+		namesCallee := s.Func != "" || isInterfaceCall(s)
 		switch {
 		case isResolved:
 			sites[s.Pos] = s

@@ -1,4 +1,5 @@
-// This file classifies the effects and call sites that linking has found.
+// This file classifies the effects and call sites that linking has found. A "row" is the effect that inserts an
+// event into an outbox table. "State" is the application's data in any other table.
 
 package transaction
 
@@ -8,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -19,7 +21,8 @@ func hasKind(list []*link.Effect, kinds ...catalog.Effect) bool {
 // changesState reports whether an effect writes state, or may do so.
 func changesState(e *link.Effect) bool { return e.IsWrite() || e.MayWrite() }
 
-// isWrite reports whether an effect changes state or an outbox.
+// isWrite reports whether an effect changes state or an outbox. It is wider than the method IsWrite of an effect: it
+// also accepts possible writes and all outbox statements.
 func isWrite(e *link.Effect) bool { return changesState(e) || e.Kind == catalog.Outbox }
 
 // isOutboxInsert reports whether an effect adds a row to a known outbox.
@@ -30,11 +33,13 @@ func isOutboxInsert(e *link.Effect) bool {
 	if e.Verb != sqltext.Unknown {
 		return e.Verb == sqltext.Insert
 	}
+	// The SQL is not known, so the name of the called function decides.
 	return !strings.Contains(e.Sink, "Update") && !strings.Contains(e.Sink, "Delete")
 }
 
-// mayInsert reports whether an effect is an outbox insert or a lookalike. A write whose table shows no sign
-// of an outbox is no lookalike if its function also has a known outbox insert.
+// mayInsert reports whether an effect is an outbox insert or a lookalike, which is a write that may be one. A write
+// that is named like an outbox insert always counts. A write with weaker evidence counts only if its function has no
+// known outbox insert.
 func (x *codeIndex) mayInsert(e *link.Effect) bool {
 	if isOutboxInsert(e) || x.lookalikes.Named(e) != "" {
 		return true
@@ -42,8 +47,8 @@ func (x *codeIndex) mayInsert(e *link.Effect) bool {
 	return x.lookalikes.Possible(e) != "" && !slices.ContainsFunc(e.Site.In.Effects, isOutboxInsert)
 }
 
-// mayBeState reports whether a write goes to another table than an outbox row,
-// and that table is only guessed to be an outbox.
+// mayBeState reports whether a write that looks like an outbox statement may change state instead. That is so if its
+// table is only guessed to be an outbox, and the row goes to another table.
 func mayBeState(write, row *link.Effect) bool {
 	return write.GuessedOutbox() && write.Table != row.Table && isOutboxInsert(row)
 }
@@ -54,10 +59,11 @@ func isRelevant(f *link.Func) bool {
 		hasKind(f.Effects, catalog.Write, catalog.Query, catalog.Begin, catalog.Commit, catalog.RunTx, link.Call)
 }
 
-// directEffect returns the effect that a site has on a database without a callee of the repository, or nil.
+// directEffect returns the database effect that a call has itself, as tx.Exec(…) does, or nil. The effects that the
+// call inherits from the body of a callee do not count.
 func directEffect(s *link.Site) *link.Effect {
 	for _, e := range s.Effects {
-		if e.Next == nil && usesDatabase(e) {
+		if !isInherited(e) && usesDatabase(e) {
 			return e
 		}
 	}
@@ -101,15 +107,36 @@ func onOnePath(a, b *link.Effect) bool {
 // reaches reports whether a path leads from one site to another, in one iteration and without a further error.
 // The first site may stand on an error path, as the insert of a find-or-create does.
 func reaches(first, second *link.Site) bool {
-	// Turn holds the predecessors in the same iteration, and Arms the error branches around a site.
-	if !second.Turn.Has(first.Index) || len(second.Arms) > len(first.Arms) {
-		return false
-	}
-	return slices.Equal(second.Arms, first.Arms[:len(second.Arms)])
+	precedesInIteration := second.Turn.Has(first.Index)
+	return precedesInIteration && !entersErrorBranch(first, second)
 }
+
+// entersErrorBranch reports whether the second site stands in an error branch that does not enclose the first site.
+func entersErrorBranch(first, second *link.Site) bool {
+	from, to := first.Arms, second.Arms // the error branches around each site, outermost first
+	return len(to) > len(from) || !slices.Equal(to, from[:len(to)])
+}
+
+// isOnErrorPath reports whether a site stands in a branch such as if err != nil { … }.
+func isOnErrorPath(s *link.Site) bool { return len(s.Arms) > 0 }
 
 // isOnFinalErrorPath reports whether a site stands on an error path that does not return to the normal path.
 func isOnFinalErrorPath(s *link.Site) bool {
-	resumes := func(next *link.Site) bool { return len(next.Arms) == 0 && reaches(s, next) }
-	return len(s.Arms) > 0 && !slices.ContainsFunc(s.In.Sites, resumes)
+	resumes := func(next *link.Site) bool { return !isOnErrorPath(next) && reaches(s, next) }
+	return isOnErrorPath(s) && !slices.ContainsFunc(s.In.Sites, resumes)
 }
+
+// isInherited reports whether a site has an effect only because a callee or a callback has the effect.
+func isInherited(e *link.Effect) bool { return e.Next != nil }
+
+// takesSQLFromCaller reports whether the text of a statement is a parameter of its function.
+func takesSQLFromCaller(e *link.Effect) bool { return e.SQL.Kind == effects.Param }
+
+// hasCatalogEffect reports whether the summary of a call lists an effect, before linking adds those of callees.
+func hasCatalogEffect(s *link.Site) bool { return len(s.Site.Effects) > 0 }
+
+// isGuessedFromSignature reports whether the effects of a call are only guessed from the callee's signature.
+func isGuessedFromSignature(s *link.Site) bool { return s.Shape }
+
+// isInterfaceCall reports whether a site calls a method of an interface.
+func isInterfaceCall(s *link.Site) bool { return s.Iface != nil }

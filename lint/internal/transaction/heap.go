@@ -1,12 +1,13 @@
 package transaction
 
-// A heap holds the assignments of a run. A log lets the run undo the assignments of a path.
+// A heap holds the values that an abstract interpretation (a run) has assigned to variables and fields. A log lets
+// the run undo the assignments of one path before it explores the next path.
 type heap struct {
 	cells   map[cell]valueSet
 	log     []overwrite
-	clock   int       // counts allocations; dates each value (abstractValue.born)
+	clock   int       // counts the allocations; abstractValue.born holds the count at which a value was made
 	steps   int       // counts the work of the run, joins included
-	assumed []carrier // the carriers that are assumed to bring no transaction from a caller
+	assumed []carrier // the context keys and fields through which, by assumption, no caller passes a transaction
 }
 
 // A cell is a field of a value, or a variable of a scope.
@@ -15,7 +16,7 @@ type cell struct {
 	name  string
 }
 
-// An overwrite is an entry of the log.
+// An overwrite is an entry of the log: a cell, with its value before an assignment.
 type overwrite struct {
 	cell
 	old valueSet

@@ -1,4 +1,5 @@
-// This file finds the database handles behind abstract values.
+// This file finds the database handles behind abstract values. A handle is the transaction or the connection pool on
+// which a statement runs.
 
 package transaction
 
@@ -37,7 +38,7 @@ func (h *heap) boundTx(a *abstractValue) valueSet {
 	return h.cells[cell{a, boundTxCell}]
 }
 
-// unboundHandle is handle for a value without a boundTxCell.
+// unboundHandle returns the handles of a value that is not bound to a transaction.
 func (h *heap) unboundHandle(a *abstractValue) valueSet {
 	switch a.kind {
 	case kindTx, kindPool, kindExternal, kindUnknown: // a later Begin may show that the last two are pools
@@ -53,7 +54,8 @@ func (h *heap) unboundHandle(a *abstractValue) valueSet {
 	return unknown()
 }
 
-// transactionsIn returns the transactions among values, and in their fields and contexts to a depth.
+// transactionsIn returns the transactions that some values are or hold. The search goes through at most depth levels
+// of struct fields and context values, so depth 0 examines only the values themselves.
 func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 	for _, a := range slices.Concat(values...) {
 		isSession := a.kind == kindDerived && a.priorWrite == nil // and not the result of a write

@@ -14,9 +14,9 @@ import (
 type Pair struct {
 	Write, Row *link.Effect
 	Verdict
-	OnPool *link.Effect   // of an unsafe pair: Write or Row, whichever runs on a pool; nil if neither does
-	Late   bool           // of an unsafe pair: the transaction of the row has ended
-	Caller evctl.Position // of an unsafe pair: the call that gives no transaction, if other calls may
+	OnPool *link.Effect   // in an unsafe pair, the one of Write and Row that runs on a connection pool; nil if neither does
+	Late   bool           // in an unsafe pair, true if the row is inserted after its transaction has ended
+	Caller evctl.Position // in an unsafe pair whose function has several callers, the call that passes no transaction
 
 	callerMayFix bool // a caller's transaction could make the pair safe
 	inCallersTx  bool // the pair is safe in a transaction that the caller passes
@@ -32,8 +32,9 @@ func (p Pair) asUndecided(reason string) Pair {
 	return p
 }
 
-// worst returns the worst of the pairs of one site. An unsafe pair that is not guessed wins, preferably one
-// whose write surely changes state. Guessed unsafe pairs give an undecided pair, unless all pairs are unsafe.
+// worst selects the pair to report among the pairs of one site. A pair is guessed if its path depends on the
+// implementation of an interface. An unsafe pair that is not guessed comes first, preferably one whose write surely
+// changes state. A guessed unsafe pair becomes undecided, unless all pairs are unsafe.
 func worst(pairs []Pair) Pair {
 	for _, isCertainWrite := range []bool{true, false} {
 		for _, p := range pairs {
@@ -50,7 +51,7 @@ func worst(pairs []Pair) Pair {
 	return p
 }
 
-// limitToKnownWrite makes an unsafe pair undecided if its write only may change state.
+// limitToKnownWrite makes an unsafe pair undecided if its write is not certain to change state.
 func (p Pair) limitToKnownWrite() Pair {
 	switch {
 	case p.State != Unsafe || p.Write.IsWrite():
@@ -65,7 +66,8 @@ func (p Pair) limitToKnownWrite() Pair {
 	return p
 }
 
-// limitToKnownOutbox handles a pair whose row is only a lookalike: a safe pair stays safe, and any other is undecided.
+// limitToKnownOutbox weakens the verdict of a pair whose row is not certain to be an outbox insert. A safe pair
+// stays safe, and any other pair becomes undecided.
 func (x *codeIndex) limitToKnownOutbox(p Pair) Pair {
 	if isOutboxInsert(p.Row) {
 		return p

@@ -1,4 +1,5 @@
-// This file finds pairs in the results of linking, without a run.
+// This file finds candidates: pairs of a write and an outbox insert (a row) that share a function. The search uses
+// only the results of linking. An abstract interpretation (a run) decides each candidate later.
 
 package transaction
 

@@ -12,7 +12,7 @@ import (
 type prover struct {
 	*codeIndex
 	scheduler   *scheduler
-	leakSources []*link.Func // nil until a proof needs them
+	leakSources []*link.Func // caches the result of findLeakSources
 }
 
 func newProver(p *link.Program, budget Budget) *prover {
@@ -99,8 +99,8 @@ func (x *prover) asksFor(f *link.Func, effects ...*link.Effect) bool {
 	return x.program.Asks(f) || slices.ContainsFunc(effects, leadsThroughAsked)
 }
 
-// unlessWaiting returns v if the proof has finished, and else the verdict that the budget ran out.
-// An unsafe verdict stands, since further runs cannot refute it.
+// unlessWaiting returns v if the proof has finished. Otherwise it returns a verdict which says that the budget ran
+// out. An unsafe verdict always stands, because further runs cannot refute it.
 func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
 	if len(p.waitsFor) == 0 || v.State == Unsafe {
 		return v

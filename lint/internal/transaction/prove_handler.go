@@ -16,11 +16,13 @@ type Handling struct {
 	Mistakes
 }
 
-// Mistakes are faults in the order of a handler's writes, recovery points and refusals. Each may be nil.
+// Mistakes are faults in the order of a handler's writes, recovery points and refusals. A recovery point, such as
+// idempotency.Checkpoint, commits the writes so far. A refusal is a 4xx response that the middleware stores and
+// replays. A field is nil if the handler does not have that fault.
 type Mistakes struct {
 	Refusal  *Refusal // the first refusal that follows a write
 	Dropping *Refusal // a refusal that rolls back a write after a recovery point
-	Repeat   *Repeat
+	Repeat   *Repeat  // a write that a resumed request makes a second time
 }
 
 // handling judges a handler of the idempotency middleware or of an inbox. h.Effects must contain a write.
@@ -48,7 +50,8 @@ func (x *prover) handling(h paved.Handler) Handling {
 			fmt.Sprintf("the handler may end the transaction of pavedroad (%s), which then cannot commit the writes with its record", e.Sink),
 			"leave the commit and the rollback to pavedroad, and return an error to roll back")
 	}
-	if h.Doubtful && result.State != Safe {
+	mayBypassMiddleware := h.Doubtful // the router or the methods of the route are not known
+	if mayBypassMiddleware && result.State != Safe {
 		result.Verdict = undecided(
 			fmt.Sprintf("%s may run under pavedroad's middleware, and %s is not known to be in its transaction", h.Name, describeWrite(result.Effect)),
 			"name the method of the route, and pass a handler that needs a key through the middleware's Handle")
@@ -56,7 +59,8 @@ func (x *prover) handling(h paved.Handler) Handling {
 	return result
 }
 
-// worstWrite returns the first of the worst writes of a handler. A write of state comes before an outbox insert.
+// worstWrite returns the write of a handler that has the worst verdict. Among equal verdicts it prefers the first
+// write that is no outbox statement.
 func (x *prover) worstWrite(o outcome) (worst Handling) {
 	for _, write := range o.handler.writes {
 		if write.State == Unsafe {

@@ -16,7 +16,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// leak returns the reason why one of the carriers may bring a transaction after all, or "".
+// leak returns the reason why a transaction may arrive through one of the carriers after all, or "". A carrier is a
+// context key or a field in which a caller could pass a transaction.
 func (x *prover) leak(carriers []carrier) (reason string) {
 	if len(carriers) == 0 {
 		return ""
@@ -52,8 +53,9 @@ func (x *prover) findLeakSources() []*link.Func {
 	return x.leakSources
 }
 
-// mayBeCalledByLibrary reports whether a function is a closure, or has no caller in the program.
-// A function that calls a parameter must also be used as a value: without any use, it gets no callback.
+// mayBeCalledByLibrary reports whether a function is a closure, or has no caller in the program. A function that
+// calls one of its parameters counts only if the program also uses the function as a value. Otherwise the function
+// is an unused helper, which never gets a callback.
 func mayBeCalledByLibrary(p *link.Program, f *link.Func) bool {
 	switch {
 	case isClosure(f):
@@ -61,7 +63,8 @@ func mayBeCalledByLibrary(p *link.Program, f *link.Func) bool {
 	case len(f.Callers) > 0:
 		return false
 	}
-	return !hasKind(f.Effects, link.Call) || isUsedAsValue(p, f)
+	callsParameter := hasKind(f.Effects, link.Call)
+	return !callsParameter || isUsedAsValue(p, f)
 }
 
 // isUsedAsValue reports whether the program returns a function, or passes it as an argument.

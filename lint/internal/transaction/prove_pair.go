@@ -1,4 +1,6 @@
-// This file decides a pair by the runs of its function and of that function's callers.
+// This file decides whether a write and its outbox insert (a pair) share a transaction. It uses abstract
+// interpretations (runs) of the pair's function and of that function's callers. A run assumes that callers pass no
+// transaction in context keys or fields (carriers), and lists these carriers as "assumed".
 
 package transaction
 
@@ -17,9 +19,9 @@ const maxCallers = 64
 // A funcSet holds the functions that a search has visited.
 type funcSet = map[*link.Func]bool
 
-// settle decides a pair by a run of f, and by runs of f's callers where the verdict depends on them.
-// If the run does not judge the pair, the candidate stays undecided. It is then not reported
-// if a callee on the way to the insert has a candidate of its own.
+// settle decides a pair by a run of f, and by runs of f's callers if the verdict depends on the callers. If the run
+// does not judge the pair, settle returns the undecided candidate. In that case, reported is false if a callee on
+// the way to the insert has its own candidate, which is reported instead.
 func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, reported bool) {
 	visited[f] = true
 	root, o := x.outcomeFor(candidate, f)
@@ -84,7 +86,8 @@ func (x *prover) settleInCallers(p Pair, f *link.Func, assumed []carrier, visite
 			candidate := p.asUndecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
 			inCaller, _ = x.settle(candidate, call.In, visited)
 		}
-		if inCaller.Caller.Line == 0 && len(f.Callers) > 1 {
+		namesCaller := inCaller.Caller.Line != 0
+		if !namesCaller && len(f.Callers) > 1 {
 			inCaller.Caller = call.Pos
 		}
 		inCaller.guessed = inCaller.guessed || len(call.Targets) > 1
@@ -111,7 +114,8 @@ func mayBeInTx(call *link.Site, visited funcSet) bool {
 		return true
 	}
 	leavesTxOpen := func(s *link.Site) bool {
-		return call.Before.Has(s.Index) && hasKind(s.Effects, catalog.Begin) && !hasKind(s.Effects, catalog.Commit)
+		precedesCall := call.Before.Has(s.Index)
+		return precedesCall && hasKind(s.Effects, catalog.Begin) && !hasKind(s.Effects, catalog.Commit)
 	}
 	if slices.ContainsFunc(f.Sites, leavesTxOpen) {
 		return true

@@ -2,19 +2,21 @@ package transaction
 
 import "github.com/evctl/evctl"
 
-// A requestState tracks the writes, recovery points and refusals of a handler of pavedroad.
-// The facts that depend on the path are cells of the heap, so that branches join them.
+// A requestState tracks a handler that runs in a transaction which the library pavedroad lends to it. The state
+// orders three kinds of events: writes, recovery points (calls such as idempotency.Checkpoint, which commit the
+// writes so far), and refusals (4xx responses that the middleware stores). The facts that depend on the path are
+// cells of the heap, so that branches join them.
 type requestState struct {
 	heap    *heap
 	owner   *abstractValue // a dummy value whose fields are the request's cells
 	noWrite *use           // a sentinel for "nothing was written"; a nil *use means "not known"
 
 	point        *abstractValue // the result of RecoveryPoint; nil before the call
-	pointEscaped bool           // the handler decodes its state, or uses the point in a way that is not followed
+	pointEscaped bool           // the handler uses the recovery point outside of a condition, so any later write may depend on the point
 	mayBeInRetry bool           // the run is in the second iteration of a loop that may be a retry
 
 	refusal *Refusal // the first refusal after a write; a certain refusal replaces a doubtful one
-	repeat  *Repeat
+	repeat  *Repeat  // the first write that a resumed request makes a second time
 }
 
 // A requestCell names a fact about the request on the present path.
@@ -100,7 +102,8 @@ func (s *requestState) mistakes() Mistakes {
 	return Mistakes{Refusal: s.refusal, Dropping: s.droppingRefusal(), Repeat: s.repeat}
 }
 
-// positionInHandler returns the position of the handler's own call that leads to a call in the top frame.
+// positionInHandler returns the position to report for a call c in the top frame. If c is in a callee, that is the
+// position of the handler's own call which leads to c.
 func positionInHandler(c call, top *frame) evctl.Position {
 	at := c.Pos
 	for f := top.caller; f != nil; f = f.caller {

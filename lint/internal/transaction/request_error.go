@@ -13,9 +13,9 @@ import (
 
 // A condition collects the errors and the results of writes that a branch tests.
 type condition struct {
-	tested     valueSet
-	sentinel   string // the error with which the condition compares them
-	testsPoint bool   // the condition reads the result of RecoveryPoint
+	tested     valueSet // the errors and the results of writes that the condition reads
+	sentinel   string   // the error variable in the condition, such as ErrNoFunds; "" if there is none
+	testsPoint bool     // the condition reads the result of RecoveryPoint
 }
 
 // observe adds the value of a subexpression. Outside a condition, c is nil.
@@ -39,7 +39,8 @@ func (c *condition) errors() valueSet {
 	return matching
 }
 
-// enterErrorArm sets the first write and the late write to the state in which the tested errors arose.
+// enterErrorArm resets the request's writes to the state in which the tested errors arose. Two facts change: the
+// first write in the transaction, and the late write, which is the first uncommitted write after a recovery point.
 // The caller calls restore at the end of the arm, which joins the former state in again.
 func (s *requestState) enterErrorArm(c *condition) (restore func()) {
 	tested := c.errors()
@@ -51,8 +52,8 @@ func (s *requestState) enterErrorArm(c *condition) (restore func()) {
 	}
 }
 
-// correctFirstWrite takes back the first write if no tested error follows
-// a write, as after an insert that failed or an update of no row.
+// correctFirstWrite forgets the first write if all tested errors arose before any write had succeeded. Examples are
+// an insert that failed, and an update that matched no row.
 func (s *requestState) correctFirstWrite(tested valueSet) (restore func()) {
 	followsWrite := func(a *abstractValue) bool { return a.knowsPriorWrite() && a.priorWrite != s.noWrite }
 	if len(tested) == 0 || tested.some(followsWrite) {
@@ -63,8 +64,9 @@ func (s *requestState) correctFirstWrite(tested valueSet) (restore func()) {
 	return restore
 }
 
-// correctLateWrite corrects the write after a recovery point. After a call, the heap has the state of the
-// callee's successful paths. Only the error's priorWrite tells which write came before a failure.
+// correctLateWrite corrects the late write for an error arm. After a call, the heap has only the state of the
+// callee's successful paths. So the late write is set if the callee wrote and then failed, and is cleared if the
+// error shows that the write did not happen.
 func (s *requestState) correctLateWrite(tested valueSet) (restore func()) {
 	if !s.mayBeTrue(pastPointCell) {
 		return func() {}
@@ -89,7 +91,7 @@ func (s *requestState) restorer(name requestCell) func() {
 // followsLateWriteOfCallee reports whether a callee made an error after its own late write.
 func followsLateWriteOfCallee(err *abstractValue) bool {
 	write := err.priorWrite
-	return write != nil && write.afterPoint && write.effectIn[originOf(err)] != nil
+	return write != nil && write.afterPoint && write.isInsideCall(originOf(err))
 }
 
 // excludes reports whether an error means that a write has not happened. Either the error is the result
@@ -98,7 +100,7 @@ func (s *requestState) excludes(err *abstractValue, write *use) bool {
 	if isResultOfWrite := err.kind == kindDerived; isResultOfWrite {
 		return err.priorWrite == s.noWrite
 	}
-	return write.effectIn[originOf(err)] != nil
+	return write.isInsideCall(originOf(err))
 }
 
 // originOf returns the outermost finished call in which an error was made, or nil.
@@ -108,3 +110,6 @@ func originOf(err *abstractValue) (outermost *frame) {
 	}
 	return outermost
 }
+
+// isInsideCall reports whether a use happened during the call that a frame stands for.
+func (u *use) isInsideCall(f *frame) bool { return u.effectIn[f] != nil }

@@ -28,8 +28,9 @@ func (s *requestState) readPoint(c call) []valueSet {
 	return []valueSet{{s.point}, unknown()}
 }
 
-// usePoint records a read of a value that may be the result of RecoveryPoint. cond is nil outside a condition.
-// After a read there, the run cannot tell which branches depend on the point.
+// usePoint records that the handler reads v, if v may be the result of RecoveryPoint. A read in a condition marks
+// that condition. After a read anywhere else (cond is nil), the interpreter cannot tell which branches depend on the
+// point.
 func (s *requestState) usePoint(v valueSet, cond *condition) {
 	switch {
 	case s.point == nil || !v.contains(s.point):

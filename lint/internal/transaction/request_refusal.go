@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A Refusal is a status that the middleware stores, sent after a write in its transaction.
+// A Refusal is a 4xx response that a handler sends after a write. The idempotency middleware stores such a response,
+// and replays it to each retry of the request.
 type Refusal struct {
 	Status   int            // 0 if it is not known
 	Position evctl.Position // in the handler
@@ -66,11 +67,13 @@ func (s *requestState) isStored(status int) bool {
 	if status == http.StatusConflict { // with Retry-After, a 409 is temporary
 		return s.assigned(retryAfterCell) == nil
 	}
+	// The middleware stores every 4xx status except these.
 	notStored := []int{400, 401, 403, 404, 405, 408, 413, 415, 425, 429, 499}
 	return status/100 == 4 && !slices.Contains(notStored, status)
 }
 
-// refuse records the two faults of a refusal: it rolls back a late write, and it follows the first write.
+// refuse records the faults of a refusal. If an uncommitted write follows a recovery point (a late write), the
+// refusal rolls that write back. If the transaction has any write, the refusal follows a write.
 func (s *requestState) refuse(at evctl.Position, status int) {
 	if late := s.lateWrite(); late != nil {
 		dropping := s.refusalAfter(late, at, status)

@@ -10,15 +10,15 @@ type run struct {
 	*heap
 	code    *codeIndex
 	request *requestState
-	limit   int // of steps
+	limit   int // the most steps that the run may take
 
 	root, top *frame         // the bottom and the top of the call stack
 	globals   *abstractValue // has the package variables as its fields
-	goroutine int            // tells the present goroutine from others; 0 for the root's
+	goroutine int            // identifies the present goroutine; 0 is the goroutine in which the run starts
 
 	begun   []*abstractValue // the transactions that were begun or lent so far
-	uses    []*use
-	lentEnd *use // the first commit or rollback of pavedroad's transaction
+	uses    []*use           // the database statements that were executed so far
+	lentEnd *use             // the first commit or rollback of pavedroad's transaction
 
 	pairs  map[*link.Site][]Pair      // see outcome
 	leaked map[carrier]evctl.Position // see outcome
@@ -29,9 +29,13 @@ type outcome struct {
 	steps, limit int
 	finished     bool // a higher limit would change nothing
 
-	pairs   map[*link.Site][]Pair      // by the call that leads to the outbox
-	assumed []carrier                  // the carriers that are assumed to bring no transaction from a caller
-	leaked  map[carrier]evctl.Position // the call at which each carrier takes a transaction to code that is not followed
+	// pairs holds the judged pairs of a write and an outbox insert, by the call that leads to the insert.
+	pairs map[*link.Site][]Pair
+	// assumed lists the context keys and fields (carriers) in which, by assumption, no caller passes a transaction.
+	assumed []carrier
+	// leaked lists the carriers in which the function hands a transaction to unknown code, with the call that does so.
+	leaked map[carrier]evctl.Position
+	// handler is set only if the function is a handler of pavedroad.
 	handler handlerOutcome
 }
 

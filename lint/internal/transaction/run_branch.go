@@ -38,7 +38,7 @@ func (r *run) branch(n *wiring.Node) bool {
 
 // branchOnRecoveryPoint runs the arms of a branch that tests the result of RecoveryPoint. Writes in the arms
 // are guarded: a resumed attempt may skip them. The code after the branch stays guarded if an arm
-// does not continue, or if no arm has a use, since such an arm may set a flag:
+// does not continue, or if no arm runs a database statement, since such an arm may set a flag:
 //
 //	if point == "" { debit(ctx) }  // guards only debit
 //	if point != "" { return }      // guards the rest
@@ -91,10 +91,8 @@ func (r *run) refine(test *wiring.Node, result bool) {
 	}
 }
 
-// refineFailedConjunction takes the left operand for false if the right one
-// tests a field that is surely not nil. The code that sqlc generates has:
-//
-//	case stmt != nil && q.tx != nil:
+// refineFailedConjunction handles left && right with the result false. If right tests a field that is surely not
+// nil, left must be false. The code that sqlc generates has such a test: stmt != nil && q.tx != nil.
 func (r *run) refineFailedConjunction(left, right *wiring.Node) {
 	testsField := right.Name == wiring.NotNil && right.Kids[0].Op == wiring.Field
 	if !testsField {

@@ -33,9 +33,10 @@ func (r *run) runCallbacks(c call, tx valueSet) {
 	}
 }
 
-// findCallback finds the site that stands for the call of a function value. That is the call itself if the
-// catalogue says that the callee runs its argument. Otherwise it is a site without arguments that
-// names the function, at or before the call's line. wantsTx selects the callbacks that get a transaction.
+// findCallback finds the site at which a function value among the arguments of c is called. If the catalogue says
+// that the callee runs its argument, that site is c itself. Otherwise the summary has an added site for the
+// callback, which names the function, has no arguments, and stands at or before the line of c. If wantsTx is true,
+// only a callback that gets a transaction matches; if false, only any other callback.
 func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback, bool) {
 	for _, s := range r.top.fn.Sites {
 		fn := r.code.function(value.text, s)

@@ -1,4 +1,6 @@
-// This file applies the effects that the catalogue gives to calls of a database.
+// This file applies the effects that the catalogue gives to calls of a database. A handle is the transaction or the
+// connection pool on which a statement runs. The lent transaction is the one that the library pavedroad gives to a
+// handler.
 
 package transaction
 
@@ -7,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/wiring"
 	"github.com/evctl/evctl/lint/link"
@@ -83,7 +84,7 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 		r.runCallbacks(c, c.txOperand())
 		return r.derive(c.txOperand())
 	default:
-		if isWrite(e) || e.SQL.Kind == effects.Param { // SQL from a caller may be a write
+		if isWrite(e) || takesSQLFromCaller(e) { // SQL from a caller may be a write
 			return r.write(c, e, result)
 		}
 	}
@@ -113,11 +114,13 @@ func (r *run) write(c call, e *link.Effect, result valueSet) valueSet {
 	return r.allocate(abstractValue{kind: kindDerived, from: result, priorWrite: prior})
 }
 
+// hooksOf returns the methods of a model that an ORM calls in the transaction of a statement.
 func hooksOf(s *link.Site) []link.Target {
 	if s.Notes[hooksNote] == "" {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(s.Targets), func(t link.Target) bool { return !t.Tx })
+	runsOutsideTx := func(t link.Target) bool { return !t.Tx }
+	return slices.DeleteFunc(slices.Clone(s.Targets), runsOutsideTx)
 }
 
 // statementHandle returns the handle that a statement runs on.
@@ -138,12 +141,12 @@ func (r *run) statementHandle(c call, e *link.Effect) valueSet {
 		return unknown()
 	}
 
-	isKnownByShape := s.Shape && s.Iface != nil && !callsLibrary(s)
+	isGuessedMethod := isGuessedFromSignature(s) && isInterfaceCall(s) && !callsLibrary(s)
 	surelyPool := handle.every(func(a *abstractValue) bool { return a.kind == kindPool || a.beganTx })
 	switch {
-	case s.Iface == nil && isConnectionMethod(e): // a connection may be in a transaction
+	case !isInterfaceCall(s) && isConnectionMethod(e): // a connection may be in a transaction
 		return unknown()
-	case isKnownByShape && !surelyPool: // the implementation may take a transaction from the context
+	case isGuessedMethod && !surelyPool: // the implementation may take a transaction from the context
 		return unknown()
 	}
 	return handle

@@ -33,13 +33,14 @@ func (r *run) evaluateList(list []wiring.Node) []valueSet {
 	return values
 }
 
-// decidesTypeAssertion reports whether the ok of a type assertion is taken to be "the operand is not nil".
-// That is so if the operand is nil, or holds a transaction.
+// decidesTypeAssertion reports whether the interpreter can predict ok in tx, ok := v.(*sql.Tx). It can if v is nil
+// or holds a transaction, and then assumes that ok equals v != nil.
 func (r *run) decidesTypeAssertion(operand valueSet) bool {
 	return operand.allOf(kindNil) || r.transactionsIn(2, operand) != nil
 }
 
-// evaluateAll returns the results of an expression: at least one.
+// evaluateAll returns all results of one expression, such as a call with several results. There is always at least
+// one result.
 func (r *run) evaluateAll(n *wiring.Node) (results []valueSet) {
 	r.steps++
 	if n.Op == wiring.Call {

@@ -12,21 +12,21 @@ import (
 type frame struct {
 	fn     *link.Func
 	scope  *abstractValue // has the local variables as its fields
-	outer  *frame         // of the function around a closure
+	outer  *frame         // for a closure, the frame of the enclosing function
 	caller *frame
-	site   *link.Site // of the call that is in progress
+	site   *link.Site // the call that this function is executing now
 
 	depth           int
-	irrelevantDepth int  // the consecutive frames, ending in this one, whose function fails isRelevant
+	irrelevantDepth int  // counts the consecutive frames up to this one whose functions lead to no database work
 	guessed         bool // the function, or one of its callers, is one of several callees of a call
-	inline          bool // a literal that is called where it stands, and whose sites belong to fn
+	inline          bool // the function is a literal that is called at once, as in func() { … }(); fn is the enclosing function
 	captured        bool // a closure may outlive the call
-	finished        bool
+	finished        bool // the call has returned
 
 	start     mark // the heap at the entry
 	exits     []exit
-	deferred  []*wiring.Node
-	condition *condition // that is being evaluated
+	deferred  []*wiring.Node // the calls of the defer statements so far
+	condition *condition     // the branch condition that is being evaluated, or nil
 }
 
 // An exit is a path that leaves a function.

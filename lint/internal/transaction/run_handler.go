@@ -12,7 +12,7 @@ import (
 type handlerOutcome struct {
 	mistakes Mistakes
 	writes   []Handling   // one for each write of the run
-	missed   *link.Effect // a write that the run says nothing about
+	missed   *link.Effect // a write that linking has found, but that the run did not reach
 	ending   *link.Effect // a call that ends pavedroad's transaction
 }
 
@@ -33,8 +33,9 @@ func (r *run) handlerOutcome() handlerOutcome {
 	return o
 }
 
-// judgeHandlerWrite says whether a write is in pavedroad's transaction. group is the same write with
-// the handles of all uses that its call has on that table; see useGroups.
+// judgeHandlerWrite decides whether a write is in the transaction that pavedroad lends to the handler. One call may
+// write a table in several alternative ways, such as in a transaction or else on the pool. The argument group is the
+// write with the transactions and pools of all these alternatives.
 func (r *run) judgeHandlerWrite(write, group *use) Handling {
 	e := write.effectIn[r.root]
 	result := Handling{Verdict: Verdict{State: Unsafe}, Effect: e}
@@ -61,7 +62,8 @@ func (r *run) judgeHandlerWrite(write, group *use) Handling {
 	return result
 }
 
-// isMissed reports whether an effect of the handler is a write that the run says nothing about.
+// isMissed reports whether an effect of the handler is a write that the run did not reach. If the run has used up
+// its steps, every write counts as missed.
 func (r *run) isMissed(e *link.Effect) bool {
 	if !isWrite(e) {
 		return false

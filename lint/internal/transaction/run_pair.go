@@ -1,4 +1,6 @@
-// This file judges the outbox inserts of a function when the function returns.
+// This file judges the outbox inserts (rows) of a function when the function returns. It pairs each row with the
+// writes that the row may announce, and compares their handles. A handle is the transaction or the connection pool
+// on which a statement runs, and a use is one execution of a statement.
 
 package transaction
 
@@ -55,9 +57,9 @@ func pairsOfRow(row *use, uses []*use, groups *useGroups) (pairs []Pair) {
 	return pairs
 }
 
-// decisivePair returns the pair that counts for a row. If one write shares the row's transaction,
-// a write before or after that transaction is no certain fault, and is left to doubtSafeRows.
-// Otherwise an undecided write may be the one that shares the transaction.
+// decisivePair selects one pair among the pairs of a row. If some write shares the row's transaction, the writes
+// before or after that transaction are ignored here, and doubtSafeRows handles them. If no write is known to share
+// the transaction, an undecided pair comes first, because its write may share it.
 func decisivePair(pairs []Pair) Pair {
 	if slices.ContainsFunc(pairs, func(p Pair) bool { return p.State == Safe }) {
 		return worst(slices.DeleteFunc(pairs, func(p Pair) bool { return p.separate }))

@@ -118,10 +118,13 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 
 	// Only a loop over a collection, without a break or a continue, surely goes on after a write.
 	// Any other loop may be a retry, which ends at its first success.
-	mayBeRetry := loop.Op == wiring.Loop || loop.Kids[0].Sort == wiring.Data
+	mayBeRetry := loop.Op == wiring.Loop || rangesOverPlainData(loop)
 	wasInRetry := r.request.mayBeInRetry
 	r.request.mayBeInRetry = wasInRetry || mayBeRetry
 	continues := r.either(iteration, emptyArm)
 	r.request.mayBeInRetry = wasInRetry
 	return continues
 }
+
+// rangesOverPlainData reports whether a range loop runs over a number or a string, as in for range 3.
+func rangesOverPlainData(loop *wiring.Node) bool { return loop.Kids[0].Sort == wiring.Data }

@@ -30,21 +30,21 @@ type task struct {
 type proof struct {
 	fn       *link.Func // holds the call that the verdict is about
 	urgent   bool       // the proof goes first; see link.Program.Asks
-	evaluate func()
-	waitsFor []task // that the last evaluation needed, and that have not finished
+	evaluate func()     // computes and stores the verdict from the outcomes so far
+	waitsFor []task     // the unfinished tasks that the last evaluation needed
 }
 
 // A scheduler divides a budget among the tasks of proofs.
 type scheduler struct {
 	budget   Budget
 	execute  func(t task, limit int) outcome
-	outcomes map[task]outcome // of the latest attempts
-	current  *proof           // that is being evaluated
+	outcomes map[task]outcome // the outcome of the latest attempt at each task
+	current  *proof           // the proof that is being evaluated
 }
 
-// outcomeOf returns the latest outcome of a task, and whether that outcome is final. If the run has not
-// finished, the task is added to the current proof's waitsFor. The exception is a lookalike that has used
-// up its ceiling: its verdict could not be an error, and its remedy is a directive, not a larger budget.
+// outcomeOf returns the latest outcome of a task. The outcome is final if the run has finished or has had the
+// highest allowed limit. If the run has not finished, the current proof waits for the task. A forLookalike task with
+// a final outcome is the exception: its verdict is never an error, and a directive helps more than a larger budget.
 func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
 	o, final := s.outcomes[t], s.isFinal(t)
 	isGivenUp := final && t.purpose == forLookalike

@@ -12,11 +12,11 @@ import (
 // A use is one execution of a database statement, or of a begin. Linking gives each function on the
 // call stack its own link.Effect for that statement, at the call that leads to the statement.
 type use struct {
-	direct   *link.Effect            // in the function that executes the statement
-	effect   *link.Effect            // in the outermost function
-	effectIn map[*frame]*link.Effect // in each function on the stack
+	direct   *link.Effect            // the effect in the function that executes the statement
+	effect   *link.Effect            // the effect in the outermost function
+	effectIn map[*frame]*link.Effect // the effect in each function on the stack
 
-	handle    valueSet
+	handle    valueSet // the transactions or connection pools on which the statement may run
 	open      valueSet // the transactions that are surely open
 	late      bool     // the handle is a transaction that has surely ended
 	doubt     string   // why the statement may miss the commit of its transaction
@@ -24,10 +24,10 @@ type use struct {
 	guessed   bool     // a call on the stack has several possible callees
 
 	paired   bool  // the use is an outbox insert, and has been paired with a write
-	safePair *Pair // of an outbox insert that is safe so far
+	safePair *Pair // the pair of an outbox insert, as long as that pair is safe
 
-	guarded    bool // a resumed attempt may skip the write
-	afterPoint bool // the write may follow a recovery point, and no KeepWrites
+	guarded    bool // the write depends on a test of the recovery point, so a resumed request may skip it
+	afterPoint bool // the write may follow a recovery point such as idempotency.Checkpoint, without a call of KeepWrites
 }
 
 // record adds a use to the run. owner is the top frame if the top function executes the statement,
@@ -75,7 +75,7 @@ type useGroups struct {
 
 type groupKey struct {
 	site     *link.Site
-	arg      int
+	arg      int // the argument whose callback has the effect; -1 if the callee has the effect
 	table    string
 	kind     catalog.Effect
 	isInsert bool

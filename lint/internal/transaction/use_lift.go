@@ -28,23 +28,23 @@ func (u *use) liftToStack(top, owner *frame) {
 	}
 }
 
-// lift returns the effect of a frame's call in progress that stands for the effect of a callee.
-// It returns nil if the frame only runs a callback: the effect belongs to the caller that passed the callback.
+// lift finds a callee's effect (inner) among the effects of the call that frame f is executing. It returns nil if f
+// only runs a callback, because the effect then belongs to the caller that passed the callback.
 func lift(inner *link.Effect, f *frame) *link.Effect {
 	if f.site == nil {
 		return nil
 	}
 	for _, e := range f.site.Effects {
-		if e.Next == inner {
+		if inheritsFrom(e, inner) {
 			return e
 		}
 	}
 	if isOfPassedCallback(inner, f.caller) {
 		return nil
 	}
-	if inner.SQL.Kind == effects.Param { // the caller's effect has the statement filled in
+	if takesSQLFromCaller(inner) { // the caller's effect has the statement filled in
 		for _, e := range f.site.Effects {
-			if e.Next != nil && e.At() == inner.At() {
+			if isInherited(e) && e.At() == inner.At() { // both effects lead to the same statement
 				return e
 			}
 		}
@@ -54,7 +54,7 @@ func lift(inner *link.Effect, f *frame) *link.Effect {
 
 // isOfPassedCallback reports whether a frame, or one of its callers, passes the callback that has an effect.
 func isOfPassedCallback(inner *link.Effect, f *frame) bool {
-	passes := func(e *link.Effect) bool { return e.Next == inner && e.Arg >= 0 }
+	passes := func(e *link.Effect) bool { return inheritsFrom(e, inner) && comesFromCallback(e) }
 	for ; f != nil; f = f.caller {
 		if f.site != nil && slices.ContainsFunc(f.site.Effects, passes) {
 			return true
@@ -73,3 +73,9 @@ func synthesize(inner *link.Effect, s *link.Site) *link.Effect {
 	}
 	return &e
 }
+
+// inheritsFrom reports whether outer is a caller's copy of the effect inner.
+func inheritsFrom(outer, inner *link.Effect) bool { return outer.Next == inner }
+
+// comesFromCallback reports whether a site has an effect through a function among its arguments.
+func comesFromCallback(e *link.Effect) bool { return e.Arg >= 0 }

@@ -10,17 +10,20 @@ type abstractValue struct {
 	fields map[string]valueSet // the initial values of the fields
 	born   int                 // the heap's clock at the allocation; 0 if the heap did not allocate the value
 
-	code  *wiring.Node // of a function
-	frame *frame       // that a closure captures, or that made an error
+	code  *wiring.Node // the syntax tree of a function value
+	frame *frame       // the call whose variables a closure captures, or the call that made an error
 
 	fromParameter bool // an external value comes from a parameter, and so may be a caller's transaction
 	beganTx       bool // an external value has begun a transaction, and so is assumed to be a pool
-	begin         *use // of a transaction that the run began
-	lent          bool // pavedroad commits the transaction
+	begin         *use // the statement that began a transaction; nil if the run did not begin it
+	lent          bool // the library pavedroad lends the transaction to a handler, and commits it
 	savepoint     bool // a commit of the value leaves its transaction open
 
-	priorWrite *use     // of an error or a write's result: the write before it, or requestState.noWrite
-	refusal    *Refusal // of the value in droppedCell
+	// priorWrite is set in an error and in the result of a write. It is the request's first
+	// write before the value arose, or requestState.noWrite if nothing had been written.
+	priorWrite *use
+	// refusal is set only in the marker that droppedCell holds: a response that rolls back a write.
+	refusal *Refusal
 }
 
 // A kind classifies abstract values.

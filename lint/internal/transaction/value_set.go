@@ -81,7 +81,8 @@ func (v valueSet) truth() (joined truth) {
 	return joined
 }
 
-// isApartFrom reports whether a handle surely is none of the transactions of another handle.
+// isApartFrom reports whether a statement on v surely runs outside the transactions in other. That is so if each
+// value of v is a connection pool, or is known to be a different transaction.
 func (v valueSet) isApartFrom(other valueSet) bool {
 	otherIsOwn := other.every((*abstractValue).isOwnTx)
 	return v.every(func(a *abstractValue) bool {
@@ -90,8 +91,8 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 	})
 }
 
-// mayJoin reports whether v, which is assumed to be a pool, could be the same transaction as
-// the other handle if a caller passed a transaction.
+// mayJoin reports whether v and the other handle could be the same transaction if a caller passed one. The run has
+// so far assumed that v is a connection pool.
 func (v valueSet) mayJoin(other valueSet) bool {
 	bothFromOutside := !v.allOf(kindPool) && !other.every((*abstractValue).isOwnTx)
 	return bothFromOutside || v.some((*abstractValue).mayBeCallersTx)

@@ -16,14 +16,14 @@ import (
 // A Node is an expression or a statement. The comment of each [Op] says how the other fields are used.
 type Node struct {
 	Op    Op
-	Shape Shape // of an expression
-	Sort  Sort  // of an expression
+	Shape Shape // the role of an expression in HTTP routing
+	Sort  Sort  // the role of an expression in database transactions
 	Name  string
 	Names []string
 	Pos   evctl.Position // of a Call: the position of its call site
-	Kids  []Node
+	Kids  []Node         // the child nodes: operands or statements
 
-	Required bool // of a ReadKey: the call fails if the request has no key
+	Required bool // only in a ReadKey: the call fails if the request has no idempotency key
 }
 
 // An Op is the kind of a node.
