@@ -40,8 +40,8 @@ func (q *query) result(v trace.Value) origins {
 	return only(Unknown, "the result of "+n.Text)
 }
 
-// computed returns the origins of a result that follows from the operands.
-// Only a pure function is known to pass on a fresh or constant operand.
+// computed returns the origins of a result that depends only on the call's operands. A pure function keeps
+// a fresh or constant operand fresh or constant. With any other function, such an operand becomes Unknown.
 func (q *query) computed(call trace.Value) origins {
 	isPure := classOf(call.Ref) == lineage.Pure || hasEffect(call.Ref, catalog.DeriveID)
 	return q.operands(call).update(func(o *Origin) {
@@ -56,7 +56,8 @@ func (q *query) computed(call trace.Value) origins {
 	})
 }
 
-// operands returns the mixture of a call's receiver and arguments, without contexts.
+// operands returns the origins of a value that is computed from a call's receiver and arguments.
+// It ignores an argument of type context.Context.
 func (q *query) operands(call trace.Value) origins {
 	found := absent()
 	for i := range call.Def().In {
@@ -72,14 +73,17 @@ func (q *query) operands(call trace.Value) origins {
 func (q *query) after(v trace.Value, before origins) origins {
 	call := v.Maker()
 	isID := slices.Equal(v.Fields(), []string{"ID"})
+	wasUnset := before.allBelow(Empty)
+	wasAtMostConstant := before.allBelow(setting)
+	wasNotGenerated := before.allBelow(justStored)
 	switch {
 	case call.Def().Fills():
 		return q.filled(call, v.Def().Index, before)
-	case before.allBelow(Empty): // the operand was unset, so the call supplies its value
+	case wasUnset: // the call supplies the value
 		return q.result(whole(call))
-	case passedToUnknownCode(v.Ref) && before.allBelow(setting):
+	case passedToUnknownCode(v.Ref) && wasAtMostConstant:
 		return only(Unknown, "what "+call.Def().Text+" does to its argument")
-	case isID && before.allBelow(justStored) && insertsByORM(call): // an ORM sets the id of the new row
+	case isID && wasNotGenerated && insertsByORM(call): // an ORM sets the id of the new row
 		return q.row(call, anyColumn)
 	}
 	return before
@@ -103,13 +107,14 @@ func (q *query) filled(call trace.Ref, operand int, before origins) origins {
 	return found.union(before.atLeast(Empty)).markFallbacks()
 }
 
-// decoded returns the mixture of the operands before the one that a call fills, such as data in json.Unmarshal(data, &v).
+// decoded returns the origins of the input that a call decodes into the operand with the index filled.
+// The input consists of the earlier operands, such as data in json.Unmarshal(data, &v).
 func (q *query) decoded(call trace.Ref, filled int) origins {
 	var found origins
 	for i := range min(filled, len(call.Def().In)-1) {
 		found = found.mix(q.value(call.In(i)))
 	}
-	if found.allBelow(setting) {
+	if atMostConstant := found.allBelow(setting); atMostConstant {
 		return only(Unknown, "the input of "+call.Def().Text)
 	}
 	return found

@@ -14,6 +14,7 @@ import (
 
 // This file holds the predicates on calls, by the catalogue and by the classes of package lineage.
 
+// classOf returns the class of the called function, such as Pure or Random. A Call node keeps its class in Index.
 func classOf(call trace.Ref) lineage.Class { return lineage.Class(call.Def().Index) }
 
 // followsFromOperands reports whether the result of a call depends only on its operands.
@@ -73,10 +74,11 @@ func truncatesToDay(call trace.Ref) bool {
 // The name of a library's function has a dot, as in "json.Unmarshal".
 func wasOwnArgument(r trace.Ref) bool {
 	n := r.Def()
-	return n.Op == lineage.After && n.Index > 0 && !strings.Contains(r.Maker().Def().Text, ".")
+	isArgument := n.Index > 0 // operand 0 is the receiver
+	return n.Op == lineage.After && isArgument && !strings.Contains(r.Maker().Def().Text, ".")
 }
 
-// passedToUnknownCode is wasOwnArgument for a call whose callee is not known.
+// passedToUnknownCode reports whether a value is x after f(x), where f is no library's function and was not resolved.
 func passedToUnknownCode(r trace.Ref) bool {
 	s := r.Maker().Site()
 	return wasOwnArgument(r) && s != nil && trace.IsUnresolved(s)

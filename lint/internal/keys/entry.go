@@ -25,14 +25,17 @@ func (s keySearch) inUpdate(v trace.Value) origins {
 		return added
 	}
 	earlier := s.searches.Of(samePartOf(v, v.In(0))).update(func(o *Origin) {
-		if o.field != "" && o.field == part.Def().Text {
+		isOverwritten := o.field != "" && o.field == part.Def().Text
+		if isOverwritten {
 			*o = Origin{Kind: Absent}
 		}
 	})
 	return added.mix(earlier)
 }
 
-// inPart returns the key that a field, entry or header is or contains, and whether it replaces any earlier key.
+// inPart searches one field, map entry or header. If its name is that of the key, inPart returns the origins of
+// its value. Otherwise inPart searches inside that value. The result replacesKey is true if the name is a known
+// key field or key header, so that setting it overwrites any earlier key.
 func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	n := v.Def()
 	if n.Op != lineage.Part { // an embedded struct, or a map of headers
@@ -61,10 +64,14 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	return nested, false
 }
 
-// nameOf returns the name of a Part. For a computed name that is no constant, it returns that of the field or variable.
+// nameOf returns the name of a field, map entry or header, or "" if the name is not known.
+// For m[k] = v, the name is the constant in k. If k is no constant but a field or a package variable,
+// such as cfg.KeyHeader, the name of that field or variable is used.
 func (s keySearch) nameOf(part trace.Ref) string {
 	computed := part.In(1)
-	if computed.Frame == nil || computed.Def().Text == lineage.MapKey { // the search goes on in the entries of that map
+	hasFixedName := computed.Frame == nil
+	copiesMap := computed.Def().Text == lineage.MapKey // for k, v := range other { m[k] = v }
+	if hasFixedName || copiesMap {
 		return part.Def().Text
 	}
 	if name := s.constantName(computed, 0); name != "" {

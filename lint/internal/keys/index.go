@@ -25,10 +25,10 @@ type Index struct {
 	forwards funcSet // passes the request to another handler
 	routing  funcSet // registers routes
 
-	wrappers   funcSet                 // pass the request on to a parameter, themselves or in a literal
-	groups     map[string][]*link.Site // by the key of a function: the sites that give it a router
-	proofs     cover.Proofs
-	middleware []middleware
+	wrappers   funcSet                 // the functions that call a handler which they are given, or contain a literal that does
+	groups     map[string][]*link.Site // maps a function's key to the calls, such as router.Group(f), that give it a router
+	proofs     cover.Proofs            // tells which routes surely read the key; nil if the program is too large
+	middleware []middleware            // the middleware that may deal with keys
 
 	hasUnattachedMiddleware bool // some middleware reads a key, and its routes are not known
 }
@@ -63,7 +63,7 @@ func New(p *link.Program, safe func(*link.Site) bool) *Index {
 	return x
 }
 
-// classify puts a function into the sets for its own code.
+// classify adds a function to the sets that its own code qualifies it for. New adds its callers afterwards.
 func (x *Index) classify(f *link.Func) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
@@ -83,13 +83,15 @@ func (x *Index) classify(f *link.Func) {
 // classifyRead records the read of a header for the function that supplies the header's name.
 // In readHeader(r, "Idempotency-Key"), that is the caller and not readHeader.
 func (x *Index) classifyRead(f *link.Func, read *link.Effect) {
-	namedByCallee := read.Next != nil && x.program.Role(read.Next, catalog.Key).Kind != effects.Param
+	readsInCallee := read.Next != nil
+	namedByCallee := readsInCallee && x.program.Role(read.Next, catalog.Key).Kind != effects.Param
 	if namedByCallee {
 		return
 	}
 	name := x.program.Role(read, catalog.Key)
 	isConstant := name.Kind == effects.Const && len(name.Parts) == 0
-	namedByCaller := name.Kind == effects.Param && name.Of == ""
+	isCaptured := name.Of != "" // the name belongs to an enclosing function
+	namedByCaller := name.Kind == effects.Param && !isCaptured
 	x.reads.addIf(f, isConstant && note.IsKeyHeader(name.Text))
 	x.mayRead.addIf(f, !isConstant && !namedByCaller)
 }

@@ -41,9 +41,12 @@ func usesKey(p *link.Program, e *link.Effect) bool {
 	if catalog.IsKeyName(e.Table) {
 		return true
 	}
-	passesOn := e.Kind == catalog.SetKey && Minted(e.At().In, e.At().Roles[catalog.Value], 0) == nil
+	passesOn := e.Kind == catalog.SetKey && !setsGeneratedValue(e.At())
 	if e.Kind != catalog.ReadKey && !passesOn {
 		return false
 	}
 	return catalog.IsKeyName(p.Role(e, catalog.Key).Text)
 }
+
+// setsGeneratedValue reports whether a site sets a header or field to a random value that its own function generates.
+func setsGeneratedValue(s *link.Site) bool { return Minted(s.In, s.Roles[catalog.Value], 0) != nil }

@@ -39,14 +39,16 @@ func sameStore(read, write trace.Ref) bool {
 	if usesCache(r) || usesCache(w) {
 		return usesCache(r) && usesCache(w)
 	}
-	if r.Table == "" || w.Table == "" || r.Table == w.Table {
+	tableUnknown := r.Table == "" || w.Table == ""
+	if tableUnknown || r.Table == w.Table {
 		return true
 	}
 	statement := strings.ToLower(read.Site().Roles[catalog.SQL].Text)
 	return strings.Contains(statement, "join "+w.Table)
 }
 
-// storeEffect returns the effect of a call on a store, or nil. If only a caller knows the table, it is that caller's effect.
+// storeEffect returns the effect of a call on a database or a cache, or nil. A helper may get its table from a caller,
+// so storeEffect goes up the call stack and prefers the first version of the effect that names a table.
 func storeEffect(call trace.Ref) (found *link.Effect) {
 	for caller := range call.Stack() {
 		if caller.Site() == nil {
@@ -85,7 +87,8 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 	return shareInput(selecting, written)
 }
 
-// shareInput reports whether two queries have visited the same parameter, result or element, and that value is no constant or setting.
+// shareInput reports whether the values of two queries come from a common input, such as order.ID.
+// An input is a parameter, an element, or a value that a call returns or fills. Constants and settings do not count.
 func shareInput(a, b *query) bool {
 	inputs := []lineage.Op{lineage.Param, lineage.Result, lineage.After, lineage.Element}
 	for value, found := range a.values.Visited() {

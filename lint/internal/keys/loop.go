@@ -32,9 +32,9 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 	if !ok {
 		return false
 	}
-	// Nodes, and so loops, are numbered in source order.
 	retried := call.Site() != nil && call.Site().Notes[note.RetryLoop] != ""
 	return call.DependsOn(func(r trace.Ref) bool {
+		// Nodes, and so loops, are numbered in source order.
 		inLaterLoop := slices.ContainsFunc(loops, func(loop int) bool { return keyChange < loop && loop < r.Node })
 		if !inLaterLoop {
 			return false
@@ -48,15 +48,16 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 }
 
 // lastKeyChange returns the last node of a frame that can give the key another value, or 0.
-// Ok is false if the key has a volatile part in a function that the frame calls on the way to the
-// request: the key may then change with each call.
+// The result ok is false if a part of the key is volatile (see isVolatile) in a function between the frame
+// and the request. The key may then change with each call.
 func (q *query) lastKeyChange(f *trace.Frame) (node int, ok bool) {
 	for part := range q.values.Visited() {
 		volatile := isVolatile(part.Ref)
+		nearerToRequest := part.Frame.Above < f.Above // Above counts the steps up to callers
 		switch {
 		case part.Frame == f && (volatile || part.Def().Op == lineage.Element):
 			node = max(node, part.Node)
-		case volatile && part.Frame.Above < f.Above:
+		case volatile && nearerToRequest:
 			return 0, false
 		case volatile:
 			node = max(node, part.Within(f))

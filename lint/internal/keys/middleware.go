@@ -12,11 +12,11 @@ import (
 
 // This file finds the middleware that may deal with keys, and the routes that it may stand before.
 
-// A middleware may deal with the keys of a router's requests.
+// A middleware is a call, such as router.Use(withKeys), that installs code which may deal with idempotency keys.
 type middleware struct {
 	site    *link.Site
-	routers []router // the candidates for its router; none if that is not known
-	parents []router // the same, with the routers that they are groups of
+	routers []router // the routers that it may be installed on; empty if they are not known
+	parents []router // those routers, and the routers that they are subrouters of
 }
 
 // findMiddleware records the middleware that deals with keys, and returns the functions of all
@@ -68,7 +68,8 @@ func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.
 	return slices.DeleteFunc(funcs, x.routing.has), routers
 }
 
-// wrappedAround is attachedBy for a call that wraps a whole router, such as withKeys(mux).
+// wrappedAround recognises a call that wraps a whole router, such as withKeys(mux). It returns the functions of
+// the wrapper, and the arguments, one of which may be the router. For any other call, both results are nil.
 func (x *Index) wrappedAround(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
 	callsWrapper := slices.ContainsFunc(s.Targets, func(t link.Target) bool { return x.wrappers[t.Func] })
 	if len(s.Args) == 0 || !callsWrapper {

@@ -12,8 +12,13 @@ import (
 // This file decides whether a write has run and committed before a later point of its frame.
 // That point, named later, is a call or the frame's return (see returnOf).
 
-// runningSite returns the site of a write. If the write stands in a function literal that does not contain
-// the later call, it returns the site that runs the literal, or nil if there is no single such site.
+// runningSite returns the site that runs a write. Usually that is the write's own site. If the write stands in
+// a function literal and the later call stands outside, it is the site that runs the literal, here inTx:
+//
+//	inTx(func() { save(key) })
+//	charge(key)
+//
+// The result is nil unless the enclosing function runs the literal at exactly one site.
 func runningSite(write, later trace.Ref) *link.Site {
 	f := write.Frame
 	laterIn := f.Key
@@ -22,7 +27,9 @@ func runningSite(write, later trace.Ref) *link.Site {
 	}
 	s := write.Site()
 	for range trace.MaxCalls {
-		if s.In.Outer == "" || encloses(f, s.In.Key, laterIn) || s.How != effects.Now {
+		inLiteral := s.In.Outer != ""
+		runsAtOnce := s.How == effects.Now // and not through go or defer
+		if !inLiteral || encloses(f, s.In.Key, laterIn) || !runsAtOnce {
 			return s
 		}
 		callers := s.In.Callers
@@ -55,7 +62,8 @@ func sharesTx(write, later *link.Site) bool {
 		return false
 	}
 	bothInTx := write.InTx && later.InTx
-	return bothInTx || write.In.HeldTx
+	alwaysInCallersTx := write.In.HeldTx
+	return bothInTx || alwaysInCallersTx
 }
 
 // commitsBetween reports whether every path from a write to a later call commits a transaction that began earlier.

@@ -31,14 +31,14 @@ const (
 type Origin struct {
 	Kind     Kind
 	Text     string           // the parameter, constant or call
-	Position evctl.Position   // of a fresh key: where it is generated
-	Calls    []evctl.Position // of a fresh key: the calls that return it
+	Position evctl.Position   // where a fresh key is generated
+	Calls    []evctl.Position // the calls that return a fresh key on its way to the request
 	Passed   bool             // a caller supplies the value
 	Spans    bool             // a fresh key stays the same during the retries of one run
 
-	generator trace.Ref   // of a fresh key: the call that generates it
-	lookups   []trace.Ref // of a new key: the reads of the stored keys that it is an alternative to
-	writes    []trace.Ref // of a justStored key: the calls that store it
+	generator trace.Ref   // the call that generates a fresh key
+	lookups   []trace.Ref // the reads that look for a stored key, which the code uses instead of this new one
+	writes    []trace.Ref // the calls that store a justStored key
 	marks
 }
 

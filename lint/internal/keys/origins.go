@@ -28,7 +28,8 @@ func (a origins) union(b origins) origins {
 	return a
 }
 
-// mix returns the alternatives for a value that is made of two values. On each path, the greater kind counts.
+// mix returns the alternatives for a value that is computed from two values, as in a + b. Each pair of alternatives
+// gives the greater of its two kinds. So an alternative is dropped if it is less than all those of the other value.
 func (a origins) mix(b origins) origins {
 	return a.union(b).atLeast(max(a.least(), b.least()))
 }
@@ -94,7 +95,7 @@ func (a origins) replace(kind Kind, by origins) origins {
 	return a.without(func(o Origin) bool { return o.Kind == kind }).union(by)
 }
 
-// visible replaces the kind unseen by Absent.
+// visible replaces the kind unseen by Absent: where no key was seen, it assumes that there is none.
 func (a origins) visible() origins { return a.replace(unseen, absent()) }
 
 // markFallbacks marks the new keys among the alternatives of one choice, if another alternative is read from a store:

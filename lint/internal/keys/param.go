@@ -9,7 +9,7 @@ import (
 
 // This file classifies a parameter of a function that has an unknown caller.
 
-// param returns the origins of such a parameter. Passed holds the origins of the arguments of the known callers.
+// param returns the origins of such a parameter. The argument passed holds the origins of what the known callers pass.
 // Without a known caller, a parameter counts as Stable unless its name says otherwise.
 func (q *query) param(v trace.Value, passed origins) origins {
 	p := describeParam(v.Ref)
@@ -63,8 +63,8 @@ func (q *query) mayGetFreshValue(param trace.Value) bool {
 //
 //	lib.Run(charge, uuid.NewString())
 func (q *query) passesFresh(caller *trace.Context) bool {
-	call := caller.Taker
-	if call.Frame == nil {
+	call := caller.Taker // the library call that gets the function as an argument
+	if passedToLibrary := call.Frame != nil; !passedToLibrary {
 		return false
 	}
 	return slices.ContainsFunc(call.Def().In[1:], func(in int) bool {

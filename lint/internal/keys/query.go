@@ -94,7 +94,7 @@ func (q *query) Join(v trace.Value, a, b origins) origins {
 // At each boundary, atCall checks whether an earlier call has stored a fresh key.
 func (q *query) crossCall(v trace.Value, from trace.Source, found origins) origins {
 	switch op := from.Def().Op; {
-	case from.PassedBy.Frame != nil: // an argument, from a caller
+	case isArgument(from):
 		return q.atCall(from.PassedBy, found).update(func(o *Origin) { o.Passed = true })
 	case op == lineage.Return: // a result, from a callee
 		call := v.Frame.Position(v.Maker().Def().At)
@@ -132,3 +132,6 @@ func refineChoice(n *lineage.Node, found origins) origins {
 	}
 	return found.markFallbacks()
 }
+
+// isArgument reports whether a source is the argument that one of a function's callers passes for a parameter.
+func isArgument(from trace.Source) bool { return from.PassedBy.Frame != nil }

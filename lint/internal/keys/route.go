@@ -40,7 +40,8 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	case proof == cover.Doubtful:
 		r.Key, r.Guarded = codefacts.MayReadKey, true
 	case wrapped || lacksWrap || x.mayCover(s) || x.chainMayRead(chain):
-		r.Key, r.TooLarge = codefacts.MayReadKey, x.proofs == nil
+		tooLargeToProve := x.proofs == nil
+		r.Key, r.TooLarge = codefacts.MayReadKey, tooLargeToProve
 	default:
 		r.Key = codefacts.IgnoresKey
 	}
@@ -51,9 +52,9 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 //
 //	router.POST("/orders", auth, logged(createOrder))
 type chain struct {
-	funcs    []*link.Func // with middleware and wrappers
-	handlers []*link.Func // the functions other than wrappers, in the last argument that has any
-	final    bool         // that argument is the last of all, and the handlers before it change no state
+	funcs    []*link.Func // all of the functions: auth, logged and createOrder
+	handlers []*link.Func // the functions of the last argument that holds more than wrappers: createOrder
+	final    bool         // the handlers stand in the very last argument, and the handlers before them change no state
 }
 
 func (x *Index) chainOf(route *link.Site) (c chain) {
@@ -96,6 +97,7 @@ func (x *Index) functions(handler trace.Operand) (funcs []*link.Func) {
 
 // directFunctions returns the functions that an operand is, and the methods ServeHTTP of its type. Entries may be nil.
 func (x *Index) directFunctions(o trace.Operand) []*link.Func {
+	// A captured value is looked up in the enclosing function that owns it.
 	o.In, o.Of = x.funcs.Owner(o), ""
 	if o.In == nil {
 		return nil

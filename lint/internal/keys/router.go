@@ -11,15 +11,15 @@ import (
 type router struct {
 	kind  effects.Kind
 	owner string // the key of the function whose parameter or site the value is
-	index int
-	text  string
+	index int    // the index of that parameter or site
+	text  string // the name of any other value, such as a field or a package variable
 }
 
 // A routerSearch finds the routers that an operand may be.
 type routerSearch struct {
 	*Index
-	withParents    bool // also the routers that the operand is a group of
-	skipsFactories bool // not the result of a function with several callers, which makes another router for each
+	withParents    bool // the search goes on from a subrouter (a group) to its parent
+	skipsFactories bool // the search does not enter a function with several callers, since each caller gets its own router
 }
 
 func (s routerSearch) find(start trace.Operand) (found []router) {
@@ -65,7 +65,7 @@ func (s routerSearch) sources(o trace.Operand) []trace.Operand {
 // sourcesOfResult returns the receiver of a library's method. For the repository's function, it returns
 // the results and, if the function is a wrapper, the arguments.
 func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources []trace.Operand) {
-	if len(call.Site.Effects) > 0 {
+	if inCatalogue := len(call.Site.Effects) > 0; inCatalogue {
 		if call.Site.Has(catalog.Group) && !s.withParents {
 			return nil
 		}

@@ -56,7 +56,8 @@ func withStatement(call trace.Ref, e *link.Effect) *link.Effect {
 		if caller == call {
 			continue
 		}
-		if e.SQL.Kind == "" || caller.Site() == nil {
+		textIsParameter := e.SQL.Kind != ""
+		if !textIsParameter || caller.Site() == nil {
 			break
 		}
 		ofCaller := caller.Site().Effects
@@ -70,7 +71,8 @@ func withStatement(call trace.Ref, e *link.Effect) *link.Effect {
 // alwaysInserts reports whether a write adds a row each time.
 func alwaysInserts(write *link.Effect) bool {
 	inserts := write.Verb == sqltext.Insert || strings.HasSuffix(write.Sink, ".Create")
-	return inserts && !write.Ignore
+	toleratesExistingRow := write.Ignore // as with ON CONFLICT
+	return inserts && !toleratesExistingRow
 }
 
 // insertsByORM reports whether a call adds a row each time, and is given no SQL.

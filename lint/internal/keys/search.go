@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/trace"
+	"github.com/evctl/evctl/lint/link"
 )
 
 // maxSearchCallers bounds the chain of callers that may have put a key into a value.
@@ -32,7 +33,7 @@ func (s keySearch) Direct(v trace.Value) (origins, bool) {
 // Transfer searches one source of a value. It searches a collection as a whole,
 // because the name of an entry tells whether the entry is the key.
 func (s keySearch) Transfer(v trace.Value, from trace.Source) origins {
-	if from.PassedBy.Frame != nil && v.Frame.Above >= maxSearchCallers {
+	if isArgument(from) && v.Frame.Above >= maxSearchCallers {
 		return notVisible()
 	}
 	return s.crossCall(v, from, s.searches.Of(samePartOf(from.Value, from.Ref)))
@@ -51,8 +52,11 @@ func (s keySearch) AtOrigin(v trace.Value, known origins) origins {
 	case lineage.Result:
 		return known.union(s.inResult(samePartOf(v, v.Maker())))
 	case lineage.After:
-		mayGetKey := passedToUnknownCode(v.Ref) && n.Holds == lineage.Carrier && known.allBelow(Empty)
-		if mayGetKey || v.In(0).Def().Op == lineage.Zero {
+		canHoldKey := n.Holds == lineage.Carrier // a type such as http.Header
+		hasNoKey := known.allBelow(Empty)
+		mayGetKey := passedToUnknownCode(v.Ref) && canHoldKey && hasNoKey
+		wasUnset := v.In(0).Def().Op == lineage.Zero // var x T; fill(&x)
+		if mayGetKey || wasUnset {
 			return notVisible()
 		}
 		return known
@@ -93,7 +97,8 @@ func (s keySearch) Refine(v trace.Value, found origins) origins {
 		found = refineChoice(n, found)
 	case n.Op == lineage.Element:
 		found = found.orAbsent()
-		if n.Holds != "" && n.Holds != lineage.Scalar {
+		typeMayHoldKey := n.Holds != "" && n.Holds != lineage.Scalar
+		if typeMayHoldKey {
 			found = found.replace(Absent, notVisible())
 		}
 	}
@@ -109,7 +114,7 @@ func (s keySearch) Refine(v trace.Value, found origins) origins {
 // inOption searches the function value that has been applied to a value, as in option(&request).
 func (s keySearch) inOption(r trace.Ref) origins {
 	call := r.Maker()
-	if !wasOwnArgument(r) || call.Site() == nil || call.Site().Called.Kind == "" {
+	if !wasOwnArgument(r) || !callsFunctionValue(call.Site()) {
 		return nil
 	}
 	return s.keyIn(call.In(0))
@@ -131,3 +136,6 @@ func (s keySearch) addKeyOfType(r trace.Ref, found origins) origins {
 	keyField := whole(r).Field(n.Holds) // any other value of Holds names the key field
 	return found.replace(unseen, s.values.Of(keyField))
 }
+
+// callsFunctionValue reports whether a site, which may be nil, calls a function value and not a named function.
+func callsFunctionValue(s *link.Site) bool { return s != nil && s.Called.Kind != "" }

@@ -68,7 +68,11 @@ func outlastsRetries(generator, call trace.Ref) bool {
 		return false
 	}
 	generated := generator.Within(call.Frame)
-	return generated == 0 || call.To(generated).Def().Depth < call.Def().Depth
+	if outsideFunction := generated == 0; outsideFunction {
+		return true
+	}
+	lessDeeplyNested := call.To(generated).Def().Depth < call.Def().Depth
+	return lessDeeplyNested
 }
 
 const onSomePaths = ", stored on some paths only"
@@ -92,7 +96,7 @@ func (q *query) storedBefore(end trace.Ref, callersTx bool) (out origins) {
 	return out
 }
 
-// storedBy is storedBefore for one earlier call.
+// storedBy returns the fresh values that one call writes before end. Their kinds, and callersTx, are those of storedBefore.
 func (q *query) storedBy(write, end trace.Ref, callersTx bool) origins {
 	written := q.written(write)
 	if len(written) == 0 {
@@ -119,7 +123,7 @@ func (q *query) storedBy(write, end trace.Ref, callersTx bool) origins {
 	return doubtStable(written, ", stored in a transaction that may not have committed", func(Origin) bool { return uncommitted })
 }
 
-// doubtStable makes the stable stores doubtful that pass a test, with a reason as their text.
+// doubtStable changes each certain (Stable) write that passes a test to Doubtful, and sets its text to the reason.
 func doubtStable(stores origins, reason string, test func(Origin) bool) origins {
 	return stores.update(func(o *Origin) {
 		if o.Kind == Stable && test(*o) {
@@ -133,14 +137,15 @@ func (q *query) written(call trace.Ref) origins {
 	s, callees := call.Site(), q.Callees(call)
 	store := slices.IndexFunc(s.Effects, stores)
 	kind, text := Stable, ", stored before the call"
+	callsUnknownImplementation := s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0
 	switch {
-	case s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0:
+	case callsUnknownImplementation:
 		kind, text = Unknown, ", which "+call.Def().Text+" may store"
 	case store < 0:
 		return nil
 	case len(callees) > 0:
 		return q.writtenByCallees(callees)
-	case s.Effects[store].Ignore:
+	case s.Effects[store].Ignore: // as with ON CONFLICT DO NOTHING
 		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	fresh := q.operands(whole(call)).ofKind(Fresh)

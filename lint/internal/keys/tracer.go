@@ -71,7 +71,6 @@ func (t *Tracer) hopsToRequest(e *link.Effect) []trace.Hop {
 // keyInRequest searches the operands of the call that sends a request.
 func (q *query) keyInRequest(hop trace.Hop) origins {
 	e := hop.Effect
-	isLibraryCallback := func(t link.Target) bool { return t.Library && t.Arg >= 0 }
 	if !hop.Found || slices.ContainsFunc(e.Site.Targets, isLibraryCallback) {
 		return only(Unknown, "the arguments of "+e.Sink)
 	}
@@ -104,3 +103,6 @@ func (q *query) conclude(o *Origin) {
 		o.doubt(", and is the same for the different payments of a loop")
 	}
 }
+
+// isLibraryCallback reports whether a target is a library's function that the site passes as an argument and does not call.
+func isLibraryCallback(t link.Target) bool { return t.Library && t.Arg >= 0 }

@@ -23,7 +23,7 @@ func (a valueAnalysis) Direct(v trace.Value) (origins, bool) {
 
 // Transfer returns the origins that one source gives a value.
 func (a valueAnalysis) Transfer(v trace.Value, from trace.Source) origins {
-	if from.PassedBy.Frame != nil {
+	if isArgument(from) {
 		a.callsToRequest = append(a.callsToRequest, from.PassedBy)
 	}
 	return a.crossCall(v, from, a.values.Of(from.Value))
@@ -68,7 +68,8 @@ func (a valueAnalysis) part(v trace.Value) origins {
 	return a.value(v.In(0))
 }
 
-// Refine corrects the origins of a choice, a field or an element.
+// Refine adjusts the origins that the sources have given a value. A field such as Attempts is doubtful although its
+// struct is stable, and an element without a known source is Unknown. For a choice, see refineChoice.
 func (a valueAnalysis) Refine(v trace.Value, found origins) origins {
 	switch n := v.Def(); {
 	case isChoice(n):

@@ -31,7 +31,7 @@ func (x *Index) functions(handler trace.Operand, depth int) []*link.Func {
 		sources = []trace.Operand{handlerOf(call)}
 	case call != nil: // another wrapper
 		sources = trace.Operands(call.In, call.Args...)
-	case handler.Kind == effects.Param && handler.Of == "":
+	case isOwnParam(handler):
 		for _, caller := range handler.In.Callers {
 			if handler.Index < len(caller.Args) {
 				sources = append(sources, operand(caller, caller.Args[handler.Index]))
@@ -52,3 +52,6 @@ func (x *Index) functions(handler trace.Operand, depth int) []*link.Func {
 func (x *Index) serveHTTP(o trace.Operand) *link.Func {
 	return cmp.Or(x.funcs["(*"+o.Type+").ServeHTTP"], x.funcs["("+o.Type+").ServeHTTP"])
 }
+
+// isOwnParam reports whether an operand is a parameter of its own function, and not captured from an enclosing one.
+func isOwnParam(o trace.Operand) bool { return o.Kind == effects.Param && o.Of == "" }

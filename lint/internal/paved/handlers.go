@@ -11,14 +11,17 @@ import (
 // A Handler is a function that the library calls with a request or an event.
 type Handler struct {
 	*link.Func            // nil if it is not found
-	Given      *link.Site // where the library or a router gets it; nil for a method that only asks for the transaction
-	Inbox      bool
-	Deprecated bool // it runs under Wrap
-	Doubtful   bool // its router or its methods are not known, so the middleware may not handle its requests
+	Given      *link.Site // the call that registers the handler; nil if it was found only by its use of the transaction
+	Inbox      bool       // the handler gets events from an inbox, and no requests
+	Deprecated bool       // the handler runs under the deprecated method Wrap, and not under Handle
+	Doubtful   bool       // its router or its methods are not known, so the middleware may not handle its requests
 }
 
-// Handlers returns the handlers that are given to the library, the handlers of the keyed routes that it wraps, and
-// the functions without a caller that ask for its transaction or run a step, such as the methods of an RPC service.
+// Handlers returns three kinds of functions:
+//   - the handlers that are given to the library directly;
+//   - the handlers of the routes that need an idempotency key and stand behind the middleware;
+//   - the functions without a caller that ask for the transaction or run a step, such as RPC methods.
+//
 // The function keyed tells how surely the methods of a route need an idempotency key.
 func (x *Index) Handlers(keyed func(route *link.Site) Cover) []Handler {
 	wraps := x.sites[note.RoleWrap]

@@ -16,8 +16,8 @@ import (
 // a field of a struct, and each assignment to it, also in a literal, is a site with RoleField. A site's option
 // is the one that the catalogue names in the site's note Option.
 
-// Numbers returns the values that a site's option is given. Fallback stands for zero, and for an option
-// that is not set. Numbers returns nil unless all values are constants.
+// Numbers returns the values that a site's option is given, or nil unless all of them are integer constants.
+// If the option is zero or is not set, its value is fallback.
 func (x *Index) Numbers(s *link.Site, fallback int64) (numbers []int64) {
 	fields, ok := x.Options(s)
 	if !ok {
@@ -55,8 +55,8 @@ func (x *Index) Setters(constructor *link.Site, option string) (setters []*link.
 	return setters
 }
 
-// Options returns the sites that set a site's option. Ok is false if the options are neither a
-// literal or local variable, nor the result of a function that returns one.
+// Options returns the sites that set a site's option. The result ok is true if these are all such sites. That is known
+// if the struct of options is a literal or a local variable, or comes from a function that returns one.
 func (x *Index) Options(s *link.Site) (fields []*link.Site, ok bool) {
 	return x.option(operand(s, s.Roles[catalog.Value]), s.Notes[note.Option], 0)
 }

@@ -54,8 +54,9 @@ func (x *Index) Deduplicates(consume *link.Site) *link.Site {
 	return x.handleValueFor(consume)
 }
 
-// handleValueFor returns the method value inbox.Handle that a call of Consume may be given, or nil.
-// It prefers the last such value before the call to one that a caller or a field may pass.
+// handleValueFor returns the method value inbox.Handle that a call of Consume may be given, or nil. It prefers the last
+// such value that precedes the call in the same function. Otherwise it takes the first one in the same program,
+// which may arrive through a parameter or a field.
 func (x *Index) handleValueFor(consume *link.Site) (found *link.Site) {
 	for _, s := range x.sites[note.RoleHandle] {
 		switch {

@@ -23,12 +23,12 @@ import (
 type router struct {
 	kind  effects.Kind
 	text  string // a place, a field, or the key of the function whose parameter or site the value is
-	index int
+	index int    // the index of the parameter or site
 }
 
 // A routerSet holds the routers that a value may be or hold.
 type routerSet struct {
-	found      map[router]Cover // Maybe for a router that a function with several callers makes
+	found      map[router]Cover // how surely the value is each router; only Maybe if a function with several callers makes it
 	incomplete bool             // the value may also be a router of unknown origin
 }
 
@@ -61,10 +61,13 @@ func (x *Index) routersOf(route *link.Site) *routerSet {
 type routerSearch struct {
 	*Index
 	set         *routerSet
-	withParents bool // it goes on from a group to its router
+	withParents bool // the search goes on from a subrouter (a group) to its parent
 }
 
+// visit adds the routers that an operand may be to the set. The certainty says how surely the operand is the value
+// at which the search began, and depth counts the steps from that value.
 func (s routerSearch) visit(o trace.Operand, certainty Cover, depth int) {
+	// A captured value is looked up in the enclosing function that owns it.
 	o.In, o.Of = s.funcs.Owner(o), ""
 	if o.In == nil || depth > 2*maxDepth {
 		s.set.incomplete = true

@@ -14,8 +14,8 @@ import (
 // A scope holds the routers that one call puts behind the middleware.
 type scope struct {
 	site    *link.Site
-	inside  *routerSet
-	parents *routerSet // the routers that a group with the middleware belongs to
+	inside  *routerSet // the routers whose routes are behind the middleware
+	parents *routerSet // the router that gets the middleware, and the routers that it is a subrouter of
 }
 
 // covers tells whether a scope holds a route, given the routers of that route.
@@ -35,7 +35,8 @@ func (s scope) covers(route *link.Site, routers *routerSet) Cover {
 	return Never
 }
 
-// AddedTooLate reports whether a middleware stands only before later routes, and follows a route in one function.
+// AddedTooLate reports whether a middleware misses a route because one function registers the route first.
+// This applies only to routers whose middleware affects just the routes that are registered after it.
 func AddedTooLate(middleware, route *link.Site) bool {
 	return middleware.Notes[note.Ordered] != "" && middleware.In == route.In && route.Index < middleware.Index
 }
@@ -121,7 +122,8 @@ func (x *Index) addMounted(set *routerSet, routes []*link.Site) {
 	}
 }
 
-// addRoutersIn adds the routers that a handler is made of. A handler that ends in functions of the repository has none.
+// addRoutersIn adds the routers that a handler is or wraps, such as mux in logged(mux).
+// It adds nothing if the handler leads to a function that answers the request itself.
 func (x *Index) addRoutersIn(set *routerSet, handler trace.Operand, certainty Cover) {
 	if handler.Kind == effects.Const || handler.Kind == effects.FuncRef {
 		return

@@ -45,7 +45,7 @@ func (x *Index) Takes(s *link.Site) bool {
 	return len(x.sites[note.RoleWrap]) > 0 && x.anyWrapped(s.In, s.Args, 0)
 }
 
-// Used reports whether the command of a route wraps anything.
+// Used reports whether the middleware is used at all, apart from uses in another main package than the route's.
 func (x *Index) Used(route *link.Site) bool {
 	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool { return !x.inOtherCommand(wrap, route) })
 }
@@ -53,11 +53,13 @@ func (x *Index) Used(route *link.Site) bool {
 // PassesWrap reports whether the command of a route uses Wrap as a value, which may reach any route.
 func (x *Index) PassesWrap(route *link.Site) bool {
 	return slices.ContainsFunc(x.sites[note.RoleWrap], func(wrap *link.Site) bool {
-		return wrap.How == effects.Later && !x.inOtherCommand(wrap, route)
+		isMethodValue := wrap.How == effects.Later // keys.Wrap without a call
+		return isMethodValue && !x.inOtherCommand(wrap, route)
 	})
 }
 
-// anyWrapped reports whether one of some values of a function is wrapped. They are one step deeper than depth.
+// anyWrapped reports whether one of a function's values is Wrap, or a handler that went through Wrap.
+// The argument depth counts the steps that the search has taken so far.
 func (x *Index) anyWrapped(f *link.Func, values []effects.Value, depth int) bool {
 	return slices.ContainsFunc(trace.Operands(f, values...), func(o trace.Operand) bool { return x.wrapped(o, depth+1) })
 }
@@ -78,7 +80,7 @@ func (x *Index) wrapped(o trace.Operand, depth int) bool {
 		f := x.funcs[o.Text]
 		return f != nil && (x.anyWrapped(f, f.Returns, depth) || callsWrap(f))
 	case effects.Param:
-		return o.Of == "" && x.allCallersWrap(o, depth)
+		return isOwnParam(o) && x.allCallersWrap(o, depth)
 	case effects.Field, effects.Global:
 		return x.holdsWrappedFunction(o)
 	}

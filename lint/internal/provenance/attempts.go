@@ -22,12 +22,13 @@ func (x *Index) Turns(f *trace.Frame, place string) int {
 	if i < 0 || len(f.Graph[i].With) == 0 {
 		return 0
 	}
-	loop := &f.Graph[i] // for i := With[1]; i < With[0]; i++, and Text is the comparison
+	// In for i := start; i < limit; i++, With holds the nodes of limit and start, and Text is the comparison.
+	loop := &f.Graph[i]
 	turns, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[0]})
 	if !ok {
 		return 0
 	}
-	if len(loop.With) > 1 && loop.With[1] != 0 {
+	if hasStart := len(loop.With) > 1 && loop.With[1] != 0; hasStart {
 		start, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[1]})
 		if !ok {
 			return 0
@@ -62,7 +63,8 @@ func (x *Index) Attempts(s *link.Site) int {
 	return slices.Collect(maps.Keys(limits))[0]
 }
 
-// limitOf reports whether a value is an option such as retry.Attempts(3), and returns its attempts, or 0 for no constant.
+// limitOf reports whether a value is an option such as retry.Attempts(3). It also returns the number of attempts
+// that the option allows, which is 0 if the option's argument is no constant.
 func (x *Index) limitOf(v trace.Value) (attempts int, isOption bool) {
 	if !v.Is(lineage.Result) {
 		return 0, false

@@ -51,11 +51,12 @@ func (q checkSearch) holds(v trace.Value, use trace.Ref) bool {
 	return answer
 }
 
+// holdsForOrigin reports whether one origin of a value, or a value that the origin is computed from, is checked before a use.
 func (q checkSearch) holdsForOrigin(origin trace.Value, use trace.Ref) bool {
 	switch {
 	case q.isChecked(origin, use):
 		return true
-	case origin.Open:
+	case origin.Open: // a parameter
 		return q.holdsInCallers(origin)
 	case !q.isCovered(origin):
 		return false
@@ -69,7 +70,7 @@ func (q checkSearch) holdsInCallers(param trace.Value) bool {
 		return false
 	}
 	for _, c := range q.Callers(param.Frame, param.Def().Text) {
-		if c.Call.Frame == nil {
+		if callIsUnknown := c.Call.Frame == nil; callIsUnknown {
 			return false
 		}
 		argument := trace.Value{Ref: c.Operand(param.Def()), Path: param.Path}
@@ -105,7 +106,7 @@ func (q checkSearch) isChecked(v trace.Value, use trace.Ref) bool {
 func (q checkSearch) isResultOfCheck(r trace.Ref) bool {
 	node := r
 	switch {
-	case r.Def().Op == lineage.Result && r.Maker().Def().Key != "":
+	case r.Def().Op == lineage.Result && callsNamedFunction(r.Maker()):
 		node = r.Maker()
 	case !r.Def().Is(lineage.Ordered):
 		return false
@@ -129,3 +130,6 @@ func (q checkSearch) firstChecks(f *trace.Frame) map[string]int {
 	delete(first, "") // constants
 	return first
 }
+
+// callsNamedFunction reports whether a call is that of a function or method, and not of a function value.
+func callsNamedFunction(call trace.Ref) bool { return call.Def().Key != "" }

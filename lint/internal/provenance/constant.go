@@ -22,7 +22,8 @@ const maxTimeCalls = 8
 // now is the constant for a time such as time.Now(), to which no duration has been added: the prefix without a number.
 const now = Duration
 
-// constant is Constant for an operand of depth nested calls of package time. At depth 0, the result is never now.
+// constant returns the one constant that a value is, or "". The argument depth counts the calls of package time
+// around the value. A bare time.Now() is a valid result only inside such a call, where a duration may be added.
 func (x *Index) constant(r trace.Ref, depth int) (found string) {
 	w := x.walk(trace.AllCallers)
 	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global } // a flag may set it
@@ -51,7 +52,8 @@ func (x *Index) constantOf(origin trace.Value, depth int) string {
 	return ""
 }
 
-// shift follows a duration through package time: time.Now().Add(-d).UTC() and d.Seconds() both stand for d.
+// shift returns the duration in a call of package time as a constant, or "".
+// Both time.Now().Add(-d).UTC() and d.Seconds() give the duration d.
 func (x *Index) shift(call trace.Ref, depth int) string {
 	n := call.Def()
 	if n.Name() == "Now" {

@@ -28,8 +28,9 @@ func (x *Index) Identity(s *link.Site, arg int) string {
 	return g.Identity(r.Node)
 }
 
-// FromInput reports whether an argument comes from a parameter and from no call of the repository or
-// of a store. A key that was read from the database often names a row that is locked already.
+// FromInput reports whether an argument comes from a parameter, and not from a call of the program's own code or of
+// a database. The difference matters for locks: a key that was read from the database often names a row that is
+// locked already.
 func (x *Index) FromInput(s *link.Site, arg int) bool {
 	v := s.Args[arg]
 	isFieldOfInput := v.Kind == effects.Field && v.Base != nil && v.Base.Kind != effects.Result

@@ -19,7 +19,8 @@ func InsertsEvent(e *link.Effect) bool {
 		return false
 	}
 	byPavedroad := paved.Note(e.At(), note.Role) == note.RoleInsert
-	byCallee := e.Next != nil && e.Next.Kind == catalog.Outbox && !e.Next.Site.In.Generated
+	inCallee := e.Next // nil if the site is the library call itself
+	byCallee := inCallee != nil && inCallee.Kind == catalog.Outbox && !inCallee.Site.In.Generated
 	if byPavedroad || byCallee || copiesRows(e.Site) {
 		return false
 	}
@@ -41,8 +42,8 @@ func copiesRows(s *link.Site) bool {
 // A Column is a column of an INSERT statement, with the value that is inserted into it.
 type Column struct {
 	Name     string
-	Argument int    // the index of the site's argument, or -1
-	Constant string // a quoted text
+	Argument int    // if the value is a placeholder, the index of the call's argument for it; otherwise -1
+	Constant string // if the value is a string literal, its text without the quotes
 }
 
 // Columns returns the columns of INSERT INTO table (a, b) VALUES (…), or nil for another form.
@@ -72,7 +73,7 @@ func (s Statement) Columns() (out []Column) {
 	return out
 }
 
-// spelling returns a quoted constant of the lower-case text in the case that the code has.
+// spelling restores the original case of a string literal that was taken from the lower-case Text.
 func (s Statement) spelling(constant string) string {
 	quote := strings.Index(strings.ToLower(s.spelled), "'"+constant+"'")
 	start, end := quote+1, quote+1+len(constant)

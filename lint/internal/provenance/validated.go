@@ -88,7 +88,7 @@ func mayBeEvent(call trace.Ref, operand int) bool {
 //
 //	func check(e Event) error { return schema.Validate(e) }
 func (x *Index) passesOn(call trace.Ref, operand, depth int) bool {
-	if depth == maxHelpers || call.Def().Key == "" {
+	if depth == maxHelpers || !callsNamedFunction(call) {
 		return false
 	}
 	return slices.ContainsFunc(x.walk(trace.AllCallers).Callees(call), func(f *trace.Frame) bool {

@@ -18,7 +18,7 @@ func publishes(s *link.Site) bool { return slices.ContainsFunc(s.Effects, isPubl
 // publishesAfter reports whether a publish may follow a site in the same iteration.
 func publishesAfter(s *link.Site) bool {
 	return slices.ContainsFunc(s.In.Sites[s.Index+1:], func(later *link.Site) bool {
-		return later.Turn.Has(s.Index) && publishes(later)
+		return precedesInIteration(s, later) && publishes(later)
 	})
 }
 
@@ -45,8 +45,8 @@ func readsMany(e *link.Effect) bool {
 	return slices.Contains([]string{"Query", "Queryx", "Select", "Find", "All"}, name)
 }
 
-// relayReads returns the reads of event tables that are followed by a publish, in
-// the lowest function that reaches both.
+// relayReads returns the reads of event tables that a publish follows. It returns each read as an effect of
+// the innermost function that reaches both the read and the publish.
 func relayReads(p *link.Program) []*link.Effect {
 	var out []*link.Effect
 	for _, f := range p.Funcs {
@@ -79,3 +79,6 @@ func readsEvents(e *link.Effect) bool {
 func isStatement(e *link.Effect) bool {
 	return e.Kind == catalog.Read || e.Kind == catalog.Outbox || e.Kind == link.Queue || e.IsWrite()
 }
+
+// precedesInIteration reports whether one site may run before another within one iteration of the loops around them.
+func precedesInIteration(earlier, later *link.Site) bool { return later.Turn.Has(earlier.Index) }

@@ -53,8 +53,8 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 	return failed, false
 }
 
-// branch follows the arms of a branch, and has the results of run.
-// If the branch tests the error of the publish, only the error's arm gets the failure.
+// branch follows the arms of a branch. It returns whether the publish may have failed after them, and whether
+// control ends in all of them. If the branch tests the error of the publish, only the error's arm gets the failure.
 func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool) {
 	testsPublish := slices.ContainsFunc(arms, func(a effects.Arm) bool { return a.Error && slices.Contains(a.Failed, t.publish) })
 	if !testsPublish && t.mayGuard(arms) {
@@ -76,7 +76,7 @@ func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool
 // that is not the error of another known call. The condition may then be the
 // outcome of the publish: FirstErr(), a flag, or the error from a callback.
 func (t *failureFlow) mayGuard(arms []effects.Arm) bool {
-	if slices.ContainsFunc(arms, func(a effects.Arm) bool { return len(a.Failed) > 0 }) {
+	if slices.ContainsFunc(arms, func(a effects.Arm) bool { return len(a.Failed) > 0 }) { // Failed lists the calls whose error an arm handles
 		return false
 	}
 	return slices.ContainsFunc(arms, func(a effects.Arm) bool { return contains(a.Steps, t.target) || endsWithJump(a.Steps) })

@@ -12,16 +12,17 @@ import (
 
 // This file relates the goroutines of the sites of one function.
 
-// Inline reports whether an effect has happened when its site returns, in the site's goroutine.
+// Inline reports whether an effect is complete when its call returns. For a site under a go statement,
+// the question is asked within the new goroutine.
 func Inline(e *link.Effect) bool {
 	if e.How == effects.Now {
 		return true
 	}
-	inlineInCallee := e.Next == nil || e.Next.How == effects.Now
+	inlineInCallee := isLibraryCall(e) || e.Next.How == effects.Now
 	return e.Site.How == effects.Go && inlineInCallee
 }
 
-// Awaited reports whether the goroutine of the later of two sites waits between them.
+// Awaited reports whether the goroutine of the site to may wait, as with wg.Wait(), after the site from and before to.
 func Awaited(from, to *link.Site) bool {
 	waits := func(e *link.Effect) bool { return e.Kind == catalog.Await && Inline(e) }
 	return slices.ContainsFunc(to.In.Sites[from.Index+1:to.Index], func(s *link.Site) bool {

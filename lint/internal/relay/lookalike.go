@@ -13,9 +13,9 @@ import (
 
 // Lookalikes finds the writes of a program that may be outbox inserts, although package link does not classify them so.
 type Lookalikes struct {
-	relays    map[string]*link.Func // by the table whose rows they publish
-	hasOutbox bool
-	reasons   map[*link.Effect]string
+	relays    map[string]*link.Func   // maps a table to the function that publishes its rows
+	hasOutbox bool                    // the program has an outbox table or a relay
+	reasons   map[*link.Effect]string // caches the results of Named
 }
 
 // NewLookalikes indexes a program.
@@ -80,7 +80,8 @@ func feedsPublishes(f *link.Func, e *link.Effect) bool {
 	return readsMany(e) || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
 }
 
-// Named returns why a write looks like an outbox insert, by its names, columns or relay, or "".
+// Named returns the evidence that a write is an outbox insert, or "". The evidence is a name, the columns,
+// or a relay that publishes the rows of the table.
 func (l *Lookalikes) Named(e *link.Effect) string {
 	if !mayAdd(e) {
 		return ""
@@ -92,8 +93,8 @@ func (l *Lookalikes) Named(e *link.Effect) string {
 	return l.reasons[e]
 }
 
-// Possible returns why a write may fill an outbox although its table shows no sign of one, or "".
-// SQL that a dependency makes is about the tables of that dependency.
+// Possible returns a weaker reason than Named does: why a write cannot be ruled out as an outbox insert, or "".
+// It returns "" for SQL that a dependency supplies, because that SQL uses the dependency's own tables.
 func (l *Lookalikes) Possible(e *link.Effect) string {
 	if !mayAdd(e) || origin(e).Site.In.Dependency {
 		return ""
@@ -113,7 +114,8 @@ func (l *Lookalikes) Possible(e *link.Effect) string {
 func mayAdd(e *link.Effect) bool {
 	mayWrite := e.IsWrite() || e.MayWrite()
 	mayInsert := e.Verb == sqltext.Insert || e.Verb == sqltext.Unknown
-	if !mayWrite || !mayInsert || e.SQL.Kind == effects.Param {
+	callerSuppliesSQL := e.SQL.Kind == effects.Param
+	if !mayWrite || !mayInsert || callerSuppliesSQL {
 		return false
 	}
 	isDeclared := e.At().Configured || e.Sink == e.Func

@@ -19,8 +19,8 @@ type mark struct {
 	decided *link.Site
 }
 
-// markOf returns the mark that an effect of a function is, if it is one. The
-// table is an outbox, or one that the function has read.
+// markOf reports whether an effect of a function is a mark, and returns that mark.
+// A mark must write to an outbox, or to a table from which the function has read pending rows.
 func markOf(f *link.Func, e *link.Effect) (mark, bool) {
 	isOutbox := e.Kind == catalog.Outbox
 	isKnownWrite := e.IsWrite() && e.Table != "" && e.Verb != sqltext.Unknown
@@ -82,7 +82,7 @@ func (c candidate) decidingSite(f *link.Func) *link.Site {
 	return c.Site
 }
 
-// verdict judges the items of the SET clause or, for an ORM, the arguments.
+// verdict tells whether a write makes its row done. It judges the items of the SET clause or, for an ORM, the arguments.
 func (c candidate) verdict(items []assignment) verdict {
 	if len(items) == 0 && c.Verb == sqltext.Unknown {
 		args := c.At().Args
@@ -112,8 +112,9 @@ func (c candidate) hidesRow(column string) bool {
 	return len(c.filter) == 0 || namesDone(column)
 }
 
-// readFilter returns the columns by which a function selects pending rows of the table of a write
-// before that write, and whether it reads such rows. The lookup of one row does not count.
+// readFilter looks at the reads that a function makes from a write's table before that write. It returns the columns
+// by which they select pending rows, such as sent_at in WHERE sent_at IS NULL. The result read is true if there is
+// any such read, other than the lookup of one row by its key.
 func readFilter(f *link.Func, write *link.Effect) (columns []string, read bool) {
 	for _, s := range f.Sites[:write.Site.Index] {
 		for _, e := range s.Effects {

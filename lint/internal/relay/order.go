@@ -11,9 +11,10 @@ import (
 )
 
 // This file finds marks that may be made although the publish has not succeeded.
+// A mark is the write that records an outbox row as sent, such as UPDATE outbox SET sent_at = now().
 
-// MarksUnsent returns a function's mark of an event that may not have been
-// published, that publish, and the reason. The mark is nil if there is none.
+// MarksUnsent finds a write by which a function marks an event as sent although the event may not have been published.
+// It returns that write, the publish and the reason. If there is no such write, marked is nil.
 func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 	if !slices.ContainsFunc(f.Effects, isPublish) {
 		return nil, nil, ""
@@ -67,11 +68,11 @@ func MayMiss(mark, publish *link.Effect) bool {
 		return true
 	}
 	return slices.ContainsFunc(at.In.Sites[from.Index+1:at.Index], func(s *link.Site) bool {
-		return at.Turn.Has(s.Index) && slices.ContainsFunc(s.Effects, hidesRow) && reachedAfterFailure(from, s)
+		return precedesInIteration(s, at) && slices.ContainsFunc(s.Effects, hidesRow) && reachedAfterFailure(from, s)
 	})
 }
 
-// tooEarly says why a mark may be made of an event that was not published, or "".
+// tooEarly returns the reason why a mark may record an unpublished event as sent, or "" if there is none.
 func tooEarly(m mark, publish *link.Site, marks []mark) string {
 	at := m.Site
 	detached := Starts(at, publish) // go publish(row)
@@ -83,7 +84,7 @@ func tooEarly(m mark, publish *link.Site, marks []mark) string {
 			return "before publishing it"
 		}
 		return ""
-	case !at.Turn.Has(publish.Index): // the publish does not precede the mark in one iteration
+	case !precedesInIteration(publish, at):
 		return ""
 	case detached && !Awaited(publish, at):
 		return "without waiting for the publish"
@@ -102,7 +103,7 @@ func tooEarly(m mark, publish *link.Site, marks []mark) string {
 func isFinalBefore(at, publish *link.Site, marks []mark) bool {
 	inTx := at.InTx || publish.In.HeldTx
 	isClaim := slices.ContainsFunc(marks, func(other mark) bool { return other.Site.Index > publish.Index })
-	return publish.Turn.Has(at.Index) && !inTx && !isClaim
+	return precedesInIteration(at, publish) && !inTx && !isClaim
 }
 
 // followsFailure reports whether both the write and the decision of a mark may happen although a publish fails.
@@ -117,7 +118,10 @@ func (m mark) followsFailure(publish *link.Site) bool {
 // be given a list that was filtered by it, in the function or in a callback.
 func usesOutcome(mark, publish *link.Site) bool {
 	f := mark.In
-	isResult := func(v effects.Value) bool { return v.Kind == effects.Result && v.Of == "" && v.Index == publish.Index }
+	isResult := func(v effects.Value) bool {
+		isCaptured := v.Of != "" // Index then refers to a site of an enclosing function
+		return v.Kind == effects.Result && !isCaptured && v.Index == publish.Index
+	}
 	if len(mark.Targets) > 0 && slices.ContainsFunc(mark.Args, isResult) {
 		return true
 	}
@@ -128,6 +132,7 @@ func usesOutcome(mark, publish *link.Site) bool {
 	if slices.ContainsFunc(f.Sites[publish.Index:mark.Index], filters) {
 		return true
 	}
+	// A callback of the publish may collect the sent rows in a local variable, which the mark is then given.
 	return hasArgument(publish, effects.FuncRef) && hasArgument(mark, effects.Local)
 }
 

@@ -62,10 +62,10 @@ func operandsOf(call *link.Site) []trace.Operand {
 	return trace.Operands(call.In, append([]effects.Value{call.Recv}, call.Args...)...)
 }
 
-// resolve replaces a parameter of the function in which an effect ends with the
-// argument that the callers on the effect's path pass.
+// resolve translates a value from the function that makes an effect's library call to the function of the effect e.
+// As long as the value is a parameter, each caller on the effect's path replaces it with its argument.
 func resolve(e *link.Effect, v effects.Value) effects.Value {
-	if e.Next == nil {
+	if isLibraryCall(e) {
 		return v
 	}
 	v = resolve(e.Next, v)
@@ -101,13 +101,16 @@ func suppliesText(e *link.Effect) bool {
 	if e.SQL.Kind == effects.Param {
 		return false
 	}
-	return e.Next == nil || e.Next.SQL.Kind == effects.Param
+	return isLibraryCall(e) || e.Next.SQL.Kind == effects.Param
 }
 
 // origin returns the rest of an effect's call path from the function that supplies the SQL text.
 func origin(e *link.Effect) *link.Effect {
-	for e.Next != nil && !suppliesText(e) {
+	for !isLibraryCall(e) && !suppliesText(e) {
 		e = e.Next
 	}
 	return e
 }
+
+// isLibraryCall reports whether an effect's site is the library call itself, and not a call that leads to it.
+func isLibraryCall(e *link.Effect) bool { return e.Next == nil }

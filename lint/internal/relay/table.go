@@ -38,8 +38,9 @@ func deletesPublished(read *link.Effect) bool {
 	})
 }
 
-// SkipLocked returns the statements that take outbox rows in order and skip the
-// locked ones, with nothing that gives each key to one relay.
+// SkipLocked returns the statements that take outbox rows with ORDER BY … SKIP LOCKED, so that two relays may publish
+// the events of one key out of order. It leaves out statements that divide the keys among relays, as by a shard
+// column, or that run under an advisory lock.
 func SkipLocked(p *link.Program) []*link.Effect {
 	var out []*link.Effect
 	for _, e := range statements(p) {
@@ -94,8 +95,7 @@ func followsAdvisoryLock(s *link.Site) bool {
 	return slices.ContainsFunc(s.In.Sites[:s.Index], func(before *link.Site) bool { return slices.ContainsFunc(before.Effects, locks) })
 }
 
-// NeverEmptied returns one relay's read of each outbox from which no statement
-// removes rows.
+// NeverEmptied finds the outbox tables from which no statement removes rows. For each, it returns one read by a relay.
 func NeverEmptied(p *link.Program) []*link.Effect {
 	var out []*link.Effect
 	seen := map[string]bool{}

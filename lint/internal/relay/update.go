@@ -11,9 +11,12 @@ import (
 
 // This file decides from the SQL of a write whether a repeat of the write does harm.
 
-// Accumulates reports whether an update adds a value that it is given to a column, or subtracts
-// one, whatever the state of the row. A repeat then changes the column again. The expressions
-// are the columns and SQL fragments that a query builder is given.
+// Accumulates reports whether an update adds a given amount to a column, or subtracts one, whatever the state of
+// the row. A repeat then changes the column again:
+//
+//	UPDATE accounts SET balance = balance + $1 WHERE id = $2
+//
+// For a query builder, each of the expressions is a column and its SQL fragment, such as {"balance", "balance + ?"}.
 func Accumulates(e *link.Effect, expressions [][2]string) bool {
 	isUpdate := e.Verb == sqltext.Update || len(expressions) > 0
 	if !e.IsWrite() || !isUpdate {

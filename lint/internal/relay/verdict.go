@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file judges whether the value that a write assigns to a column says that the row is done.
+// This file judges whether the value that a write assigns to a column says that an outbox row is done,
+// which means that the relay will not publish the row again.
 
 // A verdict is the meaning of an assignment for the row. Of several assignments, the greatest verdict counts.
 type verdict int

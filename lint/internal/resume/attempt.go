@@ -9,8 +9,8 @@ import (
 
 // This file finds the steps of a handler, by visiting its calls in the order in which they run.
 
-// A step is one call of Step or Call. The final step is a call of Middleware.Tx after those,
-// with the work that follows it.
+// A step is one call of idempotency.Step or idempotency.Call. A call of Middleware.Tx that follows such steps
+// counts as the final step, and the rest of its function belongs to that step.
 type step struct {
 	trace.Ref
 	later bool           // another step may have committed before it
@@ -26,8 +26,8 @@ type attempt struct {
 	visited int                    // the number of calls, for maxCalls
 }
 
-// visitCalls visits the calls of one function. Inside is the step in which the function runs, or nil.
-// AfterCommit says that a step may have committed before the function.
+// visitCalls visits the calls of one function. The argument inside is the step in which the function runs, or nil.
+// The argument afterCommit is true if a step may have committed before the function runs.
 func (a *attempt) visitCalls(calls []trace.Ref, inside *step, afterCommit bool) {
 	var earlier []stepCall
 	for _, call := range calls {
@@ -99,7 +99,8 @@ func mayPrecede(earlier, call trace.Ref) bool {
 		return true
 	}
 	handlesError := len(second.Arms) > 0
-	return handlesError || second.Before.Has(first.Index)
+	followsSuccess := second.Before.Has(first.Index)
+	return handlesError || followsSuccess
 }
 
 // mayResume reports whether a resumed attempt may run the step. An attempt is resumed only after a commit:
@@ -108,7 +109,7 @@ func (s *step) mayResume() bool { return s.later || isCall(s.Ref) }
 
 func (s *step) isFinal() bool { return isTx(s.Ref) }
 
-// functionArguments returns the functions that a library is given, and is taken to run.
+// functionArguments returns the functions that are passed to a library call. The analysis assumes that the library runs them.
 func (a *attempt) functionArguments(call trace.Ref) (funcs []*trace.Frame) {
 	for i := 1; i < len(call.Def().In); i++ {
 		if call.In(i).Def().Op == lineage.Func {

@@ -19,8 +19,8 @@ type search struct {
 	found []Input
 }
 
-// A question asks for the sources of a value. OnlyFailure is set within a test such as err != nil.
-// There a read is no source, because a failed read is retried.
+// A question asks for the sources of a value. The flag onlyFailure is set if the value matters only for a test such as
+// err != nil. A read from a database then does not count as a source, because a failed read is retried.
 type question struct {
 	trace.Key
 	onlyFailure bool
@@ -111,13 +111,14 @@ func (s *search) isChosen(v trace.Value) bool {
 	return slices.ContainsFunc(n.In[1:], func(in int) bool { return !slices.EqualFunc(first, s.originsOf(v, in), trace.Value.Same) })
 }
 
-// originsOf returns the origins of a value if it is one input of its node, without the calls that only get its address.
+// originsOf returns the origins that one input of a node gives the value v. It leaves out the calls that get
+// the value's address but do not fill it.
 func (s *search) originsOf(v trace.Value, input int) []trace.Value {
 	origins := s.Origins(trace.Value{Ref: v.To(input), Path: v.Path})
 	return slices.DeleteFunc(origins, func(o trace.Value) bool { return o.Def().Op == lineage.After && !s.isFilled(o) })
 }
 
-// origin follows a value at which the trace ends.
+// origin handles a value at which package trace stops. It records the value as a source, or follows the value's inputs.
 func (s *search) origin(v trace.Value, onlyFailure bool) {
 	switch n := v.Def(); n.Op {
 	case lineage.Param:

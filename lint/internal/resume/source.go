@@ -85,8 +85,8 @@ func dropped(call trace.Ref) Source {
 	return Source{}
 }
 
-// isSettled reports whether a value is the same on each attempt, whatever it is made of: a dependency
-// in a package variable, a context that is passed on, or a result of the library, such as that of a step.
+// isSettled reports whether a value counts as the same on each attempt, so that its sources need not be followed.
+// Such values are package variables, contexts, and the results of pavedroad's package idempotency, such as a step's.
 func isSettled(v trace.Value) bool {
 	n := v.Def()
 	ofLibrary := n.Op == lineage.Result && strings.HasPrefix(v.Maker().Def().Key, library)
@@ -101,7 +101,8 @@ func isTx(call trace.Ref) bool { return call.Def().Key == library+"Middleware.Tx
 
 func isTelemetry(call trace.Ref) bool { return telemetry.MatchString(call.Def().Key) }
 
-// reads reports whether a call without a body returns outside state. A call that the catalogue does not know does so if it takes a context.
+// reads reports whether a library call returns outside state, as from a database or a service.
+// A call without such an effect in the catalogue is assumed to do so if it takes a context.
 func reads(call trace.Ref) bool {
 	if has(call, catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.CacheGuard, catalog.Mutate, catalog.RPC, catalog.Send) {
 		return true

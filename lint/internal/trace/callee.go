@@ -13,7 +13,7 @@ import (
 // A resolution holds the callees of one call.
 type resolution struct {
 	frames   []*Frame
-	waits    Value // an open parameter on which the callee depends, or the zero Value
+	waits    Value // the parameter whose argument decides the callee, if no caller is chosen yet (see Value.Open)
 	complete bool  // the call runs no other function
 	foreign  bool  // the call may run a function that a library has returned, which link does not know
 }
@@ -48,8 +48,8 @@ func (w Walk) resolve(call Ref) resolution {
 // callsValue reports whether a node is the call of a function value.
 func callsValue(n *lineage.Node) bool { return n.Op == lineage.Call && n.Key == "" }
 
-// resolveValue resolves the call of a function value. If the trace does not find all functions
-// that the value may be, it adds the callees that package link has found.
+// resolveValue resolves the call of a function value, as in f := charge; f(). If the trace does not find all
+// functions that the value may be, resolveValue adds the callees that package link has found.
 func (w Walk) resolveValue(call Ref) resolution {
 	found := w.functionsIn(call, 0)
 	if found.complete {
@@ -100,7 +100,7 @@ func (w Walk) functionsIn(call Ref, operand int) resolution {
 		switch n := v.Def(); {
 		case v.Is(lineage.Func) && w.Declaration(n.Text).HasBody():
 			found.frames = append(found.frames, w.enter(call, n.Text, v.Ref))
-		case v.Open && len(v.Path) < 2 && !v.InField(): // link knows the functions of a field
+		case isOpenParamOrElement(v): // for a field, package link knows the functions
 			found.waits, found.complete = v, false
 		case n.Op != lineage.Zero && n.Op != lineage.After:
 			found.complete = false
@@ -132,8 +132,9 @@ func (w Walk) yields(element Ref) (out []Ref) {
 	return out
 }
 
-// dispatch returns the targets of an interface's method that fit the types in the receiver.
-// If a type is not known, it returns all targets. Waits is the open parameter that the receiver comes from, if any.
+// dispatch narrows the implementations of an interface's method to those whose type the receiver may have.
+// If one of the receiver's types is not known, it returns all targets. If the receiver comes from a parameter
+// whose caller is not chosen, it also returns that parameter as waits.
 func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, waits Value) {
 	w.Stop, w.Unbox = nil, false
 	for _, v := range w.Origins(Value{Ref: call.In(0)}) {
@@ -152,3 +153,6 @@ func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, wa
 	}
 	return fitting, Value{}
 }
+
+// isOpenParamOrElement reports whether a value is a parameter whose caller is not chosen, or an element of one.
+func isOpenParamOrElement(v Value) bool { return v.Open && len(v.Path) < 2 && !v.InField() }

@@ -30,8 +30,9 @@ func (w Walk) Callers(f *Frame, key string) []*Context {
 	return callers
 }
 
-// findCallers returns a context for each call of a function. Unknown is the function's context without a call:
-// the others are copies of it, and it is itself among the results if a call may be missing or there is none.
+// findCallers returns a context for each call of a function. The argument unknown is a context for that function
+// without a call, and each result is a copy of it with the call filled in. The results include unknown itself
+// if the function is never called, or if a call may have been missed.
 func (w Walk) findCallers(f *Frame, unknown *Context) []*Context {
 	traced, escapes := w.valueCallers(unknown)
 	linked, skipped := w.linkedCallers(f, unknown, traced)
@@ -49,8 +50,8 @@ func (w Walk) findCallers(f *Frame, unknown *Context) []*Context {
 	return callers
 }
 
-// linkedCallers returns a copy of a context for each call that link has found and that is neither traced nor
-// chosen already. Skipped reports whether a call stands in a function without a graph.
+// linkedCallers returns a copy of the template for each call in the call graph of package link. It leaves out the
+// calls in traced and in the walk's context. The result skipped is true if a caller's body is not known.
 func (w Walk) linkedCallers(f *Frame, template *Context, traced []*Context) (linked []*Context, skipped bool) {
 	known := slices.Concat(traced, w.Context.Chain())
 	for _, s := range callSites(f.Funcs, template.Key) {
@@ -80,8 +81,12 @@ func callSites(funcs []*link.Func, key string) (out []*link.Site) {
 		if f.Key != key {
 			continue
 		}
+		callsDirectly := func(t link.Target) bool {
+			isCallback := t.Arg >= 0
+			return t.Func == f && !isCallback
+		}
 		for _, s := range f.Callers {
-			if slices.ContainsFunc(s.Targets, func(t link.Target) bool { return t.Func == f && t.Arg < 0 }) {
+			if slices.ContainsFunc(s.Targets, callsDirectly) {
 				out = append(out, s)
 			}
 		}

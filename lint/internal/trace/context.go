@@ -9,14 +9,14 @@ import (
 // A Context is a calling context: it chooses one caller for each of some functions.
 // It is a linked list, whose first entry is the latest choice.
 type Context struct {
-	Key   string // of the called function
+	Key   string // the key of the called function
 	Call  Ref    // the call of the function; zero if it is not known
-	Taker Ref    // instead of Call: a call that is not followed and gets the function as an argument
-	Lost  bool   // instead of Call: the function is called from code that the trace does not reach
+	Taker Ref    // if Call is zero: the call, such as lib.Run(f), that hands the function to unknown code
+	Lost  bool   // Call is zero because the function is called from code that the trace does not reach
 
-	funcValue Ref    // the function value that is called, if it is known
-	base      *Frame // in which the function's parameters were open
-	parent    *Context
+	funcValue Ref      // the function value that is called, if it is known
+	base      *Frame   // the frame for which this caller is chosen
+	parent    *Context // the previous choice, or nil
 }
 
 // Operand returns the argument that the call passes for a Param or a TypeParam, or the zero Ref.
@@ -53,13 +53,14 @@ func (w Walk) Caller(f *Frame, key string) *Context {
 
 // Limits of one search.
 const (
-	maxChain     = 24
+	maxChain     = 24 // choices in one context
 	maxContexts  = 5_000
 	maxOpenSteps = 50_000 // steps of the queries that ended at an open parameter
 )
 
-// Search runs a query. If the query returns an open parameter, Search runs it again for each caller of
-// that parameter's function. Beyond the limits the callers are unknown.
+// Search runs a query. A query that needs the argument for a parameter returns that parameter, with Open set.
+// Search then runs the query again for each caller of the parameter's function. Once a limit is passed,
+// Search runs the query with one unknown caller instead.
 func (w Walk) Search(query func(Walk) (open Value)) {
 	contexts := []*Context{w.Context}
 	openSteps := 0

@@ -4,10 +4,10 @@ import "github.com/evctl/evctl/lint/link"
 
 // A Hop is one call on the path from a function to the library call that has an effect.
 type Hop struct {
-	Effect *link.Effect // the rest of the path, which starts at the call
-	Call   Ref          // only the frame is valid unless Found is set
+	Effect *link.Effect // the effect as seen from this call
+	Call   Ref          // the call; if Found is false, only its Frame is valid
 	Found  bool         // the graph has the call
-	Enters bool         // the frame of the next hop belongs to this call
+	Enters bool         // this call runs the next hop's function directly, and not as a callback
 }
 
 // Hops returns the calls on the path of an effect, the outermost first. There is at least one.
@@ -18,11 +18,12 @@ func (t *Tracer) Hops(e *link.Effect) []Hop {
 	for {
 		node, found := frame.Calls[e.Site]
 		hop := Hop{Effect: e, Call: Ref{frame, node}, Found: found}
-		if e.Next == nil {
+		if isLibraryCall := e.Next == nil; isLibraryCall {
 			return append(hops, hop)
 		}
 		callee := e.Next.Site.In
-		hop.Enters = found && e.Arg < 0
+		inCallback := e.Arg >= 0
+		hop.Enters = found && !inCallback
 		if hop.Enters {
 			frame = t.Enter(hop.Call, callee.Key)
 		} else if t.Declaration(callee.Key) != frame.Declaration {

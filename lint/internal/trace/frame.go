@@ -14,14 +14,14 @@ const MaxCalls = 10
 // A Frame is a declaration during one call. Without a caller, it stands for all calls.
 type Frame struct {
 	*Declaration
-	Key    string // of the called function
-	Caller *Frame
-	Call   int // the node in the caller
-	Above  int // the number of steps from a parameter to its callers that have led here
+	Key    string // the key of the called function, which may be a literal in the declaration
+	Caller *Frame // the frame that makes the call, or nil
+	Call   int    // the node of that call in Caller
+	Above  int    // how often the trace has gone up from a function to a caller to get here
 
 	depth     int    // the length of the chain of Callers
 	funcValue Ref    // the function value that is called, if it is known
-	outer     *Frame // of a function literal: the frame that created the closure
+	outer     *Frame // the frame that created the closure, if the function is a literal
 }
 
 // Frame returns the canonical pointer for a frame, so that frames can be compared.

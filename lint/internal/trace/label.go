@@ -10,7 +10,8 @@ import (
 // This file finds nodes throughout the program by their labels, such as all stores to one field.
 
 // Labelled returns the nodes of the program that have a label (see [lineage.Node.Label]). A label of one
-// character also selects the nodes whose role starts with it. Above becomes the [Frame.Above] of their frames.
+// character also selects the nodes whose Role starts with that character. The frames of the returned
+// nodes have no caller, and their [Frame.Above] is the argument above.
 func (t *Tracer) Labelled(label string, above int) (out []Ref) {
 	if t.labelled == nil {
 		t.indexLabels()

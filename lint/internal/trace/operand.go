@@ -12,7 +12,7 @@ import (
 // Summaries are coarser than the graphs of package lineage, but they have the catalogue's roles.
 type Operand struct {
 	effects.Value
-	In *link.Func
+	In *link.Func // the function in which the value is used
 }
 
 // Operands returns the operands for values of one function.
@@ -55,7 +55,7 @@ type Funcs map[string]*link.Func
 // Owner returns the function whose parameter or site an operand is, or nil.
 // For a variable that a literal captures, this is an enclosing function.
 func (funcs Funcs) Owner(o Operand) *link.Func {
-	if o.Of != "" {
+	if isCaptured := o.Of != ""; isCaptured {
 		return funcs[o.Of]
 	}
 	return o.In
@@ -76,5 +76,5 @@ func (o Operand) Functions(p *link.Program) []*link.Func {
 	return p.Registered(&link.Site{Site: registration, In: o.In})
 }
 
-// LocalProducer returns the call site of the operand's own function whose result the operand is, or nil.
+// LocalProducer is like [Funcs.Producer], but returns nil for a result that a literal captures from an enclosing function.
 func (o Operand) LocalProducer() *link.Site { return Funcs(nil).Producer(o) }

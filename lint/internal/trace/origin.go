@@ -14,7 +14,8 @@ func (w Walk) Origins(v Value) []Value {
 		v.Lost = true
 		return []Value{v}
 	}
-	for _, origin := range s.found { // see Walk.Only
+	// The option Only selects one conversion to an interface. If that is among the origins, the others are dropped.
+	for _, origin := range s.found {
 		if origin.Is(lineage.Box) && origin.Type.SameNode(w.Only) {
 			return []Value{origin}
 		}

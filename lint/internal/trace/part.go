@@ -64,8 +64,8 @@ func (b *backward) update(v Value) {
 	b.visit(v.In(0), v.Path)
 }
 
-// promoted visits the assigned value of an Update where either the assignment or the path uses a promoted field.
-// It reports whether the path surely selects that value:
+// promoted handles an assignment and a path that name one field in two ways, with and without its embedded struct.
+// It visits the assigned value if the path may select it, and reports whether the path surely does:
 //
 //	v.Base = b; use(v.ID)
 //	v.ID = id;  use(v.Base.ID)
@@ -107,7 +107,8 @@ func (b *backward) record(v Value) {
 	b.visitInputs(v.Ref, embedded, v.Path)
 }
 
-// part visits a Part if a path may select it, and reports whether it surely does.
+// part visits the value that is put into a field or entry, if a path may select that field or entry.
+// It reports whether the path surely selects it.
 func (b *backward) part(part Ref, path []Step) bool {
 	if part.Def().Is(lineage.Embedded) {
 		part = part.In(0)

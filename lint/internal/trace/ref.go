@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A Ref is a node in a frame.
+// A Ref identifies a node of a function's def-use graph during one call. The zero Ref stands for an unknown value.
 type Ref struct {
 	Frame *Frame
 	Node  int
@@ -121,7 +121,8 @@ func (r Ref) Maker() Ref {
 func (r Ref) Argument(i int) Ref {
 	last := len(r.Def().In) - 1
 	rest := r.In(last)
-	isImplicitList := rest.Def().Is(lineage.List) && rest.Def().Start.Line == 0
+	hasPosition := rest.Def().Start.Line != 0 // a slice literal in the code has one
+	isImplicitList := rest.Def().Is(lineage.List) && !hasPosition
 	if last > 0 && i+1 >= last && isImplicitList {
 		return rest.In(i + 1 - last)
 	}

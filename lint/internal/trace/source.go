@@ -5,7 +5,7 @@ import "github.com/evctl/evctl/lint/internal/lineage"
 // A Source is a value that another comes from directly.
 type Source struct {
 	Value
-	PassedBy Ref // of a parameter whose caller was not given: the call that passes the source
+	PassedBy Ref // the call that passes the source as an argument; set only when the walk visits all callers
 }
 
 // Sources takes one step back from a value, and visits each alternative that the value comes from.
@@ -76,7 +76,8 @@ func (b *backward) follow(v *Value) (complete bool) {
 // param visits the arguments for a parameter, and reports whether there are no other sources.
 func (b *backward) param(v *Value) (complete bool) {
 	chosen := b.Caller(v.Frame, v.Def().Text)
-	if chosen != nil && chosen.Call.Frame != nil {
+	callIsKnown := chosen != nil && chosen.Call.Frame != nil
+	if callIsKnown {
 		b.visit(chosen.Operand(v.Def()), v.Path)
 		return true
 	}
@@ -111,8 +112,8 @@ func (b *backward) allArguments(param *Value) (complete bool) {
 	return complete
 }
 
-// storedField visits all stores to the first field of a path that has any, and reports whether there is such a field.
-// It applies only under AllStores.
+// storedField finds the first field in a value's path that the program assigns anywhere, and visits all values
+// that are assigned to that field. It reports whether it has found one. It does nothing unless Reach is AllStores.
 func (b *backward) storedField(v Value) bool {
 	if b.Reach != AllStores {
 		return false
@@ -178,7 +179,8 @@ func (b *backward) after(v Value) (complete bool) {
 	return callees.isFollowed()
 }
 
-// Waits returns the open parameter whose argument would tell which function has changed a value, or the zero Value.
+// Waits takes x after a call f(x). If f depends on a parameter whose caller is not chosen, Waits returns
+// that parameter. Otherwise it returns the zero Value.
 func (w Walk) Waits(after Value) Value {
 	if after.Def().Op != lineage.After {
 		return Value{}

@@ -73,7 +73,7 @@ type Reach int
 
 // The reaches.
 const (
-	Bound      Reach = iota // the walk ends, with an open value
+	Bound      Reach = iota // the walk ends, and returns the parameter with Value.Open set
 	AllCallers              // the walk goes on in each caller
 	AllStores               // like AllCallers, but a field has every value that the program stores in that field
 )
@@ -81,10 +81,10 @@ const (
 // A Walk is a tracer with the options for following values.
 type Walk struct {
 	*Tracer
-	Context *Context
-	Reach   Reach
+	Context *Context         // the callers that are chosen so far; may be nil
+	Reach   Reach            // what the walk does at a parameter without a chosen caller
 	Unbox   bool             // the walk goes on to the value in an interface
-	Only    Ref              // a Box that, where it is one of several origins, is taken for the only one
+	Only    Ref              // a conversion to an interface; if a value has this origin, the walk ignores its other origins
 	Stop    func(Value) bool // the walk also ends at these values; may be nil
 }
 

@@ -5,13 +5,13 @@ import (
 	"github.com/evctl/evctl/lint/internal/naming"
 )
 
-// A Use is a node that takes a value and does not merely hand it on: a call without a body, the
-// call of the value itself, a computation, a selection from it, a Store, or the Return to an unknown caller.
-// Its path leads to the value within the operand: after x := T{ID: v}, the call f(x) uses v with the path ID.
+// A Use is a node at which the forward trace of a value ends. The node may be a call of an unknown function,
+// a call of the value itself, a computation, a selection of a part, a Store, or a return to an unknown caller.
+// The path leads to the value within the operand: after x := T{ID: v}, the call f(x) uses v with the path ID.
 type Use struct {
 	Value
-	Operand int
-	Context *Context // with the callers that the value was returned to
+	Operand int      // which input of the node holds the value
+	Context *Context // the callers that the value was returned to on its way here
 }
 
 // callsValue reports whether the use is a call of the value.

@@ -12,15 +12,15 @@ import (
 type Value struct {
 	Ref
 	Path []Step // selects the part, the outermost step first
-	Type Ref    // of a Box: the Box that has its type
+	Type Ref    // for a conversion to an interface (a Box): the Box node that names the dynamic type
 	Open bool   // the node is a parameter whose caller is not chosen
 	Lost bool   // a limit or an unknown function ends the trace here
 }
 
 // A Step selects a field, the entry of a map, or an element.
 type Step struct {
-	Name string // of an element: "[]" and its index or variable
-	Role string // if the name is empty, selects the field that has the role
+	Name string // the name of the field or entry; for an element, "[]" followed by its index or variable
+	Role string // if Name is empty, the step selects the field with this role
 	At   Ref    // the Field or Element in the code, if there is one
 }
 
