@@ -12,7 +12,7 @@ type requestState struct {
 	noWrite *use           // a sentinel for "nothing was written"; a nil *use means "not known"
 
 	point        *abstractValue // the result of RecoveryPoint; nil before the call
-	pointEscaped bool           // the handler uses the recovery point outside of a condition, so any later write may depend on the point
+	pointEscaped bool           // the handler decodes the saved state or reads the point outside a condition, so any write may be skipped
 	mayBeInRetry bool           // the run is in the second iteration of a loop that may be a retry
 
 	refusal *Refusal // the first refusal after a write; a certain refusal replaces a doubtful one
