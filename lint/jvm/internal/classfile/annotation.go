@@ -8,14 +8,15 @@ import (
 // maxNesting bounds the arrays and annotations inside an annotation.
 const maxNesting = 32
 
-// An Annotation has the elements that the source gives it, without defaults. A value is a
+// An Annotation holds the elements that the source sets, without their defaults:
+// @Transactional(readOnly = true) has the Values {"readOnly": ["1"]}. A value is a
 // string, the name of a class or of an enum constant, or a small number; true is "1".
 type Annotation struct {
 	Type   string
 	Values map[string][]string
 }
 
-// Value returns the first value of the first of the elements that is set, or "".
+// Value tries the named elements in order, and returns the first value that it finds, or "".
 func (a Annotation) Value(elements ...string) string {
 	for _, element := range elements {
 		if values := a.Values[element]; len(values) > 0 {

@@ -13,19 +13,19 @@ const (
 	Other     Op = iota
 	String       // pushes the constant Text
 	ClassName    // pushes the class literal Text
-	Load         // of the variable Local
-	Store        // into the variable Local
+	Load         // pushes the variable Local
+	Store        // pops a value into the variable Local
 	Shuffle      // dup and swap: Text lists the popped slots that it pushes, 0 being the deepest
-	GetField     // Member; a static field pops nothing
-	PutField     // Member
-	New          // of the class Text
-	Cast         // to the class Text
-	Invoke       // Member, by virtual dispatch
-	Special      // Member: a constructor, a private method or one of the superclass
-	Function     // Member, which is static
+	GetField     // reads the field Member; a static field pops nothing
+	PutField     // assigns the field Member
+	New          // creates an object of the class Text
+	Cast         // casts to the class Text
+	Invoke       // calls Member by virtual dispatch
+	Special      // calls Member directly: a constructor, a private method or a method of the superclass
+	Function     // calls the static method Member
 	Lambda       // creates a function that calls Member
 	Concat       // joins strings by the recipe Text, in which \x01 stands for an argument
-	Branch       // goes to one of Targets, or on
+	Branch       // goes to one of Targets, or to the next instruction
 	Jump         // goes to one of Targets; those of a switch begin with its default
 	Return
 	Throw
@@ -34,24 +34,25 @@ const (
 // An Instruction is one instruction of a method.
 type Instruction struct {
 	Op        Op
-	Pop, Push int
-	Line      int // 0 if the class has no line numbers
-	Local     int
-	Text      string
-	Member    Member
-	Targets   []int     // indexes of instructions
-	Site      *CallSite // of Lambda and Concat
+	Pop, Push int       // the numbers of stack slots that the instruction removes and adds
+	Line      int       // 0 if the class has no line numbers
+	Local     int       // the index of the variable of a Load or a Store
+	Text      string    // a string, a type name or a recipe; see the constants of Op
+	Member    Member    // the field or the method that the instruction names
+	Targets   []int     // the indexes of the instructions to which a Branch or a Jump may go
+	Site      *CallSite // set for an invokedynamic instruction, such as Lambda and Concat
 }
 
 // A CallSite describes an invokedynamic instruction.
 type CallSite struct {
 	Descriptor string // the captured values, and the type of the result
-	Name       string // of the method that a lambda implements
+	Name       string // the name of the method that a lambda implements
 	Signature  string // the descriptor of that method, with the type arguments filled in
 	Call       Op     // how the lambda calls its Member
 }
 
-// A Handler catches the exceptions of the instructions from Start to before End.
+// A Handler catches the exceptions of the instructions from Start to before End, and continues at Target.
+// All three are indexes of instructions.
 type Handler struct {
 	Start, End, Target int
 }

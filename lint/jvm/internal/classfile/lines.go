@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// A lineRange is the lines that Kotlin gives to inlined code, beyond the end of the file.
+// A lineRange is a range of artificial line numbers. Kotlin numbers the code of an inline
+// function with lines beyond the end of the calling file.
 type lineRange struct {
 	first, count int
 	call         int // the line that calls the inline function
@@ -29,7 +30,8 @@ func readInlinedLines(sourceMap string) (ranges []lineRange) {
 	return ranges
 }
 
-// sourceLine returns the line of the class's own file for a line of the class file.
+// sourceLine translates a line number of the class file to a line of the source file.
+// A line of inlined code becomes the line of the call. Any other line stays as it is.
 func (c *Class) sourceLine(line int) int {
 	after, _ := slices.BinarySearchFunc(c.inlined, line+1, func(r lineRange, line int) int { return r.first - line })
 	if after > 0 && line-c.inlined[after-1].first < c.inlined[after-1].count {

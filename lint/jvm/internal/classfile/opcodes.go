@@ -22,6 +22,9 @@ const shapes = "" +
 	"--- --- --- --- --- --- --- --- --- --- --- --- 111 112 110 --- " + // 0xb0 members, arrays
 	"--- 112 100 100 " //                                                   0xc0 types, monitors
 
+// shapeWidth is the length of one entry of shapes: three digits and a space.
+const shapeWidth = 4
+
 // The opcodes that decode reads by itself, and the ends of their ranges.
 const (
 	opLdc, opLdcWide                 = 0x12, 0x13
@@ -42,12 +45,13 @@ const (
 	opIfNull, opIfNonNull, opFarGoto = 0xc6, 0xc7, 0xc8
 )
 
-// decode reads one instruction. Its Targets are offsets.
+// decode reads one instruction. Its Targets are byte offsets.
+// The order of the cases matters: each comparison with < or <= relies on the earlier cases to exclude lower opcodes.
 func (c *Class) decode(r *reader) Instruction {
 	start := r.at
 	op := r.u1()
-	if op < len(shapes)/4 && shapes[op*4] != '-' {
-		shape := shapes[op*4:]
+	if op < len(shapes)/shapeWidth && shapes[op*shapeWidth] != '-' {
+		shape := shapes[op*shapeWidth:]
 		r.bytes(int(shape[2] - '0'))
 		return Instruction{Pop: int(shape[0] - '0'), Push: int(shape[1] - '0')}
 	}
@@ -147,7 +151,7 @@ func wide(r *reader) Instruction {
 
 // switchTargets reads a tableswitch or a lookupswitch, and returns its offsets, the default first.
 func switchTargets(r *reader, op, start int) []int {
-	r.bytes(-r.at & 3) // padding
+	r.bytes(-r.at & 3) // the operands are aligned to four bytes
 	targets := []int{start + r.s4()}
 	var cases int
 	if op == opTableSwitch {
@@ -172,7 +176,7 @@ func field(op int, m Member) Instruction {
 	if op == opPutStatic || op == opPutField {
 		in.Op, in.Pop, in.Push = PutField, in.Push, 0
 	}
-	if op >= opGetField {
+	if hasReceiver := op >= opGetField; hasReceiver {
 		in.Pop++
 	}
 	return in

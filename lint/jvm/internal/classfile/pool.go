@@ -28,12 +28,15 @@ const (
 
 // A constant is an entry of the constant pool: a text, or up to two numbers.
 type constant struct {
-	tag           uint8
+	tag uint8
+	// first and second are the entry's numbers in the order of the JVM specification (4.4). Most are indexes of
+	// other entries: a class has its name, and a member has its class and then its name and type.
 	first, second uint16
-	text          string
+	text          string // set only for tagText
 }
 
-// A pool is the constant pool of a class. Its methods report a wrong index to a reader.
+// A pool is the constant pool of a class. If an index is wrong, a method
+// records the error in the given reader and returns a zero value.
 type pool []constant
 
 // A Member is a field or a method, as an instruction names it.
@@ -59,7 +62,7 @@ func readPool(r *reader) pool {
 			c.second = uint16(r.u2())
 		case tagLong, tagDouble:
 			r.bytes(8)
-			p = append(p, c) // takes two entries
+			p = append(p, c) // a long or a double takes two entries
 		default:
 			r.fail(fmt.Errorf("constant %d has the unknown tag %d", len(p), c.tag))
 		}

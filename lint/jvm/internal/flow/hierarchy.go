@@ -11,10 +11,10 @@ import (
 // A hierarchy finds classes, their supertypes and the methods that a call may reach.
 type hierarchy struct {
 	catalog  *frameworks.Catalog
-	classes  map[string][]*project.Class // several modules may have a class of one name
-	subtypes map[string][]*project.Class // at any depth, without local classes
-	lineages map[*project.Class][]ancestor
-	members  map[*project.Class]map[signature]*classfile.Method
+	classes  map[string][]*project.Class                        // the classes by name; several modules may have a class of one name
+	subtypes map[string][]*project.Class                        // the subtypes of each type at any depth, without local classes
+	lineages map[*project.Class][]ancestor                      // the cached results of lineage
+	members  map[*project.Class]map[signature]*classfile.Method // the cached methods of each class
 }
 
 // An ancestor is a class or one of its supertypes.
@@ -54,7 +54,8 @@ func newHierarchy(classes []*project.Class, catalog *frameworks.Catalog) *hierar
 	return h
 }
 
-// class returns the class that a name means in a module, or nil.
+// class returns the class that a name means in a module, or nil. It prefers the module's own class,
+// then a class that the module depends on, and then any class of that name.
 func (h *hierarchy) class(name string, from *project.Module) (best *project.Class) {
 	for _, class := range h.classes[name] {
 		switch {
@@ -90,7 +91,7 @@ func (h *hierarchy) lineage(class *project.Class) []ancestor {
 	return all
 }
 
-// ancestors is lineage for a name, whose class may not have been read.
+// ancestors returns the lineage of the class with a name. A class that was not read is its own only ancestor.
 func (h *hierarchy) ancestors(name string, from *project.Module) []ancestor {
 	if class := h.class(name, from); class != nil {
 		return h.lineage(class)
@@ -118,7 +119,7 @@ func (h *hierarchy) declared(class *project.Class, s signature) *classfile.Metho
 	return h.members[class][s]
 }
 
-// resolve returns the method that a class declares or inherits, with a body if one has it.
+// resolve returns the method that a class declares or inherits. It prefers a method with a body to an abstract one.
 func (h *hierarchy) resolve(class *project.Class, s signature) (abstract method) {
 	if class == nil {
 		return method{}

@@ -44,12 +44,13 @@ func methodName(name string) string {
 // label names a method in messages: Checkout.place.
 func label(class, method string) string { return simpleName(class) + "." + methodName(method) }
 
-// isHelper reports whether the compiler has made a method out of a part of another.
+// isHelper reports whether the compiler has generated a method, such as a bridge or the body of a lambda.
 func isHelper(m *classfile.Method) bool {
 	return m.Flags.Has(classfile.Synthetic|classfile.Bridge) || hasOwnLines(m)
 }
 
-// hasOwnLines reports whether a helper holds the statements of a lambda or a method.
+// hasOwnLines reports whether a generated method holds statements that the programmer wrote,
+// so that its line numbers are meaningful. The body of a lambda does, and a bridge does not.
 func hasOwnLines(m *classfile.Method) bool {
 	return strings.HasPrefix(m.Name, "lambda$") || strings.Contains(m.Name, "$lambda") || strings.HasSuffix(m.Name, "$suspendImpl")
 }
@@ -89,7 +90,8 @@ func isPlatform(class string) bool {
 func organisation(class string) string {
 	parts := strings.Split(path.Dir(class), "/")
 	length := 2
-	if len(parts) > 1 && slices.Contains([]string{"github", "gitlab", "co", "com", "gov", "org", "ac"}, parts[1]) {
+	isSharedDomain := len(parts) > 1 && slices.Contains([]string{"github", "gitlab", "co", "com", "gov", "org", "ac"}, parts[1])
+	if isSharedDomain { // as in io/github/alice or uk/co/example
 		length = 3
 	}
 	if len(parts[0]) > 3 { // not a domain name

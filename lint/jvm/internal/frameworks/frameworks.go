@@ -29,7 +29,7 @@ type Effect string
 const (
 	None         Effect = "none"          // nothing that the rules need
 	Publish      Effect = "publish"       // returns when the broker has the message
-	PublishAsync Effect = "publish-async" // returns before that
+	PublishAsync Effect = "publish-async" // returns before the broker has the message
 	Outbox       Effect = "outbox"        // stores a message in the current transaction
 	Save         Effect = "save"          // inserts or updates
 	Insert       Effect = "insert"
@@ -44,7 +44,7 @@ const (
 	WrapTx       Effect = "wrap-tx"      // puts the reactive pipeline of the calling method into a transaction
 	RunApart     Effect = "run-apart"    // runs its function outside of the current transaction
 	Register     Effect = "register"     // keeps its function, which runs at another time
-	AfterCommit  Effect = "after-commit" // of a callback: it runs after the commit
+	AfterCommit  Effect = "after-commit" // the method is a callback that runs after the commit
 	OnFailure    Effect = "on-failure"   // runs its function, or is called, if something has failed
 	Raise        Effect = "raise"        // calls the listeners of an application event
 	Await        Effect = "await"        // waits for its receiver
@@ -86,7 +86,7 @@ type Type struct {
 type Method struct {
 	Pattern  string
 	Effect   Effect
-	Declared bool // by the configuration
+	Declared bool // the entry comes from the configuration, and not from the data files
 }
 
 // Fits reports whether a name fits the pattern.
@@ -101,7 +101,7 @@ type Catalog struct {
 	Artifacts []string
 }
 
-// Effect returns what a method does that the type itself lists, or "".
+// Effect returns the effect that the catalogue lists for a method of a type, or "". It does not search supertypes.
 func (c *Catalog) Effect(typ, method string) Effect {
 	if t := c.Types[typ]; t != nil {
 		for _, m := range t.Methods {

@@ -14,6 +14,9 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
 
+// This file matches class files with their sources. A source is fresh if it has a class that is
+// at least as new as the source, and stale if all its classes are older.
+
 // readClasses reads the classes of a module, and sets the states of its sources.
 // It drops a class whose source is gone.
 func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
@@ -35,14 +38,15 @@ func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 		c := &Class{Class: class, File: name, Module: m}
 		candidates := sources[path.Join(path.Dir(class.Name), sourceName(class))]
 		if len(candidates) == 0 {
-			if generated[sourceName(class)] || class.Local { // an inlined lambda names the library's source
+			// A local class may come from a library's inline function, and then names the library's source file.
+			if generated[sourceName(class)] || class.Local {
 				p.Classes = append(p.Classes, c)
 			}
 			return
 		}
 		c.Source = candidates[0]
 		if written.Before(c.Source.modified) {
-			c.Source.State = max(c.Source.State, Stale)
+			c.Source.State = max(c.Source.State, Stale) // a source that another class made Fresh stays Fresh
 			outdated = append(outdated, c)
 		} else {
 			c.Source.State = Fresh
@@ -82,7 +86,8 @@ func (p *Project) addStale(outdated []*Class) {
 	}
 }
 
-// readClass returns nil for a file that is not a class, or is damaged.
+// readClass returns a class and the time at which its file was written. It returns nil for a file
+// that is not a class. For a damaged class, it returns nil and records a fault.
 func (p *Project) readClass(files fs.FS, name string, d fs.DirEntry) (class *classfile.Class, written time.Time) {
 	if path.Ext(name) != ".class" {
 		return nil, written

@@ -15,7 +15,7 @@ import (
 // The limits of one jar.
 const (
 	maxJarClasses = 100_000
-	maxJarSize    = 256 << 20 // of its classes, unpacked
+	maxJarSize    = 256 << 20 // the total bytes of the unpacked classes
 )
 
 // readJars reads the jars that match one entry of lint.jvm.jars.

@@ -7,7 +7,8 @@ import "strings"
 // A span is a range of bytes.
 type span struct{ start, end int }
 
-// withoutComments returns the text with spaces in the place of comments and of the content of literals.
+// withoutComments returns the text with spaces in the place of comments and of string and character literals.
+// It also returns the ranges of the comments.
 func withoutComments(text string) (code string, comments []span) {
 	blanked := []byte(text)
 	for i := 0; i < len(text); i++ {
@@ -21,7 +22,7 @@ func withoutComments(text string) (code string, comments []span) {
 		for end := i + length; i < end; i++ {
 			blanked[i] = ' '
 		}
-		i--
+		i-- // the outer loop advances i again
 	}
 	return string(blanked), comments
 }
@@ -72,7 +73,8 @@ func statementEnd(code string) int {
 			continue
 		}
 		next := strings.TrimLeft(code[end:], " \t\r\n")
-		if !strings.HasPrefix(next, ".") && !strings.HasPrefix(next, "{") && !strings.HasPrefix(next, "throws ") {
+		continues := strings.HasPrefix(next, ".") || strings.HasPrefix(next, "{") || strings.HasPrefix(next, "throws ")
+		if !continues {
 			return end - 1
 		}
 	}

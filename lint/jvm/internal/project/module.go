@@ -11,18 +11,19 @@ import (
 type Module struct {
 	Dir     string
 	Sources []*Source
-	Classes int // the class files that were found
+	Classes int // the number of class files that were found
 
 	name         string           // the name by which other modules depend on the module
 	dependencies []string         // names of modules and of libraries
-	sees         map[*Module]bool // itself, and its dependencies at any depth
-	users        []*Module        // the modules that see the module
+	sees         map[*Module]bool // the module itself, and the modules that it depends on at any depth
+	users        []*Module        // the inverse of sees: the module itself, and the modules that depend on it
 }
 
 // Sees reports whether a module is or depends on another. Each module sees the jars, which have no module.
 func (m *Module) Sees(other *Module) bool { return other == nil || m != nil && m.sees[other] }
 
-// RunsWith reports whether some application holds both modules.
+// RunsWith reports whether some application holds both modules. An application is any module
+// together with its dependencies. Unlike Sees, RunsWith does not need one of the two to depend on the other.
 func (m *Module) RunsWith(other *Module) bool {
 	return m == nil || slices.ContainsFunc(m.users, func(user *Module) bool { return user.Sees(other) })
 }

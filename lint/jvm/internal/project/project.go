@@ -33,7 +33,7 @@ type Class struct {
 	*classfile.Class
 	File   string  // the class file, or its jar
 	Module *Module // nil in a jar
-	Source *Source // nil unless the class is fresh and written by hand; only then is anything reported in it
+	Source *Source // nil if the class is stale, generated or in a jar; such a class gets no findings
 }
 
 // A Fault is a file that could not be read.
@@ -148,8 +148,9 @@ func isOutside(dir string) bool {
 	return strings.HasPrefix(name, ".") || slices.Contains(names, name)
 }
 
-// moduleOf returns the folder of a source's module: the one that has its src/main, or else the
-// nearest with a build file. Without any build file above, the source is in no module.
+// moduleOf returns the folder of a source's module. That is the nearest folder with a build file, unless
+// the source's src/main lies in a subfolder of it: then the subfolder is the module.
+// A source without any build file above it is in no module.
 func moduleOf(file string, builds map[string]bool) (dir string, ok bool) {
 	for dir = path.Dir(file); !builds[dir]; dir = path.Dir(dir) {
 		if dir == "." {
@@ -158,7 +159,8 @@ func moduleOf(file string, builds map[string]bool) (dir string, ok bool) {
 	}
 	i := strings.LastIndex("/"+file, mainSources)
 	belowRoot := dir == "." && i > 0
-	if belowRoot || i > len(dir) { // src/main is in a subfolder without a build file of its own
+	belowBuildDir := i > len(dir)
+	if belowRoot || belowBuildDir { // src/main is in a subfolder without a build file of its own
 		return file[:i-1], true
 	}
 	return dir, true

@@ -9,12 +9,12 @@ import (
 // A State says whether the classes of a source can be trusted.
 type State int
 
-// The states.
+// The states. The order matters: readClasses uses max, so that Fresh wins over Stale, and Stale over Uncompiled.
 const (
-	Uncompiled State = iota
-	Stale            // it changed after its classes were written
-	Fresh
-	Empty // it declares nothing that becomes a class
+	Uncompiled State = iota // no class of the source was found
+	Stale                   // the source changed after its classes were written
+	Fresh                   // the source has an up-to-date class
+	Empty                   // the source declares nothing that becomes a class
 )
 
 // A Source is a Java or Kotlin file.
@@ -22,9 +22,9 @@ type Source struct {
 	File     string
 	Module   *Module
 	State    State
-	Comments []Comment // that mention evctl:
+	Comments []Comment // only the comments that contain "evctl:"
 
-	pkg      string // in the JVM's form
+	pkg      string // the package in the JVM's form, as in com/example/shop
 	modified time.Time
 }
 
@@ -35,7 +35,7 @@ type Comment struct {
 	Last         int // the last line of the statement or the method that follows
 }
 
-// IsProduction reports whether the source is where every build compiles it.
+// IsProduction reports whether the source is in src/main/java or src/main/kotlin, which every build compiles.
 func (s *Source) IsProduction() bool {
 	return strings.Contains("/"+s.File, mainSources+"java/") || strings.Contains("/"+s.File, mainSources+"kotlin/")
 }
@@ -72,7 +72,8 @@ func commentAt(c span, text, code string) Comment {
 	line := 1 + strings.Count(text[:c.start], "\n")
 	lineStart := strings.LastIndexByte(text[:c.start], '\n') + 1
 	last := line
-	if strings.TrimSpace(code[lineStart:c.start]) == "" {
+	startsLine := strings.TrimSpace(code[lineStart:c.start]) == ""
+	if startsLine {
 		end := c.end + statementEnd(code[c.end:])
 		last += strings.Count(text[c.start:end], "\n")
 	}
