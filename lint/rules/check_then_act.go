@@ -45,7 +45,8 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		finding.Path = insert.Sink
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
 		confidence := min(lookup.Confidence, insert.Confidence, link.Medium) // a unique constraint may refuse the second insert
-		if insert.InTx || inTx(insert.Site) || createsBusinessRecord(insert) {
+		isInTransaction := insert.InTx || inTx(insert.Site)                  // in a callee, or in this function
+		if isInTransaction || createsBusinessRecord(insert) {
 			confidence = link.Low
 		}
 		report(finding, confidence)
@@ -76,11 +77,11 @@ func createsBusinessRecord(insert *link.Effect) bool {
 	return namesBusinessTransaction(insert.Table) && !isKeyTable(insert.Table)
 }
 
-// readsAfterConflict reports whether the key is read on the error path of its insert.
-// The request that came second then takes the result of the first.
+// readsAfterConflict reports whether the code reads the key again when the insert fails.
+// Such code expects a unique constraint: the second request takes the result of the first.
 func readsAfterConflict(insert *link.Effect) bool {
 	for e := range effectsAt(sitesAfter(insert.Site)) {
-		followsFailure := len(e.Site.Arms) > len(insert.Site.Arms) && !e.Site.Turn.Has(insert.Site.Index)
+		followsFailure := inDeeperErrorBranch(e.Site, insert.Site) && !followsInIteration(e.Site, insert.Site)
 		if followsFailure && readsKeys(e) && mayShareTable(e, insert) {
 			return true
 		}

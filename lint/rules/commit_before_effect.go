@@ -46,9 +46,10 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 	}
 }
 
-// ackWithoutWork returns the acknowledgement of a call site that does no lasting work itself, or nil.
+// ackWithoutWork returns the acknowledgement that a call site makes, or nil.
+// A call that also changes state, such as processAndAck(msg), does not count.
 func ackWithoutWork(s *link.Site) *link.Effect {
-	ack := firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Arg < 0 && relay.Inline(e) })
+	ack := firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && !isInCallback(e) && relay.Inline(e) })
 	if ack == nil || hasLastingEffect(s) {
 		return nil
 	}
@@ -65,14 +66,14 @@ func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 		if ack == nil || endsIteration(f.Body, s.Index) {
 			continue
 		}
-		hasBegun := slices.ContainsFunc(sitesBefore(s), hasLastingEffect) || anySiteHas(sitesBefore(s), catalog.Read)
+		workHasBegun := slices.ContainsFunc(sitesBefore(s), hasLastingEffect) || anySiteLeadsTo(sitesBefore(s), catalog.Read)
 		for _, later := range sitesAfter(s) {
-			work := workAfterAck(later, ack, hasBegun)
+			work := workAfterAck(later, ack, workHasBegun)
 			if work == nil || !link.Together(ack, work) {
 				continue
 			}
 			isOrdered := relay.SameGoroutine(s, later) || relay.Starts(s, later)
-			if isOrdered && later.Turn.Has(s.Index) {
+			if isOrdered && followsInIteration(later, s) {
 				return ack, work
 			}
 		}
@@ -81,14 +82,15 @@ func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 }
 
 // workAfterAck returns the effect of a call site that counts as processing the message, or nil.
-// hasBegun says that a read or a lasting effect precedes the acknowledgement. A later broadcast then only
-// announces that the work is done, and does not count. Without hasBegun, even a read counts, as the first step of the work.
-func workAfterAck(s *link.Site, ack *link.Effect, hasBegun bool) *link.Effect {
+// Normally that is a lasting effect, which changes state outside the process. There are two exceptions:
+//   - If the work began before the acknowledgement, a broadcast does not count. It only announces the result.
+//   - If the work has not begun and the function calls the acknowledgement directly, even a read counts.
+func workAfterAck(s *link.Site, ack *link.Effect, workHasBegun bool) *link.Effect {
 	work := keys.Lasting(s)
 	switch {
-	case hasBegun && work != nil && isBroadcast(work):
+	case workHasBegun && work != nil && isBroadcast(work):
 		return firstEffect(s.Effects, func(e *link.Effect) bool { return keys.Lasts(e) && !isBroadcast(e) })
-	case !hasBegun && work == nil && isDirectAck(ack):
+	case !workHasBegun && work == nil && isDirectAck(ack):
 		return effectOfKind(s, catalog.Read)
 	}
 	return work
@@ -119,7 +121,7 @@ func ackDuringWork(f *link.Func) (ack, work *link.Effect) {
 		}
 		for _, earlier := range sitesBefore(s) {
 			work := asynchronousWork(earlier, ack)
-			if work == nil || !s.Turn.Has(earlier.Index) {
+			if work == nil || !followsInIteration(s, earlier) {
 				continue
 			}
 			if link.Together(ack, work) && !relay.Awaited(earlier, s) {
@@ -137,8 +139,8 @@ func followsSynchronousWork(s *link.Site) bool {
 	})
 }
 
-// asynchronousWork returns the effect by which a call site leaves the message to another goroutine
-// than that of the acknowledgement: the work of a go statement, or a send on a channel.
+// asynchronousWork returns the effect by which a call site hands the message to another goroutine, or nil.
+// The effect is the work of a go statement, or a send on a channel.
 func asynchronousWork(s *link.Site, ack *link.Effect) *link.Effect {
 	if relay.Starts(ack.Site, s) {
 		return keys.Lasting(s)
@@ -159,8 +161,10 @@ func asynchronousWork(s *link.Site, ack *link.Effect) *link.Effect {
 // A brokerLibrary is the import path of a broker's client.
 type brokerLibrary string
 
-// sendInCallee returns the channel send by which a callee, such as a worker pool's Submit,
-// queues the message that it is passed, without waiting for the result.
+// sendInCallee returns the channel send by which a callee queues the message, or nil.
+// A callee that waits for the result does not count.
+//
+//	pool.Submit(msg) // runs p.jobs <- msg
 func (l brokerLibrary) sendInCallee(s *link.Site) *link.Effect {
 	isPassedMessage := func(v effects.Value) bool {
 		return isOwnParam(v) && v.Index < len(s.Args) && l.isMessage(s.In, s.Args[v.Index], 0)
@@ -171,7 +175,7 @@ func (l brokerLibrary) sendInCallee(s *link.Site) *link.Effect {
 	}
 	for _, callee := range s.Targets {
 		waits := slices.ContainsFunc(callee.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Await })
-		if waits || callee.Arg >= 0 {
+		if waits || isCallback(callee) {
 			continue
 		}
 		if inCallee := firstEffect(callee.Effects, sendsMessage); inCallee != nil {
@@ -193,15 +197,15 @@ func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool 
 	case depth > maxMessageDepth:
 		return false
 	case v.Kind == effects.Param:
-		return f.Consumer || f.Outer != ""
-	case v.Base != nil: // a field of the message
+		return f.Consumer || isFuncLiteral(f)
+	case v.Base != nil: // v is a field, and v.Base is its struct
 		return l.isMessage(f, *v.Base, depth+1)
-	case v.Kind == effects.Field: // in a wrapper, only the name of the field is kept
+	case v.Kind == effects.Field: // the struct is unknown, so the field's qualified name decides
 		return strings.HasPrefix(v.Text, string(l)+".") && isOneOf(unqualified(v.Text), "Value", "Body", "Data", "Payload")
 	}
 	parts := v.Parts
 	if call := producerOf(f, v); call != nil {
-		if call.Site.Has(catalog.Fetch) || l.isMessage(f, call.Recv, depth+1) {
+		if isCataloguedAs(call, catalog.Fetch) || l.isMessage(f, call.Recv, depth+1) {
 			return true
 		}
 		if buildsFromArgs := v.Type != "" && len(call.Effects) == 0; buildsFromArgs { // a constructor or a decoder

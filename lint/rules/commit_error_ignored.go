@@ -40,13 +40,14 @@ func checkCommitErrorIgnored(p *link.Program, report func(evctl.Finding, link.Co
 //
 //	_ = tx.Commit()
 func droppedCommit(s *link.Site) *link.Effect {
-	if !s.Dropped || has(s, catalog.Begin) || onlyReads(s.In) {
+	discardsError := s.Dropped
+	if !discardsError || leadsTo(s, catalog.Begin) || onlyReads(s.In) {
 		return nil
 	}
-	return firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Commit && e.Arg < 0 })
+	return firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Commit && !isInCallback(e) })
 }
 
-// onlyReads reports whether a function reads and changes nothing, so that its commit only ends the transaction.
+// onlyReads reports whether a function reads data and makes no change. A failed commit then loses nothing.
 func onlyReads(f *link.Func) bool {
-	return anySiteHas(f.Sites, catalog.Read) && !slices.ContainsFunc(f.Sites, hasLastingEffect)
+	return anySiteLeadsTo(f.Sites, catalog.Read) && !slices.ContainsFunc(f.Sites, hasLastingEffect)
 }

@@ -36,7 +36,7 @@ The consumer of pavedroad/franz does not deduplicate by itself: give it the Hand
 }
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	c := consumers{keyOrigins: newKeyOrigins(p), wrapped: wrappedHandlers(p), franz: franzHandlers(p)}
+	c := consumers{keyOrigins: newKeyOrigins(p), isLoopHandler: wrappedHandlers(p), isFranzHandler: franzHandlers(p)}
 	for _, f := range p.Funcs {
 		work, ack := c.repeatedWork(f)
 		if work == nil || isDeduplicated(c.tracer, work) || c.belongsToCallee(work, ack) {
@@ -55,8 +55,8 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 // consumers holds the message handlers of a program.
 type consumers struct {
 	keyOrigins
-	wrapped map[*link.Func]bool // see wrappedHandlers
-	franz   map[*link.Func]bool // see franzHandlers
+	isLoopHandler  map[*link.Func]bool // the handlers that a consumer loop calls with each message
+	isFranzHandler map[*link.Func]bool // the handlers that pavedroad/franz calls without an inbox
 }
 
 // franzHandlers returns the handlers that are given to pavedroad/franz without an inbox.
@@ -70,8 +70,9 @@ func franzHandlers(p *link.Program) map[*link.Func]bool {
 	return handlers
 }
 
-// repeatedWork returns the effect that a function repeats for a second copy of a message, or nil.
-// It tries the four forms of a consumer in turn. It also returns the acknowledgement, if that identifies the function as a consumer.
+// repeatedWork returns a function's work: the effect that a second copy of a message repeats. Without one, work is nil.
+// A function is a consumer if it acknowledges messages, is a registered handler, fetches messages in a loop,
+// or lets a helper acknowledge. The result ack is set only in the first and the last case.
 func (c consumers) repeatedWork(f *link.Func) (work, ack *link.Effect) {
 	if work, ack := c.workBeforeAck(f, isDirectAck); work != nil {
 		return work, ack
@@ -94,7 +95,7 @@ func (c consumers) workBeforeAck(f *link.Func, isAck func(*link.Effect) bool) (w
 		}
 		for _, earlier := range sitesBefore(s) {
 			work := firstEffect(earlier.Effects, c.isRepeated)
-			if work != nil && s.Before.Has(earlier.Index) {
+			if work != nil && mayFollow(s, earlier) {
 				return work, ack
 			}
 		}
@@ -104,7 +105,7 @@ func (c consumers) workBeforeAck(f *link.Func, isAck func(*link.Effect) bool) (w
 
 // workOfHandler returns a repeatable effect of a function that a consumer calls with each message.
 func (c consumers) workOfHandler(f *link.Func) *link.Effect {
-	if !c.franz[f] && !c.wrapped[f] {
+	if !c.isFranzHandler[f] && !c.isLoopHandler[f] {
 		return nil
 	}
 	return firstEffect(f.Effects, func(e *link.Effect) bool { return c.isRepeated(e) || e.Kind == catalog.Outbox })
@@ -118,8 +119,8 @@ func (c consumers) workAfterFetch(f *link.Func) *link.Effect {
 			continue
 		}
 		for _, s := range sitesAfter(fetch) {
-			inSameIteration := s.InLoop && s.Turn.Has(fetch.Index)
-			handlesError := len(s.Arms) > len(fetch.Arms)
+			inSameIteration := s.InLoop && followsInIteration(s, fetch)
+			handlesError := inDeeperErrorBranch(s, fetch)
 			if !inSameIteration || handlesError {
 				continue
 			}
@@ -154,16 +155,16 @@ func (c consumers) worksAndAcks(f *link.Func) bool {
 }
 
 // isDirectAck reports whether an effect is an acknowledgement by a call of the library itself, as in msg.Ack().
-func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && e.Next == nil }
+func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && isDirectCall(e) }
 
 // isAckByHelper reports whether a callee acknowledges the messages of its caller.
 // A callee that runs a consumer acknowledges other messages.
 func isAckByHelper(e *link.Effect) bool {
-	isAckInCallee := e.Kind == catalog.Ack && e.Next != nil && e.Arg < 0
-	if !isAckInCallee || e.Apart || e.How == effects.Later {
+	isAckInCallee := e.Kind == catalog.Ack && !isDirectCall(e) && !isInCallback(e)
+	if !isAckInCallee || inConsumerGoroutine(e) || e.How == effects.Later {
 		return false
 	}
-	if has(e.Site, catalog.Fetch) || has(e.Site, catalog.Consume) {
+	if leadsTo(e.Site, catalog.Fetch) || leadsTo(e.Site, catalog.Consume) {
 		return false
 	}
 	isWork := func(other *link.Effect) bool { return !isKind(other, catalog.Ack, catalog.Nack) }
@@ -176,7 +177,7 @@ func isAckByHelper(e *link.Effect) bool {
 func (c consumers) isRepeated(e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Mutate:
-		return adds(e) && !c.hasStableKey(e)
+		return createsOnEachRun(e) && !c.hasStableKey(e)
 	case addsDuplicate(e):
 		return true
 	case !e.IsWrite() || e.Verb == sqltext.Delete:
@@ -185,20 +186,21 @@ func (c consumers) isRepeated(e *link.Effect) bool {
 	return relay.Accumulates(e, c.tracer.Expressions(e)) || c.tracer.Accumulates(e)
 }
 
-// hasStableKey reports whether a request has a stable key. An SDK's key that cannot be traced is left to [Undecided].
+// hasStableKey reports whether a request sends the same idempotency key for each delivery.
+// If an SDK call has a key of unknown origin, the key counts as stable here, and [Undecided] deals with it.
 func (c consumers) hasStableKey(request *link.Effect) bool {
 	if hasKeyParameter(request) {
-		return only(c.of(request), keys.Stable, keys.Unknown)
+		return allOfKinds(c.originsOf(request), keys.Stable, keys.Unknown)
 	}
-	return only(c.of(request), keys.Stable)
+	return allOfKinds(c.originsOf(request), keys.Stable)
 }
 
-// belongsToCallee reports whether some work is in a callee that is judged as a consumer itself.
+// belongsToCallee reports whether the work happens in a callee that is a consumer itself, and so gets the finding.
 func (c consumers) belongsToCallee(work, ack *link.Effect) bool {
-	callerAcks := ack != nil || c.franz[work.Site.In]
+	callerAcks := ack != nil || c.isFranzHandler[work.Site.In]
 	return slices.ContainsFunc(work.Through(), func(callee *link.Func) bool {
 		calleeConsumes := callee.Has(catalog.Ack) || callee.Has(catalog.Fetch)
-		return c.wrapped[callee] || (calleeConsumes && !callerAcks)
+		return c.isLoopHandler[callee] || (calleeConsumes && !callerAcks)
 	})
 }
 
@@ -207,8 +209,8 @@ func (c consumers) belongsToCallee(work, ack *link.Effect) bool {
 //
 //	subscribe(func(m Message) error { return s.handle(m) })
 func (c consumers) isAdapter(f *link.Func, work *link.Effect) bool {
-	isLiteralHandler := f.Outer != "" && !c.franz[f] && !f.Has(catalog.Fetch)
-	isInCallee := work.Next != nil && work.Arg < 0
+	isLiteralHandler := isFuncLiteral(f) && !c.isFranzHandler[f] && !f.Has(catalog.Fetch)
+	isInCallee := !isDirectCall(work) && !isInCallback(work)
 	if !isLiteralHandler || !isInCallee {
 		return false
 	}
@@ -219,7 +221,7 @@ func (c consumers) isAdapter(f *link.Func, work *link.Effect) bool {
 
 // confidence is low if a unique key or the state of a row probably refuses the repeat.
 func (c consumers) confidence(work *link.Effect) link.Confidence {
-	if c.franz[work.Site.In] {
+	if c.isFranzHandler[work.Site.In] {
 		return work.Confidence
 	}
 	if c.keyRefuses(work) || c.stateRefuses(work) || followsTransition(work) {
@@ -233,20 +235,21 @@ func (c consumers) confidence(work *link.Effect) link.Confidence {
 //
 //	db.Exec("INSERT INTO orders (id, total) VALUES ($1, $2)", event.OrderID, event.Total)
 func (c consumers) keyRefuses(work *link.Effect) bool {
-	if work.IsWrite() && adds(work) && c.tracer.SetsID(work) {
+	if work.IsWrite() && createsOnEachRun(work) && c.tracer.SetsID(work) {
 		return true
 	}
-	all := work.Site.In.Effects
-	return slices.ContainsFunc(all, func(insert *link.Effect) bool {
+	funcEffects := work.Site.In.Effects
+	return slices.ContainsFunc(funcEffects, func(insert *link.Effect) bool {
 		sharesTransaction := insert.InTx && work.InTx
-		failsWithWork := insert.At() == work.At() || sharesTransaction
+		isTheWork := insert.At() == work.At() // both end at the same library call
+		failsWithWork := isTheWork || sharesTransaction
 		if !failsWithWork || !insert.IsWrite() || !relay.NamesKey(insert) {
 			return false
 		}
 		generatesID := func(e *link.Effect) bool {
 			return isKind(e, catalog.NewID, catalog.NewOrderedID) && runsBefore(e, insert)
 		}
-		return !slices.ContainsFunc(all, generatesID)
+		return !slices.ContainsFunc(funcEffects, generatesID)
 	})
 }
 
@@ -260,7 +263,7 @@ func (c consumers) stateRefuses(work *link.Effect) bool {
 		return false
 	}
 	return c.stateRefuses(work.Next) || slices.ContainsFunc(work.Site.In.Effects, func(e *link.Effect) bool {
-		updatesAfterTest := e.IsWrite() && !adds(e) && c.tracer.ReadsState(e)
+		updatesAfterTest := e.IsWrite() && !createsOnEachRun(e) && c.tracer.ReadsState(e)
 		if updatesAfterTest {
 			return true
 		}

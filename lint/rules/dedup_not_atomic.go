@@ -61,14 +61,14 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 	}
 }
 
-// checkPavedHandler reports a handler of pavedroad that writes outside pavedroad's transaction.
-// For a handler that is safe or undecided, it records an answer instead.
+// checkPavedHandler reports a handler that runs under pavedroad (evctl's inbox and idempotency library),
+// and writes outside the library's transaction. If the handler is safe or undecided, the function records that answer instead.
 func checkPavedHandler(p *link.Program, h provedHandler, report func(evctl.Finding, link.Confidence)) {
 	question, record, keyPrefix := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
 	if h.Inbox {
 		question, record, keyPrefix = link.InboxQuestion, "its inbox record", ""
 	}
-	write := h.found.Effect
+	write := h.writes.Effect // the write that decides the verdict
 	switch {
 	case h.Func == nil:
 		p.Answers = append(p.Answers, link.Answer{
@@ -76,13 +76,13 @@ func checkPavedHandler(p *link.Program, h provedHandler, report func(evctl.Findi
 			Reason: "the handler that pavedroad is given could not be found, so its writes were not checked",
 			Remedy: "give pavedroad a function or a method by its name",
 		})
-	case write == nil:
+	case write == nil: // the handler writes nothing
 		return
-	case h.found.State == transaction.Safe && !h.steps.Safe():
-		return // lint/resume-changes-input has the answer
-	case h.found.State != transaction.Unsafe:
-		answer := answerOn(question, write, h.found.Verdict)
-		p.Answers = append(p.Answers, answer.Showing(write.Chain(), h.found.Related))
+	case h.writes.State == transaction.Safe && !h.steps.Safe():
+		return // the writes are safe, but lint/resume-changes-input reports the handler
+	case h.writes.State != transaction.Unsafe: // safe or undecided
+		answer := answerOn(question, write, h.writes.Verdict)
+		p.Answers = append(p.Answers, answer.Showing(write.Chain(), h.writes.Related))
 	default:
 		finding := DedupNotAtomic.At(write.Site.Pos, "%s writes through the connection pool (%s), not in the transaction that commits %s", h.Name, write.Sink, record)
 		finding = h.About(finding, write)
@@ -123,11 +123,11 @@ func marksHandled(e *link.Effect) bool {
 	return e.Kind == catalog.CacheWrite
 }
 
-// mayShareCache reports whether two effects may use one cache: they are in methods of one type,
-// or their receivers are not two different fields.
+// mayShareCache reports whether two effects may use the same cache. They do not if their receivers are two
+// different fields, as in s.users.Get(id) and s.seen.Set(id), unless both calls are in helper methods of one type.
 func mayShareCache(a, b *link.Effect) bool {
 	callA, callB := a.At(), b.At()
-	inCallees := a.Next != nil && b.Next != nil
+	inCallees := !isDirectCall(a) && !isDirectCall(b)
 	if inCallees && callA.In.Recv == callB.In.Recv {
 		return true
 	}

@@ -163,22 +163,22 @@ is undecided beside a write.`,
 }
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	for _, m := range p.Meets() {
-		if m.InTx { // see PublishInTx
+	for _, pair := range p.Meets() { // each is a write and a publish that one function reaches
+		if pair.InTx { // PublishInTx reports a publish before the commit
 			continue
 		}
-		f := DualWrite.At(m.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
-			m.Name, m.Write.Object(), m.Write.Sink, m.Publish.Sink)
+		f := DualWrite.At(pair.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
+			pair.Name, pair.Write.Object(), pair.Write.Sink, pair.Publish.Sink)
 		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
-		if onlyBroadcasts(m) {
+		if onlyBroadcasts(pair) {
 			f.Severity = evctl.Warning
 		}
-		report(m.About(f), m.Confidence())
+		report(pair.About(f), pair.Confidence())
 	}
 }
 
 // onlyBroadcasts reports whether every publish of a pair's call is a broadcast, whose loss is often accepted.
-func onlyBroadcasts(m link.Meet) bool {
+func onlyBroadcasts(pair link.Meet) bool {
 	isDurable := func(publish *link.Effect) bool { return !isBroadcast(publish) }
-	return isBroadcast(m.Publish) && !slices.ContainsFunc(m.Others, isDurable)
+	return isBroadcast(pair.Publish) && !slices.ContainsFunc(pair.Others, isDurable)
 }

@@ -30,7 +30,7 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 				continue
 			}
 			generator := keys.Minted(f, s.Roles[catalog.Value], 0)
-			if generator == nil || !generator.Site.Has(catalog.NewID) {
+			if generator == nil || !isCataloguedAs(generator, catalog.NewID) {
 				continue
 			}
 			field := cmp.Or(s.Roles[catalog.Key].Text, "id") // a setter has no field name
@@ -45,7 +45,7 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 
 // setsEventID reports whether a call site sets the id of an event, by the field's name or by the catalogue.
 func setsEventID(s *link.Site) bool {
-	if !s.Site.Has(catalog.SetKey) {
+	if !isCataloguedAs(s, catalog.SetKey) {
 		return false
 	}
 	return catalog.IsEventID(s.Roles[catalog.Key].Text) || s.Notes["kind"] == "event-id"

@@ -45,7 +45,7 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 	c := &routeCheck{Program: p, pavedRoad: paved.New(p), byHandler: map[*link.Func]*unkeyedHandler{}}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Route) {
+			if isCataloguedAs(s, catalog.Route) {
 				c.checkRoute(s)
 			}
 		}
@@ -58,9 +58,9 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 // A routeCheck collects one finding for each handler, with all routes that lead to the handler.
 type routeCheck struct {
 	*link.Program
-	pavedRoad *paved.Index
-	found     []*unkeyedHandler
-	byHandler map[*link.Func]*unkeyedHandler
+	pavedRoad *paved.Index                   // the uses of pavedroad, the library that provides the idempotency middleware
+	found     []*unkeyedHandler              // in the order of discovery
+	byHandler map[*link.Func]*unkeyedHandler // the same findings, by handler
 }
 
 // An unkeyedHandler is the finding about a handler that reads no idempotency key. Further routes may be added to it.
@@ -79,8 +79,8 @@ type registration struct {
 // checkRoute judges the handlers of a POST route, and with pavedroad also those of a PATCH route.
 func (c *routeCheck) checkRoute(s *link.Site) {
 	r := registration{Route: facts.RouteOf(c.Program, s), site: s, usesPavedRoad: c.pavedRoad.Used(s)}
-	isCheckedPatch := r.usesPavedRoad && mutates(r.Route, http.MethodPatch)
-	needsKey := mutates(r.Route, http.MethodPost) || isCheckedPatch
+	isCheckedPatch := r.usesPavedRoad && isChangingRoute(r.Route, http.MethodPatch)
+	needsKey := isChangingRoute(r.Route, http.MethodPost) || isCheckedPatch
 	if !needsKey || c.pavedRoad.Wraps(s) {
 		return
 	}
@@ -131,7 +131,8 @@ func (r registration) severity(e *link.Effect) evctl.Severity {
 	return evctl.Info
 }
 
-// unkeyedCreation returns the insert, request or publish that a handler repeats for each request, unless it uses a key.
+// unkeyedCreation returns the insert, outgoing request or publish that a handler repeats when a client retries.
+// It returns nil if there is none, or if the handler uses an idempotency key.
 func (c *routeCheck) unkeyedCreation(handler *link.Func) *link.Effect {
 	if c.usesKeys(handler) {
 		return nil
@@ -151,8 +152,9 @@ func (c *routeCheck) unkeyedCreation(handler *link.Func) *link.Effect {
 	return nil
 }
 
-// unwrappedChange returns a lasting effect of a handler outside pavedroad's middleware, unless the handler
-// is idempotent by itself. A handler that asks for the middleware's transaction always needs the middleware.
+// unwrappedChange returns the first change of state by a handler that pavedroad's middleware does not wrap, or nil.
+// The change does not count if the handler uses a key itself, or if the change tolerates a duplicate.
+// Neither exception applies to a handler that asks for the middleware's transaction.
 func (c *routeCheck) unwrappedChange(handler *link.Func) *link.Effect {
 	needsMiddleware := c.pavedRoad.Reaches(handler, note.RoleTx) != nil
 	if !needsMiddleware && c.usesKeys(handler) {
@@ -160,13 +162,14 @@ func (c *routeCheck) unwrappedChange(handler *link.Func) *link.Effect {
 	}
 	for _, s := range handler.Sites {
 		e := keys.Lasting(s)
-		if e != nil && (needsMiddleware || !e.Ignore) {
+		if e != nil && (needsMiddleware || !toleratesDuplicate(e)) {
 			return e
 		}
 	}
 	return nil
 }
 
+// usesKeys reports whether a handler reads or passes on an idempotency key, or has a parameter with a field for one.
 func (c *routeCheck) usesKeys(handler *link.Func) bool {
 	return keys.Handles(c.Program, handler) || c.CarriesKey(handler)
 }
@@ -176,7 +179,7 @@ func hasKeyMiddleware(p *link.Program) bool {
 	readsKey := func(middleware *link.Func) bool { return keys.Handles(p, middleware) }
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if s.Site.Has(catalog.Middleware) && slices.ContainsFunc(p.Registered(s), readsKey) {
+			if isCataloguedAs(s, catalog.Middleware) && slices.ContainsFunc(p.Registered(s), readsKey) {
 				return true
 			}
 		}

@@ -41,9 +41,9 @@ func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.C
 //
 //	req.Header.Set("Idempotency-Key", uuid.NewString())
 type generatedKey struct {
-	generator *link.Site
-	set       *link.Effect
-	attempt   string // describes the code that runs again
+	generator *link.Site   // the call that returns the random value
+	set       *link.Effect // the effect that puts the value into a header or a field
+	attempt   string       // names the repeated code in the message, such as "a retry"
 }
 
 // generatedPerAttempt returns the random keys that differ between the attempts of one operation.
@@ -74,8 +74,8 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 	return generated
 }
 
-// describeAttempt names the code that generates and sets a key again for one operation.
-// It returns "" if the code runs once for each operation.
+// describeAttempt names the code that generates and sets a new key each time one operation is repeated.
+// It returns "" if the code runs once for each operation. inRetry says that a retry calls the function of the two sites.
 func describeAttempt(set, generator *link.Site, inRetry bool) string {
 	f := set.In
 	generatesPerItem := generator.InLoop && !f.Retried
@@ -94,8 +94,8 @@ func describeAttempt(set, generator *link.Site, inRetry bool) string {
 	return ""
 }
 
-// looksUpFirst reports whether a database read may precede a generator in its attempt, as in code that
-// generates a key only if none is stored.
+// looksUpFirst reports whether the attempt may read the database before it generates the key.
+// Such code probably generates a key only if it finds no stored one.
 func looksUpFirst(generator *link.Site) bool {
 	return anyEffect(sitesBefore(generator), func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Site.InLoop == generator.InLoop })
 }
@@ -121,7 +121,7 @@ func attemptFuncs(p *link.Program) map[*link.Func]bool {
 	return attempts
 }
 
-// retryDepths holds, for each function that a retry reaches, the fewest calls between the two.
+// retryDepths maps each function that a retry reaches to its least call depth. The retried function has depth 0.
 type retryDepths map[*link.Func]int
 
 // visit records a callee and its own callees. It does not follow loops over items, goroutines
@@ -159,5 +159,5 @@ func onlyStores(sites []*link.Site) bool {
 
 // isCallStep reports whether a site calls idempotency.Call of pavedroad, whose function a resumed request may run again.
 func isCallStep(s *link.Site) bool {
-	return s.Notes[note.Role] == note.RoleTx && s.Site.Has(catalog.Run)
+	return s.Notes[note.Role] == note.RoleTx && isCataloguedAs(s, catalog.Run)
 }

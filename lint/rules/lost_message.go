@@ -52,7 +52,7 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 
 // commitsOffset reports whether an effect acknowledges all earlier messages.
 func commitsOffset(e *link.Effect) bool {
-	return isKind(e, catalog.Ack, catalog.Fetch) && !e.Apart && e.Described().Notes[note.Cumulative] != ""
+	return isKind(e, catalog.Ack, catalog.Fetch) && !inConsumerGoroutine(e) && e.Described().Notes[note.Cumulative] != ""
 }
 
 // workEffects returns the synchronous writes of a function or, if it has none, its other lasting effects.
@@ -60,7 +60,7 @@ func workEffects(f *link.Func) []*link.Effect {
 	var writes, others []*link.Effect
 	for e := range effectsAt(f.Sites) {
 		switch {
-		case e.How != effects.Now || e.Apart:
+		case !isSynchronous(e.How) || inConsumerGoroutine(e):
 			continue
 		case e.IsWrite() || isKind(e, catalog.Outbox, catalog.Commit):
 			writes = append(writes, e)
@@ -90,45 +90,51 @@ type failureOutcome struct {
 func followFailure(e *link.Effect) failureOutcome {
 	s := e.Site
 	isRetried := e.Retried || inRetryLoop(s)
-	isDeadLetter := onErrorPath(s)
+	isDeadLetter := onErrorPath(s) // the call itself handles an earlier failure
 	if isRetried || isDeadLetter || followsAck(s) {
 		return failureOutcome{}
 	}
-	if e.Next == nil {
-		return followCall(s, true)
+	if isDirectCall(e) {
+		return followCall(s, errorReturned)
 	}
 	inCallee := followFailure(e.Next)
 	switch {
 	case inCallee.commit != nil:
 		return inCallee
-	case runsConsumer(e.Next.Site.In): // the next call may start from the committed offset
+	case runsConsumer(e.Next.Site.In): // a restarted consumer may fetch the failed message again
 		return failureOutcome{}
 	case inCallee.swallowed:
-		return followCall(s, false)
+		return followCall(s, errorSwallowed)
 	case inCallee.returned:
-		return followCall(s, true)
+		return followCall(s, errorReturned)
 	}
 	return failureOutcome{}
 }
 
 // followsAck reports whether the message may be acknowledged before a call site, which [CommitBeforeEffect] reports.
 func followsAck(s *link.Site) bool {
-	return slices.ContainsFunc(s.In.Sites, func(earlier *link.Site) bool { return s.Turn.Has(earlier.Index) && has(earlier, catalog.Ack) })
+	return slices.ContainsFunc(s.In.Sites, func(earlier *link.Site) bool { return followsInIteration(s, earlier) && leadsTo(earlier, catalog.Ack) })
 }
 
 // runsConsumer reports whether a function fetches messages in a loop of its own, or through a channel.
 func runsConsumer(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return has(s, catalog.Fetch) && (s.InLoop || s.Notes["channel"] != "")
+		return leadsTo(s, catalog.Fetch) && (s.InLoop || s.Notes["channel"] != "")
 	})
 }
 
 // A failureWalk visits the steps that follow a call whose work has failed.
 type failureWalk struct {
 	call         *link.Site
-	returnsError bool // false if the callee has swallowed the failure
+	returnsError bool // the call returns the failure; if false, the callee has swallowed it
 	outcome      failureOutcome
 }
+
+// The values of the parameter returnsError of followCall.
+const (
+	errorReturned  = true
+	errorSwallowed = false
+)
 
 // followCall follows the paths from a call whose work has failed.
 // returnsError says whether the call returns that failure, or has swallowed it and returns nil.
@@ -143,9 +149,11 @@ func followCall(call *link.Site, returnsError bool) failureOutcome {
 // isInfeasible reports whether the call's result rules out an arm of a branch.
 func (w *failureWalk) isInfeasible(arm effects.Arm) bool {
 	if w.returnsError {
-		return slices.Contains(arm.Spared, w.call.Index)
+		needsNoUnexpectedError := slices.Contains(arm.Spared, w.call.Index)
+		return needsNoUnexpectedError
 	}
-	return slices.Contains(arm.Failed, w.call.Index)
+	needsError := slices.Contains(arm.Failed, w.call.Index)
+	return needsError
 }
 
 // visit records one step, and reports whether the path goes on.
@@ -154,9 +162,10 @@ func (w *failureWalk) visit(at link.Passage) bool {
 	case effects.Do:
 		return w.visitCall(at)
 	case effects.Branch:
-		return at.Again || !mayTestFlag(w.call.In, at)
+		return inLaterIteration(at) || !mayTestFlag(w.call.In, at)
 	case effects.Leave:
-		return !at.Breaks
+		endsLoop := at.Breaks // break, as opposed to continue
+		return !endsLoop
 	case effects.Exit:
 		return w.visitReturn(at)
 	}
@@ -167,11 +176,11 @@ func (w *failureWalk) visit(at link.Passage) bool {
 // message, such as the insert of a dead letter.
 func (w *failureWalk) visitCall(at link.Passage) bool {
 	next := w.call.In.Sites[at.Site]
-	if inSameIteration := !at.Again; inSameIteration {
-		if has(next, catalog.Fetch) { // work before a fetch belongs to no message
+	if !inLaterIteration(at) {
+		if leadsTo(next, catalog.Fetch) { // work before a fetch belongs to no message
 			return false
 		}
-		onlyAfterFailure := !next.Turn.Has(w.call.Index)
+		onlyAfterFailure := !followsInIteration(next, w.call)
 		if onlyAfterFailure && slices.ContainsFunc(next.Effects, keepsMessage) {
 			return false
 		}
@@ -185,21 +194,26 @@ func (w *failureWalk) visitCall(at link.Passage) bool {
 }
 
 // visitReturn records whether a return statement passes the failure on or swallows it.
-// A return in a later iteration (at.Again) is about another message.
+// A return in a later iteration is about another message.
 func (w *failureWalk) visitReturn(at link.Passage) bool {
-	reportsSuccess := !at.Error && !at.Fails
+	mayReturnError, surelyFails := at.Error, at.Fails
+	leavesOnlyClosure, endsProgram := at.Inner, at.Stops
+	reportsSuccess := !mayReturnError && !surelyFails
 	switch {
-	case at.Again:
+	case inLaterIteration(at):
 		return false
-	case at.Inner: // only a function literal returns
+	case leavesOnlyClosure:
 		return reportsSuccess
-	case at.Error && w.returnsError:
+	case mayReturnError && w.returnsError:
 		w.outcome.returned = true
-	case reportsSuccess && !at.Stops:
+	case reportsSuccess && !endsProgram:
 		w.outcome.swallowed = true
 	}
 	return true
 }
+
+// inLaterIteration reports whether the walk has gone round the loop, and so deals with another message.
+func inLaterIteration(at link.Passage) bool { return at.Again }
 
 // keepsMessage reports whether an effect may store a message, pass it on, or ask for it again.
 func keepsMessage(e *link.Effect) bool {
@@ -207,8 +221,12 @@ func keepsMessage(e *link.Effect) bool {
 	return mayStore || isKind(e, catalog.Nack, catalog.HandOff, catalog.CacheWrite, link.Queue, link.Call)
 }
 
-// mayTestFlag reports whether a branch may test a variable that records the failure, as in if !failed { commit() }.
-// Its condition is not the error of a known call, and decides whether the consumer commits, keeps the message or leaves.
+// mayTestFlag reports whether a branch may test a variable that records the failure:
+//
+//	if !failed { commit() }
+//
+// The branch must not test the error of a known call. Its arms must keep the message or, outside
+// the error handling of the failed call, commit or jump away.
 func mayTestFlag(f *link.Func, branch link.Passage) bool {
 	testsError := slices.ContainsFunc(branch.Arms, func(arm effects.Arm) bool { return len(arm.Failed) > 0 })
 	if testsError {
@@ -220,7 +238,8 @@ func mayTestFlag(f *link.Func, branch link.Passage) bool {
 		}
 		commits := step.Op == effects.Do && slices.ContainsFunc(f.Sites[step.Site].Effects, commitsOffset)
 		leaves := step.Op == effects.Exit || step.Op == effects.Leave
-		return !branch.Handling && (commits || leaves)
+		handlesFailure := branch.Handling // the branch is inside the error handling of the failed call
+		return !handlesFailure && (commits || leaves)
 	})
 }
 

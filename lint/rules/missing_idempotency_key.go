@@ -102,15 +102,15 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 // A requestCheck judges the keys of a program's outgoing requests.
 type requestCheck struct {
 	keyOrigins
-	generatedKeys func() []generatedKey // the findings of KeyMintedPerAttempt
+	generatedKeys func() []generatedKey // returns the keys that KeyMintedPerAttempt reports
 	report        func(evctl.Finding, link.Confidence)
 }
 
-// checkFunc judges the requests of a function. Each payment gets a finding or an answer,
-// unless [KeyMintedPerAttempt] reports it. Similar requests that move no money share one finding.
+// checkFunc judges the requests of a function. An unsafe payment gets a finding, unless [KeyMintedPerAttempt]
+// reports it. Any other payment gets an answer: safe or undecided. Similar requests that move no money share one finding.
 func (c requestCheck) checkFunc(f *link.Func) {
 	var reported []*link.Effect
-	occurrences := map[string]int{} // by Finding.Key
+	occurrences := map[string]int{} // counts the findings with one Finding.Key, to give each its own fingerprint
 	for _, request := range requestsOf(c.Program, f) {
 		payment := isPayment(c.Program, request)
 		if !payment && isCoveredBy(reported, request) {
@@ -118,10 +118,10 @@ func (c requestCheck) checkFunc(f *link.Func) {
 		}
 		v := c.judge(request)
 		call := request
-		if request.Kind == catalog.Request {
+		if request.Kind == catalog.Request { // http.NewRequest only builds the request, so report the call that sends it
 			call = sendOf(f, request)
 		}
-		if v.severity == evctl.Off { // safe or undecided
+		if !v.isUnsafe() {
 			if payment {
 				c.Answers = append(c.Answers, paymentAnswer(call, v))
 			}
@@ -149,7 +149,8 @@ func isCoveredBy(reported []*link.Effect, request *link.Effect) bool {
 	})
 }
 
-// isGeneratedPerAttempt reports whether the fault is a fresh key, and [KeyMintedPerAttempt] reports each of its origins.
+// isGeneratedPerAttempt reports whether the verdict is about a key that is generated anew for each call,
+// and [KeyMintedPerAttempt] already reports every place that generates the key.
 func (c requestCheck) isGeneratedPerAttempt(v keyVerdict) bool {
 	for _, origin := range v.fresh {
 		isReported := slices.ContainsFunc(c.generatedKeys(), func(m generatedKey) bool { return origin.MadeAt(m.generator.Pos) })
@@ -183,11 +184,11 @@ func (c requestCheck) judge(request *link.Effect) keyVerdict {
 	if notes[note.Idempotent] != "" {
 		return keyVerdict{safe: true, reason: "the vendor refuses a second call with the same id"}
 	}
-	origins := c.of(request)
+	origins := c.originsOf(request)
 	if !isPayment(c.Program, request) {
 		switch {
 		case !lacksKey(origins):
-			return keyVerdict{}
+			return keyVerdict{} // no finding; checkFunc records answers only for payments
 		case repeatIsHarmful(request):
 			return missingKey(request, evctl.Warning)
 		}

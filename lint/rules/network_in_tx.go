@@ -37,9 +37,9 @@ func checkNetworkInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 	}
 }
 
-// isUnreportedNetworkCall reports whether an effect is a request outside any transaction of a callee.
-// A callee with its own transaction has its own finding.
+// isUnreportedNetworkCall reports whether an effect is a request that no callee is reported for.
+// A callee that makes the request in a transaction of its own gets the finding itself.
 func isUnreportedNetworkCall(e *link.Effect) bool {
-	inCalleeTx := e.Next != nil && e.Next.InTx
+	inCalleeTx := !isDirectCall(e) && e.Next.InTx
 	return isKind(e, catalog.Send, catalog.Mutate) && !inCalleeTx
 }

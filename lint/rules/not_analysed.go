@@ -48,10 +48,10 @@ const (
 		rabbitmq-client rascal rhea nats @nats-io node-nats-streaming pulsar-client mqtt bullmq bull bee-queue sqs-consumer sqs-producer
 		@nestjs/microservices @nestjs/bull @nestjs/bullmq @golevelup/nestjs-rabbitmq @google-cloud/pubsub
 		@azure/service-bus @azure/event-hubs @azure/eventgrid @azure/storage-queue`
-	// An AWS SDK is a client if the file names one of its brokers.
+	// An AWS SDK counts as a broker client if the file names one of its brokers.
 	awsSDKs    = "software.amazon.awssdk com.amazonaws aws.sdk.kotlin boto3 aioboto3 botocore aiobotocore aws-sdk @aws-sdk"
 	awsBrokers = "sqs sns kinesis eventbridge put_events"
-	// A client of Redis or Valkey is one if the file names a command of streams, channels or queues.
+	// A Redis or Valkey library counts as a broker client if the file names a command of streams, channels or queues.
 	redisClients  = "redis aioredis valkey ioredis iovalkey @redis @valkey io.lettuce io.valkey org.redisson org.springframework.data.redis"
 	redisCommands = "xadd xread publish lpush rpush blpop brpop opsforstream convertandsend leftpush rightpush"
 )
@@ -90,7 +90,8 @@ func clientsOf(language string) string {
 	return ""
 }
 
-// generalClients returns the clients of AWS and of Redis, if a source mentions their use as a broker.
+// generalClients returns the import names of the AWS SDKs if a source mentions an AWS broker,
+// and those of the Redis libraries if it mentions a messaging command.
 func generalClients(source string) (clients []string) {
 	source = strings.ToLower(source)
 	if containsAny(source, strings.Fields(awsBrokers)...) {

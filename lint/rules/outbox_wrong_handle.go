@@ -87,20 +87,21 @@ func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Con
 
 // wrongHandleFinding returns the finding about an unsafe pair, and the call site of the write that misses the transaction.
 func wrongHandleFinding(pair transaction.Pair) (evctl.Finding, *link.Site) {
+	// The message reads "F writes <written> <how> <other>". By default, the outbox row is outside the transaction.
 	outside, written, other := pair.Row, "the outbox", pair.Write.Object()
 	how := "through the connection pool (%s), not in the same transaction as"
 	switch {
-	case pair.Late:
+	case pair.Late: // the row is inserted after its transaction has ended
 		how = "(%s) after the end of its transaction, not with"
-	case pair.OnPool == pair.Write:
+	case pair.OnPool == pair.Write: // the state is written through the pool
 		outside, written, other = pair.Write, other, written
-	case pair.OnPool == nil:
+	case pair.OnPool == nil: // neither uses the pool, so there are two transactions
 		how = "in a separate transaction (%s), not in that of"
 	}
 	f := pair.Row.Site.In
 	finding := OutboxWrongHandle.At(outside.Site.Pos, "%s writes %s %s %s", f.Name, written, fmt.Sprintf(how, outside.Sink), other)
 	finding = f.About(finding, pair.Write, pair.Row)
-	if pair.Caller.Line > 0 {
+	if dependsOnCaller := pair.Caller.Line > 0; dependsOnCaller {
 		finding.Related = append(finding.Related, evctl.Related{Position: pair.Caller, Message: "this call gives no common transaction"})
 	}
 	finding.Path = outside.Sink
@@ -108,8 +109,8 @@ func wrongHandleFinding(pair transaction.Pair) (evctl.Finding, *link.Site) {
 	return finding, outside.Site
 }
 
-// distinguish gives a further finding of a function its own fingerprint. The waivers of the first
-// finding still cover it, because releases up to 0.2 made one finding for a function.
+// distinguish gives the second or a later finding of a function its own fingerprint. Releases up to 0.2 made
+// only one finding for a function. The ids of the first finding become former ids, so that an old waiver still applies.
 func distinguish(finding *evctl.Finding, site *link.Site, first evctl.Finding) {
 	finding.Key += "|" + callKey(site)
 	finding.Site = finding.ID()

@@ -30,15 +30,15 @@ A transaction that is begun as read-only is safe. One in which no write is found
 }
 
 func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	for _, m := range p.Meets() {
-		if !m.InTx {
+	for _, pair := range p.Meets() { // each is a publish beside a write or in a transaction
+		if !pair.InTx { // DualWrite reports a publish outside the transaction
 			continue
 		}
-		f := PublishInTx.At(m.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", m.Name, m.Publish.Sink)
-		if m.Write != nil {
-			f.Message += "; the transaction writes " + m.Write.Object() + " (" + m.Write.Sink + ")"
+		f := PublishInTx.At(pair.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", pair.Name, pair.Publish.Sink)
+		if pair.Write != nil { // nil if lint knows only that a transaction is open
+			f.Message += "; the transaction writes " + pair.Write.Object() + " (" + pair.Write.Sink + ")"
 		}
 		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/library/outbox.md)"
-		report(m.About(f), m.Confidence())
+		report(pair.About(f), pair.Confidence())
 	}
 }

@@ -65,14 +65,15 @@ func cacheClaim(f *link.Func) (*link.Effect, link.Confidence) {
 			return e, e.Confidence
 		case e.Kind == catalog.CacheRead && read == nil:
 			read = e
-		case e.Kind == catalog.CacheWrite && read != nil && e.Site.Before.Has(read.Site.Index):
+		case e.Kind == catalog.CacheWrite && read != nil && mayFollow(e.Site, read.Site):
 			return e, min(e.Confidence, read.Confidence)
 		}
 	}
 	return nil, link.Low
 }
 
-// claimsKeys reports whether a function claims a key by itself, unlike the Get or the Set of a store.
+// claimsKeys reports whether a function is about idempotency keys, and claims them in a cache or stores them in a table.
+// A store's plain Get or Set method does neither.
 func claimsKeys(f *link.Func) bool {
 	claim, _ := cacheClaim(f)
 	return keys.About(f) && (claim != nil || storesKeysInTable(f))
@@ -88,7 +89,7 @@ func checkMessageStore(f *link.Func, report func(evctl.Finding, link.Confidence)
 	if claim == nil || !guardsWork(claim) {
 		return
 	}
-	usesDatabase := slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Ignore || isInbox(e.Table) })
+	usesDatabase := slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return toleratesDuplicate(e) || isInbox(e.Table) })
 	isLock := slices.ContainsFunc(f.Effects, releasesLock)
 	isJudgedInCallee := slices.ContainsFunc(claim.Through(), func(callee *link.Func) bool { return keys.About(callee) || consumes(callee) })
 	if usesDatabase || isLock || isJudgedInCallee {
@@ -106,14 +107,15 @@ func runsPerMessage(s *link.Site) bool {
 		if hasLastingEffect(other) || relay.Starts(s, other) { // a call that runs a whole consumer
 			return false
 		}
-		followsFetch := has(other, catalog.Fetch) && s.Turn.Has(other.Index)
-		precedesAck := has(other, catalog.Ack) && other.Turn.Has(s.Index)
+		followsFetch := leadsTo(other, catalog.Fetch) && followsInIteration(s, other)
+		precedesAck := leadsTo(other, catalog.Ack) && followsInIteration(other, s)
 		return followsFetch || precedesAck
 	})
 }
 
-// guardsWork reports whether a set-if-absent may precede a lasting effect.
-// A set-if-absent that only follows such effects fills a cache, and guards nothing.
+// guardsWork reports whether a set-if-absent may decide if the work, a lasting change of state, runs.
+// That is so if work follows it in some function of its call chain. If the work is only inside the
+// same call, no work may precede the set-if-absent: one that follows the work merely fills a cache.
 func guardsWork(claim *link.Effect) bool {
 	if !hasLastingEffect(claim.Site) && !slices.ContainsFunc(sitesAfter(claim.Site), hasLastingEffect) {
 		return false

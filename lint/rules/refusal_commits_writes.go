@@ -26,12 +26,13 @@ In a loop, the write of an earlier item counts. A status that is not known, such
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/upgrading.md#move-from-wrap)`
 	for _, h := range proofsOf(p).handlers {
-		refusal := h.found.Refusal
-		if refusal == nil || !h.Deprecated {
+		refusal := h.writes.Refusal // a refusing response that follows a write
+		usesWrap := h.Deprecated
+		if refusal == nil || !usesWrap {
 			continue
 		}
 		write := refusal.Write
-		if refusal.Doubt != "" {
+		if isUndecided := refusal.Doubt != ""; isUndecided {
 			reason := fmt.Sprintf("%s may refuse after the write of %s (%s), which then commits under Wrap; %s", h.Name, write.Object(), write.Sink, refusal.Doubt)
 			answer := link.Answer{Question: link.HandlerQuestion, Position: refusal.Position, Subject: h.Subject(), Reason: reason, Remedy: remedy}
 			p.Answers = append(p.Answers, answer.Showing(write.Chain()))

@@ -23,12 +23,13 @@ or call ` + "`idempotency.KeepWrites`" + ` before the refusal. A status that is 
 func checkRefusalDropsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	const remedy = "make the write an idempotency.Step, or call idempotency.KeepWrites before the refusal"
 	for _, h := range proofsOf(p).handlers {
-		refusal := h.found.Dropping
-		if refusal == nil || h.Deprecated {
+		refusal := h.writes.Dropping // a refusing response that follows a recovery point and a write
+		usesWrap := h.Deprecated     // under Wrap, a refusal commits the write
+		if refusal == nil || usesWrap {
 			continue
 		}
 		write := refusal.Write
-		if refusal.Doubt != "" {
+		if isUndecided := refusal.Doubt != ""; isUndecided {
 			reason := fmt.Sprintf("%s may refuse after a recovery point and the write of %s (%s), which then rolls back; %s", h.Name, write.Object(), write.Sink, refusal.Doubt)
 			answer := link.Answer{Question: link.HandlerQuestion, Position: refusal.Position, Subject: h.Subject(), Reason: reason, Remedy: remedy}
 			p.Answers = append(p.Answers, answer.Showing(write.Chain()))

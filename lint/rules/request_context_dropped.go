@@ -7,7 +7,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
-	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/provenance"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -53,7 +52,7 @@ func sitesOnRequestPaths(p *link.Program) iter.Seq2[*link.Site, *link.Func] {
 		for ; len(queue) > 0; queue = queue[1:] {
 			f := queue[0]
 			for _, s := range f.Sites {
-				if s.How != effects.Now || onErrorPath(s) {
+				if !isSynchronous(s.How) || onErrorPath(s) {
 					continue
 				}
 				for _, target := range s.Targets {
@@ -73,14 +72,14 @@ func sitesOnRequestPaths(p *link.Program) iter.Seq2[*link.Site, *link.Func] {
 // isAwaited reports whether a call waits for a target. A callback may run at any time,
 // unless it is the body of a transaction or of a retry.
 func isAwaited(target link.Target) bool {
-	isCallback := target.Arg >= 0 || target.Outer != ""
-	return !isCallback || target.Tx || target.Retry
+	mayRunLater := isCallback(target) || isFuncLiteral(target.Func)
+	return !mayRunLater || target.Tx || target.Retry
 }
 
 // servesRequests reports whether a function has the parameters of an HTTP, gRPC or Connect handler.
 func servesRequests(f *link.Func) bool {
 	const httpRequest = "*net/http.Request"
-	if handlesRequests(f) {
+	if handlesRequests(f) { // without a ResponseWriter, an *http.Request may be an outgoing request
 		return !hasParam(f, httpRequest) || hasParam(f, "net/http.ResponseWriter")
 	}
 	isOwnMethod := f.Recv != "" && !f.Generated
@@ -95,7 +94,7 @@ func servesRequests(f *link.Func) bool {
 
 // waitsForRemote reports whether an effect is a synchronous call of a service, a broker or a database.
 func waitsForRemote(e *link.Effect) bool {
-	return e.How == effects.Now && isKind(e, catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish,
+	return isSynchronous(e.How) && isKind(e, catalog.Request, catalog.Send, catalog.Mutate, catalog.RPC, catalog.Publish,
 		catalog.Outbox, catalog.Begin, catalog.RunTx, catalog.Write, catalog.Query, catalog.Read)
 }
 
@@ -103,8 +102,9 @@ func waitsForRemote(e *link.Effect) bool {
 func dropsContext(values *provenance.Index, s *link.Site) bool {
 	switch link.SinkName(s.Func) {
 	case "http.Get", "http.Head", "http.Post", "http.PostForm", "http.Client.Get", "http.Client.Head", "http.Client.Post", "http.Client.PostForm":
-		return s.Site.Has(catalog.Send) || s.Site.Has(catalog.Mutate)
+		return isCataloguedAs(s, catalog.Send) || isCataloguedAs(s, catalog.Mutate)
 	case "http.NewRequest":
+		// Rebinds is true if the function adds a context later, as with req.WithContext(ctx).
 		return s.In.Has(catalog.Send) && !values.Rebinds(s.In)
 	}
 	return values.Background(values.Argument(s, 0))

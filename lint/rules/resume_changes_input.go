@@ -60,7 +60,7 @@ func checkResumeChangesInput(p *link.Program, report func(evctl.Finding, link.Co
 
 func describeStep(in resume.Input) string {
 	switch {
-	case in.Final:
+	case in.Final: // a statement after the last step uses the input
 		return "the transaction after its steps"
 	case in.Step != "":
 		return "the step " + in.Step
@@ -71,9 +71,9 @@ func describeStep(in resume.Input) string {
 // explainInput says why an input differs, and what to do.
 func explainInput(in resume.Input) (why, remedy string) {
 	switch {
-	case in.Decides:
+	case in.Decides: // the input decides whether the step runs
 		remedy = "make the decision in the first step, and return it in the result"
-	case in.First:
+	case in.First: // no earlier step exists that could read the value
 		remedy = "add a Step before the Call, and return the value in its result"
 	default:
 		remedy = "read the value in the first step, and return it in the result"

@@ -20,7 +20,7 @@ The rule trusts a write that depends on the result of ` + "`RecoveryPoint`" + `,
 
 func checkResumeRepeatsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, h := range proofsOf(p).handlers {
-		r := h.found.Repeat
+		r := h.writes.Repeat
 		if r == nil {
 			continue
 		}

@@ -71,7 +71,7 @@ func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Ef
 		if !isRetriedAtSite(e) || isDeduplicatedInCallee(origins.tracer, e) {
 			continue
 		}
-		if changesOtherSystem(p, e) && !needsNoKey(p, e) && lacksKey(origins.of(e)) {
+		if changesOtherSystem(p, e) && !needsNoKey(p, e) && lacksKey(origins.originsOf(e)) {
 			return e, nil
 		}
 		if step := stepAfterInsert(e); step != nil && !carriesKey(p, e) {
@@ -85,11 +85,12 @@ func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Ef
 // to a retry helper, calls a client that retries, or is in a loop that ends on success.
 func isRetriedAtSite(e *link.Effect) bool {
 	s := e.Site
-	if isInArgument := e.Arg >= 0; isInArgument {
+	if isInCallback(e) {
 		retriesArgument := func(t link.Target) bool { return t.Retry && t.Arg == e.Arg }
-		return !e.Next.Retried && slices.ContainsFunc(s.Targets, retriesArgument)
+		hasInnerRetry := e.Next.Retried // the callback retries the effect itself
+		return !hasInnerRetry && slices.ContainsFunc(s.Targets, retriesArgument)
 	}
-	clientRetries := e.Next == nil && s.Notes["retry"] == "true"
+	clientRetries := isDirectCall(e) && s.Notes["retry"] == "true"
 	if clientRetries || inRetryLoop(s) {
 		return true
 	}
@@ -127,7 +128,8 @@ func loopsUntilSuccess(steps []effects.Step, site int, inLoop bool) bool {
 	return false
 }
 
-// exitsOnSuccess reports whether a branch returns without an error, and goes on after the failure of a site.
+// exitsOnSuccess reports whether one arm of a branch returns if nothing has failed,
+// and another arm goes on after the call at a site has failed.
 func exitsOnSuccess(arms []effects.Arm, site int) bool {
 	exits := func(arm effects.Arm) bool { return !arm.Error && endsWith(arm.Steps, effects.Exit) }
 	goesOn := func(arm effects.Arm) bool {
@@ -147,7 +149,7 @@ func carriesKey(p *link.Program, insert *link.Effect) bool {
 func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 	switch e.Kind {
 	case catalog.Request:
-		return changesState(p, e) && has(e.Site, catalog.Send)
+		return changesState(p, e) && leadsTo(e.Site, catalog.Send)
 	case catalog.Send:
 		builder := producerOf(e.Site.In, p.Role(e, catalog.Req))
 		return builder != nil && slices.ContainsFunc(builder.Effects, func(request *link.Effect) bool {
@@ -161,7 +163,8 @@ func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 	return false
 }
 
-// stepAfterInsert returns a write, publish or request that may fail in a callee after an insert has committed, or nil.
+// stepAfterInsert returns a write, publish or request that follows a committed insert in a callee, or nil.
+// If that later step fails, the retry repeats the insert.
 func stepAfterInsert(insert *link.Effect) *link.Effect {
 	if !insert.IsWrite() || !addsDuplicate(insert) {
 		return nil
@@ -169,7 +172,7 @@ func stepAfterInsert(insert *link.Effect) *link.Effect {
 	for e := insert.Next; e != nil && !inTx(e.Site); e = e.Next {
 		for step := range effectsAt(sitesAfter(e.Site)) {
 			mayFail := step.IsWrite() || isKind(step, catalog.Publish, catalog.Mutate)
-			if mayFail && link.Together(e, step) && step.Site.Before.Has(e.Site.Index) {
+			if mayFail && link.Together(e, step) && mayFollow(step.Site, e.Site) {
 				return step
 			}
 		}
@@ -194,12 +197,12 @@ func resentByTransport(p *link.Program, f *link.Func) *link.Effect {
 
 func setsKeyHeader(s *link.Site) bool {
 	header := http.CanonicalHeaderKey(s.Roles[catalog.Key].Text)
-	return s.Site.Has(catalog.SetKey) && isOneOf(header, "Idempotency-Key", "X-Idempotency-Key")
+	return isCataloguedAs(s, catalog.SetKey) && isOneOf(header, "Idempotency-Key", "X-Idempotency-Key")
 }
 
 // disablesKeepAlives reports whether a function sets up a transport that uses no connection twice.
 func disablesKeepAlives(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return s.Site.Has(catalog.SendOnce) && s.Roles[catalog.Key].Text == "DisableKeepAlives"
+		return isCataloguedAs(s, catalog.SendOnce) && s.Roles[catalog.Key].Text == "DisableKeepAlives"
 	})
 }

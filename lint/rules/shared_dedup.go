@@ -14,19 +14,21 @@ import (
 // useInbox is the remedy for a consumer that does not deduplicate reliably.
 const useInbox = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
 
-// isDeduplicated reports whether the function of some work remembers messages, itself or through its callees:
-// in an inbox, in a cache, or by an insert that detects a duplicate. A lookup or an upsert of other data does not count.
+// isDeduplicated reports whether the function that does the work remembers the messages that it has handled.
+// The function or a callee may use an inbox table, a cache, or an insert that detects a duplicate.
+// A lookup or an upsert of other data does not count.
 func isDeduplicated(tracer *keys.Tracer, work *link.Effect) bool {
 	return anyEffect(work.Site.In.Sites, func(e *link.Effect) bool {
 		switch {
 		case isInbox(e.Table):
 			return true
-		case e.Kind == catalog.CacheGuard:
+		case e.Kind == catalog.CacheGuard: // a set-if-absent, such as SETNX
 			return !takesLock(e)
 		case e.Kind == catalog.CacheRead:
 			return !takesLock(e) && marksLater(e, work)
 		}
-		return e.Ignore && (e.At() == work.At() || showsOutcome(tracer, e))
+		isTheWork := e.At() == work.At() // both end at the same library call
+		return toleratesDuplicate(e) && (isTheWork || showsOutcome(tracer, e))
 	})
 }
 

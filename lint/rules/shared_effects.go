@@ -1,6 +1,8 @@
 package rules
 
-// This file holds the tests of effects and call sites that several rules use.
+// This file holds the predicates on effects and call sites that several rules use.
+// An effect is something that a call leads to, such as a write or a publish. Its call chain
+// runs through Effect.Next, one callee at a time, and ends at the call of a library.
 
 import (
 	"iter"
@@ -15,9 +17,46 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// has reports whether a call site leads to an effect of a kind, also through its callees.
-// In contrast, s.Site.Has asks only about the catalogue's entry for the called function.
-func has(s *link.Site, kind catalog.Effect) bool { return effectOfKind(s, kind) != nil }
+// leadsTo reports whether a call site has an effect of a kind, directly or through its callees.
+func leadsTo(s *link.Site, kind catalog.Effect) bool { return effectOfKind(s, kind) != nil }
+
+// isCataloguedAs reports whether the called function itself is known to have an effect of a kind.
+// Unlike leadsTo, it does not look into callees.
+func isCataloguedAs(s *link.Site, kind catalog.Effect) bool { return s.Site.Has(kind) }
+
+// isDirectCall reports whether an effect's site calls the library itself, with no function in between.
+func isDirectCall(e *link.Effect) bool { return e.Next == nil }
+
+// isInCallback reports whether an effect happens in a function that the site passes as an argument, as in retry(send).
+func isInCallback(e *link.Effect) bool { return e.Arg >= 0 }
+
+// isCallback reports whether a target is a function that the site passes as an argument, and not the callee.
+func isCallback(t link.Target) bool { return t.Arg >= 0 }
+
+// isFuncLiteral reports whether a function is a literal inside another function.
+func isFuncLiteral(f *link.Func) bool { return f.Outer != "" }
+
+// isCaptured reports whether a function literal takes a value from its enclosing function.
+func isCaptured(v effects.Value) bool { return v.Of != "" }
+
+// isSynchronous reports whether a call runs in place, unlike a deferred call or a go statement.
+func isSynchronous(how effects.How) bool { return how == effects.Now }
+
+// inConsumerGoroutine reports whether an effect belongs to a separate goroutine that fetches messages.
+func inConsumerGoroutine(e *link.Effect) bool { return e.Apart }
+
+// toleratesDuplicate reports whether an insert accepts an existing row, as with ON CONFLICT.
+func toleratesDuplicate(e *link.Effect) bool { return e.Ignore }
+
+// mayFollow reports whether the later site may run after the earlier site has succeeded.
+func mayFollow(later, earlier *link.Site) bool { return later.Before.Has(earlier.Index) }
+
+// followsInIteration is like mayFollow, but both sites must run in the same iteration of each loop around them.
+// In for { a(); b() }, a may follow b, but only b follows a in one iteration.
+func followsInIteration(later, earlier *link.Site) bool { return later.Turn.Has(earlier.Index) }
+
+// inDeeperErrorBranch reports whether more error branches enclose a site than enclose another site.
+func inDeeperErrorBranch(s, other *link.Site) bool { return len(s.Arms) > len(other.Arms) }
 
 // effectOfKind returns the first effect of a kind at a call site, or nil.
 func effectOfKind(s *link.Site, kind catalog.Effect) *link.Effect {
@@ -47,9 +86,9 @@ func anyEffect(sites []*link.Site, matches func(*link.Effect) bool) bool {
 	return slices.ContainsFunc(sites, func(s *link.Site) bool { return slices.ContainsFunc(s.Effects, matches) })
 }
 
-// anySiteHas reports whether one of some call sites leads to an effect of a kind.
-func anySiteHas(sites []*link.Site, kind catalog.Effect) bool {
-	return slices.ContainsFunc(sites, func(s *link.Site) bool { return has(s, kind) })
+// anySiteLeadsTo reports whether one of some call sites leads to an effect of a kind.
+func anySiteLeadsTo(sites []*link.Site, kind catalog.Effect) bool {
+	return slices.ContainsFunc(sites, func(s *link.Site) bool { return leadsTo(s, kind) })
 }
 
 // effectsAt yields the effects of some call sites, in order.
@@ -88,14 +127,14 @@ func inRetryLoop(s *link.Site) bool { return s.Notes[note.RetryLoop] != "" }
 
 // runsBefore reports whether effect a precedes effect b in the innermost function that reaches both.
 func runsBefore(a, b *link.Effect) bool {
-	for a.Site == b.Site && a.Next != nil && b.Next != nil {
+	for a.Site == b.Site && !isDirectCall(a) && !isDirectCall(b) {
 		a, b = a.Next, b.Next
 	}
 	return a.Site.In == b.Site.In && a.Site.Index < b.Site.Index
 }
 
-// adds reports whether an effect creates something on each run: an insert, or a request that changes another system.
-func adds(e *link.Effect) bool {
+// createsOnEachRun reports whether an effect creates something on each run: an insert, or a request that changes another system.
+func createsOnEachRun(e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Mutate:
 		return !readsByName(e.At().In.Name)
@@ -109,7 +148,7 @@ func adds(e *link.Effect) bool {
 }
 
 // addsDuplicate reports whether an effect creates something on each run, and has no ON CONFLICT clause to prevent that.
-func addsDuplicate(e *link.Effect) bool { return adds(e) && !e.Ignore }
+func addsDuplicate(e *link.Effect) bool { return createsOnEachRun(e) && !toleratesDuplicate(e) }
 
 // isBroadcast reports whether a publish reaches only the subscribers that listen at that moment.
 func isBroadcast(e *link.Effect) bool {
@@ -122,18 +161,18 @@ func isBroadcast(e *link.Effect) bool {
 }
 
 // isOwnParam reports whether a value is a parameter of the current function, and not of an enclosing one.
-func isOwnParam(v effects.Value) bool { return v.Kind == effects.Param && v.Of == "" }
+func isOwnParam(v effects.Value) bool { return v.Kind == effects.Param && !isCaptured(v) }
 
 // producerOf returns the call site of f whose result a value is, or nil.
 func producerOf(f *link.Func, v effects.Value) *link.Site {
-	isOwnResult := v.Kind == effects.Result && v.Of == ""
+	isOwnResult := v.Kind == effects.Result && !isCaptured(v)
 	if !isOwnResult || v.Index >= len(f.Sites) {
 		return nil
 	}
 	return f.Sites[v.Index]
 }
 
-// endsWith reports whether the last of some steps is an operation.
+// endsWith reports whether the last of some steps has the given operation, such as effects.Exit for a return.
 func endsWith(steps []effects.Step, op effects.Op) bool {
 	return len(steps) > 0 && steps[len(steps)-1].Op == op
 }

@@ -16,7 +16,7 @@ import (
 // consumes reports whether a function handles messages that a broker may deliver again:
 // it fetches or acknowledges them, or a library calls it with each.
 func consumes(f *link.Func) bool {
-	return f.Consumer || anySiteHas(f.Sites, catalog.Fetch) || anySiteHas(f.Sites, catalog.Ack)
+	return f.Consumer || anySiteLeadsTo(f.Sites, catalog.Fetch) || anySiteLeadsTo(f.Sites, catalog.Ack)
 }
 
 // wrappedHandlers returns the functions that are passed to a library's consumer, or to
@@ -36,11 +36,10 @@ func wrappedHandlers(p *link.Program) map[*link.Func]bool {
 // handlersPassedAt returns the arguments of a call that the callee runs for each message.
 func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
 	isPavedRoad := s.Notes[note.Role] != ""
-	if s.Site.Has(catalog.Consume) && !isPavedRoad && mayRedeliver(s) {
+	if isCataloguedAs(s, catalog.Consume) && !isPavedRoad && mayRedeliver(s) {
 		handlers = append(handlers, p.Registered(s)...)
 	}
 	// The targets of a site are its callees, and the callbacks among its arguments.
-	isCallback := func(t link.Target) bool { return t.Arg >= 0 }
 	for _, target := range s.Targets {
 		runsTarget := func(callee link.Target) bool { return !isCallback(callee) && callsPerMessage(callee.Func, target.Arg) }
 		if isCallback(target) && slices.ContainsFunc(s.Targets, runsTarget) {
@@ -55,33 +54,34 @@ func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
 //	for { m, err := reader.Fetch(ctx); …; handle(m) }
 func callsPerMessage(f *link.Func, param int) bool {
 	return slices.ContainsFunc(f.Effects, func(call *link.Effect) bool {
-		callsOwnParam := call.Kind == link.Call && call.Callee.Of == "" // and no parameter of an enclosing function
+		callsOwnParam := call.Kind == link.Call && !isCaptured(call.Callee)
 		return callsOwnParam && call.Callee.Index == param && followsFetch(call)
 	})
 }
 
 // followsFetch reports whether some call in an effect's call chain follows a fetch in the same
-// iteration of a loop (Site.Turn), and no call is on an error path.
+// loop iteration, and no call of the chain is on an error path.
 func followsFetch(effect *link.Effect) bool {
 	fetched := false
 	for e := effect; e != nil; e = e.Next {
 		if onErrorPath(e.Site) {
 			return false
 		}
-		isEarlierFetch := func(s *link.Site) bool { return receives(s) && e.Site.Turn.Has(s.Index) }
+		isEarlierFetch := func(s *link.Site) bool { return receives(s) && followsInIteration(e.Site, s) }
 		fetched = fetched || slices.ContainsFunc(e.Site.In.Sites, isEarlierFetch)
 	}
 	return fetched
 }
 
-// receives reports whether a site returns messages that may come twice. A call that runs a consumer loop returns none.
+// receives reports whether a call site returns a fetched message that the broker may deliver again.
+// A call that runs a whole consumer loop returns no message.
 func receives(s *link.Site) bool {
 	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool {
 		if e.Kind != catalog.Fetch || !mayRedeliver(e.At()) {
 			return false
 		}
-		fetchesItself := e.Next == nil
-		calleeReturnsMessage := !fetchesItself && e.How == effects.Now && !e.Next.InLoop
+		fetchesItself := isDirectCall(e)
+		calleeReturnsMessage := !fetchesItself && isSynchronous(e.How) && !e.Next.InLoop
 		return fetchesItself || calleeReturnsMessage
 	})
 }
@@ -104,7 +104,7 @@ func hasParam(f *link.Func, typ string) bool {
 	return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool { return p.Type == typ })
 }
 
-// mutates reports whether a route's first method is the given one, and its path does not suggest a read or a sign-in.
-func mutates(r facts.Route, method string) bool {
+// isChangingRoute reports whether a route's first method is the given one, and its path does not suggest a read or a sign-in.
+func isChangingRoute(r facts.Route, method string) bool {
 	return len(r.Methods) > 0 && strings.EqualFold(r.Methods[0], method) && !isReadingPath(r.Path)
 }

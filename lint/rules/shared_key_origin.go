@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// maxKeyDepth bounds the calls between a key and its request or retry.
+// maxKeyDepth is the most calls that the rules follow from a retry to a key, or from a request to the parts of its URL.
 const maxKeyDepth = 4
 
 // keyOrigins traces the keys of a program's requests.
@@ -45,13 +45,13 @@ func addsKeyInInterceptor(p *link.Program, f *link.Func) bool {
 	return hasParam(f, "google.golang.org/grpc.UnaryInvoker") && setsKey(p, f)
 }
 
-// of returns the origins of the key that reaches a request, such as a parameter, a constant or a random generator.
+// originsOf returns the origins of the key that reaches a request, such as a parameter, a constant or a random generator.
 // If a plain request has no key, but a RoundTripper or an interceptor may add one, the origin is unknown.
-func (k keyOrigins) of(request *link.Effect) []keys.Origin {
+func (k keyOrigins) originsOf(request *link.Effect) []keys.Origin {
 	origins := []keys.Origin{{Kind: keys.Absent}}
 	for _, send := range sendsOf(request) {
 		origins = k.tracer.Key(send, keyNameTest(request))
-		if !only(origins, keys.Absent) {
+		if !allOfKinds(origins, keys.Absent) {
 			return origins
 		}
 	}
@@ -83,13 +83,16 @@ func keyNameTest(request *link.Effect) func(name string) bool {
 	}
 }
 
-// sendsOf returns the effects that may send a request, in the innermost function that builds and sends it.
-// An SDK call or an RPC sends itself.
+// sendsOf returns the effects that may send a request. An SDK call or an RPC is its own send. A plain HTTP request
+// is built first and sent later, so sendsOf searches the innermost function that does both:
+//
+//	req, _ := http.NewRequest(…) // the request
+//	client.Do(req)               // the send
 func sendsOf(request *link.Effect) (sends []*link.Effect) {
 	if request.Kind != catalog.Request {
 		return []*link.Effect{request}
 	}
-	if request.Next != nil {
+	if !isDirectCall(request) { // a callee builds the request, and may send it too
 		for _, inCallee := range sendsOf(request.Next) {
 			send := *request
 			send.Kind, send.Next = catalog.Send, inCallee
@@ -100,7 +103,7 @@ func sendsOf(request *link.Effect) (sends []*link.Effect) {
 		return sends
 	}
 	for _, s := range request.Site.In.Sites[request.Site.Index:] {
-		buildsNextRequest := len(sends) > 0 && has(s, catalog.Request)
+		buildsNextRequest := len(sends) > 0 && leadsTo(s, catalog.Request)
 		if buildsNextRequest {
 			break
 		}
@@ -113,8 +116,8 @@ func sendsOf(request *link.Effect) (sends []*link.Effect) {
 	return sends
 }
 
-// only reports whether each origin has one of the kinds.
-func only(origins []keys.Origin, kinds ...keys.Kind) bool {
+// allOfKinds reports whether each origin has one of the kinds.
+func allOfKinds(origins []keys.Origin, kinds ...keys.Kind) bool {
 	return !slices.ContainsFunc(origins, func(o keys.Origin) bool { return !slices.Contains(kinds, o.Kind) })
 }
 
@@ -123,11 +126,11 @@ func ofKind(origins []keys.Origin, kind keys.Kind) []keys.Origin {
 	return slices.DeleteFunc(slices.Clone(origins), func(o keys.Origin) bool { return o.Kind != kind })
 }
 
-// lacksKey reports whether no path gives a request a key. An empty key from a caller does not
-// count as missing: the caller's value may be filled elsewhere.
+// lacksKey reports whether a request has no key on any path. An empty key that a caller passes
+// does not count as missing, because other code may fill in the caller's value.
 func lacksKey(origins []keys.Origin) bool {
 	isEmptyArgument := func(o keys.Origin) bool { return o.Kind == keys.Empty && o.Passed }
-	return only(origins, keys.Absent, keys.Empty) && !slices.ContainsFunc(origins, isEmptyArgument)
+	return allOfKinds(origins, keys.Absent, keys.Empty) && !slices.ContainsFunc(origins, isEmptyArgument)
 }
 
 // hasKeyParameter reports whether an effect is a call of an SDK that has a dedicated place for its key,

@@ -43,12 +43,16 @@ func seemsToRead(request *link.Effect) bool {
 }
 
 // ownsKey reports whether an effect is a request that changes state, and the effect's function must give it a key.
-// That is the innermost handwritten function that knows the HTTP method and sends the request, builds the
-// SDK's parameters, or names the remote procedure. A caller whose URL makes the request a payment counts too.
+// Each function of a call chain has the effect. The owner is the innermost handwritten function that:
+//   - for plain HTTP, knows the method and sends the request;
+//   - for an SDK call, builds the parameters;
+//   - for an RPC, names the procedure.
+//
+// A caller is an owner too if the URL that it passes makes the request a payment.
 func ownsKey(p *link.Program, e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Request:
-		sendsChange := changesState(p, e) && anySiteHas(e.Site.In.Sites, catalog.Send)
+		sendsChange := changesState(p, e) && anySiteLeadsTo(e.Site.In.Sites, catalog.Send)
 		return sendsChange && (!calleeSends(p, e) || becomesPayment(p, e))
 	case e.Kind == catalog.Mutate && hasKeyParameter(e):
 		return sdkCallChangesState(p, e) && buildsParams(p, e)
@@ -70,34 +74,34 @@ func buildsParams(p *link.Program, call *link.Effect) bool {
 	return !hasHandwrittenCallee(call) || isGivenParams(p, call.Next)
 }
 
-// isGivenParams reports whether the parameters of an SDK call come from the caller. If the SDK's
-// function is only passed on as a value, they come from the code that runs it.
+// isGivenParams reports whether the effect's function receives the parameters of an SDK call from its caller.
+// That is not so if the SDK's function is passed on as a callback: the code that runs the callback supplies them.
 func isGivenParams(p *link.Program, call *link.Effect) bool {
 	params := p.Role(call, catalog.Value)
 	if params.Kind != effects.Param {
 		return false
 	}
-	ofEnclosingFunc := strings.HasPrefix(call.Site.In.Key, params.Of+"$")
-	isPassedOn := slices.ContainsFunc(call.At().Targets, func(t link.Target) bool { return t.Library && t.Arg >= 0 })
-	return (params.Of == "" || ofEnclosingFunc) && !isPassedOn
+	ofEnclosingFunc := strings.HasPrefix(call.Site.In.Key, params.Of+"$") // a literal in F has the key F$1
+	isPassedOn := slices.ContainsFunc(call.At().Targets, func(t link.Target) bool { return t.Library && isCallback(t) })
+	return (!isCaptured(params) || ofEnclosingFunc) && !isPassedOn
 }
 
 // calleeSends reports whether a callee that is written by hand knows the method of a request, and sends it.
 func calleeSends(p *link.Program, request *link.Effect) bool {
-	if request.Next == nil {
+	if isDirectCall(request) {
 		return false
 	}
 	callee := request.Next.Site.In
 	knowsMethod := p.Role(request.Next, catalog.Method).Kind == effects.Const
-	return !callee.Generated && knowsMethod && anySiteHas(callee.Sites, catalog.Send)
+	return !callee.Generated && knowsMethod && anySiteLeadsTo(callee.Sites, catalog.Send)
 }
 
 // becomesPayment reports whether a function turns a helper's request into a payment, by the URL that it passes:
 //
 //	c.post(ctx, "/v1/refunds", body)
 //
-// The function must add a part to the URL. Unless the payment is certain, that part must
-// be a further constant path, or the URL must have no constant path at all.
+// The function must add a part to the helper's URL. If only the function's name suggests a payment,
+// the added part must also be a constant path, unless the whole URL has no constant path.
 func becomesPayment(p *link.Program, request *link.Effect) bool {
 	inHelper := request.Next
 	if !isPayment(p, request) || isPayment(p, inHelper) {

@@ -21,11 +21,14 @@ const (
 
 // A keyVerdict is the answer for one request. It is unsafe if it has a severity, and otherwise safe or undecided.
 type keyVerdict struct {
-	safe           bool
-	severity       evctl.Severity
-	reason, remedy string
-	fresh          []keys.Origin // the origins that generate a new key on every call
+	safe     bool           // a repeat of the request does no harm
+	severity evctl.Severity // the severity of the finding; evctl.Off if there is no finding
+	reason   string         // a sentence or, if the verdict is unsafe, the end of the finding's message
+	remedy   string
+	fresh    []keys.Origin // the origins that generate a new key on every call
 }
+
+func (v keyVerdict) isUnsafe() bool { return v.severity != evctl.Off }
 
 // missingKey is the verdict on a request that no key reaches.
 func missingKey(request *link.Effect, severity evctl.Severity) keyVerdict {
@@ -42,16 +45,17 @@ func missingKey(request *link.Effect, severity evctl.Severity) keyVerdict {
 	return v
 }
 
-// judgePayment returns the verdict on the key of a payment. An error needs the fault on every path.
+// judgePayment returns the verdict on the key of a payment. The verdict is an error only if
+// the key is wrong on every path to the call.
 func judgePayment(payment *link.Effect, origins []keys.Origin) keyVerdict {
 	switch {
 	case lacksKey(origins):
 		return missingKey(payment, evctl.Error)
-	case only(origins, keys.Stable):
+	case allOfKinds(origins, keys.Stable):
 		return keyVerdict{safe: true, reason: "the key comes from " + origins[0].Text}
 	case len(ofKind(origins, keys.Fresh)) > 0:
 		return judgeFreshKey(origins)
-	case only(origins, keys.Constant, keys.Empty, keys.Absent):
+	case allOfKinds(origins, keys.Constant, keys.Empty, keys.Absent):
 		return judgeConstantKey(origins)
 	}
 	if periodic := ofKind(origins, keys.Periodic); len(periodic) > 0 {
@@ -70,7 +74,7 @@ func judgeFreshKey(origins []keys.Origin) keyVerdict {
 	spansRetries := func(o keys.Origin) bool { return o.Spans }
 	var fault string
 	switch {
-	case !only(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
+	case !allOfKinds(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
 		fault = "is new on every call on some paths"
 	case slices.ContainsFunc(v.fresh, spansRetries):
 		fault = "covers the retries of one run, but is new after a restart or a redelivery"
@@ -90,7 +94,7 @@ func judgeConstantKey(origins []keys.Origin) keyVerdict {
 		return v
 	}
 	v.reason = "with a constant idempotency key, so the receiver takes different operations for one"
-	if !constants[0].Passed {
+	if comesFromCaller := constants[0].Passed; !comesFromCaller {
 		v.severity = evctl.Error
 	}
 	return v
@@ -128,12 +132,12 @@ func (k keyOrigins) judgePossiblePayment(call *link.Effect, v keyVerdict) keyVer
 			v.severity = min(v.severity, evctl.Warning)
 			return v
 		}
-		mayPay = mayPay || !only(origins, keys.Absent, keys.Empty)
+		mayPay = mayPay || !allOfKinds(origins, keys.Absent, keys.Empty)
 	}
 	switch {
 	case !mayPay:
 		return keyVerdict{safe: true, reason: "a second call with these parameters bills nothing more"}
-	case v.severity == evctl.Off:
+	case !v.isUnsafe():
 		return v
 	}
 	return keyVerdict{reason: "the call may move money, and is made " + v.reason, remedy: v.remedy}

@@ -11,7 +11,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// isPayment reports whether a request is judged as a payment. For plain HTTP, the name of its function is enough.
+// isPayment reports whether a request is a certain or a likely payment. A plain HTTP request is
+// a likely payment if the name of its function, such as CreatePayout, suggests one.
 func isPayment(p *link.Program, request *link.Effect) bool {
 	if isCertainPayment(p, request) {
 		return true
@@ -26,8 +27,11 @@ func isPayment(p *link.Program, request *link.Effect) bool {
 	return hasAny(nameWords(sender), "payment", "payout", "refund", "charge") || repeatIsHarmful(request)
 }
 
-// isCertainPayment reports whether a request moves money: by the catalogue, by the name of its procedure,
-// by the last segment of its path, or by any segment together with the name of its function.
+// isCertainPayment reports whether a request surely moves money. One of these signs is enough:
+//   - The names of an RPC's service and procedure are about money.
+//   - The catalogue marks the call as a payment.
+//   - The path ends in a word such as refunds.
+//   - The path has such a word in any segment, and the function's name suggests a payment too.
 func isCertainPayment(p *link.Program, request *link.Effect) bool {
 	if request.Kind == catalog.RPC {
 		words := nameWords(p.Role(request, catalog.Path).Text + " " + request.Sink)

@@ -12,11 +12,13 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// unfollowedPayments returns an undecided answer for each call that is named like a payment and has no
-// known callee, and for each payment function that is used as a value whose calls are not known.
+// unfollowedPayments returns an undecided answer for each possible payment that lint cannot follow. There are two kinds:
+//
+//	gateway.Charge(order) // the name suggests a payment, but the callee is unknown
+//	jobs <- refund.New    // a payment function becomes a value, and its calls are unknown
 func unfollowedPayments(p *link.Program) (answers []link.Answer) {
 	var values []*link.Site     // where a library's payment function is used as a value
-	called := map[string]bool{} // by key: the library functions that some site is known to call
+	called := map[string]bool{} // holds true for the Func.Key of each library function that some site calls
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		for _, s := range f.Sites {
 			for _, t := range s.Targets {
@@ -47,7 +49,7 @@ func unfollowedCalls(p *link.Program, s *link.Site) (answers []link.Answer) {
 	if name := unresolvedPayment(s); name != "" {
 		answers = append(answers, undecidedPayment(s, name+" is named like a payment, and no implementation of it was found",
 			"lint the module that implements it together with this one, or review its key and file an exception"))
-	} else if name := uncataloguedPayment(p.ForeignCallee(s)); name != "" && !has(s, catalog.Mutate) {
+	} else if name := uncataloguedPayment(p.ForeignCallee(s)); name != "" && !leadsTo(s, catalog.Mutate) {
 		answers = append(answers, undecidedPayment(s, name+" is named like a payment, and its SDK is not in the catalogue, so its idempotency key was not checked",
 			"declare the call with a sink (docs/reference/sinks.md), or review its key and file an exception"))
 	}
@@ -95,7 +97,7 @@ func unresolvedCallee(s *link.Site) string {
 	switch {
 	case isResolved || len(s.Args) == 0:
 		return ""
-	case s.Iface != nil && strings.HasSuffix(s.Method, "error)"):
+	case s.Iface != nil && strings.HasSuffix(s.Method, "error)"): // an interface method whose signature ends in an error
 		method, _, _ := strings.Cut(s.Method, "(")
 		return s.Iface.Name + "." + method
 	case s.Called.Kind == effects.Field || s.Called.Kind == effects.Global:

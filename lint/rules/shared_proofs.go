@@ -23,8 +23,8 @@ type proofs struct {
 // A provedHandler is a handler under pavedroad's inbox or idempotency middleware, with the results about it.
 type provedHandler struct {
 	paved.Handler
-	found transaction.Handling // whether its writes use pavedroad's transaction
-	steps resume.Report        // the inputs of its steps that a resumed attempt may not get again
+	writes transaction.Handling // the verdict on whether its writes use pavedroad's transaction, and its other mistakes
+	steps  resume.Report        // the inputs of its steps that a resumed attempt may not get again
 }
 
 // proofsOf returns the proofs of a program. Only the first call computes them.
@@ -34,7 +34,7 @@ func proofsOf(p *link.Program) proofs {
 		pairs, handlings := transaction.Prove(p, handlers)
 		out := proofs{pairs: pairs}
 		for i, h := range handlers {
-			proved := provedHandler{Handler: h, found: handlings[i]}
+			proved := provedHandler{Handler: h, writes: handlings[i]}
 			if h.Func != nil && !h.Inbox {
 				proved.steps = resume.Check(p, h.Func)
 			}
@@ -56,7 +56,7 @@ func middlewareCover(r facts.Route) paved.Cover {
 	switch {
 	case len(r.Methods) == 0:
 		return paved.Maybe
-	case mutates(r, http.MethodPost) || mutates(r, http.MethodPatch):
+	case isChangingRoute(r, http.MethodPost) || isChangingRoute(r, http.MethodPatch):
 		return paved.Surely
 	}
 	return paved.Never

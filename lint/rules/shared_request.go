@@ -41,7 +41,8 @@ func isReadingPath(path effects.Value) bool {
 	return path.Kind == effects.Const && catalog.IsSafePath(path.Text)
 }
 
-// sendOf returns the effect of f that sends a request. Without one, it returns the request.
+// sendOf returns the effect of f that sends a request after it is built, such as client.Do(req).
+// If f has no such effect, sendOf returns the request itself.
 func sendOf(f *link.Func, request *link.Effect) *link.Effect {
 	for e := range effectsAt(f.Sites[request.Site.Index:]) {
 		if e.Kind == catalog.Send {
@@ -54,7 +55,8 @@ func sendOf(f *link.Func, request *link.Effect) *link.Effect {
 // procedure returns the name of a remote procedure, without its service.
 func procedure(p *link.Program, rpc *link.Effect) string {
 	path := p.Role(rpc, catalog.Path).Text
-	if path == "" && rpc.At().Shape { // the stub of a library has the name of its procedure
+	isStub := rpc.At().Shape // recognised by its signature; a stub is named after its procedure
+	if path == "" && isStub {
 		path = rpc.Func
 	}
 	return unqualified(lastSegment(path))
@@ -74,7 +76,8 @@ func repeatIsHarmful(request *link.Effect) bool {
 // For plain HTTP, the names in its URL and the names of the sending functions decide.
 func needsNoKey(p *link.Program, request *link.Effect) bool {
 	notes := request.Described().Notes
-	if notes["kind"] != "" || notes[note.Idempotent] != "" { // the catalogue gives a notifier a kind
+	isNotifier := notes["kind"] != "" // the catalogue gives a kind to a chat, SMS or mail call
+	if isNotifier || notes[note.Idempotent] != "" {
 		return true
 	}
 	if request.Kind == catalog.RPC || hasKeyParameter(request) || isCertainPayment(p, request) {
@@ -123,7 +126,8 @@ func urlParts(request *link.Effect) []effects.Value {
 	return appendURLParts(nil, request.Described().Roles[catalog.Path], nearest)
 }
 
-// appendURLParts appends the parts of a value. It replaces a parameter with the argument at the last of the callers.
+// appendURLParts appends the constants, fields and package variables in a value. If the value is a parameter,
+// it continues with the caller's argument. The callers are the call sites that lead to the value's function, outermost first.
 func appendURLParts(parts []effects.Value, v effects.Value, callers []*link.Site) []effects.Value {
 	if v.Kind == effects.Const || v.Kind == effects.Field || v.Kind == effects.Global {
 		parts = append(parts, v)

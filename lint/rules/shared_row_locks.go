@@ -20,20 +20,23 @@ const (
 	lockedTable   = `\b(?:from|update)\s+(?:only\s+)?(?:"?\w+"?\.)?"?(\w+)`
 )
 
-// A rowLock is a statement that locks rows, seen from a function that leads to it.
+// A rowLock is a statement that locks rows. Its Effect belongs to the function that runs the statement, or to a caller.
 type rowLock struct {
 	*link.Effect
-	table   string // empty for an advisory lock
-	ordered bool   // it locks sorted rows, all rows or an advisory key, or does not wait; later locks then cannot deadlock
-	keys    []lockKey
+	table string    // empty for an advisory lock
+	keys  []lockKey // the conditions that select the row
+
+	// ordered means that the lock rules out a deadlock with later locks. The statement sorts
+	// its rows, locks all rows, takes an advisory lock, or does not wait for a locked row.
+	ordered bool
 }
 
 func (l rowLock) isAdvisory() bool { return l.table == "" }
 
-// A lockKey is a column of a WHERE clause, and the argument of the effect's call site that the column is compared with.
+// A lockKey is a condition such as id = $1 in a WHERE clause.
 type lockKey struct {
 	column string
-	arg    int
+	arg    int // the index of the argument that supplies the value, at the call site of the rowLock
 }
 
 // rowLockOf returns the lock that an effect takes: by UPDATE, by SELECT … FOR UPDATE, or as an advisory lock.

@@ -71,10 +71,10 @@ func worstLockKey(values *provenance.Index, s *link.Site) keyWidth {
 	}
 	worst := wideKey
 	for _, match := range values.Pattern(advisoryLock).FindAllStringSubmatchIndex(statement.Text, -1) {
-		start, end := match[2], match[3]
+		start, end := match[2], match[3] // the arguments of the lock function
 		key := statement.Text[start:end]
 		placeholders := values.Pattern(sqlPlaceholder).FindAllStringIndex(key, -1)
-		varies := len(placeholders) == 0 // the key is a column
+		varies := len(placeholders) == 0 // a key without placeholders may come from a column
 		for _, placeholder := range placeholders {
 			arg := values.Argument(s, statement.Argument(start+placeholder[0]))
 			hashedInGo, traced := values.Hash32(arg)

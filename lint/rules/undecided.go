@@ -68,8 +68,8 @@ func checkUndecided(p *link.Program, report func(evctl.Finding, link.Confidence)
 	}
 }
 
-// callKey tells a call from the others of its function: by its callee, and by how
-// many calls of that callee precede it.
+// callKey returns a text that distinguishes a call from the other calls of its function.
+// The text holds the callee's name and the number of earlier calls of that callee.
 func callKey(s *link.Site) string {
 	if s == nil {
 		return ""

@@ -37,7 +37,8 @@ func checkUnorderedRowLocks(p *link.Program, report func(evctl.Finding, link.Con
 				continue
 			}
 			report(unorderedLockFinding(first, lock), min(lock.Confidence, link.Medium))
-			taken = append(taken, rowLock{Effect: lock.Effect, table: lock.table, ordered: true}) // an ordered lock suppresses further findings on this table
+			// One finding for a table is enough. An ordered lock on the table suppresses further ones.
+			taken = append(taken, rowLock{Effect: lock.Effect, table: lock.table, ordered: true})
 		}
 	}
 }
@@ -58,7 +59,7 @@ func unorderedLockFinding(first *link.Effect, lock rowLock) evctl.Finding {
 func locksInTransaction(values *provenance.Index, f *link.Func) (locks []rowLock) {
 	for e := range effectsAt(f.Sites) {
 		isOpen := f.InTx || inTx(e.Site)
-		if !isOpen || e.Arg >= 0 {
+		if !isOpen || isInCallback(e) {
 			continue
 		}
 		lock, ok := rowLockOf(values, e)
@@ -79,15 +80,17 @@ func locksInTransaction(values *provenance.Index, f *link.Func) (locks []rowLock
 //	tx.Exec("UPDATE accounts SET … WHERE id = $1", to)
 func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *link.Effect {
 	held := heldAt(taken, lock)
-	ordersRows := func(h rowLock) bool { return h.ordered && !guardsOneRow(values, h, append(held, lock)) }
+	ordersRows := func(earlier rowLock) bool {
+		return earlier.ordered && !guardsOneRow(values, earlier, append(held, lock))
+	}
 	if lock.ordered || slices.ContainsFunc(held, ordersRows) {
 		return nil
 	}
 	s := lock.Site
-	beginsInLoop := slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool { return other.InLoop && other.Site.Has(catalog.Begin) })
+	beginsInLoop := slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool { return other.InLoop && isCataloguedAs(other, catalog.Begin) })
 	loopsInTransaction := s.InLoop && !beginsInLoop
 	for _, key := range lock.keys {
-		if values.Identity(s, key.arg) == "" {
+		if isConstant := values.Identity(s, key.arg) == ""; isConstant {
 			continue
 		}
 		if loopsInTransaction && values.IsItem(s, key.arg) {
@@ -102,10 +105,10 @@ func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *l
 
 // heldAt returns the earlier locks that are still held at a lock, and are advisory or on its table.
 func heldAt(taken []rowLock, lock rowLock) (held []rowLock) {
-	for _, h := range taken {
-		isRelated := h.isAdvisory() || h.table == lock.table
-		if isRelated && lock.Site.Turn.Has(h.Site.Index) {
-			held = append(held, h)
+	for _, earlier := range taken {
+		isRelated := earlier.isAdvisory() || earlier.table == lock.table
+		if isRelated && followsInIteration(lock.Site, earlier.Site) {
+			held = append(held, earlier)
 		}
 	}
 	return held
@@ -115,34 +118,37 @@ func heldAt(taken []rowLock, lock rowLock) (held []rowLock) {
 // It returns nil if the key's own row is locked already.
 func lockOnOtherRow(values *provenance.Index, held []rowLock, s *link.Site, key lockKey) (first *link.Effect) {
 	row := values.Identity(s, key.arg)
-	for _, h := range held {
-		i := slices.IndexFunc(h.keys, func(k lockKey) bool { return k.column == key.column })
+	for _, earlier := range held {
+		i := slices.IndexFunc(earlier.keys, func(k lockKey) bool { return k.column == key.column })
 		if i < 0 {
 			continue
 		}
-		heldArg := h.keys[i].arg
-		heldRow := values.Identity(h.Site, heldArg)
+		heldArg := earlier.keys[i].arg
+		heldRow := values.Identity(earlier.Site, heldArg)
 		if heldRow == row {
 			return nil
 		}
-		if heldRow == "" || first != nil {
+		isConstant := heldRow == ""
+		if isConstant || first != nil {
 			continue
 		}
-		if values.FromInput(s, key.arg) && values.FromInput(h.Site, heldArg) {
-			first = h.Effect
+		if values.FromInput(s, key.arg) && values.FromInput(earlier.Site, heldArg) {
+			first = earlier.Effect
 		}
 	}
 	return first
 }
 
-// guardsOneRow reports whether h is an advisory lock on the key of one of the rows, which does not order the other rows.
-func guardsOneRow(values *provenance.Index, h rowLock, locks []rowLock) bool {
-	if !h.isAdvisory() {
+// guardsOneRow reports whether an advisory lock uses the key of one of the locked rows, such as the sender's account.
+// Such a lock does not prevent the deadlock: the opposite transfer takes the advisory lock of the other account.
+func guardsOneRow(values *provenance.Index, earlier rowLock, locks []rowLock) bool {
+	if !earlier.isAdvisory() {
 		return false
 	}
-	for arg := range h.Site.Args {
-		id := values.Identity(h.Site, arg)
-		if id == "" || values.Sorted(h.Site, arg) {
+	for arg := range earlier.Site.Args {
+		id := values.Identity(earlier.Site, arg)
+		isConstant := id == ""
+		if isConstant || values.Sorted(earlier.Site, arg) {
 			continue
 		}
 		for _, lock := range locks {

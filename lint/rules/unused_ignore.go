@@ -22,7 +22,9 @@ Delete the directive.`,
 func checkUnusedIgnore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, d := range p.Directives {
 		rule, exception := d.Ignores()
-		if message, _ := directiveFault(d); rule == "" || message != "" || d.Used {
+		fault, _ := directiveFault(d)
+		isValidIgnore := rule != "" && fault == "" // BadDirective reports the invalid ones
+		if !isValidIgnore || d.Used {
 			continue
 		}
 		if awaitsProof(p, rule, d.Pos.File) {
