@@ -18,11 +18,14 @@ import (
 // reported at the same position. The finding is an error if a changed file is in the package or imports it.
 func (o Options) addBroken(found []evctl.Finding, loaded load.Result) []evctl.Finding {
 	for _, b := range loaded.Broken {
-		f, importers := o.broken(b), loaded.Importers(map[string]bool{b.Dir: true})
-		if slices.ContainsFunc(o.Changed, func(file string) bool { return path.Ext(file) == ".go" && importers[o.absolute(path.Dir(file))] }) {
+		f := o.brokenFinding(b)
+		importers := loaded.Importers(map[string]bool{b.Dir: true}) // includes the package itself
+		isInImporter := func(file string) bool { return path.Ext(file) == ".go" && importers[o.absolute(path.Dir(file))] }
+		if slices.ContainsFunc(o.Changed, isInImporter) {
 			f.Severity = evctl.Error
 		}
-		if !slices.ContainsFunc(found, func(g evctl.Finding) bool { return g.Rule == f.Rule && g.Position == f.Position }) {
+		isDuplicate := func(g evctl.Finding) bool { return g.Rule == f.Rule && g.Position == f.Position }
+		if !slices.ContainsFunc(found, isDuplicate) {
 			found = append(found, f)
 		}
 	}
@@ -30,8 +33,8 @@ func (o Options) addBroken(found []evctl.Finding, loaded load.Result) []evctl.Fi
 	return found
 }
 
-// broken reports a package that does not type-check, at its first error.
-func (o Options) broken(b load.Broken) evctl.Finding {
+// brokenFinding returns the finding for a package that does not type-check, at its first error.
+func (o Options) brokenFinding(b load.Broken) evctl.Finding {
 	at, message := b.At()
 	p := evctl.Position{File: o.relative(at.Filename), Line: at.Line, Column: at.Column}
 	if at.Filename == "" {
@@ -45,7 +48,7 @@ func (o Options) broken(b load.Broken) evctl.Finding {
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
 	f.Subject, f.Remedy = b.Path, "fix the compile error"
-	if err := confined.Check(o.Root, at.Filename); err != nil {
+	if err := confined.Check(o.Root, at.Filename); err != nil { // a symbolic link leads out of the repository
 		f.Message, f.Remedy = fmt.Sprintf("%s %s: %v", b.Path, how, err), "keep the file in the repository"
 	}
 	if _, rest, ok := strings.Cut(message, "could not import "); ok && !strings.Contains(message, "import cycle") { // go/types has no error codes
@@ -64,9 +67,9 @@ func (o Options) nameFetchCommand(f *evctl.Finding, importPath string) {
 
 // fetchCommand returns the go command that makes a missing import available.
 func (o Options) fetchCommand(importPath string) string {
-	words := o.words(o.Dir)
+	providesImport := func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }
 	command := "mod download"
-	if !slices.ContainsFunc(words, func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }) {
+	if !slices.ContainsFunc(o.goModWords(o.Dir), providesImport) {
 		command = "mod tidy" // go.mod does not require it
 	} else if o.read(filepath.Join(o.Dir, "vendor", "modules.txt")) != nil {
 		command = "mod vendor"

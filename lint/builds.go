@@ -13,7 +13,8 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// analyseBuilds analyses the default build and the variants that the options ask for.
+// analyseBuilds analyses the default build, and then the variants: builds for other platforms or tags,
+// which include the files that the default build excludes.
 func (m module) analyseBuilds(ctx context.Context) (Result, error) {
 	o, config := m.options, m.loadConfig()
 	r, err := m.analyse(ctx, config)
@@ -45,8 +46,11 @@ func (m module) analyseBuilds(ctx context.Context) (Result, error) {
 	return r, nil
 }
 
-// neededVariants returns the variants for Options.BuildsFor, and the files that only other variants include.
-// A file that the overlay removes is read from the disk, so the state before an added file gets the same builds.
+// neededVariants returns the variants that the files of Options.BuildsFor need. It also returns the files
+// of all variants that none of the needed variants includes.
+//
+// The overlay may hide an added file, to show the state before a change. Such a file is still read
+// from the disk here, so that the states before and after the change get the same builds.
 func (m module) neededVariants(all []variant) (needed []variant, leftOut []string) {
 	o := m.options
 	o.Overlay = maps.Clone(o.Overlay)
@@ -69,6 +73,7 @@ func (m module) neededVariants(all []variant) (needed []variant, leftOut []strin
 	return needed, leftOut
 }
 
+// addUnbuilt records that no analysed build includes the files.
 func (r *Result) addUnbuilt(o Options, files []string, reason string) {
 	for _, file := range files {
 		r.Uncovered = append(r.Uncovered, o.place(Unbuilt, file, reason))
@@ -128,6 +133,7 @@ func (r *Result) usedDirectives() map[evctl.Position]bool {
 	return used
 }
 
+// union returns the strings of both lists, sorted and without duplicates.
 func union(a, b []string) []string {
 	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
 }

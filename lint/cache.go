@@ -17,7 +17,10 @@ import (
 // maxCacheBytes limits the size of lint's entries on the disk.
 const maxCacheBytes = 512 << 20
 
-// A cache keeps the summaries of packages and the judgements of builds. It may be emptied at any time:
+// A cache keeps the summaries of packages, and the results of the rules for whole builds (judgements).
+// It also records which packages belong to the build that is being loaded.
+//
+// The disk may be emptied at any time:
 // a missing or damaged entry is computed again. Entries also hold for a checkout in another folder.
 type cache struct {
 	disk    *diskcache.Cache // nil: nothing outlasts the run
@@ -32,13 +35,13 @@ type cache struct {
 type entry struct {
 	faults  load.Faults
 	summary *effects.Package
-	encoded *gob.Decoder // holds the summary until a judgement needs it
+	encoded *gob.Decoder // set while summary is nil: an entry from the disk is decoded on first use
 }
 
 // An entryHeader precedes a summary on the disk.
 type entryHeader struct {
 	Faults load.Faults
-	Root   string // of the checkout, which the faults name
+	Root   string // the folder of the checkout; the faults hold absolute file names, and are valid only there
 }
 
 // openCache returns the cache in evctl's common folder.
@@ -79,9 +82,10 @@ func (c *cache) write(key string, values ...any) {
 	c.disk.Put(diskcache.KeyOf([]byte(key)), data.Bytes())
 }
 
-// get reports whether the cache has a package's summary, and if so adds the package to the build.
+// get implements load.Config.Cached.
+// It reports whether the cache has a package's summary, and if so adds the package to the build.
 func (c *cache) get(_, key string) bool {
-	e := c.entries[key] // the loader asks before it visits any package
+	e := c.entries[key] // needs no lock: the loader calls get before its workers start
 	if e == nil {
 		e = c.readEntry(key)
 	}
@@ -116,6 +120,7 @@ func (c *cache) put(key string, faults load.Faults, summary *effects.Package) {
 	c.write(key, entryHeader{faults, c.options.Root}, &portable)
 }
 
+// add keeps an entry in memory, and adds its package to the current build.
 func (c *cache) add(key string, e *entry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,29 +9,31 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// A Focus says which part of a result matters most to its caller. The proofs of transactions share
-// one budget of steps, which may run out. The packages of Options.Changed and of Folders are proved first.
+// A Focus says which part of a result matters most to the caller of [Run].
+//
+// Lint tries to prove in which transaction each write runs. All these proofs share one budget of steps,
+// which may run out. So the packages of Options.Changed and of Folders are proved first.
 type Focus struct {
 	// All means that all folders matter equally: Folders is ignored.
 	All     bool
 	Folders []string // relative to the root
-	// Below lists the folder trees whose facts the caller needs.
-	// If no package lies in them, Result.Facts holds only payloads.
+	// Below lists the folder trees for which the caller needs Result.Facts. If any package lies in one of
+	// these trees, the facts of the whole build are collected. Otherwise only the payloads of events are.
 	Below []string
 	// Quick asks for a small budget that does not grow with the program, as in a hook.
 	Quick bool
 }
 
-// A demand holds the options that decide how much work a judgement does: its proofs, and its facts for the RFC rules.
+// A demand is the internal form of a Focus and the related options. It decides how much work the analysis does.
 type demand struct {
-	budget transaction.Budget
-	first  []string // folders whose proofs go first, sorted
-	facts  bool     // facts are collected in any case
-	below  []string // otherwise, facts are collected if a package is in or below one of these folders
+	budget   transaction.Budget
+	first    []string // folders whose proofs go first, sorted
+	allFacts bool     // facts are collected in any case
+	below    []string // otherwise, facts are collected if a package is in or below one of these folders
 }
 
 func (o Options) demand() demand {
-	d := demand{budget: transaction.Budget{Steps: o.ProofSteps}, facts: o.Focus == nil}
+	d := demand{budget: transaction.Budget{Steps: o.ProofSteps}, allFacts: o.Focus == nil}
 	for _, file := range o.Changed {
 		if path.Ext(file) == ".go" {
 			d.first = union(d.first, []string{path.Dir(file)})
@@ -49,14 +51,15 @@ func (o Options) demand() demand {
 
 // needsFacts reports whether facts must be collected for a build whose packages are in the folders.
 func (d demand) needsFacts(folders []string) bool {
-	return d.facts || slices.ContainsFunc(folders, d.isBelow)
+	return d.allFacts || slices.ContainsFunc(folders, d.isBelow)
 }
 
 func (d demand) isBelow(folder string) bool {
 	return slices.ContainsFunc(d.below, func(top string) bool { return top == "." || strings.HasPrefix(folder+"/", top+"/") })
 }
 
-// plan sets the budget and the order of a program's proofs. The rules fill the returned account.
+// plan sets the budget and the order of a program's proofs.
+// While the rules run, the returned account records the steps used and the unfinished proofs.
 func (d demand) plan(p *link.Program) *transaction.Account {
 	p.Asked = func(f *link.Func) bool { return slices.Contains(d.first, path.Dir(f.Pos.File)) }
 	account := transaction.AccountOf(p)

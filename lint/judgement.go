@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"io"
 	"io/fs"
 	"path"
 	"slices"
@@ -20,17 +21,19 @@ import (
 // A judgement is the result of linking one build and running the rules on it. The cache stores it
 // with encoding/gob, so all fields are exported, at every depth. Most fields are described at [Result].
 type judgement struct {
-	Findings                 []evctl.Finding
-	Safe                     []link.Answer
-	Uncovered                []Place
-	Directives               []*link.Directive
-	Folders, Skipped         []string
-	Funcs, Publishes, Writes int
-	Paths, Sinks             map[string]string
-	Facts                    codefacts.Facts
-	HasFacts                 bool
-	AllProved                bool // no proof is unfinished
-	ProofSteps               int  // that the finished proofs needed
+	Findings          []evctl.Finding
+	Safe              []link.Answer
+	Uncovered         []Place
+	Directives        []*link.Directive
+	Folders, Skipped  []string
+	Funcs             int
+	Publishes, Writes int               // the numbers of unresolved calls
+	Paths             map[string]string // import paths, by folder relative to the root
+	Sinks             map[string]string
+	Facts             codefacts.Facts
+	HasFacts          bool // if false, Facts holds only the payloads
+	AllProved         bool // every proof of a transaction finished within the budget
+	ProofSteps        int  // the number of steps that the finished proofs needed
 }
 
 // isIndependent reports whether all proofs finished, and fit the demand's budget in any order.
@@ -42,32 +45,31 @@ func (j judgement) isIndependent(d demand) bool {
 // hasFactsFor reports whether the judgement has the facts that a demand reads.
 func (j judgement) hasFactsFor(d demand) bool { return j.HasFacts || !d.needsFacts(j.Folders) }
 
-// judgement returns the judgement of the packages with the keys, from the cache if no input has changed.
-// A judgement is stored under a key that all demands share or, if it is not independent, under a key for this demand.
+// judgement returns the judgement of a build, from the cache if no input has changed.
+// The keys are the cache keys of the build's packages, and the demand says how much work the caller wants.
+//
+// If the budget of steps is tight, the result depends on which proofs the demand puts first. Such a
+// judgement is stored under a key for this demand. Any other is stored under a key that all demands share.
 func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
 	o := m.options
 	h := sha256.New()
 	fmt.Fprintln(h, salt, o.relative(o.Dir), o.Confidence, d.budget.Steps, keys, loaded.Missing, o.relative(loaded.LibraryDir))
-	for _, s := range m.sources { // they decide which packages only support tests
+	for _, s := range m.sources { // the imports decide which packages only support tests
 		fmt.Fprintln(h, o.relative(s.name), s.imports)
 	}
-	var library fs.FS
+	var library fs.FS // the files of pavedroad, if the build imports it
 	if loaded.LibraryDir != "" {
 		library = confined.Dir(loaded.LibraryDir)
-		names, _ := fs.Glob(library, facts.Migrations) // the pattern is valid
-		for _, name := range names {
-			text, err := fs.ReadFile(library, name)
-			fmt.Fprintf(h, "%s %q %v\n", name, text, err)
-		}
+		hashMigrations(h, library)
 	}
 	sharedKey := hex.EncodeToString(h.Sum(nil))
 	fmt.Fprintf(h, "%t %q\n", d.budget.Quick, d.first)
-	ownKey := hex.EncodeToString(h.Sum(nil)) // for a judgement that depends on the demand
+	demandKey := hex.EncodeToString(h.Sum(nil))
 
 	if j, ok := m.stored(sharedKey); ok && j.isIndependent(d) && j.hasFactsFor(d) {
 		return j, nil
 	}
-	if j, ok := m.stored(ownKey); ok && j.hasFactsFor(d) {
+	if j, ok := m.stored(demandKey); ok && j.hasFactsFor(d) {
 		return j, nil
 	}
 	j, err = m.judge(keys, loaded.Missing, library, d)
@@ -76,11 +78,21 @@ func (m module) judgement(keys []string, loaded load.Result, salt string, d dema
 	case j.isIndependent(d):
 		m.cache.write(sharedKey, j)
 	default:
-		m.cache.write(ownKey, j)
+		m.cache.write(demandKey, j)
 	}
 	return j, err
 }
 
+// hashMigrations writes the SQL migrations of pavedroad to a hash, because the facts include their text.
+func hashMigrations(hash io.Writer, library fs.FS) {
+	names, _ := fs.Glob(library, facts.Migrations) // the pattern is valid
+	for _, name := range names {
+		text, err := fs.ReadFile(library, name)
+		fmt.Fprintf(hash, "%s %q %v\n", name, text, err)
+	}
+}
+
+// stored reads a judgement from the cache.
 func (m module) stored(key string) (j judgement, ok bool) {
 	entry := m.cache.read(key)
 	ok = entry != nil && entry.Decode(&j) == nil
@@ -96,7 +108,7 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	}
 	packages, testCode := o.withoutTestCode(packages, m.sources)
 	program := link.Join(slices.Concat(packages, dependencies))
-	program.Missing = o.unknown(m.known, missing)
+	program.Missing = o.missingLibraries(m.known, missing)
 	j := judgement{
 		Funcs: len(program.Funcs), Directives: program.Directives, Skipped: program.Skipped, Paths: map[string]string{},
 		Publishes: program.UnresolvedPublishes, Writes: program.UnresolvedWrites, Sinks: mergeSinkStatus(packages),
@@ -112,9 +124,9 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 		j.Facts = facts.Collect(program, library)
 	}
 	j.Facts.Payloads = slices.DeleteFunc(payload.Collect(program, slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
-		return !slices.Contains(j.Folders, path.Dir(p.Position.File)) // a dependency answers for its own events
+		return !slices.Contains(j.Folders, path.Dir(p.Position.File)) // the payloads of dependencies are not checked
 	})
-	j.Findings, j.Uncovered = judge(program, o.Confidence)
+	j.Findings, j.Uncovered = runRules(program, o.Confidence)
 	for _, a := range program.Settled() {
 		if a.Safe {
 			j.Safe = append(j.Safe, a.Answer)

@@ -1,5 +1,7 @@
 package lint
 
+// This file reads go.mod and go.work files, to tell how the modules of a repository depend on each other.
+
 import (
 	"maps"
 	"os"
@@ -12,52 +14,71 @@ import (
 // no changed file, and uses no changed module through a replace directive or a workspace.
 // Modules are folders relative to o.Root. Unaffected runs no go command.
 func (o Options) Unaffected(modules []string) []string {
-	left, changed := map[string]bool{}, map[string]bool{} // by absolute folder
+	all := map[string]bool{} // these sets hold absolute folders
 	for _, module := range modules {
-		left[o.absolute(module)] = true
+		all[o.absolute(module)] = true
 	}
+	changed := o.changedModules(all)
+	byPath := o.foldersByModulePath(union(slices.Collect(maps.Keys(all)), slices.Collect(maps.Keys(changed))))
+	users := map[string][]string{} // for each module, the unchanged modules that use it directly
+	for module := range all {
+		if changed[module] {
+			continue
+		}
+		for _, used := range o.uses(module, byPath) {
+			users[used] = append(users[used], module)
+		}
+	}
+	// A change spreads from each module to its users.
+	affected := maps.Clone(changed)
+	for queue := slices.Collect(maps.Keys(changed)); len(queue) > 0; queue = queue[1:] {
+		for _, user := range users[queue[0]] {
+			if !affected[user] {
+				affected[user] = true
+				queue = append(queue, user)
+			}
+		}
+	}
+	return slices.DeleteFunc(slices.Clone(modules), func(module string) bool { return affected[o.absolute(module)] })
+}
+
+// changedModules returns the folders of the modules that hold a file of o.Changed. The result also
+// includes each of the given modules whose go.work or vendor folder has changed.
+func (o Options) changedModules(modules map[string]bool) map[string]bool {
+	changed := map[string]bool{}
 	for _, file := range o.Changed {
 		dir := filepath.Dir(o.absolute(file))
-		if own := o.nearest(dir, "go.mod"); own != "" {
-			changed[filepath.Dir(own)] = true
+		if goMod := o.nearest(dir, "go.mod"); goMod != "" {
+			changed[filepath.Dir(goMod)] = true
 		}
-		for module := range left {
+		if filepath.Base(file) == "go.mod" { // the search above misses a deleted go.mod
+			changed[dir] = true
+		}
+		for module := range modules {
 			isWorkspace := filepath.Base(file) == "go.work" && isBelow(module, dir)
 			isVendored := isBelow(dir, filepath.Join(module, "vendor"))
 			if isWorkspace || isVendored {
 				changed[module] = true
 			}
 		}
-		if filepath.Base(file) == "go.mod" { // which may be gone
-			changed[dir] = true
-		}
 	}
-	byPath := map[string]string{} // the folder of each module, by the path in its module directive
-	for _, module := range union(slices.Collect(maps.Keys(left)), slices.Collect(maps.Keys(changed))) {
-		if words := o.words(module); slices.Contains(words[:max(len(words)-1, 0)], "module") {
-			byPath[words[slices.Index(words, "module")+1]] = module
-		}
-	}
-	maps.DeleteFunc(left, func(module string, _ bool) bool { return changed[module] })
-	// Remove the modules that use a changed module, directly or not. The modules that are left are unaffected.
-	users := map[string][]string{}
-	for module := range left {
-		for _, used := range o.uses(module, byPath) {
-			users[used] = append(users[used], module)
-		}
-	}
-	for queue := slices.Collect(maps.Keys(changed)); len(queue) > 0; queue = queue[1:] {
-		for _, user := range users[queue[0]] {
-			if left[user] {
-				delete(left, user)
-				queue = append(queue, user)
-			}
-		}
-	}
-	return slices.DeleteFunc(slices.Clone(modules), func(module string) bool { return !left[o.absolute(module)] })
+	return changed
 }
 
-// uses returns the folders of the modules whose source a module is built with.
+// foldersByModulePath maps the path in the module directive of each folder's go.mod to that folder.
+func (o Options) foldersByModulePath(folders []string) map[string]string {
+	byPath := map[string]string{}
+	for _, folder := range folders {
+		words := o.goModWords(folder)
+		if i := slices.Index(words, "module"); i >= 0 && i+1 < len(words) {
+			byPath[words[i+1]] = folder
+		}
+	}
+	return byPath
+}
+
+// uses returns the folders of the modules whose source a module is built with: the targets of replace
+// directives and, in a workspace, the modules of byPath that the module requires or imports.
 func (o Options) uses(module string, byPath map[string]string) []string {
 	used := o.replacements(filepath.Join(module, "go.mod"))
 	work := os.Getenv("GOWORK")
@@ -68,12 +89,13 @@ func (o Options) uses(module string, byPath map[string]string) []string {
 		return used
 	}
 	o.Dir = module
-	paths := o.words(module)
+	paths := o.goModWords(module)
 	for _, s := range o.sources() { // a workspace needs no require directive
 		paths = append(paths, s.imports...)
 	}
+	isModulePath := func(prefix string) bool { return byPath[prefix] != "" }
 	for _, importPath := range paths {
-		used = append(used, byPath[longestPrefix(importPath, func(prefix string) bool { return byPath[prefix] != "" })])
+		used = append(used, byPath[longestPrefix(importPath, isModulePath)])
 	}
 	return union(used, o.replacements(work))
 }
@@ -93,25 +115,37 @@ func (o Options) replacements(file string) (folders []string) {
 	return folders
 }
 
-// MayDeclare reports whether a function, such as (*example.com/bus.Client).Send, belongs to a module that the
-// go.mod of a module in some declares or requires. The list all holds all modules of the repository.
-// The function's module is the longest prefix of its import path that any of their go.mod files names.
+// MayDeclare reports whether the builds of some modules may contain a function, such as
+// (*example.com/bus.Client).Send. They may if one of their go.mod files declares or requires the function's module.
+//
+// The list all holds all modules of the repository, and some is a part of that list. The function's module
+// is the longest prefix of its import path that a go.mod of all mentions.
 func (o Options) MayDeclare(function string, some, all []string) bool {
-	named := map[string]bool{} // each word of any go.mod; true if the go.mod of a module in some has it
+	inAll, inSome := map[string]bool{}, map[string]bool{} // the words of the go.mod files, which include the module paths
 	for _, module := range all {
-		for _, word := range o.words(o.absolute(module)) {
-			named[word] = named[word] || slices.Contains(some, module)
+		for _, word := range o.goModWords(o.absolute(module)) {
+			inAll[word] = true
+			inSome[word] = inSome[word] || slices.Contains(some, module)
 		}
 	}
-	importPath := strings.TrimLeft(function[:max(strings.LastIndexByte(strings.Split(function, ")")[0], '.'), 0)], "(*")
-	if module := longestPrefix(importPath, func(prefix string) bool { _, ok := named[prefix]; return ok }); module != "" {
-		return named[module]
+	importPath := importPathOf(function)
+	if module := longestPrefix(importPath, func(prefix string) bool { return inAll[prefix] }); module != "" {
+		return inSome[module]
 	}
-	return len(some) > 0 && !strings.Contains(strings.Split(importPath, "/")[0], ".") // the standard library
+	firstElement, _, _ := strings.Cut(importPath, "/")
+	isStandardLibrary := !strings.Contains(firstElement, ".")
+	return isStandardLibrary && len(some) > 0
 }
 
-// words returns the words of a module's go.mod, without comments and quotes.
-func (o Options) words(module string) (words []string) {
+// importPathOf returns example.com/bus for both example.com/bus.Emit and (*example.com/bus.Client).Send.
+func importPathOf(function string) string {
+	qualified, _, _ := strings.Cut(function, ")")
+	dot := max(strings.LastIndexByte(qualified, '.'), 0)
+	return strings.TrimLeft(qualified[:dot], "(*")
+}
+
+// goModWords returns the words of the go.mod in a folder, without comments and quotes.
+func (o Options) goModWords(module string) (words []string) {
 	for line := range strings.Lines(string(o.read(filepath.Join(module, "go.mod")))) {
 		line, _, _ = strings.Cut(line, "//")
 		words = append(words, strings.FieldsFunc(line, func(c rune) bool { return strings.ContainsRune(" \t\r\n\"`()\ufeff", c) })...)
@@ -146,6 +180,7 @@ func (o Options) absolute(name string) string {
 	return filepath.Join(o.Root, name)
 }
 
+// isBelow reports whether a path is the folder dir or lies inside it.
 func isBelow(name, dir string) bool {
 	return name == dir || strings.HasPrefix(name, dir+string(filepath.Separator))
 }

@@ -14,8 +14,9 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// narrow keeps the findings in the packages that match, and records the patterns that
-// match none. All packages are analysed, because an implementation can be anywhere.
+// narrow removes from a result everything outside the packages that Options.Packages matches, and records
+// the patterns that match nothing. The patterns cannot limit the analysis itself, because any package
+// may implement an interface that a matching package calls.
 func (o Options) narrow(r *Result, sources []source) {
 	if len(o.Packages) == 0 {
 		return
@@ -25,10 +26,28 @@ func (o Options) narrow(r *Result, sources []source) {
 			r.paths[dir] = "" // adds the folder, without an import path
 		}
 	}
-	all, matched := false, map[string]bool{}
+	matched, matchesAll := o.matchPatterns(r)
+	if matchesAll {
+		return
+	}
+	outside := func(folder string) bool { return !matched[folder] }
+	r.Folders, r.Affected = slices.DeleteFunc(r.Folders, outside), slices.DeleteFunc(r.Affected, outside)
+	r.Packages = len(r.Folders)
+	r.facts.Payloads = slices.DeleteFunc(r.facts.Payloads, func(p codefacts.Payload) bool { return outside(path.Dir(p.Position.File)) })
+	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
+		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
+	})
+	r.Safe = slices.DeleteFunc(r.Safe, func(a link.Answer) bool { return outside(path.Dir(a.Position.File)) })
+	r.Uncovered = slices.DeleteFunc(r.Uncovered, func(p Place) bool { return p.Kind == HeldBack && outside(path.Dir(p.Position.File)) })
+}
+
+// matchPatterns returns the folders, relative to the root, that Options.Packages matches, and reports whether
+// a pattern stands for the whole module. It appends the patterns without a match to r.Unmatched.
+func (o Options) matchPatterns(r *Result) (matched map[string]bool, matchesAll bool) {
+	matched = map[string]bool{}
 	for _, pattern := range o.Packages {
 		if pattern == "./..." || pattern == "all" || pattern == "work" {
-			all = true
+			matchesAll = true
 			continue
 		}
 		matches, found := o.matcher(pattern), false
@@ -41,18 +60,7 @@ func (o Options) narrow(r *Result, sources []source) {
 			r.Unmatched = append(r.Unmatched, pattern)
 		}
 	}
-	if all {
-		return
-	}
-	outside := func(folder string) bool { return !matched[folder] }
-	r.Folders, r.Affected = slices.DeleteFunc(r.Folders, outside), slices.DeleteFunc(r.Affected, outside)
-	r.Packages = len(r.Folders)
-	r.facts.Payloads = slices.DeleteFunc(r.facts.Payloads, func(p codefacts.Payload) bool { return outside(path.Dir(p.Position.File)) })
-	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
-		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
-	})
-	r.Safe = slices.DeleteFunc(r.Safe, func(a link.Answer) bool { return outside(path.Dir(a.Position.File)) })
-	r.Uncovered = slices.DeleteFunc(r.Uncovered, func(p Place) bool { return p.Kind == HeldBack && outside(path.Dir(p.Position.File)) })
+	return matched, matchesAll
 }
 
 // matcher returns the test for a pattern of go list. A relative folder is relative to

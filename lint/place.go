@@ -44,6 +44,7 @@ func (o Options) place(kind PlaceKind, name, text string) Place {
 	return Place{kind, evctl.Position{File: o.relative(name)}, text}
 }
 
+// generated returns the places of the generated files, whose function bodies lint skips.
 func (o Options) generated(sources []source) (out []Place) {
 	for _, s := range sources {
 		if s.generated {

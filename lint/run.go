@@ -29,11 +29,11 @@ type Options struct {
 	Overlay    map[string][]byte // contents by absolute file name, nil for a file that is gone
 	FirstParty []string          // import paths that count as the repository's own
 	Network    bool              // modules may be downloaded
-	Env        []string          // more of the environment of the go command
+	Env        []string          // additional NAME=value settings for the go command
 	Confidence link.Confidence   // the lowest confidence that is reported
 	Sinks      []catalog.Sink    // the effects of functions that the catalogue lacks
 	NoCache    bool              // neither read nor write the cache, as with EVCTL_CACHE=off
-	Changed    []string          // files, relative to Root, for Result.Affected; their packages must type-check
+	Changed    []string          // the changed files, relative to Root; a compile error in their packages or imports is an error, not a warning
 	Messages   bool              // follow Go types to the messages of brokers, also in code without evctl's envelope
 	ProofSteps int               // sets the budget of the proofs of transactions, as lint.proof-steps does; 0: the default
 	// BuildsFor limits the builds for other platforms and tags to those that these files need.
@@ -48,17 +48,17 @@ type Result struct {
 	Packages int
 	Funcs    int
 	Folders  []string // of the packages, relative to the root, sorted
-	Affected []string // those of Folders that hold a file of Options.Changed or import one that does, sorted
+	Affected []string // the folders of the changed packages and of their importers, sorted
 	// UnresolvedPublishes and UnresolvedWrites count calls that by their names
 	// publish or write, and that could not be followed.
 	UnresolvedPublishes, UnresolvedWrites int
-	Directives                            []*link.Directive // that stand in the code
+	Directives                            []*link.Directive // the //evctl: comments in the code
 	Broken                                []load.Broken
 	Missing                               []load.Missing
-	Sinks                                 map[string]string // the functions of Options.Sinks that the code declares, each with its fault or ""
-	Skipped                               []string          // functions too large to be looked at whole
+	Sinks                                 map[string]string // maps each sink whose function was found to its configuration error, or to ""
+	Skipped                               []string          // functions that are too large for a complete analysis
 
-	Safe      []link.Answer // the undecided answers are findings
+	Safe      []link.Answer // the publishes and payments that were proved safe; the others are in Findings
 	Uncovered []Place       // sorted
 	Unmatched []string      // patterns of Options.Packages that match no package
 	// Facts hold the data about the code that the RFC rules need. They are opaque: pass them on in service.Lint.
@@ -101,7 +101,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 // A module holds what the builds of one module share.
 type module struct {
 	options Options
-	known   *catalog.Catalog
+	known   *catalog.Catalog // includes the sinks
 	sinks   []catalog.Entry
 	cache   *cache
 	sources []source
@@ -160,7 +160,8 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	r.Affected = o.affected(loaded, r.paths)
 	r.Findings = withoutEmptied(r.Findings, o.Root)
 	for i, f := range r.Findings {
-		if f.Rule == rules.Incomplete.ID && f.Path != "" {
+		isMissingImport := f.Rule == rules.Incomplete.ID && f.Path != "" // Path is then the import path
+		if isMissingImport {
 			o.nameFetchCommand(&r.Findings[i], f.Path)
 		}
 	}
@@ -197,6 +198,7 @@ func (o Options) affected(loaded load.Result, paths map[string]string) []string 
 	return out
 }
 
+// entries converts the configured sinks to entries of the catalogue.
 func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
 	var out []catalog.Entry
 	for _, sink := range sinks {
@@ -222,13 +224,13 @@ func mergeSinkStatus(packages []*effects.Package) map[string]string {
 
 // Judge asks all rules, and returns the sorted findings of at least that confidence.
 func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
-	found, _ := judge(p, least)
+	found, _ := runRules(p, least)
 	return found
 }
 
-// judge is like Judge, and also returns the places of the warnings below the confidence least.
+// runRules is like Judge, and also returns the places of the warnings below the confidence least.
 // An error below that confidence becomes an undecided answer.
-func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
+func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
 	report := func(f evctl.Finding, sure link.Confidence) {
 		p.ApplyIgnores(&f) // first, so that a directive counts as used even if its finding is held back
 		switch {
@@ -245,8 +247,9 @@ func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []
 		}
 	}
 	cover.Pair(p)
-	all, checks := rules.All(), rules.Checks()
-	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil} // these two depend on the results of all other rules
+	all, checks := rules.All(), rules.Checks() // checks[i] implements the rule all[i]
+	// These two rules read the results of all other rules, so the loop only saves their checks for later.
+	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil}
 	for i, check := range checks {
 		if _, waits := last[all[i].ID]; waits {
 			last[all[i].ID] = check
@@ -261,9 +264,9 @@ func judge(p *link.Program, least link.Confidence) (out []evctl.Finding, held []
 	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
 }
 
-// unknown returns the missing imports of libraries that write, publish or
+// missingLibraries returns the missing imports of libraries that write, publish or
 // consume, as far as the catalogue knows.
-func (o Options) unknown(known *catalog.Catalog, missing []load.Missing) map[string]evctl.Position {
+func (o Options) missingLibraries(known *catalog.Catalog, missing []load.Missing) map[string]evctl.Position {
 	out := map[string]evctl.Position{}
 	if len(missing) == 0 {
 		return out

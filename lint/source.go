@@ -21,7 +21,7 @@ import (
 type source struct {
 	name       string // absolute
 	test       bool   // a _test.go file, which is not read: only name is set
-	generated  bool   // by a tool whose output is recognised by its API alone
+	generated  bool   // written by a generator such as protoc or mockgen; lint skips its function bodies
 	text       []byte
 	imports    []string
 	constraint constraint.Expr // nil if there is none
@@ -70,7 +70,7 @@ func (o Options) isSource(name string) bool {
 	return o.holds(filepath.Dir(name)) && o.read(name) != nil
 }
 
-// holds reports whether a folder can hold a package of the module.
+// holds reports whether a folder belongs to the module: it is o.Dir, or a subfolder that no [Options.endsModule] cuts off.
 func (o Options) holds(dir string) bool {
 	for ; dir != filepath.Clean(o.Dir); dir = filepath.Dir(dir) {
 		isOutside := dir == filepath.Dir(dir)
@@ -81,7 +81,8 @@ func (o Options) holds(dir string) bool {
 	return true
 }
 
-// endsModule reports whether the packages in and below a subfolder are not the module's.
+// endsModule reports whether the module excludes a subfolder and everything below it.
+// The subfolder is then hidden, holds foreign code or test data, or starts another module.
 func (o Options) endsModule(dir string) bool {
 	base := filepath.Base(dir)
 	isSkipped := isHidden(base) || slices.Contains([]string{"vendor", "testdata", "node_modules"}, base)
@@ -90,7 +91,7 @@ func (o Options) endsModule(dir string) bool {
 
 func isHidden(name string) bool { return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "_") }
 
-// read returns nil for a file that is missing or unreadable.
+// read returns the text of a file from the overlay or else the disk. It returns nil for a file that is missing or unreadable.
 func (o Options) read(name string) []byte {
 	text, ok := o.Overlay[name]
 	if !ok {
@@ -118,6 +119,7 @@ func (o Options) header(name string) source {
 		}
 		s.generated = s.generated || load.IsOpaque(group.Text())
 		for _, c := range group.List {
+			// A //go:build line takes precedence over an old // +build line.
 			if expr, err := constraint.Parse(c.Text); err == nil && (s.constraint == nil || constraint.IsGoBuild(c.Text)) {
 				s.constraint = expr
 			}

@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// withoutEmptied drops the findings of [rules.OutboxNeverEmptied] about tables from which a
-// SQL file under root removes rows. A file that cannot be read leaves the finding.
+// withoutEmptied drops false findings of [rules.OutboxNeverEmptied]. That rule sees only Go code, but a SQL
+// file under root may remove the rows of the outbox table. A file that cannot be read drops no finding.
 func withoutEmptied(findings []evctl.Finding, root string) []evctl.Finding {
 	applies := func(f evctl.Finding) bool { return f.Rule == rules.OutboxNeverEmptied.ID }
 	if !slices.ContainsFunc(findings, applies) {
@@ -26,7 +26,10 @@ func withoutEmptied(findings []evctl.Finding, root string) []evctl.Finding {
 			return fs.SkipDir
 		case d.Type().IsRegular() && strings.EqualFold(filepath.Ext(name), ".sql"):
 			text, _ := confined.ReadFile(root, name)
-			findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool { return applies(f) && sqltext.Removes(string(text), f.Path) })
+			findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool {
+				table := f.Path // the rule puts the name of the table there
+				return applies(f) && sqltext.Removes(string(text), table)
+			})
 		}
 		return nil
 	})

@@ -9,57 +9,73 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// withoutTestCode returns the packages without the code that only supports tests, and
-// the places of that code. A name alone is not enough: a package must also be unused
-// by other code, and a mock must not write or publish. The input is not changed.
+// withoutTestCode returns copies of the packages without the code that only supports tests, and
+// the places of that code. There are two kinds of such code: whole packages, and mock types.
 func (o Options) withoutTestCode(packages []*effects.Package, sources []source) (out []*effects.Package, skipped []Place) {
-	support := o.testPackages(packages, sources)
-	funcs := map[string]*effects.Func{}
+	isTestPackage := o.testPackages(packages, sources)
+	funcs := map[string]*effects.Func{} // the remaining functions, by key
 	for _, original := range packages {
 		p := *original
-		if support[p.Dir] {
-			p.Flows, p.Skipped, p.Payloads = nil, nil, nil
-			p.Funcs = slices.DeleteFunc(slices.Clone(p.Funcs), func(f *effects.Func) bool { return !f.Library })
-			if len(p.Funcs) < len(original.Funcs) {
-				skipped = append(skipped, o.place(TestPackage, p.Dir, "named like test code, and no other code imports it"))
-			}
+		if isTestPackage[p.Dir] {
+			removeOwnCode(&p)
+		}
+		if len(p.Funcs) < len(original.Funcs) {
+			skipped = append(skipped, o.place(TestPackage, p.Dir, "named like test code, and no other code imports it"))
 		}
 		for _, f := range p.Funcs {
 			funcs[f.Key] = f
 		}
 		out = append(out, &p)
 	}
-	// A type that is named like a mock (Double) counts as real code if one of its methods writes, publishes or sends.
 	for _, p := range out {
-		p.Types = slices.Clone(p.Types)
-		for i, t := range p.Types {
-			if !t.Double {
-				continue
-			}
-			seen := map[string]bool{}
-			declared := slices.IndexFunc(t.Methods, func(m effects.Method) bool { return funcs[m.Func] != nil && funcs[m.Func].Recv == t.Name })
-			switch {
-			case slices.ContainsFunc(t.Methods, func(m effects.Method) bool { return acts(funcs, m.Func, seen) }):
-				actual := *t
-				actual.Double, p.Types[i] = false, &actual
-			case declared >= 0:
-				text := t.Name + " is named like a mock and neither writes nor publishes, so no interface resolves to it"
-				skipped = append(skipped, Place{Mock, funcs[t.Methods[declared].Func].Pos, text})
-			}
-		}
+		skipped = append(skipped, confirmMocks(p, funcs)...)
 	}
 	return out, skipped
 }
 
-// testPackages returns the folders that are named like test code and that no other
-// package imports, directly or not.
+// removeOwnCode empties a package's summary, except for its types and the functions that stand for library code.
+func removeOwnCode(p *effects.Package) {
+	p.Flows, p.Skipped, p.Payloads = nil, nil, nil
+	p.Funcs = slices.DeleteFunc(slices.Clone(p.Funcs), func(f *effects.Func) bool { return !f.Library })
+}
+
+// confirmMocks checks each type that is named like a mock, which the field Double (test double) marks.
+// If a method of the type has an external effect, the type is real code and loses the mark.
+// confirmMocks returns a place for each remaining mock: the first method that the mock itself declares.
+func confirmMocks(p *effects.Package, funcs map[string]*effects.Func) (mocks []Place) {
+	p.Types = slices.Clone(p.Types) // the cache shares the slice and its elements
+	for i, t := range p.Types {
+		if !t.Double {
+			continue
+		}
+		seen := map[string]bool{}
+		hasEffect := func(m effects.Method) bool { return hasExternalEffect(funcs, m.Func, seen) }
+		if slices.ContainsFunc(t.Methods, hasEffect) {
+			unmarked := *t
+			unmarked.Double = false
+			p.Types[i] = &unmarked
+			continue
+		}
+		isDeclaredByType := func(m effects.Method) bool { return funcs[m.Func] != nil && funcs[m.Func].Recv == t.Name }
+		if first := slices.IndexFunc(t.Methods, isDeclaredByType); first >= 0 {
+			text := t.Name + " is named like a mock and neither writes nor publishes, so no interface resolves to it"
+			mocks = append(mocks, Place{Mock, funcs[t.Methods[first].Func].Pos, text})
+		}
+	}
+	return mocks
+}
+
+// testPackages maps the folder of each package to true if the package only supports tests. Such a package
+// is named like test code, and no package with an ordinary name imports it, directly or not.
 func (o Options) testPackages(packages []*effects.Package, sources []source) map[string]bool {
 	named := regexp.MustCompile(`(^|/)(tests?|testing|e2e|testdata|mock|mock_[^/]*|[^/]*mocks|test(util|helper|support)[^/]*)(/|$)`)
 	isNamed := func(dir string) bool {
 		folder := o.relative(dir)
 		return !filepath.IsAbs(folder) && named.MatchString(folder)
 	}
-	support, dirs, imports := map[string]bool{}, map[string]string{}, map[string][]string{}
+	support := map[string]bool{}     // the result
+	dirs := map[string]string{}      // the folder of each import path
+	imports := map[string][]string{} // the paths that each folder imports
 	for _, p := range packages {
 		support[p.Dir], dirs[p.Path] = isNamed(p.Dir), p.Dir
 	}
@@ -84,15 +100,16 @@ func (o Options) testPackages(packages []*effects.Package, sources []source) map
 	return support
 }
 
-// acts reports whether a function writes, publishes or sends, itself or through static calls.
-func acts(funcs map[string]*effects.Func, key string, seen map[string]bool) bool {
+// hasExternalEffect reports whether the function with a key writes, publishes or sends. The search
+// follows static calls, and functions that are passed as arguments.
+func hasExternalEffect(funcs map[string]*effects.Func, key string, seen map[string]bool) bool {
 	if seen[key] || funcs[key] == nil {
 		return false
 	}
 	seen[key] = true
+	external := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Mutate, catalog.Send}
+	isCallbackWithEffect := func(v effects.Value) bool { return v.Kind == effects.FuncRef && hasExternalEffect(funcs, v.Text, seen) }
 	return slices.ContainsFunc(funcs[key].Sites, func(s effects.Site) bool {
-		outward := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Mutate, catalog.Send}
-		return slices.ContainsFunc(outward, s.Has) || acts(funcs, s.Func, seen) ||
-			slices.ContainsFunc(s.Args, func(v effects.Value) bool { return v.Kind == effects.FuncRef && acts(funcs, v.Text, seen) })
+		return slices.ContainsFunc(external, s.Has) || hasExternalEffect(funcs, s.Func, seen) || slices.ContainsFunc(s.Args, isCallbackWithEffect)
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// unfollowed returns an undecided answer for each call or send that may publish,
-// was not resolved and has no answer.
+// unfollowed returns an undecided answer for each call or channel send that may publish, and whose
+// target the linker could not resolve. It skips a site that has an answer already, or whose effect is declared.
 func unfollowed(p *link.Program) (out []link.Answer) {
 	answered := map[evctl.Position]bool{}
 	for _, a := range p.Answers {
@@ -19,7 +19,8 @@ func unfollowed(p *link.Program) (out []link.Answer) {
 	}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
-			if name := s.Notes[note.Unfollowed]; name != "" && !answered[s.Pos] && !slices.ContainsFunc(s.Effects, isDeclared) {
+			name := s.Notes[note.Unfollowed] // the unresolved callee, or ""
+			if name != "" && !answered[s.Pos] && !slices.ContainsFunc(s.Effects, isDeclared) {
 				out = append(out, link.Answer{
 					Question: link.PublishQuestion, Position: s.Pos, Subject: f.Subject(),
 					Reason: fmt.Sprintf("%s in %s may publish and was not followed", name, f.Name),
@@ -31,7 +32,9 @@ func unfollowed(p *link.Program) (out []link.Answer) {
 	return out
 }
 
-// isDeclared reports whether the effect of a call itself is certain, as after a directive.
+// isDeclared reports whether a call itself certainly publishes or writes, as when a directive says so.
 func isDeclared(e *link.Effect) bool {
-	return e.Next == nil && e.Confidence == link.High && (e.Kind == catalog.Publish || e.Kind == catalog.Outbox || e.Kind == catalog.Write)
+	isDirect := e.Next == nil // otherwise the effect is inherited from a callee
+	publishesOrWrites := e.Kind == catalog.Publish || e.Kind == catalog.Outbox || e.Kind == catalog.Write
+	return isDirect && e.Confidence == link.High && publishesOrWrites
 }

@@ -15,7 +15,7 @@ import (
 // Limits of the search for other builds. Files beyond them are listed as Unbuilt.
 const (
 	maxVariants = 8
-	maxTags     = 8 // of one file that are tried in every combination
+	maxTags     = 8 // this many tags of a file's constraint are tried in every combination
 )
 
 // platforms returns a pair for each GOOS and each GOARCH, the common ones first.
@@ -31,7 +31,7 @@ type variant struct {
 	goos, goarch string
 	cgo          bool
 	tags         []string
-	files        []string // for which it is analysed, absolute
+	files        []string // the absolute names of the excluded files that this variant was chosen for
 }
 
 // defaultBuild returns the build that the loader uses.
@@ -69,8 +69,8 @@ func (v variant) includes(s source) bool {
 	return ok
 }
 
-// config returns the loader's configuration for the variant. The salt stays, so
-// packages with unchanged files and imports are not analysed again.
+// config adapts the loader's configuration to the variant. The cache keys do not depend on the tags,
+// so a package with the same files and imports as in another build is not analysed again.
 func (v variant) config(c load.Config) load.Config {
 	c.Tags = append(slices.Clone(v.tags), "evctl_variant") // never empty, so it overrides the tags of GOFLAGS
 	c.Env = append(slices.Clone(c.Env), "GOOS="+v.goos, "GOARCH="+v.goarch)
@@ -112,8 +112,10 @@ func (v variant) nearest(s source) (variant, bool) {
 	kept := slices.DeleteFunc(slices.Clone(v.tags), func(tag string) bool { return slices.Contains(tags, tag) })
 	for _, platform := range append([]string{v.goos + "/" + v.goarch}, platforms()...) {
 		goos, goarch, _ := strings.Cut(platform, "/")
-		for set := range 2 << len(tags) { // bit i turns tag i on, and the highest bit turns cgo off
-			next := variant{goos, goarch, set>>len(tags) == 0, slices.Clone(kept), []string{s.name}}
+		// Try every combination: bit i of set turns tag i on, and the bit above the tags turns cgo off.
+		cgoOff := 1 << len(tags)
+		for set := range 2 * cgoOff {
+			next := variant{goos: goos, goarch: goarch, cgo: set&cgoOff == 0, tags: slices.Clone(kept), files: []string{s.name}}
 			for i, tag := range tags {
 				if set>>i&1 == 1 {
 					next.tags = append(next.tags, tag)

@@ -87,8 +87,8 @@ func (c *Catalog) Fields(visit func(Entry) bool) { c.fields.each(visit) }
 // The standard library is "std". The version is "unchecked" for a module that was not available.
 func (c *Catalog) Modules() map[string]string { return maps.Clone(c.modules) }
 
-// Acting returns the modules, as [Catalog.Module] names them, with functions that
-// write, publish or consume.
+// Acting returns the modules, as [Catalog.Module] names them, with functions that write, publish or consume.
+// Unlike [Catalog.Changing], it describes whole modules, and also counts receiving a message.
 func (c *Catalog) Acting() map[string]bool {
 	out := map[string]bool{}
 	c.Entries(func(e Entry) bool {
@@ -134,7 +134,7 @@ func (c *Catalog) declaring(wanted func(Entry) bool) func(path string) bool {
 	}
 }
 
-// acts reports whether the effect outlasts the process.
+// acts reports whether the effect involves a store, a broker or another system in a way that the rules track.
 func (f Effect) acts() bool {
 	switch f {
 	case Write, Query, Begin, Commit, RunTx, Publish, Outbox, OutboxPublisher, Fetch, Ack, Consume, Mutate, CacheGuard:
@@ -143,8 +143,8 @@ func (f Effect) acts() bool {
 	return false
 }
 
-// Module returns the module of the catalogue that a package belongs to, whatever
-// the major version of either; ok is false if there is none.
+// Module returns the catalogued module that holds a package; ok is false if there is none. Major versions are
+// ignored, and the result ends in a slash: github.com/jackc/pgx/v5/pgxpool gives "github.com/jackc/pgx/".
 func (c *Catalog) Module(path string) (module string, ok bool) {
 	f, _ := cutMajor(path + "/")
 	for m := range c.modules {

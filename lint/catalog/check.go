@@ -29,7 +29,7 @@ func (e Entry) Check(f *types.Func) error {
 	return nil
 }
 
-// argument returns the type of an argument; of the elements, if it is variadic.
+// argument returns the type of an argument. For a variadic parameter, it returns the type of one element.
 func argument(s *types.Signature, index int) (types.Type, error) {
 	switch {
 	case index == Receiver && s.Recv() != nil:
@@ -72,7 +72,7 @@ func (r Role) accepts(t types.Type, e Entry) bool {
 	case *types.Interface:
 		switch {
 		case isContext(t):
-			return r == Tx && e.Notes["pool"] == "maybe"
+			return r == Tx && e.Notes["pool"] == "maybe" // a context may or may not hold a transaction
 		case r == Publisher:
 			publish, _, _ := types.LookupFieldOrMethod(t, false, nil, "Publish")
 			return publish != nil
@@ -85,8 +85,8 @@ func (r Role) accepts(t types.Type, e Entry) bool {
 		}
 		return takesAnyType || (r.isText() && isString)
 	case *types.Slice:
-		isList := r == Func || r == Method || r == Key || r == Topic || r == Path
-		return takesAnyType || isList && r.accepts(under.Elem(), e)
+		mayBeList := r == Func || r == Method || r == Key || r == Topic || r == Path
+		return takesAnyType || (mayBeList && r.accepts(under.Elem(), e))
 	case *types.Signature:
 		return takesAnyType || r == Func
 	case *types.Map:
@@ -113,7 +113,7 @@ func isContext(t types.Type) bool {
 
 // lacks names the argument or result that the effect needs and the entry does not give, or returns "".
 func (f Effect) lacks(e Entry, s *types.Signature) string {
-	has := func(roles ...Role) bool {
+	has := func(roles ...Role) bool { // reports whether the entry gives any of the roles
 		return slices.ContainsFunc(roles, func(r Role) bool { _, ok := e.Args[r]; return ok })
 	}
 	switch f {
@@ -148,6 +148,7 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	return ""
 }
 
+// unless returns "" if a requirement is met, and otherwise the text that names the requirement.
 func unless(ok bool, want string) string {
 	if ok {
 		return ""

@@ -8,11 +8,12 @@ import (
 // An Effect is an externally visible action of a call.
 type Effect string
 
-// The effects. If an effect depends on the call, the entry's roles name the arguments that decide.
+// The effects. In the comments, "argument func" is the argument to which the entry gives the [Role] func,
+// and "note method" is the value of Entry.Notes["method"].
 const (
 	Write           Effect = "write"            // changes stored state
 	Read            Effect = "read"             // reads stored state
-	Query           Effect = "query"            // runs SQL text: a write if the text says so; text that is not known counts as one under Exec names
+	Query           Effect = "query"            // runs SQL text, which decides between read and write; unknown text is a write for a function like Exec
 	Prepare         Effect = "prepare"          // takes SQL text that its first result, or its receiver, runs later
 	SQLText         Effect = "sql-text"         // returns SQL text of the kind in note statement
 	OpenTable       Effect = "open-table"       // returns its receiver, or a handle, for argument table
@@ -50,9 +51,9 @@ const (
 	Await           Effect = "await"            // waits for goroutines, or for what they send on a channel
 	HandOff         Effect = "hand-off"         // sends value on a channel
 	Retry           Effect = "retry"            // runs argument func again until it succeeds
-	CacheWrite      Effect = "cache-write"      // changes a store that forgets
-	CacheRead       Effect = "cache-read"       // reads a store that forgets
-	CacheGuard      Effect = "cache-guard"      // sets a key of such a store unless it exists
+	CacheWrite      Effect = "cache-write"      // changes a cache
+	CacheRead       Effect = "cache-read"       // reads a cache
+	CacheGuard      Effect = "cache-guard"      // sets a key of a cache unless it exists
 	NewID           Effect = "new-id"           // makes a random identifier that is no UUIDv7
 	DeriveID        Effect = "derive-id"        // makes an identifier that follows from the arguments
 	NewOrderedID    Effect = "new-ordered-id"   // makes a UUIDv7
@@ -70,7 +71,7 @@ const (
 	Path      Role = "path"      // HTTP path or URL
 	Req       Role = "request"   // the request
 	Key       Role = "key"       // name of the header or field
-	Value     Role = "value"     // its value; the row, the body or the parameters of what has no key
+	Value     Role = "value"     // the value of that header or field; in a call without Key: the row, the body or the parameters
 	Topic     Role = "topic"     // topic, queue, subject
 	Message   Role = "message"   // what is published
 	Publisher Role = "publisher" // a publisher that is wrapped
@@ -84,7 +85,7 @@ const Receiver = -1
 
 // An Entry says what one function does.
 type Entry struct {
-	Func      string // as (*types.Func).FullName prints it, without type parameters; a field alike
+	Func      string // the name as (*types.Func).FullName prints it, without type parameters; a field is named like a method
 	Effects   []Effect
 	Interface bool              // implementers of the interface count as well
 	Args      map[Role]int      // index of each argument with a meaning

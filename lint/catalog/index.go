@@ -12,9 +12,10 @@ type index map[family][]Entry
 // majorLimit exceeds every major version. A larger number in a path is no version.
 const majorLimit = 1000
 
-// A family is a name without the major version in its import path.
+// A family is a name without the major version in its import path. Both a/b/v2.F and a/b/v3.F have the family a/b.F.
 type family string
 
+// add stores an entry, and replaces an entry of the same name. It copies the slice, which a cloned index may share.
 func (x index) add(e Entry) {
 	f, _ := cutMajor(e.Func)
 	x[f] = append(slices.DeleteFunc(slices.Clone(x[f]), func(old Entry) bool { return old.Func == e.Func }), e)
@@ -28,8 +29,8 @@ func (x index) find(name string) (Entry, bool) {
 	for _, e := range x[f] {
 		_, m := cutMajor(e.Func)
 		d := major - m
-		if d < 0 {
-			d = majorLimit - d // ranks after all lower versions
+		if m > major {
+			d = majorLimit + (m - major) // a higher version ranks after all lower versions
 		}
 		if distance < 0 || d < distance {
 			best, distance = e, d
@@ -38,6 +39,7 @@ func (x index) find(name string) (Entry, bool) {
 	return best, distance >= 0
 }
 
+// has reports whether a name has an entry in exactly its major version.
 func (x index) has(name string) bool {
 	f, _ := cutMajor(name)
 	return slices.ContainsFunc(x[f], func(e Entry) bool { return e.Func == name })

@@ -8,10 +8,14 @@ import (
 	"strings"
 )
 
-// An operation describes the functions of an SDK that the data do not name, by their last parameter.
+// An operation describes many functions of an SDK at once, by the type of their last parameter. The line
+//
+//	operation github.com/stripe/stripe-go/v82.Params *.Get*,*.List*  none
+//
+// says that a function named Get… or List… has no effect if that type embeds stripe.Params.
 type operation struct {
 	params   family   // the struct that the parameter's type embeds
-	patterns []string // of TYPE.FUNCTION, for path.Match
+	patterns []string // path.Match patterns for the parameter's type and the function, as in CustomerParams.Get
 	entry    Entry
 }
 

@@ -8,7 +8,9 @@ import (
 	"strings"
 )
 
-// A shape describes methods by name and signature, whichever type declares them.
+// A shape describes methods by name and signature, whichever type declares them. In a data file:
+//
+//	shape ExecContext func(context.Context,string,...any)(database/sql.Result,error)  query sql=1
 type shape struct {
 	method   string
 	params   []string // types; "*" fits any type, and a final "..." any further parameters

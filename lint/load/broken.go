@@ -46,8 +46,8 @@ func (b Broken) String() string {
 
 // Faults are the errors and the missing imports of an own package, as data that a cache can keep.
 type Faults struct {
-	First   scanner.Error
-	Errors  int
+	First   scanner.Error // the first error
+	Errors  int           // the number of errors
 	Missing []Missing
 }
 
@@ -56,20 +56,23 @@ func (k *checker) faults(u *unit, fset *token.FileSet, files []*ast.File, errs [
 	if !u.own || len(errs) == 0 {
 		return f
 	}
-	if errs = slices.DeleteFunc(slices.Clone(errs), follows); len(errs) > 0 {
+	if errs = slices.DeleteFunc(slices.Clone(errs), isFollowUp); len(errs) > 0 {
 		f.First.Pos, f.First.Msg = Broken{First: errs[0]}.At()
 		f.Errors = len(errs)
 	}
 	for _, file := range files {
 		for _, spec := range file.Imports {
 			path := strings.Trim(spec.Path.Value, "\"`")
-			if i := k.byPath[path]; i != nil && i.Error != nil && i.DepOnly && len(i.files()) == 0 {
+			if i := k.byPath[path]; i != nil && i.isMissingImport() {
 				f.Missing = append(f.Missing, Missing{path, fset.PositionFor(spec.Path.Pos(), false)})
 			}
 		}
 	}
 	return f
 }
+
+// isMissingImport reports whether go list met a package only as an import, and found no files for it.
+func (u *unit) isMissingImport() bool { return u.Error != nil && u.DepOnly && len(u.files()) == 0 }
 
 // record adds the faults of a package to the result.
 func (k *checker) record(u *unit, f Faults) {

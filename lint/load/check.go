@@ -61,7 +61,7 @@ func (k *checker) run(ctx context.Context) error {
 		workers.Go(func() error {
 			defer close(u.done)
 			if err := k.provide(ctx, u); err != nil {
-				cancel(err) // before an importer can go on
+				cancel(err) // this precedes close(u.done), so that the importers see the error
 			}
 			return nil
 		})
@@ -87,7 +87,7 @@ func (k *checker) provide(ctx context.Context, u *unit) error {
 		u.types = types.Unsafe
 	case u.origin == fromSource:
 		k.check(u, source)
-	case len(u.files()) > 0:
+	case len(u.files()) > 0: // export data fills the package: its own below, or that of its importers
 		u.types = emptyPackage(u)
 	}
 	if u.types == nil {
@@ -155,16 +155,16 @@ func newInfo() *types.Info {
 	}
 }
 
-// isUnused reports whether an error says that an import is not used: it may be
-// in a body that was left out, and changes nothing.
+// isUnused reports whether an error is about an unused import. Such an error is harmless,
+// and may be false, because the use can be in a function body that was not parsed.
 func isUnused(err error) bool {
 	var e types.Error
 	return errors.As(err, &e) && strings.Contains(e.Msg, " imported ") && strings.HasSuffix(e.Msg, "and not used")
 }
 
-// follows reports whether an error only follows from another cause: an operand
+// isFollowUp reports whether an error only follows from another cause: an operand
 // has no type because its package is missing, or because it is a constant of C.
-func follows(err error) bool {
+func isFollowUp(err error) bool {
 	var e types.Error
 	return errors.As(err, &e) && strings.Contains(e.Msg, "invalid type)")
 }
@@ -172,7 +172,7 @@ func follows(err error) bool {
 // noteUnread records an own package of which no file could be parsed. A missing
 // import and a folder with only test files are not broken.
 func (k *checker) noteUnread(u *unit, errs []error) {
-	failsToList := u.Error != nil && !u.DepOnly
+	failsToList := u.Error != nil && !u.DepOnly // go list reports an error for a package that matches a pattern
 	if failsToList && len(u.files()) == 0 {
 		errs = []error{errors.New(u.Error.Err)}
 	}
@@ -214,7 +214,7 @@ func (i importer) Import(path string) (*types.Package, error) {
 	switch {
 	case u == nil:
 		return nil, fmt.Errorf("package %s was not listed", path)
-	case u.order >= i.unit.order:
+	case u.order >= i.unit.order: // an import is listed before its importer, except in a cycle
 		return nil, fmt.Errorf("import cycle through %s", path)
 	case !slices.Contains(i.unit.imports, u):
 		return nil, fmt.Errorf("package %s was not listed as an import", path)

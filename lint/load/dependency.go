@@ -21,8 +21,8 @@ const (
 	TooLarge                    // the bodies matter, and exceed a limit
 )
 
-// findDependencies marks the dependencies whose bodies matter: the uncatalogued packages on a chain
-// of imports from own code to a library with effects, or to a missing package.
+// findDependencies chooses the dependencies whose function bodies are analysed. These are the packages that the
+// catalogue does not describe, and through which the repository imports a library with effects or a missing package:
 //
 //	own code → example.com/company/bus (marked) → a Kafka client
 //
@@ -32,7 +32,7 @@ func (k *checker) findDependencies() {
 	if k.config.Acts == nil || k.config.Known == nil {
 		return
 	}
-	leads := map[*unit]bool{}
+	leads := map[*unit]bool{} // the uncatalogued dependencies that lead to such a library
 	mayAct := func(u *unit) bool {
 		isMissing := u.Error != nil && len(u.GoFiles) == 0
 		return leads[u] || isMissing || k.config.Acts(u.ImportPath)
@@ -50,12 +50,15 @@ func (k *checker) findDependencies() {
 	left := int64(maxDependenciesBytes)
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, u := range queue[0].imports {
-			if !leads[u] || u.reading != Declarations {
+			isDecided := u.reading != Declarations
+			if !leads[u] || isDecided {
 				continue
 			}
 			u.reading = TooLarge
 			if size := u.size(); size <= min(maxDependencyBytes, left) {
-				u.reading, left, queue = Bodies, left-size, append(queue, u)
+				u.reading = Bodies
+				left -= size
+				queue = append(queue, u)
 			}
 		}
 	}

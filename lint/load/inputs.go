@@ -21,8 +21,9 @@ import (
 type inputs struct {
 	config Config
 	hash   hash.Hash
-	added  map[string]bool // module files
-	// sources are the Go files whose headers count. True marks a regular file on the disk.
+	added  map[string]bool // the files that addFile has hashed whole
+	// sources holds the Go files whose headers sum will hash. The value is true for a regular file
+	// on the disk, and false for a symbolic link or a file of the overlay.
 	sources map[string]bool
 }
 
@@ -80,7 +81,8 @@ func (in *inputs) addFile(name string) []byte {
 	return text
 }
 
-// addModuleBoundaries adds each go.mod that would take a package out of its module.
+// addModuleBoundaries adds the go.mod, present or absent, of each folder between a package and its module's root.
+// A new go.mod there would move the package to another module.
 func (in *inputs) addModuleBoundaries(p *listed) {
 	if p.Module == nil || p.Module.Dir == "" {
 		return
@@ -115,10 +117,10 @@ func (in *inputs) isMatched(dir string) bool {
 	}
 	goMod := filepath.Join(dir, "go.mod")
 	if text, isOverlaid := in.config.Overlay[goMod]; isOverlaid {
-		return text == nil
+		return text == nil // the overlay deletes the go.mod
 	}
-	_, missing := os.Stat(goMod)
-	return missing != nil
+	_, err := os.Stat(goMod)
+	return err != nil // a folder with a go.mod is another module
 }
 
 // addFolder adds the Go files of one folder, and returns the subfolders that may hold matching packages.

@@ -11,8 +11,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
-// addKeys gives each package the keys of its summary and of its types. Both keys cover the types of
-// the imports. An edit inside a function's body changes only the summary's key of that one package.
+// addKeys gives each package two cache keys: one for its summary, and one for its types. The summary's key hashes
+// the whole source, and the types' key omits the function bodies. Both include the types' keys of the imports.
+// So an edit inside a function body invalidates the summary of that package, and nothing else.
 func (k *checker) addKeys(goVersion string) {
 	k.events = k.byPath[note.EnvelopePackage] != nil || k.config.Messaging != nil
 	for _, u := range k.units {
@@ -25,7 +26,7 @@ func (k *checker) addKeys(goVersion string) {
 			fmt.Fprintln(both, goVersion)
 		case u.own || u.isEditable():
 			k.addFiles(u, summary, types)
-		default:
+		default: // the version identifies the files of a downloaded module
 			fmt.Fprintln(both, u.Module.Path, u.Module.Version, replacement(u.listed))
 		}
 		for _, i := range u.imports {

@@ -29,19 +29,21 @@ func (k *checker) readSource(u *unit, name string) ([]byte, error) {
 // checkModuleFiles refuses a module file that is a symbolic link out of the repository.
 // The go command would follow the link, and could quote the foreign file in an error.
 func (c Config) checkModuleFiles() (err error) {
-	names := []string{"go.work", "go.work.sum", "go.mod", "go.sum", "vendor/modules.txt"}
+	workspaceFiles := []string{"go.work", "go.work.sum"}
+	names := append(workspaceFiles, "go.mod", "go.sum", "vendor/modules.txt")
 	for dir := c.Dir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		for _, name := range names {
 			err = cmp.Or(err, confined.Check(c.root(), filepath.Join(dir, name)))
 		}
-		if _, missing := c.read(filepath.Join(dir, "go.mod")); missing == nil {
-			names = names[:2] // above the module, only a workspace counts
+		if _, readErr := c.read(filepath.Join(dir, "go.mod")); readErr == nil {
+			names = workspaceFiles // above the module, only a workspace counts
 		}
 	}
 	return err
 }
 
-// checkOtherModules does the same for the modules that a workspace or a replace directive may name.
+// checkOtherModules refuses any go.mod or go.sum in the repository that is a symbolic link out of it.
+// A workspace or a replace directive may lead the go command to any of these files.
 func (c Config) checkOtherModules() error {
 	return fs.WalkDir(confined.Dir(c.root()), ".", func(name string, _ fs.DirEntry, _ error) error {
 		if base := filepath.Base(name); base != "go.mod" && base != "go.sum" {

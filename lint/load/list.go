@@ -48,9 +48,9 @@ type listed struct {
 	GoFiles    []string
 	CgoFiles   []string
 	Imports    []string
-	ImportMap  map[string]string
+	ImportMap  map[string]string // the listed path of an import, if it differs from the path in the source
 	Standard   bool
-	DepOnly    bool
+	DepOnly    bool // the package matches no pattern, and is only imported
 	Module     *struct {
 		Path    string
 		Version string
@@ -68,7 +68,7 @@ func (p *listed) isDownloaded() bool {
 	switch m := p.Module; {
 	case m == nil || m.Dir == "": // a vendored module has no folder
 		return false
-	case m.Replace != nil:
+	case m.Replace != nil: // a replacement without a version is a local folder
 		return m.Replace.Version != ""
 	default:
 		return m.Version != ""
@@ -80,7 +80,7 @@ func (p *listed) isEditable() bool { return !p.Standard && !p.isDownloaded() }
 
 // A listing is the answer of the go command about one build.
 type listing struct {
-	packages  []*listed // that match, and their imports; imports come first
+	packages  []*listed // the matching packages and all their imports; an import precedes its importers
 	goVersion string
 }
 
@@ -199,7 +199,7 @@ func writeOverlay(files map[string][]byte) (file string, remove func(), err erro
 	remove = func() { os.RemoveAll(dir) }
 	replace := map[string]string{}
 	for name, text := range files {
-		replace[name] = ""
+		replace[name] = "" // tells the go command that the file is deleted
 		if text == nil {
 			continue
 		}

@@ -16,7 +16,7 @@ import (
 
 // Config says what to load.
 type Config struct {
-	Root       string            // of the repository, absolute: no symbolic link is followed out of it; empty: Dir
+	Root       string            // the repository's absolute folder, out of which no symbolic link is followed; the default is Dir
 	Dir        string            // a folder of the main module, absolute
 	Patterns   []string          // as go list takes them
 	Tags       []string          // build tags
@@ -24,11 +24,12 @@ type Config struct {
 	Overlay    map[string][]byte // contents by absolute file name; nil for a file that is gone
 	FirstParty []string          // import paths, with all below them, that count as the repository's own
 	Network    bool              // modules may be downloaded
-	Env        []string          // more of the environment of the go command
+	Env        []string          // additional NAME=value settings for the go command
 
-	// Acts reports whether a package writes, publishes or pays. Known reports whether the catalogue
-	// describes a package. If both are set, Load also visits each unknown dependency that imports
-	// an acting package, directly or not, such as a company's wrapper around a Kafka client.
+	// Acts reports whether a package has functions that write, publish or pay, as a Kafka client has.
+	// Known reports whether the catalogue of libraries describes a package.
+	// If both are set, Load also visits a dependency that is not Known and imports a package that Acts,
+	// directly or not. An example is a company's wrapper around a Kafka client.
 	Acts, Known func(path string) bool
 	// Messaging reports whether a package is a broker's client. It may be nil. See [Package.Events].
 	Messaging func(path string) bool
@@ -37,7 +38,8 @@ type Config struct {
 	// Load then does not visit the package. The key is a hash of Salt and of all inputs of the summary.
 	// Moving Root does not change the key.
 	Cached func(path, key string) bool
-	Salt   string
+	// Salt stands for the inputs that only the caller knows, such as its own version. Every key includes it.
+	Salt string
 	// Faults returns [Package.Faults] of a package that is cached. It may be nil.
 	Faults func(key string) Faults
 
@@ -59,13 +61,12 @@ type Package struct {
 	Files   []*ast.File
 	Types   *types.Package
 	Info    *types.Info
-	Matched bool   // it matches a pattern; else the matching ones import it
+	Matched bool   // true if the package matches a pattern, false if it is only imported
 	Key     string // see [Config.Cached]
 	Clean   bool   // it type-checks
 	Events  bool   // some package of the build imports evctl's envelope, or [Config.Messaging] is set
 	Faults  Faults
-	// Own reports whether a package that it imports, directly or not, is the
-	// repository's own.
+	// Own reports whether an import path belongs to the repository.
 	Own func(path string) bool
 	// Reading says how a dependency is read. It may be nil.
 	Reading func(path string) Reading

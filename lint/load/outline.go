@@ -47,7 +47,7 @@ func (o *outliner) declaration() bool {
 
 // function moves over a signature and leaves out the body, if there is one.
 func (o *outliner) function() bool {
-	last := ""
+	last := "" // the previous word, or ")" after brackets; struct{ and interface{ open a type, and not the body
 	for o.at < len(o.src) {
 		switch c := o.src[o.at]; {
 		case c == '\n' && last != "":
@@ -109,15 +109,17 @@ func (o *outliner) variables() bool {
 // longLiteral is the size in bytes above which a literal is emptied.
 const longLiteral = 200
 
-// literal moves over braces, and empties them if they are long. It keeps a struct or interface type, which
-// the preceding word last shows, and an array [...]T, whose elements give its length.
+// literal moves over a pair of braces, and empties a long pair. The argument last is the word before the braces.
+// The braces of a struct or interface type stay, and so do those of [...]T{…}, whose elements give the length.
 func (o *outliner) literal(last string) bool {
 	start := o.at
 	if !o.group() {
 		return false
 	}
-	before := o.src[max(start-60, 0):start]
-	if last != "struct" && last != "interface" && o.at-start > longLiteral && !bytes.Contains(before, []byte("[...]")) {
+	before := o.src[max(start-60, 0):start] // enough bytes for the usual type of a literal
+	isType := last == "struct" || last == "interface"
+	isLong := o.at-start > longLiteral
+	if isLong && !isType && !bytes.Contains(before, []byte("[...]")) {
 		o.out = append(append(o.out, o.src[o.kept:start]...), "{}"...)
 		o.kept = o.at
 	}

@@ -20,14 +20,15 @@ type syntax struct {
 	errs  []error
 }
 
-// positionsPerLevel is the range of positions for each level of the import graph. An imported object
-// then has a position before all code of the importer, whether its package is parsed or restored.
+// positionsPerLevel is the range of token positions for each level of the import graph. Each package has its own
+// FileSet, which starts at level*positionsPerLevel. An imported object therefore has a lower position than all
+// code of the importer, whether the object was parsed or read from export data.
 const positionsPerLevel = 1 << 23
 
-// parse reads a package's files: whole for a visit, and otherwise as an outline.
+// parse reads a package's files: with function bodies if the package will be visited, and otherwise without.
 func (k *checker) parse(u *unit) syntax {
 	s := syntax{fset: token.NewFileSet()}
-	s.fset.AddFile("", -1, u.level*positionsPerLevel)
+	s.fset.AddFile("", -1, u.level*positionsPerLevel) // a placeholder that skips the lower levels
 	for _, name := range u.files() {
 		file, err := k.parseFile(s.fset, u, name)
 		if err != nil {

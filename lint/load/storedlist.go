@@ -1,7 +1,8 @@
 package load
 
-// This file keeps the answer of go list in the store. The key covers the inputs that are known
-// beforehand. The entry names the inputs that only the answer reveals, and holds their hash.
+// This file caches the answer of go list. Two hashes tell whether a stored answer is current.
+// The key of the entry (listKey) covers the module's own files. The second hash (hashImported) covers the
+// imported packages. Only the answer says where these are, so that hash is stored inside the entry.
 
 import (
 	"bytes"
@@ -35,7 +36,7 @@ func (c Config) storedList(settings map[string]string, goList func() ([]*listed,
 		return packages, err
 	}
 	entry := listEntry{packages, c.hashImported(packages)}
-	c.Texts = nil // go list has read the disk
+	c.Texts = nil // compute the key again from the disk, which go list has just read
 	editedMeanwhile := c.listKey(settings) != key
 	var data bytes.Buffer
 	if !editedMeanwhile && gob.NewEncoder(&data).Encode(entry) == nil {

@@ -38,7 +38,7 @@ func (k *checker) store(u *unit) {
 	}
 	defer func() { _ = recover() }() // the exporter may panic on invalid code, which then is not stored
 	var data bytes.Buffer
-	if err := gcexportdata.WriteBundle(&data, nil, []*types.Package{u.types, carrierOf(u.types)}); err == nil {
+	if err := gcexportdata.WriteBundle(&data, nil, []*types.Package{u.types, exportedCopies(u.types)}); err == nil {
 		k.config.Store.Put(u.storeKey(), data.Bytes())
 	}
 }
@@ -65,37 +65,37 @@ func (k *checker) restore(u *unit) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	bundle, err := gcexportdata.ReadBundle(bytes.NewReader(u.stored), token.NewFileSet(), k.packages)
-	delete(k.packages, carrierPath)
+	delete(k.packages, copiesPath)
 	if err != nil {
 		return fmt.Errorf("%w of %s: %w", errStoredTypes, u.ImportPath, err)
 	}
-	unpack(bundle[1], u.types)
+	restoreUnexported(bundle[1], u.types)
 	return nil
 }
 
-// Export data omits unexported declarations, but error messages and sinks can name them. So an entry
-// has a second package, the carrier, that declares each of them under an exported name.
+// Export data omits unexported declarations, but compile errors and configured sinks can name them.
+// So an entry has a second, synthetic package, which declares an exported copy of each: func send becomes Xsend.
 const (
-	carrierPath   = "<carrier>"
-	carrierPrefix = "X"
+	copiesPath = "<carrier>"
+	copyPrefix = "X"
 )
 
-// carrierOf returns the carrier of a package's unexported declarations.
-func carrierOf(p *types.Package) *types.Package {
-	carrier := types.NewPackage(carrierPath, "carrier")
+// exportedCopies returns the synthetic package with the copies of a package's unexported declarations.
+func exportedCopies(p *types.Package) *types.Package {
+	copies := types.NewPackage(copiesPath, "carrier")
 	for _, name := range p.Scope().Names() {
 		if !token.IsExported(name) {
-			carrier.Scope().Insert(redeclare(p.Scope().Lookup(name), carrier, carrierPrefix+name))
+			copies.Scope().Insert(redeclare(p.Scope().Lookup(name), copies, copyPrefix+name))
 		}
 	}
-	return carrier
+	return copies
 }
 
-// unpack declares the objects of a carrier in their own package. The names of types are
-// there already, because the carrier's objects refer to them.
-func unpack(carrier, p *types.Package) {
-	for _, name := range carrier.Scope().Names() {
-		p.Scope().Insert(redeclare(carrier.Scope().Lookup(name), p, strings.TrimPrefix(name, carrierPrefix)))
+// restoreUnexported declares the copies in the package p again, under their original names. For a type,
+// Insert does nothing: reading the export data has already declared the type, because its copy refers to it.
+func restoreUnexported(copies, p *types.Package) {
+	for _, name := range copies.Scope().Names() {
+		p.Scope().Insert(redeclare(copies.Scope().Lookup(name), p, strings.TrimPrefix(name, copyPrefix)))
 	}
 }
 

@@ -6,14 +6,15 @@ import (
 	"slices"
 )
 
-// A unit is a package with the state of its type check.
+// A unit is a package with the state of its type check. To visit a package is to pass it to the callback
+// of [Load], which makes a summary of it. The store is the cache of types on the disk.
 type unit struct {
 	*listed
-	order   int     // in the listing
-	imports []*unit // direct ones, without an import that closes a cycle
-	level   int     // length of the longest chain of imports
-	own     bool
-	reading Reading
+	order   int     // the index in checker.units
+	imports []*unit // the direct imports, without an import that closes a cycle
+	level   int     // the length of the longest chain of imports that starts here
+	own     bool    // the package belongs to the repository
+	reading Reading // for a dependency: whether its function bodies are analysed
 
 	key      string            // hash of all inputs of the package's summary
 	typesKey string            // hash of all inputs of the package's declarations
@@ -21,7 +22,7 @@ type unit struct {
 	cached   bool              // the caller has the summary
 
 	origin   origin
-	storable bool   // a visit may need the types, so the store is to keep them
+	storable bool   // the types are worth storing, because a visit in a later run may need them
 	stored   []byte // export data from the store
 
 	done  chan struct{}  // closed once types is set
@@ -86,8 +87,9 @@ func (k *checker) findCached() {
 	}
 }
 
-// plan chooses the origin of each package's types. A package needs all its declarations if
-// source code imports it directly, or if the visitor may search it.
+// plan chooses the origin of each package's types. A package needs all its declarations if the visitor may
+// search it, or if an importer is type-checked from source. They then come from the store if possible.
+// Any other imported package needs only the declarations that its importers' export data mentions.
 func (k *checker) plan() {
 	imported, importedBySource := map[*unit]bool{}, map[*unit]bool{}
 	for _, u := range slices.Backward(k.units) { // importers come first

@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// judge writes the unit's facts, and returns the findings of the wanted rules in the unit's own files.
+// judge analyses a unit: the one package that go vet passes to this process. It writes the unit's facts,
+// which are the summaries that its importers need. It returns the findings of the wanted rules in the unit's own files.
 func (c *config) judge(wanted selection) ([]evctl.Finding, error) {
 	if !c.needsAnalysis() {
 		return nil, c.writeFacts(nil) // most units are dependencies, and are not parsed
@@ -23,7 +24,9 @@ func (c *config) judge(wanted selection) ([]evctl.Finding, error) {
 	if err := c.writeFacts(known); err != nil {
 		return nil, err
 	}
-	if c.VetxOnly || len(c.sources()) == 0 {
+	wantsOnlyFacts := c.VetxOnly
+	hasOnlyTests := len(c.sources()) == 0
+	if wantsOnlyFacts || hasOnlyTests {
 		return nil, nil
 	}
 	return slices.DeleteFunc(known.Judge(c.Dir, link.Medium), func(f evctl.Finding) bool { return !wanted.has(f.Rule) }), nil

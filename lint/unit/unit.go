@@ -47,6 +47,8 @@ func Main(args []string, stdout, stderr io.Writer) int {
 	return exitClean
 }
 
+// answer handles one call by the go command: a query for the version or the flags, or the analysis of one package.
+// The result failed is true if findings were printed as text. With -json, the go command sets the exit code.
 func answer(args []string, stdout, stderr io.Writer) (failed bool, err error) {
 	switch args[0] {
 	case "-V=full":

@@ -10,8 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Collect returns the facts of a program. Library holds the files of the pavedroad that it
-// imports, and is nil if there is none.
+// Collect returns the facts of a program. The argument library holds the folder of pavedroad,
+// evctl's runtime library. It is nil if the program does not import pavedroad.
 func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 	x := provenance.New(p)
 	var own codefacts.Facts

@@ -17,7 +17,9 @@ import (
 
 // interactions returns the mutating routes, publishes and subscriptions of a program. A publish counts in the
 // innermost function in which its topic is a constant: at send("orders", e), and not inside the helper send.
-// Subscribed says that the caller has found a subscription already.
+//
+// If the program has no subscription, its first message handler counts as one. The argument subscribed
+// says that a subscription through pavedroad is known already.
 func interactions(p *link.Program, subscribed bool) []codefacts.Interaction {
 	l := interactionList{program: p, unnamed: map[*link.Site]codefacts.Interaction{}, named: map[*link.Site]bool{}}
 	for _, f := range p.Funcs {
@@ -67,10 +69,12 @@ func (l *interactionList) addFunc(f *link.Func) {
 	}
 }
 
-// addMessage adds the interaction of a site that publishes or fetches a message, unless it counts in a callee or a caller.
+// addMessage adds the interaction of a site that publishes or fetches a message, itself or through callees.
+// A site that inherits the effect counts only if it is the first in the call chain to name the topic.
+// A direct call without a constant topic waits in l.unnamed, because a caller may still name the topic.
 func (l *interactionList) addMessage(s *link.Site, e *link.Effect) {
 	topic := wholeConstant(l.program.Role(e, catalog.Topic))
-	if e.Next != nil {
+	if isInherited := e.Next != nil; isInherited { // e.Next is the same effect in the callee
 		namedByCallee := wholeConstant(l.program.Role(e.Next, catalog.Topic)) != ""
 		if topic == "" || namedByCallee {
 			return
@@ -115,7 +119,7 @@ func (l *interactionList) addFirstConsumer(f *link.Func) {
 
 // isValidated reports whether an effect inserts a validated event into an outbox.
 func isValidated(p *link.Program, e *link.Effect) bool {
-	for step := e; step != nil; step = step.Next {
+	for step := e; step != nil; step = step.Next { // down the call chain
 		if provenance.InsertsEvent(step) {
 			return provenance.New(p).Validated(step.Site)
 		}
@@ -146,14 +150,14 @@ func written(funcs ...*link.Func) []string {
 	return out
 }
 
-// tablesReadFor returns the tables that a function reads for a publish: at its site, or before it in
-// calls that publish nothing themselves.
+// tablesReadFor returns the tables from which a published message may come. These are the tables that
+// the publishing call reads, and those that earlier calls of the function read without publishing.
 func tablesReadFor(publish *link.Site) []string {
 	var out []string
 	for _, s := range publish.In.Sites {
 		publishes := slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Publish })
-		prepares := publish.Before.Has(s.Index) && !publishes
-		if s != publish && !prepares {
+		isEarlierCall := publish.Before.Has(s.Index) && !publishes
+		if s != publish && !isEarlierCall {
 			continue
 		}
 		for _, e := range s.Effects {

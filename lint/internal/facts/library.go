@@ -21,7 +21,9 @@ const transportAttempts = 3
 // Migrations matches the files of pavedroad that the facts depend on.
 const Migrations = "migrations/*/*.sql"
 
-// libraryFacts returns the facts about a program's use of pavedroad, whose files are given.
+// libraryFacts returns the facts about a program's use of pavedroad, evctl's runtime library. A part is a
+// component of that library: the idempotency middleware, a relay, a pruner or an inbox.
+// The argument files holds the library's folder, and may be nil.
 func libraryFacts(p *link.Program, files fs.FS) codefacts.Facts {
 	l := libraryUses{program: p, index: paved.New(p), topics: map[*link.Site][]string{}}
 	for _, s := range l.index.Sites(note.RoleConsume) {
@@ -52,7 +54,7 @@ func libraryFacts(p *link.Program, files fs.FS) codefacts.Facts {
 type libraryUses struct {
 	program *link.Program
 	index   *paved.Index
-	topics  map[*link.Site][]string // by the constructor of an inbox
+	topics  map[*link.Site][]string // the topics that each inbox handles, by the call of the inbox's constructor
 	found   codefacts.Facts
 }
 
@@ -65,11 +67,11 @@ func (l *libraryUses) addInteraction(i codefacts.Interaction) {
 // addSubscription adds a call of Consume, with an interaction for each of its topics.
 func (l *libraryUses) addSubscription(s *link.Site) {
 	u := codefacts.Use{Position: s.Pos, Kind: codefacts.Subscribes, Tables: written(l.program.Registered(s)...)}
-	handle := l.index.Deduplicates(s)
+	handle := l.index.Deduplicates(s) // the call of an inbox's Handle that gets the messages, or nil
 	if handle != nil {
 		u.Tables = append(u.Tables, paved.Note(handle, note.Rows))
 	}
-	options, _ := l.index.Options(s)
+	options, _ := l.index.Options(s) // each of these sites sets a topic
 	if len(options) == 0 {
 		l.addInteraction(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Tables: u.Tables})
 	}
@@ -123,7 +125,8 @@ func (l *libraryUses) addTransport(s *link.Site) {
 	l.found.Retries = append(l.found.Retries, retry)
 }
 
-// exposesMetrics reports whether a site with RoleMetrics needs no part, or is given the middleware of its part.
+// exposesMetrics reports whether a site with RoleMetrics really exposes them. If the catalogue names
+// a part for the function, an argument must be that part's middleware.
 func exposesMetrics(s *link.Site) bool {
 	part := s.Notes[note.Part]
 	return part == "" || slices.ContainsFunc(s.Args, func(v effects.Value) bool {

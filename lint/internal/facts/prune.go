@@ -29,7 +29,7 @@ const (
 	span         = spanFactor + `(?:` + quotedSpan + `|` + unquotedSpan + `|` + computedSpan + `)`
 )
 
-// The submatches of span.
+// The submatches of span, the expression for an SQL interval.
 const (
 	factorGroup = iota + 1
 	quotedAmount
@@ -70,12 +70,12 @@ func pruneAt(x *provenance.Index, s *link.Site) (codefacts.Prune, bool) {
 func age(x *provenance.Index, text string, bound func(offset int) string) time.Duration {
 	spans := x.Pattern(span).FindAllStringSubmatchIndex(text, 2)
 	cutoffs := x.Pattern(cutoff).FindAllStringSubmatchIndex(text, 2)
-	if len(spans) > 1 || len(cutoffs) > 1 {
+	if isAmbiguous := len(spans) > 1 || len(cutoffs) > 1; isAmbiguous {
 		return 0
 	}
 	if len(cutoffs) == 1 {
 		placeholderAt := cutoffs[0][2] // the start of the first submatch
-		if len(spans) == 0 {
+		if len(spans) == 0 {           // created_at < $1: the argument alone gives the age
 			return quantity(x, bound(placeholderAt), "")
 		}
 		if isFactor := placeholderAt == spans[0][0]; !isFactor { // only now() - $1 * interval … may have both
@@ -95,7 +95,8 @@ func isScaled(text string, match []int) bool {
 	return strings.HasSuffix(before, "*") || strings.HasPrefix(after, "*") || strings.HasPrefix(after, "/")
 }
 
-// spanLength returns the duration of a match of span, or 0.
+// spanLength returns the duration of a match of span, or 0 if it is unknown.
+// The match holds the start and the end of each submatch, and bound is as for [age].
 func spanLength(x *provenance.Index, text string, match []int, bound func(offset int) string) time.Duration {
 	group := func(i int) string {
 		start, end := match[2*i], match[2*i+1]
@@ -123,7 +124,8 @@ func spanLength(x *provenance.Index, text string, match []int, bound func(offset
 	return time.Duration(n) * d
 }
 
-// quantity reads a constant duration, or text such as "1 day 12 hours" followed by an optional unit. It returns 0 for anything else.
+// quantity parses a duration, and returns 0 if it cannot. The text is either a Go constant, written as the prefix
+// provenance.Duration and nanoseconds, or SQL such as "1 day 12 hours". Unit completes a bare number such as "7".
 func quantity(x *provenance.Index, text, unit string) time.Duration {
 	if nanoseconds, ok := strings.CutPrefix(text, provenance.Duration); ok {
 		n, _ := strconv.ParseInt(nanoseconds, 10, 64)

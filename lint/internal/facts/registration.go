@@ -54,6 +54,7 @@ func registrations(p *link.Program, f *link.Func) iter.Seq2[*link.Site, Route] {
 			if !s.Site.Has(catalog.Route) {
 				continue
 			}
+			// A call that names both handler and method is a whole route, even if the chain goes on.
 			isComplete := registers(s) && methods(s) != nil
 			if continued[s] && !isComplete {
 				continue

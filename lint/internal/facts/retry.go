@@ -20,7 +20,7 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 	var out []codefacts.Retry
 	loops := map[string]int{} // by the place of a loop: its index in out
 	for _, s := range f.Sites {
-		if attempts, ok := delegates(x, s); ok {
+		if attempts, ok := callsRetrier(x, s); ok {
 			out = append(out, codefacts.Retry{Position: s.Pos, Function: f.Subject(), Attempts: attempts, Calls: appendCalls(p, nil, s)})
 		}
 		place := s.Notes[note.RetryLoop]
@@ -40,7 +40,8 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 
 // retryLoop returns the loop at LINE:COLUMN around a site, without its calls.
 func retryLoop(x *provenance.Index, s *link.Site, place string) codefacts.Retry {
-	loop := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Attempts: x.Turns(x.Root(s.In), place)}
+	iterations := x.Turns(x.Root(s.In), place) // 0 if unknown
+	loop := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Attempts: iterations}
 	line, column, _ := strings.Cut(place, ":")
 	loop.Position.Line, _ = strconv.Atoi(line)
 	loop.Position.Column, _ = strconv.Atoi(column)
@@ -52,22 +53,27 @@ func retryLoop(x *provenance.Index, s *link.Site, place string) codefacts.Retry 
 //
 //	func retry(n int, f func() error) { for range n { if f() == nil { return } } }
 func repeatsParameter(s *link.Site) bool {
-	return s.Notes[note.RetryLoop] != "" && s.Called.Kind == effects.Param && s.Called.Of == ""
+	isCaptured := s.Called.Of != "" // the value belongs to an enclosing function
+	callsOwnParameter := s.Called.Kind == effects.Param && !isCaptured
+	return callsOwnParameter && s.Notes[note.RetryLoop] != ""
 }
 
-// delegates reports whether a site calls a library, client or helper that retries, and returns its attempts or 0.
-func delegates(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
+// callsRetrier reports whether a site calls a library, client or helper that retries,
+// and returns the greatest number of attempts, or 0 if that number is unknown.
+func callsRetrier(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
 	if s.Site.Has(catalog.Retry) || s.Site.Has(catalog.RetrySend) || s.Notes[note.Retry] == "true" {
 		return x.Attempts(s), true
 	}
 	for _, t := range s.Targets {
 		i := slices.IndexFunc(t.Sites, repeatsParameter)
-		isCallback := t.Arg >= 0
+		isCallback := t.Arg >= 0 // the target is an argument of the call, and not the callee
 		if i < 0 || isCallback {
 			continue
 		}
 		if call, ok := x.CallAt(s); ok {
-			attempts = x.Turns(x.Enter(call, t.Key), t.Sites[i].Notes[note.RetryLoop])
+			// Count the iterations of the helper's loop, given the arguments of this call.
+			helper, loop := x.Enter(call, t.Key), t.Sites[i].Notes[note.RetryLoop]
+			attempts = x.Turns(helper, loop)
 		}
 		return attempts, true
 	}

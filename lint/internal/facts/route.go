@@ -19,9 +19,9 @@ type Route struct {
 	Path     effects.Value
 	Handlers []*link.Func
 
-	ownPath     bool       // Path is that of the registration, not of its group
-	methodSite  *link.Site // names the methods, unless the path does
-	handlerSite *link.Site // names the handlers
+	ownPath     bool       // Path comes from a call that registers a route, not from one that opens a group
+	methodSite  *link.Site // the call that names the methods; nil if the path names them, as in "POST /orders"
+	handlerSite *link.Site // the call that names the handlers
 }
 
 // maxChain bounds the chained calls of one registration.
@@ -91,7 +91,10 @@ func registers(s *link.Site) bool {
 
 // chainedTo returns the call whose result is the receiver of a site, or nil.
 func chainedTo(s *link.Site) *link.Site {
-	if s.Recv.Kind != effects.Result || s.Recv.Of != "" || s.Recv.Index >= s.Index {
+	isCallResult := s.Recv.Kind == effects.Result // Recv.Index is then the index of that call's site
+	isCaptured := s.Recv.Of != ""                 // the call is in an enclosing function
+	isEarlier := s.Recv.Index < s.Index
+	if !isCallResult || isCaptured || !isEarlier {
 		return nil
 	}
 	return s.In.Sites[s.Recv.Index]
@@ -125,8 +128,10 @@ func (r Route) Names() (names []string) {
 	return names
 }
 
-// Patterns are the names with "*" for an unknown part at the start of the path.
+// Patterns is like Names, but shows an unknown start of the path as "*", where Names omits it.
 func (r Route) Patterns() []string { return r.starred().Names() }
+
+// In the text of a path, sqltext.Hole stands for each part that is not constant.
 
 // starred returns the route with "*" for an unknown start of its path: prefix + "/orders" gives "*/orders".
 func (r Route) starred() Route {
@@ -143,7 +148,8 @@ func (r Route) path() string {
 	return cmp.Or(strings.ReplaceAll(strings.TrimPrefix(r.Path.Text, sqltext.Hole), sqltext.Hole, "*"), "/")
 }
 
-// allMethods returns the methods in upper case. Known is false unless each is a constant.
+// allMethods returns every method of the route in upper case, whereas r.Methods may omit those other than
+// POST and PATCH. Known is false unless each method is a constant.
 func (r Route) allMethods() (all []string, known bool) {
 	all = slices.Clone(r.Methods)
 	if len(all) > 0 && r.methodSite != nil {

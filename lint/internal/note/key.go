@@ -7,8 +7,8 @@ import (
 
 // Notes that the rules about idempotency keys read. A flag has the value "true".
 const (
-	KeyName    = "key-name"   // the header or field that a function sets without taking its name
-	Pairs      = "pairs"      // flag: names and values alternate, from argument key on
+	KeyName    = "key-name"   // the name of the header or field that the function sets, if no argument gives that name
+	Pairs      = "pairs"      // flag: the arguments alternate between names and values, starting at the one with the role key
 	Context    = "context"    // flag: the call also takes its key from a context.Context
 	Payment    = "payment"    // the call moves money: "true", or Maybe
 	PaysIf     = "pays-if"    // if Payment is Maybe: the settings that make the call move money, as Field:value,Field:value
@@ -16,7 +16,7 @@ const (
 	NoKey      = "no-key"     // flag: the SDK has no place for a key in this call
 	Instead    = "instead"    // the method that does the same with a key
 	Idempotent = "idempotent" // flag: a second call changes nothing more
-	Keyed      = "keyed"      // flag: an SDK call that takes its key in argument value or in the context
+	Keyed      = "keyed"      // flag: the SDK call takes its key in the argument with the role value, or in the context
 	RetryLoop  = "retry-loop" // a loop retries the site: the loop's LINE:COLUMN if it surely ends on success, or else "true"
 
 	PaymentValue = "payment-value" // the payment function that the site uses as a value

@@ -11,8 +11,12 @@ const (
 	// Worker marks a site in a loop that may run until shutdown. The value
 	// identifies the loop.
 	Worker = "worker"
-	// Ends is Perhaps or WithInput if that loop may end before shutdown.
-	Ends      = "ends"
+	// Ends is set beside Worker if the loop may end before shutdown.
+	Ends = "ends"
+)
+
+// The values of the note Ends.
+const (
 	Perhaps   = "perhaps"        // the loop ends on an error, a flag or a closed channel, which may mean shutdown
 	WithInput = "with its input" // the loop ends with its input, as at io.EOF
 )
@@ -29,12 +33,13 @@ const Durable = "durable"
 // Cumulative is set on a call that acknowledges all earlier messages of a partition.
 const Cumulative = "cumulative"
 
-// Phone is no note, but the Text of a marker among the parts of a message's abstract value.
-// The marker means that the message is an SMS.
+// The remaining constants are not notes. Each is the field Text of a special effects.Value.
+
+// Phone appears among the parts of a message's value, and means that the message is an SMS.
 const Phone = "phone number"
 
-// Subject is the Text of a marker like [Phone]. The marker's only part is the subject of a NATS message.
+// Subject appears among the parts of a NATS message's value. Its own only part is the message's subject.
 const Subject = "subject of the message"
 
-// Nil is the Text of the abstract value of nil, whose Kind is Unknown.
+// Nil marks the value of the expression nil. The Kind of that value is Unknown.
 const Nil = "nil"

@@ -7,10 +7,17 @@ import "encoding/binary"
 // Max is the largest number.
 const Max = 1<<31 - 1
 
+// Each text starts with a code. Texts get the codes from firstTextCode on, in the order of their first use.
+const (
+	newTextCode   = 0 // the length and the bytes of the text follow
+	emptyTextCode = 1
+	firstTextCode = 2
+)
+
 // A Writer appends to Data. The zero value is ready for use.
 type Writer struct {
 	Data  []byte
-	texts map[string]int // numbered from 2; 1 is the empty text, and 0 precedes a new text
+	texts map[string]int // the code of each text that has been written
 }
 
 // Number writes numbers from 0 to Max.
@@ -23,18 +30,18 @@ func (w *Writer) Number(numbers ...int) {
 // Text writes a text.
 func (w *Writer) Text(s string) {
 	if s == "" {
-		w.Number(1)
+		w.Number(emptyTextCode)
 		return
 	}
-	known := w.texts[s]
-	if w.Number(known); known > 0 {
+	if code, ok := w.texts[s]; ok {
+		w.Number(code)
 		return
 	}
 	if w.texts == nil {
 		w.texts = map[string]int{}
 	}
-	w.texts[s] = len(w.texts) + 2
-	w.Number(len(s))
+	w.texts[s] = firstTextCode + len(w.texts)
+	w.Number(newTextCode, len(s))
 	w.Data = append(w.Data, s...)
 }
 
@@ -45,7 +52,7 @@ type Reader struct {
 	texts  []string
 }
 
-// Number reads a number up to a limit.
+// Number reads a number. A number above the limit makes the reader Broken.
 func (r *Reader) Number(limit int) int {
 	n, size := binary.Uvarint(r.Data)
 	if size <= 0 || n > uint64(max(limit, 0)) {
@@ -61,10 +68,11 @@ func (r *Reader) Length() int { return min(r.Number(len(r.Data)-1), len(r.Data))
 
 // Text reads a text.
 func (r *Reader) Text() string {
-	switch i := r.Number(len(r.texts) + 1); {
-	case i > 1:
-		return r.texts[i-2]
-	case i == 1:
+	lastCode := firstTextCode + len(r.texts) - 1
+	switch code := r.Number(lastCode); {
+	case code >= firstTextCode:
+		return r.texts[code-firstTextCode]
+	case code == emptyTextCode:
 		return ""
 	}
 	size := r.Length()
