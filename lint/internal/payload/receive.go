@@ -26,6 +26,8 @@ type decoding struct {
 
 func (q query) traceDecoding(call trace.Ref, bytes trace.Value) decoding {
 	d := decoding{call: call, bytes: bytes, outerCall: call, outerBytes: bytes}
+	// A field that a decoder has filled is a second stage, unless the field is itself the body of a message or
+	// the payload of evctl's envelope.
 	isFieldAfterCall := bytes.Def().Op == lineage.After && !isWhole(bytes)
 	d.isSecondStage = isFieldAfterCall && !isExistingBody(bytes) && isDecoder(bytes.Maker())
 	if d.isSecondStage {
@@ -42,10 +44,9 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 	if d.outerBytes.Open {
 		return d.outerBytes
 	}
-	// p describes the whole message. In a second stage, decoded describes the inner payload.
-	p, outerTarget := q.payloadOf(decoderTarget(d.outerCall), consuming)
-	p.Message = true
-	isEvent := q.isReceivedBody(d.outerBytes) || isCustomEnvelope(p)
+	message, outerTarget := q.payloadOf(decoderTarget(d.outerCall), consuming)
+	message.Message = true
+	isEvent := q.isReceivedBody(d.outerBytes) || isCustomEnvelope(message)
 	isEvctlEnvelope := typeKeyOf(outerTarget) == gotype.Envelope // recordDecodedPayload handles its payload
 	if !isEvent || isEvctlEnvelope {
 		return resolved()
@@ -54,38 +55,48 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 	if pending = firstOpen(target, outerTarget); pending.Open {
 		return pending
 	}
-	p.Names, pending = q.namesAround(call)
+	message.Names, pending = q.namesAround(call)
 	if pending.Open {
 		return pending
 	}
-	if isKnown(p) {
-		field, isEnvelope := payloadField(p)
-		if isEnvelope {
-			setInner(&p, field)
-		}
-		hasRawPayload := isEnvelope && !isKnown(*p.Inner) // such as a json.RawMessage
-		switch {
-		case !isEnvelope && readsOnlyEventType(p):
-			return resolved()
-		case d.isSecondStage: // the target is the envelope's inner payload
-			if !isEnvelope || !d.decodesField(field) {
-				return resolved()
-			}
-			p.Inner = &decoded
-			q.reachesDecoder[keyOf(d.outerCall)] = true
-		case hasRawPayload && kindOf(call) == gotype.Decodes: // the first stage
-			q.deferRawEnvelope(call, q.locateDecoded(p, call, target))
+	if isKnown(message) {
+		if recordNow := q.setDecodedInner(&message, d, decoded, target); !recordNow {
 			return resolved()
 		}
 	}
-	if topic := q.readerTopic(d.outerBytes); topic != "" && p.Inner == nil {
-		p.Names = append(p.Names, []string{topic})
+	isBareEvent := message.Inner == nil // no envelope names the event, so the topic may name it
+	if topic := q.readerTopic(d.outerBytes); topic != "" && isBareEvent {
+		message.Names = append(message.Names, []string{topic})
 	}
 	if kindOf(call) == gotype.DecodesOther {
-		p.Unknown = "the message is not decoded by encoding/json"
+		message.Unknown = "the message is not decoded by encoding/json"
 	}
-	q.add(q.locateDecoded(p, call, target))
+	q.add(q.locateDecoded(message, call, target))
 	return resolved()
+}
+
+// setDecodedInner sets the inner payload of a message that is a custom envelope. The call of d decodes into target,
+// which decoded describes. The result is false if the call decodes no payload, or if its envelope has been deferred.
+func (q query) setDecodedInner(message *codefacts.Payload, d decoding, decoded codefacts.Payload, target trace.Value) (recordNow bool) {
+	field, isEnvelope := payloadField(*message)
+	if !isEnvelope {
+		// A second stage decodes an ordinary field here, and no payload.
+		return !readsOnlyEventType(*message) && !d.isSecondStage
+	}
+	setInner(message, field)
+	hasRawPayload := !isKnown(*message.Inner) // such as a json.RawMessage
+	switch {
+	case d.isSecondStage: // the target is the envelope's inner payload
+		if !d.decodesField(field) {
+			return false
+		}
+		message.Inner = &decoded
+		q.reachesDecoder[keyOf(d.outerCall)] = true
+	case hasRawPayload && kindOf(d.call) == gotype.Decodes: // the first stage
+		q.deferRawEnvelope(d.call, q.locateDecoded(*message, d.call, target))
+		return false
+	}
+	return true
 }
 
 // decodesField reports whether the input of a second stage is exactly a field of the envelope.
@@ -145,7 +156,7 @@ func (q query) readerTopic(message trace.Value) string {
 		if !isNode(call) {
 			break
 		}
-		for i := 1; i < len(call.Def().In); i++ {
+		for i := 1; i < len(call.Def().In); i++ { // the arguments; input 0 is the receiver
 			if topic := q.globalConstant(valueOf(call.In(i)).Field("Topic")); topic != "" {
 				return topic
 			}

@@ -28,10 +28,11 @@ func (c *collector) add(p codefacts.Payload) {
 	}
 }
 
-// publishesDeclaredInner reports whether a message is a known envelope, and only its content has a directive.
+// publishesDeclaredInner reports whether a message is a published envelope with a shape, and only its content has a directive.
 func (c *collector) publishesDeclaredInner(p codefacts.Payload) bool {
-	isKnownMessage := p.Message && !p.Consumer && p.Shapes != nil
-	return isKnownMessage && c.hasDirective(p.Inner) && !c.hasDirective(&p)
+	isPublishedMessage := p.Message && !p.Consumer
+	hasShape := p.Shapes != nil
+	return isPublishedMessage && hasShape && c.hasDirective(p.Inner) && !c.hasDirective(&p)
 }
 
 // locate sets the positions and function names of a payload. The payload was found at node, and a finding
@@ -50,6 +51,7 @@ func (q query) locate(p codefacts.Payload, node, reportAt trace.Ref) codefacts.P
 }
 
 // isCoveredByDirective reports whether //evctl:event names the event of a payload that the code leaves in doubt.
+// The body of a broker's message is always in doubt, because only the schemas tell its event.
 func (c *collector) isCoveredByDirective(p codefacts.Payload) bool {
 	isInDoubt := p.Message || !isKnown(p)
 	if !isInDoubt {
@@ -73,7 +75,8 @@ func (c *collector) hasDirective(p *codefacts.Payload) bool {
 // positionOf returns the start of a node's expression. For an assignment, that expression is the assigned field.
 func positionOf(node trace.Ref) evctl.Position {
 	if node.Def().Op == lineage.Update {
-		node = node.In(1)
+		assignedField := node.In(1)
+		node = assignedField
 	}
 	return node.Frame.Position(node.Def().Start)
 }

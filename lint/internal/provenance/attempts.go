@@ -19,17 +19,22 @@ func (x *Index) Turns(f *trace.Frame, place string) int {
 	i := slices.IndexFunc(f.Graph, func(n lineage.Node) bool {
 		return n.Op == lineage.Loop && fmt.Sprint(n.Start.Line, ":", n.Start.Column) == place
 	})
-	if i < 0 || len(f.Graph[i].With) == 0 {
+	isCountingLoop := i >= 0 && len(f.Graph[i].With) > 0
+	if !isCountingLoop {
 		return 0
 	}
 	// In for i := start; i < limit; i++, With holds the nodes of limit and start, and Text is the comparison.
 	loop := &f.Graph[i]
-	turns, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[0]})
+	limitNode, startNode := loop.With[0], 0 // node 0 is a Zero: the counter starts at 0
+	if len(loop.With) > 1 {
+		startNode = loop.With[1]
+	}
+	turns, ok := x.integer(trace.Ref{Frame: f, Node: limitNode})
 	if !ok {
 		return 0
 	}
-	if hasStart := len(loop.With) > 1 && loop.With[1] != 0; hasStart {
-		start, ok := x.integer(trace.Ref{Frame: f, Node: loop.With[1]})
+	if startNode != 0 {
+		start, ok := x.integer(trace.Ref{Frame: f, Node: startNode})
 		if !ok {
 			return 0
 		}
@@ -69,7 +74,8 @@ func (x *Index) limitOf(v trace.Value) (attempts int, isOption bool) {
 	if !v.Is(lineage.Result) {
 		return 0, false
 	}
-	option, uncounted := v.Maker(), 0
+	option := v.Maker()
+	uncounted := 0 // the attempts that the option's argument leaves out
 	switch option.Def().Name() {
 	case "Attempts", "WithMaxTries", "WithMaxAttempts":
 	case "WithMaxRetries":

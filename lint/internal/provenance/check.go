@@ -10,7 +10,7 @@ import (
 
 // A check is an operation that code applies to a value before it uses the value, such as validation or sorting.
 type check struct {
-	// subjects returns the values that a node checks, such as event for validate(event), or nil.
+	// subjects returns the nodes of the values that a node checks, such as event for validate(event), or nil.
 	subjects func(node trace.Ref) []int
 	// covers reports whether the check of a value also holds for the field or element that a step selects.
 	covers func(trace.Step) bool
@@ -19,7 +19,7 @@ type check struct {
 // checked reports whether an argument of a site has passed a check.
 func (x *Index) checked(c check, s *link.Site, arg int) bool {
 	call, ok := x.CallAt(s)
-	q := checkSearch{c, x.walk(trace.Bound), map[*trace.Frame]map[string]int{}, map[valueUse]bool{}}
+	q := checkSearch{check: c, Walk: x.walk(trace.Bound), first: map[*trace.Frame]map[string]int{}, answers: map[valueUse]bool{}}
 	return ok && q.holds(trace.Value{Ref: call.Argument(arg)}, call)
 }
 
@@ -41,8 +41,11 @@ type valueUse struct {
 // function, in a callee, or in every caller.
 func (q checkSearch) holds(v trace.Value, use trace.Ref) bool {
 	key := valueUse{v.Ref, use, v.Last().Name}
-	if answer, ok := q.answers[key]; ok || len(q.answers) > maxIngredients {
+	if answer, ok := q.answers[key]; ok {
 		return answer
+	}
+	if len(q.answers) > maxIngredients {
+		return false
 	}
 	q.answers[key] = false // ends recursion
 	q.Stop = func(v trace.Value) bool { return q.isChecked(v, use) }
@@ -94,22 +97,25 @@ func (q checkSearch) isChecked(v trace.Value, use trace.Ref) bool {
 	if q.isResultOfCheck(v.Ref) {
 		return true
 	}
-	at, ok := q.firstChecks(v.Frame)[v.Frame.Identity(v.Node)]
+	checkNode, ok := q.firstChecks(v.Frame)[v.Frame.Identity(v.Node)]
 	if !ok {
 		return false
 	}
-	return v.Frame != use.Frame || at < use.Node
+	// Nodes are in source order only within a frame. A check in another frame is assumed to precede the use.
+	return v.Frame != use.Frame || checkNode < use.Node
 }
 
 // isResultOfCheck reports whether a node is a comparison, or the result of a call, that is itself a check.
 // A helper that only passes its argument to a validator does not count.
 func (q checkSearch) isResultOfCheck(r trace.Ref) bool {
-	node := r
-	switch {
-	case r.Def().Op == lineage.Result && callsNamedFunction(r.Maker()):
-		node = r.Maker()
-	case !r.Def().Is(lineage.Ordered):
+	isCallResult := r.Def().Op == lineage.Result && callsNamedFunction(r.Maker())
+	isComparison := r.Def().Is(lineage.Ordered)
+	if !isCallResult && !isComparison {
 		return false
+	}
+	node := r
+	if isCallResult {
+		node = r.Maker()
 	}
 	isDirect := isValidator(node.Def()) || len(orders(node)) > 0
 	return isDirect && len(q.subjects(node)) > 0
@@ -122,12 +128,12 @@ func (q checkSearch) firstChecks(f *trace.Frame) map[string]int {
 	}
 	first := map[string]int{}
 	q.first[f] = first
-	for node := range slices.Backward(f.Graph) {
+	for node := range slices.Backward(f.Graph) { // so that an earlier check overwrites a later one
 		for _, subject := range q.subjects(trace.Ref{Frame: f, Node: node}) {
 			first[f.Identity(subject)] = node
 		}
 	}
-	delete(first, "") // constants
+	delete(first, "") // all constants have the empty identity
 	return first
 }
 

@@ -20,17 +20,19 @@ func (x *Index) Constant(r trace.Ref) string { return x.constant(r, 0) }
 const maxTimeCalls = 8
 
 // now is the constant for a time such as time.Now(), to which no duration has been added: the prefix without a number.
+// It differs from "", which means that a value is no constant.
 const now = Duration
 
 // constant returns the one constant that a value is, or "". The argument depth counts the calls of package time
 // around the value. A bare time.Now() is a valid result only inside such a call, where a duration may be added.
 func (x *Index) constant(r trace.Ref, depth int) (found string) {
+	inTimeCall := depth > 0
 	w := x.walk(trace.AllCallers)
 	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global } // a flag may set it
 	for _, origin := range w.Origins(trace.Value{Ref: r}) {
 		text := x.constantOf(origin, depth)
 		differs := found != "" && text != found
-		isBareTime := text == now && depth == 0
+		isBareTime := text == now && !inTimeCall
 		if text == "" || differs || isBareTime {
 			return ""
 		}
@@ -60,12 +62,15 @@ func (x *Index) shift(call trace.Ref, depth int) string {
 		return now
 	}
 	receiver := x.constant(call.In(0), depth)
-	if len(n.In) == 1 || n.Name() == "Format" || n.Name() == "In" {
+	hasNoArguments := len(n.In) == 1 // the only input is the receiver, as in t.UTC()
+	keepsDuration := hasNoArguments || n.Name() == "Format" || n.Name() == "In"
+	if keepsDuration {
 		return receiver
 	}
 	// A time from a parameter or a clock counts as now, unless the declaration has shifted it.
-	countsAsNow := receiver == "" && !call.Frame.MadeOf(n.In[0], shiftsTime)
-	if receiver != now && !countsAsNow {
+	isUnshiftedTime := receiver == "" && !call.Frame.MadeOf(n.In[0], shiftsTime)
+	startsFromNow := receiver == now || isUnshiftedTime
+	if !startsFromNow {
 		return ""
 	}
 	switch n.Name() {
@@ -83,8 +88,9 @@ func shiftsTime(n *lineage.Node) bool {
 
 // dateShift returns the distance of AddDate(years, months, days) as a constant, or "".
 func (x *Index) dateShift(call trace.Ref, depth int) string {
+	const daysPerYear, daysPerMonth = 365, 30
 	days := 0
-	for i, length := range []int{365, 30, 1} {
+	for i, length := range []int{daysPerYear, daysPerMonth, 1} {
 		count, err := strconv.Atoi(x.constant(call.In(i+1), depth))
 		if err != nil {
 			return ""

@@ -34,11 +34,12 @@ func (x *Index) Identity(s *link.Site, arg int) string {
 func (x *Index) FromInput(s *link.Site, arg int) bool {
 	v := s.Args[arg]
 	isFieldOfInput := v.Kind == effects.Field && v.Base != nil && v.Base.Kind != effects.Result
+	// A field ID may identify a row that has been read, so the graph must tell where its struct comes from.
 	if isFieldOfInput && !strings.HasSuffix(v.Text, ".ID") {
 		return true
 	}
-	isRead := func(n *lineage.Node) bool { return n.Op == lineage.Call && lineage.Class(n.Index) == lineage.Opaque }
-	return x.uses(s, arg, isParameter) && !x.uses(s, arg, isRead)
+	mayReadState := func(n *lineage.Node) bool { return n.Op == lineage.Call && lineage.Class(n.Index) == lineage.Opaque }
+	return x.uses(s, arg, isParameter) && !x.uses(s, arg, mayReadState)
 }
 
 // IsItem reports whether an argument comes from an item of a range loop, and from a parameter.
@@ -52,4 +53,5 @@ func (x *Index) uses(s *link.Site, arg int, test func(*lineage.Node) bool) bool 
 	return r.Frame != nil && r.Frame.MadeOf(r.Node, test)
 }
 
+// isParameter reports whether a node is a parameter other than the receiver, which has the index 0.
 func isParameter(n *lineage.Node) bool { return n.Op == lineage.Param && n.Index > 0 }

@@ -14,23 +14,33 @@ import (
 // This file recognises the insert of an event into an outbox, and reads its columns.
 
 // InsertsEvent reports whether an effect's site is the innermost handwritten call that adds an event to an outbox.
+// An insert by pavedroad does not count, because the library validates the event and fills the columns.
 func InsertsEvent(e *link.Effect) bool {
 	if e.Kind != catalog.Outbox || relay.IsOwnTable(e.Table) {
 		return false
 	}
 	byPavedroad := paved.Note(e.At(), note.Role) == note.RoleInsert
-	inCallee := e.Next // nil if the site is the library call itself
-	byCallee := inCallee != nil && inCallee.Kind == catalog.Outbox && !inCallee.Site.In.Generated
-	if byPavedroad || byCallee || copiesRows(e.Site) {
+	if byPavedroad || isInsertedByCallee(e) || copiesRows(e.Site) {
 		return false
 	}
 	if e.Verb != sqltext.Unknown {
 		return e.Verb == sqltext.Insert
 	}
+	// The SQL is not known. The method must be named for an insert, or be a publish that ends in an outbox.
 	method := e.Sink[strings.LastIndexByte(e.Sink, '.')+1:]
 	creates := strings.Contains(method, "Create") || strings.Contains(method, "Insert") || strings.Contains(method, "PutItem")
 	createsRow := creates && strings.Contains(e.Table, "outbox")
 	return createsRow || e.At().Site.Has(catalog.Publish)
+}
+
+// isInsertedByCallee reports whether a handwritten callee has the outbox effect too, so that the site is not the innermost one.
+func isInsertedByCallee(e *link.Effect) bool {
+	inCallee := e.Next
+	if inCallee == nil { // the site is the library call itself
+		return false
+	}
+	callee := inCallee.Site.In
+	return inCallee.Kind == catalog.Outbox && !callee.Generated
 }
 
 // copiesRows reports whether a statement has a SELECT and no placeholder, so that it inserts only stored rows.
@@ -54,7 +64,8 @@ func (s Statement) Columns() (out []Column) {
 	}
 	_, names, _ := strings.Cut(head, "(")
 	names, _, _ = strings.Cut(names, ")")
-	offset := len(s.Text) - len(values) + strings.IndexByte(values, '(') + 1 // of the next value
+	afterKeyword := len(s.Text) - len(values)
+	offset := afterKeyword + strings.IndexByte(values, '(') + 1 // the start of the next value in s.Text
 	for name := range strings.SplitSeq(names, ",") {
 		if offset >= len(s.Text) {
 			break

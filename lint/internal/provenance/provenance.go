@@ -53,8 +53,8 @@ func (x *Index) Hash32(r trace.Ref) (hashed, followed bool) {
 		return false, true
 	}
 	return madeOf(x.walk(trace.AllCallers), r, func(v trace.Value) bool {
-		call := v.Maker().Def()
-		isHash := strings.HasPrefix(call.Key, "hash/crc32.") || strings.HasPrefix(call.Key, "hash/adler32.") || call.Name() == "Sum32"
+		maker := v.Maker().Def()
+		isHash := strings.HasPrefix(maker.Key, "hash/crc32.") || strings.HasPrefix(maker.Key, "hash/adler32.") || maker.Name() == "Sum32"
 		return isHash && v.Def().Op == lineage.Result
 	})
 }
@@ -65,14 +65,15 @@ func (x *Index) Background(r trace.Ref) bool {
 	for work := []trace.Ref{r}; len(work) > 0; work = work[1:] {
 		for _, origin := range x.walk(trace.Bound).Origins(trace.Value{Ref: work[0]}) {
 			call := origin.Maker()
+			isContextFromCall := origin.Is(lineage.Result) && origin.Def().Holds == lineage.Context
 			switch key := call.Def().Key; {
-			case origin.Is(lineage.Zero), seen[origin.Ref]:
-			case !origin.Is(lineage.Result) || origin.Def().Holds != lineage.Context:
+			case origin.Is(lineage.Zero), seen[origin.Ref]: // an unset variable, or a repeat, adds no other context
+			case !isContextFromCall: // such as a parameter
 				return false
 			case key == "context.Background", key == "context.TODO":
 				found = true
 			default:
-				work = append(work, call.In(1)) // the parent
+				work = append(work, call.In(1)) // the parent, as in context.WithTimeout(parent, d)
 			}
 			seen[origin.Ref] = true
 		}

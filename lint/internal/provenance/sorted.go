@@ -18,23 +18,36 @@ func (x *Index) Sorted(s *link.Site, arg int) bool {
 
 // orders returns the values that a node sorts, or compares with each other. A comparison with a constant does not count.
 func orders(node trace.Ref) (subjects []int) {
-	n, g := node.Def(), node.Frame.Graph
-	switch name := n.Name(); {
-	case n.Is(lineage.Ordered): // a < b
-		subjects = n.In
-	case n.Op != lineage.Call || len(n.In) < 2:
-	case strings.HasPrefix(n.Key, "sort."), strings.HasPrefix(name, "Sort"): // slices.Sort(ids)
-		subjects = n.In[1:2]
-	case name == "Compare", name == "Less", name == "Cmp": // bytes.Compare(a, b), a.Less(b)
-		subjects = n.In[len(n.In)-2:]
-	}
+	g := node.Frame.Graph
+	subjects = comparedOperands(node.Def())
 	if slices.ContainsFunc(subjects, func(in int) bool { return g[in].Op == lineage.Const }) {
 		return nil
 	}
 	for _, in := range subjects {
-		if call := node.To(g.Plain(in)).Maker().Def(); call.Name() == "String" { // a.String() < b.String()
-			subjects = append(slices.Clip(subjects), call.In[0])
+		maker := node.To(g.Plain(in)).Maker().Def()
+		if maker.Name() == "String" { // a.String() < b.String() orders a and b too
+			receiver := maker.In[0]
+			subjects = append(slices.Clip(subjects), receiver)
 		}
 	}
 	return subjects
+}
+
+// comparedOperands returns the inputs that a node sorts or compares, constants included.
+func comparedOperands(n *lineage.Node) []int {
+	if n.Is(lineage.Ordered) { // a < b
+		return n.In
+	}
+	isCallWithArguments := n.Op == lineage.Call && len(n.In) > 1 // input 0 is the receiver
+	if !isCallWithArguments {
+		return nil
+	}
+	firstArgument, lastTwoOperands := n.In[1:2], n.In[len(n.In)-2:]
+	switch name := n.Name(); {
+	case strings.HasPrefix(n.Key, "sort."), strings.HasPrefix(name, "Sort"): // slices.Sort(ids)
+		return firstArgument
+	case name == "Compare", name == "Less", name == "Cmp": // bytes.Compare(a, b), a.Less(b)
+		return lastTwoOperands
+	}
+	return nil
 }

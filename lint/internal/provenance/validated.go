@@ -13,7 +13,7 @@ import (
 
 // This file recognises the calls that validate an event.
 
-// Validated reports whether an argument of a site has passed a validator.
+// Validated reports whether any argument of a site has passed a validator.
 func (x *Index) Validated(s *link.Site) bool {
 	c := check{
 		subjects: func(node trace.Ref) []int { return x.validates(node, 0) },
@@ -37,6 +37,7 @@ func isValidator(call *lineage.Node) bool {
 	if call.Op != lineage.Call || !strings.Contains(strings.ToLower(call.Key+call.Text), "validat") {
 		return false
 	}
+	// The test above also accepts the word in an import path. Only the receiver and the function count below.
 	_, name, _ := strings.Cut(path.Base(call.Key), ".")
 	name = strings.ToLower(cmp.Or(name, call.Text))
 	name = strings.NewReplacer("invalidat", "", "validated", "").Replace(name) // a ValidatedOrder is a value
@@ -55,12 +56,13 @@ func (x *Index) validates(call trace.Ref, depth int) (subjects []int) {
 		return nil
 	}
 	direct := isValidator(n)
-	for i, in := range slices.Backward(n.In) {
+	for i, in := range slices.Backward(n.In) { // the receiver comes last, because it counts only if no argument does
 		receiverIsValidator := i == 0 && subjects != nil // as in v.Validate(event)
 		if receiverIsValidator || !mayBeEvent(call, i) {
 			continue
 		}
-		if !direct && !x.passesOn(call, i, depth) {
+		reachesValidator := direct || x.passesOn(call, i, depth)
+		if !reachesValidator {
 			continue
 		}
 		subjects = append(subjects, in)
@@ -92,7 +94,8 @@ func (x *Index) passesOn(call trace.Ref, operand, depth int) bool {
 		return false
 	}
 	return slices.ContainsFunc(x.walk(trace.AllCallers).Callees(call), func(f *trace.Frame) bool {
-		hasOneResult := f.Find(lineage.Return, f.Key, 0) != 0 && f.Find(lineage.Return, f.Key, 1) == 0
+		hasResult := func(index int) bool { return f.Find(lineage.Return, f.Key, index) != 0 }
+		hasOneResult := hasResult(0) && !hasResult(1)
 		return hasOneResult && x.validatesParam(f, operand, depth+1)
 	})
 }

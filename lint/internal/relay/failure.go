@@ -43,9 +43,11 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 			}
 		case effects.Scope:
 			failed, _ = t.run(step.Steps, failed)
-		case effects.Loop: // a loop may check each result, and a mark after it may get a list of the sent rows
-			still, _ := t.run(step.Steps, failed)
-			failed = failed && still
+		case effects.Loop:
+			// A loop can clear the flag, because it may check each result. A failure within the loop does not
+			// outlast it, because a mark after the loop may get a list of the sent rows only.
+			afterBody, _ := t.run(step.Steps, failed)
+			failed = failed && afterBody
 		case effects.Exit, effects.Leave:
 			return failed, true
 		}
@@ -56,9 +58,10 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 // branch follows the arms of a branch. It returns whether the publish may have failed after them, and whether
 // control ends in all of them. If the branch tests the error of the publish, only the error's arm gets the failure.
 func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool) {
-	testsPublish := slices.ContainsFunc(arms, func(a effects.Arm) bool { return a.Error && slices.Contains(a.Failed, t.publish) })
+	handlesPublishError := func(a effects.Arm) bool { return a.Error && slices.Contains(a.Failed, t.publish) }
+	testsPublish := slices.ContainsFunc(arms, handlesPublishError)
 	if !testsPublish && t.mayGuard(arms) {
-		failed = false
+		failed = false // the branch may keep the failure from the target, so nothing is proved beyond it
 	}
 	ended = true
 	for _, arm := range arms {
@@ -76,8 +79,10 @@ func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool
 // that is not the error of another known call. The condition may then be the
 // outcome of the publish: FirstErr(), a flag, or the error from a callback.
 func (t *failureFlow) mayGuard(arms []effects.Arm) bool {
-	if slices.ContainsFunc(arms, func(a effects.Arm) bool { return len(a.Failed) > 0 }) { // Failed lists the calls whose error an arm handles
+	handlesKnownError := func(a effects.Arm) bool { return len(a.Failed) > 0 }
+	if slices.ContainsFunc(arms, handlesKnownError) {
 		return false
 	}
-	return slices.ContainsFunc(arms, func(a effects.Arm) bool { return contains(a.Steps, t.target) || endsWithJump(a.Steps) })
+	runsOrSkipsTarget := func(a effects.Arm) bool { return contains(a.Steps, t.target) || endsWithJump(a.Steps) }
+	return slices.ContainsFunc(arms, runsOrSkipsTarget)
 }

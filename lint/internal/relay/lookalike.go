@@ -49,24 +49,25 @@ func relaysRows(f *link.Func, fetch *link.Effect) bool {
 	if fetch.Kind != catalog.Read { // UPDATE or DELETE … RETURNING
 		return strings.Contains(sqlOf(fetch), " returning ") && readsMany(fetch)
 	}
-	writes, marks := false, false
+	hasWrite, marksRows := false, false
 	for _, e := range f.Effects {
 		if !e.IsWrite() {
 			continue
 		}
-		writes = true
+		hasWrite = true
 		changesRows := e.Table == fetch.Table && !isInsert(e)
 		if !changesRows && publishesAfter(e.Site) {
 			return false
 		}
 		if changesRows && e.Site.Index > fetch.Site.Index {
-			marks = true
+			marksRows = true
 		}
 	}
-	if marks {
+	if marksRows {
 		return true
 	}
-	return writes && cursorColumn(sqlOf(fetch)) != ""
+	// Without a mark, the query must read above a position, and some write must be able to store that position.
+	return hasWrite && cursorColumn(sqlOf(fetch)) != ""
 }
 
 // feedsPublishes reports whether a statement may return several rows of a known table, and a publish follows it.
@@ -77,7 +78,8 @@ func feedsPublishes(f *link.Func, e *link.Effect) bool {
 	if publishes(e.Site) || !publishesAfter(e.Site) {
 		return false
 	}
-	return readsMany(e) || slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
+	isPublishInLoop := func(other *link.Effect) bool { return isPublish(other) && other.InLoop }
+	return readsMany(e) || slices.ContainsFunc(f.Effects, isPublishInLoop)
 }
 
 // Named returns the evidence that a write is an outbox insert, or "". The evidence is a name, the columns,
@@ -118,20 +120,22 @@ func mayAdd(e *link.Effect) bool {
 	if !mayWrite || !mayInsert || callerSuppliesSQL {
 		return false
 	}
-	isDeclared := e.At().Configured || e.Sink == e.Func
+	sinkIsCallee := e.Sink == e.Func // link gives both fields one name if it attaches the effect to the callee itself
+	isDeclared := e.At().Configured || sinkIsCallee
 	return !isDeclared && !containsAny(lastName(e.Sink), "Update", "Delete", "Remove")
 }
 
 // reason is Named without the cache, for an effect in the function that supplies its text.
 func (l *Lookalikes) reason(e *link.Effect) string {
+	hasUnknownSQL := e.Verb != sqltext.Insert // mayAdd has excluded all other verbs
 	switch {
 	case l.relays[e.Table] != nil:
 		return fmt.Sprintf("%s publishes the rows of %s", l.relays[e.Table].Display(), e.Table)
 	case functionNamesEvents(e):
 		return "its function is named for events"
-	case e.Verb != sqltext.Insert && namesEvents(e.Table):
+	case hasUnknownSQL && namesEvents(e.Table):
 		return e.Table + " is named for events"
-	case e.Verb != sqltext.Insert || namesReceived(e.Table):
+	case hasUnknownSQL || namesReceived(e.Table):
 		return ""
 	case hasOutboxColumns(e):
 		return e.Object() + " has the columns of an outbox"

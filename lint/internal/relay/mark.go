@@ -57,6 +57,7 @@ func (c candidate) isCleanup() bool {
 // decidingSite returns the site of a function that decides that the written row is done, or nil.
 func (c candidate) decidingSite(f *link.Func) *link.Site {
 	items := assignments(c.text)
+	hasSetClause := len(items) > 0
 	switch c.verdict(items) {
 	case done:
 		return c.Site
@@ -67,26 +68,34 @@ func (c candidate) decidingSite(f *link.Func) *link.Site {
 			return s
 		}
 	case unrelated:
-		if len(items) > 0 {
+		if hasSetClause {
 			return nil
 		}
 	}
-	// The statement does not show the written value, so the names decide.
+	// Neither the statement nor an earlier assignment shows the written value, so the names decide.
+	if c.isNamedAsMark(hasSetClause) {
+		return c.Site
+	}
+	return nil
+}
+
+// isNamedAsMark reports whether the functions on the way to a write have a name such as MarkSent. The text of
+// a statement without a SET clause, such as the call of a procedure, counts as a name too. An insert is no mark.
+func (c candidate) isNamedAsMark(hasSetClause bool) bool {
 	names := calleeNames(c.Effect)
-	if len(items) == 0 {
+	if !hasSetClause {
 		names += c.text
 	}
-	if c.Verb == sqltext.Insert || !namesDone(names) || namesBookkeeping(names) {
-		return nil
-	}
-	return c.Site
+	return c.Verb != sqltext.Insert && namesDone(names) && !namesBookkeeping(names)
 }
 
 // verdict tells whether a write makes its row done. It judges the items of the SET clause or, for an ORM, the arguments.
 func (c candidate) verdict(items []assignment) verdict {
-	if len(items) == 0 && c.Verb == sqltext.Unknown {
+	isORMCall := len(items) == 0 && c.Verb == sqltext.Unknown
+	if isORMCall {
 		args := c.At().Args
-		if len(args) == 2 && args[0].Kind == effects.Const && c.hidesRow(args[0].Text) { // Update("status", v)
+		takesColumnAndValue := len(args) == 2 && args[0].Kind == effects.Const // Update("status", v)
+		if takesColumnAndValue && c.hidesRow(args[0].Text) {
 			return judge(args[0].Text, resolve(c.Effect, args[1]))
 		}
 		return fromRow // Save(&row)
@@ -105,7 +114,7 @@ func (c candidate) hidesRow(column string) bool {
 	if slices.ContainsFunc(c.filter, func(filtered string) bool { return sameName(filtered, column) }) {
 		return true
 	}
-	if c.Kind != catalog.Outbox {
+	if c.Kind != catalog.Outbox { // an ordinary table has many other updates, so a word such as "sent" must show a mark
 		return namesDone(c.text + calleeNames(c.Effect))
 	}
 	// Without the relay's query, any column of an outbox may be the one that it reads.
@@ -143,7 +152,8 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 	timesSet := map[string]int{}
 	for _, s := range f.Sites[:save.Index] {
 		setters := []*link.Site{s}
-		if len(s.Targets) == 1 && len(s.Effects) == 0 { // row.MarkSent()
+		mayCallSetter := len(s.Targets) == 1 && len(s.Effects) == 0 // one callee without effects, as in row.MarkSent()
+		if mayCallSetter {
 			setters = s.Targets[0].Sites
 		}
 		for _, setter := range setters {
@@ -152,8 +162,9 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 				continue
 			}
 			timesSet[name]++
-			conditional := setter != s && slices.ContainsFunc(setter.In.Body, isBranch)
-			if !conditional && hidesRow(name) && judge(name, setter.Args[0]) == done {
+			inCallee := setter != s
+			calleeMaySkip := inCallee && slices.ContainsFunc(setter.In.Body, isBranch)
+			if !calleeMaySkip && hidesRow(name) && judge(name, setter.Args[0]) == done {
 				found, field = s, name
 			}
 		}

@@ -32,7 +32,7 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 	}
 	for _, publish := range sends {
 		if slices.ContainsFunc(marks, func(m mark) bool { return m.Site == publish.Site }) {
-			continue // the callee is the relay
+			continue // one callee both publishes and marks, so the order is judged in that callee
 		}
 		for _, m := range marks {
 			if !link.Together(m.Effect, publish) {
@@ -53,15 +53,15 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 //	UPDATE outbox SET status = 'sent' WHERE id = $1 AND status = 'pending' -- the mark
 func MayMiss(mark, publish *link.Effect) bool {
 	from, at := publish.Site, mark.Site
-	if at.Index < from.Index {
+	if at.Index < from.Index { // the mark has run before any failure path
 		return false
 	}
 	selectsByKey := onlyKey.regexp().MatchString(conditions(sqlOf(mark)))
 	hidesRow := func(e *link.Effect) bool {
 		writes := e.Kind == catalog.Outbox || e.IsWrite()
 		mayShareTable := e.Table == mark.Table || e.Table == "" || mark.Table == ""
-		matters := e.Verb == sqltext.Delete || !selectsByKey
-		return writes && mayShareTable && matters
+		mayDefeatMark := e.Verb == sqltext.Delete || !selectsByKey // a mark that tests only the key still finds an updated row
+		return writes && mayShareTable && mayDefeatMark
 	}
 	laterInCallee := from.Effects[slices.Index(from.Effects, publish)+1:]
 	if slices.ContainsFunc(laterInCallee, hidesRow) {
@@ -75,9 +75,10 @@ func MayMiss(mark, publish *link.Effect) bool {
 // tooEarly returns the reason why a mark may record an unpublished event as sent, or "" if there is none.
 func tooEarly(m mark, publish *link.Site, marks []mark) string {
 	at := m.Site
-	detached := Starts(at, publish) // go publish(row)
+	detached := Starts(at, publish) // the goroutine of the mark runs go publish(row)
+	hasKnownOrder := detached || SameGoroutine(at, publish)
 	switch {
-	case !detached && !SameGoroutine(at, publish):
+	case !hasKnownOrder:
 		return ""
 	case at.Index < publish.Index:
 		if isFinalBefore(at, publish, marks) {
@@ -111,7 +112,8 @@ func (m mark) followsFailure(publish *link.Site) bool {
 	if !reachedAfterFailure(publish, m.Site) {
 		return false
 	}
-	return m.decided.Index < publish.Index || reachedAfterFailure(publish, m.decided)
+	decidedEarlier := m.decided.Index < publish.Index // such a decision cannot depend on the outcome
+	return decidedEarlier || reachedAfterFailure(publish, m.decided)
 }
 
 // usesOutcome reports whether a mark is given the result of the publish, or may
@@ -122,7 +124,8 @@ func usesOutcome(mark, publish *link.Site) bool {
 		isCaptured := v.Of != "" // Index then refers to a site of an enclosing function
 		return v.Kind == effects.Result && !isCaptured && v.Index == publish.Index
 	}
-	if len(mark.Targets) > 0 && slices.ContainsFunc(mark.Args, isResult) {
+	hasCallee := len(mark.Targets) > 0 // a callee can test the result before it writes
+	if hasCallee && slices.ContainsFunc(mark.Args, isResult) {
 		return true
 	}
 	if mark.InLoop && publish.InLoop && sameLoop(f.Body, publish.Index, mark.Index) {

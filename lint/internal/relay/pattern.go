@@ -16,15 +16,15 @@ var (
 	byKey = &pattern{expr: `\b(?:\w*id|seq\w*) ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder}
 	// id = $1, as the only condition
 	onlyKey = &pattern{expr: `^ ?(?:\w+\.)?\w*id ?(?:= ?(?:any ?\( ?)?|in ?\(? ?)` + placeholder + `[ );]*$`}
-	// created_at <
+	// created_at <, which selects old rows
 	byAge = &pattern{expr: `\binterval\b|(?:_at|_on|time\w*|date|created|\bts) ?<`}
 	// sent_at is null; one of the submatches is the column
 	stateFilter = &pattern{expr: `\b(\w+) is (?:null|false|not true)|\bnot (\w+)|\b(\w+) ?(?:=|<>|!=| in ?\() ?(?:false|0|'[^']*')|\b(\w*stat(?:us|e)) ?(?:=|<>|!=| in\b)`}
-	// is not null
+	// is not null, which may select the rows that are done
 	doneFilter = &pattern{expr: `\bis (?:not null|true)|= ?true|\w*stat(?:us|e) ?(?:=| in\b)`}
 	// id > $1; the submatch is the column
 	greater = &pattern{expr: `\b(\w+) ?\)? ?>=? ?(?:\(? ?` + placeholder + `|(?:coalesce ?\( ?)?\( ?select\b)`}
-	// shard =
+	// shard =, or another sign that only one relay takes the events of a key
 	ownsKeys = &pattern{expr: `\bnot exists\b|advisory|\b\w*(?:bucket|shard|partition)\w* ?(?:=| in\b)`}
 )
 
@@ -48,7 +48,7 @@ var (
 	inserted = &pattern{expr: `\binto [^(]+\(([^)]*)\)(.*)`}
 	// insert into outbox_archive
 	removal = &pattern{expr: `\bdelete\b|\binsert into \S*(?:archive|history)`}
-	// select count from, in a text without its parentheses
+	// select count from, in a text without its parentheses; such a statement selects no payload
 	noPayload = &pattern{expr: `\b(?:delete|insert)\b|\bselect count from\b`}
 	// for update of o; the submatch is the alias
 	lockedAlias = &pattern{expr: `\bfor (?:no key )?update of (\w+)`}

@@ -10,13 +10,16 @@ import (
 
 // This file reads the clauses of normalized SQL.
 
-// conditions returns the text from the first WHERE on. Fragments from a query
+// conditions returns the text after the first WHERE, or "" for a statement without one. Fragments from a query
 // builder have no verb and are returned whole.
 func conditions(text string) string {
-	if _, after, ok := strings.Cut(text, " where "); ok || sqltext.Read(text).Verb != sqltext.Unknown {
+	if _, after, ok := strings.Cut(text, " where "); ok {
 		return after
 	}
-	return text
+	if isFragment := sqltext.Read(text).Verb == sqltext.Unknown; isFragment {
+		return text
+	}
+	return ""
 }
 
 // stateColumns returns the columns by which a statement selects pending rows.
@@ -25,7 +28,8 @@ func stateColumns(text string) []string {
 	for _, m := range stateFilter.regexp().FindAllStringSubmatch(conditions(text), -1) {
 		column := strings.Join(m[1:], "")
 		isKeyword := column == "exists" || column == "null"
-		if !isKeyword && !containsAny(column, "type", "topic", "tenant") {
+		isCategory := containsAny(column, "type", "topic", "tenant") // such a column does not change when a row is sent
+		if !isKeyword && !isCategory {
 			columns = append(columns, column)
 		}
 	}
@@ -36,8 +40,8 @@ func stateColumns(text string) []string {
 // rows that the relay holds.
 func isCleanup(text string) bool {
 	where := conditions(text)
-	takesRows := strings.Contains(where, "skip locked") && strings.Contains(where, "returning")
-	if takesRows || byKey.regexp().MatchString(where) {
+	dequeuesRows := strings.Contains(where, "skip locked") && strings.Contains(where, "returning") // the delete is the relay's read
+	if dequeuesRows || byKey.regexp().MatchString(where) {
 		return false
 	}
 	byAttempts := containsAny(where, "attempts >", "retries >", "retry_count >")
@@ -130,7 +134,8 @@ func assignments(text string) []assignment {
 	if span == nil {
 		return nil
 	}
-	before, list := text[:span[2]], text[span[2]:span[3]]
+	listStart, listEnd := span[2], span[3] // the bounds of the submatch
+	before, list := text[:listStart], text[listStart:listEnd]
 	var out []assignment
 	questionMarks := strings.Count(before, "?")
 	for item := range strings.SplitSeq(list, ",") {

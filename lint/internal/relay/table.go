@@ -51,6 +51,7 @@ func SkipLocked(p *link.Program) []*link.Effect {
 		if query == "" {
 			continue
 		}
+		// Package link may classify a table as an outbox although its name does not say so.
 		isOutboxByUse := e.Kind == catalog.Outbox && table == e.Table && !strings.Contains(table, "outbox")
 		holdsEvents := isOutboxTable(table) || isOutboxByUse
 		if holdsEvents && !ownsKeys.regexp().MatchString(query) && !underAdvisoryLock(e.Site) {
@@ -114,6 +115,7 @@ func NeverEmptied(p *link.Program) []*link.Effect {
 // mayEmpty reports whether a statement may remove rows of a table. A delete from
 // an unknown table may, and so may a procedure that is named for the table.
 func mayEmpty(e *link.Effect, table string) bool {
+	// An outbox effect without known SQL is assumed to use any outbox table.
 	isOutboxMethod := e.Verb == sqltext.Unknown && e.Kind == catalog.Outbox
 	mayUseTable := e.Table == "" || e.Table == table || isOutboxMethod
 	if deletes(e) && mayUseTable {
@@ -125,7 +127,8 @@ func mayEmpty(e *link.Effect, table string) bool {
 	if runsProcedure && strings.Contains(text+e.Table, "outbox") {
 		return true
 	}
-	return containsAny(text, "delete", "truncate", "drop", "partition", "run_maintenance", "retention") && sqltext.Removes(text, table)
+	hasRemovalWord := containsAny(text, "delete", "truncate", "drop", "partition", "run_maintenance", "retention")
+	return hasRemovalWord && sqltext.Removes(text, table)
 }
 
 // OutboxReads returns the reads by which relays take rows from an outbox.

@@ -23,6 +23,7 @@ func Accumulates(e *link.Effect, expressions [][2]string) bool {
 		return false
 	}
 	text := sqlOf(e)
+	// A condition such as status = 'open' or version = $3 may keep a repeat from finding the row.
 	isGuarded := len(stateColumns(text)) > 0 || containsAny(conditions(text), "version", "seq", "offset", "last_", "event", "exists")
 	if isGuarded {
 		return false
@@ -44,8 +45,8 @@ func addsToItself(a assignment) bool {
 	if m == nil {
 		return false
 	}
-	column := strings.Trim(lastName(a.column), "`\"")
-	return a.column == "" || sameName(column, m[1])
+	assigned, summand := strings.Trim(lastName(a.column), "`\""), m[1]
+	return a.column == "" || sameName(assigned, summand)
 }
 
 // ChangesLockedState reports whether an update sets a state column that a read has selected under a row lock.
@@ -68,7 +69,8 @@ func NamesKey(e *link.Effect) bool {
 		return false
 	}
 	columns, values := m[1], m[2]
-	if containsAny(values, "uuid_generate", "random", "uuidv", "uuid(", "nextval", "default") {
+	mayGenerateKey := containsAny(values, "uuid_generate", "random", "uuidv", "uuid(", "nextval", "default")
+	if mayGenerateKey { // a repeat then gets another key
 		return false
 	}
 	ownID := strings.TrimSuffix(lastName(e.Table), "s") + "_id"

@@ -31,16 +31,17 @@ func judge(column string, v effects.Value) verdict {
 	case v.Kind == effects.Field:
 		return fromRow
 	case v.Kind == effects.Const:
+		// A variable that holds one of several constants is summarised as a constant with a constant part.
 		varies := slices.ContainsFunc(v.Parts, func(part effects.Value) bool { return part.Kind == effects.Const })
 		if varies || namesPending(v.Text) {
 			return notDone
 		}
 		return done
-	case isStateColumn(column) || v.Kind == effects.Local:
+	case isStateColumn(column) || v.Kind == effects.Local: // the value may depend on the outcome of the publish
 		return notDone
-	case namesTime(column):
+	case namesTime(column): // any time counts, as in sent_at = now()
 		return done
-	case namesDone(column): // a flag that is computed
+	case namesDone(column): // a computed flag, as in sent = (err == nil), may be false
 		return notDone
 	}
 	return unrelated
@@ -55,7 +56,7 @@ func valueOf(e *link.Effect, a assignment) effects.Value {
 		return boundValue(e, a.parameter)
 	case startsWith("excluded."), startsWith(":"), startsWith("values"): // a value of the given row
 		return effects.Value{Kind: effects.Field}
-	case startsWith("case "):
+	case startsWith("case "): // like a local variable, CASE may have several values
 		return effects.Value{Kind: effects.Local, Text: a.value}
 	case startsWith("current_"), strings.ContainsAny(a.value, "(@"+sqltext.Hole): // computed
 		return effects.Value{}
@@ -67,12 +68,14 @@ func valueOf(e *link.Effect, a assignment) effects.Value {
 // arg.Status, and the caller passes Params{Status: "sent"}, it returns that constant.
 func boundValue(e *link.Effect, placeholder int) effects.Value {
 	args, text := e.At().Args, e.At().Roles[catalog.SQL]
+	// The arguments for the placeholders follow the SQL text.
 	textIndex := slices.IndexFunc(args, func(v effects.Value) bool { return v.Kind == text.Kind && v.Text == text.Text })
 	if textIndex+placeholder >= len(args) {
 		return effects.Value{}
 	}
 	v := args[textIndex+placeholder]
-	if v.Kind == effects.Field && v.Base != nil && isStateColumn(lastName(v.Text)) {
+	isFieldOfKnownStruct := v.Kind == effects.Field && v.Base != nil
+	if isFieldOfKnownStruct && isStateColumn(lastName(v.Text)) {
 		for _, part := range resolve(e, *v.Base).Parts {
 			if part.Kind == effects.Const && namesDone(part.Text) {
 				return part

@@ -13,9 +13,9 @@ import (
 // counts as the final step, and the rest of its function belongs to that step.
 type step struct {
 	trace.Ref
-	later bool           // another step may have committed before it
-	calls []trace.Ref    // the calls that its function makes, directly or not, to functions without a known body
-	funcs []*trace.Frame // the functions that it may be given
+	followsCommit bool           // another step may have committed before it
+	calls         []trace.Ref    // the calls that its function makes, directly or not, to functions without a known body
+	funcs         []*trace.Frame // the functions that it may be given
 }
 
 // An attempt is one run of a handler.
@@ -38,11 +38,12 @@ func (a *attempt) visitCalls(calls []trace.Ref, inside *step, afterCommit bool) 
 		previous := stepBefore(call, earlier)
 		owner := inside
 		if previous != nil && previous.isFinal() {
-			owner = previous
+			owner = previous // the rest of the function belongs to the final step
 		}
-		repeats := len(call.Frame.Loops(call.Node)) > 0
+		inLoop := len(call.Frame.Loops(call.Node)) > 0 // a step in a loop may follow its own commit
+		mayFollowCommit := afterCommit || previous != nil || inLoop
 		stepsBefore := len(a.steps)
-		a.visitCall(call, owner, afterCommit || previous != nil || repeats)
+		a.visitCall(call, owner, mayFollowCommit)
 		if len(a.steps) > stepsBefore {
 			earlier = append(earlier, stepCall{call, a.steps[len(a.steps)-1]})
 		}
@@ -52,14 +53,15 @@ func (a *attempt) visitCalls(calls []trace.Ref, inside *step, afterCommit bool) 
 // visitCall records a call as a step, as a call of a step or as a call outside, and visits its callees.
 func (a *attempt) visitCall(call trace.Ref, inside *step, afterCommit bool) {
 	callees := a.Callees(call)
+	// A loop alone can set afterCommit, so a step must also have been found.
 	afterSteps := inside == nil && afterCommit && len(a.steps) > 0
 	switch {
 	case isTx(call) && afterSteps:
-		a.steps = append(a.steps, &step{Ref: call, later: true})
+		a.steps = append(a.steps, &step{Ref: call, followsCommit: true})
 		return
 	case isStep(call):
 		callees = a.Callbacks(call, funcOperand)
-		inside = &step{Ref: call, later: afterCommit, funcs: callees}
+		inside = &step{Ref: call, followsCommit: afterCommit, funcs: callees}
 		a.steps = append(a.steps, inside)
 	case inside == nil:
 		a.outside[call.Def()] = true
@@ -98,6 +100,7 @@ func mayPrecede(earlier, call trace.Ref) bool {
 	if first == nil || second == nil || first.In != second.In {
 		return true
 	}
+	// Before lists only the calls that have succeeded. A call in an error branch may also follow one that has failed.
 	handlesError := len(second.Arms) > 0
 	followsSuccess := second.Before.Has(first.Index)
 	return handlesError || followsSuccess
@@ -105,13 +108,13 @@ func mayPrecede(earlier, call trace.Ref) bool {
 
 // mayResume reports whether a resumed attempt may run the step. An attempt is resumed only after a commit:
 // that of an earlier step, or the one that a Call makes before its function runs.
-func (s *step) mayResume() bool { return s.later || isCall(s.Ref) }
+func (s *step) mayResume() bool { return s.followsCommit || isCall(s.Ref) }
 
 func (s *step) isFinal() bool { return isTx(s.Ref) }
 
 // functionArguments returns the functions that are passed to a library call. The analysis assumes that the library runs them.
 func (a *attempt) functionArguments(call trace.Ref) (funcs []*trace.Frame) {
-	for i := 1; i < len(call.Def().In); i++ {
+	for i := 1; i < len(call.Def().In); i++ { // input 0 is the receiver
 		if call.In(i).Def().Op == lineage.Func {
 			funcs = append(funcs, a.Callbacks(call, i)...)
 		}

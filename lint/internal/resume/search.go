@@ -26,11 +26,14 @@ type question struct {
 	onlyFailure bool
 }
 
+// wholeValue is the value of onlyFailure if all of a value matters.
+const wholeValue = false
+
 // step follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
 func (s *search) step(step *step) {
 	stack := slices.Collect(step.Stack())
 	inHandler := stack[len(stack)-1]
-	s.input = Input{Step: s.nameOf(step), Call: position(inHandler), Decides: true, First: !step.later, Final: step.isFinal()}
+	s.input = Input{Step: s.nameOf(step), Call: position(inHandler), Decides: true, First: !step.followsCommit, Final: step.isFinal()}
 	for _, call := range stack {
 		s.conditions(call)
 		if inLoopOverMap(call) {
@@ -42,14 +45,15 @@ func (s *search) step(step *step) {
 	}
 	s.input.Decides = false
 	for _, call := range step.calls {
-		mayAnswer := step.isFinal() && !reads(call) // it may only write the response, which may echo a header
-		if hasEffect(call) && !mayAnswer {
+		// In the final step, a call that uses no outside state may only write the response, which may echo a header.
+		mayOnlyRespond := step.isFinal() && !reads(call)
+		if hasEffect(call) && !mayOnlyRespond {
 			s.arguments(call)
 		}
 	}
 	for _, f := range step.funcs {
 		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, 0)}
-		s.follow(trace.Value{Ref: result}, false)
+		s.follow(trace.Value{Ref: result}, wholeValue)
 	}
 }
 
@@ -57,7 +61,7 @@ func (s *search) step(step *step) {
 // It skips the receiver, which is a client or a pool, and the same on each attempt.
 func (s *search) arguments(call trace.Ref) {
 	for i := 1; i < len(call.Def().In); i++ {
-		s.follow(trace.Value{Ref: call.In(i)}, false)
+		s.follow(trace.Value{Ref: call.In(i)}, wholeValue)
 	}
 	for caller := range call.Stack() {
 		s.conditions(caller)
@@ -67,7 +71,7 @@ func (s *search) arguments(call trace.Ref) {
 // conditions follows the conditions that decide whether a node is reached.
 func (s *search) conditions(r trace.Ref) {
 	for _, choice := range r.Frame.Choices(r.Node) {
-		s.followAll(r, r.To(choice).Def().With, false)
+		s.followAll(r, r.To(choice).Def().With, wholeValue)
 	}
 }
 
@@ -108,7 +112,8 @@ func (s *search) isChosen(v trace.Value) bool {
 		return true
 	}
 	first := s.originsOf(v, n.In[0])
-	return slices.ContainsFunc(n.In[1:], func(in int) bool { return !slices.EqualFunc(first, s.originsOf(v, in), trace.Value.Same) })
+	differsFromFirst := func(in int) bool { return !slices.EqualFunc(first, s.originsOf(v, in), trace.Value.Same) }
+	return slices.ContainsFunc(n.In[1:], differsFromFirst)
 }
 
 // originsOf returns the origins that one input of a node gives the value v. It leaves out the calls that get
@@ -138,7 +143,7 @@ func (s *search) origin(v trace.Value, onlyFailure bool) {
 // After is that argument after the call.
 func (s *search) isFilled(after trace.Value) bool {
 	call := after.Maker()
-	if after.Def().Index == 0 { // the receiver
+	if after.Def().Index == 0 { // the receiver, such as rows, is the input of the call and not its destination
 		return false
 	}
 	if call.Def().Fills() {
@@ -159,8 +164,8 @@ func (s *search) result(v trace.Value, onlyFailure bool) {
 		return
 	}
 	switch source := dropped(call); {
-	case isTelemetry(call):
-	case source.Text != "":
+	case isTelemetry(call): // a logger or a span is no input of a step
+	case source.exists():
 		s.add(source)
 	case !reads(call):
 		s.followAll(call, call.Def().In, onlyFailure)
@@ -178,7 +183,8 @@ func (s *search) requestPart(call trace.Ref, path []trace.Step) (part trace.Valu
 	case returnsHeaders.MatchString(key):
 		return trace.Value{Ref: receiver.Ref, Path: slices.Concat([]trace.Step{{Name: headerField}}, path)}, true
 	case returnsHeader.MatchString(key):
-		if key != "net/http.Header.Get" && key != "net/http.Header.Values" {
+		receiverIsHeaders := key == "net/http.Header.Get" || key == "net/http.Header.Values"
+		if !receiverIsHeaders { // a router's context, as in c.GetHeader(name)
 			receiver = receiver.Field(headerField)
 		}
 		if names := s.Origins(trace.Value{Ref: call.In(1)}); len(names) == 1 && names[0].Is(lineage.Const) {
@@ -192,7 +198,7 @@ func (s *search) requestPart(call trace.Ref, path []trace.Step) (part trace.Valu
 // add records a source, unless it is the zero Source or is known.
 func (s *search) add(source Source) {
 	known := slices.ContainsFunc(s.found, func(in Input) bool { return in.Source == source })
-	if source.Text != "" && !known {
+	if source.exists() && !known {
 		s.input.Source = source
 		s.found = append(s.found, s.input)
 	}

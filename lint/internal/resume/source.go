@@ -30,6 +30,9 @@ type Source struct {
 	Position evctl.Position // of the call that returns it; zero for a field of the request
 }
 
+// exists reports whether a source is not the zero Source, which stands for none.
+func (s Source) exists() bool { return s.Text != "" }
+
 const (
 	library     = note.LibraryPackage + "/idempotency."
 	headerField = "Header"
@@ -38,13 +41,20 @@ const (
 
 // Functions, by their keys in package lineage.
 var (
+	// These calls return the request or the headers of their receiver, or a copy.
 	returnsRequest = regexp.MustCompile(`^(net/http\.(Request\.(WithContext|Clone)|Header\.Clone)|` + router + `Request)$`)
+	// These calls return all headers of a request.
 	returnsHeaders = regexp.MustCompile(`^connectrpc\.com/connect\.(Any)?Request\.Header$`)
-	returnsHeader  = regexp.MustCompile(`^(net/http\.Header\.(Get|Values)|` + router + `GetHeader)$`)
-	readsHeaders   = regexp.MustCompile(`^(net/http\.Request\.|` + router + `)(Cookie\w*|BasicAuth|UserAgent|Referer|(Client|Remote|Real)IP|\w*BindHeader)$`)
-	readsContext   = regexp.MustCompile(`^context\.Context\.Value$|From(Incoming)?Context$|\.GetReqID$|^` + router + `(Value|MustGet|Get|Get(String|Bool|Int|Uint|Float|Time|Duration)\w*)$`)
-	readsNoState   = regexp.MustCompile(`^context\.|^net/http\.NewRequest|^github\.com/go-chi/chi|^github\.com/go-playground/validator|\.WithContext$`)
-	telemetry      = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
+	// These calls return the header that their argument names.
+	returnsHeader = regexp.MustCompile(`^(net/http\.Header\.(Get|Values)|` + router + `GetHeader)$`)
+	// These calls read headers or addresses that the stored request lacks.
+	readsHeaders = regexp.MustCompile(`^(net/http\.Request\.|` + router + `)(Cookie\w*|BasicAuth|UserAgent|Referer|(Client|Remote|Real)IP|\w*BindHeader)$`)
+	// These calls read a value of the context.
+	readsContext = regexp.MustCompile(`^context\.Context\.Value$|From(Incoming)?Context$|\.GetReqID$|^` + router + `(Value|MustGet|Get|Get(String|Bool|Int|Uint|Float|Time|Duration)\w*)$`)
+	// These calls may take a context, but use no database or service.
+	readsNoState = regexp.MustCompile(`^context\.|^net/http\.NewRequest|^github\.com/go-chi/chi|^github\.com/go-playground/validator|\.WithContext$`)
+	// These calls log, trace or measure.
+	telemetry = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
 )
 
 // isStored reports whether the stored copy of a request has a header. The list must match
@@ -60,14 +70,15 @@ func inRequest(v trace.Value) Source {
 	for i, step := range v.Path {
 		isOwnField := step.At.Def().Key != "" // of the repository's struct
 		rest := trace.Value{Path: v.Path[i+1:]}.Fields()
+		isRouterValues := step.Name == "Keys" && i == 0 // c.Keys of a gin.Context
 		switch {
-		case isOwnField:
-		case step.Name == "RemoteAddr", step.Name == "TLS", step.Name == "Trailer", step.Name == "Keys" && i == 0:
-			return Source{Text: "the request's " + step.Name}
+		case isOwnField: // its name may equal that of a request's field by chance
+		case step.Name == "RemoteAddr", step.Name == "TLS", step.Name == "Trailer", isRouterValues:
+			return Source{Kind: Dropped, Text: "the request's " + step.Name}
 		case step.Name == headerField && len(rest) == 0:
-			return Source{Text: "the request's headers"}
+			return Source{Kind: Dropped, Text: "the request's headers"}
 		case step.Name == headerField && !isStored(rest[0]):
-			return Source{Text: "the header " + textproto.CanonicalMIMEHeaderKey(rest[0])}
+			return Source{Kind: Dropped, Text: "the header " + textproto.CanonicalMIMEHeaderKey(rest[0])}
 		}
 	}
 	return Source{}
@@ -127,7 +138,11 @@ func has(call trace.Ref, effects ...catalog.Effect) bool {
 		return false
 	}
 	for _, t := range s.Targets {
-		if t.Library && slices.ContainsFunc(effects, t.Func.Func.Sites[0].Has) {
+		if !t.Library {
+			continue
+		}
+		summary := t.Func.Func // the first site of a library's function holds the effects from the catalogue
+		if slices.ContainsFunc(effects, summary.Sites[0].Has) {
 			return true
 		}
 	}

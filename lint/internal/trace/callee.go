@@ -28,8 +28,11 @@ func (w Walk) Callees(call Ref) []*Frame { return w.resolve(call).frames }
 func (w Walk) resolve(call Ref) resolution {
 	key := cacheKey{Ref: call, context: w.Context, reach: w.Reach, only: w.Only}
 	found, ok := w.callees[key]
-	if ok || call.Frame.depth >= MaxCalls {
+	if ok {
 		return found
+	}
+	if call.Frame.depth >= MaxCalls {
+		return resolution{}
 	}
 	defer w.begin()()
 	w.callees[key] = resolution{} // ends recursion
@@ -65,6 +68,7 @@ func (w Walk) resolveValue(call Ref) resolution {
 func (w Walk) resolveNamed(call Ref) resolution {
 	found := resolution{complete: true}
 	targets := call.Frame.targets[call.Node]
+	// The type of the receiver narrows the targets only if the walk chooses one caller or one conversion.
 	usesReceiverType := w.Reach == Bound || w.Only.Frame != nil
 	if len(targets) > 1 && usesReceiverType {
 		targets, found.waits = w.dispatch(call, targets)
@@ -102,13 +106,19 @@ func (w Walk) functionsIn(call Ref, operand int) resolution {
 			found.frames = append(found.frames, w.enter(call, n.Text, v.Ref))
 		case isOpenParamOrElement(v): // for a field, package link knows the functions
 			found.waits, found.complete = v, false
-		case n.Op != lineage.Zero && n.Op != lineage.After:
+		case !addsNoCallee(n):
 			found.complete = false
 			found.foreign = found.foreign || v.Is(lineage.Result)
 		}
 	}
 	found.complete = found.isFollowed()
 	return found
+}
+
+// addsNoCallee reports whether an origin of a function value or a receiver can be ignored. A nil value runs no
+// function, and a call that has got the value as an operand is assumed not to replace it.
+func addsNoCallee(origin *lineage.Node) bool {
+	return origin.Op == lineage.Zero || origin.Op == lineage.After
 }
 
 // yields returns the values that an iterator passes to yield for an Element of a range loop.
@@ -121,7 +131,7 @@ func (w Walk) yields(element Ref) (out []Ref) {
 		if !iterator.Is(lineage.Func) || !naming.IsLiteral(key) {
 			return nil
 		}
-		yield := iterator.To(iterator.Frame.Find(lineage.Param, key, 1))
+		yield := iterator.To(iterator.Frame.Find(lineage.Param, key, 1)) // the iterator's only parameter
 		for _, use := range w.Uses(Value{Ref: yield}) {
 			if !use.callsValue() {
 				return nil
@@ -144,7 +154,7 @@ func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, wa
 			return targets, v
 		case v.Is(lineage.Box) && i >= 0:
 			fitting = append(fitting, targets[i])
-		case v.Def().Op != lineage.After && v.Def().Op != lineage.Zero:
+		case !addsNoCallee(v.Def()):
 			return targets, Value{}
 		}
 	}
@@ -155,4 +165,7 @@ func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, wa
 }
 
 // isOpenParamOrElement reports whether a value is a parameter whose caller is not chosen, or an element of one.
-func isOpenParamOrElement(v Value) bool { return v.Open && len(v.Path) < 2 && !v.InField() }
+func isOpenParamOrElement(v Value) bool {
+	isWholeOrElement := len(v.Path) <= 1 && !v.InField() // f or fs[i], but not s.f or fs[i][j]
+	return v.Open && isWholeOrElement
+}

@@ -36,10 +36,11 @@ func (w Walk) Callers(f *Frame, key string) []*Context {
 func (w Walk) findCallers(f *Frame, unknown *Context) []*Context {
 	traced, escapes := w.valueCallers(unknown)
 	linked, skipped := w.linkedCallers(f, unknown, traced)
-	// Link finds the calls of a function that has escaped into a field or a table.
-	recovered := slices.ContainsFunc(linked, func(c *Context) bool { return callsValue(c.Call.Def()) })
-	escapes = escapes && !recovered
-	unknown.Lost = skipped || escapes
+	// Link finds the calls of a function that has escaped into a field or a table. If link has found
+	// a call through a value, the escape is assumed to hide no further call.
+	linkFollowsValue := slices.ContainsFunc(linked, func(c *Context) bool { return callsValue(c.Call.Def()) })
+	escapesUnseen := escapes && !linkFollowsValue
+	unknown.Lost = skipped || escapesUnseen
 
 	callers := slices.Concat(traced, linked)
 	isRecursive := slices.ContainsFunc(w.Context.Chain(), func(c *Context) bool { return c.Key == unknown.Key })
@@ -108,7 +109,8 @@ func (w Walk) valueCallers(template *Context) (out []*Context, escapes bool) {
 				c.Call = use.Ref
 			case n.Op == lineage.Call:
 				c.Taker = use.Ref
-			case n.Op == lineage.Return && !use.Lost: // to code outside the program
+			case n.Op == lineage.Return && !use.Lost:
+				// The value is returned to code outside the program, so the context has neither Call nor Taker.
 			case n.Is(lineage.Blend) && !use.Lost: // a comparison with nil
 				continue
 			default:
@@ -127,6 +129,7 @@ func (w Walk) funcValues(f *Frame, key string) []Ref {
 		return []Ref{{f, f.Find(lineage.Func, key, 0)}}
 	}
 	values := w.Labelled(key, f.Above+1)
+	// A method also becomes a value through an interface, as in f := bus.Publish. That node has only a name and a signature.
 	if _, method, ok := strings.Cut(f.Func.Name, "."); ok {
 		var params []string
 		for _, p := range f.Func.Params {

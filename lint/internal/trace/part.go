@@ -34,11 +34,11 @@ func (b *backward) mix(v Value) (complete bool) {
 	switch {
 	case n.Is(lineage.Copy):
 		b.visit(v.In(len(n.In)-1), v.Path)
-	case len(v.Path) == 0:
+	case len(v.Path) == 0: // the whole Mix is an origin
 		return false
 	case n.Is(lineage.Record):
 		b.record(v)
-	case v.Path[0].isField():
+	case v.Path[0].isField(): // the forms below are lists, which have no fields
 		return false
 	case n.Is(lineage.List):
 		b.visitInputs(v.Ref, n.In, v.Path[1:])
@@ -74,19 +74,25 @@ func (b *backward) promoted(update Value) (surely bool) {
 	part := update.In(1)
 	switch n := part.Def(); {
 	case n.Is(lineage.Embedded):
+		// The outer struct may declare the selected field itself, which then hides a promoted one.
 		isShadowed := step.owner() != "" && step.owner() == part.In(0).Def().Key
 		if isShadowed || !step.mayBePromoted(n) {
 			return false
 		}
 		b.visit(part.In(1), update.Path)
 		return n.Promotes(step.Name)
-	case !step.embeds() || step.owner() == n.Key:
+	case !step.embeds():
+		return false
+	case step.owner() == n.Key: // the assigned field belongs to the outer struct, and is not promoted
 		return false
 	case len(rest) == 0: // the outer struct stands for the embedded one
 		b.visit(update.Ref, nil)
 		return true
 	}
-	return b.part(part, rest) || b.promoted(Value{Ref: update.Ref, Path: rest})
+	if b.part(part, rest) {
+		return true
+	}
+	return b.promoted(Value{Ref: update.Ref, Path: rest}) // the embedded struct may embed another
 }
 
 // record visits the field or entry of a composite literal that a path selects.
@@ -109,17 +115,18 @@ func (b *backward) record(v Value) {
 
 // part visits the value that is put into a field or entry, if a path may select that field or entry.
 // It reports whether the path surely selects it.
-func (b *backward) part(part Ref, path []Step) bool {
-	if part.Def().Is(lineage.Embedded) {
-		part = part.In(0)
+func (b *backward) part(member Ref, path []Step) bool {
+	if member.Def().Is(lineage.Embedded) {
+		member = member.In(0)
 	}
-	if path[0].Name == element+lineage.MapKey {
-		b.visit(part.In(1), path[1:]) // a constant key has no node, and is lost
+	value, key := member.In(0), member.In(1)
+	if selectsKey := path[0].Name == element+lineage.MapKey; selectsKey { // k in for k := range m
+		b.visit(key, path[1:]) // a constant key has no node, and is lost
 		return false
 	}
-	may, surely := path[0].selects(part.Def())
+	may, surely := path[0].selects(member.Def())
 	if may {
-		b.visit(part.In(0), path[1:])
+		b.visit(value, path[1:])
 	}
 	return surely
 }

@@ -63,23 +63,30 @@ func (r Ref) DependsOn(test func(Ref) bool) bool {
 func (r Ref) ChainArguments() []Ref {
 	var arguments []Ref
 	for call := r; ; call = call.In(0).Maker() {
-		last := len(call.Def().In) - 1
-		for i := 1; i <= last; i++ {
-			argument := call.In(i)
-			n := argument.Def()
-			isVariadic := i == last && n.Op == lineage.Mix && !n.Is(lineage.Sum)
-			if !isVariadic {
-				arguments = append(arguments, argument)
-				continue
-			}
-			for _, element := range n.In {
-				arguments = append(arguments, r.To(element))
-			}
-		}
+		arguments = append(arguments, call.flatArguments()...)
 		if call.In(0).Def().Op != lineage.Result {
 			return slices.DeleteFunc(arguments, func(a Ref) bool { return a.Def().Holds == lineage.Context })
 		}
 	}
+}
+
+// flatArguments returns the arguments of one call. If the last argument is a Mix, such as the list of variadic
+// arguments, its inputs replace it. A sum such as n + 1 stays one argument.
+func (r Ref) flatArguments() (arguments []Ref) {
+	last := len(r.Def().In) - 1
+	for i := 1; i <= last; i++ {
+		argument := r.In(i)
+		n := argument.Def()
+		isSplit := i == last && n.Op == lineage.Mix && !n.Is(lineage.Sum)
+		if !isSplit {
+			arguments = append(arguments, argument)
+			continue
+		}
+		for _, element := range n.In {
+			arguments = append(arguments, r.To(element))
+		}
+	}
+	return arguments
 }
 
 // Def returns the node. The zero Ref is an Unknown.
@@ -123,8 +130,10 @@ func (r Ref) Argument(i int) Ref {
 	rest := r.In(last)
 	hasPosition := rest.Def().Start.Line != 0 // a slice literal in the code has one
 	isImplicitList := rest.Def().Is(lineage.List) && !hasPosition
-	if last > 0 && i+1 >= last && isImplicitList {
-		return rest.In(i + 1 - last)
+	operand := i + 1 // operand 0 is the receiver
+	isVariadic := last > 0 && operand >= last && isImplicitList
+	if isVariadic {
+		return rest.In(operand - last)
 	}
-	return r.In(i + 1)
+	return r.In(operand)
 }

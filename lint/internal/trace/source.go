@@ -85,7 +85,7 @@ func (b *backward) param(v *Value) (complete bool) {
 		return true
 	}
 	switch {
-	case chosen != nil:
+	case chosen != nil: // the context has chosen a caller whose call is not known
 		v.Lost = chosen.Lost
 	case b.Reach == Bound:
 		v.Open = true
@@ -145,6 +145,7 @@ func (b *backward) result(v *Value) (complete bool) {
 	callees := b.resolve(call)
 	if callees.waits.Open {
 		*v = callees.waits
+		// The step records which call of the parameter is meant. It selects no real field.
 		v.Path = []Step{{Name: call.Def().Text + "()"}}
 		return false
 	}
@@ -154,6 +155,7 @@ func (b *backward) result(v *Value) (complete bool) {
 	if callees.isFollowed() {
 		return true
 	}
+	// The result of a named function without a body is an ordinary origin, and is not lost.
 	v.Lost = callsValue(call.Def()) || call.Frame.depth >= MaxCalls
 	return false
 }
@@ -179,8 +181,8 @@ func (b *backward) after(v Value) (complete bool) {
 	return callees.isFollowed()
 }
 
-// Waits takes x after a call f(x). If f depends on a parameter whose caller is not chosen, Waits returns
-// that parameter. Otherwise it returns the zero Value.
+// Waits returns the open parameter that decides which function has changed a value: the parameter f, for the
+// value of x after f(x). It returns the zero Value if the value is no After, or if no such parameter decides.
 func (w Walk) Waits(after Value) Value {
 	if after.Def().Op != lineage.After {
 		return Value{}

@@ -100,17 +100,22 @@ func (f *forward) follow(w Walk, u Use) (complete bool) {
 		}
 		path = prepend(step, path)
 	case lineage.Update:
-		isOverwritten := u.Operand == 0 && len(path) > 0 && path[0].Name == u.In(1).Def().Text
+		isEarlierState, assignedField := u.Operand == 0, u.In(1).Def().Text
+		isOverwritten := isEarlierState && len(path) > 0 && path[0].Name == assignedField
 		if isOverwritten {
 			return true
 		}
 	case lineage.Mix:
+		isAppendedElement := n.Is(lineage.Appended) && u.Operand > 0 // v in append(list, v)
+		isNotCopied := n.Is(lineage.Copy) && u.Operand < len(n.In)-1 // a Copy holds only its last input
 		switch {
-		case n.Is(lineage.List), n.Is(lineage.Appended) && u.Operand > 0:
+		case n.Is(lineage.List), isAppendedElement:
 			path = prepend(Step{Name: element}, path)
-		case n.Is(lineage.Written), n.Is(lineage.Copy) && u.Operand < len(n.In)-1:
+		case n.Is(lineage.Written): // the call that writes the value is a use of its own
 			return true
-		case n.Is(lineage.Blend), n.Is(lineage.Concat), n.Is(lineage.Sum), n.Is(lineage.Ordered):
+		case isNotCopied:
+			return true
+		case n.Is(lineage.Blend), n.Is(lineage.Concat), n.Is(lineage.Sum), n.Is(lineage.Ordered): // a computation ends the trace
 			return false
 		}
 	}
@@ -143,7 +148,7 @@ func (f *forward) returnToCallers(w Walk, u Use) (complete bool) {
 	}
 	complete = true
 	for _, c := range w.Callers(u.Frame, n.Text) {
-		w.Context = c
+		w.Context = c // the trace goes on with this caller chosen
 		known := f.returnTo(w, c.Call, u)
 		complete = complete && known
 	}

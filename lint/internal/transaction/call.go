@@ -42,7 +42,8 @@ func (c call) txOperand() valueSet {
 	if !ok {
 		return c.recv
 	}
-	if c.recv != nil && isNamed(c.site.Recv) {
+	// The role holds a copy of the operand and not its position, so the operand is found by comparison.
+	if namesReceiver := c.recv != nil && isNamed(c.site.Recv); namesReceiver {
 		return c.recv
 	}
 	if i := slices.IndexFunc(c.site.Args, isNamed); i >= 0 && i < len(c.args) {
@@ -53,7 +54,8 @@ func (c call) txOperand() valueSet {
 
 // beginsOn returns the handle on which a call begins a transaction: the receiver, or db in BeginFunc(ctx, db, f).
 func (c call) beginsOn(e *link.Effect) valueSet {
-	if c.recv == nil && e.Kind == catalog.RunTx && len(c.args) > 2 {
+	hasHandleArgument := len(c.args) > 2 // a context, a handle and a function
+	if c.recv == nil && e.Kind == catalog.RunTx && hasHandleArgument {
 		return c.args[1]
 	}
 	return c.recv
@@ -70,12 +72,14 @@ func (c call) hasDeclaredEffect() bool {
 		return true
 	case isGuessedFromSignature(s): // the body overrides a guess
 		return false
-	case s.Site.Has(catalog.Outbox):
+	case s.Site.Has(catalog.Outbox): // the call itself is the insert
 		return true
-	case hasCatalogEffect(s): // any effect but an outbox insert
+	case hasCatalogEffect(s): // no other effect of the catalogue replaces a body
 		return false
 	}
-	e := directEffect(s) // the catalogue has no effect for the call, so linking has added this one
+	// The catalogue has no effect for the call, so linking has added this one. A possible write is only a guess,
+	// and an effect that comes from a library's method is not declared for this call.
+	e := directEffect(s)
 	return e != nil && !e.MayWrite() && !callsLibrary(s)
 }
 
@@ -116,7 +120,11 @@ func (c call) letsArgumentsEscape() bool {
 		return true
 	}
 	code := c.callee.code
-	return c.recv.some((*abstractValue).isFromParameter) && code.Op == wiring.Func && code.Sort != wiring.Driver
+	if !c.recv.some((*abstractValue).isFromParameter) {
+		return false
+	}
+	isDeclaredFunc, isDatabaseLibrary := code.Op == wiring.Func, code.Sort == wiring.Driver
+	return isDeclaredFunc && !isDatabaseLibrary
 }
 
 // pavedRole returns the role of a call of pavedroad, or "".
@@ -125,6 +133,7 @@ func (c call) pavedRole() string { return paved.Note(c.site, note.Role) }
 // endsTransaction reports whether a call commits or rolls back the transaction of its handle, by a method or by SQL.
 func (c call) endsTransaction(e *link.Effect) bool {
 	if e.Kind == catalog.Commit || e.Kind == catalog.Rollback {
+		// The end of a savepoint leaves the transaction open, and pavedroad may commit the transaction that it lends.
 		callsPavedroad := c.pavedRole() != ""
 		return !callsPavedroad && !c.recv.inSavepoint()
 	}

@@ -19,9 +19,9 @@ func (h *heap) handle(v valueSet) valueSet {
 	return v.flatMap(func(a *abstractValue) valueSet {
 		bound := h.boundTx(a)
 		switch {
-		case bound == nil:
+		case bound == nil: // no binding is recorded
 			return h.unboundHandle(a)
-		case bound.allOf(kindNil) && a.kind == kindContext:
+		case bound.allOf(kindNil) && a.kind == kindContext: // the context is known to hold no transaction
 			return pool()
 		case bound.someOf(kindNil): // bound on some paths only
 			return unknown()
@@ -46,6 +46,7 @@ func (h *heap) unboundHandle(a *abstractValue) valueSet {
 	case kindDerived:
 		return h.handle(a.from)
 	case kindStruct:
+		// A copy of an external struct may be a handle. A literal, or a copy of one, is none.
 		copiesHandle := a.from != nil && a.from[0].kind != kindStruct
 		if copiesHandle {
 			return h.handle(a.from)
@@ -78,5 +79,6 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 // wrappedTransactions returns the transactions among the operands from which a library builds a value.
 // The search goes two structs deep, as in New(logged{traced{tx}}), and skips operands that are contexts.
 func (h *heap) wrappedTransactions(parts []valueSet) valueSet {
-	return h.transactionsIn(2, slices.Concat(parts...).without(kindContext))
+	const wrapperDepth = 2
+	return h.transactionsIn(wrapperDepth, slices.Concat(parts...).without(kindContext))
 }
