@@ -60,6 +60,7 @@ func (w *wirer) statement(s ast.Stmt) wiring.Node {
 
 // delayedCall translates a go or defer statement. The call may or may not have run when the next statement
 // starts, so the result is a Branch with an unknown condition, in which only one arm holds the call.
+// The kind is wiring.Go or wiring.Deferred, and becomes the name of the Branch.
 func (w *wirer) delayedCall(kind string, call *ast.CallExpr) wiring.Node {
 	return node(wiring.Branch, kind, opaqueNode(), blockNode(w.value(call)), blockNode())
 }
@@ -114,6 +115,8 @@ func (w *wirer) varSpec(spec *ast.ValueSpec) wiring.Node {
 	return w.assignment(targets, values...)
 }
 
+// returnStmt translates a return statement. A return of an error gets the name Failed. A return that fails
+// the setup of the routes also ends the path for all callers, so it becomes a Stop.
 func (w *wirer) returnStmt(s *ast.ReturnStmt) wiring.Node {
 	values := w.values(s.Results...)
 	if len(s.Results) == 0 { // a bare return gives the named results
@@ -141,7 +144,8 @@ func (w *wirer) returnsFailure(results []wiring.Node) bool {
 	if results[last].Op == wiring.Error {
 		return true
 	}
-	isFallback := last > 0 && results[0].Op == wiring.Call // return load(id), which may succeed
+	// A fallback such as `if err != nil { return load(id) }` may succeed, although it is on an error path.
+	isFallback := last > 0 && results[0].Op == wiring.Call
 	return w.onErrorPath && results[last].Op != wiring.Nil && !isFallback
 }
 
@@ -149,7 +153,9 @@ func (w *wirer) returnsFailure(results []wiring.Node) bool {
 // The program is assumed to serve no request after that error.
 func (w *wirer) failsSetup(values []wiring.Node) bool {
 	last := len(values) - 1
-	if last < 1 || last >= w.results.Len() || !isError(w.results.At(last).Type()) {
+	hasSeveralValues := len(values) > 1
+	fitsSignature := len(values) <= w.results.Len()
+	if !hasSeveralValues || !fitsSignature || !isError(w.results.At(last).Type()) {
 		return false
 	}
 	returnsNilAndError := values[0].Op == wiring.Nil && values[last].Op != wiring.Nil

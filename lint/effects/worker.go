@@ -41,8 +41,9 @@ type workerRecorder struct {
 // noteLoop marks the sites of a loop that may be a worker loop. The note Worker holds the loop's
 // position, and the note Ends says why the loop may stop before shutdown.
 func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
-	var endsNote string // empty if the loop surely runs until shutdown
+	var endsNote string
 	switch r.endOf(loop) {
+	case endsNever, endsOnShutdown: // the loop surely runs until shutdown, so the note stays empty
 	case endsNormally:
 		return
 	case endsOnError, endsAmbiguously:
@@ -112,7 +113,7 @@ func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
 			reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the lesser reason counts
 			end = max(end, r.exits(n, c.withReason(reason)))
 		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
-			end = max(end, r.exits(n, exitContext{reason: c.reason}))
+			end = max(end, r.exits(n, exitContext{reason: c.reason, breakLeavesLoop: false}))
 		default:
 			return true
 		}
@@ -128,7 +129,9 @@ func (r workerRecorder) exitsOfIf(s *ast.IfStmt, block ast.Node, c exitContext) 
 	if s.Else == nil {
 		return end
 	}
-	return max(end, r.exits(&ast.BlockStmt{List: []ast.Stmt{s.Else}}, c))
+	// The method exits looks only below its root, so an `else if` needs a block around it.
+	elseBlock := &ast.BlockStmt{List: []ast.Stmt{s.Else}}
+	return max(end, r.exits(elseBlock, c))
 }
 
 // reasonOfReturn returns the reason of a return statement. Code that drops the error has
@@ -144,6 +147,7 @@ func (r workerRecorder) reasonOfReturn(s *ast.ReturnStmt, c exitContext) loopEnd
 }
 
 // reasonOfJump returns the reason of a branch statement, or endsNever if the statement stays in the loop.
+// Labels are not resolved, so each goto and each break with a label is taken to leave the loop.
 // A break or goto after an error drops the error, as in reasonOfReturn.
 func reasonOfJump(s *ast.BranchStmt, c exitContext) loopEnd {
 	leavesByBreak := s.Tok == token.BREAK && (c.breakLeavesLoop || s.Label != nil)

@@ -14,7 +14,7 @@ import (
 
 // reasonOfCondition returns why the loop ends if the exit is inside `if cond {…}`. The if statement is part of
 // block, and outer is the reason that the enclosing conditions suggest. If cond suggests no reason, the result
-// is outer.
+// is outer. An exit that needs a shutdown cannot end the loop earlier, whatever its other conditions are.
 func (r workerRecorder) reasonOfCondition(cond ast.Expr, block ast.Node, outer loopEnd) loopEnd {
 	if outer == endsOnShutdown || r.testsContext(cond) {
 		return endsOnShutdown
@@ -27,6 +27,7 @@ func (r workerRecorder) reasonOfCondition(cond ast.Expr, block ast.Node, outer l
 		return outer
 	}
 	if channel := r.channelOfFlag(flag, block); channel != nil { // if !ok
+		// A test for a closed channel may always mean shutdown, so the reason is never endsWithInput.
 		return min(r.reasonOfClose(channel), endsAmbiguously)
 	}
 	return endsWithInput // if !more
@@ -126,6 +127,7 @@ func (r workerRecorder) reasonOfCase(clause *ast.CommClause) loopEnd {
 }
 
 // isVariableOfKind reports whether an expression is an identifier whose abstract value has the given kind.
+// An identifier that names no variable has the kind Unknown.
 func (r workerRecorder) isVariableOfKind(e ast.Expr, kind Kind) bool {
 	id, ok := e.(*ast.Ident)
 	if !ok {
@@ -138,7 +140,7 @@ func (r workerRecorder) isVariableOfKind(e ast.Expr, kind Kind) bool {
 	return v.Kind == kind
 }
 
-// testsContext recognizes ctx.Err() == nil and its negation.
+// testsContext recognizes a comparison with ctx.Err() on its left side, such as ctx.Err() != nil.
 func (r workerRecorder) testsContext(cond ast.Expr) bool {
 	comparison, ok := cond.(*ast.BinaryExpr)
 	return ok && r.isCallOf(comparison.X, "(context.Context).Err")

@@ -63,7 +63,8 @@ func (in *interpreter) callsHandlerValue(c *call) bool {
 		return false
 	}
 	isUnresolvedMethod := c.callee.Op == wiring.Method && c.fn == nil
-	return !c.direct || in.inRequest() && isUnresolvedMethod
+	callsFunctionValue := !c.direct
+	return callsFunctionValue || (in.inRequest() && isUnresolvedMethod)
 }
 
 // canSkip reports whether a call within a request cannot matter to the proof, so that the callee need not be executed.
@@ -79,9 +80,12 @@ func (in *interpreter) canSkip(c *call) bool {
 	if isExternal := c.fn == nil; isExternal {
 		return true
 	}
-	// The callee may be a predicate, such as valid(key) in a probe, or isWrite(r.Method).
+	if in.probe != nil { // the callee may decide whether the request is rejected, as valid(key) does
+		return false
+	}
+	// A callee such as isWrite(r.Method) may decide whether the key is read.
 	isHTTPMethod := func(a argument) bool { return a.value.constant() == literal(in.method) }
-	return in.probe == nil && !slices.ContainsFunc(c.args, isHTTPMethod)
+	return !slices.ContainsFunc(c.args, isHTTPMethod)
 }
 
 // noteStateChange records whether a call that was not executed changes state before the key is read.
@@ -127,12 +131,14 @@ func (in *interpreter) callUnresolved(c *call) *value {
 	if c.callsPavedroadWrap() {
 		return in.apply(&value{readsKey: true}, c.args, c.result)
 	}
+	// A call that returns a handler is left to callExternal, which keeps the wrapped handlers behind the result.
+	// The result of a target would escape, and so get requests that no middleware has seen.
 	if c.result != wiring.Handler {
 		in.callTargets(c)
 	}
 	in.escape(c.receiver...)
 	result := in.callExternal(c.args, c.result)
-	result.allocated = c.makesRouter()
+	result.allocated = c.makesRouter() // the interpreter sees every use of a new router
 	return result
 }
 

@@ -43,7 +43,8 @@ func valuesOf(args []argument) []*value {
 
 // evalOperands evaluates the callee and the arguments of a call expression.
 func (in *interpreter) evalOperands(f *frame, n *wiring.Node) *call {
-	c := &call{callee: &n.Kids[0], result: n.Shape}
+	callee, args := &n.Kids[0], n.Kids[1:]
+	c := &call{callee: callee, result: n.Shape}
 	c.direct = c.callee.Op == wiring.Func || c.callee.Op == wiring.Method
 	c.site = in.siteAt(n.Pos, c.direct)
 	if c.direct {
@@ -52,9 +53,10 @@ func (in *interpreter) evalOperands(f *frame, n *wiring.Node) *call {
 	} else {
 		c.fn = in.eval(f, c.callee)
 	}
-	for i := 1; i < len(n.Kids); i++ {
-		for _, v := range in.evalAll(f, n.Kids[i:i+1]) { // a spread list gives several values
-			c.args = append(c.args, argument{v, n.Kids[i].Shape})
+	for i := range args {
+		values := in.evalAll(f, args[i:i+1]) // one argument, which gives several values if it is a spread list
+		for _, v := range values {
+			c.args = append(c.args, argument{v, args[i].Shape})
 		}
 	}
 	return c
@@ -138,11 +140,16 @@ func (c *call) callsPavedroadWrap() bool {
 	if !throughInterface || len(c.site.Targets) != 1 {
 		return false
 	}
-	target := c.site.Targets[0]
-	if !target.Library {
+	return isLibraryWrap(c.site.Targets[0].Func)
+}
+
+// isLibraryWrap reports whether a function belongs to a library, and has the role of Wrap in the catalogue.
+func isLibraryWrap(f *link.Func) bool {
+	if !f.Library {
 		return false
 	}
-	stub := target.Func.Func.Sites[0] // the summary of a library function has one site, with the catalogue's notes
+	summary := f.Func
+	stub := summary.Sites[0] // the summary of a library function has one site, with the catalogue's notes
 	return stub.Notes[note.Role] == note.RoleWrap
 }
 

@@ -8,13 +8,14 @@ import (
 )
 
 // A constant is the knowledge about a value that decides conditions such as r.Method == "POST" or
-// key == "". A constant is a literal, or notNil, or empty if nothing is known.
+// key == "". A constant is a literal, or notNil, or noConstant.
 type constant string
 
 // literalPrefix starts a constant that is a literal: "=POST" is the string POST, and "=" is the empty string.
 const literalPrefix = "="
 
 const (
+	noConstant constant = "" // nothing is known about the value
 	notNil     constant = "not nil"
 	constTrue  constant = literalPrefix + "true"
 	constFalse constant = literalPrefix + "false"
@@ -31,7 +32,7 @@ func (c constant) text() (string, bool) { return strings.CutPrefix(string(c), li
 // constant returns the constant on which all alternatives of a value agree.
 func (v *value) constant() constant {
 	if v == nil {
-		return ""
+		return noConstant
 	}
 	if len(v.alternatives) == 0 {
 		return v.known
@@ -39,18 +40,19 @@ func (v *value) constant() constant {
 	first := v.alternatives[0].constant()
 	for _, other := range v.alternatives[1:] {
 		if other.constant() != first {
-			return ""
+			return noConstant
 		}
 	}
 	return first
 }
 
-// ifFolding returns c if the run folds constants at this point, and the empty constant if not.
+// ifFolding returns c if the run folds constants at this point, and noConstant if not.
 // The setup folds no constants, because configuration may replace the values of the setup.
+// The pairing mode and a lenient probe ask what may happen on any path, so they take both arms of each branch.
 func (in *interpreter) ifFolding(c constant) constant {
 	inLenientProbe := in.lenient && in.probe != nil
 	if !in.inRequest() || in.pairing || inLenientProbe {
-		return ""
+		return noConstant
 	}
 	return c
 }
@@ -66,7 +68,7 @@ func (in *interpreter) evalOperator(f *frame, n *wiring.Node) *value {
 	switch n.Name {
 	case "!":
 		result.known = compare("==", x, constFalse)
-	case wiring.NotNil:
+	case wiring.NotNil: // err != nil, or r.Header["Idempotency-Key"] != nil
 		if x == notNil || x == missingKey { // the values of an absent header are nil
 			result.known = boolean(x == notNil)
 		}
@@ -87,7 +89,7 @@ func (in *interpreter) evalShortCircuit(f *frame, n *wiring.Node) *value {
 	if left.constant() == decisive {
 		return left
 	}
-	if left.constant() != "" {
+	if left.constant() != noConstant {
 		return in.eval(f, &n.Kids[1])
 	}
 	var right *value
@@ -104,7 +106,7 @@ func compare(operator string, x, y constant) constant {
 	right, rightOK := y.text()
 	switch {
 	case !leftOK || !rightOK:
-		return ""
+		return noConstant
 	case operator == "==":
 		return boolean(left == right)
 	case operator == "!=":
@@ -113,7 +115,7 @@ func compare(operator string, x, y constant) constant {
 	a, errA := strconv.Atoi(left)
 	b, errB := strconv.Atoi(right)
 	if errA != nil || errB != nil {
-		return ""
+		return noConstant
 	}
 	switch operator {
 	case "<":
@@ -125,5 +127,5 @@ func compare(operator string, x, y constant) constant {
 	case ">=":
 		return boolean(a >= b)
 	}
-	return ""
+	return noConstant
 }

@@ -30,7 +30,7 @@ func (in *interpreter) eval(f *frame, n *wiring.Node) *value {
 		return in.loadShared(in.cellOf(f, n))
 	case wiring.Address:
 		c := in.cellOf(f, &n.Kids[0])
-		c.addressTaken = true
+		c.untracked = true
 		in.escape(c.value)
 		return unknown()
 	case wiring.Copy:
@@ -68,7 +68,7 @@ func (in *interpreter) evalAll(f *frame, nodes []wiring.Node) []*value {
 		switch {
 		case nodes[i].Op != wiring.Spread:
 			values = append(values, v)
-		case in.pairing:
+		case in.pairing: // a middleware counts even if only some paths add it to the list
 			values = append(values, possibleItems(v)...)
 		case v == nil: // a nil list has no elements
 		case v.isList:
@@ -81,7 +81,7 @@ func (in *interpreter) evalAll(f *frame, nodes []wiring.Node) []*value {
 	return values
 }
 
-// cellOf returns the cell that an expression names. Any other expression gets a temporary cell.
+// cellOf returns the cell that an expression names. Any other expression gets a temporary, untracked cell.
 func (in *interpreter) cellOf(f *frame, n *wiring.Node) *cell {
 	switch n.Op {
 	case wiring.Var:
@@ -92,14 +92,15 @@ func (in *interpreter) cellOf(f *frame, n *wiring.Node) *cell {
 		owner := in.eval(f, &n.Kids[0])
 		return in.field(owner, n.Name)
 	}
-	return &cell{value: in.eval(f, n), addressTaken: true}
+	return &cell{value: in.eval(f, n), untracked: true}
 }
 
 // loadShared returns the value of a field or a package variable.
 // A constant there is forgotten, because external code may have replaced the constant.
+// An allocated struct stays whole although it has the constant notNil, because the proof needs its fields.
 func (in *interpreter) loadShared(c *cell) *value {
 	v := c.load()
-	if v.constant() == "" || v.allocated || in.isIntactKey(v) {
+	if v.constant() == noConstant || v.allocated || in.isIntactKey(v) {
 		return v
 	}
 	return &value{text: v.text}
@@ -120,7 +121,7 @@ func convert(v *value, typeName string) *value {
 	switch {
 	case v.isFunc():
 		return &value{typeName: typeName, code: v.code, captured: v.captured, receiver: v.receiver, shape: v.shape}
-	case v != nil && v.isList:
+	case v != nil && v.isList: // a list stays the same value, so that its elements stay known
 		return v
 	}
 	return &value{typeName: typeName, alternatives: []*value{v}}

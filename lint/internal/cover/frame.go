@@ -29,7 +29,8 @@ func newFrame(fn *value, args []*value) *frame {
 	operands := slices.Concat(fn.receiver, args)
 	for i, param := range fn.code.Names {
 		name, variadic := strings.CutSuffix(param, wiring.Variadic)
-		if variadic && args != nil && i <= len(operands) {
+		knowsRest := args != nil && i <= len(operands) // operands[i:] holds all remaining arguments, and may be empty
+		if variadic && knowsRest {
 			f.define(name, &value{isList: true, items: operands[i:]})
 		} else if i < len(operands) {
 			f.define(name, operands[i])
@@ -62,10 +63,10 @@ func (f *frame) firstResult() *value {
 func (f *frame) constantResults() (merged []*value) {
 	for _, results := range f.returns {
 		for i, v := range results {
-			if i == len(merged) {
+			if isFirstValue := i == len(merged); isFirstValue {
 				merged = append(merged, &value{known: v.constant()})
 			} else if merged[i].known != v.constant() {
-				merged[i].known = ""
+				merged[i].known = noConstant
 			}
 		}
 	}
@@ -94,7 +95,8 @@ func (in *interpreter) invoke(fn *value, args []*value) *value {
 // isRecursion reports whether a call is recursive. A request that passes through two
 // handlers with the same code, as in logged(logged(h)), is no recursion.
 func (in *interpreter) isRecursion(fn *value, args []*value) bool {
-	servesRequest := in.inRequest() && args == nil && fn.shape == wiring.Handler
+	hasUnknownArgs := args == nil // as when serveFunc gives a handler the request
+	servesRequest := in.inRequest() && hasUnknownArgs && fn.shape == wiring.Handler
 	return in.active[fn.code] > 0 && !servesRequest
 }
 
@@ -102,7 +104,7 @@ func (in *interpreter) isRecursion(fn *value, args []*value) bool {
 func (in *interpreter) executeBody(f *frame, code *wiring.Node) {
 	in.depth++
 	if in.depth > maxDepth {
-		in.steps = maxSteps // ends the run
+		in.steps = maxSteps // the next step exceeds the limit, which ends the run
 	}
 	outer := in.region
 	in.active[code]++

@@ -57,7 +57,8 @@ func (in *interpreter) serve(handler *value) {
 // visitHandler follows the request into a handler, unless the traversal has made the same visit.
 func (in *interpreter) visitHandler(handler *value) {
 	in.steps++
-	if handler == nil || in.exhausted() || in.active[handler.code] > maxNesting {
+	cannotFollow := handler == nil || in.exhausted() || in.active[handler.code] > maxNesting
+	if cannotFollow { // the request counts as having reached an unknown handler
 		in.reachFinalHandler(nil)
 		return
 	}
@@ -84,9 +85,10 @@ func (in *interpreter) visitHandler(handler *value) {
 	}
 }
 
-// beginHandler sets in.enforcesKey for a handler that is about to run. That function probes the handler on first
-// use: it calls run, which executes the handler, to see whether a request without the key is rejected. The lenient
-// mode probes at once if the handler may read the key, and counts the key as read if the probe succeeds.
+// beginHandler sets in.enforcesKey for a handler that is about to run. The argument run executes the handler.
+//
+// The handler is probed only when in.enforcesKey is first called. The lenient mode probes at once if the handler
+// may read the key, and counts the key as read if the probe succeeds.
 func (in *interpreter) beginHandler(handler *value, run func()) {
 	if in.keyRead { // an earlier middleware has enforced the key
 		in.enforcesKey = func() bool { return true }
@@ -113,11 +115,12 @@ func (in *interpreter) serveFunc(handler *value) {
 
 // serveParts models a handler without code, which may forward the request to any value that the handler holds.
 func (in *interpreter) serveParts(handler *value) {
-	if len(handler.wrapped) == 0 && len(handler.alternatives) == 0 {
+	standsForOthers := len(handler.wrapped) > 0 || len(handler.alternatives) > 0
+	if !standsForOthers { // the handler may answer the request itself
 		in.reachFinalHandler(nil)
 	}
 	for _, part := range handler.parts() {
-		if part.isPlainFunc() {
+		if part.isPlainFunc() { // the part is no handler, but the unseen code may call it to answer the request
 			in.escape(part)
 			in.reachFinalHandler(nil)
 		} else {

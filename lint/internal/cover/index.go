@@ -53,9 +53,10 @@ func isCall(s *link.Site) bool {
 func callsValue(s *link.Site) bool { return s.Called.Kind != effects.Unknown }
 
 // siteAt returns the call site at a position, or an empty site. A call is direct if it names a function or a method.
+// Several calls may share a position, so the site must agree with the argument direct.
 func (x *index) siteAt(pos evctl.Position, direct bool) *link.Site {
 	for _, s := range x.sites[pos] {
-		if callsValue(s) != direct {
+		if isDirect := !callsValue(s); isDirect == direct {
 			return s
 		}
 	}

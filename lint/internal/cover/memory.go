@@ -17,13 +17,15 @@ type memory struct {
 
 // A cell is a variable or a field.
 type cell struct {
-	value        *value
-	addressTaken bool // a pointer may change the value at any time
+	value *value
+	// untracked means that the value may change unseen, so a load is unknown and a stored value escapes.
+	// This holds if the cell's address is taken, if its struct is overwritten, or if the cell is temporary.
+	untracked bool
 }
 
 // load returns the value of a cell.
 func (c *cell) load() *value {
-	if c.addressTaken {
+	if c.untracked {
 		return unknown()
 	}
 	return c.value
@@ -71,7 +73,7 @@ func (in *interpreter) joinHistory(c *cell, history []*value) {
 
 // store assigns a value to a cell, and records the assignment in the current region.
 func (in *interpreter) store(c *cell, v *value) {
-	if c.addressTaken {
+	if c.untracked {
 		in.escape(v)
 	}
 	r := in.region
@@ -83,10 +85,11 @@ func (in *interpreter) store(c *cell, v *value) {
 	c.value = v
 }
 
-// field returns the cell of a field, which is created on first use.
+// field returns the cell of a field, which is created on first use. A new field of a tracked struct is nil,
+// because the run has seen every assignment. A new field of any other value is unknown.
 func (in *interpreter) field(owner *value, name string) *cell {
 	if owner == nil {
-		return &cell{addressTaken: true}
+		return &cell{untracked: true}
 	}
 	if owner.fields == nil {
 		owner.fields = map[string]*cell{}
@@ -104,7 +107,7 @@ func (in *interpreter) field(owner *value, name string) *cell {
 	return c
 }
 
-// storeField assigns a value to a field.
+// storeField assigns a value to a field. External code may read a struct that is not tracked, so the value then escapes.
 func (in *interpreter) storeField(owner *value, name string, v *value) {
 	c := in.field(owner, name)
 	if !owner.isTrackedStruct() {

@@ -26,7 +26,7 @@ func (in *interpreter) protects(m middleware) bool {
 // wrapperProtects implements protects for a middleware of the form func(next http.Handler) http.Handler.
 // It wraps an unknown handler, and checks that no request reaches that handler with its key unread.
 func (in *interpreter) wrapperProtects(wrapper *value) bool {
-	t := in.traverse(false, func() {
+	t := in.traverse(withKeyUnread, func() {
 		next := argument{unknown(), wiring.Handler}
 		handler := in.apply(wrapper, []argument{next}, wiring.Handler)
 		in.serve(handler)
@@ -39,16 +39,16 @@ func (in *interpreter) wrapperProtects(wrapper *value) bool {
 func (in *interpreter) chainedHandlerProtects(handler *value) bool {
 	run := func() {
 		in.apply(handler, nil, wiring.Other)
-		if in.probe != nil {
+		if in.probe != nil { // a path that returns forwards the request
 			in.endProbedPath()
 		}
 	}
 	enforced := false
-	t := in.traverse(false, func() {
+	t := in.traverse(withKeyUnread, func() {
 		in.beginHandler(handler, run)
 		run()
 		returnsWithKeyRead := in.keyRead && !in.unreachable
-		enforced = handler.readsKey || returnsWithKeyRead && in.enforcesKey()
+		enforced = handler.readsKey || (returnsWithKeyRead && in.enforcesKey())
 	})
 	return enforced && !t.arrivedUnread
 }
@@ -82,7 +82,7 @@ func (in *interpreter) runProbe(key *value, run func()) *probe {
 	outerActive := in.active
 	in.probe = p
 	in.active = map[*wiring.Node]int{} // the middleware may be executing already, which is no recursion
-	in.traverse(false, func() {
+	in.traverse(withKeyUnread, func() {
 		run()
 		if !in.unreachable {
 			p.mayReject = true

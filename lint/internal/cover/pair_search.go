@@ -13,7 +13,7 @@ import (
 type pairSearch struct {
 	*interpreter
 	onPath     map[*value]bool      // the handlers that the current request has passed
-	publishers map[any][]*link.Func // the cached results of publishersOf
+	publishers map[any][]*link.Func // the results of publishersOf, by cacheKey
 	pairs      []pair
 }
 
@@ -132,11 +132,14 @@ func (s *pairSearch) walkChain(handler *value, publishers []*link.Func, yield fu
 	}
 }
 
+// maxHoldingDepth bounds the values between a function and a handler that the function holds.
+const maxHoldingDepth = 3
+
 // successorsOf returns the handlers to which a handler forwards a request.
 // A function is executed only if it holds a handler, which saves most steps.
 func (s *pairSearch) successorsOf(handler *value) []*value {
 	if handler.isFunc() {
-		if s.holdsHandler(handler, maxNesting) {
+		if s.holdsHandler(handler, maxHoldingDepth) {
 			return s.collectForwarded(func() { s.invoke(handler, nil) })
 		}
 	} else if method := s.serveMethodOf(handler); method != nil {
@@ -155,7 +158,10 @@ func (s *pairSearch) holdsHandler(v *value, depth int) bool {
 		if part == nil {
 			continue
 		}
-		if s.isHandler(part) || depth > 0 && s.holdsHandler(part, depth-1) {
+		if s.isHandler(part) {
+			return true
+		}
+		if depth > 0 && s.holdsHandler(part, depth-1) {
 			return true
 		}
 	}

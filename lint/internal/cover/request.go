@@ -55,15 +55,16 @@ func (in *interpreter) sendRequests() {
 	served := in.serveExposed(0)      // repeated below, because each request may expose further handlers
 	in.enterRemainingRouters(mounted) // outer routers first, because their middleware covers the mounted routers
 	served = in.serveExposed(served)
-	in.enterRemainingRouters(nil)
+	in.enterRemainingRouters(nil) // no router is postponed any longer
 	in.serveExposed(served)
 }
 
 // mountedRouters returns the routers to which a route of another router leads.
+// Its requests start with the key read, so that they weaken no proof.
 func (in *interpreter) mountedRouters() map[*value]bool {
 	mounted := map[*value]bool{}
 	for _, r := range in.routers {
-		in.traverse(true, func() { in.enterRouter(r) })
+		in.traverse(withKeyRead, func() { in.enterRouter(r) })
 		for other := range in.entered {
 			if other != r {
 				mounted[other] = true
@@ -78,7 +79,7 @@ func (in *interpreter) mountedRouters() map[*value]bool {
 // later call must serve.
 func (in *interpreter) serveExposed(next int) int {
 	for ; next < len(in.exposed); next++ { // a request may expose further values
-		in.traverse(false, func() { in.serve(in.exposed[next]) })
+		in.traverse(withKeyUnread, func() { in.serve(in.exposed[next]) })
 	}
 	return next
 }
@@ -90,10 +91,16 @@ func (in *interpreter) enterRemainingRouters(postponed map[*value]bool) {
 		_, entered := in.entered[r]
 		isDue := !entered && !postponed[r]
 		if isDue || !r.allocated {
-			in.traverse(false, func() { in.enterRouter(r) })
+			in.traverse(withKeyUnread, func() { in.enterRouter(r) })
 		}
 	}
 }
+
+// The states in which the request of a traversal may start.
+const (
+	withKeyRead   = true
+	withKeyUnread = false
+)
 
 // traverse runs a new traversal, whose request starts with the key read or unread, and returns the outcome.
 func (in *interpreter) traverse(keyRead bool, run func()) traversal {
@@ -113,8 +120,9 @@ func (in *interpreter) traverse(keyRead bool, run func()) traversal {
 func (in *interpreter) enterRouter(root *value) {
 	keyRead := in.keyRead
 	alwaysRead, entered := in.entered[root]
-	isFirstUnread := alwaysRead && !keyRead
-	if entered && !isFirstUnread { // the request cannot weaken a proof
+	// After the first request, only the first one with an unread key can weaken a proof.
+	mayWeakenProof := !entered || (alwaysRead && !keyRead)
+	if !mayWeakenProof {
 		return
 	}
 	in.entered[root] = keyRead

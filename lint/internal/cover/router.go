@@ -78,20 +78,22 @@ func (in *interpreter) register(c *call) *value {
 	handlerIndex := c.handlerIndex()
 	for i, a := range c.args {
 		m := middleware{argument: a, ordered: c.appliesInOrder()}
+		mayBeMiddleware := a.shape == wiring.Handler || a.shape == wiring.Wrapper
 		switch {
 		case i == handlerIndex:
 			r.handler = a.value
 		case a.shape == wiring.Callback && c.is(catalog.Group): // r.Route("/v1", func(r chi.Router) { … })
 			in.apply(a.value, []argument{{group, wiring.Router}}, wiring.Other)
-		case a.shape != wiring.Handler && a.shape != wiring.Wrapper: // a path or an option
+		case !mayBeMiddleware: // a path or an option
 			in.escape(a.value)
 		case c.is(catalog.Route):
 			r.middleware = append(r.middleware, m)
-		case !c.limitsMiddlewareToPrefix(): // a middleware of the router or of the new group
+		case c.limitsMiddlewareToPrefix(): // paths are not compared, so such a middleware proves nothing
+		default: // a middleware of the router or of the new group
 			in.addMiddleware(group, m)
 		}
 	}
-	if c.is(catalog.Route) && !in.Safe(c.site) {
+	if c.is(catalog.Route) && !in.Safe(c.site) { // a safe route needs no key, and therefore no proof
 		in.addRoute(r)
 	}
 	return group
@@ -114,13 +116,16 @@ func (c *call) handlerIndex() int {
 // limitsMiddlewareToPrefix recognises app.Use("/prefix", auth), which covers only some routes of the router.
 func (c *call) limitsMiddlewareToPrefix() bool {
 	_, isPathOfGroup := c.site.Roles[catalog.Path]
-	return !isPathOfGroup && slices.ContainsFunc(c.args, func(a argument) bool { return a.shape == wiring.Other })
+	mayBePrefix := func(a argument) bool { return a.shape == wiring.Other } // no function and no router
+	return !isPathOfGroup && slices.ContainsFunc(c.args, mayBePrefix)
 }
 
 // addMiddleware registers a middleware. The registration is conditional if the router comes from another region:
 //
 //	r := chi.NewRouter()
 //	if cfg.Strict { r.Use(requireKey) } // certain only within the braces
+//
+// The pairing mode looks for every middleware that may run, so it treats each registration as certain.
 func (in *interpreter) addMiddleware(group *value, m middleware) {
 	if group.createdIn != in.region && !in.pairing {
 		m.onlyIn = in.region

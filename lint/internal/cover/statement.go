@@ -27,7 +27,7 @@ func (in *interpreter) execute(f *frame, n *wiring.Node) {
 		in.executeReturn(f, n)
 	case wiring.Stop:
 		in.executeStop(f, n)
-	case wiring.Next:
+	case wiring.Next: // c.Next() forwards the request to a handler that is not known here
 		in.serve(nil)
 	}
 }
@@ -76,8 +76,8 @@ func (in *interpreter) executeEach(f *frame, n *wiring.Node) {
 
 // executeAssign evaluates the whole right side before it assigns any value.
 func (in *interpreter) executeAssign(f *frame, n *wiring.Node) {
-	half := len(n.Kids) / 2
-	targets, sources := n.Kids[:half], n.Kids[half:]
+	count := len(n.Kids) / 2 // the node holds the targets, and then one source for each target
+	targets, sources := n.Kids[:count], n.Kids[count:]
 	for i, v := range in.evalResults(f, sources) {
 		in.assign(f, &targets[i], v)
 	}
@@ -107,11 +107,12 @@ func (in *interpreter) overwrite(v *value) {
 	}
 	in.escape(v)
 	for _, c := range v.fields {
-		c.addressTaken = true
+		c.untracked = true
 	}
 }
 
-// executeReturn records the results in the frame and ends the path. All results but the first escape.
+// executeReturn records the results in the frame and ends the path. The interpreter follows only the
+// first result to the caller, so the other results escape.
 func (in *interpreter) executeReturn(f *frame, n *wiring.Node) {
 	results := append(in.evalResults(f, n.Kids), nil) // the nil ensures that a first result exists
 	in.escape(results[1:]...)
@@ -130,7 +131,7 @@ func (in *interpreter) executeStop(f *frame, n *wiring.Node) {
 	if !continues {
 		in.unreachable = true
 	}
-	if in.probe != nil {
+	if in.probe != nil { // a path that stops does not forward the request
 		in.probe.mayReject = true
 	}
 }

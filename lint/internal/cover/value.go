@@ -16,7 +16,7 @@ type value struct {
 	createdIn *region // the branch that created the value; set only for a route group and for the result of a library
 
 	// A constant.
-	text  string   // the text of the constant in the source
+	text  string   // the text in the source, which names a header even where constants are not folded
 	known constant // the value for deciding conditions; read it with the method constant, which handles joins
 
 	// A function.
@@ -83,7 +83,9 @@ func distinctAlternatives(values []*value) (all []*value) {
 // isJoin tells a join from a conversion, which also has alternatives but has a type name.
 func (v *value) isJoin() bool { return v != nil && v.typeName == "" && len(v.alternatives) > 0 }
 
-func (v *value) isListOrConstant() bool { return v.isList || v.text != "" || v.constant() != "" }
+func (v *value) isListOrConstant() bool {
+	return v.isList || v.text != "" || v.constant() != noConstant
+}
 
 // isFunc reports whether a value is a function that the interpreter can execute.
 func (v *value) isFunc() bool { return v != nil && v.code != nil }
@@ -129,7 +131,8 @@ func possibleItems(list *value) []*value {
 	if list == nil {
 		return nil
 	}
-	if !list.isList && len(list.items) == 0 && len(list.alternatives) == 0 {
+	knowsElements := list.isList || len(list.items) > 0 || len(list.alternatives) > 0
+	if !knowsElements {
 		return []*value{unknown()}
 	}
 	items := slices.Clone(list.items)

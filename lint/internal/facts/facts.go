@@ -10,9 +10,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// Collect returns the facts of a program. The argument library holds the folder of pavedroad,
-// evctl's runtime library. It is nil if the program does not import pavedroad.
-func Collect(p *link.Program, library fs.FS) codefacts.Facts {
+// Collect returns the facts of a program. The argument pavedroad holds the folder of evctl's
+// runtime library of that name. It is nil if the program does not import pavedroad.
+func Collect(p *link.Program, pavedroad fs.FS) codefacts.Facts {
 	x := provenance.New(p)
 	var own codefacts.Facts
 	for _, f := range p.Funcs {
@@ -26,7 +26,7 @@ func Collect(p *link.Program, library fs.FS) codefacts.Facts {
 			}
 		}
 	}
-	all := libraryFacts(p, library)
+	all := libraryFacts(p, pavedroad)
 	subscribed := slices.ContainsFunc(all.Interactions, isConsumer)
 	own.Interactions = interactions(p, subscribed)
 	own.Routes = routes(p)

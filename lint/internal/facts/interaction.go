@@ -118,6 +118,7 @@ func (l *interactionList) addFirstConsumer(f *link.Func) {
 }
 
 // isValidated reports whether an effect inserts a validated event into an outbox.
+// The call that inserts the event decides. Without such a call, only an insert through pavedroad counts.
 func isValidated(p *link.Program, e *link.Effect) bool {
 	for step := e; step != nil; step = step.Next { // down the call chain
 		if provenance.InsertsEvent(step) {
@@ -156,7 +157,8 @@ func tablesReadFor(publish *link.Site) []string {
 	var out []string
 	for _, s := range publish.In.Sites {
 		publishes := slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Publish })
-		isEarlierCall := publish.Before.Has(s.Index) && !publishes
+		mayRunEarlier := publish.Before.Has(s.Index)
+		isEarlierCall := mayRunEarlier && !publishes
 		if s != publish && !isEarlierCall {
 			continue
 		}

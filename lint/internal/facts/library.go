@@ -69,7 +69,8 @@ func (l *libraryUses) addSubscription(s *link.Site) {
 	u := codefacts.Use{Position: s.Pos, Kind: codefacts.Subscribes, Tables: written(l.program.Registered(s)...)}
 	handle := l.index.Deduplicates(s) // the call of an inbox's Handle that gets the messages, or nil
 	if handle != nil {
-		u.Tables = append(u.Tables, paved.Note(handle, note.Rows))
+		inboxTable := paved.Note(handle, note.Rows)
+		u.Tables = append(u.Tables, inboxTable)
 	}
 	options, _ := l.index.Options(s) // each of these sites sets a topic
 	if len(options) == 0 {
@@ -103,6 +104,7 @@ func (l *libraryUses) addConstructor(s *link.Site) {
 }
 
 // retention returns the shortest time for which a part keeps its rows, and whether that time is known.
+// The option TenantTTL is a function that gives each tenant its own time, so the time is then unknown.
 func (l *libraryUses) retention(constructor *link.Site) (time.Duration, bool) {
 	fallback, err := time.ParseDuration(constructor.Notes[note.Default])
 	if err != nil {
@@ -120,7 +122,7 @@ func (l *libraryUses) addTransport(s *link.Site) {
 	send := codefacts.Call{Effect: string(catalog.Send), Sink: link.SinkName(s.Func)}
 	retry := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Calls: []codefacts.Call{send}}
 	if values := l.index.Numbers(s, transportAttempts); values != nil {
-		retry.Attempts = int(max(slices.Max(values), 0))
+		retry.Attempts = int(max(slices.Max(values), 0)) // a negative option gives 0, which means no known limit
 	}
 	l.found.Retries = append(l.found.Retries, retry)
 }
@@ -144,7 +146,8 @@ func migrationsOf(files fs.FS, parts []effects.Value) (out []codefacts.Migration
 	names, _ := fs.Glob(files, Migrations) // the pattern is valid
 	for _, file := range names {
 		name := strings.TrimSuffix(strings.TrimPrefix(file, "migrations/"), ".sql")
-		if !all && !slices.ContainsFunc(parts, func(v effects.Value) bool { return v.Text == path.Dir(name) }) {
+		namesItsPart := func(v effects.Value) bool { return v.Text == path.Dir(name) }
+		if isWanted := all || slices.ContainsFunc(parts, namesItsPart); !isWanted {
 			continue
 		}
 		if text, err := fs.ReadFile(files, file); err == nil { // otherwise the rules miss the table

@@ -18,14 +18,14 @@ import (
 
 // Regular expressions for the parts of a statement in lower case.
 const (
-	unit        = `(sec|min|hour|hr|day|week|mon|year|[smhdw]\b)[a-z]*`
+	unitPattern = `(sec|min|hour|hr|day|week|mon|year|[smhdw]\b)[a-z]*`
 	placeholder = `(\$\d+|\?)`
 	timeColumn  = `\b(?:\w*(?:_at|_on|time|timestamp|date|until)|created|updated|expires|expiry|ts)\b"?`
 
-	spanFactor   = `(?:` + placeholder + `(?:::\w+)?\s*\*\s*)?`                              // $1 *
-	quotedSpan   = `(?:interval\s*)?'([-+]?\d[^']*)'(?:\s+` + unit + `)?`                    // interval '7' day
-	unquotedSpan = `interval\s+(\d+|\?)\s+` + unit                                           // interval 7 day
-	computedSpan = `make_interval\(\s*` + unit + `\s*(?:=>|:=)\s*(\d+|\$\d+)(?:::\w+)?\s*\)` // make_interval(days => 7)
+	spanFactor   = `(?:` + placeholder + `(?:::\w+)?\s*\*\s*)?`                                     // $1 *
+	quotedSpan   = `(?:interval\s*)?'([-+]?\d[^']*)'(?:\s+` + unitPattern + `)?`                    // interval '7' day
+	unquotedSpan = `interval\s+(\d+|\?)\s+` + unitPattern                                           // interval 7 day
+	computedSpan = `make_interval\(\s*` + unitPattern + `\s*(?:=>|:=)\s*(\d+|\$\d+)(?:::\w+)?\s*\)` // make_interval(days => 7)
 	span         = spanFactor + `(?:` + quotedSpan + `|` + unquotedSpan + `|` + computedSpan + `)`
 )
 
@@ -46,8 +46,16 @@ const (
 	// cutoff matches "created_at < $1" and "now() - $1".
 	cutoff = `(?:` + timeColumn + `\s*<=?|(?:now\(\)|current_timestamp)\s*-)\s*\(?` + placeholder
 	// amount matches "1.5 hours" at the start of a text.
-	amount = `^[-+]?(\d+(?:\.\d+)?)\s*` + unit + `\s*`
+	amount = `^[-+]?(\d+(?:\.\d+)?)\s*` + unitPattern + `\s*`
 )
+
+// submatches holds the offsets of one match, as regexp's FindStringSubmatchIndex returns them.
+// Group 0 is the whole match. The offsets of a group that has not matched are negative.
+type submatches []int
+
+func (m submatches) start(group int) int { return m[2*group] }
+
+func (m submatches) end(group int) int { return m[2*group+1] }
 
 // pruneAt returns the statement of a site if it deletes rows by age.
 func pruneAt(x *provenance.Index, s *link.Site) (codefacts.Prune, bool) {
@@ -74,11 +82,11 @@ func age(x *provenance.Index, text string, bound func(offset int) string) time.D
 		return 0
 	}
 	if len(cutoffs) == 1 {
-		placeholderAt := cutoffs[0][2] // the start of the first submatch
-		if len(spans) == 0 {           // created_at < $1: the argument alone gives the age
+		placeholderAt := submatches(cutoffs[0]).start(1) // the placeholder is the only group of cutoff
+		if len(spans) == 0 {                             // created_at < $1: the argument alone gives the age
 			return quantity(x, bound(placeholderAt), "")
 		}
-		if isFactor := placeholderAt == spans[0][0]; !isFactor { // only now() - $1 * interval … may have both
+		if isFactor := placeholderAt == submatches(spans[0]).start(0); !isFactor { // only now() - $1 * interval … may have both
 			return 0
 		}
 	}
@@ -89,17 +97,17 @@ func age(x *provenance.Index, text string, bound func(offset int) string) time.D
 }
 
 // isScaled reports whether a match of span is multiplied or divided by a value outside of the match.
-func isScaled(text string, match []int) bool {
-	before := strings.TrimSpace(text[:match[0]])
-	after := strings.TrimSpace(strings.TrimPrefix(text[match[1]:], "::interval"))
+func isScaled(text string, match submatches) bool {
+	before := strings.TrimSpace(text[:match.start(0)])
+	after := strings.TrimSpace(strings.TrimPrefix(text[match.end(0):], "::interval"))
 	return strings.HasSuffix(before, "*") || strings.HasPrefix(after, "*") || strings.HasPrefix(after, "/")
 }
 
 // spanLength returns the duration of a match of span, or 0 if it is unknown.
-// The match holds the start and the end of each submatch, and bound is as for [age].
-func spanLength(x *provenance.Index, text string, match []int, bound func(offset int) string) time.Duration {
+// The function bound is as for [age].
+func spanLength(x *provenance.Index, text string, match submatches, bound func(offset int) string) time.Duration {
 	group := func(i int) string {
-		start, end := match[2*i], match[2*i+1]
+		start, end := match.start(i), match.end(i)
 		switch {
 		case start < 0:
 			return ""
@@ -112,7 +120,7 @@ func spanLength(x *provenance.Index, text string, match []int, bound func(offset
 	number := group(quotedAmount) + group(unquotedAmount) + group(computedAmount)
 	unit := group(quotedUnit) + group(unquotedUnit) + group(computedUnit)
 	d := quantity(x, number, unit)
-	hasFactor := match[2*factorGroup] >= 0
+	hasFactor := match.start(factorGroup) >= 0
 	if !hasFactor || d == 0 {
 		return d
 	}
@@ -145,6 +153,7 @@ func quantity(x *provenance.Index, text, unit string) time.Duration {
 }
 
 // length returns the duration of an SQL unit of time. A month has 30 days and a year 365.
+// The unit is the stem that unitPattern captures. Its first letter identifies it, except that "mon" shares the m of "min".
 func length(unit string) time.Duration {
 	const day = 24 * time.Hour
 	if unit == "mon" {

@@ -36,6 +36,7 @@ func (r Route) fact(index *keys.Index, s *link.Site) codefacts.Route {
 	methods, known := r.allMethods()
 	route := index.Route(cmp.Or(r.handlerSite, s), methods)
 	route.Position, route.Methods = s.Pos, methods
+	// A route with unknown methods may take none that needs a key, so it does not surely ignore the key.
 	if !known && route.Key == codefacts.IgnoresKey {
 		route.Key = codefacts.MayReadKey
 	}

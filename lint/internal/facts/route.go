@@ -15,7 +15,7 @@ import (
 
 // A Route is a registration of handlers with a router. Its path lacks the prefix of its group.
 type Route struct {
-	Methods  []string // none if it takes every method
+	Methods  []string // the first method, and any further POST or PATCH; none if the route takes every method
 	Path     effects.Value
 	Handlers []*link.Func
 
@@ -60,6 +60,7 @@ func (r *Route) fillFrom(p *link.Program, s *link.Site) {
 }
 
 // splitPattern takes the method out of a path such as "POST /orders".
+// If a call names a different method, that call wins and the path stays whole.
 func (r *Route) splitPattern() {
 	words := strings.Fields(r.Path.Text)
 	if len(words) != 2 {
@@ -77,7 +78,7 @@ func startsNewRoute(s *link.Site) bool {
 	return before != nil && registers(s) && registers(before)
 }
 
-// onlyReads reports whether a route takes no other methods than GET and HEAD.
+// onlyReads reports whether r.Methods names some methods, and none but GET and HEAD.
 func (r Route) onlyReads() bool {
 	mayChange := func(method string) bool { return method != http.MethodGet && method != http.MethodHead }
 	return len(r.Methods) > 0 && !slices.ContainsFunc(r.Methods, mayChange)
@@ -108,20 +109,20 @@ func methods(s *link.Site) []string {
 	}
 	all := []string{first}
 	for _, arg := range s.Args { // Methods("POST", "PATCH")
-		if method := wholeConstant(arg); isMutating(method) && !slices.Contains(all, method) {
+		if method := wholeConstant(arg); isPostOrPatch(method) && !slices.Contains(all, method) {
 			all = append(all, method)
 		}
 	}
 	return all
 }
 
-func isMutating(method string) bool { return method == "POST" || method == "PATCH" }
+func isPostOrPatch(method string) bool { return method == "POST" || method == "PATCH" }
 
 // Names spells the route as "POST /orders", once for each of POST and PATCH that it takes.
 // There is no name unless its path is known.
 func (r Route) Names() (names []string) {
 	for _, method := range r.Methods {
-		if isMutating(method) && r.hasKnownPath() {
+		if isPostOrPatch(method) && r.hasKnownPath() {
 			names = append(names, method+" "+r.path())
 		}
 	}
@@ -153,10 +154,11 @@ func (r Route) path() string {
 func (r Route) allMethods() (all []string, known bool) {
 	all = slices.Clone(r.Methods)
 	if len(all) > 0 && r.methodSite != nil {
+		// In Methods("GET", "PUT") the methods are arguments, and a note lists them if all are constants.
 		if _, isArgument := r.methodSite.Roles[catalog.Method]; isArgument {
 			all = strings.Fields(r.methodSite.Notes[note.Methods])
 		}
-		if len(all) == 0 {
+		if hasUnknownMethod := len(all) == 0; hasUnknownMethod {
 			return nil, false
 		}
 	}
