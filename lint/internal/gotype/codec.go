@@ -43,6 +43,7 @@ func standardRole(f *types.Func) Call {
 // libraryCodecRole returns the role of a library's function that is not in the catalogue.
 func (d *Describer) libraryCodecRole(f *types.Func) Call {
 	params := f.Signature().Params().Len()
+	lastOperand := params // the arguments are numbered from 1
 	isJSON := replacesEncodingJSON(f.Pkg().Path())
 	isMarshal := slices.Contains([]string{"Marshal", "MarshalIndent", "MarshalString", "MarshalToString"}, f.Name())
 	switch {
@@ -55,9 +56,9 @@ func (d *Describer) libraryCodecRole(f *types.Func) Call {
 	case isAWSStringConversion(f): // aws.String(body)
 		return Call{Kind: Keeps, Data: 1}
 	case d.isMessageConstructor(f):
-		return Call{Kind: Wraps, Data: params}
+		return Call{Kind: Wraps, Data: lastOperand}
 	case endsLikeUnmarshal(f.Signature()):
-		return Call{Kind: DecodesOther, Data: params - 1, Other: params}
+		return Call{Kind: DecodesOther, Data: lastOperand - 1, Other: lastOperand}
 	}
 	return Call{}
 }

@@ -37,6 +37,7 @@ func (s *shaper) shape(t types.Type) int {
 	shape.Type = typeKey(t)
 	shape.Name = displayName(t)
 	shape.Broken = isBroken(t)
+	// Methods such as MarshalJSON say nothing about Avro. An interface stays opaque, because its dynamic type decides.
 	if s.tag == jsonTag && !types.IsInterface(t) {
 		applyCodecMethods(&shape, t)
 	}
@@ -69,7 +70,8 @@ func applyCodecMethods(shape *codefacts.Shape, t types.Type) {
 		shape.Writes = codefacts.Opaque
 	case hasCodecMethod(t, "MarshalText"):
 		shape.Writes = codefacts.String
-	case hasCodecMethod(pointer, "MarshalText") && shape.Writes != codefacts.String: // called only if the value is addressable
+	case hasCodecMethod(pointer, "MarshalText") && shape.Writes != codefacts.String:
+		// The method is called only for an addressable value. So the kind is known only if it is a string either way.
 		shape.Writes = codefacts.Opaque
 	}
 	switch {
@@ -85,13 +87,13 @@ func (s *shaper) structuralShape(t types.Type) (shape codefacts.Shape) {
 	switch u := t.Underlying().(type) {
 	case *types.Basic:
 		if typeKey(t) == "encoding/json.Number" {
-			return codefacts.Shape{Writes: codefacts.Number, Reads: codefacts.Several}
+			return codefacts.Shape{Writes: codefacts.Number, Reads: codefacts.Several} // reads 1 and "1"
 		}
 		shape = basicShape(u)
 	case *types.Pointer:
 		shape = codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: s.shape(u.Elem())}
 	case *types.Slice:
-		if isWrittenAsBase64(u) {
+		if isWrittenAsBase64(u) { // the decoder also accepts an array of numbers
 			return codefacts.Shape{Writes: codefacts.String, Reads: codefacts.Several, Nullable: true}
 		}
 		shape = codefacts.Shape{Writes: codefacts.Array, Nullable: true, Elem: s.shape(u.Elem())}

@@ -47,10 +47,12 @@ func (q *query) computed(call trace.Value) origins {
 	return q.operands(call).update(func(o *Origin) {
 		isClock := o.Kind == Fresh && classOf(o.generator) == lineage.Clock
 		needsPurity := o.Kind < Stable || o.Kind == Fresh // constant, empty or fresh
+		// The operands lack the wanted field, but the function may still set that field in its result.
+		maySetField := o.Kind == Absent && call.InField()
 		switch {
 		case isClock && truncatesToDay(call.Ref):
 			*o = Origin{Kind: Periodic, Text: o.Text}
-		case needsPurity && !isPure, o.Kind == Absent && call.InField():
+		case needsPurity && !isPure, maySetField:
 			*o = Origin{Kind: Unknown, Text: "the result of " + call.Def().Text}
 		}
 	})
@@ -111,9 +113,11 @@ func (q *query) filled(call trace.Ref, operand int, before origins) origins {
 // The input consists of the earlier operands, such as data in json.Unmarshal(data, &v).
 func (q *query) decoded(call trace.Ref, filled int) origins {
 	var found origins
-	for i := range min(filled, len(call.Def().In)-1) {
+	lastOperand := len(call.Def().In) - 1 // a decoder takes its target last, so this operand is never input
+	for i := range min(filled, lastOperand) {
 		found = found.mix(q.value(call.In(i)))
 	}
+	// If no operand carries data, the call gets its input from a place that is not followed.
 	if atMostConstant := found.allBelow(setting); atMostConstant {
 		return only(Unknown, "the input of "+call.Def().Text)
 	}

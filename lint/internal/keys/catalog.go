@@ -17,6 +17,9 @@ import (
 // classOf returns the class of the called function, such as Pure or Random. A Call node keeps its class in Index.
 func classOf(call trace.Ref) lineage.Class { return lineage.Class(call.Def().Index) }
 
+// argumentCount returns the number of arguments of a Call node, whose first input is the receiver.
+func argumentCount(call *lineage.Node) int { return len(call.In) - 1 }
+
 // followsFromOperands reports whether the result of a call depends only on its operands.
 func followsFromOperands(call trace.Ref) bool {
 	return classOf(call) == lineage.Pure || classOf(call) == lineage.Computed
@@ -61,22 +64,24 @@ func selectsWithoutTable(call trace.Ref) bool {
 func truncatesToDay(call trace.Ref) bool {
 	switch n := call.Def(); n.Text {
 	case "time.Year", "time.Month", "time.Day", "time.Date", "time.YearDay", "time.ISOWeek":
-		return len(n.In) == 1
+		return argumentCount(n) == 0
 	case "time.Format":
 		const timeOfDay = "345" // the layouts of hours, minutes and seconds have these digits
 		layout := call.In(1).Def()
-		return len(n.In) == 2 && layout.Op == lineage.Const && !strings.ContainsAny(layout.Text, timeOfDay)
+		return argumentCount(n) == 1 && layout.Op == lineage.Const && !strings.ContainsAny(layout.Text, timeOfDay)
 	}
 	return false
 }
 
 // wasOwnArgument reports whether a value is x after f(x), where f is the program's own function or a function value.
-// The name of a library's function has a dot, as in "json.Unmarshal".
 func wasOwnArgument(r trace.Ref) bool {
 	n := r.Def()
 	isArgument := n.Index > 0 // operand 0 is the receiver
-	return n.Op == lineage.After && isArgument && !strings.Contains(r.Maker().Def().Text, ".")
+	return n.Op == lineage.After && isArgument && !callsLibrary(r.Maker())
 }
+
+// callsLibrary reports whether a call names a library's function. Only such a name has a dot, as in "json.Unmarshal".
+func callsLibrary(call trace.Ref) bool { return strings.Contains(call.Def().Text, ".") }
 
 // passedToUnknownCode reports whether a value is x after f(x), where f is no library's function and was not resolved.
 func passedToUnknownCode(r trace.Ref) bool {

@@ -17,13 +17,15 @@ func keeps(statement string, column int) bool {
 	const returning = " returning "
 	text := sqltext.Normalize(statement)
 	i := strings.LastIndex(text, returning)
-	if i < 0 || strings.Contains(text, sqltext.Hole) {
+	hasUnknownPart := strings.Contains(text, sqltext.Hole) // such a part may assign any column
+	if i < 0 || hasUnknownPart {
 		return false
 	}
 	write, clause := text[:i], text[i+len(returning):]
 	returned := strings.Split(strings.TrimRight(clause, "; "), ",")
-	isPlainList := !strings.ContainsAny(clause, "*(")
-	if isPlainList && 0 <= column && column < len(returned) {
+	isPlainList := !strings.ContainsAny(clause, "*(") // each item between two commas is then one column
+	isListed := 0 <= column && column < len(returned)
+	if isPlainList && isListed {
 		returned = returned[column : column+1]
 	}
 	_, set, _ := strings.Cut(write, " set ")
@@ -44,8 +46,10 @@ func mayChange(set, item string) bool {
 	for assignment := range strings.SplitSeq(set, ",") {
 		target, value, _ := strings.Cut(strings.ReplaceAll(assignment, " ", ""), "=")
 		value = strings.TrimPrefix(value, "coalesce(")
-		keepsValue := unqualified(value) == item && !strings.HasPrefix(value, "excluded.") // a = COALESCE(a, …)
-		if value != "" && unqualified(target) == item && !keepsValue {
+		// The assignments a = a and a = COALESCE(a, …) keep the value, but excluded.a is the value of the new row.
+		keepsValue := unqualified(value) == item && !strings.HasPrefix(value, "excluded.")
+		isAssignment := value != "" // the split at commas also gives the later arguments of a function
+		if isAssignment && unqualified(target) == item && !keepsValue {
 			return true
 		}
 	}

@@ -7,7 +7,11 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file holds the predicates on linked effects.
+// This file holds the predicates on linked effects. They overlap, because they answer different questions:
+//
+//   - [Lasts] asks whether a repeat may do harm. A publish counts, and a write to a cache does not.
+//   - stores asks whether a later attempt can read a value back. A write to a cache counts, and a publish does not.
+//   - sends asks whether a value goes to another service, even if nothing changes there.
 
 // Lasting returns the first effect by which a site changes state for good, here or elsewhere, or nil.
 func Lasting(s *link.Site) *link.Effect {
@@ -22,8 +26,10 @@ func Lasts(e *link.Effect) bool {
 	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == catalog.Publish || e.Kind == catalog.Mutate
 }
 
+// hasLasting reports whether a site or its callees change state for good.
 func hasLasting(s *link.Site) bool { return Lasting(s) != nil }
 
+// changesState is hasLasting for a whole function.
 func changesState(f *link.Func) bool { return slices.ContainsFunc(f.Sites, hasLasting) }
 
 // reaches reports whether a site or its callees have an effect of a kind.
@@ -31,6 +37,7 @@ func reaches(s *link.Site, kind catalog.Effect) bool {
 	return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind == kind })
 }
 
+// writesDatabase reports whether an effect writes a row, which may be that of an outbox or a queue.
 func writesDatabase(e *link.Effect) bool {
 	return e.IsWrite() || e.Kind == catalog.Outbox || e.Kind == link.Queue
 }

@@ -41,11 +41,10 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	if n.Op != lineage.Part { // an embedded struct, or a map of headers
 		return s.searches.Of(v), false
 	}
-	if v.InField() {
+	if v.InField() { // the trace itself follows a wanted field to the part that sets it, so other parts add nothing
 		return nil, false
 	}
 	name := s.nameOf(v.Ref)
-	isField := len(n.In) == 1 // and not the element of a collection
 	switch {
 	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a remote API stores these, and reads no key from them
 		return nil, false
@@ -53,7 +52,8 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 		// A key that is set is at least Empty, and never Absent.
 		key := s.value(v.In(0)).update(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
 		return key, catalog.IsKeyField(name) || note.IsKeyHeader(name)
-	case s.topLevelOnly && isField && name != "Headers":
+	case s.topLevelOnly && hasFixedName(v.Ref) && name != "Headers":
+		// A key below a named field is nested, unless the field holds the headers of the request itself.
 		return nil, false
 	}
 	nested := s.keyIn(v.In(0)).visible().update(func(o *Origin) {
@@ -64,21 +64,25 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	return nested, false
 }
 
+// hasFixedName reports whether the source spells the name of a Part, as in x.F or m["k"].
+// Any other Part, such as m[k] or list[i], has its name as a second input.
+func hasFixedName(part trace.Ref) bool { return len(part.Def().In) == 1 }
+
 // nameOf returns the name of a field, map entry or header, or "" if the name is not known.
 // For m[k] = v, the name is the constant in k. If k is no constant but a field or a package variable,
 // such as cfg.KeyHeader, the name of that field or variable is used.
 func (s keySearch) nameOf(part trace.Ref) string {
 	computed := part.In(1)
-	hasFixedName := computed.Frame == nil
+	lacksComputedName := computed.Frame == nil
 	copiesMap := computed.Def().Text == lineage.MapKey // for k, v := range other { m[k] = v }
-	if hasFixedName || copiesMap {
+	if lacksComputedName || copiesMap {
 		return part.Def().Text
 	}
 	if name := s.constantName(computed, 0); name != "" {
 		return name
 	}
 	if n := computed.Def(); n.Op == lineage.Field || n.Op == lineage.Global {
-		return n.Text[strings.LastIndexByte(n.Text, ' ')+1:]
+		return n.Text[strings.LastIndexByte(n.Text, ' ')+1:] // a Global has a text such as "the package variable keyHeader"
 	}
 	return ""
 }
@@ -88,10 +92,11 @@ const maxNameCalls = 2
 
 // constantName returns the first constant that a name may be, or "" if the name may be something else.
 // A pure function of one argument, such as strings.ToLower, is taken to keep the name.
+// The argument calls counts the calls of such functions that the search has already passed.
 func (s keySearch) constantName(r trace.Ref, calls int) (first string) {
 	for _, origin := range s.Origins(whole(r)) {
 		call := origin.Maker()
-		keepsName := origin.Is(lineage.Result) && classOf(call) == lineage.Pure && len(call.Def().In) == 2
+		keepsName := origin.Is(lineage.Result) && classOf(call) == lineage.Pure && argumentCount(call.Def()) == 1
 		name := ""
 		switch {
 		case origin.Is(lineage.Const):

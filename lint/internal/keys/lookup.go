@@ -44,7 +44,7 @@ func sameStore(read, write trace.Ref) bool {
 		return true
 	}
 	statement := strings.ToLower(read.Site().Roles[catalog.SQL].Text)
-	return strings.Contains(statement, "join "+w.Table)
+	return strings.Contains(statement, "join "+w.Table) // an effect names only one table, but a query may join others
 }
 
 // storeEffect returns the effect of a call on a database or a cache, or nil. A helper may get its table from a caller,
@@ -69,6 +69,7 @@ func storeEffect(call trace.Ref) (found *link.Effect) {
 
 // sameRow reports whether a write is given a value that selects the row of a lookup, or that the lookup returned.
 func (q *query) sameRow(lookup, write trace.Ref) bool {
+	// Each call gets its own query, so that shareInput can compare the values that the two queries have visited.
 	selecting, written := q.newQuery(), q.newQuery()
 	for _, argument := range lookup.ChainArguments() {
 		if selecting.value(argument).has(Fresh) {
@@ -79,7 +80,9 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 	fromLookup := func(o Origin) bool { return o.isRead() && o.access == lookup }
 	for _, argument := range write.ChainArguments() {
 		values := written.value(argument)
-		isKey := hasSQL && values.has(Fresh) // an ORM gets the key as a part of the row
+		// The key itself may come from the lookup, but says nothing about the row. Only SQL takes the key
+		// as an argument of its own: an ORM gets the key as a part of the row.
+		isKey := hasSQL && values.has(Fresh)
 		if !isKey && slices.ContainsFunc(values, fromLookup) {
 			return true
 		}
@@ -92,7 +95,8 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 func shareInput(a, b *query) bool {
 	inputs := []lineage.Op{lineage.Param, lineage.Result, lineage.After, lineage.Element}
 	for value, found := range a.values.Visited() {
-		if !slices.Contains(inputs, value.Def().Op) || found.least() < Stable {
+		mayBeShared := found.least() < Stable // by many operations, as a constant or a setting is
+		if !slices.Contains(inputs, value.Def().Op) || mayBeShared {
 			continue
 		}
 		for other := range b.values.Visited() {

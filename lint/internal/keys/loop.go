@@ -34,12 +34,13 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 	}
 	retried := call.Site() != nil && call.Site().Notes[note.RetryLoop] != ""
 	return call.DependsOn(func(r trace.Ref) bool {
-		// Nodes, and so loops, are numbered in source order.
-		inLaterLoop := slices.ContainsFunc(loops, func(loop int) bool { return keyChange < loop && loop < r.Node })
-		if !inLaterLoop {
+		// Nodes are numbered in source order. A loop that starts after the key's last change and before r
+		// computes r anew in each iteration, while the key stays the same.
+		repeatsWithoutKey := func(loop int) bool { return keyChange < loop && loop < r.Node }
+		if !slices.ContainsFunc(loops, repeatsWithoutKey) {
 			return false
 		}
-		if r.Def().Op == lineage.Element {
+		if r.Def().Op == lineage.Element { // item in `for _, item := range items`
 			return true
 		}
 		// The iterations of a retry loop are one payment, even if they read new values.
@@ -75,8 +76,11 @@ func isVolatile(r trace.Ref) bool {
 	call := r.Maker()
 	s := call.Site()
 	callsOwnFunction := s != nil && len(s.Targets) > 0 && !s.Targets[0].Library
-	if callsOwnFunction {
+	if callsOwnFunction { // any effect may yield a new value, except one that only sets a key on a request
 		return slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Kind != catalog.SetKey })
 	}
-	return op == lineage.After || !followsFromOperands(call) || returnsState(call) || generates(call)
+	if op == lineage.After { // a call such as rows.Scan(&x) may leave another value each time
+		return true
+	}
+	return !followsFromOperands(call) || returnsState(call) || generates(call)
 }

@@ -29,7 +29,7 @@ func (x *Index) findMiddleware() funcSet {
 			for _, g := range funcs {
 				attached[g] = true
 			}
-			if routers == nil {
+			if installsMiddleware := routers != nil; !installsMiddleware {
 				continue
 			}
 			dealsWithKeys := x.takesLibraryMiddleware(s) || x.library.Takes(s) || x.mayUse(funcs)
@@ -51,7 +51,7 @@ func (x *Index) addMiddleware(s *link.Site, routers []effects.Value) {
 }
 
 // attachedBy returns the handlers and middleware that a site registers, and the values that may be their router.
-// Routers is nil for the registration of a single route.
+// Routers is nil if the site registers a single route, or nothing at all.
 func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
 	switch {
 	case s.Site.Has(catalog.Route): // router.POST(path, handlers...)
@@ -65,6 +65,7 @@ func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.
 	for _, arg := range trace.Operands(s.In, s.Args...) {
 		funcs = append(funcs, x.functions(arg)...)
 	}
+	// A function that registers routes, such as f in router.Group(f), is no handler and no middleware.
 	return slices.DeleteFunc(funcs, x.routing.has), routers
 }
 
@@ -86,6 +87,7 @@ func (x *Index) wrappedAround(s *link.Site) (funcs []*link.Func, routers []effec
 func resultOf(s *link.Site) effects.Value { return effects.Value{Kind: effects.Result, Index: s.Index} }
 
 // takesLibraryMiddleware reports whether an argument of a site is made by a function that the catalogue knows to read the key.
+// Unlike r.Header.Get(name), the constructor of such a middleware has no argument with a role.
 func (x *Index) takesLibraryMiddleware(s *link.Site) bool {
 	return slices.ContainsFunc(trace.Operands(s.In, s.Args...), func(arg trace.Operand) bool {
 		call := x.funcs.Producer(arg)
@@ -93,8 +95,11 @@ func (x *Index) takesLibraryMiddleware(s *link.Site) bool {
 	})
 }
 
-// mayCover reports whether a middleware that deals with keys may stand before a route. The middleware of an
-// unrelated router may, because one router may be mounted in the other.
+// mayCover reports whether a middleware that deals with keys may stand before a route:
+//
+//   - A middleware of the route's router, or of a parent of that router, may unless it is added too late.
+//   - A middleware of another group below one of these routers may not.
+//   - A middleware of an unrelated router may, because one router may be mounted in the other.
 func (x *Index) mayCover(route *link.Site) bool {
 	if x.hasUnattachedMiddleware {
 		return true

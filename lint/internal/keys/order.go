@@ -33,7 +33,8 @@ func runningSite(write, later trace.Ref) *link.Site {
 			return s
 		}
 		callers := s.In.Callers
-		if len(callers) != 1 || callers[0].In.Key != s.In.Outer {
+		runsOnlyFromOuter := len(callers) == 1 && callers[0].In.Key == s.In.Outer
+		if !runsOnlyFromOuter {
 			break
 		}
 		s = callers[0]
@@ -43,12 +44,17 @@ func runningSite(write, later trace.Ref) *link.Site {
 
 // encloses reports whether a function of a frame's declaration is or contains another. The functions are given by their keys.
 func encloses(frame *trace.Frame, outer, inner string) bool {
-	return outer == inner || slices.ContainsFunc(frame.Funcs, func(f *link.Func) bool {
-		return f.Key == inner && f.Outer != "" && encloses(frame, outer, f.Outer)
+	if outer == inner {
+		return true
+	}
+	return slices.ContainsFunc(frame.Funcs, func(f *link.Func) bool {
+		isInnerLiteral := f.Key == inner && f.Outer != ""
+		return isInnerLiteral && encloses(frame, outer, f.Outer)
 	})
 }
 
-// runsAfter reports whether a site may run after a call that follows it in the source, because of go or defer.
+// runsAfter reports whether go or defer may delay a site until after the later point.
+// A deferred site runs after every call, but before the frame returns.
 func runsAfter(s *link.Site, later trace.Ref) bool {
 	if s.How == effects.Deferred {
 		return !isReturn(later)
@@ -66,12 +72,17 @@ func sharesTx(write, later *link.Site) bool {
 	return bothInTx || alwaysInCallersTx
 }
 
+// commitsEarlierTx reports whether a site commits a transaction that it has not begun itself.
+func commitsEarlierTx(s *link.Site) bool {
+	return reaches(s, catalog.Commit) && !reaches(s, catalog.Begin)
+}
+
 // commitsBetween reports whether every path from a write to a later call commits a transaction that began earlier.
 func commitsBetween(write, later trace.Ref) bool {
 	for call, s := range write.Frame.Sites {
 		runsBefore := call < later.Node && s.How == effects.Now
-		inRange := write.Node < call && (runsBefore || isReturn(later))
-		if !inRange || !reaches(s, catalog.Commit) || reaches(s, catalog.Begin) {
+		inRange := write.Node < call && (runsBefore || isReturn(later)) // a deferred commit runs before the return
+		if !inRange || !commitsEarlierTx(s) {
 			continue
 		}
 		if write.Frame.Graph.Between(write.Node, call, later.Node) {

@@ -13,10 +13,12 @@ import (
 // Without a known caller, a parameter counts as Stable unless its name says otherwise.
 func (q *query) param(v trace.Value, passed origins) origins {
 	p := describeParam(v.Ref)
+	// A library that calls a handler passes a request or a message, and a method value brings its own receiver.
+	callerChoosesValue := !p.isReceiver && !p.ofHandler
 	switch {
 	case v.Frame.Above >= trace.MaxCalls:
 		return only(Unknown, "a long chain of callers")
-	case !p.isReceiver && !p.ofHandler && q.mayGetFreshValue(v):
+	case callerChoosesValue && q.mayGetFreshValue(v):
 		return passed.union(only(Unknown, p.description+", which is called through a function value"))
 	case len(passed) > 0:
 		return passed
@@ -24,7 +26,7 @@ func (q *query) param(v trace.Value, passed origins) origins {
 		return only(setting, "a field of "+p.description)
 	case namesAttempt(p.name):
 		return ofAttempt(p.name)
-	case !v.InField() && namesChangingValue(p.name):
+	case !v.InField() && namesChangingValue(p.name): // attempt changes, but attempt.OrderID need not
 		return ofChangingValue(p.name)
 	}
 	return only(Stable, p.description)
@@ -40,13 +42,14 @@ type parameter struct {
 
 func describeParam(r trace.Ref) parameter {
 	n := r.Def()
-	p := parameter{description: "the receiver", isReceiver: n.Index == 0}
+	operand := n.Index // 0 is the receiver, and 1 the first parameter
+	p := parameter{description: "the receiver", isReceiver: operand == 0}
 	f := r.Frame.FuncWithKey(n.Text)
 	if f == nil {
 		return p
 	}
-	if 0 < n.Index && n.Index <= len(f.Params) {
-		p.name = f.Params[n.Index-1].Name
+	if 0 < operand && operand <= len(f.Params) {
+		p.name = f.Params[operand-1].Name
 		p.description = "parameter " + p.name
 	}
 	p.description += " of " + f.Name

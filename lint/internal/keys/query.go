@@ -45,7 +45,7 @@ func (t *Tracer) newQuery() *query {
 func (q *query) sideQuery() *query {
 	if q.side == nil {
 		q.side = q.newQuery()
-		q.side.side = q.side
+		q.side.side = q.side // nested side questions share one query, and so one cache and one limit
 	}
 	return q.side
 }
@@ -80,8 +80,10 @@ func tooManySources() origins { return only(Unknown, "a value with too many sour
 //	if c { key = "a" } else { key = id } // union: Constant or Stable
 //	key = "a" + id                       // mix: Stable
 func (q *query) Join(v trace.Value, a, b origins) origins {
-	switch op := v.Def().Op; {
-	case op != lineage.Mix && op != lineage.Update:
+	op := v.Def().Op
+	isComputedFromBoth := op == lineage.Mix || op == lineage.Update
+	switch {
+	case !isComputedFromBoth:
 		return a.union(b)
 	case v.InField(): // the field of one element may be a key of its own, so a constant survives the mix
 		constants := a.union(b).ofKind(Constant)
@@ -97,9 +99,10 @@ func (q *query) crossCall(v trace.Value, from trace.Source, found origins) origi
 	case isArgument(from):
 		return q.atCall(from.PassedBy, found).update(func(o *Origin) { o.Passed = true })
 	case op == lineage.Return: // a result, from a callee
-		call := v.Frame.Position(v.Maker().Def().At)
+		call := v.Maker().Def()
+		position := v.Frame.Position(call.At)
 		return q.atCall(returnOf(from.Frame), found).update(func(o *Origin) {
-			o.Calls = append(slices.Clip(o.Calls), call)
+			o.Calls = append(slices.Clip(o.Calls), position)
 		})
 	case op == lineage.Exit: // a parameter, as a callee has left it
 		return q.atCall(returnOf(from.Frame), found)

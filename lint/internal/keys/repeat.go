@@ -55,7 +55,9 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 		if !old.readFromStoreOf(write) {
 			old, amount = amount, old
 		}
-		return old.readFromStoreOf(write) && !amount.allBelow(Stable) && !amount.readFromStoreOf(write)
+		isFixedAmount := amount.allBelow(Stable) // a constant or a setting
+		comesFromElsewhere := !isFixedAmount && !amount.readFromStoreOf(write)
+		return old.readFromStoreOf(write) && comesFromElsewhere
 	})
 }
 
@@ -63,7 +65,7 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 func addsDecimals(call *lineage.Node) bool {
 	pkg, name, _ := strings.Cut(call.Text, ".")
 	addsOrSubtracts := name == "Add" || name == "Sub"
-	return addsOrSubtracts && pkg != "time" && len(call.In) == 2
+	return addsOrSubtracts && pkg != "time" && argumentCount(call) == 1
 }
 
 // Expressions returns the SQL fragments that a write is given through a library's function Expr,
@@ -91,6 +93,7 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 //	map[string]any{"balance": value}
 //	db.Update("balance", value)
 func columnOf(value trace.Ref) string {
+	const columnOperand, valueOperand = 1, 2 // of Update, whose operand 0 is the receiver
 	for node, n := range value.Frame.Graph {
 		user := value.To(node)
 		operand := slices.Index(n.In, value.Node)
@@ -100,8 +103,8 @@ func columnOf(value trace.Ref) string {
 			value = user
 		case n.Op == lineage.Part && operand == 0:
 			return n.Text
-		case isUpdate && operand == 2 && user.In(1).Def().Op == lineage.Const:
-			return user.In(1).Def().Text
+		case isUpdate && operand == valueOperand && user.In(columnOperand).Def().Op == lineage.Const:
+			return user.In(columnOperand).Def().Text
 		}
 	}
 	return ""
@@ -133,10 +136,13 @@ func (t *Tracer) SetsID(e *link.Effect) bool {
 	q := t.rowQuery()
 	hasStableID := slices.ContainsFunc(write.ChainArguments(), func(row trace.Ref) bool {
 		id := q.values.Of(whole(row).Field("ID"))
-		return id.least() == Stable && id.allBelow(Stable+1) // Stable on every path
+		return id.isAlways(Stable)
 	})
 	return hasStableID && q.visitedAssignment("ID")
 }
+
+// isAlways reports whether a value has a kind on every path.
+func (a origins) isAlways(kind Kind) bool { return a.has(kind) && len(a.ofKind(kind)) == len(a) }
 
 // visitedAssignment reports whether the query has followed a field to a literal or an assignment that sets the field.
 func (q *query) visitedAssignment(field string) bool {
@@ -145,7 +151,8 @@ func (q *query) visitedAssignment(field string) bool {
 			n := v.To(in).Def()
 			return n.Op == lineage.Part && n.Text == field
 		}
-		if v == whole(v.Ref).Field(field).Key() && slices.ContainsFunc(v.Def().In, setsField) {
+		selectsField := v == whole(v.Ref).Field(field).Key() // the query has asked for exactly this field of the node
+		if selectsField && slices.ContainsFunc(v.Def().In, setsField) {
 			return true
 		}
 	}
