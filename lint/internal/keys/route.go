@@ -20,14 +20,16 @@ const maxDepth = 6
 // handler. A middleware that merely may run gives MayReadKey.
 func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	chain := x.chainOf(s)
+	// The route gets the name of its last handler that changes state or, if none does, of its last handler.
 	for _, h := range chain.handlers {
 		if changes := changesState(h); changes || !r.Changes {
 			r.Handler, r.HandlerAt, r.Changes = h.Subject(), h.Pos, changes
 		}
 	}
 	proof := x.proofs.Of(s, methods)
-	wrapped := x.library.Wraps(s)
-	// A handler that uses the transaction of pavedroad's middleware needs that very middleware.
+	wrapped := x.library.Wraps(s) // pavedroad's middleware may stand before the route
+	// A handler that uses the transaction of pavedroad's middleware needs that very middleware, so it is not enough
+	// that the handler reads the key. The lack is certain unless Wrap is passed around as a value, which may reach any route.
 	lacksWrap := !wrapped && x.library.Used(s) && slices.ContainsFunc(chain.handlers, x.needsWrap)
 	handlerReads := proof == cover.ByHandler || x.handlersRead(chain)
 	switch {
@@ -54,7 +56,7 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 type chain struct {
 	funcs    []*link.Func // all of the functions: auth, logged and createOrder
 	handlers []*link.Func // the functions of the last argument that holds more than wrappers: createOrder
-	final    bool         // the handlers stand in the very last argument, and the handlers before them change no state
+	final    bool         // the handlers alone do the route's work, so it is enough that they read the key
 }
 
 func (x *Index) chainOf(route *link.Site) (c chain) {
@@ -63,7 +65,8 @@ func (x *Index) chainOf(route *link.Site) (c chain) {
 		c.funcs = append(c.funcs, funcs...)
 		handlers := slices.DeleteFunc(funcs, x.wrappers.has)
 		if len(handlers) > 0 {
-			c.final = i == len(route.Args)-1 && !slices.ContainsFunc(c.handlers, changesState)
+			isLastArgument, earlierHandlers := i == len(route.Args)-1, c.handlers
+			c.final = isLastArgument && !slices.ContainsFunc(earlierHandlers, changesState)
 			c.handlers = handlers
 		}
 	}

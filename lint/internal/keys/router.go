@@ -23,7 +23,8 @@ type routerSearch struct {
 }
 
 func (s routerSearch) find(start trace.Operand) (found []router) {
-	for o := range trace.Expand(start, maxDepth+1, s.sources) {
+	const maxStepsBack = maxDepth + 1
+	for o := range trace.Expand(start, maxStepsBack, s.sources) {
 		if r, ok := s.identify(o); ok {
 			found = append(found, r)
 		}
@@ -66,6 +67,7 @@ func (s routerSearch) sources(o trace.Operand) []trace.Operand {
 // the results and, if the function is a wrapper, the arguments.
 func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources []trace.Operand) {
 	if inCatalogue := len(call.Site.Effects) > 0; inCatalogue {
+		// A group is a router of its own, and the receiver is only its parent.
 		if call.Site.Has(catalog.Group) && !s.withParents {
 			return nil
 		}
@@ -73,7 +75,7 @@ func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources [
 	}
 	for _, callee := range call.Targets {
 		isFactory := len(callee.Func.Callers) > 1
-		if !isFactory || !s.skipsFactories {
+		if isSkipped := isFactory && s.skipsFactories; !isSkipped {
 			sources = append(sources, trace.Operands(callee.Func, callee.Returns...)...)
 		}
 		if s.wrappers[callee.Func] {
@@ -86,6 +88,7 @@ func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources [
 // sourcesOfParam returns the arguments for a parameter. In parent.Group(func(r Router) {…}), the parent of r counts as well.
 func (s routerSearch) sourcesOfParam(f *link.Func, index int) (sources []trace.Operand) {
 	for _, call := range f.Callers {
+		// A call of Group counts as a caller of its callback, but does not pass its own arguments on to the callback.
 		if index < len(call.Args) && !call.Site.Has(catalog.Group) {
 			sources = append(sources, trace.Operand{Value: call.Args[index], In: call.In})
 		}

@@ -24,13 +24,13 @@ func (q *query) row(call trace.Ref, column int) origins {
 	switch {
 	case write == nil && computes(s.Roles[catalog.SQL].Text):
 		return only(Doubtful, "a query that counts rows or generates a value")
-	case write == nil || strings.HasSuffix(name, ".FirstOrCreate"):
+	case write == nil || strings.HasSuffix(name, ".FirstOrCreate"): // a repeat of FirstOrCreate finds the first attempt's row
 		return read
-	case alwaysInserts(write) && (s.InTx || s.In.InTx):
+	case alwaysInserts(write) && (s.InTx || s.In.InTx): // a rollback would lose the row
 		return only(Doubtful, "a row that is inserted in a transaction of this attempt")
 	case alwaysInserts(write):
 		return origins{{Kind: justStored, Text: "a row that this attempt inserts", writes: []trace.Ref{call}}}
-	case keeps(q.program.Role(write, catalog.SQL).Text, column):
+	case keeps(q.program.Role(write, catalog.SQL).Text, column): // a repeat leaves the returned column as it is
 		return read
 	}
 	return only(Doubtful, "the result of a write ("+name+"), which a repeat may change")
@@ -53,7 +53,7 @@ func writeOf(call trace.Ref) *link.Effect {
 // in a helper such as func exec(query string) { db.Exec(query) }, where the verb and the table are not known.
 func withStatement(call trace.Ref, e *link.Effect) *link.Effect {
 	for caller := range call.Stack() {
-		if caller == call {
+		if caller == call { // the stack starts with the call itself
 			continue
 		}
 		textIsParameter := e.SQL.Kind != ""
@@ -61,7 +61,8 @@ func withStatement(call trace.Ref, e *link.Effect) *link.Effect {
 			break
 		}
 		ofCaller := caller.Site().Effects
-		if i := slices.IndexFunc(ofCaller, func(o *link.Effect) bool { return o.At() == call.Site() }); i >= 0 {
+		comesFromCall := func(o *link.Effect) bool { return o.At() == call.Site() }
+		if i := slices.IndexFunc(ofCaller, comesFromCall); i >= 0 {
 			e = ofCaller[i]
 		}
 	}

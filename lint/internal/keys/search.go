@@ -24,7 +24,9 @@ func (s keySearch) Direct(v trace.Value) (origins, bool) {
 		return notVisible(), true
 	case s.beyondLimit(v):
 		return tooManySources(), true
-	case n.Holds == lineage.Context && !s.contextCarriesKey, n.Holds == lineage.Scalar && n.Op == lineage.Field:
+	case n.Holds == lineage.Context && !s.contextCarriesKey: // the remote API does not look in the context
+		return absent(), true
+	case n.Holds == lineage.Scalar && n.Op == lineage.Field: // a string or number, such as order.ID, has no named entries
 		return absent(), true
 	}
 	return nil, false
@@ -45,13 +47,14 @@ func (s keySearch) AtOrigin(v trace.Value, known origins) origins {
 	case lineage.Unknown, lineage.Global:
 		return notVisible()
 	case lineage.Param:
-		if v.Frame.Above >= trace.MaxCalls || len(known) == 0 {
+		tooManyCallersUp, noKnownCaller := v.Frame.Above >= trace.MaxCalls, len(known) == 0
+		if tooManyCallersUp || noKnownCaller {
 			return notVisible()
 		}
 		return known
 	case lineage.Result:
 		return known.union(s.inResult(samePartOf(v, v.Maker())))
-	case lineage.After:
+	case lineage.After: // an operand after a call, which may have put a key into it
 		canHoldKey := n.Holds == lineage.Carrier // a type such as http.Header
 		hasNoKey := known.allBelow(Empty)
 		mayGetKey := passedToUnknownCode(v.Ref) && canHoldKey && hasNoKey
@@ -98,14 +101,15 @@ func (s keySearch) Refine(v trace.Value, found origins) origins {
 	case n.Op == lineage.Element:
 		found = found.orAbsent()
 		typeMayHoldKey := n.Holds != "" && n.Holds != lineage.Scalar
-		if typeMayHoldKey {
+		if typeMayHoldKey { // the collection may be filled elsewhere, so the lack of a key proves nothing
 			found = found.replace(Absent, notVisible())
 		}
 	}
-	if v.InField() {
+	if v.InField() { // an option and the type describe the whole value, and not one of its fields
 		return found
 	}
-	if option := s.inOption(v.Ref); !option.allBelow(Empty) {
+	option := s.inOption(v.Ref)
+	if optionSetsKey := !option.allBelow(Empty); optionSetsKey {
 		found = option
 	}
 	return s.addKeyOfType(v.Ref, found)

@@ -14,8 +14,23 @@ import (
 //	save(order.ID, key)
 //	charge(order, key)
 //
-// The writes are described as [origins] too, but their Kind is the certainty of the write (see storedBefore).
+// The writes are described as [origins] too, but their Kind is the certainty of the write.
 // Their generator identifies the written value, and their access is the call that writes it.
+
+// The certainties of a write. An uncertain write passes its Kind on to the key that it stores.
+const (
+	certainWrite  = Stable   // the value is written on every path, and committed
+	unknownWrite  = Unknown  // the value goes to an interface without a known implementation
+	doubtfulWrite = Doubtful // any other write
+)
+
+// A txScope says which open transactions leave a write uncommitted.
+type txScope int
+
+const (
+	ownTxOnly      txScope = iota // only a transaction of the writing function, because its caller is judged separately
+	ownOrCallersTx                // also a transaction that a caller holds
+)
 
 // returnOf returns the position that stands for the return of a frame's function, in the place of a call.
 func returnOf(f *trace.Frame) trace.Ref { return trace.Ref{Frame: f} }
@@ -28,7 +43,7 @@ func (q *query) atCall(call trace.Ref, values origins) origins {
 	if q.ignoresStores || !values.has(Fresh) {
 		return values
 	}
-	stored := q.sideQuery().storedBefore(call, true)
+	stored := q.sideQuery().storedBefore(call, ownOrCallersTx)
 	return values.update(func(o *Origin) {
 		if o.Kind == Fresh {
 			o.applyStores(stored)
@@ -41,14 +56,17 @@ func (q *query) atCall(call trace.Ref, values origins) origins {
 
 // applyStores changes a fresh origin according to the most certain of its stores, if it has any.
 func (o *Origin) applyStores(stored origins) {
-	for _, certainty := range []Kind{Stable, Doubtful, Unknown} {
+	for _, certainty := range []Kind{certainWrite, doubtfulWrite, unknownWrite} {
 		store, ok := stored.find(certainty, o.generator)
 		if !ok {
 			continue
 		}
-		o.Kind = max(certainty, justStored) // a certain write gives justStored; conclude may make that Stable
+		o.Kind = certainty
+		if certainty == certainWrite {
+			o.Kind = justStored // conclude makes the key Stable if a repeat looks it up
+		}
 		o.Text += store.Text
-		for _, write := range stored.ofKind(Stable) {
+		for _, write := range stored.ofKind(certainWrite) {
 			if write.generator == o.generator {
 				o.writes = append(slices.Clip(o.writes), write.access)
 			}
@@ -78,92 +96,86 @@ func outlastsRetries(generator, call trace.Ref) bool {
 const onSomePaths = ", stored on some paths only"
 
 // storedBefore returns the fresh values that a frame writes before end, which is a call or the frame's return.
-// The kind of each is the certainty of the write:
-//   - Stable: the value is written on every path, and committed.
-//   - Unknown: the value goes to an interface without a known implementation.
-//   - Doubtful: any other write.
-//
-// With callersTx, a transaction that a caller holds also leaves a write uncommitted.
-func (q *query) storedBefore(end trace.Ref, callersTx bool) (out origins) {
+// The kind of each is the certainty of the write.
+func (q *query) storedBefore(end trace.Ref, scope txScope) (out origins) {
 	for node := range end.Frame.Graph {
 		if !isReturn(end) && node >= end.Node {
 			break
 		}
 		if write := end.To(node); write.Site() != nil {
-			out = out.union(q.storedBy(write, end, callersTx))
+			out = out.union(q.storedBy(write, end, scope))
 		}
 	}
 	return out
 }
 
-// storedBy returns the fresh values that one call writes before end. Their kinds, and callersTx, are those of storedBefore.
-func (q *query) storedBy(write, end trace.Ref, callersTx bool) origins {
+// storedBy returns the fresh values that one call writes before end. The kind of each is the certainty of the write.
+func (q *query) storedBy(write, end trace.Ref, scope txScope) origins {
 	written := q.written(write)
 	if len(written) == 0 {
 		return nil
 	}
 	run := runningSite(write, end)
-	if run == nil {
-		return doubtStable(written, onSomePaths, func(Origin) bool { return true })
+	if run == nil { // the write stands in a function literal, and it is not known when the literal runs
+		return doubtWrites(written, onSomePaths, func(Origin) bool { return true })
 	}
 	if runsAfter(run, end) {
 		return nil
 	}
-	inTx := run.InTx
-	if callersTx && run.In.InTx {
-		inTx = true
-	}
+	inTx := run.InTx || scope == ownOrCallersTx && run.In.InTx
 	uncommitted := inTx && !commitsBetween(write, end)
 	if uncommitted && sharesTx(run, end.Site()) {
 		return nil // a rollback would lose the value
 	}
-	written = doubtStable(written, onSomePaths, func(o Origin) bool {
-		return !end.Frame.Graph.Between(o.generator.Within(end.Frame), write.Node, end.Node)
-	})
-	return doubtStable(written, ", stored in a transaction that may not have committed", func(Origin) bool { return uncommitted })
+	mayBeSkipped := func(o Origin) bool {
+		generated := o.generator.Within(end.Frame)
+		return !end.Frame.Graph.Between(generated, write.Node, end.Node)
+	}
+	written = doubtWrites(written, onSomePaths, mayBeSkipped)
+	return doubtWrites(written, ", stored in a transaction that may not have committed", func(Origin) bool { return uncommitted })
 }
 
-// doubtStable changes each certain (Stable) write that passes a test to Doubtful, and sets its text to the reason.
-func doubtStable(stores origins, reason string, test func(Origin) bool) origins {
-	return stores.update(func(o *Origin) {
-		if o.Kind == Stable && test(*o) {
-			o.Kind, o.Text = Doubtful, reason
+// doubtWrites makes each certain write that passes a test doubtful, and sets its text to the reason.
+func doubtWrites(writes origins, reason string, test func(Origin) bool) origins {
+	return writes.update(func(o *Origin) {
+		if o.Kind == certainWrite && test(*o) {
+			o.Kind, o.Text = doubtfulWrite, reason
 		}
 	})
 }
 
-// written returns the fresh values that one call writes, with the kinds of storedBefore.
+// written returns the fresh values that one call writes. The kind of each is the certainty of the write.
 func (q *query) written(call trace.Ref) origins {
 	s, callees := call.Site(), q.Callees(call)
 	store := slices.IndexFunc(s.Effects, stores)
-	kind, text := Stable, ", stored before the call"
+	kind, text := certainWrite, ", stored before the call"
 	callsUnknownImplementation := s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0
 	switch {
 	case callsUnknownImplementation:
-		kind, text = Unknown, ", which "+call.Def().Text+" may store"
+		kind, text = unknownWrite, ", which "+call.Def().Text+" may store"
 	case store < 0:
 		return nil
 	case len(callees) > 0:
 		return q.writtenByCallees(callees)
 	case s.Effects[store].Ignore: // as with ON CONFLICT DO NOTHING
-		kind, text = Doubtful, ", stored by a statement that tolerates an earlier row with another key"
+		kind, text = doubtfulWrite, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	fresh := q.operands(whole(call)).ofKind(Fresh)
 	return fresh.update(func(o *Origin) { o.Kind, o.Text, o.access = kind, text, call })
 }
 
-// writtenByCallees returns the fresh values that the callees of one call write. A value is Stable only if all write it.
+// writtenByCallees returns the fresh values that the callees of one call write. A write is certain only if all callees make it.
 func (q *query) writtenByCallees(callees []*trace.Frame) origins {
 	var all origins
 	var byCallee []origins
 	for _, callee := range callees {
-		stored := q.storedBefore(returnOf(callee), false)
+		stored := q.storedBefore(returnOf(callee), ownTxOnly)
 		byCallee = append(byCallee, stored)
 		all = all.union(stored)
 	}
-	return doubtStable(all, onSomePaths, func(o Origin) bool {
+	return doubtWrites(all, onSomePaths, func(o Origin) bool {
 		return slices.ContainsFunc(byCallee, func(stored origins) bool {
-			_, ok := stored.find(Stable, o.generator)
+			_, ok := stored.find(certainWrite, o.generator)
 			return !ok
 		})
 	})
@@ -181,6 +193,6 @@ func (t *Tracer) Stores(generator *link.Site) bool {
 			break
 		}
 	}
-	stored := t.newQuery().storedBefore(end, true)
-	return slices.ContainsFunc(stored, func(o Origin) bool { return o.Kind != Unknown && o.MadeAt(generator.Pos) })
+	stored := t.newQuery().storedBefore(end, ownOrCallersTx)
+	return slices.ContainsFunc(stored, func(o Origin) bool { return o.Kind != unknownWrite && o.MadeAt(generator.Pos) })
 }

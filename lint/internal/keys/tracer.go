@@ -47,6 +47,7 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 	}
 	last := len(hops) - 1
 	found := q.keyInRequest(hops[last])
+	// Any function on the path may have stored a fresh key before its call, or may retry that call.
 	for _, hop := range slices.Backward(hops[:last]) {
 		if hop.Enters {
 			found = q.atCall(hop.Call, found)
@@ -74,14 +75,16 @@ func (q *query) keyInRequest(hop trace.Hop) origins {
 	if !hop.Found || slices.ContainsFunc(e.Site.Targets, isLibraryCallback) {
 		return only(Unknown, "the arguments of "+e.Sink)
 	}
-	// The receiver is searched in req.Post(url), but not in client.Do(req).
+	// The receiver is searched in req.Post(url). It is a mere client in client.Do(req), in an RPC,
+	// and in the call of an SDK that takes its key in an argument (topLevelOnly).
 	_, takesRequest := e.Described().Roles[catalog.Req]
-	receiverIsRequest := !takesRequest && e.Kind != catalog.RPC && !q.topLevelOnly
+	receiverIsClient := takesRequest || e.Kind == catalog.RPC || q.topLevelOnly
 	var found origins
 	for i := range hop.Call.Def().In {
-		if i > 0 || receiverIsRequest {
-			found = found.mix(q.keyIn(hop.Call.In(i)).visible())
+		if isReceiver := i == 0; isReceiver && receiverIsClient {
+			continue
 		}
+		found = found.mix(q.keyIn(hop.Call.In(i)).visible())
 	}
 	return q.atCall(hop.Call, found.orAbsent())
 }
@@ -91,7 +94,7 @@ func (q *query) conclude(o *Origin) {
 	if o.Kind == justStored && q.findsAgain(*o) {
 		o.Kind = Stable
 	}
-	o.marks = marks{}
+	o.marks = marks{} // the marks only tell origins apart during the query
 	switch {
 	case o.Kind == justStored && len(o.lookups) > 0:
 		o.doubt(", but the lookup before it is not seen to select that row")

@@ -21,7 +21,8 @@ func (a valueAnalysis) Direct(v trace.Value) (origins, bool) {
 	return nil, false
 }
 
-// Transfer returns the origins that one source gives a value.
+// Transfer returns the origins that one source gives a value. It also records each call that passes
+// the value as an argument, so that sharedInLoop can examine the loops around that call.
 func (a valueAnalysis) Transfer(v trace.Value, from trace.Source) origins {
 	if isArgument(from) {
 		a.callsToRequest = append(a.callsToRequest, from.PassedBy)
@@ -43,13 +44,13 @@ func (a valueAnalysis) AtOrigin(v trace.Value, known origins) origins {
 	case lineage.After:
 		return a.after(v, known)
 	case lineage.Const:
-		if v.InField() {
+		if v.InField() { // a constant has no fields
 			return absent()
 		}
 		return only(Constant, n.Text)
 	case lineage.Part:
 		return a.part(v).orAbsent()
-	case lineage.Update:
+	case lineage.Update: // x after x.f = y; input 0 is the earlier x, and input 1 is the Part for f
 		assigned := a.part(samePartOf(v, v.In(1)))
 		earlier := a.values.Of(samePartOf(v, v.In(0)))
 		return assigned.mix(earlier).orAbsent()
@@ -62,7 +63,7 @@ func (a valueAnalysis) part(v trace.Value) origins {
 	switch {
 	case v.Def().Op != lineage.Part: // an embedded struct, or a map of headers
 		return a.values.Of(v)
-	case v.InField():
+	case v.InField(): // a Part only pairs a name with a value, and has no fields to select
 		return nil
 	}
 	return a.value(v.In(0))

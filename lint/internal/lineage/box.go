@@ -9,7 +9,8 @@ import (
 // After `var v any = order`, v is a Box with the input order, whose Key names the type of order.
 
 // convert returns the node of a value after its assignment to a type.
-// The value is boxed if the type is an interface other than error or a context.
+// The value is boxed if the type is an interface other than error or a context. Those two are passed
+// almost everywhere, and are not the payloads of events.
 func (b *builder) convert(value int, from, to types.Type) int {
 	if from == nil || to == nil || !types.IsInterface(to) {
 		return value
@@ -47,9 +48,9 @@ func (b *builder) typeArguments(e ast.Expr, f *types.Func) (nodes []int) {
 	if selector, ok := e.(*ast.SelectorExpr); ok {
 		name = selector.Sel
 	}
-	list := b.Info.Instances[name].TypeArgs
+	list := b.Info.Instances[name].TypeArgs // Order in f[Order], whether it is written or inferred
 	if recv := f.Signature().Recv(); recv != nil && named(recv.Type()) != nil {
-		list = named(recv.Type()).TypeArgs()
+		list = named(recv.Type()).TypeArgs() // Order in a method of Queue[Order]
 	}
 	for t := range list.Types() {
 		nodes = append(nodes, b.box(zero, t))

@@ -27,11 +27,12 @@ func (b *builder) ifStmt(s *ast.IfStmt) {
 	if s.Else != nil {
 		b.guarded(b.implied(s.Cond, false), func() { b.statement(s.Else) })
 	}
-	if afterThen == nil { // the first arm has returned or jumped, so the condition is false from here on
+	if !afterThen.reachable() { // the first arm has returned or jumped, so the condition is false from here on
 		b.assume(b.implied(s.Cond, false))
 	}
 
-	op := Either                                                             // a variable has the value from one of the arms
+	// A variable now has the value from one of the arms. Default also says that an empty value may be gone.
+	op := Either
 	mayReplaceEmpty := test.subject != nil && mentions(s.Body, test.subject) // if key == "" { key = newKey() }
 	if mayReplaceEmpty {
 		op = Default
@@ -39,24 +40,28 @@ func (b *builder) ifStmt(s *ast.IfStmt) {
 	b.vars = b.join(op, afterThen, b.vars)
 	b.endChoice(choice)
 	if testsError := b.graph[condition].Text == Failure; testsError {
-		// The return in `if err != nil { return err }` must not extend the Choice of an enclosing statement.
+		// endChoice extends a Choice to the end of the function if the count of returns has grown. The return in
+		// `if err != nil { return err }` must not extend the Choice of an enclosing statement, so it is not counted.
 		b.fn.returns = choice.returnsBefore
 	}
 }
 
-// thenArm walks the first arm of an if statement, which may handle an error or an empty value.
+// thenArm walks the first arm of an if statement. While it does so, the function's state tells the return
+// statements whether the arm handles an error (err != nil) or an empty value (x == ""), and so is no ordinary path.
 func (b *builder) thenArm(s *ast.IfStmt, test emptinessTest) {
 	f := b.fn
-	outerHandlesError, outerExceptional := f.handlesError, f.exceptional
+	outer := f.branch
 	if test.subject != nil {
 		testsError := isError(b.Info.TypeOf(test.subject))
-		handlesError := testsError && !test.trueIfEmpty
-		handlesEmpty := !testsError && test.trueIfEmpty
-		f.handlesError = f.handlesError || handlesError
-		f.exceptional = f.exceptional || handlesError || handlesEmpty
+		switch {
+		case testsError && !test.trueIfEmpty:
+			f.branch.handlesError = true
+		case !testsError && test.trueIfEmpty:
+			f.branch.handlesEmpty = true
+		}
 	}
 	b.guarded(b.implied(s.Cond, true), func() { b.statements(s.Body.List) })
-	f.handlesError, f.exceptional = outerHandlesError, outerExceptional
+	f.branch = outer
 }
 
 // An emptinessTest is a condition such as x == "", x != nil or len(x) > 0.
@@ -120,7 +125,7 @@ func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
 	}
 	choice := b.beginChoice(condition)
 	outerJumps, varsBefore := b.jumps, b.vars
-	b.jumps = nil
+	b.jumps = nil       // collects the variables of each path that leaves this statement, for the join below
 	exhaustive := false // some clause always runs
 	fallenInto := false // the previous clause ends with fallthrough
 	for _, clause := range body.List {
@@ -130,12 +135,13 @@ func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
 			b.defineClauseVariable(c, subject, tag)
 			b.addConditions(choice, b.values(c.List, len(c.List)))
 			var guards []guard
-			if !fallenInto {
+			if !fallenInto { // after fallthrough, the body runs although its case has not matched
 				guards = b.caseGuards(c, tag)
 			}
 			b.guarded(guards, func() { b.statements(c.Body) })
 			fallenInto = fallsThrough(c)
-			exhaustive = exhaustive || c.List == nil
+			isDefault := c.List == nil
+			exhaustive = exhaustive || isDefault
 		case *ast.CommClause:
 			b.statement(c.Comm)
 			b.within(Block, func() { b.statements(c.Body) })

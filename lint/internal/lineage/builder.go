@@ -27,10 +27,14 @@ type builder struct {
 // variables maps each variable to its reaching definition. The map is nil in unreachable code.
 type variables map[types.Object]int
 
+// reachable reports whether any path leads to the point that the variables describe.
+// No path leads to the point after a return statement or a jump.
+func (v variables) reachable() bool { return v != nil }
+
 // A controlFlow holds the builder's state about the statements that enclose the current point.
 type controlFlow struct {
 	depth          int         // the number of enclosing loops and function literals
-	jumps          []variables // the variables at each break and continue of the innermost loop or switch
+	jumps          []variables // the variables at each jump or end of a clause, which the innermost loop or switch joins at its end
 	jumpingChoices []int       // the Choice nodes (if, switch) in the innermost loop that contain break or continue
 	openBlocks     []int       // the Block and Loop nodes that have not ended
 	farthestJump   jumpKind    // the farthest jump in the innermost block so far
@@ -93,7 +97,7 @@ func (b *builder) addUnknown(description string) int {
 // definitions gets a new node with the given Op. The first reachable map is reused for the result.
 func (b *builder) join(op Op, paths ...variables) (joined variables) {
 	for _, path := range paths {
-		if joined == nil {
+		if !joined.reachable() {
 			joined = path
 			continue
 		}

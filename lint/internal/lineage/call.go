@@ -25,7 +25,8 @@ func (s *Source) newCallSite(e *ast.CallExpr, fun ast.Expr) *callSite {
 	c := &callSite{expr: e, fun: fun, resolved: callee != nil, operands: append([]ast.Expr{fun}, e.Args...)}
 	c.fn, _ = callee.(*types.Func)
 	c.library = c.fn != nil && s.inLibrary(c.fn)
-	if selector, ok := fun.(*ast.SelectorExpr); ok && (c.fn != nil || !c.resolved) {
+	callsVariable := c.resolved && c.fn == nil // in s.callback(), the called value is the whole field, and s is no receiver
+	if selector, ok := fun.(*ast.SelectorExpr); ok && !callsVariable {
 		c.selector = selector
 		c.operands[0] = selector.X
 	}
@@ -76,7 +77,7 @@ func (b *builder) callNode(c *callSite) Node {
 		n.At = b.place(c.selector.Sel.Pos())
 	}
 	receiver := zero
-	if c.fn == nil || c.selector != nil {
+	if isPlainFunction := c.fn != nil && c.selector == nil; !isPlainFunction { // f(x) has neither a receiver nor a called value
 		receiver = b.value(c.operands[0])
 	}
 	if c.fn != nil {
@@ -110,7 +111,8 @@ func (b *builder) arguments(c *callSite) []int {
 	last := sig.Params().Len() - 1
 	for i := range nodes {
 		from, to := b.typeAt(c.expr.Args, i), paramType(sig, i)
-		if sig.Variadic() && i >= last && !c.expr.Ellipsis.IsValid() {
+		isVariadicElement := sig.Variadic() && i >= last && !c.expr.Ellipsis.IsValid()
+		if isVariadicElement {
 			to = elementType(paramType(sig, last))
 		}
 		if _, isStruct := underlying(from).(*types.Struct); isStruct && isAbstract(c.fn) {
@@ -159,7 +161,7 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 		return
 	}
 	if isReceiver && c.fn != nil && c.fn.Signature().Recv() != nil {
-		t = c.fn.Signature().Recv().Type()
+		t = c.fn.Signature().Recv().Type() // x.M() passes &x if M has a pointer receiver
 	}
 	isWrittenTo := c.library && (isReceiver || isWriter(paramType(c.fn.Type(), i-1))) // h in h.Write(data) or fmt.Fprint(h, x)
 	switch {

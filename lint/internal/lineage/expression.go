@@ -14,7 +14,7 @@ import (
 const maxText = 80
 
 // value adds the nodes of an expression, which may be nil, and returns the node of the result.
-// A pointer, a reslice and a type assertion have the node of their operand.
+// A reslice, a type assertion and a unary operation other than a receive (&x, *p, -x, !x) have the node of their operand.
 func (b *builder) value(e ast.Expr) int {
 	if e == nil || b.Info.Types[e].IsNil() {
 		return zero
@@ -52,9 +52,10 @@ func (b *builder) value(e ast.Expr) int {
 		return b.funcLiteral(e)
 	case *ast.SelectorExpr:
 		isPackageMember := b.Info.Selections[e] == nil && b.object(e) != nil
-		if !isPackageMember {
-			return b.selector(e)
+		if isPackageMember {
+			return b.variable(e)
 		}
+		return b.selector(e)
 	}
 	return b.variable(e)
 }

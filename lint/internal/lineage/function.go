@@ -21,12 +21,23 @@ type function struct {
 	exits   [][]int     // for each operand, its final nodes
 	ends    []variables // for each return, all variables
 
+	// A Choice has an arm that returns if the count of returns grows within it (see endChoice).
 	returns          int   // the number of return statements so far, without those in branches that handle an error
 	returningChoices []int // the Choice nodes that have an arm with a return statement
 
-	handlesError bool // the current branch handles an error
-	exceptional  bool // the current branch handles an error or an empty value
+	branch branchPurpose // of the if statements around the current point
 }
+
+// A branchPurpose says which unusual cases the enclosing if statements handle. It describes the place of a return
+// statement, whereas returnsError judges the statement itself: `return errors.New(…)` returns an error in any branch.
+type branchPurpose struct {
+	handlesError bool // as within `if err != nil`; an error that is returned here is taken to be non-nil
+	handlesEmpty bool // as within `if key == ""`
+}
+
+// isOrdinary reports whether a branch handles neither an error nor an empty value.
+// Only an ordinary branch shows what the function leaves behind when it has done its work.
+func (p branchPurpose) isOrdinary() bool { return !p.handlesError && !p.handlesEmpty }
 
 func newFunction(sig *types.Signature) *function {
 	operands := slices.AppendSeq([]*types.Var{sig.Recv()}, sig.Params().Variables())
@@ -58,7 +69,7 @@ func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt
 	exits := b.addExits(key, f)
 	b.endChoices(f.returningChoices...)
 	b.vars = b.join(Default, f.ends...) // a literal may assign to captured variables
-	if b.vars == nil {
+	if !b.vars.reachable() {            // no path was recorded, but the code after a literal is still reachable
 		b.vars = varsBefore
 	}
 	b.fn, b.jumps, b.farthestJump = outerFn, outerJumps, outerFarthest
@@ -100,7 +111,7 @@ func (b *builder) addExits(key string, f *function) (exits []int) {
 // endPath ends the current path at a return statement or at the end of the function, and records the final
 // values of the variables. A path that handles an error or an empty value is not recorded.
 func (b *builder) endPath() {
-	if b.vars != nil && !b.fn.exceptional {
+	if b.vars.reachable() && b.fn.branch.isOrdinary() {
 		for i, v := range b.fn.operands {
 			if v != nil {
 				b.fn.exits[i] = append(b.fn.exits[i], b.vars[v])
@@ -108,13 +119,13 @@ func (b *builder) endPath() {
 		}
 		b.fn.ends = append(b.fn.ends, b.vars)
 	}
-	b.vars = nil
+	b.vars = nil // the code that follows is unreachable
 }
 
 func (b *builder) returnStmt(s *ast.ReturnStmt) {
 	b.fn.returns++
 	b.recordResults(s)
-	if !b.returnsError(s) {
+	if !b.returnsError(s) { // the code after a check for an error still runs on every successful path
 		b.farthestJump = leavesFunction
 	}
 	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
@@ -128,7 +139,7 @@ func (b *builder) returnStmt(s *ast.ReturnStmt) {
 func (b *builder) recordResults(s *ast.ReturnStmt) {
 	f := b.fn
 	nodes := b.values(s.Results, len(f.results))
-	zeroIsResult := len(nodes) == 1 && !f.exceptional // a sole result on an ordinary path counts even if it is zero
+	zeroIsResult := len(nodes) == 1 && f.branch.isOrdinary() // a sole result on an ordinary path counts even if it is zero
 	for i := range f.results {
 		node, result := nodes[i], f.sig.Results().At(i)
 		if len(s.Results) == 0 {
@@ -147,14 +158,15 @@ func (b *builder) recordResults(s *ast.ReturnStmt) {
 // returnsError reports whether a return statement is taken to return a non-nil error.
 func (b *builder) returnsError(s *ast.ReturnStmt) bool {
 	if len(s.Results) == 0 {
-		return b.fn.handlesError
+		return b.fn.branch.handlesError
 	}
 	last := s.Results[len(s.Results)-1]
 	if b.isNewError(last) {
 		return true
 	}
+	// `return err` always counts. `return save()` may succeed, so it counts only in a branch that handles an error.
 	_, isVariable := last.(*ast.Ident)
-	return isError(b.Info.TypeOf(last)) && (isVariable || b.fn.handlesError)
+	return isError(b.Info.TypeOf(last)) && (isVariable || b.fn.branch.handlesError)
 }
 
 // isNewError recognises errors.New(…), fmt.Errorf(…), and a sentinel error such as ErrMissing.

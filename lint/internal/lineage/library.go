@@ -36,7 +36,10 @@ func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
 
 // markPrintedAddresses replaces each input of a Call for which package fmt prints an address.
 func (b *builder) markPrintedAddresses(c *callSite, inputs []int) {
-	if !c.library || !c.inPackage("fmt") || strings.Contains(strings.ToLower(c.fn.Name()), "scan") {
+	if !c.library || !c.inPackage("fmt") {
+		return
+	}
+	if strings.Contains(strings.ToLower(c.fn.Name()), "scan") { // fmt.Sscan(text, &n) fills its pointers, and prints nothing
 		return
 	}
 	for i, arg := range c.expr.Args {
@@ -87,7 +90,7 @@ func hasPointerVerb(format string) bool {
 func (b *builder) classify(c *callSite) Class {
 	path, pkg, name := c.fn.Pkg().Path(), c.fn.Pkg().Name(), c.fn.Name()
 	root, _, _ := strings.Cut(path, "/")
-	isStandard := !strings.Contains(root, ".")
+	isStandard := !strings.Contains(root, ".") // any other import path starts with a domain
 	isContext := func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }
 	switch {
 	case pkg == "rand", path == "os" && name == "Getpid":
@@ -96,7 +99,7 @@ func (b *builder) classify(c *callSite) Class {
 		return Clock
 	case slices.ContainsFunc(c.operands, isContext), root == "sync", root == "os":
 		return Opaque
-	case isStandard, slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name):
+	case isStandard, slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name): // id.String() and the like only convert a value
 		return Pure
 	case b.hasLongLivedReceiver(c):
 		return Opaque

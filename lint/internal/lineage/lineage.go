@@ -31,13 +31,21 @@ type Node struct {
 	In    []int  // the inputs
 
 	// With holds related nodes that are no inputs: the type arguments of a Call or a Func,
-	// the first node of a function literal, or the index of an Element.
+	// the first node of a function literal, or the index of an Element. The comments of Loop,
+	// Box, Guard, Choice and Written give the other uses.
 	With []int
-	// Key names the variable of a Global, the repository's struct of a Field or a Part, or the
-	// callee of a Call. Key is empty for the call of a function value.
+	// Key names the declaration that a node refers to:
+	//   - for a Global or a Store, the package variable;
+	//   - for a Field or a Part, the struct, if the repository declares it;
+	//   - for a Call, the callee, or nothing if a function value is called;
+	//   - for a Box, the dynamic type;
+	//   - for a Const, its type if that is [Duration].
 	Key string
-	// Holds classifies the value's type: [Scalar], [Context], [Carrier], or the name of the type's
-	// field for an idempotency key. In a Part for a struct's field, Holds is the field's name in JSON.
+	// Holds tells the search for idempotency keys where the value's type has room for a key. It is [Scalar],
+	// [Context], [Carrier], the name of the type's field for the key, or else empty.
+	//
+	// In a Part for a struct's field, Holds is instead a second name of the field: the name in JSON, or
+	// "Order.ID" for the field ID of the struct Order.
 	Holds string
 
 	Role  string // of a Call, a Field or a Part: the role that [Types] gives
@@ -73,7 +81,7 @@ const (
 	Return              // result Index of the function with the key Text
 	Exit                // operand Index of the function with the key Text, when the function returns
 	Block               // no value: the nodes from here to Index may be skipped
-	Loop                // no value: the nodes from here to Index may be skipped or repeated; With holds the counter's limit and start
+	Loop                // no value: the nodes from here to Index may be skipped or repeated; With holds the counter's limit and start, and Text is "<" or "<="
 	Box                 // In[0] in an interface; the dynamic type has the name Key and the shape Index, or is the TypeParam With[0]
 	TypeParam           // type parameter Index of the function with the key Text
 	Func                // the function with the key Text; In holds the receiver or, for a literal, the Exit nodes

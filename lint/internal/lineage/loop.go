@@ -18,14 +18,15 @@ func (b *builder) forStmt(s *ast.ForStmt) {
 	var bounds []int      // of a counter: the limit, and then the start
 	var comparison string // "<" or "<="
 	if limit := upperLimit(s); counts && limit != nil {
-		bounds = []int{b.value(limit.Y), b.value(limit.X)}
+		counter, end := limit.X, limit.Y // the counter still has its start value here
+		bounds = []int{b.value(end), b.value(counter)}
 		comparison = limit.Op.String()
 	}
 	// The condition may read variables that the body changes, so loopBody walks it later. zero holds its place.
 	choice := b.beginLoopChoice(zero)
 	loop := b.within(Loop, func() {
 		if counts {
-			b.statement(s.Post)
+			b.statement(s.Post) // comes first, so that the body sees a counter that changes, and not its start
 		} else if step, ok := s.Post.(*ast.IncDecStmt); ok {
 			// In `for i := 0; i < len(items); i++`, i identifies an item. So i becomes an Element
 			// of the condition's node, which is computed from items.
@@ -80,7 +81,8 @@ func (b *builder) rangeStmt(s *ast.RangeStmt) {
 }
 
 // rangeVariables adds the nodes for the two variables of a range loop. The index of a list gets the node
-// of its item, because both identify the item.
+// of its item, because both identify the item. The results key and value are the first and the second variable.
+// A loop over a channel or a number has only the first, so both results are the same node.
 func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value int) {
 	element := func(form Form, text string) int {
 		return b.add(Node{Op: Element, Index: int(form), Text: text, In: []int{collection}})
@@ -111,7 +113,7 @@ func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value i
 func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	carried := b.addLoopCarried(body)
 	outerJumps, varsBefore := b.jumps, maps.Clone(b.vars)
-	b.jumps = nil
+	b.jumps = nil // collects the variables at each break and continue of this loop
 	b.depth++
 	head()
 	b.statements(body.List)
@@ -119,7 +121,7 @@ func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	paths := append(b.jumps, varsBefore, b.vars)
 	b.vars = b.join(Default, paths...)
 	b.jumps = outerJumps
-	for node, v := range carried {
+	for node, v := range carried { // the next iteration starts with the values that this one leaves
 		b.graph[node].In = append(b.graph[node].In, b.vars[v])
 	}
 }

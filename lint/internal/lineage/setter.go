@@ -13,7 +13,7 @@ import (
 //
 //	params.SetIdempotencyKey(key)
 //	req.Header.Set("Idempotency-Key", key)
-
+//
 // Each setter is treated like the assignment params.IdempotencyKey = key. A Part node stands for such
 // a pair of a name and a value. The inputs of a Call node are the receiver and then the arguments.
 
@@ -50,7 +50,8 @@ func (b *builder) applySetter(c *callSite, inputs []int) bool {
 		return true
 	}
 	for _, part := range parts {
-		if b.Info.Types[c.expr].IsVoid() {
+		// A setter without a result can only work through its receiver, so every alias of the receiver may change.
+		if returnsNothing := b.Info.Types[c.expr].IsVoid(); returnsNothing {
 			b.updateWithAliases(receiver, part)
 		} else {
 			b.update(b.referent(receiver), part)
@@ -72,18 +73,19 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 	nameArg, hasName := entry.Args[catalog.Key]
 	valueArg, hasValue := entry.Args[catalog.Value]
 	takesPairs := entry.Notes[note.Pairs] != ""
-	passesValue := hasValue && valueArg >= 0 && valueArg+1 < len(inputs) // the call has the argument that holds the value
+	valueInput := valueArg + 1
+	passesValue := hasValue && 0 < valueInput && valueInput < len(inputs) // the value is an argument, and the call has it
 	switch {
 	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
 		for i := nameArg + 1; i+1 < len(inputs); i += 2 {
 			part := b.entryPart(c.operands[i], inputs[i+1])
-			inputs[i], inputs[i+1] = zero, part
+			inputs[i], inputs[i+1] = zero, part // the Part holds both the name and the value
 			parts = append(parts, part)
 		}
 		return parts
 	case passesValue: // SetKey(value)
-		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueArg+1])
-		inputs[valueArg+1] = part
+		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueInput])
+		inputs[valueInput] = part
 		return []int{part}
 	}
 	return inputs[1:] // SetHeaders(headers)

@@ -14,7 +14,7 @@ func (b *builder) statements(list []ast.Stmt) {
 	for _, s := range list {
 		if _, labeled := s.(*ast.LabeledStmt); labeled { // a goto may come here from anywhere
 			b.guard = outerGuard
-			if b.vars == nil {
+			if !b.vars.reachable() { // only a goto leads here, and the values at the start of the list stand in for its values
 				b.vars = maps.Clone(varsAtStart)
 			}
 		}
@@ -25,7 +25,7 @@ func (b *builder) statements(list []ast.Stmt) {
 
 // statement walks a statement, unless the statement is nil or unreachable.
 func (b *builder) statement(s ast.Stmt) {
-	if b.vars == nil {
+	if !b.vars.reachable() {
 		return
 	}
 	switch s := s.(type) {
@@ -86,8 +86,8 @@ func (b *builder) jump(s *ast.BranchStmt) {
 	if s.Tok == token.FALLTHROUGH {
 		return
 	}
-	b.jumps = append(b.jumps, b.vars)
-	b.vars = nil
+	b.jumps = append(b.jumps, b.vars) // the path goes on at the end of the innermost loop or switch
+	b.vars = nil                      // the code that follows is unreachable
 	b.farthestJump = max(b.farthestJump, leavesIteration)
 	if s.Label != nil {
 		b.farthestJump = leavesFunction
@@ -96,11 +96,11 @@ func (b *builder) jump(s *ast.BranchStmt) {
 
 // typeSwitchSubject returns the expression x.(type) of a type switch.
 func typeSwitchSubject(s *ast.TypeSwitchStmt) ast.Expr {
-	switch guard := s.Assign.(type) {
+	switch header := s.Assign.(type) {
 	case *ast.AssignStmt:
-		return guard.Rhs[0]
+		return header.Rhs[0]
 	case *ast.ExprStmt:
-		return guard.X
+		return header.X
 	}
 	return nil
 }
