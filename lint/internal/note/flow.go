@@ -3,11 +3,14 @@ package note
 // Notes about control flow and assignments, which the relay and consumer rules read.
 const (
 	// Goroutine identifies the goroutine of a site within its function. The value
-	// of a nested goroutine starts with that of its parent.
+	// of a nested goroutine starts with that of its parent: "2/5/" is goroutine 5 within goroutine 2.
 	Goroutine = "goroutine"
-	// Assigns is the name of the field that the site sets to its only argument.
+	// Assigns marks a site that stands for an assignment such as row.Status = sent. The value
+	// names the field, and the site's only argument is the assigned value.
 	Assigns = "assigns"
-	// Filters is set on a site that appends to a list under a condition.
+	// Filters is a flag on a site that stands for an if statement which selects the elements of a list:
+	//
+	//	if err == nil { sent = append(sent, row.ID) }
 	Filters = "filters"
 	// Next is set on a call of a router's context that runs the later handlers, and Abort on one that skips them.
 	Next  = "next"

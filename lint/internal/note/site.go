@@ -2,8 +2,9 @@ package note
 
 // Notes for the pairing of writes and publishes.
 const (
-	// Store marks a site that assigns its only argument to a field or package
-	// variable that is or wraps an interface. The value names the field or variable.
+	// Store marks a site that stands for an assignment such as s.publisher = p. The target is a field or
+	// a package variable that is or wraps an interface. The value of the note names the target, and
+	// the site's only argument is the assigned value.
 	Store = "store"
 	// Literal marks a Store that is part of a struct literal. The value
 	// identifies the literal, usually by its position.
@@ -35,10 +36,11 @@ const Cumulative = "cumulative"
 
 // The remaining constants are not notes. Each is the field Text of a special effects.Value.
 
-// Phone appears among the parts of a message's value, and means that the message is an SMS.
+// Phone marks one of the Parts of the effects.Value of a message, and means that the message is an SMS.
 const Phone = "phone number"
 
-// Subject appears among the parts of a NATS message's value. Its own only part is the message's subject.
+// Subject marks one of the Parts of the effects.Value of a NATS message. The marked part
+// has a single part itself, which is the subject that the message is sent to.
 const Subject = "subject of the message"
 
 // Nil marks the value of the expression nil. The Kind of that value is Unknown.

@@ -31,7 +31,8 @@ func (x *Index) Handlers(keyed func(route *link.Site) Cover) []Handler {
 	l.addWrapped()
 	l.addRoutes(keyed)
 	l.addEntryPoints()
-	if len(l.handlers) == inboxes && len(wraps) > 0 { // the middleware is used, but no handler was found
+	usesMiddleware, foundRequestHandler := len(wraps) > 0, len(l.handlers) > inboxes
+	if usesMiddleware && !foundRequestHandler { // a Handler without a Func stands for the handlers that were missed
 		l.add(Handler{Given: wraps[0]})
 	}
 	return l.handlers
@@ -45,7 +46,7 @@ type handlerList struct {
 	*Index
 	handlers   []Handler
 	seen       map[*link.Func]bool
-	deprecated bool // the program calls Wrap
+	deprecated bool // the program calls Wrap, so a handler whose own call of Wrap or Handle is not known counts as Deprecated
 }
 
 // add adds a copy of a handler for each function, or the handler itself if there are no functions.
@@ -89,6 +90,7 @@ func (l *handlerList) addRoutes(keyed func(route *link.Site) Cover) {
 		if !takesHandler(route) || !l.Wraps(route) || l.isResultOfHandle(handlerOf(route)) {
 			continue
 		}
+		// The route must both stand behind the middleware and need a key, so the weaker certainty counts.
 		switch min(l.cover(route), keyed(route)) {
 		case Surely:
 			l.add(Handler{Given: route, Deprecated: l.deprecated}, l.functions(handlerOf(route), 0)...)
@@ -98,7 +100,7 @@ func (l *handlerList) addRoutes(keyed func(route *link.Site) Cover) {
 	}
 	for _, route := range doubtful {
 		for _, f := range l.functions(handlerOf(route), 0) {
-			usesTx := l.Reaches(f, note.RoleTx) != nil
+			usesTx := l.Reaches(f, note.RoleTx) != nil // only the middleware supplies that transaction
 			l.add(Handler{Given: route, Deprecated: l.deprecated, Doubtful: !usesTx}, f)
 		}
 	}

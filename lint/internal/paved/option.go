@@ -41,8 +41,8 @@ func isConstant(v effects.Value) bool { return v.Kind == effects.Const && len(v.
 
 // Setters returns the sites that may give an option of a constructor another value than false.
 func (x *Index) Setters(constructor *link.Site, option string) (setters []*link.Site) {
-	fields, ok := x.option(operand(constructor, constructor.Roles[catalog.Value]), option, 0)
-	if !ok {
+	fields, ok := x.fieldsOf(operand(constructor, constructor.Roles[catalog.Value]), option, 0)
+	if !ok { // the struct of options was not followed, so any assignment to the option may reach the constructor
 		fields = x.sites[note.RoleField]
 	}
 	for _, s := range fields {
@@ -58,25 +58,29 @@ func (x *Index) Setters(constructor *link.Site, option string) (setters []*link.
 // Options returns the sites that set a site's option. The result ok is true if these are all such sites. That is known
 // if the struct of options is a literal or a local variable, or comes from a function that returns one.
 func (x *Index) Options(s *link.Site) (fields []*link.Site, ok bool) {
-	return x.option(operand(s, s.Roles[catalog.Value]), s.Notes[note.Option], 0)
+	return x.fieldsOf(operand(s, s.Roles[catalog.Value]), s.Notes[note.Option], 0)
 }
 
-// option returns the sites that set one field of a struct of options, and whether these are all.
-func (x *Index) option(options trace.Operand, name string, depth int) (fields []*link.Site, ok bool) {
+// fieldsOf returns the sites that set one field of a struct of options, and whether these are all.
+// It follows the struct into the function that returns it, and depth counts those calls.
+func (x *Index) fieldsOf(options trace.Operand, name string, depth int) (fields []*link.Site, ok bool) {
 	call := x.funcs.Producer(options)
-	if call == nil || len(call.Targets) != 1 || depth >= maxDepth {
+	hasSingleCallee := call != nil && len(call.Targets) == 1
+	if !hasSingleCallee || depth >= maxDepth {
+		// Only a struct that is made at a known place in the function has no assignments elsewhere.
 		isLocal := options.Kind == effects.Local && naming.HasPlace(options.Text)
 		return x.assignments(options, name), isLocal
 	}
 	callee := call.Targets[0].Func
 	for _, returned := range trace.Operands(callee, callee.Returns...) {
-		inCallee, ok := x.option(returned, name, depth+1)
+		inCallee, ok := x.fieldsOf(returned, name, depth+1)
 		if !ok {
 			return nil, false
 		}
 		fields = append(fields, inCallee...)
 	}
-	return append(fields, x.assignments(options, name)...), len(callee.Returns) > 0
+	resultsAreKnown := len(callee.Returns) > 0
+	return append(fields, x.assignments(options, name)...), resultsAreKnown
 }
 
 // assignments returns the sites that set a field directly in a struct of options.

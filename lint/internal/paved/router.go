@@ -57,11 +57,20 @@ func (x *Index) routersOf(route *link.Site) *routerSet {
 	return set
 }
 
+// maxRouterSteps bounds the steps of a routerSearch, which counts the parts of a value as well as calls.
+const maxRouterSteps = 2 * maxDepth
+
 // A routerSearch adds the routers that an operand comes from to a set.
 type routerSearch struct {
 	*Index
-	set         *routerSet
-	withParents bool // the search goes on from a subrouter (a group) to its parent
+	set *routerSet
+
+	// withParents selects one of two questions:
+	//   - If it is set: which routers is this router, or is it a group of? The search goes on from
+	//     a group to its parent, and the set is incomplete if the router's origin is not known.
+	//   - Otherwise: which routers does this handler hold? The search stops at a group, but enters
+	//     the arguments of a wrapper, such as mux in logged(mux).
+	withParents bool
 }
 
 // visit adds the routers that an operand may be to the set. The certainty says how surely the operand is the value
@@ -69,12 +78,12 @@ type routerSearch struct {
 func (s routerSearch) visit(o trace.Operand, certainty Cover, depth int) {
 	// A captured value is looked up in the enclosing function that owns it.
 	o.In, o.Of = s.funcs.Owner(o), ""
-	if o.In == nil || depth > 2*maxDepth {
+	if o.In == nil || depth > maxRouterSteps {
 		s.set.incomplete = true
 		return
 	}
 	switch o.Kind {
-	case effects.Const, effects.FuncRef:
+	case effects.Const, effects.FuncRef: // neither is a router
 	case effects.Unknown:
 		s.incompleteIf(len(o.Parts) == 0 && s.withParents)
 		s.visitAll(o.In, o.Parts, certainty, depth)
@@ -114,12 +123,13 @@ func (s routerSearch) visitNamed(o trace.Operand, certainty Cover, depth int) {
 	if o.Kind == effects.Param || o.Kind == effects.Result || o.Kind == effects.Recv {
 		r.text = o.In.Key
 	}
-	if s.set.found[r] >= certainty {
+	if alreadyVisited := s.set.found[r] >= certainty; alreadyVisited {
 		return
 	}
 	s.set.found[r] = certainty
 	switch call := s.funcs.Producer(o); {
 	case call != nil && isRouterMethod(call):
+		// The result of such a method stands for its receiver. Only a group is a router of its own.
 		if s.withParents || !call.Site.Has(catalog.Group) {
 			s.visit(operand(call, call.Recv), certainty, depth+1)
 		}
@@ -140,7 +150,7 @@ func isRouterMethod(call *link.Site) bool {
 func (s routerSearch) visitCall(call *link.Site, certainty Cover, depth int) {
 	for _, callee := range call.Targets {
 		ofResult := certainty
-		if len(callee.Callers) > 1 {
+		if isFactory := len(callee.Callers) > 1; isFactory { // each caller may get a router of its own
 			ofResult = Maybe
 		}
 		s.visitAll(callee.Func, callee.Returns, ofResult, depth)
@@ -150,7 +160,8 @@ func (s routerSearch) visitCall(call *link.Site, certainty Cover, depth int) {
 	if wraps && !s.withParents {
 		s.visitAll(call.In, call.Args, certainty, depth)
 	}
-	s.incompleteIf(isUnknown && Note(call, note.Role) == "")
+	callsPavedroad := Note(call, note.Role) != "" // the catalogue describes such a call, so it hides no router
+	s.incompleteIf(isUnknown && !callsPavedroad)
 }
 
 func mayWrapHandler(callee link.Target) bool {
@@ -161,6 +172,7 @@ func mayWrapHandler(callee link.Target) bool {
 func (s routerSearch) visitArguments(param trace.Operand, certainty Cover, depth int) {
 	callers, groups := param.In.Callers, s.groups[param.In.Key]
 	for _, call := range callers {
+		// A call of Group counts as a caller of its callback, but does not pass its own arguments on to the callback.
 		if param.Index < len(call.Args) && !call.Site.Has(catalog.Group) {
 			s.visit(operand(call, call.Args[param.Index]), certainty, depth+1)
 		}

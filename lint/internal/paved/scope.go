@@ -27,6 +27,8 @@ func (s scope) covers(route *link.Site, routers *routerSet) Cover {
 		}
 		return cover
 	}
+	// No known router of the route is inside the scope. An unknown one may be, unless the route is seen
+	// to belong to a parent of the scope's router, or to another group of that parent.
 	inOtherGroup := routers.overlap(s.parents) != Never
 	mayOverlap := routers.incomplete || s.inside.incomplete
 	if mayOverlap && !inOtherGroup {
@@ -74,7 +76,7 @@ func (x *Index) findScopes() {
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
 			scope := x.scopeOf(s)
-			if len(scope.inside.found) > 0 || scope.inside.incomplete {
+			if mayHoldRouter := len(scope.inside.found) > 0 || scope.inside.incomplete; mayHoldRouter {
 				x.addMounted(scope.inside, routes)
 				x.scopes = append(x.scopes, scope)
 			}
@@ -89,7 +91,8 @@ func (x *Index) findScopes() {
 //	router.Group("/orders", keys.Wrap)
 func (x *Index) scopeOf(s *link.Site) scope {
 	out := scope{site: s, inside: newRouterSet(), parents: newRouterSet()}
-	if takesHandler(s) && isDeprecated(s) && hasRole(s, note.RoleWrap) {
+	isWrapCall := takesHandler(s) && isDeprecated(s) && hasRole(s, note.RoleWrap) // Handle takes one handler, and never a router
+	if isWrapCall {
 		x.addRoutersIn(out.inside, handlerOf(s), Surely)
 		return out
 	}
@@ -98,7 +101,7 @@ func (x *Index) scopeOf(s *link.Site) scope {
 		return out
 	}
 	router := operand(s, s.Recv)
-	if s.Site.Has(catalog.Group) {
+	if s.Site.Has(catalog.Group) { // the middleware applies to the new group, which is the result of the call
 		router.Value = effects.Value{Kind: effects.Result, Index: s.Index}
 	}
 	routerSearch{Index: x, set: out.inside}.visit(router, Surely, 0)
@@ -113,7 +116,8 @@ func (x *Index) addMounted(set *routerSet, routes []*link.Site) {
 		for _, route := range routes {
 			cover := x.routersOf(route).overlap(set)
 			if cover != Never && len(route.Args) > 0 {
-				x.addRoutersIn(set, operand(route, route.Args[len(route.Args)-1]), cover)
+				handler := operand(route, route.Args[len(route.Args)-1])
+				x.addRoutersIn(set, handler, cover)
 			}
 		}
 		if len(set.found) == before {
@@ -132,7 +136,9 @@ func (x *Index) addRoutersIn(set *routerSet, handler trace.Operand, certainty Co
 		return
 	}
 	routerSearch{Index: x, set: set}.visit(handler, certainty, 0)
-	set.incomplete = set.incomplete || x.serveHTTP(handler) != nil
+	if x.serveHTTP(handler) != nil { // the repository's own ServeHTTP may pass the request to any router
+		set.incomplete = true
+	}
 }
 
 // endsRequest reports whether a function passes its request to no further handler.

@@ -78,7 +78,11 @@ func (x *Index) wrapped(o trace.Operand, depth int) bool {
 			return true
 		}
 		f := x.funcs[o.Text]
-		return f != nil && (x.anyWrapped(f, f.Returns, depth) || callsWrap(f))
+		if f == nil { // the function is not the repository's
+			return false
+		}
+		returnsWrappedHandler := x.anyWrapped(f, f.Returns, depth)
+		return returnsWrappedHandler || callsWrap(f)
 	case effects.Param:
 		return isOwnParam(o) && x.allCallersWrap(o, depth)
 	case effects.Field, effects.Global:
@@ -87,9 +91,14 @@ func (x *Index) wrapped(o trace.Operand, depth int) bool {
 	return x.anyWrapped(o.In, o.Parts, depth)
 }
 
-// returnsWrapped reports whether a call is that of Wrap, is given a wrapped value, or has a callee that returns one.
+// returnsWrapped reports whether a call is that of Wrap, calls or is given a wrapped value, or has a callee that returns one.
 func (x *Index) returnsWrapped(call *link.Site, depth int) bool {
-	if hasRole(call, note.RoleWrap) || x.wrapped(operand(call, call.Called), depth+1) || x.anyWrapped(call.In, call.Args, depth) {
+	switch {
+	case hasRole(call, note.RoleWrap): // keys.Wrap(h)
+		return true
+	case x.wrapped(operand(call, call.Called), depth+1): // wrap(h), after wrap := keys.Wrap
+		return true
+	case x.anyWrapped(call.In, call.Args, depth): // logged(keys.Wrap(h))
 		return true
 	}
 	return slices.ContainsFunc(call.Targets, func(t link.Target) bool { return x.anyWrapped(t.Func, t.Returns, depth) })

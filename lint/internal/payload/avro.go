@@ -28,11 +28,12 @@ func (t *shapeTables) avroShapesOf(box trace.Value) []codefacts.Shape {
 	if !box.Is(lineage.Box) {
 		return nil
 	}
-	return t.avroShapes(t.tableOf(box), box.Type.Def().Index)
+	jsonShape := box.Type.Def().Index
+	return t.avroShapes(t.tableOf(box), jsonShape)
 }
 
-// nonJSONEncodedBox returns the origin of v for bytes that come from a call such as avro.Marshal(schema, v).
-// It returns the zero Value in a program without avro tags.
+// nonJSONEncodedBox takes bytes that come from a call such as avro.Marshal(schema, order), and returns the
+// origin of order. It returns the zero Value for other bytes, and in a program without avro tags.
 func (q query) nonJSONEncodedBox(bytes trace.Value) trace.Value {
 	call := bytes.Maker()
 	if !q.hasAvro || kindOf(call) != gotype.EncodesOther {

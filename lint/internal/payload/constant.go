@@ -13,6 +13,9 @@ import (
 // A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
 // as pending, and then runs again for each caller. Otherwise the function returns resolved().
 
+// maxConcatNesting bounds the depth to which nested concatenations are folded.
+const maxConcatNesting = 12
+
 // evaluate returns the one constant that a value has, or "". It ignores a value from the environment,
 // so the following topic counts as "orders":
 //
@@ -31,7 +34,7 @@ func evaluateNested(w trace.Walk, v trace.Value, depth int) (constant string, pe
 		return origin.Def().Text, resolved()
 	}
 	isConcatenation := origin.Is(lineage.Mix) && origin.Def().Is(lineage.Concat)
-	if !isConcatenation || depth >= maxSteps {
+	if !isConcatenation || depth >= maxConcatNesting {
 		return "", resolved()
 	}
 	for i := range origin.Def().In {
@@ -78,13 +81,14 @@ func (q query) topic(v trace.Value) (constant string, pending trace.Value) {
 		return constant, resolved()
 	}
 	callerMayDecide := slices.ContainsFunc(contentOrigins(q.wholeProgram(), v), isConstant)
-	if callerMayDecide {
+	if callerMayDecide { // the program stores several values, and a chosen caller may single out a constant one
 		return "", pending
 	}
 	return "", resolved()
 }
 
-// constantList returns the elements of a list, or nil unless all elements are constants.
+// constantList returns the elements of a list, or nil unless all elements are constants. The first other
+// element is returned as pending even if it is not open, so the caller must test pending.Open.
 func (q query) constantList(list trace.Value) (constants []string, pending trace.Value) {
 	for _, element := range contentOrigins(q.walk, list.Elements()) {
 		if !isConstant(element) {
@@ -101,10 +105,11 @@ func (q query) constantList(list trace.Value) (constants []string, pending trace
 //	cfg.Topics.Paid                // Topics, Paid
 func (q query) settingNames(v trace.Value) (names []string) {
 	origin := single(contentOrigins(q.wholeProgram(), v))
-	key := origin.Maker().In(1).Def() // the first argument; input 0 is the receiver
-	if origin.Is(lineage.Result) && key.Op == lineage.Const {
-		lastPart := key.Text[strings.LastIndexByte(key.Text, '.')+1:]
-		return []string{lastPart, key.Text}
+	firstArgument := origin.Maker().In(1).Def() // input 0 is the receiver
+	if isLookupByName := origin.Is(lineage.Result) && firstArgument.Op == lineage.Const; isLookupByName {
+		setting := firstArgument.Text
+		lastPart := setting[strings.LastIndexByte(setting, '.')+1:]
+		return []string{lastPart, setting}
 	}
 	lastTwoSteps := origin.Path[max(0, len(origin.Path)-2):]
 	for _, step := range lastTwoSteps {

@@ -54,7 +54,7 @@ func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending 
 	switch {
 	case target.Open || pending.Open:
 		return firstOpen(target, pending)
-	case isUnrestricted && bytes.Open:
+	case isUnrestricted && bytes.Open: // a caller may test the event type before it passes the envelope
 		return bytes
 	case kindOf(call) == gotype.DecodesOther:
 		p.Unknown = "the payload is not decoded by encoding/json"
@@ -89,7 +89,8 @@ func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (events []strin
 	return events, pending
 }
 
-// restrict returns the intersection of two lists of events. If possible is nil, every event is possible.
+// restrict returns the intersection of two lists of events. A nil list in possible means that every event is
+// possible, and an empty list means that none is. So lists without a common event give an empty list, and not nil.
 func restrict(possible, allowed []string) []string {
 	if possible == nil {
 		return allowed
@@ -101,7 +102,7 @@ func restrict(possible, allowed []string) []string {
 // of the context, the innermost first. Each says that a value is one of some constants.
 func (q query) guardsOf(call trace.Ref) (guards []trace.Ref) {
 	for _, node := range slices.Concat([]trace.Ref{call}, q.callSites()) {
-		for node.Def().Guard != 0 {
+		for node.Def().Guard != 0 { // each Guard names the one that encloses it, and 0 ends the chain
 			node = node.To(node.Def().Guard)
 			guards = append(guards, node)
 		}
@@ -127,7 +128,8 @@ func (q query) registration(bytes trace.Value, kind string) (call trace.Ref, ok 
 
 // locateDecoded places a payload at its decoder or, if a caller passes the target, at the outermost call.
 func (q query) locateDecoded(p codefacts.Payload, call trace.Ref, target trace.Value) codefacts.Payload {
-	isFromCaller := cmp.Or(target.Type, target.Ref).Frame != call.Frame
+	typeSource := cmp.Or(target.Type, target.Ref) // the Box that names the target's type, or else the target itself
+	isFromCaller := typeSource.Frame != call.Frame
 	if isFromCaller {
 		return q.locate(p, call, q.outermostCall(call))
 	}

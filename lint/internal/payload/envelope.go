@@ -62,6 +62,7 @@ func assignsEnvelopeField(node trace.Ref) bool {
 // isIntermediate reports whether the only uses of a state are further assignments to the envelope.
 func (q query) isIntermediate(state trace.Ref) bool {
 	w := q.walk
+	// The search for uses ends at the next state, and where the envelope becomes a part of a larger value.
 	w.Stop = func(v trace.Value) bool { return assignsEnvelopeField(v.Ref) || !isWhole(v) }
 	isAssignedAgain := false
 	for _, use := range w.Uses(valueOf(state)) {
@@ -84,20 +85,26 @@ func (q query) isIntermediate(state trace.Ref) bool {
 //	e.Payload = body                                // the final state
 func (q query) firstState(state trace.Ref) trace.Ref {
 	for state.Def().Op == lineage.Update {
-		previous := beforeAssignment(state)
-		for previous.Def().Op == lineage.Update && !assignsEnvelopeField(previous) {
-			previous = beforeAssignment(previous)
-		}
+		previous := skipOtherAssignments(beforeAssignment(state))
 		isState := assignsEnvelopeField(previous) || isStructLiteral(previous)
 		if !isState || !q.isIntermediate(previous) {
 			break
 		}
+		// Several envelopes may be made from one state, and each needs a position of its own.
 		if hasSeveralSuccessors := len(previous.Frame.Users(previous.Node)) > 1; hasSeveralSuccessors {
 			break
 		}
 		state = previous
 	}
 	return state
+}
+
+// skipOtherAssignments goes back over the assignments that set neither the event type, the version nor the payload.
+func skipOtherAssignments(node trace.Ref) trace.Ref {
+	for node.Def().Op == lineage.Update && !assignsEnvelopeField(node) {
+		node = beforeAssignment(node)
+	}
+	return node
 }
 
 // recordEnvelope records the payload of a state, unless the payload depends on a further caller.
@@ -109,6 +116,7 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 		return resolved()
 	}
 	value, isJSON := marshalledValue(bytes)
+	// Each type gets its own payload. In the repeated call, possibleTypes returns nil.
 	if boxes := q.possibleTypes(value); isJSON && boxes != nil {
 		q.forEachType(boxes, func(q query) trace.Value { return q.recordEnvelope(state) })
 		return resolved()
@@ -134,7 +142,7 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 	} else if isJSON {
 		p.Unknown = "the event type is not a constant"
 	}
-	if !q.overridesVersion {
+	if !q.overridesVersion { // otherwise another function may still replace the version that is seen here
 		p.Version, _ = strconv.Atoi(event.version) // 0 stands for an unknown version
 	}
 	q.record(p, q.firstState(state))

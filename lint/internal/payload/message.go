@@ -66,7 +66,7 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	}
 	p.Unknown = cmp.Or(site.unknown, p.Unknown)
 	if !site.onlyBuilds {
-		q.publishedBodies[key] = true
+		q.publishedBodies[key] = true // isRedundantBuild then leaves out the site that builds this body
 	}
 	q.record(p, site.node)
 	return resolved()
@@ -76,13 +76,16 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 //
 //	func send(m kafka.Message) { writer.WriteMessages(ctx, m) }
 func isBodyOfParameter(bytes trace.Value) bool {
+	// This package has selected the body of m. If the code itself reads m.Value, it forwards another message's body.
 	return bytes.Open && isExistingBody(bytes) && !isInSource(bytes.Last())
 }
 
 // isRecordedElsewhere reports whether a site forwards the body of another message, or publishes one
 // of several messages. Each of these messages is recorded where it is built.
 func isRecordedElsewhere(site messageSite, b body) bool {
-	isOneOfSeveral := !isNode(b.bytes.Ref) && isExistingBody(site.body) && !site.onlyBuilds
+	hasSeveralOrigins := !isNode(b.bytes.Ref)
+	publishesMessageStruct := isExistingBody(site.body) && !site.onlyBuilds
+	isOneOfSeveral := hasSeveralOrigins && publishesMessageStruct
 	return isExistingBody(b.bytes) || isOneOfSeveral
 }
 

@@ -96,8 +96,11 @@ func firstOpen(values ...trace.Value) trace.Value {
 	return trace.Value{}
 }
 
-// maxSteps bounds a chain of calls that copy or wrap bytes, and the nesting of concatenations.
+// maxSteps bounds a chain of calls that is followed back, such as calls that copy or wrap bytes.
 const maxSteps = 12
+
+// maxContentOrigins is the number of found origins from which contentOrigins follows no further copies.
+const maxContentOrigins = 12
 
 // contentOrigins returns the origins of bytes or of a string. The search passes through interfaces,
 // and through calls that preserve the content, such as bytes.NewReader(body).
@@ -106,7 +109,7 @@ func contentOrigins(w trace.Walk, v trace.Value) (found []trace.Value) {
 	var visit func(v trace.Value, depth int)
 	visit = func(v trace.Value, depth int) {
 		for _, origin := range origins(w, v) {
-			isWithinLimits := depth < maxSteps && len(found) < maxSteps
+			isWithinLimits := depth < maxSteps && len(found) < maxContentOrigins
 			if isWithinLimits && isCopyOfOperand(origin) {
 				visit(dataOperand(origin.Maker()), depth+1)
 			} else {
@@ -124,7 +127,8 @@ func isCopyOfOperand(origin trace.Value) bool {
 	case gotype.Keeps: // bytes.Clone(data)
 		return isWhole(origin)
 	case gotype.Wraps: // message.NewMessage(id, data).Payload
-		return len(origin.Path) == 1 && origin.Last().Role == gotype.Body
+		isDirectField := len(origin.Path) == 1
+		return isDirectField && origin.Last().Role == gotype.Body
 	}
 	return false
 }

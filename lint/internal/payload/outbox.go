@@ -20,7 +20,7 @@ import (
 func (c *collector) collectOutboxInserts(p *link.Program) {
 	seen := map[trace.Ref]bool{}
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
-		if f.Generated && !f.Dependency {
+		if f.Generated && !f.Dependency { // the insert is recorded at the call of the generated function
 			continue
 		}
 		for _, site := range f.Sites {
@@ -62,11 +62,11 @@ func isModelInsert(site *link.Site) bool {
 func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Value) {
 	r := q.readRow(call, site)
 	bodies := r.likelyBodies()
-	if len(bodies) == 0 && len(r.open) > 0 {
+	if len(bodies) == 0 && len(r.open) > 0 { // a caller may pass the body for one of the open columns
 		return r.open[0].Value
 	}
 	if len(bodies) == 0 {
-		withoutCallers := query{q.collector, q.Walk} // reports at the insert itself, and not at a caller
+		withoutCallers := query{collector: q.collector, walk: q.collector.Walk} // reports at the insert itself, and not at a caller
 		withoutCallers.record(codefacts.Payload{Message: true, Unknown: "no argument of the insert into the outbox comes from json.Marshal"}, call)
 	}
 	message := q.siteOfRow(call, r)

@@ -27,6 +27,8 @@ type messageSite struct {
 
 // siteOfMessage returns the site of a client's message struct, such as kafka.Message.
 func siteOfMessage(node trace.Ref, message trace.Value) messageSite {
+	// The clients name the field differently, and a field that a struct lacks gives no name.
+	// DetailType (EventBridge) comes first, because it names the event itself and not its topic.
 	topics := []trace.Value{
 		message.Field("DetailType"),
 		message.Field("Topic"),
@@ -77,7 +79,7 @@ func siteOfArgument(call trace.Ref, message trace.Value) messageSite {
 		site.unknown = "the message goes to an interface whose implementation was not found"
 	}
 	topic := otherOperand(call)
-	if topicIsInReceiver := role.Other == 0; topicIsInReceiver { // as in kafka.Writer{Topic: "orders"}
+	if topicIsInReceiver := role.Other == 0; topicIsInReceiver { // operand 0 is the receiver, as in kafka.Writer{Topic: "orders"}
 		topic = topic.Field("Topic")
 	}
 	site.topics = append(site.topics, topic)
@@ -130,7 +132,7 @@ func (c *collector) encodesCustomEnvelope(call trace.Ref) bool {
 
 // encoderOutput returns the bytes that an encoder returns, or writes into a buffer that is read later.
 func encoderOutput(call trace.Ref) (bytes trace.Value, hasOutput bool) {
-	returnsBytes := call.Def().Name() != "Encode"
+	returnsBytes := call.Def().Name() != "Encode" // Encoder.Encode writes into a buffer, and returns only an error
 	for _, user := range call.Frame.Users(call.Node) {
 		output := call.To(user)
 		isResult := returnsBytes && isFirstResult(output.Def())
