@@ -7,7 +7,12 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// This file decides on which paths of a function two of its effects both happen.
+// This file decides on which paths of a function two of its effects both happen. It uses these relations:
+//
+//   - Together has no direction: both effects may happen in one successful run.
+//   - precedes is Together with a direction, within one loop iteration.
+//   - Site.mayFollow compares only the order of two sites, and ignores the error branches around them.
+//   - Site.follows is mayFollow, but also accepts a call that had the effect and then failed.
 
 // Together reports whether two effects of one function come from different calls, and may both
 // happen in one successful run: neither stands in an error branch without the other.
@@ -52,13 +57,17 @@ func pathOf(a, b *Effect) pathKind {
 func (e *Effect) pathByOutcome(other *Effect) pathKind {
 	comesFirst := other.Site.mayFollow(e.Site.Index)
 	comesLast := e.Site.mayFollow(other.Site.Index)
-	excludes := e.excludes(other)
+	calleeSurelyFails := e.outcome == errorResult
+	calleeLikelyFails := e.outcome >= likelyError // this includes a sure failure
+	calleeRefuses := e.outcome == refusal         // it returns false or nil after an error
+
+	failureSkipsOther := e.excludes(other)
 	mayGuardOther := e.outcome == negativeResult && !e.IsWrite() && comesFirst // if !check() { return }
-	failsAfterOther := e.outcome >= likelyError && comesLast
+	failsAfterOther := calleeLikelyFails && comesLast
 	switch {
-	case excludes && e.outcome == errorResult:
+	case failureSkipsOther && calleeSurelyFails:
 		return noPath
-	case excludes, mayGuardOther, failsAfterOther, e.outcome == refusal:
+	case failureSkipsOther, mayGuardOther, failsAfterOther, calleeRefuses: // e comes with a failure, but both may still happen
 		return failurePath
 	}
 	return successPath
@@ -73,7 +82,7 @@ func pathBySites(a, b *Effect) pathKind {
 	if Together(a, b) {
 		return successPath
 	}
-	if !b.Site.follows(a) {
+	if !b.Site.follows(a) { // make a the earlier effect
 		a, b = b, a
 	}
 	first, second := a.Site, b.Site
@@ -99,10 +108,12 @@ func (s *Site) follows(e *Effect) bool {
 	if s.mayFollow(e.Site.Index) {
 		return true
 	}
-	if !s.failed.Has(e.Site.Index) {
+	handlesFailureOf := func(other *Site) bool { return s.failed.Has(other.Index) }
+	if !handlesFailureOf(e.Site) {
 		return false
 	}
-	failsLater := func(other *Site) bool { return s.failed.Has(other.Index) && other.mayFollow(e.Site.Index) }
+	// An error branch may serve several calls. If a later call leads into it, the effect's call may have succeeded.
+	failsLater := func(other *Site) bool { return handlesFailureOf(other) && other.mayFollow(e.Site.Index) }
 	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, failsLater)
 }
 
@@ -114,13 +125,16 @@ func (e *Effect) outlivesFailure() bool {
 	for ; !e.isSink(); e = e.Next {
 		inner := e.Next.Site
 		callee := inner.In
+		// If neither the caller nor the callee has the effect's transaction, the helper that runs the callee has it.
 		isTxCallback := e.InTx && !e.Site.InTx && !e.Next.InTx
 		switch {
 		case canRollBack && isTxCallback: // the callback's error rolls its transaction back
 			return false
-		case canRollBack && inner.InTx:
+		case canRollBack && inner.InTx: // the effect becomes final only with the callee's commit
 			return callee.mayFailAfterCommit()
-		case callee.beforeError.Has(inner.Index) || inner.InLoop:
+		case callee.beforeError.Has(inner.Index): // the callee may return an error after the call has succeeded
+			return true
+		case inner.InLoop: // a later iteration may fail
 			return true
 		}
 	}
@@ -174,9 +188,11 @@ func inDifferentElements(a, b *Effect) bool {
 	if s != b.Site {
 		return false
 	}
-	if a.element != nil && b.element != nil { // the callee has the loop
+	calleeLoopsOverList := a.element != nil && b.element != nil
+	if calleeLoopsOverList { // an element that runs an endless loop is a worker, and no step
 		return a.element != b.element && loopsBetween(a, b) != endless
 	}
+	// Otherwise the site's own loop must call the elements, and each element is a callee of the site.
 	if !s.InLoop || a.inCallback() || b.inCallback() || a.isSink() {
 		return false
 	}

@@ -28,9 +28,9 @@ func (p *propagator) run(components [][]*Func) {
 	for _, component := range components {
 		p.runToFixpoint(component)
 		for _, f := range component {
-			before := len(p.pairs.meets)
+			knownMeets := len(p.pairs.meets)
 			p.pairs.judge(f)
-			if len(p.pairs.meets) > before {
+			if foundDualWrite := len(p.pairs.meets) > knownMeets; foundDualWrite {
 				f.collectEffects() // a reported publish has a new key and class
 			}
 		}
@@ -54,9 +54,11 @@ func (p *propagator) runToFixpoint(component []*Func) {
 }
 
 // isRecursive reports whether the effects of a component may depend on its own effects.
-// A middleware does: it inherits the writes of its handlers only once it is known to publish.
+// That also holds for a middleware, which wraps handlers: it inherits
+// their writes only once it is known to publish.
 func isRecursive(component []*Func) bool {
-	return len(component) > 1 || component[0].callsItself() || component[0].Wraps()
+	isMutuallyRecursive := len(component) > 1
+	return isMutuallyRecursive || component[0].callsItself() || component[0].Wraps()
 }
 
 // update computes the effects and the order of a function's sites, and reports whether the function gained an effect.
@@ -69,6 +71,7 @@ func (p *propagator) update(f *Func) bool {
 }
 
 // collectEffects adds the effects of the function's sites to its own, and reports whether any is new.
+// Effects with equal keys are duplicates. A class groups similar effects, so that maxPerFunc can limit them.
 func (f *Func) collectEffects() bool {
 	known := map[effectKey]bool{}
 	for _, e := range f.Effects {
@@ -81,7 +84,7 @@ func (f *Func) collectEffects() bool {
 			e.InTx = e.InTx || s.InTx
 			key, class := e.key(), e.class()
 			switch {
-			case known[key]:
+			case known[key]: // a duplicate is not added again, but counts toward the limit
 			case counts[class] < maxPerFunc:
 				known[key] = true
 				f.Effects = append(f.Effects, e)

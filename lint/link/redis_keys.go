@@ -50,7 +50,7 @@ func (r *redisKeys) keysUsedBy(f *Func) keysByOp {
 			}
 		}
 		for _, access := range accesses {
-			if access.op != evalScript {
+			if access.op != evalScript { // such an access holds a script, and no key
 				used.add(access.op, r.textsOf(access.key, f, 0)...)
 			}
 		}
@@ -60,7 +60,7 @@ func (r *redisKeys) keysUsedBy(f *Func) keysByOp {
 
 // addCombinedOps adds the operations that consist of several commands in one function.
 func (k *keysByOp) addCombinedOps() {
-	k.add(listTrim, k[listRemove]...)
+	k.add(listTrim, k[listRemove]...) // removing a value shortens the list too
 	for _, key := range k[listTrim] {
 		if k.has(listPush, key) {
 			k.add(listCap, key)
@@ -68,6 +68,7 @@ func (k *keysByOp) addCombinedOps() {
 			k.add(listDrain, key)
 		}
 	}
+	// A function that scans and removes members consumes them. If it also adds members, it only maintains the set.
 	for _, key := range k[sortedRemove] {
 		if k.has(sortedScan, key) && !k.has(sortedAdd, key) {
 			k.add(sortedTake, key)
@@ -75,8 +76,10 @@ func (k *keysByOp) addCombinedOps() {
 	}
 }
 
-// textsOf returns the texts that a key may have, and at least one. An unknown text is a hole
-// followed by the identity of the value, so that two uses of one value have equal texts.
+// textsOf returns the texts that a key or the name of a command may have, and at least one. An unknown text
+// is a hole followed by the identity of the value, so that two uses of one value have equal texts.
+// The identity is the slot that holds the value, the function that returns it, or else its place in the function in.
+// The depth counts the callers that were followed so far.
 func (r *redisKeys) textsOf(key effects.Value, in *Func, depth int) []string {
 	key, owner := r.graph.inOwner(key, in)
 	in = cmp.Or(owner, in)

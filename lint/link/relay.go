@@ -15,6 +15,8 @@ import (
 
 // isRelay reports whether the function seems to be a relay. Its writes beside a publish are then
 // undecided instead of unsafe, or safe if proveProgress shows that they only record progress.
+// One of three signs suffices: a name that the behaviour supports, an outbox as the source
+// of every publish, or a loop that publishes and marks the rows of any table.
 func (f *Func) isRelay() bool {
 	name := strings.ToLower(trimImportPath(f.Key))
 	named := strings.Contains(name, "outbox") || strings.Contains(name, "relay")
@@ -30,7 +32,7 @@ func (f *Func) actsAsRelay() bool {
 	publishes := f.siteEffects(catalog.Publish)
 	handlesRows := false
 	for _, s := range f.Sites {
-		if s.isUnresolved() && isStoreName(s.Iface.Name) {
+		if s.isUnresolved() && isStoreName(s.Iface.Name) { // the call has no known effects, but probably reads or marks rows
 			handlesRows = true
 		}
 		for _, e := range s.Effects {
@@ -61,7 +63,8 @@ func (e *Effect) isTypicalOfRelay(publishes []*Effect) bool {
 	case catalog.Read, catalog.Outbox:
 		return true
 	case catalog.Publish:
-		return e.lifetime() > finite
+		inLongRunningLoop := e.lifetime() > finite
+		return inLongRunningLoop
 	}
 	comesEarlier := func(publish *Effect) bool { return publish.Site == e.Site || e.Site.Before.Has(publish.Site.Index) }
 	return e.IsWrite() && slices.ContainsFunc(publishes, comesEarlier)
@@ -85,7 +88,7 @@ func (e *Effect) takesOutboxRows() bool {
 		return e.changesExistingRows()
 	case e.Kind != catalog.Read:
 		return false
-	case e.Table == "":
+	case e.Table == "": // the table is unknown, so the name of the reading function decides
 		return isOutboxCode(e.At().In.Key)
 	}
 	return isOutboxName(e.Table)
@@ -104,13 +107,15 @@ func relayedTables(funcs []*Func) map[string]bool {
 }
 
 // emptiedTable returns the table whose rows the function reads, publishes in a loop, and then changes, or "".
+// The rows need not be deleted: an update that marks them as sent counts too.
 func (f *Func) emptiedTable() string {
 	for _, publish := range f.siteEffects(catalog.Publish) {
 		if !publish.Site.InLoop {
 			continue
 		}
 		for _, read := range f.siteEffects(catalog.Read) {
-			if read.Table != "" && read.Site.Index < publish.Site.Index && f.onlyMarksRows(read.Table, publish) {
+			precedesPublish := read.Site.Index < publish.Site.Index
+			if read.Table != "" && precedesPublish && f.onlyMarksRows(read.Table, publish) {
 				return read.Table
 			}
 		}
@@ -122,6 +127,7 @@ func (f *Func) emptiedTable() string {
 func (f *Func) onlyMarksRows(table string, publish *Effect) bool {
 	writes := f.effectsWhere(func(e *Effect) bool { return e.IsWrite() && Together(e, publish) })
 	return every(writes, func(write *Effect) bool {
-		return write.Table == table && write.Verb != sqltext.Insert && write.Site.Index >= publish.Site.Index
+		followsPublish := write.Site.Index >= publish.Site.Index // one callee may do both
+		return write.Table == table && write.Verb != sqltext.Insert && followsPublish
 	})
 }

@@ -8,12 +8,15 @@ import (
 )
 
 // This file recognises how a relay records its progress: it marks or deletes the rows, or it saves a cursor.
+// drainedTables finds the tables that have a relay. savesCursor is a guess about all writes beside
+// a publish, for which a table's name may suffice. proveProgress is a proof about one write, from its SQL.
 
 // drainedTables returns the tables that the function drains as a relay: it fetches rows, publishes,
 // and avoids a second fetch of those rows by a mark, a delete or a cursor.
 // The name "" stands for an outbox whose table is unknown.
 func (f *Func) drainedTables(publishes []*Effect) []string {
 	var tables []string
+	// To fetch is to get rows from the database. A write of an outbox may do so too, as in UPDATE … RETURNING.
 	accesses := slices.Concat(f.siteEffects(catalog.Read), f.siteEffects(catalog.Outbox))
 	for _, fetch := range accesses {
 		followsFetch := func(publish *Effect) bool { return precedes(fetch, publish) }
@@ -33,8 +36,8 @@ func (f *Func) drainedTables(publishes []*Effect) []string {
 // One statement does both if it has a RETURNING clause.
 func (e *Effect) marksRowsOf(fetch *Effect) bool {
 	changesOutbox := e.Kind == catalog.Outbox && e.Verb != sqltext.Insert
-	sameTable := e.Table == fetch.Table || fetch.Table == ""
-	if !changesOutbox || !sameTable {
+	mayBeSameTable := e.Table == fetch.Table || fetch.Table == "" // the fetched table may be unknown
+	if !changesOutbox || !mayBeSameTable {
 		return false
 	}
 	if e == fetch {
@@ -57,6 +60,7 @@ func (f *Func) readsBefore(later *Effect) []*Effect {
 func (f *Func) savesCursor(publish *Effect) bool {
 	hasCursor := func(read *Effect) bool { return read.sqlWords().cursorColumn() != "" }
 	readsByCursor := slices.ContainsFunc(f.readsBefore(publish), hasCursor)
+	// A query with unknown SQL is left out, because it may only read.
 	writes := slices.DeleteFunc(f.writes(), func(e *Effect) bool { return e.unknownSQL || !Together(e, publish) })
 	return every(writes, func(write *Effect) bool {
 		if !precedes(publish, write) {

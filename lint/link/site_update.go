@@ -34,12 +34,13 @@ func (u *siteUpdate) add(found ...*Effect) {
 	}
 }
 
-// admit places an effect at the site, and counts it. It refuses duplicates and effects beyond the limit of their class.
+// admit reports whether the site accepts an effect, and counts an accepted one. It refuses duplicates and effects
+// beyond the limit of their class. It first binds the effect to the site, because the key and the class depend on that.
 func (u *siteUpdate) admit(e *Effect) bool {
 	s := u.site
 	e.Site = s
 	e.InLoop = e.InLoop || s.InLoop
-	if e.How == effects.Now {
+	if e.How == effects.Now { // an effect that the callee runs at once is deferred or asynchronous if the call is
 		e.How = s.How
 	}
 	key := e.key()
@@ -106,6 +107,7 @@ func (u *siteUpdate) addLibraryEffects(library Target) {
 
 // publishesThroughOutbox reports whether the site is a catalogued publish on an interface value that
 // is known to write to an outbox. The other implementations of the interface then do not count.
+// It reports false if all targets write to an outbox anyway, because their own effects then describe the call.
 func (u *siteUpdate) publishesThroughOutbox() bool {
 	s := u.site
 	return s.Iface != nil && s.Has(catalog.Publish) && !s.reachesOnlyOutboxes() && usesOutboxPublisher(u.graph, s)
@@ -118,7 +120,8 @@ func (s *Site) trustsCatalogue() bool {
 	if s.hasGuessedEffects() && slices.ContainsFunc(s.Targets, Target.isCallee) {
 		return false
 	}
-	return !s.Has(catalog.Publish) || !s.reachesOnlyOutboxes()
+	publishGoesToOutbox := s.Has(catalog.Publish) && s.reachesOnlyOutboxes()
+	return !publishGoesToOutbox
 }
 
 // effectOfCallee returns an effect whose sink is the site's callee.

@@ -23,7 +23,7 @@ func (s *Site) sqlText() effects.Value {
 			return prepared
 		}
 	}
-	if isArgument || isStored(v) {
+	if isArgument || isStored(v) { // a stored receiver is a prepared statement, whose text a textFinder may find
 		return v
 	}
 	return effects.Value{}
@@ -36,8 +36,11 @@ type sqlQuery struct {
 	returnsRows bool  // the library's function is meant for reading
 }
 
-// classify sets the kind, verb and table of the query's effect. It also returns a possible write, or nil:
-// a read may write if its SQL is unknown, or if it runs stored code and returns no rows of a table.
+// classify sets the kind, verb and table of the query's effect. If the SQL is unknown and the library's
+// function is meant for writing, the effect keeps its kind.
+//
+// The result is a second effect for a read that may also write, or nil. A read may write if its SQL is unknown,
+// or if it runs stored code and returns no rows of a table, as SELECT place_order($1) does.
 func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 	var statement sqltext.Statement
 	switch q.text.Kind {
@@ -50,13 +53,13 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 	switch {
 	case statement.Verb.Writes():
 		e.Kind = catalog.Write
-	case statement.Verb != sqltext.Unknown:
+	case statement.Verb != sqltext.Unknown: // the SQL is known, and is no write
 		e.Kind = catalog.Read
 		readsTable := q.returnsRows && statement.Table != ""
 		if !readsTable && sqltext.RunsCode(q.text.Text) {
 			possibleWrite = e.asPossibleWrite("the statement runs code in the database")
 		}
-	case q.returnsRows:
+	case q.returnsRows: // the SQL is unknown here, so the texts that may reach the query decide
 		e.Kind = catalog.Read
 		statements := textFinder{g, isSQL}.find(q.text, q.in, 0)
 		if !every(statements, onlyReads) {
@@ -70,7 +73,7 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 // asPossibleWrite returns a copy of a read as a possible write to an unknown table, for a reason.
 func (e *Effect) asPossibleWrite(reason string) *Effect {
 	write := *e
-	write.Kind, write.Func = mayWrite, reason
+	write.Kind, write.Func = mayWrite, reason // a possible effect keeps its reason in Func
 	write.Table, write.unknownSQL = "", false
 	return &write
 }

@@ -18,9 +18,11 @@ const maxTableDepth = 3
 // the type arguments of the site's function.
 func (s *Site) findTable() (table string, inferred bool) {
 	table = cmp.Or(s.Notes[note.Rows], s.table(nil))
-	if table != "" || len(s.In.Args) == 0 {
+	inGenericInstance := len(s.In.Args) > 0
+	if table != "" || !inGenericInstance {
 		return table, false
 	}
+	// The table is unknown without the type arguments, so try again with them.
 	return s.table(s.In.Args), true
 }
 
@@ -30,13 +32,14 @@ func (s *Site) table(typeArgs []string) string {
 		return strings.ToLower(name.Text)
 	}
 	opened := s.In.tableOfHandle(s.Recv, typeArgs, 0)
-	if isOutboxName(opened) {
+	if isOutboxName(opened) { // the type of the rows comes first otherwise, and would hide that the table is an outbox
 		return opened
 	}
 	return cmp.Or(tableOfModel(s.model(typeArgs)), tableOfModel(s.Roles[catalog.Message].Type), opened)
 }
 
-// tableOfHandle returns the table for which a handle was opened, or "":
+// tableOfHandle returns the table for which a handle was opened, or "". Here a handle is the receiver
+// of an operation, and comes from a chain of calls such as these:
 //
 //	db.Collection("orders")
 //	db.Model(&Order{}).Where(…)

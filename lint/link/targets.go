@@ -14,12 +14,13 @@ import (
 // The callbacks of other callees are added later, when the effects of those callees are known.
 func (g *callGraph) targets(s *Site) []Target {
 	targets := g.calleesOf(s)
-	call := s
-	library := slices.IndexFunc(targets, func(t Target) bool { return t.Library })
-	if library >= 0 && !s.isCatalogued() {
-		call = s.asDirectCall(targets[library])
+	// If the site reaches a library through an interface or a function value, the library's entry names the callback.
+	described := s
+	libraryIndex := slices.IndexFunc(targets, func(t Target) bool { return t.Library })
+	if libraryIndex >= 0 && !s.isCatalogued() {
+		described = s.asDirectCall(targets[libraryIndex])
 	}
-	cb, ok := call.cataloguedCallback()
+	cb, ok := described.cataloguedCallback()
 	if !ok {
 		return targets
 	}
@@ -36,17 +37,17 @@ func (g *callGraph) calleesOf(s *Site) []Target {
 	switch {
 	case s.Iface != nil:
 		callees := asCallees(g.methods(s.ifaceInstance(), s.methodInstance(), s.In))
-		if len(callees) == 1 && callees[0].Library {
+		if onlyLibraryImplements := len(callees) == 1 && callees[0].Library; onlyLibraryImplements {
 			callees[0].Concrete = true
 		}
 		return callees
 	case s.Configured: // the configuration replaces the callee's body
 		return nil
-	case s.Func != "":
+	case s.Func != "": // a static call
 		if f := g.node(s.Func, s.calleeTypeArgs()); f != nil {
 			return []Target{{Func: f, Concrete: true, Arg: noArg}}
 		}
-	case s.Called.Kind != effects.Unknown:
+	case s.Called.Kind != effects.Unknown: // a call of a function value
 		return asCallees(g.funcsOf(s.Called, s.In))
 	}
 	return nil
@@ -85,10 +86,11 @@ func (s *Site) calleeTypeArgs() []string {
 // inSameDeclaration reports whether two keys name one declared function or its closures.
 func inSameDeclaration(a, b string) bool { return naming.Declaration(a) == naming.Declaration(b) }
 
-// asDirectCall returns a site that calls a library's method through an interface or a function value
-// as a direct call of that method, with the catalogue's effects and roles.
+// asDirectCall restates a site as a direct call of a library's method, with the catalogue's effects and roles.
+// The site itself reaches that method through an interface or a function value.
 func (s *Site) asDirectCall(library Target) *Site {
-	stub := library.Func.Func.Sites[0] // the only site of a library's function; its roles name parameters
+	summary := library.Func.Func
+	stub := summary.Sites[0] // the summary of a library's function has only this site, whose roles name parameters
 	direct := stub
 	direct.Recv, direct.Args = s.Recv, s.Args
 	direct.Roles = map[catalog.Role]effects.Value{}
@@ -112,6 +114,7 @@ type implementation struct {
 }
 
 // methods returns the functions that a caller may reach through a method of an interface.
+// If the caller is a decorator of the method, the result omits all such decorators, so that they form no cycle.
 func (g *callGraph) methods(iface effects.Ref, signature string, caller *Func) []*Func {
 	id := methodID{iface.String(), signature}
 	implementations, ok := g.implementations[id]
@@ -162,7 +165,7 @@ func (t implementer) hasSignature(m effects.Method, signature string) bool {
 	if methodName(m.Sig) != methodName(signature) {
 		return false
 	}
-	bound := make([]string, t.Generic)
+	bound := make([]string, t.Generic) // one type for each type parameter; match fills in the unknown ones
 	copy(bound, t.args)
 	return match(signature, m.Sig, bound)
 }

@@ -25,6 +25,7 @@ func (t *txState) join(other txState) {
 
 // apply marks a site that runs in a transaction, and updates the state by the site's effects.
 func (t *txState) apply(s *Site) {
+	// The order matters: a site that commits or first begins the shared transaction does not run inside it.
 	commitsShared := s.hasSharedTxEffect(catalog.Commit)
 	if commitsShared {
 		t.shared = false
@@ -45,7 +46,7 @@ func (t *txState) apply(s *Site) {
 		}
 		t.end()
 	case txRollback:
-		if s.How != effects.Deferred {
+		if s.How != effects.Deferred { // defer tx.Rollback() leaves the transaction open until the function returns
 			t.end()
 		}
 	}
@@ -77,6 +78,7 @@ const (
 )
 
 // txStep returns the step that the site takes. A callee that both begins and commits takes none.
+// The effects of callbacks do not count, and apply tracks the shared transaction separately.
 func (s *Site) txStep() txStep {
 	var begins, beginsDirectly, commits, commitsCallersTx, rollsBackCallersTx bool
 	for _, e := range s.Effects {
@@ -97,11 +99,11 @@ func (s *Site) txStep() txStep {
 	switch {
 	case begins && commits:
 		return noTxStep
-	case beginsDirectly, begins && s.returnsTx():
+	case beginsDirectly, begins && s.returnsTx(): // a helper's begin counts only if the caller gets the transaction
 		return txBegin
 	case commitsCallersTx:
 		return txCommit
-	case rollsBackCallersTx && !begins:
+	case rollsBackCallersTx && !begins: // a callee that begins a transaction rolls back that one
 		return txRollback
 	}
 	return noTxStep
@@ -114,8 +116,8 @@ const maxUnitOfWork = 2
 // mayEndCallersTx reports whether a commit or a rollback may end a transaction of the site's function:
 // its call chain is short, and its handle is not local to a callee.
 func (e *Effect) mayEndCallersTx() bool {
-	ownsHandle := !isCaptured(e.Tx)
-	return ownsHandle && len(e.Through()) <= maxUnitOfWork
+	handleIsLocalToCallee := isCaptured(e.Tx) // toCaller leaves the callee as the owner of such a value
+	return !handleIsLocalToCallee && len(e.Through()) <= maxUnitOfWork
 }
 
 // returnsTx reports whether a target of the site returns a transaction.

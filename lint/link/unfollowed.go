@@ -16,6 +16,7 @@ const notFollowed = "it was not followed"
 // unfollowedEffects returns the guessed effects of a site whose callee is unknown, or was not analysed in full.
 func unfollowedEffects(g *callGraph, s *Site) []*Effect {
 	var guesses []*Effect
+	// If both names suggest a publish, as in Broker.Publish, the call counts as a publish with low confidence.
 	if s.isUnresolved() && isPublishName(methodName(s.Method)) && isBrokerName(s.Iface.Name) {
 		guesses = append(guesses, s.effectOfCallee(catalog.Publish, Low))
 	}
@@ -32,13 +33,13 @@ func unfollowedEffects(g *callGraph, s *Site) []*Effect {
 		isComplete := t.component != s.In.component // a recursive callee may still gain effects
 		return isComplete && isNamedForPublishing(&g.decls, t.Func, s.In) && !t.explainsPublishName()
 	}
-	if !s.isCatalogued() && every(callees, hasUnexplainedName) {
+	if !s.isCatalogued() && every(callees, hasUnexplainedName) { // every is false without callees
 		guesses = append(guesses, guess(callees[0].Display(), "it ends in no known broker or store", mayPublish)...)
 	}
 	return guesses
 }
 
-// guess returns a possible effect of each kind, for a callee and a reason.
+// guess returns a possible effect of each kind, for a callee and a reason. Such an effect keeps its reason in Func.
 func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
 	var guesses []*Effect
 	for _, kind := range kinds {
@@ -49,7 +50,7 @@ func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
 
 // guessUnknownCallee returns the possible effects of a callee without a summary. The names of the callee decide.
 // If the repository declares an interface and nothing implements it, each of its commands may write and,
-// unless the interface is named for a store, publish.
+// unless the interface is named for a store, publish. A command is a method that takes arguments and returns only an error.
 func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	if s.hasNote(note.Unread) {
 		return guess(SinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
@@ -61,10 +62,11 @@ func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 		return guess(SinkName(s.Notes[note.MayStore]), "its library is not in the catalogue", mayWrite)
 	}
 	owner, name := s.unknownCallee()
-	unimplemented := s.isUnresolved() && len(d.flowsInto[owner]) == 0 && d.ownInterfaces[owner]
+	isNeverAssigned := len(d.flowsInto[owner]) == 0 // the program converts no type to the interface
+	unimplemented := s.isUnresolved() && isNeverAssigned && d.ownInterfaces[owner]
 	mayBeStore := unimplemented || isStoreName(owner)
 	isCommand := strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0
-	switch { // a command takes arguments and returns only an error
+	switch {
 	case mayBeStore && isWriteName(name):
 		return guess(SinkName(owner+"."+name), notFollowed, mayWrite)
 	case !unimplemented || !isCommand:
@@ -76,7 +78,9 @@ func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 }
 
 // isNamedForPublishing reports whether the name of a declared function says that it publishes.
-// A vague verb such as Send counts only in another package that publishes somewhere.
+// A verb such as Enqueue always counts. In a dependency, the name of the package or type may support a weaker verb.
+// A vague verb such as Send counts only in another package that publishes somewhere, and only if the function
+// is opaque: it belongs to a dependency, or has no known effect that would explain its name.
 func isNamedForPublishing(d *declarations, f, caller *Func) bool {
 	if f.Library || f.isClosure() {
 		return false
@@ -85,8 +89,10 @@ func isNamedForPublishing(d *declarations, f, caller *Func) bool {
 	if valueflow.Queues(name) {
 		return true
 	}
-	if f.Dependency && valueflow.Publishes(strings.TrimSuffix(f.Display(), name), name) {
-		return true
+	if f.Dependency {
+		if owner := strings.TrimSuffix(f.Display(), name); valueflow.Publishes(owner, name) {
+			return true
+		}
 	}
 	pkg := d.publisherOf[f.Key]
 	inOtherPublisher := pkg != "" && pkg != d.publisherOf[caller.Key]

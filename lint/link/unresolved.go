@@ -9,8 +9,12 @@ import (
 )
 
 // This file names and counts the sites that have no known callee or receiver.
+//
+// A callee is unknown if neither the call graph nor the catalogue has it. Site.isUnresolved is that case
+// for an interface call. Unfollowed is the widest term: it also covers a call of an uncatalogued library,
+// and a send on a channel without a known receiver. The counts of a Program include all unfollowed sites.
 
-// countUnresolved counts the unresolved sites whose names suggest a publish or a write.
+// countUnresolved counts the unfollowed sites whose names suggest a publish or a write.
 // Each such publish gets the note by which reports list it.
 func (p *Program) countUnresolved() {
 	for _, f := range p.Funcs {
@@ -47,10 +51,10 @@ func (s *Site) isUnfollowedWrite() bool {
 	return writesByName || s.hasNote(note.MayStore)
 }
 
-// unfollowedPublisher returns the name of the site's callee or channel, if the site is unresolved
+// unfollowedPublisher returns the name of the site's callee or channel, if the site is unfollowed
 // and the name suggests a publish. Otherwise it returns "".
 func (s *Site) unfollowedPublisher() string {
-	if s.hasNote(note.Library) {
+	if s.hasNote(note.Library) { // an uncatalogued library function that is named for publishing
 		return SinkName(s.Notes[note.Library])
 	}
 	if s.hasNote(note.Sends) {
@@ -66,7 +70,7 @@ func (s *Site) unfollowedPublisher() string {
 
 // unfollowedChannel describes a send on a channel that is named for messages and has no known receiver, or returns "".
 func (s *Site) unfollowedChannel() string {
-	slot, _, _ := strings.Cut(s.Notes[note.Sends], "\n")
+	slot, _, _ := strings.Cut(s.Notes[note.Sends], "\n") // the note has one slot of the channel in each line
 	name := SinkName(slot)
 	isReceived := len(s.indirect.workers) > 0 || len(s.indirect.tasks) > 0
 	if isReceived || !holdsMessages(name) {
@@ -79,7 +83,7 @@ func (s *Site) unfollowedChannel() string {
 // function, if its name suggests a publish. Otherwise it returns "".
 func (s *Site) unfollowedFuncValue() string {
 	v := s.Called
-	for v.Kind == effects.Local && len(v.Parts) > 0 {
+	for v.Kind == effects.Local && len(v.Parts) > 0 { // find the source of a local value, as b.handlers for b.handlers[name]
 		v = v.Parts[0]
 	}
 	if len(s.Targets) > 0 || !isStored(v) {

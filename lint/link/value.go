@@ -21,6 +21,7 @@ func isStored(v effects.Value) bool { return v.Kind == effects.Field || v.Kind =
 
 // isCaptured reports whether a value belongs to another function than the one that uses it,
 // as a variable that a closure captures does. The field Of then holds the key of the owner.
+// The owner is a callee if toCaller could not restate the value for the caller.
 func isCaptured(v effects.Value) bool { return v.Of != "" }
 
 // isOwnResult reports whether a value is the result of a call in its own function, and not in an enclosing function.
@@ -51,12 +52,14 @@ func isMarked(v effects.Value, marker string) bool {
 // outermost function of the call chain.
 func (p *Program) Role(e *Effect, role catalog.Role) effects.Value { return e.argument(role) }
 
+// argument takes the value from the sink, and restates it for each caller up the call chain.
 func (e *Effect) argument(role catalog.Role) effects.Value {
 	if e.isSink() {
 		return e.Site.In.handleOrigin(e.Described().Roles[role])
 	}
 	callee := Target{Func: e.callee(), Arg: e.Arg}
-	return e.Site.toCaller(e.Next.argument(role), callee)
+	inCallee := e.Next.argument(role)
+	return e.Site.toCaller(inCallee, callee)
 }
 
 // toCaller restates a value of a target as a value of the site's function.
@@ -69,10 +72,10 @@ func (s *Site) toCaller(v effects.Value, t Target) effects.Value {
 		v.Of = ""
 		return v
 	}
-	if !belongsTo(v, t.Func) {
+	if !belongsTo(v, t.Func) { // a third function owns the value, so this call does not change it
 		return v
 	}
-	if passed, ok := s.passedFor(v); ok && t.isCallee() {
+	if passed, ok := s.passedFor(v); ok && t.isCallee() { // the site's arguments are not those of a callback
 		origin := s.In.handleOrigin(passed)
 		origin.Tx = origin.Tx || v.Tx
 		return origin
@@ -105,7 +108,7 @@ func (g *callGraph) inOwner(v effects.Value, f *Func) (effects.Value, *Func) {
 	return v, f
 }
 
-// everyArgument reports whether f has callers, and all pass an argument at the index that passes the test.
+// everyArgument reports whether f has callers, and the argument at the index satisfies the test in each call.
 func (g *callGraph) everyArgument(f *Func, index int, test func(arg effects.Value, caller *Func) bool) bool {
 	return every(g.callers[f], func(s *Site) bool { return index < len(s.Args) && test(s.Args[index], s.In) })
 }

@@ -21,7 +21,7 @@ import (
 type checker struct {
 	events bool // see [Package.Events]
 	config Config
-	units  []*unit // imports come first
+	units  []*unit // one for each listed package; a package comes after its imports
 	byPath map[string]*unit
 	visit  func(*Package)
 
@@ -29,7 +29,7 @@ type checker struct {
 	// for writing, because that adds declarations to the packages that it imports.
 	scopes sync.RWMutex
 
-	mu       sync.Mutex
+	mu       sync.Mutex                // guards the fields below
 	packages map[string]*types.Package // of the units that are done, by import path
 	missing  map[string]token.Position // where an own package first imports a missing one
 	broken   []Broken
@@ -73,7 +73,7 @@ func (k *checker) run(ctx context.Context) error {
 // provide waits for a package's imports, and then sets its types: from source, from the store, or as an empty package.
 func (k *checker) provide(ctx context.Context, u *unit) error {
 	var source syntax
-	if u.origin == fromSource && ctx.Err() == nil {
+	if u.origin == fromSource && ctx.Err() == nil { // parsing needs no imports, so it precedes the wait
 		source = k.parse(u)
 	}
 	for _, i := range u.imports {
@@ -87,10 +87,10 @@ func (k *checker) provide(ctx context.Context, u *unit) error {
 		u.types = types.Unsafe
 	case u.origin == fromSource:
 		k.check(u, source)
-	case len(u.files()) > 0: // export data fills the package: its own below, or that of its importers
+	case len(u.files()) > 0: // restore fills the package later, from its own entry or from those of its importers
 		u.types = emptyPackage(u)
 	}
-	if u.types == nil {
+	if u.types == nil { // the package is missing or unreadable; its importers get a type error
 		return nil
 	}
 	k.mu.Lock()
@@ -117,7 +117,7 @@ func (k *checker) check(u *unit, source syntax) {
 		IgnoreFuncBodies: !u.needsVisit(),
 		Sizes:            types.SizesFor("gc", build.Default.GOARCH),
 		Error: func(err error) {
-			if !isUnused(err) {
+			if !isUnusedImport(err) {
 				errs = append(errs, err)
 			}
 		},
@@ -155,9 +155,9 @@ func newInfo() *types.Info {
 	}
 }
 
-// isUnused reports whether an error is about an unused import. Such an error is harmless,
+// isUnusedImport reports whether an error is about an unused import. Such an error is harmless,
 // and may be false, because the use can be in a function body that was not parsed.
-func isUnused(err error) bool {
+func isUnusedImport(err error) bool {
 	var e types.Error
 	return errors.As(err, &e) && strings.Contains(e.Msg, " imported ") && strings.HasSuffix(e.Msg, "and not used")
 }

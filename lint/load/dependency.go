@@ -7,8 +7,8 @@ import (
 
 // Limits of the source of dependencies that is checked with its function bodies.
 const (
-	maxDependencyBytes   = 1 << 20 // of one package
-	maxDependenciesBytes = 8 << 20 // of all; those nearest to the repository come first
+	maxDependencyBytes   = 1 << 20 // the limit for one package
+	maxDependenciesBytes = 8 << 20 // the limit for all packages together
 )
 
 // A Reading says whether the function bodies of a dependency are analysed.
@@ -24,34 +24,47 @@ const (
 // findDependencies chooses the dependencies whose function bodies are analysed. These are the packages that the
 // catalogue does not describe, and through which the repository imports a library with effects or a missing package:
 //
-//	own code → example.com/company/bus (marked) → a Kafka client
+//	own code → example.com/company/bus (chosen) → a Kafka client
 //
-// The first loop finds the packages that lead to such a library. The second goes breadth-first
-// from own code, and marks these packages within the limits of size.
+// It records the choice in unit.reading.
 func (k *checker) findDependencies() {
 	if k.config.Acts == nil || k.config.Known == nil {
 		return
 	}
-	leads := map[*unit]bool{} // the uncatalogued dependencies that lead to such a library
+	k.chooseReadings(k.leadingToEffects())
+}
+
+// leadingToEffects returns the uncatalogued dependencies that import a library with effects or a missing
+// package, directly or through other such dependencies. A missing package counts, because it may have effects.
+func (k *checker) leadingToEffects() map[*unit]bool {
+	leads := map[*unit]bool{}
 	mayAct := func(u *unit) bool {
 		isMissing := u.Error != nil && len(u.GoFiles) == 0
 		return leads[u] || isMissing || k.config.Acts(u.ImportPath)
 	}
-	var queue []*unit
 	for _, u := range k.units { // imports come first
-		if u.own {
-			queue = append(queue, u)
-		}
 		isDependency := !u.own && !u.Standard
 		if isDependency && slices.ContainsFunc(u.imports, mayAct) {
 			leads[u] = !k.config.Known(u.ImportPath)
+		}
+	}
+	return leads
+}
+
+// chooseReadings gives the reading Bodies or TooLarge to the wanted dependencies that own code reaches.
+// It goes breadth-first, so that the nearest packages are the first to use up the limit of size.
+func (k *checker) chooseReadings(wanted map[*unit]bool) {
+	var queue []*unit
+	for _, u := range k.units {
+		if u.own {
+			queue = append(queue, u)
 		}
 	}
 	left := int64(maxDependenciesBytes)
 	for ; len(queue) > 0; queue = queue[1:] {
 		for _, u := range queue[0].imports {
 			isDecided := u.reading != Declarations
-			if !leads[u] || isDecided {
+			if !wanted[u] || isDecided {
 				continue
 			}
 			u.reading = TooLarge
@@ -73,7 +86,8 @@ func (u *unit) size() (bytes int64) {
 	return bytes
 }
 
-// visited reports whether the package goes to the visitor, unless it is cached.
+// visited reports whether the package is of a kind that the visitor summarises. Unlike needsVisit,
+// it also holds if the summary is cached, so that no visit happens in this run.
 func (u *unit) visited() bool { return u.own || u.reading == Bodies }
 
 func (k *checker) reading(path string) Reading {

@@ -19,16 +19,19 @@ import (
 // inputs hashes the files that go list reads, as the overlay shows them. The hash tells whether a stored
 // answer of go list is current. Of a Go file, only the header counts: the text up to the end of its imports.
 type inputs struct {
-	config Config
-	hash   hash.Hash
-	added  map[string]bool // the files that addFile has hashed whole
-	// sources holds the Go files whose headers sum will hash. The value is true for a regular file
-	// on the disk, and false for a symbolic link or a file of the overlay.
-	sources map[string]bool
+	config  Config
+	hash    hash.Hash
+	added   map[string]bool       // the files that addFile has hashed whole
+	sources map[string]sourceKind // the files whose headers the method sum will hash
+}
+
+// A sourceKind says how a file must be read.
+type sourceKind struct {
+	isRegular bool // the file is on the disk, and is neither a symbolic link nor replaced by the overlay
 }
 
 func newInputs(c Config) *inputs {
-	return &inputs{config: c, hash: sha256.New(), added: map[string]bool{}, sources: map[string]bool{}}
+	return &inputs{config: c, hash: sha256.New(), added: map[string]bool{}, sources: map[string]sourceKind{}}
 }
 
 func (in *inputs) addValues(values ...any) { fmt.Fprintln(in.hash, values...) }
@@ -46,6 +49,7 @@ func (in *inputs) addModuleFiles(dir string) {
 
 // addModuleFile adds a go.mod or go.work, and the files of the modules in the folders that it names.
 // Such a module can raise the version of a dependency even if no package of it is imported.
+// The recursion ends in a cycle too, because addFile returns the text of a file only once.
 func (in *inputs) addModuleFile(name string) {
 	for _, dir := range localFolders(in.addFile(name)) {
 		if !filepath.IsAbs(dir) {
@@ -57,7 +61,11 @@ func (in *inputs) addModuleFile(name string) {
 }
 
 // localFolders returns the paths that may be folders in a go.mod or go.work: the
-// targets of replace directives, and lines of one word, as in a use directive.
+// targets of replace directives, and lines of one word, as in a use directive. These lines all give ../bus:
+//
+//	replace example.com/bus => ../bus
+//	use ../bus
+//	../bus // inside use ( … )
 func localFolders(moduleFile []byte) (folders []string) {
 	if len(moduleFile) == 0 {
 		return nil
@@ -132,7 +140,7 @@ func (in *inputs) addFolder(dir string) (subfolders []string) {
 		case entry.IsDir():
 			subfolders = append(subfolders, name)
 		case filepath.Ext(name) == ".go":
-			in.sources[name] = entry.Type().IsRegular()
+			in.sources[name] = sourceKind{isRegular: entry.Type().IsRegular()}
 		}
 	}
 	for name := range in.config.Overlay {
@@ -152,8 +160,8 @@ func (in *inputs) addOverlaid(name string) {
 	switch {
 	case isGone:
 		delete(in.sources, name)
-	case filepath.Ext(name) == ".go" || filepath.Base(name) == "go.mod":
-		in.sources[name] = false
+	case filepath.Ext(name) == ".go" || filepath.Base(name) == "go.mod": // a go.mod changes which folders match
+		in.sources[name] = sourceKind{isRegular: false}
 	}
 }
 
@@ -161,8 +169,7 @@ func (in *inputs) addOverlaid(name string) {
 func (in *inputs) sum() diskcache.Key {
 	for _, name := range slices.Sorted(maps.Keys(in.sources)) {
 		read := in.config.read
-		isRegular := in.sources[name]
-		if isRegular && in.config.Texts[name] == nil {
+		if in.sources[name].isRegular && in.config.Texts[name] == nil {
 			read = os.ReadFile // faster, and the text goes only into the hash
 		}
 		text, err := read(name)

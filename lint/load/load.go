@@ -31,7 +31,8 @@ type Config struct {
 	// If both are set, Load also visits a dependency that is not Known and imports a package that Acts,
 	// directly or not. An example is a company's wrapper around a Kafka client.
 	Acts, Known func(path string) bool
-	// Messaging reports whether a package is a broker's client. It may be nil. See [Package.Events].
+	// Messaging reports whether a package is a broker's client. It may be nil.
+	// Load does not call the function: setting it turns on [Package.Events].
 	Messaging func(path string) bool
 
 	// Cached reports whether the caller has kept its result of an earlier visit (the summary) under a key.
@@ -64,8 +65,10 @@ type Package struct {
 	Matched bool   // true if the package matches a pattern, false if it is only imported
 	Key     string // see [Config.Cached]
 	Clean   bool   // it type-checks
-	Events  bool   // some package of the build imports evctl's envelope, or [Config.Messaging] is set
-	Faults  Faults
+	// Events tells the visitor to record the types of event payloads. It is set if some package
+	// of the build imports evctl's envelope, or if [Config.Messaging] is set.
+	Events bool
+	Faults Faults
 	// Own reports whether an import path belongs to the repository.
 	Own func(path string) bool
 	// Reading says how a dependency is read. It may be nil.
@@ -126,7 +129,7 @@ func Load(ctx context.Context, c Config, visit func(*Package)) (Result, error) {
 		return Result{}, err
 	}
 	r := k.result()
-	for _, u := range k.units { // the result keeps the import graph alone
+	for _, u := range k.units { // free the memory: the result needs only the import graph
 		u.types, u.sources, u.stored = nil, nil, nil
 	}
 	k.packages, k.config.Texts = nil, nil
@@ -143,10 +146,11 @@ func (c Config) isOwn(p *listed) bool {
 	if p.Standard {
 		return false
 	}
-	if p.Module == nil {
+	if p.Module == nil { // go list names no module, so only the folder can show that the code is foreign
 		return !strings.Contains(filepath.ToSlash(p.Dir), "/vendor/") || c.isFirstParty(p.ImportPath)
 	}
-	if p.Module.Path == note.LibraryModule { // a dependency wherever it comes from: the catalogue describes it
+	// The catalogue describes evctl's own library, so it stays a dependency even if a local folder replaces it.
+	if p.Module.Path == note.LibraryModule {
 		return p.Module.Main || c.isFirstParty(p.ImportPath)
 	}
 	isInFolder := p.Module.Replace != nil && p.Module.Replace.Version == ""

@@ -47,26 +47,26 @@ func (o *outliner) declaration() bool {
 
 // function moves over a signature and leaves out the body, if there is one.
 func (o *outliner) function() bool {
-	last := "" // the previous word, or ")" after brackets; struct{ and interface{ open a type, and not the body
+	lastWord := ""    // the previous word, unless brackets have followed it
+	hasBegun := false // a word or brackets have followed the keyword func
 	for o.at < len(o.src) {
 		switch c := o.src[o.at]; {
-		case c == '\n' && last != "":
-			return true // no body
-		case c == '{' && last != "struct" && last != "interface":
+		case c == '\n' && hasBegun:
+			return true // the signature ends without a body
+		case c == '{' && !isTypeKeyword(lastWord):
 			start := o.at
 			if !o.group() {
 				return false
 			}
-			o.out = append(append(o.out, o.src[o.kept:start]...), o.body...)
-			o.kept = o.at
+			o.replaceFrom(start, o.body)
 			return true
 		case c == '(' || c == '{' || c == '[':
 			if !o.group() {
 				return false
 			}
-			last = ")"
+			lastWord, hasBegun = "", true
 		case isLetter(c):
-			last = o.identifier()
+			lastWord, hasBegun = o.identifier(), true
 		default:
 			if !o.token() {
 				return false
@@ -74,6 +74,15 @@ func (o *outliner) function() bool {
 		}
 	}
 	return true
+}
+
+// isTypeKeyword reports whether the braces after a word belong to a type, and not to a body or a literal.
+func isTypeKeyword(word string) bool { return word == "struct" || word == "interface" }
+
+// replaceFrom copies the source up to the offset start, and then writes a text in place of src[start:at].
+func (o *outliner) replaceFrom(start int, text string) {
+	o.out = append(append(o.out, o.src[o.kept:start]...), text...)
+	o.kept = o.at
 }
 
 // variables moves over the declaration of one variable or of a group. It empties long literals,
@@ -117,16 +126,15 @@ func (o *outliner) literal(last string) bool {
 		return false
 	}
 	before := o.src[max(start-60, 0):start] // enough bytes for the usual type of a literal
-	isType := last == "struct" || last == "interface"
 	isLong := o.at-start > longLiteral
-	if isLong && !isType && !bytes.Contains(before, []byte("[...]")) {
-		o.out = append(append(o.out, o.src[o.kept:start]...), "{}"...)
-		o.kept = o.at
+	if isLong && !isTypeKeyword(last) && !bytes.Contains(before, []byte("[...]")) {
+		o.replaceFrom(start, "{}")
 	}
 	return true
 }
 
-// group moves over brackets and all that is between them.
+// group moves over brackets and all that is between them. It scans most of the source, so it
+// works on a local copy of the offset, and updates o.at only for token and at the end.
 func (o *outliner) group() bool {
 	depth := 0
 	for src, at := o.src, o.at; at < len(src); at++ {
@@ -139,16 +147,17 @@ func (o *outliner) group() bool {
 				return true
 			}
 		case '"', '\'', '`', '/':
-			if o.at = at; !o.token() {
+			o.at = at
+			if !o.token() { // brackets in a string or a comment do not count
 				return false
 			}
-			at = o.at - 1
+			at = o.at - 1 // the loop adds one
 		}
 	}
 	return false
 }
 
-// token moves over a comment, a literal or one byte.
+// token moves over a comment, a string, a rune or one byte.
 func (o *outliner) token() bool {
 	switch c := o.src[o.at]; c {
 	case '"', '\'':

@@ -72,7 +72,8 @@ func (u *unit) files() []string {
 	return out
 }
 
-// needsVisit reports whether the package goes to the visitor in this run.
+// needsVisit reports whether the package goes to the visitor in this run:
+// it is of a kind that gets a summary (visited), and the caller does not have that summary.
 func (u *unit) needsVisit() bool { return u.visited() && !u.cached }
 
 // findCached marks the packages whose summaries the caller has, and records their faults.
@@ -91,10 +92,11 @@ func (k *checker) findCached() {
 // search it, or if an importer is type-checked from source. They then come from the store if possible.
 // Any other imported package needs only the declarations that its importers' export data mentions.
 func (k *checker) plan() {
-	imported, importedBySource := map[*unit]bool{}, map[*unit]bool{}
+	imported := map[*unit]bool{}                 // a package that needs a visit imports these, directly or not
+	importedBySource := map[*unit]bool{}         // a package that is type-checked from source imports these directly
 	for _, u := range slices.Backward(k.units) { // importers come first
 		if !imported[u] && !u.needsVisit() {
-			continue
+			continue // the origin stays unused
 		}
 		isSearched := k.isSearched(u)
 		u.origin = fromImporters
@@ -105,7 +107,7 @@ func (k *checker) plan() {
 		for _, i := range u.imports {
 			imported[i] = true
 			importedBySource[i] = importedBySource[i] || u.origin == fromSource
-			i.storable = i.storable || u.visited()
+			i.storable = i.storable || u.visited() // after an edit of u, its type check needs all declarations of i
 		}
 	}
 }
