@@ -14,7 +14,7 @@ import (
 	"github.com/evctl/evctl/lint/rules"
 )
 
-// narrow removes from a result everything outside the packages that Options.Packages matches, and records
+// narrow removes from a result the findings and facts outside the packages that Options.Packages matches, and records
 // the patterns that match nothing. The patterns cannot limit the analysis itself, because any package
 // may implement an interface that a matching package calls.
 func (o Options) narrow(r *Result, sources []source) {
@@ -22,8 +22,9 @@ func (o Options) narrow(r *Result, sources []source) {
 		return
 	}
 	for _, s := range sources { // folders with only tests or excluded files are packages too
-		if dir := filepath.Dir(s.name); r.paths[dir] == "" {
-			r.paths[dir] = "" // adds the folder, without an import path
+		dir := filepath.Dir(s.name)
+		if _, isListed := r.paths[dir]; !isListed {
+			r.paths[dir] = "" // such a folder has no import path, so only a pattern for folders can match it
 		}
 	}
 	matched, matchesAll := o.matchPatterns(r)
@@ -34,6 +35,8 @@ func (o Options) narrow(r *Result, sources []source) {
 	r.Folders, r.Affected = slices.DeleteFunc(r.Folders, outside), slices.DeleteFunc(r.Affected, outside)
 	r.Packages = len(r.Folders)
 	r.facts.Payloads = slices.DeleteFunc(r.facts.Payloads, func(p codefacts.Payload) bool { return outside(path.Dir(p.Position.File)) })
+	// A gap in the analysis of any package can hide findings in the matching ones, so the reports of gaps stay.
+	// These are the findings of lint/incomplete, and all uncovered places except the findings that were held back.
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool {
 		return outside(path.Dir(f.Position.File)) && f.Rule != rules.Incomplete.ID
 	})

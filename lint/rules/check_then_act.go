@@ -45,7 +45,8 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		finding.Path = insert.Sink
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
 		confidence := min(lookup.Confidence, insert.Confidence, link.Medium) // a unique constraint may refuse the second insert
-		isInTransaction := insert.InTx || inTx(insert.Site)                  // in a callee, or in this function
+		// If the work fails together with the insert, such a constraint makes the code correct.
+		isInTransaction := insert.InTx || inTx(insert.Site) // in a callee, or in this function
 		if isInTransaction || createsBusinessRecord(insert) {
 			confidence = link.Low
 		}
@@ -81,7 +82,8 @@ func createsBusinessRecord(insert *link.Effect) bool {
 // Such code expects a unique constraint: the second request takes the result of the first.
 func readsAfterConflict(insert *link.Effect) bool {
 	for e := range effectsAt(sitesAfter(insert.Site)) {
-		followsFailure := inDeeperErrorBranch(e.Site, insert.Site) && !followsInIteration(e.Site, insert.Site)
+		mayFollowSuccess := followsInIteration(e.Site, insert.Site)
+		followsFailure := inDeeperErrorBranch(e.Site, insert.Site) && !mayFollowSuccess
 		if followsFailure && readsKeys(e) && mayShareTable(e, insert) {
 			return true
 		}

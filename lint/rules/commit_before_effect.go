@@ -49,7 +49,9 @@ func checkCommitBeforeEffect(p *link.Program, report func(evctl.Finding, link.Co
 // ackWithoutWork returns the acknowledgement that a call site makes, or nil.
 // A call that also changes state, such as processAndAck(msg), does not count.
 func ackWithoutWork(s *link.Site) *link.Effect {
-	ack := firstEffect(s.Effects, func(e *link.Effect) bool { return e.Kind == catalog.Ack && !isInCallback(e) && relay.Inline(e) })
+	ack := firstEffect(s.Effects, func(e *link.Effect) bool {
+		return e.Kind == catalog.Ack && !isInCallback(e) && relay.Inline(e) // the acknowledgement is complete when the call returns
+	})
 	if ack == nil || hasLastingEffect(s) {
 		return nil
 	}
@@ -66,12 +68,14 @@ func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 		if ack == nil || endsIteration(f.Body, s.Index) {
 			continue
 		}
+		// An earlier read counts too, because processing often begins with loading the state.
 		workHasBegun := slices.ContainsFunc(sitesBefore(s), hasLastingEffect) || anySiteLeadsTo(sitesBefore(s), catalog.Read)
 		for _, later := range sitesAfter(s) {
 			work := workAfterAck(later, ack, workHasBegun)
 			if work == nil || !link.Together(ack, work) {
 				continue
 			}
+			// The order in the source holds only within one goroutine, or if the acknowledging goroutine starts the other.
 			isOrdered := relay.SameGoroutine(s, later) || relay.Starts(s, later)
 			if isOrdered && followsInIteration(later, s) {
 				return ack, work
@@ -98,14 +102,18 @@ func workAfterAck(s *link.Site, ack *link.Effect, workHasBegun bool) *link.Effec
 
 // endsIteration reports whether a call site is in a block that ends with continue or break.
 // The code after that block is about other messages.
-func endsIteration(steps []effects.Step, site int) bool {
-	leavesLoop := endsWith(steps, effects.Leave)
-	inArm := func(arm effects.Arm) bool { return endsIteration(arm.Steps, site) }
-	return slices.ContainsFunc(steps, func(step effects.Step) bool {
-		if step.Op == effects.Do && step.Site == site {
-			return leavesLoop
+// The search starts with the steps of the function's body, and descends to the block that holds the call.
+func endsIteration(block []effects.Step, siteIndex int) bool {
+	blockEndsIteration := endsWith(block, effects.Leave)
+	inArm := func(arm effects.Arm) bool { return endsIteration(arm.Steps, siteIndex) }
+	return slices.ContainsFunc(block, func(step effects.Step) bool {
+		if isTheCall := step.Op == effects.Do && step.Site == siteIndex; isTheCall {
+			return blockEndsIteration
 		}
-		return endsIteration(step.Steps, site) || slices.ContainsFunc(step.Arms, inArm)
+		if endsIteration(step.Steps, siteIndex) {
+			return true
+		}
+		return slices.ContainsFunc(step.Arms, inArm)
 	})
 }
 
@@ -133,21 +141,24 @@ func ackDuringWork(f *link.Func) (ack, work *link.Effect) {
 }
 
 // followsSynchronousWork reports whether the goroutine of a call site has a lasting effect before that site.
+// That effect then counts as the processing of the message, and any asynchronous work as an extra.
 func followsSynchronousWork(s *link.Site) bool {
 	return slices.ContainsFunc(sitesBefore(s), func(earlier *link.Site) bool {
-		return earlier.How == s.How && relay.SameGoroutine(earlier, s) && hasLastingEffect(earlier)
+		runsAlike := earlier.How == s.How // for example, both calls run at once, or both are deferred
+		return runsAlike && relay.SameGoroutine(earlier, s) && hasLastingEffect(earlier)
 	})
 }
 
 // asynchronousWork returns the effect by which a call site hands the message to another goroutine, or nil.
 // The effect is the work of a go statement, or a send on a channel.
 func asynchronousWork(s *link.Site, ack *link.Effect) *link.Effect {
-	if relay.Starts(ack.Site, s) {
+	if runsInStartedGoroutine := relay.Starts(ack.Site, s); runsInStartedGoroutine {
 		return keys.Lasting(s)
 	}
 	if !relay.SameGoroutine(ack.Site, s) {
 		return nil
 	}
+	// A send counts only if it carries a message of the library that acknowledges.
 	library := brokerLibrary(catalog.Entry{Func: ack.Func}.Package())
 	for _, e := range s.Effects {
 		isChannelSend := e.Kind == catalog.HandOff && relay.Inline(e)
@@ -179,7 +190,7 @@ func (l brokerLibrary) sendInCallee(s *link.Site) *link.Effect {
 			continue
 		}
 		if inCallee := firstEffect(callee.Effects, sendsMessage); inCallee != nil {
-			send := *inCallee
+			send := *inCallee // a copy whose call chain starts at s, as the finding needs
 			send.Site, send.Next = s, inCallee
 			return &send
 		}
@@ -196,7 +207,7 @@ func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool 
 	switch {
 	case depth > maxMessageDepth:
 		return false
-	case v.Kind == effects.Param:
+	case v.Kind == effects.Param: // a function literal may be a handler that the catalogue does not know
 		return f.Consumer || isFuncLiteral(f)
 	case v.Base != nil: // v is a field, and v.Base is its struct
 		return l.isMessage(f, *v.Base, depth+1)
@@ -205,7 +216,10 @@ func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool 
 	}
 	parts := v.Parts
 	if call := producerOf(f, v); call != nil {
-		if isCataloguedAs(call, catalog.Fetch) || l.isMessage(f, call.Recv, depth+1) {
+		if isCataloguedAs(call, catalog.Fetch) {
+			return true
+		}
+		if l.isMessage(f, call.Recv, depth+1) { // a method of a message, as in msg.Data()
 			return true
 		}
 		if buildsFromArgs := v.Type != "" && len(call.Effects) == 0; buildsFromArgs { // a constructor or a decoder

@@ -43,7 +43,7 @@ func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.
 			continue
 		}
 		if ack == nil && c.isAdapter(f, work) {
-			f, work = work.Next.Site.In, work.Next
+			f, work = calleeOfWork(work), work.Next // the adapted function gets the finding
 		}
 		finding := ConsumerWithoutDedup.At(work.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)", f.Name, work.Sink)
 		finding = f.About(finding, work, ack)
@@ -60,6 +60,7 @@ type consumers struct {
 }
 
 // franzHandlers returns the handlers that are given to pavedroad/franz without an inbox.
+// That package is evctl's Kafka consumer. It acknowledges for its handlers, and does not deduplicate.
 func franzHandlers(p *link.Program) map[*link.Func]bool {
 	handlers := map[*link.Func]bool{}
 	for _, s := range paved.New(p).Sites(note.RoleConsume) {
@@ -104,6 +105,7 @@ func (c consumers) workBeforeAck(f *link.Func, isAck func(*link.Effect) bool) (w
 }
 
 // workOfHandler returns a repeatable effect of a function that a consumer calls with each message.
+// Any write of an outbox counts too, because a second row means a second event.
 func (c consumers) workOfHandler(f *link.Func) *link.Effect {
 	if !c.isFranzHandler[f] && !c.isLoopHandler[f] {
 		return nil
@@ -141,7 +143,8 @@ func (c consumers) workBeforeAckHelper(f *link.Func) (work, ack *link.Effect) {
 	if work == nil {
 		return nil, nil
 	}
-	precedesFetch := slices.ContainsFunc(f.Sites[work.Site.Index+1:ack.Site.Index], receives)
+	sitesBetween := f.Sites[work.Site.Index+1 : ack.Site.Index]
+	precedesFetch := slices.ContainsFunc(sitesBetween, receives) // the work then does not belong to the acknowledged message
 	if precedesFetch || slices.ContainsFunc(work.Through(), c.worksAndAcks) {
 		return nil, nil
 	}
@@ -158,7 +161,9 @@ func (c consumers) worksAndAcks(f *link.Func) bool {
 func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && isDirectCall(e) }
 
 // isAckByHelper reports whether a callee acknowledges the messages of its caller.
-// A callee that runs a consumer acknowledges other messages.
+// A callee that runs a consumer acknowledges other messages. The signs of such a callee are that it
+// acknowledges in a consumer's goroutine or in a queued task, that it fetches or subscribes,
+// or that it acknowledges in a loop and also does other work.
 func isAckByHelper(e *link.Effect) bool {
 	isAckInCallee := e.Kind == catalog.Ack && !isDirectCall(e) && !isInCallback(e)
 	if !isAckInCallee || inConsumerGoroutine(e) || e.How == effects.Later {
@@ -168,7 +173,8 @@ func isAckByHelper(e *link.Effect) bool {
 		return false
 	}
 	isWork := func(other *link.Effect) bool { return !isKind(other, catalog.Ack, catalog.Nack) }
-	loopsOverWork := e.Next.InLoop && slices.ContainsFunc(e.Site.Effects, isWork)
+	acksInLoop := e.Next.InLoop
+	loopsOverWork := acksInLoop && slices.ContainsFunc(e.Site.Effects, isWork)
 	return !loopsOverWork
 }
 
@@ -183,6 +189,7 @@ func (c consumers) isRepeated(e *link.Effect) bool {
 	case !e.IsWrite() || e.Verb == sqltext.Delete:
 		return false
 	}
+	// The addition is in the SQL, or in the Go code, as in save(load(id).Balance + amount).
 	return relay.Accumulates(e, c.tracer.Expressions(e)) || c.tracer.Accumulates(e)
 }
 
@@ -196,6 +203,7 @@ func (c consumers) hasStableKey(request *link.Effect) bool {
 }
 
 // belongsToCallee reports whether the work happens in a callee that is a consumer itself, and so gets the finding.
+// If the caller's own message is acknowledged, the caller keeps the finding, unless the callee is the handler of a loop.
 func (c consumers) belongsToCallee(work, ack *link.Effect) bool {
 	callerAcks := ack != nil || c.isFranzHandler[work.Site.In]
 	return slices.ContainsFunc(work.Through(), func(callee *link.Func) bool {
@@ -214,12 +222,16 @@ func (c consumers) isAdapter(f *link.Func, work *link.Effect) bool {
 	if !isLiteralHandler || !isInCallee {
 		return false
 	}
-	callee := work.Next.Site.In
+	callee := calleeOfWork(work)
 	hasOtherCalls := slices.ContainsFunc(f.Effects, func(e *link.Effect) bool { return e.Site != work.Site })
 	return !callee.Generated && !callee.Library && !hasOtherCalls
 }
 
+// calleeOfWork returns the next function on the call chain of some work, which must not be a direct call.
+func calleeOfWork(work *link.Effect) *link.Func { return work.Next.Site.In }
+
 // confidence is low if a unique key or the state of a row probably refuses the repeat.
+// These guesses do not apply to a handler of pavedroad/franz, which is expected to use the library's inbox.
 func (c consumers) confidence(work *link.Effect) link.Confidence {
 	if c.isFranzHandler[work.Site.In] {
 		return work.Confidence
@@ -259,10 +271,13 @@ func (c consumers) keyRefuses(work *link.Effect) bool {
 //	if order.State != "open" { return nil }
 //	db.Exec("UPDATE orders SET state = 'paid' WHERE id = $1", order.ID)
 func (c consumers) stateRefuses(work *link.Effect) bool {
-	if work == nil {
+	if work == nil { // the call chain has ended
 		return false
 	}
-	return c.stateRefuses(work.Next) || slices.ContainsFunc(work.Site.In.Effects, func(e *link.Effect) bool {
+	if refusesInCallee := c.stateRefuses(work.Next); refusesInCallee {
+		return true
+	}
+	return slices.ContainsFunc(work.Site.In.Effects, func(e *link.Effect) bool {
 		updatesAfterTest := e.IsWrite() && !createsOnEachRun(e) && c.tracer.ReadsState(e)
 		if updatesAfterTest {
 			return true

@@ -44,9 +44,10 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 	for _, h := range proofsOf(p).handlers {
 		checkPavedHandler(p, h, report)
 	}
-	wrapped := wrappedHandlers(p)
+	// Any other consumer may deduplicate by hand, with a cache.
+	isLoopHandler := wrappedHandlers(p) // the functions that a consumer loop calls with each message
 	for _, f := range p.Funcs {
-		if !consumes(f) && !wrapped[f] {
+		if !consumes(f) && !isLoopHandler[f] {
 			continue
 		}
 		lookup, work, mark := lookupWorkMark(f)
@@ -64,13 +65,14 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 // checkPavedHandler reports a handler that runs under pavedroad (evctl's inbox and idempotency library),
 // and writes outside the library's transaction. If the handler is safe or undecided, the function records that answer instead.
 func checkPavedHandler(p *link.Program, h provedHandler, report func(evctl.Finding, link.Confidence)) {
+	// A handler serves requests or, under an inbox, messages. The prefix tells the two apart in Finding.Key.
 	question, record, keyPrefix := link.HandlerQuestion, "its idempotency record", codefacts.RequestKey
 	if h.Inbox {
 		question, record, keyPrefix = link.InboxQuestion, "its inbox record", ""
 	}
 	write := h.writes.Effect // the write that decides the verdict
 	switch {
-	case h.Func == nil:
+	case h.Func == nil: // the handler is unknown; h.Given is the call that passes it to pavedroad
 		p.Answers = append(p.Answers, link.Answer{
 			Question: question, Position: h.Given.Pos, Subject: h.Given.In.Subject(),
 			Reason: "the handler that pavedroad is given could not be found, so its writes were not checked",
@@ -123,8 +125,9 @@ func marksHandled(e *link.Effect) bool {
 	return e.Kind == catalog.CacheWrite
 }
 
-// mayShareCache reports whether two effects may use the same cache. They do not if their receivers are two
-// different fields, as in s.users.Get(id) and s.seen.Set(id), unless both calls are in helper methods of one type.
+// mayShareCache reports whether two effects may use the same cache. Helper methods of one type count
+// as one cache, whichever fields they use. Otherwise two different fields are two caches,
+// as in s.users.Get(id) and s.seen.Set(id).
 func mayShareCache(a, b *link.Effect) bool {
 	callA, callB := a.At(), b.At()
 	inCallees := !isDirectCall(a) && !isDirectCall(b)

@@ -39,7 +39,7 @@ is not wrapped is a warning for any write, and for any use of the middleware's t
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	if hasKeyMiddleware(p) {
+	if hasKeyMiddleware(p) { // such a middleware may cover any route
 		return
 	}
 	c := &routeCheck{Program: p, pavedRoad: paved.New(p), byHandler: map[*link.Func]*unkeyedHandler{}}
@@ -77,6 +77,8 @@ type registration struct {
 }
 
 // checkRoute judges the handlers of a POST route, and with pavedroad also those of a PATCH route.
+// Any service needs a key for a handler that creates something. A service that uses pavedroad's
+// middleware is held to more: each change of state needs the middleware.
 func (c *routeCheck) checkRoute(s *link.Site) {
 	r := registration{Route: facts.RouteOf(c.Program, s), site: s, usesPavedRoad: c.pavedRoad.Used(s)}
 	isCheckedPatch := r.usesPavedRoad && isChangingRoute(r.Route, http.MethodPatch)
@@ -115,7 +117,7 @@ func (c *routeCheck) add(r registration, e *link.Effect, format string) {
 	confidence := e.Confidence
 	if r.usesPavedRoad {
 		finding.Remedy = "pass the handler through the middleware's Handle"
-	} else if followsTransition(e) || isInbox(e.Table) {
+	} else if followsTransition(e) || isInbox(e.Table) { // a row's state or a table of processed messages probably refuses the retry
 		confidence = link.Low
 	}
 	c.byHandler[handler] = &unkeyedHandler{finding, confidence}

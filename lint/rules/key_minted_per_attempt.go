@@ -49,7 +49,7 @@ type generatedKey struct {
 // generatedPerAttempt returns the random keys that differ between the attempts of one operation.
 // A key that is stored for later attempts is left out.
 func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []generatedKey) {
-	attempts := attemptFuncs(p)
+	calledByRetry := attemptFuncs(p)
 	for _, f := range p.Funcs {
 		for set := range effectsAt(f.Sites) {
 			if !catalog.IsKeyName(keyName(p, set)) {
@@ -59,12 +59,12 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 			if generator == nil {
 				continue
 			}
-			attempt := describeAttempt(set.Site, generator, attempts[f])
-			if attempt == "" {
+			attempt := describeAttempt(set.Site, generator, calledByRetry[f])
+			if attempt == "" { // the code is not repeated
 				continue
 			}
 			// Storing the key does not help a retry that never looks it up.
-			isRetried := attempts[f] || inRetryLoop(generator)
+			isRetried := calledByRetry[f] || inRetryLoop(generator)
 			ignoresStoredKey := isRetried && !looksUpFirst(generator)
 			if ignoresStoredKey || !tracer.Stores(generator) {
 				generated = append(generated, generatedKey{generator, set, attempt})
@@ -78,6 +78,8 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 // It returns "" if the code runs once for each operation. inRetry says that a retry calls the function of the two sites.
 func describeAttempt(set, generator *link.Site, inRetry bool) string {
 	f := set.In
+	// A loop in a function that a retry merely reaches handles a batch, and each item rightly gets its own key.
+	// That excuse does not hold if f is itself the function that is run until it succeeds.
 	generatesPerItem := generator.InLoop && !f.Retried
 	switch {
 	case inRetry && !generatesPerItem:
@@ -97,7 +99,10 @@ func describeAttempt(set, generator *link.Site, inRetry bool) string {
 // looksUpFirst reports whether the attempt may read the database before it generates the key.
 // Such code probably generates a key only if it finds no stored one.
 func looksUpFirst(generator *link.Site) bool {
-	return anyEffect(sitesBefore(generator), func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Site.InLoop == generator.InLoop })
+	return anyEffect(sitesBefore(generator), func(e *link.Effect) bool {
+		inSameAttempt := e.Site.InLoop == generator.InLoop // a read before a retry loop does not run again
+		return e.Kind == catalog.Read && inSameAttempt
+	})
 }
 
 // attemptFuncs returns the functions that run once in each attempt of a retry.
@@ -133,7 +138,7 @@ func (d retryDepths) visit(call *link.Site, callee *link.Func, depth int) {
 	if depth > maxKeyDepth || call.How == effects.Go {
 		return
 	}
-	if depth > 0 && consumes(callee) {
+	if isRetriedItself := depth == 0; !isRetriedItself && consumes(callee) {
 		return
 	}
 	d[callee] = depth

@@ -37,7 +37,7 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 		}
 		for _, work := range workEffects(f) {
 			commit := followFailure(work).commit
-			if commit == nil || commit.Site.In != f {
+			if commit == nil || commit.Site.In != f { // a callee that commits gets the finding itself
 				continue
 			}
 			finding := lostMessage.At(work.Site.Pos, "%s goes on after a failure (%s) and commits an offset (%s), so the message is lost", f.Name, work.Sink, commit.Sink)
@@ -45,12 +45,13 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 			finding.Path = work.Sink
 			finding.Remedy = "retry the work, stop the consumer, or store the message as a dead letter before going on"
 			report(finding, min(work.Confidence, commit.Confidence))
-			break
+			break // one finding for each function suffices
 		}
 	}
 }
 
 // commitsOffset reports whether an effect acknowledges all earlier messages.
+// A fetch does so too if the client commits automatically.
 func commitsOffset(e *link.Effect) bool {
 	return isKind(e, catalog.Ack, catalog.Fetch) && !inConsumerGoroutine(e) && e.Described().Notes[note.Cumulative] != ""
 }
@@ -97,11 +98,12 @@ func followFailure(e *link.Effect) failureOutcome {
 	if isDirectCall(e) {
 		return followCall(s, errorReturned)
 	}
+	callee := e.Next.Site.In
 	inCallee := followFailure(e.Next)
 	switch {
 	case inCallee.commit != nil:
 		return inCallee
-	case runsConsumer(e.Next.Site.In): // a restarted consumer may fetch the failed message again
+	case runsConsumer(callee): // a restarted consumer may fetch the failed message again
 		return failureOutcome{}
 	case inCallee.swallowed:
 		return followCall(s, errorSwallowed)
@@ -119,27 +121,29 @@ func followsAck(s *link.Site) bool {
 // runsConsumer reports whether a function fetches messages in a loop of its own, or through a channel.
 func runsConsumer(f *link.Func) bool {
 	return slices.ContainsFunc(f.Sites, func(s *link.Site) bool {
-		return leadsTo(s, catalog.Fetch) && (s.InLoop || s.Notes["channel"] != "")
+		deliversOnChannel := s.Notes["channel"] != ""
+		return leadsTo(s, catalog.Fetch) && (s.InLoop || deliversOnChannel)
 	})
 }
 
 // A failureWalk visits the steps that follow a call whose work has failed.
 type failureWalk struct {
-	call         *link.Site
-	returnsError bool // the call returns the failure; if false, the callee has swallowed it
-	outcome      failureOutcome
+	call    *link.Site
+	mode    failureMode    // what the call has done with the failure
+	outcome failureOutcome // what the function around the call does with the failure, as found so far
 }
 
-// The values of the parameter returnsError of followCall.
+// A failureMode says whether a call shows the failure of its work to the caller.
+type failureMode int
+
 const (
-	errorReturned  = true
-	errorSwallowed = false
+	errorReturned  failureMode = iota // the call returns the failure as an error
+	errorSwallowed                    // the callee has swallowed the failure, and returns nil
 )
 
 // followCall follows the paths from a call whose work has failed.
-// returnsError says whether the call returns that failure, or has swallowed it and returns nil.
-func followCall(call *link.Site, returnsError bool) failureOutcome {
-	w := &failureWalk{call: call, returnsError: returnsError}
+func followCall(call *link.Site, mode failureMode) failureOutcome {
+	w := &failureWalk{call: call, mode: mode}
 	if reachesEnd := call.Follow(w.isInfeasible, w.visit); reachesEnd {
 		w.outcome.swallowed = true
 	}
@@ -148,9 +152,10 @@ func followCall(call *link.Site, returnsError bool) failureOutcome {
 
 // isInfeasible reports whether the call's result rules out an arm of a branch.
 func (w *failureWalk) isInfeasible(arm effects.Arm) bool {
-	if w.returnsError {
-		needsNoUnexpectedError := slices.Contains(arm.Spared, w.call.Index)
-		return needsNoUnexpectedError
+	if w.mode == errorReturned {
+		// The failure counts as unexpected, so an arm such as if errors.Is(err, ErrExists) does not run.
+		needsSuccessOrExpectedError := slices.Contains(arm.Spared, w.call.Index)
+		return needsSuccessOrExpectedError
 	}
 	needsError := slices.Contains(arm.Failed, w.call.Index)
 	return needsError
@@ -161,10 +166,10 @@ func (w *failureWalk) visit(at link.Passage) bool {
 	switch at.Op {
 	case effects.Do:
 		return w.visitCall(at)
-	case effects.Branch:
+	case effects.Branch: // the walk does not know the value of a flag, so it gives the path up
 		return inLaterIteration(at) || !mayTestFlag(w.call.In, at)
 	case effects.Leave:
-		endsLoop := at.Breaks // break, as opposed to continue
+		endsLoop := at.Breaks // unlike continue, a break stops the consumer before its next commit
 		return !endsLoop
 	case effects.Exit:
 		return w.visitReturn(at)
@@ -204,7 +209,7 @@ func (w *failureWalk) visitReturn(at link.Passage) bool {
 		return false
 	case leavesOnlyClosure:
 		return reportsSuccess
-	case mayReturnError && w.returnsError:
+	case mayReturnError && w.mode == errorReturned:
 		w.outcome.returned = true
 	case reportsSuccess && !endsProgram:
 		w.outcome.swallowed = true
@@ -225,8 +230,9 @@ func keepsMessage(e *link.Effect) bool {
 //
 //	if !failed { commit() }
 //
-// The branch must not test the error of a known call. Its arms must keep the message or, outside
-// the error handling of the failed call, commit or jump away.
+// A branch that tests the error of a known call tests no flag. Any other branch may do so in two cases:
+//   - An arm keeps the message.
+//   - An arm commits or jumps away, and the branch is outside the error handling of the failed call.
 func mayTestFlag(f *link.Func, branch link.Passage) bool {
 	testsError := slices.ContainsFunc(branch.Arms, func(arm effects.Arm) bool { return len(arm.Failed) > 0 })
 	if testsError {

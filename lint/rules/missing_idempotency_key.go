@@ -117,7 +117,7 @@ func (c requestCheck) checkFunc(f *link.Func) {
 			continue
 		}
 		v := c.judge(request)
-		call := request
+		call := request                      // the effect at which the finding or the answer stands
 		if request.Kind == catalog.Request { // http.NewRequest only builds the request, so report the call that sends it
 			call = sendOf(f, request)
 		}
@@ -145,7 +145,11 @@ func isCoveredBy(reported []*link.Effect, request *link.Effect) bool {
 	return slices.ContainsFunc(reported, func(other *link.Effect) bool {
 		neitherTakesKey := !hasKeyParameter(other) && !hasKeyParameter(request)
 		isSimilar := other.Sink == request.Sink || neitherTakesKey
-		return isSimilar && (repeatIsHarmful(other) || !repeatIsHarmful(request))
+		if !isSimilar {
+			return false
+		}
+		// A harmful repeat is a warning, and any other is a note. A note does not cover a warning.
+		return repeatIsHarmful(other) || !repeatIsHarmful(request)
 	})
 }
 
@@ -186,16 +190,13 @@ func (c requestCheck) judge(request *link.Effect) keyVerdict {
 	}
 	origins := c.originsOf(request)
 	if !isPayment(c.Program, request) {
-		switch {
-		case !lacksKey(origins):
-			return keyVerdict{} // no finding; checkFunc records answers only for payments
-		case repeatIsHarmful(request):
-			return missingKey(request, evctl.Warning)
+		if lacksKey(origins) {
+			return judgeNonPayment(request)
 		}
-		return missingKey(request, evctl.Info)
+		return keyVerdict{} // no finding; checkFunc records answers only for payments
 	}
 	v := judgePayment(request, origins)
-	if !isCertainPayment(c.Program, request) {
+	if !isCertainPayment(c.Program, request) { // only a function's name suggests the payment, which is too little for an error
 		v.severity = min(v.severity, evctl.Warning)
 	}
 	mayMoveNothing := notes[note.Payment] == note.Maybe || seemsToRead(request)
@@ -203,4 +204,12 @@ func (c requestCheck) judge(request *link.Effect) keyVerdict {
 		return c.judgePossiblePayment(request, v)
 	}
 	return v
+}
+
+// judgeNonPayment returns the verdict on a request that moves no money and has no key.
+func judgeNonPayment(request *link.Effect) keyVerdict {
+	if repeatIsHarmful(request) {
+		return missingKey(request, evctl.Warning)
+	}
+	return missingKey(request, evctl.Info)
 }

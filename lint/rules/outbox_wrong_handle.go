@@ -62,9 +62,9 @@ Declare the function that inserts with ` + "`//evctl:outbox`" + `.`,
 const passTransaction = "pass the transaction to the function that writes: as a parameter, in a field, or with context.WithValue"
 
 func checkOutboxWrongHandle(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	reported := map[*link.Site]bool{}
-	firstFinding := map[*link.Func]evctl.Finding{}
-	for _, pair := range proofsOf(p).pairs {
+	reported := map[*link.Site]bool{}              // a call may be in several pairs, and gets one finding
+	firstFinding := map[*link.Func]evctl.Finding{} // the later findings of a function inherit its ids; see distinguish
+	for _, pair := range proofsOf(p).pairs {       // each is a write of state and an outbox row, with a verdict on their transactions
 		if pair.State != transaction.Unsafe {
 			answer := answerOn(link.OutboxQuestion, pair.Row, pair.Verdict)
 			p.Answers = append(p.Answers, answer.Showing(pair.Write.Chain(), pair.Row.Chain(), pair.Related))
@@ -94,7 +94,8 @@ func wrongHandleFinding(pair transaction.Pair) (evctl.Finding, *link.Site) {
 	case pair.Late: // the row is inserted after its transaction has ended
 		how = "(%s) after the end of its transaction, not with"
 	case pair.OnPool == pair.Write: // the state is written through the pool
-		outside, written, other = pair.Write, other, written
+		outside = pair.Write
+		written, other = other, written // the message then names the state first
 	case pair.OnPool == nil: // neither uses the pool, so there are two transactions
 		how = "in a separate transaction (%s), not in that of"
 	}

@@ -32,9 +32,9 @@ does this for requests, and [pavedroad/inbox](https://github.com/evctl/evctl/blo
 
 func checkRedisOnlyIdempotencyStore(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, f := range p.Funcs {
-		if keys.About(f) {
+		if keys.About(f) { // the function is about idempotency keys, so any claim in a cache counts
 			checkKeyStore(f, report)
-		} else {
+		} else { // only the function's place in a consumer can show that it deduplicates
 			checkMessageStore(f, report)
 		}
 	}
@@ -104,7 +104,9 @@ func checkMessageStore(f *link.Func, report func(evctl.Finding, link.Confidence)
 // runsPerMessage reports whether a call site is in a message handler, after a fetch, or before an acknowledgement.
 func runsPerMessage(s *link.Site) bool {
 	return s.In.Consumer || slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool {
-		if hasLastingEffect(other) || relay.Starts(s, other) { // a call that runs a whole consumer
+		// A call that also does work, or that runs in a goroutine of its own, is a whole consumer.
+		// Its fetch or acknowledgement is not about a message that s sees.
+		if hasLastingEffect(other) || relay.Starts(s, other) {
 			return false
 		}
 		followsFetch := leadsTo(other, catalog.Fetch) && followsInIteration(s, other)
@@ -114,10 +116,13 @@ func runsPerMessage(s *link.Site) bool {
 }
 
 // guardsWork reports whether a set-if-absent may decide if the work, a lasting change of state, runs.
-// That is so if work follows it in some function of its call chain. If the work is only inside the
-// same call, no work may precede the set-if-absent: one that follows the work merely fills a cache.
+// The work must be in the call that leads to the set-if-absent, or after that call. Then the order decides:
+//   - If work follows the set-if-absent in some function of the call chain, the work is guarded.
+//   - Otherwise, if work precedes it in such a function, the set-if-absent merely fills a cache.
+//   - Otherwise both are inside one call and their order is unknown, so the work may be guarded.
 func guardsWork(claim *link.Effect) bool {
-	if !hasLastingEffect(claim.Site) && !slices.ContainsFunc(sitesAfter(claim.Site), hasLastingEffect) {
+	hasWork := hasLastingEffect(claim.Site) || slices.ContainsFunc(sitesAfter(claim.Site), hasLastingEffect)
+	if !hasWork {
 		return false
 	}
 	followsWork := false
