@@ -21,7 +21,7 @@ type judge struct {
 	minConfidence link.Confidence              // a finding with less confidence becomes an undecided answer
 	funcs         map[*flow.Routine]*link.Func // the linked function of each routine
 	findings      []evctl.Finding
-	judged        map[evctl.Position]bool // the publishes that have their final verdict
+	judged        map[evctl.Position]bool // the publishes that have their final verdict, which later rules skip
 }
 
 // newJudge summarizes and links a program.
@@ -47,6 +47,7 @@ func newJudge(p *flow.Program, sources []*project.Source, minConfidence link.Con
 
 func (j *judge) routine(f *link.Func) *flow.Routine { return j.routines[f.Key] }
 
+// call returns the call from which a site was made.
 func (j *judge) call(s *link.Site) *flow.Call { return j.calls[j.routine(s.In)][s.Index] }
 
 // run judges the program, and returns the findings. It must be called once, before safe.
@@ -58,7 +59,7 @@ func (j *judge) run() []evctl.Finding {
 	j.judgeOutboxes()
 	for _, a := range linkAnswers {
 		if !j.judged[a.Position] {
-			a.Remedy = declareCall
+			a.Remedy = declareCall // the remedies of link are written for Go
 			j.Answers = append(j.Answers, a)
 		}
 	}
@@ -126,7 +127,8 @@ func (j *judge) addUndecided() {
 		reported[f.Position] = true
 	}
 	for _, a := range j.Settled() {
-		if a.Safe || a.Site == nil || reported[a.Position] {
+		isUndecidedCall := !a.Safe && a.Site != nil // the site is nil if no call stands at the position
+		if !isUndecidedCall || reported[a.Position] {
 			continue
 		}
 		f := rules.Undecided.At(a.Position, "undecided: %s", a.Reason)

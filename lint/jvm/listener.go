@@ -62,13 +62,9 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin caus
 	at := publish.Site
 	action := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
 	hasRegistry := r.Class.Module.HasEventRegistry()
-	waits := j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }) && !j.anyCall(publish, isAsynchronous)
-	flaw := "does not wait for the broker"
-	if waits && j.anyCall(publish, func(c *flow.Call, _ *flow.Routine) bool { return c.Swallowed }) {
-		waits, flaw = false, "catches the failure"
-	}
+	flaw := j.flawOfSend(publish)
 	switch {
-	case hasRegistry && waits:
+	case hasRegistry && flaw == "":
 		j.answerSafe(link.PublishQuestion, at, action+" and waits for the broker; Spring Modulith's registry keeps the event until then")
 	case hasRegistry:
 		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", action, flaw)
@@ -91,20 +87,36 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin caus
 	}
 }
 
+// flawOfSend says why a listener may return normally although its publish has failed, or returns "".
+// Spring Modulith's registry keeps an event only if the listener throws.
+func (j *judge) flawOfSend(publish *link.Effect) string {
+	isAwaited := func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }
+	isSwallowed := func(c *flow.Call, _ *flow.Routine) bool { return c.Swallowed }
+	waits := j.anyCall(publish, isAwaited) && !j.anyCall(publish, isAsynchronous)
+	switch {
+	case !waits:
+		return "does not wait for the broker"
+	case j.anyCall(publish, isSwallowed):
+		return "catches the failure"
+	}
+	return ""
+}
+
 // isAsynchronous reports whether a call returns before its target has run.
 func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches(target) && !c.Awaited }
 
 // causeOf looks for writes beside each call that raises a listener's event.
 // If no such call is known, it uses the calls that construct the event instead.
 func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
-	kind := flow.Create // the calls that construct the event
-	if slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer }) {
-		kind = flow.Defer // the calls that raise the event
+	hasKnownRaise := slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer })
+	searched := flow.Create // the calls that construct the event
+	if hasKnownRaise {
+		searched = flow.Defer // the calls that raise the event
 	}
 	for _, c := range listener.Callers {
-		raiseIsUncertain := c.Kind == flow.Guess || kind == flow.Create
+		raiseIsUncertain := c.Kind == flow.Guess || !hasKnownRaise
 		origin.uncertain = origin.uncertain || raiseIsUncertain
-		if raise := j.siteOf(c); c.Kind == kind && raise != nil {
+		if raise := j.siteOf(c); c.Kind == searched && raise != nil {
 			origin.raised = true
 			j.findWrite(&origin, raise)
 		}

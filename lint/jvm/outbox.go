@@ -28,6 +28,7 @@ func relayedTables(p *link.Program) (tables []string) {
 			continue
 		}
 		table := writes[0].Table
+		// A relay only marks or deletes the rows of its table. Any other write changes state.
 		changesState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
 		publishes := effectsOf(f, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
 		feeds := func(read *link.Effect) bool {
@@ -49,7 +50,9 @@ func (j *judge) addsOutboxRow(e *link.Effect) bool {
 	if e.Verb == sqltext.Insert || e.Verb == sqltext.Merge {
 		return true
 	}
-	return j.call(e.At()).Verb == sqltext.Unknown && e.At().Has(catalog.Outbox)
+	hasNoSQL := j.call(e.At()).Verb == sqltext.Unknown
+	isOutboxCall := e.At().Has(catalog.Outbox)
+	return hasNoSQL && isOutboxCall
 }
 
 // judgeOutboxes judges each outbox row in the innermost function that also writes state.
@@ -85,24 +88,25 @@ func isPairedInCallee(row *link.Effect) bool {
 // judgeRow requires that, for every caller, a row shares its transaction with one of the writes.
 func (j *judge) judgeRow(row *link.Effect, writes []*link.Effect) {
 	r := j.routine(row.Site.In)
-	for _, state := range []flow.TxState{flow.NoTx, flow.OpenTx} {
-		caller, runs := r.Contexts[state]
-		shares := func(write *link.Effect) bool { return j.share(write, row, state) }
+	for _, atEntry := range []flow.TxState{flow.NoTx, flow.OpenTx} { // a read-only transaction is not meant to write
+		caller, runs := r.Contexts[atEntry]
+		shares := func(write *link.Effect) bool { return j.share(write, row, atEntry) }
 		if !runs || slices.ContainsFunc(writes, shares) {
 			continue
 		}
-		j.reportSeparateRow(row, writes[0], state, caller)
+		j.reportSeparateRow(row, writes[0], atEntry, caller)
 		return
 	}
 	j.answerSafe(link.OutboxQuestion, row.Site, fmt.Sprintf("%s writes the outbox (%s) in the transaction of its state", display(r), row.Sink))
 }
 
-// reportSeparateRow reports a row and a write that commit separately when a caller runs their function in a state.
-func (j *judge) reportSeparateRow(row, write *link.Effect, state flow.TxState, caller *flow.Call) {
+// reportSeparateRow reports a row and a write that commit separately. The parameter atEntry says whether a
+// transaction is open when their function starts. The caller starts it so, and is nil for an entry point.
+func (j *judge) reportSeparateRow(row, write *link.Effect, atEntry flow.TxState, caller *flow.Call) {
 	r := j.routine(row.Site.In)
 	f := rules.OutboxWrongHandle.At(row.Site.Pos, "%s writes the outbox (%s) and %s (%s) in separate transactions", display(r), row.Sink, write.Object(), write.Sink)
 	f.Remedy = "write both in one transaction: remove REQUIRES_NEW, NOT_SUPPORTED or the asynchronous call on the way to either"
-	outsideTransaction := state == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx
+	outsideTransaction := atEntry == flow.NoTx && j.call(row.Site).Within(flow.Tx{}).State == flow.NoTx
 	if outsideTransaction {
 		f.Message += ": no transaction is open, so each commits alone"
 		f.Remedy = "annotate " + display(r) + " with @Transactional"

@@ -49,7 +49,7 @@ func (j *judge) pairByTransaction(f *link.Func, publish *link.Effect) {
 // The Go analysis also reports a caller that adds its own write. The JVM analysis does not, because it
 // ignores branch conditions and so cannot tell whether that write ever runs together with the publish.
 func (j *judge) innermostPairs() []link.Meet {
-	faulty := map[*link.Site]bool{}
+	faulty := map[*link.Site]bool{} // the publishes that get a finding, because no committed outbox row makes them safe
 	for _, m := range j.Meets() {
 		faulty[m.Publish.Site] = j.committedRow(m.Write, m.Publish) == nil
 	}
@@ -97,6 +97,7 @@ func (j *judge) committedRow(write, publish *link.Effect) *link.Effect {
 	}
 	for _, row := range effectsOf(publish.Site.In, j.addsOutboxRow) {
 		together := row.Site == write.Site || link.Together(row, write)
+		// If one callee both adds the row and publishes, the row is taken to come first.
 		before := row.Site == publish.Site || precedes(row, publish) || j.call(publish.Site).IsAfterCommit()
 		if together && before && j.alwaysShare(write, row) {
 			return row

@@ -81,7 +81,8 @@ func (s *summary) function(r *flow.Routine) *effects.Func {
 	return f
 }
 
-// site translates a call to link's form. The result ok is false for a call without an effect.
+// site translates a call to link's form. The result ok is false for a call that no rule needs. A call that raises or
+// creates an event for after-commit listeners gets a site even without an effect: causeOf searches for writes beside it.
 // A call that was not followed gets a note: note.Library if it may publish, or note.MayStore if it may write.
 func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	if c == nil {
@@ -93,7 +94,7 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 	case flow.Invoke:
 		ok = s.setTargets(&site, c)
 		return site, ok
-	case flow.Store, flow.Change:
+	case flow.Store, flow.Change: // link reads a database call as a query with a constant text
 		site.Effects = []catalog.Effect{catalog.Query}
 		site.Roles = map[catalog.Role]effects.Value{catalog.SQL: {Kind: effects.Const, Text: statement(c)}}
 		site.Notes = map[string]string{note.Rows: c.Table}
@@ -123,10 +124,14 @@ const maxTargets = 16
 // setTargets gives a site the targets that have effects, and reports whether there is one.
 // Several targets become the implementations of an interface that only this site calls.
 func (s *summary) setTargets(site *effects.Site, c *flow.Call) bool {
-	targets := slices.DeleteFunc(slices.Clone(c.Targets), func(t *flow.Routine) bool { return s.keys[t] == "" })
-	if len(targets) == 0 || !c.Several {
+	hasNoEffect := func(t *flow.Routine) bool { return s.keys[t] == "" } // only a routine with an effect has a key
+	targets := slices.DeleteFunc(slices.Clone(c.Targets), hasNoEffect)
+	if len(targets) == 0 {
+		return false
+	}
+	if !c.Several {
 		site.Func = s.keys[c.Targets[0]]
-		return len(targets) > 0
+		return true
 	}
 	if len(targets) > maxTargets {
 		site.Notes = map[string]string{note.MayStore: c.Label}
@@ -135,7 +140,14 @@ func (s *summary) setTargets(site *effects.Site, c *flow.Call) bool {
 		}
 		return true
 	}
-	owner, name, _ := strings.Cut(c.Label, ".")
+	s.callThroughInterface(site, c.Label, targets)
+	return true
+}
+
+// callThroughInterface makes a site call an invented interface, with one invented type for each target.
+// That is the form in which link takes alternative callees. The length of s.Types makes the names unique.
+func (s *summary) callThroughInterface(site *effects.Site, label string, targets []*flow.Routine) {
+	owner, name, _ := strings.Cut(label, ".")
 	site.Func, site.Method = "", name+"()"
 	site.Iface = &effects.Ref{Name: fmt.Sprintf("%d/%s", len(s.Types), owner)}
 	for _, t := range targets {
@@ -143,7 +155,6 @@ func (s *summary) setTargets(site *effects.Site, c *flow.Call) bool {
 		s.Types = append(s.Types, typ)
 		s.Flows = append(s.Flows, effects.Flow{Into: *site.Iface, From: &effects.Ref{Name: typ.Name}})
 	}
-	return true
 }
 
 // isWrittenAtCommit reports whether the change of an entity is a write of its own: a

@@ -34,15 +34,21 @@ func (j *judge) alwaysShare(a, b *link.Effect) bool {
 }
 
 // share reports whether two effects are in one transaction, given the transaction state at the entry of their function.
-// It first descends the calls that both effects have in common.
+// It first descends the calls that both effects have in common, because the method transaction
+// would take all transactions that begin below one call for the same one.
 func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
 	tx := flow.Tx{State: state}
-	for a.Site == b.Site && isInCallee(a) && isInCallee(b) && a.Next.Site.In == b.Next.Site.In {
+	for inSameCallee(a, b) {
 		tx = j.call(a.Site).Enter(tx, j.callee(a))
 		a, b = a.Next, b.Next
 	}
 	first := j.transaction(a, tx.State)
 	return first.State != flow.NoTx && first == j.transaction(b, tx.State)
+}
+
+// inSameCallee reports whether the call chains of two effects continue through one call into one callee.
+func inSameCallee(a, b *link.Effect) bool {
+	return a.Site == b.Site && isInCallee(a) && isInCallee(b) && a.Next.Site.In == b.Next.Site.In
 }
 
 // transaction returns the transaction of an effect when its function runs in a state. A transaction that

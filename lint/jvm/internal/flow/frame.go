@@ -18,6 +18,12 @@ type target struct {
 	loopEnd int    // the index of the last instruction that jumps back here; 0 if none does
 }
 
+// isPassed reports whether the frame has read the target's instruction, so that a jump to it leads backward.
+func (t *target) isPassed() bool { return t.block != 0 }
+
+// startsLoop reports whether a later instruction jumps back to the target.
+func (t *target) startsLoop() bool { return t.loopEnd > 0 }
+
 // A frame interprets the instructions of one method or lambda, once and in their order.
 // It computes no fixed point: a backward jump adds an edge, and changes no value.
 type frame struct {
@@ -28,12 +34,13 @@ type frame struct {
 	caller  place           // the place at which the code is inlined
 	targets map[int]*target // by the index of the instruction
 	at      int             // the index of the current instruction
-	loopEnd int             // the last instruction of the loops entered so far
+	loopEnd int             // the last instruction of the loops entered so far; not positive before the first loop
 	end     target          // the exit, to which each return jumps
 	result  value           // the join of the returned values
 }
 
 // inline inlines a method into the routine. It returns the result, and the line of the last return.
+// The line is 0 if no return is reached, or if the class has no line numbers.
 func (r *reader) inline(m method, args []value, at place) (result value, line int) {
 	code, err := m.Code()
 	if err != nil {
@@ -115,7 +122,7 @@ func (f *frame) reach() bool {
 	if f.state != nil {
 		f.jump(t)
 	}
-	onlyBackwardJumps := t.state == nil && t.loopEnd > 0
+	onlyBackwardJumps := t.state == nil && t.startsLoop()
 	if onlyBackwardJumps && f.at > 0 {
 		f.enterRotatedLoop(t)
 	}
@@ -146,10 +153,14 @@ func (f *frame) enterRotatedLoop(body *target) {
 	}
 }
 
+// isAhead reports whether the code of a handler comes after the current instruction. Only such a handler
+// counts, because the frame reads each instruction once and cannot pass a state to code that it has read.
+func (f *frame) isAhead(h classfile.Handler) bool { return h.Target > f.at }
+
 // enterTryBlocks passes the variables to the handlers of the try blocks that begin at the current instruction.
 func (f *frame) enterTryBlocks() {
 	for _, h := range f.code.Handlers {
-		if h.Start != f.at || h.Target <= f.at {
+		if h.Start != f.at || !f.isAhead(h) {
 			continue
 		}
 		f.work += len(f.locals)
@@ -162,7 +173,7 @@ func (f *frame) enterTryBlocks() {
 
 // jump adds an edge from the current block to a target. Only a forward jump passes its state on.
 func (f *frame) jump(t *target) {
-	if isBackward := t.block != 0; isBackward {
+	if t.isPassed() {
 		f.routine.Blocks[f.current].Next = append(f.routine.Blocks[f.current].Next, t.block)
 		return
 	}
@@ -182,7 +193,7 @@ func (f *frame) currentPlace() place {
 	}
 	for _, h := range f.code.Handlers {
 		isInTryBlock := h.Start <= f.at && f.at < h.End
-		if isInTryBlock && h.Target > f.at {
+		if isInTryBlock && f.isAhead(h) {
 			f.work += len(at.handlers)
 			at.handlers = append(slices.Clip(at.handlers), f.targets[h.Target])
 		}

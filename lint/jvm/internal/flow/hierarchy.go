@@ -45,7 +45,9 @@ func newHierarchy(classes []*project.Class, catalog *frameworks.Catalog) *hierar
 		h.classes[class.Name] = append(h.classes[class.Name], class)
 	}
 	for _, class := range classes {
-		for _, super := range h.lineage(class)[1:] {
+		supertypes := h.lineage(class)[1:] // a lineage begins with the class itself
+		for _, super := range supertypes {
+			// The methods of a local class are inlined where the object is used, and are no targets of calls.
 			if super.class != nil && !class.Local {
 				h.subtypes[super.name] = append(h.subtypes[super.name], class)
 			}
@@ -61,7 +63,9 @@ func (h *hierarchy) class(name string, from *project.Module) (best *project.Clas
 		switch {
 		case class.Module == from:
 			return class
-		case best == nil || !from.Sees(best.Module) && from.Sees(class.Module):
+		case best == nil:
+			best = class
+		case from.Sees(class.Module) && !from.Sees(best.Module): // the first class that the module depends on
 			best = class
 		}
 	}
@@ -120,20 +124,24 @@ func (h *hierarchy) declared(class *project.Class, s signature) *classfile.Metho
 }
 
 // resolve returns the method that a class declares or inherits. It prefers a method with a body to an abstract one.
-func (h *hierarchy) resolve(class *project.Class, s signature) (abstract method) {
+func (h *hierarchy) resolve(class *project.Class, s signature) method {
 	if class == nil {
 		return method{}
 	}
+	var firstAbstract method
 	for _, a := range h.lineage(class) {
-		switch m := h.declared(a.class, s); {
-		case m == nil:
-		case m.HasCode():
+		m := h.declared(a.class, s)
+		if m == nil {
+			continue
+		}
+		if m.HasCode() {
 			return method{m, a.class}
-		case abstract.Method == nil:
-			abstract = method{m, a.class}
+		}
+		if firstAbstract.Method == nil {
+			firstAbstract = method{m, a.class}
 		}
 	}
-	return abstract
+	return firstAbstract
 }
 
 // bridged returns the method that a bridge calls in a class, or else the method itself.
@@ -152,7 +160,8 @@ func (h *hierarchy) bridged(class *project.Class, m method) method {
 }
 
 // receivers returns the classes that a virtual call on a type may reach: the type and its subtypes.
-// Subtypes in other applications count only for an abstract type without a subtype in the caller's applications.
+// A subtype counts if it runs in one application with the caller; see [project.Module.RunsWith]. If an abstract
+// type has no such subtype, the subtypes in other applications count, because the call must reach some implementation.
 func (h *hierarchy) receivers(owner *project.Class, from *project.Module) []*project.Class {
 	var near, far []*project.Class
 	for _, class := range h.subtypes[owner.Name] {

@@ -19,10 +19,12 @@ const (
 // readVerbs begin the names of methods that change nothing.
 const readVerbs = "find get read query search stream count exists select list page load fetch lock is has to"
 
-// inferEffect returns the effect of a method that has no body and that the catalogue does not
-// list. If a subtype gives it the effect, that type becomes the invocation's owner.
+// inferEffect returns the effect of a method that has no body and that the catalogue does not list, or "".
+// The parameter owner is the class that the call names, or nil if that class was not read.
+// If the effect comes from a subtype, inferEffect sets in.Owner to that subtype.
 func (r *reader) inferEffect(in *invocation, owner *project.Class, declared method) frameworks.Effect {
-	if isPlatform(in.Owner) || in.isConstructor() || slices.Contains([]string{"toString", "equals", "hashCode", "getClass"}, in.Name) {
+	isMethodOfObject := slices.Contains([]string{"toString", "equals", "hashCode", "getClass"}, in.Name)
+	if isPlatform(in.Owner) || in.isConstructor() || isMethodOfObject { // such calls are taken to neither write nor publish
 		return ""
 	}
 	types := []string{in.Owner}
@@ -61,6 +63,7 @@ func (r *reader) takesUnknownWrite(in invocation) bool {
 		return false
 	}
 	isStatement := func(v value) bool { return v.typ == "java/lang/String" && startsWriteStatement(v.text) }
+	// A logger only prints the statement.
 	return slices.ContainsFunc(in.args, isStatement) && !mentions(simpleName(in.Owner), "log logger klogger")
 }
 
@@ -109,7 +112,7 @@ func repositoryEffect(name string) frameworks.Effect {
 // organisation may write if it is named like a repository, and may publish otherwise. A method of
 // another library may publish only if its name suggests so. A method named like a read never publishes.
 func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
-	holder := in.Owner
+	holder := in.Owner                 // the class that presumably declares the method
 	isUnread := declared.Method == nil // the method belongs to a class that was not read
 	if isUnread {
 		ancestors := r.ancestors(in.Owner, r.module)
@@ -120,24 +123,32 @@ func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 		holder = ancestors[i].name
 	}
 	name := simpleName(holder)
-	isBean := !in.isStatic() && (in.receiver.isOwnField() || in.receiver.self)
+	isBean := !in.isStatic() && (in.receiver.isOwnField() || in.receiver.self) // the receiver is injected, or is this
 	isOwn := !isUnread || organisation(holder) == organisation(r.routine.Class.Name)
+	isOwnBean := isOwn && isBean
+	isCatalogued := r.catalog.Types[holder] != nil // the catalogue would list the method if it published
 	switch {
-	case isOwn && isBean && mentions(name, "repository repo dao mapper store"):
-		effect := repositoryEffect(in.Name)
-		if mentions(name, "mapper") && (effect == mayWrite || isUnread) {
-			return "" // it may map objects, and not rows
-		}
-		if isUnread && effect != frameworks.Read {
-			return mayWrite
-		}
-		return effect
+	case isOwnBean && mentions(name, "repository repo dao mapper store"):
+		return guessRepositoryEffect(name, in.Name, isUnread)
 	case beginsWith(in.Name, readVerbs):
 		return ""
-	case isOwn && isBean, soundsLikePublish(name, in.Name) && r.catalog.Types[holder] == nil:
+	case isOwnBean, soundsLikePublish(name, in.Name) && !isCatalogued:
 		return mayPublish
 	}
 	return ""
+}
+
+// guessRepositoryEffect returns the effect of a method whose class is only named like a repository, or "".
+// If the class was not read, names are the only evidence, so a write is only possible.
+func guessRepositoryEffect(class, method string, isUnread bool) frameworks.Effect {
+	effect := repositoryEffect(method)
+	if mentions(class, "mapper") && (effect == mayWrite || isUnread) {
+		return "" // a mapper may convert objects, and not store rows
+	}
+	if isUnread && effect != frameworks.Read {
+		return mayWrite
+	}
+	return effect
 }
 
 // soundsLikePublish reports whether the names of a class and its method suggest a publish, as KafkaClient.send does.

@@ -11,7 +11,7 @@ import (
 
 // step reads one instruction.
 func (f *frame) step(in *classfile.Instruction) {
-	if f.routine.Line == 0 && f.caller.ownLines {
+	if f.routine.Line == 0 && f.caller.ownLines { // a routine is located at its first instruction that has a line
 		f.routine.Line = in.Line
 	}
 	popped := f.pop(in.Pop)
@@ -33,7 +33,9 @@ func (f *frame) step(in *classfile.Instruction) {
 		v = popped[0].as(in.Text)
 	case classfile.New:
 		v = value{typ: in.Text, exact: true}
-		if !f.class.Local || in.Text != f.class.Name { // a closure that copies itself is read once
+		// A closure that creates a copy of itself, as a Kotlin coroutine does, must not be read a second time.
+		copiesItself := f.class.Local && in.Text == f.class.Name
+		if !copiesItself {
 			v = f.instance(in.Text, f.currentPlace())
 		}
 	case classfile.GetField:
@@ -67,7 +69,9 @@ func (f *frame) leave(in *classfile.Instruction, popped []value) {
 	case in.Op == classfile.Throw:
 		f.appendBlock(nil, f.currentPlace().handlers)
 	case len(targets) > 1 && f.resumesCoroutine():
-		targets = targets[1:2] // the coroutine's first state leads through all statements, in the order of the source
+		// Target 0 is the default of the switch. Target 1 is the coroutine's first state,
+		// which leads through all statements in the order of the source.
+		targets = targets[1:2]
 	}
 	for _, index := range targets {
 		f.jump(f.targets[index])
@@ -98,7 +102,7 @@ func (f *frame) getField(in *classfile.Instruction, popped []value) value {
 		return value{typ: typ}
 	case strings.HasPrefix(name, "this$"): // the outer object of an inner class
 		return value{typ: typ, self: true}
-	case popped[0].body != nil:
+	case popped[0].body != nil: // a closure reads a value that it has captured
 		return value{typ: typ, text: popped[0].body.texts[name]}
 	case popped[0].self:
 		return value{typ: typ, field: name}
@@ -106,7 +110,8 @@ func (f *frame) getField(in *classfile.Instruction, popped []value) value {
 	return value{typ: typ, loaded: popped[0].loaded}
 }
 
-// arguments returns one value for each parameter of a descriptor, after the receiver if the slots hold one.
+// arguments turns the slots that a call pops into values: first the receiver, if there is one, and then
+// one value for each parameter of the descriptor. A long or a double fills two slots, and keeps only its type.
 func arguments(descriptor string, slots []value) []value {
 	types, _ := classfile.Types(descriptor)
 	args := make([]value, len(types))

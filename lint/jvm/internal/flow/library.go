@@ -17,8 +17,9 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 	inner := at // the place at which the closures among the arguments run
 	switch effect {
 	case frameworks.Publish, frameworks.PublishAsync:
-		result = value{result: r.add(in.call(Publish), at)}
-		result.result.Awaited = effect == frameworks.Publish
+		send := r.add(in.call(Publish), at)
+		send.Awaited = effect == frameworks.Publish
+		result = value{result: send}
 	case frameworks.Outbox:
 		r.add(in.call(Outbox), at)
 	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
@@ -33,13 +34,14 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 		}
 	case frameworks.Await:
 		if awaited := in.receiver.result; awaited != nil { // as in kafka.send(…).get()
+			// A failure of the send is thrown here, so the handlers around this call catch it.
 			r.appendBlock(nil, at.handlers)
 			awaited.Awaited, awaited.fails = true, r.current
 		}
 	case frameworks.Begin:
 		*current = &scope{outer: at.scope, propagation: requires, explicit: true}
 	case frameworks.End:
-		if at.scope != nil && at.scope.explicit {
+		if at.scope != nil && at.scope.explicit { // any other scope ends with its closure
 			*current = at.scope.outer
 		}
 	case frameworks.WrapTx:
@@ -47,31 +49,35 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 	case frameworks.RunTx:
 		inner = r.scoped(in, at, requires)
 	case frameworks.Register:
-		return result
+		return result // the closures stay unused, so runUnusedClosures reads them
 	case frameworks.RunApart:
 		inner = r.scoped(in, at, leaves)
 	default:
 		inner.inLoop = true // the method may call a closure many times, as forEach does
-		r.callUnknown(in, &result, at)
+		result = r.callUnknown(in, result, at)
 	}
-	returned := r.runAll(in.args, in.receiver, inner, effect == frameworks.OnFailure)
+	onlyOnFailure := effect == frameworks.OnFailure
+	returned := r.runAll(in.args, in.receiver, inner, onlyOnFailure)
 	result.loaded = result.loaded || returned.loaded
 	result.result = cmp.Or(result.result, returned.result)
 	return result
 }
 
 // callUnknown notes what a call without an effect does to strings, to entities and to the control flow.
-func (r *reader) callUnknown(in invocation, result *value, at place) {
+// It returns the result of the call, which is defaultResult unless the call builds a string.
+func (r *reader) callUnknown(in invocation, defaultResult value, at place) value {
 	switch {
-	case in.Name == "append" && len(in.args) == 1:
-		*result = concatenate(in.receiver.text+recipeHole, in.args)
+	case in.Name == "append" && len(in.args) == 1: // sql.append(" where id = ?")
+		return concatenate(in.receiver.text+recipeHole, in.args)
 	case in.Name == "registerSynchronization":
-		r.scoped(in, at, afterCommit) // only for the summary: a function parameter may run after the commit
+		// The place is not needed. The call records in the routine's summary that a function parameter may run after the commit.
+		r.scoped(in, at, afterCommit)
 	case in.receiver.isOwnField() && strings.HasPrefix(in.Owner, "java/util/"):
-		if beginsWith(in.Name, "add remove clear put") {
+		if beginsWith(in.Name, "add remove clear put") { // this.lines.add(line) changes the field lines
 			r.change(value{typ: r.routine.Class.Name, self: true}, []string{in.receiver.field}, in.Name, at)
 		}
 	case in.receiver.isOwnField() && at.handlers != nil:
 		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
+	return defaultResult
 }

@@ -26,10 +26,10 @@ type Program struct {
 
 	*hierarchy
 	routines  map[*classfile.Method]*Routine
-	waiting   []*Routine // the routines whose code is not read yet
-	depth     int        // the number of nested routines that are being read
-	listeners map[string][]listener
-	tables    map[string]string // by the simple name of an entity, in lower case
+	waiting   []*Routine            // the routines whose code is not read yet
+	depth     int                   // the number of nested routines that are being read
+	listeners map[string][]listener // the listeners of application events, by the class of the event
+	tables    map[string]string     // the table of each entity, by the entity's simple name in lower case
 }
 
 // A Routine is a method together with its lambdas and the compiler's helper methods.
@@ -59,9 +59,11 @@ type summary struct {
 	wraps         propagation // the transaction in which the routine runs its function parameters
 	returnsLoaded bool        // the result comes from a database read
 	changes       []string    // the fields of the receiver that the routine assigns
-	raises        int         // the parameter, from 1, that the routine raises as an application event
-	raisingCalls  int         // the number of Calls that stem from raising that parameter
-	replaced      bool        // a caller raises the event in the routine's place
+
+	// The remaining fields describe a wrapper that raises its parameter as an application event; see onlyRaisesParameter.
+	raises       int  // the number of that parameter, from 1; 0 if the routine is no such wrapper
+	raisingCalls int  // the number of Calls that stem from raising that parameter
+	replaced     bool // some caller is read as raising the event itself, instead of calling the wrapper
 }
 
 // onlyRaisesParameter reports whether the routine is a mere wrapper, whose callers know the event's type better:
@@ -111,9 +113,9 @@ type Call struct {
 	Table   string
 	Clauses string // the statement from SET or WHERE on
 
-	scope *scope
-	self  bool // the receiver is this
-	fails int  // the index of the block that throws if the call fails: its own, or the one that awaits its result
+	scope *scope // the innermost transaction scope around the call; nil for the routine's own transaction
+	self  bool   // the receiver is this
+	fails int    // the index of the block that throws if the call fails: its own, or the one that awaits its result
 }
 
 // maxDepth bounds the calls that are read for the sake of a caller. Deeper ones are read later.
@@ -142,8 +144,8 @@ func Read(ctx context.Context, classes []*project.Class, catalog *frameworks.Cat
 	return p, nil
 }
 
-// findCallers sets the Callers of each routine. It first empties a wrapper that all its callers have replaced.
-// See onlyRaisesParameter.
+// findCallers sets the Callers of each routine. A wrapper that all its callers have replaced loses its calls,
+// because the callers already raise its event, with a more exact type. See onlyRaisesParameter.
 func (p *Program) findCallers() {
 	called := map[*Routine]bool{}
 	for _, r := range p.Routines {

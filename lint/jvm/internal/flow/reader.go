@@ -38,6 +38,9 @@ type place struct {
 	handlers []*target // the enclosing exception handlers
 }
 
+// entryBlock is the index of the block at which a routine begins.
+const entryBlock = 0
+
 func newReader(p *Program, r *Routine) *reader {
 	r.Blocks = []Block{{}}
 	return &reader{Program: p, routine: r, module: r.Class.Module, changed: map[string][]string{}}
@@ -79,7 +82,7 @@ func entryValues(m method, parameters []string) (values []value) {
 func (r *reader) runUnusedClosures() {
 	for i := 0; i < len(r.closures); i++ { // a closure may create further closures
 		if c := r.closures[i]; !c.used {
-			r.current = 0
+			r.current = entryBlock
 			r.run(c, nil, place{line: c.line, nesting: 1, scope: &scope{propagation: leaves}})
 		}
 	}
@@ -91,7 +94,12 @@ func (r *reader) markSwallowed() {
 	blocks := r.routine.Blocks
 	returns := make([]bool, len(blocks))
 	for i, b := range slices.Backward(blocks) {
-		returns[i] = i == r.current || slices.ContainsFunc(b.Next, func(next int) bool { return next <= i || returns[next] })
+		leadsToReturn := func(next int) bool {
+			isBackward := next <= i
+			return isBackward || returns[next]
+		}
+		isExit := i == r.current
+		returns[i] = isExit || slices.ContainsFunc(b.Next, leadsToReturn)
 	}
 	for _, c := range r.routine.Calls {
 		c.Swallowed = slices.ContainsFunc(blocks[c.fails].Catch, func(handler int) bool { return returns[handler] })
@@ -110,7 +118,7 @@ func (r *reader) appendBlock(call *Call, handlers []*target) {
 	}
 }
 
-// add appends a call to the routine.
+// add appends a call to the routine, and returns the call. Beyond maxCalls, it only marks the routine as too long.
 func (r *reader) add(call *Call, at place) *Call {
 	call.In, call.Line, call.scope = r.routine, at.line, at.scope
 	call.InLoop = call.InLoop || at.inLoop

@@ -12,21 +12,25 @@ import (
 
 const streamLabel = "Cloud Stream's output binding"
 
-// sendResult ends a method with the publish of its result, if a framework sends that. The line is that of the last return.
+// sendResult ends a method with the publish of its result, if a framework sends that.
+// The line is that of the last return, or 0 if none was found.
 func (r *reader) sendResult(m method, returned value, line int) {
-	_, result := classfile.Types(m.Descriptor)
-	isVoid, neverReturns := result == "V", line == 0
+	_, resultType := classfile.Types(m.Descriptor)
+	isVoid, neverReturns := resultType == "V", line == 0
 	if isVoid || neverReturns {
 		return
 	}
+	// The framework sends the result after the method has returned, and so outside of the method's transaction.
 	at := place{line: line, nesting: 1, scope: &scope{propagation: leaves}}
 	sender, isSent := r.methodAnnotation(m, frameworks.SendsResult)
 	switch {
-	case isSent && !r.methodHas(m, frameworks.Reply):
+	case isSent && !r.methodHas(m, frameworks.Reply): // @SendTo("orders") Event handle(Order order)
 		r.add(&Call{Kind: Publish, Label: "@" + simpleName(sender.Type)}, at)
-	case returnsNothing(m):
-	case returned.isClosure() && isStreamFunction(result) && r.methodHas(m, frameworks.Bean):
-		r.current, at.line = 0, returned.function.line
+	case returnsNothing(m): // Cloud Stream has nothing to send
+	case returned.isClosure() && isStreamFunction(resultType) && r.methodHas(m, frameworks.Bean):
+		// @Bean Function<Order, Event> process() { return order -> …; }
+		// The function runs later, for each message, so it gets a branch of its own from the entry.
+		r.current, at.line = entryBlock, returned.function.line
 		r.run(returned.function, nil, at)
 		call := &Call{Kind: MayPublish, Label: streamLabel} // a parent or a starter may bring Cloud Stream
 		if r.module.HasCloudStream() {
@@ -34,6 +38,7 @@ func (r *reader) sendResult(m method, returned value, line int) {
 		}
 		r.addSendIfCalls(call, at)
 	case m.Name == "apply" && slices.ContainsFunc(m.class.Supertypes, isStreamFunction) && r.module.HasCloudStream():
+		// class Process implements Function<Order, Event> { public Event apply(Order order) { … } }
 		r.addSendIfCalls(&Call{Kind: MayPublish, Label: streamLabel}, at)
 	}
 }

@@ -14,21 +14,19 @@ import (
 // callStore reads a call of a database, and returns its result.
 func (r *reader) callStore(in invocation, effect frameworks.Effect, declared method, at place) value {
 	call := in.call(Store)
-	call.Topic = ""
+	call.Topic = "" // a string among the arguments of a database call is no topic
 	call.Table = r.table(in)
-	var row value
-	if len(in.all) > 0 {
-		row = in.all[min(1, len(in.all)-1)] // repository.save(row), or row.persist()
-	}
 	switch effect {
 	case frameworks.Execute, frameworks.Query:
 		annotation, annotated := r.methodAnnotation(declared, frameworks.Statement)
 		text := strings.Join(annotation.Values["value"], " ")
 		if !annotated && !r.methodHas(declared, frameworks.Modifying) {
+			// The statement is an argument, as in jdbc.update("…"), and only its text names the table.
 			text, call.Table = in.text(), ""
 		}
 		r.readStatement(call, text, effect)
 	case frameworks.Read:
+		// A read may filter by its method's name, as findBySentFalse does, or by a text among its arguments.
 		call.Verb, call.Clauses = sqltext.Select, "where "+filterOf(in.Name)+" "+clauses("where "+in.text())
 	case frameworks.Insert:
 		call.Verb = sqltext.Insert
@@ -38,6 +36,7 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 		call.Verb, call.Clauses = sqltext.Update, assignments(r.changed[call.Table])
 	case frameworks.Save: // a save inserts a new entity and updates a loaded one; otherwise it may do either
 		call.Verb = sqltext.Merge
+		row := in.savedEntity()
 		isNew := row.exact && !isPlatform(row.typ)
 		isChangedParameter := row.isParameter() && r.changed[call.Table] != nil
 		if isNew {
@@ -52,6 +51,18 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 	return value{loaded: call.Verb == sqltext.Select}
 }
 
+// savedEntity returns the entity that a save stores: the first argument, as in repository.save(row),
+// or else the receiver, as in row.persist().
+func (in invocation) savedEntity() value {
+	switch len(in.all) {
+	case 0:
+		return value{}
+	case 1:
+		return in.all[0]
+	}
+	return in.all[1]
+}
+
 // readStatement gives a call the verb, the table and the clauses of an SQL or JPQL text.
 func (r *reader) readStatement(call *Call, text string, effect frameworks.Effect) {
 	s := sqltext.Read(text)
@@ -62,7 +73,9 @@ func (r *reader) readStatement(call *Call, text string, effect frameworks.Effect
 	}
 }
 
-// table returns the table that a call of a repository or a session is about, or "".
+// table returns the table that a call of a repository or a session is about, or "". It tries, in this order:
+// the entity that the called class is or has as its type argument, the name of the called class
+// if that class was read, and an entity among the arguments, as in session.persist(order).
 func (r *reader) table(in invocation) string {
 	for _, a := range r.ancestors(in.Owner, r.module) {
 		if a.class == nil {

@@ -95,9 +95,11 @@ func (c *Call) Bypasses(target *Routine) bool {
 // skipsProxy reports whether the call is on this, and so misses the proxy that applies a target's boundary.
 func (c *Call) skipsProxy(target *Routine) bool { return c.self && target.boundary.byProxy }
 
-// Detaches reports whether the call, or a target if one is given, runs apart from the routine's transaction.
+// Detaches reports whether the call or its target runs apart from the routine's transaction.
+// The target is nil for a call of a library.
 func (c *Call) Detaches(target *Routine) bool {
-	if c.Within(Tx{State: OpenTx}).State == NoTx {
+	scopeLeavesTx := c.Within(Tx{State: OpenTx}).State == NoTx
+	if scopeLeavesTx {
 		return true
 	}
 	return target != nil && !c.skipsProxy(target) && target.boundary.detaches()
@@ -116,6 +118,7 @@ func (c *Call) IsAfterCommit() bool {
 // boundaryOf reads the annotations of a method and of its class.
 func (h *hierarchy) boundaryOf(m method) boundary {
 	find := func(role frameworks.Role) (classfile.Annotation, bool) {
+		// The annotation of a class applies only to the methods that a proxy can intercept.
 		ignoresClass := m.Flags.Has(classfile.Private|classfile.Static) || m.Name == "<init>"
 		if a, ok := h.methodAnnotation(m, role); ok || ignoresClass {
 			return a, ok
@@ -127,17 +130,23 @@ func (h *hierarchy) boundaryOf(m method) boundary {
 	b := boundary{byProxy: isSpring(tx) || isSpring(async) || slices.ContainsFunc(m.class.Annotations, isSpring)}
 	if transactional {
 		b.propagation = propagationOf(tx.Value("propagation", "value"))
+		// A class file holds the value true of an annotation as 1.
 		b.readOnly = tx.Value("readOnly") == "1" || strings.HasSuffix(tx.Type, "/ReadOnly")
 	}
 	switch {
 	case h.methodHas(m, frameworks.ModuleListener), isAsync && b.ensuresTx():
-		b.propagation = requiresNew
+		b.propagation = requiresNew // another thread cannot join the caller's transaction
 	case isAsync:
 		b.propagation = leaves
-	case !transactional && (h.methodHas(m, frameworks.Lifecycle) || h.typeHas(m.class.Name, frameworks.InTransaction, m.class.Module)):
+	case !transactional && h.isCalledInTx(m):
 		b.propagation = requires
 	}
 	return b
+}
+
+// isCalledInTx reports whether a framework calls a method in a transaction, as JPA calls a @PostPersist method.
+func (h *hierarchy) isCalledInTx(m method) bool {
+	return h.methodHas(m, frameworks.Lifecycle) || h.typeHas(m.class.Name, frameworks.InTransaction, m.class.Module)
 }
 
 func isSpring(a classfile.Annotation) bool { return strings.HasPrefix(a.Type, "org/springframework/") }

@@ -15,10 +15,12 @@ import (
 )
 
 // This file matches class files with their sources. A source is fresh if it has a class that is
-// at least as new as the source, and stale if all its classes are older.
+// at least as new as the source, and stale if all its classes are older. A class that is older than
+// its source is outdated; a fresh source can have such a class too.
 
 // readClasses reads the classes of a module, and sets the states of its sources.
-// It drops a class whose source is gone.
+// It drops a class whose source is gone, unless the class is generated or local.
+// The list configured holds the globs of further folders of class files.
 func (p *Project) readClasses(files fs.FS, m *Module, configured []string) {
 	sources := map[string][]*Source{} // by package and file name
 	for _, s := range m.Sources {
@@ -80,7 +82,7 @@ func (p *Project) addRefused(files fs.FS, m *Module, folders []string) {
 func (p *Project) addStale(outdated []*Class) {
 	for _, c := range outdated {
 		if c.Source.State == Stale {
-			c.Source = nil
+			c.Source = nil // a class without a source gets no findings
 			p.Classes = append(p.Classes, c)
 		}
 	}
@@ -142,7 +144,7 @@ func parse(files fs.FS, name string) (*classfile.Class, error) {
 	return classfile.Parse(data)
 }
 
-// readFile reads a regular file that is no larger than a class may be.
+// readFile reads a regular file: a class, a source or a build file. The size limit of a class applies to all of them.
 func readFile(files fs.FS, name string) ([]byte, error) {
 	info, err := fs.Stat(files, name)
 	switch {

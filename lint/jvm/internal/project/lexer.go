@@ -11,18 +11,19 @@ type span struct{ start, end int }
 // It also returns the ranges of the comments.
 func withoutComments(text string) (code string, comments []span) {
 	blanked := []byte(text)
-	for i := 0; i < len(text); i++ {
+	for i := 0; i < len(text); {
 		length, isComment := token(text[i:])
 		if length == 0 {
+			i++
 			continue
 		}
+		end := i + length
 		if isComment {
-			comments = append(comments, span{i, i + length})
+			comments = append(comments, span{i, end})
 		}
-		for end := i + length; i < end; i++ {
+		for ; i < end; i++ {
 			blanked[i] = ' '
 		}
-		i-- // the outer loop advances i again
 	}
 	return string(blanked), comments
 }
@@ -43,28 +44,35 @@ func token(text string) (length int, isComment bool) {
 		return through(2, "*/"), true
 	case strings.HasPrefix(text, `"""`):
 		return through(3, `"""`), false
-	case text[0] != '"' && text[0] != '\'':
-		return 0, false
+	case text[0] == '"' || text[0] == '\'':
+		return quotedLength(text), false
 	}
-	for length = 1; length < len(text) && text[length] != text[0] && text[length] != '\n'; length++ {
-		if text[length] == '\\' {
-			length++
+	return 0, false
+}
+
+// quotedLength returns the length of the string or character literal that a text begins with.
+// A literal without a closing quote ends with its line.
+func quotedLength(text string) int {
+	quote, i := text[0], 1
+	for ; i < len(text) && text[i] != quote && text[i] != '\n'; i++ {
+		if text[i] == '\\' {
+			i++ // an escaped character cannot end the literal
 		}
 	}
-	return min(length+1, len(text)), false
+	return min(i+1, len(text))
 }
 
 // statementEnd returns the offset of the end of the first statement or declaration: the first
 // end of a line at which all brackets are closed and nothing continues.
 func statementEnd(code string) int {
-	depth, end := 0, 0
-	inAnnotation := false
+	depth, end := 0, 0    // the number of open brackets, and the offset after the current line
+	inAnnotation := false // the line belongs to an annotation, so the annotated declaration is still to come
 	for line := range strings.Lines(code) {
 		text := strings.TrimSpace(line)
 		if depth == 0 {
 			inAnnotation = strings.HasPrefix(text, "@")
 		}
-		if strings.HasSuffix(text, "}") && depth <= 1 { // the method began on the annotation's line
+		if strings.HasSuffix(text, "}") && depth <= 1 { // a method that began on the annotation's line ends: @Bean void f() { … }
 			inAnnotation = false
 		}
 		depth += strings.Count(line, "(") + strings.Count(line, "{") - strings.Count(line, ")") - strings.Count(line, "}")
