@@ -27,20 +27,21 @@ func (f *Func) Announces() []*Effect {
 // replacesHandler reports whether a site of a middleware runs only if the handler fails or does not run.
 func (s *Site) replacesHandler() bool {
 	f := s.In
-	handlerFailed, handlerRan := false, false
+	afterFailedHandler, afterHandler := false, false
 	for _, call := range f.Sites {
 		if call.callsHandler() {
-			handlerFailed = handlerFailed || s.failed.Has(call.Index)
-			handlerRan = handlerRan || s.mayFollow(call.Index)
+			afterFailedHandler = afterFailedHandler || s.failed.Has(call.Index)
+			afterHandler = afterHandler || s.mayFollow(call.Index)
 		}
 	}
-	if f.Request.Takes && !handlerFailed { // f has a request as a parameter
-		if handlerRan {
-			return false
-		}
-		if slices.ContainsFunc(f.Params, continuesUnlessAborted) {
-			return s.isAbortedIn(f.Body)
-		}
+	takesRequest := f.Request.Takes
+	switch {
+	case !takesRequest || afterFailedHandler:
+		return s.path() == failurePath
+	case afterHandler: // the handler has run, even if the site handles the error of another call
+		return false
+	case slices.ContainsFunc(f.Params, continuesUnlessAborted): // a return alone does not keep the handler from running
+		return s.isAbortedIn(f.Body)
 	}
 	return s.path() == failurePath
 }
@@ -90,6 +91,7 @@ func (f *Func) aborts(steps []effects.Step, depth int) bool {
 }
 
 // stepAborts reports whether a step is a call that aborts the request, itself or in all its targets.
+// The depth is the number of calls that the search has entered.
 func (f *Func) stepAborts(step effects.Step, depth int) bool {
 	if step.Op != effects.Do || depth >= maxTraceDepth {
 		return false

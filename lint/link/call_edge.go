@@ -14,9 +14,12 @@ type callEdge struct {
 	*siteUpdate
 	target Target
 
-	inConsumer     bool // the target runs in a goroutine that fetches messages
-	startsConsumer bool // the target starts such a goroutine
-	besideOutbox   bool // the target publishes, and another target of the site writes to an outbox instead
+	// A consumer is a goroutine that fetches messages. Its effects are marked as Apart,
+	// because they are not paired with the effects of the function that starts it.
+	inConsumer     bool // the target itself runs as a consumer, as in go consume()
+	startsConsumer bool // the target starts a consumer, so only the effects of its goroutines are apart
+
+	besideOutbox bool // the target publishes, and another target of the site writes to an outbox instead
 }
 
 func newCallEdge(u *siteUpdate, t Target) callEdge {
@@ -47,7 +50,7 @@ func (c callEdge) inheritEffects() {
 
 // inherit adds a copy of the target's effect to the site, unless the site's arguments rule it out.
 func (c callEdge) inherit(inner *Effect) {
-	e := &c.candidate
+	e := &c.candidate // a reused buffer, so that only an admitted copy is allocated
 	*e = *inner
 	if !c.narrower.bindDispatch(e, c.site, c.target) {
 		return
@@ -72,15 +75,15 @@ func (c callEdge) setContext(e *Effect) {
 	e.Apart = c.isApart(inner)
 
 	e.loops = max(t.loops, inner.lifetime())
-	if c.site.Has(catalog.HandOff) {
+	if c.site.Has(catalog.HandOff) { // the site only hands a value over, so the target's loops do not count for it
 		e.loops = finite
 	}
 	e.outcome = anyOutcome
-	if t.isCallee() {
+	if t.isCallee() { // the result of a callback is not the result of the site's call
 		e.outcome = inner.outcomeOfFunc()
 	}
 	e.element = nil
-	if t.listed {
+	if t.listed { // the target is one of a list of callbacks, whose effects must be told apart
 		e.element = t.Func
 	}
 }
@@ -151,6 +154,7 @@ func (c callEdge) limitConfidence(e *Effect) {
 		return
 	}
 	e.Confidence = min(e.Confidence, Medium)
+	// If the site may use an outbox instead, the publish keeps its confidence only where the broker is known to be passed.
 	if e.Next.isPublish() && c.besideOutbox {
 		someUsePassesBroker := c.site.reached[c.target.Func] == certain
 		e.perUse = someUsePassesBroker // bindDispatch then checks each caller

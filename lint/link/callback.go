@@ -26,10 +26,13 @@ func (s *Site) cataloguedCallback() (cataloguedCallback, bool) {
 	return cataloguedCallback{value: value, inTx: inTx, retried: retried}, ok && runs
 }
 
+// unindexedCallback is the Arg of a callback whose place among the arguments is unknown, or does not matter.
+// It only marks the target as a callback.
+const unindexedCallback = 0
+
 // target returns the target for a function that the callback may be.
-// Its Arg is 0 wherever the callback stands among the arguments: the value only marks it as a callback.
 func (cb cataloguedCallback) target(f *Func) Target {
-	return Target{Func: f, Concrete: true, Arg: 0, Tx: cb.inTx, Retry: cb.retried, listed: isElement(cb.value)}
+	return Target{Func: f, Concrete: true, Arg: unindexedCallback, Tx: cb.inTx, Retry: cb.retried, listed: isElement(cb.value)}
 }
 
 // parameterCalls returns a Call effect for each parameter from which a called value may come. The value may be
@@ -44,7 +47,8 @@ func parameterCalls(called effects.Value, template Effect) []*Effect {
 		return nil
 	}
 	template.listed = template.listed || isElement(called)
-	if !template.listed && !isBranchMerge(called) {
+	partsAreCalled := template.listed || isBranchMerge(called) // the parts are the elements of a list, or alternatives
+	if !partsAreCalled {
 		return nil
 	}
 	var calls []*Effect
@@ -61,7 +65,7 @@ func (c callEdge) resolveCallback(call *Effect) {
 		c.inheritCapturedCall(call)
 		return
 	}
-	if param.Index >= len(s.Args) || t.isCallback() {
+	if param.Index >= len(s.Args) || t.isCallback() { // the site does not show the argument
 		return
 	}
 	last := param.Index
@@ -94,6 +98,7 @@ func (c callEdge) forwardCall(call *Effect, arg int) {
 		loops: call.lifetime(), listed: call.listed,
 	}
 	for _, e := range parameterCalls(c.site.Args[arg], template) {
+		// A parameter that the target owns is not supplied by the callers of the site's function.
 		isParamOfTarget := isCaptured(e.Callee) && e.Callee.Of == c.target.Key
 		if !isParamOfTarget {
 			c.add(e)
@@ -107,7 +112,7 @@ func (c callEdge) addCallbacks(call *Effect, arg int) {
 	s := c.site
 	value := s.Args[arg]
 	funcs := c.graph.funcsOf(value, s.In)
-	if listMaker := s.In.definingCall(value); listMaker != nil && call.listed {
+	if listMaker := s.In.definingCall(value); listMaker != nil && call.listed { // as in runAll(steps())
 		funcs = c.graph.funcsReturnedBy(listMaker)
 	}
 	for _, wrapped := range wrappedFuncs(c.graph, value, s.In) {

@@ -18,7 +18,7 @@ type callGraph struct {
 	nodes           map[string]*Func              // by instanceID
 	unresolved      []*Func                       // the nodes whose sites have no targets yet
 	implementations map[methodID][]implementation // caches the implementations of each interface method
-	sealed          bool                          // no more nodes are created
+	sealed          bool                          // no more nodes are created, because the functions are already ordered for propagation
 }
 
 // Limits of generic instances. Beyond them, a function is analysed without type arguments and counts as skipped.
@@ -43,10 +43,11 @@ func newCallGraph(decls declarations) callGraph {
 func (g *callGraph) build() {
 	roots := slices.DeleteFunc(sortedKeys(g.decls.funcs), func(key string) bool {
 		f := g.decls.funcs[key]
-		return f.Library || f.Dependency
+		isStub := f.Library // the summary stands for an entry of the catalogue
+		return isStub || f.Dependency
 	})
 	for _, key := range roots {
-		if g.decls.funcs[key].Generic == 0 {
+		if isGeneric := g.decls.funcs[key].Generic > 0; !isGeneric {
 			g.node(key, nil)
 		}
 	}
@@ -91,10 +92,11 @@ func (g *callGraph) node(key string, args []string) *Func {
 	if summary == nil {
 		return nil
 	}
-	if summary.Generic == 0 {
+	typeParams := summary.Generic
+	if typeParams == 0 {
 		args = nil
 	}
-	args = args[:min(len(args), summary.Generic)]
+	args = args[:min(len(args), typeParams)]
 	id := instanceID(key, args)
 	if f, ok := g.nodes[id]; ok {
 		return f

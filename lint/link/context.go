@@ -9,18 +9,22 @@ import (
 )
 
 // This file finds the calling context of each function: in a transaction, in a retry, or for each message.
+// Four flags of a function concern transactions. InTx means that it may run in one, and HeldTx that it always does.
+// TxRoot marks the callback of a transaction, and givenTx a handler that pavedroad calls in a transaction.
 
 // markPavedHandlers marks the functions that pavedroad, evctl's runtime library, calls with each message.
 // An inbox calls its handler in a transaction.
 func markPavedHandlers(graph *callGraph) {
 	for s := range graph.sites {
 		role := s.Notes[note.Role]
-		if role != note.RoleNew && role != note.RoleConsume {
+		runsHandlerInTx := role == note.RoleNew // the site constructs a component, such as an inbox
+		takesHandler := runsHandlerInTx || role == note.RoleConsume
+		if !takesHandler {
 			continue
 		}
 		for _, handler := range graph.registeredAt(s) {
 			handler.Consumer = true
-			if role == note.RoleNew { // a constructor, such as that of an inbox
+			if runsHandlerInTx {
 				handler.givenTx = true
 			}
 		}

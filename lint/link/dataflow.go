@@ -124,7 +124,7 @@ func (d *dataflow) sequence(steps []effects.Step, state flowState) flowState {
 func (d *dataflow) call(s *Site, state flowState) flowState {
 	s.Before.union(state.before)
 	s.Turn.union(state.turn)
-	if s.Arms == nil {
+	if s.Arms == nil { // a site in a loop is visited again, and keeps the branches of its first visit
 		s.Arms = slices.Clone(d.path.arms)
 	}
 	for _, site := range d.path.failed {
@@ -168,7 +168,7 @@ func (d *dataflow) branch(arms []effects.Arm, state flowState) flowState {
 func (d *dataflow) arm(arm effects.Arm, state flowState) flowState {
 	outer := d.path
 	for _, site := range arm.Failed {
-		if !slices.Contains(arm.Unproved, site) {
+		if !slices.Contains(arm.Unproved, site) { // an unproved failure is a guess, so the site stays a predecessor
 			state.before.remove(site)
 			state.turn.remove(site)
 			d.path.failed = append(d.path.failed, site)
@@ -192,6 +192,8 @@ func (d *dataflow) loop(body []effects.Step, entry flowState) flowState {
 		d.armCount = armCount // both passes give the branches the same numbers
 		d.jumps.leaves = flowState{unreachable: true}
 		start := after.clone()
+		// Each iteration starts without the sites of the previous one, and with the transactions that were open
+		// before the loop. Otherwise the second pass would count a begin in the body twice.
 		start.turn = entry.turn.clone()
 		start.tx.open, start.tx.shared = entry.tx.open, entry.tx.shared
 		end := d.sequence(body, start)

@@ -23,17 +23,20 @@ type dispatch struct {
 // isSet reports whether there is a condition. The zero dispatch stands for an unconditional effect.
 func (d dispatch) isSet() bool { return d.call != nil }
 
+// isOnField reports whether the interface is a field of the receiver, and not a parameter.
+func (d dispatch) isOnField() bool { return d.field != "" }
+
 // restate moves the condition to the value v of the function in. The value is the interface or, if d.field
 // is set, the struct that holds the interface. The result is the zero dispatch unless v comes from
 // a parameter or the receiver, because only then can the callers decide the condition.
 //
 //	func run(q Publisher) { place(q) } // the condition on place's parameter becomes a condition on q
 func (d dispatch) restate(v effects.Value, in *Func) dispatch {
-	if d.field == "" && v.Kind == effects.Field && v.Base != nil {
+	if !d.isOnField() && v.Kind == effects.Field && v.Base != nil { // as in place(s.publisher)
 		d.field, v = v.Text, *v.Base
 	}
 	decidedBy := effects.Param
-	if d.field != "" {
+	if d.isOnField() {
 		decidedBy = effects.Recv
 	}
 	if v.Kind != decidedBy {
@@ -48,7 +51,7 @@ func (d dispatch) passedAt(s *Site, t Target) (effects.Value, bool) {
 	switch {
 	case d.owner != t.Key || t.isCallback():
 		return effects.Value{}, false
-	case d.field != "":
+	case d.isOnField():
 		return s.Recv, true
 	case d.param < len(s.Args):
 		return s.Args[d.param], true
@@ -59,13 +62,13 @@ func (d dispatch) passedAt(s *Site, t Target) (effects.Value, bool) {
 // bindDispatch checks the condition of a target's effect against the receiver and arguments of a site,
 // and restates the condition for the site's function. It reports whether the effect can happen at the site.
 func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
-	found := n.checkDispatch(e, s, t)
-	if found == absent {
+	passed := n.checkDispatch(e, s, t) // how surely the site passes the implementation
+	if passed == absent {
 		return false
 	}
 	// The mark perUse means that the interface may hold an outbox instead of the broker. The publish
 	// then keeps its confidence only if this caller certainly passes the broker.
-	if e.perUse && found != certain {
+	if e.perUse && passed != certain {
 		e.Confidence, e.perUse = Low, false
 	}
 	choosesMethod := s.Iface != nil && t.isCallee() && len(s.Targets) > 1
@@ -81,8 +84,9 @@ func (n *narrower) checkDispatch(e *Effect, s *Site, t Target) presence {
 	if !d.isSet() {
 		return possible
 	}
-	if d.owner != t.Key && t.isClosure() {
-		return certain // the callers of the enclosing function will decide
+	ownedByEnclosingFunc := d.owner != t.Key && t.isClosure()
+	if ownedByEnclosingFunc {
+		return certain // this keeps the effect unchanged, so that the callers of the enclosing function can decide
 	}
 	passed, ok := d.passedAt(s, t)
 	if !ok {
@@ -91,7 +95,7 @@ func (n *narrower) checkDispatch(e *Effect, s *Site, t Target) presence {
 	}
 	e.dispatch = d.restate(passed, s.In)
 	reached := n.reachedMethods(d.call, passed, query{in: s.In, field: d.field})
-	if reached == nil {
+	if reached == nil { // the types of the passed value are unknown
 		return possible
 	}
 	if reached[d.method] == certain && len(reached) == 1 {

@@ -19,11 +19,13 @@ type effectKey struct {
 	table     string
 	keyName   string // a helper that sets several headers has an effect for each
 
-	txKind           effects.Kind
-	txIndex          int
-	txOf, txText     string
-	calleeOf         string
-	callee, sql, row int // the indexes of the parameters in Callee, SQL and row; row is -1 if it is no parameter
+	// These fields identify the database handle, Effect.Tx.
+	txKind       effects.Kind
+	txIndex      int
+	txOf, txText string
+
+	calleeOf         string // the function that owns the parameter in Callee
+	callee, sql, row int    // the indexes of the parameters in Callee, SQL and row; row may be rowIsNoParam
 
 	handlerKeys                   string
 	dispatchMethod, dispatchField string
@@ -31,15 +33,19 @@ type effectKey struct {
 
 	loops                           lifetime
 	outcome                         outcome
-	low, inTx, retried, afterPanic  bool
+	low                             bool // the confidence is Low; Medium and High count as equal
+	inTx, retried, afterPanic       bool
 	told, paired, pairedInGenerated bool
 }
+
+// rowIsNoParam is the row of an effectKey if the stored value is not a parameter.
+const rowIsNoParam = -1
 
 func (e *Effect) key() effectKey {
 	k := effectKey{
 		site: e.Site.Index, arg: e.Arg, kind: e.Kind, function: e.Func, verb: e.Verb, table: e.Table,
 		txKind: e.Tx.Kind, txIndex: e.Tx.Index, txOf: e.Tx.Of, txText: e.Tx.Text,
-		calleeOf: e.Callee.Of, callee: e.Callee.Index, sql: e.SQL.Index, row: -1,
+		calleeOf: e.Callee.Of, callee: e.Callee.Index, sql: e.SQL.Index, row: rowIsNoParam,
 		loops: e.loops, outcome: e.outcome, low: e.Confidence == Low, inTx: e.InTx, retried: e.Retried,
 		told: e.Told, paired: e.paired, pairedInGenerated: e.pairedInGenerated, afterPanic: e.followsPanic(),
 	}

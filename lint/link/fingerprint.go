@@ -38,7 +38,7 @@ const keySeparator = "|"
 
 // findingKey returns the effect's part of a finding's key.
 func (e *Effect) findingKey() string {
-	if e.tableInferred {
+	if e.tableInferred { // fingerprints omit a table that only a caller's argument names
 		return e.Sink + " "
 	}
 	return e.Sink + " " + e.Table
@@ -49,22 +49,24 @@ func (e *Effect) findingKey() string {
 func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	finding = m.Func.About(finding, m.Write, m.Publish)
 	finding.Path = m.Publish.Sink
-	if m.route.File != "" {
+	if hasRoute := m.route.File != ""; hasRoute {
 		finding.Related = append(finding.Related, evctl.Related{Position: m.route, Message: "the route"})
 	}
 	if m.middleware != nil {
 		finding.Key = "behind " + m.middleware.Subject()
 		return finding
 	}
+	// Finding.Site is the fingerprint of the publishing call alone. It also counts as a former fingerprint,
+	// so that the records of the finding still match when the function's other meets are gone.
 	byCall := finding
 	byCall.Key = m.callID
 	finding.Site = byCall.ID()
 	finding.FormerIDs = append(finding.FormerIDs, codefacts.Spell(byCall))
-	if m.group.size > 1 {
+	if m.group.size > 1 { // only the call tells the meets of one function apart
 		finding.Key = m.callID
 	}
 	m.group.addFormerIDs(&finding, finding.Subject)
-	if m.original != nil {
+	if m.original != nil { // earlier releases reported the pair in a callee
 		finding.FormerSubjects = []string{m.original.Subject()}
 		m.original.group.addFormerIDs(&finding, m.original.Subject())
 	}
@@ -126,6 +128,7 @@ func (g *meetGroup) addFormerKeys(publish *Effect) {
 }
 
 // addFormerIDs gives a finding the fingerprints and paths that the group's finding had under a subject.
+// Each fingerprint is added hashed and spelled out; see [codefacts.Spell].
 func (g *meetGroup) addFormerIDs(finding *evctl.Finding, subject string) {
 	for _, former := range g.former {
 		former.Rule, former.Subject = finding.Rule, subject

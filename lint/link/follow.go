@@ -19,7 +19,9 @@ type Passage struct {
 // Follow reports whether some path reaches the end of the function's body.
 func (s *Site) Follow(skips func(effects.Arm) bool, visit func(Passage) bool) bool {
 	w := successorWalk{start: s.Index, skips: skips, visit: visit}
-	return w.sequence(s.In.Body, false, Passage{}).next
+	const reached = false // the body begins before the site
+	reachesEnd := w.sequence(s.In.Body, reached, Passage{}).next
+	return reachesEnd
 }
 
 // A successorWalk walks a body from its beginning, and visits the steps that are reachable from a site.
@@ -46,7 +48,8 @@ func (c continuations) union(other continuations) continuations {
 func (w *successorWalk) sequence(steps []effects.Step, reached bool, at Passage) continuations {
 	var after continuations
 	for _, step := range steps {
-		if w.started && !reached {
+		pathsHaveEnded := w.started && !reached // before the site, the walk goes on in order to find it
+		if pathsHaveEnded {
 			break
 		}
 		at.Step = step
@@ -102,6 +105,7 @@ func (w *successorWalk) branch(reached bool, at Passage) continuations {
 	for _, arm := range at.Arms {
 		inside := at
 		inside.Handling = at.Handling || slices.Contains(arm.Failed, w.start)
+		// The function skips knows only the site's own run, so it cannot rule out an arm of a later iteration.
 		skipped := reached && !at.Again && w.skips(arm)
 		after = after.union(w.sequence(arm.Steps, reached && !skipped, inside))
 	}

@@ -36,7 +36,7 @@ func (g *callGraph) funcsNamedBy(ref effects.Value, in *Func) []*Func {
 		return g.methods(iface, substitute(ref.Text, in.Args), in)
 	}
 	var typeArgs []string
-	if inSameDeclaration(ref.Text, in.Key) {
+	if inSameDeclaration(ref.Text, in.Key) { // a closure shares the type arguments of its declaration
 		typeArgs = in.Args
 	}
 	if f := g.node(ref.Text, typeArgs); f != nil {
@@ -101,9 +101,10 @@ func (g *callGraph) funcsBehindResult(call *Site) []*Func {
 	funcs := g.funcsReturnedBy(call)
 	resolved := len(call.Targets) > 0
 	if resolved && len(funcs) == 0 {
-		return nil
+		return nil // the callees are known and return no function, so the result wraps nothing
 	}
 	for _, arg := range call.Args {
+		// An inner wrapper is withAuth in withLogging(withAuth(handle)). Only an earlier call counts, so the recursion ends.
 		isInnerWrapper := resolved && arg.Kind == effects.Result && arg.Index < call.Index
 		if arg.Kind == effects.FuncRef || isInnerWrapper {
 			funcs = append(funcs, g.funcsOf(arg, call.In)...)

@@ -47,8 +47,8 @@ func gormHooks(g *callGraph, s *Site) []Target {
 			continue
 		}
 		if f := g.node(m.Func, nil); f != nil {
-			// A hook acts like the callback of a transaction. Arg 0 only marks the target as a callback.
-			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: 0, Tx: true})
+			// A hook acts like the callback of a transaction.
+			hooks = append(hooks, Target{Func: f, Concrete: true, Arg: unindexedCallback, Tx: true})
 		}
 	}
 	return hooks
@@ -62,9 +62,9 @@ func isHook(method string, operations []string) bool {
 
 // A gormChain holds the settings of a chain such as db.Session(…).Model(…).Where(…).
 type gormChain struct {
-	in         *Func
-	model      string
-	skipsHooks bool
+	in         *Func  // the function that contains the chain
+	model      string // the name of the type whose hooks run
+	skipsHooks bool   // the chain has gorm.Session{SkipHooks: true}
 }
 
 // read collects the settings of the calls that produced a handle, from the last call to the first.
@@ -76,7 +76,8 @@ func (c *gormChain) read(handle effects.Value, depth int) {
 		c.skipsHooks = true
 	}
 	summary := c.in.Func // the sites of the node are still being resolved
-	if !isOwnResult(handle) || handle.Index >= len(summary.Sites) {
+	comesFromCall := isOwnResult(handle) && handle.Index < len(summary.Sites)
+	if !comesFromCall {
 		for _, part := range handle.Parts {
 			c.read(part, depth+1)
 		}

@@ -28,7 +28,8 @@ func (f *Func) traceHandle(handle effects.Value, depth int) effects.Value {
 	if handle.Kind == effects.Unknown { // such as a struct literal around the handle
 		for _, part := range handle.Parts {
 			origin := f.traceHandle(part, depth+1)
-			if origin.Tx || origin.Kind == effects.Field {
+			mayBeHandle := origin.Tx || origin.Kind == effects.Field // as in Queries{db: tx} or Queries{db: s.db}
+			if mayBeHandle {
 				return origin
 			}
 		}
@@ -55,12 +56,14 @@ func (f *Func) traceResult(handle effects.Value, call *Site, depth int) effects.
 		return f.traceHandle(previous, depth+1)
 	}
 	txArg := slices.IndexFunc(call.Args, func(arg effects.Value) bool { return arg.Tx })
+	passesTx := txArg >= 0
 	for _, t := range call.Targets {
-		if slices.ContainsFunc(t.Returns, t.isResultOfBegin) {
+		if slices.ContainsFunc(t.Returns, t.isResultOfBegin) { // the callee returns a transaction that it has begun
 			handle.Tx = true
 		}
-		wrapsTx := txArg >= 0 && !handle.Tx && t.Returns != nil // repo.WithTx(tx)
-		if wrapsTx {
+		// A result that is no transaction itself is taken to wrap the transaction that is passed, as in repo.WithTx(tx).
+		hasKnownResults := t.Returns != nil
+		if passesTx && !handle.Tx && hasKnownResults {
 			return f.traceHandle(call.Args[txArg], depth+1)
 		}
 	}

@@ -27,9 +27,9 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 		h = *e.handler
 		h.key = s.toCaller(h.key, t)
 	} else {
-		return true
+		return true // the effect is behind no map of handlers
 	}
-	e.handler = nil
+	e.handler = nil // the site decides the condition, unless the second case passes it on to the callers
 	switch {
 	case h.key.Kind == effects.Const && len(h.registered) > 0:
 		return slices.Contains(h.registered, h.key.Text)
@@ -64,7 +64,8 @@ func (l mapLookup) condition(slots *slotGraph, e *Effect, s *Site, t Target) han
 	storedIndirectly := false // through another slot, such as the parameter of a function Register
 	for _, flow := range slots.sources(l.slot).funcs {
 		if flow.Func == t.Key {
-			h.registered = append(h.registered, flow.Into.Args...)
+			keys := flow.Into.Args // for a flow into a map, these are the constant keys
+			h.registered = append(h.registered, keys...)
 			storedIndirectly = storedIndirectly || flow.Into.Name != l.slot
 		}
 	}

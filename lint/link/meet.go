@@ -18,9 +18,11 @@ type Meet struct {
 	Others  []*Effect // further publishes of the same call
 	InTx    bool      // the publish happens before the transaction commits
 
+	// A meet repeats the meet of a callee in two cases, again and fromGenerated. For example, if a caller
+	// runs audit.Save(o) and then place(o), it pairs the publish of place again.
 	again         bool  // a callee already has a meet of the same publish, with another write
 	fromGenerated bool  // both effects are in the generated code that the function calls
-	original      *Meet // the callee's meet if again or fromGenerated is set; releases up to 0.2 reported only that meet
+	original      *Meet // the callee's meet that this one repeats, or nil; releases up to 0.2 reported only that meet
 
 	callID string     // tells the publishing call from the other calls of its group
 	group  *meetGroup // the meets of the same function and rule; see fingerprint.go
@@ -41,13 +43,14 @@ func (m Meet) Confidence() Confidence {
 // publishes, in the lowest function that pairs it. The other pairs are in Answers.
 func (p *Program) Meets() []Meet { return p.pairs.meets }
 
-// settle reduces the meets to one for each publishing call, and returns the answers for the other calls.
-// The calling contexts and the tables that relays drain must be known.
+// settle gives the meets their final form: one for each publishing call, with its identity and its original.
+// It returns the answers for the calls without a meet. The calling contexts and the tables that relays drain must be known.
 func (pf *pairFinder) settle() []Answer {
 	meets := mergeByCall(pf.meets)
 	for i, original := range originalsOf(meets) {
 		if original != nil {
-			meets[i].InTx = original.InTx // InTx selects the rule; with the same rule, an exception for the callee still applies
+			// InTx selects the rule. A repetition takes the rule of its original, so that an exception for the callee still applies.
+			meets[i].InTx = original.InTx
 		}
 	}
 	identify(meets)                               // sorts the meets
@@ -73,7 +76,8 @@ func mergeByCall(meets []Meet) []Meet {
 	indexOf := map[evctl.Position]int{}
 	for _, m := range meets {
 		isQueued := m.Publish.How == effects.Later // a queued task runs after the commit
-		if m.HeldTx && !isQueued {
+		alwaysInTx := m.Func.HeldTx
+		if alwaysInTx && !isQueued {
 			m.InTx = true
 		}
 		pos := m.Publish.Site.Pos

@@ -17,7 +17,7 @@ import (
 
 // Wrap records that a middleware stands around the handler of a route. It pairs the middleware's publish with the
 // handler's writes, and reports the pair in the handler, so that each handler has its own answer.
-// A doubt says why the middleware may publish nothing here; the pair is then undecided at worst.
+// The doubt is "", or a reason why the middleware may publish nothing here. A doubt turns an unsafe pair into an undecided one.
 func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt string) {
 	publishes := middleware.Announces()
 	if len(publishes) == 0 || handler.Dependency || p.pairs.hasMeetOf(middleware, handler) {
@@ -83,7 +83,8 @@ func (p *Program) wrapHandlers() {
 	for _, middleware := range slices.Concat(p.Funcs, p.Dependencies) {
 		for _, s := range middleware.Sites {
 			for _, handler := range s.indirect.wrapped {
-				if handler != middleware && !handler.Wraps() {
+				isInnermost := handler != middleware && !handler.Wraps() // a further middleware is not the handler
+				if isInnermost {
 					p.Wrap(middleware, handler, evctl.Position{}, "")
 				}
 			}
@@ -117,12 +118,16 @@ func handlersCalledAt(g *callGraph, s *Site) []*Func {
 	if len(s.indirect.wrapped) > 0 {
 		return nil // see wrapHandlers
 	}
-	if called.Kind == effects.Param && s.runsOnItsOwn() {
+	if called.Kind == effects.Param && s.runsOnItsOwn() { // func consume(handle Handler) { for { handle(fetch()) } }
 		owner := cmp.Or(called.Of, framework.Key)
 		return g.funcsStoredIn(valueflow.Param(owner, called.Index), framework)
 	}
-	callsHandler := called.Kind != effects.Unknown || mentions(methodName(s.Method), "handle", "process", "consume")
-	if !framework.Dependency || !callsHandler {
+	callsFuncValue := called.Kind != effects.Unknown
+	callsHandler := callsFuncValue || mentions(methodName(s.Method), "handle", "process", "consume")
+	if !framework.Dependency {
+		return nil // a framework in the repository has the writes of its targets, and is judged like any function
+	}
+	if !callsHandler {
 		return nil
 	}
 	var handlers []*Func

@@ -48,6 +48,9 @@ type query struct {
 	field string // if set, the query asks for the types of this field of the value
 }
 
+// asksForField reports whether the query is about a field of the value, and not about the value itself.
+func (q query) asksForField() bool { return q.field != "" }
+
 // An originKey identifies a query about a value.
 type originKey struct {
 	query
@@ -69,8 +72,9 @@ func (o *origins) types(v effects.Value, q query) typeSet {
 	if types, ok := o.cache[key]; ok {
 		return types
 	}
-	t := typeSearch{o, typeSet{}, map[originKey]bool{}}
-	if known := t.visit(v, q, true); !known {
+	t := typeSearch{origins: o, found: typeSet{}, visited: map[originKey]bool{}}
+	const definite = true // no choice lies on the way yet
+	if known := t.visit(v, q, definite); !known {
 		t.found = nil
 	}
 	o.cache[key] = t.found
@@ -88,7 +92,7 @@ type typeSearch struct {
 // visit adds the type of a value if that type is concrete, and otherwise visits the value's sources.
 func (t typeSearch) visit(v effects.Value, q query, definite bool) (known bool) {
 	isConcrete := t.graph.decls.types[v.Type] != nil
-	if isConcrete && q.field == "" {
+	if isConcrete && !q.asksForField() {
 		t.found.add(v.Type, definite)
 		return true
 	}
@@ -101,7 +105,7 @@ func (t typeSearch) visit(v effects.Value, q query, definite bool) (known bool) 
 	}
 	key := originKeyOf(v, q)
 	if t.visited[key] {
-		return true
+		return true // the first visit adds the types, and reports any that are unknown
 	}
 	t.visited[key] = true
 	return t.sources(v, q, definite)
@@ -119,15 +123,16 @@ func (t typeSearch) sources(v effects.Value, q query, definite bool) (known bool
 		return call != nil && t.results(call, q.field, definite)
 	case isBranchMerge(v):
 		return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, false) })
-	case v.Kind == effects.Local && q.field != "":
+	case v.Kind == effects.Local && q.asksForField():
 		return t.fieldOfLiteral(v, q, definite)
-	case v.Kind == effects.Recv && q.field != "":
+	case v.Kind == effects.Recv && q.asksForField():
 		return t.stored(q.field, "", definite)
 	case v.Kind == effects.Recv:
-		t.found.add(v.Text, definite)
+		receiverType := v.Text
+		t.found.add(receiverType, definite)
 		return true
 	}
-	return isNil(v)
+	return isNil(v) // nil adds no type, and any other value has unknown types
 }
 
 // arguments visits the argument of each call for a parameter. The arguments of a callback are not known.
@@ -158,7 +163,8 @@ func (t typeSearch) stored(name, field string, definite bool) (known bool) {
 // results visits the values other than nil that the callees of a call return.
 func (t typeSearch) results(call *Site, field string, definite bool) (known bool) {
 	return every(call.candidates, func(callee Target) bool {
-		if !callee.isCallee() || len(callee.Returns) >= maxReturns {
+		mayLackReturns := len(callee.Returns) >= maxReturns
+		if !callee.isCallee() || mayLackReturns {
 			return false
 		}
 		returns := slices.DeleteFunc(slices.Clone(callee.Returns), isNil)

@@ -39,13 +39,13 @@ func isOutboxPublisher(g *callGraph, v effects.Value, in *Func, depth int) bool 
 	if depth > maxPublisherDepth {
 		return false
 	}
-	if !belongsTo(v, in) {
+	if !belongsTo(v, in) { // the search continues in the function that owns the value
 		in = g.node(v.Of, in.Args)
-		if in == nil || len(in.Sites) == 0 {
+		if in == nil || len(in.Sites) == 0 { // without calls, the owner has no constructor to find
 			return false
 		}
 	}
-	v.Of = ""
+	v.Of = "" // the search is in the owner, so the value no longer counts as captured
 	if call := in.definingCall(v); call != nil {
 		switch {
 		case call.Has(catalog.OutboxPublisher):
@@ -87,7 +87,8 @@ func (t Target) publishesOnlyToOutbox() bool {
 
 // reachesOnlyOutboxes reports whether the types of an interface call's receiver are known, and all use an outbox.
 func (s *Site) reachesOnlyOutboxes() bool {
-	return s.reached != nil && every(s.Targets, Target.publishesOnlyToOutbox)
+	receiverIsKnown := s.reached != nil
+	return receiverIsKnown && every(s.Targets, Target.publishesOnlyToOutbox)
 }
 
 // hasOutboxAlternative reports whether the site may run a function that uses an outbox in the place of a target.
@@ -103,7 +104,8 @@ func (s *Site) hasOutboxAlternative(t Target) bool {
 //	func (k *Kafka) Publish(m Msg)   { k.client.Produce(m) }
 //	func (q *DBQueue) Publish(m Msg) { q.db.Exec("INSERT INTO jobs …") } // a queue in a table
 func (s *Site) isQueueInTable(t Target) bool {
-	if s.Iface == nil || t.isCallback() || len(s.candidates) < 2 {
+	hasAlternatives := s.Iface != nil && len(s.candidates) >= 2 // the interface has several implementations
+	if !hasAlternatives || t.isCallback() {
 		return false
 	}
 	isPublisher := isBrokerName(s.Iface.Name) || isSendName(methodName(s.Method))

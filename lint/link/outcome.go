@@ -23,6 +23,9 @@ const (
 	errorResult            // it returns an error
 )
 
+// impliesError reports whether the function surely or probably returns an error.
+func (o outcome) impliesError() bool { return o >= likelyError }
+
 // siteOutcomes holds the outcomes of a function after one of its sites.
 type siteOutcomes struct {
 	always       outcome // on all paths from the site
@@ -39,11 +42,14 @@ func (e *Effect) outcomeOfFunc() outcome {
 	if s.outcomes == nil {
 		s.outcomes = &siteOutcomes{always: s.outcomeAfter(false), afterFailure: s.outcomeAfter(true)}
 	}
-	if e.outcome < likelyError {
+	ofCallee := e.outcome // how the site's callee ends whenever it has the effect
+	if !ofCallee.impliesError() {
 		return s.outcomes.always
 	}
-	// The effect implies that the site's callee fails.
-	return max(s.outcomes.always, min(e.outcome, s.outcomes.afterFailure))
+	// The effect implies that the site's callee fails, so only the paths from that failure count.
+	// Their outcome is no surer than the callee's failure itself.
+	afterFailure := min(ofCallee, s.outcomes.afterFailure)
+	return max(s.outcomes.always, afterFailure)
 }
 
 // outcomeAfter returns the lowest outcome among the paths from the site, or among the paths from its failure.
@@ -67,7 +73,9 @@ func (s *Site) outcomeAfter(failed bool) outcome {
 
 // outcomeOfReturn classifies a return statement that follows the site. Failed means that the site has failed.
 func (s *Site) outcomeOfReturn(at Passage, failed bool) outcome {
-	returnsErrorOfSite := failed && !at.Again && slices.Contains(at.Failed, s.Index)
+	// The step's flag Error means that it may return an error, and Fails that it surely returns an error, false or nil.
+	errorSources := at.Failed
+	returnsErrorOfSite := failed && !at.Again && slices.Contains(errorSources, s.Index)
 	returnsNonNilError := at.Error && (at.Fails || returnsErrorOfSite)
 	passesErrorToCall := at.Error && at.Passes // return wrap(err)
 	returnsFalseOrNil := at.Fails && !at.Error
@@ -96,7 +104,7 @@ func (s *Site) succeededIn(arm effects.Arm) bool { return slices.Contains(arm.Su
 //	if err := check(); err != nil { return err } // check publishes only when it fails
 //	save()                                       // so that publish excludes this write
 func (e *Effect) excludes(later *Effect) bool {
-	if e.outcome < likelyError || !later.Site.mayFollow(e.Site.Index) {
+	if !e.outcome.impliesError() || !later.Site.mayFollow(e.Site.Index) {
 		return false
 	}
 	reached := false

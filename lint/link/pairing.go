@@ -42,7 +42,8 @@ func (p pairing) unsafeWrites() []*Effect {
 }
 
 // complete attaches the publish to the worst verdict, and adjusts the grade in two cases:
-//   - If a dependency both publishes and writes within the call, a harmless grade rises to undecided.
+//   - If a dependency both publishes and writes within the call, a harmless grade (any below undecided) rises
+//     to undecided. A consumer or an endless loop that the call runs is the dependency's own work, and does not count.
 //   - If the publish is only a guess, unsafe falls to undecided, and a harmless grade becomes unrelated.
 func (p pairing) complete(v verdict) verdict {
 	publish := p.publish
@@ -53,7 +54,8 @@ func (p pairing) complete(v verdict) verdict {
 	case !publish.MayPublish(): // a known publish keeps its verdict
 	case v.grade >= undecided && v.write != nil:
 		v.grade, v.remedy = undecided, declareCall
-		v.reason = publish.Func + ", and stands beside " + describeWrite(v.write)
+		reasonForGuess := publish.Func
+		v.reason = reasonForGuess + ", and stands beside " + describeWrite(v.write)
 	default:
 		return verdict{grade: unrelated}
 	}
@@ -79,9 +81,10 @@ func (p pairing) judgeTransaction() verdict {
 	if every(begins, (*Effect).beginsReadOnly) {
 		return verdict{grade: safe, reason: "the transaction is read-only"}
 	}
-	othersWriteInTx := len(begins) == 0 || p.in.givenTx || slices.ContainsFunc(begins, (*Effect).isOnSharedTx)
+	begunElsewhere := len(begins) == 0
+	othersWriteInTx := begunElsewhere || p.in.givenTx || slices.ContainsFunc(begins, (*Effect).isOnSharedTx)
 	writesInTx := slices.ContainsFunc(p.in.Effects, func(e *Effect) bool {
-		return e.InTx && (e.writesDatabase() || e.byName)
+		return e.InTx && (e.writesDatabase() || e.byName) // a table that is only named like a cache is in the database too
 	})
 	if othersWriteInTx || writesInTx {
 		return verdict{grade: unsafe}
@@ -96,13 +99,13 @@ func (p pairing) judgeWrite(write *Effect) verdict {
 	inSameCall := write.Site == publish.Site && write.Arg == publish.Arg
 	sameUnknownCallee := write.MayWrite() && publish.MayPublish() && write.Sink == publish.Sink
 	switch {
-	case inSameCall && publish.pairedInGenerated && write.IsWrite():
+	case inSameCall && publish.pairedInGenerated && write.IsWrite(): // the pair of a generated callee is reported here
 		return verdict{grade: unsafe, write: write}
 	case publish.paired && write.paired: // both are reported in callees
 		return verdict{grade: unrelated}
 	case p.mayBeStepsOfOneLoop(write):
 		return verdictOn(write, undecided, "the loop may run %s as another of its steps")
-	case inSameCall, sameUnknownCallee:
+	case inSameCall, sameUnknownCallee: // the pair is the callee's to judge, or both effects are guesses about one callee
 		return verdict{grade: unrelated}
 	case path == noPath:
 		return verdictOn(write, separate, "no run has both the publish and a success of %s")
@@ -170,6 +173,7 @@ func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 	a, b := write.Site, publish.Site
 	dependsOnErrorTest := a.unproved.Has(b.Index) || b.unproved.Has(a.Index)
 	underContraryConditions := a.contrary.Has(b.Index) || b.contrary.Has(a.Index)
+	calleePublishes := a == b && !publish.inCallback() // the write is in a callback of the call
 	switch {
 	case p.mayMarkOutboxRow(write):
 		return "%s may mark the outbox row, or change other state"
@@ -183,7 +187,7 @@ func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 		return "%s and the publish both happen only if a condition changes between its tests"
 	case path == failurePath:
 		return "%s and the publish both happen if another call fails"
-	case a == b && !publish.inCallback() && publish.isInErrorBranchOfCallee():
+	case calleePublishes && publish.isInErrorBranchOfCallee():
 		return "the callee runs %s, and publishes after a failure, as for a dead letter or a retry"
 	}
 	return ""

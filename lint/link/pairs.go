@@ -52,8 +52,8 @@ func newPairing(f *Func, publish *Effect, relay bool) pairing {
 	}
 }
 
-// judgeFirst judges a publish that no callee has settled, and returns the effects of the reported pairs.
-// Drains means that the function takes rows from an outbox.
+// judgeFirst judges a publish that no callee has settled, and returns the effects that are to be marked as paired.
+// Drains means that the function takes rows from an outbox, while p.relay means only that it seems to be a relay.
 func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
 	f, publish := p.in, p.publish
 	v := p.judge()
@@ -64,15 +64,19 @@ func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
 		return nil
 	}
 	pf.record(p, v)
-	publish.pairedInDependency = false
+	publish.pairedInDependency = false // the recorded verdict covers the dependency's write, so callers must not repeat it
 	publish.pairedInGenerated = f.Generated && v.grade == unsafe && v.write != nil
 
+	// An unsafe pair in generated code stays open, so that the handwritten caller reports it.
 	reportedUnsafe := v.grade == unsafe && !publish.pairedInGenerated
 	reportedPossible := v.grade == undecided && publish.MayPublish()
 	reported := reportedUnsafe || reportedPossible
 	settledAsRelay := p.relay && (v.grade >= safe || drains)
-	publish.Told = reported || settledAsRelay || p.outboxRow != nil
-	if !reported || p.outboxRow != nil || p.relay {
+	hasOutboxRow := p.outboxRow != nil
+	publish.Told = reported || settledAsRelay || hasOutboxRow
+	// The callers need not pair a publish again if an outbox row or a relay accounts for it.
+	callersPairAgain := reported && !hasOutboxRow && !p.relay
+	if !callersPairAgain {
 		return nil
 	}
 	return append(p.unsafeWrites(), publish)
