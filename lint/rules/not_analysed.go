@@ -120,7 +120,11 @@ func firstImport(source string, packages []string) (found string, line int) {
 
 // isInPackage reports whether an imported name is a package, or lies below it.
 func isInPackage(name, pkg string) bool {
-	return name == pkg || strings.HasPrefix(name, pkg+".") || strings.HasPrefix(name, pkg+"/")
+	rest, hasPrefix := strings.CutPrefix(name, pkg)
+	if !hasPrefix {
+		return false
+	}
+	return rest == "" || rest[0] == '.' || rest[0] == '/'
 }
 
 // importedNames returns the names on a line that imports something.
