@@ -45,16 +45,16 @@ type Options struct {
 // A Result is what was found, and what the analysis did not cover.
 type Result struct {
 	Findings []evctl.Finding // sorted
-	Packages int
-	Funcs    int
-	Folders  []string // of the packages, relative to the root, sorted
-	Affected []string // the folders of the changed packages and of their importers, sorted
+	Packages int             // the number of analysed packages
+	Funcs    int             // the number of analysed functions
+	Folders  []string        // of the packages, relative to the root, sorted
+	Affected []string        // the folders of the changed packages and of their importers, sorted
 	// UnresolvedPublishes and UnresolvedWrites count calls that by their names
 	// publish or write, and that could not be followed.
 	UnresolvedPublishes, UnresolvedWrites int
 	Directives                            []*link.Directive // the //evctl: comments in the code
-	Broken                                []load.Broken
-	Missing                               []load.Missing
+	Broken                                []load.Broken     // the packages with compile errors
+	Missing                               []load.Missing    // the imports that could not be found
 	Sinks                                 map[string]string // maps each sink whose function was found to its configuration error, or to ""
 	Skipped                               []string          // functions that are too large for a complete analysis
 
@@ -110,7 +110,7 @@ type module struct {
 // loadConfig returns the loader's configuration for the default build.
 func (m module) loadConfig() load.Config {
 	o := m.options
-	catalogued, isClient := m.known.Packages(), m.known.Messaging()
+	catalogued, brokerClients := m.known.Packages(), m.known.Messaging()
 	isKnown := func(path string) bool {
 		_, ok := m.known.Module(path)
 		return ok
@@ -119,14 +119,14 @@ func (m module) loadConfig() load.Config {
 		Root: o.Root, Dir: o.Dir, Tags: o.Tags, Overlay: o.Overlay, FirstParty: o.FirstParty, Network: o.Network, Env: o.Env,
 		Cached: m.cache.get, Faults: m.cache.faultsOf, Store: m.cache.disk, Salt: o.salt(),
 		Acts: m.known.Changing(), Known: isKnown,
-		Searched: func(path string) bool { return catalogued[path] || gotype.Searches(path, isClient) },
+		Searched: func(path string) bool { return catalogued[path] || gotype.Searches(path, brokerClients) },
 	}
 	config.Texts = map[string][]byte{}
 	for _, s := range m.sources {
 		config.Texts[s.name] = s.text
 	}
 	if o.Messages {
-		config.Messaging = isClient
+		config.Messaging = brokerClients
 	}
 	return config
 }
@@ -137,11 +137,11 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
 		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
 	})
-	keys := m.cache.takeBuild()
+	packageKeys := m.cache.takeBuild()
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	j, err := m.judgement(keys, loaded, config.Salt, o.demand())
+	j, err := m.judgement(packageKeys, loaded, config.Salt, o.demand())
 	if err != nil {
 		return Result{}, err
 	}
@@ -176,8 +176,8 @@ func (o Options) affected(loaded load.Result, paths map[string]string) []string 
 	changed := map[string]bool{}
 	for _, file := range o.Changed {
 		dir := o.absolute(path.Dir(file))
-		isModuleFile := path.Ext(file) != ".go"
-		mayLoseImport := isModuleFile || o.read(o.absolute(file)) == nil
+		isModuleFile := path.Ext(file) != ".go" // any other changed file counts as one, like go.mod or go.sum
+		mayLoseImport := isModuleFile || o.isRemovedFile(file)
 		if mayLoseImport {
 			for _, b := range loaded.Broken {
 				changed[b.Dir] = true
@@ -197,6 +197,9 @@ func (o Options) affected(loaded load.Result, paths map[string]string) []string 
 	slices.Sort(out)
 	return out
 }
+
+// isRemovedFile reports whether a changed file, which is named relative to the root, can no longer be read.
+func (o Options) isRemovedFile(file string) bool { return o.read(o.absolute(file)) == nil }
 
 // entries converts the configured sinks to entries of the catalogue.
 func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
@@ -231,35 +234,39 @@ func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
 // runRules is like Judge, and also returns the places of the warnings below the confidence least.
 // An error below that confidence becomes an undecided answer.
 func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
-	report := func(f evctl.Finding, sure link.Confidence) {
+	report := func(f evctl.Finding, confidence link.Confidence) {
 		p.ApplyIgnores(&f) // first, so that a directive counts as used even if its finding is held back
 		switch {
-		case sure >= least:
-			f.Confidence = sure.String()
+		case confidence >= least:
+			f.Confidence = confidence.String()
 			out = append(out, f)
 		case f.Severity == evctl.Error:
 			p.Answers = append(p.Answers, link.Answer{
 				Question: link.Question(f.Rule), Position: f.Position, Subject: f.Subject,
-				Reason: fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, sure), Remedy: f.Remedy,
+				Reason: fmt.Sprintf("%s (%s, %s confidence)", f.Message, f.Rule, confidence), Remedy: f.Remedy,
 			}.Showing(f.Related))
 		default:
-			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, sure, f.Message)})
+			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, confidence, f.Message)})
 		}
 	}
-	cover.Pair(p)
-	all, checks := rules.All(), rules.Checks() // checks[i] implements the rule all[i]
-	// These two rules read the results of all other rules, so the loop only saves their checks for later.
-	last := map[string]rules.Check{rules.Undecided.ID: nil, rules.UnusedIgnore.ID: nil}
-	for i, check := range checks {
-		if _, waits := last[all[i].ID]; waits {
-			last[all[i].ID] = check
-		} else {
+	cover.Pair(p) // tells the program which handlers run behind each middleware that publishes
+
+	// Two rules read the results of all other rules, so their checks run last.
+	var checkUndecided, checkUnusedIgnore rules.Check
+	all := rules.All()
+	for i, check := range rules.Checks() { // the checks are in the order of the rules
+		switch all[i].ID {
+		case rules.Undecided.ID:
+			checkUndecided = check
+		case rules.UnusedIgnore.ID:
+			checkUnusedIgnore = check
+		default:
 			check(p, report)
 		}
 	}
 	p.Answers = append(p.Answers, unfollowed(p)...)
-	last[rules.Undecided.ID](p, report)
-	last[rules.UnusedIgnore.ID](p, report)
+	checkUndecided(p, report)
+	checkUnusedIgnore(p, report)
 	evctl.SortFindings(out)
 	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
 }

@@ -32,8 +32,8 @@ func (o Options) sources() []source {
 	names := map[string]bool{}
 	_ = filepath.WalkDir(o.Dir+string(filepath.Separator), func(name string, d fs.DirEntry, err error) error {
 		switch name = filepath.Clean(name); {
-		case err != nil:
-		case name == filepath.Clean(o.Dir):
+		case err != nil: // the walk goes on without this entry
+		case name == filepath.Clean(o.Dir): // the module's own go.mod must not end the walk
 		case d.IsDir() && o.endsModule(name):
 			return fs.SkipDir
 		case !d.IsDir():
@@ -41,6 +41,7 @@ func (o Options) sources() []source {
 		}
 		return nil
 	})
+	// The overlay adds files that are not on the disk. A nil text there means that the file is gone.
 	for name, text := range o.Overlay {
 		if text != nil && o.holds(filepath.Dir(name)) {
 			names[name] = true
@@ -51,7 +52,7 @@ func (o Options) sources() []source {
 	var out []source
 	for _, name := range slices.Sorted(maps.Keys(names)) {
 		switch {
-		case filepath.Ext(name) != ".go" || isHidden(filepath.Base(name)):
+		case filepath.Ext(name) != ".go" || isHidden(filepath.Base(name)): // the go command ignores the file
 		case strings.HasSuffix(name, "_test.go"):
 			out = append(out, source{name: name, test: true})
 		default:
@@ -120,7 +121,8 @@ func (o Options) header(name string) source {
 		s.generated = s.generated || load.IsOpaque(group.Text())
 		for _, c := range group.List {
 			// A //go:build line takes precedence over an old // +build line.
-			if expr, err := constraint.Parse(c.Text); err == nil && (s.constraint == nil || constraint.IsGoBuild(c.Text)) {
+			takesPrecedence := s.constraint == nil || constraint.IsGoBuild(c.Text)
+			if expr, err := constraint.Parse(c.Text); err == nil && takesPrecedence {
 				s.constraint = expr
 			}
 		}
@@ -131,8 +133,9 @@ func (o Options) header(name string) source {
 // hasCalls reports whether a file calls anything that could have an effect, unlike one
 // with only constants, blank imports or error values.
 func (s source) hasCalls() bool {
+	harmless := []string{"errors.New", "fmt.Errorf", "panic"}
 	for n := range ast.Preorder(s.parse(0)) {
-		if call, ok := n.(*ast.CallExpr); ok && !slices.Contains([]string{"errors.New", "fmt.Errorf", "panic"}, types.ExprString(call.Fun)) {
+		if call, ok := n.(*ast.CallExpr); ok && !slices.Contains(harmless, types.ExprString(call.Fun)) {
 			return true
 		}
 	}

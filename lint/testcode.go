@@ -19,7 +19,7 @@ func (o Options) withoutTestCode(packages []*effects.Package, sources []source) 
 		if isTestPackage[p.Dir] {
 			removeOwnCode(&p)
 		}
-		if len(p.Funcs) < len(original.Funcs) {
+		if lostFuncs := len(p.Funcs) < len(original.Funcs); lostFuncs {
 			skipped = append(skipped, o.place(TestPackage, p.Dir, "named like test code, and no other code imports it"))
 		}
 		for _, f := range p.Funcs {
@@ -68,36 +68,36 @@ func confirmMocks(p *effects.Package, funcs map[string]*effects.Func) (mocks []P
 // testPackages maps the folder of each package to true if the package only supports tests. Such a package
 // is named like test code, and no package with an ordinary name imports it, directly or not.
 func (o Options) testPackages(packages []*effects.Package, sources []source) map[string]bool {
-	named := regexp.MustCompile(`(^|/)(tests?|testing|e2e|testdata|mock|mock_[^/]*|[^/]*mocks|test(util|helper|support)[^/]*)(/|$)`)
-	isNamed := func(dir string) bool {
+	testFolder := regexp.MustCompile(`(^|/)(tests?|testing|e2e|testdata|mock|mock_[^/]*|[^/]*mocks|test(util|helper|support)[^/]*)(/|$)`)
+	hasTestName := func(dir string) bool {
 		folder := o.relative(dir)
-		return !filepath.IsAbs(folder) && named.MatchString(folder)
+		return !filepath.IsAbs(folder) && testFolder.MatchString(folder)
 	}
-	support := map[string]bool{}     // the result
-	dirs := map[string]string{}      // the folder of each import path
-	imports := map[string][]string{} // the paths that each folder imports
+	onlyForTests := map[string]bool{} // by folder; the name decides at first, and markUsed corrects that
+	dirs := map[string]string{}       // the folder of each import path
+	imports := map[string][]string{}  // the paths that each folder imports
 	for _, p := range packages {
-		support[p.Dir], dirs[p.Path] = isNamed(p.Dir), p.Dir
+		onlyForTests[p.Dir], dirs[p.Path] = hasTestName(p.Dir), p.Dir
 	}
 	for _, s := range sources {
 		dir := filepath.Dir(s.name)
 		imports[dir] = append(imports[dir], s.imports...)
 	}
-	var use func(dir string) // clears support for the packages that a folder imports, directly or not
-	use = func(dir string) {
+	var markUsed func(dir string) // records that real code uses the packages that a folder imports, directly or not
+	markUsed = func(dir string) {
 		for _, path := range imports[dir] {
-			if imported := dirs[path]; support[imported] {
-				support[imported] = false
-				use(imported)
+			if imported := dirs[path]; onlyForTests[imported] {
+				onlyForTests[imported] = false
+				markUsed(imported)
 			}
 		}
 	}
 	for _, p := range packages {
-		if !support[p.Dir] {
-			use(p.Dir)
+		if !onlyForTests[p.Dir] {
+			markUsed(p.Dir)
 		}
 	}
-	return support
+	return onlyForTests
 }
 
 // hasExternalEffect reports whether the function with a key writes, publishes or sends. The search
@@ -109,7 +109,16 @@ func hasExternalEffect(funcs map[string]*effects.Func, key string, seen map[stri
 	seen[key] = true
 	external := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Mutate, catalog.Send}
 	isCallbackWithEffect := func(v effects.Value) bool { return v.Kind == effects.FuncRef && hasExternalEffect(funcs, v.Text, seen) }
-	return slices.ContainsFunc(funcs[key].Sites, func(s effects.Site) bool {
-		return slices.ContainsFunc(external, s.Has) || hasExternalEffect(funcs, s.Func, seen) || slices.ContainsFunc(s.Args, isCallbackWithEffect)
-	})
+	for _, s := range funcs[key].Sites {
+		if slices.ContainsFunc(external, s.Has) {
+			return true
+		}
+		if hasExternalEffect(funcs, s.Func, seen) {
+			return true
+		}
+		if slices.ContainsFunc(s.Args, isCallbackWithEffect) {
+			return true
+		}
+	}
+	return false
 }

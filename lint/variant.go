@@ -14,7 +14,7 @@ import (
 
 // Limits of the search for other builds. Files beyond them are listed as Unbuilt.
 const (
-	maxVariants = 8
+	maxVariants = 8 // this many builds are analysed besides the default build
 	maxTags     = 8 // this many tags of a file's constraint are tried in every combination
 )
 
@@ -26,7 +26,8 @@ func platforms() []string {
 		linux/mips linux/mipsle linux/mips64 linux/mips64le`)
 }
 
-// A variant is a build that includes files which the default build excludes.
+// A variant is one choice of platform, cgo and build tags. It describes either the default build,
+// or a further build that includes files which the default build excludes.
 type variant struct {
 	goos, goarch string
 	cgo          bool
@@ -34,7 +35,7 @@ type variant struct {
 	files        []string // the absolute names of the excluded files that this variant was chosen for
 }
 
-// defaultBuild returns the build that the loader uses.
+// defaultBuild returns the build that the loader uses. As in the go command, o.Tags override the tags of GOFLAGS.
 func (o Options) defaultBuild() variant {
 	v := variant{goos: build.Default.GOOS, goarch: build.Default.GOARCH, cgo: true, tags: o.Tags}
 	flags := os.Getenv("GOFLAGS")
@@ -109,24 +110,34 @@ func (o Options) variants(sources []source) (out []variant, skipped []Place) {
 func (v variant) nearest(s source) (variant, bool) {
 	tags := slices.Compact(slices.Sorted(slices.Values(customTags(s.constraint))))
 	tags = tags[:min(len(tags), maxTags)]
+	// The build keeps its tags that the constraint does not mention. The mentioned tags are tried in every combination.
 	kept := slices.DeleteFunc(slices.Clone(v.tags), func(tag string) bool { return slices.Contains(tags, tag) })
+	combinations := tagCombinations(tags)
 	for _, platform := range append([]string{v.goos + "/" + v.goarch}, platforms()...) {
 		goos, goarch, _ := strings.Cut(platform, "/")
-		// Try every combination: bit i of set turns tag i on, and the bit above the tags turns cgo off.
-		cgoOff := 1 << len(tags)
-		for set := range 2 * cgoOff {
-			next := variant{goos: goos, goarch: goarch, cgo: set&cgoOff == 0, tags: slices.Clone(kept), files: []string{s.name}}
-			for i, tag := range tags {
-				if set>>i&1 == 1 {
-					next.tags = append(next.tags, tag)
+		for _, cgo := range []bool{true, false} {
+			for _, chosen := range combinations {
+				next := variant{goos: goos, goarch: goarch, cgo: cgo, tags: append(slices.Clone(kept), chosen...), files: []string{s.name}}
+				if next.includes(s) {
+					return next, true
 				}
-			}
-			if next.includes(s) {
-				return next, true
 			}
 		}
 	}
 	return variant{}, false
+}
+
+// tagCombinations returns every subset of some tags. For a and b, the order is {}, {a}, {b}, {a, b}.
+func tagCombinations(tags []string) [][]string {
+	subsets := [][]string{nil}
+	for _, tag := range tags {
+		var withTag [][]string
+		for _, subset := range subsets {
+			withTag = append(withTag, append(slices.Clone(subset), tag))
+		}
+		subsets = append(subsets, withTag...)
+	}
+	return subsets
 }
 
 // customTags returns the tags of a constraint that a program's build can set with -tags.

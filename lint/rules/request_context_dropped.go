@@ -77,13 +77,15 @@ func isAwaited(target link.Target) bool {
 }
 
 // servesRequests reports whether a function has the parameters of an HTTP, gRPC or Connect handler.
+// In contrast, handlesRequests knows only HTTP, and accepts any function that takes a request.
 func servesRequests(f *link.Func) bool {
 	const httpRequest = "*net/http.Request"
 	if handlesRequests(f) { // without a ResponseWriter, an *http.Request may be an outgoing request
 		return !hasParam(f, httpRequest) || hasParam(f, "net/http.ResponseWriter")
 	}
 	isOwnMethod := f.Recv != "" && !f.Generated
-	if !isOwnMethod || len(f.Params) != 2 || !hasParam(f, "context.Context") {
+	takesContextAndRequest := len(f.Params) == 2 && hasParam(f, "context.Context")
+	if !isOwnMethod || !takesContextAndRequest {
 		return false
 	}
 	request := f.Params[1].Type
@@ -102,10 +104,12 @@ func waitsForRemote(e *link.Effect) bool {
 func dropsContext(values *provenance.Index, s *link.Site) bool {
 	switch link.SinkName(s.Func) {
 	case "http.Get", "http.Head", "http.Post", "http.PostForm", "http.Client.Get", "http.Client.Head", "http.Client.Post", "http.Client.PostForm":
+		// These functions take no context. The short name ignores the import path, so the catalogue must know the call too.
 		return isCataloguedAs(s, catalog.Send) || isCataloguedAs(s, catalog.Mutate)
 	case "http.NewRequest":
 		// Rebinds is true if the function adds a context later, as with req.WithContext(ctx).
 		return s.In.Has(catalog.Send) && !values.Rebinds(s.In)
 	}
-	return values.Background(values.Argument(s, 0))
+	const contextArg = 0 // by convention, the context is the first argument
+	return values.Background(values.Argument(s, contextArg))
 }

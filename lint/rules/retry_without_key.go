@@ -74,7 +74,7 @@ func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Ef
 		if changesOtherSystem(p, e) && !needsNoKey(p, e) && lacksKey(origins.originsOf(e)) {
 			return e, nil
 		}
-		if step := stepAfterInsert(e); step != nil && !carriesKey(p, e) {
+		if step := stepAfterInsert(e); step != nil && !hasKeyInChain(p, e) {
 			return e, step
 		}
 	}
@@ -87,14 +87,14 @@ func isRetriedAtSite(e *link.Effect) bool {
 	s := e.Site
 	if isInCallback(e) {
 		retriesArgument := func(t link.Target) bool { return t.Retry && t.Arg == e.Arg }
-		hasInnerRetry := e.Next.Retried // the callback retries the effect itself
+		hasInnerRetry := e.Next.Retried // the callback retries the effect itself, so the inner site is judged instead
 		return !hasInnerRetry && slices.ContainsFunc(s.Targets, retriesArgument)
 	}
 	clientRetries := isDirectCall(e) && s.Notes["retry"] == "true"
 	if clientRetries || inRetryLoop(s) {
 		return true
 	}
-	return s.InLoop && loopsUntilSuccess(s.In.Body, s.Index, false)
+	return s.InLoop && loopsUntilSuccess(s.In.Body, s.Index)
 }
 
 // isDeduplicatedInCallee reports whether a callee in an effect's call chain remembers its work.
@@ -108,19 +108,28 @@ func isDeduplicatedInCallee(tracer *keys.Tracer, e *link.Effect) bool {
 }
 
 // loopsUntilSuccess reports whether some steps have a loop that returns when the call at a site succeeds,
-// and goes on when the call fails. inLoop says that the steps are already inside a loop.
+// and goes on when the call fails.
 //
 //	for { if err := send(); err == nil { return nil } }
-func loopsUntilSuccess(steps []effects.Step, site int, inLoop bool) bool {
+func loopsUntilSuccess(steps []effects.Step, site int) bool {
+	isSuccessExit := func(step effects.Step) bool { return step.Op == effects.Branch && exitsOnSuccess(step.Arms, site) }
+	isLoopWithExit := func(step effects.Step) bool {
+		return step.Op == effects.Loop && hasStepAtAnyDepth(step.Steps, isSuccessExit)
+	}
+	return hasStepAtAnyDepth(steps, isLoopWithExit)
+}
+
+// hasStepAtAnyDepth reports whether one of some steps matches, or a step in their bodies and arms does.
+func hasStepAtAnyDepth(steps []effects.Step, matches func(effects.Step) bool) bool {
 	for _, step := range steps {
-		if inLoop && step.Op == effects.Branch && exitsOnSuccess(step.Arms, site) {
+		if matches(step) {
 			return true
 		}
-		if loopsUntilSuccess(step.Steps, site, inLoop || step.Op == effects.Loop) {
+		if hasStepAtAnyDepth(step.Steps, matches) {
 			return true
 		}
 		for _, arm := range step.Arms {
-			if loopsUntilSuccess(arm.Steps, site, inLoop) {
+			if hasStepAtAnyDepth(arm.Steps, matches) {
 				return true
 			}
 		}
@@ -138,8 +147,9 @@ func exitsOnSuccess(arms []effects.Arm, site int) bool {
 	return slices.ContainsFunc(arms, exits) && slices.ContainsFunc(arms, goesOn)
 }
 
-// carriesKey reports whether a function in the call chain of an insert has an idempotency key.
-func carriesKey(p *link.Program, insert *link.Effect) bool {
+// hasKeyInChain reports whether a function in the call chain of an insert sets an idempotency key, or has
+// a parameter with a field for one. Unlike the key of a request, this key is not traced to the call.
+func hasKeyInChain(p *link.Program, insert *link.Effect) bool {
 	chain := append(insert.Through(), insert.Site.In)
 	return slices.ContainsFunc(chain, func(f *link.Func) bool { return setsKey(p, f) || p.CarriesKey(f) })
 }
@@ -164,7 +174,8 @@ func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 }
 
 // stepAfterInsert returns a write, publish or request that follows a committed insert in a callee, or nil.
-// If that later step fails, the retry repeats the insert.
+// If that later step fails, the retry repeats the insert. The search goes from caller to callee, and stops
+// at an open transaction, because a failure inside the transaction rolls the insert back.
 func stepAfterInsert(insert *link.Effect) *link.Effect {
 	if !insert.IsWrite() || !addsDuplicate(insert) {
 		return nil
@@ -182,6 +193,7 @@ func stepAfterInsert(insert *link.Effect) *link.Effect {
 
 // resentByTransport returns the send of a request that net/http repeats when a connection breaks, or nil.
 // It does so for a request with Request.GetBody and an Idempotency-Key header.
+// The effect SendOnce means that the function turns this off, as with req.GetBody = nil.
 func resentByTransport(p *link.Program, f *link.Func) *link.Effect {
 	if !slices.ContainsFunc(f.Sites, setsKeyHeader) || f.Has(catalog.SendOnce) {
 		return nil

@@ -25,24 +25,26 @@ func isDeduplicated(tracer *keys.Tracer, work *link.Effect) bool {
 		case e.Kind == catalog.CacheGuard: // a set-if-absent, such as SETNX
 			return !takesLock(e)
 		case e.Kind == catalog.CacheRead:
-			return !takesLock(e) && marksLater(e, work)
+			return !takesLock(e) && marksInCache(e, work)
 		}
+		// An insert that accepts a duplicate protects itself. It protects other work only if the code learns its outcome.
 		isTheWork := e.At() == work.At() // both end at the same library call
 		return toleratesDuplicate(e) && (isTheWork || showsOutcome(tracer, e))
 	})
 }
 
 // takesLock reports whether an effect on a cache is in a callee that is named for a lock.
+// A lock is released after the work, so it does not remember a message.
 func takesLock(e *link.Effect) bool {
 	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
 }
 
-// marksLater reports whether the function that looks into a cache also writes to a cache, to mark the message
+// marksInCache reports whether the function that looks into a cache also writes to a cache, to mark the message
 // as handled. A write that only caches loaded data before the work is no such mark:
 //
 //	if !cache.Get(id, &user) { user = db.Load(id); cache.Set(id, user) }
 //	work(user)
-func marksLater(lookup, work *link.Effect) bool {
+func marksInCache(lookup, work *link.Effect) bool {
 	sites := work.Site.In.Sites
 	return anyEffect(sites, func(write *link.Effect) bool {
 		if write.Kind != catalog.CacheWrite {

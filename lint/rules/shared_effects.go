@@ -127,6 +127,7 @@ func inRetryLoop(s *link.Site) bool { return s.Notes[note.RetryLoop] != "" }
 
 // runsBefore reports whether effect a precedes effect b in the innermost function that reaches both.
 func runsBefore(a, b *link.Effect) bool {
+	// While both effects come from the same call, their order is decided inside the callee.
 	for a.Site == b.Site && !isDirectCall(a) && !isDirectCall(b) {
 		a, b = a.Next, b.Next
 	}
@@ -134,6 +135,8 @@ func runsBefore(a, b *link.Effect) bool {
 }
 
 // createsOnEachRun reports whether an effect creates something on each run: an insert, or a request that changes another system.
+// Names decide where nothing better is known: a request from a function such as Search only reads,
+// and a write without known SQL inserts if its method has a name such as InsertOne.
 func createsOnEachRun(e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Mutate:
@@ -157,7 +160,9 @@ func isBroadcast(e *link.Effect) bool {
 	}
 	call := e.Described()
 	command := strings.ToUpper(call.Roles[catalog.Command].Text)
-	return call.Notes[note.Durable] == "no" || strings.HasSuffix(command, "PUBLISH")
+	isTransient := call.Notes[note.Durable] == "no"
+	isRedisPublish := strings.HasSuffix(command, "PUBLISH") // PUBLISH or SPUBLISH
+	return isTransient || isRedisPublish
 }
 
 // isOwnParam reports whether a value is a parameter of the current function, and not of an enclosing one.

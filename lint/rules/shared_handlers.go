@@ -35,7 +35,7 @@ func wrappedHandlers(p *link.Program) map[*link.Func]bool {
 
 // handlersPassedAt returns the arguments of a call that the callee runs for each message.
 func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
-	isPavedRoad := s.Notes[note.Role] != ""
+	isPavedRoad := s.Notes[note.Role] != "" // the rules find the handlers of pavedroad through package paved
 	if isCataloguedAs(s, catalog.Consume) && !isPavedRoad && mayRedeliver(s) {
 		handlers = append(handlers, p.Registered(s)...)
 	}
@@ -60,7 +60,8 @@ func callsPerMessage(f *link.Func, param int) bool {
 }
 
 // followsFetch reports whether some call in an effect's call chain follows a fetch in the same
-// loop iteration, and no call of the chain is on an error path.
+// loop iteration, and no call of the chain is on an error path. A callback on an error path
+// handles a failure, and not each message.
 func followsFetch(effect *link.Effect) bool {
 	fetched := false
 	for e := effect; e != nil; e = e.Next {
@@ -93,6 +94,7 @@ func mayRedeliver(s *link.Site) bool {
 }
 
 // handlesRequests reports whether a function has the request parameter of an HTTP handler.
+// The import paths of echo and fiber may end in a version: v4.Context is echo's, and v2.Ctx and v3.Ctx are fiber's.
 func handlesRequests(f *link.Func) bool {
 	return slices.ContainsFunc(f.Params, func(p effects.Parameter) bool {
 		return isOneOf(lastSegment(p.Type), "http.Request", "gin.Context", "v4.Context", "echo.Context", "v2.Ctx", "v3.Ctx", "fiber.Ctx")

@@ -12,23 +12,24 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// maxKeyDepth is the most calls that the rules follow from a retry to a key, or from a request to the parts of its URL.
+// maxKeyDepth limits the number of calls that a search follows. It applies to the search from
+// a retry to its key, and to the search from a request to the parts of its URL.
 const maxKeyDepth = 4
 
 // keyOrigins traces the keys of a program's requests.
 type keyOrigins struct {
 	*link.Program
-	tracer      *keys.Tracer
-	transport   bool // a RoundTripper gives HTTP requests a key
-	interceptor bool // a client interceptor gives RPCs a key
+	tracer            *keys.Tracer
+	hasKeyTransport   bool // a RoundTripper gives HTTP requests a key
+	hasKeyInterceptor bool // a client interceptor gives RPCs a key
 }
 
 func newKeyOrigins(p *link.Program) keyOrigins {
 	return keyOrigins{
-		Program:     p,
-		tracer:      keys.NewTracer(p),
-		transport:   slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInTransport(p, f) }),
-		interceptor: slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInInterceptor(p, f) }),
+		Program:           p,
+		tracer:            keys.NewTracer(p),
+		hasKeyTransport:   slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInTransport(p, f) }),
+		hasKeyInterceptor: slices.ContainsFunc(p.Funcs, func(f *link.Func) bool { return addsKeyInInterceptor(p, f) }),
 	}
 }
 
@@ -56,11 +57,11 @@ func (k keyOrigins) originsOf(request *link.Effect) []keys.Origin {
 		}
 	}
 	switch {
-	case hasKeyParameter(request):
+	case hasKeyParameter(request): // an SDK expects the key in its own parameter
 		return origins
-	case request.Kind == catalog.RPC && k.interceptor:
+	case request.Kind == catalog.RPC && k.hasKeyInterceptor:
 		return []keys.Origin{{Kind: keys.Unknown, Text: "a client interceptor, which may add a key"}}
-	case request.Kind != catalog.RPC && k.transport:
+	case request.Kind != catalog.RPC && k.hasKeyTransport:
 		return []keys.Origin{{Kind: keys.Unknown, Text: "a RoundTripper, which may add a key"}}
 	}
 	return origins
@@ -71,11 +72,11 @@ func keyNameTest(request *link.Effect) func(name string) bool {
 	notes := request.Described().Notes
 	return func(name string) bool {
 		switch {
-		case notes[note.NoKey] != "":
+		case notes[note.NoKey] != "": // the SDK has no place for a key
 			return false
-		case notes[note.KeyName] != "":
+		case notes[note.KeyName] != "": // the catalogue names the vendor's header or field
 			return strings.EqualFold(name, notes[note.KeyName]) || catalog.IsKeyField(name)
-		case hasKeyParameter(request):
+		case hasKeyParameter(request): // an event id among the SDK's parameters is not a key
 			return catalog.IsKeyField(name) || strings.EqualFold(name, "Idempotency-Key")
 		}
 		isRequestID := request.Kind == catalog.RPC && name == note.RequestID
@@ -94,6 +95,7 @@ func sendsOf(request *link.Effect) (sends []*link.Effect) {
 	}
 	if !isDirectCall(request) { // a callee builds the request, and may send it too
 		for _, inCallee := range sendsOf(request.Next) {
+			// The copy extends the call chain of the callee's send by the request's own site.
 			send := *request
 			send.Kind, send.Next = catalog.Send, inCallee
 			sends = append(sends, &send)

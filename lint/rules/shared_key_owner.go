@@ -19,7 +19,10 @@ func requestsOf(p *link.Program, f *link.Func) (requests []*link.Effect) {
 		}
 		isSameCall := func(other *link.Effect) bool {
 			sameSites := other.Site == e.Site && other.At() == e.At()
-			return sameSites && (!hasKeyParameter(e) || other.Func == e.Func)
+			if hasKeyParameter(e) { // one site may reach several functions of an SDK, and each needs its own key
+				return sameSites && other.Func == e.Func
+			}
+			return sameSites
 		}
 		if !slices.ContainsFunc(requests, isSameCall) {
 			requests = append(requests, e)
@@ -68,10 +71,14 @@ func ownsKey(p *link.Program, e *link.Effect) bool {
 // buildsParams reports whether the parameters of an SDK call, which hold its key, come from
 // the effect's function, and neither from its callers nor from a callee.
 func buildsParams(p *link.Program, call *link.Effect) bool {
-	if isGivenParams(p, call) && len(call.Site.In.Callers) > 0 {
+	hasCallers := len(call.Site.In.Callers) > 0 // without a caller, no other function could own the key
+	if isGivenParams(p, call) && hasCallers {
 		return false
 	}
-	return !hasHandwrittenCallee(call) || isGivenParams(p, call.Next)
+	if hasHandwrittenCallee(call) {
+		return isGivenParams(p, call.Next) // otherwise the parameters are built further down the chain
+	}
+	return true
 }
 
 // isGivenParams reports whether the effect's function receives the parameters of an SDK call from its caller.
@@ -100,18 +107,20 @@ func calleeSends(p *link.Program, request *link.Effect) bool {
 //
 //	c.post(ctx, "/v1/refunds", body)
 //
-// The function must add a part to the helper's URL. If only the function's name suggests a payment,
-// the added part must also be a constant path, unless the whole URL has no constant path.
+// The function must add a part to the helper's URL. If the helper supplies all constant paths of the URL, the function
+// does not choose the endpoint, so its name alone does not make a payment. The request must not be a direct call.
 func becomesPayment(p *link.Program, request *link.Effect) bool {
 	inHelper := request.Next
 	if !isPayment(p, request) || isPayment(p, inHelper) {
 		return false
 	}
-	if len(urlParts(request)) <= len(urlParts(inHelper)) {
+	addsPart := len(urlParts(request)) > len(urlParts(inHelper))
+	if !addsPart {
 		return false
 	}
 	paths := len(urlPaths(request))
-	return isCertainPayment(p, request) || paths > len(urlPaths(inHelper)) || paths == 0
+	helperSuppliesPaths := paths > 0 && paths <= len(urlPaths(inHelper))
+	return isCertainPayment(p, request) || !helperSuppliesPaths
 }
 
 // hasHandwrittenCallee reports whether a callee in an effect's call chain is not generated.

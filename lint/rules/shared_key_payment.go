@@ -19,7 +19,10 @@ const (
 	reuseKey  = "use one key for each payment: derive it from the payment's id, or commit it before the call and look it up on a repeat"
 )
 
-// A keyVerdict is the answer for one request. It is unsafe if it has a severity, and otherwise safe or undecided.
+// A keyVerdict is the answer for one request. It has one of three states:
+//   - safe: the field safe is set;
+//   - unsafe: the verdict has a severity, and becomes a finding;
+//   - undecided: neither field is set.
 type keyVerdict struct {
 	safe     bool           // a repeat of the request does no harm
 	severity evctl.Severity // the severity of the finding; evctl.Off if there is no finding
@@ -72,9 +75,10 @@ func judgePayment(payment *link.Effect, origins []keys.Origin) keyVerdict {
 func judgeFreshKey(origins []keys.Origin) keyVerdict {
 	v := keyVerdict{severity: evctl.Warning, remedy: deriveKey, fresh: ofKind(origins, keys.Fresh)}
 	spansRetries := func(o keys.Origin) bool { return o.Spans }
+	isWrongOnEveryPath := allOfKinds(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent)
 	var fault string
 	switch {
-	case !allOfKinds(origins, keys.Fresh, keys.Constant, keys.Empty, keys.Absent):
+	case !isWrongOnEveryPath:
 		fault = "is new on every call on some paths"
 	case slices.ContainsFunc(v.fresh, spansRetries):
 		fault = "covers the retries of one run, but is new after a restart or a redelivery"
@@ -94,6 +98,7 @@ func judgeConstantKey(origins []keys.Origin) keyVerdict {
 		return v
 	}
 	v.reason = "with a constant idempotency key, so the receiver takes different operations for one"
+	// A constant that a caller passes is only a warning, because that caller may make the payment just once.
 	if comesFromCaller := constants[0].Passed; !comesFromCaller {
 		v.severity = evctl.Error
 	}
@@ -120,7 +125,7 @@ func undecidedKey(origins []keys.Origin) keyVerdict {
 // the call is safe. Otherwise the call is undecided.
 func (k keyOrigins) judgePossiblePayment(call *link.Effect, v keyVerdict) keyVerdict {
 	conditions := call.Described().Notes[note.PaysIf]
-	mayPay := conditions == ""
+	mayPay := conditions == "" // without listed conditions, no parameter can rule out a payment
 	for condition := range strings.SplitSeq(conditions, ",") {
 		field, value, ok := strings.Cut(condition, ":")
 		if !ok {
@@ -132,12 +137,13 @@ func (k keyOrigins) judgePossiblePayment(call *link.Effect, v keyVerdict) keyVer
 			v.severity = min(v.severity, evctl.Warning)
 			return v
 		}
-		mayPay = mayPay || !allOfKinds(origins, keys.Absent, keys.Empty)
+		isFieldSet := !allOfKinds(origins, keys.Absent, keys.Empty)
+		mayPay = mayPay || isFieldSet
 	}
 	switch {
 	case !mayPay:
 		return keyVerdict{safe: true, reason: "a second call with these parameters bills nothing more"}
-	case !v.isUnsafe():
+	case !v.isUnsafe(): // the verdict is undecided already
 		return v
 	}
 	return keyVerdict{reason: "the call may move money, and is made " + v.reason, remedy: v.remedy}

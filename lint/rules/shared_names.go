@@ -90,19 +90,20 @@ func movesMoney(name string) bool {
 	}
 	verb := words[0]
 	noun := strings.TrimSuffix(words[len(words)-1], "s")
-	if verb == "payment" && len(words) == 2 { // PaymentCreate
+	if nounComesFirst := verb == "payment" && len(words) == 2; nounComesFirst { // PaymentCreate
 		verb, noun = noun, verb
 	}
 	if isOneOf(verb, "charge", "refund", "payout", "transfer", "capture", "withdraw", "deposit", "pay", "debit", "credit") {
 		isQuery := isOneOf(noun, "statu", "history", "detail", "info", "score", "limit", "list") // "statu" is status without its s
 		return !isQuery
 	}
-	if strings.EqualFold(name, "CreatePaymentIntent") {
+	if strings.EqualFold(name, "CreatePaymentIntent") { // this call can charge, although its last word is no noun of money
 		return true
 	}
 	isMoney := isOneOf(noun, "payment", "charge", "refund", "payout", "transfer", "withdrawal", "deposit", "money", "fund")
 	isAction := isOneOf(verb, "create", "make", "process", "initiate", "execute", "submit", "send", "issue", "authorize", "start", "request", "do", "add", "reverse")
-	return isMoney && (len(words) == 1 || isAction)
+	isBareNoun := len(words) == 1 // Payment
+	return isMoney && (isBareNoun || isAction)
 }
 
 // withoutTechnicalSuffixes drops final words such as async and v2, but never the first word.

@@ -18,13 +18,15 @@ func isPayment(p *link.Program, request *link.Effect) bool {
 		return true
 	}
 	if request.Kind == catalog.RPC || hasKeyParameter(request) {
-		return false
+		return false // the procedure's name or the catalogue tells what the call does, so the sender's name adds nothing
 	}
 	sender := senderName(request)
 	if !movesMoney(sender) {
 		return false
 	}
-	return hasAny(nameWords(sender), "payment", "payout", "refund", "charge") || repeatIsHarmful(request)
+	// A name such as Transfer or Capture need not be about money, so it needs a second sign.
+	isUnambiguous := hasAny(nameWords(sender), "payment", "payout", "refund", "charge")
+	return isUnambiguous || repeatIsHarmful(request)
 }
 
 // isCertainPayment reports whether a request surely moves money. One of these signs is enough:

@@ -35,7 +35,9 @@ func unfollowedPayments(p *link.Program) (answers []link.Answer) {
 	}
 	for _, s := range values {
 		function := s.Notes[note.PaymentValue]
-		if !called[function] || p.Escapes(function) {
+		// The calls of the value were followed if some site calls the function, and the call graph lacks no caller.
+		isFollowed := called[function] && !p.Escapes(function)
+		if !isFollowed {
 			answers = append(answers, undecidedPayment(s, "a payment function is used as a value whose calls were not followed", callDirectly))
 		}
 	}
@@ -83,8 +85,9 @@ func unresolvedPayment(s *link.Site) string {
 		return ""
 	}
 	parts := strings.Split(lastSegment(callee), ".")
-	parts = parts[max(len(parts)-2, 0):] // Gateway, Charge
-	if !methodMovesMoney(parts[0], parts[len(parts)-1]) {
+	parts = parts[max(len(parts)-2, 0):] // of billing.Gateway.Charge, only Gateway and Charge remain
+	owner, method := parts[0], parts[len(parts)-1]
+	if !methodMovesMoney(owner, method) {
 		return ""
 	}
 	return strings.Join(parts, ".")
@@ -109,7 +112,8 @@ func unresolvedCallee(s *link.Site) string {
 // methodMovesMoney reports whether the names of a type and of its method or field suggest a payment.
 func methodMovesMoney(owner, method string) bool {
 	ownerWords, words := nameWords(owner), nameWords(method)
-	if hasAny(ownerWords, "repo", "repository", "store", "storage", "dao", "querier", "queries", "db", "database", "metrics") {
+	onlyRecords := hasAny(ownerWords, "repo", "repository", "store", "storage", "dao", "querier", "queries", "db", "database", "metrics")
+	if onlyRecords { // PaymentRepo.CreatePayment stores a row, and moves no money
 		return false
 	}
 	if movesMoney(method) {
@@ -119,7 +123,8 @@ func methodMovesMoney(owner, method string) bool {
 		}
 	}
 	isGateway := mentionsMoney(ownerWords) && hasAny(ownerWords, "gateway", "provider", "processor", "client", "api")
-	return isGateway && len(words) == 1 && movesMoney(method+"Payment") // PaymentGateway.Create
+	isBareVerb := len(words) == 1
+	return isGateway && isBareVerb && movesMoney(method+"Payment") // PaymentGateway.Create
 }
 
 func mentionsMoney(words []string) bool {
@@ -143,9 +148,12 @@ func uncataloguedPayment(function string) string {
 	if movesNothing || isConstructor {
 		return ""
 	}
-	actsOnMoney := func(noun string) bool { // Refunds.Create, refund.New
+	// If the action is a bare verb, its owner supplies the noun: refund.New is judged as "Create refund".
+	// In an SDK that is about money, a transaction is a payment.
+	isBareVerb := len(words) == 1
+	actsOnMoney := func(noun string) bool {
 		phrase := strings.NewReplacer("New", "Create", "transaction", "payment").Replace(action + " " + noun)
-		return len(words) == 1 && movesMoney(phrase)
+		return isBareVerb && movesMoney(phrase)
 	}
 	if movesMoney(action) || hasAny(words, "pay", "charge", "refund", "payout") || slices.ContainsFunc(ownerWords, actsOnMoney) {
 		return name

@@ -16,7 +16,7 @@ import (
 
 // proofs hold the results of package transaction, which finds the transaction of each write.
 type proofs struct {
-	pairs    []transaction.Pair // each outbox row with a write of state beside it
+	pairs    []transaction.Pair // each pair is an outbox insert and a write of state, which must share a transaction
 	handlers []provedHandler
 }
 
@@ -35,7 +35,8 @@ func proofsOf(p *link.Program) proofs {
 		out := proofs{pairs: pairs}
 		for i, h := range handlers {
 			proved := provedHandler{Handler: h, writes: handlings[i]}
-			if h.Func != nil && !h.Inbox {
+			isFound := h.Func != nil
+			if isFound && !h.Inbox { // only the idempotency middleware runs steps
 				proved.steps = resume.Check(p, h.Func)
 			}
 			out.handlers = append(out.handlers, proved)

@@ -21,6 +21,7 @@ func changesState(p *link.Program, request *link.Effect) bool {
 }
 
 // sdkCallChangesState is changesState for a call of an SDK, whose method may be known to the catalogue only.
+// If the method is not known at all, the path alone decides.
 func sdkCallChangesState(p *link.Program, call *link.Effect) bool {
 	if p.Role(call, catalog.Method).Kind == effects.Const {
 		return changesState(p, call)
@@ -81,7 +82,7 @@ func needsNoKey(p *link.Program, request *link.Effect) bool {
 		return true
 	}
 	if request.Kind == catalog.RPC || hasKeyParameter(request) || isCertainPayment(p, request) {
-		return false
+		return false // more is known about these calls than a name such as mailer could tell
 	}
 	names := []string{request.At().In.Display(), request.Site.In.Display()}
 	for _, part := range urlParts(request) {
@@ -104,6 +105,7 @@ func namesNotifier(name string) bool {
 }
 
 // urlPaths returns the constant paths in the URL of a request, without the paths of webhooks.
+// A path such as /webhooks/payments announces a payment, and does not make one.
 func urlPaths(request *link.Effect) (paths []string) {
 	for _, part := range urlParts(request) {
 		path, _, _ := strings.Cut(part.Text, "?")
@@ -144,7 +146,8 @@ func appendURLParts(parts []effects.Value, v effects.Value, callers []*link.Site
 		parts = appendURLParts(parts, operand, callers)
 	}
 
-	// In base + "/" + action, a constant action is the last segment of the path.
+	// In base + "/" + action, a constant action is the last segment of the path. It gets a slash, so that urlPaths
+	// accepts it as a path. In the text of the whole value, sqltext.Hole stands for an operand such as action.
 	endsInConstant := len(parts) == lastOperand+1 && parts[lastOperand].Kind == effects.Const
 	endsInSegment := strings.HasSuffix(v.Text, "/"+sqltext.Hole) && !strings.Contains(v.Text, "?")
 	if endsInConstant && endsInSegment {

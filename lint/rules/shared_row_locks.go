@@ -28,6 +28,7 @@ type rowLock struct {
 
 	// ordered means that the lock rules out a deadlock with later locks. The statement sorts
 	// its rows, locks all rows, takes an advisory lock, or does not wait for a locked row.
+	// locksInTransaction also sets the field if the Go code has sorted the key.
 	ordered bool
 }
 
@@ -49,14 +50,15 @@ func rowLockOf(values *provenance.Index, e *link.Effect) (rowLock, bool) {
 	}
 	var chain []*link.Effect // down to the call site that has the SQL
 	for inner := e; inner != nil; inner = inner.Next {
-		if inner != e && inner.Site.In.Has(catalog.Begin) {
+		calleeBeginsTx := inner != e && inner.Site.In.Has(catalog.Begin)
+		if calleeBeginsTx {
 			break
 		}
 		if _, ok := provenance.StatementOf(inner.Site, "advisory_"); ok {
 			return rowLock{Effect: e, ordered: true}, true
 		}
 		chain = append(chain, inner)
-		if statement, ok := provenance.StatementOf(inner.Site, "update"); ok {
+		if statement, ok := provenance.StatementOf(inner.Site, "update"); ok { // UPDATE, or SELECT … FOR UPDATE
 			return parseRowLock(values, chain, statement)
 		}
 	}
@@ -73,15 +75,16 @@ func parseRowLock(values *provenance.Index, chain []*link.Effect, statement prov
 	}
 	lock := rowLock{Effect: e, table: table[1]}
 	where := strings.Index(sql, "where")
-	lock.ordered = where < 0 || containsAny(sql, "order by", "skip locked", "nowait")
+	locksAllRows := where < 0
+	lock.ordered = locksAllRows || containsAny(sql, "order by", "skip locked", "nowait")
 	if lock.ordered {
 		return lock, true
 	}
 	condition := sql[where:]
 	for _, match := range values.Pattern(keyCondition).FindAllStringSubmatchIndex(condition, -1) {
 		column, placeholder := condition[match[2]:match[3]], where+match[4] // the offset of the placeholder in sql
-		arg := outerArgument(chain, statement.Argument(placeholder))
-		if arg >= 0 && isKeyColumn(column) {
+		arg, ok := outerArgument(chain, statement.Argument(placeholder))
+		if ok && isKeyColumn(column) {
 			lock.keys = append(lock.keys, lockKey{column, arg})
 		}
 	}
@@ -93,24 +96,24 @@ func isKeyColumn(name string) bool {
 	return slices.ContainsFunc([]string{"id", "key", "sku", "number", "code", "name"}, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 }
 
-// outerArgument returns the argument of a chain's first call that supplies an argument of its last call, or -1.
+// outerArgument returns the argument of a chain's first call that supplies an argument of its last call, if there is one.
 // Both are indexes. For lock(ctx, from), whose body runs tx.Exec(ctx, sql, id), it maps 2 (id) to 1 (from).
-func outerArgument(chain []*link.Effect, arg int) int {
+func outerArgument(chain []*link.Effect, arg int) (int, bool) {
 	for _, e := range slices.Backward(chain[1:]) {
 		if arg >= len(e.Site.Args) {
-			return -1
+			return 0, false
 		}
 		v := e.Site.Args[arg]
 		if v.Kind == effects.Field && v.Base != nil && strings.HasSuffix(v.Text, ".ID") { // account.ID stands for account
 			v = *v.Base
 		}
 		if !isOwnParam(v) {
-			return -1
+			return 0, false
 		}
 		arg = v.Index
 	}
 	if arg >= len(chain[0].Site.Args) {
-		return -1
+		return 0, false
 	}
-	return arg
+	return arg, true
 }

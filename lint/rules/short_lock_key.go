@@ -74,7 +74,8 @@ func worstLockKey(values *provenance.Index, s *link.Site) keyWidth {
 		start, end := match[2], match[3] // the arguments of the lock function
 		key := statement.Text[start:end]
 		placeholders := values.Pattern(sqlPlaceholder).FindAllStringIndex(key, -1)
-		varies := len(placeholders) == 0 // a key without placeholders may come from a column
+		// The hash of a constant names a single lock, so a hash in SQL matters only if its input may vary.
+		mayVary := len(placeholders) == 0 // a key without placeholders may come from a column
 		for _, placeholder := range placeholders {
 			arg := values.Argument(s, statement.Argument(start+placeholder[0]))
 			hashedInGo, traced := values.Hash32(arg)
@@ -84,9 +85,10 @@ func worstLockKey(values *provenance.Index, s *link.Site) keyWidth {
 			if !traced {
 				worst = untracedKey
 			}
-			varies = varies || values.Constant(arg) == ""
+			isConstant := values.Constant(arg) != ""
+			mayVary = mayVary || !isConstant
 		}
-		if varies && hashesInSQL(values, key) {
+		if mayVary && hashesInSQL(values, key) {
 			return shortKey
 		}
 	}
@@ -96,5 +98,8 @@ func worstLockKey(values *provenance.Index, s *link.Site) keyWidth {
 // hashesInSQL reports whether a SQL expression takes a 32-bit hash of something other than a string literal.
 func hashesInSQL(values *provenance.Index, expression string) bool {
 	hashes := values.Pattern(shortHash).FindAllStringSubmatch(expression, -1)
-	return slices.ContainsFunc(hashes, func(match []string) bool { return match[1] == "" })
+	return slices.ContainsFunc(hashes, func(match []string) bool {
+		literalArgument := match[1]
+		return literalArgument == ""
+	})
 }

@@ -37,10 +37,15 @@ func checkUnorderedRowLocks(p *link.Program, report func(evctl.Finding, link.Con
 				continue
 			}
 			report(unorderedLockFinding(first, lock), min(lock.Confidence, link.Medium))
-			// One finding for a table is enough. An ordered lock on the table suppresses further ones.
-			taken = append(taken, rowLock{Effect: lock.Effect, table: lock.table, ordered: true})
+			taken = append(taken, reportedMark(lock))
 		}
 	}
+}
+
+// reportedMark returns a stand-in lock that suppresses the findings after a reported lock, because one finding
+// for a table is enough. The stand-in is ordered, and conflictingLock finds no conflict while it is held.
+func reportedMark(reported rowLock) rowLock {
+	return rowLock{Effect: reported.Effect, table: reported.table, ordered: true}
 }
 
 func unorderedLockFinding(first *link.Effect, lock rowLock) evctl.Finding {
@@ -48,7 +53,7 @@ func unorderedLockFinding(first *link.Effect, lock rowLock) evctl.Finding {
 	finding := unorderedRowLocks.At(lock.Site.Pos, "%s locks several rows of %s in one transaction (%s) without sorting their keys, which can deadlock", f.Name, lock.table, lock.Sink)
 	finding = f.About(finding, lock.Effect)
 	finding.Path = lock.table
-	if first != lock.Effect {
+	if conflictsWithItself := first == lock.Effect; !conflictsWithItself {
 		finding.Related = append(finding.Related, evctl.Related{Position: first.Site.Pos, Message: "the first lock"})
 	}
 	finding.Remedy = "lock the rows in ascending order of their keys"
@@ -80,6 +85,7 @@ func locksInTransaction(values *provenance.Index, f *link.Func) (locks []rowLock
 //	tx.Exec("UPDATE accounts SET … WHERE id = $1", to)
 func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *link.Effect {
 	held := heldAt(taken, lock)
+	// A held lock that is ordered prevents the deadlock, unless it is an advisory lock for only one of the rows.
 	ordersRows := func(earlier rowLock) bool {
 		return earlier.ordered && !guardsOneRow(values, earlier, append(held, lock))
 	}
@@ -87,6 +93,7 @@ func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *l
 		return nil
 	}
 	s := lock.Site
+	// If each iteration begins its own transaction, the locks of two iterations are not held together.
 	beginsInLoop := slices.ContainsFunc(s.In.Sites, func(other *link.Site) bool { return other.InLoop && isCataloguedAs(other, catalog.Begin) })
 	loopsInTransaction := s.InLoop && !beginsInLoop
 	for _, key := range lock.keys {
@@ -130,7 +137,7 @@ func lockOnOtherRow(values *provenance.Index, held []rowLock, s *link.Site, key 
 		}
 		isConstant := heldRow == ""
 		if isConstant || first != nil {
-			continue
+			continue // a later entry may still hold the key's own row
 		}
 		if values.FromInput(s, key.arg) && values.FromInput(earlier.Site, heldArg) {
 			first = earlier.Effect

@@ -4,8 +4,8 @@
 // [Asked] says that the command line is one of the go command's; call [Facts.Add] and then
 // [Facts.Judge] from a driver of another kind.
 //
-// A unit sees the package and what it imports, never who imports it. What an
-// interface holds is known only as far as this reaches, so that a clean run says
-// less than one of package lint. The configuration is not read: the go command
-// does not know that a result depends on it.
+// A unit is the one package under analysis. The analysis sees that package and its imports, but
+// never its importers. An interface resolves only to the types that this code assigns to it, so
+// a clean run says less than a clean run of package lint. The configuration of evctl is not read,
+// because the go command would keep a cached result after the configuration has changed.
 package unit

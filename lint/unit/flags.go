@@ -12,20 +12,24 @@ import (
 )
 
 // A selection holds the values of the rules' flags, by rule ID. As with go vet's own
-// checks, turning one rule on turns off all rules that have no flag.
+// checks, turning one rule on turns off all rules that the command line does not name.
 type selection map[string]bool
 
+// has reports whether a rule is selected.
 func (s selection) has(rule string) bool {
-	on, named := s[rule]
-	if named {
+	if on, named := s[rule]; named {
 		return on
 	}
+	return !s.turnsAnyOn()
+}
+
+func (s selection) turnsAnyOn() bool {
 	for _, on := range s {
 		if on {
-			return false
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 // flagOf names the flag of a rule.
