@@ -51,12 +51,25 @@ func (o Options) brokenFinding(b load.Broken) evctl.Finding {
 	if err := confined.Check(o.Root, at.Filename); err != nil { // a symbolic link leads out of the repository
 		f.Message, f.Remedy = fmt.Sprintf("%s %s: %v", b.Path, how, err), "keep the file in the repository"
 	}
-	if _, rest, ok := strings.Cut(message, "could not import "); ok && !strings.Contains(message, "import cycle") { // go/types has no error codes
-		importPath, _, _ := strings.Cut(rest, " ")
+	if importPath, ok := missingImport(message); ok {
 		o.nameFetchCommand(&f, importPath)
 	}
 	return f
 }
+
+// missingImport returns the path in a message such as "could not import a/b (…)". It reads the text, because
+// go/types exports no error codes. An import cycle has the same message, but no download can fix a cycle.
+func missingImport(message string) (importPath string, ok bool) {
+	_, rest, ok := strings.Cut(message, "could not import ")
+	if !ok || strings.Contains(message, "import cycle") {
+		return "", false
+	}
+	importPath, _, _ = strings.Cut(rest, " ")
+	return importPath, true
+}
+
+// isInModule reports whether an import path is a module's path or lies below that path.
+func isInModule(importPath, module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }
 
 // nameFetchCommand adds the command that fetches a missing import to the finding about
 // it. The command is part of the message, because CI logs omit remedies.
@@ -67,7 +80,7 @@ func (o Options) nameFetchCommand(f *evctl.Finding, importPath string) {
 
 // fetchCommand returns the go command that makes a missing import available.
 func (o Options) fetchCommand(importPath string) string {
-	providesImport := func(module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }
+	providesImport := func(module string) bool { return isInModule(importPath, module) }
 	command := "mod download"
 	if !slices.ContainsFunc(o.goModWords(o.Dir), providesImport) {
 		command = "mod tidy" // go.mod does not require it
@@ -86,7 +99,8 @@ func (o Options) fetchCommand(importPath string) string {
 func (o Options) hasChecksum(importPath string) bool {
 	for line := range strings.Lines(string(o.read(filepath.Join(o.Dir, "go.sum")))) {
 		module, rest, _ := strings.Cut(line, " ")
-		if strings.HasPrefix(importPath+"/", module+"/") && !strings.Contains(rest, "/go.mod ") {
+		coversOnlyGoMod := strings.Contains(rest, "/go.mod ") // as in "a/b v1.0.0/go.mod h1:…"
+		if isInModule(importPath, module) && !coversOnlyGoMod {
 			return true
 		}
 	}

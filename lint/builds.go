@@ -24,8 +24,10 @@ func (m module) analyseBuilds(ctx context.Context) (Result, error) {
 	variants, unbuilt := o.variants(m.sources)
 	r.Uncovered = append(r.Uncovered, unbuilt...)
 	var leftOut []string
-	lacksSink := len(r.Sinks) < len(o.Sinks) // only another build may declare the sink's function
-	if o.BuildsFor != nil && !lacksSink {
+	// If the default build lacks the function of a configured sink, any variant may declare it, so all are analysed.
+	foundAllSinks := len(r.Sinks) >= len(o.Sinks)
+	limitsBuilds := o.BuildsFor != nil
+	if limitsBuilds && foundAllSinks {
 		variants, leftOut = m.neededVariants(variants)
 	}
 	for _, v := range variants {
@@ -52,16 +54,17 @@ func (m module) analyseBuilds(ctx context.Context) (Result, error) {
 // The overlay may hide an added file, to show the state before a change. Such a file is still read
 // from the disk here, so that the states before and after the change get the same builds.
 func (m module) neededVariants(all []variant) (needed []variant, leftOut []string) {
-	o := m.options
-	o.Overlay = maps.Clone(o.Overlay)
-	maps.DeleteFunc(o.Overlay, func(_ string, text []byte) bool { return text == nil })
+	hidesFile := func(_ string, text []byte) bool { return text == nil }
+	withHiddenFiles := m.options
+	withHiddenFiles.Overlay = maps.Clone(m.options.Overlay)
+	maps.DeleteFunc(withHiddenFiles.Overlay, hidesFile)
 	var edited []source
-	for _, file := range o.BuildsFor {
-		if name := o.absolute(file); o.isSource(name) {
-			edited = append(edited, o.header(name))
+	for _, file := range withHiddenFiles.BuildsFor {
+		if name := withHiddenFiles.absolute(file); withHiddenFiles.isSource(name) {
+			edited = append(edited, withHiddenFiles.header(name))
 		}
 	}
-	needed, _ = o.variants(edited)
+	needed, _ = withHiddenFiles.variants(edited)
 	for _, v := range all {
 		for _, file := range v.files {
 			header := m.options.header(file)

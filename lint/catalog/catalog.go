@@ -103,7 +103,7 @@ func (c *Catalog) Acting() map[string]bool {
 }
 
 // Changing returns a test for the packages, in any major version, with functions
-// that write, publish or pay.
+// that write, publish or pay. The loader uses the test to choose the dependencies whose bodies are analysed.
 func (c *Catalog) Changing() func(path string) bool {
 	return c.declaring(func(e Entry) bool {
 		return e.Notes["payment"] != "" || slices.ContainsFunc([]Effect{Write, Query, Begin, RunTx, Publish, Outbox}, e.Has)
@@ -111,7 +111,7 @@ func (c *Catalog) Changing() func(path string) bool {
 }
 
 // Messaging returns a test for the packages, in any major version, with functions
-// that publish or receive messages.
+// that publish or receive messages. Unlike [Catalog.Changing], it leaves out databases and payments.
 func (c *Catalog) Messaging() func(path string) bool {
 	return c.declaring(func(e Entry) bool { return slices.ContainsFunc([]Effect{Publish, Fetch, Consume}, e.Has) })
 }
@@ -123,15 +123,18 @@ func (c *Catalog) declaring(wanted func(Entry) bool) func(path string) bool {
 	c.Entries(func(e Entry) bool {
 		if wanted(e) {
 			public, _, _ := strings.Cut(e.Package(), "/internal/")
-			f, _ := cutMajor(public + "/")
-			packages[f] = true
+			packages[familyOfPath(public)] = true
 		}
 		return true
 	})
-	return func(path string) bool {
-		f, _ := cutMajor(path + "/")
-		return packages[f]
-	}
+	return func(path string) bool { return packages[familyOfPath(path)] }
+}
+
+// familyOfPath returns an import path without its major version, and with a final slash: a/b/v2 gives a/b/.
+// The slash lets cutMajor find a version at the end, and lets a prefix match only whole elements of a path.
+func familyOfPath(path string) family {
+	f, _ := cutMajor(path + "/")
+	return f
 }
 
 // acts reports whether the effect involves a store, a broker or another system in a way that the rules track.
@@ -146,10 +149,12 @@ func (f Effect) acts() bool {
 // Module returns the catalogued module that holds a package; ok is false if there is none. Major versions are
 // ignored, and the result ends in a slash: github.com/jackc/pgx/v5/pgxpool gives "github.com/jackc/pgx/".
 func (c *Catalog) Module(path string) (module string, ok bool) {
-	f, _ := cutMajor(path + "/")
+	pkg := string(familyOfPath(path))
 	for m := range c.modules {
-		if root, _ := cutMajor(m + "/"); strings.HasPrefix(string(f), string(root)) && len(root) > len(module) {
-			module = string(root)
+		root := string(familyOfPath(m))
+		holdsPackage := strings.HasPrefix(pkg, root)
+		if holdsPackage && len(root) > len(module) { // the innermost of nested modules counts
+			module = root
 		}
 	}
 	return module, module != ""

@@ -92,7 +92,8 @@ func (r Role) accepts(t types.Type, e Entry) bool {
 	case *types.Map:
 		return takesAnyType || r == Key
 	}
-	if r == Func { // a handler object
+	// The remaining types are mostly structs and pointers.
+	if r == Func { // an object with methods may be a handler
 		return types.NewMethodSet(t).Len() > 0
 	}
 	return takesAnyType || r == Tx || r == Req || r == Publisher
@@ -118,7 +119,9 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	}
 	switch f {
 	case Query:
-		if !has(SQL) && e.Notes["sql-field"] == "" && takesString(s) {
+		// A function without a string parameter runs a text that it got earlier, as a prepared statement does.
+		locatesText := has(SQL) || e.Notes["sql-field"] != ""
+		if !locatesText && takesString(s) {
 			return "argument sql"
 		}
 	case Prepare:
@@ -131,6 +134,7 @@ func (f Effect) lacks(e Entry, s *types.Signature) string {
 	case RunTx, Consume, Retry, Run, Middleware:
 		return unless(has(Func), "argument func")
 	case Route:
+		// The handler may also be a field of argument value, or come from another call in a chain that names the method.
 		return unless(has(Func, Value, Method), "argument func")
 	case Request:
 		return unless(has(Method, Path), "argument method or path")
@@ -156,6 +160,7 @@ func unless(ok bool, want string) string {
 	return want
 }
 
+// takesString reports whether the type of a parameter ends in "string", as string and []string do.
 func takesString(s *types.Signature) bool {
 	for v := range s.Params().Variables() {
 		if strings.HasSuffix(v.Type().String(), "string") {

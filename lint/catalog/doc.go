@@ -5,28 +5,29 @@
 // Call [Default] for the libraries it ships with, then [Catalog.With] for the
 // sinks of a configuration, and [Catalog.Lookup] for each callee.
 //
-// The data stand in data/, one file a library, one line a function:
+// The folder data has one file for each library, and one line for each function:
 //
 //	module github.com/twmb/franz-go v1.22.3
 //	(*github.com/twmb/franz-go/pkg/kgo.Client).ProduceSync  publish
 //	(*database/sql.DB).ExecContext                          query sql=1
 //
-// First the function as go/types names it, then its effects joined by commas,
-// then what its arguments mean. `interface` behind an interface's method makes
-// each implementer of the interface count. A line that starts with # is a
-// comment; `module` names the version that the lines were checked against, or
-// says unchecked where it could not be had.
+// A line holds the function as go/types names it, its effects joined by commas, and the roles
+// of its arguments. With the word `interface`, the line of an interface's method also holds for
+// each implementation. A line that starts with # is a comment. A `module` line names the version
+// against which the other lines were checked, or says "unchecked" if the module was not available.
 //
 //	field (github.com/stripe/stripe-go/v82.Params).IdempotencyKey  set-key minted=sdk
 //	shape ExecContext func(context.Context,string,...any)(database/sql.Result,error)  query sql=1
 //
-// A field has the effect where it is given a value. A shape stands for methods
-// of that name and signature whoever declares them: * fits any name and any
-// type, ... any further parameters, receiver a pattern of type names, imports a package that
-// the declaring one imports.
+// A `field` line gives the effect of an assignment to the field. A `shape` line describes all
+// methods with that name and signature, whichever type declares them. In a shape, * matches any
+// name or type, and ... matches any further parameters. Two notes narrow a shape: receiver=… is a
+// pattern for the name of the receiver's type, and imports=… is a package that the declaring
+// package must import.
 //
-// An operation stands for the functions of an SDK that have no line, and whose last parameter
-// embeds a struct. The first line with a pattern that fits TYPE.FUNCTION of that parameter counts:
+// An `operation` line describes the functions of an SDK that have no line of their own. The type of
+// their last parameter must embed the given struct. The patterns are matched against the names of
+// that type and of the function, as in CustomerParams.Get, and the first matching line counts:
 //
 //	operation github.com/stripe/stripe-go/v82.Params *.Get*,*.List*  none
 //
@@ -67,7 +68,7 @@
 //	atomic=true     all writes of the call happen or none
 //	statement=…     kind of the SQL text
 //	version=…       UUID version
-//	paved=…         the role of a function of pavedroad, with part, option, default, rows and deprecated; the effect may be none
+//	paved=…         the job of a function of pavedroad; lint/internal/note explains it and the notes that go with it
 //	ordered=true    the middleware applies only to the routes that are added later
 //	command=…       the Redis command, where no argument names it
 //	kind=…          what sort of thing, where one effect covers several

@@ -26,6 +26,7 @@ func IsKeyName(name string) bool {
 }
 
 // IsKeyField reports whether an SDK's field or setter of that name takes an idempotency key.
+// It accepts only a few exact names, whereas [IsKeyName] accepts any spelling, also within a longer name.
 func IsKeyField(name string) bool {
 	switch name {
 	case "IdempotencyKey", "XIdempotencyKey", "IdempotencyToken", "ClientToken", "ClientRequestToken":
@@ -58,6 +59,7 @@ func normalize(name string) string {
 
 // IsSafePath reports whether a POST to the path, by its last words, reads or
 // signs in rather than changes something: /orders/search, /oauth2/token.
+// A path that mentions OAuth anywhere counts as signing in.
 func IsSafePath(path string) bool {
 	path, _, _ = strings.Cut(strings.ToLower(path), "?")
 	segments := strings.FieldsFunc(path, func(r rune) bool { return r == '/' || r == ':' || r == '.' })

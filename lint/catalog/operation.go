@@ -31,7 +31,8 @@ func (c *Catalog) Operation(f *types.Func) (Entry, bool) {
 			e := o.entry
 			e.Func, e.Args = f.Origin().FullName(), maps.Clone(e.Args)
 			e.Args[Value] = f.Signature().Params().Len() - 1
-			return e, len(e.Effects) > 0
+			hasEffect := len(e.Effects) > 0 // a line with the effect none exempts the function from the later lines
+			return e, hasEffect
 		}
 	}
 	return Entry{}, false

@@ -19,6 +19,13 @@ func (c *Catalog) parse(file, text string) error {
 	return nil
 }
 
+// parseLine adds one line, which is split at its spaces. A line that is no comment has one of these forms:
+//
+//	module PATH VERSION
+//	field FIELD EFFECTS …
+//	shape METHOD SIGNATURE EFFECTS …
+//	operation STRUCT PATTERNS EFFECTS …
+//	FUNCTION EFFECTS …
 func (c *Catalog) parseLine(fields []string) error {
 	if len(fields) == 0 || strings.HasPrefix(fields[0], "#") {
 		return nil
@@ -38,7 +45,8 @@ func (c *Catalog) parseLine(fields []string) error {
 		return nil
 	case fields[0] == "operation" && len(fields) > 3:
 		params, _ := cutMajor(fields[1])
-		c.operations = append(c.operations, operation{params: params, patterns: list(fields[2]), entry: parseEntry(fields[2:])})
+		entry := parseEntry(fields[2:]) // the patterns stand in for Func, which Catalog.Operation replaces
+		c.operations = append(c.operations, operation{params: params, patterns: list(fields[2]), entry: entry})
 		return nil
 	case len(fields) == 1:
 		return fmt.Errorf("%s: want an effect after the function name", fields[0])

@@ -106,7 +106,7 @@ func (w assignWalker) assignVariable(lhs *ast.Ident, rhs ast.Expr, v Value) {
 func (w assignWalker) assignField(lhs *ast.SelectorExpr, rhs ast.Expr, v Value) {
 	target := w.exprs.walk(lhs)
 	if target.isStored() {
-		w.flows.store(target.Text, w.typeOf(lhs), rhs, v, "")
+		w.flows.store(target.Text, w.typeOf(lhs), rhs, v, outsideLiteral)
 		w.updateAddress(lhs.X, target.Text, v)
 	}
 	w.noteRowMark(lhs, v)
@@ -142,10 +142,12 @@ func (w assignWalker) updateAddress(message ast.Expr, field string, v Value) {
 //
 //	row.PublishedAt = time.Now()
 func (w assignWalker) noteRowMark(field *ast.SelectorExpr, v Value) {
-	if !w.body.acceptsHints() || w.ownType(w.typeOf(field.X)) == "" {
+	if !w.body.acceptsHints() {
 		return
 	}
-	if v.Kind == Const || isNamedOneOf(w.typeOf(field), "Time", "NullTime", "Timestamptz") {
+	isOwnStruct := w.ownType(w.typeOf(field.X)) != ""
+	isConstantOrTime := v.Kind == Const || isNamedOneOf(w.typeOf(field), "Time", "NullTime", "Timestamptz")
+	if isOwnStruct && isConstantOrTime {
 		w.body.addSite(Site{
 			Pos:   w.position(field.Sel.Pos()),
 			Notes: map[string]string{note.Assigns: field.Sel.Name},

@@ -58,13 +58,16 @@ func (w callWalker) appendResult(call *ast.CallExpr, args []Value) Value {
 	for _, element := range appendFlattened(nil, args) {
 		list.Parts = append(list.Parts, knownParts(element)...)
 	}
-	return list.truncated(maxPartDepth + 1)
+	return list.truncated(maxPartDepth + 1) // the list takes one level, so each element keeps the full depth
 }
 
 // appendFlattened appends the elements of nested lists to flat, without duplicates.
+// Unknown values are all kept, because they have no origin to compare, and their parts may differ.
 func appendFlattened(flat, values []Value) []Value {
 	for _, v := range values {
-		isNested := v.Kind == Local && !v.isMapLookup() && !v.isNewChannel()
+		// A Local only groups its parts, except for m[key] and make(chan T), which are elements themselves.
+		isElement := v.isMapLookup() || v.isNewChannel()
+		isNested := v.Kind == Local && !isElement
 		isSame := func(other Value) bool { return sameOrigin(other, v) }
 		switch {
 		case isNested:
@@ -90,7 +93,7 @@ func (w callWalker) evaluatePure(c staticCall) (result Value, ok bool) {
 	case "github.com/nats-io/nats.go.NewMsg":
 		return withAddress(Value{Parts: knownParts(c.args...)}, natsSubject, firstArgument(c.args)), true
 	}
-	if w.isOwn(c.callee) {
+	if w.isOwn(c.callee) { // an own function has a summary, so its name need not be trusted
 		return Value{}, false
 	}
 	name := c.callee.Name()

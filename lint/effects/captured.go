@@ -37,15 +37,15 @@ func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
 	for literal, key := range w.summary.literals {
 		if step.Kind == FuncRef && step.Text == key {
 			c := captureAnalysis{source: w.source, decl: decl, accesses: accessesIn(w.source, decl), stepEnd: call.End()}
-			c.note(site, literal)
+			c.noteOn(site, literal)
 		}
 	}
 }
 
-// note examines the variables that the step captures and that code after the step reads. It notes on the site
+// noteOn examines the variables that the step captures and that code after the step reads. It notes on the site
 // whether the step writes such a variable (WritesOuter), uses one that holds a random id (FreshOuter), or
 // passes on its address (LendsOuter). A write is the worst case, so the first write ends the search.
-func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
+func (c captureAnalysis) noteOn(site *Site, step *ast.FuncLit) {
 	for i, a := range c.accesses {
 		isCaptured := encloses(step, a.at) && !encloses(step, a.variable.Pos())
 		if !isCaptured || !c.isReadAfterStep(a) {
@@ -64,7 +64,8 @@ func (c captureAnalysis) note(site *Site, step *ast.FuncLit) {
 }
 
 // isWrite reports whether an access in the step writes its variable. Passing a pointer counts as a write
-// if no other code sets the value, as in `var id string` followed by load(&id) in the step.
+// if no other code sets the value. That value is either the whole variable, as in `var id string` followed
+// by load(&id) in the step, or a field that the variable's literal omits (see readsOmittedField).
 func (c captureAnalysis) isWrite(a access, earlier []access) bool {
 	switch {
 	case a.writes:
@@ -84,6 +85,7 @@ func (c captureAnalysis) isReadAfterStep(inStep access) bool {
 		}
 		replaces := func(a access) bool {
 			dominatesRead := c.stepEnd <= a.at && a.at < read.at && encloses(a.block, read.at)
+			// The step's value is lost if the assignment overwrites all that the step accessed, or all that is read.
 			coversEither := a.covers(inStep) || a.covers(read)
 			return dominatesRead && !a.reads && coversEither
 		}

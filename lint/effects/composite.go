@@ -24,10 +24,11 @@ func walkComposite(w *walker, lit *ast.CompositeLit) Value {
 	empty := Value{Kind: Local, Text: w.place(lit), Type: w.ownType(t)} // the literal before any element is added
 	w.paved.newValue(lit, t, empty)
 
-	first := w.body.nextSite()
+	// The elements may set options of pavedroad, whose sites must then name this literal as their struct.
+	firstOptionSite := w.body.nextSite()
 	c := compositeWalker{walker: w, value: empty}
 	c.elements(lit, t)
-	w.paved.assignOptions(first, empty)
+	w.paved.assignOptions(firstOptionSite, empty)
 	return c.value
 }
 
@@ -66,7 +67,8 @@ func (c *compositeWalker) containerElement(elemType types.Type, element ast.Expr
 	}
 }
 
-// addElement keeps the functions and channels of a container as parts of its value.
+// addElement keeps the functions and channels of a container as parts of its value. The linker needs each
+// of them to resolve calls, so the limit is maxSources, and not the smaller maxParts.
 func (c *compositeWalker) addElement(elemType types.Type, e ast.Expr, v Value) {
 	c.flows.intoType(elemType, e, v)
 	isKnownFuncOrChan := v.Kind != Unknown && holdsFuncOrChan(elemType)
@@ -108,7 +110,9 @@ func (c *compositeWalker) setField(m structMember, e ast.Expr, v Value) {
 	} else {
 		c.setFieldOfNamed(m, e, v)
 	}
-	if m.field.Name() == "SkipHooks" && v.Text == "true" { // gorm.Session{SkipHooks: true}
+	// In gorm.Session{SkipHooks: true}, a marker replaces the position that identifies the literal.
+	// The marker tells package link that the statements of this session run no hooks.
+	if m.field.Name() == "SkipHooks" && v.Text == "true" {
 		c.value.Text = valueflow.SkipHooks
 	}
 	if v.Kind != Unknown && len(c.value.Parts) < maxParts {

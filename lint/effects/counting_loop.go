@@ -23,7 +23,8 @@ func (s *source) countingLoop(loop ast.Stmt) *countingLoop {
 	switch loop := loop.(type) {
 	case *ast.RangeStmt:
 		t := s.typeOf(loop.X)
-		if _, isNumber := underlying(t).(*types.Basic); isNumber && !s.countsItems(loop.X) {
+		_, isBasic := underlying(t).(*types.Basic) // an integer; a string is not told apart
+		if isBasic && !s.countsItems(loop.X) {
 			return &countingLoop{body: loop.Body, header: []ast.Expr{loop.Key, loop.X}}
 		}
 		if isDelayList(t) {
@@ -38,6 +39,7 @@ func (s *source) countingLoop(loop ast.Stmt) *countingLoop {
 }
 
 // countsItems reports whether the bound of a loop contains len(items) or cursor.Next().
+// Delays are no items, because len(delays) is a number of attempts.
 func (s *source) countsItems(bound ast.Expr) bool {
 	return containsNode(bound, func(call *ast.CallExpr) bool {
 		switch nameOf(call.Fun) {

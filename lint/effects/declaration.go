@@ -36,7 +36,7 @@ func (s *summarizer) addFunc(decl *ast.FuncDecl, generated bool) {
 	w.walkFunc(decl.Type, decl.Body)
 	w.retries.notePositions(decl.Body, s.withLiterals(f))
 
-	if !slices.Contains(s.out.Skipped, f.Key) {
+	if isTooLarge := slices.Contains(s.out.Skipped, f.Key); !isTooLarge {
 		w.wirer().wire(decl)
 		f.Lineage = s.lineage.Build(f.Key, sig, decl.Body).Encode()
 	}
@@ -110,15 +110,17 @@ func (s *summarizer) addInitializer(spec *ast.ValueSpec, generated bool) {
 	name := spec.Names[0].Name
 	f := &Func{Key: naming.Initializer(s.pkg.Path, name), Name: name, Pos: s.position(spec.Pos()), Generated: generated}
 	w := newWalker(s, &declaration{}, f, types.NewSignatureType(nil, nil, nil, nil, nil, false))
+	hasValuePerName := len(spec.Names) == len(spec.Values) // unlike var a, b = f()
 	for i, e := range spec.Values {
 		v := w.exprs.walk(e)
-		if len(spec.Names) == len(spec.Values) {
+		if hasValuePerName {
 			w.flows.intoGlobal(s.info().Defs[spec.Names[i]], e, v)
 		}
 	}
 	f.Body = w.body.steps
 	f.Wiring = w.wirer().wireInitial(spec)
 
+	// An initializer without sites and wiring matters only by its lineage, which an event may take a value from.
 	isEmpty := len(f.Sites) == 0 && len(f.Wiring) == 0
 	mayHoldEvents := s.pkg.Events && !generated
 	if isEmpty && !mayHoldEvents {

@@ -11,6 +11,9 @@ import (
 // An errorTracker traces error values to the call sites that return them. A site is identified by its index in
 // [Func.Sites]. The answers hold at the current point of the walk: after err := save(), err comes from the
 // site of save, until the code assigns err again.
+//
+// The basic question is sitesOf, which looks up a variable, and leaves other expressions to producingSites.
+// Two methods also look into a wrapped error: assignedSites for an assignment, and causes for a return statement.
 type errorTracker struct {
 	*source
 	vars      *variables
@@ -121,6 +124,7 @@ func (t *errorTracker) isNonNil(e ast.Expr) bool {
 		if !ok {
 			return false
 		}
+		// A package variable such as ErrMissing is taken to be constant. One named err is a scratch variable.
 		isSentinel := isGlobal(variable) && e.Name != "err"
 		return isSentinel || t.vars.isNonNil(variable)
 	}

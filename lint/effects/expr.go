@@ -13,7 +13,9 @@ import (
 // An exprWalker walks expressions in the order of evaluation, and returns their abstract values.
 type exprWalker struct {
 	*walker
-	unused ast.Expr // the latest expression statement, whose value is discarded
+	// unused is the expression of the latest expression statement. It tells the statement <-c, which only
+	// waits, from a receive whose value the function uses.
+	unused ast.Expr
 }
 
 func (w *exprWalker) walk(e ast.Expr) Value {
@@ -83,7 +85,7 @@ func (w *exprWalker) unary(e *ast.UnaryExpr) Value {
 		return operand
 	case token.ARROW:
 		w.channels.await(e.X, e.OpPos)
-		if w.unused != e {
+		if usesValue := w.unused != e; usesValue {
 			w.channels.receive(e.X, operand)
 		}
 		return operand
@@ -160,7 +162,8 @@ func (w *exprWalker) qualifiedIdent(e *ast.SelectorExpr) Value {
 	if variable, ok := obj.(*types.Var); ok {
 		return Value{Kind: Global, Text: qualified(variable), Tx: w.libs.isTx(variable.Type())}
 	}
-	if obj == nil && w.packageOf(e.X) == nil {
+	selectsFromUntypedValue := obj == nil && w.packageOf(e.X) == nil
+	if selectsFromUntypedValue {
 		return w.walk(e.X)
 	}
 	return w.ident(e.Sel)

@@ -31,7 +31,7 @@ func (r *flowRecorder) intoGlobal(variable types.Object, e ast.Expr, v Value) {
 	}
 	r.intoType(variable.Type(), e, v)
 	if variable.Name() != "_" {
-		r.store(qualified(variable), variable.Type(), e, v, "")
+		r.store(qualified(variable), variable.Type(), e, v, outsideLiteral)
 	}
 	if isGlobal(variable) {
 		r.intoSlot(qualified(variable), variable.Type(), v)
@@ -55,7 +55,8 @@ func (r *flowRecorder) convert(target, from types.Type) {
 	if !isDispatchInterface(target) || from == nil || types.Identical(target, from) {
 		return
 	}
-	if !isInterface(from) && !hasMethods(from) {
+	mayImplement := isInterface(from) || hasMethods(from)
+	if !mayImplement {
 		return
 	}
 	into := r.table.interfaceRef(target)
@@ -63,7 +64,7 @@ func (r *flowRecorder) convert(target, from types.Type) {
 	if isInterface(from) {
 		fromRef = r.table.interfaceRef(from)
 	} else if n := named(from); !r.isOwn(n.Obj()) {
-		r.table.addLibraryType(n)
+		r.table.addLibraryType(n) // an own type is in the summary of the package that declares it
 	}
 	r.add(Flow{Into: into, From: &fromRef})
 }
@@ -76,6 +77,7 @@ func (r *flowRecorder) convertTuple(targets, from *types.Tuple) {
 }
 
 // isDispatchInterface reports whether a type is an interface with methods, other than error.
+// A conversion to such a type is recorded as a flow. Unlike hasImplementers, it accepts context.Context.
 func isDispatchInterface(t types.Type) bool {
 	if !isInterface(t) || isError(t) {
 		return false

@@ -17,9 +17,12 @@ import (
 //	s.bus = kafka.New()
 //	s.insert, err = db.Prepare("INSERT INTO orders …")
 
+// outsideLiteral is the literal that store takes for a plain assignment, such as s.bus = b.
+const outsideLiteral = ""
+
 // store records the assignment of e, whose abstract value is v, to a slot (a field or a package variable) of
 // type target. If the slot is a field in a composite literal, literal is the position of that literal.
-// Otherwise literal is empty.
+// Otherwise literal is outsideLiteral.
 //
 // If the slot holds an interface, store adds a site, from which package link learns the dynamic type. The site
 // has no effect, so the site is not part of the control flow.
@@ -43,7 +46,7 @@ func (r *flowRecorder) withDynamicType(target types.Type, e ast.Expr, v Value) V
 		return v
 	}
 	if r.isNil(e) {
-		return Value{Text: note.Nil}
+		return Value{Text: note.Nil} // the marker tells nil from a value that is merely unknown
 	}
 	t := r.typeOf(e)
 	concrete := named(t)
@@ -51,14 +54,15 @@ func (r *flowRecorder) withDynamicType(target types.Type, e ast.Expr, v Value) V
 		return v
 	}
 	name := qualified(concrete.Obj())
-	if r.isOwn(concrete.Obj()) || r.table.libraryTypes[name] {
+	isKnownToLinker := r.isOwn(concrete.Obj()) || r.table.libraryTypes[name]
+	if isKnownToLinker {
 		v.Type = name
 	}
 	return v
 }
 
-// hasImplementers reports whether a type is an interface whose calls the linker resolves.
-// The linker does not resolve error and context.Context.
+// hasImplementers reports whether a type is an interface whose values are traced to their concrete types.
+// That is any interface with methods, except for error and the interfaces of package context.
 func hasImplementers(t types.Type) bool {
 	iface, ok := underlying(t).(*types.Interface)
 	if !ok || iface.NumMethods() == 0 {

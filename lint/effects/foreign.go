@@ -105,6 +105,7 @@ func (r foreignRecorder) suspectedEffect(f *types.Func) string {
 	if r.reading(path) == load.TooLarge {
 		return note.Unread
 	}
+	// These libraries have names like Publish and Store, but change no business state.
 	isTelemetry := hasAnyPrefix(path, "go.opentelemetry.io/", "github.com/prometheus/")
 	if isTelemetry || isStandard(path) {
 		return ""
@@ -119,10 +120,16 @@ func (r foreignRecorder) suspectedEffect(f *types.Func) string {
 			return "" // the catalogue lists all writes of the module
 		}
 		return note.MayStore
-	case canFail(f) && note.IsAboutMoney(f.FullName()) && importsHTTP(f.Pkg(), map[*types.Package]bool{}):
+	case mayMoveMoneyOverHTTP(f):
 		return note.MayPay
 	}
 	return ""
+}
+
+// mayMoveMoneyOverHTTP reports whether a function looks like a call of a payment provider. A name about money
+// is not enough, because a function that cannot fail or cannot reach the network only computes.
+func mayMoveMoneyOverHTTP(f *types.Func) bool {
+	return canFail(f) && note.IsAboutMoney(f.FullName()) && importsHTTP(f.Pkg(), map[*types.Package]bool{})
 }
 
 // canFail reports whether the last result of a function is an error, perhaps of a library's own type.
@@ -138,8 +145,11 @@ func canFail(f *types.Func) bool {
 
 // importsHTTP reports whether a package imports net/http, directly or through other libraries.
 func importsHTTP(p *types.Package, visited map[*types.Package]bool) bool {
-	if visited[p] || isStandard(p.Path()) {
+	if isStandard(p.Path()) {
 		return p.Path() == "net/http"
+	}
+	if visited[p] {
+		return false
 	}
 	visited[p] = true
 	return slices.ContainsFunc(p.Imports(), func(imported *types.Package) bool { return importsHTTP(imported, visited) })

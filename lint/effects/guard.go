@@ -35,7 +35,8 @@ type guardRecorder struct {
 	guards []guard
 }
 
-// under runs walk, for code that runs only if a condition has the given result.
+// under runs walk, for code that runs only if a condition has the given result. The sites that walk adds
+// get the guards of the condition, and are marked if the condition requires a panic.
 func (r *guardRecorder) under(cond ast.Expr, result bool, walk func()) {
 	from := r.body.nextSite()
 	walk()
@@ -81,7 +82,7 @@ func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
 func (r *guardRecorder) addEquality(g guard, e *ast.BinaryExpr) {
 	x, y := e.X, e.Y
 	if r.constantText(x) != "" {
-		x, y = y, x
+		x, y = y, x // "sync" == mode must get the same subject as mode == "sync"
 	}
 	if t := r.typeOf(x); t == nil || isError(t) {
 		return // the errorTracker follows errors
@@ -130,6 +131,7 @@ func (r *guardRecorder) writeNotes() {
 }
 
 // repeatedGuards returns the guards whose subject is tested in several places, sorted by subject.
+// A single test needs no notes, because the arms of its branch already show which sites exclude each other.
 func (r *guardRecorder) repeatedGuards() []guard {
 	bySubject := map[string][]guard{}
 	for _, g := range r.guards {

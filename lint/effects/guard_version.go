@@ -20,13 +20,14 @@ import (
 // isFixed means that nothing but those counted assignments can change the value.
 func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string, isFixed bool) {
 	operands := r.operandsOf(g)
-	isFixed = r.decl != nil && !operands.mayChange
+	mutationsAreKnown := r.decl != nil // an initializer is not searched for mutations
+	isFixed = mutationsAreKnown && !operands.mayChange
 	assignments := 0
 	for _, m := range mutations {
 		if !slices.Contains(operands.texts, m.target) {
 			continue
 		}
-		if m.anyTime || g.inLoop {
+		if m.anyTime || g.inLoop { // in a loop, an assignment below the test also runs before the next test
 			isFixed = false
 		}
 		if !m.anyTime && m.end <= g.subject.Pos() {
@@ -111,7 +112,7 @@ func mutatedBy(src *source, n ast.Node) (targets []ast.Expr, anyTime bool) {
 		return n.Lhs, false
 	case *ast.IncDecStmt:
 		return []ast.Expr{n.X}, false
-	case *ast.RangeStmt:
+	case *ast.RangeStmt: // the loop assigns in each iteration, so no single position is the time
 		return []ast.Expr{n.Key, n.Value}, true
 	case *ast.UnaryExpr:
 		if n.Op == token.AND {

@@ -14,7 +14,7 @@ type libraries struct {
 	*source
 	catalog          *catalog.Catalog
 	imported         map[string]*types.Package  // the package and its transitive imports, by path
-	drivers          map[string]bool            // the paths of database libraries
+	drivers          map[string]bool            // the paths of the packages with an entry that passes usesDatabase
 	interfaceMethods map[string][]catalog.Entry // the entries that also hold for implementations, by method name
 
 	transactions   map[string]bool            // the cache of isTx, by type name
@@ -72,6 +72,7 @@ func methodsByName(c *catalog.Catalog, matches func(catalog.Entry) bool) map[str
 
 // lookup returns the entry of a function, or of the catalogued interface method that it
 // implements. For a method, recvType is the type that has the method; otherwise it is nil.
+// A method of the repository never takes the entry of an interface, because its body is analysed.
 func (l *libraries) lookup(f *types.Func, recvType types.Type) (catalog.Entry, bool) {
 	if entry, ok := l.catalog.Lookup(f.FullName()); ok {
 		return entry, true
