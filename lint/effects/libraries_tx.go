@@ -12,7 +12,7 @@ import (
 // Notes of a catalogued Begin method.
 const (
 	noteNested = "nested" // the method begins a transaction within another
-	notePool   = "pool"   // the receiver's type is both the pool and the transaction
+	notePool   = "pool"   // a value of the receiver's type may be a pool or a transaction, as with gorm.DB
 )
 
 // isTx reports whether a type is a transaction: it can commit and roll back, and is no pool.
@@ -54,7 +54,7 @@ func (l *libraries) hasTxMethods(n *types.Named) bool {
 			ownMethods[strings.ToLower(f.Name())] = true
 		}
 	}
-	if ownMethods["begin"] {
+	if mayBePool := ownMethods["begin"]; mayBePool {
 		return false
 	}
 	isUnitOfWork := ownMethods["commit"] && ownMethods["rollback"]
@@ -63,7 +63,9 @@ func (l *libraries) hasTxMethods(n *types.Named) bool {
 
 // beginsOnPool reports whether a method begins an outermost transaction on a type that is also a pool.
 func beginsOnPool(e catalog.Entry) bool {
-	return e.Has(catalog.Begin) && e.Notes[noteNested] == "" && e.Notes[notePool] != ""
+	isOutermost := e.Notes[noteNested] == ""
+	mayBePool := e.Notes[notePool] != ""
+	return e.Has(catalog.Begin) && isOutermost && mayBePool
 }
 
 // isTxByName reports whether a parameter is named like a transaction and has a type that

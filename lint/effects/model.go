@@ -14,7 +14,7 @@ type Package struct {
 	Named      []Named      // the functions of the configuration that the package declares or imports
 	Skipped    []string     // the keys of functions that are too large for a complete summary
 	Directives []Directive  `json:",omitempty"`
-	Outboxes   []string     `json:",omitempty"` // tables that the front end knows to be outboxes, whatever their names
+	Outboxes   []string     `json:",omitempty"` // tables that the reader of JVM code (lint/jvm) knows to be outboxes, whatever their names
 	// Payloads holds the encoded descriptions of the types that become events. Fields holds the encoded positions
 	// of their fields. The vet tool checks no schemas, so the JSON form omits both.
 	Payloads, Fields []byte `json:"-"`
@@ -39,13 +39,14 @@ type Func struct {
 	Recv       string      // the receiver's type, without pointer and type arguments
 	// Body is the control flow of the function. Its steps refer to Sites by index.
 	Body []Step
-	// Blocks is the control flow of compiled code, which has no Body.
+	// Blocks is the control flow of a method that lint/jvm reads from bytecode. Such a method has no Body.
 	Blocks []Block `json:",omitempty"`
 	// Sites are the calls and the other operations that rules look at.
 	Sites     []Site
 	Directive []string // the //evctl: directives of the declaration, such as publish
 	Returns   []Value  `json:",omitempty"` // the possible values of the first result
 
+	// Request says what the function does with an HTTP request.
 	Request RequestUse `json:",omitzero"`
 	// Wiring is the encoded, simplified syntax tree (package wiring). A function literal has no tree of its own.
 	Wiring []byte `json:",omitempty"`

@@ -23,6 +23,13 @@ const (
 )
 
 // A Step is a node of a function's control flow. Code without a site or a jump has no step.
+//
+// Four fields describe the error of an Exit. If err comes from site 1 and is known not to be nil, then:
+//
+//	return nil            // none of the fields is set
+//	return save()         // Error, and Failed is the site of save
+//	return err            // Error and Fails, and Failed is [1]
+//	return translate(err) // Error and Passes, and Failed is [1]
 type Step struct {
 	Op    Op
 	Site  int    `json:",omitempty"` // the index in [Func.Sites] of the site that a Do runs
@@ -49,8 +56,8 @@ type Step struct {
 type Arm struct {
 	Error  bool  `json:",omitempty"` // the arm runs only after a failure
 	Failed []int `json:",omitempty"` // the sites that failed, as far as known
-	// Unproved are the sites whose error is tested by a predicate of unknown meaning.
-	// For these sites, Failed is a guess.
+	// Unproved lists the sites whose error is tested by a predicate of unknown meaning, as in `if check(err)`.
+	// If Failed also lists such a site, the failure is only a guess.
 	Unproved []int `json:",omitempty"`
 	// Succeeded lists the sites that have surely not failed, as under `if err == nil`.
 	//
@@ -63,9 +70,9 @@ type Arm struct {
 // A Block is a node of a control-flow graph. The first block is the entry, and only
 // the back edge of a loop leads to an earlier block.
 type Block struct {
-	Site  int   // -1 if the block calls nothing
-	Next  []int // the successors after a success
-	Catch []int // the exception handlers
+	Site  int   // the index in [Func.Sites] of the block's call, or -1 if the block calls nothing
+	Next  []int // the indexes in [Func.Blocks] of the successors after a success
+	Catch []int // the indexes in [Func.Blocks] of the exception handlers
 }
 
 // How says when a call runs.

@@ -50,7 +50,8 @@ func (o outcome) or(p outcome) outcome {
 	return either
 }
 
-// arm returns the arm that runs the steps under the outcome.
+// arm returns the arm that runs the steps under the outcome. In a failed outcome, the unproved sites are
+// guessed to have failed too. A site that another test proves to have failed is no longer unproved.
 func (o outcome) arm(steps []Step) Arm {
 	arm := Arm{
 		Error:     o.failed,
@@ -117,7 +118,8 @@ func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
 	case e.Op == token.EQL:
 		return t.specificFailure(err, sites), outcome{}
 	}
-	return outcome{}, outcome{spared: sites} // err != ErrNotFound
+	// If err != ErrNotFound is false, the error is the one that the code expects.
+	return outcome{}, outcome{spared: sites}
 }
 
 // predicateCall returns the outcomes of a call that tests an error, such as
@@ -128,7 +130,8 @@ func (t *errorTracker) predicateCall(call *ast.CallExpr) (ifTrue, ifFalse outcom
 		if !ok {
 			continue
 		}
-		switch resultsForNil(t.source, call, i, 0) { // what would the call return if the error were nil?
+		const depth = 0 // no nested call has been followed yet
+		switch resultsForNil(t.source, call, i, depth) {
 		case exactly(false): // false for a nil error, so true proves a failure
 			return t.specificFailure(arg, sites), outcome{}
 		case exactly(true):

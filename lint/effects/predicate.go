@@ -43,7 +43,8 @@ func resultsForNil(src *source, call *ast.CallExpr, arg, depth int) boolSet {
 		return anyBool()
 	}
 	if !src.isOwn(f) {
-		if isNamedLikeErrorTest(f.Name()) && !slices.ContainsFunc(call.Args, src.isNil) {
+		comparesToNil := slices.ContainsFunc(call.Args, src.isNil) // errors.Is(err, nil) is true for a nil error
+		if isNamedLikeErrorTest(f.Name()) && !comparesToNil {
 			return exactly(false)
 		}
 		return anyBool()
@@ -111,7 +112,7 @@ func (n nilEvaluator) ifStmt(s *ast.IfStmt) (results boolSet, returns bool) {
 	if cond.mayBeFalse {
 		reachable = append(reachable, s.Else)
 	}
-	results, _ = n.stmt(s.Init)
+	results, _ = n.stmt(s.Init) // any result is possible if the statement assigns to the error
 	returns = true
 	for _, arm := range reachable {
 		more, armReturns := n.stmt(arm)
@@ -128,17 +129,20 @@ func (n nilEvaluator) otherStmt(s ast.Stmt) (results boolSet, returns bool) {
 		switch node := node.(type) {
 		case *ast.ReturnStmt:
 			if len(node.Results) != 1 {
-				return anyBool(), true
+				return n.giveUp()
 			}
 			results = results.union(n.expr(node.Results[0]))
 		case *ast.AssignStmt:
 			if slices.ContainsFunc(node.Lhs, n.isErr) {
-				return anyBool(), true
+				return n.giveUp()
 			}
 		}
 	}
 	return results, false
 }
+
+// giveUp allows any result. It counts as a return, because no later statement could add a result.
+func (nilEvaluator) giveUp() (results boolSet, returns bool) { return anyBool(), true }
 
 func (n nilEvaluator) expr(e ast.Expr) boolSet {
 	if c := n.constantOf(e); c != nil && c.Kind() == constant.Bool {
@@ -165,7 +169,7 @@ func (n nilEvaluator) binary(e *ast.BinaryExpr) boolSet {
 		return n.expr(e.X).and(n.expr(e.Y))
 	case e.Op == token.LOR:
 		return n.expr(e.X).or(n.expr(e.Y))
-	case n.isErr(e.X) || n.isErr(e.Y):
+	case n.isErr(e.X) || n.isErr(e.Y): // the operator is == or !=, because an error allows no other
 		areEqual := n.isNil(e.X) || n.isNil(e.Y) // any other error is assumed to be non-nil
 		return exactly(areEqual == (e.Op == token.EQL))
 	}

@@ -42,8 +42,8 @@ func (r panicRecorder) requiresPanic(cond ast.Expr, result bool) bool {
 		if e.Op == token.LAND || e.Op == token.LOR {
 			return r.operandsRequirePanic(e, result)
 		}
-		differs := result == (e.Op == token.NEQ)
-		return differs && (r.isRecoveredAndNil(e.X, e.Y) || r.isRecoveredAndNil(e.Y, e.X))
+		operandsDiffer := result == (e.Op == token.NEQ) // cause != nil is true, or cause == nil is false
+		return operandsDiffer && r.comparesRecoveredToNil(e)
 	}
 	return false
 }
@@ -73,8 +73,9 @@ func (r panicRecorder) requiresError(cond ast.Expr, result bool) bool {
 	return ifFalse.failed
 }
 
-func (r panicRecorder) isRecoveredAndNil(value, other ast.Expr) bool {
-	return r.isNil(other) && r.isRecovered(value)
+// comparesRecoveredToNil reports whether one operand is nil, and the other is the result of recover.
+func (r panicRecorder) comparesRecoveredToNil(e *ast.BinaryExpr) bool {
+	return (r.isNil(e.Y) && r.isRecovered(e.X)) || (r.isNil(e.X) && r.isRecovered(e.Y))
 }
 
 // isRecovered reports whether an expression is a call of recover, a type assertion on such a call,

@@ -93,6 +93,7 @@ func (r *requestScanner) call(call *ast.CallExpr) {
 			r.use.Escapes = true
 		}
 	case takesAllHeaders(f.Name()) || slices.ContainsFunc(call.Args, r.isHeaderBinding):
+		// The call copies all headers, as c.ShouldBindHeader(&h) and c.ShouldBindWith(&h, binding.Header) do.
 		r.use.Escapes = true
 		if slices.ContainsFunc(call.Args, r.hasKeyHeader) {
 			r.use.BindsKey = true
@@ -121,6 +122,8 @@ func (r *requestScanner) isParamOrReceiver(e ast.Expr) bool {
 }
 
 // mayReadHeaders reports whether a call gives a library function access to the headers of a request.
+// Passing the whole request counts only for an unknown library. The standard library and the catalogued
+// modules are assumed to read the idempotency key only where the catalogue says so.
 func (r *requestScanner) mayReadHeaders(f *types.Func, sig *types.Signature, call *ast.CallExpr) bool {
 	recv := operandOf(call.Fun)
 	clonesHeaders := f.Name() == "Clone" && recv != nil && r.isRequestHeader(recv)
@@ -147,10 +150,11 @@ func (r *requestScanner) contextValue(method string, args []ast.Expr) {
 	}
 	isSetter := isOneOf(method, "Set", "Locals")
 	isGetter := strings.HasPrefix(method, "Get") || isOneOf(method, "MustGet", "Locals")
+	hasNameAndValue, hasOnlyName := len(args) == 2, len(args) == 1 // Locals sets or gets, by its arguments
 	switch {
-	case isSetter && len(args) == 2:
+	case isSetter && hasNameAndValue:
 		r.use.Sets = append(r.use.Sets, name.ExactString())
-	case isGetter && len(args) == 1:
+	case isGetter && hasOnlyName:
 		r.use.Gets = append(r.use.Gets, name.ExactString())
 	}
 }

@@ -20,13 +20,18 @@ import (
 //		}
 //	}
 //
-// The recorder writes the note RetryLoop in two passes. During the walk, noteLoop sets the note to "true"
-// in every loop that looks like a retry. After the walk, notePositions applies a different test: if a loop
-// surely ends on success, the note of its sites becomes the position of the loop, as "line:column".
+// The recorder writes the note RetryLoop in two passes. During the walk, noteLoop sets the note to
+// retryLoopWithoutPosition in every loop that looks like a retry. After the walk, notePositions applies a
+// different test: if a loop surely ends on success, the note of its sites becomes the position of the loop,
+// as "line:column". Most readers only ask whether the note is set. With the position, lint/internal/facts
+// can also count the attempts of the loop.
 type retryRecorder struct {
 	*source
 	errors *errorTracker
 }
+
+// retryLoopWithoutPosition is the note RetryLoop of a site whose loop only looks like a retry.
+const retryLoopWithoutPosition = "true"
 
 // noteLoop marks the sites of a retry loop. A loop over items is no retry loop, because each
 // iteration is another operation.
@@ -46,7 +51,7 @@ func (r retryRecorder) noteLoop(stmt ast.Stmt, sites []*Site) {
 	for _, site := range sites {
 		containsSite := func(s ast.Stmt) bool { return r.containsSite(s, site) }
 		if site.InLoop && !slices.ContainsFunc(runOnce, containsSite) {
-			site.setDefaultNote(note.RetryLoop, "true")
+			site.setDefaultNote(note.RetryLoop, retryLoopWithoutPosition)
 		}
 	}
 }
@@ -100,38 +105,47 @@ func (r retryRecorder) runsWhileFailing(s ast.Stmt) bool {
 	return ok && loop.Cond != nil && r.testsResult(loop.Cond, forFailure)
 }
 
-// The operators that test for a success and for a failure, as in err == nil and err != nil.
+// A retryTest is the kind of test to look for in a condition.
+type retryTest int
+
 const (
-	forSuccess = token.EQL
-	forFailure = token.NEQ
+	forSuccess retryTest = iota // err == nil, or resp.StatusCode == 200
+	forFailure                  // err != nil, or resp.StatusCode != 200
 )
 
-// testsResult reports whether a condition tests an error or an HTTP status. The argument test selects the kind
-// of test to look for: forSuccess finds err == nil, and forFailure finds err != nil.
-func (r retryRecorder) testsResult(cond ast.Expr, test token.Token) bool {
+// operator returns the operator with which the test compares to nil or to a successful status.
+func (t retryTest) operator() token.Token {
+	if t == forSuccess {
+		return token.EQL
+	}
+	return token.NEQ
+}
+
+// testsResult reports whether a condition contains the wanted kind of test, on an error or an HTTP status.
+func (r retryRecorder) testsResult(cond ast.Expr, want retryTest) bool {
 	e, ok := ast.Unparen(cond).(*ast.BinaryExpr)
 	switch {
 	case !ok:
 		return false
 	case e.Op == token.LAND || e.Op == token.LOR:
-		return r.testsResult(e.X, test) || r.testsResult(e.Y, test)
+		return r.testsResult(e.X, want) || r.testsResult(e.Y, want)
 	case nameOf(e.X) == "StatusCode":
-		return r.testsStatus(e, test)
+		return r.testsStatus(e, want)
 	}
-	return e.Op == test && isError(r.typeOf(e.X)) && r.isNil(e.Y)
+	return e.Op == want.operator() && isError(r.typeOf(e.X)) && r.isNil(e.Y)
 }
 
 // testsStatus recognizes resp.StatusCode == 200, its negation, and resp.StatusCode < 500.
-func (r retryRecorder) testsStatus(e *ast.BinaryExpr, test token.Token) bool {
+func (r retryRecorder) testsStatus(e *ast.BinaryExpr, want retryTest) bool {
 	status := r.constantOf(e.Y)
 	if status == nil {
 		return false
 	}
 	if e.Op == token.LSS {
 		// A status below a bound such as 500 means success, but a status below 200 does not.
-		return test == forSuccess && status.String() != "200"
+		return want == forSuccess && status.String() != "200"
 	}
-	return e.Op == test && strings.HasPrefix(status.String(), "2")
+	return e.Op == want.operator() && strings.HasPrefix(status.String(), "2")
 }
 
 // notePositions finds each loop that ends on success, and writes its position into the RetryLoop note of the sites
@@ -154,7 +168,8 @@ func (r retryRecorder) notePositions(declBody *ast.BlockStmt, funcs []*Func) {
 }
 
 // repeatedBody returns the body of a for loop, or of a range over a number or over delays.
-// For any other node, it returns nil.
+// For any other node, it returns nil. Unlike countingLoop, it accepts a bound such as len(hosts),
+// because a loop that ends on success repeats one operation whatever its bound is.
 func (r retryRecorder) repeatedBody(n ast.Node) *ast.BlockStmt {
 	switch loop := n.(type) {
 	case *ast.ForStmt:
@@ -179,7 +194,9 @@ func (r retryRecorder) endsOnSuccess(loopBody *ast.BlockStmt, s ast.Stmt) bool {
 		return false
 	}
 	ifTrue, ifFalse := r.errors.condition(test.Cond)
-	if and, ok := test.Cond.(*ast.BinaryExpr); ok && and.Op == token.LAND { // err == nil && status < 500
+	// In err == nil && status < 500, the right operand only narrows what a success is. That the whole
+	// condition is false proves no error, so the left operand decides.
+	if and, ok := test.Cond.(*ast.BinaryExpr); ok && and.Op == token.LAND {
 		_, ifFalse = r.errors.condition(and.X)
 	}
 	if leavesLoop(test.Body) {

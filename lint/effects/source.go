@@ -100,6 +100,7 @@ func (s *source) declarationAt(pos token.Pos) *ast.FuncDecl {
 }
 
 // reading returns how much of a package the loader reads.
+// If the loader does not say, only the declarations count as read.
 func (s *source) reading(path string) load.Reading {
 	if s.pkg.Reading == nil {
 		return load.Declarations
@@ -168,8 +169,10 @@ func (s *source) neverReturns(e ast.Expr) bool {
 		case "Exit", "Goexit":
 			return pkgPath(f) == "os" || pkgPath(f) == "runtime"
 		case "Fatal", "Fatalf", "Fatalln", "Fatalw", "Panic", "Panicf", "Panicln", "Panicw":
-			// A logger always stops. An own function of this name may test its argument first.
-			return !s.isOwn(f) || f.Signature().Recv() != nil
+			// A library's function or any method of this name is taken for a logger, which always stops.
+			// An own function, such as Fatal(err), may test its argument first.
+			mayBeCheck := s.isOwn(f) && f.Signature().Recv() == nil
+			return !mayBeCheck
 		}
 		if method, ok := call.Fun.(*ast.SelectorExpr); ok { // log.Fatal().Err(err).Msg("…")
 			return s.neverReturns(method.X)

@@ -90,7 +90,7 @@ func (w *stmtWalker) typeSwitchStmt(s *ast.TypeSwitchStmt) {
 			break
 		}
 	}
-	noMatch := alternative{}
+	noMatch := alternative{} // the path through no clause is kept even if the switch has a default clause
 	alternatives := []alternative{noMatch}
 	for _, clause := range s.Body.List {
 		walkClause := func() {

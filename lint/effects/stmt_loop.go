@@ -25,6 +25,8 @@ func (w *stmtWalker) forStmt(s *ast.ForStmt) {
 func (w *stmtWalker) rangeStmt(s *ast.RangeStmt) {
 	first := w.body.nextSite()
 	collection := w.exprs.walk(s.X)
+	// The key and the value share one abstract value, which derives from the collection. Unless it is
+	// received from a channel, the value is marked as an element, like x[i].
 	item := Value{Kind: Local, Text: w.place(s.X), Parts: []Value{collection}}
 	if isChan(w.typeOf(s.X)) {
 		w.channels.await(s.X, s.X.Pos())
@@ -37,7 +39,7 @@ func (w *stmtWalker) rangeStmt(s *ast.RangeStmt) {
 		}
 	}
 	w.loop(func() {
-		if s.Key != nil {
+		if usesItem := s.Key != nil; usesItem { // unlike `for range c`, which only waits
 			w.channels.receive(s.X, collection)
 		}
 		w.block(s.Body)
@@ -68,6 +70,7 @@ func (w *stmtWalker) classifyLoop(loop ast.Stmt, first int) {
 
 // branchStmt adds a Leave step for a continue, and for a break that leaves a loop.
 // A break that only leaves a switch is ignored, as if the rest of its clause ran.
+// Labels are not resolved, so a break with a label is taken to leave the innermost loop.
 func (w *stmtWalker) branchStmt(s *ast.BranchStmt) {
 	switch s.Tok {
 	case token.CONTINUE:

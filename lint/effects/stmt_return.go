@@ -49,7 +49,8 @@ func (w *stmtWalker) bareExit() Step {
 	return Step{Op: Exit, Error: true, Failed: w.vars.errorSites[err], Fails: w.vars.isNonNil(err)}
 }
 
-// recordFirstResult records a value of the function's first result, for its callers.
+// recordFirstResult records a value of the function's first result, for its callers. [Func.Returns] holds
+// no constants. The constants that are SQL statements or scripts reach the callers through storeTexts.
 func (w *stmtWalker) recordFirstResult(e ast.Expr, v Value) {
 	resultType := firstResult(w.sig.Results())
 	if v.Kind != Const && len(w.fn.Returns) < maxParts {
@@ -62,7 +63,7 @@ func (w *stmtWalker) recordFirstResult(e ast.Expr, v Value) {
 // recordResultFlow records the implicit conversion of operand i to its result type.
 func (w *stmtWalker) recordResultFlow(s *ast.ReturnStmt, i int, v Value) {
 	results := w.returnsTo.Results()
-	if len(s.Results) == results.Len() {
+	if hasOperandPerResult := len(s.Results) == results.Len(); hasOperandPerResult {
 		w.flows.intoType(results.At(i).Type(), s.Results[i], v)
 		return
 	}

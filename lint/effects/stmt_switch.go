@@ -49,7 +49,8 @@ func (w *stmtWalker) switchClauses(tag ast.Expr, clauses []switchClause) {
 	var alternatives []alternative
 	var noneMatched outcome // holds if no earlier case matched
 	for i, clause := range clauses {
-		if i > 0 && slices.ContainsFunc(clause.List, w.hasFallibleCall) {
+		isLater := i > 0 // the first case is always evaluated, so it needs no nested branch
+		if isLater && slices.ContainsFunc(clause.List, w.hasFallibleCall) {
 			walkRest := func() { w.switchClauses(tag, clauses[i:]) }
 			alternatives = append(alternatives, alternative{noneMatched, walkRest})
 			break
@@ -80,8 +81,11 @@ func (w *stmtWalker) caseList(tag ast.Expr, list []ast.Expr) (matched, unmatched
 	return matched, unmatched
 }
 
+// clauseBody walks the statements of a clause. They get a guard only if one condition surely holds in them,
+// which is not so in the default clause, in `case a, b:` and after a fallthrough.
 func (w *stmtWalker) clauseBody(tag ast.Expr, clause switchClause) {
-	if len(clause.List) != 1 || clause.afterFallthrough {
+	hasSureCondition := len(clause.List) == 1 && !clause.afterFallthrough
+	if !hasSureCondition {
 		w.list(clause.Body)
 		return
 	}

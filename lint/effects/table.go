@@ -86,7 +86,8 @@ func (t *typeTable) addLibraryType(n *types.Named) {
 		}
 		summary.Methods = append(summary.Methods, method)
 	}
-	if slices.ContainsFunc(summary.Methods, func(m Method) bool { return m.Func != "" }) {
+	hasStub := func(m Method) bool { return m.Func != "" }
+	if slices.ContainsFunc(summary.Methods, hasStub) {
 		t.libraryTypes[name] = true
 		t.out.Types = append(t.out.Types, summary)
 	}
@@ -105,16 +106,17 @@ func (t *typeTable) addLibraryFunc(f *types.Func, entry catalog.Entry) string {
 	for param := range f.Signature().Params().Variables() {
 		params = append(params, Value{Kind: Param, Index: len(params), Tx: t.libs.isTx(param.Type())})
 	}
-	recv := Value{Kind: Recv, Tx: t.libs.isTx(recvType(f.Signature()))}
+	// The receiver is marked as a transaction only where it has a role, and not in Site.Recv.
+	recvInRole := Value{Kind: Recv, Tx: t.libs.isTx(recvType(f.Signature()))}
 	site := Site{
 		Func:    entry.Func,
 		Effects: entry.Effects,
 		Notes:   entry.Notes,
-		Roles:   rolesOf(entry, recv, params),
+		Roles:   rolesOf(entry, recvInRole, params),
 		Recv:    Value{Kind: Recv},
 		Args:    params,
 	}
-	stub := &Func{Key: key, Name: shortName(entry.Func), Library: true, Sites: []Site{site}, Body: []Step{{Op: Do}}}
+	stub := &Func{Key: key, Name: shortName(entry.Func), Library: true, Sites: []Site{site}, Body: []Step{{Op: Do, Site: 0}}}
 	t.out.Funcs = append(t.out.Funcs, stub)
 	return key
 }

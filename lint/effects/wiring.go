@@ -16,7 +16,7 @@ import (
 type wirer struct {
 	exprWirer
 	results     *types.Tuple // the results of the innermost function
-	onErrorPath bool         // the current statement runs only after an error
+	onErrorPath bool         // the innermost if arm runs only after an error, so a return in it may count as failed
 }
 
 // A wiringInput holds the results of the walk of a declaration that a wirer needs.
@@ -37,7 +37,7 @@ func newWirer(input wiringInput) *wirer {
 }
 
 // wire stores the wiring of a function in its summary, and sets [Func.Routes] if the function may
-// matter to HTTP routing. A function with a goto gets no wiring.
+// matter to HTTP routing. A function with a goto gets no wiring, because the tree cannot express goto.
 func (w *wirer) wire(decl *ast.FuncDecl) {
 	routes := isStringPredicate(w.sig)
 	for n := range ast.Preorder(decl) {
@@ -72,10 +72,12 @@ func isStringPredicate(sig *types.Signature) bool {
 // middleware, and nil for any other variable. The initializer is a function without parameters.
 func (w *wirer) wireInitial(spec *ast.ValueSpec) []byte {
 	t := w.typeOf(spec.Values[0])
-	if len(spec.Names) > 1 || !holdsFuncOrChan(t) {
+	declaresSeveral := len(spec.Names) > 1 // the initializer has the name of one variable, and one result
+	if declaresSeveral || !holdsFuncOrChan(t) {
 		return nil
 	}
-	if !w.shapes.concernsRouting(t) && !w.shapes.concernsRouting(elem(t)) {
+	holdsHandlers := w.shapes.concernsRouting(t) || w.shapes.concernsRouting(elem(t))
+	if !holdsHandlers {
 		return nil
 	}
 	body := node(wiring.Return, "", w.value(spec.Values[0]))
@@ -106,6 +108,7 @@ func (w *wirer) function(key string, sig *types.Signature, body *ast.BlockStmt) 
 		}
 	}
 
+	// The return statements of a literal belong to the literal, and not to the code around it.
 	outerResults, outerOnErrorPath := w.results, w.onErrorPath
 	w.results, w.onErrorPath = sig.Results(), false
 	fn.Kids = append(fn.Kids, w.statement(body))

@@ -28,25 +28,30 @@ func (w *wirer) arm(body ast.Stmt, onErrorPath bool) wiring.Node {
 	return n
 }
 
-// testsError recognises the condition err != nil.
+// testsError recognises the condition err != nil, for any expression of type error. The errorTracker
+// misses an error that comes from no call site, such as a field in s.err != nil.
 func (w *wirer) testsError(condition ast.Expr) bool {
 	e, ok := condition.(*ast.BinaryExpr)
 	return ok && e.Op == token.NEQ && w.isNil(e.Y) && isError(w.typeOf(e.X))
 }
 
+// noTagVariable stands for the variable of a tag if the cases are compared with nothing. The cases are then
+// conditions or, in a type switch, types.
+const noTagVariable = ""
+
 // switchStmt stores the tag in a variable, so that the tag is evaluated once.
 func (w *wirer) switchStmt(s *ast.SwitchStmt) wiring.Node {
 	initial := w.statements(s.Init)
-	variable := w.place(s.Body)
-	defineTag := node(wiring.Define, variable, w.optionalValue(s.Tag))
+	tagVariable := w.place(s.Body)
+	defineTag := node(wiring.Define, tagVariable, w.optionalValue(s.Tag))
 	if s.Tag == nil {
-		variable = ""
+		return blockNode(initial, defineTag, w.caseClauses(s.Body, noTagVariable))
 	}
-	return blockNode(initial, defineTag, w.caseClauses(s.Body, variable))
+	return blockNode(initial, defineTag, w.caseClauses(s.Body, tagVariable))
 }
 
 func (w *wirer) typeSwitchStmt(s *ast.TypeSwitchStmt) wiring.Node {
-	return blockNode(w.statements(s.Init), w.typeSwitchGuard(s), w.caseClauses(s.Body, ""))
+	return blockNode(w.statements(s.Init), w.typeSwitchGuard(s), w.caseClauses(s.Body, noTagVariable))
 }
 
 // typeSwitchGuard defines v of `switch v := x.(type)`. Each clause has its own
@@ -60,7 +65,7 @@ func (w *wirer) typeSwitchGuard(s *ast.TypeSwitchStmt) wiring.Node {
 }
 
 // caseClauses translates the body of a switch into a chain of branches, which ends with the default clause.
-// tagVariable is empty for a switch without a tag.
+// tagVariable is the variable that holds the tag, or noTagVariable.
 func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node {
 	chain := blockNode()
 	var cases []*ast.CaseClause
@@ -89,7 +94,7 @@ func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node
 // caseCondition translates `case a, b` into tag == a || tag == b, or without a tag into a || b.
 func (w *wirer) caseCondition(list []ast.Expr, tagVariable string) wiring.Node {
 	var first wiring.Node
-	if tagVariable == "" {
+	if tagVariable == noTagVariable {
 		first = w.value(list[0])
 	} else {
 		first = w.binary(node(wiring.Var, tagVariable), token.EQL, list[0])
@@ -111,6 +116,7 @@ func (w *wirer) caseBody(clause *ast.CaseClause) wiring.Node {
 }
 
 // selectStmt translates a select statement into a chain of branches with unknown conditions.
+// Each arm is a Jumps node, because a break may leave the clause early.
 func (w *wirer) selectStmt(s *ast.SelectStmt) wiring.Node {
 	chain := blockNode()
 	for _, stmt := range slices.Backward(s.Body.List) {

@@ -34,6 +34,7 @@ func (w *exprWirer) value(e ast.Expr) wiring.Node {
 	e = ast.Unparen(e)
 	n := w.expression(e)
 	n.Shape = w.shapes.shape(t)
+	// The sort Driver follows from the function that is named, so the type must not overwrite it.
 	if isDatabaseFunc := n.Sort == wiring.Driver; !isDatabaseFunc {
 		n.Sort = w.sort(t)
 	}
@@ -86,7 +87,7 @@ func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 		return w.call(e)
 	case *ast.CompositeLit:
 		return w.compositeLiteral(e)
-	case *ast.KeyValueExpr:
+	case *ast.KeyValueExpr: // in an opaque literal; Foreign lets a transaction in the value pass to that literal
 		return node(wiring.Opaque, wiring.Foreign, w.value(e.Key), w.value(e.Value))
 	case *ast.FuncLit:
 		if sig, ok := w.typeOf(e).(*types.Signature); ok {
@@ -95,7 +96,7 @@ func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 	case *ast.TypeAssertExpr:
 		return w.value(e.X)
 	case *ast.StarExpr:
-		if isStruct(w.typeOf(e)) {
+		if isStruct(w.typeOf(e)) { // any other dereference is opaque
 			return w.value(e.X)
 		}
 	case *ast.UnaryExpr:
@@ -178,7 +179,9 @@ func (w *exprWirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wir
 	indexes := sel.Index()
 	for _, i := range indexes[:len(indexes)-1] {
 		fieldType := structField(t, i)
-		if n := named(t); n != nil && isStruct(n) && w.ownType(t) != "" {
+		n := named(t)
+		isOwnStruct := n != nil && isStruct(n) && w.ownType(t) != ""
+		if isOwnStruct {
 			field := n.Underlying().(*types.Struct).Field(i)
 			owner = node(wiring.Field, field.Name(), owner)
 			owner.Sort = w.sort(fieldType)
@@ -241,6 +244,6 @@ func (w *exprWirer) isNonNilError(e ast.Expr) bool {
 		return f.FullName() == "errors.New" || f.FullName() == "fmt.Errorf" || f.Name() == "NewHTTPError"
 	}
 	name := strings.ToLower(nameOf(e))
-	hasSentinelName := name != "err" && strings.HasPrefix(name, "err")
+	hasSentinelName := name != "err" && strings.HasPrefix(name, "err") // a plain err is a scratch variable, which may be nil
 	return hasSentinelName && isError(w.typeOf(e)) && w.expression(e).Op == wiring.Global
 }

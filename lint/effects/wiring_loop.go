@@ -11,6 +11,8 @@ import (
 // This file translates loops. A loop over all elements of a list becomes an Each, which
 // an interpreter can unroll, as for a list of middleware. The direction of the loop is not kept.
 
+// forStmt translates a for loop. Only the backward index loop becomes an Each. That loop is the usual way to
+// wrap a handler in a list of middleware.
 func (w *wirer) forStmt(s *ast.ForStmt) wiring.Node {
 	if list, index := backwardIndexLoop(s); list != nil {
 		return w.each(list, index, nil, s.Body)
@@ -21,11 +23,20 @@ func (w *wirer) forStmt(s *ast.ForStmt) wiring.Node {
 }
 
 func (w *wirer) rangeStmt(s *ast.RangeStmt) wiring.Node {
-	list := s.X
-	if call, ok := list.(*ast.CallExpr); ok && len(call.Args) == 1 && w.value(call.Fun).Name == "slices.Backward" {
-		list = call.Args[0]
+	return w.each(w.withoutBackward(s.X), s.Key, s.Value, s.Body)
+}
+
+// withoutBackward returns the x of slices.Backward(x), and any other expression as it is.
+func (w *wirer) withoutBackward(e ast.Expr) ast.Expr {
+	call, ok := e.(*ast.CallExpr)
+	if !ok || len(call.Args) != 1 {
+		return e
 	}
-	return w.each(list, s.Key, s.Value, s.Body)
+	calleeName := w.value(call.Fun).Name // the node of a declared function holds its full name
+	if calleeName == "slices.Backward" {
+		return call.Args[0]
+	}
+	return e
 }
 
 // each translates a loop over the elements of a list. The variables index and item may be nil.

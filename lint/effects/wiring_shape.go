@@ -43,6 +43,8 @@ func (c *shapeCache) shape(t types.Type) wiring.Shape {
 	return shape
 }
 
+// signatureShape returns the role of a function type. A function that takes no request counts as a Wrapper
+// if it has any result, because that result may be a handler, as with a middleware.
 func signatureShape(sig *types.Signature) wiring.Shape {
 	for param := range sig.Params().Variables() {
 		if !isRequest(param.Type()) {
@@ -79,7 +81,7 @@ func isHandlerSignature(sig *types.Signature) bool {
 	case "*net/http.Request": // the function has no writer for an answer
 		return false
 	}
-	return isRequest(last)
+	return isRequest(last) // the context of a router, which can also write the answer
 }
 
 // namedShape returns the role of a named type, or of a pointer to a named type.
@@ -105,8 +107,8 @@ func (c *shapeCache) namedShape(t types.Type) wiring.Shape {
 
 // concernsRouting reports whether a type is, takes, returns or holds a request, a handler or a router.
 func (c *shapeCache) concernsRouting(t types.Type) bool {
-	const maxDepth = 2
-	return c.concernsRoutingWithin(t, maxDepth)
+	const maxNesting = 2
+	return c.concernsRoutingWithin(t, maxNesting)
 }
 
 // concernsRoutingWithin is concernsRouting for a given depth of fields, parameters and results.
@@ -143,7 +145,7 @@ func (c *shapeCache) hasRoutingPart(t types.Type, depth int) bool {
 		if c.ownType(t) != "" {
 			parts = slices.Collect(u.Fields())
 		}
-	case *types.Pointer:
+	case *types.Pointer: // a pointer stands for its struct, so it uses up no depth
 		return isStruct(u.Elem()) && c.concernsRoutingWithin(u.Elem(), depth)
 	}
 	return slices.ContainsFunc(parts, func(part *types.Var) bool { return c.concernsRoutingWithin(part.Type(), depth-1) })
