@@ -44,8 +44,8 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 	}
 	switch owner.kind {
 	case kindStruct:
-		if isCopy := owner.from != nil; !isCopy {
-			return nilValue()
+		if !owner.isStructCopy() {
+			return nilValue() // the literal omits the field, which so has its zero value
 		}
 		return owner.from.flatMap(func(original *abstractValue) valueSet { return h.field(original, name) })
 	case kindExternal:
@@ -56,18 +56,21 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 		return v
 	case kindUnknown:
 		if isScope := owner.born != 0; isScope { // the heap allocates unknown values only as scopes
-			return unknown()
+			return unknown() // a read must not define a variable
 		}
 		if owner.fields == nil {
 			owner.fields = map[string]valueSet{}
 		}
 		owner.fields[name] = unknown()
 		return owner.fields[name]
-	case kindTx, kindPool, kindDerived:
+	case kindTx, kindPool, kindDerived: // a field of a library's value, such as tx.Statement, keeps that value's handle
 		return h.allocate(abstractValue{kind: kindDerived, text: name, from: valueSet{owner}, priorWrite: owner.priorWrite})
 	}
 	return unknown()
 }
+
+// isStructCopy reports whether a value is a copy of another struct, from which it takes its initial fields.
+func (a *abstractValue) isStructCopy() bool { return a.kind == kindStruct && a.from != nil }
 
 // contextKey returns a text that is equal for equal keys of a context, or unknownKey.
 func contextKey(v valueSet) string {
@@ -75,7 +78,7 @@ func contextKey(v valueSet) string {
 		return unknownKey
 	}
 	key := v[0]
-	if key.kind == kindStruct && key.from != nil {
+	if key.isStructCopy() {
 		return contextKey(key.from)
 	}
 	switch key.kind {
@@ -85,10 +88,11 @@ func contextKey(v valueSet) string {
 	return unknownKey
 }
 
-// contextValue returns the result of ctx.Value(key). An external context is assumed to have no value.
+// contextValue returns the result of ctx.Value(key). The search goes from a context up through its parents.
+// An external context is assumed to hold nothing under the key, and the key is recorded as a carrier.
 func (h *heap) contextValue(contexts valueSet, key string) valueSet {
 	return contexts.flatMap(func(ctx *abstractValue) valueSet {
-		if assigned, ok := h.cells[cell{ctx, key}]; ok {
+		if assigned, ok := h.cells[cell{ctx, key}]; ok { // a call has bound the context in place; see boundTxCell
 			return assigned
 		}
 		own, hasKey := ctx.fields[key]

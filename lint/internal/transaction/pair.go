@@ -36,22 +36,23 @@ func (p Pair) asUndecided(reason string) Pair {
 // implementation of an interface. An unsafe pair that is not guessed comes first, preferably one whose write surely
 // changes state. A guessed unsafe pair becomes undecided, unless all pairs are unsafe.
 func worst(pairs []Pair) Pair {
-	for _, isCertainWrite := range []bool{true, false} {
-		for _, p := range pairs {
-			if p.State == Unsafe && !p.guessed && p.Write.IsWrite() == isCertainWrite {
-				return p
-			}
-		}
+	isSurelyUnsafe := func(p Pair) bool { return p.State == Unsafe && !p.guessed }
+	if i := slices.IndexFunc(pairs, func(p Pair) bool { return isSurelyUnsafe(p) && p.Write.IsWrite() }); i >= 0 {
+		return pairs[i]
+	}
+	if i := slices.IndexFunc(pairs, isSurelyUnsafe); i >= 0 {
+		return pairs[i]
 	}
 	p := slices.MaxFunc(pairs, func(a, b Pair) int { return cmp.Compare(a.State, b.State) })
-	allUnsafe := !slices.ContainsFunc(pairs, func(q Pair) bool { return q.State != Unsafe })
-	if p.State == Unsafe && !allUnsafe {
+	someAreBetter := slices.ContainsFunc(pairs, func(q Pair) bool { return q.State != Unsafe })
+	if p.State == Unsafe && someAreBetter {
 		return p.asUndecided("the answer depends on the implementation of an interface")
 	}
 	return p
 }
 
-// limitToKnownWrite makes an unsafe pair undecided if its write is not certain to change state.
+// limitToKnownWrite makes an unsafe pair undecided if its write is not certain to change state. A write is
+// certain (IsWrite), or only possible (MayWrite), or goes to a table that is guessed to be an outbox.
 func (p Pair) limitToKnownWrite() Pair {
 	switch {
 	case p.State != Unsafe || p.Write.IsWrite():

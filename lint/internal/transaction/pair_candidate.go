@@ -52,16 +52,16 @@ func (x *codeIndex) postponedPairs(closure *link.Func) (pairs []Pair) {
 	if !mayBeOutboxHook(closure) {
 		return nil
 	}
-	outerEffects := slices.Clone(x.declaration(closure).Effects)
-	if outer := x.function(closure.Outer, nil); outer != nil {
-		outerEffects = append(outerEffects, outer.Effects...)
-	}
-	firstRow := closure.Effects[slices.IndexFunc(closure.Effects, isOutboxInsert)]
+	outerEffects := x.effectsAround(closure)
+	firstRow := closure.Effects[slices.IndexFunc(closure.Effects, isOutboxInsert)] // every hook has an insert
 	isState := func(e *link.Effect) bool { return changesState(e) || mayBeState(e, firstRow) }
 	callsClosure := func(e *link.Effect) bool { return isOutboxInsert(e) && slices.Contains(e.Through(), closure) }
 	i := slices.IndexFunc(outerEffects, isState)
-	if i < 0 || slices.ContainsFunc(outerEffects, callsClosure) {
+	if i < 0 {
 		return nil
+	}
+	if slices.ContainsFunc(outerEffects, callsClosure) {
+		return nil // the closure is not only stored, so its insert is an ordinary candidate at that call
 	}
 
 	write := outerEffects[i]
@@ -77,8 +77,18 @@ func (x *codeIndex) postponedPairs(closure *link.Func) (pairs []Pair) {
 	return pairs
 }
 
+// effectsAround returns the effects of the declared function around a closure, followed by those of the function
+// that directly encloses the closure. The two functions differ only if closures are nested.
+func (x *codeIndex) effectsAround(closure *link.Func) []*link.Effect {
+	around := slices.Clone(x.declaration(closure).Effects)
+	if outer := x.function(closure.Outer, nil); outer != nil {
+		around = append(around, outer.Effects...)
+	}
+	return around
+}
+
 // mayBeOutboxHook reports whether a function is a closure that inserts into an outbox,
-// writes no state, and takes at most a context.
+// writes no state, and takes at most a context. Any other parameter could bring a transaction to the closure.
 func mayBeOutboxHook(f *link.Func) bool {
 	if !isClosure(f) {
 		return false

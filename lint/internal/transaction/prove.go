@@ -17,8 +17,8 @@ type prover struct {
 
 func newProver(p *link.Program, budget Budget) *prover {
 	code := newCodeIndex(p)
-	execute := func(t task, limit int) outcome { return execute(code, t, limit) }
-	return &prover{codeIndex: code, scheduler: &scheduler{budget: budget, execute: execute, outcomes: map[task]outcome{}}}
+	runTask := func(t task, limit int) outcome { return execute(code, t, limit) }
+	return &prover{codeIndex: code, scheduler: &scheduler{budget: budget, execute: runTask, outcomes: map[task]outcome{}}}
 }
 
 // Prove returns a pair for each call that inserts into an outbox beside a write, and the handling of
@@ -39,10 +39,10 @@ func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 			}
 		}
 		for _, pair := range x.postponedPairs(f) {
-			results = append(results, &pairResult{pair, true})
+			results = append(results, &pairResult{pair: pair, reported: true})
 		}
 	}
-	handlings := make([]Handling, len(handlers))
+	handlings := make([]Handling, len(handlers)) // a handler without a known write keeps the zero value, which is Safe
 	for i, h := range handlers {
 		if h.Func != nil && slices.ContainsFunc(h.Effects, isWrite) {
 			proofs = append(proofs, x.handlerProof(h, &handlings[i]))
@@ -105,8 +105,7 @@ func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
 	if len(p.waitsFor) == 0 || v.State == Unsafe {
 		return v
 	}
-	isAsked := func(t task) bool { return x.program.Asks(t.fn) }
-	shown := p.waitsFor[max(slices.IndexFunc(p.waitsFor, isAsked), 0)].fn // the first with priority, or else the first
+	shown := x.funcToBlame(p.waitsFor)
 	v = x.scheduler.budget.exhausted(shown)
 	if shown != p.fn {
 		v.Related = []evctl.Related{{Position: shown.Pos, Depth: 1, Message: "the proof needs " + shown.Display()}}
@@ -114,6 +113,18 @@ func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
 	return v
 }
 
+// funcToBlame returns the function that the verdict of an unfinished proof names: that of the first task
+// with priority, or else that of the first task.
+func (x *prover) funcToBlame(unfinished []task) *link.Func {
+	for _, t := range unfinished {
+		if x.program.Asks(t.fn) {
+			return t.fn
+		}
+	}
+	return unfinished[0].fn
+}
+
+// record stores the number of steps that the proofs needed, and the functions whose proofs did not finish.
 func (a *Account) record(proofs []*proof, needed int) {
 	a.Needed = needed
 	for _, p := range proofs {

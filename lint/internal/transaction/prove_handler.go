@@ -32,13 +32,14 @@ func (x *prover) handling(h paved.Handler) Handling {
 		why = forInboxHandler
 	}
 	o, final := x.scheduler.outcomeOf(task{h.Func, why})
-	if !final {
+	if !final { // the proof waits for the run, and unlessWaiting supplies the reason
 		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isWrite)]
 		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWrite}
 	}
 
 	result := x.worstWrite(o)
 	result.Mistakes = o.handler.mistakes
+	// A handler is safe only if the run has reached all its writes, and if it leaves the commit to pavedroad.
 	if e := o.handler.missed; e != nil && result.State == Safe {
 		result.Effect = e
 		result.Verdict = undecided(
@@ -60,7 +61,8 @@ func (x *prover) handling(h paved.Handler) Handling {
 }
 
 // worstWrite returns the write of a handler that has the worst verdict. Among equal verdicts it prefers the first
-// write that is no outbox statement.
+// write that is no outbox statement, or else the last outbox statement. An unsafe write counts as undecided if a
+// middleware may hand a transaction to the handler unseen.
 func (x *prover) worstWrite(o outcome) (worst Handling) {
 	for _, write := range o.handler.writes {
 		if write.State == Unsafe {

@@ -25,7 +25,7 @@ func (x *prover) leak(carriers []carrier) (reason string) {
 	carriers = append(slices.Clip(carriers), unknownKey) // an unidentified key may be any of the carriers
 	for _, f := range x.findLeakSources() {
 		o, final := x.scheduler.outcomeOf(task{f, forOutbox})
-		if !final {
+		if !final { // this vague reason stands only if no other source has a known leak
 			reason = f.Display() + " may hand on a transaction"
 			continue
 		}
@@ -43,7 +43,7 @@ func (x *prover) findLeakSources() []*link.Func {
 	if x.leakSources != nil {
 		return x.leakSources
 	}
-	x.leakSources = []*link.Func{}
+	x.leakSources = []*link.Func{} // not nil, so that an empty result is cached too
 	for _, f := range x.program.Funcs {
 		beginsTx := !f.Library && hasKind(f.Effects, catalog.Begin, catalog.RunTx)
 		if beginsTx && mayBeCalledByLibrary(x.program, f) {
@@ -63,8 +63,10 @@ func mayBeCalledByLibrary(p *link.Program, f *link.Func) bool {
 	case len(f.Callers) > 0:
 		return false
 	}
-	callsParameter := hasKind(f.Effects, link.Call)
-	return !callsParameter || isUsedAsValue(p, f)
+	if callsParameter := hasKind(f.Effects, link.Call); callsParameter {
+		return isUsedAsValue(p, f)
+	}
+	return true
 }
 
 // isUsedAsValue reports whether the program returns a function, or passes it as an argument.

@@ -27,11 +27,12 @@ func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, 
 	root, o := x.outcomeFor(candidate, f)
 	pairs := o.pairs[candidate.Row.Site]
 	if !o.finished || pairs == nil {
-		return candidate, !slices.ContainsFunc(candidate.Row.Through(), x.hasCandidate)
+		calleeReports := slices.ContainsFunc(candidate.Row.Through(), x.hasCandidate)
+		return candidate, !calleeReports
 	}
 	p := worst(pairs)
 	assumed := o.assumed
-	if p.callerMayFix {
+	if p.callerMayFix { // the run took an external handle for a pool, but a caller may have put a transaction there
 		assumed = append(slices.Clip(assumed), fieldCarrier)
 	}
 	if !dependsOnCallers(p, root, assumed) {
@@ -63,24 +64,25 @@ func (x *prover) outcomeFor(p Pair, f *link.Func) (*link.Func, outcome) {
 // dependsOnCallers reports whether the callers of a function can change the verdict of its run.
 func dependsOnCallers(p Pair, f *link.Func, assumed []carrier) bool {
 	switch p.State {
-	case Safe:
+	case Safe: // the caller's transaction may end before a goroutine uses it
 		return p.inCallersTx && mayOutlastTx(f, funcSet{})
-	case Unsafe:
+	case Unsafe: // a caller may pass a transaction in a carrier after all
 		return assumed != nil
 	}
-	return true
+	return true // a caller's arguments may show the handles that the run could not follow
 }
 
 // settleInCallers returns the verdict on a pair for each call of a function from a caller that is not yet visited.
 func (x *prover) settleInCallers(p Pair, f *link.Func, assumed []carrier, visited funcSet) (pairs []Pair) {
 	for _, call := range f.Callers {
 		var inCaller Pair
+		ranTooManyCallers := len(visited) > maxCallers // settle adds each function that it runs
 		switch {
 		case visited[call.In]:
 			continue
-		case p.State == Unsafe && !mayBeInTx(call, funcSet{}):
+		case p.State == Unsafe && !mayBeInTx(call, funcSet{}): // this caller has no transaction to pass, so it needs no run
 			inCaller = x.unlessLeaked(p, assumed)
-		case len(visited) > maxCallers:
+		case ranTooManyCallers:
 			inCaller = p.asUndecided("the function has too many callers to follow")
 		default:
 			candidate := p.asUndecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
@@ -110,7 +112,8 @@ func (x *prover) unlessLeaked(p Pair, assumed []carrier) Pair {
 // mayBeInTx reports whether a transaction may be open at a call, begun by the function or by its callers.
 func mayBeInTx(call *link.Site, visited funcSet) bool {
 	f := call.In
-	if call.InTx || f.InTx || slices.ContainsFunc(call.Targets, isCallback) {
+	passesCallback := slices.ContainsFunc(call.Targets, isCallback) // the callee may run it in a transaction
+	if call.InTx || f.InTx || passesCallback {
 		return true
 	}
 	leavesTxOpen := func(s *link.Site) bool {

@@ -20,8 +20,10 @@ type condition struct {
 
 // observe adds the value of a subexpression. Outside a condition, c is nil.
 func (c *condition) observe(n *wiring.Node, v valueSet) {
+	if c == nil {
+		return
+	}
 	switch {
-	case c == nil:
 	case n.Op == wiring.Error:
 		c.sentinel = v[0].text
 	case v.some((*abstractValue).knowsPriorWrite):
@@ -32,8 +34,11 @@ func (c *condition) observe(n *wiring.Node, v valueSet) {
 // errors returns the tested values. For a test such as errors.Is(err, ErrNoFunds), the result
 // is narrowed to that sentinel if the sentinel is among the values.
 func (c *condition) errors() valueSet {
+	if c.sentinel == "" {
+		return c.tested
+	}
 	matching := c.tested.filter(func(a *abstractValue) bool { return a.knowsPriorWrite() && a.text == c.sentinel })
-	if len(matching) == 0 || c.sentinel == "" {
+	if len(matching) == 0 {
 		return c.tested
 	}
 	return matching
@@ -73,10 +78,10 @@ func (s *requestState) correctLateWrite(tested valueSet) (restore func()) {
 	}
 	restore = s.restorer(lateWriteCell)
 	late := s.lateWrite()
-	excludesLate := func(a *abstractValue) bool { return late != nil && s.excludes(a, late) }
+	excludesLate := func(a *abstractValue) bool { return s.excludes(a, late) }
 	if i := slices.IndexFunc(tested, followsLateWriteOfCallee); i >= 0 {
 		s.set(lateWriteCell, valueSet{tested[i]})
-	} else if tested.some(excludesLate) {
+	} else if late != nil && tested.some(excludesLate) {
 		s.set(lateWriteCell, nilValue())
 	}
 	return restore
@@ -94,8 +99,9 @@ func followsLateWriteOfCallee(err *abstractValue) bool {
 	return write != nil && write.afterPoint && write.isInsideCall(originOf(err))
 }
 
-// excludes reports whether an error means that a write has not happened. Either the error is the result
-// of the request's first write, or the error comes from the call that makes the write when it succeeds.
+// excludes reports whether an error means that a write has not happened. There are two such errors. One is the
+// error of a statement that no other write precedes; run.write returns it as a derived value. The other is the error
+// of a callee that makes the write on its successful paths.
 func (s *requestState) excludes(err *abstractValue, write *use) bool {
 	if isResultOfWrite := err.kind == kindDerived; isResultOfWrite {
 		return err.priorWrite == s.noWrite

@@ -16,7 +16,9 @@ type Repeat struct {
 	Write    *link.Effect
 }
 
-// readPoint returns the results of a call of RecoveryPoint, or nil for another call.
+// readPoint returns the results of a call of RecoveryPoint, or nil for another call. The call has the form
+// RecoveryPoint(ctx, state), and decodes the saved state into its second argument unless that is nil. The run does not
+// follow the decoded state, on which any later branch may depend.
 func (s *requestState) readPoint(c call) []valueSet {
 	if c.site == nil || c.pavedRole() != note.RolePoint || len(c.args) != 2 {
 		return nil
@@ -32,11 +34,13 @@ func (s *requestState) readPoint(c call) []valueSet {
 // that condition. After a read anywhere else (cond is nil), the interpreter cannot tell which branches depend on the
 // point.
 func (s *requestState) usePoint(v valueSet, cond *condition) {
-	switch {
-	case s.point == nil || !v.contains(s.point):
-	case cond != nil:
+	mayBePoint := s.point != nil && v.contains(s.point)
+	if !mayBePoint {
+		return
+	}
+	if cond != nil {
 		cond.testsPoint = true
-	default:
+	} else {
 		s.pointEscaped = true
 	}
 }
@@ -47,7 +51,9 @@ func (s *requestState) checkRepeat(point call, top *frame) {
 		return
 	}
 	write := s.firstWrite()
-	if !write.guarded && !write.effect.MayWrite() {
-		s.repeat = &Repeat{Position: positionInHandler(point, top), Write: write.effect}
+	mayOnlyRead := write.effect.MayWrite() // the effect is a possible write, and no certain one
+	if write.guarded || mayOnlyRead {
+		return
 	}
+	s.repeat = &Repeat{Position: positionInHandler(point, top), Write: write.effect}
 }

@@ -24,9 +24,8 @@ const (
 	keepWritesFunc = note.LibraryPackage + "/idempotency.KeepWrites"
 )
 
-// respond examines a call whose body is not run, and records a refusal if the call may send one after a write:
-//
-//	http.Error(w, "no funds", http.StatusPaymentRequired)
+// respond applies what a call whose body is not run does to the response. The call may be KeepWrites, may set the
+// header Retry-After, or may send a refusal after a write.
 func (s *requestState) respond(c call, top *frame) {
 	if c.callee.text == keepWritesFunc {
 		s.keepWrites()
@@ -37,18 +36,27 @@ func (s *requestState) respond(c call, top *frame) {
 	}
 	hasWrite := s.hasWritten() || s.lateWrite() != nil
 	mayUseWriter := operands.some((*abstractValue).isFromParameter) // the response writer is a parameter of the handler
-	if !hasWrite || !mayUseWriter {
-		return
+	if hasWrite && mayUseWriter {
+		s.recordRefusals(c, top)
 	}
-	for _, a := range operands {
+}
+
+// recordRefusals records a refusal for each operand of a call that is, or may be, a stored status:
+//
+//	http.Error(w, "no funds", http.StatusPaymentRequired) // the status is a constant
+//	http.Error(w, "no funds", statusOf(err))              // the status is not known
+func (s *requestState) recordRefusals(c call, top *frame) {
+	for _, a := range c.operands() {
 		status, _ := strconv.Atoi(a.text) // 0 for another text
 		if a.kind == kindConstant && s.isStored(status) {
 			s.refuse(positionInHandler(c, top), status)
 		}
 	}
-	for _, statusArg := range c.Names { // the indexes of the arguments that may be a status
+	statusArgs := c.Names // the indexes, as texts, of the arguments that may be a status
+	for _, statusArg := range statusArgs {
 		i, _ := strconv.Atoi(statusArg)
-		if i < len(c.args) && !c.args[i].every((*abstractValue).isLiteral) {
+		isComputed := i < len(c.args) && !c.args[i].every((*abstractValue).isLiteral)
+		if isComputed {
 			s.refuse(positionInHandler(c, top), unknownStatus)
 		}
 	}
@@ -77,6 +85,7 @@ func (s *requestState) isStored(status int) bool {
 func (s *requestState) refuse(at evctl.Position, status int) {
 	if late := s.lateWrite(); late != nil {
 		dropping := s.refusalAfter(late, at, status)
+		// The value is no real error: kindError only makes a join keep one refusal for each status.
 		s.set(droppedCell, valueSet{{kind: kindError, text: strconv.Itoa(status), refusal: dropping}})
 	}
 	if !s.hasWritten() {
@@ -94,7 +103,7 @@ func (s *requestState) refusalAfter(write *use, at evctl.Position, status int) *
 	switch {
 	case status == unknownStatus:
 		refusal.Doubt = "the status is not known"
-	case s.mayBeInRetry:
+	case s.mayBeInRetry: // a retry loop ends at its first successful write
 		refusal.Doubt = "the loop may not go on after the write"
 	case write.effect.MayWrite():
 		refusal.Doubt = "the statement may only read"

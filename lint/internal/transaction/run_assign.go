@@ -32,14 +32,16 @@ func (r *run) assignField(target *wiring.Node, v valueSet) {
 			if owner.fields[target.Name] == nil {
 				owner.fields[target.Name] = old // so that transactionsIn finds the field
 			}
-			if len(owners) == 1 {
-				old = nil
+			var kept valueSet
+			if isWeakUpdate := len(owners) > 1; isWeakUpdate {
+				kept = old
 			}
-			r.set(cell{owner, target.Name}, join(old, v))
-		case kindUnknown:
+			r.set(cell{owner, target.Name}, join(kept, v))
+		case kindUnknown: // the next read creates a new unknown value
 			delete(owner.fields, target.Name)
 		case kindDerived: // session.Statement.ConnPool = tx
-			if target.Sort != wiring.Data && r.isHandle(v) {
+			mayHoldHandle := target.Sort != wiring.Data
+			if mayHoldHandle && r.isHandle(v) {
 				r.set(cell{sessionOf(owner), boundTxCell}, v)
 			}
 		}
@@ -50,21 +52,26 @@ func (r *run) isHandle(v valueSet) bool { return r.transactionsIn(0, v) != nil |
 
 // sessionOf returns the start of a chain of fields of a library's value: s for s.Statement.
 func sessionOf(a *abstractValue) *abstractValue {
-	for a.kind == kindDerived && a.text != "" && len(a.from) == 1 {
+	for a.isLibraryField() {
 		a = a.from[0]
 	}
 	return a
+}
+
+// isLibraryField reports whether a value is a named field of exactly one value of a library, which is a.from[0].
+func (a *abstractValue) isLibraryField() bool {
+	return a.kind == kindDerived && a.text != "" && len(a.from) == 1
 }
 
 // assignIndirectly interprets an assignment through a pointer or to an element.
 // After *p = v, the fields of the struct are unknown.
 func (r *run) assignIndirectly(target *wiring.Node) {
 	operands := r.evaluateList(target.Kids)
-	if len(operands) != 1 {
+	if isDereference := len(operands) == 1; !isDereference { // list[i] has two operands
 		return
 	}
 	for _, a := range operands[0] {
-		if a.kind == kindStruct {
+		if a.kind == kindStruct { // the struct becomes a copy of an unknown value
 			a.fields = map[string]valueSet{}
 			a.from = unknown()
 		}

@@ -8,15 +8,14 @@ import "github.com/evctl/evctl/lint/internal/wiring"
 func (r *run) branch(n *wiring.Node) bool {
 	test, then, otherwise := &n.Kids[0], &n.Kids[1], &n.Kids[2]
 	c := &condition{}
-	r.top.condition = c
+	r.top.condition = c // c collects the errors and the recovery point that the test reads
 	possible := r.evaluate(test).truth()
 	r.top.condition = nil
 
 	armFor := func(result bool, body *wiring.Node) arm {
 		return func() bool {
 			r.refine(test, result)
-			isNegated := test.Name == "!"
-			if isErrorArm := result != isNegated; isErrorArm { // if err != nil { … }; no effect unless c has an error
+			if isErrorArm(test, result) { // no effect unless c has an error
 				restore := r.request.enterErrorArm(c)
 				defer restore()
 			}
@@ -34,6 +33,15 @@ func (r *run) branch(n *wiring.Node) bool {
 		return r.branchOnRecoveryPoint(arms)
 	}
 	return r.either(arms...)
+}
+
+// isErrorArm reports whether a result of a test leads to the arm that handles the tested error. That is the first arm
+// of if err != nil, and the second arm of a negated test such as if !errors.Is(err, ErrNoFunds).
+func isErrorArm(test *wiring.Node, result bool) bool {
+	if test.Name == "!" {
+		return !result
+	}
+	return result
 }
 
 // branchOnRecoveryPoint runs the arms of a branch that tests the result of RecoveryPoint. Writes in the arms
@@ -56,7 +64,8 @@ func (r *run) branchOnRecoveryPoint(arms []arm) bool {
 	}
 	usesBefore := len(r.uses)
 	continues := r.either(arms...)
-	if allContinue && len(r.uses) > usesBefore {
+	ranStatement := len(r.uses) > usesBefore
+	if allContinue && ranStatement {
 		r.request.set(guardedCell, before)
 	}
 	return continues
@@ -110,12 +119,13 @@ func (r *run) refineVariable(variable *wiring.Node, result bool) {
 	if !defined {
 		return
 	}
-	if !result && variable.Sort != wiring.Data {
+	falseMeansNil := variable.Sort != wiring.Data
+	if !result && falseMeansNil {
 		r.set(c, nilValue())
 		return
 	}
 	kept := r.cells[c].filter(func(a *abstractValue) bool { return a.truth().allows(result) })
-	if len(kept) > 0 && len(kept) < len(r.cells[c]) {
+	if len(kept) > 0 && len(kept) < len(r.cells[c]) { // a variable must keep at least one value
 		r.set(c, kept)
 	}
 }

@@ -43,6 +43,7 @@ func (r *run) oneOf(n int, runCall func(i int) []valueSet) (joined []valueSet) {
 		}
 	}
 
+	// While one of several callees runs, the frames that it pushes and the uses that it records count as guessed.
 	f, wasGuessed := r.top, r.top.guessed
 	f.guessed = wasGuessed || n > 1
 	r.either(arms...)
@@ -69,7 +70,7 @@ func joinResults(joined, results []valueSet) []valueSet {
 // invoke calls one callee.
 func (r *run) invoke(c call) []valueSet {
 	callee := c.callee
-	isInlineLiteral := callee.frame != nil && callee.text == "" // func() { … }()
+	isInlineLiteral := callee.frame != nil && callee.text == "" // a closure without a key, as in func() { … }()
 	switch {
 	case callee.kind != kindFunc:
 		c.recv = unknown()
@@ -111,12 +112,18 @@ func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
 	}
 	switch c.recv[0].kind {
 	case kindTx, kindPool, kindDerived, kindContext:
-		onlyCalleesHaveEffects := c.site != nil && len(c.site.Effects) > 0 && directEffect(c.site) == nil
-		if !onlyCalleesHaveEffects {
-			return r.callLibrary(c)
+		if hasOnlyIndirectEffects(c.site) {
+			return r.callTargets(c) // callLibrary would lose the effects of the callees
 		}
+		return r.callLibrary(c)
 	}
 	return r.callTargets(c)
+}
+
+// hasOnlyIndirectEffects reports whether a site has effects, but none that the call itself has on a database.
+// The site may be nil.
+func hasOnlyIndirectEffects(s *link.Site) bool {
+	return s != nil && len(s.Effects) > 0 && directEffect(s) == nil
 }
 
 // embeddedHandle returns the only field of a struct such as struct{ *sql.Tx }, whose methods the struct promotes.
@@ -124,7 +131,7 @@ func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
 func (r *run) embeddedHandle(s *abstractValue) valueSet {
 	transactions := r.transactionsIn(1, valueSet{s})
 	if len(transactions) == 1 && len(s.fields) == 1 {
-		for name := range s.fields {
+		for name := range s.fields { // the only field
 			return r.field(s, name)
 		}
 	}
@@ -156,15 +163,11 @@ func (r *run) callTargets(c call) []valueSet {
 // follow runs a function of the repository. The result is nil if the body is not run.
 func (r *run) follow(c call, fn *link.Func) []valueSet {
 	passesFunc := slices.Concat(c.args...).someOf(kindFunc)
-	maxActive := 0  // the calls of fn that may be on the stack already
-	if passesFunc { // withTx(func() { withTx(…) }) is no recursion
-		maxActive = 1
-	}
 	switch {
-	case r.top.activeCalls(fn) > maxActive:
+	case r.isRecursion(fn, passesFunc):
 		return nil // the calls in progress have the same writes
 	case !passesFunc && r.canSkip(c, fn):
-		r.request.respond(c, r.top)
+		r.request.respond(c, r.top) // a skipped helper may still send a refusal
 		return nil
 	case r.code.body(fn) == nil, r.top.depth >= maxDepth, !r.hasSteps():
 		r.recordUnknownWrites(fn)
@@ -174,6 +177,16 @@ func (r *run) follow(c call, fn *link.Func) []valueSet {
 		c.recv = unknown()
 	}
 	return r.enter(&frame{fn: fn, outer: c.callee.frame}, r.code.body(fn), c.recv, c.args)
+}
+
+// isRecursion reports whether a call of a function repeats a call that is on the stack. A call that passes a function
+// may nest once, because withTx(func() { withTx(…) }) runs other code the second time.
+func (r *run) isRecursion(fn *link.Func, passesFunc bool) bool {
+	active := r.top.activeCalls(fn)
+	if passesFunc {
+		return active > 1
+	}
+	return active > 0
 }
 
 // canSkip reports whether a callee leads to no write, and either is too deep or only computes plain data.

@@ -21,22 +21,23 @@ type callback struct {
 	byCallee bool // the catalogue says that the callee runs the function
 }
 
-// runCallbacks runs the callbacks that get a transaction or, if tx is nil, the other callbacks.
+// runCallbacks runs the callbacks that get a transaction or, if tx is nil, the other callbacks. One call of a library
+// may come here twice: with the transaction when its effect is applied, and then with nil. Each callback runs once.
 func (r *run) runCallbacks(c call, tx valueSet) {
+	wantsTx := tx != nil
 	for _, arg := range slices.Concat(c.args...) {
 		if arg.kind != kindFunc {
 			continue
 		}
-		if found, ok := r.findCallback(c, arg, tx != nil); ok {
+		if found, ok := r.findCallback(c, arg, wantsTx); ok {
 			r.runCallback(c, found, tx)
 		}
 	}
 }
 
 // findCallback finds the site at which a function value among the arguments of c is called. If the catalogue says
-// that the callee runs its argument, that site is c itself. Otherwise the summary has an added site for the
-// callback, which names the function, has no arguments, and stands at or before the line of c. If wantsTx is true,
-// only a callback that gets a transaction matches; if false, only any other callback.
+// that the callee runs its argument, that site is c itself. Otherwise it is a site that the summary has added.
+// If wantsTx is true, only a callback that gets a transaction matches; if false, only any other callback.
 func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback, bool) {
 	for _, s := range r.top.fn.Sites {
 		fn := r.code.function(value.text, s)
@@ -44,15 +45,19 @@ func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback
 			continue
 		}
 		byCallee := s == c.site && runsItsArgument(s)
-		isAddedSite := s.Func == fn.Key && s.Pos.Line <= c.Pos.Line && s.Args == nil
-		if !byCallee && !isAddedSite {
-			continue
-		}
-		if givesTx := byCallee && directEffect(s) != nil; givesTx == wantsTx {
+		callsFn := byCallee || isAddedSite(s, fn, c)
+		givesTx := byCallee && directEffect(s) != nil
+		if callsFn && givesTx == wantsTx {
 			return callback{value, fn, s, byCallee}, true
 		}
 	}
 	return callback{}, false
+}
+
+// isAddedSite reports whether the summary has added a site for a function that the call c passes. Such a site names
+// the function, has no arguments, and stands at or before the line of c.
+func isAddedSite(s *link.Site, fn *link.Func, c call) bool {
+	return s.Func == fn.Key && s.Pos.Line <= c.Pos.Line && s.Args == nil
 }
 
 func runsItsArgument(s *link.Site) bool {
@@ -76,7 +81,7 @@ func (r *run) runCallback(c call, cb callback, tx valueSet) {
 		leave := r.startGoroutine()
 		defer leave()
 	}
-	r.top.site = cb.site
+	r.top.site = cb.site // liftToStack looks for the effects of the callback at this site
 	r.follow(call{Node: c.Node, site: cb.site, callee: cb.value, recv: cb.value.from, args: args}, cb.fn)
 	r.top.site = c.site
 }

@@ -29,7 +29,7 @@ func (r *run) applyEffect(c call, result valueSet) valueSet {
 	case usesLentTx && !begins:
 		r.passRecoveryPoint(c) // idempotency.Checkpoint, Step or Call
 	case e == nil: // no effect on a database
-	case e.MayWrite() && !r.isQueryInTx(c):
+	case e.MayWrite() && !r.isQueryInTx(c): // the handle of a possible write is not known
 		r.record(&use{effect: e, handle: unknown()}, r.top)
 	case usesLentTx: // idempotency.Tx(ctx)
 		return r.lend()
@@ -39,6 +39,8 @@ func (r *run) applyEffect(c call, result valueSet) valueSet {
 	return result
 }
 
+// isQueryInTx reports whether a call is a query that surely runs in a transaction. Its handle is known, even if
+// its SQL is not.
 func (r *run) isQueryInTx(c call) bool {
 	return c.site.Site.Has(catalog.Query) && r.handle(c.txOperand()).allOf(kindTx)
 }
@@ -50,7 +52,7 @@ func (r *run) noteLentEnd(c call, e *link.Effect) {
 	}
 	if r.handle(c.txOperand()).some((*abstractValue).isLent) {
 		r.lentEnd = &use{effect: e}
-		r.lentEnd.liftToStack(r.top, r.top)
+		r.lentEnd.liftToStack(r.top, true)
 	}
 }
 
@@ -66,10 +68,10 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 	case catalog.RunTx: // db.Transaction(func(tx *gorm.DB) error { … })
 		tx := r.begin(c, e)
 		r.runCallbacks(c, tx)
-		if isNew := tx[0].begin != nil && tx[0].begin.direct == e; isNew { // and no savepoint
+		if tx[0].isBegunBy(e) { // a nested call gets only a savepoint, and commits nothing
 			r.commit(tx)
 		}
-	case catalog.Commit:
+	case catalog.Commit: // the commit or rollback of a savepoint leaves the transaction open
 		if !c.recv.inSavepoint() {
 			r.commit(r.handle(c.recv))
 		}
@@ -91,6 +93,9 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 	return result
 }
 
+// isBegunBy reports whether a value is a transaction that the statement with a direct effect has begun.
+func (a *abstractValue) isBegunBy(e *link.Effect) bool { return a.begin != nil && a.begin.direct == e }
+
 // beginsInPlace reports whether a call puts its receiver into the new transaction, as in err := session.Begin().
 func beginsInPlace(c call) bool {
 	_, namesTx := c.site.Roles[catalog.Tx]
@@ -98,11 +103,13 @@ func beginsInPlace(c call) bool {
 }
 
 // write records a statement, and runs the hooks of its model in its transaction.
-// On a pool, a statement with hooks has a transaction of its own.
+// On a pool, a statement with hooks has a transaction of its own. The result remembers the request's first write
+// before the statement, so that a test of the statement's error can tell whether anything was written.
 func (r *run) write(c call, e *link.Effect, result valueSet) valueSet {
 	handle := r.statementHandle(c, e)
 	hooks := hooksOf(c.site)
-	if len(hooks) > 0 && !handle.allOf(kindTx) && !handle.contains(unknown()[0]) {
+	mayBeInTxAlready := handle.allOf(kindTx) || handle.contains(unknown()[0])
+	if len(hooks) > 0 && !mayBeInTxAlready {
 		handle = r.begin(c, e)
 		defer r.commit(handle)
 	}
@@ -131,11 +138,9 @@ func (r *run) statementHandle(c call, e *link.Effect) valueSet {
 		return handle
 	}
 
-	_, namesTx := s.Roles[catalog.Tx]
-	isLibraryStatement := s.Site.Has(catalog.Write) || s.Site.Has(catalog.Query) || callsLibrary(s)
-	knowsOperand := namesTx || isLibraryStatement
-	if s.Configured || !knowsOperand { // any operand may hold the transaction
-		if held := r.transactionsIn(3, c.operands()); held != nil {
+	if mayTakeTxFromAnyOperand(s) {
+		const maxStructDepth = 3
+		if held := r.transactionsIn(maxStructDepth, c.operands()); held != nil {
 			return held
 		}
 		return unknown()
@@ -150,6 +155,16 @@ func (r *run) statementHandle(c call, e *link.Effect) valueSet {
 		return unknown()
 	}
 	return handle
+}
+
+// mayTakeTxFromAnyOperand reports whether it is not known which operand of a call holds the transaction. The operand
+// is known if the catalogue names it, and for a library's statement, which runs on its receiver. A call that the
+// configuration declares may use any operand.
+func mayTakeTxFromAnyOperand(s *link.Site) bool {
+	_, namesTx := s.Roles[catalog.Tx]
+	isLibraryStatement := s.Site.Has(catalog.Write) || s.Site.Has(catalog.Query) || callsLibrary(s)
+	knowsOperand := namesTx || isLibraryStatement
+	return s.Configured || !knowsOperand
 }
 
 // isConnectionMethod reports whether an effect is that of a method such as (*sql.Conn).ExecContext.

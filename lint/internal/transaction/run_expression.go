@@ -63,6 +63,7 @@ func (r *run) refineByType(v valueSet, sort wiring.Sort) valueSet {
 	case sort == wiring.Pool && !v.allOf(kindNil):
 		return pool()
 	case sort != wiring.Tx:
+		return v
 	case v.allOf(kindUnknown):
 		return r.allocate(abstractValue{kind: kindTx})
 	case len(v) == 1 && v[0].kind == kindExternal:
@@ -83,7 +84,7 @@ func (r *run) operation(n *wiring.Node) valueSet {
 	case wiring.Global:
 		return r.readGlobal(n.Name)
 	case wiring.Field:
-		if len(n.Kids) == 1 {
+		if hasOwner := len(n.Kids) == 1; hasOwner {
 			return r.evaluate(&n.Kids[0]).flatMap(func(a *abstractValue) valueSet { return r.field(a, n.Name) })
 		}
 	case wiring.Convert:
@@ -113,7 +114,8 @@ func (r *run) readVariable(n *wiring.Node) valueSet {
 	}
 	capturedBeforeRun := r.top.caller == nil && isClosure(r.top.fn)
 	if capturedBeforeRun && n.Sort != wiring.Data {
-		return r.field(r.globals, n.Name) // an external value, the same at each read
+		// The variable existed before the run, like a package variable, and must have the same value at each read.
+		return r.field(r.globals, n.Name)
 	}
 	return unknown()
 }
@@ -130,7 +132,7 @@ func (r *run) readGlobal(name string) valueSet {
 // copyOf copies a struct. A handle or a context stays the same value.
 func (r *run) copyOf(original *wiring.Node) valueSet {
 	return r.evaluate(original).flatMap(func(a *abstractValue) valueSet {
-		isExternalStruct := a.kind == kindExternal && original.Sort == wiring.Any
+		isExternalStruct := a.kind == kindExternal && original.Sort == wiring.Any // the type is no handle, context or plain data
 		if a.kind != kindStruct && !isExternalStruct {
 			return valueSet{a}
 		}
@@ -155,6 +157,8 @@ func (r *run) functionValue(n *wiring.Node) valueSet {
 	return valueSet{f}
 }
 
+// closure returns the value of a function literal. The closure may run after the functions around it have returned,
+// so their frames must keep their variables.
 func (r *run) closure(n *wiring.Node) valueSet {
 	for f := r.top; f != nil; f = f.outer {
 		f.captured = true
@@ -171,7 +175,7 @@ func (r *run) operator(n *wiring.Node) valueSet {
 	switch n.Name {
 	case wiring.NotNil:
 		mayBeEither := left.mayBeTrue && left.mayBeFalse
-		if mayBeEither && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil
+		if mayBeEither && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil: the arm that runs depends on the caller
 			r.assume(fieldCarrier)
 		}
 		return left.values()
@@ -203,7 +207,7 @@ func (r *run) newError(sentinel string, causes valueSet) valueSet {
 			wrapped = join(wrapped, valueSet{cause})
 		}
 	}
-	if wrapped.allOf(kindError) {
+	if wrapsErrors := wrapped.allOf(kindError); wrapsErrors { // false for the empty set
 		return wrapped
 	}
 	return valueSet{{kind: kindError, text: sentinel, priorWrite: r.request.firstWrite(), frame: r.top}}
@@ -214,6 +218,7 @@ func (r *run) opaque(n *wiring.Node) valueSet {
 	inner := r.wrappedTransactions(r.evaluateList(n.Kids))
 	isLibraryLiteral := n.Op == wiring.Opaque && n.Name == wiring.Foreign
 	if isLibraryLiteral && inner != nil {
+		// The text makes the value count as a field of the transactions, so a test for nil may have either result.
 		return r.allocate(abstractValue{kind: kindDerived, text: "part", from: inner})
 	}
 	return unknown()

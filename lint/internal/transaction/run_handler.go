@@ -27,7 +27,7 @@ func (r *run) handlerOutcome() handlerOutcome {
 	if i := slices.IndexFunc(r.root.fn.Effects, r.isMissed); i >= 0 {
 		o.missed = r.root.fn.Effects[i]
 	}
-	if r.lentEnd != nil {
+	if r.lentEnd != nil { // the handler's own effect is preferred, because its site is in the handler
 		o.ending = cmp.Or(r.lentEnd.effectIn[r.root], r.lentEnd.effect)
 	}
 	return o
@@ -39,8 +39,10 @@ func (r *run) handlerOutcome() handlerOutcome {
 func (r *run) judgeHandlerWrite(write, group *use) Handling {
 	e := write.effectIn[r.root]
 	result := Handling{Verdict: Verdict{State: Unsafe}, Effect: e}
-	isSurelyOutside := group.handle.every(func(a *abstractValue) bool { return a.isPool() || a.begin != nil })
-	isDetached := write.goroutine != 0 && !hasKind(r.root.fn.Effects, catalog.Await)
+	isBegunInRun := func(a *abstractValue) bool { return a.begin != nil } // false for the lent transaction
+	isSurelyOutside := group.handle.every(func(a *abstractValue) bool { return a.isPool() || isBegunInRun(a) })
+	inOtherGoroutine := write.goroutine != 0
+	isDetached := inOtherGoroutine && !hasKind(r.root.fn.Effects, catalog.Await) // the handler waits for no goroutine
 	switch {
 	case group.isInLentTx() && group.doubt != "":
 		result.Verdict = group.doubtful(e)
@@ -56,8 +58,9 @@ func (r *run) judgeHandlerWrite(write, group *use) Handling {
 		result.Verdict = undecided(
 			describeWrite(e)+" is outside the transaction of pavedroad, in a goroutine that may not be the handler's work",
 			"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request")
-	case group.handle[0].begin != nil: // the fault is the handler's own transaction
-		result.Effect = group.handle[0].begin.effect
+	case isBegunInRun(group.handle[0]): // the fault is the begin of the handler's own transaction
+		ownTx := group.handle[0]
+		result.Effect = ownTx.begin.effect
 	}
 	return result
 }

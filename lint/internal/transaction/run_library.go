@@ -44,10 +44,11 @@ func (r *run) libraryResult(c call) valueSet {
 		return unknown()
 	}
 
-	opensTable := c.recv == nil && c.site != nil && c.site.Site.Has(catalog.OpenTable)
+	isMethodCall := c.recv != nil
+	opensTable := !isMethodCall && c.site != nil && c.site.Site.Has(catalog.OpenTable)
 	onResultOfWrite := len(c.recv) == 1 && c.recv[0].kind == kindDerived && c.recv[0].knowsPriorWrite()
 	switch {
-	case opensTable && c.txOperand() != nil:
+	case opensTable && c.txOperand() != nil: // the statements on the table run on the handle that the function is given
 		return r.derive(c.txOperand())
 	case onResultOfWrite: // result.RowsAffected()
 		return c.recv
@@ -60,6 +61,7 @@ func (r *run) libraryResult(c call) valueSet {
 }
 
 // contextResult returns the context that a library's call returns. That context is assumed to keep its parent's values.
+// A call that also gets a transaction may store it under any key, so its result is not the parent.
 func (r *run) contextResult(c call) valueSet {
 	parent := c.contextArg()
 	switch {
@@ -86,9 +88,9 @@ func (r *run) handleResult(c call) valueSet {
 	isDriverFunc := c.recv == nil && c.callee.code.Sort == wiring.Driver
 	onParameter := c.recv.allOf(kindExternal) && c.recv[0].fromParameter
 	switch {
-	case isDriverFunc && strings.HasPrefix(lastName(c.callee.text), "Open"):
+	case isDriverFunc && strings.HasPrefix(lastName(c.callee.text), "Open"): // sql.Open(driver, dsn)
 		return pool()
-	case onParameter && len(c.args) == 0: // c.Request()
+	case onParameter && len(c.args) == 0: // a getter, such as c.Request(), returns a part of what the caller has passed
 		return parameter()
 	}
 	return unknown()

@@ -16,10 +16,12 @@ func (r *run) judgeRows(uses []*use) {
 	f := r.top
 	var groups *useGroups
 	for _, row := range uses {
-		if row.paired || row.effectIn[f] == nil || !r.code.mayInsert(row.effectIn[f]) {
+		e := row.effectIn[f]
+		needsPair := !row.paired && e != nil && r.code.mayInsert(e)
+		if !needsPair {
 			continue
 		}
-		r.steps += len(uses)
+		r.steps += len(uses) // the search for writes is charged to the budget, one step for each use
 		if !r.hasSteps() {
 			return
 		}
@@ -51,7 +53,8 @@ func pairsOfRow(row *use, uses []*use, groups *useGroups) (pairs []Pair) {
 		}
 		p := judgePair(groups.widen(write), groups.widen(row), f)
 		rowTx := row.handle[0]
-		p.separate = p.State != Safe && rowTx.isOwnTx() && !write.open.contains(rowTx)
+		isBeforeOrAfterRowTx := rowTx.isOwnTx() && !write.open.contains(rowTx)
+		p.separate = p.State != Safe && isBeforeOrAfterRowTx
 		pairs = append(pairs, p)
 	}
 	return pairs
@@ -70,7 +73,8 @@ func decisivePair(pairs []Pair) Pair {
 	return worst(pairs)
 }
 
-// judgePair compares the handles of a write and an outbox row.
+// judgePair compares the handles of a write and an outbox row. The pair is unsafe unless a case gives another verdict.
+// If no case applies, the write surely runs outside the row's transaction.
 func judgePair(write, row *use, f *frame) Pair {
 	p := Pair{Write: write.effectIn[f], Row: row.effectIn[f], Verdict: Verdict{State: Unsafe}, guessed: write.guessed || row.guessed}
 	sameTx := row.handle.allOf(kindTx) && row.handle.equal(write.handle)
@@ -107,8 +111,9 @@ func (r *run) doubtSafeRows(uses []*use) {
 		if row.safePair == nil || row.effectIn[f] == nil {
 			continue
 		}
-		if naming.Declaration(row.safePair.Row.Site.In.Key) != naming.Declaration(f.fn.Key) {
-			continue
+		pairFunc := row.safePair.Row.Site.In
+		if naming.Declaration(pairFunc.Key) != naming.Declaration(f.fn.Key) {
+			continue // the pair belongs to a callee, and a caller's other writes are steps of their own
 		}
 		write := r.writeOutside(row, uses)
 		if write == nil {
@@ -125,7 +130,7 @@ func (r *run) doubtSafeRows(uses []*use) {
 }
 
 // writeOutside returns a write that belongs to a row and has another handle, or nil.
-// A write in a transaction with an outbox row of its own does not count.
+// A write in a transaction with an outbox row of its own does not count. Each use that the search visits costs a step.
 func (r *run) writeOutside(row *use, uses []*use) *use {
 	f := r.top
 	for _, write := range uses {
@@ -139,7 +144,8 @@ func (r *run) writeOutside(row *use, uses []*use) *use {
 		}
 		r.steps += len(uses)
 		isOwnRow := func(u *use) bool { return u.paired && u.handle.equal(write.handle) }
-		if !write.handle.allOf(kindTx) || !slices.ContainsFunc(uses, isOwnRow) {
+		hasOwnRow := write.handle.allOf(kindTx) && slices.ContainsFunc(uses, isOwnRow)
+		if !hasOwnRow {
 			return write
 		}
 	}

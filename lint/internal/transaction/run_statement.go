@@ -52,7 +52,8 @@ func sidesOf(assignment *wiring.Node) (targets, sources []wiring.Node) {
 func (r *run) branchStatement(n *wiring.Node) bool {
 	switch n.Name {
 	case wiring.Deferred:
-		r.top.deferred = append(r.top.deferred, &n.Kids[1])
+		deferredCall := &n.Kids[1] // the first arm
+		r.top.deferred = append(r.top.deferred, deferredCall)
 		return true
 	case wiring.Go:
 		leave := r.startGoroutine()
@@ -70,8 +71,8 @@ func (r *run) leave(n *wiring.Node) {
 		e.results[last] = r.newError("", e.results[last])
 	}
 	e.state = r.stateSince(f.start)
-	r.steps += len(e.state.cells)
-	if n.Op == wiring.Return || e.failed {
+	r.steps += len(e.state.cells) // the copy of the state is charged to the budget
+	if reachesCaller := n.Op == wiring.Return || e.failed; reachesCaller {
 		f.exits = append(f.exits, e)
 	}
 }
@@ -111,8 +112,7 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 		return false
 	}
 	madeFirstWrite := !wroteBefore && r.request.hasWritten()
-	innerLoopRanTwice := loop.Op == wiring.Each && loop.Kids[1].Op == wiring.Loop
-	if !madeFirstWrite || innerLoopRanTwice {
+	if !madeFirstWrite || hasLoopAsBody(loop) { // such an inner loop has run the body twice already
 		return true
 	}
 
@@ -124,6 +124,12 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 	continues := r.either(iteration, emptyArm)
 	r.request.mayBeInRetry = wasInRetry
 	return continues
+}
+
+// hasLoopAsBody reports whether the body of a range loop is itself a Loop node. The wiring has this form if the body
+// may skip code, as with a break or a continue.
+func hasLoopAsBody(loop *wiring.Node) bool {
+	return loop.Op == wiring.Each && loop.Kids[1].Op == wiring.Loop
 }
 
 // rangesOverPlainData reports whether a range loop runs over a number or a string, as in for range 3.
