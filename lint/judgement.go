@@ -47,24 +47,16 @@ func (j judgement) hasFactsFor(d demand) bool { return j.HasFacts || !d.needsFac
 
 // judgement returns the judgement of a build, from the cache if no input has changed.
 // The keys are the cache keys of the build's packages, and the demand says how much work the caller wants.
+// The salt stands for the inputs other than the code; see Options.salt.
 //
 // If the budget of steps is tight, the result depends on which proofs the demand puts first. Such a
 // judgement is stored under a key for this demand. Any other is stored under a key that all demands share.
 func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
-	o := m.options
-	h := sha256.New()
-	fmt.Fprintln(h, salt, o.relative(o.Dir), o.Confidence, d.budget.Steps, keys, loaded.Missing, o.relative(loaded.LibraryDir))
-	for _, s := range m.sources { // the imports decide which packages only support tests
-		fmt.Fprintln(h, o.relative(s.name), s.imports)
-	}
 	var library fs.FS // the files of pavedroad, if the build imports it
 	if loaded.LibraryDir != "" {
 		library = confined.Dir(loaded.LibraryDir)
-		hashMigrations(h, library)
 	}
-	sharedKey := hex.EncodeToString(h.Sum(nil))
-	fmt.Fprintf(h, "%t %q\n", d.budget.Quick, d.first)
-	demandKey := hex.EncodeToString(h.Sum(nil))
+	sharedKey, demandKey := m.judgementKeys(keys, loaded, library, salt, d)
 
 	if j, ok := m.stored(sharedKey); ok && j.isIndependent(d) && j.hasFactsFor(d) {
 		return j, nil
@@ -73,14 +65,32 @@ func (m module) judgement(keys []string, loaded load.Result, salt string, d dema
 		return j, nil
 	}
 	j, err = m.judge(keys, loaded.Missing, library, d)
-	switch {
-	case err != nil:
-	case j.isIndependent(d):
+	if err != nil {
+		return j, err
+	}
+	if j.isIndependent(d) {
 		m.cache.write(sharedKey, j)
-	default:
+	} else {
 		m.cache.write(demandKey, j)
 	}
-	return j, err
+	return j, nil
+}
+
+// judgementKeys returns the two cache keys of a judgement. The shared key covers the inputs of the build.
+// The demand's key covers the same inputs, and also the way in which the demand spends the budget.
+func (m module) judgementKeys(keys []string, loaded load.Result, library fs.FS, salt string, d demand) (sharedKey, demandKey string) {
+	o := m.options
+	h := sha256.New()
+	fmt.Fprintln(h, salt, o.relative(o.Dir), o.Confidence, d.budget.Steps, keys, loaded.Missing, o.relative(loaded.LibraryDir))
+	for _, s := range m.sources { // the imports decide which packages only support tests
+		fmt.Fprintln(h, o.relative(s.name), s.imports)
+	}
+	if library != nil {
+		hashMigrations(h, library)
+	}
+	sharedKey = hex.EncodeToString(h.Sum(nil))
+	fmt.Fprintf(h, "%t %q\n", d.budget.Quick, d.first)
+	return sharedKey, hex.EncodeToString(h.Sum(nil))
 }
 
 // hashMigrations writes the SQL migrations of pavedroad to a hash, because the facts include their text.
@@ -118,14 +128,16 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 		j.Folders = append(j.Folders, o.relative(p.Dir))
 	}
 	slices.Sort(j.Folders)
-	account := d.plan(program)
+
+	account := d.plan(program) // the proofs that run below record their progress in the account
 	j.HasFacts = d.needsFacts(j.Folders)
 	if j.HasFacts {
 		j.Facts = facts.Collect(program, library)
 	}
-	j.Facts.Payloads = slices.DeleteFunc(payload.Collect(program, slices.Concat(packages, dependencies)), func(p codefacts.Payload) bool {
-		return !slices.Contains(j.Folders, path.Dir(p.Position.File)) // the payloads of dependencies are not checked
-	})
+	payloads := payload.Collect(program, slices.Concat(packages, dependencies))
+	isInDependency := func(p codefacts.Payload) bool { return !slices.Contains(j.Folders, path.Dir(p.Position.File)) }
+	j.Facts.Payloads = slices.DeleteFunc(payloads, isInDependency) // the payloads of dependencies are not checked
+
 	j.Findings, j.Uncovered = runRules(program, o.Confidence)
 	for _, a := range program.Settled() {
 		if a.Safe {

@@ -14,14 +14,22 @@ import (
 // This file reads the //evctl: comments of the sources, and reports their misuse.
 
 // directives returns the directives of the analysed sources in Go's form. Formatters
-// put a space after the slashes, so that is allowed, and so is a block comment.
+// put a space after the slashes, so that is allowed, and so is a block comment. Both of these
+// comments give the text "//evctl:ignore …":
+//
+//	// evctl:ignore …
+//	/* evctl:ignore … */
 func directives(sources []*project.Source) (all []effects.Directive) {
 	directive := regexp.MustCompile(`(?s)^/[/*]+\s*(evctl:\w.*?)(\*/)?$`)
 	for _, s := range sources {
+		if isAnalysed := s.State == project.Fresh; !isAnalysed {
+			continue
+		}
 		for _, c := range s.Comments {
-			if m := directive.FindStringSubmatch(c.Text); m != nil && s.State == project.Fresh {
+			if m := directive.FindStringSubmatch(c.Text); m != nil {
+				withoutDelimiters := strings.TrimSpace(m[1])
 				at := evctl.Position{File: s.File, Line: c.Line, Column: c.Column}
-				all = append(all, effects.Directive{Pos: at, Text: "//" + strings.TrimSpace(m[1]), Last: c.Last})
+				all = append(all, effects.Directive{Pos: at, Text: "//" + withoutDelimiters, Last: c.Last})
 			}
 		}
 	}
@@ -42,7 +50,7 @@ func (j *judge) directiveFaults() (found []evctl.Finding) {
 		found = append(found, f)
 	}
 	// The two checks of Go directives run on a program that holds only the ignore directives.
-	checks := rules.Checks()
+	checks := rules.Checks() // in the order of rules.All
 	for i, rule := range rules.All() {
 		if rule.ID == rules.BadDirective.ID || rule.ID == rules.UnusedIgnore.ID {
 			checks[i](&ignores, func(f evctl.Finding, confidence link.Confidence) {

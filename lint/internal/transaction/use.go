@@ -33,7 +33,8 @@ type use struct {
 // record adds a use to the run. owner is the top frame if the top function executes the statement,
 // and nil if the statement is in a callee whose body is not run.
 func (r *run) record(u *use, owner *frame) {
-	u.liftToStack(r.top, owner)
+	topExecutes := owner != nil
+	u.liftToStack(r.top, topExecutes)
 	for _, tx := range r.begun {
 		if r.isSurelyOpen(tx) && !u.open.contains(tx) {
 			u.open = append(u.open, tx)
@@ -41,22 +42,30 @@ func (r *run) record(u *use, owner *frame) {
 	}
 	u.late = u.handle.allOf(kindTx) && u.handle.every(r.isSurelyEnded)
 	u.goroutine = r.goroutine
-	for _, tx := range u.handle {
-		switch {
-		case tx.kind != kindTx:
-		case goroutineOf(tx) != u.goroutine:
-			u.doubt = "runs in a goroutine, which may outlast its transaction"
-		case r.mayBeCommitted(tx):
-			u.doubt = "may follow the commit of its transaction"
-		}
-	}
+	r.noteDoubt(u)
 	r.uses = append(r.uses, u)
 	if isWrite(u.effect) && u.isInLentTx() {
 		r.request.recordWrite(u)
 	}
 }
 
-// goroutineOf returns the goroutine that holds a transaction.
+// noteDoubt sets u.doubt if the statement may miss the commit of one of its transactions.
+func (r *run) noteDoubt(u *use) {
+	for _, tx := range u.handle {
+		if tx.kind != kindTx {
+			continue
+		}
+		switch {
+		case goroutineOf(tx) != u.goroutine:
+			u.doubt = "runs in a goroutine, which may outlast its transaction"
+		case r.mayBeCommitted(tx):
+			u.doubt = "may follow the commit of its transaction"
+		}
+	}
+}
+
+// goroutineOf returns the goroutine that holds a transaction. A transaction that the run did not begin belongs to
+// goroutine 0, in which the run starts.
 func goroutineOf(tx *abstractValue) int {
 	if tx.begin == nil {
 		return 0
@@ -90,7 +99,8 @@ func groupUses(uses []*use, f *frame) *useGroups {
 	for _, u := range uses {
 		if e := u.effectIn[f]; e != nil {
 			key := groupKeyOf(e)
-			joined[key] = u.joinedWith(cmp.Or(joined[key], u))
+			group := cmp.Or(joined[key], u) // the first use starts its group
+			joined[key] = u.joinedWith(group)
 		}
 	}
 	return &useGroups{f, joined}
@@ -107,7 +117,7 @@ func (u *use) joinedWith(other *use) *use {
 	joined.handle = join(u.handle, other.handle)
 	joined.late = u.late && other.late
 	joined.doubt = cmp.Or(u.doubt, other.doubt)
-	joined.goroutine = max(u.goroutine, other.goroutine)
+	joined.goroutine = max(u.goroutine, other.goroutine) // 0 only if both run in the first goroutine
 	return &joined
 }
 

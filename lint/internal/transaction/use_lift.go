@@ -10,13 +10,13 @@ import (
 )
 
 // liftToStack fills u.effectIn. If create calls save, which calls tx.Exec, then the effect in save is at
-// the call of Exec, and the effect in create is at the call of save. owner is top if the top
-// function executes the statement, and nil if the statement is in a callee whose body is not run.
-func (u *use) liftToStack(top, owner *frame) {
+// the call of Exec, and the effect in create is at the call of save. topExecutes is true if the top
+// function executes the statement, and false if the statement is in a callee whose body is not run.
+func (u *use) liftToStack(top *frame, topExecutes bool) {
 	u.direct = u.effect
 	u.effectIn = map[*frame]*link.Effect{}
 	u.guessed = top.guessed
-	ownsEffect := owner != nil
+	ownsEffect := topExecutes // u.effect is at a site of f already, and needs no lifting
 	for f := top; f != nil; f = f.caller {
 		if ownsEffect {
 			u.effectIn[f] = u.effect
@@ -44,7 +44,8 @@ func lift(inner *link.Effect, f *frame) *link.Effect {
 	}
 	if takesSQLFromCaller(inner) { // the caller's effect has the statement filled in
 		for _, e := range f.site.Effects {
-			if isInherited(e) && e.At() == inner.At() { // both effects lead to the same statement
+			leadsToSameStatement := isInherited(e) && e.At() == inner.At()
+			if leadsToSameStatement {
 				return e
 			}
 		}
@@ -68,7 +69,7 @@ func isOfPassedCallback(inner *link.Effect, f *frame) bool {
 func synthesize(inner *link.Effect, s *link.Site) *link.Effect {
 	e := *inner
 	e.Site, e.Next, e.Arg = s, inner, -1 // -1: the effect of the callee, not of a callback
-	if e.How == effects.Now {
+	if e.How == effects.Now {            // a go or defer statement at the site also delays the callee's effect
 		e.How = s.How
 	}
 	return &e

@@ -50,11 +50,13 @@ const (
 	falseText = "false"
 )
 
+func (k kind) isComparedByIdentity() bool { return k > kindError }
+
 func (a *abstractValue) equal(b *abstractValue) bool {
 	if a == b {
 		return true
 	}
-	if a.kind != b.kind || a.kind > kindError {
+	if a.kind != b.kind || a.kind.isComparedByIdentity() {
 		return false
 	}
 	return a.text == b.text && a.priorWrite == b.priorWrite
@@ -71,10 +73,11 @@ func (a *abstractValue) truth() truth {
 		return truth{mayBeTrue: a.text != falseText, mayBeFalse: a.text == falseText}
 	case kindUnknown, kindExternal:
 		return truth{mayBeTrue: true, mayBeFalse: true}
-	case kindTx:
+	case kindTx: // a transaction from outside the run is known only by its type, and may be nil
 		return truth{mayBeTrue: true, mayBeFalse: !a.isOwnTx()}
 	case kindDerived: // a field, or the error of a write, may be nil
-		return truth{mayBeTrue: true, mayBeFalse: a.text != "" || a.priorWrite != nil}
+		isField := a.text != ""
+		return truth{mayBeTrue: true, mayBeFalse: isField || a.knowsPriorWrite()}
 	}
 	return truth{mayBeTrue: true}
 }
@@ -100,7 +103,7 @@ func (t truth) or(u truth) truth {
 // values returns the boolean that the test gives.
 func (t truth) values() valueSet {
 	switch {
-	case t.mayBeTrue == t.mayBeFalse:
+	case t.mayBeTrue == t.mayBeFalse: // both results are possible, or the set of values was empty
 		return unknown()
 	case t.mayBeTrue:
 		return constant(trueText)

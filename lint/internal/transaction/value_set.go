@@ -33,6 +33,7 @@ func (v valueSet) contains(a *abstractValue) bool { return v.some(a.equal) }
 
 func (v valueSet) containsConstant(text string) bool { return v.contains(constant(text)[0]) }
 
+// equal reports whether two sets have the same values: they have one size, and w adds nothing to v.
 func (v valueSet) equal(w valueSet) bool { return len(v) == len(w) && len(join(v, w)) == len(v) }
 
 // allOf reports whether a set has values, and only of one kind.
@@ -92,10 +93,11 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 }
 
 // mayJoin reports whether v and the other handle could be the same transaction if a caller passed one. The run has
-// so far assumed that v is a connection pool.
+// so far assumed that v is a connection pool. The name refers to joining a transaction, and not to the union of sets.
 func (v valueSet) mayJoin(other valueSet) bool {
-	bothFromOutside := !v.allOf(kindPool) && !other.every((*abstractValue).isOwnTx)
-	return bothFromOutside || v.some((*abstractValue).mayBeCallersTx)
+	// No caller can replace a value whose type is a pool, or a transaction that the run has begun or was lent.
+	eitherIsFixed := v.allOf(kindPool) || other.every((*abstractValue).isOwnTx)
+	return !eitherIsFixed || v.some((*abstractValue).mayBeCallersTx)
 }
 
 // inSavepoint reports whether a handle may be a savepoint, or be derived from one.

@@ -64,7 +64,10 @@ func (r *Reader) Number(limit int) int {
 }
 
 // Length reads the length of a list, which cannot exceed the bytes that are left.
-func (r *Reader) Length() int { return min(r.Number(len(r.Data)-1), len(r.Data)) }
+func (r *Reader) Length() int {
+	length := r.Number(len(r.Data) - 1) // the length itself takes at least one byte
+	return min(length, len(r.Data))     // it may have taken several
+}
 
 // Text reads a text.
 func (r *Reader) Text() string {
@@ -75,6 +78,7 @@ func (r *Reader) Text() string {
 	case code == emptyTextCode:
 		return ""
 	}
+	// The code is newTextCode. A Broken reader also comes here, and reads an empty text.
 	size := r.Length()
 	r.texts, r.Data = append(r.texts, string(r.Data[:size])), r.Data[size:]
 	return r.texts[len(r.texts)-1]

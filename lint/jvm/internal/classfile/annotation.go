@@ -50,7 +50,7 @@ func (p pool) annotation(r *reader, depth int) Annotation {
 // e for an enum constant, c for a class, [ for an array, @ for a nested annotation, or the letter of a primitive type.
 // An array is flattened, and a nested annotation is skipped.
 func (p pool) appendValues(values []string, r *reader, depth int) []string {
-	if depth > maxNesting {
+	if depth > maxNesting { // a failed reader gives the tag 0, which ends the recursion
 		r.fail(fmt.Errorf("an annotation is nested more than %d levels deep", maxNesting))
 	}
 	switch tag := r.u1(); tag {
@@ -63,7 +63,8 @@ func (p pool) appendValues(values []string, r *reader, depth int) []string {
 		name, _ := cutType(p.text(r, r.u2()))
 		return append(values, name)
 	case 'B', 'C', 'D', 'F', 'I', 'J', 'S', 'Z':
-		return append(values, strconv.Itoa(int(p.any(r, r.u2()).second)))
+		low16Bits := p.any(r, r.u2()).second // enough for a boolean or a small int; 0 for a long or a double
+		return append(values, strconv.Itoa(int(low16Bits)))
 	case '@':
 		p.annotation(r, depth+1)
 	case '[':

@@ -42,8 +42,8 @@ type Class struct {
 	Methods     []*Method
 
 	pool       pool
-	bootstraps [][]int // the pool indexes of each bootstrap method and its arguments
-	inlined    []lineRange
+	bootstraps [][]int     // the pool indexes of each bootstrap method and its arguments
+	inlined    []lineRange // the line numbers that Kotlin gives to inlined code, in ascending order
 }
 
 // A Method is a method or a constructor.
@@ -82,7 +82,7 @@ func Parse(data []byte) (*Class, error) {
 	c := &Class{pool: readPool(r)}
 	c.Flags = Flags(r.u2())
 	c.Name = c.pool.class(r, r.u2())
-	if super := r.u2(); super != 0 {
+	if super := r.u2(); super != 0 { // java/lang/Object has no superclass
 		c.Supertypes = append(c.Supertypes, c.pool.class(r, super))
 	}
 	for range r.count() {
@@ -176,13 +176,13 @@ func Types(descriptor string) (parameters []string, result string) {
 func cutType(descriptor string) (name, rest string) {
 	element := strings.TrimLeft(descriptor, "[")
 	switch {
-	case element == "":
+	case element == "": // the descriptor is empty or damaged
 	case element[0] == 'L':
 		name, rest, _ = strings.Cut(element[1:], ";")
 	default:
 		name, rest = element[:1], element[1:]
 	}
-	if len(element) < len(descriptor) {
+	if isArray := len(element) < len(descriptor); isArray {
 		name = "["
 	}
 	return name, rest

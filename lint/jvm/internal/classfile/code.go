@@ -87,31 +87,48 @@ func (m *Method) Code() (Code, error) {
 	code := Code{Instructions: instructions, Handlers: readHandlers(r, indexes)}
 	m.Class.attributes(r, func(name string, table *reader) {
 		if name == "LineNumberTable" {
-			m.Class.readLines(table, code.Instructions, indexes[:len(body.data)])
+			starts := indexes[:len(body.data)] // without the end of the body, which is no instruction
+			m.Class.readLines(table, code.Instructions, starts)
 		}
 	})
 	if r.err != nil {
 		return Code{}, fmt.Errorf("method %s: %w", m.Name, r.err)
 	}
-	for i := 1; i < len(code.Instructions); i++ {
-		if code.Instructions[i].Line == 0 {
-			code.Instructions[i].Line = code.Instructions[i-1].Line
+	fillLines(code.Instructions)
+	return code, nil
+}
+
+// fillLines gives an instruction without a line the line of the instruction before it.
+// The class file names only the first instruction of each line.
+func fillLines(instructions []Instruction) {
+	for i := 1; i < len(instructions); i++ {
+		if instructions[i].Line == 0 {
+			instructions[i].Line = instructions[i-1].Line
 		}
 	}
-	return code, nil
 }
 
 // An offsetTable maps each byte offset of a body to the index of its instruction plus 1,
 // or to 0 if no instruction begins there. The end of the body has an entry too.
 type offsetTable []int
 
+func (t offsetTable) set(offset, index int) { t[offset] = index + 1 }
+
+// lookup returns the index of the instruction at an offset, if an instruction begins there.
+func (t offsetTable) lookup(offset int) (index int, ok bool) {
+	if offset < 0 || offset >= len(t) || t[offset] == 0 {
+		return 0, false
+	}
+	return t[offset] - 1, true
+}
+
 // at returns the index of the instruction at an offset. It reports a wrong offset to the reader.
 func (t offsetTable) at(r *reader, offset int) int {
-	if offset < 0 || offset >= len(t) || t[offset] == 0 {
+	index, ok := t.lookup(offset)
+	if !ok {
 		r.fail(fmt.Errorf("no instruction begins at offset %d", offset))
-		return 0
 	}
-	return t[offset] - 1
+	return index
 }
 
 // decodeAll reads the instructions of a body. Their Targets are still offsets.
@@ -119,17 +136,17 @@ func (c *Class) decodeAll(body *reader) ([]Instruction, offsetTable) {
 	instructions := make([]Instruction, 0, len(body.data)/2)
 	indexes := make(offsetTable, len(body.data)+1)
 	for body.at < len(body.data) && body.err == nil {
-		indexes[body.at] = len(instructions) + 1
+		indexes.set(body.at, len(instructions))
 		instructions = append(instructions, c.decode(body))
 	}
-	indexes[len(body.data)] = len(instructions) + 1
+	indexes.set(len(body.data), len(instructions))
 	return instructions, indexes
 }
 
 // readHandlers reads the exception table of a method.
 func readHandlers(r *reader, indexes offsetTable) (handlers []Handler) {
 	for i := range r.count() {
-		if i == maxHandlers {
+		if i == maxHandlers { // the error ends the loop
 			r.fail(fmt.Errorf("it has more than %d exception handlers", maxHandlers))
 		}
 		start := indexes.at(r, r.u2())
@@ -146,8 +163,8 @@ func (c *Class) readLines(r *reader, instructions []Instruction, indexes offsetT
 	for range r.count() {
 		offset := r.u2()
 		line := r.u2()
-		if offset < len(indexes) && indexes[offset] > 0 {
-			instructions[indexes[offset]-1].Line = c.sourceLine(line)
+		if i, ok := indexes.lookup(offset); ok {
+			instructions[i].Line = c.sourceLine(line)
 		}
 	}
 }

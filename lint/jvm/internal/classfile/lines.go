@@ -24,7 +24,8 @@ func readInlinedLines(sourceMap string) (ranges []lineRange) {
 		return max(n, 1)
 	}
 	for _, m := range entry.FindAllStringSubmatch(stratum, -1) {
-		ranges = append(ranges, lineRange{first: number(m[3]), count: number(m[2]) * number(m[4]), call: number(m[1])})
+		callLine, repeat, first, increment := number(m[1]), number(m[2]), number(m[3]), number(m[4])
+		ranges = append(ranges, lineRange{first: first, count: repeat * increment, call: callLine})
 	}
 	slices.SortFunc(ranges, func(a, b lineRange) int { return a.first - b.first })
 	return ranges
@@ -33,9 +34,13 @@ func readInlinedLines(sourceMap string) (ranges []lineRange) {
 // sourceLine translates a line number of the class file to a line of the source file.
 // A line of inlined code becomes the line of the call. Any other line stays as it is.
 func (c *Class) sourceLine(line int) int {
-	after, _ := slices.BinarySearchFunc(c.inlined, line+1, func(r lineRange, line int) int { return r.first - line })
-	if after > 0 && line-c.inlined[after-1].first < c.inlined[after-1].count {
-		return c.inlined[after-1].call
+	// The search for line+1 counts the ranges that begin at or before the line. Only the last of them is tried.
+	begun, _ := slices.BinarySearchFunc(c.inlined, line+1, func(r lineRange, line int) int { return r.first - line })
+	if begun == 0 {
+		return line
+	}
+	if last := c.inlined[begun-1]; line-last.first < last.count {
+		return last.call
 	}
 	return line
 }

@@ -50,10 +50,11 @@ const (
 func (c *Class) decode(r *reader) Instruction {
 	start := r.at
 	op := r.u1()
-	if op < len(shapes)/shapeWidth && shapes[op*shapeWidth] != '-' {
+	if hasShape := op < len(shapes)/shapeWidth && shapes[op*shapeWidth] != '-'; hasShape {
 		shape := shapes[op*shapeWidth:]
-		r.bytes(int(shape[2] - '0'))
-		return Instruction{Pop: int(shape[0] - '0'), Push: int(shape[1] - '0')}
+		pop, push, operandBytes := int(shape[0]-'0'), int(shape[1]-'0'), int(shape[2]-'0')
+		r.bytes(operandBytes)
+		return Instruction{Pop: pop, Push: push}
 	}
 	switch {
 	case op == opLdc:
@@ -62,9 +63,8 @@ func (c *Class) decode(r *reader) Instruction {
 		return c.loadConstant(r, r.u2())
 	case op <= opLastStore:
 		return variable(r, op, 1)
-	case op <= opSwap: // dup, dup_x1, dup_x2, dup2, dup2_x1, dup2_x2, swap
-		order := [...]string{"00", "101", "2012", "0101", "12012", "230123", "10"}[op-opDup]
-		return Instruction{Op: Shuffle, Text: order, Pop: [...]int{1, 2, 3, 2, 3, 4, 2}[op-opDup]}
+	case op <= opSwap:
+		return shuffle(op)
 	case op < opIfCompare, op == opIfNull, op == opIfNonNull:
 		return Instruction{Op: Branch, Pop: 1, Targets: []int{start + r.s2()}}
 	case op <= opLastIf:
@@ -104,6 +104,23 @@ func (c *Class) decode(r *reader) Instruction {
 	return Instruction{}
 }
 
+// shuffle returns the instruction for an opcode from opDup to opSwap.
+func shuffle(op int) Instruction {
+	effect := [...]struct {
+		pop    int
+		pushes string // the popped slots that are pushed, 0 being the deepest
+	}{
+		{1, "00"},     // dup
+		{2, "101"},    // dup_x1
+		{3, "2012"},   // dup_x2
+		{2, "0101"},   // dup2
+		{3, "12012"},  // dup2_x1
+		{4, "230123"}, // dup2_x2
+		{2, "10"},     // swap
+	}[op-opDup]
+	return Instruction{Op: Shuffle, Text: effect.pushes, Pop: effect.pop}
+}
+
 func (c *Class) loadConstant(r *reader, index int) Instruction {
 	switch value := c.pool.any(r, index); value.tag {
 	case tagString:
@@ -120,11 +137,15 @@ func variable(r *reader, op, size int) Instruction {
 	if op >= opStore {
 		first = opStore
 	}
-	kind, local := op-first, 0                          // the kinds are int, long, float, double and reference
-	if short := kind - (opLoad0 - opLoad); short >= 0 { // as in iload_2: four opcodes for each kind
-		kind, local = short/4, short%4
+	// Loads and stores each have five long forms, one for each kind: int, long, float, double and reference.
+	// Four short forms for each kind follow. A short form, such as iload_2, has the variable in its opcode.
+	const longForms, shortFormsPerKind = opLoad0 - opLoad, 4
+	var kind, local int
+	if form := op - first; form < longForms {
+		kind, local = form, r.unsigned(size)
 	} else {
-		local = r.unsigned(size)
+		short := form - longForms
+		kind, local = short/shortFormsPerKind, short%shortFormsPerKind
 	}
 	slots := 1 + kind%2 // long and double take two
 	if first == opStore {
@@ -194,13 +215,20 @@ func call(op Op, descriptor string) Instruction {
 
 func (c *Class) invoke(r *reader, op int) Instruction {
 	m := c.pool.member(r, r.u2())
-	in := call([...]Op{Invoke, Special, Function, Invoke}[op-opVirtual], m.Descriptor)
+	group := Invoke // for opVirtual and opInterface
+	switch op {
+	case opSpecial:
+		group = Special
+	case opStatic:
+		group = Function
+	}
+	in := call(group, m.Descriptor)
 	in.Member = m
 	if op != opStatic {
-		in.Pop++
+		in.Pop++ // the receiver
 	}
 	if op == opInterface {
-		r.bytes(2)
+		r.bytes(2) // the number of argument slots, and a zero
 	}
 	return in
 }
@@ -212,30 +240,40 @@ const (
 	handleConstructor = 8
 )
 
+// The positions in an entry of Class.bootstraps. The arguments follow the bootstrap method.
+const (
+	bootstrapMethod      = 0
+	concatRecipe         = 1
+	lambdaImplementation = 2
+	lambdaSignature      = 3
+)
+
 // invokeDynamic reads an invokedynamic instruction. Its bootstrap method tells a string concatenation from a lambda.
 // The arguments of a lambda's bootstrap method are the erased signature, the implementation, and the full signature.
 func (c *Class) invokeDynamic(r *reader) Instruction {
 	site := c.pool.at(r, r.u2(), tagInvokeDynamic, tagInvokeDynamic)
-	r.bytes(2)
-	named := c.pool.nameAndType(r, int(site.second))
-	if int(site.first) >= len(c.bootstraps) {
-		r.fail(fmt.Errorf("bootstrap method %d is missing", site.first))
+	r.bytes(2) // two zeros
+	bootstrapIndex, nameIndex := int(site.first), int(site.second)
+	named := c.pool.nameAndType(r, nameIndex)
+	if bootstrapIndex >= len(c.bootstraps) {
+		r.fail(fmt.Errorf("bootstrap method %d is missing", bootstrapIndex))
 		return Instruction{}
 	}
-	indexes := c.bootstraps[site.first]
+	indexes := c.bootstraps[bootstrapIndex]
+	// A method handle has its kind in first, and the index of its method in second.
 	handle := func(i int) constant { return c.pool.at(r, indexes[i], tagMethodHandle, tagMethodHandle) }
-	bootstrap := c.pool.member(r, int(handle(0).second))
+	bootstrap := c.pool.member(r, int(handle(bootstrapMethod).second))
 	in := call(Other, named.Descriptor)
 	in.Site = &CallSite{Descriptor: named.Descriptor, Name: named.Name, Call: Invoke}
 	switch {
-	case bootstrap.Name == "makeConcatWithConstants" && len(indexes) > 1:
+	case bootstrap.Name == "makeConcatWithConstants" && len(indexes) > concatRecipe:
 		in.Op = Concat
-		in.Text = c.loadConstant(r, indexes[1]).Text
-	case strings.HasSuffix(bootstrap.Owner, "/LambdaMetafactory") && len(indexes) > 3:
+		in.Text = c.loadConstant(r, indexes[concatRecipe]).Text
+	case strings.HasSuffix(bootstrap.Owner, "/LambdaMetafactory") && len(indexes) > lambdaSignature:
 		in.Op = Lambda
-		in.Member = c.pool.member(r, int(handle(2).second))
-		in.Site.Signature = c.pool.text(r, int(c.pool.any(r, indexes[3]).first))
-		switch handle(2).first {
+		in.Member = c.pool.member(r, int(handle(lambdaImplementation).second))
+		in.Site.Signature = c.pool.text(r, int(c.pool.any(r, indexes[lambdaSignature]).first))
+		switch handle(lambdaImplementation).first {
 		case handleStatic, handleConstructor:
 			in.Site.Call = Function
 		case handleSpecial:

@@ -46,6 +46,7 @@ type Member struct {
 
 func readPool(r *reader) pool {
 	size := r.u2()
+	// Entry 0 is unused. The size of the file bounds the capacity, because a damaged file may claim any size.
 	p := make(pool, 1, min(size, len(r.data))+1)
 	for len(p) < size && r.err == nil {
 		c := constant{tag: uint8(r.u1())}
@@ -80,6 +81,7 @@ func (p pool) at(r *reader, index int, lowest, highest uint8) constant {
 	return p[index]
 }
 
+// any returns the constant at an index, whatever its tag. The range is that of all tags.
 func (p pool) any(r *reader, index int) constant { return p.at(r, index, tagText, tagPackage) }
 
 func (p pool) text(r *reader, index int) string { return p.at(r, index, tagText, tagText).text }

@@ -74,13 +74,19 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 		r.capture(in.receiver.function, declared, in.all)
 	case in.callsLambda():
 		result = r.run(in.receiver.function, nil, at)
-	case declared.hasBody() && isHelper(declared.Method) && !declared.Flags.Has(classfile.Bridge):
+	case declared.isInlinedHelper():
 		at.ownLines = hasOwnLines(declared.Method) && declared.class.Source == r.routine.Class.Source
 		result, _ = r.inline(declared, in.all, at)
 	default:
 		result = r.dispatch(in, owner, declared, at, current)
 	}
 	return result.as(typ)
+}
+
+// isInlinedHelper reports whether a method is a compiler's helper whose body becomes part of its caller.
+// A bridge is not inlined, because a call of it still dispatches on the class of the receiver.
+func (m method) isInlinedHelper() bool {
+	return m.hasBody() && isHelper(m.Method) && !m.Flags.Has(classfile.Bridge)
 }
 
 // callsLambda reports whether the invocation calls the interface method of a known lambda, as task.run() does.
@@ -101,7 +107,9 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 	isLibrary := owner == nil // the class was not read
 	runsStatement := isLibrary && r.takesUnknownWrite(in)
 	if isLibrary && !runsStatement && r.mayBeExtension(in) {
-		in.Owner, in.Name, in.args = in.receiver.typ, methodName(in.Name), in.all[1:] // an extension does what the method of that name does
+		// An extension is assumed to do what the receiver's method of that name does.
+		in.Owner, in.Name = in.receiver.typ, methodName(in.Name)
+		in.args = in.all[1:] // without the receiver
 	}
 	effect, describedBy := r.effect(in.Owner, in.Name, r.module)
 	configured := r.catalog.IsDeclared(describedBy, in.Name)
@@ -135,19 +143,18 @@ func (r *reader) isImplementedByFramework(m method) bool {
 	return publishes || stores
 }
 
-// implementations returns the routines that a call may run. The body of a catalogued class in a jar does not count.
+// implementations returns the routines that a call may run. The body of a catalogued class in a jar does not count,
+// because the catalogue says what the method does.
 func (r *reader) implementations(in invocation, owner *project.Class) (targets []*Routine) {
 	if owner == nil {
 		return nil
 	}
-	receivers := []*project.Class{owner}
-	if created := r.class(in.receiver.typ, r.module); in.isVirtual() && in.receiver.exact && created != nil {
-		receivers[0] = created
-	} else if in.isVirtual() {
-		receivers = r.receivers(owner, r.module)
-	}
+	receivers := r.possibleReceivers(in, owner)
 	r.work += len(receivers)
-	seen := map[*classfile.Method]bool{r.routine.method: in.receiver.isOwnField()} // a call on a field, as in a decorator, does not reach this method again
+	seen := map[*classfile.Method]bool{}
+	if in.receiver.isOwnField() { // a call on a field, as in a decorator, does not reach this method again
+		seen[r.routine.method] = true
+	}
 	for _, class := range receivers {
 		m := r.bridged(class, r.resolve(class, in.signature()))
 		if !m.hasBody() || seen[m.Method] || !r.accepts(m, in.args) {
@@ -160,6 +167,18 @@ func (r *reader) implementations(in invocation, owner *project.Class) (targets [
 		targets = append(targets, r.Program.routine(m))
 	}
 	return targets
+}
+
+// possibleReceivers returns the classes in which the method of a call is looked up.
+func (r *reader) possibleReceivers(in invocation, owner *project.Class) []*project.Class {
+	created := r.class(in.receiver.typ, r.module)
+	switch {
+	case !in.isVirtual():
+		return []*project.Class{owner}
+	case in.receiver.exact && created != nil:
+		return []*project.Class{created}
+	}
+	return r.receivers(owner, r.module)
 }
 
 // accepts reports whether a method's parameters fit the arguments whose classes are known.
@@ -180,7 +199,9 @@ func (r *reader) accepts(m method, args []value) bool {
 func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result value) {
 	call := in.call(Invoke)
 	call.Several = len(targets) > 1
-	how := joins // the transaction in which the closures among the arguments run
+	// how is the transaction in which the closures among the arguments run. The first propagation other than
+	// joins decides; cmp.Or finds it, because joins is the zero value.
+	how := joins
 	for _, t := range targets {
 		if !in.isConstructor() {
 			r.change(in.receiver.as(in.Owner), t.changes, methodName(in.Name), at)
@@ -194,8 +215,9 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 		switch {
 		case t.onlyRaisesParameter() && t.raises <= len(in.args):
 			t.replaced = true
-			r.raise(in, in.args[t.raises-1], at)
-		case !t.complete || len(t.Calls) > 0:
+			event := in.args[t.raises-1] // raises counts from 1
+			r.raise(in, event, at)
+		case !t.complete || len(t.Calls) > 0: // a target that is still being read may yet get calls
 			call.Targets = append(call.Targets, t)
 		}
 	}
@@ -204,7 +226,8 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 	} else if in.receiver.isOwnField() && at.handlers != nil {
 		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
-	r.runAll(in.args, value{}, r.scoped(in, at, how), false)
+	const onFailure = false
+	r.runAll(in.args, value{}, r.scoped(in, at, how), onFailure)
 	return result
 }
 
@@ -223,7 +246,7 @@ func (r *reader) scoped(in invocation, at place, how propagation) place {
 	if how.ensuresTx() {
 		r.appendBlock(nil, at.handlers) // an exception rolls back all that the closure has written
 	}
-	at.handlers = nil
+	at.handlers = nil // an exception leaves the scope before a handler around the call can catch it
 	return at
 }
 
@@ -232,7 +255,8 @@ func (r *reader) takesFunction() bool {
 	types, _ := classfile.Types(r.routine.method.Descriptor)
 	return slices.ContainsFunc(types, func(typ string) bool {
 		class := r.class(typ, r.module)
-		return hasAnyPrefix(typ, "java/util/function/", "kotlin/jvm/functions/", "java/lang/Runnable", "java/util/concurrent/Callable") ||
-			class != nil && class.Flags.Has(classfile.Interface)
+		isFunctionType := hasAnyPrefix(typ, "java/util/function/", "kotlin/jvm/functions/", "java/lang/Runnable", "java/util/concurrent/Callable")
+		isKnownInterface := class != nil && class.Flags.Has(classfile.Interface)
+		return isFunctionType || isKnownInterface
 	})
 }

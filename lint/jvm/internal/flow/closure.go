@@ -25,7 +25,7 @@ func (r *reader) lambda(in *classfile.Instruction, captured []value, line int) v
 	return r.track(&closure{typ: typ, lambda: in, captured: captured, line: line})
 }
 
-// instance returns a new object, which is a closure if its class is local or has callbacks.
+// instance returns a new object, which is a closure if its class has callbacks.
 func (r *reader) instance(name string, at place) value {
 	class := r.class(name, r.module)
 	if class != nil {
@@ -34,7 +34,8 @@ func (r *reader) instance(name string, at place) value {
 	if class == nil || len(r.callbacks(class)) == 0 {
 		return value{typ: name, exact: true}
 	}
-	return r.track(&closure{typ: name, class: class, line: at.line, used: !class.Local})
+	hasOwnRoutines := !class.Local // Read does not make routines of the methods of a local class
+	return r.track(&closure{typ: name, class: class, line: at.line, used: hasOwnRoutines})
 }
 
 // track records a new closure, and returns its value.
@@ -54,32 +55,49 @@ func (r *reader) capture(c *closure, constructor method, args []value) {
 	r.work += len(code.Instructions)
 	c.texts = map[string]string{}
 	for i, in := range code.Instructions {
-		if i > 0 && in.Op == classfile.PutField && code.Instructions[i-1].Op == classfile.Load {
-			c.texts[in.Member.Name] = variables.load(code.Instructions[i-1].Local).text
+		if i == 0 || in.Op != classfile.PutField {
+			continue
+		}
+		if source := code.Instructions[i-1]; source.Op == classfile.Load { // this.topic = topic
+			c.texts[in.Member.Name] = variables.load(source.Local).text
 		}
 	}
 }
 
-// callbacks returns the methods that a library may call on an object that it is given.
+// callbacks returns the methods that a library may call on an object that it is given. Only a local class,
+// a task and a hook of a transaction have such methods. The callback of a task is its method run or call.
 func (r *reader) callbacks(class *project.Class) (methods []*classfile.Method) {
 	if r.isSubtype(class.Name, "kotlin/coroutines/jvm/internal/ContinuationImpl", r.module) {
 		return nil // it only resumes the function that creates it
 	}
 	isTask := r.isSubtype(class.Name, "java/lang/Runnable", r.module) || r.isSubtype(class.Name, "java/util/concurrent/Callable", r.module)
-	hook, _ := r.effect(class.Name, "afterCompletion", r.module)
-	if !class.Local && !isTask && hook == "" {
+	hookEffect, _ := r.effect(class.Name, "afterCompletion", r.module)
+	isTxHook := hookEffect != "" // the catalogue knows this method of a type such as TransactionSynchronization
+	hasCallbacks := class.Local || isTask || isTxHook
+	if !hasCallbacks {
 		return nil
 	}
 	for _, m := range class.Methods {
+		if !mayBeCallback(m) {
+			continue
+		}
+		startsTask := m.Name == "run" || m.Name == "call"
 		switch {
-		case !m.HasCode() || isHelper(m) || m.Flags.Has(classfile.Static|classfile.Private) || m.Name == "<init>":
 		case m.Name == "invokeSuspend": // the body of a suspending lambda
 			return []*classfile.Method{m}
-		case !isTask || m.Name == "run" || m.Name == "call":
+		case startsTask || !isTask:
 			methods = append(methods, m)
 		}
 	}
 	return methods
+}
+
+// mayBeCallback reports whether a method has a body from the source, and can be called on an object from outside.
+func mayBeCallback(m *classfile.Method) bool {
+	if !m.HasCode() || isHelper(m) {
+		return false
+	}
+	return !m.Flags.Has(classfile.Static|classfile.Private) && m.Name != "<init>"
 }
 
 // runAll reads the closures among the arguments of a call as alternative branches, each of which may be skipped.
@@ -97,7 +115,7 @@ func (r *reader) runAll(args []value, given value, at place, onFailure bool) (re
 		result = result.merge(r.run(arg.function, &given, at))
 		end.jumps = append(end.jumps, r.current)
 	}
-	if len(end.jumps) > 1 {
+	if ranClosure := len(end.jumps) > 1; ranClosure { // the first jump is the path that skips all closures
 		r.joinAt(&end)
 	}
 	return result
@@ -107,6 +125,7 @@ func (r *reader) runAll(args []value, given value, at place, onFailure bool) (re
 func (r *reader) beginHandler() { r.joinAt(&target{catches: []int{r.current}}) }
 
 // run inlines a closure into the routine. If given is a loaded entity, so are the closure's parameters.
+// given is nil if nothing is known about the value that the closure receives.
 func (r *reader) run(c *closure, given *value, at place) value {
 	c.used = true
 	at.nesting++

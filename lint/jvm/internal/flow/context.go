@@ -36,7 +36,7 @@ func (p *Program) findContexts() {
 		}
 	}
 	for _, r := range p.Routines {
-		if !slices.ContainsFunc(r.Callers, func(c *Call) bool { return c.invoked() != nil && c.In != r }) {
+		if !r.isInvokedByOthers() {
 			enter(r)
 		}
 	}
@@ -47,7 +47,12 @@ func (p *Program) findContexts() {
 	}
 }
 
-// invoked returns the targets that may run during the call.
+// isInvokedByOthers reports whether the routine may run during a call that another routine makes.
+func (r *Routine) isInvokedByOthers() bool {
+	return slices.ContainsFunc(r.Callers, func(c *Call) bool { return c.invoked() != nil && c.In != r })
+}
+
+// invoked returns the targets that may run during the call. The targets of Defer and Create run after the commit.
 func (c *Call) invoked() []*Routine {
 	if c.Kind == Defer || c.Kind == Create {
 		return nil
@@ -68,9 +73,11 @@ func (c *Call) MayRunIn(state TxState) bool {
 // MayBeCalledBack reports whether a library may call the routine, in a transaction that is not known:
 // it is a listener that joins the transaction of its event, or its class extends a type that was not read.
 func (p *Program) MayBeCalledBack(r *Routine) bool {
-	if r.listens && !r.AfterCommit && r.boundary.propagation == joins {
+	joinsTxOfEvent := r.listens && !r.AfterCommit && r.boundary.propagation == joins
+	if joinsTxOfEvent {
 		return true
 	}
-	isLibrary := func(a ancestor) bool { return a.class == nil && !isPlatform(a.name) && p.catalog.Types[a.name] == nil }
-	return r.method.Flags.Has(classfile.Public|classfile.Protected) && slices.ContainsFunc(p.lineage(r.Class), isLibrary)
+	isVisible := r.method.Flags.Has(classfile.Public | classfile.Protected)
+	isUnknownLibrary := func(a ancestor) bool { return a.class == nil && !isPlatform(a.name) && p.catalog.Types[a.name] == nil }
+	return isVisible && slices.ContainsFunc(p.lineage(r.Class), isUnknownLibrary)
 }

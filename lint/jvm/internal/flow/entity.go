@@ -12,6 +12,7 @@ import (
 )
 
 // This file tracks entities: their tables, and the assignments that JPA writes without a call.
+// A class with the role Entity or the role Table has a table. Only the changes of an Entity are written without a call.
 
 // indexEntities finds the tables of the entities, for the queries that name their classes.
 func (p *Program) indexEntities(classes []*project.Class) {
@@ -36,25 +37,25 @@ func (h *hierarchy) tableOf(entity string, from *project.Module) string {
 }
 
 // change notes that fields of an object are assigned. For a loaded JPA entity, it adds a Call of the kind Change,
-// because JPA writes the assignment at the commit:
+// because JPA writes the assignment at the commit. The parameter name becomes part of the label of that call:
 //
 //	orders.findById(id).get().setPaid(true);
-func (r *reader) change(object value, fields []string, name string, at place) {
+func (r *reader) change(owner value, fields []string, name string, at place) {
 	if len(fields) == 0 {
 		return
 	}
-	if object.self {
+	if owner.self {
 		r.routine.changes = union(r.routine.changes, fields)
 		return
 	}
-	isEntity := r.typeHas(object.typ, frameworks.Entity, r.module)
-	if !isEntity && !r.typeHas(object.typ, frameworks.Table, r.module) {
+	isEntity := r.typeHas(owner.typ, frameworks.Entity, r.module)
+	if !isEntity && !r.typeHas(owner.typ, frameworks.Table, r.module) {
 		return
 	}
-	table := r.tableOf(object.typ, r.module)
+	table := r.tableOf(owner.typ, r.module)
 	r.changed[table] = union(r.changed[table], fields)
-	if isEntity && object.loaded {
-		r.add(&Call{Kind: Change, Label: label(object.typ, name), Verb: sqltext.Update, Table: table, Clauses: assignments(fields)}, at)
+	if isEntity && owner.loaded {
+		r.add(&Call{Kind: Change, Label: label(owner.typ, name), Verb: sqltext.Update, Table: table, Clauses: assignments(fields)}, at)
 	}
 }
 
@@ -76,7 +77,11 @@ func union(fields, more []string) []string {
 func (r *reader) addLifecycleWrite(m method, parameters []string) {
 	callback, _ := r.methodAnnotation(m, frameworks.Lifecycle)
 	call := &Call{Kind: Store, Label: "@" + path.Base(callback.Type), Verb: sqltext.Merge}
-	if entity := append(parameters, m.class.Name)[0]; entity != object {
+	entity := m.class.Name
+	if len(parameters) > 0 {
+		entity = parameters[0]
+	}
+	if entity != object { // a callback that takes an Object serves entities of any table
 		call.Table = r.tableOf(entity, r.module)
 	}
 	r.add(call, place{})

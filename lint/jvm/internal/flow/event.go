@@ -20,6 +20,9 @@ type listener struct {
 // anyEvent stands for an event of unknown type. The index holds every listener under this key.
 const anyEvent = ""
 
+// isUnknownEvent reports whether a result of eventTypes stands for an event of unknown type.
+func isUnknownEvent(types []string) bool { return types[0] == anyEvent }
+
 // indexListeners finds the listeners, by the type of their events.
 func (p *Program) indexListeners(classes []*project.Class) {
 	p.listeners = map[string][]listener{}
@@ -28,7 +31,7 @@ func (p *Program) indexListeners(classes []*project.Class) {
 		for _, m := range class.Methods {
 			if l, events := p.listenerOf(method{m, class}); events != nil {
 				all = append(all, l)
-				for _, event := range append(events, anyEvent) {
+				for _, event := range append(events, anyEvent) { // any listener may receive an event of unknown type
 					p.listeners[event] = append(p.listeners[event], l)
 				}
 			}
@@ -46,15 +49,17 @@ func (p *Program) listenerOf(m method) (l listener, events []string) {
 		return l, nil
 	}
 	l.method = m
-	annotation, ok := p.methodAnnotation(m, frameworks.Listener)
+	annotation, isAnnotated := p.methodAnnotation(m, frameworks.Listener)
 	for _, role := range []frameworks.Role{frameworks.TxListener, frameworks.ModuleListener} {
 		if a, has := p.methodAnnotation(m, role); has {
-			annotation, ok, l.afterCommit = a, true, true
+			annotation, isAnnotated = a, true
+			l.afterCommit = true // the default of these roles, which the phase may override
 		}
 	}
-	if !ok && (m.Name != "onApplicationEvent" || !p.typeHas(m.class.Name, frameworks.Listener, m.class.Module)) {
+	if !isAnnotated && !p.implementsListener(m) {
 		return l, nil
 	}
+	// The element "value" is the phase in some annotations, and the classes of the events in others.
 	switch annotation.Value("phase", "during", "value") {
 	case "AFTER_ROLLBACK", "AFTER_FAILURE":
 		return l, nil
@@ -71,6 +76,11 @@ func (p *Program) listenerOf(m method) (l listener, events []string) {
 	return l, slices.Clip(events)
 }
 
+// implementsListener reports whether a method is the one that an interface such as ApplicationListener declares.
+func (p *Program) implementsListener(m method) bool {
+	return m.Name == "onApplicationEvent" && p.typeHas(m.class.Name, frameworks.Listener, m.class.Module)
+}
+
 // raise reads a call that hands an application event to its listeners.
 func (r *reader) raise(in invocation, event value, at place) {
 	callsBefore := len(r.routine.Calls)
@@ -78,6 +88,8 @@ func (r *reader) raise(in invocation, event value, at place) {
 	has := func(role frameworks.Role) bool {
 		return slices.ContainsFunc(types, func(typ string) bool { return r.typeHas(typ, role, r.module) })
 	}
+	// Spring Modulith sends an externalized event to a broker after the commit. Its event registry, if the
+	// module has one, stores the event in the transaction, and so acts as an outbox.
 	isInRegistry := has(frameworks.Externalized) && r.module.HasEventRegistry()
 	if has(frameworks.OutboxEvent) || isInRegistry {
 		r.add(in.call(Outbox), at)
@@ -87,7 +99,7 @@ func (r *reader) raise(in invocation, event value, at place) {
 		r.add(in.call(Publish), later)
 	}
 	r.callListeners(in, types, at)
-	isVague := types[0] == anyEvent || len(r.subtypes[event.typ]) > 0
+	isVague := isUnknownEvent(types) || len(r.subtypes[event.typ]) > 0
 	if event.isParameter() && isVague { // the callers know the type better
 		r.routine.raises = event.param
 		r.routine.raisingCalls += len(r.routine.Calls) - callsBefore
@@ -101,7 +113,7 @@ func (r *reader) callListeners(in invocation, types []string, at place) {
 	for _, l := range r.listenersOf(types) {
 		routine := r.Program.routine(l.method)
 		switch {
-		case types[0] == anyEvent:
+		case isUnknownEvent(types):
 			guessed.Targets = append(guessed.Targets, routine)
 		case l.afterCommit:
 			deferred.Targets = append(deferred.Targets, routine)
@@ -111,7 +123,7 @@ func (r *reader) callListeners(in invocation, types []string, at place) {
 	}
 	for _, call := range []*Call{deferred, guessed} {
 		if call.Targets != nil {
-			call.self = false
+			call.self = false // the framework calls the listeners through their proxies, whoever raises the event
 			r.add(call, at)
 		}
 	}
@@ -134,13 +146,14 @@ func (r *reader) create(class string, at place) {
 
 // eventTypes returns the types under which listeners may receive an event, or anyEvent.
 func (r *reader) eventTypes(event value) (types []string) {
+	// A type of the platform, such as Object, tells nothing about the event. String does, because it has no subtypes.
 	isGeneral := isPlatform(event.typ) && event.typ != "java/lang/String"
 	if isGeneral || strings.HasSuffix(event.typ, "/ApplicationEvent") {
 		return []string{anyEvent}
 	}
 	classes := []string{event.typ}
-	for _, subtype := range r.subtypes[event.typ] {
-		if !event.exact {
+	if !event.exact {
+		for _, subtype := range r.subtypes[event.typ] {
 			classes = append(classes, subtype.Name)
 		}
 	}
