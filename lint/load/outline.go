@@ -89,16 +89,18 @@ func (o *outliner) replaceFrom(start int, text string) {
 // whose elements do not affect the types.
 func (o *outliner) variables() bool {
 	depth, last := 0, ""
+	countsElements := false // the declaration has had a [...], so the elements of a literal may give a length
 	for o.at < len(o.src) {
 		switch c := o.src[o.at]; {
 		case c == '\n' && depth == 0:
 			return true
 		case c == '{':
-			if !o.literal(last) {
+			if !o.literal(countsElements || isTypeKeyword(last)) {
 				return false
 			}
 			last = ""
 		case c == '(' || c == '[':
+			countsElements = countsElements || bytes.HasPrefix(o.src[o.at:], []byte("[...]"))
 			depth++
 			o.at++
 		case c == ')' || c == ']':
@@ -118,16 +120,15 @@ func (o *outliner) variables() bool {
 // longLiteral is the size in bytes above which a literal is emptied.
 const longLiteral = 200
 
-// literal moves over a pair of braces, and empties a long pair. The argument last is the word before the braces.
-// The braces of a struct or interface type stay, and so do those of [...]T{…}, whose elements give the length.
-func (o *outliner) literal(last string) bool {
+// literal moves over a pair of braces, and empties a long pair unless it affects a type.
+// The braces of a struct or interface type do, and so do those of [...]T{…}, whose elements give the length.
+func (o *outliner) literal(affectsType bool) bool {
 	start := o.at
 	if !o.group() {
 		return false
 	}
-	before := o.src[max(start-60, 0):start] // enough bytes for the usual type of a literal
 	isLong := o.at-start > longLiteral
-	if isLong && !isTypeKeyword(last) && !bytes.Contains(before, []byte("[...]")) {
+	if isLong && !affectsType {
 		o.replaceFrom(start, "{}")
 	}
 	return true

@@ -27,6 +27,7 @@ func TestOutline(t *testing.T) {
 		{"func f() map[string]interface{} { }", "func f() map[string]interface{} {}"},
 		{"var a = []int{" + long + "}\nvar b = [...]int{" + long + "}\nvar c struct{" + long + "}", "var a = []int{}\nvar b = [...]int{" + long + "}\nvar c struct{" + long + "}"},
 		{"var (\n\ta = map[string]T{" + long + "}\n)\nfunc f() { }", "var (\n\ta = map[string]T{}\n)\nfunc f() {}"},
+		{"var a = [...]struct{" + long + "}{" + long + "}", "var a = [...]struct{" + long + "}{" + long + "}"},
 		{"var f = func() int {" + long + "}", "var f = func() int {}"},
 	} {
 		if got := string(outline([]byte(c.src), "{}")); got != c.want {

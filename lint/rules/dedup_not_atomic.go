@@ -122,7 +122,7 @@ func marksHandled(e *link.Effect) bool {
 	if e.Kind == catalog.CacheGuard {
 		return slices.ContainsFunc(e.Through(), keys.About)
 	}
-	return e.Kind == catalog.CacheWrite
+	return e.Kind == catalog.CacheWrite && !deletesKey(e)
 }
 
 // mayShareCache reports whether two effects may use the same cache. Helper methods of one type count

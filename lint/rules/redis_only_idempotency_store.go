@@ -137,8 +137,7 @@ func guardsWork(claim *link.Effect) bool {
 
 // releasesLock reports whether an effect deletes a cache key when nothing has failed, as the holder of a lock does.
 func releasesLock(e *link.Effect) bool {
-	deletesKey := e.Kind == catalog.CacheWrite && isOneOf(unqualified(e.Func), "Del", "Unlink", "Delete")
-	if !deletesKey {
+	if !deletesKey(e) {
 		return false
 	}
 	for ; e != nil; e = e.Next {

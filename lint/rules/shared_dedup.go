@@ -39,7 +39,7 @@ func takesLock(e *link.Effect) bool {
 	return slices.ContainsFunc(e.Through(), func(f *link.Func) bool { return hasAny(nameWords(f.Name), "lock", "locker", "mutex") })
 }
 
-// marksInCache reports whether the function that looks into a cache also writes to a cache, to mark the message
+// marksInCache reports whether the function that looks into a cache then writes to that cache, to mark the message
 // as handled. A write that only caches loaded data before the work is no such mark:
 //
 //	if !cache.Get(id, &user) { user = db.Load(id); cache.Set(id, user) }
@@ -47,7 +47,8 @@ func takesLock(e *link.Effect) bool {
 func marksInCache(lookup, work *link.Effect) bool {
 	sites := work.Site.In.Sites
 	return anyEffect(sites, func(write *link.Effect) bool {
-		if write.Kind != catalog.CacheWrite {
+		storesKey := write.Kind == catalog.CacheWrite && !deletesKey(write)
+		if !storesKey || !mayShareCache(lookup, write) || runsBefore(write, lookup) {
 			return false
 		}
 		loadsForWrite := func(load *link.Effect) bool {
@@ -56,6 +57,11 @@ func marksInCache(lookup, work *link.Effect) bool {
 		fillsCache := runsBefore(write, work) && anyEffect(sites, loadsForWrite)
 		return !fillsCache
 	})
+}
+
+// deletesKey reports whether an effect removes a key from a cache.
+func deletesKey(e *link.Effect) bool {
+	return e.Kind == catalog.CacheWrite && isOneOf(unqualified(e.Func), "Del", "Unlink", "Delete")
 }
 
 // showsOutcome reports whether the code learns if a statement has changed a row: it reads

@@ -18,6 +18,7 @@ const (
 	lockingClause = `\bfor\s+(?:no\s+key\s+)?update\b`
 	keyCondition  = `\b(\w+)"?\s*=\s*(\$\d+|\?)` // captures the column and the placeholder
 	lockedTable   = `\b(?:from|update)\s+(?:only\s+)?(?:"?\w+"?\.)?"?(\w+)`
+	exclusiveLock = `advisory_(?:xact_)?lock\s*\(` // a shared lock does not make transactions wait for each other
 )
 
 // A rowLock is a statement that locks rows. Its Effect belongs to the function that runs the statement, or to a caller.
@@ -30,6 +31,8 @@ type rowLock struct {
 	// its rows, locks all rows, takes an advisory lock, or does not wait for a locked row.
 	// locksInTransaction also sets the field if the Go code has sorted the key.
 	ordered bool
+
+	unlocks bool // the statement releases an advisory lock, and takes none
 }
 
 func (l rowLock) isAdvisory() bool { return l.table == "" }
@@ -40,7 +43,8 @@ type lockKey struct {
 	arg    int // the index of the argument that supplies the value, at the call site of the rowLock
 }
 
-// rowLockOf returns the lock that an effect takes: by UPDATE, by SELECT … FOR UPDATE, or as an advisory lock.
+// rowLockOf returns the lock that an effect takes: by UPDATE, by SELECT … FOR UPDATE, or as an exclusive advisory lock.
+// It also returns the release of an advisory lock, unless that is deferred or follows an error.
 // A lock in a callee's own transaction does not count.
 func rowLockOf(values *provenance.Index, e *link.Effect) (rowLock, bool) {
 	isQuery := e.Kind == catalog.Read || e.IsWrite()
@@ -54,8 +58,13 @@ func rowLockOf(values *provenance.Index, e *link.Effect) (rowLock, bool) {
 		if calleeBeginsTx {
 			break
 		}
-		if _, ok := provenance.StatementOf(inner.Site, "advisory_"); ok {
-			return rowLock{Effect: e, ordered: true}, true
+		if statement, ok := provenance.StatementOf(inner.Site, "advisory_"); ok {
+			switch {
+			case values.Pattern(exclusiveLock).MatchString(statement.Text):
+				return rowLock{Effect: e, ordered: true}, true
+			case strings.Contains(statement.Text, "advisory_unlock"):
+				return rowLock{Effect: e, ordered: true, unlocks: true}, isSynchronous(e.How) && !onErrorPath(inner.Site)
+			}
 		}
 		chain = append(chain, inner)
 		if statement, ok := provenance.StatementOf(inner.Site, "update"); ok { // UPDATE, or SELECT … FOR UPDATE

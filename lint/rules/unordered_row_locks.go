@@ -111,10 +111,16 @@ func conflictingLock(values *provenance.Index, taken []rowLock, lock rowLock) *l
 }
 
 // heldAt returns the earlier locks that are still held at a lock, and are advisory or on its table.
+// An unlock counts for all advisory locks before it, whatever their keys.
 func heldAt(taken []rowLock, lock rowLock) (held []rowLock) {
 	for _, earlier := range taken {
-		isRelated := earlier.isAdvisory() || earlier.table == lock.table
-		if isRelated && followsInIteration(lock.Site, earlier.Site) {
+		if !followsInIteration(lock.Site, earlier.Site) {
+			continue
+		}
+		switch {
+		case earlier.unlocks:
+			held = slices.DeleteFunc(held, rowLock.isAdvisory)
+		case earlier.isAdvisory(), earlier.table == lock.table:
 			held = append(held, earlier)
 		}
 	}

@@ -37,10 +37,12 @@ func namesReceived(name string) bool {
 	return containsAny(name, "inbox", "processed", "consumed", "received", "dedup", "audit") || IsOwnTable(name)
 }
 
-// namesTime reports whether a column is named for a time, such as sent_at.
+// namesTime reports whether a column is named for a time, such as sent_at or relayedAt, but not format.
 func namesTime(column string) bool {
 	column = strings.ToLower(column)
-	return strings.HasSuffix(column, "at") || containsAny(column, "time", "date", "_on")
+	stem, endsInAt := strings.CutSuffix(column, "at")
+	followsWord := strings.HasSuffix(stem, "_") || strings.HasSuffix(stem, "ed") || namesDone(stem)
+	return (endsInAt && followsWord) || containsAny(column, "time", "date", "_on")
 }
 
 // namesPending reports whether the value of a state column leaves a row to be published.
@@ -71,7 +73,7 @@ func namesDone(text string) bool {
 // failure. Such a write leaves the row to be published.
 func namesBookkeeping(text string) bool {
 	return containsAny(strings.ToLower(text), "fail", "retry", "tries", "tried", "attempt", "claim", "lock", "reserve", "lease", "error", "dead",
-		"next", "last", "available", "visible", "schedule", "updated", "modified", "created", "picked", "started")
+		"next", "last", "available", "visible", "schedule", "updated", "modified", "created", "picked", "started", "heartbeat")
 }
 
 func namesCleanup(text string) bool {
