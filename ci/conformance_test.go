@@ -56,6 +56,7 @@ func TestLintRunsOnceForAllContracts(t *testing.T) {
 		if err := os.WriteFile(log, nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
+		t.Setenv("EVCTL_CACHE", t.TempDir()) // a stored answer of go list would hide a second load
 		checked := run()
 		calls, err := os.ReadFile(log)
 		if loads := strings.Count(string(calls), " -deps "); err != nil || checked != services || loads != 1 {
