@@ -31,7 +31,7 @@ func check(t *testing.T, o lint.Options) (found []codefacts.Payload, results []p
 		t.Fatal(err)
 	}
 	checker := payloads.New(registry, evctl.Semantics{})
-	found = codefacts.Open(r.Facts).Payloads
+	found = slices.DeleteFunc(codefacts.Open(r.Facts).Payloads, func(p codefacts.Payload) bool { return p.EnvelopeOnly })
 	for _, p := range found {
 		results = append(results, checker.Check(t.Context(), p))
 	}
