@@ -236,7 +236,8 @@ func (r *Result) add(rule evctl.Rule, at place, kind, message, remedy string) *e
 		f.Subject, f.Key = cmp.Or(root.Type, p.Function), kind+" "+strings.Join(p.Events, " ")
 	}
 	if f.Position != p.Position {
-		f.Related = []evctl.Related{{Position: p.Position, Message: "the payload of " + strings.Join(p.Events, " or ")}}
+		events := cmp.Or(strings.Join(p.Events, " or "), "an unnamed event")
+		f.Related = []evctl.Related{{Position: p.Position, Message: "the payload of " + events}}
 	}
 	r.Findings, r.Proof = append(r.Findings, f), ""
 	return &r.Findings[len(r.Findings)-1]
