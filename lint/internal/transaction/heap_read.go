@@ -8,10 +8,10 @@ import "slices"
 // A run assumes that callers pass none, and lists the carriers on which this assumption rests.
 type carrier string
 
-const (
-	fieldCarrier carrier = "a field"
-	unknownKey           = "" // a context key that the run cannot identify
-)
+const fieldCarrier carrier = "a field"
+
+// unknownKey stands for a context key that the run cannot identify.
+const unknownKey = ""
 
 // assume records the assumption that a carrier brings no transaction from a caller.
 func (h *heap) assume(c carrier) {
