@@ -91,7 +91,7 @@ func TestAVariableNamesTheImageOfEachGitLabJob(t *testing.T) {
 // image returns a PATH with the given programs, git, a shell and some of coreutils.
 func (s *server) image(programs ...string) string {
 	folder := s.t.TempDir()
-	for _, name := range []string{"git", "sh", "date", "dirname", "mkdir", "mktemp", "mv"} {
+	for _, name := range []string{"git", "sh", "date", "dirname", "mkdir", "mktemp", "mv", "rm"} {
 		programs = append(programs, need(s.t, name))
 	}
 	for _, program := range programs {
