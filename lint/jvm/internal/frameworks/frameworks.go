@@ -4,6 +4,7 @@
 // The files in data have these lines:
 //
 //	artifact GROUP:NAME:VERSION   a jar against which make test-jvm-catalog checks the entries
+//	extended                      marks the methods in the rest of the file; see Method.Extended
 //	package NAME                  the package of the names that follow
 //	annotation ROLE NAME…         annotations with a role
 //	type NAME…                    the types that the indented lines describe, with their subtypes
@@ -30,6 +31,10 @@ const (
 	None         Effect = "none"          // nothing that the rules need
 	Publish      Effect = "publish"       // returns when the broker has the message
 	PublishAsync Effect = "publish-async" // returns before the broker has the message
+	Broadcast    Effect = "broadcast"     // publishes a message that the broker does not store
+	MayPublish   Effect = "may-publish"   // publishes or not, depending on its arguments or on other programs
+	MayWrite     Effect = "may-write"     // writes or not, depending on its arguments
+	Cache        Effect = "cache"         // changes a cache
 	Outbox       Effect = "outbox"        // stores a message in the current transaction
 	Save         Effect = "save"          // inserts or updates
 	Insert       Effect = "insert"
@@ -48,6 +53,9 @@ const (
 	OnFailure    Effect = "on-failure"   // runs its function, or is called, if something has failed
 	Raise        Effect = "raise"        // calls the listeners of an application event
 	Await        Effect = "await"        // waits for its receiver
+	Pay          Effect = "pay"          // moves money, again with each repeat that has no idempotency key
+	SetKey       Effect = "set-key"      // puts an idempotency key into the options of a request
+	NewOptions   Effect = "new-options"  // creates the options of a request, without a key
 )
 
 // A Role is the meaning of a type or an annotation.
@@ -70,10 +78,11 @@ const (
 	Bean           Role = "bean"  // Spring Cloud Stream sends the results of the function that the method returns
 	Entity         Role = "entity"
 	Table          Role = "table"
-	Repository     Role = "repository" // its abstract methods do what their names or statements say
-	Statement      Role = "statement"  // holds the SQL of a repository's method
-	Modifying      Role = "modifying"  // marks a repository's method as a write
-	Client         Role = "client"     // the framework implements it, and it neither writes nor publishes
+	Repository     Role = "repository"      // its abstract methods do what their names or statements say
+	Statement      Role = "statement"       // holds the SQL of a repository's method
+	Modifying      Role = "modifying"       // marks a repository's method as a write
+	Client         Role = "client"          // the framework implements it, and it neither writes nor publishes
+	RequestOptions Role = "request-options" // carries the idempotency key of a payment
 )
 
 // A Type is what the catalogue says about a class, an interface or an annotation.
@@ -87,6 +96,7 @@ type Method struct {
 	Pattern  string
 	Effect   Effect
 	Declared bool // the entry comes from the configuration, and not from the data files
+	Extended bool // a finding that needs the entry is at most a warning, unless lint.jvm.strict is set
 }
 
 // Fits reports whether a name fits the pattern.
@@ -102,15 +112,21 @@ type Catalog struct {
 }
 
 // Effect returns the effect that the catalogue lists for a method of a type, or "". It does not search supertypes.
-func (c *Catalog) Effect(typ, method string) Effect {
+func (c *Catalog) Effect(typ, method string) Effect { return c.method(typ, method).Effect }
+
+// IsExtended reports whether the entry that gives a method of a type its effect is marked as extended.
+func (c *Catalog) IsExtended(typ, method string) bool { return c.method(typ, method).Extended }
+
+// method returns the first entry of a type that fits a name, or the zero Method.
+func (c *Catalog) method(typ, name string) Method {
 	if t := c.Types[typ]; t != nil {
 		for _, m := range t.Methods {
-			if m.Fits(method) {
-				return m.Effect
+			if m.Fits(name) {
+				return m
 			}
 		}
 	}
-	return ""
+	return Method{}
 }
 
 // Has reports whether a type or an annotation has a role.

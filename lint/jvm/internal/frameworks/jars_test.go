@@ -115,7 +115,7 @@ func TestEntriesAreInTheJars(t *testing.T) {
 		for i, line := range strings.Split(string(text), "\n") {
 			words := strings.Fields(line)
 			switch {
-			case len(words) == 0 || slices.Contains([]string{"#", "artifact", "is"}, words[0]):
+			case len(words) == 0 || slices.Contains([]string{"#", "artifact", "extended", "is"}, words[0]):
 			case words[0] == "package":
 				prefix = words[1] + "."
 			case words[0] == "type" || words[0] == "annotation":

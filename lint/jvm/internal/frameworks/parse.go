@@ -9,14 +9,19 @@ import (
 // A parser adds the lines of one file to a catalogue.
 type parser struct {
 	*Catalog
-	prefix  string  // the current package
-	current []*Type // the types that the following indented lines describe
+	prefix   string  // the current package
+	current  []*Type // the types that the following indented lines describe
+	extended bool    // the file has had the line "extended"
 }
 
 func (p *parser) line(line string) error {
 	line, _, _ = strings.Cut(line, "#")
 	words := strings.Fields(line)
 	if len(words) == 0 {
+		return nil
+	}
+	if slices.Equal(words, []string{"extended"}) {
+		p.extended = true
 		return nil
 	}
 	if len(words) == 1 {
@@ -50,7 +55,7 @@ func (p *parser) open(names []string) {
 
 func (p *parser) addRole(role Role) error {
 	roles := []Role{Transactional, InTransaction, Async, Listener, TxListener, ModuleListener, Lifecycle, Externalized, OutboxEvent,
-		Publisher, SendsResult, Reply, Bean, Entity, Table, Repository, Statement, Modifying, Client}
+		Publisher, SendsResult, Reply, Bean, Entity, Table, Repository, Statement, Modifying, Client, RequestOptions}
 	if !slices.Contains(roles, role) {
 		return fmt.Errorf("unknown role %q", role)
 	}
@@ -62,13 +67,13 @@ func (p *parser) addRole(role Role) error {
 
 func (p *parser) addMethods(effect Effect, patterns []string) error {
 	effects := []Effect{None, Publish, PublishAsync, Outbox, Save, Insert, Update, Delete, Read, Execute, Query, Begin, End,
-		RunTx, WrapTx, RunApart, Register, AfterCommit, OnFailure, Raise, Await}
+		RunTx, WrapTx, RunApart, Register, AfterCommit, OnFailure, Raise, Await, Broadcast, MayPublish, MayWrite, Cache, Pay, SetKey, NewOptions}
 	if !slices.Contains(effects, effect) {
 		return fmt.Errorf("unknown effect %q", effect)
 	}
 	for _, t := range p.current {
 		for _, pattern := range patterns {
-			t.Methods = append(t.Methods, Method{Pattern: pattern, Effect: effect})
+			t.Methods = append(t.Methods, Method{Pattern: pattern, Effect: effect, Extended: p.extended})
 		}
 	}
 	return nil
