@@ -17,6 +17,9 @@ import (
 //	var id string
 //	idempotency.Step(ctx, "create", func(…) error { id = insert(); return nil })
 //	charge(id)
+//
+// An access is one use of a variable or of a path of fields, such as order.ID (see access.go).
+// An access covers another if its path contains the other's: order covers order.ID.
 
 // A captureAnalysis examines the variables that one step captures.
 type captureAnalysis struct {
@@ -120,7 +123,7 @@ func (c captureAnalysis) readsOmittedField(pointer access) bool {
 		if !read.reads || read.at < c.stepEnd || !pointer.covers(read) {
 			return false
 		}
-		path := strings.Split(read.path, ".")
+		path := strings.Split(read.path, ".") // the variable, and then its fields
 		isField := len(path) > 1
 		return isField && !setsField(literal, path[1]) && !c.maySetOutsideStep(pointer, read)
 	})

@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"go/types"
 	"strings"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
 // A countingLoop is a loop that repeats its body without taking items from a collection or
@@ -42,7 +44,7 @@ func (s *source) countingLoop(loop ast.Stmt) *countingLoop {
 // Delays are no items, because len(delays) is a number of attempts.
 func (s *source) countsItems(bound ast.Expr) bool {
 	return containsNode(bound, func(call *ast.CallExpr) bool {
-		switch nameOf(call.Fun) {
+		switch lineage.LastName(call.Fun) {
 		case "len":
 			return len(call.Args) == 1 && !isDelayList(s.typeOf(call.Args[0]))
 		case "Next", "Scan":

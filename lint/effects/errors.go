@@ -6,6 +6,8 @@ import (
 	"go/types"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
 // An errorTracker traces error values to the call sites that return them. A site is identified by its index in
@@ -136,7 +138,7 @@ func (t *errorTracker) constructsError(call *ast.CallExpr) bool {
 	if _, isTuple := t.typeOf(call).(*types.Tuple); isTuple {
 		return false
 	}
-	name := nameOf(call.Fun)
+	name := lineage.LastName(call.Fun)
 	if hasAnyPrefix(name, "Wrap", "With") || name == "Join" { // these return nil for a nil error
 		return t.receivesNonNil(call)
 	}

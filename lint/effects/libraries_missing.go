@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
 // This file guesses the effects of calls into packages that could not be loaded.
@@ -34,7 +35,7 @@ func (l *libraries) untypedSite(call *ast.CallExpr, recv Value, args []Value) (S
 	if l.packageOf(selector.X) != nil {
 		return Site{}, false
 	}
-	iface := &Ref{Name: unknownTypePrefix + nameOf(selector.X)}
+	iface := &Ref{Name: unknownTypePrefix + lineage.LastName(selector.X)}
 	return Site{Pos: pos, Iface: iface, Method: selector.Sel.Name + "()", Args: args}, true
 }
 

@@ -10,6 +10,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
+// This file finds how a function uses an incoming HTTP request ([RequestUse]). The question behind it is who may read
+// the header with the idempotency key. A request escapes if code that is not analysed may read its headers.
+
 // A requestScanner finds the uses of an HTTP request in the body of one function.
 type requestScanner struct {
 	*source
@@ -37,7 +40,7 @@ func (r *requestScanner) scan(n ast.Node) {
 	switch n := n.(type) {
 	case *ast.IndexExpr:
 		if r.isRequestHeader(n.X) {
-			r.headerIndex(n.Index)
+			r.scanHeaderIndex(n.Index)
 		}
 	case *ast.RangeStmt:
 		if r.isRequestHeader(n.X) {
@@ -48,12 +51,12 @@ func (r *requestScanner) scan(n ast.Node) {
 			r.use.KeyLibrary = true
 		}
 	case *ast.CallExpr:
-		r.call(n)
+		r.scanCall(n)
 	}
 }
 
-// headerIndex handles r.Header[index]. An index that is no constant may name the idempotency key.
-func (r *requestScanner) headerIndex(index ast.Expr) {
+// scanHeaderIndex handles r.Header[index]. An index that is no constant may name the idempotency key.
+func (r *requestScanner) scanHeaderIndex(index ast.Expr) {
 	r.use.Escapes = true
 	if name := r.constantOf(index); name == nil || note.IsKeyHeader(constText(name)) {
 		r.use.IndexesKey = true
@@ -65,26 +68,26 @@ func (r *requestScanner) isInKeyLibrary(f *types.Func) bool {
 	return catalog.IsKeyName(pkgPath(f)) && !r.inRepository(f) && !isPaved(pkgPath(f))
 }
 
-// call records whether a call passes the request to the next handler (Delegates), or lets code that
+// scanCall records whether a call passes the request to the next handler (Delegates), or lets code that
 // is not analysed read the request's headers (Escapes).
-func (r *requestScanner) call(call *ast.CallExpr) {
+func (r *requestScanner) scanCall(call *ast.CallExpr) {
 	sig, ok := underlying(r.typeOf(call.Fun)).(*types.Signature)
 	if !ok || r.isType(call.Fun) {
 		return
 	}
 	f, isDeclared := r.callee(call).(*types.Func)
 	if !isDeclared {
-		r.handlerCall(ast.Unparen(call.Fun), sig)
+		r.scanHandlerCall(ast.Unparen(call.Fun), sig)
 		return
 	}
 	recv := operandOf(call.Fun)
 	isOnRequest := recv != nil && isRequest(r.typeOf(recv))
 	if isOnRequest {
-		r.contextValue(f.Name(), call.Args)
+		r.scanContextValue(f.Name(), call.Args)
 	}
 	switch {
 	case f.Name() == "ServeHTTP" && recv != nil:
-		r.handlerCall(recv, sig)
+		r.scanHandlerCall(recv, sig)
 	case f.Name() == "Next" && isOnRequest:
 		r.use.Delegates = true
 	case r.inRepository(f):
@@ -103,8 +106,8 @@ func (r *requestScanner) call(call *ast.CallExpr) {
 	}
 }
 
-// handlerCall handles handler(w, r) and handler.ServeHTTP(w, r).
-func (r *requestScanner) handlerCall(handler ast.Expr, sig *types.Signature) {
+// scanHandlerCall handles handler(w, r) and handler.ServeHTTP(w, r).
+func (r *requestScanner) scanHandlerCall(handler ast.Expr, sig *types.Signature) {
 	if !takesRequest(sig) {
 		return
 	}
@@ -139,8 +142,8 @@ func (r *requestScanner) mayReadHeaders(f *types.Func, sig *types.Signature, cal
 	return takesRequest(sig) && !r.libs.isInCataloguedModule(f)
 }
 
-// contextValue handles c.Set("name", v) and c.Get("name") on the context of a router.
-func (r *requestScanner) contextValue(method string, args []ast.Expr) {
+// scanContextValue handles c.Set("name", v) and c.Get("name") on the context of a router.
+func (r *requestScanner) scanContextValue(method string, args []ast.Expr) {
 	if len(args) == 0 {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
@@ -129,7 +130,7 @@ func (r retryRecorder) testsResult(cond ast.Expr, want retryTest) bool {
 		return false
 	case e.Op == token.LAND || e.Op == token.LOR:
 		return r.testsResult(e.X, want) || r.testsResult(e.Y, want)
-	case nameOf(e.X) == "StatusCode":
+	case lineage.LastName(e.X) == "StatusCode":
 		return r.testsStatus(e, want)
 	}
 	return e.Op == want.operator() && isError(r.typeOf(e.X)) && r.isNil(e.Y)

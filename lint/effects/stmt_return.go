@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/types"
 
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
@@ -21,7 +22,7 @@ func (w *stmtWalker) returnStmt(s *ast.ReturnStmt) {
 		exit.Fails = w.errors.isNonNil(last)
 	} else {
 		// A function without an error result reports a failure by returning nil or false.
-		exit.Fails = w.isNil(last) || nameOf(last) == "false"
+		exit.Fails = w.isNil(last) || lineage.LastName(last) == "false"
 	}
 
 	isInlined := w.returnsTo != w.sig // the statement only leaves a literal that is called in place: func() {…}()

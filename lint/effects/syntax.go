@@ -7,17 +7,6 @@ import (
 
 // This file holds queries on syntax trees that need no type information.
 
-// nameOf returns the name in x or a.x, and "" for any other expression.
-func nameOf(e ast.Expr) string {
-	switch e := ast.Unparen(e).(type) {
-	case *ast.Ident:
-		return e.Name
-	case *ast.SelectorExpr:
-		return e.Sel.Name
-	}
-	return ""
-}
-
 // operandOf returns the x of x.f, and nil for any other expression.
 func operandOf(e ast.Expr) ast.Expr {
 	if selector, ok := ast.Unparen(e).(*ast.SelectorExpr); ok {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
@@ -16,7 +17,7 @@ func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 	if w.isType(call.Fun) && len(args) == 1 {
 		return w.conversion(w.typeOf(call.Fun), args[0])
 	}
-	name := nameOf(call.Fun)
+	name := lineage.LastName(call.Fun)
 	pos, onRequest := call.Pos(), false
 	if selector := w.calledSelector(call); selector != nil {
 		pos = selector.Sel.Pos()
@@ -76,7 +77,7 @@ func (w *exprWirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
 }
 
 func (w *exprWirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node {
-	switch name := nameOf(call.Fun); {
+	switch name := lineage.LastName(call.Fun); {
 	case name == "append" && len(args) > 0:
 		args[0] = node(wiring.Spread, "", args[0])
 		return node(wiring.List, "", args...)
@@ -95,7 +96,7 @@ func (w *exprWirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.N
 //	c.ShouldBindHeader(&headers)
 //	c.ShouldBindWith(&headers, binding.Header)
 func (w *exprWirer) bindsKeyHeader(call *ast.CallExpr) bool {
-	bindsHeaders := takesAllHeaders(nameOf(call.Fun)) || slices.ContainsFunc(call.Args, w.isHeaderBinding)
+	bindsHeaders := takesAllHeaders(lineage.LastName(call.Fun)) || slices.ContainsFunc(call.Args, w.isHeaderBinding)
 	return bindsHeaders && slices.ContainsFunc(call.Args, w.hasKeyHeader)
 }
 

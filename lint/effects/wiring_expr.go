@@ -7,6 +7,7 @@ import (
 	"go/types"
 	"strings"
 
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
@@ -243,7 +244,7 @@ func (w *exprWirer) isNonNilError(e ast.Expr) bool {
 		}
 		return f.FullName() == "errors.New" || f.FullName() == "fmt.Errorf" || f.Name() == "NewHTTPError"
 	}
-	name := strings.ToLower(nameOf(e))
+	name := strings.ToLower(lineage.LastName(e))
 	hasSentinelName := name != "err" && strings.HasPrefix(name, "err") // a plain err is a scratch variable, which may be nil
 	return hasSentinelName && isError(w.typeOf(e)) && w.expression(e).Op == wiring.Global
 }

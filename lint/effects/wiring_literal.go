@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
@@ -29,7 +30,7 @@ func (w *exprWirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
 func (w *exprWirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields []wiring.Node) {
 	for i, element := range e.Elts {
 		if keyed, ok := element.(*ast.KeyValueExpr); ok {
-			fields = append(fields, node(wiring.Field, nameOf(keyed.Key), w.values(keyed.Value)...))
+			fields = append(fields, node(wiring.Field, lineage.LastName(keyed.Key), w.values(keyed.Value)...))
 		} else if i < t.NumFields() {
 			fields = append(fields, node(wiring.Field, t.Field(i).Name(), w.values(element)...))
 		}

@@ -37,14 +37,17 @@ func (s *Site) replacesHandler() bool {
 	takesRequest := f.Request.Takes
 	switch {
 	case !takesRequest || afterFailedHandler:
-		return s.path() == failurePath
+		return s.onlyHandlesFailure()
 	case afterHandler: // the handler has run, even if the site handles the error of another call
 		return false
 	case slices.ContainsFunc(f.Params, continuesUnlessAborted): // a return alone does not keep the handler from running
 		return s.isAbortedIn(f.Body)
 	}
-	return s.path() == failurePath
+	return s.onlyHandlesFailure()
 }
+
+// onlyHandlesFailure reports whether no successful run of the function has the site.
+func (s *Site) onlyHandlesFailure() bool { return s.path() == failurePath }
 
 // callsHandler reports whether a site of a middleware may call the next handler.
 func (s *Site) callsHandler() bool {
@@ -61,11 +64,12 @@ func continuesUnlessAborted(p effects.Parameter) bool {
 //
 //	if !authorized { publish(denied); c.Abort(); return }
 func (s *Site) isAbortedIn(steps []effects.Step) bool {
+	const callsEntered = 0 // the steps are those of the site's own function
 	for _, step := range steps {
 		if s.isStep(step) {
-			return s.In.aborts(steps, 0)
+			return s.In.aborts(steps, callsEntered)
 		}
-		abortsEarlier := s.In.stepAborts(step, 0) && s.mayFollow(step.Site) && s.isAmong(steps)
+		abortsEarlier := s.In.stepAborts(step, callsEntered) && s.mayFollow(step.Site) && s.isAmong(steps)
 		if abortsEarlier || anyNestedBlock(step, s.isAbortedIn) {
 			return true
 		}

@@ -124,7 +124,7 @@ func (c callEdge) bindRow(e *Effect) {
 	case !belongsTo(row, c.target.Func): // a parameter of a function further out
 	case c.target.isCallback() || row.Index >= len(s.Args): // the argument is unknown
 		e.row = effects.Value{}
-	default:
+	default: // the site's argument is the row
 		e.row = s.Args[row.Index]
 		if e.row.Type != "" {
 			e.Table, e.tableInferred = tableOfModel(e.row.Type), true
@@ -140,7 +140,8 @@ func (c callEdge) bindRow(e *Effect) {
 // subject of a request becomes a possible publish. A write that stands in for a broker becomes a Queue.
 func (c callEdge) refineKind(e *Effect) {
 	isUnsettledNATSPublish := e.isPublish() && !e.isSettled() && strings.Contains(e.Func, natsPackage)
-	if isUnsettledNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, 0) {
+	const depth = 0 // the search for the subject starts at this site
+	if isUnsettledNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, depth) {
 		e.setMayPublish(replyReason)
 	}
 	if e.IsWrite() && c.site.isQueueInTable(c.target) {

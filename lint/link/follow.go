@@ -6,6 +6,10 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
+// This file walks the control flow forwards from a call site. The body of a function is a tree of steps
+// ([effects.Step]): calls (Do), returns (Exit), breaks and continues (Leave), branches, loops, and closures that
+// are called in place (Scope).
+
 // A Passage is a step that control reaches after a site.
 type Passage struct {
 	effects.Step
@@ -95,7 +99,8 @@ func (w *successorWalk) loop(reached bool, at Passage) continuations {
 	pathStartsInBody := !reached && endsIteration
 	if pathStartsInBody {
 		at.Again = true
-		w.sequence(at.Steps, true, at)
+		const reachedAgain = true
+		w.sequence(at.Steps, reachedAgain, at)
 	}
 	return continuations{next: reached || endsIteration, exit: end.exit}
 }

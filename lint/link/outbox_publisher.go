@@ -17,7 +17,8 @@ const maxPublisherDepth = 14
 // That holds if the receiver comes from the constructor of an outbox publisher. It also holds if the
 // receiver's field or type is named for an outbox, and the call is not known to reach a broker.
 func usesOutboxPublisher(g *callGraph, s *Site) bool {
-	if isOutboxPublisher(g, s.Recv, s.In, 0) {
+	const depth = 0 // no call or variable has been followed yet
+	if isOutboxPublisher(g, s.Recv, s.In, depth) {
 		return true
 	}
 	isOutboxField := s.Recv.Kind == effects.Field && isOutboxName(unqualified(s.Recv.Text))
@@ -30,7 +31,8 @@ func (s *Site) reachesBroker() bool {
 	if s.hasGuessedEffects() { // the bodies of the callees overrule a guess
 		return slices.ContainsFunc(s.Targets, func(t Target) bool { return t.does(catalog.Publish) })
 	}
-	return strings.HasPrefix(s.Func, "(*") // a method of a library's concrete client
+	callsConcreteClient := strings.HasPrefix(s.Func, "(*") // the key of a method with a pointer receiver: (*pkg.Client).Publish
+	return callsConcreteClient
 }
 
 // isOutboxPublisher reports whether a value may come from the catalogued constructor of an outbox publisher.
@@ -50,7 +52,8 @@ func isOutboxPublisher(g *callGraph, v effects.Value, in *Func, depth int) bool 
 		switch {
 		case call.Has(catalog.OutboxPublisher):
 			onTx := in.handleOrigin(call.Roles[catalog.Tx]).Tx
-			return onTx || !call.hasNote(notePool)
+			acceptsPool := call.hasNote(notePool)
+			return onTx || !acceptsPool
 		case call.Has(catalog.WrapPublisher):
 			return isOutboxPublisher(g, call.Roles[catalog.Publisher], in, depth+1)
 		case returnsOutboxPublisher(g, call, depth+1):

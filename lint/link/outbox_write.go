@@ -9,7 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
-// This file recognises the writes that go to an outbox.
+// This file recognises the writes that go to an outbox, mostly by names: isOutboxName tests the name of
+// a table, and isOutboxCode that of a function, a type or a field.
 
 // isOutboxTable reports whether a table is named for an outbox, or is known to be one.
 func (d *declarations) isOutboxTable(table string) bool {
@@ -27,9 +28,10 @@ func isWrittenByOutboxCode(s *Site, e *Effect) bool {
 		return false
 	case s.usesOutboxValue():
 		return true
-	case e.Table == "" || e.Verb == sqltext.Unknown:
+	case e.Table == "" || e.Verb == sqltext.Unknown: // little is known of the statement, so the function's full name counts
 		return isOutboxCode(s.In.Key)
 	}
+	// A known statement counts only as an insert, in a method of a type that is named for an outbox.
 	return e.Verb == sqltext.Insert && isOutboxCode(s.In.Recv)
 }
 

@@ -16,11 +16,11 @@ import (
 type outcome int8
 
 const (
-	anyOutcome     outcome = iota
-	negativeResult         // it returns false or nil, which may or may not mean a failure
-	refusal                // it returns false or nil, after an error
-	likelyError            // it returns the result of a call that is passed an error, which may be nil
-	errorResult            // it returns an error
+	anyOutcome     outcome = iota // it may succeed
+	negativeResult                // it returns false or nil, which may or may not mean a failure
+	refusal                       // it returns false or nil, after an error
+	likelyError                   // it returns the result of a call that is passed an error, which may be nil
+	errorResult                   // it returns an error
 )
 
 // impliesError reports whether the function surely or probably returns an error.
@@ -40,7 +40,8 @@ func (e *Effect) outcomeOfFunc() outcome {
 	}
 	s := e.Site
 	if s.outcomes == nil {
-		s.outcomes = &siteOutcomes{always: s.outcomeAfter(false), afterFailure: s.outcomeAfter(true)}
+		const allPaths, failurePathsOnly = false, true
+		s.outcomes = &siteOutcomes{always: s.outcomeAfter(allPaths), afterFailure: s.outcomeAfter(failurePathsOnly)}
 	}
 	ofCallee := e.outcome // how the site's callee ends whenever it has the effect
 	if !ofCallee.impliesError() {

@@ -9,6 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 )
 
+// This file decides whether one publish and the writes beside it form a dual write. In a reason that is passed
+// to verdictOn, %s stands for the write. pairs.go applies this judgement to each function.
+
 // A pairing judges one publish of a function against the function's writes and its open transaction.
 // The grades of a verdict rise in this order: unrelated, separate, safe, relayed, undecided, unsafe.
 type pairing struct {
@@ -84,7 +87,7 @@ func (p pairing) judgeTransaction() verdict {
 	begunElsewhere := len(begins) == 0
 	othersWriteInTx := begunElsewhere || p.in.givenTx || slices.ContainsFunc(begins, (*Effect).isOnSharedTx)
 	writesInTx := slices.ContainsFunc(p.in.Effects, func(e *Effect) bool {
-		return e.InTx && (e.writesDatabase() || e.byName) // a table that is only named like a cache is in the database too
+		return e.InTx && (e.writesDatabase() || e.byName) // byName: a table that is only named like a cache is in the database too
 	})
 	if othersWriteInTx || writesInTx {
 		return verdict{grade: unsafe}
@@ -98,7 +101,7 @@ func (p pairing) judgeWrite(write *Effect) verdict {
 	path := min(pathOf(write, publish), pathByPanic(write, publish))
 	inSameCall := write.Site == publish.Site && write.Arg == publish.Arg
 	sameUnknownCallee := write.MayWrite() && publish.MayPublish() && write.Sink == publish.Sink
-	switch {
+	switch { // the first and the third case are exceptions to the case inSameCall, and so must precede it
 	case inSameCall && publish.pairedInGenerated && write.IsWrite(): // the pair of a generated callee is reported here
 		return verdict{grade: unsafe, write: write}
 	case publish.paired && write.paired: // both are reported in callees
@@ -140,7 +143,7 @@ func (e *Effect) isInCallOnConstants() bool {
 
 // judgeWriteOnPath judges a write that happens together with the publish, on a path of the given kind.
 func (p pairing) judgeWriteOnPath(write *Effect, path pathKind) verdict {
-	switch {
+	switch { // the explanations that clear a write come first; doubtAbout then looks for weaker ones
 	case write.Kind == Queue:
 		return verdictOn(write, separate, "%s is the message, in another implementation of a publisher")
 	case write.Kind == catalog.CacheWrite && !write.byName:
@@ -171,13 +174,13 @@ func (p pairing) judgeWriteOnPath(write *Effect, path pathKind) verdict {
 func (p pairing) doubtAbout(write *Effect, path pathKind) string {
 	publish := p.publish
 	a, b := write.Site, publish.Site
-	dependsOnErrorTest := a.unproved.Has(b.Index) || b.unproved.Has(a.Index)
+	dependsOnErrorTest := a.unproved.Has(b.Index) || b.unproved.Has(a.Index) // such as isGone(err)
 	underContraryConditions := a.contrary.Has(b.Index) || b.contrary.Has(a.Index)
 	calleePublishes := a == b && !publish.inCallback() // the write is in a callback of the call
 	switch {
 	case p.mayMarkOutboxRow(write):
 		return "%s may mark the outbox row, or change other state"
-	case write.Kind == catalog.CacheWrite:
+	case write.Kind == catalog.CacheWrite: // judgeWriteOnPath has handled the catalogued caches
 		return "only a name says that %s goes to a cache"
 	case isBookkeepingTable(write.Table):
 		return "only a name says that %s records a duplicate or a limit, and no state"

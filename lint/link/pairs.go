@@ -24,6 +24,7 @@ func (pf *pairFinder) judge(f *Func) {
 		return
 	}
 	drained := f.drainedTables(publishes)
+	drainsOutbox := len(drained) > 0
 	for _, table := range drained {
 		pf.drained[table] = true
 	}
@@ -35,9 +36,10 @@ func (pf *pairFinder) judge(f *Func) {
 			continue
 		}
 		p := newPairing(f, publish, relay || publish.relayLike)
-		paired = append(paired, pf.judgeFirst(p, len(drained) > 0)...)
+		paired = append(paired, pf.judgeFirst(p, drainsOutbox)...)
 	}
-	for _, e := range paired { // marked last: within this function, the mark means that a callee reported the effect
+	// The marks are set last, because the loop above reads a mark as "a callee has reported the effect".
+	for _, e := range paired {
 		e.paired = true
 	}
 }
@@ -86,10 +88,10 @@ func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
 func (pf *pairFinder) record(p pairing, v verdict) {
 	publish := p.publish
 	switch {
-	case v.grade == unrelated:
+	case v.grade == unrelated: // there is no pair to record
 	case v.grade != unsafe:
 		pf.verdicts = append(pf.verdicts, v)
-	case p.in.Generated && publish.pairedInGenerated: // the generated callee has the meet
+	case p.in.Generated && publish.pairedInGenerated: // a generated callee has recorded the Meet already
 	default:
 		inTx := publish.Site.InTx || publish.InTx
 		pf.meets = append(pf.meets, Meet{

@@ -15,15 +15,15 @@ type redisOp int
 const (
 	otherOp redisOp = iota
 
-	listPush
-	listPop
-	listRead
-	listTrim
+	listPush   // adds a value
+	listPop    // takes a value out, and returns it
+	listRead   // returns values, and leaves them in the list
+	listTrim   // shortens the list
 	listRemove // removes a value, which also trims the list
 	listMoveTo // the key is the destination of a move
 	// The next two combine several commands; see addCombinedOps.
-	listDrain // one function reads and trims without a push, as a consumer of batches does
-	listCap   // one function pushes and trims
+	listReadAndTrim // one function reads and trims without a push, as a consumer of batches does
+	listPushAndTrim // one function pushes and trims, which caps the length of the list
 
 	sortedAdd
 	sortedScan

@@ -11,13 +11,16 @@ import (
 )
 
 // This file decides whether a command of Redis or Valkey writes a cache or publishes a message.
+// A list or a sorted set can serve as either, so the program's other operations on the same key decide.
+// The field r.byOp holds those operations. Keys and commands are compared as texts, in which
+// sqltext.Hole stands for an unknown part.
 
 // classify turns the cache write of a site into a publish, or a possible publish, if it sends or queues a message.
 func (r *redisKeys) classify(s *Site, e *Effect) {
 	command, isArgument := s.Roles[catalog.Command]
 	isConstant := command.Kind == effects.Const && !strings.Contains(command.Text, sqltext.Hole)
 	if isArgument && !isConstant {
-		if slices.ContainsFunc(r.textsOf(command, s.In, 0), commandMaySend) {
+		if slices.ContainsFunc(r.textsOf(command, s.In), commandMaySend) {
 			e.setMayPublish("the command may send a message")
 		}
 		return
@@ -36,8 +39,9 @@ func commandMaySend(command string) bool {
 	return strings.Contains(command, sqltext.Hole)
 }
 
+// classifyAccess is classify for one operation of a known command, in the function in.
 func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
-	keys := r.textsOf(access.key, in, 0)
+	keys := r.textsOf(access.key, in)
 	anyKeyHas := func(op redisOp) bool {
 		return slices.ContainsFunc(keys, func(key string) bool { return r.byOp.has(op, key) })
 	}
@@ -51,7 +55,8 @@ func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
 			e.setMayPublish("the list may be a queue or a cache")
 		}
 	case listMoveTo:
-		if anyKeyHas(listPop) && !anyKeyHas(listRemove) { // a consumer removes from its list of work in progress
+		// A consumer moves a job to its list of work in progress, and later removes the job. That list is no queue.
+		if anyKeyHas(listPop) && !anyKeyHas(listRemove) {
 			e.setMayPublish("it moves a value onto a list that the module pops")
 		}
 	case sortedAdd:
@@ -59,20 +64,23 @@ func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
 			e.setMayPublish("the module takes members from the sorted set, which may be a queue")
 		}
 	case evalScript:
-		scripts := textFinder{r.graph, valueflow.IsScript}.find(access.key, in, 0)
-		if len(scripts) == 0 || slices.ContainsFunc(scripts, r.scriptMaySend) {
+		script := access.key // EVAL has its script in the place of a key
+		scripts := textFinder{r.graph, valueflow.IsScript}.find(script, in)
+		if isUnknown := len(scripts) == 0; isUnknown || slices.ContainsFunc(scripts, r.scriptMaySend) {
 			e.setMayPublish("the script may send or queue a message")
 		}
 	}
 }
 
-// kindOfPush returns the effect of a push onto a list. The list is a queue if the program pops it, or
-// leaves it to other programs. It is a cache if the program reads it, and trims it after a push.
-// Any other list is undecided: a list that is only read may be a queue that another program pops.
+// kindOfPush returns the effect of a push onto a list, by the program's other operations on that list:
 //
-//	LPUSH jobs …; BRPOP jobs                            // a queue
-//	LPUSH recent …; LTRIM recent 0 99; LRANGE recent …  // a cache
+//	LPUSH jobs …; BRPOP jobs                            // a queue: the program pops the list
+//	LPUSH jobs …                                        // a queue: the list is left to other programs
+//	LPUSH recent …; LTRIM recent 0 99; LRANGE recent …  // a cache: the program caps the list and reads it
+//	LPUSH items …; LRANGE items …                       // undecided: another program may pop the list
 func (r *redisKeys) kindOfPush(key string) catalog.Effect {
+	// The program surely applies an operation to the list if the texts of the keys are equal.
+	// It perhaps does so if they may be equal, as "jobs:" + id and "jobs:7" may.
 	surely := func(op redisOp) bool { return r.byOp.has(op, key) }
 	perhaps := func(op redisOp) bool { return r.byOp.mayHave(op, key) }
 
@@ -80,10 +88,11 @@ func (r *redisKeys) kindOfPush(key string) catalog.Effect {
 	if surely(listPop) || leftToOthers {
 		return catalog.Publish
 	}
-	readAndCapped := perhaps(listRead) && perhaps(listCap)
-	oneIsSure := surely(listRead) || surely(listCap)
-	consumed := perhaps(listPop) || perhaps(listDrain)
-	if readAndCapped && oneIsSure && !consumed {
+	// A cache is both read and capped. One of the two may rest on a similar key, but not both.
+	mayBeReadAndCapped := perhaps(listRead) && perhaps(listPushAndTrim)
+	isReadOrCapped := surely(listRead) || surely(listPushAndTrim)
+	mayBeConsumed := perhaps(listPop) || perhaps(listReadAndTrim) // one value at a time, or in batches
+	if mayBeReadAndCapped && isReadOrCapped && !mayBeConsumed {
 		return catalog.CacheWrite
 	}
 	return mayPublish
@@ -97,7 +106,8 @@ func (r *redisKeys) scriptMaySend(script string) bool {
 		case sendMessage, listPush:
 			return true
 		case sortedAdd:
-			return len(r.byOp[sortedTake]) > 0
+			takesFromSomeSet := len(r.byOp[sortedTake]) > 0 // the script's keys are not compared
+			return takesFromSomeSet
 		}
 		return false
 	})

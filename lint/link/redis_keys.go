@@ -51,7 +51,7 @@ func (r *redisKeys) keysUsedBy(f *Func) keysByOp {
 		}
 		for _, access := range accesses {
 			if access.op != evalScript { // such an access holds a script, and no key
-				used.add(access.op, r.textsOf(access.key, f, 0)...)
+				used.add(access.op, r.textsOf(access.key, f)...)
 			}
 		}
 	}
@@ -63,9 +63,9 @@ func (k *keysByOp) addCombinedOps() {
 	k.add(listTrim, k[listRemove]...) // removing a value shortens the list too
 	for _, key := range k[listTrim] {
 		if k.has(listPush, key) {
-			k.add(listCap, key)
+			k.add(listPushAndTrim, key)
 		} else if k.has(listRead, key) {
-			k.add(listDrain, key)
+			k.add(listReadAndTrim, key)
 		}
 	}
 	// A function that scans and removes members consumes them. If it also adds members, it only maintains the set.
@@ -79,8 +79,10 @@ func (k *keysByOp) addCombinedOps() {
 // textsOf returns the texts that a key or the name of a command may have, and at least one. An unknown text
 // is a hole followed by the identity of the value, so that two uses of one value have equal texts.
 // The identity is the slot that holds the value, the function that returns it, or else its place in the function in.
-// The depth counts the callers that were followed so far.
-func (r *redisKeys) textsOf(key effects.Value, in *Func, depth int) []string {
+func (r *redisKeys) textsOf(key effects.Value, in *Func) []string { return r.textsAtDepth(key, in, 0) }
+
+// textsAtDepth is textsOf for a search that has already gone up through depth callers.
+func (r *redisKeys) textsAtDepth(key effects.Value, in *Func, depth int) []string {
 	key, owner := r.graph.inOwner(key, in)
 	in = cmp.Or(owner, in)
 	var texts []string
@@ -93,7 +95,7 @@ func (r *redisKeys) textsOf(key effects.Value, in *Func, depth int) []string {
 	case key.Kind == effects.Param:
 		for _, s := range r.graph.callers[in] {
 			if key.Index < len(s.Args) {
-				texts = append(texts, r.textsOf(s.Args[key.Index], s.In, depth+1)...)
+				texts = append(texts, r.textsAtDepth(s.Args[key.Index], s.In, depth+1)...)
 			}
 		}
 	case call != nil:

@@ -23,7 +23,7 @@ func (f *Func) isRelay() bool {
 	if named && f.actsAsRelay() {
 		return true
 	}
-	return every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) || f.emptiedTable() != ""
+	return every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) || f.tableRelayedInLoop() != ""
 }
 
 // actsAsRelay reports whether a function that is named like a relay also behaves like one:
@@ -94,21 +94,21 @@ func (e *Effect) takesOutboxRows() bool {
 	return isOutboxName(e.Table)
 }
 
-// relayedTables returns the tables that some function empties like a relay, and that
+// relayedTables returns the tables whose rows some function relays in a loop, and that
 // are named for events, messages or notifications. Such a table counts as an outbox.
 func relayedTables(funcs []*Func) map[string]bool {
 	tables := map[string]bool{}
 	for _, f := range funcs {
-		if table := f.emptiedTable(); mentions(table, "event", "message", "notification") {
+		if table := f.tableRelayedInLoop(); mentions(table, "event", "message", "notification") {
 			tables[table] = true
 		}
 	}
 	return tables
 }
 
-// emptiedTable returns the table whose rows the function reads, publishes in a loop, and then changes, or "".
-// The rows need not be deleted: an update that marks them as sent counts too.
-func (f *Func) emptiedTable() string {
+// tableRelayedInLoop returns the table whose rows the function reads, publishes in a loop, and then changes, or "".
+// The change is a delete, or an update that marks the rows as sent.
+func (f *Func) tableRelayedInLoop() string {
 	for _, publish := range f.siteEffects(catalog.Publish) {
 		if !publish.Site.InLoop {
 			continue

@@ -23,8 +23,9 @@ func (f *Func) drainedTables(publishes []*Effect) []string {
 		if fetch.Verb == sqltext.Insert || !slices.ContainsFunc(publishes, followsFetch) {
 			continue
 		}
-		if mark := slices.IndexFunc(accesses, func(e *Effect) bool { return e.marksRowsOf(fetch) }); mark >= 0 {
-			tables = append(tables, accesses[mark].Table)
+		marksFetchedRows := func(e *Effect) bool { return e.marksRowsOf(fetch) }
+		if i := slices.IndexFunc(accesses, marksFetchedRows); i >= 0 {
+			tables = append(tables, accesses[i].Table)
 		} else if fetch.sqlWords().cursorColumn() != "" {
 			tables = append(tables, fetch.Table)
 		}

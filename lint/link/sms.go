@@ -12,6 +12,8 @@ const sms catalog.Effect = "sms"
 // isSMS reports whether a message is addressed to a phone on all paths:
 //
 //	client.Publish(ctx, &sns.PublishInput{PhoneNumber: to})
+//
+// The message is a value of the function in. The depth counts the calls that the search has followed.
 func isSMS(g *callGraph, message effects.Value, in *Func, depth int) bool {
 	if isMarked(message, note.Phone) {
 		return true

@@ -61,7 +61,7 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 		}
 	case q.returnsRows: // the SQL is unknown here, so the texts that may reach the query decide
 		e.Kind = catalog.Read
-		statements := textFinder{g, isSQL}.find(q.text, q.in, 0)
+		statements := textFinder{g, isSQL}.find(q.text, q.in)
 		if !every(statements, onlyReads) {
 			possibleWrite = e.asPossibleWrite("its statement is not known to be a read")
 			possibleWrite.unknownSQL = true

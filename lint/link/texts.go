@@ -17,7 +17,10 @@ type textFinder struct {
 const maxTextDepth = 6
 
 // find returns the texts of a value of the function in. It returns nil if the text is unknown on some path.
-func (f textFinder) find(v effects.Value, in *Func, depth int) []string {
+func (f textFinder) find(v effects.Value, in *Func) []string { return f.findAtDepth(v, in, 0) }
+
+// findAtDepth is find for a search that has already followed depth calls and variables.
+func (f textFinder) findAtDepth(v effects.Value, in *Func, depth int) []string {
 	v, in = f.graph.inOwner(v, in)
 	if in == nil || depth > maxTextDepth {
 		return nil
@@ -57,7 +60,7 @@ func (f textFinder) passedTo(callee *Func, index, depth int) []string {
 		if index >= len(s.Args) {
 			return nil
 		}
-		passed := f.find(s.Args[index], s.In, depth+1)
+		passed := f.findAtDepth(s.Args[index], s.In, depth+1)
 		if len(passed) == 0 {
 			return nil
 		}
@@ -71,11 +74,11 @@ func (f textFinder) returnedBy(call *Site, depth int) []string {
 	if call.Has(catalog.SQLText) {
 		return []string{call.Notes[noteStatement]}
 	}
-	texts := f.find(call.Roles[catalog.SQL], call.In, depth+1)
+	texts := f.findAtDepth(call.Roles[catalog.SQL], call.In, depth+1)
 	for _, t := range call.Targets {
 		texts = append(texts, f.storedIn(valueflow.Result(t.Key))...)
 		for _, result := range t.Returns {
-			returned := f.find(result, t.Func, depth+1)
+			returned := f.findAtDepth(result, t.Func, depth+1)
 			if len(returned) == 0 {
 				return nil
 			}
@@ -89,7 +92,7 @@ func (f textFinder) returnedBy(call *Site, depth int) []string {
 func (f textFinder) inParts(v effects.Value, in *Func, depth int) []string {
 	var texts []string
 	for _, part := range v.Parts {
-		found := f.find(part, in, depth+1)
+		found := f.findAtDepth(part, in, depth+1)
 		if len(found) == 0 && isBranchMerge(v) {
 			return nil // one branch has an unknown text
 		}

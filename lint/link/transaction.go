@@ -9,6 +9,10 @@ import (
 	"github.com/evctl/evctl/lint/internal/note"
 )
 
+// This file finds the sites that run inside a transaction (Site.InTx). It counts the begins and the ends along each
+// path, and does not tell one transaction from another. The exception is the shared transaction, which the
+// idempotency middleware of pavedroad holds for a whole request.
+
 // A txState holds the transactions that may be open at a point of a function.
 type txState struct {
 	open    int  // the number of transactions that began and did not end

@@ -66,15 +66,16 @@ func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	unimplemented := s.isUnresolved() && isNeverAssigned && d.ownInterfaces[owner]
 	mayBeStore := unimplemented || isStoreName(owner)
 	isCommand := strings.HasSuffix(s.Method, "(error)") && len(s.Args) > 0
+	isUnimplementedCommand := unimplemented && isCommand
 	switch {
 	case mayBeStore && isWriteName(name):
 		return guess(SinkName(owner+"."+name), notFollowed, mayWrite)
-	case !unimplemented || !isCommand:
-		return nil
-	case isStoreName(owner):
+	case isUnimplementedCommand && isStoreName(owner):
 		return guess(s.calleeName(), notFollowed, mayWrite)
+	case isUnimplementedCommand:
+		return guess(s.calleeName(), notFollowed, mayWrite, mayPublish)
 	}
-	return guess(s.calleeName(), notFollowed, mayWrite, mayPublish)
+	return nil
 }
 
 // isNamedForPublishing reports whether the name of a declared function says that it publishes.
@@ -94,7 +95,7 @@ func isNamedForPublishing(d *declarations, f, caller *Func) bool {
 			return true
 		}
 	}
-	pkg := d.publisherOf[f.Key]
+	pkg := d.publisherOf[f.Key] // the package of f, if that package publishes somewhere
 	inOtherPublisher := pkg != "" && pkg != d.publisherOf[caller.Key]
 	isOpaque := f.Dependency || len(f.Effects) == 0
 	return inOtherPublisher && isOpaque && valueflow.Sends(name)

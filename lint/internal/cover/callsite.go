@@ -10,6 +10,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file evaluates the operands of a call, and recognises the calls that matter for routing and for the key.
+// A function is external if the interpreter does not execute it. Wrap installs pavedroad's idempotency middleware.
+
 // A call is a call expression with its evaluated operands.
 type call struct {
 	site     *link.Site // the facts that linking has about the call; empty, but not nil, if there are none

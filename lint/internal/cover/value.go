@@ -7,6 +7,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// This file defines the values of the interpreter. One struct serves for all sorts of values,
+// and each sort uses its own group of fields.
+
 // A value is an abstract value. Values are compared by pointer, so two variables that hold the
 // same router hold the same *value. A nil *value is Go's nil, and the zero value is unknown.
 type value struct {
@@ -54,7 +57,7 @@ func join(values ...*value) *value {
 	switch {
 	case len(all) == 0:
 		return nil
-	case slices.Contains(values, nil) && slices.ContainsFunc(all, (*value).isListOrConstant):
+	case slices.Contains(values, nil) && slices.ContainsFunc(all, (*value).isListOrConstant): // also with one alternative
 		all = append(all, unknown())
 	case len(all) == 1:
 		return all[0]

@@ -14,7 +14,7 @@ import (
 // result returns the origins of a call's result. v is the Call node, with the path of the wanted part of the result.
 func (q *query) result(v trace.Value) origins {
 	call, n := v.Ref, v.Def()
-	switch {
+	switch { // a call may fit several cases, so the more specific ones come first
 	case generates(call):
 		return origins{{Kind: Fresh, Text: n.Text, Position: call.Frame.Position(n.At), generator: call}}
 	case runsStep(call):

@@ -9,11 +9,11 @@ import (
 
 // This file decides from the text of an SQL statement whether a repeat of the statement returns the same values.
 
-// keeps reports whether a write leaves a returned column of an existing row unchanged. Column is a position
+// keepsColumn reports whether a write leaves a returned column of an existing row unchanged. Column is a position
 // in the RETURNING clause, or anyColumn for all of them. This statement keeps column 0, but not column 1:
 //
 //	INSERT … ON CONFLICT (id) DO UPDATE SET tries = tries + 1 RETURNING key, tries
-func keeps(statement string, column int) bool {
+func keepsColumn(statement string, column int) bool {
 	const returning = " returning "
 	text := sqltext.Normalize(statement)
 	i := strings.LastIndex(text, returning)
@@ -56,8 +56,8 @@ func mayChange(set, item string) bool {
 	return false
 }
 
-// computes reports whether a query returns a value that the next attempt may not get again.
-func computes(query string) bool {
+// selectsChangingValue reports whether a query returns a value that the next attempt may not get again.
+func selectsChangingValue(query string) bool {
 	columns, _, _ := strings.Cut(sqltext.Normalize(query), " from ")
 	functions := []string{"count(", "max(", "nextval(", "now(", "current_timestamp", "random(", "uuid(", "uuid_generate", "uuidv"}
 	return slices.ContainsFunc(functions, func(function string) bool { return strings.Contains(columns, function) })

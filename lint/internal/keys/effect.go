@@ -29,7 +29,7 @@ func Lasts(e *link.Effect) bool {
 // hasLasting reports whether a site or its callees change state for good.
 func hasLasting(s *link.Site) bool { return Lasting(s) != nil }
 
-// changesState is hasLasting for a whole function.
+// changesState reports whether any site of a function changes state for good.
 func changesState(f *link.Func) bool { return slices.ContainsFunc(f.Sites, hasLasting) }
 
 // reaches reports whether a site or its callees have an effect of a kind.
@@ -47,6 +47,7 @@ func stores(e *link.Effect) bool {
 	return writesDatabase(e) || e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard
 }
 
+// usesCache reports whether an effect reads or writes a cache. A guard is a conditional write, such as SETNX.
 func usesCache(e *link.Effect) bool {
 	return e.Kind == catalog.CacheRead || e.Kind == catalog.CacheWrite || e.Kind == catalog.CacheGuard
 }
@@ -56,6 +57,7 @@ func usesStore(e *link.Effect) bool {
 	return stores(e) || usesCache(e) || e.Kind == catalog.Read || e.Kind == catalog.Query
 }
 
+// sends reports whether an effect passes a value to another service or to a broker.
 func sends(e *link.Effect) bool {
 	return e.Kind == catalog.Send || e.Kind == catalog.Mutate || e.Kind == catalog.RPC || e.Kind == catalog.Publish
 }

@@ -46,7 +46,7 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 	}
 	name := s.nameOf(v.Ref)
 	switch {
-	case strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes"): // a remote API stores these, and reads no key from them
+	case isFreeFormData(name):
 		return nil, false
 	case s.isKey(name) || s.isKey(n.Holds): // Holds is the field's name on the wire
 		// A key that is set is at least Empty, and never Absent.
@@ -56,12 +56,17 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 		// A key below a named field is nested, unless the field holds the headers of the request itself.
 		return nil, false
 	}
-	nested := s.keyIn(v.In(0)).visible().update(func(o *Origin) {
+	nested := s.keyIn(v.In(0)).unseenAsAbsent().update(func(o *Origin) {
 		if o.Kind > Absent {
 			o.field = n.Text
 		}
 	})
 	return nested, false
+}
+
+// isFreeFormData reports whether a field holds data that a remote API only stores, and reads no key from.
+func isFreeFormData(name string) bool {
+	return strings.EqualFold(name, "metadata") || strings.EqualFold(name, "notes")
 }
 
 // hasFixedName reports whether the source spells the name of a Part, as in x.F or m["k"].

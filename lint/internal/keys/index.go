@@ -12,6 +12,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file classifies the functions of a program by their use of the key of an incoming request.
+// route.go uses these classes to judge each route.
+
 // An Index tells which routes of a program read the idempotency key of their request.
 type Index struct {
 	program *link.Program

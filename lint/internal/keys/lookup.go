@@ -77,7 +77,7 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 		}
 	}
 	hasSQL := write.Site().Roles[catalog.SQL].Kind != ""
-	fromLookup := func(o Origin) bool { return o.isRead() && o.access == lookup }
+	fromLookup := func(o Origin) bool { return o.isRead() && o.readBy == lookup }
 	for _, argument := range write.ChainArguments() {
 		values := written.value(argument)
 		// The key itself may come from the lookup, but says nothing about the row. Only SQL takes the key
@@ -95,8 +95,8 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 func shareInput(a, b *query) bool {
 	inputs := []lineage.Op{lineage.Param, lineage.Result, lineage.After, lineage.Element}
 	for value, found := range a.values.Visited() {
-		mayBeShared := found.least() < Stable // by many operations, as a constant or a setting is
-		if !slices.Contains(inputs, value.Def().Op) || mayBeShared {
+		mayBeConstantOrSetting := found.least() < Stable
+		if !slices.Contains(inputs, value.Def().Op) || mayBeConstantOrSetting {
 			continue
 		}
 		for other := range b.values.Visited() {

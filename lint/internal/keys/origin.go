@@ -7,24 +7,40 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
+// This file defines the answer to the question "where does this idempotency key come from?". A good key is the same
+// in all attempts of one operation, such as a payment, and differs between operations. A query is the search for
+// one answer, and a store is a database or a cache.
+
 // A Kind says where a key comes from. The order matters: a value that is computed from two values has the
 // greater of their kinds. So "order-" + id is Stable, and id + uuid.NewString() is Fresh.
 type Kind int
 
-// The kinds. The unexported ones occur only during a query.
+// The kinds, in rising order. An unexported kind occurs only during a query, and
+// its comment names the kind that it becomes when the query ends.
 const (
-	Absent     Kind = iota // there is no key
-	unseen                 // no key was seen, in a value whose contents are not visible
-	Empty                  // the key is set to an empty value
-	hidden                 // a value such as an http.Header is built elsewhere and may hold a key; alone, it becomes Unknown
-	Constant               // the same for every operation
-	setting                // shared by many operations, such as a package variable; alone, it becomes Unknown
-	Stable                 // a parameter or stored state
-	justStored             // generated and stored in this attempt: stable only if the next attempt looks it up
-	Doubtful               // followed, but it may not identify the operation
-	Periodic               // the clock, reduced to a day or a longer period
-	Unknown                // not followed
-	Fresh                  // a random source or the clock
+	// No key is known.
+
+	Absent Kind = iota // the code sets no key
+	unseen             // the code does not show the contents of the value; becomes Absent
+	Empty              // the code sets the key to an empty value
+	hidden             // a value that can hold a key, such as an http.Header, is built elsewhere; becomes Unknown
+
+	// Different operations share the key.
+
+	Constant // a constant, such as "key-1"
+	setting  // a value such as a package variable; becomes Unknown
+
+	// The key survives a repeat.
+
+	Stable // a parameter or stored state, such as order.ID
+
+	// The key may fail to identify the operation.
+
+	justStored // generated and stored in this attempt; becomes Stable if a repeat looks it up, or else Doubtful
+	Doubtful   // followed to a source that leaves a doubt, such as a count of rows
+	Periodic   // the clock, reduced to a day or a longer period
+	Unknown    // not followed to its source
+	Fresh      // new in each attempt: a random source or the clock
 )
 
 // An Origin is where a key comes from on one path.
@@ -42,11 +58,12 @@ type Origin struct {
 	marks
 }
 
-// marks tell origins of one kind apart during a query.
+// marks tell origins of one kind apart during a query: two origins with different marks are no duplicates.
 type marks struct {
-	access   trace.Ref // the call that reads a stable key from a store, or that writes a fresh one
-	fallback bool      // the key is an alternative to a key that is read from a store
-	field    string    // the outermost field in which a search found the key
+	readBy    trace.Ref // the call that reads a Stable key from a store; zero if there is none
+	writtenBy trace.Ref // the call that writes the value to a store; set only in the list of writes (see stored.go)
+	fallback  bool      // the key is an alternative to a key that is read from a store
+	field     string    // the outermost field in which a search found the key
 }
 
 // MadeAt reports whether the call at a position generates or returns a fresh key.
@@ -55,7 +72,7 @@ func (o Origin) MadeAt(call evctl.Position) bool {
 }
 
 // isRead reports whether a value is read from a store.
-func (o Origin) isRead() bool { return o.Kind == Stable && o.access.Frame != nil }
+func (o Origin) isRead() bool { return o.Kind == Stable && o.readBy.Frame != nil }
 
 // duplicates reports whether two origins differ at most in their description.
 func (o Origin) duplicates(other Origin) bool {

@@ -95,8 +95,8 @@ func (a origins) replace(kind Kind, by origins) origins {
 	return a.without(func(o Origin) bool { return o.Kind == kind }).union(by)
 }
 
-// visible replaces the kind unseen by Absent: where no key was seen, it assumes that there is none.
-func (a origins) visible() origins { return a.replace(unseen, absent()) }
+// unseenAsAbsent replaces the kind unseen by Absent: where no key was seen, it assumes that there is none.
+func (a origins) unseenAsAbsent() origins { return a.replace(unseen, absent()) }
 
 // markFallbacks marks the new keys among the alternatives of one choice, if another alternative is read from a store:
 //
@@ -106,7 +106,7 @@ func (a origins) markFallbacks() origins {
 	var lookups []trace.Ref
 	for _, o := range a {
 		if o.isRead() {
-			lookups = append(lookups, o.access)
+			lookups = append(lookups, o.readBy)
 		}
 	}
 	if len(lookups) == 0 {

@@ -31,7 +31,7 @@ func (q *query) visitArguments(e *link.Effect) trace.Ref {
 
 // readFromStoreOf reports whether a value may have been read from the table or cache of a write.
 func (a origins) readFromStoreOf(write trace.Ref) bool {
-	return slices.ContainsFunc(a, func(o Origin) bool { return o.isRead() && sameStore(o.access, write) })
+	return slices.ContainsFunc(a, func(o Origin) bool { return o.isRead() && sameStore(o.readBy, write) })
 }
 
 // Accumulates reports whether a write stores a number that was read from its table, plus or minus
@@ -52,7 +52,7 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 	}
 	return slices.ContainsFunc(sums, func(sum trace.Ref) bool {
 		old, amount := q.value(sum.In(0)), q.value(sum.In(1))
-		if !old.readFromStoreOf(write) {
+		if !old.readFromStoreOf(write) { // the old value may stand on either side
 			old, amount = amount, old
 		}
 		isFixedAmount := amount.allBelow(Stable) // a constant or a setting
@@ -80,7 +80,7 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 			continue
 		}
 		call := v.Maker()
-		fragment := call.In(1).Def()
+		fragment := call.In(1).Def() // the first argument; input 0 is the receiver
 		if strings.HasSuffix(call.Def().Text, ".Expr") && fragment.Op == lineage.Const {
 			out = append(out, [2]string{columnOf(v.Ref), fragment.Text})
 		}
@@ -162,7 +162,8 @@ func (q *query) visitedAssignment(field string) bool {
 // CountsRows reports whether a function on the way to a write asks how many rows a statement has changed.
 func (t *Tracer) CountsRows(e *link.Effect) bool {
 	isCount := func(n lineage.Node) bool {
-		return strings.HasSuffix(n.Text, "RowsAffected") || strings.HasSuffix(n.Text, "UpsertedCount") || strings.HasSuffix(n.Text, "LastInsertId")
+		endsWith := func(name string) bool { return strings.HasSuffix(n.Text, name) }
+		return endsWith("RowsAffected") || endsWith("UpsertedCount") || endsWith("LastInsertId")
 	}
 	return slices.ContainsFunc(append(e.Through(), e.Site.In), func(f *link.Func) bool {
 		return slices.ContainsFunc(t.Declaration(f.Key).Graph, isCount)

@@ -28,12 +28,13 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	}
 	proof := x.proofs.Of(s, methods)
 	wrapped := x.library.Wraps(s) // pavedroad's middleware may stand before the route
-	// A handler that uses the transaction of pavedroad's middleware needs that very middleware, so it is not enough
-	// that the handler reads the key. The lack is certain unless Wrap is passed around as a value, which may reach any route.
+	// Wrap is the method that installs pavedroad's middleware. A handler that uses the middleware's transaction
+	// needs Wrap, even if the handler reads the key itself.
 	lacksWrap := !wrapped && x.library.Used(s) && slices.ContainsFunc(chain.handlers, x.needsWrap)
 	handlerReads := proof == cover.ByHandler || x.handlersRead(chain)
+	// The first case that applies decides: a sure lack of Wrap, then a sure read, then a possible read.
 	switch {
-	case lacksWrap && !x.library.PassesWrap(s):
+	case lacksWrap && !x.library.PassesWrap(s): // a Wrap that is passed around as a value may reach any route
 		r.Key = codefacts.IgnoresKey
 	case proof == cover.ByMiddleware:
 		r.Key, r.Guarded = codefacts.ReadsKey, true

@@ -19,10 +19,10 @@ const anyColumn = -1
 // a write is stored state only if a repeat is known to return it again.
 func (q *query) row(call trace.Ref, column int) origins {
 	name, s := call.Def().Text, call.Site()
-	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{access: call}}}
+	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{readBy: call}}}
 	write := writeOf(call)
 	switch {
-	case write == nil && computes(s.Roles[catalog.SQL].Text):
+	case write == nil && selectsChangingValue(s.Roles[catalog.SQL].Text):
 		return only(Doubtful, "a query that counts rows or generates a value")
 	case write == nil || strings.HasSuffix(name, ".FirstOrCreate"): // a repeat of FirstOrCreate finds the first attempt's row
 		return read
@@ -30,7 +30,7 @@ func (q *query) row(call trace.Ref, column int) origins {
 		return only(Doubtful, "a row that is inserted in a transaction of this attempt")
 	case alwaysInserts(write):
 		return origins{{Kind: justStored, Text: "a row that this attempt inserts", writes: []trace.Ref{call}}}
-	case keeps(q.program.Role(write, catalog.SQL).Text, column): // a repeat leaves the returned column as it is
+	case keepsColumn(q.program.Role(write, catalog.SQL).Text, column):
 		return read
 	}
 	return only(Doubtful, "the result of a write ("+name+"), which a repeat may change")

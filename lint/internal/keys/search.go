@@ -9,6 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file searches a larger value, such as a request, for the key. Package trace drives the search through the
+// methods Direct, Transfer, AtOrigin and Refine. The field Holds of a node says where its type has room for a key.
+
 // maxSearchCallers bounds the chain of callers that may have put a key into a value.
 const maxSearchCallers = 4
 
@@ -88,7 +91,7 @@ func (s keySearch) inResult(call trace.Value) origins {
 	}
 	inOperands := mixInputs(absent(), s.searches, call)
 	if classOf(call.Ref) == lineage.Pure || isCatalogued(call.Ref) {
-		return inOperands.visible()
+		return inOperands.unseenAsAbsent()
 	}
 	return inOperands.mix(notVisible())
 }

@@ -14,8 +14,8 @@ import (
 //	save(order.ID, key)
 //	charge(order, key)
 //
-// The writes are described as [origins] too, but their Kind is the certainty of the write.
-// Their generator identifies the written value, and their access is the call that writes it.
+// A list of writes reuses the type [origins]. In such a list, Kind is the certainty of the write (see below),
+// generator identifies the written value, and writtenBy is the call that writes it.
 
 // The certainties of a write. An uncertain write passes its Kind on to the key that it stores.
 const (
@@ -68,7 +68,7 @@ func (o *Origin) applyStores(stored origins) {
 		o.Text += store.Text
 		for _, write := range stored.ofKind(certainWrite) {
 			if write.generator == o.generator {
-				o.writes = append(slices.Clip(o.writes), write.access)
+				o.writes = append(slices.Clip(o.writes), write.writtenBy)
 			}
 		}
 		return
@@ -122,7 +122,8 @@ func (q *query) storedBy(write, end trace.Ref, scope txScope) origins {
 	if runsAfter(run, end) {
 		return nil
 	}
-	inTx := run.InTx || scope == ownOrCallersTx && run.In.InTx
+	inCallersTx := scope == ownOrCallersTx && run.In.InTx
+	inTx := run.InTx || inCallersTx
 	uncommitted := inTx && !commitsBetween(write, end)
 	if uncommitted && sharesTx(run, end.Site()) {
 		return nil // a rollback would lose the value
@@ -147,21 +148,21 @@ func doubtWrites(writes origins, reason string, test func(Origin) bool) origins 
 // written returns the fresh values that one call writes. The kind of each is the certainty of the write.
 func (q *query) written(call trace.Ref) origins {
 	s, callees := call.Site(), q.Callees(call)
-	store := slices.IndexFunc(s.Effects, stores)
+	firstStore := slices.IndexFunc(s.Effects, stores)
 	kind, text := certainWrite, ", stored before the call"
 	callsUnknownImplementation := s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0
 	switch {
 	case callsUnknownImplementation:
 		kind, text = unknownWrite, ", which "+call.Def().Text+" may store"
-	case store < 0:
+	case firstStore < 0: // the call writes to no store
 		return nil
 	case len(callees) > 0:
 		return q.writtenByCallees(callees)
-	case s.Effects[store].Ignore: // as with ON CONFLICT DO NOTHING
+	case s.Effects[firstStore].Ignore: // as with ON CONFLICT DO NOTHING
 		kind, text = doubtfulWrite, ", stored by a statement that tolerates an earlier row with another key"
 	}
 	fresh := q.operands(whole(call)).ofKind(Fresh)
-	return fresh.update(func(o *Origin) { o.Kind, o.Text, o.access = kind, text, call })
+	return fresh.update(func(o *Origin) { o.Kind, o.Text, o.writtenBy = kind, text, call })
 }
 
 // writtenByCallees returns the fresh values that the callees of one call write. A write is certain only if all callees make it.

@@ -53,7 +53,7 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 			found = q.atCall(hop.Call, found)
 		}
 	}
-	return found.visible().update(q.conclude)
+	return found.unseenAsAbsent().update(q.conclude)
 }
 
 // hopsToRequest returns the path of an effect up to the first callee without a body,
@@ -84,7 +84,7 @@ func (q *query) keyInRequest(hop trace.Hop) origins {
 		if isReceiver := i == 0; isReceiver && receiverIsClient {
 			continue
 		}
-		found = found.mix(q.keyIn(hop.Call.In(i)).visible())
+		found = found.mix(q.keyIn(hop.Call.In(i)).unseenAsAbsent())
 	}
 	return q.atCall(hop.Call, found.orAbsent())
 }

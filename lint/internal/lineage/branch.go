@@ -104,7 +104,7 @@ func mentions(code ast.Node, e ast.Expr) bool {
 	if star, ok := e.(*ast.StarExpr); ok {
 		e = star.X
 	}
-	name := lastName(e)
+	name := LastName(e)
 	for n := range ast.Preorder(code) {
 		if id, ok := n.(*ast.Ident); ok && id.Name == name {
 			return true

@@ -37,7 +37,7 @@ func (s *Source) newCallSite(e *ast.CallExpr, fun ast.Expr) *callSite {
 func (b *builder) call(e *ast.CallExpr) int {
 	fun := b.uninstantiated(e.Fun)
 	if _, isBuiltin := b.object(fun).(*types.Builtin); isBuiltin || b.Info.Types[e.Fun].IsType() {
-		return b.builtin(lastName(fun), e)
+		return b.builtin(LastName(fun), e)
 	}
 	c := b.newCallSite(e, fun)
 	if c.selector != nil && len(e.Args) == 0 && b.isRequestTarget(c.selector) {
@@ -72,7 +72,7 @@ func (b *builder) call(e *ast.CallExpr) int {
 // callNode adds the operands of a call, and returns the Call node without adding that node.
 func (b *builder) callNode(c *callSite) Node {
 	start := b.place(c.expr.Pos())
-	n := Node{Op: Call, Text: lastName(c.fun), At: start, Start: start, Depth: b.depth, Guard: b.guard}
+	n := Node{Op: Call, Text: LastName(c.fun), At: start, Start: start, Depth: b.depth, Guard: b.guard}
 	if c.selector != nil {
 		n.At = b.place(c.selector.Sel.Pos())
 	}
@@ -163,7 +163,9 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 	if isReceiver && c.fn != nil && c.fn.Signature().Recv() != nil {
 		t = c.fn.Signature().Recv().Type() // x.M() passes &x if M has a pointer receiver
 	}
-	isWrittenTo := c.library && (isReceiver || isWriter(paramType(c.fn.Type(), i-1))) // h in h.Write(data) or fmt.Fprint(h, x)
+	// A library's receiver that gets here is a writer, as h in h.Write(data). An argument may be one too: fmt.Fprint(h, x).
+	paramIndex := i - 1
+	isWrittenTo := c.library && (isReceiver || isWriter(paramType(c.fn.Type(), paramIndex)))
 	switch {
 	case isWrittenTo: // the writer now holds a combination of all operands
 		b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: b.graph[call].In, With: []int{call}}))

@@ -15,7 +15,7 @@ const memoryAddress = "a memory address"
 // intrinsic models a few well-known calls, such as cmp.Or(a, b), directly and without a Call node.
 // It returns false for any other call. n is the Call node, which has not been added.
 func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
-	name := lastName(c.fun)
+	name := LastName(c.fun)
 	field, isGetter := strings.CutPrefix(name, "Get")
 	returnsAddress := strings.HasSuffix(name, "Pointer") || name == "UnsafeAddr"
 	switch {
@@ -44,7 +44,7 @@ func (b *builder) markPrintedAddresses(c *callSite, inputs []int) {
 	}
 	for i, arg := range c.expr.Args {
 		if b.printsAddress(arg) {
-			inputs[1+i] = b.addUnknown(memoryAddress)
+			inputs[1+i] = b.addUnknown(memoryAddress) // input 0 is the receiver
 		}
 	}
 }
@@ -92,14 +92,16 @@ func (b *builder) classify(c *callSite) Class {
 	root, _, _ := strings.Cut(path, "/")
 	isStandard := !strings.Contains(root, ".") // any other import path starts with a domain
 	isContext := func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }
-	switch {
+	onlyConverts := slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name) // such as id.String()
+	readsClock := path == "time" && slices.Contains([]string{"Now", "Since", "Until"}, name)
+	switch { // the first three cases are the exceptions to the rule that the standard library is pure
 	case pkg == "rand", path == "os" && name == "Getpid":
 		return Random
-	case path == "time" && slices.Contains([]string{"Now", "Since", "Until"}, name), pkg == "timestamppb" && name == "Now":
+	case readsClock, pkg == "timestamppb" && name == "Now":
 		return Clock
 	case slices.ContainsFunc(c.operands, isContext), root == "sync", root == "os":
 		return Opaque
-	case isStandard, slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name): // id.String() and the like only convert a value
+	case isStandard, onlyConverts:
 		return Pure
 	case b.hasLongLivedReceiver(c):
 		return Opaque

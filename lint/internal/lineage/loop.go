@@ -90,7 +90,7 @@ func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value i
 	t := underlying(b.Info.TypeOf(s.X))
 	_, isChannel := t.(*types.Chan)
 	_, isIterator := t.(*types.Signature)
-	name := lastName(s.Value)
+	name := LastName(s.Value)
 	switch {
 	case b.Counts(s):
 		value = b.addUnknown("the counter of a loop")

@@ -30,7 +30,7 @@ func (b *builder) compositeLiteral(e *ast.CompositeLit) int {
 		as := func(to types.Type) int { return b.convert(node, b.Info.TypeOf(element), to) }
 		switch {
 		case key != nil && (isStruct || b.Info.TypeOf(key) == nil): // T{Name: x}; T may be unknown
-			node = b.fieldPart(t, lastName(key), as(b.Info.TypeOf(key)), e.Pos())
+			node = b.fieldPart(t, LastName(key), as(b.Info.TypeOf(key)), e.Pos())
 		case key != nil: // map[K]V{k: x}
 			node = b.entryPart(key, as(elementType(t)))
 		case isStruct && i < fields.NumFields(): // T{x}

@@ -7,6 +7,11 @@ import (
 	"strings"
 )
 
+// This file finds the variable that changes when code writes through a pointer, a map, a slice or an interface:
+//
+//	p := &order
+//	p.ID = id // changes order
+
 // references holds the points-to facts of the local variables that are pointers, maps, slices or
 // interfaces. A fact comes from the variable's declaration.
 type references struct {

@@ -62,7 +62,7 @@ func (b *builder) applySetter(c *callSite, inputs []int) bool {
 
 // isNamedLikeKeySetter recognises a call such as SetIdempotencyKey(key) or WithIdempotencyKey(key).
 func isNamedLikeKeySetter(e *ast.CallExpr) bool {
-	name := strings.TrimPrefix(lastName(e.Fun), "With")
+	name := strings.TrimPrefix(LastName(e.Fun), "With")
 	name = strings.TrimPrefix(name, "Set")
 	return len(e.Args) > 0 && catalog.IsKeyField(name)
 }

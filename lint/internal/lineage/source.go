@@ -149,8 +149,8 @@ func jsonName(tag string) string {
 	return name
 }
 
-// lastName returns x for the expressions x and a.x, and "" for any other expression.
-func lastName(e ast.Expr) string {
+// LastName returns x for the expressions x and a.x, and "" for any other expression.
+func LastName(e ast.Expr) string {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
 		return e.Name

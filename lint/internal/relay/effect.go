@@ -9,7 +9,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file classifies the effects of a program by their part in a relay.
+// This file classifies the effects of a program by their part in a relay. If the SQL of an effect is not known,
+// the name of the library's function decides: e.Sink is its short name, and e.Func its full name.
 
 func isPublish(e *link.Effect) bool { return e.Kind == catalog.Publish }
 
@@ -70,7 +71,8 @@ func readsEvents(e *link.Effect) bool {
 	case catalog.Outbox: // a claim with UPDATE … RETURNING
 		return e.Verb == sqltext.Update && isOutboxTable(e.Table) && strings.Contains(sqlOf(e), " returning ")
 	case catalog.Read:
-		return isOutboxTable(e.Table) || strings.HasSuffix(strings.TrimSuffix(e.Table, "s"), "event")
+		singular := strings.TrimSuffix(e.Table, "s")
+		return isOutboxTable(e.Table) || strings.HasSuffix(singular, "event")
 	}
 	return false
 }

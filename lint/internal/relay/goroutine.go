@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file relates the goroutines of the sites of one function.
+// This file relates the goroutines of the sites of one function. The note Goroutine of a site identifies the go
+// statements around the site, and is empty in the function's own goroutine. e.Next is the effect e in the callee.
 
 // Inline reports whether an effect is complete when its call returns. For a site under a go statement,
 // the question is asked within the new goroutine.
@@ -22,11 +23,16 @@ func Inline(e *link.Effect) bool {
 	return e.Site.How == effects.Go && inlineInCallee
 }
 
-// Awaited reports whether the goroutine of the site to may wait, as with wg.Wait(), after the site from and before to.
-func Awaited(from, to *link.Site) bool {
+// Awaited reports whether the goroutine of a later site may wait between an earlier site and the later one:
+//
+//	go publish(row) // earlier
+//	wg.Wait()
+//	markSent(row)   // later
+func Awaited(earlier, later *link.Site) bool {
 	waits := func(e *link.Effect) bool { return e.Kind == catalog.Await && Inline(e) }
-	return slices.ContainsFunc(to.In.Sites[from.Index+1:to.Index], func(s *link.Site) bool {
-		return to.Before.Has(s.Index) && SameGoroutine(s, to) && slices.ContainsFunc(s.Effects, waits)
+	between := later.In.Sites[earlier.Index+1 : later.Index]
+	return slices.ContainsFunc(between, func(s *link.Site) bool {
+		return later.Before.Has(s.Index) && SameGoroutine(s, later) && slices.ContainsFunc(s.Effects, waits)
 	})
 }
 

@@ -11,6 +11,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file finds lookalikes: writes that may be outbox inserts, but are not known to be. The evidence is strong
+// ([Lookalikes.Named]) or weak ([Lookalikes.Possible]).
+
 // Lookalikes finds the writes of a program that may be outbox inserts, although package link does not classify them so.
 type Lookalikes struct {
 	relays    map[string]*link.Func   // maps a table to the function that publishes its rows
@@ -46,7 +49,7 @@ func relaysRows(f *link.Func, fetch *link.Effect) bool {
 	if !feedsPublishes(f, fetch) {
 		return false
 	}
-	if fetch.Kind != catalog.Read { // UPDATE or DELETE … RETURNING
+	if fetch.Kind != catalog.Read { // UPDATE or DELETE … RETURNING fetches and marks in one statement
 		return strings.Contains(sqlOf(fetch), " returning ") && readsMany(fetch)
 	}
 	hasWrite, marksRows := false, false
@@ -122,7 +125,8 @@ func mayAdd(e *link.Effect) bool {
 	}
 	sinkIsCallee := e.Sink == e.Func // link gives both fields one name if it attaches the effect to the callee itself
 	isDeclared := e.At().Configured || sinkIsCallee
-	return !isDeclared && !containsAny(lastName(e.Sink), "Update", "Delete", "Remove")
+	changesExistingRows := containsAny(lastName(e.Sink), "Update", "Delete", "Remove")
+	return !isDeclared && !changesExistingRows
 }
 
 // reason is Named without the cache, for an effect in the function that supplies its text.
@@ -135,7 +139,7 @@ func (l *Lookalikes) reason(e *link.Effect) string {
 		return "its function is named for events"
 	case hasUnknownSQL && namesEvents(e.Table):
 		return e.Table + " is named for events"
-	case hasUnknownSQL || namesReceived(e.Table):
+	case hasUnknownSQL || namesReceived(e.Table): // the signs below count only for a known INSERT, and not for an inbox
 		return ""
 	case hasOutboxColumns(e):
 		return e.Object() + " has the columns of an outbox"
@@ -165,7 +169,8 @@ func hasOutboxColumns(insert *link.Effect) bool {
 	if !namesEvents(insert.Table) {
 		return false
 	}
-	return !strings.Contains(text, "(") || containsAny(text, "payload", "data", "body", "content", "topic", "aggregate", "event_type")
+	listsColumns := strings.Contains(text, "(")
+	return !listsColumns || containsAny(text, "payload", "data", "body", "content", "topic", "aggregate", "event_type")
 }
 
 // holdsEvent reports whether a value is an event by its type, or a library's encoding of one.

@@ -63,6 +63,7 @@ func MayMiss(mark, publish *link.Effect) bool {
 		mayDefeatMark := e.Verb == sqltext.Delete || !selectsByKey // a mark that tests only the key still finds an updated row
 		return writes && mayShareTable && mayDefeatMark
 	}
+	// The write that hides the row may stand in the callee that publishes, or on a failure path before the mark.
 	laterInCallee := from.Effects[slices.Index(from.Effects, publish)+1:]
 	if slices.ContainsFunc(laterInCallee, hidesRow) {
 		return true
@@ -80,7 +81,7 @@ func tooEarly(m mark, publish *link.Site, marks []mark) string {
 	switch {
 	case !hasKnownOrder:
 		return ""
-	case at.Index < publish.Index:
+	case at.Index < publish.Index: // the mark stands first; in all cases below, the publish does
 		if isFinalBefore(at, publish, marks) {
 			return "before publishing it"
 		}
@@ -89,7 +90,7 @@ func tooEarly(m mark, publish *link.Site, marks []mark) string {
 		return ""
 	case detached && !Awaited(publish, at):
 		return "without waiting for the publish"
-	case usesOutcome(at, publish):
+	case usesOutcome(at, publish): // such a mark may skip the failed rows, which rules out both faults below
 		return ""
 	case publish.Dropped: // its error is discarded
 		return "whether or not it was published"

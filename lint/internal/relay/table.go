@@ -54,7 +54,11 @@ func SkipLocked(p *link.Program) []*link.Effect {
 		// Package link may classify a table as an outbox although its name does not say so.
 		isOutboxByUse := e.Kind == catalog.Outbox && table == e.Table && !strings.Contains(table, "outbox")
 		holdsEvents := isOutboxTable(table) || isOutboxByUse
-		if holdsEvents && !ownsKeys.regexp().MatchString(query) && !underAdvisoryLock(e.Site) {
+		if !holdsEvents {
+			continue
+		}
+		dividesKeysAmongRelays := ownsKeys.regexp().MatchString(query)
+		if !dividesKeysAmongRelays && !underAdvisoryLock(e.Site) {
 			out = append(out, e)
 		}
 	}
@@ -93,7 +97,8 @@ func underAdvisoryLock(s *link.Site) bool {
 
 func followsAdvisoryLock(s *link.Site) bool {
 	locks := func(e *link.Effect) bool { return isStatement(e) && strings.Contains(sqlOf(e), "advisory") }
-	return slices.ContainsFunc(s.In.Sites[:s.Index], func(before *link.Site) bool { return slices.ContainsFunc(before.Effects, locks) })
+	earlier := s.In.Sites[:s.Index]
+	return slices.ContainsFunc(earlier, func(other *link.Site) bool { return slices.ContainsFunc(other.Effects, locks) })
 }
 
 // NeverEmptied finds the outbox tables from which no statement removes rows. For each, it returns one read by a relay.

@@ -30,8 +30,9 @@ func Accumulates(e *link.Effect, expressions [][2]string) bool {
 	}
 	items := assignments(withoutCoalesce(text))
 	for _, expression := range expressions {
-		fragment := withoutCoalesce(sqltext.Normalize(expression[1]))
-		items = append(items, assignment{column: expression[0], value: strings.TrimSpace(fragment)})
+		column, fragment := expression[0], expression[1]
+		fragment = withoutCoalesce(sqltext.Normalize(fragment))
+		items = append(items, assignment{column: column, value: strings.TrimSpace(fragment)})
 	}
 	return slices.ContainsFunc(items, addsToItself)
 }
@@ -41,11 +42,11 @@ func withoutCoalesce(text string) string { return orZero.regexp().ReplaceAllStri
 
 // addsToItself reports whether an assignment is like a = a + $1. An unknown column may be any.
 func addsToItself(a assignment) bool {
-	m := sum.regexp().FindStringSubmatch(a.value)
-	if m == nil {
+	match := sum.regexp().FindStringSubmatch(a.value)
+	if match == nil {
 		return false
 	}
-	assigned, summand := strings.Trim(lastName(a.column), "`\""), m[1]
+	assigned, summand := strings.Trim(lastName(a.column), "`\""), match[1]
 	return a.column == "" || sameName(assigned, summand)
 }
 

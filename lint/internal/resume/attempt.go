@@ -108,7 +108,7 @@ func mayPrecede(earlier, call trace.Ref) bool {
 
 // mayResume reports whether a resumed attempt may run the step. An attempt is resumed only after a commit:
 // that of an earlier step, or the one that a Call makes before its function runs.
-func (s *step) mayResume() bool { return s.followsCommit || isCall(s.Ref) }
+func (s *step) mayResume() bool { return s.followsCommit || isIdempotencyCall(s.Ref) }
 
 func (s *step) isFinal() bool { return isTx(s.Ref) }
 

@@ -46,7 +46,7 @@ func (s *search) step(step *step) {
 	s.input.Decides = false
 	for _, call := range step.calls {
 		// In the final step, a call that uses no outside state may only write the response, which may echo a header.
-		mayOnlyRespond := step.isFinal() && !reads(call)
+		mayOnlyRespond := step.isFinal() && !readsOutsideState(call)
 		if hasEffect(call) && !mayOnlyRespond {
 			s.arguments(call)
 		}
@@ -150,10 +150,10 @@ func (s *search) isFilled(after trace.Value) bool {
 		return true
 	}
 	isDestination := func(v trace.Value) bool {
-		isModel := v.Is(lineage.Mix) && has(call, catalog.Read) // db.First(&Order{ID: id})
+		isModel := v.Is(lineage.Mix) && isCataloguedAs(call, catalog.Read) // db.First(&Order{ID: id})
 		return isModel || v.Def().Op == lineage.Zero
 	}
-	return reads(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isDestination)
+	return readsOutsideState(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isDestination)
 }
 
 // result follows a value that a call without a body returns or fills.
@@ -167,7 +167,7 @@ func (s *search) result(v trace.Value, onlyFailure bool) {
 	case isTelemetry(call): // a logger or a span is no input of a step
 	case source.exists():
 		s.add(source)
-	case !reads(call):
+	case !readsOutsideState(call):
 		s.followAll(call, call.Def().In, onlyFailure)
 	case !onlyFailure && s.isOutside(call): // inside a step, the arguments of a read are followed with that step
 		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})

@@ -13,6 +13,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
+// This file recognises the values that may differ when a request is resumed. A resumed attempt gets a stored copy of
+// the request, which lacks most headers and the values of the context. It also reads databases and services anew.
+
 // A Kind says why a source may differ on a resumed attempt.
 type Kind int
 
@@ -34,9 +37,9 @@ type Source struct {
 func (s Source) exists() bool { return s.Text != "" }
 
 const (
-	library     = note.LibraryPackage + "/idempotency."
+	library     = note.LibraryPackage + "/idempotency." // the start of the keys of pavedroad's functions
 	headerField = "Header"
-	router      = `github\.com/(gin-gonic/gin|labstack/echo(/v\d)?)\.Context\.`
+	router      = `github\.com/(gin-gonic/gin|labstack/echo(/v\d)?)\.Context\.` // a pattern: the start of a method's key
 )
 
 // Functions, by their keys in package lineage.
@@ -48,19 +51,25 @@ var (
 	// These calls return the header that their argument names.
 	returnsHeader = regexp.MustCompile(`^(net/http\.Header\.(Get|Values)|` + router + `GetHeader)$`)
 	// These calls read headers or addresses that the stored request lacks.
-	readsHeaders = regexp.MustCompile(`^(net/http\.Request\.|` + router + `)(Cookie\w*|BasicAuth|UserAgent|Referer|(Client|Remote|Real)IP|\w*BindHeader)$`)
+	readsHeaders = regexp.MustCompile(`^(net/http\.Request\.|` + router + `)` +
+		`(Cookie\w*|BasicAuth|UserAgent|Referer|(Client|Remote|Real)IP|\w*BindHeader)$`)
 	// These calls read a value of the context.
-	readsContext = regexp.MustCompile(`^context\.Context\.Value$|From(Incoming)?Context$|\.GetReqID$|^` + router + `(Value|MustGet|Get|Get(String|Bool|Int|Uint|Float|Time|Duration)\w*)$`)
+	readsContext = regexp.MustCompile(`^context\.Context\.Value$|From(Incoming)?Context$|\.GetReqID$|` +
+		`^` + router + `(Value|MustGet|Get|Get(String|Bool|Int|Uint|Float|Time|Duration)\w*)$`)
 	// These calls may take a context, but use no database or service.
-	readsNoState = regexp.MustCompile(`^context\.|^net/http\.NewRequest|^github\.com/go-chi/chi|^github\.com/go-playground/validator|\.WithContext$`)
+	readsNoState = regexp.MustCompile(`^context\.|^net/http\.NewRequest|` +
+		`^github\.com/go-chi/chi|^github\.com/go-playground/validator|\.WithContext$`)
 	// These calls log, trace or measure.
-	telemetry = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
+	telemetry = regexp.MustCompile(`^(log[./]|go\.uber\.org/zap|go\.opentelemetry\.io/|` +
+		`github\.com/(rs/zerolog|sirupsen/logrus|go-logr/|prometheus/))|Logger\.\w+$`)
 )
 
-// isStored reports whether the stored copy of a request has a header. The list must match
+// isStoredHeader reports whether the stored copy of a request has a header. The list must match
 // encodeRequest in pavedroad/idempotency, with Idempotency-Key added.
-func isStored(header string) bool {
-	stored := []string{"Content-Type", "Content-Encoding", "Content-Length", "Accept", "Accept-Language", "Traceparent", "Idempotency-Key"}
+func isStoredHeader(header string) bool {
+	stored := []string{
+		"Content-Type", "Content-Encoding", "Content-Length", "Accept", "Accept-Language", "Traceparent", "Idempotency-Key",
+	}
 	return slices.Contains(stored, textproto.CanonicalMIMEHeaderKey(header))
 }
 
@@ -68,16 +77,16 @@ func isStored(header string) bool {
 // such as r.RemoteAddr. For any other value it returns the zero Source.
 func inRequest(v trace.Value) Source {
 	for i, step := range v.Path {
-		isOwnField := step.At.Def().Key != "" // of the repository's struct
-		rest := trace.Value{Path: v.Path[i+1:]}.Fields()
-		isRouterValues := step.Name == "Keys" && i == 0 // c.Keys of a gin.Context
+		isOwnField := step.At.Def().Key != ""            // of the repository's struct
+		rest := trace.Value{Path: v.Path[i+1:]}.Fields() // after Header, the name of one header
+		isRouterValues := step.Name == "Keys" && i == 0  // c.Keys of a gin.Context
 		switch {
 		case isOwnField: // its name may equal that of a request's field by chance
 		case step.Name == "RemoteAddr", step.Name == "TLS", step.Name == "Trailer", isRouterValues:
 			return Source{Kind: Dropped, Text: "the request's " + step.Name}
 		case step.Name == headerField && len(rest) == 0:
 			return Source{Kind: Dropped, Text: "the request's headers"}
-		case step.Name == headerField && !isStored(rest[0]):
+		case step.Name == headerField && !isStoredHeader(rest[0]):
 			return Source{Kind: Dropped, Text: "the header " + textproto.CanonicalMIMEHeaderKey(rest[0])}
 		}
 	}
@@ -104,18 +113,21 @@ func isSettled(v trace.Value) bool {
 	return ofLibrary || n.Op == lineage.Global || n.Holds == lineage.Context
 }
 
-func isStep(call trace.Ref) bool { return call.Def().Key == library+"Step" || isCall(call) }
+// isStep reports whether a call is idempotency.Step or idempotency.Call.
+func isStep(call trace.Ref) bool { return call.Def().Key == library+"Step" || isIdempotencyCall(call) }
 
-func isCall(call trace.Ref) bool { return call.Def().Key == library+"Call" }
+func isIdempotencyCall(call trace.Ref) bool { return call.Def().Key == library+"Call" }
 
+// isTx reports whether a call asks pavedroad's middleware for its transaction.
 func isTx(call trace.Ref) bool { return call.Def().Key == library+"Middleware.Tx" }
 
 func isTelemetry(call trace.Ref) bool { return telemetry.MatchString(call.Def().Key) }
 
-// reads reports whether a library call returns outside state, as from a database or a service.
+// readsOutsideState reports whether a library call returns outside state, as from a database or a service.
 // A call without such an effect in the catalogue is assumed to do so if it takes a context.
-func reads(call trace.Ref) bool {
-	if has(call, catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.CacheGuard, catalog.Mutate, catalog.RPC, catalog.Send) {
+func readsOutsideState(call trace.Ref) bool {
+	if isCataloguedAs(call, catalog.Read, catalog.Query, catalog.Write, catalog.CacheRead, catalog.CacheGuard,
+		catalog.Mutate, catalog.RPC, catalog.Send) {
 		return true
 	}
 	takesContext := slices.ContainsFunc(call.Def().In, func(in int) bool { return call.To(in).Def().Holds == lineage.Context })
@@ -128,11 +140,11 @@ func hasEffect(call trace.Ref) bool {
 		return false
 	}
 	computes := lineage.Class(call.Def().Index) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
-	return reads(call) || !computes
+	return readsOutsideState(call) || !computes
 }
 
-// has reports whether the catalogue gives one of some effects to a call, or to the method that it calls through an interface.
-func has(call trace.Ref, effects ...catalog.Effect) bool {
+// isCataloguedAs reports whether the catalogue gives one of some effects to a call, or to the method that it calls through an interface.
+func isCataloguedAs(call trace.Ref, effects ...catalog.Effect) bool {
 	s := call.Site()
 	if s == nil {
 		return false

@@ -13,6 +13,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file holds the questions that a run asks about one call. The answers come from two sources: the syntax tree
+// (the embedded Node, whose Sort classifies the result), and the linked site, with the facts of the catalogue.
+
 // A call is a call of one callee, with the receiver and the arguments evaluated.
 type call struct {
 	*wiring.Node
@@ -38,11 +41,11 @@ func (c call) contextArg() valueSet {
 // txOperand returns the argument that the catalogue names as the transaction, or else the receiver.
 func (c call) txOperand() valueSet {
 	named, ok := c.site.Roles[catalog.Tx]
-	isNamed := func(operand effects.Value) bool { return reflect.DeepEqual(operand, named) }
 	if !ok {
 		return c.recv
 	}
 	// The role holds a copy of the operand and not its position, so the operand is found by comparison.
+	isNamed := func(operand effects.Value) bool { return reflect.DeepEqual(operand, named) }
 	if namesReceiver := c.recv != nil && isNamed(c.site.Recv); namesReceiver {
 		return c.recv
 	}

@@ -88,12 +88,12 @@ func isCallback(t link.Target) bool { return t.Arg >= 0 }
 // isOwnCallee reports whether a site's target is a function of the repository that the site itself calls.
 func isOwnCallee(t link.Target) bool { return !isCallback(t) && !t.Library }
 
-// belongsToRow reports whether an outbox insert (row) may announce a write, so that the two form a pair.
+// mayBeAnnouncedBy reports whether the event of an outbox insert (row) may tell of a write, so that the two form a pair.
 // A write to the outbox table itself is excluded: that is a relay, which marks or deletes sent rows.
-func belongsToRow(write, row *link.Effect) bool {
+func mayBeAnnouncedBy(write, row *link.Effect) bool {
 	isState := changesState(write) || mayBeState(write, row)
-	isInOutbox := write.Table != "" && write.Table == row.Table
-	return isState && !isInOutbox && onOnePath(write, row)
+	writesOutboxTable := write.Table != "" && write.Table == row.Table
+	return isState && !writesOutboxTable && onOnePath(write, row)
 }
 
 // onOnePath reports whether two effects of a function may both happen on one successful path.

@@ -29,7 +29,7 @@ func (x *codeIndex) candidateAt(s *link.Site) (Pair, bool) {
 func writeBeside(row *link.Effect, f *link.Func) *link.Effect {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			if belongsToRow(e, row) {
+			if mayBeAnnouncedBy(e, row) {
 				return e
 			}
 		}

@@ -9,6 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file gives the verdict on a handler of pavedroad: are all its writes in the transaction that pavedroad lends?
+// The verdict combines the facts that a run has collected about each write (run_handler.go).
+
 // A Handling says where a handler of pavedroad writes.
 type Handling struct {
 	Verdict
@@ -27,11 +30,11 @@ type Mistakes struct {
 
 // handling judges a handler of the idempotency middleware or of an inbox. h.Effects must contain a write.
 func (x *prover) handling(h paved.Handler) Handling {
-	why := forRequestHandler
+	purpose := forRequestHandler
 	if h.Inbox {
-		why = forInboxHandler
+		purpose = forInboxHandler
 	}
-	o, final := x.scheduler.outcomeOf(task{h.Func, why})
+	o, final := x.scheduler.outcomeOf(task{h.Func, purpose})
 	if !final { // the proof waits for the run, and unlessWaiting supplies the reason
 		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isWrite)]
 		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWrite}

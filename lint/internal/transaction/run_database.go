@@ -23,7 +23,7 @@ func (r *run) applyEffect(c call, result valueSet) valueSet {
 	if e != nil {
 		r.noteLentEnd(c, e)
 	}
-	usesLentTx := c.pavedRole() == note.RoleTx
+	usesLentTx := c.pavedRole() == note.RoleTx // the catalogue gives this role to idempotency.Tx and to the recovery points
 	begins := e != nil && e.Kind == catalog.Begin
 	switch {
 	case usesLentTx && !begins:
@@ -52,7 +52,8 @@ func (r *run) noteLentEnd(c call, e *link.Effect) {
 	}
 	if r.handle(c.txOperand()).some((*abstractValue).isLent) {
 		r.lentEnd = &use{effect: e}
-		r.lentEnd.liftToStack(r.top, true)
+		const topExecutes = true // the call stands in the function of the top frame
+		r.lentEnd.liftToStack(r.top, topExecutes)
 	}
 }
 
@@ -99,7 +100,8 @@ func (a *abstractValue) isBegunBy(e *link.Effect) bool { return a.begin != nil &
 // beginsInPlace reports whether a call puts its receiver into the new transaction, as in err := session.Begin().
 func beginsInPlace(c call) bool {
 	_, namesTx := c.site.Roles[catalog.Tx]
-	return namesTx && c.Sort == wiring.Data && len(c.recv) == 1
+	returnsNoHandle := c.Sort == wiring.Data
+	return namesTx && returnsNoHandle && len(c.recv) == 1
 }
 
 // write records a statement, and runs the hooks of its model in its transaction.

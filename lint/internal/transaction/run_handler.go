@@ -8,6 +8,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file judges each write of a handler when its run ends. The frame r.root is the handler itself, and
+// u.effectIn[r.root] is the use u as the handler sees it. The lent transaction is the one that pavedroad provides.
+
 // A handlerOutcome is the part of an outcome that is about a handler of pavedroad.
 type handlerOutcome struct {
 	mistakes Mistakes
@@ -21,7 +24,7 @@ func (r *run) handlerOutcome() handlerOutcome {
 	groups := groupUses(r.uses, r.root)
 	for _, u := range r.uses {
 		if e := u.effectIn[r.root]; e != nil && isWrite(e) {
-			o.writes = append(o.writes, r.judgeHandlerWrite(u, groups.widen(u)))
+			o.writes = append(o.writes, r.judgeHandlerWrite(u, groups.withAlternatives(u)))
 		}
 	}
 	if i := slices.IndexFunc(r.root.fn.Effects, r.isMissed); i >= 0 {
@@ -50,6 +53,8 @@ func (r *run) judgeHandlerWrite(write, group *use) Handling {
 		result.Verdict = Verdict{State: Safe, Reason: "every write is in the transaction of pavedroad"}
 	case !isSurelyOutside:
 		result.Verdict = undecided(describeWrite(e)+" could not be followed to the transaction of pavedroad", "")
+
+	// From here on, the write is surely outside the lent transaction. That is unsafe, except in the next two cases.
 	case isOnFinalErrorPath(e.Site):
 		result.Verdict = undecided(
 			describeWrite(e)+" is outside the transaction of pavedroad, on an error path, and may record the failure or do the work",

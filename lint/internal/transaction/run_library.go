@@ -9,7 +9,7 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
-// callLibrary records the effect of a call whose body is not followed, and returns its results.
+// callLibrary records the effect of a call whose body is not followed. It returns two results, as in v, err := f().
 func (r *run) callLibrary(c call) []valueSet {
 	if results := r.request.readPoint(c); results != nil {
 		return results
@@ -52,7 +52,7 @@ func (r *run) libraryResult(c call) valueSet {
 		return r.derive(c.txOperand())
 	case onResultOfWrite: // result.RowsAffected()
 		return c.recv
-	case c.Sort == wiring.Data:
+	case c.Sort == wiring.Data: // plain data, such as a string, holds no handle
 		return unknown()
 	case c.Sort == wiring.Context:
 		return r.contextResult(c)
@@ -65,7 +65,7 @@ func (r *run) libraryResult(c call) valueSet {
 func (r *run) contextResult(c call) valueSet {
 	parent := c.contextArg()
 	switch {
-	case parent != nil && r.transactionsIn(0, c.args...) == nil: // context.WithTimeout(ctx, d)
+	case parent != nil && !r.holdsTx(c.args...): // context.WithTimeout(ctx, d)
 		return parent
 	case c.recv.allOf(kindExternal): // r.Context()
 		return r.newContext(c.recv, nil)
@@ -77,7 +77,7 @@ func (r *run) contextResult(c call) valueSet {
 // transaction or pool as the receiver, as in tx.Where(…), or as an argument, as in New(tx).
 func (r *run) handleResult(c call) valueSet {
 	if c.recv != nil {
-		keepsReceiver := c.isDriver() || r.transactionsIn(0, c.recv) != nil
+		keepsReceiver := c.isDriver() || r.holdsTx(c.recv)
 		if keepsReceiver {
 			return r.derive(c.recv)
 		}
@@ -94,6 +94,12 @@ func (r *run) handleResult(c call) valueSet {
 		return parameter()
 	}
 	return unknown()
+}
+
+// holdsTx reports whether one of the values may run on a transaction. It does not search the fields of structs.
+func (r *run) holdsTx(values ...valueSet) bool {
+	const structDepth = 0
+	return r.transactionsIn(structDepth, values...) != nil
 }
 
 // derive returns a value that a database library makes of a handle, such as a session.

@@ -1,6 +1,10 @@
-// This file judges the outbox inserts (rows) of a function when the function returns. It pairs each row with the
-// writes that the row may announce, and compares their handles. A handle is the transaction or the connection pool
-// on which a statement runs, and a use is one execution of a statement.
+// This file judges the outbox inserts of a function when the function returns. It pairs each insert with the
+// writes that its event may announce, and compares their handles. The terms:
+//
+//   - A use is one execution of a statement, and a row is the use of an outbox insert.
+//   - The handle of a use is a set: all transactions and connection pools on which the statement may run.
+//   - An own transaction is one that the run has begun, or that pavedroad lends. Any other comes from outside the run.
+//   - u.effectIn[f] is the use u as the function of the frame f sees it, or nil if u happens outside that call.
 
 package transaction
 
@@ -43,15 +47,16 @@ func (r *run) judgeRows(uses []*use) {
 
 func (r *run) addPair(p Pair) { r.pairs[p.Row.Site] = append(r.pairs[p.Row.Site], p) }
 
-// pairsOfRow returns a pair for each write that belongs to a row.
+// pairsOfRow returns a pair for each write that a row may announce.
 func pairsOfRow(row *use, uses []*use, groups *useGroups) (pairs []Pair) {
 	f := groups.frame
 	for _, write := range uses {
 		e := write.effectIn[f]
-		if e == nil || !belongsToRow(e, row.effectIn[f]) {
+		if e == nil || !mayBeAnnouncedBy(e, row.effectIn[f]) {
 			continue
 		}
-		p := judgePair(groups.widen(write), groups.widen(row), f)
+		// One call may run a statement in alternative ways, as in a transaction or else on the pool. All of them count.
+		p := judgePair(groups.withAlternatives(write), groups.withAlternatives(row), f)
 		rowTx := row.handle[0]
 		isBeforeOrAfterRowTx := rowTx.isOwnTx() && !write.open.contains(rowTx)
 		p.separate = p.State != Safe && isBeforeOrAfterRowTx
@@ -73,14 +78,17 @@ func decisivePair(pairs []Pair) Pair {
 	return worst(pairs)
 }
 
-// judgePair compares the handles of a write and an outbox row. The pair is unsafe unless a case gives another verdict.
-// If no case applies, the write surely runs outside the row's transaction.
+// judgePair compares the handles of a write and an outbox row.
 func judgePair(write, row *use, f *frame) Pair {
-	p := Pair{Write: write.effectIn[f], Row: row.effectIn[f], Verdict: Verdict{State: Unsafe}, guessed: write.guessed || row.guessed}
-	sameTx := row.handle.allOf(kindTx) && row.handle.equal(write.handle)
+	p := Pair{Write: write.effectIn[f], Row: row.effectIn[f], guessed: write.guessed || row.guessed}
+	rowInTx := row.handle.allOf(kindTx)
+	sameTx := rowInTx && row.handle.equal(write.handle)
 	switch {
+	// The row's transaction has ended. This case comes first, because the handles may still be equal.
 	case row.late:
-		p.Late = true
+		p.State, p.Late = Unsafe, true
+
+	// Both use one transaction. That is safe, unless a doubt says that one of them may miss the commit.
 	case sameTx && row.doubt != "":
 		p.Verdict = row.doubtful(p.Row)
 	case sameTx && write.doubt != "":
@@ -89,15 +97,21 @@ func judgePair(write, row *use, f *frame) Pair {
 		p.inCallersTx = !row.handle.every((*abstractValue).isOwnTx)
 		p.State = Safe
 		p.Reason = fmt.Sprintf("the outbox row and the write of %s are in %s", p.Write.Object(), describeTx(row.handle[0]))
+
+	// The row is not surely in a transaction: it is on a pool, or else its handle is not known.
 	case row.handle.every((*abstractValue).isPool):
-		p.OnPool = p.Row
-		p.callerMayFix = row.handle.mayJoin(write.handle)
-	case !row.handle.allOf(kindTx):
+		p.State, p.OnPool = Unsafe, p.Row
+		p.callerMayFix = row.handle.mayShareCallersTx(write.handle)
+	case !rowInTx:
 		p.Verdict = undecided(fmt.Sprintf("the transaction of the outbox insert (%s) could not be followed", p.Row.Sink), "")
+
+	// The row is in a transaction. The write is on a pool, or surely outside that transaction, or else not followed.
 	case write.handle.every((*abstractValue).isPool):
-		p.OnPool = p.Write
-		p.callerMayFix = write.handle.mayJoin(row.handle)
-	case !write.handle.isApartFrom(row.handle):
+		p.State, p.OnPool = Unsafe, p.Write
+		p.callerMayFix = write.handle.mayShareCallersTx(row.handle)
+	case write.handle.isApartFrom(row.handle):
+		p.State = Unsafe
+	default:
 		p.Verdict = undecided(describeWrite(p.Write)+" could not be followed to the transaction of the outbox insert", "")
 	}
 	return p
@@ -129,7 +143,7 @@ func (r *run) doubtSafeRows(uses []*use) {
 	}
 }
 
-// writeOutside returns a write that belongs to a row and has another handle, or nil.
+// writeOutside returns a write that a row may announce and that has another handle, or nil.
 // A write in a transaction with an outbox row of its own does not count. Each use that the search visits costs a step.
 func (r *run) writeOutside(row *use, uses []*use) *use {
 	f := r.top
@@ -139,12 +153,12 @@ func (r *run) writeOutside(row *use, uses []*use) *use {
 		if e == nil || write.handle.equal(row.handle) {
 			continue
 		}
-		if !belongsToRow(e, row.effectIn[f]) || !r.hasSteps() {
+		if !mayBeAnnouncedBy(e, row.effectIn[f]) || !r.hasSteps() {
 			continue
 		}
 		r.steps += len(uses)
-		isOwnRow := func(u *use) bool { return u.paired && u.handle.equal(write.handle) }
-		hasOwnRow := write.handle.allOf(kindTx) && slices.ContainsFunc(uses, isOwnRow)
+		isRowOnSameHandle := func(u *use) bool { return u.paired && u.handle.equal(write.handle) }
+		hasOwnRow := write.handle.allOf(kindTx) && slices.ContainsFunc(uses, isRowOnSameHandle)
 		if !hasOwnRow {
 			return write
 		}

@@ -93,6 +93,7 @@ func (r *run) widenLoopVariables(loop *wiring.Node) {
 	})
 }
 
+// widen makes a variable unknown if it holds only constants, or only nil.
 func (r *run) widen(name string) {
 	c, defined := r.variable(name)
 	if !defined {

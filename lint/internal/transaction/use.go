@@ -106,8 +106,8 @@ func groupUses(uses []*use, f *frame) *useGroups {
 	return &useGroups{f, joined}
 }
 
-// widen returns a use with the handles and doubts of its whole group.
-func (g *useGroups) widen(u *use) *use {
+// withAlternatives returns a use with the handles and doubts of its whole group.
+func (g *useGroups) withAlternatives(u *use) *use {
 	return u.joinedWith(g.joined[groupKeyOf(u.effectIn[g.frame])])
 }
 

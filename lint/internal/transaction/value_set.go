@@ -92,9 +92,9 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 	})
 }
 
-// mayJoin reports whether v and the other handle could be the same transaction if a caller passed one. The run has
-// so far assumed that v is a connection pool. The name refers to joining a transaction, and not to the union of sets.
-func (v valueSet) mayJoin(other valueSet) bool {
+// mayShareCallersTx reports whether v and the other handle could be the same transaction if a caller passed one. The run has
+// so far assumed that v is a connection pool.
+func (v valueSet) mayShareCallersTx(other valueSet) bool {
 	// No caller can replace a value whose type is a pool, or a transaction that the run has begun or was lent.
 	eitherIsFixed := v.allOf(kindPool) || other.every((*abstractValue).isOwnTx)
 	return !eitherIsFixed || v.some((*abstractValue).mayBeCallersTx)
