@@ -25,6 +25,7 @@ type Directive struct {
 // Verb returns the word after "evctl:", and the following words. The verb is empty
 // if a space follows the colon.
 func (d Directive) Verb() (verb string, words []string) {
+	// A malformed directive has a verb too, as in /* evctl:ignore */ or // evctl:ignore.
 	text := strings.TrimSuffix(strings.TrimPrefix(d.Text, "/*"), "*/")
 	text = strings.TrimLeft(strings.TrimSpace(text), "/ \t")
 	text = strings.TrimPrefix(text, "evctl:")
@@ -58,7 +59,8 @@ func (d Directive) Ignores() (rule, exception string) {
 // A mistyped id, such as ex12, counts too. Otherwise it would be read as a free-text reason, which never expires.
 func resemblesExceptionID(word string) bool {
 	rest, ok := strings.CutPrefix(strings.ToUpper(word), "EX")
-	isNumbered := ok && strings.IndexAny(strings.TrimLeft(rest, "-_"), "0123456789") == 0
+	startsWithDigit := strings.IndexAny(strings.TrimLeft(rest, "-_"), "0123456789") == 0
+	isNumbered := ok && startsWithDigit
 	return isNumbered || strings.HasPrefix(word, "EX-")
 }
 

@@ -171,7 +171,8 @@ func (n nilEvaluator) binary(e *ast.BinaryExpr) boolSet {
 		return n.expr(e.X).or(n.expr(e.Y))
 	case n.isErr(e.X) || n.isErr(e.Y): // the operator is == or !=, because an error allows no other
 		areEqual := n.isNil(e.X) || n.isNil(e.Y) // any other error is assumed to be non-nil
-		return exactly(areEqual == (e.Op == token.EQL))
+		testsEquality := e.Op == token.EQL
+		return exactly(areEqual == testsEquality)
 	}
 	return anyBool()
 }

@@ -48,10 +48,9 @@ func (r panicRecorder) requiresPanic(cond ast.Expr, result bool) bool {
 	return false
 }
 
-// operandsRequirePanic is requiresPanic for && and ||. If a && b is true, or a || b is false, then both
-// operands have that result, so one operand that requires a panic is enough. In the other two cases, either
-// operand may have caused the result. Then one operand must require a panic, and the other must require a
-// panic or an error.
+// operandsRequirePanic is requiresPanic for && and ||. There are two cases:
+//   - a && b is true, or a || b is false. Both operands have that result, so one that requires a panic is enough.
+//   - Otherwise either operand may have caused the result. One must require a panic, and the other a panic or an error.
 func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, result bool) bool {
 	left, right := r.requiresPanic(e.X, result), r.requiresPanic(e.Y, result)
 	bothHaveResult := result == (e.Op == token.LAND)
@@ -109,7 +108,7 @@ func (r panicRecorder) assignedValue(n ast.Node, variable *types.Var) ast.Expr {
 	case *ast.AssignStmt:
 		for i, target := range n.Lhs {
 			if id, ok := target.(*ast.Ident); ok && r.object(id) == variable {
-				return n.Rhs[min(i, len(n.Rhs)-1)]
+				return n.Rhs[min(i, len(n.Rhs)-1)] // in v, ok := x.(T), one expression gives both values
 			}
 		}
 	case *ast.ValueSpec:

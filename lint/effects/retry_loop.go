@@ -21,10 +21,12 @@ import (
 //		}
 //	}
 //
-// The recorder writes the note RetryLoop in two passes. During the walk, noteLoop sets the note to
-// retryLoopWithoutPosition in every loop that looks like a retry. After the walk, notePositions applies a
-// different test: if a loop surely ends on success, the note of its sites becomes the position of the loop,
-// as "line:column". Most readers only ask whether the note is set. With the position, lint/internal/facts
+// The recorder writes the note RetryLoop in two passes, with different tests:
+//
+//  1. During the walk, noteLoop writes retryLoopWithoutPosition in every loop that looks like a retry.
+//  2. After the walk, notePositions writes the loop's "line:column" in every loop that surely ends on success.
+//
+// Most readers only ask whether the note is set. With the position, lint/internal/facts
 // can also count the attempts of the loop.
 type retryRecorder struct {
 	*source
@@ -48,7 +50,7 @@ func (r retryRecorder) noteLoop(stmt ast.Stmt, sites []*Site) {
 	if !isRetry {
 		return
 	}
-	runOnce := slices.Concat(exitArms, tail)
+	runOnce := slices.Concat(exitArms, tail) // these statements end the loop, so their sites are not retried
 	for _, site := range sites {
 		containsSite := func(s ast.Stmt) bool { return r.containsSite(s, site) }
 		if site.InLoop && !slices.ContainsFunc(runOnce, containsSite) {
@@ -146,7 +148,8 @@ func (r retryRecorder) testsStatus(e *ast.BinaryExpr, want retryTest) bool {
 		// A status below a bound such as 500 means success, but a status below 200 does not.
 		return want == forSuccess && status.String() != "200"
 	}
-	return e.Op == want.operator() && strings.HasPrefix(status.String(), "2")
+	is2xx := strings.HasPrefix(status.String(), "2")
+	return e.Op == want.operator() && is2xx
 }
 
 // notePositions finds each loop that ends on success, and writes its position into the RetryLoop note of the sites
@@ -200,7 +203,7 @@ func (r retryRecorder) endsOnSuccess(loopBody *ast.BlockStmt, s ast.Stmt) bool {
 	if and, ok := test.Cond.(*ast.BinaryExpr); ok && and.Op == token.LAND {
 		_, ifFalse = r.errors.condition(and.X)
 	}
-	if leavesLoop(test.Body) {
+	if leavesLoop(test.Body) { // the loop goes on only if the condition is false, and that must mean an error
 		return ifFalse.failed
 	}
 	return ifTrue.failed && (leavesLoop(loopBody) || elseLeavesLoop(test))

@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
-// This file holds the operations on abstract values.
+// This file holds the operations on abstract values. A [Value] says where a value comes from, such as a parameter
+// or the result of a call. Its parts are the values from which it is built.
 
 // Limits on the size of one value.
 const (
@@ -73,15 +74,14 @@ func joinValues(variable types.Object, a, b Value) Value {
 }
 
 // joinConstants returns the value of a variable that holds the constant a or the constant b. The result is b
-// if b is an SQL statement that writes, and otherwise a. The result always has a part, if only an empty one,
-// so that no rule takes the result for an exact constant.
+// if b is an SQL statement that writes, and otherwise a. No rule may take the result for an exact constant.
 func joinConstants(a, b Value) Value {
 	kept := a
 	if sqltext.Read(b.Text).Verb.Writes() {
 		kept = b
 	}
 	if kept.isExactConstant() {
-		kept.Parts = []Value{{Kind: Const}}
+		kept.Parts = []Value{{Kind: Const}} // an empty part, which only marks the constant as inexact
 	}
 	return kept
 }

@@ -11,6 +11,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// This file translates calls into wiring, the simplified syntax tree that the abstract interpreters run (package wiring).
+// An opaque node stands for a value that is not modelled, and keeps the operands that the value is made from.
+
 // call translates a call expression, which may also be a conversion or a call of a built-in function.
 func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 	args := w.arguments(call)

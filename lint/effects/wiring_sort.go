@@ -19,7 +19,7 @@ func (w *wiringInput) sort(t types.Type) wiring.Sort {
 	switch {
 	case isTypeNamed(t, "context", "Context"):
 		return wiring.Context
-	case n == nil || !w.libs.drivers[pkgPath(n.Obj())]:
+	case n == nil || !w.libs.drivers[pkgPath(n.Obj())]: // only the types of database libraries can be handles
 		return wiring.Any
 	case w.libs.isTx(t):
 		return wiring.Tx

@@ -140,8 +140,7 @@ func (c callEdge) bindRow(e *Effect) {
 // subject of a request becomes a possible publish. A write that stands in for a broker becomes a Queue.
 func (c callEdge) refineKind(e *Effect) {
 	isUnsettledNATSPublish := e.isPublish() && !e.isSettled() && strings.Contains(e.Func, natsPackage)
-	const depth = 0 // the search for the subject starts at this site
-	if isUnsettledNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In, depth) {
+	if isUnsettledNATSPublish && isReplyAddress(c.graph, e.argument(addressRole(e.Func)), c.site.In) {
 		e.setMayPublish(replyReason)
 	}
 	if e.IsWrite() && c.site.isQueueInTable(c.target) {

@@ -81,7 +81,7 @@ func (c *classifier) effectsOfKind(s *Site, kind catalog.Effect) []*Effect {
 // refineDestination recognises a publish to a phone, and a write to an outbox or a cache.
 func (c *classifier) refineDestination(s *Site, e *Effect) {
 	switch {
-	case e.isPublish() && isSMS(c.graph, s.Roles[catalog.Message], s.In, 0):
+	case e.isPublish() && isSMS(c.graph, s.Roles[catalog.Message], s.In):
 		e.Kind = sms
 	case !e.IsWrite(): // the other cases apply only to writes
 	case c.graph.decls.isOutboxTable(e.Table) || isWrittenByOutboxCode(s, e):

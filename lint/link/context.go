@@ -9,8 +9,12 @@ import (
 )
 
 // This file finds the calling context of each function: in a transaction, in a retry, or for each message.
-// Four flags of a function concern transactions. InTx means that it may run in one, and HeldTx that it always does.
-// TxRoot marks the callback of a transaction, and givenTx a handler that pavedroad calls in a transaction.
+// Four flags of a function concern transactions:
+//
+//   - InTx: the function may run in a transaction.
+//   - HeldTx: the function always does.
+//   - TxRoot: the function is the callback of a transaction, as f is in db.Transaction(f).
+//   - givenTx: the function is a handler that pavedroad calls in a transaction.
 
 // markPavedHandlers marks the functions that pavedroad, evctl's runtime library, calls with each message.
 // An inbox calls its handler in a transaction.

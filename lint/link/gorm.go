@@ -10,6 +10,7 @@ import (
 )
 
 // This file holds the knowledge about GORM: its chains of calls, and the hooks of its models.
+// A model is the struct type of a row, and a hook is a method such as AfterCreate that GORM calls on it.
 
 // maxChainDepth bounds the calls of a chain that are examined.
 const maxChainDepth = 8
@@ -35,7 +36,8 @@ func gormHooks(g *callGraph, s *Site) []Target {
 		return nil
 	}
 	chain := gormChain{in: s.In, model: s.model(s.In.Args)}
-	chain.read(s.Recv, 0)
+	const callsRead = 0
+	chain.read(s.Recv, callsRead)
 	model := g.decls.types[chain.model]
 	if chain.skipsHooks || model == nil {
 		return nil
@@ -68,6 +70,7 @@ type gormChain struct {
 }
 
 // read collects the settings of the calls that produced a handle, from the last call to the first.
+// The depth counts the calls and variables that have been read.
 func (c *gormChain) read(handle effects.Value, depth int) {
 	if depth > maxChainDepth {
 		return
@@ -75,7 +78,7 @@ func (c *gormChain) read(handle effects.Value, depth int) {
 	if handle.Text == valueflow.SkipHooks {
 		c.skipsHooks = true
 	}
-	summary := c.in.Func // the sites of the node are still being resolved
+	summary := c.in.Func // c.in.Sites is still being built, so the sites of the summary are used
 	comesFromCall := isOwnResult(handle) && handle.Index < len(summary.Sites)
 	if !comesFromCall {
 		for _, part := range handle.Parts {

@@ -18,6 +18,7 @@ func (p *Program) Handle(s *Site) effects.Value { return s.In.handleOrigin(s.Rec
 // handleOrigin returns the origin of a handle within the function, or the handle itself.
 func (f *Func) handleOrigin(handle effects.Value) effects.Value { return f.traceHandle(handle, 0) }
 
+// traceHandle is handleOrigin for a search that has already followed depth calls and variables.
 func (f *Func) traceHandle(handle effects.Value, depth int) effects.Value {
 	if depth > maxHandleDepth {
 		return handle

@@ -21,21 +21,23 @@ type handlerKey struct {
 // If the key is unknown and the handlers differ, the confidence is low.
 func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 	var h handlerKey
-	if lookup, ok := findMapLookup(s.Called); ok {
+	if lookup, ok := findMapLookup(s.Called); ok { // the site itself looks up the handler
 		h = lookup.condition(slots, e, s, t)
-	} else if e.handler != nil {
+	} else if e.handler != nil { // a callee looks it up, by a key that this site may pass
 		h = *e.handler
 		h.key = s.toCaller(h.key, t)
 	} else {
 		return true // the effect is behind no map of handlers
 	}
-	e.handler = nil // the site decides the condition, unless the second case passes it on to the callers
+	e.handler = nil // the condition ends at this site, unless the callers supply the key
+	keysAreConstant := h.key.Kind == effects.Const && len(h.registered) > 0
+	callersSupplyKey := h.key.Kind == effects.Param && !isCaptured(h.key)
 	switch {
-	case h.key.Kind == effects.Const && len(h.registered) > 0:
+	case keysAreConstant:
 		return slices.Contains(h.registered, h.key.Text)
-	case h.key.Kind == effects.Param && !isCaptured(h.key):
+	case callersSupplyKey:
 		e.handler = &h
-	case h.handlersDiffer:
+	case h.handlersDiffer: // the key is unknown, and may select a handler without the effect
 		e.Confidence = Low
 	}
 	return true

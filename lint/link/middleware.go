@@ -23,7 +23,7 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 	if len(publishes) == 0 || handler.Dependency || p.pairs.hasMeetOf(middleware, handler) {
 		return
 	}
-	onSuccess := slices.DeleteFunc(slices.Clone(publishes), func(e *Effect) bool { return e.Site.path() == failurePath })
+	onSuccess := slices.DeleteFunc(slices.Clone(publishes), func(e *Effect) bool { return e.Site.onlyHandlesFailure() })
 	if len(onSuccess) > 0 {
 		publishes = onSuccess
 	} else {
@@ -85,7 +85,8 @@ func (p *Program) wrapHandlers() {
 			for _, handler := range s.indirect.wrapped {
 				isInnermost := handler != middleware && !handler.Wraps() // a further middleware is not the handler
 				if isInnermost {
-					p.Wrap(middleware, handler, evctl.Position{}, "")
+					noRoute, noDoubt := evctl.Position{}, ""
+					p.Wrap(middleware, handler, noRoute, noDoubt)
 				}
 			}
 		}
@@ -104,7 +105,8 @@ func (p *Program) wrapConsumers() {
 			doubt := framework.Display() + " calls the handler and then publishes, perhaps its result"
 			for _, handler := range handlersCalledAt(&p.graph, s) {
 				if handler != framework {
-					p.Wrap(framework, handler, evctl.Position{}, doubt)
+					noRoute := evctl.Position{}
+					p.Wrap(framework, handler, noRoute, doubt)
 				}
 			}
 		}
@@ -122,11 +124,11 @@ func handlersCalledAt(g *callGraph, s *Site) []*Func {
 		owner := cmp.Or(called.Of, framework.Key)
 		return g.funcsStoredIn(valueflow.Param(owner, called.Index), framework)
 	}
-	callsFuncValue := called.Kind != effects.Unknown
-	callsHandler := callsFuncValue || mentions(methodName(s.Method), "handle", "process", "consume")
 	if !framework.Dependency {
 		return nil // a framework in the repository has the writes of its targets, and is judged like any function
 	}
+	callsFuncValue := called.Kind != effects.Unknown
+	callsHandler := callsFuncValue || mentions(methodName(s.Method), "handle", "process", "consume")
 	if !callsHandler {
 		return nil
 	}

@@ -57,7 +57,8 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 	if len(types) == 0 {
 		return nil
 	}
-	implementations := n.graph.implementations[methodID{call.ifaceInstance().String(), call.methodInstance()}]
+	method := methodID{call.ifaceInstance().String(), call.methodInstance()}
+	implementations := n.graph.implementations[method]
 	decorators := n.graph.decls.skippedDecorators(call.Iface.Name, call.Method, call.In)
 	reached := map[*Func]presence{}
 	for name, definite := range types {
@@ -72,7 +73,7 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 			}
 		}
 		if !implemented && !n.isTestDouble(name) {
-			return nil
+			return nil // the receiver may have a type whose method is not known
 		}
 	}
 	if len(reached) == 0 {

@@ -122,11 +122,13 @@ func (t typeSearch) sources(v effects.Value, q query, definite bool) (known bool
 		call := q.in.definingCall(v)
 		return call != nil && t.results(call, q.field, definite)
 	case isBranchMerge(v):
-		return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, false) })
+		definite = false // a branch chooses among the parts
+		return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, definite) })
 	case v.Kind == effects.Local && q.asksForField():
 		return t.fieldOfLiteral(v, q, definite)
 	case v.Kind == effects.Recv && q.asksForField():
-		return t.stored(q.field, "", definite)
+		const wholeValue = "" // the field itself is wanted, and no field within it
+		return t.stored(q.field, wholeValue, definite)
 	case v.Kind == effects.Recv:
 		receiverType := v.Text
 		t.found.add(receiverType, definite)

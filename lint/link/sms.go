@@ -13,8 +13,13 @@ const sms catalog.Effect = "sms"
 //
 //	client.Publish(ctx, &sns.PublishInput{PhoneNumber: to})
 //
-// The message is a value of the function in. The depth counts the calls that the search has followed.
-func isSMS(g *callGraph, message effects.Value, in *Func, depth int) bool {
+// The message is a value of the function in.
+func isSMS(g *callGraph, message effects.Value, in *Func) bool {
+	return isSMSAtDepth(g, message, in, 0)
+}
+
+// isSMSAtDepth is isSMS for a search that has already followed depth calls.
+func isSMSAtDepth(g *callGraph, message effects.Value, in *Func, depth int) bool {
 	if isMarked(message, note.Phone) {
 		return true
 	}
@@ -24,7 +29,7 @@ func isSMS(g *callGraph, message effects.Value, in *Func, depth int) bool {
 	}
 	if message.Kind == effects.Param {
 		return g.everyArgument(in, message.Index, func(arg effects.Value, caller *Func) bool {
-			return isSMS(g, arg, caller, depth+1)
+			return isSMSAtDepth(g, arg, caller, depth+1)
 		})
 	}
 	call := in.definingCall(message)
@@ -35,6 +40,6 @@ func isSMS(g *callGraph, message effects.Value, in *Func, depth int) bool {
 func returnsSMS(g *callGraph, f *Func, depth int) bool {
 	return every(f.Returns, func(result effects.Value) bool {
 		isEmpty := result.Kind == effects.Unknown && len(result.Parts) == 0
-		return isEmpty || isSMS(g, result, f, depth)
+		return isEmpty || isSMSAtDepth(g, result, f, depth)
 	})
 }

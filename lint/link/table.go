@@ -31,7 +31,8 @@ func (s *Site) table(typeArgs []string) string {
 	if name := s.Roles[catalog.Table]; name.Kind == effects.Const {
 		return strings.ToLower(name.Text)
 	}
-	opened := s.In.tableOfHandle(s.Recv, typeArgs, 0)
+	const callsFollowed = 0
+	opened := s.In.tableOfHandle(s.Recv, typeArgs, callsFollowed)
 	if isOutboxName(opened) { // the type of the rows comes first otherwise, and would hide that the table is an outbox
 		return opened
 	}

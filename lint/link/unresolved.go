@@ -10,9 +10,13 @@ import (
 
 // This file names and counts the sites that have no known callee or receiver.
 //
-// A callee is unknown if neither the call graph nor the catalogue has it. Site.isUnresolved is that case
-// for an interface call. Unfollowed is the widest term: it also covers a call of an uncatalogued library,
-// and a send on a channel without a known receiver. The counts of a Program include all unfollowed sites.
+// There are three terms, from the narrowest to the widest:
+//
+//   - Unresolved: an interface call with an unknown callee.
+//   - Unknown: a callee that neither the call graph nor the catalogue has.
+//   - Unfollowed: also a call of an uncatalogued library, or a send on a channel without a known receiver.
+//
+// Despite their names, the counts of a Program include all unfollowed sites.
 
 // countUnresolved counts the unfollowed sites whose names suggest a publish or a write.
 // Each such publish gets the note by which reports list it.

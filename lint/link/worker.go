@@ -9,6 +9,7 @@ import (
 )
 
 // This file tells the effects of long-running loops and consumers from the effects around them.
+// The note Worker of a site identifies the long-running loop around it, and is empty if there is none.
 
 // A lifetime says how long the loops around an effect run.
 type lifetime int
@@ -26,14 +27,14 @@ func (s *Site) lifetime() lifetime {
 		return finite
 	}
 	life := endless
-	switch s.Notes[note.Ends] {
+	switch s.Notes[note.Ends] { // whether the loop ends before shutdown
 	case note.Perhaps:
 		life = openEnded
 	case note.WithInput:
 		life = finite
 	}
 	if life < endless && s.loopFetchesMessages() {
-		life++
+		life++ // finite becomes openEnded, and openEnded becomes endless
 	}
 	return life
 }

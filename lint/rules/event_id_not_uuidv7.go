@@ -29,7 +29,7 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 			if !setsEventID(s) {
 				continue
 			}
-			generator := keys.Minted(f, s.Roles[catalog.Value], 0)
+			generator := keys.Minted(f, s.Roles[catalog.Value])
 			if generator == nil || !isCataloguedAs(generator, catalog.NewID) {
 				continue
 			}

@@ -55,7 +55,7 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 			if !catalog.IsKeyName(keyName(p, set)) {
 				continue
 			}
-			generator := keys.Minted(f, p.Role(set, catalog.Value), 0)
+			generator := keys.Minted(f, p.Role(set, catalog.Value))
 			if generator == nil {
 				continue
 			}

@@ -83,7 +83,8 @@ func (s keySearch) nameOf(part trace.Ref) string {
 	if lacksComputedName || copiesMap {
 		return part.Def().Text
 	}
-	if name := s.constantName(computed, 0); name != "" {
+	const callsPassed = 0
+	if name := s.constantName(computed, callsPassed); name != "" {
 		return name
 	}
 	if n := computed.Def(); n.Op == lineage.Field || n.Op == lineage.Global {

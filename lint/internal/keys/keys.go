@@ -49,4 +49,4 @@ func usesKey(p *link.Program, e *link.Effect) bool {
 }
 
 // setsGeneratedValue reports whether a site sets a header or field to a random value that its own function generates.
-func setsGeneratedValue(s *link.Site) bool { return Minted(s.In, s.Roles[catalog.Value], 0) != nil }
+func setsGeneratedValue(s *link.Site) bool { return Minted(s.In, s.Roles[catalog.Value]) != nil }

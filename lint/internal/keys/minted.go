@@ -15,8 +15,10 @@ import (
 const maxMintedDepth = 4
 
 // Minted returns the site of a function that generates a value at random, or nil.
-// Depth is the number of steps that have led to the value: 0 at its use.
-func Minted(f *link.Func, v effects.Value, depth int) *link.Site {
+func Minted(f *link.Func, v effects.Value) *link.Site { return mintedAtDepth(f, v, 0) }
+
+// mintedAtDepth is Minted for a value that lies depth conversions and calls away from its use.
+func mintedAtDepth(f *link.Func, v effects.Value, depth int) *link.Site {
 	for o, distance := range trace.Expand(trace.Operand{Value: v, In: f}, maxMintedDepth-depth, randomSources) {
 		s := o.LocalProducer()
 		if s == nil {
@@ -49,7 +51,7 @@ func returnsMinted(s *link.Site, depth int) bool {
 		return false
 	}
 	for _, callee := range s.Targets {
-		notMinted := func(v effects.Value) bool { return Minted(callee.Func, v, depth+1) == nil }
+		notMinted := func(v effects.Value) bool { return mintedAtDepth(callee.Func, v, depth+1) == nil }
 		if len(callee.Returns) == 0 || slices.ContainsFunc(callee.Returns, notMinted) {
 			return false
 		}

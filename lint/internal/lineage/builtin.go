@@ -7,14 +7,19 @@ import (
 
 // builtin adds a conversion or a call of a built-in function, and returns the node of the result.
 // name is the unqualified name of the type or the function. The result is usually a Mix, a node that is
-// computed from all its inputs. The form of the Mix says how: Copy keeps the last input, Ordered picks
-// an input by size, Appended and Joined build lists, and Blend stands for any other computation.
+// computed from all its inputs. The form of the Mix says how:
+//
+//	T(x), copy(dst, x)    // Copy: keeps the last input
+//	min(a, b)             // Ordered: picks an input by size
+//	append(list, x)       // Appended
+//	append(list, more...) // Joined
+//	len(x)                // Blend: any other computation
 func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	allocatesZero := name == "new" && len(e.Args) == 1 && b.Info.Types[e.Args[0]].IsType()
 	if name == "make" || allocatesZero {
 		return zero
 	}
-	args := b.values(e.Args, 0)
+	args := b.valuesOfArguments(e.Args)
 	isConversion := b.Info.Types[e.Fun].IsType()
 	var result int
 	switch {

@@ -99,7 +99,7 @@ func (b *builder) callNode(c *callSite) Node {
 
 // arguments adds the arguments of a call, converted to the types of the parameters.
 func (b *builder) arguments(c *callSite) []int {
-	nodes := b.values(c.expr.Args, 0)
+	nodes := b.valuesOfArguments(c.expr.Args)
 	sig, _ := underlying(b.Info.TypeOf(c.expr.Fun)).(*types.Signature)
 	if c.fn != nil {
 		sig = c.fn.Origin().Signature()

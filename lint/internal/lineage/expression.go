@@ -60,6 +60,9 @@ func (b *builder) value(e ast.Expr) int {
 	return b.variable(e)
 }
 
+// valuesOfArguments returns one node for each argument of a call.
+func (b *builder) valuesOfArguments(args []ast.Expr) []int { return b.values(args, 0) }
+
 // values returns at least n nodes for a list of expressions, which may be one call with n results.
 func (b *builder) values(list []ast.Expr, n int) []int {
 	nodes := make([]int, max(n, len(list)))

@@ -52,6 +52,7 @@ func newFunction(sig *types.Signature) *function {
 // function adds the parameters, the body and the results of a function.
 // It returns the Exit nodes of the operands that the function changes.
 func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt) []int {
+	// A literal is walked in the middle of its enclosing function, whose state is restored at the end.
 	outerFn, outerJumps, outerFarthest := b.fn, b.jumps, b.farthestJump
 	varsBefore := maps.Clone(b.vars)
 	blocksBefore := len(b.openBlocks)
@@ -142,7 +143,7 @@ func (b *builder) recordResults(s *ast.ReturnStmt) {
 	zeroIsResult := len(nodes) == 1 && f.branch.isOrdinary() // a sole result on an ordinary path counts even if it is zero
 	for i := range f.results {
 		node, result := nodes[i], f.sig.Results().At(i)
-		if len(s.Results) == 0 {
+		if len(s.Results) == 0 { // a bare return gives the named results
 			node = b.vars[result]
 		}
 		isPlaceholder := node == zero && b.returnsError(s) // Order{} in `return Order{}, err`

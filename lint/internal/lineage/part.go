@@ -73,7 +73,8 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 	n.In = []int{value}
 	if field != nil && field.Embedded() {
 		part := b.add(n)
-		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promotedFields(field, 0), In: []int{part, value}})
+		const embeddingDepth = 0
+		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promotedFields(field, embeddingDepth), In: []int{part, value}})
 	}
 	n.Holds = jsonName(tag)
 	if t := named(owner); t != nil && strings.EqualFold(name, "id") {

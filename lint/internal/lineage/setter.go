@@ -77,9 +77,10 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 	passesValue := hasValue && 0 < valueInput && valueInput < len(inputs) // the value is an argument, and the call has it
 	switch {
 	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
-		for i := nameArg + 1; i+1 < len(inputs); i += 2 {
-			part := b.entryPart(c.operands[i], inputs[i+1])
-			inputs[i], inputs[i+1] = zero, part // the Part holds both the name and the value
+		for name := nameArg + 1; name+1 < len(inputs); name += 2 {
+			value := name + 1
+			part := b.entryPart(c.operands[name], inputs[value])
+			inputs[name], inputs[value] = zero, part // the Part holds both the name and the value
 			parts = append(parts, part)
 		}
 		return parts

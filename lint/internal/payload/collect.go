@@ -92,7 +92,8 @@ func Collect(p *link.Program, packages []*effects.Package) []codefacts.Payload {
 // nodesWithRole returns the nodes that have one of the roles.
 func (c *collector) nodesWithRole(roles ...string) (nodes []trace.Ref) {
 	for _, role := range roles {
-		nodes = append(nodes, c.Labelled(role, 0)...)
+		const stepsUpToCallers = 0
+		nodes = append(nodes, c.Labelled(role, stepsUpToCallers)...)
 	}
 	return nodes
 }

@@ -10,8 +10,9 @@ import (
 
 // This file evaluates the constants that name an event: event types, versions and topics.
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 // maxConcatNesting bounds the depth to which nested concatenations are folded.
 const maxConcatNesting = 12

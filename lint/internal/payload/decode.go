@@ -15,8 +15,9 @@ import (
 //	case "order.paid":
 //		json.Unmarshal(e.Payload, &paid)
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 // collectDecoders records the types that payloads and messages are decoded into.
 func (c *collector) collectDecoders() {

@@ -35,7 +35,8 @@ func (q query) payloadOf(v trace.Value, d direction) (p codefacts.Payload, origi
 		return p, box
 	}
 	var pending trace.Value
-	p.Shape, pending = q.copyWrittenShape(&p.Shapes, box, 0)
+	const enclosingMaps = 0
+	p.Shape, pending = q.copyWrittenShape(&p.Shapes, box, enclosingMaps)
 	if pending.Open {
 		return p, pending
 	}

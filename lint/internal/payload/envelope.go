@@ -16,8 +16,9 @@ import (
 //
 // A state is the value of an envelope after its literal, or after an assignment to one of these three fields.
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 // collectEnvelopes records the payload of each envelope in its final state.
 func (c *collector) collectEnvelopes() {

@@ -11,8 +11,9 @@ import (
 
 // This file finds the Go type and the event names of the message at one site.
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 const notMarshalled = "the message does not come from one call of json.Marshal"
 

@@ -13,8 +13,9 @@ import (
 
 // This file treats an insert into a team's own outbox table like a publish call.
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 // collectOutboxInserts records the events that are inserted into outbox tables.
 func (c *collector) collectOutboxInserts(p *link.Program) {
@@ -61,13 +62,14 @@ func isModelInsert(site *link.Site) bool {
 // recordInsert records the event in an inserted row, unless the event depends on a further caller.
 func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Value) {
 	r := q.readRow(call, site)
-	bodies := r.likelyBodies()
+	bodies := r.likelyBodies()               // the values of the row that may be the encoded event
 	if len(bodies) == 0 && len(r.open) > 0 { // a caller may pass the body for one of the open columns
 		return r.open[0].Value
 	}
 	if len(bodies) == 0 {
 		withoutCallers := query{collector: q.collector, walk: q.collector.Walk} // reports at the insert itself, and not at a caller
-		withoutCallers.record(codefacts.Payload{Message: true, Unknown: "no argument of the insert into the outbox comes from json.Marshal"}, call)
+		const obstacle = "no argument of the insert into the outbox comes from json.Marshal"
+		withoutCallers.record(codefacts.Payload{Message: true, Unknown: obstacle}, call)
 	}
 	message := q.siteOfRow(call, r)
 	for _, body := range bodies {

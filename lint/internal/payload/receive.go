@@ -12,8 +12,9 @@ import (
 //	json.Unmarshal(msg.Value, &event)     // the outer call
 //	json.Unmarshal(event.Payload, &paid)  // a second stage
 //
-// A value is open if it is a parameter whose caller is not chosen yet. A function returns such a value
-// as pending, and then runs again for each caller. Otherwise the function returns resolved().
+// The answer may depend on the caller, as in func send(event any). Such a parameter is open until a caller is chosen.
+// A function that meets an open value returns it as its result pending, and is then run again for each caller.
+// A function that needs no further caller returns resolved().
 
 // A decoding describes one call of a decoder. In a second stage, the call decodes a field that an outer call has filled.
 type decoding struct {
@@ -80,14 +81,14 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 func (q query) setDecodedInner(message *codefacts.Payload, d decoding, decoded codefacts.Payload, target trace.Value) (recordNow bool) {
 	field, isEnvelope := payloadField(*message)
 	if !isEnvelope {
-		// A second stage decodes an ordinary field here, and no payload.
+		// The message is the event itself. A second stage then decodes an ordinary field, and no payload.
 		return !readsOnlyEventType(*message) && !d.isSecondStage
 	}
 	setInner(message, field)
 	hasRawPayload := !isKnown(*message.Inner) // such as a json.RawMessage
 	switch {
 	case d.isSecondStage: // the target is the envelope's inner payload
-		if !d.decodesField(field) {
+		if !d.decodesField(field) { // the call decodes another field of the envelope
 			return false
 		}
 		message.Inner = &decoded
@@ -134,7 +135,7 @@ func (q query) namesAround(call trace.Ref) (names [][]string, pending trace.Valu
 	for _, caller := range q.walk.Context.Chain() {
 		registering := caller.Taker // the call that got the handler as an argument
 		role := gotype.CallOf(registering.Def())
-		subscribesToTopic := role.Kind == gotype.Subscribes && role.Other > 0 // 0: no argument is the topic
+		subscribesToTopic := role.Kind == gotype.Subscribes && role.Other > 0 // Other is the operand with the topic, or 0
 		if !subscribesToTopic {
 			continue
 		}

@@ -13,6 +13,8 @@ import (
 )
 
 // This file gives a payload its position and its function, and adds the payload to the result.
+// A payload describes the Go type that code encodes or decodes, and its shape is that type's encoded form.
+// If the type is an envelope, the field Inner describes the event within it.
 
 // record adds the payload of a node, at the outermost call that leads to the node.
 func (q query) record(p codefacts.Payload, node trace.Ref) {

@@ -10,6 +10,7 @@ import (
 )
 
 // This file records the received payloads that may reach a decoder that the analysis does not see.
+// Such a payload is recorded as unknown. c.reachesDecoder holds the nodes to which a found decoder was traced back.
 
 // collectUndecodedReads records an unknown payload for each read of a received body, such as msg.Value,
 // that may reach a decoder which the analysis has not found.

@@ -16,7 +16,8 @@ import (
 // reachedAfterFailure reports whether a site runs in an iteration in which the publish failed.
 func reachedAfterFailure(publish, target *link.Site) bool {
 	t := failureFlow{publish: publish.Index, target: target.Index}
-	t.run(publish.In.Body, false)
+	const failed = false // the body starts before the publish
+	t.run(publish.In.Body, failed)
 	return t.reached
 }
 

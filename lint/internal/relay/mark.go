@@ -11,6 +11,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file decides whether a write is a mark. The written value decides if it is known, as in SET status = 'sent'
+// (see verdict.go). Otherwise the names of the functions on the way to the write decide, as MarkSent does.
+
 // A mark is a write after which the relay no longer reads a row, such as UPDATE outbox SET sent_at = now().
 type mark struct {
 	*link.Effect
@@ -63,11 +66,11 @@ func (c candidate) decidingSite(f *link.Func) *link.Site {
 		return c.Site
 	case notDone:
 		return nil
-	case fromRow:
+	case fromRow: // the write stores a whole row, so an earlier assignment may show the value
 		if s := assignedDone(f, c.Site, c.hidesRow); s != nil {
 			return s
 		}
-	case unrelated:
+	case unrelated: // the write is not seen to set a column that hides the row
 		if hasSetClause {
 			return nil
 		}

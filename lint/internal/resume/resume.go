@@ -53,10 +53,12 @@ func Check(p *link.Program, handler *link.Func) (report Report) {
 	}
 	walk := trace.Walk{Tracer: trace.Of(p), Unbox: true, Stop: isSettled}
 	a := &attempt{Walk: walk, outside: map[*lineage.Node]bool{}}
-	a.visitCalls(a.Root(handler).CallsOf(handler.Key), nil, false)
+	var inside *step // the handler starts outside any step, and before any commit
+	const afterCommit = false
+	a.visitCalls(a.Root(handler).CallsOf(handler.Key), inside, afterCommit)
 	s := &search{attempt: a, seen: map[question]bool{}}
 	for _, step := range a.steps {
-		s.step(step)
+		s.followStep(step)
 	}
 	exhausted := a.visited > maxCalls || len(s.seen) > maxValues
 	return Report{Inputs: s.found, Incomplete: exhausted && len(a.steps) > 0}

@@ -8,6 +8,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
+// This file finds the inputs of a handler's steps that may differ on a resumed attempt. A step is a part of the
+// handler that pavedroad commits as a unit. A source is a value that may differ, such as a header (source.go).
+
 // maxValues bounds the values that are followed for one handler.
 const maxValues = 50_000
 
@@ -29,13 +32,16 @@ type question struct {
 // wholeValue is the value of onlyFailure if all of a value matters.
 const wholeValue = false
 
-// step follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
-func (s *search) step(step *step) {
+// followStep follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
+func (s *search) followStep(step *step) {
 	stack := slices.Collect(step.Stack())
 	inHandler := stack[len(stack)-1]
-	s.input = Input{Step: s.nameOf(step), Call: position(inHandler), Decides: true, First: !step.followsCommit, Final: step.isFinal()}
+	s.input = Input{
+		Step: s.nameOf(step), Call: position(inHandler), First: !step.followsCommit, Final: step.isFinal(),
+		Decides: true, // the sources of the conditions decide whether the step runs
+	}
 	for _, call := range stack {
-		s.conditions(call)
+		s.followConditions(call)
 		if inLoopOverMap(call) {
 			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
 		}
@@ -48,28 +54,29 @@ func (s *search) step(step *step) {
 		// In the final step, a call that uses no outside state may only write the response, which may echo a header.
 		mayOnlyRespond := step.isFinal() && !readsOutsideState(call)
 		if hasEffect(call) && !mayOnlyRespond {
-			s.arguments(call)
+			s.followArguments(call)
 		}
 	}
 	for _, f := range step.funcs {
-		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, 0)}
+		const firstResult = 0
+		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, firstResult)}
 		s.follow(trace.Value{Ref: result}, wholeValue)
 	}
 }
 
-// arguments follows the arguments of a call, and the conditions under which it is made.
+// followArguments follows the arguments of a call, and the conditions under which it is made.
 // It skips the receiver, which is a client or a pool, and the same on each attempt.
-func (s *search) arguments(call trace.Ref) {
+func (s *search) followArguments(call trace.Ref) {
 	for i := 1; i < len(call.Def().In); i++ {
 		s.follow(trace.Value{Ref: call.In(i)}, wholeValue)
 	}
 	for caller := range call.Stack() {
-		s.conditions(caller)
+		s.followConditions(caller)
 	}
 }
 
-// conditions follows the conditions that decide whether a node is reached.
-func (s *search) conditions(r trace.Ref) {
+// followConditions follows the conditions that decide whether a node is reached.
+func (s *search) followConditions(r trace.Ref) {
 	for _, choice := range r.Frame.Choices(r.Node) {
 		s.followAll(r, r.To(choice).Def().With, wholeValue)
 	}
@@ -92,11 +99,11 @@ func (s *search) follow(v trace.Value, onlyFailure bool) {
 		s.followAll(v.Ref, v.Def().With, onlyFailure)
 	}
 	if s.isChosen(v) {
-		s.conditions(v.Ref)
+		s.followConditions(v.Ref)
 	}
 	origin, ends := s.Sources(v, func(from trace.Source) { s.follow(from.Value, onlyFailure) })
 	if ends && !isSettled(origin) {
-		s.origin(origin, onlyFailure)
+		s.followOrigin(origin, onlyFailure)
 	}
 }
 
@@ -123,18 +130,18 @@ func (s *search) originsOf(v trace.Value, input int) []trace.Value {
 	return slices.DeleteFunc(origins, func(o trace.Value) bool { return o.Def().Op == lineage.After && !s.isFilled(o) })
 }
 
-// origin handles a value at which package trace stops. It records the value as a source, or follows the value's inputs.
-func (s *search) origin(v trace.Value, onlyFailure bool) {
+// followOrigin handles a value at which package trace stops. It records the value as a source, or follows the value's inputs.
+func (s *search) followOrigin(v trace.Value, onlyFailure bool) {
 	switch n := v.Def(); n.Op {
 	case lineage.Param:
 		s.add(inRequest(v))
 	case lineage.Mix, lineage.Part, lineage.Update, lineage.Element:
 		s.followAll(v.Ref, n.In, onlyFailure || n.Text == lineage.Failure)
 	case lineage.Result:
-		s.result(v, onlyFailure)
+		s.followResult(v, onlyFailure)
 	case lineage.After:
 		if s.isFilled(v) {
-			s.result(v, onlyFailure)
+			s.followResult(v, onlyFailure)
 		}
 	}
 }
@@ -156,8 +163,8 @@ func (s *search) isFilled(after trace.Value) bool {
 	return readsOutsideState(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isDestination)
 }
 
-// result follows a value that a call without a body returns or fills.
-func (s *search) result(v trace.Value, onlyFailure bool) {
+// followResult follows a value that a call without a body returns or fills.
+func (s *search) followResult(v trace.Value, onlyFailure bool) {
 	call := v.Maker()
 	if part, ok := s.requestPart(call, v.Path); ok {
 		s.follow(part, onlyFailure)
@@ -205,5 +212,6 @@ func (s *search) add(source Source) {
 }
 
 func inLoopOverMap(call trace.Ref) bool {
-	return slices.ContainsFunc(call.Frame.Choices(call.Node), func(choice int) bool { return call.To(choice).Def().Text == lineage.MapKey })
+	rangesOverMap := func(choice int) bool { return call.To(choice).Def().Text == lineage.MapKey }
+	return slices.ContainsFunc(call.Frame.Choices(call.Node), rangesOverMap)
 }

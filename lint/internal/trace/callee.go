@@ -8,7 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the functions that a call may run.
+// This file finds the functions that a call may run. The targets of a call are the callees that package link has
+// found for all callers. A walk may narrow them for its own chain of callers, and enters each as a [Frame].
 
 // A resolution holds the callees of one call.
 type resolution struct {
@@ -54,7 +55,8 @@ func callsValue(n *lineage.Node) bool { return n.Op == lineage.Call && n.Key == 
 // resolveValue resolves the call of a function value, as in f := charge; f(). If the trace does not find all
 // functions that the value may be, resolveValue adds the callees that package link has found.
 func (w Walk) resolveValue(call Ref) resolution {
-	found := w.functionsIn(call, 0)
+	const calledValue = 0 // the operand that holds f in f()
+	found := w.functionsIn(call, calledValue)
 	if found.complete {
 		return found
 	}
@@ -148,13 +150,14 @@ func (w Walk) yields(element Ref) (out []Ref) {
 func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, waits Value) {
 	w.Stop, w.Unbox = nil, false
 	for _, v := range w.Origins(Value{Ref: call.In(0)}) {
-		i := slices.IndexFunc(targets, func(f *link.Func) bool { return f.Recv == v.Type.Def().Key })
+		isMethodOfType := func(f *link.Func) bool { return f.Recv == v.Type.Def().Key }
+		i := slices.IndexFunc(targets, isMethodOfType)
 		switch {
 		case v.Open:
 			return targets, v
 		case v.Is(lineage.Box) && i >= 0:
 			fitting = append(fitting, targets[i])
-		case !addsNoCallee(v.Def()):
+		case !addsNoCallee(v.Def()): // the type is not known
 			return targets, Value{}
 		}
 	}

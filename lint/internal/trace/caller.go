@@ -126,7 +126,7 @@ func (w Walk) valueCallers(template *Context) (out []*Context, escapes bool) {
 // funcValues returns the places where a function of a frame is made a value.
 func (w Walk) funcValues(f *Frame, key string) []Ref {
 	if naming.IsLiteral(key) {
-		return []Ref{{f, f.Find(lineage.Func, key, 0)}}
+		return []Ref{{f, f.findLiteral(key)}}
 	}
 	values := w.Labelled(key, f.Above+1)
 	// A method also becomes a value through an interface, as in f := bus.Publish. That node has only a name and a signature.

@@ -49,7 +49,7 @@ type changeSearch struct {
 
 // inCall reports whether the call of an After may assign to the part. An unknown callee may.
 func (s changeSearch) inCall(d *Declaration, after *lineage.Node) bool {
-	call := after.In[1]
+	call := after.In[1] // In[0] is the operand before the call
 	if callsValue(&d.Graph[call]) || len(d.targets[call]) == 0 {
 		return true
 	}
@@ -60,23 +60,25 @@ func (s changeSearch) inCall(d *Declaration, after *lineage.Node) bool {
 		}
 		param := callee.Find(lineage.Param, f.Key, after.Index)
 		exit := callee.Find(lineage.Exit, f.Key, after.Index)
-		return exit > 0 && s.between(callee, param, exit)
+		changesOperand := exit > 0 // only a changed operand has an Exit node
+		return changesOperand && s.changesBetween(callee, param, exit)
 	})
 }
 
-// between reports whether the part may differ between a parameter and a later state of that parameter.
-func (s changeSearch) between(d *Declaration, param, state int) bool {
+// changesBetween reports whether the part may differ between a parameter and a later state of that parameter.
+func (s changeSearch) changesBetween(d *Declaration, param, state int) bool {
 	n := &d.Graph[state]
 	if state == param || s.seen[n] {
 		return false
 	}
 	s.seen[n] = true
-	changedBefore := func(earlier int) bool { return s.between(d, param, earlier) }
+	changedBefore := func(earlier int) bool { return s.changesBetween(d, param, earlier) }
 	switch n.Op {
 	case lineage.Exit, lineage.Either, lineage.Default:
 		return slices.ContainsFunc(n.In, changedBefore)
 	case lineage.Update:
-		return s.maySet(d, &d.Graph[n.In[1]]) || changedBefore(n.In[0])
+		earlier, assigned := n.In[0], &d.Graph[n.In[1]]
+		return s.maySet(d, assigned) || changedBefore(earlier)
 	case lineage.After:
 		return s.inCall(d, n) || changedBefore(n.In[0])
 	}

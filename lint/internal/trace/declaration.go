@@ -103,6 +103,9 @@ func (d *Declaration) Find(op lineage.Op, key string, index int) int {
 	return d.named[name{op, key, index}]
 }
 
+// findLiteral returns the Func node with a function's key, such as the node of a function literal, or 0.
+func (d *Declaration) findLiteral(key string) int { return d.Find(lineage.Func, key, 0) }
+
 // Users returns the nodes that have a node as an input. For a Call, they include the writers that the call has written to.
 func (d *Declaration) Users(node int) []int {
 	if d.users == nil {

@@ -74,7 +74,7 @@ func (t *Tracer) CallAt(s *link.Site) (Ref, bool) {
 func (f *Frame) CallsOf(key string) (calls []Ref) {
 	// The nodes of a literal run from its With[0] to its Func node.
 	first, end := 0, len(f.Graph)
-	if literal := f.Find(lineage.Func, key, 0); literal > 0 && naming.IsLiteral(key) {
+	if literal := f.findLiteral(key); literal > 0 && naming.IsLiteral(key) {
 		first, end = f.Graph[literal].With[0], literal
 	}
 	for i := end - 1; i >= first; i-- {

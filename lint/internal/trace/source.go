@@ -131,7 +131,8 @@ func (b *backward) storedField(v Value) bool {
 
 // stores visits the values that are stored under a label, and reports whether there are any.
 func (b *backward) stores(label string, path []Step) bool {
-	stores := b.Labelled(label, 0)
+	const stepsUpToCallers = 0
+	stores := b.Labelled(label, stepsUpToCallers)
 	for _, store := range stores {
 		b.visit(store.In(0), path)
 	}

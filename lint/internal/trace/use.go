@@ -5,6 +5,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/naming"
 )
 
+// This file traces a value forward to its uses. The search keeps a path, which says where the value lies within the
+// current node: after x := T{ID: v}, the value v lies in x at the path ID. An empty path means the node itself.
+
 // A Use is a node at which the forward trace of a value ends. The node may be a call of an unknown function,
 // a call of the value itself, a computation, a selection of a part, a Store, or a return to an unknown caller.
 // The path leads to the value within the operand: after x := T{ID: v}, the call f(x) uses v with the path ID.
@@ -82,7 +85,7 @@ func (f *forward) follow(w Walk, u Use) (complete bool) {
 	case lineage.Store:
 		return false
 	case lineage.Field, lineage.Element:
-		if len(path) == 0 {
+		if selectsPartOfValue := len(path) == 0; selectsPartOfValue {
 			return false
 		}
 		selectsOtherField := n.Op == lineage.Field && path[0].isField() && path[0].Name != n.Text

@@ -13,7 +13,8 @@ import (
 
 // candidateAt returns the pair whose outbox insert is at a site. The pair stays undecided unless a run reaches it.
 func (x *codeIndex) candidateAt(s *link.Site) (Pair, bool) {
-	const notReached = "the function is too large to follow, has a goto, or reaches the outbox insert or the write by a way that is not followed"
+	const notReached = "the function is too large to follow, has a goto, " +
+		"or reaches the outbox insert or the write by a way that is not followed"
 	for _, row := range s.Effects {
 		if !x.mayInsert(row) {
 			continue
@@ -25,7 +26,7 @@ func (x *codeIndex) candidateAt(s *link.Site) (Pair, bool) {
 	return Pair{}, false
 }
 
-// writeBeside returns the first write of a function that belongs to an outbox row, or nil.
+// writeBeside returns the first write of a function that an outbox row may announce, or nil.
 func writeBeside(row *link.Effect, f *link.Func) *link.Effect {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {

@@ -1,6 +1,10 @@
-// This file decides whether a write and its outbox insert (a pair) share a transaction. It uses abstract
-// interpretations (runs) of the pair's function and of that function's callers. A run assumes that callers pass no
-// transaction in context keys or fields (carriers), and lists these carriers as "assumed".
+// This file decides whether a write and its outbox insert share a transaction. The terms:
+//
+//   - A pair is such a write and insert. A candidate is a pair that no run has judged yet.
+//   - A run is an abstract interpretation of the pair's function, or of one of that function's callers.
+//   - A carrier is a context key or a field in which a caller could pass a transaction unseen.
+//     A run assumes that no caller does, and lists the carriers that it has read as "assumed".
+//   - A carrier leaks if the program may put a transaction into it after all.
 
 package transaction
 
@@ -48,16 +52,16 @@ func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, 
 // the declaration around it, so that the captured variables are known. If that run ends without
 // judging the pair, the closure is run alone.
 func (x *prover) outcomeFor(p Pair, f *link.Func) (*link.Func, outcome) {
-	why := forLookalike
+	purpose := forLookalike
 	if isOutboxInsert(p.Row) {
-		why = forOutbox
+		purpose = forOutbox
 	}
 	declaration := x.declaration(f)
-	o, final := x.scheduler.outcomeOf(task{declaration, why})
+	o, final := x.scheduler.outcomeOf(task{declaration, purpose})
 	if !final || o.pairs[p.Row.Site] != nil {
 		return declaration, o
 	}
-	o, _ = x.scheduler.outcomeOf(task{f, why})
+	o, _ = x.scheduler.outcomeOf(task{f, purpose})
 	return f, o
 }
 

@@ -16,9 +16,9 @@ type Repeat struct {
 	Write    *link.Effect
 }
 
-// readPoint returns the results of a call of RecoveryPoint, or nil for another call. The call has the form
-// RecoveryPoint(ctx, state), and decodes the saved state into its second argument unless that is nil. The run does not
-// follow the decoded state, on which any later branch may depend.
+// readPoint returns the results of RecoveryPoint(ctx, state), or nil for another call.
+// Unless state is nil, the call decodes the saved state into it. The run does not follow that state, so the point
+// then escapes: any later branch may depend on it.
 func (s *requestState) readPoint(c call) []valueSet {
 	if c.site == nil || c.pavedRole() != note.RolePoint || len(c.args) != 2 {
 		return nil

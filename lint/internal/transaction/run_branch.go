@@ -86,12 +86,12 @@ func (r *run) refine(test *wiring.Node, result bool) {
 	case "!":
 		r.refine(&test.Kids[0], !result)
 	case "||":
-		if !result {
+		if !result { // both operands are false; a true result tells nothing about either
 			r.refine(&test.Kids[0], false)
 			r.refine(&test.Kids[1], false)
 		}
 	case "&&":
-		if result {
+		if result { // both operands are true
 			r.refine(&test.Kids[0], true)
 			r.refine(&test.Kids[1], true)
 		} else {

@@ -21,8 +21,8 @@ type callback struct {
 	byCallee bool // the catalogue says that the callee runs the function
 }
 
-// runCallbacks runs the callbacks that get a transaction or, if tx is nil, the other callbacks. One call of a library
-// may come here twice: with the transaction when its effect is applied, and then with nil. Each callback runs once.
+// runCallbacks runs the function arguments of a call. With a transaction in tx, it runs those that get the
+// transaction. With nil, it runs the others. So each callback runs once, although one call may come here in both ways.
 func (r *run) runCallbacks(c call, tx valueSet) {
 	wantsTx := tx != nil
 	for _, arg := range slices.Concat(c.args...) {
@@ -60,10 +60,13 @@ func isAddedSite(s *link.Site, fn *link.Func, c call) bool {
 	return s.Func == fn.Key && s.Pos.Line <= c.Pos.Line && s.Args == nil
 }
 
+// runsItsArgument reports whether the catalogue says that the callee runs a function that it is given.
 func runsItsArgument(s *link.Site) bool {
 	return slices.ContainsFunc([]catalog.Effect{catalog.RunTx, catalog.BindTx, catalog.Run, catalog.Retry}, s.Site.Has)
 }
 
+// runCallback runs one callback. A context parameter inherits from the context of the call,
+// if the callee itself runs the callback. Any other parameter gets tx, or is unknown if tx is nil.
 func (r *run) runCallback(c call, cb callback, tx valueSet) {
 	args := make([]valueSet, len(cb.fn.Params))
 	for i, p := range cb.fn.Params {
