@@ -53,6 +53,10 @@ const (
 	OnFailure    Effect = "on-failure"   // runs its function, or is called, if something has failed
 	Raise        Effect = "raise"        // calls the listeners of an application event
 	Await        Effect = "await"        // waits for its receiver
+	Ack          Effect = "ack"          // acknowledges one message, and no earlier one
+	Reject       Effect = "reject"       // has a message delivered again, or passes a failure on
+	FillFirst    Effect = "fill-first"   // assigns the fields of its first argument
+	FillSecond   Effect = "fill-second"  // assigns the fields of its second argument
 	Pay          Effect = "pay"          // moves money, again with each repeat that has no idempotency key
 	SetKey       Effect = "set-key"      // puts an idempotency key into the options of a request
 	NewOptions   Effect = "new-options"  // creates the options of a request, without a key
@@ -69,6 +73,8 @@ const (
 	Listener       Role = "listener"
 	TxListener     Role = "tx-listener"     // runs after the commit, unless its phase says otherwise
 	ModuleListener Role = "module-listener" // runs after the commit, in a transaction of its own
+	Consumer       Role = "consumer"        // receives the messages of a broker
+	WriteFailure   Role = "write-failure"   // an exception that an outage of the database causes
 	Lifecycle      Role = "lifecycle"       // runs when its entity is written
 	Externalized   Role = "externalized"    // an event that Spring Modulith sends to a broker
 	OutboxEvent    Role = "outbox-event"    // an event that is stored in an outbox when it is raised

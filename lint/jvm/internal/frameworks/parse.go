@@ -55,7 +55,7 @@ func (p *parser) open(names []string) {
 
 func (p *parser) addRole(role Role) error {
 	roles := []Role{Transactional, InTransaction, Async, Listener, TxListener, ModuleListener, Lifecycle, Externalized, OutboxEvent,
-		Publisher, SendsResult, Reply, Bean, Entity, Table, Repository, Statement, Modifying, Client, RequestOptions}
+		Publisher, SendsResult, Reply, Bean, Entity, Table, Repository, Statement, Modifying, Client, Consumer, WriteFailure, RequestOptions}
 	if !slices.Contains(roles, role) {
 		return fmt.Errorf("unknown role %q", role)
 	}
@@ -67,7 +67,8 @@ func (p *parser) addRole(role Role) error {
 
 func (p *parser) addMethods(effect Effect, patterns []string) error {
 	effects := []Effect{None, Publish, PublishAsync, Outbox, Save, Insert, Update, Delete, Read, Execute, Query, Begin, End,
-		RunTx, WrapTx, RunApart, Register, AfterCommit, OnFailure, Raise, Await, Broadcast, MayPublish, MayWrite, Cache, Pay, SetKey, NewOptions}
+		RunTx, WrapTx, RunApart, Register, AfterCommit, OnFailure, Raise, Await, Ack, Reject, Broadcast, MayPublish, MayWrite, Cache,
+		FillFirst, FillSecond, Pay, SetKey, NewOptions}
 	if !slices.Contains(effects, effect) {
 		return fmt.Errorf("unknown effect %q", effect)
 	}
