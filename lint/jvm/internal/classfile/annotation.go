@@ -51,7 +51,7 @@ func (p pool) annotation(r *reader, depth int) Annotation {
 // An array is flattened, and a nested annotation is skipped.
 func (p pool) appendValues(values []string, r *reader, depth int) []string {
 	if depth > maxNesting { // a failed reader gives the tag 0, which ends the recursion
-		r.fail(fmt.Errorf("an annotation is nested more than %d levels deep", maxNesting))
+		r.fail(Limitf("an annotation is nested more than %d levels deep", maxNesting))
 	}
 	switch tag := r.u1(); tag {
 	case 's':

@@ -5,14 +5,14 @@ package classfile
 import (
 	"bytes"
 	"errors"
-	"fmt"
+	"slices"
 	"strings"
 )
 
 // MaxSize is the size in bytes of the largest class file that is read.
 const MaxSize = 16 << 20
 
-// Flags are the access flags of a class or a method.
+// Flags are the access flags of a class, a field or a method.
 type Flags uint16
 
 // The flags that the analysis uses.
@@ -22,9 +22,11 @@ const (
 	Protected Flags = 0x0004
 	Static    Flags = 0x0008
 	Bridge    Flags = 0x0040
+	Transient Flags = 0x0080
 	Interface Flags = 0x0200
 	Abstract  Flags = 0x0400
 	Synthetic Flags = 0x1000
+	Enum      Flags = 0x4000
 )
 
 // Has reports whether any of the given flags is set.
@@ -39,11 +41,21 @@ type Class struct {
 	Source      string   // the name of the source file, without folders
 	Local       bool     // declared in a method, or anonymous
 	Annotations []Annotation
+	Fields      []*Field
 	Methods     []*Method
 
 	pool       pool
 	bootstraps [][]int     // the pool indexes of each bootstrap method and its arguments
 	inlined    []lineRange // the line numbers that Kotlin gives to inlined code, in ascending order
+}
+
+// A Field is a field of a class.
+type Field struct {
+	Name        string
+	Descriptor  string
+	Signature   string // the descriptor with its type arguments, if it has any
+	Flags       Flags
+	Annotations []Annotation
 }
 
 // A Method is a method or a constructor.
@@ -54,6 +66,10 @@ type Method struct {
 	Signature   string // the descriptor with its type arguments, if it has any
 	Flags       Flags
 	Annotations []Annotation // with those of its parameters
+
+	Parameters     [][]Annotation // the annotations of each parameter; nil if none has any
+	ParameterNames []string       // nil unless the compiler kept them for reflection
+	LocalNames     []string       // the names of the parameters for debuggers; set only for a constructor with Parameters
 
 	code []byte // the Code attribute
 }
@@ -69,10 +85,15 @@ func (c *Class) DropCode() {
 	}
 }
 
+// Mentions reports whether a name, a descriptor or a string of the class contains a text. It is false after DropCode.
+func (c *Class) Mentions(text string) bool {
+	return slices.ContainsFunc(c.pool, func(entry constant) bool { return strings.Contains(entry.text, text) })
+}
+
 // Parse reads a class file.
 func Parse(data []byte) (*Class, error) {
 	if len(data) > MaxSize {
-		return nil, fmt.Errorf("it is larger than %d MiB", MaxSize>>20)
+		return nil, Limitf("it is larger than %d MiB", MaxSize>>20)
 	}
 	r := &reader{data: data}
 	if r.u4() != 0xCAFEBABE {
@@ -88,9 +109,8 @@ func Parse(data []byte) (*Class, error) {
 	for range r.count() {
 		c.Supertypes = append(c.Supertypes, c.pool.class(r, r.u2()))
 	}
-	for range r.count() { // the fields
-		r.bytes(6) // the flags, the name and the descriptor
-		c.attributes(r, func(string, *reader) {})
+	for range r.count() {
+		c.Fields = append(c.Fields, c.readField(r))
 	}
 	for range r.count() {
 		c.Methods = append(c.Methods, c.readMethod(r))
@@ -135,6 +155,21 @@ func (c *Class) readAttribute(name string, r *reader) {
 	}
 }
 
+func (c *Class) readField(r *reader) *Field {
+	f := &Field{Flags: Flags(r.u2())}
+	f.Name = c.pool.text(r, r.u2())
+	f.Descriptor = c.pool.text(r, r.u2())
+	c.attributes(r, func(name string, r *reader) {
+		switch name {
+		case "Signature":
+			f.Signature = c.pool.text(r, r.u2())
+		case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
+			f.Annotations = append(f.Annotations, c.pool.annotations(r)...)
+		}
+	})
+	return f
+}
+
 func (c *Class) readMethod(r *reader) *Method {
 	m := &Method{Class: c, Flags: Flags(r.u2())}
 	m.Name = c.pool.text(r, r.u2())
@@ -149,10 +184,20 @@ func (c *Class) readMethod(r *reader) *Method {
 			m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
 		case "RuntimeVisibleParameterAnnotations":
 			for range r.u1() {
-				m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
+				annotations := c.pool.annotations(r)
+				m.Parameters = append(m.Parameters, annotations)
+				m.Annotations = append(m.Annotations, annotations...)
+			}
+		case "MethodParameters":
+			for range r.times(r.u1()) {
+				m.ParameterNames = append(m.ParameterNames, c.pool.optionalText(r, r.u2()))
+				r.u2() // the flags
 			}
 		}
 	})
+	if m.Name == "<init>" && m.Parameters != nil && m.HasCode() {
+		m.LocalNames = m.readLocalNames()
+	}
 	return m
 }
 

@@ -10,23 +10,23 @@ type Op uint8
 
 // The groups. An instruction takes Pop slots from the stack, and leaves Push.
 const (
-	Other     Op = iota
-	String       // pushes the constant Text
-	ClassName    // pushes the class literal Text
-	Load         // pushes the variable Local
-	Store        // pops a value into the variable Local
-	Shuffle      // dup and swap: Text lists the popped slots that it pushes, 0 being the deepest
-	GetField     // reads the field Member; a static field pops nothing
-	PutField     // assigns the field Member
-	New          // creates an object of the class Text
-	Cast         // casts to the class Text
-	Invoke       // calls Member by virtual dispatch
-	Special      // calls Member directly: a constructor, a private method or a method of the superclass
-	Function     // calls the static method Member
-	Lambda       // creates a function that calls Member
-	Concat       // joins strings by the recipe Text, in which \x01 stands for an argument
-	Branch       // goes to one of Targets, or to the next instruction
-	Jump         // goes to one of Targets; those of a switch begin with its default
+	Other     Op = iota // Text is "false" or "true" if it pushes the int 0 or 1
+	String              // pushes the constant Text
+	ClassName           // pushes the class literal Text
+	Load                // pushes the variable Local
+	Store               // pops a value into the variable Local
+	Shuffle             // dup and swap: Text lists the popped slots that it pushes, 0 being the deepest
+	GetField            // reads the field Member; a static field pops nothing
+	PutField            // assigns the field Member
+	New                 // creates an object of the class Text
+	Cast                // casts to the class Text
+	Invoke              // calls Member by virtual dispatch
+	Special             // calls Member directly: a constructor, a private method or a method of the superclass
+	Function            // calls the static method Member
+	Lambda              // creates a function that calls Member
+	Concat              // joins strings by the recipe Text, in which \x01 stands for an argument
+	Branch              // goes to one of Targets, or to the next instruction
+	Jump                // goes to one of Targets; those of a switch begin with its default
 	Return
 	Throw
 )
@@ -55,6 +55,7 @@ type CallSite struct {
 // All three are indexes of instructions.
 type Handler struct {
 	Start, End, Target int
+	Type               string // the class of the exceptions; "" for all, as in a finally block
 }
 
 // Code is the body of a method.
@@ -84,7 +85,7 @@ func (m *Method) Code() (Code, error) {
 			in.Targets[i] = indexes.at(r, offset)
 		}
 	}
-	code := Code{Instructions: instructions, Handlers: readHandlers(r, indexes)}
+	code := Code{Instructions: instructions, Handlers: m.Class.readHandlers(r, indexes)}
 	m.Class.attributes(r, func(name string, table *reader) {
 		if name == "LineNumberTable" {
 			starts := indexes[:len(body.data)] // without the end of the body, which is no instruction
@@ -144,16 +145,19 @@ func (c *Class) decodeAll(body *reader) ([]Instruction, offsetTable) {
 }
 
 // readHandlers reads the exception table of a method.
-func readHandlers(r *reader, indexes offsetTable) (handlers []Handler) {
+func (c *Class) readHandlers(r *reader, indexes offsetTable) (handlers []Handler) {
 	for i := range r.count() {
 		if i == maxHandlers { // the error ends the loop
-			r.fail(fmt.Errorf("it has more than %d exception handlers", maxHandlers))
+			r.fail(Limitf("it has more than %d exception handlers", maxHandlers))
 		}
 		start := indexes.at(r, r.u2())
 		end := indexes.at(r, r.u2())
 		target := indexes.at(r, r.u2())
-		r.u2() // the class of the exception
-		handlers = append(handlers, Handler{Start: start, End: end, Target: target})
+		h := Handler{Start: start, End: end, Target: target}
+		if class := r.u2(); class != 0 {
+			h.Type = c.pool.class(r, class)
+		}
+		handlers = append(handlers, h)
 	}
 	return handlers
 }

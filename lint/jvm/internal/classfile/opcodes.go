@@ -2,13 +2,14 @@ package classfile
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 )
 
 // shapes has three digits for each opcode: the slots that it pops, those that it pushes, and
 // the bytes of its operands. Dashes mark an opcode that decode reads by itself.
 const shapes = "" +
-	"000 010 010 010 010 010 010 010 010 020 020 010 010 010 020 020 " + // 0x00 constants
+	"000 010 010 --- --- 010 010 010 010 020 020 010 010 010 020 020 " + // 0x00 constants
 	"011 012 --- --- 022 --- --- --- --- --- --- --- --- --- --- --- " + // 0x10 constants, loads
 	"--- --- --- --- --- --- --- --- --- --- --- --- --- --- 210 220 " + // 0x20 loads
 	"210 220 210 210 210 210 --- --- --- --- --- --- --- --- --- --- " + // 0x30 array loads, stores
@@ -27,6 +28,7 @@ const shapeWidth = 4
 
 // The opcodes that decode reads by itself, and the ends of their ranges.
 const (
+	opZero, opOne                    = 0x03, 0x04
 	opLdc, opLdcWide                 = 0x12, 0x13
 	opLoad, opLoad0, opLastLoad      = 0x15, 0x1a, 0x2d
 	opStore, opStore0, opLastStore   = 0x36, 0x3b, 0x4e
@@ -57,6 +59,8 @@ func (c *Class) decode(r *reader) Instruction {
 		return Instruction{Pop: pop, Push: push}
 	}
 	switch {
+	case op == opZero, op == opOne:
+		return Instruction{Push: 1, Text: strconv.FormatBool(op == opOne)}
 	case op == opLdc:
 		return c.loadConstant(r, r.u1())
 	case op == opLdcWide:

@@ -86,6 +86,14 @@ func (p pool) any(r *reader, index int) constant { return p.at(r, index, tagText
 
 func (p pool) text(r *reader, index int) string { return p.at(r, index, tagText, tagText).text }
 
+// optionalText is like text, and returns "" for the index 0.
+func (p pool) optionalText(r *reader, index int) string {
+	if index == 0 {
+		return ""
+	}
+	return p.text(r, index)
+}
+
 func (p pool) class(r *reader, index int) string {
 	return p.text(r, int(p.at(r, index, tagClass, tagClass).first))
 }
