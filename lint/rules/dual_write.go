@@ -142,8 +142,9 @@ to the interface. If the program assigns no type, lint uses every implementation
 
 | | Lint recognises |
 |---|---|
-| Writes | Spring Data, Spring JDBC and R2DBC, JDBC, JPA, Hibernate, jOOQ, MyBatis, Panache, Micronaut Data, Exposed, and SQL that changes rows in any other library |
-| Publishes | Kafka's client, Spring Kafka, AMQP, JMS and Cloud Stream, Reactor Kafka, RabbitMQ, SQS, SNS, MicroProfile's ` + "`Emitter`" + `, Micronaut's ` + "`@KafkaClient`" + ` and ` + "`@RabbitClient`" + `, a result under ` + "`@SendTo`" + ` or ` + "`@Outgoing`" + ` |
+| Writes | Spring Data, Spring JDBC and R2DBC, JDBC, JPA, Hibernate, jOOQ, MyBatis, Panache, Micronaut Data, Exposed, DynamoDB, MongoDB's driver, and SQL that changes rows in any other library |
+| Publishes | Kafka's client, Spring Kafka, AMQP, JMS and Cloud Stream, Reactor Kafka, RabbitMQ, SQS, SNS, Kinesis, EventBridge, NATS, Google Pub/Sub, Azure Service Bus, MicroProfile's ` + "`Emitter`" + `, Micronaut's ` + "`@KafkaClient`" + ` and ` + "`@RabbitClient`" + `, a result under ` + "`@SendTo`" + ` or ` + "`@Outgoing`" + ` |
+| Redis | Jedis, Lettuce, Spring Data Redis and Redisson. ` + "`XADD`" + ` and ` + "`PUBLISH`" + ` are publishes, and a change of a key is a cache write. A push onto a list, or a script, is undecided beside a write. |
 | Outboxes | a table or entity whose name suggests an outbox, a table of events that a relay empties, Spring Modulith's registry, Debezium's ` + "`ExportedEvent`" + `, transaction-outbox |
 
 | Code | Meaning |

@@ -82,6 +82,22 @@ such a call with the effect ` + "`mutate`" + `.
 | gRPC | a metadata pair, or a request field such as ` + "`idempotency_key`" + ` or ` + "`request_id`" + ` |
 | HTTP | a header, form value or body field such as ` + "`Idempotency-Key`" + ` |
 
+## Java and Kotlin
+
+` + "```java" + `
+RequestOptions options = RequestOptions.builder().setIdempotencyKey("refund-" + order.id()).build();
+stripe.refunds().create(params, options);
+` + "```" + `
+
+With Adyen, pass ` + "`new RequestOptions().idempotencyKey(key)`" + `. Lint checks the calls of these two SDKs that always count as payments,
+and no other request. It does not follow a key's origin, so a random key is not reported, and no payment is listed as safe.
+
+| The payment's request options | Verdict |
+|---|---|
+| are absent, or the method creates them without a key | warning; error with ` + "`lint.jvm.strict`" + ` |
+| get a key in the method | not reported |
+| come from other code, or pass through it | undecided if no analysed code sets a key for that SDK; otherwise not reported |
+
 ## With pavedroad
 
 The key of a ` + "`Call`" + `, the result of a step and ` + "`DerivedKey`" + ` count as the same in every retry. ` + "`idempotency.Transport`" + ` counts
