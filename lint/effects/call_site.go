@@ -8,9 +8,11 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 )
 
-// siteOf returns the call site of a static call, without its position. It returns false if the callee is a
-// library function that the catalogue does not know, unless the callee is an interface method that the
-// analysed code may implement.
+// This file builds the [Site] of a static call: a call that names a function or a method, and no function value.
+// The catalogue supplies the site's effects, and the roles that say which operand is the topic, the SQL and so on.
+
+// siteOf returns the call site of a static call, without its position. A call has a site if its callee is
+// catalogued, belongs to the analysed code, or is an interface method that the analysed code may implement.
 func (w callWalker) siteOf(c staticCall) (Site, bool) {
 	origin := c.callee.Origin()
 	site, isCatalogued := w.cataloguedSite(c)
@@ -92,7 +94,7 @@ func (w callWalker) markUnitOfWork(site *Site, c staticCall) {
 		return
 	}
 	site.Func = c.callee.Origin().FullName()
-	site.Effects = []catalog.Effect{catalog.Effect(name)}
+	site.Effects = []catalog.Effect{catalog.Effect(name)} // the two names equal catalog.Commit and catalog.Rollback
 	site.Roles = map[catalog.Role]Value{catalog.Tx: site.Recv}
 }
 

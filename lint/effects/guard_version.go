@@ -8,6 +8,7 @@ import (
 	"slices"
 )
 
+// A guard is the condition of a branch, and its subject is the expression that it tests, such as mode below.
 // This file decides whether two guards with the same text test the same value. The two tests
 // below see different versions of mode, so they do not exclude each other:
 //
@@ -30,7 +31,8 @@ func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string
 		if m.anyTime || g.inLoop { // in a loop, an assignment below the test also runs before the next test
 			isFixed = false
 		}
-		if !m.anyTime && m.end <= g.subject.Pos() {
+		precedesTest := !m.anyTime && m.end <= g.subject.Pos()
+		if precedesTest {
 			assignments++
 		}
 	}

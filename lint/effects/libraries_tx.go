@@ -30,10 +30,11 @@ func (l *libraries) isTx(t types.Type) bool {
 	return result
 }
 
-// hasTxMethods reports whether a type has the methods of a transaction. The type must have either a library's
-// Commit method that the catalogue knows, or methods named Commit and Rollback that the analysed code
-// declares. A type that may also be a connection pool does not count. Examples are gorm.DB, and a type for
-// which the analysed code declares Begin.
+// hasTxMethods reports whether a type has the methods of a transaction, in one of two ways:
+//   - It has a library's Commit method that the catalogue knows.
+//   - The analysed code declares both Commit and Rollback for it.
+//
+// A type that may also be a connection pool does not count: gorm.DB, or a type with a Begin of the analysed code.
 func (l *libraries) hasTxMethods(n *types.Named) bool {
 	methods := pointerMethods(n)
 	if types.IsInterface(n) {

@@ -8,6 +8,12 @@ import (
 	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
+// This file turns a return statement into an Exit step. The fields of that step say how the function ends:
+//
+//   - Error: the statement may return an error. Failed lists the sites from which that error may come.
+//   - Fails: the statement surely reports a failure, by an error or else by nil or false.
+//   - Passes: the last result is a call that is given an error, as in return wrap(err).
+
 // returnStmt walks the results of a return statement, and adds an Exit step that tells
 // whether the statement returns an error.
 func (w *stmtWalker) returnStmt(s *ast.ReturnStmt) {

@@ -9,6 +9,9 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 )
 
+// This file adds the types that a package declares to its summary. Package link needs them to resolve calls of
+// interfaces. A stub is the summary of a library's function, which holds only the facts of the catalogue.
+
 // addDeclaredTypes adds the named types and interfaces that the package declares, also within functions.
 func (t *typeTable) addDeclaredTypes() {
 	directives := interfaceDirectives(t.pkg.Files)
@@ -23,7 +26,9 @@ func (t *typeTable) addDeclaredTypes() {
 			t.out.Interfaces = append(t.out.Interfaces, iface)
 			continue
 		}
-		if summary := t.concreteType(n); len(summary.Methods) > 0 || summary.Key {
+		summary := t.concreteType(n)
+		hasKeyField := summary.Key // a field is named for an idempotency key
+		if len(summary.Methods) > 0 || hasKeyField {
 			t.out.Types = append(t.out.Types, summary)
 		}
 	}

@@ -11,6 +11,8 @@ import (
 //	if ctx.Err() != nil { return }      // endsOnShutdown
 //	if errors.Is(err, io.EOF) { break } // endsWithInput
 //	if err != nil { return err }        // endsOnError
+//
+// The reasons are ordered (see loopEnd), so min and max choose between two of them.
 
 // reasonOfCondition returns why the loop ends if the exit is inside `if cond {…}`. The if statement is part of
 // block, and outer is the reason that the enclosing conditions suggest. If cond suggests no reason, the result

@@ -7,6 +7,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// This file folds constants: it computes the result of an operator whose operands are known,
+// so that the interpreter takes only one arm of a branch such as if r.Method == "GET".
+
 // A constant is the knowledge about a value that decides conditions such as r.Method == "POST" or
 // key == "". A constant is a literal, or notNil, or noConstant.
 type constant string
@@ -89,10 +92,10 @@ func (in *interpreter) evalShortCircuit(f *frame, n *wiring.Node) *value {
 	if left.constant() == decisive {
 		return left
 	}
-	if left.constant() != noConstant {
+	if left.constant() != noConstant { // as in true && x, where x is the result
 		return in.eval(f, &n.Kids[1])
 	}
-	var right *value
+	var right *value // the left operand is unknown, so the right one may or may not run
 	in.maybe(func() { right = in.eval(f, &n.Kids[1]) })
 	if right.constant() == decisive {
 		return right

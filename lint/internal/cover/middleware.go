@@ -1,4 +1,5 @@
-// This file decides whether a middleware enforces the idempotency key ("the key").
+// This file decides whether a middleware enforces the idempotency key ("the key"). To forward a request is to
+// pass it to the next handler. The flag in.unreachable is true once the current path has ended.
 
 package cover
 

@@ -56,7 +56,8 @@ func reportPairs(p *link.Program, pairs []pair) {
 	setsValues := map[pair]bool{}
 	needsValues := map[*link.Func]bool{} // by middleware
 	for _, x := range pairs {
-		if x.handler != nil && setsAny(x.handler, x.middleware.Request.Gets, map[*link.Func]bool{}) {
+		namesRead, seen := x.middleware.Request.Gets, map[*link.Func]bool{}
+		if x.handler != nil && setsAny(x.handler, namesRead, seen) {
 			setsValues[x] = true
 			needsValues[x.middleware] = true
 		}
@@ -68,7 +69,8 @@ func reportPairs(p *link.Program, pairs []pair) {
 		case needsValues[x.middleware] && !setsValues[x]:
 			p.Wrap(x.middleware, x.handler, x.route, "the handler sets none of the values that the middleware reads")
 		default:
-			p.Wrap(x.middleware, x.handler, x.route, "")
+			const noDoubt = ""
+			p.Wrap(x.middleware, x.handler, x.route, noDoubt)
 		}
 	}
 }

@@ -8,6 +8,9 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// This file finds the handlers behind each middleware that publishes. In the pairing mode, the interpreter does not
+// run a handler to which a request is forwarded. It only lists that handler, and the search goes on from the list.
+
 // A pairSearch follows requests through every middleware that a route may have. It pairs each
 // publisher, which is a middleware that publishes an event, with each handler behind that publisher.
 type pairSearch struct {
@@ -26,7 +29,8 @@ func findPairs(p *link.Program, funcs []*link.Func) (pairs []pair, complete bool
 	in.method = "any" // pairing folds no constants, so one request stands for all methods
 	s := &pairSearch{interpreter: in, onPath: map[*value]bool{}, publishers: map[any][]*link.Func{}}
 	for _, handler := range slices.Concat(in.routers, in.exposed) {
-		s.searchHandler(handler, nil, evctl.Position{})
+		noRoute := evctl.Position{}
+		s.searchHandler(handler, nil, noRoute)
 	}
 	return s.pairs, !in.exhausted()
 }
@@ -78,7 +82,7 @@ func (s *pairSearch) publishersOf(m middleware) []*link.Func {
 		return found
 	}
 	handler := m.value
-	if m.shape == wiring.Wrapper {
+	if m.shape == wiring.Wrapper { // func(next http.Handler) http.Handler: a call with a placeholder gives its handler
 		next := argument{&value{shape: wiring.Handler, text: "next"}, wiring.Handler} // a value with a text never escapes
 		s.collectForwarded(func() { handler = s.apply(m.value, []argument{next}, wiring.Handler) })
 	}

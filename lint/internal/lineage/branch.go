@@ -19,16 +19,17 @@ func (b *builder) ifStmt(s *ast.IfStmt) {
 	condition := b.value(s.Cond)
 	choice := b.beginChoice(condition)
 	test := b.emptinessTest(s.Cond)
+	const conditionIsFalse = false
 
 	varsBefore := maps.Clone(b.vars)
 	b.thenArm(s, test)
 	afterThen := b.vars
 	b.vars = varsBefore
 	if s.Else != nil {
-		b.guarded(b.implied(s.Cond, false), func() { b.statement(s.Else) })
+		b.guarded(b.implied(s.Cond, conditionIsFalse), func() { b.statement(s.Else) })
 	}
 	if !afterThen.reachable() { // the first arm has returned or jumped, so the condition is false from here on
-		b.assume(b.implied(s.Cond, false))
+		b.assume(b.implied(s.Cond, conditionIsFalse))
 	}
 
 	// A variable now has the value from one of the arms. Default also says that an empty value may be gone.
@@ -60,7 +61,8 @@ func (b *builder) thenArm(s *ast.IfStmt, test emptinessTest) {
 			f.branch.handlesEmpty = true
 		}
 	}
-	b.guarded(b.implied(s.Cond, true), func() { b.statements(s.Body.List) })
+	const conditionIsTrue = true
+	b.guarded(b.implied(s.Cond, conditionIsTrue), func() { b.statements(s.Body.List) })
 	f.branch = outer
 }
 

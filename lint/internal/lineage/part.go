@@ -27,17 +27,17 @@ func (b *builder) compositeLiteral(e *ast.CompositeLit) int {
 			key, element = keyed.Key, keyed.Value
 		}
 		node := b.value(element)
-		as := func(to types.Type) int { return b.convert(node, b.Info.TypeOf(element), to) }
+		convertedTo := func(to types.Type) int { return b.convert(node, b.Info.TypeOf(element), to) }
 		switch {
 		case key != nil && (isStruct || b.Info.TypeOf(key) == nil): // T{Name: x}; T may be unknown
-			node = b.fieldPart(t, LastName(key), as(b.Info.TypeOf(key)), e.Pos())
+			node = b.fieldPart(t, LastName(key), convertedTo(b.Info.TypeOf(key)), e.Pos())
 		case key != nil: // map[K]V{k: x}
-			node = b.entryPart(key, as(elementType(t)))
+			node = b.entryPart(key, convertedTo(elementType(t)))
 		case isStruct && i < fields.NumFields(): // T{x}
 			field := fields.Field(i)
-			node = b.fieldPart(t, field.Name(), as(field.Type()), e.Pos())
+			node = b.fieldPart(t, field.Name(), convertedTo(field.Type()), e.Pos())
 		default: // []T{x}
-			node = as(elementType(t))
+			node = convertedTo(elementType(t))
 			form = List
 		}
 		inputs = append(inputs, node)

@@ -91,7 +91,7 @@ func (l *Lookalikes) Named(e *link.Effect) string {
 	if !mayAdd(e) {
 		return ""
 	}
-	e = origin(e)
+	e = whereTextIsSupplied(e)
 	if _, ok := l.reasons[e]; !ok {
 		l.reasons[e] = l.reason(e)
 	}
@@ -101,7 +101,7 @@ func (l *Lookalikes) Named(e *link.Effect) string {
 // Possible returns a weaker reason than Named does: why a write cannot be ruled out as an outbox insert, or "".
 // It returns "" for SQL that a dependency supplies, because that SQL uses the dependency's own tables.
 func (l *Lookalikes) Possible(e *link.Effect) string {
-	if !mayAdd(e) || origin(e).Site.In.Dependency {
+	if !mayAdd(e) || whereTextIsSupplied(e).Site.In.Dependency {
 		return ""
 	}
 	mayInsert := e.Kind == catalog.Query || e.Verb == sqltext.Insert

@@ -99,14 +99,14 @@ func (c candidate) verdict(items []assignment) verdict {
 		args := c.At().Args
 		takesColumnAndValue := len(args) == 2 && args[0].Kind == effects.Const // Update("status", v)
 		if takesColumnAndValue && c.hidesRow(args[0].Text) {
-			return judge(args[0].Text, resolve(c.Effect, args[1]))
+			return judgeAssignment(args[0].Text, asSeenByCaller(c.Effect, args[1]))
 		}
 		return fromRow // Save(&row)
 	}
 	result := unrelated
 	for _, a := range items {
 		if c.hidesRow(a.column) {
-			result = max(result, judge(a.column, valueOf(c.Effect, a)))
+			result = max(result, judgeAssignment(a.column, valueOf(c.Effect, a)))
 		}
 	}
 	return result
@@ -167,7 +167,7 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 			timesSet[name]++
 			inCallee := setter != s
 			calleeMaySkip := inCallee && slices.ContainsFunc(setter.In.Body, isBranch)
-			if !calleeMaySkip && hidesRow(name) && judge(name, setter.Args[0]) == done {
+			if !calleeMaySkip && hidesRow(name) && judgeAssignment(name, setter.Args[0]) == done {
 				found, field = s, name
 			}
 		}

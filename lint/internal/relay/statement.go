@@ -10,7 +10,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// This file finds the statements of a program, and their SQL text.
+// This file finds the statements of a program, and their SQL text. An effect is a chain of calls:
+// e.Next is the effect e in the callee, and e.At() is the library call at the end.
 
 // Limits of the search for the constants of a query builder.
 const (
@@ -22,7 +23,7 @@ const (
 // the constants that the builder was given, joined by commas.
 func sqlOf(e *link.Effect) string {
 	at := e.At()
-	if v := resolve(e, at.Roles[catalog.SQL]); v.Kind == effects.Const {
+	if v := asSeenByCaller(e, at.Roles[catalog.SQL]); v.Kind == effects.Const {
 		return sqltext.Normalize(v.Text)
 	}
 	return sqltext.Normalize(strings.Join(builderConstants(at), " , "))
@@ -62,15 +63,15 @@ func operandsOf(call *link.Site) []trace.Operand {
 	return trace.Operands(call.In, append([]effects.Value{call.Recv}, call.Args...)...)
 }
 
-// resolve translates a value from the function that makes an effect's library call to the function of the effect e.
+// asSeenByCaller translates a value from the function that makes an effect's library call to the function of the effect e.
 // As long as the value is a parameter, each caller on the effect's path replaces it with its argument.
-func resolve(e *link.Effect, v effects.Value) effects.Value {
+func asSeenByCaller(e *link.Effect, v effects.Value) effects.Value {
 	if isLibraryCall(e) {
 		return v
 	}
-	v = resolve(e.Next, v)
+	v = asSeenByCaller(e.Next, v)
 	isOwnParam := v.Kind == effects.Param && v.Of == ""
-	isDirectCall := e.Arg < 0
+	isDirectCall := e.Arg < 0 // otherwise the effect is in a callback, whose arguments the site does not show
 	if isOwnParam && isDirectCall && v.Index < len(e.Site.Args) {
 		return e.Site.Args[v.Index]
 	}
@@ -104,8 +105,8 @@ func suppliesText(e *link.Effect) bool {
 	return isLibraryCall(e) || e.Next.SQL.Kind == effects.Param
 }
 
-// origin returns the rest of an effect's call path from the function that supplies the SQL text.
-func origin(e *link.Effect) *link.Effect {
+// whereTextIsSupplied returns the rest of an effect's call path from the function that supplies the SQL text.
+func whereTextIsSupplied(e *link.Effect) *link.Effect {
 	for !isLibraryCall(e) && !suppliesText(e) {
 		e = e.Next
 	}

@@ -22,7 +22,7 @@ type Cursor struct {
 func Cursors(p *link.Program) []Cursor {
 	var out []Cursor
 	for _, read := range relayReads(p) {
-		column, query := cursorColumn(sqlOf(read)), origin(read)
+		column, query := cursorColumn(sqlOf(read)), whereTextIsSupplied(read)
 		isListed := slices.ContainsFunc(out, func(c Cursor) bool { return c.Read.Site.Pos == query.Site.Pos })
 		if column != "" && !isListed && !deletesPublished(read) {
 			out = append(out, Cursor{query, column})
@@ -111,7 +111,7 @@ func NeverEmptied(p *link.Program) []*link.Effect {
 		}
 		seen[read.Table] = true
 		if !slices.ContainsFunc(statements(p), func(e *link.Effect) bool { return mayEmpty(e, read.Table) }) {
-			out = append(out, origin(read))
+			out = append(out, whereTextIsSupplied(read))
 		}
 	}
 	return out

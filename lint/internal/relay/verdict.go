@@ -23,8 +23,8 @@ const (
 	notDone                  // status = 'pending', or a value that is not known
 )
 
-// judge returns the verdict for a value in a column.
-func judge(column string, v effects.Value) verdict {
+// judgeAssignment returns the verdict for a value in a column.
+func judgeAssignment(column string, v effects.Value) verdict {
 	switch {
 	case namesBookkeeping(column):
 		return unrelated
@@ -37,6 +37,8 @@ func judge(column string, v effects.Value) verdict {
 			return notDone
 		}
 		return done
+
+	// The value is not known, so the name of the column decides.
 	case isStateColumn(column) || v.Kind == effects.Local: // the value may depend on the outcome of the publish
 		return notDone
 	case namesTime(column): // any time counts, as in sent_at = now()
@@ -48,7 +50,7 @@ func judge(column string, v effects.Value) verdict {
 }
 
 // valueOf returns the value that an item of a SET clause assigns. An SQL expression is translated
-// into the kind of Go value that judge treats alike.
+// into the kind of Go value that judgeAssignment treats alike.
 func valueOf(e *link.Effect, a assignment) effects.Value {
 	startsWith := func(prefix string) bool { return strings.HasPrefix(a.value, prefix) }
 	switch {
@@ -68,7 +70,8 @@ func valueOf(e *link.Effect, a assignment) effects.Value {
 // arg.Status, and the caller passes Params{Status: "sent"}, it returns that constant.
 func boundValue(e *link.Effect, placeholder int) effects.Value {
 	args, text := e.At().Args, e.At().Roles[catalog.SQL]
-	// The arguments for the placeholders follow the SQL text.
+	// The arguments for the placeholders follow the SQL text. If the text is no argument, textIndex
+	// is -1, and the first argument belongs to the first placeholder.
 	textIndex := slices.IndexFunc(args, func(v effects.Value) bool { return v.Kind == text.Kind && v.Text == text.Text })
 	if textIndex+placeholder >= len(args) {
 		return effects.Value{}
@@ -76,11 +79,11 @@ func boundValue(e *link.Effect, placeholder int) effects.Value {
 	v := args[textIndex+placeholder]
 	isFieldOfKnownStruct := v.Kind == effects.Field && v.Base != nil
 	if isFieldOfKnownStruct && isStateColumn(lastName(v.Text)) {
-		for _, part := range resolve(e, *v.Base).Parts {
+		for _, part := range asSeenByCaller(e, *v.Base).Parts {
 			if part.Kind == effects.Const && namesDone(part.Text) {
 				return part
 			}
 		}
 	}
-	return resolve(e, v)
+	return asSeenByCaller(e, v)
 }

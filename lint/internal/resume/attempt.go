@@ -63,9 +63,9 @@ func (a *attempt) visitCall(call trace.Ref, inside *step, afterCommit bool) {
 		callees = a.Callbacks(call, funcOperand)
 		inside = &step{Ref: call, followsCommit: afterCommit, funcs: callees}
 		a.steps = append(a.steps, inside)
-	case inside == nil:
+	case inside == nil: // an ordinary call outside any step
 		a.outside[call.Def()] = true
-	case len(callees) == 0:
+	case len(callees) == 0: // a call within a step, to a function without a known body
 		inside.calls = append(inside.calls, call)
 	}
 	if len(callees) == 0 {

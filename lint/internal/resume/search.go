@@ -8,8 +8,8 @@ import (
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
-// This file finds the inputs of a handler's steps that may differ on a resumed attempt. A step is a part of the
-// handler that pavedroad commits as a unit. A source is a value that may differ, such as a header (source.go).
+// This file finds the inputs of a handler's steps that may differ on a resumed attempt. A step is a call such as
+// idempotency.Step (attempt.go). A source is a value that may differ, such as a header (source.go).
 
 // maxValues bounds the values that are followed for one handler.
 const maxValues = 50_000

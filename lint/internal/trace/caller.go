@@ -99,7 +99,7 @@ func callSites(funcs []*link.Func, key string) (out []*link.Site) {
 // Escapes reports whether the value also goes to a place that is not followed.
 func (w Walk) valueCallers(template *Context) (out []*Context, escapes bool) {
 	w.Reach = Bound
-	w.Stop = func(v Value) bool { return v.Def().Op == lineage.Part }
+	w.Stop = func(v Value) bool { return v.Def().Op == lineage.Part } // a function that is put into a field or a map escapes
 	for _, funcValue := range w.funcValues(template.base, template.Key) {
 		for _, use := range w.Uses(Value{Ref: funcValue}) {
 			c := *template

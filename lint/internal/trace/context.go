@@ -6,6 +6,9 @@ import (
 	"github.com/evctl/evctl/lint/internal/lineage"
 )
 
+// This file chooses callers. The value of a parameter depends on the caller, so a trace that reaches a parameter
+// without a chosen caller stops there: the parameter is open. [Walk.Search] then repeats the query for each caller.
+
 // A Context is a calling context: it chooses one caller for each of some functions.
 // It is a linked list, whose first entry is the latest choice.
 type Context struct {
@@ -22,7 +25,9 @@ type Context struct {
 // Operand returns the argument that the call passes for a Param or a TypeParam, or the zero Ref.
 func (c *Context) Operand(param *lineage.Node) Ref {
 	from := c.Call
-	boundByValue := param.Op == lineage.TypeParam || param.Index == 0 // as in f := recv.Method, or f := Generic[T]
+	// A function value brings its own receiver and type arguments, as in f := recv.Method, or f := Generic[T].
+	isReceiver := param.Index == 0
+	boundByValue := param.Op == lineage.TypeParam || isReceiver
 	if boundByValue && c.funcValue.Frame != nil {
 		from = c.funcValue
 	}
