@@ -77,6 +77,7 @@ func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin caus
 			{Position: origin.raise.Pos, Message: "raises the event"},
 		}
 		f.Remedy = frameworkOf(r).listenerRemedy()
+		j.lowerForBroadcast(&f, at)
 		j.report(f, publish, publish)
 	case origin.row != nil:
 		j.answerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", action, origin.row.Sink))

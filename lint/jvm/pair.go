@@ -15,53 +15,79 @@ import (
 //	orders.save(order);
 //	kafka.send("orders", event);
 
+// A pair is a write and a publish that one function reaches.
+type pair struct{ write, publish *link.Effect }
+
 // judgePairs judges the pairs that link has found, and then the publishes that link has left undecided.
+//
+// A publish that has a finding in a callee gets none in the callers. The Go analysis also reports a caller that adds its own write.
+// The JVM analysis does not, because it ignores branch conditions and so cannot tell whether that write ever runs together with the publish.
 func (j *judge) judgePairs(linkAnswers []link.Answer) {
-	for _, m := range j.innermostPairs() {
-		j.judgePair(m.Write, m.Publish)
+	var pairs []pair
+	for _, m := range j.Meets() {
+		pairs = append(pairs, pair{m.Write, m.Publish})
 	}
+	undecided := j.undecidedPublishes(linkAnswers)
+	for _, publish := range undecided {
+		pairs = append(pairs, j.pairsByTransaction(publish)...)
+	}
+	faulty := map[*link.Site]bool{}            // the publishes that get a finding, because no committed outbox row makes them safe
+	for _, p := range slices.Backward(pairs) { // the first pair of a call gives the verdict
+		faulty[p.publish.Site] = j.committedRow(p.write, p.publish) == nil
+	}
+	for _, p := range pairs {
+		if !isFaultyInCallee(p.publish, faulty) {
+			j.judgePair(p.write, p.publish)
+		}
+	}
+	j.settleRepeats(undecided, faulty)
+}
+
+// undecidedPublishes returns the certain and the possible publishes of the calls that link has left undecided.
+func (j *judge) undecidedPublishes(linkAnswers []link.Answer) (found []*link.Effect) {
 	undecided := map[evctl.Position]bool{}
 	for _, a := range linkAnswers {
-		if !a.Safe {
-			undecided[a.Position] = true
-		}
+		undecided[a.Position] = undecided[a.Position] || !a.Safe
 	}
 	for _, f := range j.Program.Funcs {
-		for _, publish := range effectsOf(f, isPublish) {
-			if undecided[publish.Site.Pos] && !isJudgedByLink(publish) {
-				j.pairByTransaction(f, publish)
-			}
-		}
+		found = append(found, effectsOf(f, func(e *link.Effect) bool { return undecided[e.Site.Pos] && (isPublish(e) || e.MayPublish()) })...)
 	}
+	return found
 }
 
-// pairByTransaction pairs a publish with an earlier insert whose transaction is still open.
+// pairsByTransaction pairs a publish with the earlier inserts whose transaction is still open.
 // Package link cannot find such a pair, because it does not know the JVM's transactions.
-func (j *judge) pairByTransaction(f *link.Func, publish *link.Effect) {
-	for _, write := range effectsOf(f, isInsert) {
+func (j *judge) pairsByTransaction(publish *link.Effect) (found []pair) {
+	if !isPublish(publish) || isJudgedByLink(publish) {
+		return nil
+	}
+	for _, write := range effectsOf(publish.Site.In, isInsert) {
 		if precedes(write, publish) && j.isInTransaction(write, publish) {
-			j.judgePair(write, publish)
+			found = append(found, pair{write, publish})
 		}
 	}
+	return found
 }
 
-// innermostPairs returns the pairs that link has found, except those whose publish already has a finding in a callee.
-// The Go analysis also reports a caller that adds its own write. The JVM analysis does not, because it
-// ignores branch conditions and so cannot tell whether that write ever runs together with the publish.
-func (j *judge) innermostPairs() []link.Meet {
-	faulty := map[*link.Site]bool{} // the publishes that get a finding, because no committed outbox row makes them safe
-	for _, m := range j.Meets() {
-		faulty[m.Publish.Site] = j.committedRow(m.Write, m.Publish) == nil
-	}
-	return slices.DeleteFunc(slices.Clone(j.Meets()), func(m link.Meet) bool {
-		for inner := m.Publish.Next; inner != nil; inner = inner.Next {
-			isCallee := inner.Site != m.Publish.Site
-			if isCallee && isJudgedByLink(inner) && faulty[inner.Site] {
-				return true
-			}
+// isFaultyInCallee reports whether the call chain of a publish passes a faulty call in a callee.
+func isFaultyInCallee(publish *link.Effect, faulty map[*link.Site]bool) bool {
+	for inner := publish.Next; inner != nil; inner = inner.Next {
+		if isCallee := inner.Site != publish.Site; isCallee && faulty[inner.Site] {
+			return true
 		}
-		return false
-	})
+	}
+	return false
+}
+
+// settleRepeats drops link's answer for an undecided call if each of its publishes has a finding in a callee.
+func (j *judge) settleRepeats(undecided []*link.Effect, faulty map[*link.Site]bool) {
+	isOpen := map[evctl.Position]bool{}
+	for _, publish := range undecided {
+		isOpen[publish.Site.Pos] = isOpen[publish.Site.Pos] || !isFaultyInCallee(publish, faulty)
+	}
+	for at, open := range isOpen {
+		j.judged[at] = j.judged[at] || !open
+	}
 }
 
 // judgePair gives a publish its verdict, unless it has one. The pair is safe only with a committed outbox row.
@@ -87,7 +113,16 @@ func (j *judge) judgePair(write, publish *link.Effect) {
 			display(r), write.Object(), write.Sink, publish.Sink, notStored)
 	}
 	f.Remedy = frameworkOf(r).outboxRemedy()
+	j.lowerForBroadcast(&f, at)
 	j.report(f, publish, write, publish)
+}
+
+// lowerForBroadcast makes a finding a warning if the broker stores no message of the call, so that a loss is often accepted.
+func (j *judge) lowerForBroadcast(f *evctl.Finding, call *link.Site) {
+	isDurable := func(e *link.Effect) bool { return isPublish(e) && !j.call(e.At()).Transient }
+	if !slices.ContainsFunc(call.Effects, isDurable) {
+		f.Severity = evctl.Warning
+	}
 }
 
 // committedRow returns the outbox row that is committed with a write before a publish, or nil.

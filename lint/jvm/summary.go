@@ -18,6 +18,8 @@ import (
 // A summary is a program in the form that link takes, without the routines that reach no effect.
 type summary struct {
 	effects.Package
+	program  *flow.Program
+	counts   func(*flow.Call) bool          // selects the calls that have a site
 	keys     map[*flow.Routine]string       // the key that names each routine in link
 	routines map[string]*flow.Routine       // the inverse of keys
 	calls    map[*flow.Routine][]*flow.Call // calls[r][i] is the call from which site i of routine r was made
@@ -26,10 +28,15 @@ type summary struct {
 
 // summarize translates the routines that lead to an effect into link's form.
 func summarize(p *flow.Program) *summary {
-	s := &summary{keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
+	return summarizeCalls(p, func(*flow.Call) bool { return true })
+}
+
+// summarizeCalls is like summarize, but leaves out the calls that do not count.
+func summarizeCalls(p *flow.Program, counts func(*flow.Call) bool) *summary {
+	s := &summary{program: p, counts: counts, keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
 	s.Outboxes = p.Outboxes
-	s.sends = leadingTo(p, func(c *flow.Call) bool { return c.Kind == flow.Publish || c.Kind == flow.MayPublish })
-	hasEffect := leadingTo(p, func(c *flow.Call) bool { return c.Kind != flow.Invoke })
+	s.sends = leadingTo(p, func(c *flow.Call) bool { return counts(c) && (c.Kind == flow.Publish || c.Kind == flow.MayPublish) })
+	hasEffect := leadingTo(p, func(c *flow.Call) bool { return counts(c) && c.Kind != flow.Invoke })
 	for i, r := range p.Routines {
 		if hasEffect[r] {
 			// A key such as shop/Checkout.place$7 is shown as Checkout.place. The number tells overloads apart.
@@ -85,7 +92,7 @@ func (s *summary) function(r *flow.Routine) *effects.Func {
 // creates an event for after-commit listeners gets a site even without an effect: causeOf searches for writes beside it.
 // A call that was not followed gets a note: note.Library if it may publish, or note.MayStore if it may write.
 func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
-	if c == nil {
+	if c == nil || !s.counts(c) {
 		return site, false
 	}
 	site = effects.Site{Pos: position(c.In, c.Line), Func: c.Label, InLoop: c.InLoop}
@@ -98,9 +105,11 @@ func (s *summary) site(c *flow.Call) (site effects.Site, ok bool) {
 		site.Effects = []catalog.Effect{catalog.Query}
 		site.Roles = map[catalog.Role]effects.Value{catalog.SQL: {Kind: effects.Const, Text: statement(c)}}
 		site.Notes = map[string]string{note.Rows: c.Table}
-		return site, c.Kind == flow.Store || isWrittenAtCommit(c)
+		return site, c.Kind == flow.Store || s.isWrittenAtCommit(c)
 	case flow.Publish:
 		site.Effects = []catalog.Effect{catalog.Publish}
+	case flow.Cache:
+		site.Effects = []catalog.Effect{catalog.CacheWrite}
 	case flow.Outbox:
 		site.Effects = []catalog.Effect{catalog.Outbox}
 	case flow.Defer: // Spring Modulith's registry stores an event for its after-commit listeners, as an outbox does
@@ -159,8 +168,10 @@ func (s *summary) callThroughInterface(site *effects.Site, label string, targets
 
 // isWrittenAtCommit reports whether the change of an entity is a write of its own: a
 // transaction may be open, and the routine does not save the entity by a call.
-func isWrittenAtCommit(change *flow.Call) bool {
-	saves := func(c *flow.Call) bool { return c.Kind == flow.Store && c.Verb.Writes() && c.Table == change.Table }
+func (s *summary) isWrittenAtCommit(change *flow.Call) bool {
+	saves := func(c *flow.Call) bool {
+		return s.counts(c) && c.Kind == flow.Store && c.Verb.Writes() && c.Table == change.Table
+	}
 	return change.MayRunIn(flow.OpenTx) && !slices.ContainsFunc(change.In.Calls, saves)
 }
 

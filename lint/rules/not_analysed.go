@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/clients"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -35,12 +36,6 @@ func checkNotAnalysed(*link.Program, func(evctl.Finding, link.Confidence)) {}
 
 // The import names of broker clients, separated by spaces. A name also covers its subpackages.
 const (
-	jvmClients = `org.apache.kafka io.confluent.kafka reactor.kafka io.vertx.kafka io.micronaut.configuration.kafka
-		com.rabbitmq reactor.rabbitmq io.micronaut.rabbitmq org.apache.qpid io.nats org.apache.pulsar org.apache.rocketmq
-		org.apache.activemq javax.jms jakarta.jms org.eclipse.paho org.eclipse.microprofile.reactive.messaging io.smallrye.reactive.messaging
-		org.springframework.kafka org.springframework.amqp org.springframework.jms org.springframework.pulsar org.springframework.cloud.stream
-		io.awspring.cloud.sqs io.awspring.cloud.sns io.awspring.cloud.messaging software.amazon.kinesis
-		com.google.cloud.pubsub com.google.cloud.spring.pubsub com.azure.messaging com.azure.spring.messaging com.microsoft.azure.servicebus`
 	pythonClients = `kafka confluent_kafka aiokafka pykafka faust faststream quixstreams pika aio_pika aiormq amqp kombu nats pulsar stomp
 		paho.mqtt celery dramatiq rq arq huey taskiq google.cloud.pubsub google.cloud.pubsub_v1 pubsub_v1
 		azure.servicebus azure.eventhub azure.eventgrid azure.storage.queue`
@@ -52,7 +47,7 @@ const (
 	awsSDKs    = "software.amazon.awssdk com.amazonaws aws.sdk.kotlin boto3 aioboto3 botocore aiobotocore aws-sdk @aws-sdk"
 	awsBrokers = "sqs sns kinesis eventbridge put_events"
 	// A Redis or Valkey library counts as a broker client if the file names a command of streams, channels or queues.
-	redisClients  = "redis aioredis valkey ioredis iovalkey @redis @valkey io.lettuce io.valkey org.redisson org.springframework.data.redis"
+	redisClients  = "redis aioredis valkey ioredis iovalkey @redis @valkey " + clients.Redis
 	redisCommands = "xadd xread publish lpush rpush blpop brpop opsforstream convertandsend leftpush rightpush"
 )
 
@@ -60,18 +55,18 @@ const (
 // Go. It calls read only for a source file of a language whose clients are known.
 func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 	language := codefacts.OtherLanguage(file)
-	clients := clientsOf(language)
-	if clients == "" {
+	brokers := clientsOf(language)
+	if brokers == "" {
 		return evctl.Finding{}, false
 	}
 	source := strings.TrimPrefix(string(read()), "\ufeff")
-	client, line := firstImport(source, slices.Concat(strings.Fields(clients), generalClients(source)))
+	client, line := firstImport(source, slices.Concat(generalClients(source), strings.Fields(brokers)))
 	if client == "" {
 		return evctl.Finding{}, false
 	}
 	f := NotAnalysed.At(evctl.Position{File: file, Line: line}, "this %s file uses %s and was not analysed", language, client)
 	f.Subject, f.Remedy = file, "review its writes and publishes manually"
-	if clients == jvmClients {
+	if brokers == clients.Brokers {
 		f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check (docs/reference/java-kotlin.md)"
 	}
 	return f, true
@@ -81,7 +76,7 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 func clientsOf(language string) string {
 	switch language {
 	case "Java", "Kotlin":
-		return jvmClients
+		return clients.Brokers
 	case "Python":
 		return pythonClients
 	case "TypeScript", "JavaScript":
@@ -92,15 +87,15 @@ func clientsOf(language string) string {
 
 // generalClients returns the import names of the AWS SDKs if a source mentions an AWS broker,
 // and those of the Redis libraries if it mentions a messaging command.
-func generalClients(source string) (clients []string) {
+func generalClients(source string) (names []string) {
 	source = strings.ToLower(source)
 	if containsAny(source, strings.Fields(awsBrokers)...) {
-		clients = append(clients, strings.Fields(awsSDKs)...)
+		names = append(names, strings.Fields(awsSDKs)...)
 	}
 	if containsAny(source, strings.Fields(redisCommands)...) {
-		clients = append(clients, strings.Fields(redisClients)...)
+		names = append(names, strings.Fields(redisClients)...)
 	}
-	return clients
+	return names
 }
 
 // firstImport returns the first of some packages that a source imports, and the line of that import.

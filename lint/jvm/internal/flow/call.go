@@ -19,6 +19,7 @@ type invocation struct {
 	receiver         value   // for a static method, the first argument, which is the receiver of a Kotlin extension
 	args             []value // the arguments that the descriptor declares
 	all              []value // the receiver of an instance method, followed by args
+	extended         bool    // see Call.Extended
 }
 
 func newInvocation(op classfile.Op, m classfile.Member, values []value) invocation {
@@ -54,10 +55,10 @@ func (in invocation) text() string {
 // call returns a Call of a kind with the invocation's label and topic. An invocation that is given
 // a collection, as in saveAll(orders), counts as being in a loop.
 func (in invocation) call(kind Kind) *Call {
-	isCollection := func(v value) bool {
+	holdsMany := func(v value) bool {
 		return slices.Contains([]string{"java/util/List", "java/util/Collection", "java/util/Set", "java/lang/Iterable", "java/util/ArrayList"}, v.typ)
 	}
-	return &Call{Kind: kind, Label: label(in.Owner, in.Name), Topic: in.text(), self: in.receiver.self, InLoop: slices.ContainsFunc(in.args, isCollection)}
+	return &Call{Kind: kind, Extended: in.extended, Label: label(in.Owner, in.Name), Topic: in.text(), self: in.receiver.self, InLoop: slices.ContainsFunc(in.args, holdsMany)}
 }
 
 // invoke reads a call, and returns its result. A call that begins or ends a transaction replaces
@@ -79,6 +80,9 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 		result, _ = r.inline(declared, in.all, at)
 	default:
 		result = r.dispatch(in, owner, declared, at, current)
+	}
+	if !isKotlinCheck {
+		result.key = r.followKey(in, at)
 	}
 	return result.as(typ)
 }
@@ -120,6 +124,7 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 	if !configured && !r.isImplementedByFramework(declared) {
 		targets = r.implementations(in, owner)
 	}
+	defer r.noteSettling(effect, targets) // in the block of the call, if it gets one
 	if len(targets) > 0 {
 		return r.callOwn(in, targets, at)
 	}
@@ -128,6 +133,12 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 	}
 	if effect == "" {
 		effect = r.inferEffect(&in, owner, declared)
+		_, describedBy = r.effect(in.Owner, in.Name, r.module)
+	}
+	in.extended = r.catalog.IsExtended(describedBy, in.Name)
+	if effect == "" {
+		effect = r.clientEffect(in, declared)
+		in.extended = effect != ""
 	}
 	return r.callLibrary(in, effect, declared, at, current)
 }
@@ -202,10 +213,14 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 	// how is the transaction in which the closures among the arguments run. The first propagation other than
 	// joins decides; cmp.Or finds it, because joins is the zero value.
 	how := joins
+	var given value // what the targets pass to the closures
 	for _, t := range targets {
 		if !in.isConstructor() {
 			r.change(in.receiver.as(in.Owner), t.changes, methodName(in.Name), at)
 		}
+		r.applyEdits(in, t, at)
+		result.from = either(result, value{from: r.atCall(in, t.returns)})
+		given.from = cmp.Or(given.from, t.passes)
 		isPartOfLoaded := in.receiver.loaded && in.isVirtual()
 		result.loaded = result.loaded || t.returnsLoaded || isPartOfLoaded
 		how = cmp.Or(how, t.wraps)
@@ -227,7 +242,7 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 		r.appendBlock(nil, at.handlers) // a collaborator may throw
 	}
 	const onFailure = false
-	r.runAll(in.args, value{}, r.scoped(in, at, how), onFailure)
+	r.runAll(in.args, given, r.scoped(in, at, how), onFailure)
 	return result
 }
 

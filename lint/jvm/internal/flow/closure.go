@@ -32,7 +32,7 @@ func (r *reader) instance(name string, at place) value {
 		r.create(name, at)
 	}
 	if class == nil || len(r.callbacks(class)) == 0 {
-		return value{typ: name, exact: true}
+		return value{typ: name, exact: true, from: &origin{}} // see collect
 	}
 	hasOwnRoutines := !class.Local // Read does not make routines of the methods of a local class
 	return r.track(&closure{typ: name, class: class, line: at.line, used: hasOwnRoutines})
@@ -133,19 +133,23 @@ func (r *reader) run(c *closure, given *value, at place) value {
 		r.routine.TooLong = true
 		return value{}
 	}
-	loaded := given != nil && given.loaded
-	if c.lambda != nil {
-		return r.runLambda(c, loaded, at)
+	var parameter value
+	if given != nil {
+		parameter = value{loaded: given.loaded, from: given.from}
 	}
-	return r.runCallbacks(c, loaded, at)
+	if c.lambda != nil {
+		return r.runLambda(c, parameter, at)
+	}
+	return r.runCallbacks(c, parameter, at)
 }
 
 // runLambda reads the call for which a lambda or a method reference stands.
-func (r *reader) runLambda(c *closure, loaded bool, at place) value {
+func (r *reader) runLambda(c *closure, parameter value, at place) value {
 	args := slices.Clone(c.captured)
 	types, _ := classfile.Types(c.lambda.Site.Signature)
 	for _, typ := range types {
-		args = append(args, value{typ: typ, loaded: loaded})
+		parameter.typ = typ
+		args = append(args, parameter)
 	}
 	at.line = c.line
 	at = r.enterCallback(c.typ, c.lambda.Site.Name, at)
@@ -153,7 +157,7 @@ func (r *reader) runLambda(c *closure, loaded bool, at place) value {
 }
 
 // runCallbacks reads the callbacks of an object as alternatives. Only a local class is inlined.
-func (r *reader) runCallbacks(c *closure, loaded bool, at place) (result value) {
+func (r *reader) runCallbacks(c *closure, parameter value, at place) (result value) {
 	start, end := r.current, target{jumps: []int{r.current}}
 	for _, m := range r.callbacks(c.class) {
 		r.current = start
@@ -161,7 +165,7 @@ func (r *reader) runCallbacks(c *closure, loaded bool, at place) (result value) 
 		inner := r.enterCallback(c.typ, m.Name, at)
 		if c.class.Local {
 			inner.ownLines = c.class.Source == r.routine.Class.Source
-			this, parameter := value{typ: c.typ, body: c}, value{loaded: loaded}
+			this := value{typ: c.typ, body: c}
 			result, _ = r.inline(callback, []value{this, parameter}, inner)
 		} else {
 			r.add(&Call{Label: label(c.typ, m.Name), Targets: []*Routine{r.Program.routine(callback)}}, inner)

@@ -44,7 +44,7 @@ type frame struct {
 func (r *reader) inline(m method, args []value, at place) (result value, line int) {
 	code, err := m.Code()
 	if err != nil {
-		r.Faults = append(r.Faults, project.Fault{File: m.class.File, Cause: err.Error()})
+		r.Faults = append(r.Faults, project.NewFault(m.class.File, err))
 		return value{}, 0
 	}
 	at.nesting++
@@ -191,6 +191,7 @@ func (f *frame) currentPlace() place {
 	if line := f.code.Instructions[f.at].Line; at.ownLines && line != 0 {
 		at.line = line
 	}
+	at.clauses = f.clausesAt(at)
 	for _, h := range f.code.Handlers {
 		isInTryBlock := h.Start <= f.at && f.at < h.End
 		if isInTryBlock && f.isAhead(h) {

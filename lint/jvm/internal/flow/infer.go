@@ -10,12 +10,6 @@ import (
 
 // This file infers the effects of methods that have neither a body nor a line in the catalogue.
 
-// The effects of calls that cannot be followed.
-const (
-	mayPublish frameworks.Effect = "may-publish"
-	mayWrite   frameworks.Effect = "may-write"
-)
-
 // readVerbs begin the names of methods that change nothing.
 const readVerbs = "find get read query search stream count exists select list page load fetch lock is has to"
 
@@ -105,7 +99,7 @@ func repositoryEffect(name string) frameworks.Effect {
 	case beginsWith(name, "flush lambda"):
 		return frameworks.None
 	}
-	return mayWrite
+	return frameworks.MayWrite
 }
 
 // guessEffect returns what a call that cannot be followed may do, or "" for nothing. A bean of the project's own
@@ -133,7 +127,7 @@ func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 	case beginsWith(in.Name, readVerbs):
 		return ""
 	case isOwnBean, soundsLikePublish(name, in.Name) && !isCatalogued:
-		return mayPublish
+		return frameworks.MayPublish
 	}
 	return ""
 }
@@ -142,11 +136,11 @@ func (r *reader) guessEffect(in invocation, declared method) frameworks.Effect {
 // If the class was not read, names are the only evidence, so a write is only possible.
 func guessRepositoryEffect(class, method string, isUnread bool) frameworks.Effect {
 	effect := repositoryEffect(method)
-	if mentions(class, "mapper") && (effect == mayWrite || isUnread) {
+	if mentions(class, "mapper") && (effect == frameworks.MayWrite || isUnread) {
 		return "" // a mapper may convert objects, and not store rows
 	}
 	if isUnread && effect != frameworks.Read {
-		return mayWrite
+		return frameworks.MayWrite
 	}
 	return effect
 }

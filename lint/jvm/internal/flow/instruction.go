@@ -38,11 +38,17 @@ func (f *frame) step(in *classfile.Instruction) {
 		if !copiesItself {
 			v = f.instance(in.Text, f.currentPlace())
 		}
+		v.key = f.newOptions(in.Text)
 	case classfile.GetField:
 		v = f.getField(in, popped)
+		if len(popped) > 0 {
+			v.from = f.partOf(popped[0].as(in.Member.Owner), in.Member.Name)
+		}
 	case classfile.PutField:
+		popped[len(popped)-1].shareOptions()
 		if hasReceiver := in.Pop > classfile.Slots(in.Member.Descriptor); hasReceiver {
 			f.change(popped[0].as(in.Member.Owner), []string{in.Member.Name}, in.Member.Name, f.currentPlace())
+			f.editObject(popped[0].as(in.Member.Owner), in.Member.Name, label(in.Member.Owner, in.Member.Name), f.currentPlace())
 		}
 	case classfile.Concat:
 		v = concatenate(in.Text, arguments(in.Site.Descriptor, popped))
@@ -68,6 +74,7 @@ func (f *frame) leave(in *classfile.Instruction, popped []value) {
 		}
 	case in.Op == classfile.Throw:
 		f.appendBlock(nil, f.currentPlace().handlers)
+		f.noteThrow(popped[0], f.currentPlace())
 	case len(targets) > 1 && f.resumesCoroutine():
 		// Target 0 is the default of the switch. Target 1 is the coroutine's first state,
 		// which leads through all statements in the order of the source.

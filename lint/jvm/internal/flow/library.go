@@ -13,20 +13,23 @@ import (
 // By default, the result inherits the facts of the receiver, as in a chain of builder calls.
 // current points to the caller's scope, which a begin, a commit or a rollback replaces.
 func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared method, at place, current **scope) value {
-	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result}
-	inner := at // the place at which the closures among the arguments run
+	result := value{text: in.text(), loaded: in.receiver.loaded, result: in.receiver.result, from: elementOf(in)}
+	element := value{loaded: in.receiver.loaded, from: result.from} // what the closures receive
+	inner := at                                                     // the place at which the closures among the arguments run
 	switch effect {
-	case frameworks.Publish, frameworks.PublishAsync:
+	case frameworks.Publish, frameworks.PublishAsync, frameworks.Broadcast:
 		send := r.add(in.call(Publish), at)
-		send.Awaited = effect == frameworks.Publish
+		send.Awaited, send.Transient = effect != frameworks.PublishAsync, effect == frameworks.Broadcast
 		result = value{result: send}
 	case frameworks.Outbox:
 		r.add(in.call(Outbox), at)
 	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
 		result = r.callStore(in, effect, declared, at)
-	case mayPublish:
+	case frameworks.MayPublish:
 		r.add(in.call(MayPublish), at)
-	case mayWrite:
+	case frameworks.Cache:
+		r.add(in.call(Cache), at)
+	case frameworks.MayWrite:
 		r.add(in.call(MayWrite), at)
 	case frameworks.Raise:
 		if len(in.args) > 0 {
@@ -55,10 +58,14 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 	default:
 		inner.inLoop = true // the method may call a closure many times, as forEach does
 		result = r.callUnknown(in, result, at)
+		r.editByLibrary(in, effect, declared, at)
+		r.notePassed(in)
+		collect(in)
 	}
 	onlyOnFailure := effect == frameworks.OnFailure
-	returned := r.runAll(in.args, in.receiver, inner, onlyOnFailure)
+	returned := r.runAll(in.args, element, inner, onlyOnFailure)
 	result.loaded = result.loaded || returned.loaded
+	result.from = resultOf(in, result, returned)
 	result.result = cmp.Or(result.result, returned.result)
 	return result
 }

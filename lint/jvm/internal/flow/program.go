@@ -19,10 +19,12 @@ import (
 
 // A Program is the routines of a project's sources, and those that they reach.
 type Program struct {
-	Routines []*Routine
-	Faults   []project.Fault
-	Outboxes []string        // the tables of the entities that are named for an outbox
-	Called   map[string]bool // the configured methods that the code calls, as owner.name
+	Routines  []*Routine
+	Faults    []project.Fault
+	Outboxes  []string        // the tables of the entities that are named for an outbox
+	Called    map[string]bool // the configured methods that the code calls, as owner.name
+	Payments  []Payment
+	KeyedSDKs map[string]bool // the SDKs for which some code sets an idempotency key; see Payment.SDK
 
 	*hierarchy
 	routines  map[*classfile.Method]*Routine
@@ -30,6 +32,8 @@ type Program struct {
 	depth     int                   // the number of nested routines that are being read
 	listeners map[string][]listener // the listeners of application events, by the class of the event
 	tables    map[string]string     // the table of each entity, by the entity's simple name in lower case
+	entities  map[typeInModule]bool // the cached results of isEntity
+	clients   clientPackages
 }
 
 // A Routine is a method together with its lambdas and the compiler's helper methods.
@@ -57,8 +61,12 @@ type Routine struct {
 type summary struct {
 	complete      bool        // the routine has been read; false during recursion
 	wraps         propagation // the transaction in which the routine runs its function parameters
+	settles       settling    // what the routine or a callee may do about a message
 	returnsLoaded bool        // the result comes from a database read
 	changes       []string    // the fields of the receiver that the routine assigns
+	edits         []edit      // the changes of the receiver, of the parameters, and of what they hold
+	returns       origin      // the origin of the result
+	passes        *origin     // the origin of a loaded value that the routine passes to a function parameter; may be nil
 
 	// The remaining fields describe a wrapper that raises its parameter as an application event; see onlyRaisesParameter.
 	raises       int  // the number of that parameter, from 1; 0 if the routine is no such wrapper
@@ -77,6 +85,9 @@ func (r *Routine) onlyRaisesParameter() bool {
 type Block struct {
 	Call        *Call // nil where paths only meet or part
 	Next, Catch []int // the indexes of the successors, by normal and by exceptional edges
+
+	throw   *throw   // set if the block throws
+	settles settling // what its call, or one without a block that follows, may do about a message
 }
 
 // A Kind says what a call does.
@@ -94,6 +105,7 @@ const (
 	Guess                  // raises an event of an unknown type, which its targets may receive
 	MayPublish             // was not followed, and may publish
 	MayWrite               // was not followed, and may write
+	Cache                  // changes a cache
 )
 
 // A Call is a place where a routine may have an effect.
@@ -108,14 +120,19 @@ type Call struct {
 	InLoop    bool
 	Awaited   bool // the code waits until the result is there
 	Swallowed bool // the routine may catch its failure and return
+	Transient bool // the broker does not store the message of a Publish
+	// Extended marks a call that only an extended entry of the catalogue, an indirect change of an entity
+	// or the package of a client gives an effect. See frameworks.Method.Extended.
+	Extended bool
 
 	Verb    sqltext.Verb // of Store and Change
 	Table   string
 	Clauses string // the statement from SET or WHERE on
 
-	scope *scope // the innermost transaction scope around the call; nil for the routine's own transaction
-	self  bool   // the receiver is this
-	fails int    // the index of the block that throws if the call fails: its own, or the one that awaits its result
+	scope   *scope   // the innermost transaction scope around the call; nil for the routine's own transaction
+	clauses []clause // the catch clauses around the call, the innermost first
+	self    bool     // the receiver is this
+	fails   int      // the index of the block that throws if the call fails: its own, or the one that awaits its result
 }
 
 // maxDepth bounds the calls that are read for the sake of a caller. Deeper ones are read later.
@@ -124,6 +141,8 @@ const maxDepth = 100
 // Read reads the methods of the classes that have a source.
 func Read(ctx context.Context, classes []*project.Class, catalog *frameworks.Catalog) (*Program, error) {
 	p := &Program{hierarchy: newHierarchy(classes, catalog), routines: map[*classfile.Method]*Routine{}, Called: map[string]bool{}}
+	p.entities, p.clients = map[typeInModule]bool{}, newClientPackages()
+	p.KeyedSDKs = map[string]bool{}
 	p.indexEntities(classes)
 	p.indexListeners(classes)
 	for _, class := range classes {

@@ -36,6 +36,7 @@ type place struct {
 	inLoop   bool
 	nesting  int       // the depth of inlining
 	handlers []*target // the enclosing exception handlers
+	clauses  []clause  // the enclosing catch clauses, also those around a transaction's closure
 }
 
 // entryBlock is the index of the block at which a routine begins.
@@ -54,7 +55,7 @@ func (r *reader) readMethod() {
 		r.addLifecycleWrite(m, parameters)
 	}
 	returned, returnLine := r.inline(m, entryValues(m, parameters), place{ownLines: true})
-	r.routine.returnsLoaded = returned.loaded
+	r.routine.returnsLoaded, r.routine.returns = returned.loaded, returned.origin()
 	r.markSwallowed()
 	r.sendResult(m, returned, returnLine)
 	r.runUnusedClosures()
@@ -73,6 +74,9 @@ func entryValues(m method, parameters []string) (values []value) {
 	}
 	for i, typ := range parameters {
 		values = append(values, value{typ: typ, param: i + 1})
+	}
+	for i := range values {
+		values[i].from = &origin{root: i + 1}
 	}
 	return values
 }
@@ -122,6 +126,7 @@ func (r *reader) appendBlock(call *Call, handlers []*target) {
 func (r *reader) add(call *Call, at place) *Call {
 	call.In, call.Line, call.scope = r.routine, at.line, at.scope
 	call.InLoop = call.InLoop || at.inLoop
+	call.clauses = at.clauses
 	if len(r.routine.Calls) == maxCalls {
 		r.routine.TooLong = true
 		return call

@@ -16,6 +16,9 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 	call := in.call(Store)
 	call.Topic = "" // a string among the arguments of a database call is no topic
 	call.Table = r.table(in)
+	if call.Table == "" && in.extended && isName(in.receiver.text) { // as in database.getCollection("outbox").insertOne(row)
+		call.Table = strings.ToLower(in.receiver.text)
+	}
 	switch effect {
 	case frameworks.Execute, frameworks.Query:
 		annotation, annotated := r.methodAnnotation(declared, frameworks.Statement)
@@ -48,8 +51,14 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 	if call.Verb == sqltext.Select || call.Verb == sqltext.Unknown || call.Verb.Writes() {
 		r.add(call, at)
 	}
-	return value{loaded: call.Verb == sqltext.Select}
+	if call.Verb != sqltext.Select {
+		return value{}
+	}
+	return value{loaded: true, from: &origin{root: fromDatabase}}
 }
+
+// isName reports whether a text may be the name of a table.
+func isName(text string) bool { return !strings.ContainsAny(text, " ?:/\"") }
 
 // savedEntity returns the entity that a save stores: the first argument, as in repository.save(row),
 // or else the receiver, as in row.persist().

@@ -7,17 +7,19 @@ import (
 
 // A value is an abstract value: the facts about a slot of the stack or a variable. The zero value is null or unknown.
 type value struct {
-	typ      string   // the most specific known class
-	exact    bool     // the routine created the object, so its class is exactly typ
-	text     string   // the text of a string, or of the SQL statement from which the value was made
-	literal  string   // the class that a class literal, such as Order.class, names
-	self     bool     // the value is the routine's receiver, "this"
-	field    string   // the name of the receiver's field from which the value was read, or ""
-	param    int      // the number of the routine's parameter, from 1; 0 for other values
-	loaded   bool     // the value is or holds the result of a database read
-	function *closure // the closure that the value is, as seen by the code that creates or passes it
-	body     *closure // the closure whose "this" the value is, as seen inside the closure's own methods
-	result   *Call    // the call that produced the value, such as the send that returned a future
+	typ      string    // the most specific known class
+	exact    bool      // the routine created the object, so its class is exactly typ
+	text     string    // the text of a string, or of the SQL statement from which the value was made
+	key      *KeyState // the idempotency key of request options that the routine has created; nil for other values
+	literal  string    // the class that a class literal, such as Order.class, names
+	self     bool      // the value is the routine's receiver, "this"
+	field    string    // the name of the receiver's field from which the value was read, or ""
+	param    int       // the number of the routine's parameter, from 1; 0 for other values
+	loaded   bool      // the value is or holds the result of a database read
+	from     *origin   // from where the value was reached; may be nil
+	function *closure  // the closure that the value is, as seen by the code that creates or passes it
+	body     *closure  // the closure whose "this" the value is, as seen inside the closure's own methods
+	result   *Call     // the call that produced the value, such as the send that returned a future
 }
 
 // isParameter reports whether the value is a parameter of the routine.
@@ -37,8 +39,12 @@ func (v value) merge(other value) value {
 	if other.typ != "" && other.typ != v.typ {
 		v.typ, v.exact = object, false
 	}
+	if v.key != other.key {
+		v.key = nil
+	}
 	v.text = cmp.Or(v.text, other.text)
 	v.loaded = v.loaded || other.loaded
+	v.from = either(v, other)
 	v.function = cmp.Or(v.function, other.function)
 	v.result = cmp.Or(v.result, other.result)
 	return v
