@@ -44,14 +44,14 @@ func (s *Survey) jvmLines() []string {
 	if s.compile == "" {
 		return nil
 	}
-	return []string{"a Maven or Gradle build: to check it for dual writes, set lint.jvm.enabled in evctl.yaml, and compile in CI before evctl runs"}
+	return []string{"a Maven or Gradle build: to check its dual writes and payloads, set lint.jvm.enabled and lint.jvm.strict in evctl.yaml, and compile in CI before evctl runs"}
 }
 
 func (s *Survey) writeJVM(b *strings.Builder) {
 	if s.compile != "" {
-		fmt.Fprintf(b, `# Dual writes in Java and Kotlin (preview). Lint reads class files, so CI must first run
+		fmt.Fprintf(b, `# Java and Kotlin (preview). Lint reads class files, so CI must first run
 #   %s
-# lint: {jvm: {enabled: true}}
+# lint: {jvm: {enabled: true, strict: true}}
 
 `, s.compile)
 	}

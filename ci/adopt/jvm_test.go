@@ -17,7 +17,7 @@ func TestOffersToCompileEachOutermostBuild(t *testing.T) {
 		for _, f := range p.Files {
 			text += f.Text
 		}
-		if got := strings.Count(text, want); got != steps || !strings.Contains(text, "# lint: {jvm: {enabled: true}}") {
+		if got := strings.Count(text, want); got != steps || !strings.Contains(text, "# lint: {jvm: {enabled: true, strict: true}}") {
 			t.Errorf("%s: %q is offered %d times, want %d, with the key", host, want, got, steps)
 		}
 	}

@@ -2,6 +2,7 @@ package jvm
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -23,11 +24,11 @@ func (r *Result) addCoverage(p *project.Project, program *flow.Program, required
 	}
 	for _, m := range p.Modules {
 		r.Modules = append(r.Modules, m.Dir)
-		unread := r.addSources(m)
+		unread := r.addSources(m, p.Faults)
 		r.Findings = append(r.Findings, uncompiledFindings(rule, m, unread)...)
 	}
 	for _, fault := range slices.Concat(p.Faults, program.Faults) {
-		f := fileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, "clean the build and compile again, or fetch the jar again")
+		f := fileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, faultRemedy(fault))
 		if !required {
 			f.Severity = evctl.Warning
 		}
@@ -39,6 +40,16 @@ func (r *Result) addCoverage(p *project.Project, program *flow.Program, required
 			r.Findings = append(r.Findings, tooLongFinding(routine))
 		}
 	}
+}
+
+func faultRemedy(fault project.Fault) string {
+	switch {
+	case !fault.PastLimit:
+		return "clean the build and compile again, or fetch the jar again"
+	case path.Ext(fault.File) == ".jar":
+		return "take the jar out of lint.jvm.jars, and declare in lint.sinks which of its methods write or publish"
+	}
+	return "split the class into smaller ones"
 }
 
 // uncompiledFindings reports the sources of a module whose class is missing or older than the source.
@@ -78,14 +89,19 @@ func fileFinding(rule evctl.Rule, file, message, remedy string) evctl.Finding {
 }
 
 // addSources lists the sources of a module, and returns those that need a class and have no fresh one.
-func (r *Result) addSources(m *project.Module) (unread []*project.Source) {
+// A source whose class exceeds a limit is not returned, because the fault has a finding and compiling does not help.
+func (r *Result) addSources(m *project.Module, faults []project.Fault) (unread []*project.Source) {
 	for _, s := range m.Sources {
 		switch {
 		case s.State == project.Fresh:
 			r.Analysed = append(r.Analysed, s.File)
 		case s.State == project.Stale, s.State == project.Uncompiled && s.IsProduction():
 			r.Unanalysed = append(r.Unanalysed, s.File)
-			unread = append(unread, s)
+			isPastLimit := slices.ContainsFunc(faults, func(f project.Fault) bool { return f.PastLimit && f.Concerns(s) })
+			if !isPastLimit {
+				r.Uncompiled = append(r.Uncompiled, s.File)
+				unread = append(unread, s)
+			}
 		}
 	}
 	return unread

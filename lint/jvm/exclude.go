@@ -28,4 +28,5 @@ func (r *Result) exclude(excludes func(file string) bool) {
 	r.Safe = slices.DeleteFunc(r.Safe, func(a link.Answer) bool { return excludes(a.Position.File) })
 	r.Directives = slices.DeleteFunc(r.Directives, func(d *link.Directive) bool { return excludes(d.Pos.File) })
 	r.Unanalysed = slices.DeleteFunc(r.Unanalysed, excludes)
+	r.Uncompiled = slices.DeleteFunc(r.Uncompiled, excludes)
 }

@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -46,11 +47,12 @@ func read(t testing.TB, name string) []byte {
 }
 
 // unpack writes an archive. Each source gets its package and the imports on its first line.
+// The archive's comment may add stand-ins, in the form of testdata/framework.txt, or replace some.
 func unpack(t testing.TB, name string) *fixture {
 	f := &fixture{root: t.TempDir(), scratch: t.TempDir(), outputs: map[string]string{}}
-	imports := f.writeStandIns(t)
 	archive, err := txtar.ParseFile(filepath.Join("testdata", name))
 	must(t, err)
+	imports := f.writeStandIns(t, string(read(t, "testdata/framework.txt"))+string(archive.Comment))
 	layout := regexp.MustCompile(`^(?:jar|(.*)/src/main/(java|kotlin))/(.*)/\w+\.(?:java|kt)$`)
 	for _, file := range archive.Files {
 		target := filepath.Join(f.root, file.Name)
@@ -77,20 +79,22 @@ func unpack(t testing.TB, name string) *fixture {
 	return f
 }
 
-// writeStandIns returns the imports of the fixtures.
-func (f *fixture) writeStandIns(t testing.TB) (imports string) {
-	declaration := regexp.MustCompile(`(?m)^(\+?)([\w.]+) ((@?)\w+ (\w+).*)$`)
-	for _, m := range declaration.FindAllStringSubmatch(string(read(t, "testdata/framework.txt")), -1) {
+// writeStandIns returns the imports of the fixtures. The last declaration of a type counts.
+func (f *fixture) writeStandIns(t testing.TB, declarations string) (imports string) {
+	declaration := regexp.MustCompile(`(?m)^(\+?)([\w.]+) ((?:abstract |final )?(@?)(?:class|interface|enum|record) (\w+).*})$`)
+	for _, m := range declaration.FindAllStringSubmatch(declarations, -1) {
 		pkg, name, modifiers := m[2], m[5], "public "
-		if m[1] == "+" {
-			imports += "import " + pkg + "." + name + "; "
+		if line := "import " + pkg + "." + name + "; "; m[1] == "+" && !strings.Contains(imports, line) {
+			imports += line
 		}
 		if m[4] == "@" {
 			modifiers += "@java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME) "
 		}
 		file := filepath.Join(f.scratch, "framework", strings.ReplaceAll(pkg, ".", "/"), name+".java")
 		write(t, file, []byte("package "+pkg+"; "+modifiers+m[3]))
-		f.standIns = append(f.standIns, file)
+		if !slices.Contains(f.standIns, file) {
+			f.standIns = append(f.standIns, file)
+		}
 	}
 	return imports
 }
@@ -122,25 +126,31 @@ func (f *fixture) compile(t testing.TB, compiler ...string) {
 	write(t, filepath.Join(f.root, "lib/bus.jar"), []byte(packed.String()))
 }
 
-// compileJava returns the root of the compiled Java fixtures.
-func compileJava(t testing.TB) string {
+// compileArchive returns the root of a compiled archive of testdata. Its sources are Kotlin if its name begins with kotlin.
+func compileArchive(t testing.TB, archive string) string {
+	if strings.HasPrefix(archive, "kotlin") {
+		return compileKotlin(t, archive)
+	}
+	return compileJava(t, archive)
+}
+
+func compileJava(t testing.TB, archive string) string {
 	if _, err := exec.LookPath("javac"); err != nil {
 		t.Skip("needs javac 17 or newer")
 	}
-	f := unpack(t, "java.txtar")
+	f := unpack(t, archive)
 	f.compile(t, "javac", "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-proc:none")
 	return f.root
 }
 
-// compileKotlin returns the root of the compiled Kotlin fixtures.
-func compileKotlin(t testing.TB) string {
+func compileKotlin(t testing.TB, archive string) string {
 	cache, _ := os.UserCacheDir() // without one, nothing is found
 	jars := cmp.Or(os.Getenv("EVCTL_TEST_KOTLIN"), filepath.Join(cache, "evctl-ci", "kotlin"))
 	library, _ := filepath.Glob(filepath.Join(jars, "kotlin-stdlib-[0-9]*.jar"))
 	if _, err := exec.LookPath("java"); err != nil || library == nil {
 		t.Skipf("needs java, and the jars of the Kotlin compiler in %s or EVCTL_TEST_KOTLIN; .ci/run installs them", jars)
 	}
-	f := unpack(t, "kotlin.txtar")
+	f := unpack(t, archive)
 	f.compile(t, "java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", filepath.Join(jars, "*"),
 		"org.jetbrains.kotlin.cli.jvm.K2JVMCompiler", "-nowarn", "-no-stdlib", "-no-reflect", "-cp", library[0])
 	return f.root

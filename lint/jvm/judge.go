@@ -24,10 +24,10 @@ type judge struct {
 	judged        map[evctl.Position]bool // the publishes that have their final verdict, which later rules skip
 }
 
-// newJudge summarizes and links a program.
-func newJudge(p *flow.Program, sources []*project.Source, minConfidence link.Confidence) *judge {
+// newJudge links the summary of a program.
+func newJudge(s *summary, sources []*project.Source, minConfidence link.Confidence) *judge {
 	j := &judge{
-		summary: summarize(p), flow: p, minConfidence: minConfidence,
+		summary: s, flow: s.program, minConfidence: minConfidence,
 		funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{},
 	}
 	j.Package.Directives = directives(sources)
@@ -51,7 +51,27 @@ func (j *judge) routine(f *link.Func) *flow.Routine { return j.routines[f.Key] }
 func (j *judge) call(s *link.Site) *flow.Call { return j.calls[j.routine(s.In)][s.Index] }
 
 // run judges the program, and returns the findings. It must be called once, before safe.
-func (j *judge) run() []evctl.Finding {
+// The set isExtended holds the IDs of the findings that need an extended fact or rule.
+func (j *judge) run() (findings []evctl.Finding, isExtended map[string]bool) {
+	j.judgeDualWrites()
+	established, extended := j.splitExtended()
+	j.findings = nil
+	j.judgeExtendedRules()
+	numberCalls(j.findings)
+	extended = append(extended, j.findings...)
+	isExtended = map[string]bool{}
+	for _, f := range extended {
+		isExtended[f.ID()] = true
+	}
+	findings = slices.Concat(established, extended)
+	for i := range findings {
+		j.ApplyIgnores(&findings[i])
+	}
+	return append(findings, j.directiveFaults()...), isExtended
+}
+
+// judgeDualWrites runs the rules on writes that go with a publish or an outbox row.
+func (j *judge) judgeDualWrites() {
 	linkAnswers := j.Answers // an answer of link is kept only if no rule here decides its call
 	j.Answers = nil
 	j.judgeListeners()
@@ -64,11 +84,12 @@ func (j *judge) run() []evctl.Finding {
 		}
 	}
 	j.addUndecided()
-	numberCalls(j.findings)
-	for i := range j.findings {
-		j.ApplyIgnores(&j.findings[i])
-	}
-	return append(j.findings, j.directiveFaults()...)
+}
+
+// judgeExtendedRules runs the rules whose findings are all extended. Each appends to j.findings.
+func (j *judge) judgeExtendedRules() {
+	j.judgeLostMessages()
+	j.judgePayments()
 }
 
 // report adds a finding. The effect primary gives the finding its subject and key, and the finding shows the

@@ -20,6 +20,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
@@ -39,16 +40,23 @@ type Options struct {
 	Confidence link.Confidence        // the lowest confidence that is reported as an error
 	// Required demands that all code is analysed. If it is set, unreadable code is an error of lint/incomplete.
 	Required bool
+	// Former has the text that each changed source had before the change. It is empty for a new file.
+	Former map[string][]byte
+	// Type names a class, with or without its package, that gets a payload even if no code sends it.
+	Type string
 }
 
 // A Result is what was found, and what was read.
 type Result struct {
 	Findings   []evctl.Finding   // sorted
+	Extended   map[string]bool   // the IDs of the findings that are errors only with lint.jvm.strict
 	Safe       []link.Answer     // the calls that are proved safe, with the reasons
 	Directives []*link.Directive // the //evctl: comments of the sources
+	Facts      codefacts.Sealed  // the payloads of the producers
 	Modules    []string          // the folders of the modules
 	Analysed   []string          // the sources whose classes are up to date
-	Unanalysed []string          // the other sources of the modules
+	Unanalysed []string          // the other sources of the modules, and the files that could not be read
+	Uncompiled []string          // those of Unanalysed that a build would give a fresh class
 	Unused     []int             // the indexes of the sinks that no code calls
 }
 
@@ -72,9 +80,13 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	j := newJudge(program, p.Sources, o.Confidence)
-	findings := j.run()
-	r := Result{Findings: findings, Safe: j.safe(), Directives: j.Program.Directives}
+	facts := findPayloads(files, p, program, o)
+	for _, class := range p.Classes {
+		class.DropCode()
+	}
+	j := newJudge(summarize(program), p.Sources, o.Confidence)
+	findings, extended := j.run()
+	r := Result{Findings: findings, Facts: codefacts.Seal(facts), Extended: extended, Safe: j.safe(), Directives: j.Program.Directives}
 	hasExcluded := dropSources(p, o.Excludes)
 	r.addCoverage(p, program, o.Required)
 	if hasExcluded {
@@ -88,7 +100,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	return r, nil
 }
 
-// readProgram builds the routines of the classes, and then frees their bytecode.
+// readProgram builds the routines of the classes.
 func readProgram(ctx context.Context, classes []*project.Class, sinks []catalog.Sink) (*flow.Program, error) {
 	known, err := frameworks.Load()
 	if err != nil {
@@ -100,9 +112,6 @@ func readProgram(ctx context.Context, classes []*project.Class, sinks []catalog.
 	program, err := flow.Read(ctx, classes, known)
 	if err != nil {
 		return nil, err
-	}
-	for _, class := range classes {
-		class.DropCode()
 	}
 	return program, nil
 }

@@ -1,7 +1,9 @@
 package jvm_test
 
 import (
+	"archive/zip"
 	"bytes"
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -33,18 +35,36 @@ func run(t *testing.T, o jvm.Options) jvm.Result {
 
 func TestJava(t *testing.T) {
 	t.Parallel()
-	root := compileJava(t)
+	root := compileArchive(t, "java.txtar")
 	t.Run("marks", func(t *testing.T) { checkMarks(t, root, "java.golden") })
 	t.Run("company code", func(t *testing.T) { checkCompanyCode(t, root) })
 	t.Run("coverage", func(t *testing.T) { checkCoverage(t, root) })
+	t.Run("limits", func(t *testing.T) { checkLimits(t, root) })
 	t.Run("damage", func(t *testing.T) { checkRandomDamage(t, root, "pairs", "target/classes/pairs") })
 }
 
 func TestKotlin(t *testing.T) {
 	t.Parallel()
-	root := compileKotlin(t)
+	root := compileArchive(t, "kotlin.txtar")
 	t.Run("marks", func(t *testing.T) { checkMarks(t, root, "kotlin.golden") })
 	t.Run("damage", func(t *testing.T) { checkRandomDamage(t, root, "shop", "build/classes/kotlin/main/com/acme/shop") })
+}
+
+// TestArchives checks each further archive NAME.txtar against its marks and NAME.golden.
+func TestArchives(t *testing.T) {
+	t.Parallel()
+	archives, err := filepath.Glob("testdata/*.txtar")
+	must(t, err)
+	for _, archive := range archives {
+		name := strings.TrimSuffix(filepath.Base(archive), ".txtar")
+		if hasOwnTest := name == "java" || name == "kotlin"; hasOwnTest {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			checkMarks(t, compileArchive(t, name+".txtar"), name+".golden")
+		})
+	}
 }
 
 // checkMarks compares the findings and proofs with the comments of the sources, and their text with a golden file.
@@ -59,6 +79,9 @@ func checkMarks(t *testing.T, root, golden string) {
 		}
 		got = append(got, fmt.Sprintf("%s:%d %s", f.Position.File, f.Position.Line, mark))
 		fmt.Fprintf(&text, "%s %s %s %s\n\t%s\n\tfix: %s\n", got[len(got)-1], f.ID(), f.Subject, f.Confidence, f.Message, f.Remedy)
+		if r.Extended[f.ID()] && f.Severity == evctl.Error {
+			fmt.Fprintln(&text, "\tan error only with lint.jvm.strict")
+		}
 		for _, related := range f.Related {
 			fmt.Fprintf(&text, "\t%s:%d %s\n", filepath.Base(related.File), related.Line, related.Message)
 		}
@@ -172,6 +195,27 @@ func checkCoverage(t *testing.T, compiled string) {
 	expect(t, about(run(t, jvm.Options{Root: root}), ""), `info lint/not-analysed: this file and 2 others of its module have no classes.*compile first`)
 	if got := ids(run(t, jvm.Options{Root: root, Classes: []string{"o*/classes"}})); !slices.Equal(got, before) {
 		t.Errorf("a configured folder gives the findings %v, want %v", got, before)
+	}
+}
+
+// checkLimits requires that no advice on a class or a jar past a limit is to compile.
+func checkLimits(t *testing.T, compiled string) {
+	root := clone(t, compiled, "pairs")
+	write(t, root+"/src/main/java/pairs/Huge.java", []byte("package pairs; class Huge {}"))
+	write(t, root+"/target/classes/pairs/Huge.class", make([]byte, 16<<20+1))
+	var packed bytes.Buffer
+	jar := zip.NewWriter(&packed)
+	_, err := jar.CreateRaw(&zip.FileHeader{Name: "Huge.class", UncompressedSize64: 257 << 20})
+	must(t, cmp.Or(err, jar.Close()))
+	write(t, root+"/Huge.jar", packed.Bytes())
+
+	r := run(t, jvm.Options{Root: root, Jars: []string{"Huge.jar"}, Required: true})
+	expect(t, about(r, "Huge"), `error lint/incomplete: Huge.jar .*256 MiB of them\nerror lint/incomplete: .*Huge.class .*larger than 16 MiB`)
+	expect(t, fmt.Sprint(len(r.Unanalysed), r.Uncompiled), `3 \[\]`)
+	for _, f := range r.Findings {
+		if strings.Contains(f.Remedy, "compile") {
+			t.Errorf("%s: %s", f.Message, f.Remedy)
+		}
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// lostMessage reports a consumer that commits an offset past a message whose processing failed.
-var lostMessage = evctl.Rule{
+// LostMessage reports a consumer that commits an offset past a message whose processing failed.
+var LostMessage = evctl.Rule{
 	ID:       "lint/lost-message",
 	Severity: evctl.Warning,
 	Doc: `A consumer goes on after a failed write, and then commits an offset that covers the message.
@@ -27,7 +27,10 @@ Retry the write until it succeeds, stop the consumer, seek back to the message, 
 The failure is followed through helpers and callbacks. In a consumer that writes nothing, a failed publish or request counts.
 The rule does not report a message that is skipped because it does not decode, an error that the code singles out with
 ` + "`errors.Is`" + ` or the like, or a commit that depends on a flag. Any retry counts, even one that gives up and then commits.
-The rule leaves out brokers that acknowledge each message on its own.`,
+The rule leaves out brokers that acknowledge each message on its own.
+
+In [Java and Kotlin](https://github.com/evctl/evctl/blob/main/docs/reference/java-kotlin.md#listeners), the framework acknowledges a message when its listener returns.
+There the rule reports a listener that catches a failed write, in itself or in a method that it calls, and returns normally.`,
 }
 
 func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidence)) {
@@ -40,7 +43,7 @@ func checkLostMessage(p *link.Program, report func(evctl.Finding, link.Confidenc
 			if commit == nil || commit.Site.In != f { // a callee that commits gets the finding itself
 				continue
 			}
-			finding := lostMessage.At(work.Site.Pos, "%s goes on after a failure (%s) and commits an offset (%s), so the message is lost", f.Name, work.Sink, commit.Sink)
+			finding := LostMessage.At(work.Site.Pos, "%s goes on after a failure (%s) and commits an offset (%s), so the message is lost", f.Name, work.Sink, commit.Sink)
 			finding = f.About(finding, work, commit)
 			finding.Path = work.Sink
 			finding.Remedy = "retry the work, stop the consumer, or store the message as a dead letter before going on"

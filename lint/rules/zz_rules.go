@@ -36,7 +36,7 @@ var (
 	//go:embed testdata/key-minted-per-attempt.txtar
 	exampleKeyMintedPerAttempt string
 	//go:embed testdata/lost-message.txtar
-	examplelostMessage string
+	exampleLostMessage string
 	//go:embed testdata/missing-idempotency-key.txtar
 	exampleMissingIdempotencyKey string
 	//go:embed testdata/network-in-tx.txtar
@@ -101,7 +101,7 @@ func All() []evctl.Rule {
 		with(HandlerIgnoresIdempotencyKey, exampleHandlerIgnoresIdempotencyKey),
 		with(Incomplete, exampleIncomplete),
 		with(KeyMintedPerAttempt, exampleKeyMintedPerAttempt),
-		with(lostMessage, examplelostMessage),
+		with(LostMessage, exampleLostMessage),
 		with(MissingIdempotencyKey, exampleMissingIdempotencyKey),
 		with(NetworkInTx, exampleNetworkInTx),
 		with(NotAnalysed, exampleNotAnalysed),

@@ -75,6 +75,7 @@ type JVM struct {
 	Inherited []evctl.Finding // those that the base branch is taken to have
 	Files     []string        // that were analysed, or reported as not analysed
 	Outboxes  []string        // see codefacts.Facts.JVMOutboxes
+	Extended  map[string]bool // see jvm.Result.Extended
 	Partial   bool            // some were not analysed
 }
 

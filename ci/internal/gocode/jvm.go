@@ -5,6 +5,7 @@ import (
 	"context"
 	"io/fs"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -32,11 +33,11 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		return slices.Clone(out.Code.JVM.Inherited), nil
 	case !reports && !analysesWithoutLint(in) || !l.asksForJVM() || in.Change.Head.Commit != "":
 		return nil, nil
-	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput):
+	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesSchemas(ctx):
 		l.skipJVM()
 		return nil, nil
 	}
-	a, result, err := analyseJVM(ctx, in.Policy.Config)
+	a, result, err := analyseJVM(ctx, in.Policy.Config, l.formerSources())
 	if err != nil || len(result.Modules) == 0 {
 		return nil, err
 	}
@@ -46,10 +47,14 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		Inherited: finding.Filter(a.findings, func(f evctl.Finding) bool { return !l.leadsThroughChange(f) }),
 		Files:     slices.Concat(result.Analysed, result.Unanalysed),
 		Outboxes:  provedOutboxes(result),
+		Extended:  result.Extended,
 		Partial:   len(result.Unanalysed) > 0,
 	}
 	if !reports {
 		return nil, nil
+	}
+	if err := l.checkJVMPayloads(ctx, a, result); err != nil {
+		return nil, err
 	}
 	if l.isNarrowed() {
 		l.narrowJVM(a, &result)
@@ -86,13 +91,18 @@ func (l linter) skipJVM() {
 // HasJVM reports whether there is a Maven or Gradle build.
 func HasJVM(files fs.FS) bool { return slices.ContainsFunc(ownFiles(files), jvm.IsBuildFile) }
 
-func analyseJVM(ctx context.Context, cfg *config.Config) (*analysis, jvm.Result, error) {
+func analyseJVM(ctx context.Context, cfg *config.Config, former map[string][]byte) (*analysis, jvm.Result, error) {
 	a, settings := &analysis{config: cfg}, cfg.Lint.JVM
 	result, err := jvm.Run(ctx, jvm.Options{
 		Root: cfg.Root, Classes: settings.Classes, Jars: settings.Jars, Skips: settings.Excludes, Excludes: cfg.Lint.Excludes,
-		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled,
+		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled, Former: former,
 	})
 	a.findings, a.safe, a.directives = result.Findings, result.Safe, result.Directives
+	for i, f := range a.findings {
+		if result.Extended[f.ID()] {
+			a.findings[i] = capExtended(cfg, f)
+		}
+	}
 	for _, i := range result.Unused {
 		match := cfg.Lint.Sinks[i].Match
 		f := lintrules.Incomplete.At(cfg.Position("lint", "sinks", i), "no Java or Kotlin code calls %s", match)
@@ -101,6 +111,22 @@ func analyseJVM(ctx context.Context, cfg *config.Config) (*analysis, jvm.Result,
 		a.findings = append(a.findings, f)
 	}
 	return a, result, err
+}
+
+// capExtended makes an error a warning unless lint.jvm.strict is set. It is for the findings of JVM code
+// that need an extended fact or rule, which must not fail the check of a repository that upgrades evctl.
+func capExtended(cfg *config.Config, f evctl.Finding) evctl.Finding {
+	if cfg.Lint.JVM.Strict || f.Severity != evctl.Error {
+		return f
+	}
+	f.Severity = evctl.Warning
+	f.Remedy = strings.TrimPrefix(f.Remedy+"; lint.jvm.strict makes this finding an error", "; ")
+	return f
+}
+
+// failingClauses returns the findings that fail a service's clauses. An extended one does so only with lint.jvm.strict.
+func failingClauses(cfg *config.Config, found []evctl.Finding, extended map[string]bool) []evctl.Finding {
+	return finding.Filter(found, func(f evctl.Finding) bool { return cfg.Lint.JVM.Strict || !extended[f.ID()] })
 }
 
 // leadsThroughChange reports whether a changed file holds a place of a finding, or may have caused it.
@@ -136,7 +162,11 @@ func (l linter) narrowJVM(a *analysis, result *jvm.Result) {
 	isElsewhere := func(file string) bool { return !touched[moduleOf(file)] }
 	result.Analysed = slices.DeleteFunc(result.Analysed, isElsewhere)
 	result.Unanalysed = slices.DeleteFunc(result.Unanalysed, isElsewhere)
+	result.Uncompiled = slices.DeleteFunc(result.Uncompiled, isElsewhere)
 }
+
+// jvmScope names what lint finds in Go code only.
+const jvmScope = "in Java and Kotlin, lint does not check deduplication, consumers' payloads, the origin of keys, retries or locks"
 
 func (l linter) countJVM(result jvm.Result) {
 	family := l.out.Families["lint"]
@@ -147,12 +177,19 @@ func (l linter) countJVM(result jvm.Result) {
 		}
 		l.out.Families.Saw("lint", "source-files", len(result.Analysed))
 		family.Note = note
+		l.out.Notef("%s", jvmScope)
 	} else if family.State == report.NotConfigured {
 		family.State = report.NotLookedAt
 	}
 	if len(result.Unanalysed) > 0 {
 		family.Counts["unanalysed-files"] += len(result.Unanalysed)
-		l.out.Notef("has no fresh class, or could not be read, and was not analysed; compile first: %s", listed(result.Unanalysed))
+	}
+	if len(result.Uncompiled) > 0 {
+		l.out.Notef("has no fresh class and was not analysed; compile first: %s", listed(result.Uncompiled))
+	}
+	isUncompiled := func(file string) bool { return slices.Contains(result.Uncompiled, file) }
+	if unread := slices.DeleteFunc(slices.Clone(result.Unanalysed), isUncompiled); len(unread) > 0 {
+		l.out.Notef("could not be read and was not analysed: %s", listed(unread))
 	}
 }
 
@@ -190,5 +227,6 @@ func withJVM(code *service.Lint, found []evctl.Finding, outboxes []string) *serv
 
 // ForServices returns what a check has found in code of any language, or nil.
 func ForServices(out *check.Result) *service.Lint {
-	return withJVM(out.Code.Lint, out.Code.JVM.Findings, out.Code.JVM.Outboxes)
+	found := failingClauses(out.Input.Policy.Config, out.Code.JVM.Findings, out.Code.JVM.Extended)
+	return withJVM(out.Code.Lint, found, out.Code.JVM.Outboxes)
 }

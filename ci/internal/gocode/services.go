@@ -139,8 +139,8 @@ func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.
 	if err != nil || !cfg.Lint.JVM.Enabled {
 		return code, err
 	}
-	a, result, err := analyseJVM(ctx, cfg)
-	return withJVM(code, a.findings, provedOutboxes(result)), err
+	a, result, err := analyseJVM(ctx, cfg, nil)
+	return withJVM(code, failingClauses(cfg, a.findings, result.Extended), provedOutboxes(result)), err
 }
 
 func analyseGo(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {

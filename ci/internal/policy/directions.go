@@ -80,6 +80,7 @@ func configDirections() map[string]direction {
 		}),
 		"lint.sinks":       typed(sinksDirection),
 		"lint.jvm.enabled": ordered("false", "true"),
+		"lint.jvm.strict":  ordered("false", "true"),
 		"lint.jvm.classes": neutral, // a source without a class is a finding
 		"lint.jvm.jars":    dropped(func(*change.Change, string, []string) bool { return true }),
 		"lint.jvm.exclude": typed(jvmExcludeDirection),

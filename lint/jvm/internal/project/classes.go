@@ -2,7 +2,6 @@ package project
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"path"
@@ -72,7 +71,7 @@ func (p *Project) addRefused(files fs.FS, m *Module, folders []string) {
 	for _, folder := range folders {
 		dir := path.Join(m.Dir, folder)
 		if _, err := fs.Stat(files, dir); confined.Refused(err) {
-			p.Faults = append(p.Faults, Fault{dir, causeOf(err)})
+			p.Faults = append(p.Faults, NewFault(dir, err))
 		}
 	}
 }
@@ -99,7 +98,7 @@ func (p *Project) readClass(files fs.FS, name string, d fs.DirEntry) (class *cla
 		class, err = parse(files, name)
 	}
 	if err != nil {
-		p.Faults = append(p.Faults, Fault{name, causeOf(err)})
+		p.Faults = append(p.Faults, NewFault(name, err))
 		return nil, written
 	}
 	return class, info.ModTime()
@@ -153,7 +152,7 @@ func readFile(files fs.FS, name string) ([]byte, error) {
 	case !info.Mode().IsRegular():
 		return nil, errors.New("it is not a regular file")
 	case info.Size() > classfile.MaxSize:
-		return nil, fmt.Errorf("it is larger than %d MiB", classfile.MaxSize>>20)
+		return nil, classfile.Limitf("it is larger than %d MiB", classfile.MaxSize>>20)
 	}
 	file, err := files.Open(name)
 	if err != nil {
@@ -168,10 +167,10 @@ func readFile(files fs.FS, name string) ([]byte, error) {
 	return data, err
 }
 
-// causeOf returns the message of an error without the file's name.
-func causeOf(err error) string {
+// withoutPath returns an error without the file's name.
+func withoutPath(err error) error {
 	if pathError, ok := errors.AsType[*fs.PathError](err); ok {
-		return pathError.Err.Error()
+		return pathError.Err
 	}
-	return err.Error()
+	return err
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
 
 // The limits of one jar.
@@ -32,7 +33,7 @@ func (p *Project) readJars(root, pattern string) {
 		jars, _ = filepath.Glob(filepath.Join(escape(root), glob))
 	}
 	if len(jars) == 0 {
-		p.Faults = append(p.Faults, Fault{pattern, "no jar matches this entry of lint.jvm.jars"})
+		p.Faults = append(p.Faults, Fault{File: pattern, Cause: "no jar matches this entry of lint.jvm.jars"})
 	}
 	for _, jar := range jars {
 		name := filepath.ToSlash(strings.TrimPrefix(jar, root+string(filepath.Separator)))
@@ -41,7 +42,7 @@ func (p *Project) readJars(root, pattern string) {
 			err = p.readJar(jar, name)
 		}
 		if err != nil {
-			p.Faults = append(p.Faults, Fault{name, causeOf(err)})
+			p.Faults = append(p.Faults, NewFault(name, err))
 		}
 	}
 }
@@ -66,14 +67,14 @@ func (p *Project) readJar(file, name string) (first error) {
 		size += min(entry.UncompressedSize64, maxJarSize+1) // archive/zip refuses an entry that is larger than it says
 	}
 	if len(entries) > maxJarClasses || size > maxJarSize {
-		return fmt.Errorf("it holds more than %d classes or %d MiB of them", maxJarClasses, maxJarSize>>20)
+		return classfile.Limitf("it holds more than %d classes or %d MiB of them", maxJarClasses, maxJarSize>>20)
 	}
 	for _, entry := range entries {
 		class, err := parse(jar, entry.Name)
 		if err == nil {
 			p.Classes = append(p.Classes, &Class{Class: class, File: name})
 		} else if first == nil {
-			first = fmt.Errorf("%s: %s", entry.Name, causeOf(err))
+			first = fmt.Errorf("%s: %w", entry.Name, withoutPath(err))
 		}
 	}
 	return first

@@ -5,6 +5,7 @@ package project
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io/fs"
 	"path"
 	"slices"
@@ -40,6 +41,23 @@ type Class struct {
 type Fault struct {
 	File  string
 	Cause string
+	// PastLimit is set if the file exceeds a limit of the reader, so that a new build does not help.
+	PastLimit bool
+}
+
+// NewFault returns the fault of a file that gave an error.
+func NewFault(file string, err error) Fault {
+	_, pastLimit := errors.AsType[classfile.LimitError](err)
+	return Fault{File: file, Cause: withoutPath(err).Error(), PastLimit: pastLimit}
+}
+
+// Concerns reports whether the file is a source or, by its name, one of the source's classes.
+func (f Fault) Concerns(s *Source) bool {
+	outer, _, _ := strings.Cut(strings.TrimSuffix(f.File, ".class"), "$")
+	name := "/" + path.Join(s.pkg, strings.TrimSuffix(path.Base(s.File), path.Ext(s.File)))
+	isNamedAfter := strings.HasSuffix(outer, name) || strings.HasSuffix(outer, name+"Kt")
+	isInModule := s.Module.Dir == "." || strings.HasPrefix(f.File, s.Module.Dir+"/")
+	return f.File == s.File || isNamedAfter && isInModule
 }
 
 // Find returns the modules and their sources, without reading a class.
@@ -93,7 +111,7 @@ func (p *Project) addSources(names []string, builds map[string]bool) {
 // addUnlisted notes a folder of sources that could not be listed.
 func (p *Project) addUnlisted(dir string, err error) {
 	if strings.Contains("/"+dir+"/", mainSources) {
-		p.Faults = append(p.Faults, Fault{dir, causeOf(err)})
+		p.Faults = append(p.Faults, NewFault(dir, err))
 	}
 }
 
@@ -105,7 +123,7 @@ func (p *Project) Read(ctx context.Context, files fs.FS, layout Layout) error {
 		}
 		for _, s := range m.Sources {
 			if err := s.read(files); err != nil {
-				p.Faults = append(p.Faults, Fault{s.File, causeOf(err)})
+				p.Faults = append(p.Faults, NewFault(s.File, err))
 			}
 		}
 		p.readClasses(files, m, layout.Classes)
