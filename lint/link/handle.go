@@ -73,5 +73,5 @@ func (f *Func) traceResult(handle effects.Value, call *Site, depth int) effects.
 
 // isResultOfBegin reports whether a value of the function is the result of a call that begins a transaction.
 func (f *Func) isResultOfBegin(v effects.Value) bool {
-	return v.Kind == effects.Result && v.Index < len(f.Sites) && f.Sites[v.Index].Has(catalog.Begin)
+	return isOwnResult(v) && v.Index < len(f.Sites) && f.Sites[v.Index].Has(catalog.Begin)
 }

@@ -30,7 +30,8 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 		return true // the effect is behind no map of handlers
 	}
 	e.handler = nil // the condition ends at this site, unless the callers supply the key
-	keysAreConstant := h.key.Kind == effects.Const && len(h.registered) > 0
+	keyIsExact := h.key.Kind == effects.Const && len(h.key.Parts) == 0 // a merge of two constants has parts
+	keysAreConstant := keyIsExact && len(h.registered) > 0
 	callersSupplyKey := h.key.Kind == effects.Param && !isCaptured(h.key)
 	switch {
 	case keysAreConstant:
