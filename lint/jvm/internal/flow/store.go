@@ -103,8 +103,10 @@ func (r *reader) table(in invocation) string {
 		return strings.Join(name[:max(len(name)-1, 1)], "_") // without Mapper or Repository
 	}
 	for _, arg := range in.args {
-		if entity := cmp.Or(arg.literal, arg.typ); r.class(entity, r.module) != nil {
-			return r.tableOf(entity, r.module)
+		class := r.class(cmp.Or(arg.literal, arg.typ), r.module)
+		isCallback := class != nil && class.Local && in.extended // such as the continuation of a suspending call
+		if class != nil && !isCallback {
+			return r.tableOf(class.Name, r.module)
 		}
 	}
 	return ""
