@@ -8,7 +8,7 @@ import (
 // JVM says how lint reads Java and Kotlin.
 type JVM struct {
 	Enabled bool     `yaml:"enabled"` // evctl check reads the classes too, and requires them
-	Strict  bool     `yaml:"strict"`  // extended findings keep the severity of their rule, and are not capped at warning
+	Strict  bool     `yaml:"strict"`  // the findings in jvm.Result.Extended, and those of payloads, may be errors
 	Classes []string `yaml:"classes"` // globs of further folders of class files, relative to each module
 	Jars    []string `yaml:"jars"`    // globs of jars whose code is followed
 	Exclude []string `yaml:"exclude"` // globs of sources, or of their folders, that are left out

@@ -1,5 +1,6 @@
-// Package jvm is internal to evctl: it finds dual writes in the class files of Java and
-// Kotlin code. Call [Run]. It needs no JVM, and never runs a build.
+// Package jvm is internal to evctl: it finds dual writes, payloads, payments without a key and
+// lost messages in the class files of Java and Kotlin code.
+// Call [Run]. It needs no JVM, and never runs a build.
 //
 // It finds the modules and their classes (internal/project, internal/classfile), and reads each
 // method into a graph of calls (internal/flow) by a catalogue of frameworks (internal/frameworks).
@@ -7,7 +8,11 @@
 // A transaction belongs to the thread and has no handle, so internal/flow passes it down the
 // calls. This package compares the transactions of a write and a publish, to find the rule that the pair breaks.
 //
-// The rules are in listener.go, pair.go and outbox.go; judge.go runs them in that order.
+// The rules on dual writes are in listener.go, pair.go and outbox.go; judge.go runs them in that order, and
+// then lost.go and payment.go. payload.go only describes what is sent (internal/message, internal/jackson).
+//
+// An extended finding is one that must not fail a check unless lint.jvm.strict is set: it needs an
+// extended call (extended.go), or comes from lost.go or payment.go. The gate caps its severity.
 //
 // A routine is a method together with its lambdas. An effect (link.Effect) is a write or a publish as one
 // function sees it, and Effect.Next is the same effect one call deeper. A pair is a write and a publish
@@ -17,6 +22,7 @@ package jvm
 
 import (
 	"context"
+	"io/fs"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -40,8 +46,9 @@ type Options struct {
 	Confidence link.Confidence        // the lowest confidence that is reported as an error
 	// Required demands that all code is analysed. If it is set, unreadable code is an error of lint/incomplete.
 	Required bool
-	// Former has the text that each changed source had before the change. It is empty for a new file.
-	Former map[string][]byte
+	// Changed lists the files that a change touches, sorted, and Former holds all files as they were before it.
+	Changed []string
+	Former  fs.FS
 	// Type names a class, with or without its package, that gets a payload even if no code sends it.
 	Type string
 }
@@ -109,9 +116,5 @@ func readProgram(ctx context.Context, classes []*project.Class, sinks []catalog.
 	if err := declareSinks(known, sinks); err != nil {
 		return nil, err
 	}
-	program, err := flow.Read(ctx, classes, known)
-	if err != nil {
-		return nil, err
-	}
-	return program, nil
+	return flow.Read(ctx, classes, known)
 }
