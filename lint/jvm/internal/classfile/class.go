@@ -65,7 +65,7 @@ type Method struct {
 	Descriptor  string
 	Signature   string // the descriptor with its type arguments, if it has any
 	Flags       Flags
-	Annotations []Annotation // with those of its parameters
+	Annotations []Annotation // with those of its parameters that are visible at run time
 
 	Parameters     [][]Annotation // the annotations of each parameter; nil if none has any
 	ParameterNames []string       // nil unless the compiler kept them for reflection
@@ -183,11 +183,9 @@ func (c *Class) readMethod(r *reader) *Method {
 		case "RuntimeVisibleAnnotations", "RuntimeInvisibleAnnotations":
 			m.Annotations = append(m.Annotations, c.pool.annotations(r)...)
 		case "RuntimeVisibleParameterAnnotations":
-			for range r.u1() {
-				annotations := c.pool.annotations(r)
-				m.Parameters = append(m.Parameters, annotations)
-				m.Annotations = append(m.Annotations, annotations...)
-			}
+			m.Annotations = append(m.Annotations, m.readParameters(r)...)
+		case "RuntimeInvisibleParameterAnnotations":
+			m.readParameters(r)
 		case "MethodParameters":
 			for range r.times(r.u1()) {
 				m.ParameterNames = append(m.ParameterNames, c.pool.optionalText(r, r.u2()))
@@ -199,6 +197,19 @@ func (c *Class) readMethod(r *reader) *Method {
 		m.LocalNames = m.readLocalNames()
 	}
 	return m
+}
+
+// readParameters adds to the annotations of each parameter, and returns all that it has read.
+func (m *Method) readParameters(r *reader) (all []Annotation) {
+	for i := range r.times(r.u1()) {
+		if i == len(m.Parameters) {
+			m.Parameters = append(m.Parameters, nil)
+		}
+		annotations := m.Class.pool.annotations(r)
+		m.Parameters[i] = append(m.Parameters[i], annotations...)
+		all = append(all, annotations...)
+	}
+	return all
 }
 
 // maxParameters is the JVM's own limit.

@@ -2,6 +2,7 @@ package jackson
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
@@ -78,6 +79,10 @@ func (s *shaper) jacksonAnnotations(declared []classfile.Annotation) (all annota
 	seen := map[string]bool{}
 	for work := slices.Clone(declared); len(work) > 0; work = work[1:] {
 		a := work[0]
+		isForVersion3 := strings.HasPrefix(a.Type, version3Package)
+		if strings.Contains(a.Type, "jackson/databind/") && isForVersion3 != s.mapper.isVersion3() {
+			continue // the two versions share only the package com.fasterxml.jackson.annotation
+		}
 		if isJackson(a.Type) {
 			all = append(all, a)
 		} else if bundle := s.class(s.module, a.Type); bundle != nil && !seen[a.Type] {

@@ -22,6 +22,9 @@ const harmlessCalls = `read* write writeValue* writeTree writer writerFor writer
 	setTimeZone timeZone defaultTimeZone setLocale locale defaultLocale indentOutput setDefaultPrettyPrinter defaultPrettyPrinter
 	failOn* defaultViewInclusion setDefaultLeniency defaultLeniency setDefaultSetterInfo setNodeFactory setTypeFactory postConfigurer`
 
+// harmlessModules lists modules outside Jackson that serialize only the types of their own library.
+const harmlessModules = "ConstraintViolationProblemModule GeoJsonModule GeoModule JsonNullableModule JtsModule MoneyModule ProblemModule VavrModule"
+
 // readCall applies a call to a setup, and reports whether it has used the operands.
 func (x *Index) readCall(s *setup, c call) bool {
 	parameters, _ := classfile.Types(c.Descriptor)
@@ -39,6 +42,10 @@ func (x *Index) readCall(s *setup, c call) bool {
 		s.changes.set(parameterNames, on)
 	case c.Name == "<init>" && among(baseName(c.Owner), "JaxbAnnotationModule JakartaXmlBindAnnotationModule"):
 		isKnown = false
+	case c.Name == "<init>" && strings.HasSuffix(c.Owner, "Module"):
+		isKnown = isJackson(c.Owner) || among(baseName(c.Owner), harmlessModules) || x.isOwn(c.Owner)
+	case isJackson(c.Owner) && among(c.Name, "withView withRootName"):
+		isKnown = baseName(c.Owner) != "ObjectWriter"
 	case among(c.Name, "setSerializerModifier addBeanSerializerModifier addSerializers setSerializers insertAnnotationIntrospector setNamingStrategy"):
 		isKnown = !strings.Contains(c.Descriptor, "jackson/")
 	case among(c.Name, "addSerializer serializers serializerByType addMixIn mixIn setMixInAnnotation* configOverride withConfigOverride"):
@@ -50,24 +57,44 @@ func (x *Index) readCall(s *setup, c call) bool {
 		isKnown = s.changes.readSetting(c)
 	}
 	if !isKnown {
-		s.changes.refuse(dotted(s.class.Name) + " calls " + baseName(c.Owner) + "." + strings.Replace(c.Name, "<init>", "new", 1))
+		s.changes.refuse(dotted(s.class.Name) + " calls " + c.String())
 	}
 	return true
 }
+
+func (c call) String() string {
+	if c.Name == "<init>" {
+		return "new " + simpleName(c.Owner)
+	}
+	return baseName(c.Owner) + "." + c.Name
+}
+
+// springsMapper is the method by which Spring's serializers make their mapper.
+const springsMapper = "enhancedObjectMapper"
 
 // readCreation reports whether a call makes a mapper or a builder.
 func (s *setup) readCreation(c call) bool {
 	isOnMapper := isMapperOrBuilder(c.Owner)
 	isForKotlin := isJackson(c.Owner) && among(c.Name, "jacksonObjectMapper* jacksonMapperBuilder*")
-	isSpringUtility := isSpring(c.Owner) && c.Name == "enhancedObjectMapper"
-	isCopy := isOnMapper && among(c.Name, "copy rebuild")
+	isSpringUtility := isSpring(c.Owner) && c.Name == springsMapper
+	isCopy := isOnMapper && among(c.Name, "copy rebuild build")
 	isNew := isOnMapper && among(c.Name, "<init> builder json") || isJackson(c.Owner) && c.Name == "jsonMapper"
 	if !isNew && !isCopy && !isForKotlin && !isSpringUtility {
 		return false
 	}
-	s.isCopy = isCopy && !s.creates
-	s.creates = true
-	s.isVersion3 = strings.HasPrefix(c.Owner, version3Package)
+	switch {
+	case !isCopy:
+		s.origin, s.isVersion3 = made, strings.HasPrefix(c.Owner, version3Package)
+	case s.origin != none:
+	case c.Name == "build":
+		s.origin = built
+	default:
+		s.origin = copied
+	}
+	if slices.Contains(s.class.Supertypes, c.Owner) {
+		s.isBean = true // its users need not name Jackson, so any of them may have it
+		s.changes.refuse(dotted(s.class.Name) + " is a subclass of " + baseName(c.Owner))
+	}
 	if isForKotlin || isSpring(c.Owner) {
 		s.changes.set(kotlinModule, on)
 	}
@@ -119,7 +146,7 @@ func (m *Mapper) readSetting(c call) bool {
 	case among(c.Name, "findAndRegisterModules findAndAddModules findModules*"):
 		m.set(kotlinModule, on)
 		m.set(parameterNames, on)
-	case c.Name == "build", c.Name == "configure" && isSpring(c.Owner):
+	case c.Name == "configure" && isSpring(c.Owner):
 	case among(c.Name, "enable disable configure featuresToEnable featuresToDisable"):
 		return m.readFeatures(c)
 	default:

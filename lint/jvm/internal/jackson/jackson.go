@@ -20,12 +20,12 @@ type Index struct {
 	setups     []*setup
 	mapperUses map[*project.Class][]string // the classes from which a class may take a mapper, or to which it may give one
 	version3   []*project.Module           // the modules that use Jackson 3
-	properties map[*project.Module][]entry
+	settings   map[*project.Module][]project.Setting
 }
 
 // NewIndex indexes classes, which must still have their code.
 func NewIndex(files fs.FS, classes []*project.Class) *Index {
-	x := &Index{files: files, classes: map[string][]*project.Class{}, extended: map[string]bool{}, properties: map[*project.Module][]entry{}}
+	x := &Index{files: files, classes: map[string][]*project.Class{}, extended: map[string]bool{}, settings: map[*project.Module][]project.Setting{}}
 	for _, c := range classes {
 		x.classes[c.Name] = append(x.classes[c.Name], c)
 		if len(c.Supertypes) > 0 {
@@ -51,6 +51,11 @@ func (x *Index) class(module *project.Module, name string) *project.Class {
 		}
 	}
 	return found
+}
+
+// isOwn reports whether a class is in a module of the project.
+func (x *Index) isOwn(name string) bool {
+	return slices.ContainsFunc(x.classes[name], func(c *project.Class) bool { return c.Module != nil })
 }
 
 // An ancestor is a type or one of its supertypes.

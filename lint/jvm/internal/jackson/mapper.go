@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-
-	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
 // A Mapper holds the settings of an ObjectMapper that bear on what it writes.
@@ -39,66 +37,6 @@ const (
 	varies = "?"
 )
 
-// A Route says who turns a value into JSON.
-type Route int
-
-// The routes.
-const (
-	Application Route = iota // the mapper that Spring Boot or Quarkus injects
-	Serializer               // the serializer of a Spring template, which makes its own mapper unless it is given one
-)
-
-// Mapper returns the mapper that writes what a module publishes.
-func (x *Index) Mapper(module *project.Module, route Route) Mapper {
-	if route == Application {
-		return x.injected(module)
-	}
-	var candidates []Mapper
-	for _, s := range x.setupsOf(module) {
-		if s.feedsSerializer {
-			candidates = append(candidates, x.MapperOf(s.class))
-		}
-	}
-	if candidates != nil {
-		return either(candidates)
-	}
-	m := x.plain(module)
-	m.settings[kotlinModule] = on
-	for _, e := range x.entries(module) {
-		m.checkSerializer(e)
-	}
-	return m
-}
-
-// MapperOf returns the mapper that the code of a class uses: one that the class makes, or takes from a class
-// that makes one, or else the injected one.
-func (x *Index) MapperOf(writer *project.Class) Mapper {
-	var own, borrowed []Mapper
-	for _, s := range x.setupsOf(writer.Module) {
-		switch {
-		case !s.creates:
-		case outerClass(s.class.Name) == outerClass(writer.Name):
-			own = append(own, x.created(s))
-		case !s.isBean && x.calls(writer, s.class):
-			borrowed = append(borrowed, x.created(s))
-		}
-	}
-	candidates := own
-	if own == nil {
-		candidates = borrowed
-	}
-	if candidates == nil || x.receivesMapper(writer) {
-		candidates = append(candidates, x.injected(writer.Module))
-	}
-	return either(candidates)
-}
-
-// plain returns a mapper as its constructor makes it.
-func (x *Index) plain(module *project.Module) Mapper {
-	usesVersion3 := slices.ContainsFunc(x.version3, module.RunsWith) || slices.ContainsFunc(x.entries(module), entry.namesVersion3)
-	return newMapper(usesVersion3)
-}
-
 func newMapper(isVersion3 bool) Mapper {
 	if isVersion3 {
 		return Mapper{settings: map[string]string{version: "3", dateTimestamps: off, durationTimestamps: off, parameterNames: on}}
@@ -106,58 +44,7 @@ func newMapper(isVersion3 bool) Mapper {
 	return Mapper{settings: map[string]string{version: "2", dateTimestamps: on, durationTimestamps: on}}
 }
 
-// injected returns the application's own mapper beans, or else the framework's mapper.
-func (x *Index) injected(module *project.Module) Mapper {
-	var beans []Mapper
-	for _, s := range x.setupsOf(module) {
-		if s.creates && s.isBean {
-			beans = append(beans, x.created(s))
-		}
-	}
-	if beans != nil {
-		return either(beans)
-	}
-	return x.managed(module)
-}
-
-// managed returns the mapper that the framework builds from its configuration and the application's customizers.
-func (x *Index) managed(module *project.Module) Mapper {
-	m := x.plain(module)
-	maps.Copy(m.settings, map[string]string{dateTimestamps: off, durationTimestamps: off, kotlinModule: on, parameterNames: on})
-	m.apply(configured(x.entries(module)))
-	setups := x.setupsOf(module)
-	for _, s := range setups {
-		isPartOfAnother := slices.ContainsFunc(setups, func(creator *setup) bool { return creator.creates && x.helps(s, creator) })
-		if !s.creates && !isPartOfAnother {
-			m.apply(s.changes)
-		}
-	}
-	return m
-}
-
-// created returns the mapper that a method makes.
-func (x *Index) created(creator *setup) Mapper {
-	m := newMapper(creator.isVersion3)
-	if creator.isCopy {
-		m = x.managed(creator.class.Module)
-	}
-	for _, s := range x.setupsOf(creator.class.Module) {
-		if s == creator || !s.creates && x.helps(s, creator) {
-			m.apply(s.changes)
-		}
-	}
-	return m
-}
-
-// helps reports whether the settings of a method are meant for the mapper that another makes.
-func (x *Index) helps(s, creator *setup) bool {
-	isNear := outerClass(s.class.Name) == outerClass(creator.class.Name) || x.calls(creator.class, s.class)
-	return isNear && !s.isCustomizer
-}
-
-func (x *Index) setupsOf(module *project.Module) []*setup {
-	return slices.DeleteFunc(slices.Clone(x.setups), func(s *setup) bool { return !module.RunsWith(s.class.Module) })
-}
+func (m *Mapper) isVersion3() bool { return m.settings[version] == "3" }
 
 func (m *Mapper) set(key, value string) {
 	if m.settings == nil {

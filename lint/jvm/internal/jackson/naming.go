@@ -93,14 +93,14 @@ func separate(name string, separator rune) string {
 
 // GetterName returns the property that Jackson 2 sees in the name of a getter: "getURLPath" gives "urlpath".
 func GetterName(method string) (string, bool) {
-	stem, ok := cutAccessor(method, "get", "is")
+	stem, ok := cutPrefix(method, "get", "is")
 	return lowerCapitals(stem), ok
 }
 
-// cutAccessor returns what follows one of some prefixes in the name of a method.
-func cutAccessor(method string, prefixes ...string) (stem string, ok bool) {
+// cutPrefix returns what follows one of some prefixes, if anything does.
+func cutPrefix(text string, prefixes ...string) (stem string, ok bool) {
 	for _, prefix := range prefixes {
-		if stem, ok := strings.CutPrefix(method, prefix); ok && stem != "" {
+		if stem, ok := strings.CutPrefix(text, prefix); ok && stem != "" {
 			return stem, true
 		}
 	}

@@ -155,7 +155,7 @@ func (c *collector) addMethods() {
 
 func (c *collector) addMethod(m member, method *classfile.Method) {
 	parameters, result := classfile.Types(method.Descriptor)
-	if stem, isSetter := cutAccessor(method.Name, "set"); isSetter && len(parameters) == 1 {
+	if stem, isSetter := cutPrefix(method.Name, "set"); isSetter && len(parameters) == 1 {
 		m.role, m.name, m.neverNull = setter, c.propertyName(stem), false
 		c.members = append(c.members, m)
 	}
@@ -177,15 +177,14 @@ func (c *collector) getterName(owner *project.Class, method, result string) (nam
 	}
 	if c.usesKotlinModule(owner) {
 		method, _, _ = strings.Cut(method, "-") // the getter of a value class has a hash in its name
-		isProperty := c.mapper.settings[version] != "3" || c.hasField(method)
-		if strings.HasPrefix(method, "is") && isProperty {
+		if strings.HasPrefix(method, "is") {
 			return method, getterVisibility
 		}
 	}
-	if stem, ok := cutAccessor(method, "get"); ok && c.isStem(stem) {
+	if stem, ok := cutPrefix(method, "get"); ok && c.isStem(stem) {
 		return c.propertyName(stem), getterVisibility
 	}
-	if stem, ok := cutAccessor(method, "is"); ok && c.isStem(stem) && among(result, "Z java/lang/Boolean") {
+	if stem, ok := cutPrefix(method, "is"); ok && c.isStem(stem) && among(result, "Z java/lang/Boolean") {
 		return c.propertyName(stem), isGetterVisibility
 	}
 	return "", ""
@@ -193,13 +192,13 @@ func (c *collector) getterName(owner *project.Class, method, result string) (nam
 
 // isStem reports whether a text after get or is names a property. Jackson 3 sees no getter in issue().
 func (c *collector) isStem(stem string) bool {
-	return c.mapper.settings[version] != "3" || unicode.IsUpper([]rune(stem)[0])
+	return !c.mapper.isVersion3() || unicode.IsUpper([]rune(stem)[0])
 }
 
 // propertyName returns the property for what follows get, is or set. Jackson 3 keeps two leading capitals,
 // unless a field shows that the first is small.
 func (c *collector) propertyName(stem string) string {
-	if c.mapper.settings[version] != "3" {
+	if !c.mapper.isVersion3() {
 		return lowerCapitals(stem)
 	}
 	name := changeFirst(stem, unicode.ToLower)

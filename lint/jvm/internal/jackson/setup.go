@@ -13,13 +13,27 @@ type setup struct {
 	class   *project.Class
 	changes Mapper
 
-	creates         bool // makes a mapper
-	isCopy          bool // that mapper starts with the framework's settings
+	origin      origin
+	serializers []string // the serializers for Kafka that the method names, with dots
+
 	isVersion3      bool
-	isBean          bool // the framework injects that mapper
+	returnsBuilder  bool
+	isBean          bool // the framework injects the method's mapper
+	isPrimary       bool // it does so unless a qualifier asks for another
 	isCustomizer    bool // the changes are for the framework's mapper
 	feedsSerializer bool // a template's serializer gets the mapper of the class
 }
+
+// An origin says where the mapper of a setup comes from.
+type origin int
+
+const (
+	none     origin = iota // the setup changes a mapper from elsewhere
+	made                   // by a constructor, a builder or a library
+	copied                 // from another mapper
+	built                  // by an injected builder
+	borrowed               // a bean's method takes it from another method
+)
 
 // The simple names of the classes through which code sets up a mapper.
 const (
@@ -38,12 +52,15 @@ func outerClass(class string) string {
 	return outer
 }
 
+func areNested(a, b *project.Class) bool { return outerClass(a.Name) == outerClass(b.Name) }
+
 func isMapper(class string) bool { return isJackson(class) && among(baseName(class), mapperClasses) }
 
-func isMapperOrBuilder(class string) bool {
-	isBuilder := among(baseName(class), builderClasses) && (isJackson(class) || isSpring(class))
-	return isBuilder || isMapper(class)
+func isBuilder(class string) bool {
+	return (isJackson(class) || isSpring(class)) && among(baseName(class), builderClasses)
 }
+
+func isMapperOrBuilder(class string) bool { return isMapper(class) || isBuilder(class) }
 
 func isSpring(class string) bool { return strings.HasPrefix(class, "org/springframework/") }
 
@@ -57,11 +74,12 @@ func (x *Index) readSetups(classes []*project.Class) {
 		if c.Mentions(version3Package) && !slices.Contains(x.version3, c.Module) {
 			x.version3 = append(x.version3, c.Module)
 		}
-		if !c.Mentions("jackson/") && !c.Mentions("Jackson") {
-			continue
+		usesJackson := c.Mentions("jackson/") || c.Mentions("Jackson")
+		if usesJackson {
+			x.addSetup(x.readDeclaration(c))
 		}
-		x.addSetup(x.readDeclaration(c))
-		if !c.Mentions("Mapper") && !c.Mentions("Module") {
+		setsUp := usesJackson && (c.Mentions("Mapper") || c.Mentions("Module") || c.Mentions("ObjectWriter"))
+		if !setsUp && !c.Mentions(valueSerializer) {
 			continue
 		}
 		for _, m := range c.Methods {
@@ -74,7 +92,7 @@ func (x *Index) readSetups(classes []*project.Class) {
 
 func (x *Index) addSetup(s *setup) {
 	hasChanges := s.changes.settings != nil || s.changes.custom != nil || s.changes.Unknown != ""
-	if hasChanges || s.creates || s.feedsSerializer {
+	if hasChanges || s.origin != none || s.feedsSerializer || s.serializers != nil {
 		x.setups = append(x.setups, s)
 	}
 }
@@ -117,32 +135,55 @@ func (x *Index) calls(from, to *project.Class) bool {
 }
 
 // receivesMapper reports whether a mapper is injected into a class.
-func (x *Index) receivesMapper(c *project.Class) bool {
+func receivesMapper(c *project.Class) bool {
 	takesMapper := func(m *classfile.Method) bool {
 		parameters, _ := classfile.Types(m.Descriptor)
 		return (m.Name == "<init>" || annotations(m.Annotations).has("Bean")) && slices.ContainsFunc(parameters, isMapper)
 	}
 	isInjected := func(f *classfile.Field) bool {
-		return isMapper(classfile.ParseType(f.Descriptor).Name) && annotations(f.Annotations).has("Autowired Inject")
+		return isMapper(classfile.ParseType(f.Descriptor).Name) && annotations(f.Annotations).has("Autowired Inject Resource")
 	}
 	return slices.ContainsFunc(c.Methods, takesMapper) || slices.ContainsFunc(c.Fields, isInjected)
 }
 
-// readMethod reads the calls of a method. The operands of a call are the constants and the new objects since the last call on a mapper.
+// hasQualifier reports whether a class asks for some bean by its name.
+func hasQualifier(c *project.Class) bool {
+	const qualifiers = "Qualifier Named Resource"
+	return slices.ContainsFunc(c.Methods, func(m *classfile.Method) bool { return annotations(m.Annotations).has(qualifiers) }) ||
+		slices.ContainsFunc(c.Fields, func(f *classfile.Field) bool { return annotations(f.Annotations).has(qualifiers) })
+}
+
 func (x *Index) readMethod(c *project.Class, m *classfile.Method) *setup {
-	_, result := classfile.Types(m.Descriptor)
+	parameters, result := classfile.Types(m.Descriptor)
 	isBean := annotations(m.Annotations).has("Bean Produces Singleton ApplicationScoped")
-	s := &setup{class: c, isBean: isBean && isMapperOrBuilder(result)}
-	s.isCustomizer = strings.Contains(m.Descriptor, "Jackson2ObjectMapperBuilder;") || isBean && strings.HasSuffix(result, "Module")
+	s := &setup{class: c, isBean: isBean && isMapperOrBuilder(result), isPrimary: annotations(m.Annotations).has("Primary")}
+	s.returnsBuilder = isBuilder(result)
+	takesBuilder := slices.ContainsFunc(parameters, isBuilder)
+	isForBoot := takesBuilder && (c.Mentions("BuilderCustomizer") || strings.Contains(m.Descriptor, "Jackson2ObjectMapperBuilder"))
+	s.isCustomizer = isForBoot || isBean && strings.HasSuffix(result, "Module")
 	code, err := m.Code()
 	if err != nil {
 		s.changes.refuse(dotted(c.Name) + " could not be read")
 	}
+	x.readCode(s, code.Instructions)
+	s.serializers = namedSerializers(code.Instructions)
+	if s.isBean && s.origin == none {
+		s.origin = borrowed
+	}
+	return s
+}
+
+// readCode applies the calls of a method to its setup. The operands of a call are the instructions since the last call on a mapper.
+func (x *Index) readCode(s *setup, instructions []classfile.Instruction) {
 	var operands []classfile.Instruction
 	branchEnd := -1 // the last instruction at which two paths meet
-	for i, in := range code.Instructions {
+	for i, in := range instructions {
 		isCall := in.Op == classfile.Invoke || in.Op == classfile.Special || in.Op == classfile.Function
-		x.noteUse(c, in)
+		x.noteUse(s.class, in)
+		if x.takesFromLibrary(in) {
+			s.origin = made
+			s.changes.refuse(dotted(s.class.Name) + " takes its mapper from " + dotted(in.Member.Owner))
+		}
 		switch {
 		case len(in.Targets) > 0:
 			branchEnd = max(branchEnd, slices.Max(in.Targets))
@@ -152,7 +193,29 @@ func (x *Index) readMethod(c *project.Class, m *classfile.Method) *setup {
 			operands = nil
 		}
 	}
-	return s
+}
+
+// namedSerializers returns the class literals that follow Kafka's key for the serializer of values.
+func namedSerializers(instructions []classfile.Instruction) (names []string) {
+	key := ""
+	for _, in := range instructions {
+		switch {
+		case in.Op == classfile.String:
+			key = in.Text
+		case in.Op == classfile.ClassName && key == valueSerializer && strings.HasSuffix(in.Text, "Serializer"):
+			names = append(names, dotted(in.Text))
+		}
+	}
+	return names
+}
+
+// valueSerializer is Kafka's key for the serializer of values.
+const valueSerializer = "value.serializer"
+
+// takesFromLibrary reports whether an instruction gets a mapper from code that is not read.
+func (x *Index) takesFromLibrary(in classfile.Instruction) bool {
+	isRead := x.isOwn(in.Member.Owner) || isJackson(in.Member.Owner) || isMapperOrBuilder(in.Member.Owner)
+	return !isRead && in.Member.Name != springsMapper && isMapper(classfile.ParseType(in.Member.Descriptor).Name)
 }
 
 // noteUse records the class of a member that is a mapper, a builder or a module, or that takes or returns one.
