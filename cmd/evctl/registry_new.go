@@ -23,7 +23,8 @@ func newRegistryNew(a *app) *cobra.Command {
 If evctl.yaml names no place for schemas, the subject is created in schemas/events.
 
 With --from-type, the first version is a JSON Schema of what encoding/json writes for
-a Go type. The type gets an //evctl:event comment, so that evctl check compares the two.
+a Go type, or Jackson for a compiled Java or Kotlin class. The type gets an
+//evctl:event comment, so that evctl check compares the two.
 Without registry.dir, the file follows a path under schemas in evctl.yaml, or a path
 is added there.`,
 		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --type protobuf\n  evctl registry new order.paid --from-type orders.Paid",
@@ -67,7 +68,7 @@ is added there.`,
 	c.Flags().StringVarP(&format, "format", "f", "json", "the released spelling of --type")
 	hideFlags(c, "format")
 	c.Flags().StringVar(&owner, "owner", "", "team or person that owns the subject, such as @payments")
-	c.Flags().StringVar(&goType, "from-type", "", "write the schema from the Go type `PKG.TYPE`; PKG is a package's name, folder or import path")
+	c.Flags().StringVar(&goType, "from-type", "", "write the schema from the Go type or the class `PKG.TYPE`; PKG is a package's name, folder or import path")
 	complete(c, "type", fixed("json", "avro", "protobuf"))
 	return c
 }

@@ -19,6 +19,9 @@ type Facts struct {
 	Library      []Use
 	Routes       []Route
 	Payloads     []Payload // in no order, and several for one position
+	// Former has, for each payload of Java and Kotlin code, its shapes before the change, as far as
+	// the former sources tell them. Its Unknown says what they do not tell.
+	Former []Payload
 
 	// JVMOutboxes are the files of Java and Kotlin code that write an outbox in the
 	// transaction of their state. There are none unless all such code was analysed.

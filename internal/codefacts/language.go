@@ -58,3 +58,9 @@ func OtherLanguage(file string) string {
 	}
 	return ""
 }
+
+// IsJVMConfiguration reports whether a file holds the properties of a Spring or Quarkus application.
+func IsJVMConfiguration(file string) bool {
+	isResource := strings.Contains("/"+file, "/src/main/resources/")
+	return isResource && strings.HasPrefix(path.Base(file), "application")
+}

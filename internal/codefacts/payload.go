@@ -6,7 +6,7 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// A Payload is a Go value that becomes the payload of an event, or that one is decoded into.
+// A Payload is a value that becomes the payload of an event, or that one is decoded into.
 type Payload struct {
 	Position evctl.Position   // of the call or the directive
 	Via      []evctl.Position // the other calls that it depends on
@@ -35,7 +35,7 @@ type Payload struct {
 	EnvelopeOnly bool
 }
 
-// A Shape is how encoding/json treats a Go type.
+// A Shape is how encoding/json treats a Go type, or Jackson a class.
 type Shape struct {
 	Type          string // with import paths; empty if the type has no name
 	Name          string // for people
@@ -44,6 +44,7 @@ type Shape struct {
 	Integer       bool    // a number never has a fraction
 	Format        string  // of a string, as JSON Schema names it
 	Broken        bool    // the type or that of its elements does not compile
+	Unknown       string  // why the JSON of an Opaque shape is not known; may be empty
 	Elem          int     // of a pointer, an array or a map
 	Fields        []Field // of a struct
 }

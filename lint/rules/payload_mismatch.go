@@ -5,11 +5,11 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
-// PayloadMismatch is a producer's Go type that disagrees with the schema of its event.
+// PayloadMismatch is a producer's type that disagrees with the schema of its event.
 var PayloadMismatch = evctl.Rule{
 	ID:       "lint/payload-mismatch",
 	Severity: evctl.Error,
-	Doc: `The Go type of an event's payload disagrees with the schema version that the event names.
+	Doc: `The type of an event's payload disagrees with the schema version that the event names.
 
 The type writes a name that the schema lacks, never writes a required name, or writes another JSON type. A renamed struct
 tag changes no schema, so no compatibility check sees it. After the deploy the validator refuses every event, or
@@ -89,6 +89,29 @@ A struct with ` + "`avro`" + ` tags counts as published if it reaches a client, 
 a publisher. Lint compares only lost names with an Avro schema.
 
 Beside a lost name, a change does not repeat the undecided payloads of the base branch. ` + "`--all`" + ` lists them.
+
+## Java and Kotlin
+
+Lint compares the classes that Jackson encodes in the same way. It follows the body of each publish and of each outbox row
+through messages, builders, ` + "`writeValueAsString`" + ` and your own wrappers. A topic may be a constant, or a property of the default
+profile that reaches the code by ` + "`@Value`" + `, ` + "`@ConfigurationProperties`" + `, a Cloud Stream binding or a ` + "`@Channel`" + `.
+
+If nothing names the event, write ` + "`// evctl:event order.paid`" + ` above the class. For a class without a schema,
+` + "`evctl registry new order.paid --from-type com.example.OrderPaid`" + ` writes both the schema and that comment.
+
+A mismatch is a warning unless ` + "`lint.jvm.strict`" + ` is set. A lost name is reported as in Go, with or without that key.
+The base branch is not compiled, so lint reads the former names from the former text of the changed classes and of
+` + "`application.yml`" + ` or ` + "`application.properties`" + `.
+
+| Case | Result |
+|---|---|
+| a custom serializer, a mapper with unknown settings, a map, or another encoder such as Gson | undecided |
+| a changed name that the text does not show, such as a constant in ` + "`@JsonProperty`" + ` | undecided |
+| a field gets another class, or a class loses its superclass | undecided |
+| a publish sends another class, or code gives the mapper another naming strategy | compared with the schema only |
+| the class that a consumer decodes | not compared |
+
+A pull request shows an undecided payload only if it changes the class's JSON, the schema, or the line that publishes.
 
 ## What a change checks
 

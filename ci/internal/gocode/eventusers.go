@@ -38,7 +38,7 @@ func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events
 				continue
 			}
 		}
-		if format, _ := schemafile.FormatOf(file); file != "" && format != evctl.Avro && format != evctl.Protobuf && l.Change.CouldBeSchema(file) {
+		if l.mayBeJSONSchema(file) {
 			schemas = append(schemas, file)
 		}
 	}
@@ -68,6 +68,11 @@ func (l linter) eventUsers(ctx context.Context, changed map[string]bool) (events
 		}
 	}
 	return events, users, nil
+}
+
+func (l linter) mayBeJSONSchema(file string) bool {
+	format, _ := schemafile.FormatOf(file)
+	return file != "" && format != evctl.Avro && format != evctl.Protobuf && l.Change.CouldBeSchema(file)
 }
 
 // imports reports whether Go source imports a package that passes a test.

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io/fs"
+	"maps"
 	"slices"
 	"strings"
 
@@ -33,11 +34,11 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		return slices.Clone(out.Code.JVM.Inherited), nil
 	case !reports && !analysesWithoutLint(in) || !l.asksForJVM() || in.Change.Head.Commit != "":
 		return nil, nil
-	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesSchemas(ctx):
+	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesPayloads(ctx):
 		l.skipJVM()
 		return nil, nil
 	}
-	a, result, err := analyseJVM(ctx, in.Policy.Config, l.formerSources())
+	a, result, err := analyseJVM(ctx, in.Policy.Config, in.Change)
 	if err != nil || len(result.Modules) == 0 {
 		return nil, err
 	}
@@ -91,11 +92,12 @@ func (l linter) skipJVM() {
 // HasJVM reports whether there is a Maven or Gradle build.
 func HasJVM(files fs.FS) bool { return slices.ContainsFunc(ownFiles(files), jvm.IsBuildFile) }
 
-func analyseJVM(ctx context.Context, cfg *config.Config, former map[string][]byte) (*analysis, jvm.Result, error) {
+func analyseJVM(ctx context.Context, cfg *config.Config, c *change.Change) (*analysis, jvm.Result, error) {
 	a, settings := &analysis{config: cfg}, cfg.Lint.JVM
 	result, err := jvm.Run(ctx, jvm.Options{
 		Root: cfg.Root, Classes: settings.Classes, Jars: settings.Jars, Skips: settings.Excludes, Excludes: cfg.Lint.Excludes,
-		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled, Former: former,
+		Sinks: cfg.Lint.Sinks, Confidence: a.options(".").Confidence, Required: settings.Enabled,
+		Changed: slices.Sorted(maps.Keys(c.Paths)), Former: c.Ancestor.Files,
 	})
 	a.findings, a.safe, a.directives = result.Findings, result.Safe, result.Directives
 	for i, f := range a.findings {

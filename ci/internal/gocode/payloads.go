@@ -78,10 +78,15 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 			a.safe = append(a.safe, link.Answer{Question: link.PayloadQuestion, Position: p.Position, Subject: p.Function, Safe: true, Reason: result.Proof})
 		}
 	}
+	a.dropUsedIgnores()
+	return nil
+}
+
+// dropUsedIgnores removes the findings about unused directives that a payload's finding has used since.
+func (a *analysis) dropUsedIgnores() {
 	a.findings = slices.DeleteFunc(a.findings, func(f evctl.Finding) bool {
 		return f.Rule == lintrules.UnusedIgnore.ID && slices.ContainsFunc(a.directives, func(d *link.Directive) bool { return d.Used && d.Pos == f.Position })
 	})
-	return nil
 }
 
 // addConsumers gives an ignored finding the services that read one of the event types, on either side of the change.
@@ -122,17 +127,7 @@ func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []str
 func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Result, err error) {
 	slices.SortStableFunc(a.facts.Payloads, func(x, y codefacts.Payload) int { return x.Position.Compare(y.Position) })
 	for _, p := range a.facts.Payloads {
-		if p.EnvelopeOnly {
-			continue
-		}
-		var result payloads.Result
-		project, err := a.projectOf(p.Position.File)
-		if errors.Is(err, errNestedConfig) {
-			result = payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder")
-			err = nil
-		} else if err == nil {
-			result, err = project.check(ctx, p)
-		}
+		result, err := a.checkPayload(ctx, p)
 		if err != nil {
 			return nil, err
 		} else if result.Proof == "" && result.Findings == nil {
@@ -145,6 +140,20 @@ func (a *analysis) comparePayloads(ctx context.Context) (results []payloads.Resu
 		results = append(results, result)
 	}
 	return results, nil
+}
+
+// checkPayload compares a payload with the schemas of its project.
+func (a *analysis) checkPayload(ctx context.Context, p codefacts.Payload) (payloads.Result, error) {
+	if p.EnvelopeOnly {
+		return payloads.Result{}, nil
+	}
+	project, err := a.projectOf(p.Position.File)
+	if errors.Is(err, errNestedConfig) {
+		return payloads.Unchecked(p, err.Error(), "run evctl config verify in that folder"), nil
+	} else if err != nil {
+		return payloads.Result{}, err
+	}
+	return project.check(ctx, p)
 }
 
 // followsMessages reports whether the messages of a module may have schemas to be compared with.

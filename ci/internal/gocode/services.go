@@ -139,7 +139,7 @@ func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.
 	if err != nil || !cfg.Lint.JVM.Enabled {
 		return code, err
 	}
-	a, result, err := analyseJVM(ctx, cfg, nil)
+	a, result, err := analyseJVM(ctx, cfg, &change.Change{})
 	return withJVM(code, failingClauses(cfg, a.findings, result.Extended), provedOutboxes(result)), err
 }
 

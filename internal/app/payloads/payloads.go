@@ -1,4 +1,4 @@
-// Package payloads compares the Go types that lint finds as the payloads of events with
+// Package payloads compares the types that lint finds as the payloads of events with
 // the events' schemas, and the fields that consumers decode with their contracts. It finds the names
 // that a published type loses in a change, and writes the first schema of a type that has none.
 package payloads
@@ -59,11 +59,28 @@ func Unchecked(p codefacts.Payload, reason, remedy string) Result {
 }
 
 func unknown(p codefacts.Payload) Result {
-	remedy := "name the event on the Go type: " + directive(p)
+	remedy := "name the event on the " + typeNoun(p) + ": " + directive(p)
 	if typed := cmp.Or(p.Inner, &p); typed.Shapes == nil {
 		remedy += "; lint does not see the type here, so then file an exception"
 	}
+	if isJVM(p) && namedShape(p).Type == "" { // no directive tells the JSON
+		remedy = validateInstead
+	}
 	return Unchecked(p, p.Unknown, remedy)
+}
+
+const validateInstead = "validate the encoded event in a test and file an exception"
+
+func isJVM(p codefacts.Payload) bool {
+	return strings.HasSuffix(p.Position.File, ".java") || strings.HasSuffix(p.Position.File, ".kt")
+}
+
+// typeNoun returns what messages call the type of a payload.
+func typeNoun(p codefacts.Payload) string {
+	if isJVM(p) {
+		return "class"
+	}
+	return "Go type"
 }
 
 // Check compares a producer's type with the version that its event names, and a consumer's with all versions.
@@ -108,23 +125,29 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			}
 		}
 		if 0 < failures && failures < len(views) {
-			r.undecided(place{}, "the schema version is not a constant, and the payload's type fits only some versions of "+p.Events[0],
-				"make the version a constant, or name it on the Go type of a message: "+directive(p))
+			remedy := "make the version a constant, or name it on the Go type of a message: " + directive(p)
+			if isJVM(p) {
+				remedy = "name the version on the class: " + directive(p)
+			}
+			r.undecided(place{}, "the schema version is not a constant, and the payload's type fits only some versions of "+p.Events[0], remedy)
 			return r
 		}
 	}
+	followsNewest := p.Version == 0 && (p.Declared || isJVM(p))
 	for _, m := range w.remarks {
 		switch {
+		case m.kind == undecided && isJVM(p):
+			r.undecided(m.place, m.message, "use a concrete class with Jackson's own serializers, or "+validateInstead)
 		case m.kind == undecided:
-			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or validate the encoded event in a test and file an exception")
+			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or "+validateInstead)
 		case p.Consumer:
 			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
-		case p.Declared && p.Version == 0 && m.kind == "name":
+		case followsNewest && m.kind == "name":
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, c.newNameRemedy(views[len(views)-1].schema))
-		case p.Declared && p.Version == 0:
+		case followsNewest:
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "restore the field, or change the schema too; evctl check then says whom the change breaks")
 		default:
-			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "correct the Go type, or add a schema version that fits it and name that version")
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "correct the "+typeNoun(p)+", or add a schema version that fits it and name that version")
 		}
 	}
 	slices.SortStableFunc(w.reads, func(a, b Read) int { return cmp.Or(cmp.Compare(a.Event, b.Event), cmp.Compare(a.Path, b.Path)) })
@@ -192,12 +215,16 @@ func (c *Checker) versions(ctx context.Context, r *Result, event string) (views 
 			r.undecided(place{}, message, remedy)
 		}
 	}
+	plural := "Go types"
+	if isJVM(p) {
+		plural = "classes"
+	}
 	for _, s := range named {
 		v := c.view(s)
 		switch {
 		case s.Format != evctl.JSON:
-			r.undecided(place{}, fmt.Sprintf("the schema of %s is %s, and Go types are compared with JSON Schema only", event, s.Format),
-				"generate the Go type from the schema, and file an exception")
+			r.undecided(place{}, fmt.Sprintf("the schema of %s is %s, and %s are compared with JSON Schema only", event, s.Format, plural),
+				"generate the "+typeNoun(p)+" from the schema, and file an exception")
 			return nil
 		case v.schema == nil:
 			r.undecided(place{}, fmt.Sprintf("the schema %s@%d does not compile", event, s.Version), "evctl check --all shows what is wrong with it")

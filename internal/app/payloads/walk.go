@@ -121,7 +121,7 @@ func (w *walk) descend(shape int, views []view, at place) bool {
 		return false
 	case codefacts.Opaque:
 		if slices.ContainsFunc(views, func(v view) bool { return !v.Facts(v.at).Free || !v.admits(jsondoc.Object) }) {
-			w.remark(at, undecided, "has the type %s, whose JSON is not known", s.Name)
+			w.remark(at, undecided, "has the type %s, whose JSON is not known%s", s.Name, strings.TrimSuffix(": "+s.Unknown, ": "))
 		}
 		return false
 	}

@@ -29,9 +29,9 @@ type Created struct {
 	Notes []string
 }
 
-// FromType creates a subject whose first version describes a Go type, and marks the type with
+// FromType creates a subject whose first version describes a Go type or a class, and marks the type with
 // the directive that makes lint compare the two. It refuses bad input before it writes a file.
-func FromType(ctx context.Context, cfg *config.Config, subject, goType, owner string) (c Created, err error) {
+func FromType(ctx context.Context, cfg *config.Config, subject, typeName, owner string) (c Created, err error) {
 	files := sources.WorkTree(ctx, cfg)
 	existing, err := dir.Open(files, sources.Layout(cfg))
 	if err != nil {
@@ -45,17 +45,12 @@ func FromType(ctx context.Context, cfg *config.Config, subject, goType, owner st
 	if err != nil {
 		return c, err
 	}
-	declared, err := findType(cfg, files, goType)
+	t, err := readType(ctx, cfg, files, disk, typeName, subject)
 	if err != nil {
 		return c, err
 	}
-	marked := declared.marked(disk, subject)
-	payload, err := declared.payload(ctx, cfg, marked, subject)
-	if err != nil {
-		return c, err
-	}
-	schema, open := payloads.Schema(payload, subject)
-	edits := append(at.config, marked, edit{at.schema, string(schema)}) // the schema last, so that a failed run can be repeated
+	schema, open := payloads.Schema(t.payload, subject)
+	edits := append(at.config, t.marked, edit{at.schema, string(schema)}) // the schema last, so that a failed run can be repeated
 	if owner != "" && !exists(disk, at.settings) {
 		edits = append(edits, edit{at.settings, fmt.Sprintf("owner: %q\n", owner)})
 	}
@@ -68,8 +63,27 @@ func FromType(ctx context.Context, cfg *config.Config, subject, goType, owner st
 	for _, part := range open {
 		c.Notes = append(c.Notes, fmt.Sprintf("left open: %s, because the JSON of %s is not known", part.Path, part.Type))
 	}
-	c.Notes = append(c.Notes, fmt.Sprintf("%s is marked with //evctl:event; commit these files together", declared.name))
+	c.Notes = append(c.Notes, fmt.Sprintf("%s is marked with //evctl:event; %s", t.name, t.next))
 	return c, nil
+}
+
+// A sourceType is a Go type or a class that a schema is written from.
+type sourceType struct {
+	name    string
+	payload codefacts.Payload
+	marked  edit   // its file with the directive
+	next    string // what the user does then
+}
+
+// readType looks for a Go type first, and then for a class.
+func readType(ctx context.Context, cfg *config.Config, files, disk fs.FS, name, subject string) (sourceType, error) {
+	declared, err := findType(cfg, files, name)
+	if err != nil {
+		return findClass(ctx, cfg, disk, name, subject, err)
+	}
+	t := sourceType{name: declared.name, marked: declared.marked(disk, subject), next: "commit these files together"}
+	t.payload, err = declared.payload(ctx, cfg, t.marked, subject)
+	return t, err
 }
 
 func checkName(cfg *config.Config, subject string, existing *dir.Registry) error {

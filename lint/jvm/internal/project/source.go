@@ -2,6 +2,7 @@ package project
 
 import (
 	"io/fs"
+	"path"
 	"strings"
 	"time"
 )
@@ -32,7 +33,8 @@ type Source struct {
 type Comment struct {
 	Line, Column int
 	Text         string
-	Last         int // the last line of the statement or the method that follows
+	Last         int    // the last line of the statement or the method that follows
+	Class        string // the class in whose header the comment stands, or before it, in the JVM's form; or ""
 }
 
 // IsProduction reports whether the source is in src/main/java or src/main/kotlin, which every build compiles.
@@ -64,6 +66,20 @@ func (s *Source) scan(text string) {
 		}
 	}
 	s.scanHeader(code)
+	if strings.Contains(text, "evctl:event") {
+		s.attachComments(Declarations(s.File, text))
+	}
+}
+
+// attachComments sets the class of each comment that has one.
+func (s *Source) attachComments(classes []*Declaration) {
+	for i, c := range s.Comments {
+		for _, d := range classes {
+			if d.after <= c.Line && c.Line <= d.Line && s.Comments[i].Class == "" {
+				s.Comments[i].Class = path.Join(s.pkg, d.Name)
+			}
+		}
+	}
 }
 
 // commentAt describes a comment of a text; code is the text without comments.
