@@ -89,6 +89,9 @@ func sentBy(m message.Message) (all []sent) {
 
 // mapper returns the mapper that encodes the message, or the content of its envelope.
 func (s sent) mapper(x *jackson.Index, c message.Content) jackson.Mapper {
+	if library := cmp.Or(c.Library, s.content.Library); library != "" {
+		return jackson.Mapper{Unknown: library + " encodes it, and lint knows only Jackson"}
+	}
 	if encoder := cmp.Or(c.Encoder, s.content.Encoder); encoder != nil && encoder.Module != nil {
 		return x.MapperOf(encoder)
 	}
@@ -107,7 +110,8 @@ func (d *describer) declared(p *project.Project, messages []message.Message, wan
 			return m.Class == class || slices.ContainsFunc(m.Inner, func(c message.Content) bool { return c.Class == class })
 		}
 		if i := slices.IndexFunc(messages, sendsClass); i >= 0 { // the send tells the mapper
-			s.module, s.client, s.content.Encoder = messages[i].Module, messages[i].Client, messages[i].Encoder
+			m := messages[i]
+			s.module, s.client, s.content.Encoder, s.content.Library = m.Module, m.Client, m.Encoder, m.Library
 		}
 		all = append(all, s)
 	}

@@ -127,7 +127,7 @@ func (d *describer) tableOf(s sent, root message.Content) table {
 // readText gives the fields of a shape their lines, and returns the fields that its class had before the change.
 func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Class) []codefacts.Field {
 	var current, former []*project.Declaration
-	isChanged, losesSupertype := t.naming != t.formerNaming, false
+	isChanged, losesSupertype, isReshaped := t.naming != t.formerNaming, false, false
 	for _, c := range d.Lineage(class) {
 		now := d.declaration(c)
 		if now == nil {
@@ -137,6 +137,7 @@ func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Cl
 		current, former = append(current, now), append(former, before)
 		isChanged = isChanged || before != now
 		losesSupertype = losesSupertype || d.dropsClass(before.Extends, now.Extends)
+		isReshaped = isReshaped || reshapes(before, now)
 		t.classes = append(t.classes, evctl.Position{File: c.Source.File, Line: now.Line})
 	}
 	now := propertiesOf(current, t.naming)
@@ -144,6 +145,9 @@ func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Cl
 		if p, isRead := now.named(f.Name); isRead && f.Position.File != "" {
 			shape.Fields[i].Position.Line = p.line
 		}
+	}
+	if isReshaped {
+		t.doubt = "a Jackson annotation of " + shape.Name + " has changed, which may take names away"
 	}
 	if !isChanged || shape.Writes != codefacts.Struct && shape.Writes != codefacts.Opaque {
 		return shape.Fields

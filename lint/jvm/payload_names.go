@@ -132,3 +132,20 @@ func (all properties) keepAll(former properties) bool {
 		return !slices.ContainsFunc(all, func(p property) bool { return p.json == old.json && p.isWritten == old.isWritten })
 	})
 }
+
+// reshapingAnnotations change the names of a class in ways that its text does not show.
+const reshapingAnnotations = `JsonSerialize JsonUnwrapped JsonValue JsonAnyGetter JsonTypeInfo JsonIncludeProperties
+	JsonView JsonFilter JsonBackReference JsonIdentityInfo SerializedName SerialName`
+
+// reshapes reports whether a change has touched such an annotation on a class, or on a member that the class had.
+func reshapes(before, now *project.Declaration) bool {
+	differ := func(a, b project.Header) bool {
+		return slices.ContainsFunc(strings.Fields(reshapingAnnotations), func(name string) bool {
+			return a.Has(name) != b.Has(name) || !slices.Equal(a.Annotations[name], b.Annotations[name])
+		})
+	}
+	return differ(before.Header, now.Header) || slices.ContainsFunc(before.Members, func(old project.Member) bool {
+		i := slices.IndexFunc(now.Members, func(m project.Member) bool { return m.Name == old.Name && m.IsMethod == old.IsMethod })
+		return i >= 0 && differ(old.Header, now.Members[i].Header)
+	})
+}

@@ -107,9 +107,9 @@ The base branch is not compiled, so lint reads the former names from the former 
 |---|---|
 | a custom serializer, a mapper with unknown settings, a map, or another encoder such as Gson | undecided |
 | a changed name that the text does not show, such as a constant in ` + "`@JsonProperty`" + ` | undecided |
-| a field gets another class, or a class loses its superclass | undecided |
+| a field gets another class, a class loses its superclass, or an annotation such as ` + "`@JsonUnwrapped`" + ` changes | undecided |
 | a publish sends another class, or code gives the mapper another naming strategy | compared with the schema only |
-| the class that a consumer decodes | not compared |
+| the class that a consumer decodes, or an event that Spring Modulith or Debezium sends for you | not compared |
 
 A pull request shows an undecided payload only if it changes the class's JSON, the schema, or the line that publishes.
 

@@ -13,7 +13,7 @@ import (
 )
 
 // findClass returns the Java or Kotlin class that a value of --from-type stands for.
-// If the project has no such code, it returns the error otherwise.
+// If the project has no such code, it returns the error that is given as otherwise.
 func findClass(ctx context.Context, cfg *config.Config, disk fs.FS, name, subject string, otherwise error) (t sourceType, err error) {
 	settings := cfg.Lint.JVM
 	result, err := jvm.Run(ctx, jvm.Options{

@@ -79,7 +79,11 @@ type sourceType struct {
 func readType(ctx context.Context, cfg *config.Config, files, disk fs.FS, name, subject string) (sourceType, error) {
 	declared, err := findType(cfg, files, name)
 	if err != nil {
-		return findClass(ctx, cfg, disk, name, subject, err)
+		t, classErr := findClass(ctx, cfg, disk, name, subject, err)
+		if classErr != nil && len(declarations(cfg, files, lastName(name))) > 0 {
+			return t, err
+		}
+		return t, classErr
 	}
 	t := sourceType{name: declared.name, marked: declared.marked(disk, subject), next: "commit these files together"}
 	t.payload, err = declared.payload(ctx, cfg, t.marked, subject)

@@ -21,6 +21,7 @@ const (
 type Content struct {
 	Class     *project.Class
 	Encoder   *project.Class // whose code calls the mapper; nil if the client encodes the object
+	Library   string         // the class that encodes the object, unless that is Jackson or the client
 	IsGuessed bool           // the code shows only a supertype of the class
 
 	TypeField, Type string // the field that names the event, and its constant
@@ -70,6 +71,12 @@ func (q *query) contents(r ref, f form) (found []Content) {
 			found[i].Encoder = r.frame.class
 		}
 		return found
+	case q.isOtherEncoder(r):
+		found = q.contents(r.to(r.operands[len(r.operands)-1]), asInput)
+		for i := range found {
+			found[i].Library = path.Base(r.Member.Owner)
+		}
+		return found
 	case isForwarded(r):
 		return []Content{{isForwarded: true}}
 	}
@@ -89,6 +96,13 @@ func isJacksonCall(r ref) bool {
 	isJackson := strings.Contains(r.Member.Owner, "jackson/databind/")
 	encodes := slices.Contains([]string{"writeValueAsString", "writeValueAsBytes", "valueToTree", "convertValue"}, r.Member.Name)
 	return r.isCall() && isJackson && encodes && len(r.operands) > 1
+}
+
+// isOtherEncoder reports whether a node calls a library such as Gson, JSON-B or kotlinx.serialization.
+func (q *query) isOtherEncoder(r ref) bool {
+	encodes := slices.Contains([]string{"toJson", "toJSONString", "encodeToString"}, r.Member.Name)
+	isLibrary := q.Class(r.Member.Owner, q.module) == nil && !strings.HasPrefix(r.Member.Owner, "java/")
+	return r.isCall() && encodes && isLibrary && len(r.operands) > 0
 }
 
 func isForwarded(r ref) bool {

@@ -172,6 +172,9 @@ func (g *graph) step(in *classfile.Instruction, s *state) {
 	case classfile.Invoke, classfile.Special, classfile.Function:
 		g.addCall(n)
 	case classfile.PutField:
+		if isDamaged := classfile.Slots(in.Text) == 0; isDamaged {
+			break
+		}
 		g.actions = append(g.actions, n)
 		if hasReceiver := in.Pop > classfile.Slots(in.Text); hasReceiver {
 			n.operands[0].uses = append(n.operands[0].uses, n)

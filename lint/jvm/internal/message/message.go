@@ -151,6 +151,7 @@ func (f *finder) readSends(g *graph) {
 		q.addTopic(topic)
 		return q.contents(send, asObject)
 	}
+	f.queries = 0
 	f.follow(read, []ref{{result, &frame{graph: g}}})
 }
 
