@@ -58,7 +58,8 @@ func (l *interactionList) addFunc(f *link.Func) {
 	}
 	for _, s := range f.Sites {
 		if s.Site.Has(catalog.Consume) {
-			topic, tables := wholeConstant(s.Roles[catalog.Topic]), written(l.program.Registered(s)...)
+			topic := wholeConstant(s.Roles[catalog.Topic])
+			tables := written(l.program.Registered(s)...)
 			l.add(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Name: topic, Tables: tables})
 		}
 		for _, e := range s.Effects {
@@ -74,8 +75,8 @@ func (l *interactionList) addFunc(f *link.Func) {
 // A direct call without a constant topic waits in l.unnamed, because a caller may still name the topic.
 func (l *interactionList) addMessage(s *link.Site, e *link.Effect) {
 	topic := wholeConstant(l.program.Role(e, catalog.Topic))
-	if isInherited := e.Next != nil; isInherited { // e.Next is the same effect in the callee
-		namedByCallee := wholeConstant(l.program.Role(e.Next, catalog.Topic)) != ""
+	if inCallee := e.Next; inCallee != nil { // the site inherits the effect
+		namedByCallee := wholeConstant(l.program.Role(inCallee, catalog.Topic)) != ""
 		if topic == "" || namedByCallee {
 			return
 		}
@@ -83,11 +84,13 @@ func (l *interactionList) addMessage(s *link.Site, e *link.Effect) {
 	found := codefacts.Interaction{Position: s.Pos, Kind: codefacts.Publishes, Name: topic}
 	switch e.Kind {
 	case catalog.Fetch:
-		found.Kind, found.Tables = codefacts.Consumes, written(s.In)
+		found.Kind = codefacts.Consumes
+		found.Tables = written(s.In)
 	case catalog.Publish:
 		found.Tables = tablesReadFor(s)
 	case catalog.Outbox:
-		found.Outbox, found.Validated = true, isValidated(l.program, e)
+		found.Outbox = true
+		found.Validated = isValidated(l.program, e)
 		if e.Table != "" {
 			found.Tables = []string{e.Table}
 		}

@@ -72,8 +72,8 @@ func (l *libraryUses) addSubscription(s *link.Site) {
 		inboxTable := paved.Note(handle, note.Rows)
 		u.Tables = append(u.Tables, inboxTable)
 	}
-	options, _ := l.index.Options(s) // each of these sites sets a topic
-	if len(options) == 0 {
+	options, _ := l.index.Options(s) // each of these sites sets a topic; an incomplete list is used as it is
+	if len(options) == 0 {           // the subscription counts although its topic is not known
 		l.addInteraction(codefacts.Interaction{Position: s.Pos, Kind: codefacts.Consumes, Tables: u.Tables})
 	}
 	for _, option := range options {
@@ -111,7 +111,10 @@ func (l *libraryUses) retention(constructor *link.Site) (time.Duration, bool) {
 		return 0, false
 	}
 	values := l.index.Numbers(constructor, int64(fallback))
-	if values == nil || len(l.index.Setters(constructor, "TenantTTL")) > 0 {
+	if values == nil { // some value is no constant
+		return 0, false
+	}
+	if variesByTenant := len(l.index.Setters(constructor, "TenantTTL")) > 0; variesByTenant {
 		return 0, false
 	}
 	return time.Duration(slices.Min(values)), true

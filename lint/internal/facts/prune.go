@@ -81,20 +81,26 @@ func age(x *provenance.Index, text string, bound func(offset int) string) time.D
 	if isAmbiguous := len(spans) > 1 || len(cutoffs) > 1; isAmbiguous {
 		return 0
 	}
-	if len(cutoffs) == 1 {
-		placeholderAt := submatches(cutoffs[0]).start(1) // the placeholder is the only group of cutoff
-		if len(spans) == 0 {                             // created_at < $1: the argument alone gives the age
-			return quantity(x, bound(placeholderAt), "")
-		}
-		if isFactor := placeholderAt == submatches(spans[0]).start(0); !isFactor { // only now() - $1 * interval … may have both
-			return 0
-		}
+	hasSpan, hasCutoff := len(spans) == 1, len(cutoffs) == 1
+	switch {
+	case !hasSpan && !hasCutoff:
+		return 0
+	case !hasSpan: // created_at < $1: the argument alone gives the age
+		return quantity(x, bound(placeholderOf(cutoffs[0])), "")
 	}
-	if len(spans) == 0 || isScaled(text, spans[0]) {
+	interval := submatches(spans[0])
+	// In now() - $1 * interval '1 day', the placeholder of the cutoff starts the span. Any other one may shift the age.
+	if hasCutoff && placeholderOf(cutoffs[0]) != interval.start(0) {
 		return 0
 	}
-	return spanLength(x, text, spans[0], bound)
+	if isScaled(text, interval) {
+		return 0
+	}
+	return spanLength(x, text, interval, bound)
 }
+
+// placeholderOf returns the offset of the placeholder in a match of cutoff, whose only group that placeholder is.
+func placeholderOf(match submatches) int { return match.start(1) }
 
 // isScaled reports whether a match of span is multiplied or divided by a value outside of the match.
 func isScaled(text string, match submatches) bool {
@@ -128,7 +134,7 @@ func spanLength(x *provenance.Index, text string, match submatches, bound func(o
 	if strings.HasPrefix(factor, provenance.Duration) { // d.Seconds() * interval '1 second'
 		return quantity(x, factor, "")
 	}
-	n, _ := strconv.Atoi(factor)
+	n, _ := strconv.Atoi(factor) // a factor that is no integer gives 0, which means unknown
 	return time.Duration(n) * d
 }
 
@@ -136,7 +142,7 @@ func spanLength(x *provenance.Index, text string, match submatches, bound func(o
 // provenance.Duration and nanoseconds, or SQL such as "1 day 12 hours". Unit completes a bare number such as "7".
 func quantity(x *provenance.Index, text, unit string) time.Duration {
 	if nanoseconds, ok := strings.CutPrefix(text, provenance.Duration); ok {
-		n, _ := strconv.ParseInt(nanoseconds, 10, 64)
+		n, _ := strconv.ParseInt(nanoseconds, 10, 64) // a text that is no number gives 0
 		return time.Duration(n)
 	}
 	var sum time.Duration
@@ -145,9 +151,10 @@ func quantity(x *provenance.Index, text, unit string) time.Duration {
 		if m == nil {
 			return 0
 		}
-		n, _ := strconv.ParseFloat(m[1], 64)
-		sum += time.Duration(n * float64(length(m[2])))
-		rest = rest[len(m[0]):]
+		matched, number, stem := m[0], m[1], m[2]
+		n, _ := strconv.ParseFloat(number, 64) // the pattern matches only numbers
+		sum += time.Duration(n * float64(length(stem)))
+		rest = rest[len(matched):]
 	}
 	return max(sum, 0)
 }

@@ -33,9 +33,10 @@ func routes(p *link.Program) (out []codefacts.Route) {
 
 // fact returns the fact for a route whose registration ends at a site.
 func (r Route) fact(index *keys.Index, s *link.Site) codefacts.Route {
-	methods, known := r.allMethods()
-	route := index.Route(cmp.Or(r.handlerSite, s), methods)
-	route.Position, route.Methods = s.Pos, methods
+	all, known := r.allMethods()
+	route := index.Route(cmp.Or(r.handlerSite, s), all)
+	route.Position = s.Pos
+	route.Methods = all
 	// A route with unknown methods may take none that needs a key, so it does not surely ignore the key.
 	if !known && route.Key == codefacts.IgnoresKey {
 		route.Key = codefacts.MayReadKey

@@ -25,7 +25,7 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 		}
 		place := s.Notes[note.RetryLoop]
 		countsInCallers := repeatsParameter(s) && len(f.Callers) > 0
-		if place == "" || countsInCallers {
+		if inRetryLoop := place != ""; !inRetryLoop || countsInCallers {
 			continue
 		}
 		if _, ok := loops[place]; !ok {
@@ -42,7 +42,7 @@ func retries(p *link.Program, x *provenance.Index, f *link.Func) []codefacts.Ret
 func retryLoop(x *provenance.Index, s *link.Site, place string) codefacts.Retry {
 	iterations := x.Turns(x.Root(s.In), place) // 0 if unknown
 	loop := codefacts.Retry{Position: s.Pos, Function: s.In.Subject(), Attempts: iterations}
-	line, column, _ := strings.Cut(place, ":")
+	line, column, _ := strings.Cut(place, ":") // the note always has two numbers
 	loop.Position.Line, _ = strconv.Atoi(line)
 	loop.Position.Column, _ = strconv.Atoi(column)
 	return loop
@@ -65,19 +65,25 @@ func callsRetrier(x *provenance.Index, s *link.Site) (attempts int, ok bool) {
 		return x.Attempts(s), true
 	}
 	for _, t := range s.Targets {
-		i := slices.IndexFunc(t.Sites, repeatsParameter)
-		isCallback := t.Arg >= 0 // the target is an argument of the call, and not the callee
-		if i < 0 || isCallback {
+		if isCallback := t.Arg >= 0; isCallback { // the target is an argument of the call, and not the callee
 			continue
 		}
-		if call, ok := x.CallAt(s); ok {
-			// Count the iterations of the helper's loop, given the arguments of this call.
-			helper, loop := x.Enter(call, t.Key), t.Sites[i].Notes[note.RetryLoop]
-			attempts = x.Turns(helper, loop)
+		if i := slices.IndexFunc(t.Sites, repeatsParameter); i >= 0 {
+			loop := t.Sites[i].Notes[note.RetryLoop]
+			return helperAttempts(x, s, t.Key, loop), true
 		}
-		return attempts, true
 	}
 	return 0, false
+}
+
+// helperAttempts returns the iterations of a retry helper's loop, given the arguments of one call, or 0 if they
+// are unknown. The argument loop is the LINE:COLUMN of that loop.
+func helperAttempts(x *provenance.Index, s *link.Site, helperKey, loop string) int {
+	call, ok := x.CallAt(s)
+	if !ok {
+		return 0
+	}
+	return x.Turns(x.Enter(call, helperKey), loop)
 }
 
 // appendCalls appends the remote calls that a site leads to, unless the list has them.

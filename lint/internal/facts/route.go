@@ -49,7 +49,8 @@ func (r *Route) fillFrom(p *link.Program, s *link.Site) {
 		r.Methods, r.methodSite = methods(s), s
 	}
 	if r.Path.Kind == effects.Unknown {
-		r.Path, r.ownPath = s.Roles[catalog.Path], s.Site.Has(catalog.Route)
+		r.Path = s.Roles[catalog.Path]
+		r.ownPath = s.Site.Has(catalog.Route)
 	}
 	if len(r.Handlers) == 0 {
 		r.Handlers = p.Registered(s)
@@ -66,9 +67,10 @@ func (r *Route) splitPattern() {
 	if len(words) != 2 {
 		return
 	}
-	if r.Methods == nil || r.Methods[0] == words[0] {
-		r.Methods, r.methodSite = words[:1], nil
-		r.Path.Text = words[1]
+	method, path := words[0], words[1]
+	if r.Methods == nil || r.Methods[0] == method {
+		r.Methods, r.methodSite = []string{method}, nil
+		r.Path.Text = path
 	}
 }
 
@@ -146,7 +148,9 @@ func (r Route) hasKnownPath() bool { return r.ownPath && r.Path.Kind == effects.
 
 // path returns the path without an unknown part at its start, and with "*" for any other unknown part.
 func (r Route) path() string {
-	return cmp.Or(strings.ReplaceAll(strings.TrimPrefix(r.Path.Text, sqltext.Hole), sqltext.Hole, "*"), "/")
+	path := strings.TrimPrefix(r.Path.Text, sqltext.Hole)
+	path = strings.ReplaceAll(path, sqltext.Hole, "*")
+	return cmp.Or(path, "/")
 }
 
 // allMethods returns every method of the route in upper case, whereas r.Methods may omit those other than

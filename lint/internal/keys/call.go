@@ -13,31 +13,32 @@ import (
 
 // result returns the origins of a call's result. v is the Call node, with the path of the wanted part of the result.
 func (q *query) result(v trace.Value) origins {
-	call, n := v.Ref, v.Def()
+	call := v.Ref
+	callee := call.Def().Text
 	switch { // a call may fit several cases, so the more specific ones come first
 	case generates(call):
-		return origins{{Kind: Fresh, Text: n.Text, Position: call.Frame.Position(n.At), generator: call}}
+		return origins{{Kind: Fresh, Text: callee, Position: call.Frame.Position(call.Def().At), generator: call}}
 	case runsStep(call):
 		return only(Stable, "the stored result of a step")
-	case namesAttempt(n.Text):
-		return ofAttempt(n.Text)
+	case namesAttempt(callee):
+		return ofAttempt(callee)
 	case hasEffect(call, catalog.ReadKey): // resp.Header.Get(…) is as doubtful as the response
-		ofResponse := q.value(call.In(0)).ofKind(Doubtful)
+		ofResponse := q.value(receiverOf(call)).ofKind(Doubtful)
 		return ofRequest(call.Site()).mix(ofResponse)
 	case selectsWithoutTable(call):
 		return only(Unknown, "a query that reads no table")
 	case hasEffect(call, catalog.Query, catalog.Read, catalog.Write, catalog.CacheRead):
 		return q.row(call, anyColumn)
 	case q.mayCreate(call):
-		return only(Doubtful, "the result of "+n.Text+", which a repeat may create again")
+		return only(Doubtful, "the result of "+callee+", which a repeat may create again")
 	case returnsState(call):
-		return only(Stable, "the result of "+n.Text)
-	case classOf(call) != lineage.Opaque:
+		return only(Stable, "the result of "+callee)
+	case classOf(call) != lineage.Opaque: // the result follows from the operands, since generates took the other classes
 		return q.computed(v)
 	case hasEffect(call, catalog.DeriveID): // from the operation in the context
-		return q.operands(whole(call)).mix(only(Stable, n.Text))
+		return q.operands(whole(call)).mix(only(Stable, callee))
 	}
-	return only(Unknown, "the result of "+n.Text)
+	return only(Unknown, "the result of "+callee)
 }
 
 // computed returns the origins of a result that depends only on the call's operands. A pure function keeps
@@ -75,17 +76,15 @@ func (q *query) operands(call trace.Value) origins {
 func (q *query) after(v trace.Value, before origins) origins {
 	call := v.Maker()
 	isID := slices.Equal(v.Fields(), []string{"ID"})
-	wasUnset := before.allBelow(Empty)
-	wasAtMostConstant := before.allBelow(setting)
-	wasNotGenerated := before.allBelow(justStored)
 	switch {
-	case call.Def().Fills():
-		return q.filled(call, v.Def().Index, before)
-	case wasUnset: // the call supplies the value
+	case call.Def().Fills(): // as rows.Scan(&x) and json.Unmarshal(data, &x) do
+		operand := v.Def().Index
+		return q.filled(call, operand, before)
+	case before.unset(): // the call supplies the value
 		return q.result(whole(call))
-	case passedToUnknownCode(v.Ref) && wasAtMostConstant:
+	case passedToUnknownCode(v.Ref) && before.atMostConstant():
 		return only(Unknown, "what "+call.Def().Text+" does to its argument")
-	case isID && wasNotGenerated && insertsByORM(call): // an ORM sets the id of the new row
+	case isID && before.atMostStable() && insertsByORM(call): // an ORM sets the id of the new row
 		return q.row(call, anyColumn)
 	}
 	return before
@@ -94,7 +93,7 @@ func (q *query) after(v trace.Value, before origins) origins {
 // filled returns the origins that a call such as Scan or Decode leaves in an operand. The earlier
 // value remains possible, because the input may lack a row or a field.
 func (q *query) filled(call trace.Ref, operand int, before origins) origins {
-	rows := call.In(0)
+	rows := receiverOf(call)
 	scansResult := strings.HasSuffix(call.Def().Text, ".Scan") && rows.Def().Op == lineage.Result
 	if scansResult && writeOf(rows.Maker()) != nil { // db.QueryRow("INSERT … RETURNING id").Scan(&id)
 		column := operand - 1 // operand 0 is the receiver
@@ -118,7 +117,7 @@ func (q *query) decoded(call trace.Ref, filled int) origins {
 		found = found.mix(q.value(call.In(i)))
 	}
 	// If no operand carries data, the call gets its input from a place that is not followed.
-	if atMostConstant := found.allBelow(setting); atMostConstant {
+	if found.atMostConstant() {
 		return only(Unknown, "the input of "+call.Def().Text)
 	}
 	return found

@@ -20,6 +20,15 @@ func classOf(call trace.Ref) lineage.Class { return lineage.Class(call.Def().Ind
 // argumentCount returns the number of arguments of a Call node, whose first input is the receiver.
 func argumentCount(call *lineage.Node) int { return len(call.In) - 1 }
 
+// receiverOf returns the receiver of a call or, if a function value is called, that value.
+func receiverOf(call trace.Ref) trace.Ref { return call.In(0) }
+
+// firstArgument returns the first argument of a call, or the zero Ref.
+func firstArgument(call trace.Ref) trace.Ref { return call.In(1) }
+
+// hasSQL reports whether a call has an argument for SQL text. The calls of an ORM have none.
+func hasSQL(call trace.Ref) bool { return call.Site().Roles[catalog.SQL].Kind != "" }
+
 // followsFromOperands reports whether the result of a call depends only on its operands.
 func followsFromOperands(call trace.Ref) bool {
 	return classOf(call) == lineage.Pure || classOf(call) == lineage.Computed
@@ -67,7 +76,7 @@ func truncatesToDay(call trace.Ref) bool {
 		return argumentCount(n) == 0
 	case "time.Format":
 		const timeOfDay = "345" // the layouts of hours, minutes and seconds have these digits
-		layout := call.In(1).Def()
+		layout := firstArgument(call).Def()
 		return argumentCount(n) == 1 && layout.Op == lineage.Const && !strings.ContainsAny(layout.Text, timeOfDay)
 	}
 	return false
@@ -76,8 +85,11 @@ func truncatesToDay(call trace.Ref) bool {
 // wasOwnArgument reports whether a value is x after f(x), where f is the program's own function or a function value.
 func wasOwnArgument(r trace.Ref) bool {
 	n := r.Def()
-	isArgument := n.Index > 0 // operand 0 is the receiver
-	return n.Op == lineage.After && isArgument && !callsLibrary(r.Maker())
+	if n.Op != lineage.After {
+		return false
+	}
+	wasReceiver := n.Index == 0 // the Index of an After is its position among the operands of the call
+	return !wasReceiver && !callsLibrary(r.Maker())
 }
 
 // callsLibrary reports whether a call names a library's function. Only such a name has a dot, as in "json.Unmarshal".

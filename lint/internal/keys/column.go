@@ -8,6 +8,7 @@ import (
 )
 
 // This file decides from the text of an SQL statement whether a repeat of the statement returns the same values.
+// The result of a write that is not understood counts as changing.
 
 // keepsColumn reports whether a write leaves a returned column of an existing row unchanged. Column is a position
 // in the RETURNING clause, or anyColumn for all of them. This statement keeps column 0, but not column 1:

@@ -19,13 +19,14 @@ import (
 // inUpdate searches x after x.F = y. It combines the key in y with the earlier key in x,
 // unless the assignment overwrites that key.
 func (s keySearch) inUpdate(v trace.Value) origins {
-	part := v.In(1)
+	before, part := updateOperands(v.Ref)
+	assignedField := part.Def().Text
 	added, replacesKey := s.inPart(samePartOf(v, part))
 	if replacesKey {
 		return added
 	}
-	earlier := s.searches.Of(samePartOf(v, v.In(0))).update(func(o *Origin) {
-		isOverwritten := o.field != "" && o.field == part.Def().Text
+	earlier := s.searches.Of(samePartOf(v, before)).update(func(o *Origin) {
+		isOverwritten := o.field != "" && o.field == assignedField
 		if isOverwritten {
 			*o = Origin{Kind: Absent}
 		}
@@ -45,20 +46,21 @@ func (s keySearch) inPart(v trace.Value) (found origins, replacesKey bool) {
 		return nil, false
 	}
 	name := s.nameOf(v.Ref)
+	wireName := n.Holds // of a struct's field: the name in JSON
 	switch {
 	case isFreeFormData(name):
 		return nil, false
-	case s.isKey(name) || s.isKey(n.Holds): // Holds is the field's name on the wire
+	case s.isKey(name) || s.isKey(wireName):
 		// A key that is set is at least Empty, and never Absent.
-		key := s.value(v.In(0)).update(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
+		key := s.value(valueOfPart(v.Ref)).update(func(o *Origin) { o.Kind = max(o.Kind, Empty) })
 		return key, catalog.IsKeyField(name) || note.IsKeyHeader(name)
 	case s.topLevelOnly && hasFixedName(v.Ref) && name != "Headers":
 		// A key below a named field is nested, unless the field holds the headers of the request itself.
 		return nil, false
 	}
-	nested := s.keyIn(v.In(0)).unseenAsAbsent().update(func(o *Origin) {
+	nested := s.keyIn(valueOfPart(v.Ref)).unseenAsAbsent().update(func(o *Origin) {
 		if o.Kind > Absent {
-			o.field = n.Text
+			o.field = n.Text // so that inUpdate drops the key if this field is assigned again
 		}
 	})
 	return nested, false
@@ -77,7 +79,7 @@ func hasFixedName(part trace.Ref) bool { return len(part.Def().In) == 1 }
 // For m[k] = v, the name is the constant in k. If k is no constant but a field or a package variable,
 // such as cfg.KeyHeader, the name of that field or variable is used.
 func (s keySearch) nameOf(part trace.Ref) string {
-	computed := part.In(1)
+	computed := part.In(1) // k in m[k] = v
 	lacksComputedName := computed.Frame == nil
 	copiesMap := computed.Def().Text == lineage.MapKey // for k, v := range other { m[k] = v }
 	if lacksComputedName || copiesMap {
@@ -108,7 +110,7 @@ func (s keySearch) constantName(r trace.Ref, calls int) (first string) {
 		case origin.Is(lineage.Const):
 			name = origin.Def().Text
 		case keepsName && calls < maxNameCalls:
-			name = s.constantName(call.In(1), calls+1)
+			name = s.constantName(firstArgument(call), calls+1)
 		}
 		if name == "" {
 			return ""

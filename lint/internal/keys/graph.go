@@ -20,7 +20,7 @@ type callGraph struct {
 }
 
 func (x *Index) callGraph() callGraph {
-	g := callGraph{edges{}, edges{}, edges{}}
+	g := callGraph{callers: edges{}, callees: edges{}, enclosing: edges{}}
 	for _, f := range x.program.Funcs {
 		if outer := x.funcs[f.Outer]; outer != nil {
 			g.connect(outer, f)
@@ -45,7 +45,8 @@ func (g callGraph) connect(caller, callee *link.Func) {
 
 // dispatches reports whether a site calls a handler that differs by route. Its targets are the handlers of all routes.
 func dispatches(s *link.Site) bool {
-	return callsServeHTTP(s) || s.Called.Kind == effects.Param || s.Called.Kind == effects.Recv
+	callsGivenFunction := s.Called.Kind == effects.Param || s.Called.Kind == effects.Recv // next(w, r)
+	return callsServeHTTP(s) || callsGivenFunction
 }
 
 func callsServeHTTP(s *link.Site) bool { return strings.HasPrefix(s.Method, "ServeHTTP(") }
@@ -63,9 +64,9 @@ func (s funcSet) addIf(f *link.Func, member bool) {
 }
 
 // addReachable adds the functions that the edges lead to, directly or indirectly.
-func (s funcSet) addReachable(edges edges) {
+func (s funcSet) addReachable(along edges) {
 	for queue := slices.Collect(maps.Keys(s)); len(queue) > 0; queue = queue[1:] {
-		for _, next := range edges[queue[0]] {
+		for _, next := range along[queue[0]] {
 			if !s[next] {
 				s[next] = true
 				queue = append(queue, next)

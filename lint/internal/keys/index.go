@@ -86,14 +86,14 @@ func (x *Index) classify(f *link.Func) {
 // classifyRead records the read of a header for the function that supplies the header's name.
 // In readHeader(r, "Idempotency-Key"), that is the caller and not readHeader.
 func (x *Index) classifyRead(f *link.Func, read *link.Effect) {
-	readsInCallee := read.Next != nil
-	namedByCallee := readsInCallee && x.program.Role(read.Next, catalog.Key).Kind != effects.Param
+	inCallee := read.Next // the same read as an effect of the callee; nil if f calls the library itself
+	namedByCallee := inCallee != nil && x.program.Role(inCallee, catalog.Key).Kind != effects.Param
 	if namedByCallee {
 		return
 	}
 	name := x.program.Role(read, catalog.Key)
-	isConstant := name.Kind == effects.Const && len(name.Parts) == 0
-	isCaptured := name.Of != "" // the name belongs to an enclosing function
+	isConstant := name.Kind == effects.Const && len(name.Parts) == 0 // a constant with parts may vary, as prefix + "-Key" does
+	isCaptured := name.Of != ""                                      // the name belongs to an enclosing function
 	namedByCaller := name.Kind == effects.Param && !isCaptured
 	x.reads.addIf(f, isConstant && note.IsKeyHeader(name.Text))
 	x.mayRead.addIf(f, !isConstant && !namedByCaller)

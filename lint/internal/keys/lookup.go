@@ -76,13 +76,12 @@ func (q *query) sameRow(lookup, write trace.Ref) bool {
 			return false // each attempt looks up another row
 		}
 	}
-	hasSQL := write.Site().Roles[catalog.SQL].Kind != ""
 	fromLookup := func(o Origin) bool { return o.isRead() && o.readBy == lookup }
 	for _, argument := range write.ChainArguments() {
 		values := written.value(argument)
 		// The key itself may come from the lookup, but says nothing about the row. Only SQL takes the key
 		// as an argument of its own: an ORM gets the key as a part of the row.
-		isKey := hasSQL && values.has(Fresh)
+		isKey := hasSQL(write) && values.has(Fresh)
 		if !isKey && slices.ContainsFunc(values, fromLookup) {
 			return true
 		}

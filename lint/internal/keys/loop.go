@@ -54,13 +54,13 @@ func (q *query) repeatsWithSameKey(call trace.Ref) bool {
 func (q *query) lastKeyChange(f *trace.Frame) (node int, ok bool) {
 	for part := range q.values.Visited() {
 		volatile := isVolatile(part.Ref)
-		nearerToRequest := part.Frame.Above < f.Above // Above counts the steps up to callers
+		nearerToRequest := callersClimbed(part.Frame) < callersClimbed(f) // the trace starts at the request
 		switch {
-		case part.Frame == f && (volatile || part.Def().Op == lineage.Element):
+		case part.Frame == f && (volatile || part.Def().Op == lineage.Element): // the part changes in the frame itself
 			node = max(node, part.Node)
 		case volatile && nearerToRequest:
 			return 0, false
-		case volatile:
+		case volatile: // the part changes at the frame's call that leads to it; Within gives 0 if there is none
 			node = max(node, part.Within(f))
 		}
 	}

@@ -55,6 +55,7 @@ func (x *Index) addMiddleware(s *link.Site, routers []effects.Value) {
 func (x *Index) attachedBy(s *link.Site) (funcs []*link.Func, routers []effects.Value) {
 	switch {
 	case s.Site.Has(catalog.Route): // router.POST(path, handlers...)
+		routers = nil // the handlers serve this route only
 	case s.Site.Has(catalog.Group): // router.Group(path, middleware...)
 		routers = []effects.Value{resultOf(s)}
 	case s.Site.Has(catalog.Middleware): // router.Use(middleware...)

@@ -21,15 +21,17 @@ import (
 // The result is nil unless the enclosing function runs the literal at exactly one site.
 func runningSite(write, later trace.Ref) *link.Site {
 	f := write.Frame
-	laterIn := f.Key
+	laterIn := f.Key // the key of the function that holds the later point
 	if at := later.Site(); at != nil {
 		laterIn = at.In.Key
 	}
 	s := write.Site()
 	for range trace.MaxCalls {
 		inLiteral := s.In.Outer != ""
-		runsAtOnce := s.How == effects.Now // and not through go or defer
-		if !inLiteral || encloses(f, s.In.Key, laterIn) || !runsAtOnce {
+		if !inLiteral || encloses(f, s.In.Key, laterIn) { // the site can be compared with the later point
+			return s
+		}
+		if s.How != effects.Now { // go or defer delays the site, which runsAfter judges
 			return s
 		}
 		callers := s.In.Callers

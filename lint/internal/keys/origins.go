@@ -19,7 +19,7 @@ func notVisible() origins { return only(unseen, "") }
 
 // union returns the alternatives for a value that is one of two values.
 func (a origins) union(b origins) origins {
-	a = slices.Clip(a)
+	a = slices.Clip(a) // so that append copies, and leaves the receiver's array alone
 	for _, o := range b {
 		if !slices.ContainsFunc(a, o.duplicates) {
 			a = append(a, o)
@@ -53,6 +53,15 @@ func (a origins) has(kind Kind) bool {
 func (a origins) allBelow(kind Kind) bool {
 	return !slices.ContainsFunc(a, func(o Origin) bool { return o.Kind >= kind })
 }
+
+// unset reports whether no path is seen to set a key, not even an empty one.
+func (a origins) unset() bool { return a.allBelow(Empty) }
+
+// atMostConstant reports whether each path gives a constant, or no known key.
+func (a origins) atMostConstant() bool { return a.allBelow(setting) }
+
+// atMostStable reports whether no path gives a generated, doubtful or unknown key.
+func (a origins) atMostStable() bool { return a.allBelow(justStored) }
 
 // find returns the first alternative with a kind and a generator.
 func (a origins) find(kind Kind, generator trace.Ref) (Origin, bool) {

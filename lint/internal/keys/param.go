@@ -16,11 +16,11 @@ func (q *query) param(v trace.Value, passed origins) origins {
 	// A library that calls a handler passes a request or a message, and a method value brings its own receiver.
 	callerChoosesValue := !p.isReceiver && !p.ofHandler
 	switch {
-	case v.Frame.Above >= trace.MaxCalls:
+	case callersClimbed(v.Frame) >= trace.MaxCalls:
 		return only(Unknown, "a long chain of callers")
 	case callerChoosesValue && q.mayGetFreshValue(v):
 		return passed.union(only(Unknown, p.description+", which is called through a function value"))
-	case len(passed) > 0:
+	case len(passed) > 0: // the known callers decide
 		return passed
 	case p.isReceiver && v.InField(): // s.id may belong to a shared service or to one order
 		return only(setting, "a field of "+p.description)
@@ -44,7 +44,8 @@ func describeParam(r trace.Ref) parameter {
 	n := r.Def()
 	operand := n.Index // 0 is the receiver, and 1 the first parameter
 	p := parameter{description: "the receiver", isReceiver: operand == 0}
-	f := r.Frame.FuncWithKey(n.Text)
+	funcKey := n.Text
+	f := r.Frame.FuncWithKey(funcKey)
 	if f == nil {
 		return p
 	}
@@ -59,7 +60,11 @@ func describeParam(r trace.Ref) parameter {
 
 // mayGetFreshValue reports whether a caller that is not followed may pass a random value for a parameter.
 func (q *query) mayGetFreshValue(param trace.Value) bool {
-	return param.Lost || slices.ContainsFunc(q.Callers(param.Frame, param.Def().Text), q.passesFresh)
+	if param.Lost { // a limit or unknown code hides a caller
+		return true
+	}
+	funcKey := param.Def().Text
+	return slices.ContainsFunc(q.Callers(param.Frame, funcKey), q.passesFresh)
 }
 
 // passesFresh reports whether a library gets a random value beside a function, which it may call with that value:
@@ -70,7 +75,8 @@ func (q *query) passesFresh(caller *trace.Context) bool {
 	if passedToLibrary := call.Frame != nil; !passedToLibrary {
 		return false
 	}
-	return slices.ContainsFunc(call.Def().In[1:], func(in int) bool {
+	arguments := call.Def().In[1:] // without the receiver
+	return slices.ContainsFunc(arguments, func(in int) bool {
 		argument := call.To(in)
 		if n := argument.Def(); n.Op == lineage.Func || n.Holds == lineage.Context {
 			return false

@@ -118,7 +118,8 @@ func mixInputs(found origins, e *trace.Evaluation[origins], v trace.Value) origi
 	return found
 }
 
-// isChoice reports whether a node is one of its inputs.
+// isChoice reports whether the value of a node is that of one of its inputs: where branches join (Either, Default),
+// or where the paths of a function end (Return, Exit).
 func isChoice(n *lineage.Node) bool {
 	return n.Op == lineage.Either || n.Op == lineage.Default || n.Op == lineage.Return || n.Op == lineage.Exit
 }
@@ -129,12 +130,21 @@ func refineChoice(n *lineage.Node, found origins) origins {
 		return absent()
 	}
 	// After `if key == "" { key = … }`, the paths without a key are gone.
-	hasKeyOnSomePath := !found.allBelow(Empty)
+	hasKeyOnSomePath := !found.unset()
 	if n.Op == lineage.Default && hasKeyOnSomePath {
 		found = found.atLeast(Empty)
 	}
 	return found.markFallbacks()
 }
+
+// updateOperands returns the inputs of the Update node for x after x.f = y: the earlier x, and the Part that pairs f with y.
+func updateOperands(update trace.Ref) (earlier, part trace.Ref) { return update.In(0), update.In(1) }
+
+// valueOfPart returns y for the Part node of x.f = y, T{f: y} or m[k] = y.
+func valueOfPart(part trace.Ref) trace.Ref { return part.In(0) }
+
+// callersClimbed returns how often the trace has gone up from a function to a caller to reach a frame.
+func callersClimbed(f *trace.Frame) int { return f.Above }
 
 // isArgument reports whether a source is the argument that one of a function's callers passes for a parameter.
 func isArgument(from trace.Source) bool { return from.PassedBy.Frame != nil }

@@ -18,7 +18,8 @@ func (t *Tracer) rowQuery() *query {
 	return q
 }
 
-// visitArguments evaluates the arguments of a write, so that their sources count as visited. It returns the write's call.
+// visitArguments evaluates the arguments of a write, so that their sources count as visited.
+// It returns the write's call, or the zero Ref if the graph lacks that call.
 func (q *query) visitArguments(e *link.Effect) trace.Ref {
 	write, ok := q.Sink(e)
 	if ok {
@@ -44,14 +45,15 @@ func (t *Tracer) Accumulates(e *link.Effect) bool {
 	var sums []trace.Ref
 	for v := range q.values.Visited() {
 		switch n := v.Def(); {
-		case n.Is(lineage.Sum):
+		case n.Is(lineage.Sum): // a + b or a - b
 			sums = append(sums, v.Ref)
 		case n.Op == lineage.Result && addsDecimals(v.Maker().Def()):
 			sums = append(sums, v.Maker())
 		}
 	}
 	return slices.ContainsFunc(sums, func(sum trace.Ref) bool {
-		old, amount := q.value(sum.In(0)), q.value(sum.In(1))
+		left, right := sum.In(0), sum.In(1) // for a.Add(b), the receiver and the argument
+		old, amount := q.value(left), q.value(right)
 		if !old.readFromStoreOf(write) { // the old value may stand on either side
 			old, amount = amount, old
 		}
@@ -80,7 +82,7 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 			continue
 		}
 		call := v.Maker()
-		fragment := call.In(1).Def() // the first argument; input 0 is the receiver
+		fragment := firstArgument(call).Def()
 		if strings.HasSuffix(call.Def().Text, ".Expr") && fragment.Op == lineage.Const {
 			out = append(out, [2]string{columnOf(v.Ref), fragment.Text})
 		}
@@ -94,14 +96,15 @@ func (t *Tracer) Expressions(e *link.Effect) (out [][2]string) {
 //	db.Update("balance", value)
 func columnOf(value trace.Ref) string {
 	const columnOperand, valueOperand = 1, 2 // of Update, whose operand 0 is the receiver
+	// Nodes are in source order, so one pass meets the conversion of a value before the uses of that conversion.
 	for node, n := range value.Frame.Graph {
 		user := value.To(node)
-		operand := slices.Index(n.In, value.Node)
+		operand := slices.Index(n.In, value.Node) // -1 if the node does not use the value
 		isUpdate := n.Op == lineage.Call && strings.Contains(n.Text, "Update")
 		switch {
 		case n.Op == lineage.Box && operand == 0: // go on with the value as an interface
 			value = user
-		case n.Op == lineage.Part && operand == 0:
+		case n.Op == lineage.Part && operand == 0: // the value of a map entry or field, whose name is Text
 			return n.Text
 		case isUpdate && operand == valueOperand && user.In(columnOperand).Def().Op == lineage.Const:
 			return user.In(columnOperand).Def().Text
@@ -117,7 +120,8 @@ func (t *Tracer) ReadsState(e *link.Effect) bool {
 	if !ok {
 		return false
 	}
-	q, f := t.rowQuery(), t.Root(e.Site.In)
+	q := t.rowQuery()
+	f := t.Root(e.Site.In)
 	for node, n := range f.Graph {
 		isState := n.Op == lineage.Field && (n.Text == "Status" || n.Text == "State")
 		if isState && q.value(trace.Ref{Frame: f, Node: node}).readFromStoreOf(write) {

@@ -16,6 +16,7 @@ import (
 // This file tells requests that only read from requests whose response may be new at each attempt.
 
 // mayCreate reports whether a call sends a request that may create something.
+// An HTTP request with an unknown method may, and so may an RPC unless it is named for reading.
 func (q *query) mayCreate(call trace.Ref) bool {
 	switch {
 	case hasEffect(call, catalog.Mutate):
@@ -39,14 +40,18 @@ func namesRead(rpc string) bool {
 // httpMethod returns the method of the request that a call sends, or "". Unless the catalogue names the method,
 // it is that of the last request that was built before the call, in its function or in a caller.
 func (q *query) httpMethod(send trace.Ref) string {
-	method := send.Site().Notes[note.Method]
+	if method := send.Site().Notes[note.Method]; method != "" {
+		return method
+	}
 	for call := range send.Stack() {
-		if method != "" || call.Site() == nil {
+		if call.Site() == nil {
 			break
 		}
-		method = q.lastBuiltMethod(call.Site())
+		if method := q.lastBuiltMethod(call.Site()); method != "" {
+			return method
+		}
 	}
-	return method
+	return ""
 }
 
 // lastBuiltMethod returns the constant method of the last request that a function builds up to a site, or "".

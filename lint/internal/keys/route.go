@@ -19,19 +19,27 @@ const maxDepth = 6
 // have their key read. A middleware gives ReadsKey only if package cover proves that it runs before the
 // handler. A middleware that merely may run gives MayReadKey.
 func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
-	chain := x.chainOf(s)
+	c := x.chainOf(s)
 	// The route gets the name of its last handler that changes state or, if none does, of its last handler.
-	for _, h := range chain.handlers {
+	for _, h := range c.handlers {
 		if changes := changesState(h); changes || !r.Changes {
-			r.Handler, r.HandlerAt, r.Changes = h.Subject(), h.Pos, changes
+			r.Handler, r.HandlerAt = h.Subject(), h.Pos
+			r.Changes = changes
 		}
 	}
+	x.judgeKey(&r, s, c, methods)
+	return r
+}
+
+// judgeKey sets the fields Key, Guarded and TooLarge of the route that a site registers.
+// A route that is in doubt gets MayReadKey, and not IgnoresKey.
+func (x *Index) judgeKey(r *codefacts.Route, s *link.Site, c chain, methods []string) {
 	proof := x.proofs.Of(s, methods)
 	wrapped := x.library.Wraps(s) // pavedroad's middleware may stand before the route
 	// Wrap is the method that installs pavedroad's middleware. A handler that uses the middleware's transaction
 	// needs Wrap, even if the handler reads the key itself.
-	lacksWrap := !wrapped && x.library.Used(s) && slices.ContainsFunc(chain.handlers, x.needsWrap)
-	handlerReads := proof == cover.ByHandler || x.handlersRead(chain)
+	lacksWrap := !wrapped && x.library.Used(s) && slices.ContainsFunc(c.handlers, x.needsWrap)
+	handlerReads := proof == cover.ByHandler || x.handlersRead(c)
 	// The first case that applies decides: a sure lack of Wrap, then a sure read, then a possible read.
 	switch {
 	case lacksWrap && !x.library.PassesWrap(s): // a Wrap that is passed around as a value may reach any route
@@ -42,13 +50,12 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 		r.Key = codefacts.ReadsKey
 	case proof == cover.Doubtful:
 		r.Key, r.Guarded = codefacts.MayReadKey, true
-	case wrapped || lacksWrap || x.mayCover(s) || x.chainMayRead(chain):
-		tooLargeToProve := x.proofs == nil
-		r.Key, r.TooLarge = codefacts.MayReadKey, tooLargeToProve
+	case wrapped || lacksWrap || x.mayCover(s) || x.chainMayRead(c):
+		r.Key = codefacts.MayReadKey
+		r.TooLarge = x.proofs == nil
 	default:
 		r.Key = codefacts.IgnoresKey
 	}
-	return r
 }
 
 // A chain holds the functions in the arguments of a route's registration:
@@ -66,8 +73,9 @@ func (x *Index) chainOf(route *link.Site) (c chain) {
 		c.funcs = append(c.funcs, funcs...)
 		handlers := slices.DeleteFunc(funcs, x.wrappers.has)
 		if len(handlers) > 0 {
-			isLastArgument, earlierHandlers := i == len(route.Args)-1, c.handlers
-			c.final = isLastArgument && !slices.ContainsFunc(earlierHandlers, changesState)
+			isLastArgument := i == len(route.Args)-1
+			previousHandlers := c.handlers
+			c.final = isLastArgument && !slices.ContainsFunc(previousHandlers, changesState)
 			c.handlers = handlers
 		}
 	}

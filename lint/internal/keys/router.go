@@ -57,7 +57,7 @@ func (s routerSearch) sources(o trace.Operand) []trace.Operand {
 		return s.sourcesOfResult(owner, call)
 	case o.Kind == effects.Param:
 		return s.sourcesOfParam(owner, o.Index)
-	case o.Kind == effects.Unknown:
+	case o.Kind == effects.Unknown: // the value may still be made of known parts
 		return trace.Operands(owner, o.Parts...)
 	}
 	return nil
@@ -74,8 +74,8 @@ func (s routerSearch) sourcesOfResult(in *link.Func, call *link.Site) (sources [
 		return trace.Operands(in, call.Recv)
 	}
 	for _, callee := range call.Targets {
-		isFactory := len(callee.Func.Callers) > 1
-		if isSkipped := isFactory && s.skipsFactories; !isSkipped {
+		isSkippedFactory := s.skipsFactories && len(callee.Callers) > 1
+		if !isSkippedFactory {
 			sources = append(sources, trace.Operands(callee.Func, callee.Returns...)...)
 		}
 		if s.wrappers[callee.Func] {

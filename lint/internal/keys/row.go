@@ -18,22 +18,27 @@ const anyColumn = -1
 // row returns the origin of a column that a call gets from a store. The result of
 // a write is stored state only if a repeat is known to return it again.
 func (q *query) row(call trace.Ref, column int) origins {
-	name, s := call.Def().Text, call.Site()
-	read := origins{{Kind: Stable, Text: "the result of " + name, marks: marks{readBy: call}}}
+	callee, s := call.Def().Text, call.Site()
+	read := origins{{Kind: Stable, Text: "the result of " + callee, marks: marks{readBy: call}}}
 	write := writeOf(call)
-	switch {
-	case write == nil && selectsChangingValue(s.Roles[catalog.SQL].Text):
-		return only(Doubtful, "a query that counts rows or generates a value")
-	case write == nil || strings.HasSuffix(name, ".FirstOrCreate"): // a repeat of FirstOrCreate finds the first attempt's row
+	if write == nil {
+		if selectsChangingValue(s.Roles[catalog.SQL].Text) {
+			return only(Doubtful, "a query that counts rows or generates a value")
+		}
 		return read
-	case alwaysInserts(write) && (s.InTx || s.In.InTx): // a rollback would lose the row
+	}
+	inTx := s.InTx || s.In.InTx // in a transaction of the function, or of a caller
+	switch {
+	case strings.HasSuffix(callee, ".FirstOrCreate"): // a repeat finds the first attempt's row
+		return read
+	case alwaysInserts(write) && inTx: // a rollback would lose the row
 		return only(Doubtful, "a row that is inserted in a transaction of this attempt")
 	case alwaysInserts(write):
 		return origins{{Kind: justStored, Text: "a row that this attempt inserts", writes: []trace.Ref{call}}}
 	case keepsColumn(q.program.Role(write, catalog.SQL).Text, column):
 		return read
 	}
-	return only(Doubtful, "the result of a write ("+name+"), which a repeat may change")
+	return only(Doubtful, "the result of a write ("+callee+"), which a repeat may change")
 }
 
 // writeOf returns the write that a call into a library makes, or nil.
@@ -42,8 +47,8 @@ func writeOf(call trace.Ref) *link.Effect {
 		return nil
 	}
 	for _, e := range call.Site().Effects {
-		if e := withStatement(call, e); writesDatabase(e) {
-			return e
+		if resolved := withStatement(call, e); writesDatabase(resolved) {
+			return resolved
 		}
 	}
 	return nil
@@ -79,5 +84,5 @@ func alwaysInserts(write *link.Effect) bool {
 // insertsByORM reports whether a call adds a row each time, and is given no SQL.
 func insertsByORM(call trace.Ref) bool {
 	write := writeOf(call)
-	return write != nil && alwaysInserts(write) && call.Site().Roles[catalog.SQL].Kind == ""
+	return write != nil && alwaysInserts(write) && !hasSQL(call)
 }

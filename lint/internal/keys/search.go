@@ -38,7 +38,7 @@ func (s keySearch) Direct(v trace.Value) (origins, bool) {
 // Transfer searches one source of a value. It searches a collection as a whole,
 // because the name of an entry tells whether the entry is the key.
 func (s keySearch) Transfer(v trace.Value, from trace.Source) origins {
-	if isArgument(from) && v.Frame.Above >= maxSearchCallers {
+	if isArgument(from) && callersClimbed(v.Frame) >= maxSearchCallers {
 		return notVisible()
 	}
 	return s.crossCall(v, from, s.searches.Of(samePartOf(from.Value, from.Ref)))
@@ -50,22 +50,16 @@ func (s keySearch) AtOrigin(v trace.Value, known origins) origins {
 	case lineage.Unknown, lineage.Global:
 		return notVisible()
 	case lineage.Param:
-		tooManyCallersUp, noKnownCaller := v.Frame.Above >= trace.MaxCalls, len(known) == 0
+		tooManyCallersUp := callersClimbed(v.Frame) >= trace.MaxCalls
+		noKnownCaller := len(known) == 0
 		if tooManyCallersUp || noKnownCaller {
 			return notVisible()
 		}
 		return known
 	case lineage.Result:
 		return known.union(s.inResult(samePartOf(v, v.Maker())))
-	case lineage.After: // an operand after a call, which may have put a key into it
-		canHoldKey := n.Holds == lineage.Carrier // a type such as http.Header
-		hasNoKey := known.allBelow(Empty)
-		mayGetKey := passedToUnknownCode(v.Ref) && canHoldKey && hasNoKey
-		wasUnset := v.In(0).Def().Op == lineage.Zero // var x T; fill(&x)
-		if mayGetKey || wasUnset {
-			return notVisible()
-		}
-		return known
+	case lineage.After:
+		return afterCall(v.Ref, known)
 	case lineage.Const:
 		spellsKey := catalog.IsKeyName(n.Text) && strings.ContainsAny(n.Text, `="`) // in a query string or in JSON
 		if spellsKey && !v.InField() {
@@ -73,12 +67,25 @@ func (s keySearch) AtOrigin(v trace.Value, known origins) origins {
 		}
 		return absent()
 	case lineage.Part:
-		found, _ := s.inPart(v)
+		found, _ := s.inPart(v) // a Part alone has no earlier key to replace
 		return found.orAbsent()
 	case lineage.Update:
 		return s.inUpdate(v).orAbsent()
 	}
 	return mixInputs(nil, s.searches, v).orAbsent()
+}
+
+// afterCall returns the keys in x after f(&x), given the keys in its known sources.
+// If the call may have put a key into x, the contents of x count as unseen.
+func afterCall(x trace.Ref, known origins) origins {
+	if before := x.In(0); before.Def().Op == lineage.Zero { // var x T; fill(&x)
+		return notVisible()
+	}
+	canHoldKey := x.Def().Holds == lineage.Carrier // a type such as http.Header
+	if passedToUnknownCode(x) && canHoldKey && known.unset() {
+		return notVisible()
+	}
+	return known
 }
 
 // inResult searches the result of a call whose body is not followed. The result may hold the key of an operand.
@@ -90,6 +97,7 @@ func (s keySearch) inResult(call trace.Value) origins {
 		return notVisible()
 	}
 	inOperands := mixInputs(absent(), s.searches, call)
+	// A function of known behaviour is taken to add no key of its own. Any other function may add one.
 	if classOf(call.Ref) == lineage.Pure || isCatalogued(call.Ref) {
 		return inOperands.unseenAsAbsent()
 	}
@@ -112,7 +120,7 @@ func (s keySearch) Refine(v trace.Value, found origins) origins {
 		return found
 	}
 	option := s.inOption(v.Ref)
-	if optionSetsKey := !option.allBelow(Empty); optionSetsKey {
+	if optionSetsKey := !option.unset(); optionSetsKey {
 		found = option
 	}
 	return s.addKeyOfType(v.Ref, found)
@@ -124,7 +132,7 @@ func (s keySearch) inOption(r trace.Ref) origins {
 	if !wasOwnArgument(r) || !callsFunctionValue(call.Site()) {
 		return nil
 	}
-	return s.keyIn(call.In(0))
+	return s.keyIn(receiverOf(call))
 }
 
 // addKeyOfType decides by its type about a value whose contents are unseen. A struct with a key field
@@ -135,7 +143,7 @@ func (s keySearch) addKeyOfType(r trace.Ref, found origins) origins {
 		return found
 	}
 	switch n.Holds {
-	case "", lineage.Scalar, lineage.Context:
+	case "", lineage.Scalar, lineage.Context: // the type has no field or header for a key
 		return found
 	case lineage.Carrier:
 		return found.replace(unseen, only(hidden, "parameters or headers that are built elsewhere"))

@@ -48,7 +48,8 @@ func (q *query) atCall(call trace.Ref, values origins) origins {
 		if o.Kind == Fresh {
 			o.applyStores(stored)
 		}
-		if o.Kind == Fresh && outlastsRetries(o.generator, call) {
+		stillFresh := o.Kind == Fresh // applyStores may have changed the kind
+		if stillFresh && outlastsRetries(o.generator, call) {
 			o.Spans = true
 		}
 	})
@@ -117,7 +118,7 @@ func (q *query) storedBy(write, end trace.Ref, scope txScope) origins {
 	}
 	run := runningSite(write, end)
 	if run == nil { // the write stands in a function literal, and it is not known when the literal runs
-		return doubtWrites(written, onSomePaths, func(Origin) bool { return true })
+		return doubtWrites(written, onSomePaths, everyWrite)
 	}
 	if runsAfter(run, end) {
 		return nil
@@ -128,13 +129,19 @@ func (q *query) storedBy(write, end trace.Ref, scope txScope) origins {
 	if uncommitted && sharesTx(run, end.Site()) {
 		return nil // a rollback would lose the value
 	}
+	// Some path from the generation of the value to end may bypass the write, as with if ok { save(key) }.
 	mayBeSkipped := func(o Origin) bool {
 		generated := o.generator.Within(end.Frame)
 		return !end.Frame.Graph.Between(generated, write.Node, end.Node)
 	}
 	written = doubtWrites(written, onSomePaths, mayBeSkipped)
-	return doubtWrites(written, ", stored in a transaction that may not have committed", func(Origin) bool { return uncommitted })
+	if uncommitted {
+		return doubtWrites(written, ", stored in a transaction that may not have committed", everyWrite)
+	}
+	return written
 }
+
+func everyWrite(Origin) bool { return true }
 
 // doubtWrites makes each certain write that passes a test doubtful, and sets its text to the reason.
 func doubtWrites(writes origins, reason string, test func(Origin) bool) origins {
@@ -147,14 +154,16 @@ func doubtWrites(writes origins, reason string, test func(Origin) bool) origins 
 
 // written returns the fresh values that one call writes. The kind of each is the certainty of the write.
 func (q *query) written(call trace.Ref) origins {
-	s, callees := call.Site(), q.Callees(call)
+	s := call.Site()
+	callees := q.Callees(call)
 	firstStore := slices.IndexFunc(s.Effects, stores)
+	writesToStore := firstStore >= 0
 	kind, text := certainWrite, ", stored before the call"
 	callsUnknownImplementation := s.Iface != nil && len(s.Targets) == 0 && len(s.Effects) == 0
 	switch {
 	case callsUnknownImplementation:
 		kind, text = unknownWrite, ", which "+call.Def().Text+" may store"
-	case firstStore < 0: // the call writes to no store
+	case !writesToStore:
 		return nil
 	case len(callees) > 0:
 		return q.writtenByCallees(callees)
@@ -167,14 +176,14 @@ func (q *query) written(call trace.Ref) origins {
 
 // writtenByCallees returns the fresh values that the callees of one call write. A write is certain only if all callees make it.
 func (q *query) writtenByCallees(callees []*trace.Frame) origins {
-	var all origins
+	var byAnyCallee origins
 	var byCallee []origins
 	for _, callee := range callees {
 		stored := q.storedBefore(returnOf(callee), ownTxOnly)
 		byCallee = append(byCallee, stored)
-		all = all.union(stored)
+		byAnyCallee = byAnyCallee.union(stored)
 	}
-	return doubtWrites(all, onSomePaths, func(o Origin) bool {
+	return doubtWrites(byAnyCallee, onSomePaths, func(o Origin) bool {
 		return slices.ContainsFunc(byCallee, func(stored origins) bool {
 			_, ok := stored.find(certainWrite, o.generator)
 			return !ok
@@ -185,11 +194,12 @@ func (q *query) writtenByCallees(callees []*trace.Frame) origins {
 // Stores reports whether the function of a site writes the random value that the site
 // generates, before it next sends anything.
 func (t *Tracer) Stores(generator *link.Site) bool {
-	key := generator.In.Key
-	f := t.Frame(trace.Frame{Declaration: t.Declaration(key), Key: key})
-	end := returnOf(f)
+	funcKey := generator.In.Key
+	f := t.Frame(trace.Frame{Declaration: t.Declaration(funcKey), Key: funcKey})
+	end := returnOf(f) // unless a later call sends something
 	for _, s := range generator.In.Sites[generator.Index+1:] {
-		if slices.ContainsFunc(s.Effects, sends) && !slices.ContainsFunc(s.Effects, stores) {
+		onlySends := slices.ContainsFunc(s.Effects, sends) && !slices.ContainsFunc(s.Effects, stores)
+		if onlySends {
 			end.Node = f.Calls[s]
 			break
 		}

@@ -20,7 +20,7 @@ type Tracer struct {
 // NewTracer returns the tracer of a program's keys.
 func NewTracer(p *link.Program) *Tracer {
 	walk := trace.Walk{Tracer: trace.Of(p), Reach: trace.AllCallers, Unbox: true, Stop: needsNoSources}
-	return &Tracer{walk, p}
+	return &Tracer{Walk: walk, program: p}
 }
 
 // needsNoSources reports whether the kind of a value does not depend on its sources.
@@ -61,8 +61,11 @@ func (t *Tracer) Key(e *link.Effect, isKey func(name string) bool) []Origin {
 func (t *Tracer) hopsToRequest(e *link.Effect) []trace.Hop {
 	hops := t.Hops(e)
 	for i, hop := range hops {
-		next := hop.Effect.Next
-		if next != nil && hop.Found && !t.Declaration(next.Site.In.Key).HasBody() {
+		inCallee := hop.Effect.Next
+		if inCallee == nil || !hop.Found {
+			continue
+		}
+		if callee := t.Declaration(inCallee.Site.In.Key); !callee.HasBody() {
 			return hops[:i+1]
 		}
 	}

@@ -41,7 +41,7 @@ func (a valueAnalysis) AtOrigin(v trace.Value, known origins) origins {
 		return a.param(v, known)
 	case lineage.Result:
 		return known.union(a.result(samePartOf(v, v.Maker())))
-	case lineage.After:
+	case lineage.After: // x after f(&x)
 		return a.after(v, known)
 	case lineage.Const:
 		if v.InField() { // a constant has no fields
@@ -50,9 +50,10 @@ func (a valueAnalysis) AtOrigin(v trace.Value, known origins) origins {
 		return only(Constant, n.Text)
 	case lineage.Part:
 		return a.part(v).orAbsent()
-	case lineage.Update: // x after x.f = y; input 0 is the earlier x, and input 1 is the Part for f
-		assigned := a.part(samePartOf(v, v.In(1)))
-		earlier := a.values.Of(samePartOf(v, v.In(0)))
+	case lineage.Update: // x after x.f = y
+		before, part := updateOperands(v.Ref)
+		assigned := a.part(samePartOf(v, part))
+		earlier := a.values.Of(samePartOf(v, before))
 		return assigned.mix(earlier).orAbsent()
 	}
 	return mixInputs(nil, a.values, v).orAbsent()
@@ -66,7 +67,7 @@ func (a valueAnalysis) part(v trace.Value) origins {
 	case v.InField(): // a Part only pairs a name with a value, and has no fields to select
 		return nil
 	}
-	return a.value(v.In(0))
+	return a.value(valueOfPart(v.Ref))
 }
 
 // Refine adjusts the origins that the sources have given a value. A field such as Attempts is doubtful although its

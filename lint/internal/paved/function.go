@@ -12,6 +12,7 @@ import (
 
 // This file resolves a handler to its functions.
 
+// takesHandler reports whether the catalogue names an argument of a site as its handler, which handlerOf returns.
 func takesHandler(s *link.Site) bool {
 	_, ok := s.Roles[catalog.Func]
 	return ok
@@ -20,6 +21,7 @@ func takesHandler(s *link.Site) bool {
 func handlerOf(s *link.Site) trace.Operand { return operand(s, s.Roles[catalog.Func]) }
 
 // functions returns the functions that a handler may be. It looks through parameters, wrappers and ServeHTTP.
+// The argument depth counts the steps that the search has taken so far.
 func (x *Index) functions(handler trace.Operand, depth int) []*link.Func {
 	found := handler.Functions(x.program)
 	if len(found) > 0 || depth > maxDepth {
@@ -27,11 +29,11 @@ func (x *Index) functions(handler trace.Operand, depth int) []*link.Func {
 	}
 	var sources []trace.Operand
 	switch call := x.funcs.Producer(handler); {
-	case call != nil && hasRole(call, note.RoleWrap):
+	case call != nil && hasRole(call, note.RoleWrap): // keys.Wrap(h)
 		sources = []trace.Operand{handlerOf(call)}
-	case call != nil: // another wrapper
+	case call != nil: // any other call is taken for a wrapper, as in logged(h)
 		sources = trace.Operands(call.In, call.Args...)
-	case isOwnParam(handler):
+	case isOwnParam(handler): // the handler is what the callers pass
 		for _, caller := range handler.In.Callers {
 			if handler.Index < len(caller.Args) {
 				sources = append(sources, operand(caller, caller.Args[handler.Index]))
@@ -39,7 +41,7 @@ func (x *Index) functions(handler trace.Operand, depth int) []*link.Func {
 		}
 	case x.serveHTTP(handler) != nil:
 		return []*link.Func{x.serveHTTP(handler)}
-	default:
+	default: // the value may be made of handlers
 		sources = trace.Operands(handler.In, handler.Parts...)
 	}
 	for _, source := range sources {

@@ -31,7 +31,8 @@ func (x *Index) Handlers(keyed func(route *link.Site) Cover) []Handler {
 	l.addWrapped()
 	l.addRoutes(keyed)
 	l.addEntryPoints()
-	usesMiddleware, foundRequestHandler := len(wraps) > 0, len(l.handlers) > inboxes
+	usesMiddleware := len(wraps) > 0
+	foundRequestHandler := len(l.handlers) > inboxes
 	if usesMiddleware && !foundRequestHandler { // a Handler without a Func stands for the handlers that were missed
 		l.add(Handler{Given: wraps[0]})
 	}
@@ -87,7 +88,10 @@ func (l *handlerList) addWrapped() {
 func (l *handlerList) addRoutes(keyed func(route *link.Site) Cover) {
 	var doubtful []*link.Site
 	for _, route := range l.routes() {
-		if !takesHandler(route) || !l.Wraps(route) || l.isResultOfHandle(handlerOf(route)) {
+		if !takesHandler(route) || !l.Wraps(route) {
+			continue
+		}
+		if l.isResultOfHandle(handlerOf(route)) { // addWrapped has added the handler
 			continue
 		}
 		// The route must both stand behind the middleware and need a key, so the weaker certainty counts.
@@ -106,7 +110,7 @@ func (l *handlerList) addRoutes(keyed func(route *link.Site) Cover) {
 	}
 }
 
-// isResultOfHandle reports whether a handler is the result of Handle, whose argument addWrapped has added.
+// isResultOfHandle reports whether a handler is the result of Handle.
 func (l *handlerList) isResultOfHandle(handler trace.Operand) bool {
 	call := l.funcs.Producer(handler)
 	return call != nil && hasRole(call, note.RoleWrap) && !isDeprecated(call)

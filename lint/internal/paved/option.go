@@ -37,6 +37,7 @@ func (x *Index) Numbers(s *link.Site, fallback int64) (numbers []int64) {
 	return numbers
 }
 
+// isConstant reports whether a value is one whole constant. A constant with parts may vary.
 func isConstant(v effects.Value) bool { return v.Kind == effects.Const && len(v.Parts) == 0 }
 
 // Setters returns the sites that may give an option of a constructor another value than false.
@@ -48,7 +49,8 @@ func (x *Index) Setters(constructor *link.Site, option string) (setters []*link.
 	for _, s := range fields {
 		v := s.Roles[catalog.Value]
 		isFalse := isConstant(v) && v.Text == "false"
-		if s.Notes[note.Option] == option && !isFalse && !x.inOtherCommand(s, constructor) {
+		enablesOption := s.Notes[note.Option] == option && !isFalse
+		if enablesOption && !x.inOtherCommand(s, constructor) {
 			setters = append(setters, s)
 		}
 	}
@@ -73,8 +75,8 @@ func (x *Index) fieldsOf(options trace.Operand, name string, depth int) (fields 
 	}
 	callee := call.Targets[0].Func
 	for _, returned := range trace.Operands(callee, callee.Returns...) {
-		inCallee, ok := x.fieldsOf(returned, name, depth+1)
-		if !ok {
+		inCallee, areAll := x.fieldsOf(returned, name, depth+1)
+		if !areAll {
 			return nil, false
 		}
 		fields = append(fields, inCallee...)
@@ -87,7 +89,8 @@ func (x *Index) fieldsOf(options trace.Operand, name string, depth int) (fields 
 func (x *Index) assignments(options trace.Operand, name string) (fields []*link.Site) {
 	for _, s := range x.sites[note.RoleField] {
 		sameStruct := s.Recv.Kind == options.Kind && s.Recv.Text == options.Text
-		if sameStruct && s.Notes[note.Option] == name && packageOf(s.In) == packageOf(options.In) {
+		setsField := sameStruct && s.Notes[note.Option] == name
+		if setsField && packageOf(s.In) == packageOf(options.In) {
 			fields = append(fields, s)
 		}
 	}

@@ -48,22 +48,23 @@ func (x *Index) Deduplicates(consume *link.Site) *link.Site {
 		}
 	}
 	handlerIsKnown := consume.Roles[catalog.Func].Kind == effects.FuncRef && len(handlers) > 0
-	if handlerIsKnown {
+	if handlerIsKnown { // and it does not call Handle
 		return nil
 	}
 	return x.handleValueFor(consume)
 }
 
 // handleValueFor returns the method value inbox.Handle that a call of Consume may be given, or nil. It prefers the last
-// such value that precedes the call in the same function. Otherwise it takes the first one in the same program,
+// such value that precedes the call in the same function. Otherwise it takes the first one in the same command,
 // which may arrive through a parameter or a field.
 func (x *Index) handleValueFor(consume *link.Site) (found *link.Site) {
 	for _, s := range x.sites[note.RoleHandle] {
-		switch {
-		case s.How != effects.Later: // a call of Handle, and no method value
-		case s.In == consume.In && s.Index < consume.Index:
-			found = s
-		case found == nil && !x.inOtherCommand(s, consume):
+		if isMethodValue := s.How == effects.Later; !isMethodValue {
+			continue
+		}
+		precedesConsume := s.In == consume.In && s.Index < consume.Index
+		isFirstInCommand := found == nil && !x.inOtherCommand(s, consume)
+		if precedesConsume || isFirstInCommand {
 			found = s
 		}
 	}

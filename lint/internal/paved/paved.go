@@ -75,7 +75,8 @@ func libraryNote(t link.Target, name string) string {
 	if !t.Library {
 		return ""
 	}
-	return t.Func.Func.Sites[0].Notes[name]
+	summary := t.Func.Func // the effects.Func that the link.Func embeds
+	return summary.Sites[0].Notes[name]
 }
 
 func hasRole(s *link.Site, role string) bool { return Note(s, note.Role) == role }
@@ -86,8 +87,10 @@ func operand(s *link.Site, v effects.Value) trace.Operand { return trace.Operand
 // inOtherCommand reports whether two sites stand in different main packages.
 func (x *Index) inOtherCommand(a, b *link.Site) bool {
 	one, other := packageOf(a.In), packageOf(b.In)
-	return one != other && x.funcs[one+".main"] != nil && x.funcs[other+".main"] != nil
+	return one != other && x.isCommand(one) && x.isCommand(other)
 }
+
+func (x *Index) isCommand(pkg string) bool { return x.funcs[pkg+".main"] != nil }
 
 func packageOf(f *link.Func) string { return catalog.Entry{Func: f.Key}.Package() }
 

@@ -48,7 +48,7 @@ func (x *Index) routersOf(route *link.Site) *routerSet {
 		return set
 	}
 	on := route.Recv
-	if strings.HasPrefix(route.Func, "net/http.Handle") {
+	if strings.HasPrefix(route.Func, "net/http.Handle") { // http.Handle and http.HandleFunc have no receiver
 		on = effects.Value{Kind: effects.Global, Text: "net/http.DefaultServeMux"}
 	}
 	set := newRouterSet()
@@ -61,6 +61,7 @@ func (x *Index) routersOf(route *link.Site) *routerSet {
 const maxRouterSteps = 2 * maxDepth
 
 // A routerSearch adds the routers that an operand comes from to a set.
+// Its methods get a copy of the struct, and all copies add to the same set.
 type routerSearch struct {
 	*Index
 	set *routerSet
@@ -84,8 +85,10 @@ func (s routerSearch) visit(o trace.Operand, certainty Cover, depth int) {
 	}
 	switch o.Kind {
 	case effects.Const, effects.FuncRef: // neither is a router
+		return
 	case effects.Unknown:
-		s.incompleteIf(len(o.Parts) == 0 && s.withParents)
+		hasUnknownOrigin := len(o.Parts) == 0
+		s.incompleteIf(hasUnknownOrigin && s.withParents)
 		s.visitAll(o.In, o.Parts, certainty, depth)
 	case effects.Local:
 		s.visitLocal(o, certainty, depth)
@@ -108,7 +111,7 @@ func (s routerSearch) visitLocal(o trace.Operand, certainty Cover, depth int) {
 	r := router{o.Kind, o.Text, o.Index}
 	fromConstructor := strings.Contains(o.Text, "/") // only that text names a package
 	if !fromConstructor {
-		r.text = packageOf(o.In) + "/" + o.Text
+		r.text = packageOf(o.In) + "/" + o.Text // tells equal texts of different packages apart
 		s.incompleteIf(len(o.Parts) == 0)
 		s.visitAll(o.In, o.Parts, certainty, depth)
 	}
@@ -137,7 +140,7 @@ func (s routerSearch) visitNamed(o trace.Operand, certainty Cover, depth int) {
 		s.visitCall(call, certainty, depth)
 	case o.Kind == effects.Param:
 		s.visitArguments(o, certainty, depth)
-	default:
+	default: // the search does not follow a receiver, a field or a package variable
 		s.set.incomplete = true
 	}
 }
@@ -164,6 +167,7 @@ func (s routerSearch) visitCall(call *link.Site, certainty Cover, depth int) {
 	s.incompleteIf(isUnknown && !callsPavedroad)
 }
 
+// mayWrapHandler reports whether a callee takes an http.Handler, or is a library's function, which is assumed to.
 func mayWrapHandler(callee link.Target) bool {
 	return callee.Library || slices.ContainsFunc(callee.Params, func(p effects.Parameter) bool { return p.Type == "net/http.Handler" })
 }

@@ -27,11 +27,11 @@ func (s scope) covers(route *link.Site, routers *routerSet) Cover {
 		}
 		return cover
 	}
-	// No known router of the route is inside the scope. An unknown one may be, unless the route is seen
-	// to belong to a parent of the scope's router, or to another group of that parent.
-	inOtherGroup := routers.overlap(s.parents) != Never
-	mayOverlap := routers.incomplete || s.inside.incomplete
-	if mayOverlap && !inOtherGroup {
+	// No known router of the route is inside the scope.
+	if routers.overlap(s.parents) != Never { // the route belongs to a parent of the scope's router, or to another group
+		return Never
+	}
+	if routers.incomplete || s.inside.incomplete { // an unknown router may be in both sets
 		return Maybe
 	}
 	return Never
@@ -40,7 +40,9 @@ func (s scope) covers(route *link.Site, routers *routerSet) Cover {
 // AddedTooLate reports whether a middleware misses a route because one function registers the route first.
 // This applies only to routers whose middleware affects just the routes that are registered after it.
 func AddedTooLate(middleware, route *link.Site) bool {
-	return middleware.Notes[note.Ordered] != "" && middleware.In == route.In && route.Index < middleware.Index
+	orderMatters := middleware.Notes[note.Ordered] != ""
+	routeComesFirst := middleware.In == route.In && route.Index < middleware.Index
+	return orderMatters && routeComesFirst
 }
 
 // Groups returns the sites that pass a group of a router to a function, by the key of that function:
@@ -75,10 +77,10 @@ func (x *Index) findScopes() {
 	routes := x.routes()
 	for _, f := range x.program.Funcs {
 		for _, s := range f.Sites {
-			scope := x.scopeOf(s)
-			if mayHoldRouter := len(scope.inside.found) > 0 || scope.inside.incomplete; mayHoldRouter {
-				x.addMounted(scope.inside, routes)
-				x.scopes = append(x.scopes, scope)
+			sc := x.scopeOf(s)
+			if mayHoldRouter := len(sc.inside.found) > 0 || sc.inside.incomplete; mayHoldRouter {
+				x.addMounted(sc.inside, routes)
+				x.scopes = append(x.scopes, sc)
 			}
 		}
 	}
@@ -100,12 +102,12 @@ func (x *Index) scopeOf(s *link.Site) scope {
 	if !takesMiddleware || !x.Takes(s) {
 		return out
 	}
-	router := operand(s, s.Recv)
+	on := operand(s, s.Recv)       // the router that gets the middleware
 	if s.Site.Has(catalog.Group) { // the middleware applies to the new group, which is the result of the call
-		router.Value = effects.Value{Kind: effects.Result, Index: s.Index}
+		on.Value = effects.Value{Kind: effects.Result, Index: s.Index}
 	}
-	routerSearch{Index: x, set: out.inside}.visit(router, Surely, 0)
-	routerSearch{Index: x, set: out.parents, withParents: true}.visit(router, Surely, 0)
+	routerSearch{Index: x, set: out.inside}.visit(on, Surely, 0)
+	routerSearch{Index: x, set: out.parents, withParents: true}.visit(on, Surely, 0)
 	return out
 }
 
@@ -129,7 +131,7 @@ func (x *Index) addMounted(set *routerSet, routes []*link.Site) {
 // addRoutersIn adds the routers that a handler is or wraps, such as mux in logged(mux).
 // It adds nothing if the handler leads to a function that answers the request itself.
 func (x *Index) addRoutersIn(set *routerSet, handler trace.Operand, certainty Cover) {
-	if handler.Kind == effects.Const || handler.Kind == effects.FuncRef {
+	if handler.Kind == effects.Const || handler.Kind == effects.FuncRef { // neither is a router
 		return
 	}
 	if slices.ContainsFunc(x.functions(handler, 0), endsRequest) {

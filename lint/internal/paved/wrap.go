@@ -65,6 +65,7 @@ func (x *Index) anyWrapped(f *link.Func, values []effects.Value, depth int) bool
 }
 
 // wrapped reports whether an operand is Wrap, or a handler that went through Wrap.
+// Beyond maxDepth, an operand counts as not wrapped.
 func (x *Index) wrapped(o trace.Operand, depth int) bool {
 	if depth > maxDepth {
 		return false
@@ -74,21 +75,26 @@ func (x *Index) wrapped(o trace.Operand, depth int) bool {
 	}
 	switch o.Kind {
 	case effects.FuncRef:
-		if note.IsWrap(o.Text) {
-			return true
-		}
-		f := x.funcs[o.Text]
-		if f == nil { // the function is not the repository's
-			return false
-		}
-		returnsWrappedHandler := x.anyWrapped(f, f.Returns, depth)
-		return returnsWrappedHandler || callsWrap(f)
+		funcKey := o.Text
+		return x.funcWraps(funcKey, depth)
 	case effects.Param:
 		return isOwnParam(o) && x.allCallersWrap(o, depth)
 	case effects.Field, effects.Global:
 		return x.holdsWrappedFunction(o)
 	}
 	return x.anyWrapped(o.In, o.Parts, depth)
+}
+
+// funcWraps reports whether the function with a key is Wrap, returns a wrapped handler, or calls Wrap.
+func (x *Index) funcWraps(key string, depth int) bool {
+	if note.IsWrap(key) {
+		return true
+	}
+	f := x.funcs[key]
+	if f == nil { // the function is not the repository's
+		return false
+	}
+	return x.anyWrapped(f, f.Returns, depth) || callsWrap(f)
 }
 
 // returnsWrapped reports whether a call is that of Wrap, calls or is given a wrapped value, or has a callee that returns one.

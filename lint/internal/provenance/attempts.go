@@ -19,31 +19,38 @@ func (x *Index) Turns(f *trace.Frame, place string) int {
 	i := slices.IndexFunc(f.Graph, func(n lineage.Node) bool {
 		return n.Op == lineage.Loop && fmt.Sprint(n.Start.Line, ":", n.Start.Column) == place
 	})
-	isCountingLoop := i >= 0 && len(f.Graph[i].With) > 0
-	if !isCountingLoop {
+	if i < 0 {
 		return 0
 	}
-	// In for i := start; i < limit; i++, With holds the nodes of limit and start, and Text is the comparison.
 	loop := &f.Graph[i]
-	limitNode, startNode := loop.With[0], 0 // node 0 is a Zero: the counter starts at 0
-	if len(loop.With) > 1 {
-		startNode = loop.With[1]
-	}
-	turns, ok := x.integer(trace.Ref{Frame: f, Node: limitNode})
+	start, limit, ok := x.bounds(f, loop)
 	if !ok {
 		return 0
 	}
-	if startNode != 0 {
-		start, ok := x.integer(trace.Ref{Frame: f, Node: startNode})
-		if !ok {
-			return 0
-		}
-		turns -= start
-	}
-	if loop.Text == "<=" {
+	turns := limit - start
+	if comparison := loop.Text; comparison == "<=" {
 		turns++
 	}
 	return max(turns, 0)
+}
+
+// bounds returns the constants in for i := start; i < limit; i++.
+// The result ok is false if the loop does not count, or if a bound is no constant.
+func (x *Index) bounds(f *trace.Frame, loop *lineage.Node) (start, limit int, ok bool) {
+	nodes := loop.With // of a counting loop: the limit and then, if there is one, the start
+	if len(nodes) == 0 {
+		return 0, 0, false
+	}
+	limit, ok = x.integer(trace.Ref{Frame: f, Node: nodes[0]})
+	if !ok {
+		return 0, 0, false
+	}
+	startsAtZero := len(nodes) == 1 || nodes[1] == 0 // node 0 is the zero value
+	if startsAtZero {
+		return 0, limit, true
+	}
+	start, ok = x.integer(trace.Ref{Frame: f, Node: nodes[1]})
+	return start, limit, ok
 }
 
 // Attempts returns the limit in a call such as retry.Do(f, retry.Attempts(3)), or 0 unless there is exactly one.
@@ -60,7 +67,7 @@ func (x *Index) Attempts(s *link.Site) int {
 		return false // so that madeOf visits all options
 	}
 	for i := range call.Def().In {
-		madeOf(x.walk(trace.Bound), call.In(i), collect)
+		madeOf(x.walk(trace.Bound), call.In(i), collect) // only the visits matter, and not the results
 	}
 	if len(limits) != 1 {
 		return 0
@@ -75,9 +82,10 @@ func (x *Index) limitOf(v trace.Value) (attempts int, isOption bool) {
 		return 0, false
 	}
 	option := v.Maker()
-	uncounted := 0 // the attempts that the option's argument leaves out
+	var uncounted int // the attempts that the option's argument leaves out
 	switch option.Def().Name() {
 	case "Attempts", "WithMaxTries", "WithMaxAttempts":
+		uncounted = 0
 	case "WithMaxRetries":
 		uncounted = 1 // the first attempt is no retry
 	default:

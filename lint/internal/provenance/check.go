@@ -19,11 +19,15 @@ type check struct {
 // checked reports whether an argument of a site has passed a check.
 func (x *Index) checked(c check, s *link.Site, arg int) bool {
 	call, ok := x.CallAt(s)
+	if !ok {
+		return false
+	}
 	q := checkSearch{check: c, Walk: x.walk(trace.Bound), first: map[*trace.Frame]map[string]int{}, answers: map[valueUse]bool{}}
-	return ok && q.holds(trace.Value{Ref: call.Argument(arg)}, call)
+	return q.holds(trace.Value{Ref: call.Argument(arg)}, call)
 }
 
-// A checkSearch finds out whether values have passed one check.
+// A checkSearch finds out whether values have passed one check. Its methods get a copy of the struct:
+// all copies share the two caches, but each call of holds sets a Walk.Stop of its own.
 type checkSearch struct {
 	check
 	trace.Walk
@@ -38,7 +42,7 @@ type valueUse struct {
 }
 
 // holds reports whether a value, or one that it is made of, is checked before a use: in the
-// function, in a callee, or in every caller.
+// function, in a callee, or in every caller. One checked origin is enough. Beyond the limit, nothing counts as checked.
 func (q checkSearch) holds(v trace.Value, use trace.Ref) bool {
 	key := valueUse{v.Ref, use, v.Last().Name}
 	if answer, ok := q.answers[key]; ok {
@@ -48,7 +52,7 @@ func (q checkSearch) holds(v trace.Value, use trace.Ref) bool {
 		return false
 	}
 	q.answers[key] = false // ends recursion
-	q.Stop = func(v trace.Value) bool { return q.isChecked(v, use) }
+	q.Stop = func(source trace.Value) bool { return q.isChecked(source, use) }
 	answer := slices.ContainsFunc(q.Origins(v), func(origin trace.Value) bool { return q.holdsForOrigin(origin, use) })
 	q.answers[key] = answer
 	return answer
@@ -59,7 +63,7 @@ func (q checkSearch) holdsForOrigin(origin trace.Value, use trace.Ref) bool {
 	switch {
 	case q.isChecked(origin, use):
 		return true
-	case origin.Open: // a parameter
+	case origin.Open: // a parameter whose caller the walk has not chosen
 		return q.holdsInCallers(origin)
 	case !q.isCovered(origin):
 		return false
@@ -69,10 +73,11 @@ func (q checkSearch) holdsForOrigin(origin trace.Value, use trace.Ref) bool {
 
 // holdsInCallers reports whether every caller passes a checked value for a parameter.
 func (q checkSearch) holdsInCallers(param trace.Value) bool {
-	if param.Frame.Above >= trace.MaxCalls {
+	if callersClimbed := param.Frame.Above; callersClimbed >= trace.MaxCalls {
 		return false
 	}
-	for _, c := range q.Callers(param.Frame, param.Def().Text) {
+	funcKey := param.Def().Text
+	for _, c := range q.Callers(param.Frame, funcKey) {
 		if callIsUnknown := c.Call.Frame == nil; callIsUnknown {
 			return false
 		}
@@ -109,7 +114,7 @@ func (q checkSearch) isChecked(v trace.Value, use trace.Ref) bool {
 // A helper that only passes its argument to a validator does not count.
 func (q checkSearch) isResultOfCheck(r trace.Ref) bool {
 	isCallResult := r.Def().Op == lineage.Result && callsNamedFunction(r.Maker())
-	isComparison := r.Def().Is(lineage.Ordered)
+	isComparison := r.Def().Is(lineage.Ordered) // a < b, or min(a, b)
 	if !isCallResult && !isComparison {
 		return false
 	}

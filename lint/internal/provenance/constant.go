@@ -28,7 +28,8 @@ const now = Duration
 func (x *Index) constant(r trace.Ref, depth int) (found string) {
 	inTimeCall := depth > 0
 	w := x.walk(trace.AllCallers)
-	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global } // a flag may set it
+	// A package variable is no constant, whatever its initial value: a flag may set it.
+	w.Stop = func(v trace.Value) bool { return v.Def().Op == lineage.Global }
 	for _, origin := range w.Origins(trace.Value{Ref: r}) {
 		text := x.constantOf(origin, depth)
 		differs := found != "" && text != found
@@ -61,21 +62,21 @@ func (x *Index) shift(call trace.Ref, depth int) string {
 	if n.Name() == "Now" {
 		return now
 	}
-	receiver := x.constant(call.In(0), depth)
+	receiver := x.constant(call.In(receiverOperand), depth)
 	hasNoArguments := len(n.In) == 1 // the only input is the receiver, as in t.UTC()
 	keepsDuration := hasNoArguments || n.Name() == "Format" || n.Name() == "In"
 	if keepsDuration {
 		return receiver
 	}
 	// A time from a parameter or a clock counts as now, unless the declaration has shifted it.
-	isUnshiftedTime := receiver == "" && !call.Frame.MadeOf(n.In[0], shiftsTime)
+	isUnshiftedTime := receiver == "" && !call.Frame.MadeOf(n.In[receiverOperand], shiftsTime)
 	startsFromNow := receiver == now || isUnshiftedTime
 	if !startsFromNow {
 		return ""
 	}
 	switch n.Name() {
 	case "Add":
-		return x.constant(call.In(1), depth)
+		return x.constant(call.In(firstArgument), depth)
 	case "AddDate":
 		return x.dateShift(call, depth)
 	}
@@ -91,7 +92,7 @@ func (x *Index) dateShift(call trace.Ref, depth int) string {
 	const daysPerYear, daysPerMonth = 365, 30
 	days := 0
 	for i, length := range []int{daysPerYear, daysPerMonth, 1} {
-		count, err := strconv.Atoi(x.constant(call.In(i+1), depth))
+		count, err := strconv.Atoi(x.constant(call.In(firstArgument+i), depth))
 		if err != nil {
 			return ""
 		}

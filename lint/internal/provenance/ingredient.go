@@ -13,7 +13,7 @@ const maxIngredients = 2_000
 // origins returns the origins of a value. If a trace ends at a field of a parameter without a known caller,
 // it goes on with every value that the program assigns to that field.
 func origins(w trace.Walk, v trace.Value) (out []trace.Value) {
-	stored := w
+	stored := w // a copy, so w keeps its reach
 	stored.Reach = trace.AllStores
 	for _, origin := range w.Origins(v) {
 		isPartOfParam := origin.Def().Op == lineage.Param && len(origin.Path) > 0
@@ -28,11 +28,12 @@ func origins(w trace.Walk, v trace.Value) (out []trace.Value) {
 
 // ingredients returns the values that an origin is computed from: the inputs of an operation, or the operands of a call.
 func ingredients(v trace.Value) (out []trace.Value) {
-	from := v.Ref
+	var from trace.Ref // the node whose inputs are the ingredients
 	switch v.Def().Op {
 	case lineage.Result:
 		from = v.Maker()
 	case lineage.Mix, lineage.Update, lineage.Part:
+		from = v.Ref
 	default:
 		return nil
 	}

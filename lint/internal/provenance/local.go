@@ -18,10 +18,11 @@ func (x *Index) Identity(s *link.Site, arg int) string {
 		return ""
 	}
 	g := r.Frame.Graph
-	if literal := &g[g.Plain(r.Node)]; literal.Is(lineage.Record) {
+	if literal := &g[g.Plain(r.Node)]; literal.Is(lineage.Record) { // Account{ID: id}
 		for _, part := range literal.In {
-			if g[part].Text == "ID" {
-				return g.Identity(g[part].In[0])
+			if field := &g[part]; field.Text == "ID" {
+				value := field.In[0]
+				return g.Identity(value)
 			}
 		}
 	}
@@ -38,8 +39,13 @@ func (x *Index) FromInput(s *link.Site, arg int) bool {
 	if isFieldOfInput && !strings.HasSuffix(v.Text, ".ID") {
 		return true
 	}
-	mayReadState := func(n *lineage.Node) bool { return n.Op == lineage.Call && lineage.Class(n.Index) == lineage.Opaque }
 	return x.uses(s, arg, isParameter) && !x.uses(s, arg, mayReadState)
+}
+
+// mayReadState reports whether a node is a call whose result depends on more than its operands.
+// A Call node keeps its class in Index.
+func mayReadState(n *lineage.Node) bool {
+	return n.Op == lineage.Call && lineage.Class(n.Index) == lineage.Opaque
 }
 
 // IsItem reports whether an argument comes from an item of a range loop, and from a parameter.
@@ -53,5 +59,5 @@ func (x *Index) uses(s *link.Site, arg int, test func(*lineage.Node) bool) bool 
 	return r.Frame != nil && r.Frame.MadeOf(r.Node, test)
 }
 
-// isParameter reports whether a node is a parameter other than the receiver, which has the index 0.
-func isParameter(n *lineage.Node) bool { return n.Op == lineage.Param && n.Index > 0 }
+// isParameter reports whether a node is a parameter other than the receiver.
+func isParameter(n *lineage.Node) bool { return n.Op == lineage.Param && n.Index >= firstArgument }

@@ -101,7 +101,8 @@ func expressionLength(text string) int {
 		switch {
 		case c == '\'':
 			quoted = !quoted
-		case quoted:
+		case quoted: // a comma or parenthesis in a string literal is text
+			continue
 		case c == '(':
 			depth++
 		case depth == 0 && (c == ',' || c == ')'):

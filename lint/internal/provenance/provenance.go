@@ -15,6 +15,12 @@ import (
 	"github.com/evctl/evctl/lint/link"
 )
 
+// The inputs of a Call node are its receiver and then its arguments.
+const (
+	receiverOperand = 0
+	firstArgument   = 1
+)
+
 // An Index answers questions about the arguments of one program.
 type Index struct {
 	*trace.Tracer
@@ -61,21 +67,26 @@ func (x *Index) Hash32(r trace.Ref) (hashed, followed bool) {
 
 // Background reports whether a value is a context that derives from context.Background or context.TODO, and from no other.
 func (x *Index) Background(r trace.Ref) bool {
-	found, seen := false, map[trace.Ref]bool{}
+	found := false
+	seen := map[trace.Ref]bool{}
 	for work := []trace.Ref{r}; len(work) > 0; work = work[1:] {
 		for _, origin := range x.walk(trace.Bound).Origins(trace.Value{Ref: work[0]}) {
+			isRepeat := seen[origin.Ref]
+			seen[origin.Ref] = true
+			if isRepeat || origin.Is(lineage.Zero) { // a repeat, or an unset variable, adds no other context
+				continue
+			}
 			call := origin.Maker()
 			isContextFromCall := origin.Is(lineage.Result) && origin.Def().Holds == lineage.Context
 			switch key := call.Def().Key; {
-			case origin.Is(lineage.Zero), seen[origin.Ref]: // an unset variable, or a repeat, adds no other context
 			case !isContextFromCall: // such as a parameter
 				return false
 			case key == "context.Background", key == "context.TODO":
 				found = true
 			default:
-				work = append(work, call.In(1)) // the parent, as in context.WithTimeout(parent, d)
+				parent := call.In(firstArgument) // as in context.WithTimeout(parent, d)
+				work = append(work, parent)
 			}
-			seen[origin.Ref] = true
 		}
 	}
 	return found

@@ -26,7 +26,7 @@ func orders(node trace.Ref) (subjects []int) {
 	for _, in := range subjects {
 		maker := node.To(g.Plain(in)).Maker().Def()
 		if maker.Name() == "String" { // a.String() < b.String() orders a and b too
-			receiver := maker.In[0]
+			receiver := maker.In[receiverOperand]
 			subjects = append(slices.Clip(subjects), receiver)
 		}
 	}
@@ -38,15 +38,15 @@ func comparedOperands(n *lineage.Node) []int {
 	if n.Is(lineage.Ordered) { // a < b
 		return n.In
 	}
-	isCallWithArguments := n.Op == lineage.Call && len(n.In) > 1 // input 0 is the receiver
+	isCallWithArguments := n.Op == lineage.Call && len(n.In) > firstArgument
 	if !isCallWithArguments {
 		return nil
 	}
-	firstArgument, lastTwoOperands := n.In[1:2], n.In[len(n.In)-2:]
 	switch name := n.Name(); {
 	case strings.HasPrefix(n.Key, "sort."), strings.HasPrefix(name, "Sort"): // slices.Sort(ids)
-		return firstArgument
+		return n.In[firstArgument : firstArgument+1]
 	case name == "Compare", name == "Less", name == "Cmp": // bytes.Compare(a, b), a.Less(b)
+		lastTwoOperands := n.In[len(n.In)-2:]
 		return lastTwoOperands
 	}
 	return nil

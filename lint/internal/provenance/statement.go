@@ -23,10 +23,10 @@ type Statement struct {
 // that its receiver was prepared with. A prepared statement counts where it is executed.
 func StatementOf(s *link.Site, keyword string) (Statement, bool) {
 	if s.Site.Has(catalog.Prepare) && s.Roles[catalog.SQL].Kind == effects.Const && isExecuted(s) {
-		return Statement{}, false
+		return Statement{}, false // the statement counts at the site that executes it
 	}
 	if prepare := preparedBy(s); prepare != nil {
-		first := 0
+		first := 0 // stmt.Exec(a, b)
 		if strings.HasSuffix(s.Func, "Context") {
 			first = 1 // stmt.ExecContext(ctx, a, b)
 		}
@@ -50,8 +50,9 @@ func statement(v effects.Value, keyword string, first int) (Statement, bool) {
 	if !strings.Contains(text, keyword) {
 		return Statement{}, false
 	}
-	text = cutAll(cutAll(text, "--", "\n"), "/*", "*/")
-	return Statement{text, v.Text, first}, strings.Contains(text, keyword)
+	text = cutAll(text, "--", "\n")
+	text = cutAll(text, "/*", "*/")
+	return Statement{Text: text, spelled: v.Text, first: first}, strings.Contains(text, keyword)
 }
 
 // preparedBy returns the site of the same function that has prepared the statement which a site executes, or nil.
@@ -74,8 +75,8 @@ func (s Statement) Argument(offset int) int {
 	}
 	rest := s.Text[offset+1:]
 	digits := strings.TrimSuffix(rest, strings.TrimLeft(rest, "0123456789"))
-	n, _ := strconv.Atoi(digits)
-	n = min(n, math.MaxUint16) // the sum must not overflow
+	n, _ := strconv.Atoi(digits) // without digits n is 0, which counts as $1
+	n = min(n, math.MaxUint16)   // the sum must not overflow
 	return s.first + max(n-1, 0)
 }
 

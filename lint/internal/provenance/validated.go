@@ -49,15 +49,16 @@ func isValidator(call *lineage.Node) bool {
 const maxHelpers = 2
 
 // validates returns the operands that a call passes to a validator and that can be an event.
-// The validation of event.Payload counts for the event too.
+// The validation of event.Payload counts for the event too. The argument depth counts the helpers entered so far.
 func (x *Index) validates(call trace.Ref, depth int) (subjects []int) {
-	n, g := call.Def(), call.Frame.Graph
+	n := call.Def()
+	g := call.Frame.Graph
 	if n.Op != lineage.Call {
 		return nil
 	}
 	direct := isValidator(n)
 	for i, in := range slices.Backward(n.In) { // the receiver comes last, because it counts only if no argument does
-		receiverIsValidator := i == 0 && subjects != nil // as in v.Validate(event)
+		receiverIsValidator := i == receiverOperand && subjects != nil // as in v.Validate(event)
 		if receiverIsValidator || !mayBeEvent(call, i) {
 			continue
 		}
@@ -67,7 +68,8 @@ func (x *Index) validates(call trace.Ref, depth int) (subjects []int) {
 		}
 		subjects = append(subjects, in)
 		if operand := &g[g.Plain(in)]; operand.Op == lineage.Field && strings.EqualFold(operand.Text, "payload") {
-			subjects = append(subjects, operand.In[0])
+			event := operand.In[0] // the struct that the field is selected from
+			subjects = append(subjects, event)
 		}
 	}
 	return subjects
@@ -80,7 +82,8 @@ func mayBeEvent(call trace.Ref, operand int) bool {
 	if n.Op == lineage.Zero || n.Op == lineage.Const || n.Holds == lineage.Scalar || n.Holds == lineage.Context {
 		return false
 	}
-	s, arg := call.Site(), operand-1
+	s := call.Site()
+	arg := operand - firstArgument // negative for the receiver
 	isTx := s != nil && 0 <= arg && arg < len(s.Args) && s.Args[arg].Tx
 	return !isTx
 }

@@ -12,6 +12,9 @@ import (
 //
 //	if err := publish(row); err != nil { log.Print(err) }
 //	markSent(row)
+//
+// A failure that reaches a mark becomes a finding. When in doubt, the analysis drops the failure,
+// and so prefers a missed finding to a false one. It does not follow deferred calls.
 
 // reachedAfterFailure reports whether a site runs in an iteration in which the publish failed.
 func reachedAfterFailure(publish, target *link.Site) bool {
@@ -27,8 +30,8 @@ type failureFlow struct {
 	reached         bool // the target runs where the publish may have failed
 }
 
-// run follows steps. It returns whether the publish may have failed after them,
-// and whether control ends there.
+// run follows steps, given whether the publish may have failed before them. The result after is that flag
+// at their end. The result ended is true if every path leaves the steps by a jump, such as return or continue.
 func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool) {
 	for _, step := range steps {
 		switch step.Op {
@@ -43,12 +46,9 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 				return failed, true
 			}
 		case effects.Scope:
-			failed, _ = t.run(step.Steps, failed)
+			failed = t.scope(step.Steps, failed)
 		case effects.Loop:
-			// A loop can clear the flag, because it may check each result. A failure within the loop does not
-			// outlast it, because a mark after the loop may get a list of the sent rows only.
-			afterBody, _ := t.run(step.Steps, failed)
-			failed = failed && afterBody
+			failed = t.loop(step.Steps, failed)
 		case effects.Exit, effects.Leave:
 			return failed, true
 		}
@@ -56,13 +56,28 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 	return failed, false
 }
 
-// branch follows the arms of a branch. It returns whether the publish may have failed after them, and whether
-// control ends in all of them. If the branch tests the error of the publish, only the error's arm gets the failure.
+// scope follows the body of a literal that is called in place, as in func() { … }().
+// It returns whether the publish may have failed after the call.
+func (t *failureFlow) scope(body []effects.Step, failed bool) bool {
+	atEnd, _ := t.run(body, failed) // a return ends only the literal, so control goes on
+	return atEnd
+}
+
+// loop follows the body of a loop, and returns whether the publish may have failed after the loop.
+// A failure from before the loop ends if the body checks it. A failure within the loop does not outlast
+// the loop, because a later mark may get a list of the sent rows only.
+func (t *failureFlow) loop(body []effects.Step, failedBefore bool) bool {
+	afterBody, _ := t.run(body, failedBefore) // the body may not run at all, so control goes on
+	return failedBefore && afterBody
+}
+
+// branch follows the arms of a branch, and has the results of run.
+// If the branch tests the error of the publish, only the error's arm gets the failure.
 func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool) {
 	handlesPublishError := func(a effects.Arm) bool { return a.Error && slices.Contains(a.Failed, t.publish) }
 	testsPublish := slices.ContainsFunc(arms, handlesPublishError)
 	if !testsPublish && t.mayGuard(arms) {
-		failed = false // the branch may keep the failure from the target, so nothing is proved beyond it
+		failed = false // the branch may keep the failure from the target, so the failure is dropped
 	}
 	ended = true
 	for _, arm := range arms {
@@ -76,9 +91,12 @@ func (t *failureFlow) branch(arms []effects.Arm, failed bool) (after, ended bool
 	return after, ended
 }
 
-// mayGuard reports whether a branch decides if the target runs, on a condition
-// that is not the error of another known call. The condition may then be the
-// outcome of the publish: FirstErr(), a flag, or the error from a callback.
+// mayGuard reports whether a branch may test the outcome of the publish indirectly, and run or skip the target by it:
+//
+//	if results.FirstErr() != nil { return }
+//	if sent { markSent(row) }
+//
+// A branch on the error of another known call is no such test.
 func (t *failureFlow) mayGuard(arms []effects.Arm) bool {
 	handlesKnownError := func(a effects.Arm) bool { return len(a.Failed) > 0 }
 	if slices.ContainsFunc(arms, handlesKnownError) {

@@ -19,8 +19,9 @@ func Inline(e *link.Effect) bool {
 	if e.How == effects.Now {
 		return true
 	}
+	underGo := e.Site.How == effects.Go
 	inlineInCallee := isLibraryCall(e) || e.Next.How == effects.Now
-	return e.Site.How == effects.Go && inlineInCallee
+	return underGo && inlineInCallee
 }
 
 // Awaited reports whether the goroutine of a later site may wait between an earlier site and the later one:

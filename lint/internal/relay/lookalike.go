@@ -52,7 +52,13 @@ func relaysRows(f *link.Func, fetch *link.Effect) bool {
 	if fetch.Kind != catalog.Read { // UPDATE or DELETE … RETURNING fetches and marks in one statement
 		return strings.Contains(sqlOf(fetch), " returning ") && readsMany(fetch)
 	}
-	hasWrite, marksRows := false, false
+	return recordsProgress(f, fetch)
+}
+
+// recordsProgress reports whether the writes of a function keep a read from returning its rows again.
+// It returns false if a write that does not change those rows precedes a publish.
+func recordsProgress(f *link.Func, fetch *link.Effect) bool {
+	var hasWrite, marksRows bool
 	for _, e := range f.Effects {
 		if !e.IsWrite() {
 			continue

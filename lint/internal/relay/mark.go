@@ -36,10 +36,10 @@ func markOf(f *link.Func, e *link.Effect) (mark, bool) {
 	}
 	c := candidate{Effect: e, text: sqlOf(e), filter: filter}
 	if deletes(e) {
-		return mark{e, e.Site}, !c.isCleanup()
+		return mark{Effect: e, decided: e.Site}, !c.isCleanup()
 	}
 	decided := c.decidingSite(f)
-	return mark{e, decided}, decided != nil
+	return mark{Effect: e, decided: decided}, decided != nil
 }
 
 // A candidate is a write that may be a mark.
@@ -98,8 +98,10 @@ func (c candidate) verdict(items []assignment) verdict {
 	if isORMCall {
 		args := c.At().Args
 		takesColumnAndValue := len(args) == 2 && args[0].Kind == effects.Const // Update("status", v)
-		if takesColumnAndValue && c.hidesRow(args[0].Text) {
-			return judgeAssignment(args[0].Text, asSeenByCaller(c.Effect, args[1]))
+		if takesColumnAndValue {
+			if column, value := args[0].Text, args[1]; c.hidesRow(column) {
+				return judgeAssignment(column, asSeenByCaller(c.Effect, value))
+			}
 		}
 		return fromRow // Save(&row)
 	}
@@ -154,20 +156,12 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 	var field string
 	timesSet := map[string]int{}
 	for _, s := range f.Sites[:save.Index] {
-		setters := []*link.Site{s}
-		mayCallSetter := len(s.Targets) == 1 && len(s.Effects) == 0 // one callee without effects, as in row.MarkSent()
-		if mayCallSetter {
-			setters = s.Targets[0].Sites
-		}
-		for _, setter := range setters {
-			name := setter.Notes[note.Assigns]
-			if name == "" {
-				continue
-			}
+		for _, setter := range fieldSetters(s) {
+			name, value := setter.Notes[note.Assigns], setter.Args[0]
 			timesSet[name]++
 			inCallee := setter != s
 			calleeMaySkip := inCallee && slices.ContainsFunc(setter.In.Body, isBranch)
-			if !calleeMaySkip && hidesRow(name) && judgeAssignment(name, setter.Args[0]) == done {
+			if !calleeMaySkip && hidesRow(name) && judgeAssignment(name, value) == done {
 				found, field = s, name
 			}
 		}
@@ -176,6 +170,21 @@ func assignedDone(f *link.Func, save *link.Site, hidesRow func(column string) bo
 		return nil
 	}
 	return found
+}
+
+// fieldSetters returns the assignments to fields that a site makes: the site itself, as in row.Status = "sent",
+// or the assignments in its callee, as in row.MarkSent(). Such a callee must be the only one, and have no effects.
+func fieldSetters(s *link.Site) (setters []*link.Site) {
+	sites := []*link.Site{s}
+	if len(s.Targets) == 1 && len(s.Effects) == 0 {
+		sites = s.Targets[0].Sites
+	}
+	for _, site := range sites {
+		if site.Notes[note.Assigns] != "" {
+			setters = append(setters, site)
+		}
+	}
+	return setters
 }
 
 // calleeNames returns the names of the functions between a function and its effect.

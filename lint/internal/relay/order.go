@@ -12,6 +12,7 @@ import (
 
 // This file finds marks that may be made although the publish has not succeeded.
 // A mark is the write that records an outbox row as sent, such as UPDATE outbox SET sent_at = now().
+// When the order or the outcome is in doubt, the file prefers a missed finding to a false one.
 
 // MarksUnsent finds a write by which a function marks an event as sent although the event may not have been published.
 // It returns that write, the publish and the reason. If there is no such write, marked is nil.
@@ -19,8 +20,25 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 	if !slices.ContainsFunc(f.Effects, isPublish) {
 		return nil, nil, ""
 	}
-	var marks []mark
-	var sends []*link.Effect
+	marks, sends := marksAndPublishes(f)
+	for _, send := range sends {
+		if slices.ContainsFunc(marks, func(m mark) bool { return m.Site == send.Site }) {
+			continue // one callee both publishes and marks, so the order is judged in that callee
+		}
+		for _, m := range marks {
+			if !link.Together(m.Effect, send) {
+				continue
+			}
+			if reason := tooEarly(m, send.Site, marks); reason != "" {
+				return m.Effect, send, reason
+			}
+		}
+	}
+	return nil, nil, ""
+}
+
+// marksAndPublishes returns the marks and the publishes of a function, each in the order of their sites.
+func marksAndPublishes(f *link.Func) (marks []mark, sends []*link.Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
 			if isPublish(e) {
@@ -30,20 +48,7 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 			}
 		}
 	}
-	for _, publish := range sends {
-		if slices.ContainsFunc(marks, func(m mark) bool { return m.Site == publish.Site }) {
-			continue // one callee both publishes and marks, so the order is judged in that callee
-		}
-		for _, m := range marks {
-			if !link.Together(m.Effect, publish) {
-				continue
-			}
-			if why := tooEarly(m, publish.Site, marks); why != "" {
-				return m.Effect, publish, why
-			}
-		}
-	}
-	return nil, nil, ""
+	return marks, sends
 }
 
 // MayMiss reports whether a mark may match no row after a failed publish, and so does no harm. That is so if
@@ -51,46 +56,53 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 //
 //	UPDATE outbox SET status = 'failed' WHERE id = $1                      -- on failure
 //	UPDATE outbox SET status = 'sent' WHERE id = $1 AND status = 'pending' -- the mark
-func MayMiss(mark, publish *link.Effect) bool {
-	from, at := publish.Site, mark.Site
-	if at.Index < from.Index { // the mark has run before any failure path
+func MayMiss(marked, publish *link.Effect) bool {
+	publishSite, markSite := publish.Site, marked.Site
+	if markSite.Index < publishSite.Index { // the mark has run before any failure path
 		return false
 	}
-	selectsByKey := onlyKey.regexp().MatchString(conditions(sqlOf(mark)))
+	selectsByKey := onlyKey.regexp().MatchString(conditions(sqlOf(marked)))
 	hidesRow := func(e *link.Effect) bool {
 		writes := e.Kind == catalog.Outbox || e.IsWrite()
-		mayShareTable := e.Table == mark.Table || e.Table == "" || mark.Table == ""
+		mayShareTable := e.Table == marked.Table || e.Table == "" || marked.Table == ""
 		mayDefeatMark := e.Verb == sqltext.Delete || !selectsByKey // a mark that tests only the key still finds an updated row
 		return writes && mayShareTable && mayDefeatMark
 	}
 	// The write that hides the row may stand in the callee that publishes, or on a failure path before the mark.
-	laterInCallee := from.Effects[slices.Index(from.Effects, publish)+1:]
+	laterInCallee := publishSite.Effects[slices.Index(publishSite.Effects, publish)+1:]
 	if slices.ContainsFunc(laterInCallee, hidesRow) {
 		return true
 	}
-	return slices.ContainsFunc(at.In.Sites[from.Index+1:at.Index], func(s *link.Site) bool {
-		return precedesInIteration(s, at) && slices.ContainsFunc(s.Effects, hidesRow) && reachedAfterFailure(from, s)
+	between := markSite.In.Sites[publishSite.Index+1 : markSite.Index]
+	return slices.ContainsFunc(between, func(s *link.Site) bool {
+		hidesRowBeforeMark := precedesInIteration(s, markSite) && slices.ContainsFunc(s.Effects, hidesRow)
+		return hidesRowBeforeMark && reachedAfterFailure(publishSite, s)
 	})
 }
 
 // tooEarly returns the reason why a mark may record an unpublished event as sent, or "" if there is none.
 func tooEarly(m mark, publish *link.Site, marks []mark) string {
-	at := m.Site
-	detached := Starts(at, publish) // the goroutine of the mark runs go publish(row)
-	hasKnownOrder := detached || SameGoroutine(at, publish)
+	hasKnownOrder := Starts(m.Site, publish) || SameGoroutine(m.Site, publish)
 	switch {
 	case !hasKnownOrder:
 		return ""
-	case at.Index < publish.Index: // the mark stands first; in all cases below, the publish does
-		if isFinalBefore(at, publish, marks) {
-			return "before publishing it"
-		}
+	case m.Site.Index >= publish.Index:
+		return faultAfterPublish(m, publish)
+	case isFinalBefore(m.Site, publish, marks):
+		return "before publishing it"
+	}
+	return ""
+}
+
+// faultAfterPublish is tooEarly for a mark that stands after the publish in the source.
+func faultAfterPublish(m mark, publish *link.Site) string {
+	detached := Starts(m.Site, publish) // the goroutine of the mark runs go publish(row)
+	switch {
+	case !precedesInIteration(publish, m.Site):
 		return ""
-	case !precedesInIteration(publish, at):
-		return ""
-	case detached && !Awaited(publish, at):
+	case detached && !Awaited(publish, m.Site):
 		return "without waiting for the publish"
-	case usesOutcome(at, publish): // such a mark may skip the failed rows, which rules out both faults below
+	case usesOutcome(m.Site, publish): // such a mark may skip the failed rows, which rules out both faults below
 		return ""
 	case publish.Dropped: // its error is discarded
 		return "whether or not it was published"
@@ -119,25 +131,25 @@ func (m mark) followsFailure(publish *link.Site) bool {
 
 // usesOutcome reports whether a mark is given the result of the publish, or may
 // be given a list that was filtered by it, in the function or in a callback.
-func usesOutcome(mark, publish *link.Site) bool {
-	f := mark.In
+func usesOutcome(markSite, publish *link.Site) bool {
+	f := markSite.In
 	isResult := func(v effects.Value) bool {
 		isCaptured := v.Of != "" // Index then refers to a site of an enclosing function
 		return v.Kind == effects.Result && !isCaptured && v.Index == publish.Index
 	}
-	hasCallee := len(mark.Targets) > 0 // a callee can test the result before it writes
-	if hasCallee && slices.ContainsFunc(mark.Args, isResult) {
+	hasCallee := len(markSite.Targets) > 0 // a callee can test the result before it writes
+	if hasCallee && slices.ContainsFunc(markSite.Args, isResult) {
 		return true
 	}
-	if mark.InLoop && publish.InLoop && sameLoop(f.Body, publish.Index, mark.Index) {
-		return false // one row in each iteration: a list of errors does not protect it
+	if markSite.InLoop && publish.InLoop && sameLoop(f.Body, publish.Index, markSite.Index) {
+		return false // each iteration marks the one row that it publishes, so no list of rows is filtered
 	}
-	filters := func(s *link.Site) bool { return s.Notes[note.Filters] != "" }
-	if slices.ContainsFunc(f.Sites[publish.Index:mark.Index], filters) {
+	filters := func(s *link.Site) bool { return s.Notes[note.Filters] != "" } // if err == nil { sent = append(sent, id) }
+	if slices.ContainsFunc(f.Sites[publish.Index:markSite.Index], filters) {
 		return true
 	}
 	// A callback of the publish may collect the sent rows in a local variable, which the mark is then given.
-	return hasArgument(publish, effects.FuncRef) && hasArgument(mark, effects.Local)
+	return hasArgument(publish, effects.FuncRef) && hasArgument(markSite, effects.Local)
 }
 
 func hasArgument(s *link.Site, kind effects.Kind) bool {

@@ -26,7 +26,7 @@ func conditions(text string) string {
 func stateColumns(text string) []string {
 	var columns []string
 	for _, m := range stateFilter.regexp().FindAllStringSubmatch(conditions(text), -1) {
-		column := strings.Join(m[1:], "")
+		column := strings.Join(m[1:], "") // only the submatch of the matching alternative has text
 		isKeyword := column == "exists" || column == "null"
 		isCategory := containsAny(column, "type", "topic", "tenant") // such a column does not change when a row is sent
 		if !isKeyword && !isCategory {
@@ -80,8 +80,9 @@ func cursorColumn(text string) string {
 		return ""
 	}
 	for _, m := range greater.regexp().FindAllStringSubmatch(conditions(text), -1) {
-		if position.regexp().MatchString(m[1]) || strings.Contains(text, "order by "+m[1]) {
-			return m[1]
+		column := m[1]
+		if position.regexp().MatchString(column) || strings.Contains(text, "order by "+column) {
+			return column
 		}
 	}
 	return ""
@@ -93,6 +94,7 @@ func skipLockedQuery(text string) string {
 	if !ok {
 		return ""
 	}
+	// The query starts after the nearest parenthesis that is still open, or else at the start of the text.
 	depth := 0
 	for i := len(before) - 1; i >= 0; i-- {
 		switch before[i] {
@@ -128,6 +130,8 @@ type assignment struct {
 	parameter     int // number of the placeholder that is the value, from 1; 0 if there is none
 }
 
+func (a assignment) isPlaceholder() bool { return a.parameter > 0 }
+
 // assignments returns the items of the SET clause of an update or upsert.
 func assignments(text string) []assignment {
 	span := setClause.regexp().FindStringSubmatchIndex(text)
@@ -144,14 +148,24 @@ func assignments(text string) []assignment {
 		if !ok {
 			continue
 		}
-		value, _, _ = strings.Cut(strings.TrimSpace(value), "::")
+		value, _, _ = strings.Cut(strings.TrimSpace(value), "::") // without a cast, as in $1::text
 		a := assignment{column: strings.TrimSpace(lastName(column)), value: value}
-		if value == "?" {
-			a.parameter = questionMarks
-		} else if number, ok := strings.CutPrefix(value, "$"); ok {
-			a.parameter, _ = strconv.Atoi(number)
-		}
+		a.parameter = placeholderNumber(value, questionMarks)
 		out = append(out, a)
 	}
 	return out
+}
+
+// placeholderNumber returns the number of the placeholder that a value is, or 0 if the value is none.
+// A ? is numbered by its position, so questionMarks counts those of the statement up to and including the value.
+func placeholderNumber(value string, questionMarks int) int {
+	if value == "?" {
+		return questionMarks
+	}
+	digits, ok := strings.CutPrefix(value, "$")
+	if !ok {
+		return 0
+	}
+	number, _ := strconv.Atoi(digits) // 0 for an expression such as $1 + 1
+	return number
 }

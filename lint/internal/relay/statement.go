@@ -55,6 +55,7 @@ func builderSources(o trace.Operand) []trace.Operand {
 	return trace.Operands(o.In, o.Parts...)
 }
 
+// buildsQuery reports whether a call prepares a statement, supplies SQL text or chooses a table, for a later call to run.
 func buildsQuery(call *link.Site) bool {
 	return call.Site.Has(catalog.Prepare) || call.Site.Has(catalog.SQLText) || call.Site.Has(catalog.OpenTable)
 }

@@ -22,10 +22,11 @@ type Cursor struct {
 func Cursors(p *link.Program) []Cursor {
 	var out []Cursor
 	for _, read := range relayReads(p) {
-		column, query := cursorColumn(sqlOf(read)), whereTextIsSupplied(read)
+		column := cursorColumn(sqlOf(read))
+		query := whereTextIsSupplied(read)
 		isListed := slices.ContainsFunc(out, func(c Cursor) bool { return c.Read.Site.Pos == query.Site.Pos })
 		if column != "" && !isListed && !deletesPublished(read) {
-			out = append(out, Cursor{query, column})
+			out = append(out, Cursor{Read: query, Column: column})
 		}
 	}
 	return out
@@ -47,8 +48,8 @@ func SkipLocked(p *link.Program) []*link.Effect {
 		if !strings.Contains(e.Table, "outbox") && e.Kind != catalog.Outbox {
 			continue
 		}
-		query, table := orderedSkipLocked(e)
-		if query == "" {
+		query, table, ok := orderedSkipLocked(e)
+		if !ok {
 			continue
 		}
 		// Package link may classify a table as an outbox although its name does not say so.
@@ -66,19 +67,18 @@ func SkipLocked(p *link.Program) []*link.Effect {
 }
 
 // orderedSkipLocked returns the query by which a statement takes rows in order with SKIP LOCKED, and the locked table.
-// The query is empty if there is none.
-func orderedSkipLocked(e *link.Effect) (query, table string) {
+func orderedSkipLocked(e *link.Effect) (query, table string, ok bool) {
 	text := sqlOf(e)
 	query = skipLockedQuery(text)
 	switch {
 	case query == "", onlyRemoves(text):
-		return "", ""
+		return "", "", false
 	case sqltext.Read(text).Verb == sqltext.Unknown: // a query builder: the clauses come in any order
-		return text, e.Table
+		return text, e.Table, true
 	case !strings.Contains(query, "order by"):
-		return "", ""
+		return "", "", false
 	}
-	return query, lockedTable(query)
+	return query, lockedTable(query), true
 }
 
 // underAdvisoryLock reports whether an advisory lock is taken before a site, in

@@ -57,7 +57,10 @@ func ChangesLockedState(read, update *link.Effect) bool {
 		return false
 	}
 	columns, rest, _ := strings.Cut(sqlOf(read), " from ")
-	return strings.Contains(rest, " for update") && slices.ContainsFunc(assignments(sqlOf(update)), func(a assignment) bool {
+	if locksRows := strings.Contains(rest, " for update"); !locksRows {
+		return false
+	}
+	return slices.ContainsFunc(assignments(sqlOf(update)), func(a assignment) bool {
 		return isStateColumn(a.column) && strings.Contains(columns, a.column)
 	})
 }

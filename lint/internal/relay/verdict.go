@@ -11,7 +11,8 @@ import (
 )
 
 // This file judges whether the value that a write assigns to a column says that an outbox row is done,
-// which means that the relay will not publish the row again.
+// which means that the relay will not publish the row again. A value that is in doubt does not count
+// as done, so the file prefers a missed mark to a false one.
 
 // A verdict is the meaning of an assignment for the row. Of several assignments, the greatest verdict counts.
 type verdict int
@@ -37,8 +38,13 @@ func judgeAssignment(column string, v effects.Value) verdict {
 			return notDone
 		}
 		return done
+	}
+	return judgeUnknownValue(column, v)
+}
 
-	// The value is not known, so the name of the column decides.
+// judgeUnknownValue returns the verdict for a value that is neither a constant nor a field, mainly by the column's name.
+func judgeUnknownValue(column string, v effects.Value) verdict {
+	switch {
 	case isStateColumn(column) || v.Kind == effects.Local: // the value may depend on the outcome of the publish
 		return notDone
 	case namesTime(column): // any time counts, as in sent_at = now()
@@ -54,7 +60,7 @@ func judgeAssignment(column string, v effects.Value) verdict {
 func valueOf(e *link.Effect, a assignment) effects.Value {
 	startsWith := func(prefix string) bool { return strings.HasPrefix(a.value, prefix) }
 	switch {
-	case a.parameter > 0:
+	case a.isPlaceholder():
 		return boundValue(e, a.parameter)
 	case startsWith("excluded."), startsWith(":"), startsWith("values"): // a value of the given row
 		return effects.Value{Kind: effects.Field}
@@ -74,7 +80,7 @@ func boundValue(e *link.Effect, placeholder int) effects.Value {
 	// is -1, and the first argument belongs to the first placeholder.
 	textIndex := slices.IndexFunc(args, func(v effects.Value) bool { return v.Kind == text.Kind && v.Text == text.Text })
 	if textIndex+placeholder >= len(args) {
-		return effects.Value{}
+		return effects.Value{} // an unknown value
 	}
 	v := args[textIndex+placeholder]
 	isFieldOfKnownStruct := v.Kind == effects.Field && v.Base != nil

@@ -56,7 +56,7 @@ func (a *attempt) visitCall(call trace.Ref, inside *step, afterCommit bool) {
 	// A loop alone can set afterCommit, so a step must also have been found.
 	afterSteps := inside == nil && afterCommit && len(a.steps) > 0
 	switch {
-	case isTx(call) && afterSteps:
+	case isTx(call) && afterSteps: // the final step has no function of its own to visit
 		a.steps = append(a.steps, &step{Ref: call, followsCommit: true})
 		return
 	case isStep(call):
@@ -97,7 +97,7 @@ func stepBefore(call trace.Ref, earlier []stepCall) *step {
 // mayPrecede reports whether a call may have run before a later call of the same function.
 func mayPrecede(earlier, call trace.Ref) bool {
 	first, second := earlier.Site(), call.Site()
-	if first == nil || second == nil || first.In != second.In {
+	if first == nil || second == nil || first.In != second.In { // an unknown order counts as possible
 		return true
 	}
 	// Before lists only the calls that have succeeded. A call in an error branch may also follow one that has failed.
@@ -114,7 +114,7 @@ func (s *step) isFinal() bool { return isTx(s.Ref) }
 
 // functionArguments returns the functions that are passed to a library call. The analysis assumes that the library runs them.
 func (a *attempt) functionArguments(call trace.Ref) (funcs []*trace.Frame) {
-	for i := 1; i < len(call.Def().In); i++ { // input 0 is the receiver
+	for i := firstArgument; i < len(call.Def().In); i++ {
 		if call.In(i).Def().Op == lineage.Func {
 			funcs = append(funcs, a.Callbacks(call, i)...)
 		}
@@ -122,7 +122,8 @@ func (a *attempt) functionArguments(call trace.Ref) (funcs []*trace.Frame) {
 	return funcs
 }
 
-// isOutside reports whether a call is made outside any step. One helper may be called both inside and outside.
+// isOutside reports whether a call is made outside any step. One helper may be called both inside and outside,
+// so each call that leads to this one must be outside too.
 func (a *attempt) isOutside(call trace.Ref) bool {
 	for ; call.Frame != nil; call = call.Frame.Entry() {
 		if !a.outside[call.Def()] {
@@ -146,9 +147,15 @@ func (a *attempt) nameOf(s *step) string {
 	if s.isFinal() {
 		return ""
 	}
-	names := a.Origins(trace.Value{Ref: s.In(nameOperand)})
-	if len(names) > 1 || !names[0].Is(lineage.Const) {
-		return ""
+	name, _ := a.constant(s.In(nameOperand))
+	return name
+}
+
+// constant returns the text of a value that has a single origin, which is a constant. Otherwise the text is "".
+func (a *attempt) constant(r trace.Ref) (text string, ok bool) {
+	origins := a.Origins(trace.Value{Ref: r})
+	if len(origins) != 1 || !origins[0].Is(lineage.Const) {
+		return "", false
 	}
-	return names[0].Def().Text
+	return origins[0].Def().Text, true
 }

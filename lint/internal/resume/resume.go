@@ -21,7 +21,13 @@ import (
 // maxCalls bounds the calls that are visited for one handler.
 const maxCalls = 50_000
 
-// The operands of Step(ctx, m, name, f) and of Call, counted from 1.
+// The operands of a call are its receiver and then its arguments.
+const (
+	receiverOperand = 0
+	firstArgument   = 1
+)
+
+// The operands of Step(ctx, m, name, f) and of Call.
 const (
 	nameOperand = 3
 	funcOperand = 4
@@ -57,8 +63,8 @@ func Check(p *link.Program, handler *link.Func) (report Report) {
 	const afterCommit = false
 	a.visitCalls(a.Root(handler).CallsOf(handler.Key), inside, afterCommit)
 	s := &search{attempt: a, seen: map[question]bool{}}
-	for _, step := range a.steps {
-		s.followStep(step)
+	for _, st := range a.steps {
+		s.followStep(st)
 	}
 	exhausted := a.visited > maxCalls || len(s.seen) > maxValues
 	return Report{Inputs: s.found, Incomplete: exhausted && len(a.steps) > 0}

@@ -33,11 +33,11 @@ type question struct {
 const wholeValue = false
 
 // followStep follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
-func (s *search) followStep(step *step) {
-	stack := slices.Collect(step.Stack())
+func (s *search) followStep(st *step) {
+	stack := slices.Collect(st.Stack())
 	inHandler := stack[len(stack)-1]
 	s.input = Input{
-		Step: s.nameOf(step), Call: position(inHandler), First: !step.followsCommit, Final: step.isFinal(),
+		Step: s.nameOf(st), Call: position(inHandler), First: !st.followsCommit, Final: st.isFinal(),
 		Decides: true, // the sources of the conditions decide whether the step runs
 	}
 	for _, call := range stack {
@@ -46,18 +46,18 @@ func (s *search) followStep(step *step) {
 			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
 		}
 	}
-	if !step.mayResume() {
+	if !st.mayResume() {
 		return
 	}
 	s.input.Decides = false
-	for _, call := range step.calls {
+	for _, call := range st.calls {
 		// In the final step, a call that uses no outside state may only write the response, which may echo a header.
-		mayOnlyRespond := step.isFinal() && !readsOutsideState(call)
+		mayOnlyRespond := st.isFinal() && !readsOutsideState(call)
 		if hasEffect(call) && !mayOnlyRespond {
 			s.followArguments(call)
 		}
 	}
-	for _, f := range step.funcs {
+	for _, f := range st.funcs {
 		const firstResult = 0
 		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, firstResult)}
 		s.follow(trace.Value{Ref: result}, wholeValue)
@@ -67,7 +67,7 @@ func (s *search) followStep(step *step) {
 // followArguments follows the arguments of a call, and the conditions under which it is made.
 // It skips the receiver, which is a client or a pool, and the same on each attempt.
 func (s *search) followArguments(call trace.Ref) {
-	for i := 1; i < len(call.Def().In); i++ {
+	for i := firstArgument; i < len(call.Def().In); i++ {
 		s.follow(trace.Value{Ref: call.In(i)}, wholeValue)
 	}
 	for caller := range call.Stack() {
@@ -78,10 +78,12 @@ func (s *search) followArguments(call trace.Ref) {
 // followConditions follows the conditions that decide whether a node is reached.
 func (s *search) followConditions(r trace.Ref) {
 	for _, choice := range r.Frame.Choices(r.Node) {
-		s.followAll(r, r.To(choice).Def().With, wholeValue)
+		conditions := r.To(choice).Def().With
+		s.followAll(r, conditions, wholeValue)
 	}
 }
 
+// followAll follows some nodes of the frame of r.
 func (s *search) followAll(r trace.Ref, nodes []int, onlyFailure bool) {
 	for _, node := range nodes {
 		s.follow(trace.Value{Ref: r.To(node)}, onlyFailure)
@@ -96,7 +98,8 @@ func (s *search) follow(v trace.Value, onlyFailure bool) {
 	}
 	s.seen[q] = true
 	if v.Def().Op == lineage.Element {
-		s.followAll(v.Ref, v.Def().With, onlyFailure)
+		index := v.Def().With // i in list[i]
+		s.followAll(v.Ref, index, onlyFailure)
 	}
 	if s.isChosen(v) {
 		s.followConditions(v.Ref)
@@ -118,9 +121,10 @@ func (s *search) isChosen(v trace.Value) bool {
 	if v.Is(lineage.Return) { // the graph leaves out a zero result
 		return true
 	}
-	first := s.originsOf(v, n.In[0])
+	firstBranch, otherBranches := n.In[0], n.In[1:]
+	first := s.originsOf(v, firstBranch)
 	differsFromFirst := func(in int) bool { return !slices.EqualFunc(first, s.originsOf(v, in), trace.Value.Same) }
-	return slices.ContainsFunc(n.In[1:], differsFromFirst)
+	return slices.ContainsFunc(otherBranches, differsFromFirst)
 }
 
 // originsOf returns the origins that one input of a node gives the value v. It leaves out the calls that get
@@ -136,7 +140,8 @@ func (s *search) followOrigin(v trace.Value, onlyFailure bool) {
 	case lineage.Param:
 		s.add(inRequest(v))
 	case lineage.Mix, lineage.Part, lineage.Update, lineage.Element:
-		s.followAll(v.Ref, n.In, onlyFailure || n.Text == lineage.Failure)
+		testsError := n.Text == lineage.Failure // err != nil
+		s.followAll(v.Ref, n.In, onlyFailure || testsError)
 	case lineage.Result:
 		s.followResult(v, onlyFailure)
 	case lineage.After:
@@ -150,7 +155,8 @@ func (s *search) followOrigin(v trace.Value, onlyFailure bool) {
 // After is that argument after the call.
 func (s *search) isFilled(after trace.Value) bool {
 	call := after.Maker()
-	if after.Def().Index == 0 { // the receiver, such as rows, is the input of the call and not its destination
+	operand := after.Def().Index
+	if operand == receiverOperand { // the receiver, such as rows, is the input of the call and not its destination
 		return false
 	}
 	if call.Def().Fills() {
@@ -158,9 +164,11 @@ func (s *search) isFilled(after trace.Value) bool {
 	}
 	isDestination := func(v trace.Value) bool {
 		isModel := v.Is(lineage.Mix) && isCataloguedAs(call, catalog.Read) // db.First(&Order{ID: id})
-		return isModel || v.Def().Op == lineage.Zero
+		isUnset := v.Def().Op == lineage.Zero                              // var order Order; db.First(&order)
+		return isModel || isUnset
 	}
-	return readsOutsideState(call) && slices.ContainsFunc(s.Origins(trace.Value{Ref: after.In(0)}), isDestination)
+	before := trace.Value{Ref: after.In(0)} // the argument before the call
+	return readsOutsideState(call) && slices.ContainsFunc(s.Origins(before), isDestination)
 }
 
 // followResult follows a value that a call without a body returns or fills.
@@ -170,20 +178,29 @@ func (s *search) followResult(v trace.Value, onlyFailure bool) {
 		s.follow(part, onlyFailure)
 		return
 	}
-	switch source := dropped(call); {
-	case isTelemetry(call): // a logger or a span is no input of a step
-	case source.exists():
+	if isTelemetry(call) { // a logger or a span is no input of a step
+		return
+	}
+	if source := dropped(call); source.exists() {
 		s.add(source)
-	case !readsOutsideState(call):
+		return
+	}
+	if !readsOutsideState(call) { // the result follows from the operands
 		s.followAll(call, call.Def().In, onlyFailure)
-	case !onlyFailure && s.isOutside(call): // inside a step, the arguments of a read are followed with that step
+		return
+	}
+	if onlyFailure { // a failed read is retried
+		return
+	}
+	if s.isOutside(call) { // inside a step, the arguments of a read are followed with that step
 		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
 	}
 }
 
 // requestPart returns the part of its receiver that a call returns, if the call is an accessor of a request or of headers.
 func (s *search) requestPart(call trace.Ref, path []trace.Step) (part trace.Value, ok bool) {
-	receiver, key := trace.Value{Ref: call.In(0)}, call.Def().Key
+	receiver := trace.Value{Ref: call.In(receiverOperand)}
+	key := call.Def().Key
 	switch {
 	case returnsRequest.MatchString(key):
 		return trace.Value{Ref: receiver.Ref, Path: path}, true
@@ -194,10 +211,10 @@ func (s *search) requestPart(call trace.Ref, path []trace.Step) (part trace.Valu
 		if !receiverIsHeaders { // a router's context, as in c.GetHeader(name)
 			receiver = receiver.Field(headerField)
 		}
-		if names := s.Origins(trace.Value{Ref: call.In(1)}); len(names) == 1 && names[0].Is(lineage.Const) {
-			return receiver.Field(names[0].Def().Text), true
+		if name, isConstant := s.constant(call.In(firstArgument)); isConstant {
+			return receiver.Field(name), true
 		}
-		return receiver, true
+		return receiver, true // an unknown name may select any header
 	}
 	return part, false
 }

@@ -76,17 +76,19 @@ func isStoredHeader(header string) bool {
 // inRequest returns the source for a field of a handler's parameter that the stored request lacks,
 // such as r.RemoteAddr. For any other value it returns the zero Source.
 func inRequest(v trace.Value) Source {
-	for i, step := range v.Path {
-		isOwnField := step.At.Def().Key != ""            // of the repository's struct
+	for i, field := range v.Path {
+		// A field of the repository's struct may have the name of a request's field by chance.
+		if isOwnField := field.At.Def().Key != ""; isOwnField {
+			continue
+		}
 		rest := trace.Value{Path: v.Path[i+1:]}.Fields() // after Header, the name of one header
-		isRouterValues := step.Name == "Keys" && i == 0  // c.Keys of a gin.Context
+		isRouterValues := field.Name == "Keys" && i == 0 // c.Keys of a gin.Context
 		switch {
-		case isOwnField: // its name may equal that of a request's field by chance
-		case step.Name == "RemoteAddr", step.Name == "TLS", step.Name == "Trailer", isRouterValues:
-			return Source{Kind: Dropped, Text: "the request's " + step.Name}
-		case step.Name == headerField && len(rest) == 0:
+		case field.Name == "RemoteAddr", field.Name == "TLS", field.Name == "Trailer", isRouterValues:
+			return Source{Kind: Dropped, Text: "the request's " + field.Name}
+		case field.Name == headerField && len(rest) == 0:
 			return Source{Kind: Dropped, Text: "the request's headers"}
-		case step.Name == headerField && !isStoredHeader(rest[0]):
+		case field.Name == headerField && !isStoredHeader(rest[0]):
 			return Source{Kind: Dropped, Text: "the header " + textproto.CanonicalMIMEHeaderKey(rest[0])}
 		}
 	}
@@ -139,8 +141,9 @@ func hasEffect(call trace.Ref) bool {
 	if isTelemetry(call) {
 		return false
 	}
-	computes := lineage.Class(call.Def().Index) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
-	return readsOutsideState(call) || !computes
+	class := lineage.Class(call.Def().Index) // a Call node keeps its class in Index
+	onlyComputes := class == lineage.Pure || readsNoState.MatchString(call.Def().Key)
+	return readsOutsideState(call) || !onlyComputes
 }
 
 // isCataloguedAs reports whether the catalogue gives one of some effects to a call, or to the method that it calls through an interface.
