@@ -33,9 +33,10 @@ func (w Walk) resolve(call Ref) resolution {
 		return found
 	}
 	if call.Frame.depth >= MaxCalls {
-		return resolution{}
+		return resolution{} // incomplete, so the call counts as unknown code
 	}
-	defer w.begin()()
+	w.beginQuery()
+	defer w.endQuery()
 	w.callees[key] = resolution{} // ends recursion
 	if callsValue(call.Def()) {
 		found = w.resolveValue(call)
@@ -50,7 +51,10 @@ func (w Walk) resolve(call Ref) resolution {
 }
 
 // callsValue reports whether a node is the call of a function value.
-func callsValue(n *lineage.Node) bool { return n.Op == lineage.Call && n.Key == "" }
+func callsValue(n *lineage.Node) bool {
+	namesCallee := n.Key != ""
+	return n.Op == lineage.Call && !namesCallee
+}
 
 // resolveValue resolves the call of a function value, as in f := charge; f(). If the trace does not find all
 // functions that the value may be, resolveValue adds the callees that package link has found.
@@ -100,20 +104,29 @@ func (w Walk) Callbacks(call Ref, operand int) []*Frame {
 
 // functionsIn returns the functions that an operand of a call may hold. Operand 0 is the called value.
 func (w Walk) functionsIn(call Ref, operand int) resolution {
-	w.Stop, w.Unbox = nil, true
+	w.Stop = nil
+	w.Unbox = true
 	found := resolution{complete: true}
-	for _, v := range w.Origins(Value{Ref: call.In(operand)}) {
-		switch n := v.Def(); {
-		case v.Is(lineage.Func) && w.Declaration(n.Text).HasBody():
-			found.frames = append(found.frames, w.enter(call, n.Text, v.Ref))
-		case isOpenParamOrElement(v): // for a field, package link knows the functions
-			found.waits, found.complete = v, false
-		case !addsNoCallee(n):
+	for _, origin := range w.Origins(Value{Ref: call.In(operand)}) {
+		funcKey := origin.Def().Text // if the origin is a Func
+		switch {
+		case origin.Is(lineage.Func) && w.Declaration(funcKey).HasBody():
+			found.frames = append(found.frames, w.enter(call, funcKey, origin.Ref))
+		case isOpenParamOrElement(origin): // a caller decides; for a field, package link knows the functions
+			found.waits = origin
 			found.complete = false
-			found.foreign = found.foreign || v.Is(lineage.Result)
+		case addsNoCallee(origin.Def()):
+			continue
+		case origin.Is(lineage.Result): // f := lib.Handler()
+			found.foreign = true
+			found.complete = false
+		default:
+			found.complete = false
 		}
 	}
-	found.complete = found.isFollowed()
+	if len(found.frames) == 0 { // a value that seems to be always nil is not taken as understood
+		found.complete = false
+	}
 	return found
 }
 
@@ -123,19 +136,27 @@ func addsNoCallee(origin *lineage.Node) bool {
 	return origin.Op == lineage.Zero || origin.Op == lineage.After
 }
 
-// yields returns the values that an iterator passes to yield for an Element of a range loop.
-// It returns nil unless all are known.
-func (w Walk) yields(element Ref) (out []Ref) {
-	w.Stop, w.Unbox = nil, true
-	operand := 1 + element.Def().Index - int(lineage.Yielded) // of yield(k, v): 1 for k, 2 for v
-	for _, iterator := range w.Origins(Value{Ref: element.In(0)}) {
-		key := iterator.Def().Text
-		if !iterator.Is(lineage.Func) || !naming.IsLiteral(key) {
+// yields returns the values that an iterator gives to a variable of a range loop, or nil unless all are known.
+// The variable is an Element of the iterator. For v below, the result is b:
+//
+//	seq := func(yield func(K, V) bool) { yield(a, b) }
+//	for k, v := range seq { … }
+func (w Walk) yields(variable Ref) (out []Ref) {
+	w.Stop = nil
+	w.Unbox = true
+	operand := 1 // of the call of yield
+	if variable.Def().Is(lineage.YieldedSecond) {
+		operand = 2
+	}
+	ranged := variable.In(0)
+	for _, iterator := range w.Origins(Value{Ref: ranged}) {
+		funcKey := iterator.Def().Text
+		if !iterator.Is(lineage.Func) || !naming.IsLiteral(funcKey) {
 			return nil
 		}
-		yield := iterator.To(iterator.Frame.Find(lineage.Param, key, 1)) // the iterator's only parameter
+		yield := iterator.To(iterator.Frame.Find(lineage.Param, funcKey, 1)) // the iterator's only parameter
 		for _, use := range w.Uses(Value{Ref: yield}) {
-			if !use.callsValue() {
+			if !use.callsTracedValue() { // yield goes to code that may call it with other values
 				return nil
 			}
 			out = append(out, use.In(operand))
@@ -145,23 +166,26 @@ func (w Walk) yields(element Ref) (out []Ref) {
 }
 
 // dispatch narrows the implementations of an interface's method to those whose type the receiver may have.
-// If one of the receiver's types is not known, it returns all targets. If the receiver comes from a parameter
-// whose caller is not chosen, it also returns that parameter as waits.
+// When in doubt, it returns all targets. If the receiver comes from a parameter whose caller is not chosen,
+// it also returns that parameter as waits.
 func (w Walk) dispatch(call Ref, targets []*link.Func) (fitting []*link.Func, waits Value) {
-	w.Stop, w.Unbox = nil, false
-	for _, v := range w.Origins(Value{Ref: call.In(0)}) {
-		isMethodOfType := func(f *link.Func) bool { return f.Recv == v.Type.Def().Key }
-		i := slices.IndexFunc(targets, isMethodOfType)
+	w.Stop = nil
+	w.Unbox = false // the trace ends at each conversion to the interface, which names the type
+	receiver := call.In(0)
+	for _, origin := range w.Origins(Value{Ref: receiver}) {
+		dynamicType := origin.Type.Def().Key
+		method := slices.IndexFunc(targets, func(f *link.Func) bool { return f.Recv == dynamicType })
+		hasMethod := method >= 0
 		switch {
-		case v.Open:
-			return targets, v
-		case v.Is(lineage.Box) && i >= 0:
-			fitting = append(fitting, targets[i])
-		case !addsNoCallee(v.Def()): // the type is not known
+		case origin.Open:
+			return targets, origin
+		case origin.Is(lineage.Box) && hasMethod:
+			fitting = append(fitting, targets[method])
+		case !addsNoCallee(origin.Def()): // the type is not known
 			return targets, Value{}
 		}
 	}
-	if fitting == nil {
+	if len(fitting) == 0 { // no origin names a type
 		return targets, Value{}
 	}
 	return fitting, Value{}

@@ -14,18 +14,20 @@ import (
 
 // Callers returns a context for each call of a function of a frame, also through a function value.
 // A function that is never called, or whose value is lost, gets a context without a call.
+// The result is empty only in a recursion, if the walk's context has chosen each call already.
 func (w Walk) Callers(f *Frame, key string) []*Context {
-	cached := cacheKey{Ref: Ref{Frame: f.base()}, function: key, context: w.Context}
-	if callers, ok := w.callers[cached]; ok {
+	query := cacheKey{Ref: Ref{Frame: f.base()}, function: key, context: w.Context}
+	if callers, ok := w.callers[query]; ok {
 		return callers
 	}
-	defer w.begin()()
+	w.beginQuery()
+	defer w.endQuery()
 	unknown := &Context{Key: key, base: f.base(), parent: w.Context}
-	w.callers[cached] = []*Context{unknown} // ends recursion
+	w.callers[query] = []*Context{unknown} // ends recursion
 	callers := w.findCallers(f, unknown)
-	w.callers[cached] = callers
-	if w.exhausted() {
-		delete(w.callers, cached)
+	w.callers[query] = callers
+	if w.exhausted() { // a limit has cut the search short, and a later query may find more
+		delete(w.callers, query)
 	}
 	return callers
 }
@@ -59,6 +61,7 @@ func (w Walk) linkedCallers(f *Frame, template *Context, traced []*Context) (lin
 		d := w.Declaration(s.In.Key)
 		node, ok := d.Calls[s]
 		if !ok {
+			// A graph leaves out some calls, such as those in unreachable code. Only a missing graph counts as a skip.
 			skipped = skipped || !d.HasBody()
 			continue
 		}
@@ -82,10 +85,7 @@ func callSites(funcs []*link.Func, key string) (out []*link.Site) {
 		if f.Key != key {
 			continue
 		}
-		callsDirectly := func(t link.Target) bool {
-			isCallback := t.Arg >= 0
-			return t.Func == f && !isCallback
-		}
+		callsDirectly := func(t link.Target) bool { return t.Func == f && !isCallback(t) }
 		for _, s := range f.Callers {
 			if slices.ContainsFunc(s.Targets, callsDirectly) {
 				out = append(out, s)
@@ -103,15 +103,16 @@ func (w Walk) valueCallers(template *Context) (out []*Context, escapes bool) {
 	for _, funcValue := range w.funcValues(template.base, template.Key) {
 		for _, use := range w.Uses(Value{Ref: funcValue}) {
 			c := *template
-			c.funcValue, c.parent = funcValue, use.Context
+			c.funcValue = funcValue
+			c.parent = use.Context // keeps the callers that the value was returned to
 			switch n := use.Def(); {
-			case use.callsValue():
+			case use.callsTracedValue(): // f()
 				c.Call = use.Ref
-			case n.Op == lineage.Call:
+			case n.Op == lineage.Call: // lib.Run(f)
 				c.Taker = use.Ref
-			case n.Op == lineage.Return && !use.Lost:
-				// The value is returned to code outside the program, so the context has neither Call nor Taker.
-			case n.Is(lineage.Blend) && !use.Lost: // a comparison with nil
+			case n.Op == lineage.Return && !use.Lost: // return f, to code outside the program
+				c.Call = Ref{} // that code makes the call, so the call is not known
+			case n.Is(lineage.Blend) && !use.Lost: // a computation such as f != nil, which does not call f
 				continue
 			default:
 				escapes = true
@@ -128,14 +129,15 @@ func (w Walk) funcValues(f *Frame, key string) []Ref {
 	if naming.IsLiteral(key) {
 		return []Ref{{f, f.findLiteral(key)}}
 	}
-	values := w.Labelled(key, f.Above+1)
+	stepsUpToCallers := f.Above + 1 // the code that takes the value counts as a caller
+	values := w.Labelled(key, stepsUpToCallers)
 	// A method also becomes a value through an interface, as in f := bus.Publish. That node has only a name and a signature.
-	if _, method, ok := strings.Cut(f.Func.Name, "."); ok {
+	if _, method, isMethod := strings.Cut(f.Func.Name, "."); isMethod {
 		var params []string
 		for _, p := range f.Func.Params {
 			params = append(params, p.Type)
 		}
-		values = append(values, w.Labelled(lineage.MethodLabel(method, params), f.Above+1)...)
+		values = append(values, w.Labelled(lineage.MethodLabel(method, params), stepsUpToCallers)...)
 	}
 	return values
 }

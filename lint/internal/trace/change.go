@@ -20,16 +20,17 @@ type change struct {
 }
 
 // mayChange reports whether the call of an After may change the part that a path leads into. The answer holds for all
-// callers, so a walk need not enter each call of each method that leaves a field as it is.
+// callers, so a walk need not enter each call of each method that leaves a field as it is. When in doubt, the answer
+// is true, which only makes the walk enter the call.
 func (t *Tracer) mayChange(after Value) bool {
-	if len(after.Path) == 0 {
+	if isWholeOperand := len(after.Path) == 0; isWholeOperand {
 		return true
 	}
 	first := after.Path[0]
 	key := change{after.Def(), Step{Name: first.Name, Role: first.Role}}
 	may, known := t.changes[key]
 	if !known {
-		s := changeSearch{t, key.part, map[*lineage.Node]bool{}}
+		s := changeSearch{Tracer: t, part: key.part, seen: map[*lineage.Node]bool{}}
 		may = s.inCall(after.Frame.Declaration, key.after)
 		t.changes[key] = may
 	}
@@ -53,14 +54,14 @@ func (s changeSearch) inCall(d *Declaration, after *lineage.Node) bool {
 	if callsValue(&d.Graph[call]) || len(d.targets[call]) == 0 {
 		return true
 	}
+	operand := after.Index
 	return slices.ContainsFunc(d.targets[call], func(f *link.Func) bool {
 		callee := s.Declaration(f.Key)
 		if !callee.HasBody() {
 			return true
 		}
-		param := callee.Find(lineage.Param, f.Key, after.Index)
-		exit := callee.Find(lineage.Exit, f.Key, after.Index)
-		changesOperand := exit > 0 // only a changed operand has an Exit node
+		param := callee.Find(lineage.Param, f.Key, operand)
+		exit, changesOperand := callee.lookup(lineage.Exit, f.Key, operand) // only a changed operand has an Exit node
 		return changesOperand && s.changesBetween(callee, param, exit)
 	})
 }
@@ -80,16 +81,18 @@ func (s changeSearch) changesBetween(d *Declaration, param, state int) bool {
 		earlier, assigned := n.In[0], &d.Graph[n.In[1]]
 		return s.maySet(d, assigned) || changedBefore(earlier)
 	case lineage.After:
-		return s.inCall(d, n) || changedBefore(n.In[0])
+		beforeCall := n.In[0]
+		return s.inCall(d, n) || changedBefore(beforeCall)
 	}
-	return true
+	return true // the operand has got another value as a whole, as in *o = other
 }
 
 // maySet reports whether the Part or Embedded of an Update may set the part.
 func (s changeSearch) maySet(d *Declaration, assigned *lineage.Node) bool {
-	if assigned.Is(lineage.Embedded) {
-		return s.part.mayBePromoted(assigned) || s.part.Name == d.Graph[assigned.In[0]].Text
+	if assigned.Is(lineage.Embedded) { // o.Base = b sets Base, and each field that Base promotes
+		embeddedPart := &d.Graph[assigned.In[0]]
+		return s.part.mayBePromoted(assigned) || s.part.Name == embeddedPart.Text
 	}
-	may, _ := s.part.selects(assigned)
+	may, _ := s.part.selects(assigned) // a possible assignment counts like a sure one
 	return may
 }

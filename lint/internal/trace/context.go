@@ -42,11 +42,13 @@ func (c *Context) Operand(param *lineage.Node) Ref {
 
 // Caller returns the call of the function with a key that a frame or the walk's context has chosen, or nil.
 func (w Walk) Caller(f *Frame, key string) *Context {
+	// The trace may have entered the function from a call. Within a literal, the function may be an enclosing one.
 	for g := f; g != nil; g = g.outer {
 		if g.Key == key && g.Caller != nil {
 			return &Context{Call: Ref{g.Caller, g.Call}, Key: key, funcValue: g.funcValue}
 		}
 	}
+	// Otherwise the trace has started within the function, and may have chosen a caller since.
 	base := f.base()
 	for c := w.Context; c != nil; c = c.parent {
 		if c.base == base && c.Key == key {
@@ -69,20 +71,20 @@ const (
 func (w Walk) Search(query func(Walk) (open Value)) {
 	contexts := []*Context{w.Context}
 	openSteps := 0
-	for i := 0; i < len(contexts); i++ {
+	for i := 0; i < len(contexts); i++ { // the list grows during the loop
 		w.Context = contexts[i]
-		before := w.steps
+		before := w.Tracer.steps // the query's copy of w counts on the same Tracer
 		param := query(w)
 		if !param.Open {
 			continue
 		}
-		openSteps += w.steps - before
-		key := param.Def().Text
+		openSteps += w.Tracer.steps - before
+		funcKey := param.Def().Text
 		beyondLimit := len(w.Context.Chain()) > maxChain || len(contexts) > maxContexts || openSteps > maxOpenSteps
 		if beyondLimit {
-			contexts = append(contexts, &Context{Key: key, base: param.Frame.base(), parent: w.Context})
+			contexts = append(contexts, &Context{Key: funcKey, base: param.Frame.base(), parent: w.Context})
 		} else {
-			contexts = append(contexts, w.Callers(param.Frame, key)...)
+			contexts = append(contexts, w.Callers(param.Frame, funcKey)...)
 		}
 	}
 }

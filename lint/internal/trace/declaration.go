@@ -27,8 +27,8 @@ type Declaration struct {
 // A name identifies a Param, Return, Exit or literal Func.
 type name struct {
 	op    lineage.Op
-	key   string
-	index int
+	key   string // of the function
+	index int    // the number of the operand or the result
 }
 
 // Declaration returns the declaration that is or contains the function with a key.
@@ -55,7 +55,7 @@ func newDeclaration(key string, funcs []*link.Func) *Declaration {
 		case lineage.Call:
 			calls[n.At] = i
 		case lineage.Param, lineage.Return, lineage.Exit, lineage.Func:
-			d.named[name{n.Op, n.Text, n.Index}] = i
+			d.named[name{op: n.Op, key: n.Text, index: n.Index}] = i
 		}
 	}
 	for _, f := range funcs {
@@ -77,12 +77,15 @@ func (d *Declaration) addSite(call int, s *link.Site) {
 		d.Sites[call] = s
 	}
 	for _, t := range s.Targets {
-		isCallback := t.Arg >= 0
-		if !isCallback && withKey(d.targets[call], t.Key) == nil {
+		isListed := withKey(d.targets[call], t.Key) != nil
+		if !isCallback(t) && !isListed {
 			d.targets[call] = append(d.targets[call], t.Func)
 		}
 	}
 }
+
+// isCallback reports whether a site passes a target as an argument, as lib.Run(f) passes f, instead of calling it.
+func isCallback(t link.Target) bool { return t.Arg >= 0 }
 
 // IsUnresolved reports whether a site has neither a callee nor an effect from the catalogue.
 func IsUnresolved(s *link.Site) bool { return len(s.Targets) == 0 && len(s.Site.Effects) == 0 }
@@ -103,6 +106,12 @@ func (d *Declaration) Find(op lineage.Op, key string, index int) int {
 	return d.named[name{op, key, index}]
 }
 
+// lookup is like Find, and reports whether the function has the node.
+func (d *Declaration) lookup(op lineage.Op, key string, index int) (node int, ok bool) {
+	node, ok = d.named[name{op, key, index}]
+	return node, ok
+}
+
 // findLiteral returns the Func node with a function's key, such as the node of a function literal, or 0.
 func (d *Declaration) findLiteral(key string) int { return d.Find(lineage.Func, key, 0) }
 
@@ -119,12 +128,14 @@ func (d *Declaration) indexUsers() {
 	for user := range d.Graph {
 		n := &d.Graph[user]
 		inputs := n.In
-		if n.Is(lineage.Written) {
-			inputs = slices.Concat(inputs, n.With)
+		if n.Is(lineage.Written) { // w after w.Write(data)
+			writingCall := n.With
+			inputs = slices.Concat(inputs, writingCall)
 		}
 		for i, in := range inputs {
-			isFirst := slices.Index(inputs, in) == i
-			if in != 0 && isFirst {
+			isZero := in == 0 // all zero values share node 0, so its users are unrelated
+			isRepeated := slices.Index(inputs, in) < i
+			if !isZero && !isRepeated {
 				d.users[in] = append(d.users[in], user)
 			}
 		}

@@ -26,7 +26,7 @@ func (t *Tracer) Hops(e *link.Effect) []Hop {
 		hop.Enters = found && !inCallback
 		if hop.Enters {
 			frame = t.Enter(hop.Call, callee.Key)
-		} else if t.Declaration(callee.Key) != frame.Declaration {
+		} else if t.Declaration(callee.Key) != frame.Declaration { // a literal of this declaration keeps the frame
 			frame = t.Root(callee)
 		}
 		hops = append(hops, hop)

@@ -48,6 +48,7 @@ func (t *Tracer) enter(call Ref, key string, funcValue Ref) *Frame {
 	}
 	if naming.IsLiteral(key) {
 		f.outer = funcValue.Frame
+		// If the creator of the closure is not known, a caller within the same declaration stands for it.
 		if f.outer == nil && caller.Declaration == f.Declaration {
 			f.outer = caller
 		}
@@ -72,22 +73,25 @@ func (t *Tracer) CallAt(s *link.Site) (Ref, bool) {
 
 // CallsOf returns the calls of a frame's function with a key in source order, without the calls in its literals.
 func (f *Frame) CallsOf(key string) (calls []Ref) {
-	// The nodes of a literal run from its With[0] to its Func node.
 	first, end := 0, len(f.Graph)
-	if literal := f.findLiteral(key); literal > 0 && naming.IsLiteral(key) {
-		first, end = f.Graph[literal].With[0], literal
+	if literal, ok := f.lookup(lineage.Func, key, 0); ok && naming.IsLiteral(key) {
+		first, end = bodyStart(&f.Graph[literal]), literal
 	}
+	// The Func node of a literal follows the literal's body, so a backward loop can skip that body.
 	for i := end - 1; i >= first; i-- {
 		switch n := &f.Graph[i]; {
 		case n.Op == lineage.Call:
 			calls = append(calls, Ref{f, i})
 		case n.Op == lineage.Func && naming.IsLiteral(n.Text):
-			i = n.With[0]
+			i = bodyStart(n)
 		}
 	}
 	slices.Reverse(calls)
 	return calls
 }
+
+// bodyStart returns the first node of the body, for the Func node of a literal.
+func bodyStart(literal *lineage.Node) int { return literal.With[0] }
 
 // Entry returns the call that has entered the declaration of a frame, or the zero Ref.
 func (f *Frame) Entry() Ref { return Ref{f.base().Caller, f.base().Call} }

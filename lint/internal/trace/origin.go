@@ -6,8 +6,9 @@ import "github.com/evctl/evctl/lint/internal/lineage"
 // results of calls without a body, and parameters. An After among them is a call that may have changed the value.
 // There is at least one origin.
 func (w Walk) Origins(v Value) []Value {
-	defer w.begin()()
-	v = Value{Ref: v.Ref, Path: v.Path}
+	w.beginQuery()
+	defer w.endQuery()
+	v = Value{Ref: v.Ref, Path: v.Path} // clears Type, Open and Lost of an earlier query
 	s := originSearch{Walk: w, seen: map[Key]bool{}}
 	s.visit(Source{Value: v})
 	if len(s.found) == 0 { // such as a list that is filled elsewhere
@@ -36,7 +37,7 @@ func (s *originSearch) visit(from Source) {
 		return
 	}
 	s.seen[key] = true
-	s.steps++
+	s.spendStep()
 	from.Lost = s.exhausted()
 	if from.Lost {
 		s.found = append(s.found, from.Value)
@@ -56,19 +57,20 @@ func (s *originSearch) visit(from Source) {
 // addTypes adds a Box, which is the conversion of a value to an interface, once for each dynamic type.
 // There may be several if the converted value has the type of a type parameter.
 func (s *originSearch) addTypes(box Ref) {
-	typeParam := box.Def().With
-	if len(typeParam) == 0 {
+	with := box.Def().With
+	if hasConcreteType := len(with) == 0; hasConcreteType {
 		s.found = append(s.found, Value{Ref: box, Type: box})
 		return
 	}
-	for _, t := range s.Origins(Value{Ref: box.To(typeParam[0])}) {
+	typeParam, converted := box.To(with[0]), box.In(0)
+	for _, typeArgument := range s.Origins(Value{Ref: typeParam}) {
 		switch {
-		case t.Is(lineage.Box):
-			s.found = append(s.found, Value{Ref: box, Type: t.Type})
-		case t.Open:
-			s.found = append(s.found, t)
+		case typeArgument.Is(lineage.Box): // the graph records a concrete type argument as a Box
+			s.found = append(s.found, Value{Ref: box, Type: typeArgument.Type})
+		case typeArgument.Open:
+			s.found = append(s.found, typeArgument)
 		default: // the type argument is an interface, or is not known
-			s.visit(Source{Value: Value{Ref: box.In(0)}})
+			s.visit(Source{Value: Value{Ref: converted}})
 		}
 	}
 }

@@ -11,18 +11,19 @@ import "github.com/evctl/evctl/lint/internal/lineage"
 // element visits the sources of an Element, and reports whether there are no others.
 func (b *backward) element(v *Value) (complete bool) {
 	switch n := v.Def(); {
-	case n.Is(lineage.Received):
+	case n.Is(lineage.Received): // <-channel; the senders are not followed
 		v.Lost = true
 		return false
-	case n.Is(lineage.Yielded), n.Is(lineage.YieldedSecond):
+	case n.Is(lineage.Yielded), n.Is(lineage.YieldedSecond): // k or v in for k, v := range iterator
 		yields := b.yields(v.Ref)
 		for _, r := range yields {
 			b.visit(r, v.Path)
 		}
 		v.Lost = len(yields) == 0
 		return !v.Lost
-	default:
-		b.visit(v.In(0), prepend(Step{Name: element + n.Text, At: v.Ref}, v.Path))
+	default: // list[i], or a variable of a range loop
+		collection, index := v.In(0), n.Text
+		b.visit(collection, prepend(Step{Name: element + index, At: v.Ref}, v.Path))
 		return true
 	}
 }
@@ -32,20 +33,33 @@ func (b *backward) element(v *Value) (complete bool) {
 func (b *backward) mix(v Value) (complete bool) {
 	n := v.Def()
 	switch {
-	case n.Is(lineage.Copy):
-		b.visit(v.In(len(n.In)-1), v.Path)
+	case n.Is(lineage.Copy): // T(x), copy(dst, x)
+		copied := v.In(len(n.In) - 1)
+		b.visit(copied, v.Path)
+		return true
 	case len(v.Path) == 0: // the whole Mix is an origin
 		return false
-	case n.Is(lineage.Record):
+	case n.Is(lineage.Record): // T{ID: a}
 		b.record(v)
-	case v.Path[0].isField(): // the forms below are lists, which have no fields
+		return true
+	case v.Path[0].isField(): // the other forms have no fields
 		return false
-	case n.Is(lineage.List):
-		b.visitInputs(v.Ref, n.In, v.Path[1:])
-	case n.Is(lineage.Appended):
-		b.visit(v.In(0), v.Path)
-		b.visitInputs(v.Ref, n.In[1:], v.Path[1:])
-	case n.Is(lineage.Joined):
+	}
+	return b.listElements(v)
+}
+
+// listElements visits all elements of a Mix, because a path does not tell one index from another.
+// The path must start with an element. The result is false if the Mix is no list.
+func (b *backward) listElements(v Value) (complete bool) {
+	inElement := v.Path[1:]
+	switch n := v.Def(); {
+	case n.Is(lineage.List): // []T{a, b}
+		b.visitInputs(v.Ref, n.In, inElement)
+	case n.Is(lineage.Appended): // append(list, a, b)
+		list, added := v.In(0), n.In[1:]
+		b.visit(list, v.Path)
+		b.visitInputs(v.Ref, added, inElement)
+	case n.Is(lineage.Joined): // append(list, more...)
 		b.visitInputs(v.Ref, n.In, v.Path)
 	default:
 		return false
@@ -53,15 +67,17 @@ func (b *backward) mix(v Value) (complete bool) {
 	return true
 }
 
-// update visits the assigned value of an Update if the path may select it, and the earlier state unless the path surely does.
+// update visits the sources of a part of x after x.f = v. The source of x.f is v, and that of x.g is the earlier x.g.
+// If the path may or may not select the assigned part, as after m[k] = v, both are sources.
 func (b *backward) update(v Value) {
-	if b.part(v.In(1), v.Path) {
+	earlier, assigned := v.In(0), v.In(1)
+	if surely := b.part(assigned, v.Path); surely {
 		return
 	}
-	if b.promoted(v) {
+	if surely := b.promoted(v); surely {
 		return
 	}
-	b.visit(v.In(0), v.Path)
+	b.visit(earlier, v.Path)
 }
 
 // promoted handles an assignment and a path that name one field in two ways, with and without its embedded struct.
@@ -71,28 +87,39 @@ func (b *backward) update(v Value) {
 //	v.ID = id;  use(v.Base.ID)
 func (b *backward) promoted(update Value) (surely bool) {
 	step, rest := update.Path[0], update.Path[1:]
-	part := update.In(1)
-	switch n := part.Def(); {
-	case n.Is(lineage.Embedded):
-		// The outer struct may declare the selected field itself, which then hides a promoted one.
-		isShadowed := step.owner() != "" && step.owner() == part.In(0).Def().Key
-		if isShadowed || !step.mayBePromoted(n) {
-			return false
-		}
-		b.visit(part.In(1), update.Path)
-		return n.Promotes(step.Name)
-	case !step.embeds():
+	assigned := update.In(1)
+	if assigned.Def().Is(lineage.Embedded) {
+		return b.promotedFrom(assigned, update.Path)
+	}
+	if !step.embeds() { // neither the assignment nor the path names an embedded struct
 		return false
-	case step.owner() == n.Key: // the assigned field belongs to the outer struct, and is not promoted
+	}
+	assignedOwner := assigned.Def().Key
+	if assignedOwner == step.owner() { // the assigned field belongs to the outer struct, and is not promoted
 		return false
-	case len(rest) == 0: // the outer struct stands for the embedded one
+	}
+	if len(rest) == 0 { // use(v.Base): the outer struct stands for the embedded one
 		b.visit(update.Ref, nil)
 		return true
 	}
-	if b.part(part, rest) {
+	if b.part(assigned, rest) {
 		return true
 	}
 	return b.promoted(Value{Ref: update.Ref, Path: rest}) // the embedded struct may embed another
+}
+
+// promotedFrom is [backward.promoted] for an assignment to the embedded struct itself: v.Base = b; use(v.ID).
+func (b *backward) promotedFrom(embedded Ref, path []Step) (surely bool) {
+	step := path[0]
+	part, value := embedded.In(0), embedded.In(1)
+	outerStruct := part.Def().Key
+	// The outer struct may declare the selected field itself, which then hides a promoted one.
+	isShadowed := step.owner() != "" && step.owner() == outerStruct
+	if isShadowed || !step.mayBePromoted(embedded.Def()) {
+		return false
+	}
+	b.visit(value, path)
+	return embedded.Def().Promotes(step.Name)
 }
 
 // record visits the field or entry of a composite literal that a path selects.
@@ -100,24 +127,26 @@ func (b *backward) promoted(update Value) (surely bool) {
 func (b *backward) record(v Value) {
 	var embedded []int
 	for _, in := range v.Def().In {
-		if b.part(v.To(in), v.Path) {
+		if surely := b.part(v.To(in), v.Path); surely {
 			return
 		}
 		if n := v.To(in).Def(); n.Is(lineage.Embedded) && v.Path[0].mayBePromoted(n) {
-			embedded = append(embedded, n.In[1])
+			embeddedValue := n.In[1]
+			embedded = append(embedded, embeddedValue)
 		}
 	}
-	if embedded == nil {
-		embedded = []int{0} // node 0 is a Zero
+	if len(embedded) == 0 {
+		b.visit(v.To(0), v.Path) // node 0 is a Zero
+		return
 	}
 	b.visitInputs(v.Ref, embedded, v.Path)
 }
 
 // part visits the value that is put into a field or entry, if a path may select that field or entry.
 // It reports whether the path surely selects it.
-func (b *backward) part(member Ref, path []Step) bool {
+func (b *backward) part(member Ref, path []Step) (surely bool) {
 	if member.Def().Is(lineage.Embedded) {
-		member = member.In(0)
+		member = member.In(0) // the Part for the embedded field
 	}
 	value, key := member.In(0), member.In(1)
 	if selectsKey := path[0].Name == element+lineage.MapKey; selectsKey { // k in for k := range m

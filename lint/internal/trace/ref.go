@@ -62,19 +62,23 @@ func (r Ref) DependsOn(test func(Ref) bool) bool {
 // For db.WithContext(ctx).Where(a, b).First(c), they are c, a and b.
 func (r Ref) ChainArguments() []Ref {
 	var arguments []Ref
-	for call := r; ; call = call.In(0).Maker() {
+	call := r
+	for {
 		arguments = append(arguments, call.flatArguments()...)
-		if call.In(0).Def().Op != lineage.Result {
-			return slices.DeleteFunc(arguments, func(a Ref) bool { return a.Def().Holds == lineage.Context })
+		receiver := call.In(0)
+		if isChained := receiver.Def().Op == lineage.Result; !isChained {
+			break
 		}
+		call = receiver.Maker()
 	}
+	return slices.DeleteFunc(arguments, func(a Ref) bool { return a.Def().Holds == lineage.Context })
 }
 
 // flatArguments returns the arguments of one call. If the last argument is a Mix, such as the list of variadic
 // arguments, its inputs replace it. A sum such as n + 1 stays one argument.
 func (r Ref) flatArguments() (arguments []Ref) {
 	last := len(r.Def().In) - 1
-	for i := 1; i <= last; i++ {
+	for i := 1; i <= last; i++ { // input 0 is the receiver
 		argument := r.In(i)
 		n := argument.Def()
 		isSplit := i == last && n.Op == lineage.Mix && !n.Is(lineage.Sum)
@@ -116,9 +120,11 @@ func (r Ref) In(i int) Ref {
 // Maker returns the call that has returned or changed a value, or the zero Ref.
 func (r Ref) Maker() Ref {
 	switch n := r.Def(); {
-	case n.Op == lineage.Result, n.Op == lineage.After:
-		return r.In(len(n.In) - 1)
-	case n.Is(lineage.Written):
+	case n.Op == lineage.Result: // x in x := f()
+		return r.In(0)
+	case n.Op == lineage.After: // x after f(&x)
+		return r.In(1)
+	case n.Is(lineage.Written): // w after w.Write(data)
 		return r.To(n.With[0])
 	}
 	return Ref{}

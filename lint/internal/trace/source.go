@@ -44,13 +44,14 @@ func (b *backward) follow(v *Value) (complete bool) {
 	case lineage.Either, lineage.Default, lineage.Return, lineage.Exit:
 		b.visitInputs(v.Ref, n.In, v.Path)
 	case lineage.Field:
-		b.visit(v.In(0), prepend(Step{n.Text, n.Role, v.Ref}, v.Path))
+		owner := v.In(0) // x of x.f
+		b.visit(owner, prepend(Step{Name: n.Text, Role: n.Role, At: v.Ref}, v.Path))
 	case lineage.Element:
 		return b.element(v)
 	case lineage.Mix:
 		return b.mix(*v)
 	case lineage.Update:
-		if len(v.Path) == 0 {
+		if len(v.Path) == 0 { // the whole x after x.f = v is a new value, and so an origin
 			return false
 		}
 		b.update(*v)
@@ -58,11 +59,13 @@ func (b *backward) follow(v *Value) (complete bool) {
 		if !b.Unbox && len(v.Path) == 0 {
 			return false
 		}
-		b.visit(v.In(0), v.Path)
+		converted := v.In(0)
+		b.visit(converted, v.Path)
 	case lineage.Param, lineage.TypeParam:
 		return b.param(v)
 	case lineage.Global:
-		return b.stores(n.Key, v.Path) || b.storedField(*v)
+		variable := n.Key
+		return b.stores(variable, v.Path) || b.storedField(*v)
 	case lineage.Result:
 		return b.result(v)
 	case lineage.After:
@@ -75,7 +78,8 @@ func (b *backward) follow(v *Value) (complete bool) {
 
 // param visits the arguments for a parameter, and reports whether there are no other sources.
 func (b *backward) param(v *Value) (complete bool) {
-	chosen := b.Caller(v.Frame, v.Def().Text)
+	funcKey := v.Def().Text
+	chosen := b.Caller(v.Frame, funcKey)
 	callIsKnown := chosen != nil && chosen.Call.Frame != nil
 	if callIsKnown {
 		b.visit(chosen.Operand(v.Def()), v.Path)
@@ -89,7 +93,7 @@ func (b *backward) param(v *Value) (complete bool) {
 		v.Lost = chosen.Lost
 	case b.Reach == Bound:
 		v.Open = true
-	case v.Frame.Above >= MaxCalls:
+	case v.Frame.Above >= MaxCalls: // the trace has gone up through too many callers
 		v.Lost = true
 	default:
 		return b.allArguments(v)
@@ -99,9 +103,10 @@ func (b *backward) param(v *Value) (complete bool) {
 
 // allArguments visits the argument of each caller for a parameter, and reports whether all callers are known.
 func (b *backward) allArguments(param *Value) (complete bool) {
+	funcKey := param.Def().Text
 	complete = true
-	for _, c := range b.Callers(param.Frame, param.Def().Text) {
-		if c.Call.Frame == nil {
+	for _, c := range b.Callers(param.Frame, funcKey) {
+		if callIsKnown := c.Call.Frame != nil; !callIsKnown {
 			complete = false
 			param.Lost = param.Lost || c.Lost
 			continue
@@ -119,10 +124,11 @@ func (b *backward) storedField(v Value) bool {
 		return false
 	}
 	for i, s := range v.Path {
-		if s.owner() == "" {
+		if isOwnField := s.owner() != ""; !isOwnField { // only the fields of the repository's structs have labels
 			continue
 		}
-		if b.stores(s.owner()+"."+s.Name, v.Path[i+1:]) {
+		label, inField := s.owner()+"."+s.Name, v.Path[i+1:]
+		if b.stores(label, inField) {
 			return true
 		}
 	}
@@ -134,7 +140,8 @@ func (b *backward) stores(label string, path []Step) bool {
 	const stepsUpToCallers = 0
 	stores := b.Labelled(label, stepsUpToCallers)
 	for _, store := range stores {
-		b.visit(store.In(0), path)
+		stored := store.In(0)
+		b.visit(stored, path)
 	}
 	return len(stores) > 0
 }
@@ -147,11 +154,13 @@ func (b *backward) result(v *Value) (complete bool) {
 	if callees.waits.Open {
 		*v = callees.waits
 		// The step records which call of the parameter is meant. It selects no real field.
-		v.Path = []Step{{Name: call.Def().Text + "()"}}
+		calleeName := call.Def().Text
+		v.Path = []Step{{Name: calleeName + "()"}}
 		return false
 	}
+	resultNumber := v.Def().Index
 	for _, f := range callees.frames {
-		b.visit(Ref{f, f.Find(lineage.Return, f.Key, v.Def().Index)}, v.Path)
+		b.visit(Ref{f, f.Find(lineage.Return, f.Key, resultNumber)}, v.Path)
 	}
 	if callees.isFollowed() {
 		return true
@@ -169,14 +178,15 @@ func (b *backward) after(v Value) (complete bool) {
 		return true
 	}
 	callees := b.resolve(v.Maker())
+	operand := v.Def().Index
 	for _, f := range callees.frames {
-		if exit := f.Find(lineage.Exit, f.Key, v.Def().Index); exit > 0 {
+		if exit, changesOperand := f.lookup(lineage.Exit, f.Key, operand); changesOperand {
 			b.visit(Ref{f, exit}, v.Path)
 		} else {
 			b.visit(before, v.Path)
 		}
 	}
-	if !callees.isFollowed() {
+	if !callees.isFollowed() { // unknown code may keep the operand or change it, so the After is an origin as well
 		b.visit(before, v.Path)
 	}
 	return callees.isFollowed()

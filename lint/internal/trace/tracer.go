@@ -78,7 +78,8 @@ const (
 	AllStores               // like AllCallers, but a field has every value that the program stores in that field
 )
 
-// A Walk is a tracer with the options for following values.
+// A Walk is a tracer with the options for following values. A Walk is passed by value, so a method may change
+// the options of its own copy. All copies point to one Tracer, and so share its caches and its count of steps.
 type Walk struct {
 	*Tracer
 	Context *Context         // the callers that are chosen so far; may be nil
@@ -96,14 +97,18 @@ const (
 	maxNesting = 12
 )
 
-// begin starts a query, and returns the function that ends it.
-func (t *Tracer) begin() (end func()) {
+// beginQuery starts a query. The outermost query gets maxSteps steps, which the queries within it also spend.
+func (t *Tracer) beginQuery() {
 	t.nesting++
-	if t.nesting == 1 {
+	if isOutermost := t.nesting == 1; isOutermost {
 		t.lastStep = t.steps + maxSteps
 	}
-	return func() { t.nesting-- }
 }
+
+func (t *Tracer) endQuery() { t.nesting-- }
+
+// spendStep counts one step of the current query, for all walks of the tracer.
+func (t *Tracer) spendStep() { t.steps++ }
 
 // exhausted reports whether the current query has passed a limit.
 func (t *Tracer) exhausted() bool { return t.steps > t.lastStep || t.nesting > maxNesting }

@@ -29,17 +29,21 @@ const element = "[]"
 
 func (s Step) isField() bool { return !strings.HasPrefix(s.Name, element) }
 
+func (s Step) selectsByRole() bool { return s.Name == "" }
+
 // owner returns the repository's struct that declares the field of a step, or "".
 func (s Step) owner() string { return s.At.Def().Key }
 
 // embeds reports whether a step selects an embedded struct.
 func (s Step) embeds() bool {
-	return s.At.Def().Op == lineage.Field && lineage.Form(s.At.Def().Index) == lineage.Embedded
+	selection := s.At.Def()
+	return selection.Op == lineage.Field && lineage.Form(selection.Index) == lineage.Embedded
 }
 
 // mayBePromoted reports whether an Embedded may hold the field of a step.
 func (s Step) mayBePromoted(embedded *lineage.Node) bool {
-	if s.Name == "" && embedded.Text != "" { // any promoted field may have the role
+	promotesAny := embedded.Text != ""    // Text lists the promoted fields
+	if s.selectsByRole() && promotesAny { // any promoted field may have the role
 		return true
 	}
 	return embedded.Promotes(s.Name)
@@ -47,15 +51,18 @@ func (s Step) mayBePromoted(embedded *lineage.Node) bool {
 
 // selects reports whether a step may select a Part, and whether it surely does.
 func (s Step) selects(part *lineage.Node) (may, surely bool) {
-	if s.Name == "" {
+	if s.selectsByRole() {
 		hasRole := part.Role == s.Role
 		return hasRole, hasRole
 	}
 	if hasComputedName(part) {
 		return true, false
 	}
-	hasName := part.Text == s.Name
-	return hasName || !s.isField(), hasName
+	if hasName := part.Text == s.Name; hasName {
+		return true, true
+	}
+	selectsAnyEntry := !s.isField() // m[k] may be the entry m["id"]
+	return selectsAnyEntry, false
 }
 
 // hasComputedName reports whether a Part is an entry whose key is no constant, as in m[k] = v.
