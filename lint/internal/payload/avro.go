@@ -28,8 +28,7 @@ func (t *shapeTables) avroShapesOf(box trace.Value) []codefacts.Shape {
 	if !box.Is(lineage.Box) {
 		return nil
 	}
-	jsonShape := box.Type.Def().Index
-	return t.avroShapes(t.tableOf(box), jsonShape)
+	return t.avroShapes(t.tableOf(box), shapeIndexOf(box))
 }
 
 // nonJSONEncodedBox takes bytes that come from a call such as avro.Marshal(schema, order), and returns the

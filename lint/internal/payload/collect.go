@@ -119,8 +119,9 @@ func (c *collector) fieldWrites(roles ...string) (writes []trace.Ref) {
 
 // isFilledInPlace reports whether a call writes a field through its address, as in rows.Scan(&e.Payload).
 func isFilledInPlace(field trace.Ref) bool {
-	value := field.In(0)
+	value := field.In(0) // the value that the Part puts into the field
 	isOperandAfterCall := value.Def().Op == lineage.After
 	beforeCall := value.In(0)
-	return isOperandAfterCall && beforeCall.Def().Role == field.Def().Role
+	wasSameField := beforeCall.Def().Role == field.Def().Role
+	return isOperandAfterCall && wasSameField
 }

@@ -39,9 +39,9 @@ func evaluateNested(w trace.Walk, v trace.Value, depth int) (constant string, pe
 		return "", resolved()
 	}
 	for i := range origin.Def().In {
-		part, pending := evaluateNested(w, valueOf(origin.In(i)), depth+1)
+		part, pendingPart := evaluateNested(w, valueOf(origin.In(i)), depth+1)
 		if part == "" {
-			return "", pending
+			return "", pendingPart
 		}
 		constant += part
 	}
@@ -67,7 +67,7 @@ func (q query) constant(v trace.Value) (constant string, pending trace.Value) {
 
 // globalConstant returns the one constant that a value has for all callers and all stores to its field, or "".
 func (q query) globalConstant(v trace.Value) string {
-	constant, _ := evaluate(q.wholeProgram(), v)
+	constant, _ := evaluate(q.wholeProgram(), v) // this walk leaves no parameter open
 	return constant
 }
 
@@ -88,16 +88,15 @@ func (q query) topic(v trace.Value) (constant string, pending trace.Value) {
 	return "", resolved()
 }
 
-// constantList returns the elements of a list, or nil unless all elements are constants. The first other
-// element is returned as pending even if it is not open, so the caller must test pending.Open.
-func (q query) constantList(list trace.Value) (constants []string, pending trace.Value) {
+// constantList returns the elements of a list. ok is true only if all elements are constants.
+func (q query) constantList(list trace.Value) (constants []string, ok bool, pending trace.Value) {
 	for _, element := range contentOrigins(q.walk, list.Elements()) {
 		if !isConstant(element) {
-			return nil, element
+			return nil, false, pendingIfOpen(element)
 		}
 		constants = append(constants, element.Def().Text)
 	}
-	return constants, resolved()
+	return constants, true, resolved()
 }
 
 // settingNames returns the names of the setting that a value is read from, or nil:

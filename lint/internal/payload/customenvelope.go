@@ -20,6 +20,7 @@ import (
 // A function that meets an open value returns it as its result pending, and is then run again for each caller.
 // A function that needs no further caller returns resolved().
 
+// rootShape returns the shape of a payload's own type.
 func rootShape(p codefacts.Payload) codefacts.Shape {
 	shape, _ := p.Resolve(p.Shape)
 	return shape
@@ -95,15 +96,15 @@ func setInner(envelope *codefacts.Payload, f codefacts.Field) {
 // readEnvelopeFields adds the version, the inner payload and the event type that a marshalled struct holds.
 func (q query) readEnvelopeFields(p *codefacts.Payload, marshalled trace.Value) (pending trace.Value) {
 	if f, exists := fieldNamed(*p, "schemaversion", "eventversion"); exists {
-		version, pending := evaluate(q.walk, marshalled.Field(f.Go))
-		if isOpenParameter(pending) {
-			return pending
+		version, pendingVersion := evaluate(q.walk, marshalled.Field(f.Go))
+		if isOpenParameter(pendingVersion) { // for a field of a parameter, the version stays unknown
+			return pendingVersion
 		}
 		p.Version, _ = strconv.Atoi(version) // 0 stands for an unknown version
 	}
 	if f, exists := payloadField(*p); exists {
 		setInner(p, f)
-		if pending := q.refineInner(p, marshalled.Field(f.Go)); pending.Open {
+		if pending = q.refineInner(p, marshalled.Field(f.Go)); pending.Open {
 			return pending
 		}
 	}
@@ -122,7 +123,8 @@ func (q query) readEnvelopeFields(p *codefacts.Payload, marshalled trace.Value) 
 // ownEventTypeField is like eventTypeField, but skips a field called "event" that holds the payload.
 func ownEventTypeField(p codefacts.Payload) (codefacts.Field, bool) {
 	f, exists := eventTypeField(p)
-	return f, exists && f.Name != p.Member
+	holdsPayload := f.Name == p.Member
+	return f, exists && !holdsPayload
 }
 
 // refineInner replaces an unknown inner payload with the dynamic type of the field's value,
@@ -138,5 +140,5 @@ func (q query) refineInner(envelope *codefacts.Payload, field trace.Value) (pend
 	if isKnown(inner) {
 		envelope.Inner = &inner
 	}
-	return firstOpen(origin)
+	return pendingIfOpen(origin)
 }

@@ -50,16 +50,16 @@ func readOf(bytes trace.Value) nodeKey { return keyOf(cmp.Or(bytes.Last().At, by
 // unless the type or the event depends on a further caller.
 func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending trace.Value) {
 	p, target := q.payloadOf(decoderTarget(call), consuming)
-	p.Events, pending = q.eventsReaching(call, bytes)
-	isUnrestricted := p.Events == nil // any event may reach the call
+	reaching, pending := q.eventsReaching(call, bytes)
+	p.Events = reaching.events
 	switch {
 	case target.Open || pending.Open:
 		return firstOpen(target, pending)
-	case isUnrestricted && bytes.Open: // a caller may test the event type before it passes the envelope
+	case !reaching.isRestricted && bytes.Open: // a caller may test the event type before it passes the envelope
 		return bytes
 	case kindOf(call) == gotype.DecodesOther:
 		p.Unknown = "the payload is not decoded by encoding/json"
-	case isUnrestricted:
+	case !reaching.isRestricted:
 		p.Unknown = "no comparison, switch or list of types tells which event is decoded"
 	case len(p.Events) == 0: // the conditions exclude each other, so no event reaches the call
 		return resolved()
@@ -68,35 +68,40 @@ func (q query) recordDecodedPayload(call trace.Ref, bytes trace.Value) (pending 
 	return resolved()
 }
 
-// eventsReaching returns the event types that can reach a decoder, by its path conditions and by the
-// options of the inbox. The result is nil if nothing restricts the event type.
-func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (events []string, pending trace.Value) {
+// An eventSet holds the event types that can reach a node. The zero value stands for all event types.
+type eventSet struct {
+	isRestricted bool
+	events       []string // if isRestricted is set; may be empty
+}
+
+// intersect returns the events of the set that are also allowed. It reuses the list allowed.
+func (s eventSet) intersect(allowed []string) eventSet {
+	if s.isRestricted {
+		allowed = slices.DeleteFunc(allowed, func(event string) bool { return !slices.Contains(s.events, event) })
+	}
+	return eventSet{isRestricted: true, events: allowed}
+}
+
+// eventsReaching returns the event types that can reach a decoder, by its path conditions and by the options of the inbox.
+func (q query) eventsReaching(call trace.Ref, bytes trace.Value) (reaching eventSet, pending trace.Value) {
 	envelope := trace.Value{Ref: bytes.Ref, Path: bytes.Path[:len(bytes.Path)-1]} // e, for e.Payload
 	eventType := fieldWithRole(envelope, gotype.EventType)
 	for _, guard := range q.guardsOf(call) {
 		compared := valueOf(guard.To(guard.Def().With[0])) // x in switch x, or in x == "order.paid"
 		if q.content(compared).Same(eventType) {
-			events = restrict(events, guard.Def().Values())
+			reaching = reaching.intersect(guard.Def().Values())
 		}
 	}
 	inbox, isHandler := q.registration(bytes, gotype.Inbox)
 	if !isHandler {
-		return events, resolved()
+		return reaching, resolved()
 	}
-	accepted, pending := q.constantList(otherOperand(inbox).Field("Types"))
-	if accepted != nil {
-		events = restrict(events, accepted)
+	options := otherOperand(inbox)
+	accepted, isConstantList, pending := q.constantList(options.Field("Types"))
+	if isConstantList {
+		reaching = reaching.intersect(accepted)
 	}
-	return events, pending
-}
-
-// restrict returns the intersection of two lists of events. A nil list in possible means that every event is
-// possible, and an empty list means that none is. So lists without a common event give an empty list, and not nil.
-func restrict(possible, allowed []string) []string {
-	if possible == nil {
-		return allowed
-	}
-	return slices.DeleteFunc(allowed, func(event string) bool { return !slices.Contains(possible, event) })
+	return reaching, pending
 }
 
 // guardsOf returns the path conditions (Guard nodes) that hold at a call and at the call sites
@@ -119,7 +124,8 @@ func (q query) registration(bytes trace.Value, kind string) (call trace.Ref, ok 
 	if bytes.Def().Op != lineage.Param {
 		return trace.Ref{}, false
 	}
-	caller := q.walk.Caller(bytes.Frame, bytes.Def().Text)
+	handlerKey := bytes.Def().Text // a Param names its function
+	caller := q.walk.Caller(bytes.Frame, handlerKey)
 	if caller == nil {
 		return trace.Ref{}, false
 	}

@@ -30,7 +30,7 @@ func (q query) payloadOf(v trace.Value, d direction) (p codefacts.Payload, origi
 		p.Unknown = "the payload's Go type is behind an interface"
 		return p, box
 	}
-	if p.Consumer {
+	if p.Consumer { // only an encoded map has keys that the code shows
 		p.Shape = q.copyBoxShape(&p.Shapes, box)
 		return p, box
 	}
@@ -73,21 +73,22 @@ func (q query) hasSameShape(origin, box trace.Value) bool {
 //	var event any = Paid{}
 //	if refund { event = Refunded{} }
 //
-// It returns nil if a type is unknown, or if [query.forEachType] has chosen one of the types already.
-func (q query) possibleTypes(v trace.Value) (boxes []trace.Ref) {
+// canSplit is false if the value has a single origin, if a type is unknown,
+// or if [query.forEachType] has chosen one of the types already.
+func (q query) possibleTypes(v trace.Value) (boxes []trace.Ref, canSplit bool) {
 	box := q.boxOf(v)
 	hasSingleOrigin := box.Open || box.Is(lineage.Box)
 	isNarrowed := isNode(q.walk.Only)
 	if !isNode(v.Ref) || hasSingleOrigin || isNarrowed {
-		return nil
+		return nil, false
 	}
 	for _, origin := range origins(q.wholeProgram(), v) {
 		if !origin.Is(lineage.Box) {
-			return nil
+			return nil, false
 		}
 		if !slices.ContainsFunc(boxes, origin.Type.SameNode) {
 			boxes = append(boxes, origin.Type)
 		}
 	}
-	return boxes
+	return boxes, true
 }

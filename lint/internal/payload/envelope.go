@@ -42,22 +42,19 @@ func setsVersionOfForeignEnvelope(state trace.Ref) bool {
 	return !isBuiltHere
 }
 
-// beforeAssignment returns the old value of x for the Update node of an assignment x.f = v.
-func beforeAssignment(update trace.Ref) trace.Ref { return update.In(0) }
-
 // assignedRole returns the role of the field f for the Update node of an assignment x.f = v.
-func assignedRole(update trace.Ref) string { return update.In(1).Def().Role }
+func assignedRole(update trace.Ref) string { return assignedPart(update).Def().Role }
 
 // isStructLiteral reports whether a node is a literal such as Envelope{EventType: name}.
 func isStructLiteral(node trace.Ref) bool { return node.Def().Is(lineage.Record) }
 
 // assignsEnvelopeField reports whether a node assigns the event type, the version or the payload.
 func assignsEnvelopeField(node trace.Ref) bool {
-	switch assignedRole(node) {
-	case gotype.EventType, gotype.Version, gotype.Payload:
-		return node.Def().Op == lineage.Update
+	if node.Def().Op != lineage.Update {
+		return false
 	}
-	return false
+	role := assignedRole(node)
+	return role == gotype.EventType || role == gotype.Version || role == gotype.Payload
 }
 
 // isIntermediate reports whether the only uses of a state are further assignments to the envelope.
@@ -68,7 +65,7 @@ func (q query) isIntermediate(state trace.Ref) bool {
 	isAssignedAgain := false
 	for _, use := range w.Uses(valueOf(state)) {
 		readsOtherField := use.Def().Op == lineage.Field && use.Def().Role == ""
-		if readsOtherField {
+		if readsOtherField { // e.ID shows neither the event nor its payload
 			continue
 		}
 		isAssignedValue := use.Operand > 0 // operand 0 is the struct that is assigned to
@@ -117,8 +114,8 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 		return resolved()
 	}
 	value, isJSON := marshalledValue(bytes)
-	// Each type gets its own payload. In the repeated call, possibleTypes returns nil.
-	if boxes := q.possibleTypes(value); isJSON && boxes != nil {
+	// Each type gets its own payload. In the repeated call, canSplit is false.
+	if boxes, canSplit := q.possibleTypes(value); isJSON && canSplit {
 		q.forEachType(boxes, func(q query) trace.Value { return q.recordEnvelope(state) })
 		return resolved()
 	}
@@ -132,10 +129,12 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 		return origin
 	}
 	if pending.Open {
+		// A known payload needs the event of each caller. So does a helper that takes the event type as a parameter.
 		if isJSON || isOpenParameter(pending) {
 			return pending
 		}
-		// The payload is unknown for every caller, so one record with the callers' names is enough.
+		// The event is a field of a parameter, and the payload is unknown for every caller.
+		// So one record with the callers' names is enough.
 		p.Chain = q.callersNamingEvent(envelope)
 	}
 	if event.name != "" {

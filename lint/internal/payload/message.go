@@ -46,7 +46,7 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	if isRecordedElsewhere(site, b) {
 		return resolved()
 	}
-	if boxes := q.possibleTypes(b.value); b.isJSON && boxes != nil { // each type gets its own payload
+	if boxes, canSplit := q.possibleTypes(b.value); b.isJSON && canSplit { // each type gets its own payload
 		q.forEachType(boxes, func(q query) trace.Value { return q.recordMessage(site) })
 		return resolved()
 	}
@@ -57,12 +57,12 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	if origin.Open {
 		return origin
 	}
-	key := bodyKey{keyOf(b.bytes.Ref), keyOf(origin.Type)}
+	key := bodyKey{bytes: keyOf(b.bytes.Ref), box: keyOf(origin.Type)}
 	isEvctlEnvelope := typeKeyOf(origin) == gotype.Envelope // collectEnvelopes records its payload
 	if isEvctlEnvelope || q.isRedundantBuild(site, b, key) {
 		return resolved()
 	}
-	if pending := q.nameEvent(&p, site, b); pending.Open {
+	if pending = q.nameEvent(&p, site, b); pending.Open {
 		return pending
 	}
 	p.Unknown = cmp.Or(site.unknown, p.Unknown)
@@ -129,7 +129,7 @@ func (q query) payloadOfBody(site messageSite, b body) (p codefacts.Payload, ori
 // nameEvent adds the names that may identify the event: from the fields of the body, and from the site.
 func (q query) nameEvent(p *codefacts.Payload, site messageSite, b body) (pending trace.Value) {
 	if isKnown(*p) {
-		if pending := q.readEnvelopeFields(p, b.value); pending.Open {
+		if pending = q.readEnvelopeFields(p, b.value); pending.Open {
 			return pending
 		}
 	}
@@ -140,13 +140,13 @@ func (q query) nameEvent(p *codefacts.Payload, site messageSite, b body) (pendin
 		return resolved()
 	}
 	for _, topic := range site.topics {
-		name, pending := q.topic(topic)
+		name, pendingTopic := q.topic(topic)
 		switch {
-		case pending.Open:
-			return pending
+		case pendingTopic.Open:
+			return pendingTopic
 		case name != "":
 			p.Names = append(p.Names, []string{name})
-		default:
+		default: // the name of a setting, as in cfg.Topics.Paid, may still tell the event
 			p.Settings = append(p.Settings, q.settingNames(topic)...)
 		}
 	}

@@ -23,6 +23,12 @@ func valueOf(node trace.Ref) trace.Value { return trace.Value{Ref: node} }
 // fieldWithRole selects the field of a value that has a role, such as the body of a message.
 func fieldWithRole(v trace.Value, role string) trace.Value { return v.Select(trace.Step{Role: role}) }
 
+// beforeAssignment returns the old value of x for the Update node of an assignment x.f = v.
+func beforeAssignment(update trace.Ref) trace.Ref { return update.In(0) }
+
+// assignedPart returns the Part node "f is v" for the Update node of an assignment x.f = v.
+func assignedPart(update trace.Ref) trace.Ref { return update.In(1) }
+
 // kindOf returns the kind of a call's role, such as gotype.Decodes, or "" for a node without a role.
 func kindOf(call trace.Ref) string { return gotype.CallOf(call.Def()).Kind }
 
@@ -45,7 +51,8 @@ func decoderTarget(call trace.Ref) trace.Value { return otherOperand(call) }
 
 // isTargetOf reports whether a node is the target of a decoder after the call, as v after json.Unmarshal(data, &v).
 func isTargetOf(decoder trace.Ref, n *lineage.Node) bool {
-	return n.Op == lineage.After && n.Index == gotype.CallOf(decoder.Def()).Other
+	targetOperand := gotype.CallOf(decoder.Def()).Other
+	return n.Op == lineage.After && n.Index == targetOperand
 }
 
 func isFirstResult(n *lineage.Node) bool { return n.Op == lineage.Result && n.Index == 0 }

@@ -45,7 +45,8 @@ func (c *collector) outboxInsertAt(site *link.Site) (call trace.Ref, ok bool) {
 	if !ok || hasKind(call, gotype.Publishes, gotype.Sends) {
 		return trace.Ref{}, false
 	}
-	hasShapes := c.packageOf[call.Frame.Func.Key].Payloads != nil
+	pkg := c.packageOf[call.Frame.Func.Key]
+	hasShapes := pkg.Payloads != nil
 	return call, hasShapes
 }
 
@@ -74,7 +75,7 @@ func (q query) recordInsert(call trace.Ref, site *link.Site) (pending trace.Valu
 	message := q.siteOfRow(call, r)
 	for _, body := range bodies {
 		message.body = body.Value
-		if pending := q.recordMessage(message); pending.Open {
+		if pending = q.recordMessage(message); pending.Open {
 			return pending
 		}
 	}
@@ -95,15 +96,16 @@ func (q query) siteOfRow(call trace.Ref, r *row) messageSite {
 		}
 	}
 	for _, c := range cells {
-		switch {
-		case c.column.isEventType(): // added above
-		case c.column.isTopic():
+		if c.column.isEventType() { // added above
+			continue
+		}
+		if c.column.isTopic() {
 			site.topics = append(site.topics, c.Value)
-		default:
-			name, _ := evaluate(q.walk, c.Value)
-			if name != "" && len(name) < maxNameLength {
-				site.names = append(site.names, name)
-			}
+			continue
+		}
+		name, _ := evaluate(q.walk, c.Value) // only the topics start a search of the callers
+		if name != "" && len(name) < maxNameLength {
+			site.names = append(site.names, name)
 		}
 	}
 	return site

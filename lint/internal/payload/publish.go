@@ -45,7 +45,7 @@ func (c *collector) collectSite(site messageSite) {
 // collectPublishCalls records the messages that are passed to a client, or to an interface without an implementation.
 func (c *collector) collectPublishCalls() {
 	for _, call := range c.nodesWithRole(gotype.Publishes, gotype.Sends, gotype.Offers) {
-		isInterfaceMethod := kindOf(call) == gotype.Offers
+		isInterfaceMethod := kindOf(call) == gotype.Offers // the others call a client with a message struct or a bare body
 		if isInterfaceMethod && len(c.Callees(call)) > 0 { // the implementation has its own publish call
 			continue
 		}
@@ -145,6 +145,7 @@ func encoderOutput(call trace.Ref) (bytes trace.Value, hasOutput bool) {
 
 // isReadBuffer reports whether a node is a written buffer whose content is taken, as in buffer.Bytes().
 func isReadBuffer(node trace.Ref) bool {
+	isWrittenBuffer := node.Def().Is(lineage.Written) // buffer after json.NewEncoder(&buffer).Encode(v)
 	takesContent := func(user int) bool { return kindOf(node.To(user)) == gotype.Keeps }
-	return node.Def().Is(lineage.Written) && slices.ContainsFunc(node.Frame.Users(node.Node), takesContent)
+	return isWrittenBuffer && slices.ContainsFunc(node.Frame.Users(node.Node), takesContent)
 }

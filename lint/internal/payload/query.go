@@ -10,12 +10,20 @@ import (
 // send(topic string), the parameter topic is open: it has no value until the context chooses a call of send.
 // A query that needs an open parameter returns that parameter as pending.
 type query struct {
-	*collector
-	walk trace.Walk
+	*collector            // shared by all queries; its own Walk has no chosen caller
+	walk       trace.Walk // the walk in this query's context
 }
 
 // resolved is the result of a query that needs no further caller.
 func resolved() trace.Value { return trace.Value{} }
+
+// pendingIfOpen returns an origin as pending if a further caller decides it, and otherwise resolved().
+func pendingIfOpen(origin trace.Value) (pending trace.Value) {
+	if origin.Open {
+		return origin
+	}
+	return resolved()
+}
 
 // inEachContext runs a query, and repeats the query for each caller while its result is a pending parameter.
 func (c *collector) inEachContext(run func(query) (pending trace.Value)) {
@@ -27,7 +35,7 @@ func (q query) forEachType(boxes []trace.Ref, run func(query) trace.Value) {
 	for _, box := range boxes {
 		narrowed := query{q.collector, q.wholeProgram()}
 		narrowed.walk.Only = box
-		run(narrowed)
+		run(narrowed) // the result is never pending, because the walk leaves no parameter open
 	}
 }
 

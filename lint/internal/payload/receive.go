@@ -61,7 +61,11 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 		return pending
 	}
 	if isKnown(message) {
-		if recordNow := q.setDecodedInner(&message, d, decoded, target); !recordNow {
+		switch q.setDecodedInner(&message, d, decoded) {
+		case decodesNoPayload:
+			return resolved()
+		case leavesPayloadRaw:
+			q.deferRawEnvelope(call, q.locateDecoded(message, call, target))
 			return resolved()
 		}
 	}
@@ -76,28 +80,40 @@ func (q query) recordDecodedMessage(call trace.Ref, bytes trace.Value) (pending 
 	return resolved()
 }
 
-// setDecodedInner sets the inner payload of a message that is a custom envelope. The call of d decodes into target,
-// which decoded describes. The result is false if the call decodes no payload, or if its envelope has been deferred.
-func (q query) setDecodedInner(message *codefacts.Payload, d decoding, decoded codefacts.Payload, target trace.Value) (recordNow bool) {
+// A decoderOutcome says what one call of a decoder does with the payload of a message.
+type decoderOutcome int
+
+const (
+	decodesPayload   decoderOutcome = iota // the message is recorded at this call
+	decodesNoPayload                       // the call decodes only the event type, or some other field
+	leavesPayloadRaw                       // the call decodes an envelope, and a second stage may decode the payload
+)
+
+// setDecodedInner sets the inner payload of a message that is a custom envelope, and says what the call of d decodes.
+// decoded describes the type that this call decodes into.
+func (q query) setDecodedInner(message *codefacts.Payload, d decoding, decoded codefacts.Payload) decoderOutcome {
 	field, isEnvelope := payloadField(*message)
-	if !isEnvelope {
-		// The message is the event itself. A second stage then decodes an ordinary field, and no payload.
-		return !readsOnlyEventType(*message) && !d.isSecondStage
+	if !isEnvelope { // the message is the event itself, so a second stage decodes an ordinary field
+		if readsOnlyEventType(*message) || d.isSecondStage {
+			return decodesNoPayload
+		}
+		return decodesPayload
 	}
 	setInner(message, field)
-	hasRawPayload := !isKnown(*message.Inner) // such as a json.RawMessage
-	switch {
-	case d.isSecondStage: // the target is the envelope's inner payload
-		if !d.decodesField(field) { // the call decodes another field of the envelope
-			return false
+	if d.isSecondStage {
+		if !d.decodesField(field) {
+			return decodesNoPayload
 		}
 		message.Inner = &decoded
 		q.reachesDecoder[keyOf(d.outerCall)] = true
-	case hasRawPayload && kindOf(d.call) == gotype.Decodes: // the first stage
-		q.deferRawEnvelope(d.call, q.locateDecoded(*message, d.call, target))
-		return false
+		return decodesPayload
 	}
-	return true
+	hasRawPayload := !isKnown(*message.Inner) // such as a json.RawMessage
+	isJSONDecoder := kindOf(d.call) == gotype.Decodes
+	if hasRawPayload && isJSONDecoder {
+		return leavesPayloadRaw
+	}
+	return decodesPayload
 }
 
 // decodesField reports whether the input of a second stage is exactly a field of the envelope.
@@ -128,6 +144,7 @@ func (c *collector) deferRawEnvelope(call trace.Ref, envelope codefacts.Payload)
 }
 
 // namesAround returns the constants in the path conditions of a decoder, and the topic of its handler's subscription.
+// If the context has several subscriptions, only the outermost one can be pending.
 func (q query) namesAround(call trace.Ref) (names [][]string, pending trace.Value) {
 	for _, guard := range q.guardsOf(call) {
 		names = append(names, guard.Def().Values())

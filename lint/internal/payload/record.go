@@ -77,8 +77,7 @@ func (c *collector) hasDirective(p *codefacts.Payload) bool {
 // positionOf returns the start of a node's expression. For an assignment, that expression is the assigned field.
 func positionOf(node trace.Ref) evctl.Position {
 	if node.Def().Op == lineage.Update {
-		assignedField := node.In(1)
-		node = assignedField
+		node = assignedPart(node)
 	}
 	return node.Frame.Position(node.Def().Start)
 }

@@ -59,7 +59,7 @@ func (q query) readRow(call trace.Ref, site *link.Site) *row {
 	}
 	receiver := call.In(0)
 	isBuilder := receiver.Def().Op == lineage.Result && !r.hasSQL
-	if isBuilder || isModelInsert(site) {
+	if isBuilder || isModelInsert(site) { // the receiver holds the row: Create().SetTopic(t).Save(ctx), row.Insert(ctx, tx)
 		r.addUnnamed(receiver)
 	}
 	return &r.row
@@ -121,9 +121,8 @@ func (r *rowReader) addParts(origin trace.Value, whole cell) {
 	r.visited[origin.Ref] = true
 	switch n := origin.Def(); {
 	case n.Op == lineage.Update: // row.Topic = topic
-		structBefore, field := origin.In(0), origin.In(1)
-		r.addField(field, whole)
-		r.addEarlierParts(structBefore, whole)
+		r.addField(assignedPart(origin.Ref), whole)
+		r.addEarlierParts(beforeAssignment(origin.Ref), whole)
 	case n.Is(lineage.Record): // Row{Topic: topic}
 		for i := range n.In {
 			r.addField(origin.In(i), whole)
@@ -145,10 +144,11 @@ func (r *rowReader) addField(part trace.Ref, whole cell) {
 		r.addUnnamed(embeddedStruct)
 		return
 	}
-	name := columnNamed(n.Text)
+	fieldName := n.Text
+	name := columnNamed(fieldName)
 	isAdded := slices.ContainsFunc(r.bodies, func(body cell) bool { return body.column == name })
 	if !isAdded {
-		r.add(cell{whole.Field(n.Text), name})
+		r.add(cell{whole.Field(fieldName), name})
 	}
 }
 

@@ -56,18 +56,21 @@ func (t *shapeTables) tableOf(box trace.Value) *gotype.Table {
 // shapeOf returns the shape of a Box. The shape is opaque in a package that was summarised without shapes.
 func (t *shapeTables) shapeOf(box trace.Value) codefacts.Shape {
 	shapes := t.tableOf(box).Shapes
-	if index := box.Type.Def().Index; index < len(shapes) {
+	if index := shapeIndexOf(box); index < len(shapes) {
 		return shapes[index]
 	}
 	return codefacts.Shape{Name: typeKeyOf(box)}
 }
+
+// shapeIndexOf returns the index of the shape of a Box in the table of its package.
+func shapeIndexOf(box trace.Value) int { return box.Type.Def().Index }
 
 // typeKeyOf returns the import path and name of the type in a Box, or "".
 func typeKeyOf(box trace.Value) string { return box.Type.Def().Key }
 
 // copyBoxShape appends the shape of a Box to a list, and returns its index there.
 func (t *shapeTables) copyBoxShape(to *[]codefacts.Shape, box trace.Value) int {
-	return t.copyShape(to, t.tableOf(box).Shapes, box.Type.Def().Index)
+	return t.copyShape(to, t.tableOf(box).Shapes, shapeIndexOf(box))
 }
 
 // copyShape appends a shape and all shapes that it refers to, and returns the shape's new index.

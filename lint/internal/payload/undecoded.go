@@ -39,7 +39,8 @@ func bytesOfRead(read trace.Ref) trace.Value {
 	if read.Def().Op != lineage.Call {
 		return valueOf(read)
 	}
-	result := slices.Max(read.Frame.Users(read.Node)) // the last node that depends on the call
+	// A call always has a Result node. The graph has that node after the nodes of the operands that the call changes.
+	result := slices.Max(read.Frame.Users(read.Node))
 	return valueOf(read.To(result))
 }
 
@@ -77,7 +78,7 @@ func (c *collector) collectUndecodedEnvelopes() {
 
 // rawPayloadEscapes reports whether the payload field of a decoded envelope is passed to code that is not followed.
 func (c *collector) rawPayloadEscapes(decoder trace.Ref, envelope codefacts.Payload) bool {
-	field, _ := payloadField(envelope)
+	field, _ := payloadField(envelope) // every envelope in rawEnvelopes has the field
 	for _, user := range decoder.Frame.Users(decoder.Node) {
 		target := decoder.To(user)
 		if !isTargetOf(decoder, target.Def()) {

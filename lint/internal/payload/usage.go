@@ -69,9 +69,11 @@ func classify(use trace.Use) usage {
 			return unused
 		}
 		return passedToDecoder
-	case gotype.Answers:
+	case gotype.Answers: // w.Write(data) on an http.ResponseWriter
 		return sentAsResponse
-	case gotype.Spends, gotype.Publishes, gotype.Sends, gotype.Offers, gotype.Wraps:
+	case gotype.Spends: // log.Print(data)
+		return usedUndecoded
+	case gotype.Publishes, gotype.Sends, gotype.Offers, gotype.Wraps: // the bytes are published, or put into a new message
 		return usedUndecoded
 	}
 	if use.Lost { // the trace has hit a limit or an unknown function
