@@ -51,9 +51,9 @@ func (b *builder) assign(target ast.Expr, value int) {
 	case *ast.StarExpr:
 		b.assign(e.X, value)
 	case *ast.SelectorExpr:
-		if sel := b.Info.Selections[e]; sel != nil {
+		if sel := b.Info.Selections[e]; sel != nil { // x.f = v
 			b.update(e.X, b.fieldPart(declaringStruct(sel), e.Sel.Name, value, e.Pos()))
-		} else if v := b.object(e); v != nil && isGlobal(v) {
+		} else if v := b.object(e); v != nil && isGlobal(v) { // pkg.Variable = v
 			b.addStore(v, value)
 		} else { // the type of X is unknown
 			b.update(e.X, b.fieldPart(nil, e.Sel.Name, value, e.Pos()))
@@ -64,8 +64,10 @@ func (b *builder) assign(target ast.Expr, value int) {
 }
 
 func (b *builder) assignVariable(v types.Object, value int) {
+	if v == nil { // the blank identifier
+		return
+	}
 	switch {
-	case v == nil: // the blank identifier
 	case b.pointsTo[v] != nil: // after p := &order, *p = x assigns to order
 		b.assign(b.pointsTo[v], value)
 	case isGlobal(v):
@@ -87,7 +89,7 @@ func (b *builder) addStore(global types.Object, value int) {
 // update gives a struct, a map or a list a new Update node that sets one Part, as in owner.f = v. The owner may be nil.
 func (b *builder) update(owner ast.Expr, part int) {
 	switch ast.Unparen(owner).(type) {
-	case *ast.CallExpr, *ast.TypeAssertExpr:
+	case *ast.CallExpr, *ast.TypeAssertExpr: // r.Header()[k] = v changes r, and x.(*T).f = v changes x
 		owner = b.referent(owner)
 	}
 	if owner == nil {

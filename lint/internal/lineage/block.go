@@ -18,7 +18,8 @@ const (
 //	if done { return nil } // one Block
 //	save()                 // another Block, to the end of the enclosing block
 func (b *builder) within(op Op, walk func()) int {
-	outerFarthest, blocksBefore := b.farthestJump, len(b.openBlocks)
+	outerFarthest := b.farthestJump
+	blocksBefore := len(b.openBlocks)
 	b.farthestJump = noJump
 	node := b.beginBlock(op)
 	walk()

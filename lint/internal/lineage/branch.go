@@ -120,15 +120,16 @@ const noTag = -1
 
 // clauses walks the body of a switch or a select. The subject is the tag or x.(type), and may be nil.
 func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
-	tag, condition := noTag, zero
+	tag := noTag
+	condition := zero
 	if subject != nil {
 		tag = b.value(subject)
 		condition = tag
 	}
 	choice := b.beginChoice(condition)
-	outerJumps, varsBefore := b.jumps, b.vars
+	varsBefore := b.vars
+	outerJumps := b.jumps
 	b.jumps = nil       // collects the variables of each path that leaves this statement, for the join below
-	exhaustive := false // some clause always runs
 	fallenInto := false // the previous clause ends with fallthrough
 	for _, clause := range body.List {
 		b.vars = maps.Clone(varsBefore)
@@ -142,21 +143,26 @@ func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
 			}
 			b.guarded(guards, func() { b.statements(c.Body) })
 			fallenInto = fallsThrough(c)
-			isDefault := c.List == nil
-			exhaustive = exhaustive || isDefault
 		case *ast.CommClause:
 			b.statement(c.Comm)
 			b.within(Block, func() { b.statements(c.Body) })
-			exhaustive = true
 		}
 		b.jumps = append(b.jumps, b.vars) // the end of a clause is like a break
 	}
-	if !exhaustive {
+	if !alwaysRunsClause(body) {
 		b.jumps = append(b.jumps, varsBefore)
 	}
 	b.vars = b.join(Either, b.jumps...)
 	b.jumps = outerJumps
 	b.endChoice(choice)
+}
+
+// alwaysRunsClause reports whether a body belongs to a switch with a default, or to a select, which waits for a clause.
+func alwaysRunsClause(body *ast.BlockStmt) bool {
+	return slices.ContainsFunc(body.List, func(clause ast.Stmt) bool {
+		c, inSwitch := clause.(*ast.CaseClause)
+		return !inSwitch || c.List == nil
+	})
 }
 
 // defineClauseVariable defines v in a clause of `switch v := x.(type)`.

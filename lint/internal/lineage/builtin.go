@@ -23,7 +23,7 @@ func (b *builder) builtin(name string, e *ast.CallExpr) int {
 	isConversion := b.Info.Types[e.Fun].IsType()
 	var result int
 	switch {
-	case len(args) == 0:
+	case len(args) == 0: // recover()
 		return b.addMix(Blend)
 	case isConversion, name == "new", name == "copy": // T(x), new(x) and copy(dst, x) all keep the value of x
 		args[0] = b.convert(args[0], b.typeAt(e.Args, 0), b.Info.TypeOf(e))

@@ -50,7 +50,7 @@ func (b *builder) call(e *ast.CallExpr) int {
 	b.markPrintedAddresses(c, n.In)
 	isSetter := false // the callee only sets a header or an idempotency key; see setter.go
 	if c.mayBeSetter() {
-		isSetter = b.applySetter(c, n.In)
+		isSetter = b.applySetter(c, n.In) // may replace inputs of n
 	}
 	n.In = b.packVariadic(e, n.In)
 	if isSetter {
@@ -62,11 +62,15 @@ func (b *builder) call(e *ast.CallExpr) int {
 			b.changeOperand(c, i, call)
 		}
 	}
-	result := b.Info.TypeOf(e)
-	if results, ok := result.(*types.Tuple); ok && results.Len() > 0 {
-		result = results.At(0).Type()
+	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(b.firstResultType(e))})
+}
+
+func (s *Source) firstResultType(call *ast.CallExpr) types.Type {
+	t := s.Info.TypeOf(call)
+	if results, ok := t.(*types.Tuple); ok && results.Len() > 0 {
+		return results.At(0).Type()
 	}
-	return b.add(Node{Op: Result, In: []int{call}, Holds: b.holdsOf(result)})
+	return t
 }
 
 // callNode adds the operands of a call, and returns the Call node without adding that node.
@@ -102,7 +106,7 @@ func (b *builder) arguments(c *callSite) []int {
 	nodes := b.valuesOfArguments(c.expr.Args)
 	sig, _ := underlying(b.Info.TypeOf(c.expr.Fun)).(*types.Signature)
 	if c.fn != nil {
-		sig = c.fn.Origin().Signature()
+		sig = c.fn.Origin().Signature() // a type parameter counts as an interface here, so its argument is boxed
 	}
 	onlyPrints := c.inPackage("fmt") || c.inPackage("log") || c.inPackage("log/slog")
 	if sig == nil || onlyPrints { // no analysis needs the types of printed values
@@ -135,10 +139,10 @@ func (b *builder) packVariadic(e *ast.CallExpr, inputs []int) []int {
 		return inputs
 	}
 	form := List
-	if e.Ellipsis.IsValid() {
+	if e.Ellipsis.IsValid() { // f(list...)
 		form = Joined
 	}
-	first := sig.Params().Len() // input 0 is the receiver
+	first := sig.Params().Len() // the input of the last parameter, because input 0 is the receiver
 	list := b.addMix(form, inputs[first:]...)
 	return append(slices.Clone(inputs[:first]), list)
 }
@@ -148,7 +152,7 @@ func (b *builder) packVariadic(e *ast.CallExpr, inputs []int) []int {
 func (b *builder) changeOperand(c *callSite, i, call int) {
 	operand := c.operands[i]
 	target := b.referent(operand)
-	if target == nil {
+	if target == nil { // the operand is no variable or field, so later code cannot read a change
 		return
 	}
 	t := b.Info.TypeOf(operand)
@@ -168,7 +172,8 @@ func (b *builder) changeOperand(c *callSite, i, call int) {
 	isWrittenTo := c.library && (isReceiver || isWriter(paramType(c.fn.Type(), paramIndex)))
 	switch {
 	case isWrittenTo: // the writer now holds a combination of all operands
-		b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: b.graph[call].In, With: []int{call}}))
+		operands := b.graph[call].In
+		b.assign(target, b.add(Node{Op: Mix, Index: int(Written), In: operands, With: []int{call}}))
 	case isReference(t):
 		old := b.value(target)
 		b.assign(target, b.addTyped(operand, Node{Op: After, Index: i, In: []int{old, call}}))

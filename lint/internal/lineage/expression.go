@@ -75,7 +75,7 @@ func (b *builder) values(list []ast.Expr, n int) []int {
 	}
 	// nodes[0] is the first result. Each further result has the same input, which is the Call node.
 	call := b.graph[nodes[0]].In
-	results, _ := b.Info.TypeOf(list[0]).(*types.Tuple)
+	results, _ := b.Info.TypeOf(list[0]).(*types.Tuple) // nil for a single result, and then Len is 0
 	for i := 1; i < min(n, results.Len()); i++ {
 		nodes[i] = b.add(Node{Op: Result, Index: i, In: call, Holds: b.holdsOf(results.At(i).Type())})
 	}
@@ -98,13 +98,13 @@ func (b *builder) constantValue(e ast.Expr, text string) int {
 func (b *builder) variable(e ast.Expr) int {
 	v, ok := b.object(e).(*types.Var)
 	switch {
-	case !ok:
+	case !ok: // such as the name of a package, or an unresolved name
 		return zero
 	case isGlobal(v) && v.Pkg().Name() == "rand":
 		return b.randomSource(e, v)
 	case isGlobal(v):
 		return b.addTyped(e, Node{Op: Global, Text: "the package variable " + v.Name(), Key: globalKey(v)})
-	case b.pointsTo[v] != nil:
+	case b.pointsTo[v] != nil: // after p := &order, p has the current value of order
 		return b.value(b.pointsTo[v])
 	}
 	return b.vars[v]
@@ -190,7 +190,8 @@ func (s *Source) isRequestTarget(e *ast.SelectorExpr) bool {
 	switch e.Sel.Name {
 	case "Method", "Host", "Proto", "RequestURI", "Pattern", "Path", "FullPath", "OriginalURL":
 		owner := named(s.Info.TypeOf(e.X))
-		return owner != nil && s.inLibrary(owner.Obj()) && slices.Contains([]string{"Request", "Context", "Ctx"}, owner.Obj().Name())
+		isLibraryType := owner != nil && s.inLibrary(owner.Obj())
+		return isLibraryType && slices.Contains([]string{"Request", "Context", "Ctx"}, owner.Obj().Name())
 	}
 	return false
 }

@@ -59,7 +59,8 @@ func (b *builder) function(key string, sig *types.Signature, body *ast.BlockStmt
 
 	f := newFunction(sig)
 	b.defineOperands(key, f)
-	b.fn, b.jumps = f, nil
+	b.fn = f
+	b.jumps = nil // no break or continue leaves a function
 	b.statements(body.List)
 	b.endPath()
 	b.endBlocks(blocksBefore)
@@ -101,9 +102,12 @@ func (b *builder) defineOperands(key string, f *function) {
 // addExits adds an Exit node for each operand whose change the caller can see.
 func (b *builder) addExits(key string, f *function) (exits []int) {
 	isChanged := func(node int) bool { return b.graph[node].Op != Param }
-	for i, nodes := range f.exits {
-		if slices.ContainsFunc(nodes, isChanged) && isReference(f.operands[i].Type()) {
-			exits = append(exits, b.add(Node{Op: Exit, Text: key, Index: i, In: nodes}))
+	for i, finalValues := range f.exits {
+		if !slices.ContainsFunc(finalValues, isChanged) { // also skips an absent receiver, which has no values
+			continue
+		}
+		if isSharedWithCaller := isReference(f.operands[i].Type()); isSharedWithCaller {
+			exits = append(exits, b.add(Node{Op: Exit, Text: key, Index: i, In: finalValues}))
 		}
 	}
 	return exits
@@ -147,7 +151,7 @@ func (b *builder) recordResults(s *ast.ReturnStmt) {
 			node = b.vars[result]
 		}
 		isPlaceholder := node == zero && b.returnsError(s) // Order{} in `return Order{}, err`
-		if !isPlaceholder {
+		if !isPlaceholder {                                // a Box around a placeholder would count as a result below
 			node = b.convert(node, b.typeAt(s.Results, i), result.Type())
 		}
 		if node != zero || zeroIsResult {

@@ -64,7 +64,7 @@ func (b *builder) implied(condition ast.Expr, outcome bool) []guard {
 func (b *builder) disjunction(first, second []guard) (guards []guard) {
 	for _, x := range first {
 		for _, y := range second {
-			if b.graph.Identity(x.node) == b.graph.Identity(y.node) {
+			if isSameValue := b.graph.Identity(x.node) == b.graph.Identity(y.node); isSameValue {
 				guards = append(guards, guard{x.node, slices.Concat(x.values, y.values)})
 			}
 		}
@@ -76,14 +76,14 @@ func (b *builder) disjunction(first, second []guard) (guards []guard) {
 func (b *builder) caseGuards(clause *ast.CaseClause, tag int) (guards []guard) {
 	for i, e := range clause.List {
 		var matched []guard
-		if tag == noTag {
+		if tag == noTag { // case kind == "paid":
 			matched = b.implied(e, true)
-		} else {
+		} else { // case "paid":
 			matched = b.equals(tag, e)
 		}
 		if i == 0 {
 			guards = matched
-		} else {
+		} else { // case a, b: is a || b
 			guards = b.disjunction(guards, matched)
 		}
 	}

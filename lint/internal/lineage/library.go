@@ -15,17 +15,19 @@ const memoryAddress = "a memory address"
 // intrinsic models a few well-known calls, such as cmp.Or(a, b), directly and without a Call node.
 // It returns false for any other call. n is the Call node, which has not been added.
 func (b *builder) intrinsic(c *callSite, n *Node) (result int, ok bool) {
+	callee := n.Text // for a library, the package and the name, without the receiver's type
 	name := LastName(c.fun)
 	field, isGetter := strings.CutPrefix(name, "Get")
 	returnsAddress := strings.HasSuffix(name, "Pointer") || name == "UnsafeAddr"
 	switch {
 	case c.library && c.inPackage("reflect") && returnsAddress:
 		return b.addUnknown(memoryAddress), true
-	case n.Text == "cmp.Or":
+	case callee == "cmp.Or":
 		arguments := n.In[1:] // input 0 is the receiver
 		return b.addTyped(c.expr, Node{Op: Default, In: arguments}), true
-	case n.Text == "http.Del" && len(c.expr.Args) == 1: // header.Del(name)
-		b.update(b.referent(c.operands[0]), b.entryPart(c.expr.Args[0], zero))
+	case callee == "http.Del" && len(c.expr.Args) == 1: // header.Del(key) is header[key] = ""
+		header, key := c.operands[0], c.expr.Args[0]
+		b.update(b.referent(header), b.entryPart(key, zero))
 		return zero, true
 	case isGetter && c.fn != nil && len(c.expr.Args) == 0 && isProtoMethod(c.fn): // m.GetId() is m.Id
 		receiver := n.In[:1]
@@ -59,15 +61,21 @@ func (s *Source) printsAddress(arg ast.Expr) bool {
 	if t == nil {
 		return false
 	}
+	if !isPrintedAsAddress(t) {
+		return false
+	}
+	mayFormatItself := types.NewMethodSet(t).Len() > 0 // any method is taken for one such as String
+	return !mayFormatItself
+}
+
+// isPrintedAsAddress reports whether package fmt prints an address for a type without methods.
+func isPrintedAsAddress(t types.Type) bool {
 	switch t.Underlying().(type) {
 	case *types.Chan, *types.Signature, *types.Pointer:
 		_, pointsToBasic := underlying(t).(*types.Basic)
 		isPointer := Deref(t) != types.Unalias(t)
-		if isPointer && !pointsToBasic { // fmt prints the data behind a pointer to a struct, a slice or a map
-			return false
-		}
-		mayFormatItself := types.NewMethodSet(t).Len() > 0
-		return !mayFormatItself
+		printsTarget := isPointer && !pointsToBasic // fmt prints the data behind a pointer to a struct, a slice or a map
+		return !printsTarget
 	}
 	return false
 }

@@ -98,14 +98,14 @@ const (
 	Blend    Form = iota // none of the forms below, such as a * b; for an Element, list[i]
 	Record               // a struct or a map, whose inputs are Part nodes
 	Embedded             // an embedded field: In[0] is its Part, and In[1] its value; a Field that selects such a field has this Index too
-	List                 // a list of the inputs
-	Appended             // the list In[0], followed by the other inputs
-	Joined               // the concatenation of lists
-	Copy                 // the last input, converted or copied
+	List                 // a list of the inputs: []T{a, b}
+	Appended             // the list In[0], followed by the other inputs: append(list, a, b)
+	Joined               // the concatenation of lists: append(list, more...)
+	Copy                 // the last input, converted or copied: T(x), copy(dst, x)
 	Concat               // the concatenation of strings
 	Sum                  // a sum or difference of numbers
 	Ordered              // a comparison by size, or min or max
-	Written              // a writer, such as a hash, after the Call With[0]
+	Written              // a writer, such as a hash, after the Call With[0], whose inputs it shares: h after h.Write(data)
 
 	Ranged        // by a range loop
 	Received      // from a channel

@@ -64,7 +64,7 @@ func (b *builder) rangeStmt(s *ast.RangeStmt) {
 		b.loopBody(s.Body, func() {
 			b.assign(s.Key, key)
 			b.assign(s.Value, value)
-			if v := b.declaredReference(s.Value); v != nil {
+			if v := b.declaredReference(s.Value); v != nil { // in for _, p := range orders, a change of p changes orders
 				b.elementOf[v] = b.referent(s.X)
 				b.initializers[v] = s.X
 			}
@@ -92,27 +92,30 @@ func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value i
 	_, isIterator := t.(*types.Signature)
 	name := LastName(s.Value)
 	switch {
-	case b.Counts(s):
+	case b.Counts(s): // for attempt := range 3
 		value = b.addUnknown("the counter of a loop")
 	case isIterator:
 		key = element(Yielded, name)
-		return key, element(YieldedSecond, "")
+		value = element(YieldedSecond, "")
+		return key, value
 	case isChannel:
 		value = element(Received, name)
 	default:
 		value = element(Ranged, name)
 	}
+	key = value
 	if _, isMap := t.(*types.Map); isMap {
-		return element(Ranged, MapKey), value
+		key = element(Ranged, MapKey)
 	}
-	return value, value
+	return key, value
 }
 
 // loopBody walks one iteration. It first calls head, which walks the condition or assigns the range variables.
 // Afterwards, a variable has its value from before the loop, from a break or continue, or from the end of the body.
 func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	carried := b.addLoopCarried(body)
-	outerJumps, varsBefore := b.jumps, maps.Clone(b.vars)
+	varsBefore := maps.Clone(b.vars)
+	outerJumps := b.jumps
 	b.jumps = nil // collects the variables at each break and continue of this loop
 	b.depth++
 	head()

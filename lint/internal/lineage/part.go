@@ -74,7 +74,8 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 	if field != nil && field.Embedded() {
 		part := b.add(n)
 		const embeddingDepth = 0
-		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promotedFields(field, embeddingDepth), In: []int{part, value}})
+		promoted := promotedFields(field, embeddingDepth)
+		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promoted, In: []int{part, value}})
 	}
 	n.Holds = jsonName(tag)
 	if t := named(owner); t != nil && strings.EqualFold(name, "id") {
@@ -86,7 +87,10 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 // lookupField returns a field that a struct declares itself, with the field's tag, or nil.
 func lookupField(owner types.Type, name string) (field *types.Var, tag string) {
 	fields, ok := underlying(owner).(*types.Struct)
-	for i := 0; ok && i < fields.NumFields(); i++ {
+	if !ok {
+		return nil, ""
+	}
+	for i := range fields.NumFields() {
 		if fields.Field(i).Name() == name {
 			return fields.Field(i), fields.Tag(i)
 		}
@@ -141,7 +145,8 @@ func promotedFields(field types.Object, depth int) (names string) {
 func declaringStruct(sel *types.Selection) types.Type {
 	t := sel.Recv()
 	indexes := sel.Index()
-	for _, i := range indexes[:len(indexes)-1] {
+	embeddedFields := indexes[:len(indexes)-1] // the last index is that of the selected field
+	for _, i := range embeddedFields {
 		if fields, ok := underlying(t).(*types.Struct); ok {
 			t = fields.Field(i).Type()
 		}

@@ -69,7 +69,8 @@ func (g Graph) Identity(node int) string {
 	case n.Op == Update: // x is still the same variable after x.f = v
 		return g.Identity(n.In[0])
 	case n.Op == Field, n.Op == Element && n.Is(Blend): // x.f or x[i]
-		return g.Identity(n.In[0]) + "." + n.Text
+		owner, member := n.In[0], n.Text
+		return g.Identity(owner) + "." + member
 	}
 	return strconv.Itoa(node)
 }
@@ -112,6 +113,7 @@ func (g Graph) enclosing(node int, op Op) (found []int) {
 //	if ok { save() }  // call
 //	commit()          // to
 func (g Graph) Between(from, call, to int) bool {
+	// A block that starts before from and contains the call also contains from, so the search ends at from.
 	for i := call - 1; i > from; i-- {
 		mayBeSkipped := g[i].Op == Block || g[i].Op == Loop
 		end := g[i].Index

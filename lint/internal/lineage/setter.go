@@ -28,36 +28,46 @@ func (c *callSite) mayBeSetter() bool {
 }
 
 // applySetter replaces the inputs of a setter's Call by Part nodes, and assigns those parts to the receiver.
-// It reports whether the callee is a setter that does nothing else.
-func (b *builder) applySetter(c *callSite, inputs []int) bool {
+// A callee that also sends the request gets the parts as inputs, but is otherwise an ordinary call.
+func (b *builder) applySetter(c *callSite, inputs []int) (onlySets bool) {
 	entry := b.Lookup(c.expr)
-	var parts []int
+	parts, setsParts := b.replaceByParts(c, entry, inputs)
+	if !setsParts {
+		return false
+	}
+	if sendsRequest := entry.Has(catalog.Mutate); sendsRequest {
+		return false
+	}
+	if receiver := b.changedReceiver(c); receiver != nil {
+		b.assignParts(c, receiver, parts)
+	}
+	return true
+}
+
+// replaceByParts replaces the inputs that hold a key or a header by Part nodes, and returns those nodes.
+// ok is false if neither the catalogue nor the name says that the callee sets a key or a header.
+func (b *builder) replaceByParts(c *callSite, entry catalog.Entry, inputs []int) (parts []int, ok bool) {
 	switch {
 	case entry.Has(catalog.SetKey):
-		parts = b.cataloguedParts(c, entry, inputs)
-	case isNamedLikeKeySetter(c.expr):
+		return b.cataloguedParts(c, entry, inputs), true
+	case isNamedLikeKeySetter(c.expr): // the key is the last argument
 		last := len(inputs) - 1
 		inputs[last] = b.namedPart(keyField, inputs[last])
-		parts = inputs[last:]
-	default:
-		return false
+		return inputs[last:], true
 	}
-	if entry.Has(catalog.Mutate) { // the callee also sends the request
-		return false
-	}
-	receiver := b.changedReceiver(c)
-	if receiver == nil {
-		return true
-	}
+	return nil, false
+}
+
+// assignParts assigns the parts of a setter to its receiver.
+func (b *builder) assignParts(c *callSite, receiver ast.Expr, parts []int) {
+	returnsNothing := b.Info.Types[c.expr].IsVoid()
 	for _, part := range parts {
-		// A setter without a result can only work through its receiver, so every alias of the receiver may change.
-		if returnsNothing := b.Info.Types[c.expr].IsVoid(); returnsNothing {
+		if returnsNothing { // such a setter can only work through its receiver, so every alias of the receiver may change
 			b.updateWithAliases(receiver, part)
 		} else {
 			b.update(b.referent(receiver), part)
 		}
 	}
-	return true
 }
 
 // isNamedLikeKeySetter recognises a call such as SetIdempotencyKey(key) or WithIdempotencyKey(key).
@@ -77,19 +87,26 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 	passesValue := hasValue && 0 < valueInput && valueInput < len(inputs) // the value is an argument, and the call has it
 	switch {
 	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
-		for name := nameArg + 1; name+1 < len(inputs); name += 2 {
-			value := name + 1
-			part := b.entryPart(c.operands[name], inputs[value])
-			inputs[name], inputs[value] = zero, part // the Part holds both the name and the value
-			parts = append(parts, part)
-		}
-		return parts
+		return b.pairParts(c, inputs, nameArg+1)
 	case passesValue: // SetKey(value)
 		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueInput])
 		inputs[valueInput] = part
 		return []int{part}
 	}
-	return inputs[1:] // SetHeaders(headers)
+	arguments := inputs[1:] // SetHeaders(headers): each argument stands for its parts, and is not replaced
+	return arguments
+}
+
+// pairParts replaces each pair of a name and a value, from the input firstName on, by one Part node.
+func (b *builder) pairParts(c *callSite, inputs []int, firstName int) (parts []int) {
+	for name := firstName; name+1 < len(inputs); name += 2 {
+		value := name + 1
+		part := b.entryPart(c.operands[name], inputs[value])
+		inputs[name] = zero // the Part holds both the name and the value
+		inputs[value] = part
+		parts = append(parts, part)
+	}
+	return parts
 }
 
 // changedReceiver returns the expression that a setter changes, or nil if the setter only returns a new value.
@@ -141,11 +158,12 @@ func (b *builder) updateWithAliases(receiver ast.Expr, part int) {
 			return
 		}
 	}
+	partName := b.graph[part].Text
 	for n := range ast.Preorder(origin) {
 		id, ok := n.(*ast.Ident)
 		if ok && b.referent(id) != nil && b.isKeyCarrier(b.Info.TypeOf(id)) {
 			unknown := b.addUnknown("a change of " + types.ExprString(origin))
-			b.update(id, b.namedPart(b.graph[part].Text, unknown))
+			b.update(id, b.namedPart(partName, unknown))
 		}
 	}
 }

@@ -10,7 +10,8 @@ import (
 // statements walks a list of statements. A statement such as `if kind != "paid" { return }` establishes
 // a path condition (b.guard), which holds to the end of the list. b.vars is nil in unreachable code.
 func (b *builder) statements(list []ast.Stmt) {
-	varsAtStart, outerGuard := b.vars, b.guard
+	varsAtStart := b.vars
+	outerGuard := b.guard
 	for _, s := range list {
 		if _, labeled := s.(*ast.LabeledStmt); labeled { // a goto may come here from anywhere
 			b.guard = outerGuard
@@ -83,7 +84,7 @@ func (b *builder) declare(spec *ast.ValueSpec) {
 
 // jump walks break, continue, goto or fallthrough. A jump to a label may skip the rest of the function.
 func (b *builder) jump(s *ast.BranchStmt) {
-	if s.Tok == token.FALLTHROUGH {
+	if s.Tok == token.FALLTHROUGH { // skips no code; clauses drops the guards of the next clause
 		return
 	}
 	b.jumps = append(b.jumps, b.vars) // the path goes on at the end of the innermost loop or switch
