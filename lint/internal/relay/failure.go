@@ -24,10 +24,11 @@ func reachedAfterFailure(publish, target *link.Site) bool {
 	return t.reached
 }
 
-// A failureFlow is a forward analysis whose state is one flag: the publish may have failed.
+// A failureFlow is a forward analysis that passes one flag along each path: the publish may have failed.
 type failureFlow struct {
 	publish, target int  // indexes of sites
 	reached         bool // the target runs where the publish may have failed
+	swallowed       bool // a return has hidden a failure from the caller of the innermost literal
 }
 
 // run follows steps, given whether the publish may have failed before them. The result after is that flag
@@ -49,25 +50,44 @@ func (t *failureFlow) run(steps []effects.Step, failed bool) (after, ended bool)
 			failed = t.scope(step.Steps, failed)
 		case effects.Loop:
 			failed = t.loop(step.Steps, failed)
-		case effects.Exit, effects.Leave:
+		case effects.Exit:
+			if failed && isSilent(step) {
+				t.swallowed = true
+			}
+			return failed, true
+		case effects.Leave:
 			return failed, true
 		}
 	}
 	return failed, false
 }
 
+// isSilent reports whether an Exit returns, and reports no failure by an error, false or nil.
+func isSilent(exit effects.Step) bool { return !exit.Error && !exit.Fails && !exit.Stops }
+
 // scope follows the body of a literal that is called in place, as in func() { … }().
-// It returns whether the publish may have failed after the call.
+// It returns whether the publish may have failed after the call. A failure outlasts a silent return:
+//
+//	func() { if err := publish(row); err != nil { return } }()
+//	markSent(row)
+//
+// If an error branch returns the failure, the caller is assumed to check the result.
 func (t *failureFlow) scope(body []effects.Step, failed bool) bool {
+	outer := t.swallowed
+	t.swallowed = false
 	atEnd, _ := t.run(body, failed) // a return ends only the literal, so control goes on
-	return atEnd
+	after := atEnd || t.swallowed
+	t.swallowed = outer
+	return after
 }
 
 // loop follows the body of a loop, and returns whether the publish may have failed after the loop.
 // A failure from before the loop ends if the body checks it. A failure within the loop does not outlast
 // the loop, because a later mark may get a list of the sent rows only.
 func (t *failureFlow) loop(body []effects.Step, failedBefore bool) bool {
+	swallowedBefore := t.swallowed
 	afterBody, _ := t.run(body, failedBefore) // the body may not run at all, so control goes on
+	t.swallowed = swallowedBefore             // a return from the loop carries no failure out either
 	return failedBefore && afterBody
 }
 
