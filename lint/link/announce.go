@@ -27,16 +27,14 @@ func (f *Func) Announces() []*Effect {
 // replacesHandler reports whether a site of a middleware runs only if the handler fails or does not run.
 func (s *Site) replacesHandler() bool {
 	f := s.In
-	afterFailedHandler, afterHandler := false, false
-	for _, call := range f.Sites {
-		if call.callsHandler() {
-			afterFailedHandler = afterFailedHandler || s.failed.Has(call.Index)
-			afterHandler = afterHandler || s.mayFollow(call.Index)
-		}
-	}
+	handlerCalls := slices.DeleteFunc(slices.Clone(f.Sites), func(call *Site) bool { return !call.callsHandler() })
+	afterFailedHandler := slices.ContainsFunc(handlerCalls, func(call *Site) bool { return s.failed.Has(call.Index) })
+	afterHandler := slices.ContainsFunc(handlerCalls, func(call *Site) bool { return s.mayFollow(call.Index) })
 	takesRequest := f.Request.Takes
 	switch {
-	case !takesRequest || afterFailedHandler:
+	case !takesRequest: // the function has no HTTP request, so only its error branches tell
+		return s.onlyHandlesFailure()
+	case afterFailedHandler: // if err := next(c); err != nil { publish(failed) }
 		return s.onlyHandlesFailure()
 	case afterHandler: // the handler has run, even if the site handles the error of another call
 		return false
@@ -51,7 +49,10 @@ func (s *Site) onlyHandlesFailure() bool { return s.path() == failurePath }
 
 // callsHandler reports whether a site of a middleware may call the next handler.
 func (s *Site) callsHandler() bool {
-	return s.hasNote(note.Next) || s.Has(catalog.Handler) || s.Called.Kind == effects.Param
+	resumesRouter := s.hasNote(note.Next)            // c.Next()
+	callsHandlerMethod := s.Has(catalog.Handler)     // next.ServeHTTP(w, r)
+	callsParameter := s.Called.Kind == effects.Param // next(w, r)
+	return resumesRouter || callsHandlerMethod || callsParameter
 }
 
 // continuesUnlessAborted reports whether a parameter is the context of Gin or Hertz.
@@ -66,7 +67,7 @@ func continuesUnlessAborted(p effects.Parameter) bool {
 func (s *Site) isAbortedIn(steps []effects.Step) bool {
 	const callsEntered = 0 // the steps are those of the site's own function
 	for _, step := range steps {
-		if s.isStep(step) {
+		if s.isStep(step) { // this is the site's own block, so an abort after the site counts too
 			return s.In.aborts(steps, callsEntered)
 		}
 		abortsEarlier := s.In.stepAborts(step, callsEntered) && s.mayFollow(step.Site) && s.isAmong(steps)

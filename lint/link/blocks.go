@@ -54,6 +54,7 @@ func predecessors(blocks []effects.Block, redirect func(from, to int) int) []Set
 			to := redirect(from, successor)
 			known := before[to].Len()
 			before[to].union(sites)
+			// A round visits the blocks in order, so only a gain behind a back edge needs a further round.
 			if isBackEdge(from, to) && before[to].Len() > known {
 				changed = true
 			}
@@ -62,7 +63,7 @@ func predecessors(blocks []effects.Block, redirect func(from, to int) int) []Set
 	for changed {
 		changed = false
 		for i, b := range blocks {
-			propagate(i, b.Catch, before[i])
+			propagate(i, b.Catch, before[i]) // the block's own call has thrown, so it is no predecessor of the handler
 			after := before[i].clone()
 			if hasCall(b) {
 				after.add(b.Site)

@@ -52,7 +52,7 @@ func (c callEdge) inheritEffects() {
 func (c callEdge) inherit(inner *Effect) {
 	e := &c.candidate // a reused buffer, so that only an admitted copy is allocated
 	*e = *inner
-	if !c.narrower.bindDispatch(e, c.site, c.target) {
+	if methodMayRun := c.narrower.bindDispatch(e, c.site, c.target); !methodMayRun {
 		return
 	}
 	e.Site, e.Next, e.Arg = c.site, inner, c.target.Arg
@@ -62,7 +62,10 @@ func (c callEdge) inherit(inner *Effect) {
 	c.bindRow(e)
 	c.refineKind(e)
 	c.limitConfidence(e)
-	if bindHandlerKey(&c.graph.slots, e, c.site, c.target) && c.admit(e) {
+	if handlerMayRun := bindHandlerKey(&c.graph.slots, e, c.site, c.target); !handlerMayRun {
+		return
+	}
+	if c.admit(e) {
 		c.site.Effects = append(c.site.Effects, new(*e))
 	}
 }
@@ -100,7 +103,7 @@ func (c callEdge) bindSQL(e *Effect) {
 	if inner.SQL.Kind != effects.Param {
 		return
 	}
-	e.Kind, e.SQL = catalog.Query, effects.Value{}
+	e.Kind, e.SQL = catalog.Query, effects.Value{} // the query is classified afresh
 	q := sqlQuery{text: c.site.toCaller(inner.SQL, c.target), in: c.site.In, returnsRows: inner.Kind == catalog.Read}
 	if possibleWrite := q.classify(c.graph, e); possibleWrite != nil {
 		c.add(possibleWrite)
@@ -125,14 +128,21 @@ func (c callEdge) bindRow(e *Effect) {
 	case c.target.isCallback() || row.Index >= len(s.Args): // the argument is unknown
 		e.row = effects.Value{}
 	default: // the site's argument is the row
-		e.row = s.Args[row.Index]
-		if e.row.Type != "" {
-			e.Table, e.tableInferred = tableOfModel(e.row.Type), true
-			e.row = effects.Value{}
-		}
-		if e.IsWrite() && c.graph.decls.isOutboxTable(e.Table) {
-			e.setKindByName(catalog.Outbox)
-		}
+		c.setRow(e, s.Args[row.Index])
+	}
+}
+
+// setRow names the table of a write by the type of the stored row.
+// If the type is unknown, the effect keeps the row, because a caller further up may know the type.
+func (c callEdge) setRow(e *Effect, row effects.Value) {
+	if row.Type == "" {
+		e.row = row
+	} else {
+		e.row = effects.Value{}
+		e.Table, e.tableInferred = tableOfModel(row.Type), true
+	}
+	if e.IsWrite() && c.graph.decls.isOutboxTable(e.Table) {
+		e.setKindByName(catalog.Outbox)
 	}
 }
 

@@ -19,11 +19,11 @@ type cataloguedCallback struct {
 
 // cataloguedCallback returns the argument that the site's callee runs, according to the catalogue.
 func (s *Site) cataloguedCallback() (cataloguedCallback, bool) {
-	value, ok := s.Roles[catalog.Func]
+	value, takesFunc := s.Roles[catalog.Func]
 	inTx := s.Has(catalog.RunTx) || s.Has(catalog.BindTx)
 	retried := s.Has(catalog.Retry)
 	runs := inTx || retried || s.Has(catalog.Run)
-	return cataloguedCallback{value: value, inTx: inTx, retried: retried}, ok && runs
+	return cataloguedCallback{value: value, inTx: inTx, retried: retried}, takesFunc && runs
 }
 
 // unindexedCallback is the Arg of a callback whose place among the arguments is unknown, or does not matter.
@@ -61,7 +61,7 @@ func parameterCalls(called effects.Value, template Effect) []*Effect {
 // resolveCallback resolves a Call of the target by the site's arguments.
 func (c callEdge) resolveCallback(call *Effect) {
 	s, t, param := c.site, c.target, call.Callee
-	if !belongsTo(param, t.Func) {
+	if !belongsTo(param, t.Func) { // the target is a closure that calls a parameter of an enclosing function
 		c.inheritCapturedCall(call)
 		return
 	}
@@ -69,7 +69,8 @@ func (c callEdge) resolveCallback(call *Effect) {
 		return
 	}
 	last := param.Index
-	if call.listed && param.Index == len(t.Params)-1 { // the parameter may be variadic
+	mayBeVariadic := call.listed && param.Index == len(t.Params)-1 // func runAll(steps ...func())
+	if mayBeVariadic {
 		last = len(s.Args) - 1
 	}
 	for arg := param.Index; arg <= last; arg++ {
@@ -131,12 +132,14 @@ func (c callEdge) addCallbacks(call *Effect, arg int) {
 }
 
 // ensureTarget returns the site's target for a function and an argument, and adds it if it is new.
+// The result points into s.Targets, and is valid until the next target is added.
 func (s *Site) ensureTarget(f *Func, arg int) *Target {
 	for i, t := range s.Targets {
 		if t.Func == f && t.Arg == arg {
 			return &s.Targets[i]
 		}
 	}
-	s.Targets = append(s.Targets, Target{Func: f, Concrete: arg != noArg, Arg: arg})
+	isCallback := arg != noArg // a callback counts as concrete, as in cataloguedCallback.target
+	s.Targets = append(s.Targets, Target{Func: f, Concrete: isCallback, Arg: arg})
 	return &s.Targets[len(s.Targets)-1]
 }

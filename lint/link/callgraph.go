@@ -39,7 +39,8 @@ func newCallGraph(decls declarations) callGraph {
 }
 
 // build creates the nodes and edges. It starts from the repository's functions that are not
-// generic, and then adds the generic functions that have no caller.
+// generic, and then adds the generic functions that have no caller. It calls node only
+// to create each node, which resolveNodes then takes from g.unresolved.
 func (g *callGraph) build() {
 	roots := slices.DeleteFunc(sortedKeys(g.decls.funcs), func(key string) bool {
 		f := g.decls.funcs[key]
@@ -138,15 +139,17 @@ func (g *callGraph) resolveNodes() {
 	}
 }
 
+// resolveSites creates the sites of a node from its summary, and finds their targets.
 func (g *callGraph) resolveSites(f *Func) {
-	f.Sites = make([]*Site, len(f.Func.Sites))
-	for i := range f.Func.Sites {
-		s := &Site{Site: &f.Func.Sites[i], In: f, Index: i}
+	summary := f.Func
+	f.Sites = make([]*Site, len(summary.Sites))
+	for i := range summary.Sites {
+		s := &Site{Site: &summary.Sites[i], In: f, Index: i}
 		f.Sites[i] = s
 		s.Targets = append(g.targets(s), gormHooks(g, s)...)
 		s.indirect = resolveIndirect(g, s)
 		for _, arg := range s.Args {
-			g.funcsOf(arg, f) // creates the nodes of possible callbacks
+			g.funcsOf(arg, f) // only to create the nodes of possible callbacks, before the graph is sealed
 		}
 	}
 }

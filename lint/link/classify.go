@@ -27,10 +27,11 @@ func (c *classifier) effectsOf(s *Site) []*Effect {
 	if hasTopic && s.Has(catalog.RPC) {
 		found = append(found, s.possiblePublish("a request through a broker may be a command"))
 	}
-	if s.Has(catalog.Publish) && isReply(c.graph, s) {
+	if s.Has(catalog.Publish) && isReply(c.graph, s) { // the possible publish replaces the catalogue's effects
 		return append(found, s.possiblePublish(replyReason))
 	}
-	for _, kind := range s.Site.Effects {
+	cataloguedKinds := s.Site.Effects
+	for _, kind := range cataloguedKinds {
 		if !isRequestInDependency(s, kind) {
 			found = append(found, c.effectsOfKind(s, kind)...)
 		}

@@ -39,9 +39,10 @@ func markPavedHandlers(graph *callGraph) {
 func propagateContexts(graph *callGraph) {
 	for s := range graph.sites {
 		for _, t := range s.Targets {
-			t.Callers = append(t.Callers, s)
-			t.TxRoot = t.TxRoot || t.Tx
-			t.Retried = t.Retried || t.Retry
+			f := t.Func
+			f.Callers = append(f.Callers, s)
+			f.TxRoot = f.TxRoot || t.Tx
+			f.Retried = f.Retried || t.Retry
 		}
 		if s.Has(catalog.Consume) {
 			for _, handler := range graph.registeredAt(s) {
@@ -97,7 +98,8 @@ func markHeldTx(funcs []*Func) {
 	for changed := true; changed; {
 		changed = false
 		for _, f := range funcs {
-			if f.HeldTx && !f.startsInTx() && slices.ContainsFunc(f.Callers, (*Site).mayRunOutsideTx) {
+			reliesOnCallers := f.HeldTx && !f.startsInTx()
+			if reliesOnCallers && slices.ContainsFunc(f.Callers, (*Site).mayRunOutsideTx) {
 				f.HeldTx = false
 				changed = true
 			}

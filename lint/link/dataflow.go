@@ -28,6 +28,7 @@ type flowState struct {
 	tx          txState
 }
 
+// clone returns an independent copy. A plain copy shares its sets with the original.
 func (s flowState) clone() flowState {
 	s.before, s.turn, s.tx.pending = s.before.clone(), s.turn.clone(), s.tx.pending.clone()
 	return s
@@ -36,7 +37,7 @@ func (s flowState) clone() flowState {
 // join merges the state of another path into s.
 func (s *flowState) join(other flowState) {
 	switch {
-	case other.unreachable:
+	case other.unreachable: // no run takes the other path, so it adds nothing
 	case s.unreachable:
 		*s = other.clone()
 	default:
@@ -47,7 +48,8 @@ func (s *flowState) join(other flowState) {
 }
 
 // A dataflow is the analysis of one function. Each of its methods for steps takes
-// the state before the steps, and returns the state after them.
+// the state before the steps, and returns the state after them. A method may change
+// the sets of the state that it takes, so a caller that still needs that state passes a clone.
 type dataflow struct {
 	f        *Func
 	path     errorPath
@@ -84,8 +86,8 @@ func (d *dataflow) scope(steps []effects.Step, state flowState) flowState {
 	state.join(d.jumps.exits)
 	deferred := d.jumps.deferred
 	d.jumps = outer
-	for _, steps := range slices.Backward(deferred) {
-		state = d.scope(steps, state)
+	for _, deferredSteps := range slices.Backward(deferred) {
+		state = d.scope(deferredSteps, state)
 	}
 	return state
 }
@@ -107,8 +109,9 @@ func (d *dataflow) sequence(steps []effects.Step, state flowState) flowState {
 		case effects.Defer:
 			d.jumps.deferred = append(d.jumps.deferred, step.Steps)
 		case effects.Exit:
-			if step.Error {
-				d.recordErrorReturn(step.Failed, state)
+			if mayReturnError := step.Error; mayReturnError {
+				errorSources := step.Failed
+				d.recordErrorReturn(errorSources, state)
 			}
 			d.jumps.exits.join(state)
 			return flowState{unreachable: true}
@@ -186,7 +189,8 @@ func (d *dataflow) arm(arm effects.Arm, state flowState) flowState {
 
 // loop analyses a body twice, because the sites of one iteration may precede the sites of the next.
 func (d *dataflow) loop(body []effects.Step, entry flowState) flowState {
-	outerLeaves, armCount := d.jumps.leaves, d.armCount
+	outerLeaves := d.jumps.leaves
+	armCount := d.armCount
 	after := entry.clone() // the body may not run at all
 	for range 2 {
 		d.armCount = armCount // both passes give the branches the same numbers
@@ -197,7 +201,7 @@ func (d *dataflow) loop(body []effects.Step, entry flowState) flowState {
 		start.turn = entry.turn.clone()
 		start.tx.open, start.tx.shared = entry.tx.open, entry.tx.shared
 		end := d.sequence(body, start)
-		end.join(d.jumps.leaves)
+		end.join(d.jumps.leaves) // a break counts as a continue, so a site may get a predecessor that no run gives it
 		after.join(end)
 	}
 	d.jumps.leaves = outerLeaves

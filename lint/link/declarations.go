@@ -83,7 +83,8 @@ func (d *declarations) addFuncs(pkg *effects.Package) {
 // Only the declaring package has an interface's directives.
 func (d *declarations) addInterfaces(pkg *effects.Package) {
 	for _, iface := range pkg.Interfaces {
-		if qualifier(iface.Name) == pkg.Path && !pkg.Dependency {
+		declaredHere := qualifier(iface.Name) == pkg.Path
+		if declaredHere && !pkg.Dependency {
 			d.ownInterfaces[iface.Name] = true
 		}
 		if d.interfaces[iface.Name] == nil || len(iface.Directives) > 0 {

@@ -39,7 +39,7 @@ func isRequestInDependency(s *Site, kind catalog.Effect) bool {
 // by a note: its name suggests a payment, or its package is too large to be read.
 func (p *Program) ForeignCallee(s *Site) string {
 	callees := s.callees()
-	if every(callees, func(t Target) bool { return t.Dependency }) {
+	if every(callees, func(t Target) bool { return t.Dependency }) { // every is false without callees
 		return callees[0].Key
 	}
 	isForeignInterface := s.isUnresolved() && !p.graph.decls.ownInterfaces[s.Iface.Name]

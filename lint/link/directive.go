@@ -55,7 +55,7 @@ func (p *Program) ApplyIgnores(f *evctl.Finding) {
 			d.Used = true
 		}
 	}
-	if f.Exempt != "" {
+	if f.Exempt != "" { // an exception also overrides the reason of another directive
 		f.Ignore = nil
 	}
 }

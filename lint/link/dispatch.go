@@ -32,8 +32,10 @@ func (d dispatch) isOnField() bool { return d.field != "" }
 //
 //	func run(q Publisher) { place(q) } // the condition on place's parameter becomes a condition on q
 func (d dispatch) restate(v effects.Value, in *Func) dispatch {
-	if !d.isOnField() && v.Kind == effects.Field && v.Base != nil { // as in place(s.publisher)
-		d.field, v = v.Text, *v.Base
+	readsFieldOfKnownStruct := v.Kind == effects.Field && v.Base != nil // as in place(s.publisher)
+	if !d.isOnField() && readsFieldOfKnownStruct {
+		d.field = v.Text
+		v = *v.Base // the struct, s above, now decides
 	}
 	decidedBy := effects.Param
 	if d.isOnField() {
@@ -47,6 +49,7 @@ func (d dispatch) restate(v effects.Value, in *Func) dispatch {
 }
 
 // passedAt returns the argument or receiver of a site that decides the condition of its target.
+// It reports false if another function owns the condition, or if the site does not show the value.
 func (d dispatch) passedAt(s *Site, t Target) (effects.Value, bool) {
 	switch {
 	case d.owner != t.Key || t.isCallback():
@@ -71,6 +74,7 @@ func (n *narrower) bindDispatch(e *Effect, s *Site, t Target) bool {
 	if e.perUse && passed != certain {
 		e.Confidence, e.perUse = Low, false
 	}
+	// An effect has at most one condition. If it has none left, an interface call at this site gives it one.
 	choosesMethod := s.Iface != nil && t.isCallee() && len(s.Targets) > 1
 	if !e.dispatch.isSet() && choosesMethod {
 		e.dispatch = dispatch{call: s, method: t.Func}.restate(s.Recv, s.In)
@@ -88,18 +92,18 @@ func (n *narrower) checkDispatch(e *Effect, s *Site, t Target) presence {
 	if ownedByEnclosingFunc {
 		return certain // this keeps the effect unchanged, so that the callers of the enclosing function can decide
 	}
-	passed, ok := d.passedAt(s, t)
-	if !ok {
+	value, ok := d.passedAt(s, t)
+	if !ok { // no caller can decide the condition, so the effect stays, without the condition
 		e.dispatch = dispatch{}
 		return possible
 	}
-	e.dispatch = d.restate(passed, s.In)
-	reached := n.reachedMethods(d.call, passed, query{in: s.In, field: d.field})
-	if reached == nil { // the types of the passed value are unknown
+	e.dispatch = d.restate(value, s.In)
+	reached, known := n.reachedMethods(d.call, value, query{in: s.In, field: d.field})
+	if !known {
 		return possible
 	}
 	if reached[d.method] == certain && len(reached) == 1 {
 		e.perUse = false // every use of this site runs the method
 	}
-	return reached[d.method]
+	return reached[d.method] // absent if the map lacks the method
 }

@@ -50,7 +50,7 @@ func (e *Effect) Path() string {
 		names = append(names, f.Display())
 	}
 	names = append(names, e.sink().Sink)
-	if len(names) > maxPath {
+	if len(names) > maxPath { // keep the first two names and the last two
 		names = slices.Concat(names[:2], []string{"…"}, names[len(names)-2:])
 	}
 	return strings.Join(names, " → ")
@@ -80,7 +80,8 @@ func (f *Func) Display() string {
 
 // Subject returns the name of the function in findings: example.com/shop/orders.Service.Place.
 func (f *Func) Subject() string {
-	key := naming.Declaration(f.Key)
+	key := naming.Declaration(f.Key) // such as (*example.com/shop/orders.Service).Place
+	// The import path ends at the first dot after its last slash.
 	nameStart := strings.LastIndexByte(key, '/') + 1
 	dot := strings.IndexByte(key[nameStart:], '.')
 	if dot < 0 {

@@ -17,7 +17,7 @@ func (p *Program) Escapes(key string) bool {
 	if len(holders) == 0 {
 		return false
 	}
-	called := map[string]bool{}
+	called := map[string]bool{} // the slots from which the function flows to a known call
 	for s := range p.graph.sites {
 		for _, slot := range s.slotsOfTarget(key) {
 			for _, source := range p.graph.slots.sources(slot).slots {
@@ -47,11 +47,12 @@ func (g *slotGraph) holdersOf(key string) []string {
 func (s *Site) slotsOfTarget(key string) []string {
 	var slots []string
 	for _, t := range s.Targets {
-		switch {
-		case t.Key != key:
-		case t.isCallback():
+		if t.Key != key {
+			continue
+		}
+		if t.isCallback() { // the callee loads the function from one of its parameters
 			slots = append(slots, s.parameterSlots()...)
-		default:
+		} else {
 			slots = append(slots, s.In.slotsOf(s.Called)...)
 		}
 	}

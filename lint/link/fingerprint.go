@@ -52,7 +52,7 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	if hasRoute := m.route.File != ""; hasRoute {
 		finding.Related = append(finding.Related, evctl.Related{Position: m.route, Message: "the route"})
 	}
-	if m.middleware != nil {
+	if m.middleware != nil { // Program.Wrap adds such a meet after identify, so the meet has no group or call id
 		finding.Key = "behind " + m.middleware.Subject()
 		return finding
 	}
@@ -92,7 +92,7 @@ func identify(meets []Meet) {
 	groups := map[groupID]*meetGroup{}
 	for i := range meets {
 		m := &meets[i]
-		id := groupID{naming.Declaration(m.Key), m.InTx}
+		id := groupID{declaration: naming.Declaration(m.Func.Key), inTx: m.InTx}
 		if groups[id] == nil {
 			groups[id] = &meetGroup{labels: map[string]int{}, formerKeys: map[string]bool{}}
 		}

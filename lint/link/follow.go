@@ -8,7 +8,7 @@ import (
 
 // This file walks the control flow forwards from a call site. The body of a function is a tree of steps
 // ([effects.Step]): calls (Do), returns (Exit), breaks and continues (Leave), branches, loops, and closures that
-// are called in place (Scope).
+// are called in place (Scope). The walk visits a defer statement (Defer), but does not enter the deferred steps.
 
 // A Passage is a step that control reaches after a site.
 type Passage struct {
@@ -21,6 +21,9 @@ type Passage struct {
 // Follow visits the steps that can come after a site. In the site's own iteration, it leaves out
 // the arms for which skips returns true. A path ends where visit returns false.
 // Follow reports whether some path reaches the end of the function's body.
+//
+// Follow treats a break like a continue, so it may visit a step that no run reaches.
+// To end a path at a break, visit must return false there; see [effects.Step.Breaks].
 func (s *Site) Follow(skips func(effects.Arm) bool, visit func(Passage) bool) bool {
 	w := successorWalk{start: s.Index, skips: skips, visit: visit}
 	const reached = false // the body begins before the site
@@ -72,7 +75,8 @@ func (w *successorWalk) sequence(steps []effects.Step, reached bool, at Passage)
 func (w *successorWalk) step(reached bool, at Passage) continuations {
 	switch at.Op {
 	case effects.Do:
-		if at.Site == w.start && !w.started {
+		isStart := at.Site == w.start
+		if isStart && !w.started { // in a later iteration, the site is a call like any other
 			w.started = true
 			return continuations{next: true}
 		}
@@ -83,7 +87,7 @@ func (w *successorWalk) step(reached bool, at Passage) continuations {
 	case effects.Scope:
 		at.Inner = true
 		end := w.sequence(at.Steps, reached, at)
-		return continuations{next: end.next || end.exit}
+		return continuations{next: end.next || end.exit} // a return leaves only the closure
 	case effects.Loop:
 		return w.loop(reached, at)
 	case effects.Branch:
@@ -92,24 +96,45 @@ func (w *successorWalk) step(reached bool, at Passage) continuations {
 	return continuations{next: reached}
 }
 
-// loop walks the body of a loop. If the body contains the site, it walks the next iteration too.
-func (w *successorWalk) loop(reached bool, at Passage) continuations {
-	end := w.sequence(at.Steps, reached, at)
-	endsIteration := end.next || end.leave
-	pathStartsInBody := !reached && endsIteration
-	if pathStartsInBody {
-		at.Again = true
-		const reachedAgain = true
-		w.sequence(at.Steps, reachedAgain, at)
+// loop walks the body of a loop. One walk suffices for a path that enters the loop from outside.
+// A path that starts in the body reaches the steps above the site only in the next iteration:
+//
+//	for {
+//		fetch()  // visited only in the next iteration
+//		handle() // the site
+//		commit() // visited in both iterations
+//	}
+func (w *successorWalk) loop(entered bool, at Passage) continuations {
+	body := w.sequence(at.Steps, entered, at)
+	// A break counts as a continue on purpose: after either, the path goes on both to the next iteration
+	// and to the step after the loop. When in doubt, the walk keeps a path, and visit may end it.
+	endsIteration := body.next || body.leave
+	if entered {
+		return continuations{next: true, exit: body.exit} // the body may not run at all
 	}
-	return continuations{next: reached || endsIteration, exit: end.exit}
+	// No path has entered the loop, so a path that ends an iteration must have started in the body, at the site.
+	if endsIteration {
+		w.nextIteration(at)
+	}
+	return continuations{next: endsIteration, exit: body.exit}
 }
 
+// nextIteration visits the body of a loop once more, from its first step. It drops the continuations of that walk,
+// because the site's own iteration already leads to the step after the loop. As a limit, a return that only
+// this walk reaches is visited, but its path does not go on after an enclosing closure.
+func (w *successorWalk) nextIteration(loop Passage) {
+	loop.Again = true
+	const reached = true
+	w.sequence(loop.Steps, reached, loop)
+}
+
+// branch walks each arm, and joins the continuations. An arm that no path enters may still contain the site.
 func (w *successorWalk) branch(reached bool, at Passage) continuations {
 	var after continuations
 	for _, arm := range at.Arms {
 		inside := at
-		inside.Handling = at.Handling || slices.Contains(arm.Failed, w.start)
+		handlesFailureOfSite := slices.Contains(arm.Failed, w.start)
+		inside.Handling = at.Handling || handlesFailureOfSite
 		// The function skips knows only the site's own run, so it cannot rule out an arm of a later iteration.
 		skipped := reached && !at.Again && w.skips(arm)
 		after = after.union(w.sequence(arm.Steps, reached && !skipped, inside))

@@ -15,7 +15,8 @@ func (g *callGraph) funcsOf(v effects.Value, in *Func) []*Func {
 	case effects.FuncRef:
 		return g.funcsNamedBy(v, in)
 	case effects.Field, effects.Global:
-		return g.funcsStoredIn(v.Text, in)
+		slot := v.Text
+		return g.funcsStoredIn(slot, in)
 	case effects.Recv: // of a named function type
 		return g.funcsStoredIn(in.Recv, in)
 	case effects.Local, effects.Unknown:
@@ -30,16 +31,17 @@ func (g *callGraph) funcsOf(v effects.Value, in *Func) []*Func {
 
 // funcsNamedBy returns the function that a reference names, or the implementations of an interface's method value.
 func (g *callGraph) funcsNamedBy(ref effects.Value, in *Func) []*Func {
-	if ref.Iface != nil {
-		iface := *ref.Iface
+	if ref.Iface != nil { // as in bus.Publish, without a call
+		iface, signature := *ref.Iface, ref.Text
 		iface.Args = substituteAll(iface.Args, in.Args)
-		return g.methods(iface, substitute(ref.Text, in.Args), in)
+		return g.methods(iface, substitute(signature, in.Args), in)
 	}
+	funcKey := ref.Text
 	var typeArgs []string
-	if inSameDeclaration(ref.Text, in.Key) { // a closure shares the type arguments of its declaration
+	if inSameDeclaration(funcKey, in.Key) { // a closure shares the type arguments of its declaration
 		typeArgs = in.Args
 	}
-	if f := g.node(ref.Text, typeArgs); f != nil {
+	if f := g.node(funcKey, typeArgs); f != nil {
 		return []*Func{f}
 	}
 	return nil
@@ -49,15 +51,15 @@ func (g *callGraph) funcsNamedBy(ref effects.Value, in *Func) []*Func {
 // local variable are followed to other variables and to the results of calls.
 func (g *callGraph) funcsOfParts(v effects.Value, in *Func) []*Func {
 	var funcs []*Func
+	isLocal := v.Kind == effects.Local
 	for _, part := range v.Parts {
 		call := in.definingCall(part)
 		switch {
 		case part.Kind == effects.FuncRef || isStored(part):
 			funcs = append(funcs, g.funcsOf(part, in)...)
-		case v.Kind != effects.Local: // the other cases apply only to a local variable
-		case part.Kind == effects.Local:
+		case isLocal && part.Kind == effects.Local:
 			funcs = append(funcs, g.funcsOf(part, in)...)
-		case call != nil:
+		case isLocal && call != nil:
 			funcs = append(funcs, g.funcsReturnedBy(call)...)
 		}
 	}
@@ -73,10 +75,12 @@ func (g *callGraph) funcsStoredIn(slot string, in *Func) []*Func {
 	queueing := g.slots.queueingSources(slot)
 	var funcs []*Func
 	for _, flow := range g.slots.sources(slot).funcs {
-		if queueing[flow.Into.Name] && g.decls.isTask(flow.Func) {
+		isQueued := queueing[flow.Into.Name] // as the argument is in tx.AfterCommit(func() { … })
+		if isQueued && g.decls.isTask(flow.Func) {
 			continue
 		}
-		ref := effects.Value{Kind: effects.FuncRef, Text: flow.Func, Iface: flow.From}
+		methodOwner := flow.From // the interface of a method value, or nil for any other function
+		ref := effects.Value{Kind: effects.FuncRef, Text: flow.Func, Iface: methodOwner}
 		funcs = append(funcs, g.funcsNamedBy(ref, in)...)
 	}
 	return funcs

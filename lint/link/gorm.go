@@ -21,11 +21,11 @@ const maxChainDepth = 8
 //	gorm.G[Order](tx).Where(…)
 func (s *Site) chainedHandle() (effects.Value, bool) {
 	opensTable := s.Has(catalog.OpenTable)
-	if handle, ok := s.Roles[catalog.Tx]; ok && opensTable {
+	if handle, ok := s.Roles[catalog.Tx]; ok && opensTable { // gorm.G[Order](tx)
 		return handle, true
 	}
-	onDB := opensTable && strings.Contains(s.Func, "gorm.DB)")
-	onInterface := s.Iface != nil && strings.HasPrefix(s.Iface.Name, "gorm.io/gorm.")
+	onDB := opensTable && strings.Contains(s.Func, "gorm.DB)")                        // tx.Model(…)
+	onInterface := s.Iface != nil && strings.HasPrefix(s.Iface.Name, "gorm.io/gorm.") // ….Where(…) after gorm.G
 	return s.Recv, onDB || onInterface
 }
 
@@ -59,7 +59,8 @@ func gormHooks(g *callGraph, s *Site) []Target {
 // isHook reports whether a method runs before or after one of the operations.
 func isHook(method string, operations []string) bool {
 	operation := strings.TrimPrefix(strings.TrimPrefix(method, "Before"), "After")
-	return operation != method && slices.Contains(operations, operation)
+	hasHookPrefix := operation != method
+	return hasHookPrefix && slices.Contains(operations, operation)
 }
 
 // A gormChain holds the settings of a chain such as db.Session(…).Model(…).Where(…).

@@ -44,7 +44,7 @@ func (f *Func) traceHandle(handle effects.Value, depth int) effects.Value {
 //	tx, err := db.Begin()  // the result is its own origin
 //	repo := r.WithTx(tx)   // the origin is tx
 func (f *Func) traceResult(handle effects.Value, call *Site, depth int) effects.Value {
-	if call.Has(catalog.BindTx) {
+	if call.Has(catalog.BindTx) { // a library's WithTx
 		tx := f.traceHandle(call.Roles[catalog.Tx], depth+1)
 		tx.Tx = true
 		return tx
@@ -56,6 +56,11 @@ func (f *Func) traceResult(handle effects.Value, call *Site, depth int) effects.
 	if previous, ok := call.chainedHandle(); ok {
 		return f.traceHandle(previous, depth+1)
 	}
+	return f.traceResultOfTargets(handle, call, depth)
+}
+
+// traceResultOfTargets is traceResult for a call that the catalogue does not explain. The targets' results decide.
+func (f *Func) traceResultOfTargets(handle effects.Value, call *Site, depth int) effects.Value {
 	txArg := slices.IndexFunc(call.Args, func(arg effects.Value) bool { return arg.Tx })
 	passesTx := txArg >= 0
 	for _, t := range call.Targets {

@@ -20,16 +20,12 @@ type handlerKey struct {
 // whether the effect can happen there. If the key is a parameter, the callers decide.
 // If the key is unknown and the handlers differ, the confidence is low.
 func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
-	var h handlerKey
-	if lookup, ok := findMapLookup(s.Called); ok { // the site itself looks up the handler
-		h = lookup.condition(slots, e, s, t)
-	} else if e.handler != nil { // a callee looks it up, by a key that this site may pass
-		h = *e.handler
-		h.key = s.toCaller(h.key, t)
-	} else {
-		return true // the effect is behind no map of handlers
+	h, behindMap := handlerKeyAt(slots, e, s, t)
+	if !behindMap {
+		return true
 	}
 	e.handler = nil // the condition ends at this site, unless the callers supply the key
+
 	keyIsExact := h.key.Kind == effects.Const && len(h.key.Parts) == 0 // a merge of two constants has parts
 	keysAreConstant := keyIsExact && len(h.registered) > 0
 	callersSupplyKey := h.key.Kind == effects.Param && !isCaptured(h.key)
@@ -44,6 +40,20 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 	return true
 }
 
+// handlerKeyAt returns the condition of a target's effect, with the key as a value of the site's function.
+// It reports false if the effect is behind no map of handlers.
+func handlerKeyAt(slots *slotGraph, e *Effect, s *Site, t Target) (handlerKey, bool) {
+	if lookup, ok := findMapLookup(s.Called); ok { // the site itself looks up the handler
+		return lookup.condition(slots, e, s, t), true
+	}
+	if e.handler == nil {
+		return handlerKey{}, false
+	}
+	h := *e.handler // a callee looks up the handler, by a key that this site may pass
+	h.key = s.toCaller(h.key, t)
+	return h, true
+}
+
 // A mapLookup is the expression m[key].
 type mapLookup struct {
 	slot string // the name of the field or variable that holds the map
@@ -54,9 +64,10 @@ type mapLookup struct {
 func findMapLookup(v effects.Value) (mapLookup, bool) {
 	for v.Kind == effects.Local && len(v.Parts) > 0 {
 		if isLookup(v) && len(v.Parts) == 2 {
-			return mapLookup{slot: v.Parts[0].Text, key: v.Parts[1]}, true
+			handlers, key := v.Parts[0], v.Parts[1]
+			return mapLookup{slot: handlers.Text, key: key}, true
 		}
-		v = v.Parts[0]
+		v = v.Parts[0] // of a variable with several sources, only the first is followed
 	}
 	return mapLookup{}, false
 }

@@ -52,7 +52,7 @@ func (d *declarations) convertedTo(iface effects.Ref, visited map[string]bool) [
 		if !ok {
 			continue
 		}
-		if d.interfaces[source.Name] != nil {
+		if fromInterface := d.interfaces[source.Name] != nil; fromInterface {
 			lacksMethods := func(impl implementer) bool {
 				_, ok := d.satisfies(impl.Type, iface)
 				return !ok
@@ -96,6 +96,7 @@ func (d *declarations) satisfying(iface effects.Ref) []implementer {
 		return nil
 	}
 	typesWith := func(signature string) []*effects.Type { return d.typesByMethod[methodName(signature)] }
+	// An implementer has every method, so it suffices to test the types that have the rarest one.
 	rarest := slices.MinFunc(declared.Methods, func(a, b string) int { return len(typesWith(a)) - len(typesWith(b)) })
 	var found []implementer
 	for _, t := range typesWith(rarest) {
@@ -115,7 +116,7 @@ func (d *declarations) satisfies(t *effects.Type, iface effects.Ref) (args []str
 	if declared == nil {
 		return nil, false
 	}
-	args = make([]string, t.Generic)
+	args = make([]string, t.Generic) // one type for each type parameter; match fills them in
 	for _, signature := range declared.Methods {
 		wanted := substitute(signature, iface.Args)
 		if !slices.ContainsFunc(t.Methods, func(m effects.Method) bool { return match(wanted, m.Sig, args) }) {
@@ -127,7 +128,7 @@ func (d *declarations) satisfies(t *effects.Type, iface effects.Ref) (args []str
 
 // isTestDouble reports whether a type is named like a mock, a fake or a stub, and neither publishes nor writes.
 func (d *declarations) isTestDouble(t *effects.Type) bool {
-	if !t.Double {
+	if namedLikeDouble := t.Double; !namedLikeDouble {
 		return false
 	}
 	visited := map[string]bool{}

@@ -32,7 +32,7 @@ func workersOf(g *callGraph, s *Site) []worker {
 	var workers []worker
 	for _, slot := range g.slots.channelSources(s.Notes[note.Sends]) {
 		for _, r := range g.slots.receivers[slot] {
-			w := worker{g.node(r.funcKey, nil), r.site}
+			w := worker{Func: g.node(r.funcKey, nil), receive: r.site}
 			if w.Func != nil && !slices.Contains(workers, w) {
 				workers = append(workers, w)
 			}
@@ -98,11 +98,13 @@ func wrappedHandlersOf(g *callGraph, s *Site) []*Func {
 	if !isCapturedParam {
 		return nil
 	}
-	returnsThisClosure := func(flow effects.Flow) bool { return flow.Func == s.In.Key }
-	if !slices.ContainsFunc(g.decls.flowsInto[valueflow.Result(next.Of)], returnsThisClosure) {
+	middleware := next.Of // the key of the function that has the parameter: audit above
+	returned := g.decls.flowsInto[valueflow.Result(middleware)]
+	isThisClosure := func(flow effects.Flow) bool { return flow.Func == s.In.Key }
+	if !slices.ContainsFunc(returned, isThisClosure) {
 		return nil
 	}
-	return g.funcsStoredIn(valueflow.Param(next.Of, next.Index), s.In)
+	return g.funcsStoredIn(valueflow.Param(middleware, next.Index), s.In)
 }
 
 // funcs returns all functions that run indirectly.

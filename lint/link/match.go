@@ -76,13 +76,13 @@ func match(text, pattern string, bound []string) bool {
 		switch {
 		case startsWithTypeParam(pattern):
 			number, rest := cutTypeParam(pattern)
-			length := typeLength(text)
+			length := typeLength(text) // the parameter stands for the type at the start of the text
 			if length == 0 || !bindTypeParam(bound, number, text[:length]) {
 				return false
 			}
 			text, pattern = text[length:], rest
 		case startsWithTypeParam(text):
-			_, rest := cutTypeParam(text)
+			_, rest := cutTypeParam(text) // a parameter of the text is not bound, so its number does not matter
 			length := typeLength(pattern)
 			if length == 0 {
 				return false
@@ -103,10 +103,12 @@ func bindTypeParam(bound []string, number, typ string) bool {
 	if err != nil || i >= len(bound) {
 		return false
 	}
-	if bound[i] == "" || startsWithTypeParam(bound[i]) {
+	isOpen := bound[i] == "" || startsWithTypeParam(bound[i]) // a binding to another parameter gives way to a type
+	if isOpen {
 		bound[i] = typ
 	}
-	return bound[i] == typ || startsWithTypeParam(typ)
+	matchesAnyType := startsWithTypeParam(typ)
+	return bound[i] == typ || matchesAnyType
 }
 
 // matchAll applies match to two lists of type arguments. An empty list matches any list.

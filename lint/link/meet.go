@@ -58,7 +58,7 @@ func (pf *pairFinder) settle() []Answer {
 		meets[i].original = original
 	}
 
-	reported := byPosition(meets)
+	reported := byPosition(meets) // the finding of a call replaces its other verdicts
 	var answers []Answer
 	for _, v := range pf.verdicts {
 		if reported[v.publish.Site.Pos] == nil {
@@ -104,11 +104,13 @@ func merge(kept, other Meet) Meet {
 // isBetterThan ranks two meets of one call. A new meet beats a repetition of a callee's meet.
 // Next, a meet with a known write wins. Last, the higher confidence wins.
 func (m Meet) isBetterThan(other Meet) bool {
-	if m.again != other.again {
-		return other.again
+	isNew, otherIsNew := !m.again, !other.again
+	if isNew != otherIsNew {
+		return isNew
 	}
-	if (m.Write == nil) != (other.Write == nil) {
-		return other.Write == nil
+	hasWrite, otherHasWrite := m.Write != nil, other.Write != nil
+	if hasWrite != otherHasWrite {
+		return hasWrite
 	}
 	return m.Confidence() > other.Confidence()
 }
@@ -122,7 +124,8 @@ func byPosition(meets []Meet) map[evctl.Position]*Meet {
 	return index
 }
 
-// originalsOf returns, for each merged meet, the meet in a callee that it repeats, or nil.
+// originalsOf returns, for each merged meet, the meet in a callee that it repeats, or nil. The original is
+// the first meet down the publish's call chain that is no repetition itself. The results point into meets.
 func originalsOf(meets []Meet) []*Meet {
 	index := byPosition(meets)
 	originals := make([]*Meet, len(meets))

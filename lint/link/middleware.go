@@ -23,6 +23,7 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 	if len(publishes) == 0 || handler.Dependency || p.pairs.hasMeetOf(middleware, handler) {
 		return
 	}
+	// Announces has kept a publish in an error branch only if the handler runs all the same.
 	onSuccess := slices.DeleteFunc(slices.Clone(publishes), func(e *Effect) bool { return e.Site.onlyHandlesFailure() })
 	if len(onSuccess) > 0 {
 		publishes = onSuccess
@@ -44,11 +45,10 @@ func (p *Program) Wrap(middleware, handler *Func, route evctl.Position, doubt st
 // hasMeetOf reports whether an unsafe pair (a Meet) of a middleware and a handler is already recorded in either function.
 func (pf *pairFinder) hasMeetOf(middleware, handler *Func) bool {
 	return slices.ContainsFunc(pf.meets, func(m Meet) bool {
-		if m.Func == handler && m.middleware == middleware {
-			return true
-		}
-		writesInCallee := m.Write != nil && !m.Write.isSink()
-		return m.Func == middleware && writesInCallee && m.Write.callee() == handler
+		recordedInHandler := m.Func == handler && m.middleware == middleware // by an earlier call of Wrap
+		writesInHandler := m.Write != nil && !m.Write.isSink() && m.Write.callee() == handler
+		recordedInMiddleware := m.Func == middleware && writesInHandler
+		return recordedInHandler || recordedInMiddleware
 	})
 }
 
@@ -57,7 +57,8 @@ func (pf *pairFinder) hasMeetOf(middleware, handler *Func) bool {
 // so the verdict gets a copy of the publish, placed at the site of the worst write.
 func judgeHandler(handler *Func, outer *Effect, doubt string) verdict {
 	publish := new(*outer)
-	publish.Next, publish.Confidence = outer, min(outer.Confidence, Medium)
+	publish.Next = outer
+	publish.Confidence = min(outer.Confidence, Medium)
 	p := pairing{in: handler, publish: publish}
 	writes := slices.DeleteFunc(handler.writes(), func(e *Effect) bool { return e.inStartedConsumer() })
 	if i := slices.IndexFunc(writes, (*Effect).commitsOutboxRow); i >= 0 {
@@ -65,7 +66,7 @@ func judgeHandler(handler *Func, outer *Effect, doubt string) verdict {
 	}
 	var worst verdict
 	for _, write := range writes {
-		publish.Site = write.Site
+		publish.Site = write.Site // p shares the copy, and so judges the publish as if it stood at the write
 		worst = worse(worst, p.judgeWriteOnPath(write, write.Site.path()))
 	}
 	if worst.write == nil {
@@ -127,6 +128,7 @@ func handlersCalledAt(g *callGraph, s *Site) []*Func {
 	if !framework.Dependency {
 		return nil // a framework in the repository has the writes of its targets, and is judged like any function
 	}
+	// In a dependency, a handler is a function value, or an interface method that is named like one.
 	callsFuncValue := called.Kind != effects.Unknown
 	callsHandler := callsFuncValue || mentions(methodName(s.Method), "handle", "process", "consume")
 	if !callsHandler {

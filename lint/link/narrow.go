@@ -38,32 +38,32 @@ func (n *narrower) narrowCalls() {
 		if s.Iface == nil || len(s.Targets) == 0 {
 			continue
 		}
-		reached := n.reachedMethods(s, s.Recv, query{in: s.In})
-		if reached == nil {
+		reached, known := n.reachedMethods(s, s.Recv, query{in: s.In})
+		if !known {
 			continue
 		}
 		isAbsent := func(t Target) bool { return t.isCallee() && reached[t.Func] == absent }
 		kept := slices.DeleteFunc(slices.Clone(s.Targets), isAbsent)
-		if len(kept) > 0 {
+		if len(kept) > 0 { // when in doubt, keep all targets: a call without targets would hide their effects
 			s.Targets, s.reached = kept, reached
 		}
 	}
 }
 
 // reachedMethods returns the methods that an interface call reaches with the queried value
-// as its receiver. It returns nil if they are unknown.
-func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) map[*Func]presence {
+// as its receiver. They are known only if each type of the receiver, other than a test double, has a known method.
+func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) (reached map[*Func]presence, known bool) {
 	types := n.origins.types(receiver, q)
 	if len(types) == 0 {
-		return nil
+		return nil, false // the types are unknown, or the receiver is always nil
 	}
 	method := methodID{call.ifaceInstance().String(), call.methodInstance()}
 	implementations := n.graph.implementations[method]
 	decorators := n.graph.decls.skippedDecorators(call.Iface.Name, call.Method, call.In)
-	reached := map[*Func]presence{}
+	reached = map[*Func]presence{}
 	for name, definite := range types {
 		if slices.Contains(decorators, name) {
-			return nil // the call skips this decorator, and the type behind it is unknown
+			return nil, false // the call skips this decorator, and the type behind it is unknown
 		}
 		implemented := false
 		for _, impl := range implementations {
@@ -73,13 +73,13 @@ func (n *narrower) reachedMethods(call *Site, receiver effects.Value, q query) m
 			}
 		}
 		if !implemented && !n.isTestDouble(name) {
-			return nil // the receiver may have a type whose method is not known
+			return nil, false // the receiver may have a type whose method is not known
 		}
 	}
 	if len(reached) == 0 {
-		return nil
+		return nil, false // only test doubles reach the receiver
 	}
-	return reached
+	return reached, true
 }
 
 // presence says how surely a value of the dynamic type runs the implementation. Definite means that

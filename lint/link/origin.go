@@ -27,7 +27,7 @@ func (s typeSet) add(name string, definite bool) { s[name] = s[name] || definite
 // origins traces interface values back to their concrete types.
 type origins struct {
 	graph  *callGraph
-	stores map[string][]*Site // the assignments to each field or package variable; Args[0] is the assigned value
+	stores map[string][]*Site // the assignments to each field or package variable
 	cache  map[originKey]typeSet
 }
 
@@ -83,6 +83,10 @@ func (o *origins) types(v effects.Value, q query) typeSet {
 
 // A typeSearch is one search for the types of a value. Each of its methods adds the types that it finds,
 // and reports whether there are no others. The parameter definite says that no choice lies on the way so far.
+// The methods take a copy of the struct, and all copies share the maps.
+//
+// The methods use every, which is false for an empty list. So a parameter without callers, or a field
+// without assignments, has unknown types: when in doubt, the search does not narrow a call.
 type typeSearch struct {
 	*origins
 	found   typeSet
@@ -100,7 +104,8 @@ func (t typeSearch) visit(v effects.Value, q query, definite bool) (known bool) 
 		q.in, q.call = t.graph.enclosing(v.Of, q.in), nil
 		v.Of = ""
 	}
-	if q.in == nil || len(t.visited) > maxOrigins {
+	ownerIsUnknown := q.in == nil
+	if ownerIsUnknown || len(t.visited) > maxOrigins {
 		return false
 	}
 	key := originKeyOf(v, q)
@@ -117,7 +122,8 @@ func (t typeSearch) sources(v effects.Value, q query, definite bool) (known bool
 	case v.Kind == effects.Param:
 		return t.arguments(v.Index, q, definite)
 	case v.Kind == effects.Field, v.Kind == effects.Global:
-		return t.stored(v.Text, q.field, definite)
+		slot := v.Text
+		return t.stored(slot, q.field, definite)
 	case v.Kind == effects.Result:
 		call := q.in.definingCall(v)
 		return call != nil && t.results(call, q.field, definite)
@@ -126,7 +132,7 @@ func (t typeSearch) sources(v effects.Value, q query, definite bool) (known bool
 		return every(v.Parts, func(part effects.Value) bool { return t.visit(part, q, definite) })
 	case v.Kind == effects.Local && q.asksForField():
 		return t.fieldOfLiteral(v, q, definite)
-	case v.Kind == effects.Recv && q.asksForField():
+	case v.Kind == effects.Recv && q.asksForField(): // the receiver may be any value of its type, so all assignments count
 		const wholeValue = "" // the field itself is wanted, and no field within it
 		return t.stored(q.field, wholeValue, definite)
 	case v.Kind == effects.Recv:
@@ -159,7 +165,7 @@ func (t typeSearch) stored(name, field string, definite bool) (known bool) {
 	if len(stores) > 1 && !every(stores, inLiteral) {
 		definite = false
 	}
-	return every(stores, func(s *Site) bool { return t.visit(s.Args[0], query{in: s.In, field: field}, definite) })
+	return every(stores, func(s *Site) bool { return t.visit(assignedValue(s), query{in: s.In, field: field}, definite) })
 }
 
 // results visits the values other than nil that the callees of a call return.
@@ -171,19 +177,27 @@ func (t typeSearch) results(call *Site, field string, definite bool) (known bool
 		}
 		returns := slices.DeleteFunc(slices.Clone(callee.Returns), isNil)
 		inCallee := query{in: callee.Func, call: call, field: field}
-		return every(returns, func(v effects.Value) bool { return t.visit(v, inCallee, definite && len(returns) == 1) })
+		staysDefinite := definite && len(returns) == 1 // among several returns, a branch chooses
+		return every(returns, func(v effects.Value) bool { return t.visit(v, inCallee, staysDefinite) })
 	})
 }
 
 // fieldOfLiteral visits the value that a struct literal gives a field, if that field is never reassigned.
 func (t typeSearch) fieldOfLiteral(literal effects.Value, q query, definite bool) (known bool) {
 	stores := t.stores[q.field]
-	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[note.Literal] == literal.Text })
-	if i < 0 || !every(stores, inLiteral) {
+	literalID := literal.Text
+	i := slices.IndexFunc(stores, func(s *Site) bool { return s.In == q.in && s.Notes[note.Literal] == literalID })
+	if setsField := i >= 0; !setsField {
 		return false
 	}
-	return t.visit(stores[i].Args[0], query{in: q.in, call: q.call}, definite)
+	if isReassigned := !every(stores, inLiteral); isReassigned {
+		return false
+	}
+	return t.visit(assignedValue(stores[i]), query{in: q.in, call: q.call}, definite)
 }
+
+// assignedValue returns the value that a store puts into its field or package variable.
+func assignedValue(store *Site) effects.Value { return store.Args[0] }
 
 // inLiteral reports whether a store sets a field in a struct literal, and not by an assignment.
 func inLiteral(store *Site) bool { return store.Notes[note.Literal] != "" }

@@ -54,7 +54,7 @@ func isOutboxPublisher(g *callGraph, v effects.Value, in *Func, depth int) bool 
 			onTx := in.handleOrigin(call.Roles[catalog.Tx]).Tx
 			acceptsPool := call.hasNote(notePool)
 			return onTx || !acceptsPool
-		case call.Has(catalog.WrapPublisher):
+		case call.Has(catalog.WrapPublisher): // the wrapper sends where the wrapped publisher does
 			return isOutboxPublisher(g, call.Roles[catalog.Publisher], in, depth+1)
 		case returnsOutboxPublisher(g, call, depth+1):
 			return true
@@ -97,7 +97,8 @@ func (s *Site) reachesOnlyOutboxes() bool {
 // hasOutboxAlternative reports whether the site may run a function that uses an outbox in the place of a target.
 func (s *Site) hasOutboxAlternative(t Target) bool {
 	return slices.ContainsFunc(s.Targets, func(other Target) bool {
-		return other.Func != t.Func && other.Arg == t.Arg && other.publishesOnlyToOutbox()
+		isAlternative := other.Func != t.Func && other.Arg == t.Arg // both are callees, or callbacks in one argument
+		return isAlternative && other.publishesOnlyToOutbox()
 	})
 }
 
@@ -116,6 +117,7 @@ func (s *Site) isQueueInTable(t Target) bool {
 		return false
 	}
 	return slices.ContainsFunc(s.candidates, func(other Target) bool {
-		return other.isCallee() && other.does(catalog.Publish) && !slices.ContainsFunc(other.Effects, (*Effect).IsWrite)
+		onlyPublishes := other.does(catalog.Publish) && !slices.ContainsFunc(other.Effects, (*Effect).IsWrite)
+		return other.isCallee() && onlyPublishes
 	})
 }

@@ -99,7 +99,7 @@ func (e *Effect) changesExistingRows() bool {
 // outboxRowBefore returns an outbox row that a transaction committed before a publish, or nil.
 // With such a row, a relay delivers the event if the publish fails.
 func (f *Func) outboxRowBefore(publish *Effect) *Effect {
-	if publish.InTx || publish.Site.InTx {
+	if publish.InTx || publish.Site.InTx { // a transaction is still open, so the row may not be committed yet
 		return nil
 	}
 	for _, row := range f.siteEffects(catalog.Outbox) {

@@ -55,7 +55,8 @@ func (e *Effect) outcomeOfFunc() outcome {
 
 // outcomeAfter returns the lowest outcome among the paths from the site, or among the paths from its failure.
 func (s *Site) outcomeAfter(failed bool) outcome {
-	lowest, returns := errorResult, false
+	lowest := errorResult // the highest outcome, which each return may lower
+	returns := false
 	skips := func(arm effects.Arm) bool { return failed && s.succeededIn(arm) }
 	reachesEnd := s.Follow(skips, func(at Passage) bool {
 		leavesFunction := at.Op == effects.Exit && !at.Inner
@@ -66,7 +67,7 @@ func (s *Site) outcomeAfter(failed bool) outcome {
 		lowest = min(lowest, s.outcomeOfReturn(at, failed))
 		return false
 	})
-	if reachesEnd || !returns {
+	if reachesEnd || !returns { // a path ends without a return statement, or no path returns: nothing shows a failure
 		return anyOutcome
 	}
 	return lowest
@@ -105,11 +106,14 @@ func (s *Site) succeededIn(arm effects.Arm) bool { return slices.Contains(arm.Su
 //	if err := check(); err != nil { return err } // check publishes only when it fails
 //	save()                                       // so that publish excludes this write
 func (e *Effect) excludes(later *Effect) bool {
-	if !e.outcome.impliesError() || !later.Site.mayFollow(e.Site.Index) {
+	onlyIfCallFails := e.outcome.impliesError()
+	if !onlyIfCallFails || !later.Site.mayFollow(e.Site.Index) {
 		return false
 	}
 	reached := false
-	e.Site.Follow(e.Site.succeededIn, func(at Passage) bool {
+	needsSuccess := e.Site.succeededIn // the call has failed, so the walk skips such arms
+	// The result of Follow is dropped: only the later site matters, and not the end of the function.
+	e.Site.Follow(needsSuccess, func(at Passage) bool {
 		if at.Again { // the path has entered the next iteration
 			return false
 		}

@@ -24,7 +24,10 @@ type pairing struct {
 // judge returns the verdict on the publish.
 func (p pairing) judge() verdict {
 	worst := p.worstWrite()
-	if worst.grade != unsafe && !p.relay && p.publishesBeforeCommit() {
+	if worst.grade == unsafe { // an open transaction cannot make the verdict worse
+		return p.complete(worst)
+	}
+	if !p.relay && p.publishesBeforeCommit() { // a relay is judged by its writes alone
 		worst = worse(worst, p.judgeTransaction())
 	}
 	return p.complete(worst)
@@ -44,23 +47,24 @@ func (p pairing) unsafeWrites() []*Effect {
 	return slices.DeleteFunc(p.in.writes(), func(write *Effect) bool { return p.judgeWrite(write).grade != unsafe })
 }
 
-// complete attaches the publish to the worst verdict, and adjusts the grade in two cases:
-//   - If a dependency both publishes and writes within the call, a harmless grade (any below undecided) rises
-//     to undecided. A consumer or an endless loop that the call runs is the dependency's own work, and does not count.
-//   - If the publish is only a guess, unsafe falls to undecided, and a harmless grade becomes unrelated.
+// complete attaches the publish to the worst verdict, and adjusts the grade if a dependency
+// also writes within the call, or if the publish is only a guess.
 func (p pairing) complete(v verdict) verdict {
 	publish := p.publish
+	harmless := v.grade < undecided
+	// A consumer or an endless loop that the call runs is the dependency's own work, and does not count.
 	writesInDependency := publish.pairedInDependency && !publish.inStartedConsumer() && publish.loops < endless
 	switch {
-	case writesInDependency && v.grade < undecided:
+	case harmless && writesInDependency:
 		v = verdict{grade: undecided, reason: "a dependency also writes in this call", remedy: declareCall}
-	case !publish.MayPublish(): // a known publish keeps its verdict
-	case v.grade >= undecided && v.write != nil:
+	case publish.MayPublish():
+		// A guess is never unsafe. It gets an answer only beside a write that is not harmless.
+		if harmless || v.write == nil {
+			return verdict{grade: unrelated}
+		}
 		v.grade, v.remedy = undecided, declareCall
 		reasonForGuess := publish.Func
 		v.reason = reasonForGuess + ", and stands beside " + describeWrite(v.write)
-	default:
-		return verdict{grade: unrelated}
 	}
 	v.publish = publish
 	return v
@@ -74,7 +78,7 @@ func (p pairing) publishesBeforeCommit() bool {
 		return false
 	}
 	inTxOfCallee := !publish.isSink() && publish.Next.InTx
-	inTxOfCallback := publish.InTx && !inTxOfCallee
+	inTxOfCallback := publish.InTx && !inTxOfCallee // db.Transaction(func() { publish() })
 	return publish.Site.InTx || inTxOfCallback
 }
 
@@ -116,20 +120,33 @@ func (p pairing) judgeWrite(write *Effect) verdict {
 		return verdictOn(write, separate, "%s and the publish are in different consumers or loops that run until shutdown")
 	}
 	v := p.judgeWriteOnPath(write, path)
-	switch {
-	case v.grade != unsafe: // only an unsafe verdict needs the two checks below
-	case loopsBetween(write, publish) == openEnded:
-		return verdictOn(write, undecided, "a loop separates it from %s, and may run until shutdown or end with its work")
-	case p.in.Name == "main" && write.isInCallOnConstants() && publish.isInCallOnConstants():
-		return verdictOn(write, undecided, "it shares no data with %s, and may be another of the program's tasks")
+	if v.grade != unsafe {
+		return v
+	}
+	if doubt := p.doubtAboutSameTask(write); doubt != "" {
+		return verdictOn(write, undecided, doubt)
 	}
 	return v
+}
+
+// doubtAboutSameTask returns a reason why a write and the publish may belong to different tasks, or "".
+// In the reason, %s stands for the write.
+func (p pairing) doubtAboutSameTask(write *Effect) string {
+	if loopsBetween(write, p.publish) == openEnded {
+		return "a loop separates it from %s, and may run until shutdown or end with its work"
+	}
+	inMain := p.in.Name == "main"
+	if inMain && write.isInCallOnConstants() && p.publish.isInCallOnConstants() { // seed("users"); announce("started")
+		return "it shares no data with %s, and may be another of the program's tasks"
+	}
+	return ""
 }
 
 // mayBeStepsOfOneLoop reports whether a write of state and the publish are different elements of a list of steps.
 func (p pairing) mayBeStepsOfOneLoop(write *Effect) bool {
 	mayWriteState := write.IsWrite() || write.MayWrite()
-	return mayWriteState && !write.inStartedConsumer() && !p.publish.inStartedConsumer() && inDifferentElements(write, p.publish)
+	eitherInConsumer := write.inStartedConsumer() || p.publish.inStartedConsumer()
+	return mayWriteState && !eitherInConsumer && inDifferentElements(write, p.publish)
 }
 
 // isInCallOnConstants reports whether the effect's callee is a plain function that is passed constants only.
@@ -152,10 +169,11 @@ func (p pairing) judgeWriteOnPath(write *Effect, path pathKind) verdict {
 		return verdictOn(write, relayed, "%s goes to an outbox, from which a relay delivers the event")
 	case p.outboxRow != nil && write.InTx:
 		v := verdictOn(write, relayed, "%s is committed with an outbox row, from which a relay delivers the event")
-		v.write = p.outboxRow
+		v.write = p.outboxRow // verdict.answer asks whether a relay drains the table of v.write
 		return v
 	case write.MayWrite():
-		reason := fmt.Sprintf("%s may write beside it: %s", write.Sink, write.Func)
+		reasonForGuess := write.Func
+		reason := fmt.Sprintf("%s may write beside it: %s", write.Sink, reasonForGuess)
 		return verdict{grade: undecided, write: write, reason: reason, remedy: declareCall}
 	case p.relay:
 		if proof := p.in.proveProgress(write, p.publish); proof != "" {

@@ -57,15 +57,25 @@ func newPairing(f *Func, publish *Effect, relay bool) pairing {
 // judgeFirst judges a publish that no callee has settled, and returns the effects that are to be marked as paired.
 // Drains means that the function takes rows from an outbox, while p.relay means only that it seems to be a relay.
 func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
-	f, publish := p.in, p.publish
+	publish := p.publish
 	v := p.judge()
 	publish.relayLike = p.relay
-	if f.Dependency { // the publish stays open for the writes of the callers, unless it belongs to a relay
+	if p.in.Dependency { // the publish stays open for the writes of the callers, unless it belongs to a relay
 		publish.pairedInDependency = v.grade >= undecided && v.write != nil
 		publish.Told = p.relay && drains
 		return nil
 	}
-	pf.record(p, v)
+	pf.record(p, v) // reads the callee's mark pairedInGenerated, which markForCallers overwrites
+	if callersPairAgain := p.markForCallers(v, drains); !callersPairAgain {
+		return nil
+	}
+	return append(p.unsafeWrites(), publish)
+}
+
+// markForCallers marks a publish of the repository by its recorded verdict, with drains as for judgeFirst.
+// It reports whether the callers must pair the publish again, with their own writes.
+func (p pairing) markForCallers(v verdict, drains bool) (pairAgain bool) {
+	f, publish := p.in, p.publish
 	publish.pairedInDependency = false // the recorded verdict covers the dependency's write, so callers must not repeat it
 	publish.pairedInGenerated = f.Generated && v.grade == unsafe && v.write != nil
 
@@ -77,11 +87,7 @@ func (pf *pairFinder) judgeFirst(p pairing, drains bool) []*Effect {
 	hasOutboxRow := p.outboxRow != nil
 	publish.Told = reported || settledAsRelay || hasOutboxRow
 	// The callers need not pair a publish again if an outbox row or a relay accounts for it.
-	callersPairAgain := reported && !hasOutboxRow && !p.relay
-	if !callersPairAgain {
-		return nil
-	}
-	return append(p.unsafeWrites(), publish)
+	return reported && !hasOutboxRow && !p.relay
 }
 
 // record stores the first verdict on a publish. An unsafe verdict becomes a Meet, and the others later become answers.
@@ -94,9 +100,10 @@ func (pf *pairFinder) record(p pairing, v verdict) {
 	case p.in.Generated && publish.pairedInGenerated: // a generated callee has recorded the Meet already
 	default:
 		inTx := publish.Site.InTx || publish.InTx
+		isQueued := publish.How == effects.Later // a queued task runs after the commit
 		pf.meets = append(pf.meets, Meet{
 			Func: p.in, Write: v.write, Publish: publish,
-			InTx:          inTx && publish.How != effects.Later,
+			InTx:          inTx && !isQueued,
 			fromGenerated: publish.pairedInGenerated,
 		})
 	}
@@ -110,7 +117,7 @@ func (pf *pairFinder) judgeAgain(f *Func, publish *Effect, relay bool) []*Effect
 	}
 	p := newPairing(f, publish, relay)
 	v := p.complete(p.worstWrite())
-	switch v.grade {
+	switch v.grade { // a harmless verdict gets no answer here: the callee has reported the publish
 	case unsafe:
 		pf.meets = append(pf.meets, Meet{Func: f, Write: v.write, Publish: publish, again: true})
 	case undecided:

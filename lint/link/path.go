@@ -46,7 +46,7 @@ const (
 // when it fails counts like an effect in an error branch of the caller.
 func pathOf(a, b *Effect) pathKind {
 	path := pathBySites(a, b)
-	if path != successPath || a.Site == b.Site {
+	if path != successPath || a.Site == b.Site { // the outcome of a call tells nothing about two effects within that call
 		return path
 	}
 	return min(a.pathByOutcome(b), b.pathByOutcome(a))
@@ -86,7 +86,10 @@ func pathBySites(a, b *Effect) pathKind {
 		a, b = b, a
 	}
 	first, second := a.Site, b.Site
-	if !second.follows(a) || second.followsRollbackOf(first) {
+	if !second.follows(a) { // neither effect follows the other, as in the two arms of an if
+		return noPath
+	}
+	if second.followsRollbackOf(first) { // the earlier effect is undone
 		return noPath
 	}
 	rejoins := second.mayFollow(first.Index) && first.isNestedInArmsOf(second)
@@ -103,7 +106,9 @@ func (s *Site) isNestedInArmsOf(other *Site) bool {
 }
 
 // follows reports whether an effect may have succeeded before the site, within one iteration. Unlike mayFollow,
-// it also accepts a site that handles the error of the effect's call, if the error may arise after the effect.
+// it also accepts a site that handles the error of the effect's call, if the error may arise after the effect:
+//
+//	if err := saveAndNotify(); err != nil { publish(failed) } // follows the write, if notify has failed
 func (s *Site) follows(e *Effect) bool {
 	if s.mayFollow(e.Site.Index) {
 		return true
@@ -193,7 +198,8 @@ func inDifferentElements(a, b *Effect) bool {
 		return a.element != b.element && loopsBetween(a, b) != endless
 	}
 	// Otherwise the site's own loop must call the elements, and each element is a callee of the site.
-	if !s.InLoop || a.inCallback() || b.inCallback() || a.isSink() {
+	eitherInCallback := a.inCallback() || b.inCallback()
+	if !s.InLoop || eitherInCallback || a.isSink() {
 		return false
 	}
 	inSameCallee := !b.isSink() && a.callee() == b.callee()
@@ -202,12 +208,12 @@ func inDifferentElements(a, b *Effect) bool {
 
 // callsElement reports whether the site calls an element of a list, or a method or field of an element.
 func (s *Site) callsElement() bool {
-	v := s.Called
+	v := s.Called // step()
 	if s.Iface != nil {
-		v = s.Recv
+		v = s.Recv // step.Run()
 	}
 	if v.Base != nil {
-		v = *v.Base
+		v = *v.Base // step.run(), where run is a field
 	}
 	return isElement(v)
 }

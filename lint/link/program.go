@@ -53,15 +53,14 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	}
 	graph := &p.graph
 	graph.build()
-	narrower := newNarrower(graph)
-	narrower.narrowCalls()
-	classifier := newClassifier(graph)
+	narrowing := newNarrower(graph)
+	narrowing.narrowCalls()
+	propagation := propagator{graph: graph, narrower: narrowing, classifier: newClassifier(graph), pairs: &p.pairs}
 	markPavedHandlers(graph)
 	components := calleesFirst(graph)
-	graph.sealed = true
+	graph.sealed = true // a later node would belong to no component
 
-	propagator := propagator{graph: graph, narrower: narrower, classifier: classifier, pairs: &p.pairs}
-	propagator.run(components)
+	propagation.run(components)
 	propagateContexts(graph)
 
 	p.Funcs, p.Dependencies = splitDependencies(graph.funcs)
@@ -91,7 +90,7 @@ func (p *Program) Registered(s *Site) []*Func { return p.graph.registeredAt(s) }
 func (p *Program) CarriesKey(f *Func) bool {
 	for _, param := range f.Params {
 		t := p.graph.decls.types[strings.TrimLeft(param.Type, "*")]
-		if t != nil && t.Key {
+		if hasKeyField := t != nil && t.Key; hasKeyField {
 			return true
 		}
 	}

@@ -31,7 +31,8 @@ func (p *propagator) run(components [][]*Func) {
 			knownMeets := len(p.pairs.meets)
 			p.pairs.judge(f)
 			if foundDualWrite := len(p.pairs.meets) > knownMeets; foundDualWrite {
-				f.collectEffects() // a reported publish has a new key and class
+				// A reported publish has a new key and class. The result is dropped, because the rounds are over.
+				f.collectEffects()
 			}
 		}
 	}
@@ -46,7 +47,7 @@ func (p *propagator) runToFixpoint(component []*Func) {
 				changed = true
 			}
 		}
-		if !changed || !isRecursive(component) {
+		if !changed || !isRecursive(component) { // without recursion, one round is complete
 			return
 		}
 	}
@@ -81,7 +82,7 @@ func (f *Func) collectEffects() bool {
 	counts := map[effectClass]int{}
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
-			e.InTx = e.InTx || s.InTx
+			e.InTx = e.InTx || s.InTx // orderSites sets s.InTx only after the site has got its effects
 			key, class := e.key(), e.class()
 			switch {
 			case known[key]: // a duplicate is not added again, but counts toward the limit

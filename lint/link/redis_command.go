@@ -90,9 +90,11 @@ func (s *Site) redisAccesses() []redisAccess {
 	}
 	var accesses []redisAccess
 	for i, arg := range args {
-		if i == 0 || popsSeveralKeys(command) {
+		isKey := i == 0 || popsSeveralKeys(command)    // BLPOP first second
+		isDestination := i == 1 && movesValue(command) // LMOVE source destination
+		if isKey {
 			accesses = append(accesses, redisAccess{op, arg})
-		} else if i == 1 && movesValue(command) {
+		} else if isDestination {
 			accesses = append(accesses, redisAccess{listMoveTo, arg})
 		}
 	}
@@ -107,7 +109,7 @@ func (s *Site) redisAccesses() []redisAccess {
 func (s *Site) redisCommand() (command string, args []effects.Value) {
 	if name, ok := s.Roles[catalog.Command]; ok {
 		command = strings.ToUpper(name.Text)
-		args = s.argsFrom(name)[1:]
+		args = s.argsFrom(name)[1:] // without the command itself
 		if len(args) > 1 && popsSeveralKeys(command) {
 			args = args[:len(args)-1] // without the timeout
 		}
@@ -118,7 +120,8 @@ func (s *Site) redisCommand() (command string, args []effects.Value) {
 	case otherOp:
 		return "", nil
 	case evalScript:
-		return command, []effects.Value{s.Roles[catalog.Value]}
+		script := s.Roles[catalog.Value]
+		return command, []effects.Value{script}
 	}
 	return command, s.argsFrom(s.Roles[catalog.Key])
 }

@@ -49,7 +49,8 @@ func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
 	case sendMessage:
 		e.Kind = catalog.Publish
 	case listPush:
-		e.Kind, e.Confidence = r.kindOfPush(keys[0]), Medium
+		e.Kind = r.kindOfPush(keys[0]) // textsOf returns at least one text
+		e.Confidence = Medium          // the kind is inferred from other commands
 		allKeysAgree := every(keys, func(key string) bool { return r.kindOfPush(key) == e.Kind })
 		if e.MayPublish() || !allKeysAgree {
 			e.setMayPublish("the list may be a queue or a cache")

@@ -45,7 +45,8 @@ func (r *redisKeys) keysUsedBy(f *Func) keysByOp {
 	for _, s := range f.Sites {
 		accesses := s.redisAccesses()
 		for _, t := range s.Targets {
-			if t.Library && !s.isCatalogued() {
+			reachesClientIndirectly := t.Library && !s.isCatalogued()
+			if reachesClientIndirectly {
 				accesses = append(accesses, s.asDirectCall(t).redisAccesses()...)
 			}
 		}
@@ -84,7 +85,7 @@ func (r *redisKeys) textsOf(key effects.Value, in *Func) []string { return r.tex
 // textsAtDepth is textsOf for a search that has already gone up through depth callers.
 func (r *redisKeys) textsAtDepth(key effects.Value, in *Func, depth int) []string {
 	key, owner := r.graph.inOwner(key, in)
-	in = cmp.Or(owner, in)
+	in = cmp.Or(owner, in) // the call graph may lack the owner
 	var texts []string
 	switch call := in.definingCall(key); {
 	case key.Kind == effects.Const:
@@ -117,7 +118,8 @@ func (k *keysByOp) mayHave(op redisOp, key string) bool {
 	return k.has(op, key) || slices.ContainsFunc(k[op], mayBeSameList)
 }
 
-// mayBeEqual reports whether two texts agree up to the first hole.
+// mayBeEqual reports whether two texts agree up to the first hole, as "jobs:" + id and "jobs:7" do.
+// The rest is not compared, so when in doubt the result is true.
 func mayBeEqual(a, b string) bool {
 	prefixA, _, holeInA := strings.Cut(a, sqltext.Hole)
 	prefixB, _, holeInB := strings.Cut(b, sqltext.Hole)

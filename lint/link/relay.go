@@ -23,7 +23,10 @@ func (f *Func) isRelay() bool {
 	if named && f.actsAsRelay() {
 		return true
 	}
-	return every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) || f.tableRelayedInLoop() != ""
+	if every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) {
+		return true
+	}
+	return f.tableRelayedInLoop() != ""
 }
 
 // actsAsRelay reports whether a function that is named like a relay also behaves like one:
@@ -114,7 +117,7 @@ func (f *Func) tableRelayedInLoop() string {
 			continue
 		}
 		for _, read := range f.siteEffects(catalog.Read) {
-			precedesPublish := read.Site.Index < publish.Site.Index
+			precedesPublish := read.Site.Index < publish.Site.Index // by the order of the sites, whatever the paths
 			if read.Table != "" && precedesPublish && f.onlyMarksRows(read.Table, publish) {
 				return read.Table
 			}

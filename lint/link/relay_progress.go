@@ -44,7 +44,8 @@ func (e *Effect) marksRowsOf(fetch *Effect) bool {
 	if e == fetch {
 		return slices.Contains(e.sqlWords(), "returning")
 	}
-	return e.Site.Index > fetch.Site.Index
+	followsFetch := e.Site.Index > fetch.Site.Index // by the order of the sites, whatever the paths
+	return followsFetch
 }
 
 // readsBefore returns the reads of the function that precede an effect.

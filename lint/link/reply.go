@@ -41,12 +41,13 @@ func isReplyAddress(g *callGraph, v effects.Value, in *Func) bool {
 func isReplyAddressAtDepth(g *callGraph, v effects.Value, in *Func, depth int) bool {
 	v, in = g.inOwner(v, in)
 	switch {
-	case isMarked(v, note.Subject): // a message, whose first part lists its possible subjects
-		subjects := v.Parts[0].Parts
+	case isMarked(v, note.Subject): // a message, as after msg.Subject = request.Reply
+		marker := v.Parts[0]
+		subjects := marker.Parts
 		return every(subjects, func(subject effects.Value) bool { return isReplyAddressAtDepth(g, subject, in, depth) })
 	case v.Kind == effects.Field:
 		return v.Text == natsPackage+".Msg.Reply"
-	case in == nil || depth == maxTraceDepth:
+	case in == nil || depth == maxTraceDepth: // when in doubt, the call stays a publish
 		return false
 	case v.Kind == effects.Param:
 		return g.everyArgument(in, v.Index, func(arg effects.Value, caller *Func) bool {

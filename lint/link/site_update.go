@@ -110,7 +110,11 @@ func (u *siteUpdate) addLibraryEffects(library Target) {
 // It reports false if all targets write to an outbox anyway, because their own effects then describe the call.
 func (u *siteUpdate) publishesThroughOutbox() bool {
 	s := u.site
-	return s.Iface != nil && s.Has(catalog.Publish) && !s.reachesOnlyOutboxes() && usesOutboxPublisher(u.graph, s)
+	publishesOnInterface := s.Iface != nil && s.Has(catalog.Publish)
+	if !publishesOnInterface || s.reachesOnlyOutboxes() {
+		return false
+	}
+	return usesOutboxPublisher(u.graph, s)
 }
 
 // trustsCatalogue reports whether the catalogue's entry applies to the site. The bodies of the callees

@@ -47,7 +47,7 @@ func newSlotGraph(decls *declarations) slotGraph {
 		}
 	}
 	for _, slot := range g.sources(valueflow.Tasks).slots {
-		g.taskParams[slot] = valueflow.IsParam(slot)
+		g.taskParams[slot] = valueflow.IsParam(slot) // the other sources of tasks get the entry false
 	}
 	for _, key := range sortedKeys(decls.funcs) {
 		g.addReceivers(decls.funcs[key])
@@ -115,9 +115,9 @@ func (g *slotGraph) sources(slot string) *slotSources {
 			enqueue(alias)
 		}
 		for _, flow := range g.flowsInto[found.slots[i]] {
-			if flow.Func != "" {
+			if storesFunc := flow.Func != ""; storesFunc {
 				found.funcs = append(found.funcs, flow)
-			} else if flow.From != nil {
+			} else if fromOtherSlot := flow.From != nil; fromOtherSlot {
 				enqueue(flow.From.Name)
 			}
 		}
@@ -132,7 +132,8 @@ func (g *slotGraph) sources(slot string) *slotSources {
 func (g *slotGraph) queueingSources(slot string) map[string]bool {
 	queueing := map[string]bool{}
 	for _, param := range g.sources(slot).slots {
-		if !g.taskParams[param] || queueing[param] {
+		isCovered := queueing[param] // as a source of an earlier parameter, whose sources include this one's
+		if !g.taskParams[param] || isCovered {
 			continue
 		}
 		for _, source := range g.sources(param).slots {
@@ -143,5 +144,6 @@ func (g *slotGraph) queueingSources(slot string) map[string]bool {
 }
 
 func isParamOrResult(slot string) bool {
-	return valueflow.IsParam(slot) || strings.HasSuffix(slot, valueflow.Result(""))
+	resultSuffix := valueflow.Result("") // the slot of a result is the function's key with this suffix
+	return valueflow.IsParam(slot) || strings.HasSuffix(slot, resultSuffix)
 }

@@ -24,7 +24,7 @@ func isSMSAtDepth(g *callGraph, message effects.Value, in *Func, depth int) bool
 		return true
 	}
 	message, in = g.inOwner(message, in)
-	if in == nil || depth == maxTraceDepth {
+	if in == nil || depth == maxTraceDepth { // when in doubt, the call stays a publish
 		return false
 	}
 	if message.Kind == effects.Param {

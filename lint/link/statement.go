@@ -16,10 +16,10 @@ func (s *Site) sqlText() effects.Value {
 		v = s.Recv
 	}
 	if call := s.In.definingCall(v); call != nil {
-		if call.Has(catalog.SQLText) {
+		if call.Has(catalog.SQLText) { // a query builder; the catalogue gives the kind of its statement
 			return effects.Value{Kind: effects.Const, Text: call.Notes[noteStatement]}
 		}
-		if prepared := call.Roles[catalog.SQL]; prepared.Kind != effects.Unknown {
+		if prepared := call.Roles[catalog.SQL]; prepared.Kind != effects.Unknown { // stmt := db.Prepare(text)
 			return prepared
 		}
 	}
@@ -62,7 +62,7 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 	case q.returnsRows: // the SQL is unknown here, so the texts that may reach the query decide
 		e.Kind = catalog.Read
 		statements := textFinder{g, isSQL}.find(q.text, q.in)
-		if !every(statements, onlyReads) {
+		if !every(statements, onlyReads) { // every is false if no text was found
 			possibleWrite = e.asPossibleWrite("its statement is not known to be a read")
 			possibleWrite.unknownSQL = true
 		}

@@ -89,7 +89,8 @@ func inSameDeclaration(a, b string) bool { return naming.Declaration(a) == namin
 // asDirectCall restates a site as a direct call of a library's method, with the catalogue's effects and roles.
 // The site itself reaches that method through an interface or a function value.
 func (s *Site) asDirectCall(library Target) *Site {
-	summary := library.Func.Func
+	node := library.Func
+	summary := node.Func
 	stub := summary.Sites[0] // the summary of a library's function has only this site, whose roles name parameters
 	direct := stub
 	direct.Recv, direct.Args = s.Recv, s.Args
@@ -146,7 +147,7 @@ func (g *callGraph) findImplementations(iface effects.Ref, signature string, vis
 			if !t.hasSignature(m, signature) {
 				continue
 			}
-			if m.Iface != nil {
+			if isPromoted := m.Iface != nil; isPromoted { // type logged struct{ Store }
 				embedded := *m.Iface
 				embedded.Args = substituteAll(embedded.Args, t.args)
 				for _, inner := range g.findImplementations(embedded, substitute(m.Sig, t.args), visited) {

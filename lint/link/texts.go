@@ -7,7 +7,7 @@ import (
 )
 
 // A textFinder traces a string value back to the constants that it may hold or be made of,
-// such as SQL statements or scripts.
+// such as SQL statements or scripts. For all its methods, an empty result means that the text is unknown.
 type textFinder struct {
 	graph   *callGraph
 	accepts func(text string) bool // selects the whole texts, such as statements; a rejected constant is a fragment
@@ -62,7 +62,7 @@ func (f textFinder) passedTo(callee *Func, index, depth int) []string {
 		}
 		passed := f.findAtDepth(s.Args[index], s.In, depth+1)
 		if len(passed) == 0 {
-			return nil
+			return nil // one caller passes an unknown text
 		}
 		texts = append(texts, passed...)
 	}
@@ -74,13 +74,14 @@ func (f textFinder) returnedBy(call *Site, depth int) []string {
 	if call.Has(catalog.SQLText) {
 		return []string{call.Notes[noteStatement]}
 	}
-	texts := f.findAtDepth(call.Roles[catalog.SQL], call.In, depth+1)
+	prepared := call.Roles[catalog.SQL] // as in db.Prepare(text); a call without this role adds no text here
+	texts := f.findAtDepth(prepared, call.In, depth+1)
 	for _, t := range call.Targets {
 		texts = append(texts, f.storedIn(valueflow.Result(t.Key))...)
 		for _, result := range t.Returns {
 			returned := f.findAtDepth(result, t.Func, depth+1)
 			if len(returned) == 0 {
-				return nil
+				return nil // one return has an unknown text
 			}
 			texts = append(texts, returned...)
 		}

@@ -20,7 +20,7 @@ type txState struct {
 	pending Set  // the sites since the last begin or end; they ran in a transaction if a commit follows without a begin
 }
 
-// join merges the state of another path into t.
+// join merges the state of another path into t. A transaction counts as open if it is open on either path.
 func (t *txState) join(other txState) {
 	t.open = max(t.open, other.open)
 	t.shared = t.shared || other.shared
@@ -101,9 +101,11 @@ func (s *Site) txStep() txStep {
 		}
 	}
 	switch {
-	case begins && commits:
+	case begins && commits: // the callee has a whole transaction of its own
 		return noTxStep
-	case beginsDirectly, begins && s.returnsTx(): // a helper's begin counts only if the caller gets the transaction
+	case beginsDirectly: // tx := db.Begin()
+		return txBegin
+	case begins && s.returnsTx(): // a helper's begin counts only if the caller gets the transaction
 		return txBegin
 	case commitsCallersTx:
 		return txCommit
@@ -154,14 +156,16 @@ func (e *Effect) isOnSharedTx() bool {
 // beginsReadOnly reports whether the effect begins a transaction whose options forbid writes.
 func (e *Effect) beginsReadOnly() bool {
 	return slices.ContainsFunc(e.At().Args, func(options effects.Value) bool {
-		return options.Kind == effects.Local && slices.ContainsFunc(options.Parts, isReadOnlyOption)
+		fieldValues := options.Parts // true in &sql.TxOptions{ReadOnly: true}
+		return options.Kind == effects.Local && slices.ContainsFunc(fieldValues, isReadOnlyOption)
 	})
 }
 
 // isReadOnlyOption reports whether the value of a field in a transaction's options means read-only.
 // ReadOnly is the only flag among the options of database/sql, and pgx has a constant.
 func isReadOnlyOption(v effects.Value) bool {
-	if v.Kind != effects.Const || len(v.Parts) > 0 {
+	isExactConstant := v.Kind == effects.Const && len(v.Parts) == 0 // a merge of two constants has parts
+	if !isExactConstant {
 		return false
 	}
 	return v.Text == "true" || v.Text == "read only"

@@ -21,7 +21,12 @@ func unfollowedEffects(g *callGraph, s *Site) []*Effect {
 		guesses = append(guesses, s.effectOfCallee(catalog.Publish, Low))
 	}
 	guesses = append(guesses, guessUnknownCallee(&g.decls, s)...)
+	return append(guesses, guessKnownCallees(g, s)...)
+}
 
+// guessKnownCallees returns the possible effects of callees whose summaries may not show all that they do.
+func guessKnownCallees(g *callGraph, s *Site) []*Effect {
+	var guesses []*Effect
 	callees := s.callees()
 	for _, t := range callees {
 		if t.Dependency && slices.Contains(g.skipped, t.Key) {
@@ -49,8 +54,6 @@ func guess(callee, reason string, kinds ...catalog.Effect) []*Effect {
 }
 
 // guessUnknownCallee returns the possible effects of a callee without a summary. The names of the callee decide.
-// If the repository declares an interface and nothing implements it, each of its commands may write and,
-// unless the interface is named for a store, publish. A command is a method that takes arguments and returns only an error.
 func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	if s.hasNote(note.Unread) {
 		return guess(SinkName(s.Notes[note.Unread]), "its package is too large to be read", mayPublish, mayWrite)
@@ -61,6 +64,17 @@ func guessUnknownCallee(d *declarations, s *Site) []*Effect {
 	if s.hasNote(note.MayStore) {
 		return guess(SinkName(s.Notes[note.MayStore]), "its library is not in the catalogue", mayWrite)
 	}
+	return guessUnknownMember(d, s)
+}
+
+// guessUnknownMember returns the possible effects of an interface method or a field without a known function.
+// If the repository declares an interface and nothing implements it, each of its commands may have an effect.
+// A command is a method that takes arguments and returns only an error.
+//
+//	repo.Save(o)      // may write: the names of the owner and the method say so
+//	repo.Archive(o)   // a command of an unimplemented store: may write
+//	billing.Settle(o) // a command of any other unimplemented interface: may write and publish
+func guessUnknownMember(d *declarations, s *Site) []*Effect {
 	owner, name := s.unknownCallee()
 	isNeverAssigned := len(d.flowsInto[owner]) == 0 // the program converts no type to the interface
 	unimplemented := s.isUnresolved() && isNeverAssigned && d.ownInterfaces[owner]
@@ -87,7 +101,7 @@ func isNamedForPublishing(d *declarations, f, caller *Func) bool {
 		return false
 	}
 	name := unqualified(f.Name)
-	if valueflow.Queues(name) {
+	if hasSureVerb := valueflow.Queues(name); hasSureVerb { // Publish, Produce or Enqueue
 		return true
 	}
 	if f.Dependency {

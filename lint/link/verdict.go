@@ -48,6 +48,7 @@ func describeWrite(write *Effect) string {
 }
 
 // worse returns the verdict with the higher grade or, if both are unsafe, the verdict with the surer write.
+// In a tie it returns a. If both are unsafe, both must have a write; pairing.judge sees to that.
 func worse(a, b verdict) verdict {
 	bothUnsafe := a.grade == unsafe && b.grade == unsafe
 	if bothUnsafe && b.write.Confidence > a.write.Confidence {
@@ -61,7 +62,8 @@ func worse(a, b verdict) verdict {
 
 // answer turns a verdict that is not unsafe into an answer. Drained holds the tables that some relay drains.
 func (v verdict) answer(drained map[string]bool) Answer {
-	if v.grade == relayed && v.write.byName && !drained[v.write.Table] {
+	restsOnName := v.grade == relayed && v.write.byName
+	if restsOnName && !drained[v.write.Table] {
 		v.grade, v.remedy = undecided, declareOutbox
 		v.reason = "only a name says that " + describeWrite(v.write) + " goes to an outbox, and no relay drains it"
 	}

@@ -63,10 +63,10 @@ func (e *Effect) loopsWithout(other *Effect) lifetime {
 	switch {
 	case e.Site == other.Site && !e.isSink(): // the two effects share the loops around the site
 		return e.Next.lifetime()
-	case !inSameWorkerLoop(e.Site, other.Site):
+	case !inSameWorkerLoop(e.Site, other.Site): // the loop around the site counts, and so do the loops in its callees
 		return e.lifetime()
 	}
-	return e.loops
+	return e.loops // both sites are in one loop or in none, so only the loops in the callees count
 }
 
 // startsConsumer reports whether a goroutine of the function fetches messages.

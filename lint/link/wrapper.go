@@ -55,7 +55,7 @@ func funcsWrappedAt(g *callGraph, call *Site) []wrappedFunc {
 	if !callsParameter {
 		return nil
 	}
-	wrappers := g.funcsReturnedBy(call)
+	wrappers := g.funcsReturnedBy(call) // funcs holds these closures too, beside the arguments
 	var wrapped []wrappedFunc
 	for _, f := range funcs {
 		if !slices.Contains(wrappers, f) {
