@@ -15,25 +15,23 @@ import (
 // evalCall executes a call expression and returns its first result.
 func (in *interpreter) evalCall(f *frame, n *wiring.Node) *value {
 	c := in.evalOperands(f, n)
-	in.lastResults = nil
-	result := unknown()
+	in.lastResults = nil // these belong to a call among the operands, or to an earlier call
 	switch {
-	case in.unreachable:
+	case in.unreachable: // an operand has ended the path
 		return nil
 	case c.normalizesMissingKey():
 		return c.args[0].value
 	case in.probe != nil && c.setsKeyHeader():
 		in.probe.key = unknown() // the middleware supplies a key, so the key is no longer missing
+		in.afterUnfollowedCall(c)
+		return unknown()
 	case c.registers():
 		return in.register(c)
 	case c.makesKeyMiddleware():
 		maySkipRequests := derivedShape(valuesOf(c.args)) == wiring.Callback // a function among the options may exempt requests
 		return &value{readsKey: !maySkipRequests, shape: wiring.Handler}
-	case c.is(catalog.ReadKey): // r.Header.Get(name)
-		if c.namesKeyHeader() {
-			in.keyRead = true
-			return in.key()
-		}
+	case c.is(catalog.ReadKey):
+		return in.readHeader(c)
 	case c.callsServeHTTP():
 		in.forward(c.receiver[0])
 		return unknown()
@@ -42,19 +40,38 @@ func (in *interpreter) evalCall(f *frame, n *wiring.Node) *value {
 		return unknown()
 	case in.canSkip(c):
 		in.noteStateChange(c.site)
+		in.afterUnfollowedCall(c)
+		return unknown()
 	case c.hasKnownCallee():
 		return in.apply(c.fn, c.args, c.result)
-	default:
-		result = in.callUnresolved(c)
-		in.noteStateChange(c.site)
 	}
-	// The callee was not executed, or is only one of several candidates. So its further results
-	// are unknown, and it may have changed a struct in which a probed middleware keeps the key.
+	result := in.callUnresolved(c)
+	in.noteStateChange(c.site)
+	in.afterUnfollowedCall(c)
+	return result
+}
+
+// readHeader models r.Header.Get(name). The value of any header but the key is unknown.
+func (in *interpreter) readHeader(c *call) *value {
+	if !c.namesKeyHeader() {
+		in.afterUnfollowedCall(c)
+		return unknown()
+	}
+	in.keyRead = true
+	return in.key()
+}
+
+// afterUnfollowedCall accounts for a callee that was not executed, or is only one of several candidates. Its further
+// results are unknown, and it may have changed a struct in which a probed middleware keeps the key.
+func (in *interpreter) afterUnfollowedCall(c *call) {
 	in.lastResults = nil
-	if in.probe != nil && slices.ContainsFunc(slices.Concat(c.receiver, valuesOf(c.args)), (*value).holdsAllocation) {
+	if in.probe == nil {
+		return
+	}
+	operands := slices.Concat(c.receiver, valuesOf(c.args))
+	if slices.ContainsFunc(operands, (*value).holdsAllocation) {
 		in.probe.structEscaped = true
 	}
-	return result
 }
 
 // callsHandlerValue recognises next(w, r). Within a request, a handler method of an unresolved interface counts too.
@@ -72,9 +89,9 @@ func (in *interpreter) canSkip(c *call) bool {
 	if !in.inRequest() || !c.direct {
 		return false
 	}
-	takesRequest := c.callee.Shape == wiring.Handler || c.callee.Shape == wiring.Reader
+	calleeTakesRequest := c.callee.Shape == wiring.Handler || c.callee.Shape == wiring.Reader
 	resultAffectsRouting := c.result != wiring.Other
-	if takesRequest || resultAffectsRouting || slices.ContainsFunc(c.args, argument.mayLeadToHandler) {
+	if calleeTakesRequest || resultAffectsRouting || slices.ContainsFunc(c.args, argument.mayLeadToHandler) {
 		return false
 	}
 	if isExternal := c.fn == nil; isExternal {
@@ -129,7 +146,8 @@ func (in *interpreter) applyOneOf(callees []*value, args []argument, result wiri
 // callUnresolved executes a call whose callee is unknown: one of the targets in the call graph, or external code.
 func (in *interpreter) callUnresolved(c *call) *value {
 	if c.callsPavedroadWrap() {
-		return in.apply(&value{readsKey: true}, c.args, c.result)
+		wrap := &value{readsKey: true}
+		return in.apply(wrap, c.args, c.result)
 	}
 	// A call that returns a handler is left to callExternal, which keeps the wrapped handlers behind the result.
 	// The result of a target would escape, and so get requests that no middleware has seen.
@@ -151,7 +169,7 @@ func (in *interpreter) callTargets(c *call) {
 	}
 	in.oneOf(len(targets), func(i int) {
 		fn := &value{code: in.code[targets[i].Key]}
-		if fn.code == nil {
+		if fn.code == nil { // the target does not deal with routing
 			return
 		}
 		if isMethod := targets[i].Recv != ""; isMethod {
@@ -172,7 +190,7 @@ func (in *interpreter) callExternal(args []argument, result wiring.Shape) *value
 			in.escape(a.value)
 		case result == wiring.Handler:
 			v.wrapped = append(v.wrapped, a.value)
-		default:
+		default: // the external code may call the handler at once
 			in.noteForwarding()
 			in.escape(a.value)
 		}

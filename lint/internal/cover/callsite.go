@@ -46,12 +46,12 @@ func valuesOf(args []argument) []*value {
 
 // evalOperands evaluates the callee and the arguments of a call expression.
 func (in *interpreter) evalOperands(f *frame, n *wiring.Node) *call {
-	callee, args := &n.Kids[0], n.Kids[1:]
+	callee, args := n.Callee(), n.Args()
 	c := &call{callee: callee, result: n.Shape}
 	c.direct = c.callee.Op == wiring.Func || c.callee.Op == wiring.Method
 	c.site = in.siteAt(n.Pos, c.direct)
 	if c.direct {
-		c.receiver = in.evalAll(f, c.callee.Kids)
+		c.receiver = in.evalAll(f, callee.Kids) // the only child, if there is one, is the receiver
 		c.fn = in.resolve(c.callee, c.receiver)
 	} else {
 		c.fn = in.eval(f, c.callee)
@@ -83,7 +83,7 @@ func (in *interpreter) funcValue(n *wiring.Node, receiver []*value) *value {
 	if fn := in.resolve(n, receiver); fn != nil {
 		return fn
 	}
-	if isServeHTTP(n) {
+	if isServeHTTP(n) { // h.ServeHTTP forwards each request to h
 		return &value{wrapped: receiver}
 	}
 	in.escape(receiver...)

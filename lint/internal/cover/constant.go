@@ -72,8 +72,11 @@ func (in *interpreter) evalOperator(f *frame, n *wiring.Node) *value {
 	case "!":
 		result.known = compare("==", x, constFalse)
 	case wiring.NotNil: // err != nil, or r.Header["Idempotency-Key"] != nil
-		if x == notNil || x == missingKey { // the values of an absent header are nil
-			result.known = boolean(x == notNil)
+		switch x {
+		case notNil:
+			result.known = constTrue
+		case missingKey: // the values of an absent header are nil
+			result.known = constFalse
 		}
 	case wiring.Length:
 		if text, ok := x.text(); ok {
@@ -88,16 +91,17 @@ func (in *interpreter) evalOperator(f *frame, n *wiring.Node) *value {
 // evalShortCircuit evaluates && or ||, whose right operand runs on some paths only.
 func (in *interpreter) evalShortCircuit(f *frame, n *wiring.Node) *value {
 	decisive := boolean(n.Name == "||") // an operand with this value is the result
-	left := in.eval(f, &n.Kids[0])
+	leftExpr, rightExpr := n.Operands()
+	left := in.eval(f, leftExpr)
 	if left.constant() == decisive {
 		return left
 	}
 	if left.constant() != noConstant { // as in true && x, where x is the result
-		return in.eval(f, &n.Kids[1])
+		return in.eval(f, rightExpr)
 	}
 	var right *value // the left operand is unknown, so the right one may or may not run
-	in.maybe(func() { right = in.eval(f, &n.Kids[1]) })
-	if right.constant() == decisive {
+	in.maybe(func() { right = in.eval(f, rightExpr) })
+	if right.constant() == decisive { // x && false is false for any x
 		return right
 	}
 	return unknown()

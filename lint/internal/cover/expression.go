@@ -20,7 +20,7 @@ func (in *interpreter) eval(f *frame, n *wiring.Node) *value {
 	case wiring.Verb: // r.Method
 		return &value{known: in.ifFolding(literal(in.method))}
 	case wiring.Error:
-		in.eval(f, &n.Kids[0])
+		in.eval(f, n.Operand()) // only for its side effects
 		return &value{known: in.ifFolding(notNil)}
 	case wiring.Operator:
 		return in.evalOperator(f, n)
@@ -28,21 +28,21 @@ func (in *interpreter) eval(f *frame, n *wiring.Node) *value {
 		return in.cellOf(f, n).load()
 	case wiring.Global, wiring.Field:
 		return in.loadShared(in.cellOf(f, n))
-	case wiring.Address:
-		c := in.cellOf(f, &n.Kids[0])
+	case wiring.Address: // after &x, the variable may be read and changed unseen
+		c := in.cellOf(f, n.Operand())
 		c.untracked = true
 		in.escape(c.value)
 		return unknown()
 	case wiring.Copy:
-		return in.copyStruct(in.eval(f, &n.Kids[0]))
+		return in.copyStruct(in.eval(f, n.Operand()))
 	case wiring.Struct:
 		return in.evalStruct(f, n)
 	case wiring.Convert:
-		return convert(in.eval(f, &n.Kids[0]), n.Name)
+		return convert(in.eval(f, n.Operand()), n.Name)
 	case wiring.List:
 		return &value{isList: true, items: in.evalAll(f, n.Kids)}
 	case wiring.Spread:
-		return in.eval(f, &n.Kids[0])
+		return in.eval(f, n.Operand())
 	case wiring.Func, wiring.Method:
 		return in.funcValue(n, in.evalAll(f, n.Kids))
 	case wiring.Literal:
@@ -65,20 +65,27 @@ func (in *interpreter) evalAll(f *frame, nodes []wiring.Node) []*value {
 	values := []*value{}
 	for i := range nodes {
 		v := in.eval(f, &nodes[i])
-		switch {
-		case nodes[i].Op != wiring.Spread:
+		if nodes[i].Op == wiring.Spread {
+			values = append(values, in.spread(v)...)
+		} else {
 			values = append(values, v)
-		case in.pairing: // a middleware counts even if only some paths add it to the list
-			values = append(values, possibleItems(v)...)
-		case v == nil: // a nil list has no elements
-		case v.isList:
-			values = append(values, v.items...)
-		default: // one unknown value stands for all elements
-			in.escape(v)
-			values = append(values, unknown())
 		}
 	}
 	return values
+}
+
+// spread returns the values that a list gives in f(list...).
+func (in *interpreter) spread(list *value) []*value {
+	switch {
+	case in.pairing: // a middleware counts even if only some paths add it to the list
+		return possibleItems(list)
+	case list == nil:
+		return nil
+	case list.isList:
+		return list.items
+	}
+	in.escape(list)
+	return []*value{unknown()} // one unknown value stands for all elements
 }
 
 // cellOf returns the cell that an expression names. Any other expression gets a temporary, untracked cell.
@@ -89,7 +96,7 @@ func (in *interpreter) cellOf(f *frame, n *wiring.Node) *cell {
 	case wiring.Global:
 		return in.global(n.Name)
 	case wiring.Field:
-		owner := in.eval(f, &n.Kids[0])
+		owner := in.eval(f, n.Owner())
 		return in.field(owner, n.Name)
 	}
 	return &cell{value: in.eval(f, n), untracked: true}
@@ -97,13 +104,17 @@ func (in *interpreter) cellOf(f *frame, n *wiring.Node) *cell {
 
 // loadShared returns the value of a field or a package variable.
 // A constant there is forgotten, because external code may have replaced the constant.
-// An allocated struct stays whole although it has the constant notNil, because the proof needs its fields.
 func (in *interpreter) loadShared(c *cell) *value {
 	v := c.load()
-	if v.constant() == noConstant || v.allocated || in.isIntactKey(v) {
+	switch {
+	case v.constant() == noConstant: // nothing to forget; v may be nil
+		return v
+	case v.allocated: // a struct has the constant notNil, but stays whole because the proof needs its fields
+		return v
+	case in.isIntactKey(v):
 		return v
 	}
-	return &value{text: v.text}
+	return &value{text: v.text} // the text may still name a header
 }
 
 // evalStruct evaluates a struct literal.
@@ -111,7 +122,7 @@ func (in *interpreter) evalStruct(f *frame, n *wiring.Node) *value {
 	v := &value{typeName: n.Name, allocated: true, known: in.ifFolding(notNil)}
 	for _, field := range n.Kids {
 		c := in.field(v, field.Name)
-		c.value = in.eval(f, &field.Kids[0])
+		c.value = in.eval(f, field.FieldValue())
 	}
 	return v
 }
@@ -131,7 +142,7 @@ func convert(v *value, typeName string) *value {
 // The result is the call's error.
 func (in *interpreter) bindKey(f *frame, n *wiring.Node) *value {
 	in.keyRead = true
-	target := in.eval(f, &n.Kids[0])
+	target := in.eval(f, n.Owner())
 	in.storeField(target, n.Name, in.key())
 	if n.Required && in.key().known == missingKey { // the binding fails without the header
 		return &value{known: notNil}

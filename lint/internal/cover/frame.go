@@ -27,7 +27,7 @@ func newFrame(fn *value, args []*value) *frame {
 	f := &frame{vars: map[string]*cell{}}
 	maps.Copy(f.vars, fn.captured)
 	operands := slices.Concat(fn.receiver, args)
-	for i, param := range fn.code.Names {
+	for i, param := range fn.code.Params() {
 		name, variadic := strings.CutSuffix(param, wiring.Variadic)
 		knowsRest := args != nil && i <= len(operands) // operands[i:] holds all remaining arguments, and may be empty
 		if variadic && knowsRest {
@@ -77,19 +77,26 @@ func (f *frame) constantResults() (merged []*value) {
 func (in *interpreter) invoke(fn *value, args []*value) *value {
 	if in.isRecursion(fn, args) { // the call counts as external, and the function becomes an entry point
 		in.addEntry(fn.code)
-		in.reachFinalHandler(nil)
+		in.reachUnknownHandler()
 		in.escape(slices.Concat(fn.receiver, args)...)
 		return unknown()
 	}
 	f := newFrame(fn, args)
 	in.executeBody(f, fn.code)
-	if len(f.returns) > 0 { // join the end of the body with the return statements
-		readAtEnd := in.keyRead || in.unreachable
-		in.keyRead = readAtEnd && !f.returnsUnread
-		in.unreachable = false
-	}
+	in.joinReturns(f)
 	in.lastResults = f.constantResults()
 	return f.firstResult()
+}
+
+// joinReturns joins the paths that have returned from a call with the path that reaches the end of the body.
+// The key is read afterwards if each of these paths has read the key.
+func (in *interpreter) joinReturns(f *frame) {
+	if len(f.returns) == 0 {
+		return
+	}
+	endsUnread := !in.unreachable && !in.keyRead
+	in.keyRead = !endsUnread && !f.returnsUnread
+	in.unreachable = false
 }
 
 // isRecursion reports whether a call is recursive. A request that passes through two

@@ -58,8 +58,8 @@ func (in *interpreter) serve(handler *value) {
 func (in *interpreter) visitHandler(handler *value) {
 	in.steps++
 	cannotFollow := handler == nil || in.exhausted() || in.active[handler.code] > maxNesting
-	if cannotFollow { // the request counts as having reached an unknown handler
-		in.reachFinalHandler(nil)
+	if cannotFollow {
+		in.reachUnknownHandler()
 		return
 	}
 	v := visit{handler: handler, keyRead: in.keyRead, inAdapter: slices.Contains(in.adapters, handler)}
@@ -103,7 +103,8 @@ func (in *interpreter) beginHandler(handler *value, run func()) {
 // serveFunc executes a handler function. The function is a final handler, and no mere
 // middleware, if it never forwards the request or if it changes state before the key is read.
 func (in *interpreter) serveFunc(handler *value) {
-	reachedBefore, outerChangedState := in.traversal.handlersReached, in.changedState
+	reachedBefore := in.traversal.handlersReached
+	outerChangedState := in.changedState
 	in.changedState = false
 	in.maybe(func() { in.invoke(handler, nil) })
 	forwards := in.traversal.handlersReached > reachedBefore
@@ -117,17 +118,21 @@ func (in *interpreter) serveFunc(handler *value) {
 func (in *interpreter) serveParts(handler *value) {
 	standsForOthers := len(handler.wrapped) > 0 || len(handler.alternatives) > 0
 	if !standsForOthers { // the handler may answer the request itself
-		in.reachFinalHandler(nil)
+		in.reachUnknownHandler()
 	}
 	for _, part := range handler.parts() {
 		if part.isPlainFunc() { // the part is no handler, but the unseen code may call it to answer the request
 			in.escape(part)
-			in.reachFinalHandler(nil)
+			in.reachUnknownHandler()
 		} else {
 			in.forward(part)
 		}
 	}
 }
+
+// reachUnknownHandler records that the request has reached code that the run does not follow. That code is assumed to
+// answer the request without reading the key, so it can only weaken a proof.
+func (in *interpreter) reachUnknownHandler() { in.reachFinalHandler(nil) }
 
 // reachFinalHandler records that the request has reached its last handler, which is nil if it is unknown.
 func (in *interpreter) reachFinalHandler(handler *link.Func) {
@@ -136,5 +141,9 @@ func (in *interpreter) reachFinalHandler(handler *link.Func) {
 	}
 	t := &in.traversal
 	t.arrivedUnread = true
-	t.neverRead = t.neverRead || handler == nil || !in.Reads(handler)
+	if t.neverRead { // no handler can weaken the proof further
+		return
+	}
+	readsKeyItself := handler != nil && in.Reads(handler)
+	t.neverRead = !readsKeyItself
 }

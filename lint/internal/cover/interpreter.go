@@ -54,7 +54,7 @@ func (in *interpreter) exhausted() bool { return in.steps > maxSteps }
 // setUp executes each entry point, which registers the routes. Each entry point starts
 // with unknown package variables.
 func (in *interpreter) setUp(funcs []*link.Func) {
-	in.openRegion()
+	in.openRegion() // the outermost region, which never closes
 	for _, code := range in.entryPoints(funcs) {
 		in.addEntry(code)
 	}
@@ -80,7 +80,8 @@ type pathState struct {
 
 // maybe executes code that runs on some paths only. The path state is unchanged afterwards.
 func (in *interpreter) maybe(run func()) {
-	outer, before := in.region, in.pathState
+	outer := in.region
+	before := in.pathState
 	in.openRegion()
 	run()
 	in.closeRegionsIn(outer)
@@ -90,7 +91,7 @@ func (in *interpreter) maybe(run func()) {
 // oneOf executes n alternatives and joins their path states.
 // The key is read afterwards if each alternative that continues has read the key.
 func (in *interpreter) oneOf(n int, run func(i int)) {
-	joined := pathState{keyRead: true, unreachable: true}
+	joined := pathState{keyRead: true, unreachable: true} // the state of no path at all
 	for i := range n {
 		in.maybe(func() {
 			run(i)

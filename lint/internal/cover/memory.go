@@ -77,7 +77,7 @@ func (in *interpreter) store(c *cell, v *value) {
 		in.escape(v)
 	}
 	r := in.region
-	if r.history[c] == nil {
+	if isFirstAssignment := r.history[c] == nil; isFirstAssignment {
 		r.assigned = append(r.assigned, c)
 		r.history[c] = []*value{c.value}
 	}
@@ -88,7 +88,7 @@ func (in *interpreter) store(c *cell, v *value) {
 // field returns the cell of a field, which is created on first use. A new field of a tracked struct is nil,
 // because the run has seen every assignment. A new field of any other value is unknown.
 func (in *interpreter) field(owner *value, name string) *cell {
-	if owner == nil {
+	if owner == nil { // a temporary cell, whose value is unknown
 		return &cell{untracked: true}
 	}
 	if owner.fields == nil {
@@ -160,7 +160,10 @@ func (in *interpreter) copyStruct(v *value) *value {
 // arguments, change a list, and send a handler requests that no middleware saw.
 func (in *interpreter) escape(values ...*value) {
 	for _, v := range values {
-		if v == nil || in.escaped[v] || v.text != "" { // a constant cannot be changed or called
+		if v == nil || in.escaped[v] {
+			continue
+		}
+		if isConstant := v.text != ""; isConstant { // a constant cannot be changed or called
 			continue
 		}
 		in.escaped[v] = true

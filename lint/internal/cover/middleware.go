@@ -51,7 +51,8 @@ func (in *interpreter) chainedHandlerProtects(handler *value) bool {
 		returnsWithKeyRead := in.keyRead && !in.unreachable
 		enforced = handler.readsKey || (returnsWithKeyRead && in.enforcesKey())
 	})
-	return enforced && !t.arrivedUnread
+	forwardsUnread := t.arrivedUnread // as with c.Next() before the read
+	return enforced && !forwardsUnread
 }
 
 // A probe is a run of one middleware alone: a path ends where the middleware forwards the request.
@@ -85,7 +86,7 @@ func (in *interpreter) runProbe(key *value, run func()) *probe {
 	in.active = map[*wiring.Node]int{} // the middleware may be executing already, which is no recursion
 	in.traverse(withKeyUnread, func() {
 		run()
-		if !in.unreachable {
+		if !in.unreachable { // forwarding ends a path, so a path that gets here has not forwarded the request
 			p.mayReject = true
 		}
 	})

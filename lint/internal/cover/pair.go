@@ -36,8 +36,11 @@ func publishesForHandler(f *link.Func) bool {
 	if f == nil || !takesRequest(f) {
 		return false
 	}
-	publishes := f.Announces()
-	return slices.ContainsFunc(publishes, func(e *link.Effect) bool { return callsNextHandler(f) || !isJudged(e) })
+	publishes := f.Announces() // the publishes that may tell of a write
+	if callsNextHandler(f) {
+		return len(publishes) > 0
+	}
+	return slices.ContainsFunc(publishes, func(e *link.Effect) bool { return !isJudged(e) })
 }
 
 // takesRequest reports whether a function has an HTTP request among its parameters.
@@ -56,8 +59,8 @@ func reportPairs(p *link.Program, pairs []pair) {
 	setsValues := map[pair]bool{}
 	needsValues := map[*link.Func]bool{} // by middleware
 	for _, x := range pairs {
-		namesRead, seen := x.middleware.Request.Gets, map[*link.Func]bool{}
-		if x.handler != nil && setsAny(x.handler, namesRead, seen) {
+		namesRead := x.middleware.Request.Gets // as in c.Get("event")
+		if x.handler != nil && setsAny(x.handler, namesRead, map[*link.Func]bool{}) {
 			setsValues[x] = true
 			needsValues[x.middleware] = true
 		}
@@ -79,13 +82,14 @@ func reportPairs(p *link.Program, pairs []pair) {
 func reportUnrouted(p *link.Program, pairs []pair, complete bool) {
 	routesKnown := map[*link.Func]bool{}
 	for _, x := range pairs {
-		routesKnown[x.middleware] = complete
+		routesKnown[x.middleware] = complete // an incomplete search may have missed further routes
 	}
 	for _, f := range p.Funcs {
 		isMiddleware := publishesForHandler(f) && callsNextHandler(f)
 		// If the program itself passes handlers to the middleware (f.Wraps), linking knows these handlers.
 		if isMiddleware && !routesKnown[f] && !f.Wraps() {
-			reportUndecided(p, f.Announces()[0].Site.Pos, f, "its routes are not known")
+			firstPublish := f.Announces()[0] // publishesForHandler has found one
+			reportUndecided(p, firstPublish.Site.Pos, f, "its routes are not known")
 		}
 	}
 }

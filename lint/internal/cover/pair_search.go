@@ -112,7 +112,7 @@ func (s *pairSearch) walkChain(handler *value, publishers []*link.Func, yield fu
 	if s.onPath[handler] || s.exhausted() || len(s.onPath) > maxDepth {
 		return
 	}
-	if handler == nil {
+	if handler == nil { // an unknown handler ends the chain
 		yield(chainEnd{publishers: publishers})
 		return
 	}
@@ -142,12 +142,13 @@ const maxHoldingDepth = 3
 // successorsOf returns the handlers to which a handler forwards a request.
 // A function is executed only if it holds a handler, which saves most steps.
 func (s *pairSearch) successorsOf(handler *value) []*value {
-	if handler.isFunc() {
-		if s.holdsHandler(handler, maxHoldingDepth) {
-			return s.collectForwarded(func() { s.invoke(handler, nil) })
+	if handler.isFunc() && s.holdsHandler(handler, maxHoldingDepth) {
+		return s.collectForwarded(func() { s.invoke(handler, nil) })
+	}
+	if !handler.isFunc() {
+		if method := s.serveMethodOf(handler); method != nil {
+			return []*value{method}
 		}
-	} else if method := s.serveMethodOf(handler); method != nil {
-		return []*value{method}
 	}
 	return slices.Concat(handler.alternatives, handler.wrapped)
 }
@@ -173,15 +174,15 @@ func (s *pairSearch) holdsHandler(v *value, depth int) bool {
 }
 
 func (s *pairSearch) isHandler(v *value) bool {
-	takesRequest := v.shape == wiring.Handler || v.shape == wiring.Reader
-	return takesRequest || v.hasRoutes() || len(v.wrapped) > 0 || s.serveMethodOf(v) != nil
+	hasHandlerType := v.shape == wiring.Handler || v.shape == wiring.Reader
+	return hasHandlerType || v.hasRoutes() || len(v.wrapped) > 0 || s.serveMethodOf(v) != nil
 }
 
 // collectForwarded executes some code and returns the handlers to which the code forwards the request.
 func (s *pairSearch) collectForwarded(run func()) []*value {
 	s.forwardedTo = nil
 	s.maybe(func() {
-		s.unreachable = false
+		s.unreachable = false // the code runs for a new request, even if the path of the setup has ended
 		run()
 	})
 	return s.forwardedTo

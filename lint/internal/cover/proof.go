@@ -38,7 +38,7 @@ func (p Proofs) Of(route *link.Site, methods []string) Proof {
 	}
 	proof := ByMiddleware
 	for _, method := range relevant {
-		proof = min(proof, p[endpoint{route.Pos, method}])
+		proof = min(proof, p[endpoint{route.Pos, method}]) // None if no request has reached the route
 	}
 	return proof
 }
@@ -63,13 +63,15 @@ func Prove(p *link.Program, facts Facts) Proofs {
 	in := newInterpreter(p.Funcs, facts)
 	in.setUp(p.Funcs)
 	proofs := in.proveAllMethods()
-	if !slices.Contains(slices.Collect(maps.Values(proofs)), None) {
+	hasUncovered := slices.Contains(slices.Collect(maps.Values(proofs)), None)
+	if !hasUncovered { // also if proofs is nil
 		return proofs
 	}
 	// A lenient run raises None to Doubtful where a middleware may read the key.
 	in.lenient = true
 	for e, proof := range in.proveAllMethods() {
-		proofs[e] = max(proofs[e], min(proof, Doubtful))
+		atMostDoubtful := min(proof, Doubtful)
+		proofs[e] = max(proofs[e], atMostDoubtful)
 	}
 	return proofs
 }

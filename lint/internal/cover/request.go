@@ -90,7 +90,8 @@ func (in *interpreter) enterRemainingRouters(postponed map[*value]bool) {
 	for _, r := range in.routers {
 		_, entered := in.entered[r]
 		isDue := !entered && !postponed[r]
-		if isDue || !r.allocated {
+		hasUnknownOrigin := !r.allocated
+		if isDue || hasUnknownOrigin {
 			in.traverse(withKeyUnread, func() { in.enterRouter(r) })
 		}
 	}
@@ -104,7 +105,8 @@ const (
 
 // traverse runs a new traversal, whose request starts with the key read or unread, and returns the outcome.
 func (in *interpreter) traverse(keyRead bool, run func()) traversal {
-	outer, outerEnforcesKey := in.traversal, in.enforcesKey
+	outer := in.traversal
+	outerEnforcesKey := in.enforcesKey
 	in.traversal = traversal{visited: map[visit]bool{}}
 	in.enforcesKey = func() bool { return keyRead }
 	in.maybe(func() {
@@ -112,7 +114,8 @@ func (in *interpreter) traverse(keyRead bool, run func()) traversal {
 		run()
 	})
 	finished := in.traversal
-	in.traversal, in.enforcesKey = outer, outerEnforcesKey
+	in.traversal = outer
+	in.enforcesKey = outerEnforcesKey
 	return finished
 }
 

@@ -67,20 +67,20 @@ func (r *route) allMiddleware() []middleware {
 //	r.Group("/v1", auth)
 //	r.Post("/orders", auth, create)
 func (in *interpreter) register(c *call) *value {
-	group := unknown()
+	group := unknown() // a call such as http.Handle(…) has no receiver
 	if len(c.receiver) > 0 && c.receiver[0] != nil {
 		group = c.receiver[0]
 	}
 	if c.is(catalog.Group) {
 		group = &value{createdIn: in.region, router: router{parent: group, middleware: group.certainMiddleware()}}
 	}
-	r := &route{pos: c.site.Pos, group: group, middleware: group.certainMiddleware()}
-	handlerIndex := c.handlerIndex()
+	r := &route{pos: c.site.Pos, group: group, middleware: group.certainMiddleware()} // used only if the call adds a route
+	handlerIndex, hasHandler := c.handlerIndex()
 	for i, a := range c.args {
 		m := middleware{argument: a, ordered: c.appliesInOrder()}
 		mayBeMiddleware := a.shape == wiring.Handler || a.shape == wiring.Wrapper
 		switch {
-		case i == handlerIndex:
+		case hasHandler && i == handlerIndex:
 			r.handler = a.value
 		case a.shape == wiring.Callback && c.is(catalog.Group): // r.Route("/v1", func(r chi.Router) { … })
 			in.apply(a.value, []argument{{group, wiring.Router}}, wiring.Other)
@@ -88,7 +88,8 @@ func (in *interpreter) register(c *call) *value {
 			in.escape(a.value)
 		case c.is(catalog.Route):
 			r.middleware = append(r.middleware, m)
-		case c.limitsMiddlewareToPrefix(): // paths are not compared, so such a middleware proves nothing
+		case c.limitsMiddlewareToPrefix():
+			continue // paths are not compared, so such a middleware proves nothing
 		default: // a middleware of the router or of the new group
 			in.addMiddleware(group, m)
 		}
@@ -99,18 +100,18 @@ func (in *interpreter) register(c *call) *value {
 	return group
 }
 
-// handlerIndex returns the index of a route's handler among the arguments, or -1.
+// handlerIndex returns the index of a route's handler among the arguments.
 // The handler is the last argument that takes a request.
-func (c *call) handlerIndex() int {
+func (c *call) handlerIndex() (index int, ok bool) {
 	if !c.is(catalog.Route) {
-		return -1
+		return 0, false
 	}
 	for i, a := range slices.Backward(c.args) {
 		if a.servesRequests() || a.shape == wiring.Reader {
-			return i
+			return i, true
 		}
 	}
-	return -1
+	return 0, false
 }
 
 // limitsMiddlewareToPrefix recognises app.Use("/prefix", auth), which covers only some routes of the router.
@@ -135,7 +136,7 @@ func (in *interpreter) addMiddleware(group *value, m middleware) {
 
 func (in *interpreter) addRoute(r *route) {
 	root := r.group.root()
-	if root.routes == nil {
+	if isFirstRoute := root.routes == nil; isFirstRoute {
 		in.routers = append(in.routers, root)
 	}
 	root.routes = append(root.routes, r)

@@ -14,13 +14,13 @@ func (in *interpreter) execute(f *frame, n *wiring.Node) {
 	case wiring.Jumps:
 		in.maybe(func() { in.evalAll(f, n.Kids) })
 	case wiring.Loop:
-		in.executeLoop(f, n.Kids)
+		in.executeLoop(func() { in.evalAll(f, n.Kids) })
 		in.openRegionIfReturned(f, earlierReturns)
 	case wiring.Each:
 		in.executeEach(f, n)
 		in.openRegionIfReturned(f, earlierReturns)
 	case wiring.Define:
-		f.define(n.Name, in.eval(f, &n.Kids[0]))
+		f.define(n.Name, in.eval(f, n.Operand()))
 	case wiring.Assign:
 		in.executeAssign(f, n)
 	case wiring.Return:
@@ -32,7 +32,8 @@ func (in *interpreter) execute(f *frame, n *wiring.Node) {
 	}
 }
 
-// openRegionIfReturned makes the rest of a function a region if the last statement may have returned.
+// openRegionIfReturned makes the rest of a function a region if the last statement may have returned. After
+// `if !strict { return }`, the code runs on some paths only. The region closes with the one around it.
 func (in *interpreter) openRegionIfReturned(f *frame, earlierReturns int) {
 	if len(f.returns) > earlierReturns {
 		in.openRegion()
@@ -41,43 +42,42 @@ func (in *interpreter) openRegionIfReturned(f *frame, earlierReturns int) {
 
 // executeBranch executes the arm that a constant condition selects, or else both arms.
 func (in *interpreter) executeBranch(f *frame, n *wiring.Node) {
-	condition, arms := &n.Kids[0], n.Kids[1:]
-	switch in.eval(f, condition).constant() {
+	switch in.eval(f, n.Condition()).constant() {
 	case constTrue:
-		in.eval(f, &arms[0])
+		in.eval(f, n.Then())
 	case constFalse:
-		in.eval(f, &arms[1])
+		in.eval(f, n.Else())
 	default:
-		in.oneOf(2, func(i int) { in.eval(f, &arms[i]) })
+		arms := []*wiring.Node{n.Then(), n.Else()}
+		in.oneOf(len(arms), func(i int) { in.eval(f, arms[i]) })
 	}
 }
 
 // executeLoop executes a body twice, so that the second iteration sees the assignments of the first.
-func (in *interpreter) executeLoop(f *frame, body []wiring.Node) {
+func (in *interpreter) executeLoop(iteration func()) {
 	for range 2 {
-		in.maybe(func() { in.evalAll(f, body) })
+		in.maybe(iteration)
 	}
 }
 
 // executeEach executes a loop over a list. The loop is unrolled if the elements are known.
 func (in *interpreter) executeEach(f *frame, n *wiring.Node) {
-	list := in.eval(f, &n.Kids[0])
+	list := in.eval(f, n.Collection())
 	if list == nil || !list.isList {
 		in.escape(list)
 		f.define(n.Name, unknown())
-		in.executeLoop(f, n.Kids[1:])
+		in.executeLoop(func() { in.eval(f, n.Iteration()) })
 		return
 	}
 	for _, item := range list.items {
 		f.define(n.Name, item)
-		in.eval(f, &n.Kids[1])
+		in.eval(f, n.Iteration())
 	}
 }
 
 // executeAssign evaluates the whole right side before it assigns any value.
 func (in *interpreter) executeAssign(f *frame, n *wiring.Node) {
-	count := len(n.Kids) / 2 // the node holds the targets, and then one source for each target
-	targets, sources := n.Kids[:count], n.Kids[count:]
+	targets, sources := n.Sides()
 	for i, v := range in.evalResults(f, sources) {
 		in.assign(f, &targets[i], v)
 	}
@@ -90,7 +90,7 @@ func (in *interpreter) assign(f *frame, target *wiring.Node, v *value) {
 	case wiring.Global:
 		in.storeField(in.globals, target.Name, v)
 	case wiring.Field:
-		owner := in.eval(f, &target.Kids[0])
+		owner := in.eval(f, target.Owner())
 		in.storeField(owner, target.Name, v)
 	default: // list[i] = v, or *p = v
 		for _, operand := range in.evalAll(f, target.Kids) {
@@ -116,7 +116,7 @@ func (in *interpreter) overwrite(v *value) {
 func (in *interpreter) executeReturn(f *frame, n *wiring.Node) {
 	results := append(in.evalResults(f, n.Kids), nil) // the nil ensures that a first result exists
 	in.escape(results[1:]...)
-	if in.unreachable {
+	if in.unreachable { // the path has ended within a result
 		return
 	}
 	f.returns = append(f.returns, results)

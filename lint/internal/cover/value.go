@@ -54,10 +54,11 @@ func unknown() *value { return &value{} }
 // or constant is usable, and becomes an unknown alternative.
 func join(values ...*value) *value {
 	all := distinctAlternatives(values)
+	hasUsableNil := slices.Contains(values, nil) && slices.ContainsFunc(all, (*value).isListOrConstant)
 	switch {
 	case len(all) == 0:
 		return nil
-	case slices.Contains(values, nil) && slices.ContainsFunc(all, (*value).isListOrConstant): // also with one alternative
+	case hasUsableNil:
 		all = append(all, unknown())
 	case len(all) == 1:
 		return all[0]

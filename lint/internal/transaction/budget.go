@@ -39,7 +39,7 @@ func AccountOf(p *link.Program) *Account {
 
 func (b Budget) steps() int { return cmp.Or(b.Steps, codefacts.DefaultProofSteps) }
 
-// total returns the steps for all runs in a program with a number of functions.
+// total returns the steps that all runs may take together. The argument is the number of the program's functions.
 func (b Budget) total(funcs int) int {
 	if b.Quick {
 		return b.steps() / quickDivisor

@@ -14,23 +14,26 @@ import (
 )
 
 // This file holds the questions that a run asks about one call. The answers come from two sources: the syntax tree
-// (the embedded Node, whose Sort classifies the result), and the linked site, with the facts of the catalogue.
+// (call.expr), and the linked site, with the facts of the catalogue.
 
 // A call is a call of one callee, with the receiver and the arguments evaluated.
 type call struct {
-	*wiring.Node
-	site   *link.Site // the facts that linking has about the call; nil if there are none
+	expr   *wiring.Node // the Call node
+	site   *link.Site   // the facts that linking has about the call; nil if there are none
 	callee *abstractValue
 	recv   valueSet // nil for a function
 	args   []valueSet
 }
+
+// returns reports whether the type of the call's first result is of a sort.
+func (c call) returns(sort wiring.Sort) bool { return c.expr.Sort == sort }
 
 // operands returns the values of the arguments and of the receiver.
 func (c call) operands() valueSet { return append(slices.Concat(c.args...), c.recv...) }
 
 // contextArg returns the first argument that is a context, or nil.
 func (c call) contextArg() valueSet {
-	for i, arg := range c.Kids[1:] { // Kids[0] is the callee
+	for i, arg := range c.expr.Args() {
 		if arg.Sort == wiring.Context {
 			return c.args[i]
 		}
@@ -75,7 +78,7 @@ func (c call) hasDeclaredEffect() bool {
 		return true
 	case isGuessedFromSignature(s): // the body overrides a guess
 		return false
-	case s.Site.Has(catalog.Outbox): // the call itself is the insert
+	case catalogLists(s, catalog.Outbox): // the call itself is the insert
 		return true
 	case hasCatalogEffect(s): // no other effect of the catalogue replaces a body
 		return false
@@ -111,23 +114,20 @@ func (c call) readsContext() bool {
 	if c.callee.text != "Value" || len(c.args) != 1 {
 		return false
 	}
-	method := &c.Kids[0]
-	receiver := &method.Kids[0]
+	receiver := c.expr.Callee().Owner()
 	return receiver.Sort == wiring.Context
 }
 
-// letsArgumentsEscape reports whether the arguments may reach other code of the repository:
-// through an unknown function, or through a parameter's method such as r.WithContext.
+// letsArgumentsEscape reports whether the arguments of a call that is not followed may reach other code of the repository.
 func (c call) letsArgumentsEscape() bool {
-	if c.callee.kind != kindFunc {
+	if c.callee.kind != kindFunc { // an unknown function value may be any function
 		return true
 	}
-	code := c.callee.code
-	if !c.recv.some((*abstractValue).isFromParameter) {
-		return false
-	}
-	isDeclaredFunc, isDatabaseLibrary := code.Op == wiring.Func, code.Sort == wiring.Driver
-	return isDeclaredFunc && !isDatabaseLibrary
+	// A library's method may store its arguments in a value that the caller has passed, as in r.WithContext(ctx).
+	onParameter := c.recv.some((*abstractValue).isFromParameter)
+	isDeclaredFunc := c.callee.code.Op == wiring.Func // and no method of an interface
+	isDatabaseLibrary := c.callee.code.Sort == wiring.Driver
+	return onParameter && isDeclaredFunc && !isDatabaseLibrary
 }
 
 // pavedRole returns the role of a call of pavedroad, or "".
@@ -140,8 +140,12 @@ func (c call) endsTransaction(e *link.Effect) bool {
 		callsPavedroad := c.pavedRole() != ""
 		return !callsPavedroad && !c.recv.inSavepoint()
 	}
-	statement := strings.ToLower(c.site.Roles[catalog.SQL].Text)
-	words := strings.Fields(strings.ReplaceAll(statement, ";", " "))
+	return isEndOfTransaction(c.site.Roles[catalog.SQL].Text)
+}
+
+// isEndOfTransaction reports whether an SQL statement is a COMMIT or a ROLLBACK, or a synonym of either.
+func isEndOfTransaction(statement string) bool {
+	words := strings.Fields(strings.ReplaceAll(strings.ToLower(statement), ";", " "))
 	if len(words) == 0 || slices.Contains(words, "to") { // ROLLBACK TO SAVEPOINT
 		return false
 	}

@@ -29,13 +29,18 @@ func newCodeIndex(p *link.Program) *codeIndex {
 	}
 }
 
-// function returns the function that has a key, or nil. The site s is optional. If s calls that function, the result
-// is the instance with the type arguments of that call.
-func (x *codeIndex) function(key string, s *link.Site) *link.Func {
+// function returns the function that has a key, or nil.
+func (x *codeIndex) function(key string) *link.Func {
 	if x.funcs == nil {
 		x.funcs = funcsByKey(x.program)
 	}
-	f := x.funcs[key]
+	return x.funcs[key]
+}
+
+// instanceAt is like function, but prefers the instance that a site calls, which has the type arguments of that call.
+// The site may be nil.
+func (x *codeIndex) instanceAt(key string, s *link.Site) *link.Func {
+	f := x.function(key)
 	if s == nil || f == nil {
 		return f
 	}
@@ -63,7 +68,7 @@ func funcsByKey(p *link.Program) map[string]*link.Func {
 
 // declaration returns the declared function around a closure, or else the function itself.
 func (x *codeIndex) declaration(f *link.Func) *link.Func {
-	outer := x.function(naming.Declaration(f.Key), nil)
+	outer := x.function(naming.Declaration(f.Key))
 	if isClosure(f) && outer != nil {
 		return outer
 	}
@@ -75,10 +80,13 @@ func (x *codeIndex) body(f *link.Func) *wiring.Node {
 	if body, decoded := x.bodies[f.Key]; decoded {
 		return body
 	}
-	x.bodies[f.Key] = nil
+	x.bodies[f.Key] = nil // a function without wiring is looked up only once, too
+
+	// The tree of a declaration has a Literal for the function itself, and one for each of its closures.
 	walk(wiring.Decode(x.declaration(f).Wiring), func(n *wiring.Node) {
 		if n.Op == wiring.Literal {
-			x.bodies[n.Name] = n
+			funcKey := n.Name
+			x.bodies[funcKey] = n
 		}
 	})
 	return x.bodies[f.Key]

@@ -21,9 +21,8 @@ func hasKind(list []*link.Effect, kinds ...catalog.Effect) bool {
 // changesState reports whether an effect writes state, or may do so.
 func changesState(e *link.Effect) bool { return e.IsWrite() || e.MayWrite() }
 
-// isWrite reports whether an effect changes state or an outbox. It is wider than the method IsWrite of an effect: it
-// also accepts possible writes and all outbox statements.
-func isWrite(e *link.Effect) bool { return changesState(e) || e.Kind == catalog.Outbox }
+// isAnyWrite reports whether an effect is a certain write, a possible write, or a statement on an outbox.
+func isAnyWrite(e *link.Effect) bool { return changesState(e) || e.Kind == catalog.Outbox }
 
 // isOutboxInsert reports whether an effect adds a row to a known outbox.
 func isOutboxInsert(e *link.Effect) bool {
@@ -55,7 +54,7 @@ func mayBeState(write, row *link.Effect) bool {
 
 // isRelevant reports whether a function leads to a write, to a step of a transaction, or to a call of a parameter.
 func isRelevant(f *link.Func) bool {
-	return slices.ContainsFunc(f.Effects, isWrite) ||
+	return slices.ContainsFunc(f.Effects, isAnyWrite) ||
 		hasKind(f.Effects, catalog.Write, catalog.Query, catalog.Begin, catalog.Commit, catalog.RunTx, link.Call)
 }
 
@@ -70,12 +69,13 @@ func directEffect(s *link.Site) *link.Effect {
 	return nil
 }
 
+// usesDatabase reports whether an effect is a read, a write or a step of a transaction.
 func usesDatabase(e *link.Effect) bool {
 	switch e.Kind {
 	case catalog.Read, catalog.Begin, catalog.Commit, catalog.Rollback, catalog.RunTx, catalog.BindTx:
 		return true
 	}
-	return isWrite(e)
+	return isAnyWrite(e)
 }
 
 func callsLibrary(s *link.Site) bool {
@@ -114,7 +114,8 @@ func reaches(first, second *link.Site) bool {
 // entersErrorBranch reports whether the second site stands in an error branch that does not enclose the first site.
 func entersErrorBranch(first, second *link.Site) bool {
 	from, to := first.Arms, second.Arms // the error branches around each site, outermost first
-	return len(to) > len(from) || !slices.Equal(to, from[:len(to)])
+	allEncloseFirst := len(to) <= len(from) && slices.Equal(to, from[:len(to)])
+	return !allEncloseFirst
 }
 
 // isOnErrorPath reports whether a site stands in a branch such as if err != nil { … }.
@@ -134,6 +135,9 @@ func takesSQLFromCaller(e *link.Effect) bool { return e.SQL.Kind == effects.Para
 
 // hasCatalogEffect reports whether the summary of a call lists an effect, before linking adds those of callees.
 func hasCatalogEffect(s *link.Site) bool { return len(s.Site.Effects) > 0 }
+
+// catalogLists reports whether the summary of a call lists the given effect. The effects of callees do not count.
+func catalogLists(s *link.Site, kind catalog.Effect) bool { return s.Site.Has(kind) }
 
 // isGuessedFromSignature reports whether the effects of a call are only guessed from the callee's signature.
 func isGuessedFromSignature(s *link.Site) bool { return s.Shape }

@@ -34,8 +34,10 @@ type pathState struct {
 // An arm runs one alternative of a branch, and reports whether the path reaches the end of the arm.
 type arm func() (continues bool)
 
+// emptyArm is the alternative in which nothing happens, as when a loop has no iteration.
 func emptyArm() bool { return true }
 
+// allocate returns a new value that remembers when it was made, so that a join can tell on which path it exists.
 func (h *heap) allocate(a abstractValue) valueSet {
 	h.clock++
 	a.born = h.clock
@@ -49,14 +51,16 @@ func (h *heap) set(c cell, v valueSet) {
 	h.cells[c] = v
 }
 
+// stateSince returns the present values of the cells that were assigned since a mark.
 func (h *heap) stateSince(start mark) pathState {
-	state := pathState{map[cell]valueSet{}, start.clock, h.clock}
+	state := pathState{cells: map[cell]valueSet{}, from: start.clock, to: h.clock}
 	for _, entry := range h.log[start.logSize:] {
 		state.cells[entry.cell] = h.cells[entry.cell]
 	}
 	return state
 }
 
+// undo takes back the assignments since a mark. The clock runs on, so values of different paths differ in age.
 func (h *heap) undo(start mark) {
 	for len(h.log) > start.logSize {
 		last := h.log[len(h.log)-1]
@@ -94,7 +98,7 @@ func (h *heap) joinStates(start mark, states []pathState) {
 	for _, assigning := range states {
 		h.steps += len(assigning.cells)
 		for c := range assigning.cells {
-			if joined[c] != nil {
+			if joined[c] != nil { // an earlier path assigns the cell too
 				continue
 			}
 			for _, state := range states {
@@ -108,6 +112,7 @@ func (h *heap) joinStates(start mark, states []pathState) {
 }
 
 // valueAtEnd returns the value of a cell at the end of a path, or nil if the cell does not exist there.
+// The heap must have been rolled back to start.
 func (h *heap) valueAtEnd(c cell, state pathState, start mark) valueSet {
 	if assigned := state.cells[c]; assigned != nil {
 		return assigned
@@ -115,7 +120,7 @@ func (h *heap) valueAtEnd(c cell, state pathState, start mark) valueSet {
 	existedBefore := c.owner.born <= start.clock
 	bornOnPath := state.from < c.owner.born && c.owner.born <= state.to
 	switch {
-	case !existedBefore && !bornOnPath:
+	case !existedBefore && !bornOnPath: // another path has allocated the owner
 		return nil
 	case h.cells[c] != nil: // assigned before the paths split
 		return h.cells[c]
@@ -124,5 +129,5 @@ func (h *heap) valueAtEnd(c cell, state pathState, start mark) valueSet {
 	case c.name == boundTxCell: // not bound to a transaction on this path
 		return nilValue()
 	}
-	return h.field(c.owner, c.name)
+	return h.field(c.owner, c.name) // the field still has its initial value
 }

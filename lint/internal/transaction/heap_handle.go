@@ -47,8 +47,8 @@ func (h *heap) unboundHandle(a *abstractValue) valueSet {
 		return h.handle(a.from)
 	case kindStruct:
 		// A copy of an external struct may be a handle. A literal, or a copy of one, is none.
-		copiesHandle := a.from != nil && a.from[0].kind != kindStruct
-		if copiesHandle {
+		copiesNonLiteral := a.isStructCopy() && a.from[0].kind != kindStruct
+		if copiesNonLiteral {
 			return h.handle(a.from)
 		}
 	}
@@ -59,7 +59,7 @@ func (h *heap) unboundHandle(a *abstractValue) valueSet {
 // of struct fields and context values, so depth 0 examines only the values themselves.
 func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 	for _, a := range slices.Concat(values...) {
-		isSession := a.kind == kindDerived && a.priorWrite == nil // and not the result of a write
+		isSession := a.kind == kindDerived && !a.isResultOfWrite()
 		isContainer := a.kind == kindStruct || a.kind == kindContext
 		switch {
 		case a.kind == kindTx || isSession:
@@ -67,7 +67,7 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 				found = join(found, handle)
 			}
 		case isContainer && depth > 0:
-			found = join(found, h.transactionsIn(depth, a.from))
+			found = join(found, h.transactionsIn(depth, a.from)) // a parent context or an original is no level deeper
 			for _, name := range slices.Sorted(maps.Keys(a.fields)) {
 				found = join(found, h.transactionsIn(depth-1, h.field(a, name)))
 			}
@@ -75,6 +75,12 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 	}
 	return found
 }
+
+// holdsTx reports whether one of the values may run on a transaction. It does not search the fields of structs.
+func (h *heap) holdsTx(values ...valueSet) bool { return h.transactionsAmong(values...) != nil }
+
+// transactionsAmong returns the transactions on which the values themselves run.
+func (h *heap) transactionsAmong(values ...valueSet) valueSet { return h.transactionsIn(0, values...) }
 
 // wrappedTransactions returns the transactions among the operands from which a library builds a value.
 // The search goes two structs deep, as in New(logged{traced{tx}}), and skips operands that are contexts.

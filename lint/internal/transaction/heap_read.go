@@ -20,7 +20,7 @@ func (h *heap) assume(c carrier) {
 	}
 }
 
-// external returns a new value that existed before the run.
+// external returns a set with one new value that existed before the run.
 func external() valueSet {
 	return valueSet{{kind: kindExternal, fields: map[string]valueSet{}}}
 }
@@ -45,7 +45,7 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 	switch owner.kind {
 	case kindStruct:
 		if !owner.isStructCopy() {
-			return nilValue() // the literal omits the field, which so has its zero value
+			return nilValue() // a field that the literal omits has its zero value
 		}
 		return owner.from.flatMap(func(original *abstractValue) valueSet { return h.field(original, name) })
 	case kindExternal:
@@ -74,7 +74,7 @@ func (a *abstractValue) isStructCopy() bool { return a.kind == kindStruct && a.f
 
 // contextKey returns a text that is equal for equal keys of a context, or unknownKey.
 func contextKey(v valueSet) string {
-	if len(v) > 1 {
+	if len(v) > 1 { // the key differs between paths
 		return unknownKey
 	}
 	key := v[0]
@@ -82,7 +82,7 @@ func contextKey(v valueSet) string {
 		return contextKey(key.from)
 	}
 	switch key.kind {
-	case kindConstant, kindStruct, kindExternal:
+	case kindConstant, kindStruct, kindExternal: // the constant, the type of txKey{}, or the name of a package variable
 		return key.text
 	}
 	return unknownKey
@@ -96,7 +96,7 @@ func (h *heap) contextValue(contexts valueSet, key string) valueSet {
 			return assigned
 		}
 		own, hasKey := ctx.fields[key]
-		mayMatchAnyKey := key == unknownKey || ctx.fields[unknownKey] != nil
+		mayMatchAnyKey := key == unknownKey || ctx.fields[unknownKey] != nil // either the read or the stored key is unidentified
 		switch {
 		case ctx.kind == kindExternal && key != unknownKey:
 			h.assume(carrier(key))

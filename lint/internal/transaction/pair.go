@@ -37,12 +37,14 @@ func (p Pair) asUndecided(reason string) Pair {
 // changes state. A guessed unsafe pair becomes undecided, unless all pairs are unsafe.
 func worst(pairs []Pair) Pair {
 	isSurelyUnsafe := func(p Pair) bool { return p.State == Unsafe && !p.guessed }
-	if i := slices.IndexFunc(pairs, func(p Pair) bool { return isSurelyUnsafe(p) && p.Write.IsWrite() }); i >= 0 {
+	isUnsafeWithCertainWrite := func(p Pair) bool { return isSurelyUnsafe(p) && p.Write.IsWrite() }
+	if i := slices.IndexFunc(pairs, isUnsafeWithCertainWrite); i >= 0 {
 		return pairs[i]
 	}
 	if i := slices.IndexFunc(pairs, isSurelyUnsafe); i >= 0 {
 		return pairs[i]
 	}
+	// Every unsafe pair that is left is guessed.
 	p := slices.MaxFunc(pairs, func(a, b Pair) int { return cmp.Compare(a.State, b.State) })
 	someAreBetter := slices.ContainsFunc(pairs, func(q Pair) bool { return q.State != Unsafe })
 	if p.State == Unsafe && someAreBetter {
@@ -73,8 +75,8 @@ func (x *codeIndex) limitToKnownOutbox(p Pair) Pair {
 	if isOutboxInsert(p.Row) {
 		return p
 	}
-	sign := cmp.Or(x.lookalikes.Named(p.Row), x.lookalikes.Possible(p.Row))
-	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Sink, sign)
+	evidence := cmp.Or(x.lookalikes.Named(p.Row), x.lookalikes.Possible(p.Row))
+	why := fmt.Sprintf("%s may be an outbox insert, because %s", p.Row.Sink, evidence)
 	if p.State == Safe {
 		p.Reason = why + "; " + p.Reason
 		return p

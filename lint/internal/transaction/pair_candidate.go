@@ -56,13 +56,13 @@ func (x *codeIndex) postponedPairs(closure *link.Func) (pairs []Pair) {
 	outerEffects := x.effectsAround(closure)
 	firstRow := closure.Effects[slices.IndexFunc(closure.Effects, isOutboxInsert)] // every hook has an insert
 	isState := func(e *link.Effect) bool { return changesState(e) || mayBeState(e, firstRow) }
-	callsClosure := func(e *link.Effect) bool { return isOutboxInsert(e) && slices.Contains(e.Through(), closure) }
 	i := slices.IndexFunc(outerEffects, isState)
 	if i < 0 {
-		return nil
+		return nil // there is no write to announce
 	}
+	callsClosure := func(e *link.Effect) bool { return isOutboxInsert(e) && slices.Contains(e.Through(), closure) }
 	if slices.ContainsFunc(outerEffects, callsClosure) {
-		return nil // the closure is not only stored, so its insert is an ordinary candidate at that call
+		return nil // the function also calls the closure, so the insert is an ordinary candidate at that call
 	}
 
 	write := outerEffects[i]
@@ -82,7 +82,7 @@ func (x *codeIndex) postponedPairs(closure *link.Func) (pairs []Pair) {
 // that directly encloses the closure. The two functions differ only if closures are nested.
 func (x *codeIndex) effectsAround(closure *link.Func) []*link.Effect {
 	around := slices.Clone(x.declaration(closure).Effects)
-	if outer := x.function(closure.Outer, nil); outer != nil {
+	if outer := x.function(closure.Outer); outer != nil {
 		around = append(around, outer.Effects...)
 	}
 	return around

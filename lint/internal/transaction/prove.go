@@ -2,6 +2,7 @@ package transaction
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/internal/paved"
@@ -12,13 +13,17 @@ import (
 type prover struct {
 	*codeIndex
 	scheduler   *scheduler
-	leakSources []*link.Func // caches the result of findLeakSources
+	leakSources func() []*link.Func // calls findLeakSources on first use, and keeps the result
 }
 
 func newProver(p *link.Program, budget Budget) *prover {
 	code := newCodeIndex(p)
 	runTask := func(t task, limit int) outcome { return execute(code, t, limit) }
-	return &prover{codeIndex: code, scheduler: &scheduler{budget: budget, execute: runTask, outcomes: map[task]outcome{}}}
+	return &prover{
+		codeIndex:   code,
+		scheduler:   &scheduler{budget: budget, execute: runTask, outcomes: map[task]outcome{}},
+		leakSources: sync.OnceValue(func() []*link.Func { return findLeakSources(p) }),
+	}
 }
 
 // Prove returns a pair for each call that inserts into an outbox beside a write, and the handling of
@@ -28,6 +33,7 @@ func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 	account := AccountOf(p)
 	x := newProver(p, account.Budget)
 
+	// Each proof writes into its own element of results or handlings, whenever the scheduler evaluates the proof.
 	var proofs []*proof
 	var results []*pairResult
 	for _, f := range p.Funcs {
@@ -38,13 +44,13 @@ func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 				proofs = append(proofs, x.pairProof(candidate, result))
 			}
 		}
-		for _, pair := range x.postponedPairs(f) {
+		for _, pair := range x.postponedPairs(f) { // these pairs stay undecided, and need no proof
 			results = append(results, &pairResult{pair: pair, reported: true})
 		}
 	}
 	handlings := make([]Handling, len(handlers)) // a handler without a known write keeps the zero value, which is Safe
 	for i, h := range handlers {
-		if h.Func != nil && slices.ContainsFunc(h.Effects, isWrite) {
+		if h.Func != nil && slices.ContainsFunc(h.Effects, isAnyWrite) {
 			proofs = append(proofs, x.handlerProof(h, &handlings[i]))
 		}
 	}
@@ -102,7 +108,7 @@ func (x *prover) asksFor(f *link.Func, effects ...*link.Effect) bool {
 // unlessWaiting returns v if the proof has finished. Otherwise it returns a verdict which says that the budget ran
 // out. An unsafe verdict always stands, because further runs cannot refute it.
 func (x *prover) unlessWaiting(v Verdict, p *proof) Verdict {
-	if len(p.waitsFor) == 0 || v.State == Unsafe {
+	if p.isFinished() || v.State == Unsafe {
 		return v
 	}
 	shown := x.funcToBlame(p.waitsFor)
@@ -128,7 +134,7 @@ func (x *prover) funcToBlame(unfinished []task) *link.Func {
 func (a *Account) record(proofs []*proof, needed int) {
 	a.Needed = needed
 	for _, p := range proofs {
-		if len(p.waitsFor) > 0 && !slices.Contains(a.Unfinished, p.fn) {
+		if !p.isFinished() && !slices.Contains(a.Unfinished, p.fn) {
 			a.Unfinished = append(a.Unfinished, p.fn)
 		}
 	}

@@ -36,7 +36,7 @@ func (x *prover) handling(h paved.Handler) Handling {
 	}
 	o, final := x.scheduler.outcomeOf(task{h.Func, purpose})
 	if !final { // the proof waits for the run, and unlessWaiting supplies the reason
-		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isWrite)]
+		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isAnyWrite)]
 		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWrite}
 	}
 
@@ -74,9 +74,11 @@ func (x *prover) worstWrite(o outcome) (worst Handling) {
 			}
 		}
 		switch {
-		case worst.Effect == nil, write.State > worst.State:
+		case worst.Effect == nil: // the first write
 			worst = write
-		case write.State == worst.State && worst.Effect.Kind == catalog.Outbox:
+		case write.State > worst.State:
+			worst = write
+		case write.State == worst.State && worst.Effect.Kind == catalog.Outbox: // an outbox statement yields to a later write
 			worst = write
 		}
 	}

@@ -23,7 +23,7 @@ func (x *prover) leak(carriers []carrier) (reason string) {
 		return ""
 	}
 	carriers = append(slices.Clip(carriers), unknownKey) // an unidentified key may be any of the carriers
-	for _, f := range x.findLeakSources() {
+	for _, f := range x.leakSources() {
 		o, final := x.scheduler.outcomeOf(task{f, forOutbox})
 		if !final { // this vague reason stands only if no other source has a known leak
 			reason = f.Display() + " may hand on a transaction"
@@ -39,18 +39,14 @@ func (x *prover) leak(carriers []carrier) (reason string) {
 }
 
 // findLeakSources returns the functions that begin a transaction, and that a library may call.
-func (x *prover) findLeakSources() []*link.Func {
-	if x.leakSources != nil {
-		return x.leakSources
-	}
-	x.leakSources = []*link.Func{} // not nil, so that an empty result is cached too
-	for _, f := range x.program.Funcs {
+func findLeakSources(p *link.Program) (sources []*link.Func) {
+	for _, f := range p.Funcs {
 		beginsTx := !f.Library && hasKind(f.Effects, catalog.Begin, catalog.RunTx)
-		if beginsTx && mayBeCalledByLibrary(x.program, f) {
-			x.leakSources = append(x.leakSources, f)
+		if beginsTx && mayBeCalledByLibrary(p, f) {
+			sources = append(sources, f)
 		}
 	}
-	return x.leakSources
+	return sources
 }
 
 // mayBeCalledByLibrary reports whether a function is a closure, or has no caller in the program. A function that

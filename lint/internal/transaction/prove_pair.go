@@ -29,8 +29,8 @@ type funcSet = map[*link.Func]bool
 func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, reported bool) {
 	visited[f] = true
 	root, o := x.outcomeFor(candidate, f)
-	pairs := o.pairs[candidate.Row.Site]
-	if !o.finished || pairs == nil {
+	pairs, judged := o.pairs[candidate.Row.Site]
+	if !o.finished || !judged {
 		calleeReports := slices.ContainsFunc(candidate.Row.Through(), x.hasCandidate)
 		return candidate, !calleeReports
 	}
@@ -42,10 +42,10 @@ func (x *prover) settle(candidate Pair, f *link.Func, visited funcSet) (_ Pair, 
 	if !dependsOnCallers(p, root, assumed) {
 		return p, true
 	}
-	if inCallers := x.settleInCallers(p, root, assumed, visited); inCallers != nil {
+	if inCallers := x.settleInCallers(p, root, assumed, visited); len(inCallers) > 0 {
 		return worst(inCallers), true
 	}
-	return x.unlessLeaked(p, assumed), true
+	return x.unlessLeaked(p, assumed), true // no caller is left to run
 }
 
 // outcomeFor returns the function to run for a pair, and the outcome. For a closure, that function is
@@ -58,10 +58,13 @@ func (x *prover) outcomeFor(p Pair, f *link.Func) (*link.Func, outcome) {
 	}
 	declaration := x.declaration(f)
 	o, final := x.scheduler.outcomeOf(task{declaration, purpose})
-	if !final || o.pairs[p.Row.Site] != nil {
+	if !final { // a later attempt may still judge the pair
 		return declaration, o
 	}
-	o, _ = x.scheduler.outcomeOf(task{f, purpose})
+	if _, judged := o.pairs[p.Row.Site]; judged {
+		return declaration, o
+	}
+	o, _ = x.scheduler.outcomeOf(task{f, purpose}) // no other function is left to try, whether or not this outcome is final
 	return f, o
 }
 
@@ -79,20 +82,11 @@ func dependsOnCallers(p Pair, f *link.Func, assumed []carrier) bool {
 // settleInCallers returns the verdict on a pair for each call of a function from a caller that is not yet visited.
 func (x *prover) settleInCallers(p Pair, f *link.Func, assumed []carrier, visited funcSet) (pairs []Pair) {
 	for _, call := range f.Callers {
-		var inCaller Pair
-		ranTooManyCallers := len(visited) > maxCallers // settle adds each function that it runs
-		switch {
-		case visited[call.In]:
+		if visited[call.In] {
 			continue
-		case p.State == Unsafe && !mayBeInTx(call, funcSet{}): // this caller has no transaction to pass, so it needs no run
-			inCaller = x.unlessLeaked(p, assumed)
-		case ranTooManyCallers:
-			inCaller = p.asUndecided("the function has too many callers to follow")
-		default:
-			candidate := p.asUndecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
-			inCaller, _ = x.settle(candidate, call.In, visited)
 		}
-		namesCaller := inCaller.Caller.Line != 0
+		inCaller := x.settleAtCall(p, call, assumed, visited)
+		namesCaller := inCaller.Caller.Line != 0 // a call further out is named already
 		if !namesCaller && len(f.Callers) > 1 {
 			inCaller.Caller = call.Pos
 		}
@@ -100,6 +94,19 @@ func (x *prover) settleInCallers(p Pair, f *link.Func, assumed []carrier, visite
 		pairs = append(pairs, inCaller)
 	}
 	return pairs
+}
+
+// settleAtCall returns the verdict on a pair for one call of the pair's function.
+func (x *prover) settleAtCall(p Pair, call *link.Site, assumed []carrier, visited funcSet) Pair {
+	if p.State == Unsafe && !mayBeInTx(call, funcSet{}) { // this caller has no transaction to pass, so it needs no run
+		return x.unlessLeaked(p, assumed)
+	}
+	if len(visited) > maxCallers { // settle adds each function that it runs
+		return p.asUndecided("the function has too many callers to follow")
+	}
+	candidate := p.asUndecided(fmt.Sprintf("the call in %s could not be followed", call.In.Display()))
+	settled, _ := x.settle(candidate, call.In, visited) // only the pair's own function decides where the pair is reported
+	return settled
 }
 
 // unlessLeaked makes an unsafe pair undecided if one of the carriers may bring a transaction.
@@ -114,6 +121,7 @@ func (x *prover) unlessLeaked(p Pair, assumed []carrier) Pair {
 }
 
 // mayBeInTx reports whether a transaction may be open at a call, begun by the function or by its callers.
+// The answer true decides no verdict: it only makes the prover run the callers.
 func mayBeInTx(call *link.Site, visited funcSet) bool {
 	f := call.In
 	passesCallback := slices.ContainsFunc(call.Targets, isCallback) // the callee may run it in a transaction
@@ -127,7 +135,7 @@ func mayBeInTx(call *link.Site, visited funcSet) bool {
 	if slices.ContainsFunc(f.Sites, leavesTxOpen) {
 		return true
 	}
-	if visited[f] {
+	if visited[f] { // the first visit searches the callers
 		return false
 	}
 	visited[f] = true

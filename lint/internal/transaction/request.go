@@ -49,6 +49,7 @@ func (s *requestState) assigned(name requestCell) valueSet {
 
 func (s *requestState) set(name requestCell, v valueSet) { s.heap.set(cell{s.owner, string(name)}, v) }
 
+// mayBeTrue reports whether some path has set a boolean cell to true.
 func (s *requestState) mayBeTrue(name requestCell) bool {
 	return s.assigned(name).containsConstant(trueText)
 }
@@ -105,7 +106,7 @@ func (s *requestState) mistakes() Mistakes {
 // positionInHandler returns the position to report for a call c in the top frame. If c is in a callee, that is the
 // position of the handler's own call which leads to c.
 func positionInHandler(c call, top *frame) evctl.Position {
-	at := c.Pos
+	at := c.expr.Pos
 	for f := top.caller; f != nil; f = f.caller {
 		if f.site != nil {
 			at = f.site.Pos

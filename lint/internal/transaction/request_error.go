@@ -24,9 +24,9 @@ func (c *condition) observe(n *wiring.Node, v valueSet) {
 		return
 	}
 	switch {
-	case n.Op == wiring.Error:
+	case n.Op == wiring.Error: // ErrNoFunds in errors.Is(err, ErrNoFunds)
 		c.sentinel = v[0].text
-	case v.some((*abstractValue).knowsPriorWrite):
+	case v.some((*abstractValue).knowsPriorWrite): // err
 		c.tested = append(c.tested, v...)
 	}
 }
@@ -80,7 +80,7 @@ func (s *requestState) correctLateWrite(tested valueSet) (restore func()) {
 	late := s.lateWrite()
 	excludesLate := func(a *abstractValue) bool { return s.excludes(a, late) }
 	if i := slices.IndexFunc(tested, followsLateWriteOfCallee); i >= 0 {
-		s.set(lateWriteCell, valueSet{tested[i]})
+		s.set(lateWriteCell, valueSet{tested[i]}) // the error holds that write as its priorWrite, as a writeMarker does
 	} else if late != nil && tested.some(excludesLate) {
 		s.set(lateWriteCell, nilValue())
 	}
@@ -99,11 +99,12 @@ func followsLateWriteOfCallee(err *abstractValue) bool {
 	return write != nil && write.afterPoint && write.isInsideCall(originOf(err))
 }
 
-// excludes reports whether an error means that a write has not happened. There are two such errors. One is the
-// error of a statement that no other write precedes; run.write returns it as a derived value. The other is the error
-// of a callee that makes the write on its successful paths.
+// excludes reports whether an error means that a write has not happened:
+//
+//	_, err := tx.Exec(insert) // the statement has failed, and no other write precedes it
+//	err := save(ctx)          // save has failed, and makes the write only on its successful paths
 func (s *requestState) excludes(err *abstractValue, write *use) bool {
-	if isResultOfWrite := err.kind == kindDerived; isResultOfWrite {
+	if isOfStatement := err.kind == kindDerived; isOfStatement { // see run.write
 		return err.priorWrite == s.noWrite
 	}
 	return write.isInsideCall(originOf(err))

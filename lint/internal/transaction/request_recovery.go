@@ -16,15 +16,18 @@ type Repeat struct {
 	Write    *link.Effect
 }
 
-// readPoint returns the results of RecoveryPoint(ctx, state), or nil for another call.
+// callsRecoveryPoint reports whether the call is idempotency.RecoveryPoint(ctx, state).
+func (c call) callsRecoveryPoint() bool {
+	return c.site != nil && c.pavedRole() == note.RolePoint && len(c.args) == 2
+}
+
+// readPoint returns the results of RecoveryPoint(ctx, state): the point and an error.
 // Unless state is nil, the call decodes the saved state into it. The run does not follow that state, so the point
 // then escapes: any later branch may depend on it.
 func (s *requestState) readPoint(c call) []valueSet {
-	if c.site == nil || c.pavedRole() != note.RolePoint || len(c.args) != 2 {
-		return nil
-	}
 	s.point = &abstractValue{text: "recovery point"}
-	if decodesState := !c.args[1].allOf(kindNil); decodesState {
+	state := c.args[1]
+	if decodesState := !state.allOf(kindNil); decodesState {
 		s.pointEscaped = true
 	}
 	return []valueSet{{s.point}, unknown()}

@@ -52,9 +52,9 @@ func (s *requestState) recordRefusals(c call, top *frame) {
 			s.refuse(positionInHandler(c, top), status)
 		}
 	}
-	statusArgs := c.Names // the indexes, as texts, of the arguments that may be a status
+	statusArgs := c.expr.Names // the indexes, as texts, of the arguments that may be a status
 	for _, statusArg := range statusArgs {
-		i, _ := strconv.Atoi(statusArg)
+		i, _ := strconv.Atoi(statusArg) // package effects writes only numbers there
 		isComputed := i < len(c.args) && !c.args[i].every((*abstractValue).isLiteral)
 		if isComputed {
 			s.refuse(positionInHandler(c, top), unknownStatus)
@@ -111,10 +111,11 @@ func (s *requestState) refusalAfter(write *use, at evctl.Position, status int) *
 	return refusal
 }
 
-// droppingRefusal returns a refusal after which a late write rolls back, or nil. A certain refusal comes first.
+// droppingRefusal returns a refusal after which a late write rolls back, or nil.
+// The result is the first certain refusal, or else the last doubtful one.
 func (s *requestState) droppingRefusal() (found *Refusal) {
 	for _, a := range s.assigned(droppedCell) {
-		if a.refusal == nil {
+		if a.refusal == nil { // the value of a path without such a refusal
 			continue
 		}
 		found = a.refusal

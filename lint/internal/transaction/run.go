@@ -47,7 +47,7 @@ func execute(code *codeIndex, t task, limit int) outcome {
 		args[i] = parameter()
 	}
 	if t.purpose == forInboxHandler && len(args) > 1 {
-		args[1] = r.lend() // func(ctx, tx, event)
+		args[1] = r.lend() // the handler is a func(ctx, tx, event)
 	}
 	if body := code.body(t.fn); body != nil {
 		results := r.enter(r.root, body, external(), args)
@@ -83,7 +83,7 @@ func (r *run) hasSteps() bool { return r.steps < r.limit }
 // startGoroutine enters a new goroutine, and returns the function that leaves it.
 func (r *run) startGoroutine() (leave func()) {
 	outer := r.goroutine
-	r.clock++
+	r.clock++ // the clock gives an identifier that no other goroutine has
 	r.goroutine = r.clock
 	return func() { r.goroutine = outer }
 }
@@ -99,19 +99,20 @@ func (r *run) escape(at evctl.Position, values ...valueSet) {
 	}
 }
 
-// escapeValue searches a struct three levels deep, or the values of a context and its parents two levels deep.
+// escapeValue searches the fields of a struct, or the values of a context and its parents.
 func (r *run) escapeValue(at evctl.Position, a *abstractValue) {
+	const depth = 3 // a transaction that is nested deeper is missed
 	switch a.kind {
 	case kindStruct:
-		if r.transactionsIn(3, valueSet{a}) != nil {
+		if r.transactionsIn(depth, valueSet{a}) != nil {
 			r.leaked[fieldCarrier] = at
 		}
 	case kindContext:
 		for key, v := range a.fields {
-			if r.transactionsIn(2, v) != nil {
+			if r.transactionsIn(depth-1, v) != nil {
 				r.leaked[carrier(key)] = at
 			}
 		}
-		r.escape(at, a.from)
+		r.escape(at, a.from) // the parent context
 	}
 }

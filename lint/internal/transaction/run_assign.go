@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
+// assign interprets target = v. An assignment to a variable that the run has not defined is ignored.
 func (r *run) assign(target *wiring.Node, v valueSet) {
 	switch target.Op {
 	case wiring.Var:
@@ -16,7 +17,7 @@ func (r *run) assign(target *wiring.Node, v valueSet) {
 		r.set(cell{r.globals, target.Name}, v)
 	case wiring.Field:
 		r.assignField(target, v)
-	case wiring.Opaque:
+	case wiring.Opaque: // *p = v, or list[i] = v
 		r.assignIndirectly(target)
 	}
 }
@@ -24,19 +25,12 @@ func (r *run) assign(target *wiring.Node, v valueSet) {
 // assignField interprets x.f = v. If x has one possible value, v replaces the field's values (a strong
 // update). Otherwise v is added to them (a weak update).
 func (r *run) assignField(target *wiring.Node, v valueSet) {
-	owners := r.evaluate(&target.Kids[0])
+	owners := r.evaluate(target.Owner())
 	for _, owner := range owners {
 		switch owner.kind {
 		case kindStruct, kindExternal:
-			old := r.field(owner, target.Name)
-			if owner.fields[target.Name] == nil {
-				owner.fields[target.Name] = old // so that transactionsIn finds the field
-			}
-			var kept valueSet
-			if isWeakUpdate := len(owners) > 1; isWeakUpdate {
-				kept = old
-			}
-			r.set(cell{owner, target.Name}, join(kept, v))
+			isWeakUpdate := len(owners) > 1
+			r.updateField(owner, target.Name, v, isWeakUpdate)
 		case kindUnknown: // the next read creates a new unknown value
 			delete(owner.fields, target.Name)
 		case kindDerived: // session.Statement.ConnPool = tx
@@ -48,7 +42,21 @@ func (r *run) assignField(target *wiring.Node, v valueSet) {
 	}
 }
 
-func (r *run) isHandle(v valueSet) bool { return r.transactionsIn(0, v) != nil || v.allOf(kindPool) }
+// updateField assigns v to a field. With keepOld, the field may also still have its former values.
+func (r *run) updateField(owner *abstractValue, name string, v valueSet, keepOld bool) {
+	old := r.field(owner, name)
+	if owner.fields[name] == nil {
+		owner.fields[name] = old // so that transactionsIn finds the field
+	}
+	var kept valueSet
+	if keepOld {
+		kept = old
+	}
+	r.set(cell{owner, name}, join(kept, v))
+}
+
+// isHandle reports whether a value may be a transaction, or surely is a pool.
+func (r *run) isHandle(v valueSet) bool { return r.holdsTx(v) || v.allOf(kindPool) }
 
 // sessionOf returns the start of a chain of fields of a library's value: s for s.Statement.
 func sessionOf(a *abstractValue) *abstractValue {

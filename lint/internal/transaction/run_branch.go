@@ -6,7 +6,7 @@ import "github.com/evctl/evctl/lint/internal/wiring"
 
 // branch runs the arms that the condition allows, and reports whether any continues.
 func (r *run) branch(n *wiring.Node) bool {
-	test, then, otherwise := &n.Kids[0], &n.Kids[1], &n.Kids[2]
+	test := n.Condition()
 	c := &condition{}
 	r.top.condition = c // c collects the errors and the recovery point that the test reads
 	possible := r.evaluate(test).truth()
@@ -24,10 +24,10 @@ func (r *run) branch(n *wiring.Node) bool {
 	}
 	var arms []arm
 	if possible.mayBeTrue {
-		arms = append(arms, armFor(true, then))
+		arms = append(arms, armFor(true, n.Then()))
 	}
 	if possible.mayBeFalse {
-		arms = append(arms, armFor(false, otherwise))
+		arms = append(arms, armFor(false, n.Else()))
 	}
 	if c.testsPoint {
 		return r.branchOnRecoveryPoint(arms)
@@ -55,7 +55,7 @@ func (r *run) branchOnRecoveryPoint(arms []arm) bool {
 	before := r.request.get(guardedCell)
 	r.request.set(guardedCell, constant(trueText))
 	allContinue := true
-	for i, runArm := range arms {
+	for i, runArm := range arms { // wrap each arm, to see whether it continues
 		arms[i] = func() bool {
 			continues := runArm()
 			allContinue = allContinue && continues
@@ -66,7 +66,7 @@ func (r *run) branchOnRecoveryPoint(arms []arm) bool {
 	continues := r.either(arms...)
 	ranStatement := len(r.uses) > usesBefore
 	if allContinue && ranStatement {
-		r.request.set(guardedCell, before)
+		r.request.set(guardedCell, before) // the guard ends with the branch
 	}
 	return continues
 }
@@ -82,20 +82,22 @@ func (r *run) refine(test *wiring.Node, result bool) {
 	}
 	switch test.Name {
 	case wiring.NotNil:
-		r.refine(&test.Kids[0], result)
+		r.refine(test.Operand(), result)
 	case "!":
-		r.refine(&test.Kids[0], !result)
+		r.refine(test.Operand(), !result)
 	case "||":
+		left, right := test.Operands()
 		if !result { // both operands are false; a true result tells nothing about either
-			r.refine(&test.Kids[0], false)
-			r.refine(&test.Kids[1], false)
+			r.refine(left, false)
+			r.refine(right, false)
 		}
 	case "&&":
+		left, right := test.Operands()
 		if result { // both operands are true
-			r.refine(&test.Kids[0], true)
-			r.refine(&test.Kids[1], true)
+			r.refine(left, true)
+			r.refine(right, true)
 		} else {
-			r.refineFailedConjunction(&test.Kids[0], &test.Kids[1])
+			r.refineFailedConjunction(left, right)
 		}
 	}
 }
@@ -103,7 +105,7 @@ func (r *run) refine(test *wiring.Node, result bool) {
 // refineFailedConjunction handles left && right with the result false. If right tests a field that is surely not
 // nil, left must be false. The code that sqlc generates has such a test: stmt != nil && q.tx != nil.
 func (r *run) refineFailedConjunction(left, right *wiring.Node) {
-	testsField := right.Name == wiring.NotNil && right.Kids[0].Op == wiring.Field
+	testsField := right.Name == wiring.NotNil && right.Operand().Op == wiring.Field
 	if !testsField {
 		return
 	}

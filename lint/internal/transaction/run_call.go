@@ -16,16 +16,17 @@ const (
 )
 
 // call runs each function that a call may reach, and joins the results.
+// Here and below, an empty list of results means that nothing is known about them.
 func (r *run) call(n *wiring.Node) []valueSet {
-	callees := r.evaluate(&n.Kids[0])
-	args := r.evaluateList(n.Kids[1:])
+	callees := r.evaluate(n.Callee())
+	args := r.evaluateList(n.Args())
 	site := r.code.siteAt(r.top.fn, n.Pos)
 	r.top.site = site
 	for _, arg := range args {
 		r.request.usePoint(arg, r.top.condition)
 	}
 	return r.oneOf(len(callees), func(i int) []valueSet {
-		return r.invoke(call{Node: n, site: site, callee: callees[i], recv: callees[i].from, args: args})
+		return r.invoke(call{expr: n, site: site, callee: callees[i], recv: callees[i].from, args: args})
 	})
 }
 
@@ -44,9 +45,10 @@ func (r *run) oneOf(n int, runCall func(i int) []valueSet) (joined []valueSet) {
 	}
 
 	// While one of several callees runs, the frames that it pushes and the uses that it records count as guessed.
-	f, wasGuessed := r.top, r.top.guessed
+	f := r.top
+	wasGuessed := f.guessed
 	f.guessed = wasGuessed || n > 1
-	r.either(arms...)
+	r.either(arms...) // every arm continues
 	f.guessed = wasGuessed
 
 	if someUnknown {
@@ -57,6 +59,7 @@ func (r *run) oneOf(n int, runCall func(i int) []valueSet) (joined []valueSet) {
 	return joined
 }
 
+// joinResults joins two lists of results by position. It may change joined in place.
 func joinResults(joined, results []valueSet) []valueSet {
 	for i, v := range results {
 		if i == len(joined) {
@@ -72,7 +75,7 @@ func (r *run) invoke(c call) []valueSet {
 	callee := c.callee
 	isInlineLiteral := callee.frame != nil && callee.text == "" // a closure without a key, as in func() { … }()
 	switch {
-	case callee.kind != kindFunc:
+	case callee.kind != kindFunc: // a function value that the run could not follow
 		c.recv = unknown()
 		return r.callTargets(c)
 	case isInlineLiteral:
@@ -82,7 +85,7 @@ func (r *run) invoke(c call) []valueSet {
 	case callee.code.Op == wiring.Method:
 		return r.callInterface(c)
 	}
-	if fn := r.code.function(callee.text, c.site); fn != nil {
+	if fn := r.code.instanceAt(callee.text, c.site); fn != nil {
 		return r.follow(c, fn)
 	}
 	if c.callsTypeParameter() {
@@ -105,7 +108,8 @@ func (r *run) callInterface(c call) []valueSet {
 func (r *run) callMethod(c call, recv *abstractValue) []valueSet {
 	c.recv = valueSet{recv}
 	if recv.kind == kindStruct && recv.text != "" {
-		if fn := r.code.function(recv.text+"."+c.callee.text, c.site); fn != nil {
+		typeName, methodName := recv.text, c.callee.text
+		if fn := r.code.instanceAt(typeName+"."+methodName, c.site); fn != nil {
 			return r.follow(c, fn)
 		}
 		c.recv = r.embeddedHandle(recv)
@@ -129,7 +133,8 @@ func hasOnlyIndirectEffects(s *link.Site) bool {
 // embeddedHandle returns the only field of a struct such as struct{ *sql.Tx }, whose methods the struct promotes.
 // The result is unknown for any other struct.
 func (r *run) embeddedHandle(s *abstractValue) valueSet {
-	transactions := r.transactionsIn(1, valueSet{s})
+	const ownFieldsOnly = 1
+	transactions := r.transactionsIn(ownFieldsOnly, valueSet{s})
 	if len(transactions) == 1 && len(s.fields) == 1 {
 		for name := range s.fields { // the only field
 			return r.field(s, name)
@@ -149,7 +154,8 @@ func (r *run) callTargets(c call) []valueSet {
 		}
 	}
 	alternatives := len(targets)
-	if len(targets) == 0 || callsLibrary(c.site) {
+	mayCallLibrary := len(targets) == 0 || callsLibrary(c.site) // a call with targets has a site
+	if mayCallLibrary {
 		alternatives++ // the last alternative is a call of a library
 	}
 	return r.oneOf(alternatives, func(i int) []valueSet {
@@ -169,7 +175,7 @@ func (r *run) follow(c call, fn *link.Func) []valueSet {
 	case !passesFunc && r.canSkip(c, fn):
 		r.request.respond(c, r.top) // a skipped helper may still send a refusal
 		return nil
-	case r.code.body(fn) == nil, r.top.depth >= maxDepth, !r.hasSteps():
+	case r.code.body(fn) == nil, r.top.depth >= maxDepth, !r.hasSteps(): // the body is missing, or beyond a limit
 		r.recordUnknownWrites(fn)
 		return nil
 	}
@@ -194,15 +200,15 @@ func (r *run) canSkip(c call, fn *link.Func) bool {
 	if isRelevant(fn) {
 		return false
 	}
-	computesData := c.Sort == wiring.Data && !c.operands().some((*abstractValue).hasStructure)
+	computesData := c.returns(wiring.Data) && !c.operands().some((*abstractValue).hasStructure)
 	return computesData || r.top.irrelevantDepth >= maxIrrelevantDepth
 }
 
 // recordUnknownWrites records the writes of a function whose body is not run. Their handles are unknown.
 func (r *run) recordUnknownWrites(fn *link.Func) {
 	for _, e := range fn.Effects {
-		if isWrite(e) {
-			r.record(&use{effect: e, handle: unknown()}, nil)
+		if isAnyWrite(e) {
+			r.record(&use{effect: e, handle: unknown()}, inSkippedCallee)
 		}
 	}
 }

@@ -40,15 +40,15 @@ func (r *run) runCallbacks(c call, tx valueSet) {
 // If wantsTx is true, only a callback that gets a transaction matches; if false, only any other callback.
 func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback, bool) {
 	for _, s := range r.top.fn.Sites {
-		fn := r.code.function(value.text, s)
+		fn := r.code.instanceAt(value.text, s)
 		if fn == nil {
 			continue
 		}
 		byCallee := s == c.site && runsItsArgument(s)
 		callsFn := byCallee || isAddedSite(s, fn, c)
-		givesTx := byCallee && directEffect(s) != nil
+		givesTx := byCallee && directEffect(s) != nil // as db.Transaction(f) does, and retry.Do(f) does not
 		if callsFn && givesTx == wantsTx {
-			return callback{value, fn, s, byCallee}, true
+			return callback{value: value, fn: fn, site: s, byCallee: byCallee}, true
 		}
 	}
 	return callback{}, false
@@ -57,7 +57,7 @@ func (r *run) findCallback(c call, value *abstractValue, wantsTx bool) (callback
 // isAddedSite reports whether the summary has added a site for a function that the call c passes. Such a site names
 // the function, has no arguments, and stands at or before the line of c.
 func isAddedSite(s *link.Site, fn *link.Func, c call) bool {
-	return s.Func == fn.Key && s.Pos.Line <= c.Pos.Line && s.Args == nil
+	return s.Func == fn.Key && s.Pos.Line <= c.expr.Pos.Line && s.Args == nil
 }
 
 // runsItsArgument reports whether the catalogue says that the callee runs a function that it is given.
@@ -85,7 +85,7 @@ func (r *run) runCallback(c call, cb callback, tx valueSet) {
 		defer leave()
 	}
 	r.top.site = cb.site // liftToStack looks for the effects of the callback at this site
-	r.follow(call{Node: c.Node, site: cb.site, callee: cb.value, recv: cb.value.from, args: args}, cb.fn)
+	r.follow(call{expr: c.expr, site: cb.site, callee: cb.value, recv: cb.value.from, args: args}, cb.fn)
 	r.top.site = c.site
 }
 

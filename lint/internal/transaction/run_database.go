@@ -18,6 +18,7 @@ import (
 const hooksNote = "hooks"
 
 // applyEffect applies the direct effect of a call, and returns the call's first result.
+// The argument result is that result if the effect does not replace it.
 func (r *run) applyEffect(c call, result valueSet) valueSet {
 	e := directEffect(c.site)
 	if e != nil {
@@ -26,23 +27,24 @@ func (r *run) applyEffect(c call, result valueSet) valueSet {
 	usesLentTx := c.pavedRole() == note.RoleTx // the catalogue gives this role to idempotency.Tx and to the recovery points
 	begins := e != nil && e.Kind == catalog.Begin
 	switch {
-	case usesLentTx && !begins:
-		r.passRecoveryPoint(c) // idempotency.Checkpoint, Step or Call
+	case usesLentTx && !begins: // idempotency.Checkpoint, Step or Call
+		r.passRecoveryPoint(c)
+		return result
 	case e == nil: // no effect on a database
+		return result
 	case e.MayWrite() && !r.isQueryInTx(c): // the handle of a possible write is not known
-		r.record(&use{effect: e, handle: unknown()}, r.top)
+		r.record(&use{effect: e, handle: unknown()}, inTopFunction)
+		return result
 	case usesLentTx: // idempotency.Tx(ctx)
 		return r.lend()
-	default:
-		return r.applyDatabaseEffect(c, e, result)
 	}
-	return result
+	return r.applyDatabaseEffect(c, e, result)
 }
 
 // isQueryInTx reports whether a call is a query that surely runs in a transaction. Its handle is known, even if
 // its SQL is not.
 func (r *run) isQueryInTx(c call) bool {
-	return c.site.Site.Has(catalog.Query) && r.handle(c.txOperand()).allOf(kindTx)
+	return catalogLists(c.site, catalog.Query) && r.handle(c.txOperand()).allOf(kindTx)
 }
 
 // noteLentEnd records the first call that may end pavedroad's transaction.
@@ -52,8 +54,7 @@ func (r *run) noteLentEnd(c call, e *link.Effect) {
 	}
 	if r.handle(c.txOperand()).some((*abstractValue).isLent) {
 		r.lentEnd = &use{effect: e}
-		const topExecutes = true // the call stands in the function of the top frame
-		r.lentEnd.liftToStack(r.top, topExecutes)
+		r.lentEnd.liftToStack(r.top, inTopFunction)
 	}
 }
 
@@ -81,13 +82,13 @@ func (r *run) applyDatabaseEffect(c call, e *link.Effect, result valueSet) value
 			r.end(r.handle(c.recv))
 		}
 	case catalog.BindTx: // queries.WithTx(tx)
-		if c.Sort == wiring.Context {
+		if c.returns(wiring.Context) {
 			return r.newContext(c.contextArg(), map[string]valueSet{boundTxCell: c.txOperand()})
 		}
 		r.runCallbacks(c, c.txOperand())
 		return r.derive(c.txOperand())
 	default:
-		if isWrite(e) || takesSQLFromCaller(e) { // SQL from a caller may be a write
+		if isAnyWrite(e) || takesSQLFromCaller(e) { // SQL from a caller may be a write
 			return r.write(c, e, result)
 		}
 	}
@@ -100,7 +101,7 @@ func (a *abstractValue) isBegunBy(e *link.Effect) bool { return a.begin != nil &
 // beginsInPlace reports whether a call puts its receiver into the new transaction, as in err := session.Begin().
 func beginsInPlace(c call) bool {
 	_, namesTx := c.site.Roles[catalog.Tx]
-	returnsNoHandle := c.Sort == wiring.Data
+	returnsNoHandle := c.returns(wiring.Data)
 	return namesTx && returnsNoHandle && len(c.recv) == 1
 }
 
@@ -110,15 +111,15 @@ func beginsInPlace(c call) bool {
 func (r *run) write(c call, e *link.Effect, result valueSet) valueSet {
 	handle := r.statementHandle(c, e)
 	hooks := hooksOf(c.site)
-	mayBeInTxAlready := handle.allOf(kindTx) || handle.contains(unknown()[0])
+	mayBeInTxAlready := handle.allOf(kindTx) || handle.contains(unknown()[0]) // all unknown values are equal
 	if len(hooks) > 0 && !mayBeInTxAlready {
 		handle = r.begin(c, e)
 		defer r.commit(handle)
 	}
 	prior := r.request.firstWrite()
-	r.record(&use{effect: e, handle: handle}, r.top)
+	r.record(&use{effect: e, handle: handle}, inTopFunction)
 	for _, hook := range hooks {
-		r.follow(call{Node: c.Node, site: c.site, callee: unknown()[0], args: []valueSet{handle}}, hook.Func)
+		r.follow(call{expr: c.expr, site: c.site, callee: unknown()[0], args: []valueSet{handle}}, hook.Func)
 	}
 	return r.allocate(abstractValue{kind: kindDerived, from: result, priorWrite: prior})
 }
@@ -132,7 +133,8 @@ func hooksOf(s *link.Site) []link.Target {
 	return slices.DeleteFunc(slices.Clone(s.Targets), runsOutsideTx)
 }
 
-// statementHandle returns the handle that a statement runs on.
+// statementHandle returns the handle that a statement runs on. If a transaction may reach the statement unseen, the
+// handle is unknown and no pool, so that the verdict is undecided and not unsafe.
 func (r *run) statementHandle(c call, e *link.Effect) valueSet {
 	s := c.site
 	handle := r.handle(c.txOperand())
@@ -164,7 +166,7 @@ func (r *run) statementHandle(c call, e *link.Effect) valueSet {
 // configuration declares may use any operand.
 func mayTakeTxFromAnyOperand(s *link.Site) bool {
 	_, namesTx := s.Roles[catalog.Tx]
-	isLibraryStatement := s.Site.Has(catalog.Write) || s.Site.Has(catalog.Query) || callsLibrary(s)
+	isLibraryStatement := catalogLists(s, catalog.Write) || catalogLists(s, catalog.Query) || callsLibrary(s)
 	knowsOperand := namesTx || isLibraryStatement
 	return s.Configured || !knowsOperand
 }

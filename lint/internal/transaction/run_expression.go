@@ -27,7 +27,7 @@ func (r *run) evaluateList(list []wiring.Node) []valueSet {
 		results = append(results, results[0].truth().values())
 	}
 	for i := range values {
-		values[i] = unknown()
+		values[i] = unknown() // stays if the expression has fewer results
 	}
 	copy(values, results)
 	return values
@@ -36,7 +36,8 @@ func (r *run) evaluateList(list []wiring.Node) []valueSet {
 // decidesTypeAssertion reports whether the interpreter can predict ok in tx, ok := v.(*sql.Tx). It can if v is nil
 // or holds a transaction, and then assumes that ok equals v != nil.
 func (r *run) decidesTypeAssertion(operand valueSet) bool {
-	return operand.allOf(kindNil) || r.transactionsIn(2, operand) != nil
+	const wrapperDepth = 2 // the asserted type may be a struct around the transaction
+	return operand.allOf(kindNil) || r.transactionsIn(wrapperDepth, operand) != nil
 }
 
 // evaluateAll returns all results of one expression, such as a call with several results. There is always at least
@@ -60,11 +61,11 @@ func (r *run) evaluateAll(n *wiring.Node) (results []valueSet) {
 // refineByType makes a value a pool or a transaction if its static type says so.
 func (r *run) refineByType(v valueSet, sort wiring.Sort) valueSet {
 	switch {
-	case sort == wiring.Pool && !v.allOf(kindNil):
+	case sort == wiring.Pool && !v.allOf(kindNil): // nil stays nil, so that a test for nil can be decided
 		return pool()
 	case sort != wiring.Tx:
 		return v
-	case v.allOf(kindUnknown):
+	case v.allOf(kindUnknown): // some transaction that the run did not begin
 		return r.allocate(abstractValue{kind: kindTx})
 	case len(v) == 1 && v[0].kind == kindExternal:
 		v[0].kind = kindTx // in place, so that all aliases change
@@ -85,16 +86,16 @@ func (r *run) operation(n *wiring.Node) valueSet {
 		return r.readGlobal(n.Name)
 	case wiring.Field:
 		if hasOwner := len(n.Kids) == 1; hasOwner {
-			return r.evaluate(&n.Kids[0]).flatMap(func(a *abstractValue) valueSet { return r.field(a, n.Name) })
+			return r.evaluate(n.Owner()).flatMap(func(a *abstractValue) valueSet { return r.field(a, n.Name) })
 		}
 	case wiring.Convert:
-		return r.evaluate(&n.Kids[0])
+		return r.evaluate(n.Operand())
 	case wiring.Copy:
-		return r.copyOf(&n.Kids[0])
+		return r.copyOf(n.Operand())
 	case wiring.Struct:
 		return r.structLiteral(n)
 	case wiring.Address: // after &x, the variable may change unseen
-		r.assign(&n.Kids[0], unknown())
+		r.assign(n.Operand(), unknown())
 		return unknown()
 	case wiring.Func, wiring.Method:
 		return r.functionValue(n)
@@ -103,16 +104,17 @@ func (r *run) operation(n *wiring.Node) valueSet {
 	case wiring.Operator:
 		return r.operator(n)
 	case wiring.Error:
-		return r.errorValue(&n.Kids[0])
+		return r.errorValue(n.Operand())
 	}
 	return r.opaque(n)
 }
 
+// readVariable returns the value of a local or captured variable.
 func (r *run) readVariable(n *wiring.Node) valueSet {
 	if c, defined := r.variable(n.Name); defined {
 		return r.cells[c]
 	}
-	capturedBeforeRun := r.top.caller == nil && isClosure(r.top.fn)
+	capturedBeforeRun := r.top.caller == nil && isClosure(r.top.fn) // the run has started in this closure
 	if capturedBeforeRun && n.Sort != wiring.Data {
 		// The variable existed before the run, like a package variable, and must have the same value at each read.
 		return r.field(r.globals, n.Name)
@@ -143,7 +145,7 @@ func (r *run) copyOf(original *wiring.Node) valueSet {
 func (r *run) structLiteral(n *wiring.Node) valueSet {
 	fields := map[string]valueSet{}
 	for _, field := range n.Kids {
-		fields[field.Name] = r.evaluate(&field.Kids[0])
+		fields[field.Name] = r.evaluate(field.FieldValue())
 	}
 	return r.allocate(abstractValue{kind: kindStruct, text: n.Name, fields: fields})
 }
@@ -151,8 +153,8 @@ func (r *run) structLiteral(n *wiring.Node) valueSet {
 // functionValue returns a declared function, or a method with its receiver.
 func (r *run) functionValue(n *wiring.Node) valueSet {
 	f := &abstractValue{kind: kindFunc, text: n.Name, code: n}
-	if len(n.Kids) > 0 {
-		f.from = r.evaluate(&n.Kids[0])
+	if hasReceiver := len(n.Kids) > 0; hasReceiver {
+		f.from = r.evaluate(n.Owner())
 	}
 	return valueSet{f}
 }
@@ -166,16 +168,18 @@ func (r *run) closure(n *wiring.Node) valueSet {
 	return valueSet{{kind: kindFunc, text: n.Name, code: n, frame: r.top}}
 }
 
+// operator evaluates a test for nil or a logical operator. The result of any other operator is unknown.
+// Unlike Go, the run always evaluates both operands of && and ||.
 func (r *run) operator(n *wiring.Node) valueSet {
 	operands := r.evaluateList(n.Kids)
 	if len(operands) == 0 {
 		return unknown()
 	}
-	left, right := operands[0].truth(), operands[len(operands)-1].truth()
+	left, right := operands[0].truth(), operands[len(operands)-1].truth() // the same for a unary operator
 	switch n.Name {
 	case wiring.NotNil:
 		mayBeEither := left.mayBeTrue && left.mayBeFalse
-		if mayBeEither && n.Kids[0].Sort == wiring.Tx { // if s.tx != nil: the arm that runs depends on the caller
+		if mayBeEither && n.Operand().Sort == wiring.Tx { // if s.tx != nil: the arm that runs depends on the caller
 			r.assume(fieldCarrier)
 		}
 		return left.values()
@@ -194,7 +198,7 @@ func (r *run) errorValue(n *wiring.Node) valueSet {
 	if n.Op != wiring.Call {
 		return r.newError(n.Name, nil)
 	}
-	args := r.evaluateList(n.Kids[1:])
+	args := r.evaluateList(n.Args())
 	return r.newError("", slices.Concat(args...))
 }
 

@@ -43,17 +43,17 @@ func (r *run) enter(f *frame, body *wiring.Node, recv valueSet, args []valueSet)
 	if isMethod(f.fn) && !f.inline {
 		args = append([]valueSet{recv}, args...)
 	}
-	r.bind(body.Names, args)
+	r.bind(body.Params(), args)
 
 	firstUse := len(r.uses)
-	if r.block(body.Kids) {
+	if reachesEnd := r.block(body.Kids); reachesEnd {
 		f.exits = append(f.exits, exit{state: r.stateSince(f.start)})
 	}
-	r.undo(f.start)
+	r.undo(f.start) // each exit has saved its own state, and the join below merges these states
 	results := f.results()
 	r.joinStates(f.start, f.exitStates())
-	for _, call := range slices.Backward(f.deferred) {
-		r.statement(call)
+	for _, deferred := range slices.Backward(f.deferred) {
+		r.statement(deferred) // the function returns, whether or not the path continues
 	}
 
 	if !f.inline {
@@ -93,11 +93,13 @@ func (r *run) bind(names []string, args []valueSet) {
 	}
 }
 
+// succeeds reports whether some path leaves the function without an error.
 func (f *frame) succeeds() bool {
 	return slices.ContainsFunc(f.exits, func(e exit) bool { return !e.failed })
 }
 
-// exitStates returns the states with which the caller goes on, without the dead local variables.
+// exitStates returns the states with which the caller goes on: those of the successful exits, or of all exits if each
+// one fails. It deletes the local variables from these states, unless a closure or a deferred call may read them.
 func (f *frame) exitStates() (states []pathState) {
 	succeeds := f.succeeds()
 	localsAreDead := !f.captured && f.deferred == nil
@@ -113,7 +115,8 @@ func (f *frame) exitStates() (states []pathState) {
 	return states
 }
 
-// results joins the results of the exits.
+// results joins the results of the exits. If some exit succeeds, an exit such as `return nil, err` adds only its error,
+// because a caller is assumed to test the error before it uses another result.
 func (f *frame) results() (results []valueSet) {
 	succeeds := f.succeeds()
 	for _, e := range f.exits {
@@ -122,7 +125,8 @@ func (f *frame) results() (results []valueSet) {
 			if i == len(results) {
 				results = append(results, nil)
 			}
-			if !addsOnlyError || i == len(e.results)-1 {
+			isError := e.failed && i == len(e.results)-1
+			if isError || !addsOnlyError {
 				results[i] = join(results[i], v)
 			}
 		}

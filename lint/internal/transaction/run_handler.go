@@ -19,11 +19,12 @@ type handlerOutcome struct {
 	ending   *link.Effect // a call that ends pavedroad's transaction
 }
 
+// handlerOutcome collects the facts about a handler whose run has ended.
 func (r *run) handlerOutcome() handlerOutcome {
 	o := handlerOutcome{mistakes: r.request.mistakes()}
 	groups := groupUses(r.uses, r.root)
 	for _, u := range r.uses {
-		if e := u.effectIn[r.root]; e != nil && isWrite(e) {
+		if e := u.effectIn[r.root]; e != nil && isAnyWrite(e) {
 			o.writes = append(o.writes, r.judgeHandlerWrite(u, groups.withAlternatives(u)))
 		}
 	}
@@ -41,20 +42,29 @@ func (r *run) handlerOutcome() handlerOutcome {
 // write with the transactions and pools of all these alternatives.
 func (r *run) judgeHandlerWrite(write, group *use) Handling {
 	e := write.effectIn[r.root]
+	isOutsideLentTx := func(a *abstractValue) bool { return a.isPool() || a.isBegunInRun() }
+	var verdict Verdict
+	switch {
+	case group.isInLentTx() && group.doubt != "":
+		verdict = group.doubtful(e)
+	case group.isInLentTx():
+		verdict = Verdict{State: Safe, Reason: "every write is in the transaction of pavedroad"}
+	case group.handle.every(isOutsideLentTx):
+		return r.judgeOutsideWrite(write, group)
+	default:
+		verdict = undecided(describeWrite(e)+" could not be followed to the transaction of pavedroad", "")
+	}
+	return Handling{Verdict: verdict, Effect: e}
+}
+
+// judgeOutsideWrite judges a write that is surely outside the lent transaction. That is unsafe, unless the write may
+// be meant to stand apart from the handler's work.
+func (r *run) judgeOutsideWrite(write, group *use) Handling {
+	e := write.effectIn[r.root]
 	result := Handling{Verdict: Verdict{State: Unsafe}, Effect: e}
-	isBegunInRun := func(a *abstractValue) bool { return a.begin != nil } // false for the lent transaction
-	isSurelyOutside := group.handle.every(func(a *abstractValue) bool { return a.isPool() || isBegunInRun(a) })
 	inOtherGoroutine := write.goroutine != 0
 	isDetached := inOtherGoroutine && !hasKind(r.root.fn.Effects, catalog.Await) // the handler waits for no goroutine
 	switch {
-	case group.isInLentTx() && group.doubt != "":
-		result.Verdict = group.doubtful(e)
-	case group.isInLentTx():
-		result.Verdict = Verdict{State: Safe, Reason: "every write is in the transaction of pavedroad"}
-	case !isSurelyOutside:
-		result.Verdict = undecided(describeWrite(e)+" could not be followed to the transaction of pavedroad", "")
-
-	// From here on, the write is surely outside the lent transaction. That is unsafe, except in the next two cases.
 	case isOnFinalErrorPath(e.Site):
 		result.Verdict = undecided(
 			describeWrite(e)+" is outside the transaction of pavedroad, on an error path, and may record the failure or do the work",
@@ -63,9 +73,8 @@ func (r *run) judgeHandlerWrite(write, group *use) Handling {
 		result.Verdict = undecided(
 			describeWrite(e)+" is outside the transaction of pavedroad, in a goroutine that may not be the handler's work",
 			"write in the transaction of pavedroad, or insert an event into the outbox for work that follows the request")
-	case isBegunInRun(group.handle[0]): // the fault is the begin of the handler's own transaction
-		ownTx := group.handle[0]
-		result.Effect = ownTx.begin.effect
+	case group.handle[0].isBegunInRun(): // the fault is the begin of the handler's own transaction
+		result.Effect = group.handle[0].begin.effect
 	}
 	return result
 }
@@ -73,7 +82,7 @@ func (r *run) judgeHandlerWrite(write, group *use) Handling {
 // isMissed reports whether an effect of the handler is a write that the run did not reach. If the run has used up
 // its steps, every write counts as missed.
 func (r *run) isMissed(e *link.Effect) bool {
-	if !isWrite(e) {
+	if !isAnyWrite(e) {
 		return false
 	}
 	executes := func(u *use) bool {

@@ -10,21 +10,22 @@ import (
 )
 
 // callLibrary records the effect of a call whose body is not followed. It returns two results, as in v, err := f().
+// Only ctx.Value(key) has one result, so that evaluateList can predict ok in tx, ok := ctx.Value(key).(*sql.Tx).
 func (r *run) callLibrary(c call) []valueSet {
-	if results := r.request.readPoint(c); results != nil {
-		return results
+	if c.callsRecoveryPoint() {
+		return r.request.readPoint(c)
 	}
 	r.request.respond(c, r.top)
 	result := r.libraryResult(c)
 	if c.site != nil {
 		result = r.applyEffect(c, result)
 	}
-	r.runCallbacks(c, nil)
+	r.runCallbacks(c, nil) // applyEffect has run the callbacks that get a transaction
 	if c.readsContext() {
 		return []valueSet{r.contextValue(c.recv, contextKey(c.args[0]))}
 	}
 	if c.letsArgumentsEscape() {
-		r.escape(c.Pos, c.args...)
+		r.escape(c.expr.Pos, c.args...)
 	}
 	if result[0].knowsPriorWrite() { // the error of a write tells as much as its result
 		return []valueSet{result, result}
@@ -39,22 +40,23 @@ func (r *run) libraryResult(c call) valueSet {
 	case name == "context.Background", name == "context.TODO":
 		return r.allocate(abstractValue{kind: kindContext})
 	case name == "context.WithValue" && len(c.args) == 3:
-		return r.newContext(c.args[0], map[string]valueSet{contextKey(c.args[1]): c.args[2]})
+		parent, key, value := c.args[0], c.args[1], c.args[2]
+		return r.newContext(parent, map[string]valueSet{contextKey(key): value})
 	case c.callee.kind != kindFunc:
 		return unknown()
 	}
 
 	isMethodCall := c.recv != nil
-	opensTable := !isMethodCall && c.site != nil && c.site.Site.Has(catalog.OpenTable)
-	onResultOfWrite := len(c.recv) == 1 && c.recv[0].kind == kindDerived && c.recv[0].knowsPriorWrite()
+	opensTable := !isMethodCall && c.site != nil && catalogLists(c.site, catalog.OpenTable)
+	onResultOfWrite := len(c.recv) == 1 && c.recv[0].isResultOfWrite()
 	switch {
 	case opensTable && c.txOperand() != nil: // the statements on the table run on the handle that the function is given
 		return r.derive(c.txOperand())
 	case onResultOfWrite: // result.RowsAffected()
 		return c.recv
-	case c.Sort == wiring.Data: // plain data, such as a string, holds no handle
+	case c.returns(wiring.Data): // plain data, such as a string, holds no handle
 		return unknown()
-	case c.Sort == wiring.Context:
+	case c.returns(wiring.Context):
 		return r.contextResult(c)
 	}
 	return r.handleResult(c)
@@ -94,12 +96,6 @@ func (r *run) handleResult(c call) valueSet {
 		return parameter()
 	}
 	return unknown()
-}
-
-// holdsTx reports whether one of the values may run on a transaction. It does not search the fields of structs.
-func (r *run) holdsTx(values ...valueSet) bool {
-	const structDepth = 0
-	return r.transactionsIn(structDepth, values...) != nil
 }
 
 // derive returns a value that a database library makes of a handle, such as a session.

@@ -18,7 +18,7 @@ import (
 // judgeRows pairs each outbox insert among the uses of the top frame, unless a callee has done so.
 func (r *run) judgeRows(uses []*use) {
 	f := r.top
-	var groups *useGroups
+	var groups *useGroups // built for the first row that needs a pair
 	for _, row := range uses {
 		e := row.effectIn[f]
 		needsPair := !row.paired && e != nil && r.code.mayInsert(e)
@@ -134,12 +134,12 @@ func (r *run) doubtSafeRows(uses []*use) {
 			continue
 		}
 		p := *row.safePair
-		row.safePair = nil
+		row.safePair = nil // a pair is doubted only once
 		p.Write = write.effectIn[f]
 		p.Verdict = undecided(
 			fmt.Sprintf("%s, but %s is not known to be, and the event may tell of it", p.Reason, describeWrite(p.Write)),
 			"move the write into the transaction of the row, or, if it is a step of its own, move that transaction into a function of its own")
-		r.addPair(p)
+		r.addPair(p) // the safe pair stays in the list, and worst prefers this one
 	}
 }
 
@@ -153,10 +153,13 @@ func (r *run) writeOutside(row *use, uses []*use) *use {
 		if e == nil || write.handle.equal(row.handle) {
 			continue
 		}
-		if !mayBeAnnouncedBy(e, row.effectIn[f]) || !r.hasSteps() {
+		if !mayBeAnnouncedBy(e, row.effectIn[f]) {
 			continue
 		}
-		r.steps += len(uses)
+		if !r.hasSteps() { // the run is unfinished, and so proves nothing
+			continue
+		}
+		r.steps += len(uses) // for the search below
 		isRowOnSameHandle := func(u *use) bool { return u.paired && u.handle.equal(write.handle) }
 		hasOwnRow := write.handle.allOf(kindTx) && slices.ContainsFunc(uses, isRowOnSameHandle)
 		if !hasOwnRow {

@@ -15,6 +15,7 @@ func (r *run) block(statements []wiring.Node) bool {
 }
 
 // statement runs a statement, and reports whether the path continues after it.
+// A path also ends when the run has used up its steps.
 func (r *run) statement(n *wiring.Node) bool {
 	switch n.Op {
 	case wiring.Block, wiring.Jumps:
@@ -31,9 +32,9 @@ func (r *run) statement(n *wiring.Node) bool {
 		r.leave(n)
 		return false
 	case wiring.Define:
-		r.set(cell{r.top.scope, n.Name}, r.evaluate(&n.Kids[0]))
+		r.set(cell{r.top.scope, n.Name}, r.evaluate(n.Operand()))
 	case wiring.Assign:
-		targets, sources := sidesOf(n)
+		targets, sources := n.Sides()
 		for i, v := range r.evaluateList(sources) {
 			r.assign(&targets[i], v)
 		}
@@ -43,17 +44,11 @@ func (r *run) statement(n *wiring.Node) bool {
 	return r.hasSteps()
 }
 
-func sidesOf(assignment *wiring.Node) (targets, sources []wiring.Node) {
-	half := len(assignment.Kids) / 2
-	return assignment.Kids[:half], assignment.Kids[half:]
-}
-
 // branchStatement runs a branch. The wiring also has defer and go statements as branches.
 func (r *run) branchStatement(n *wiring.Node) bool {
 	switch n.Name {
 	case wiring.Deferred:
-		deferredCall := &n.Kids[1] // the first arm
-		r.top.deferred = append(r.top.deferred, deferredCall)
+		r.top.deferred = append(r.top.deferred, n.Then())
 		return true
 	case wiring.Go:
 		leave := r.startGoroutine()
@@ -66,7 +61,7 @@ func (r *run) branchStatement(n *wiring.Node) bool {
 func (r *run) leave(n *wiring.Node) {
 	f := r.top
 	e := exit{results: r.evaluateList(n.Kids), failed: n.Name == wiring.Failed}
-	if e.failed {
+	if e.failed { // the last result is surely an error, even if its value is unknown
 		last := len(e.results) - 1
 		e.results[last] = r.newError("", e.results[last])
 	}
@@ -84,7 +79,7 @@ func (r *run) widenLoopVariables(loop *wiring.Node) {
 		if n.Op != wiring.Assign {
 			return
 		}
-		targets, _ := sidesOf(n)
+		targets, _ := n.Sides()
 		for i := range targets {
 			if targets[i].Op == wiring.Var {
 				r.widen(targets[i].Name)
@@ -113,7 +108,10 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 		return false
 	}
 	madeFirstWrite := !wroteBefore && r.request.hasWritten()
-	if !madeFirstWrite || hasLoopAsBody(loop) { // such an inner loop has run the body twice already
+	if !madeFirstWrite {
+		return true
+	}
+	if hasLoopAsBody(loop) { // the inner loop has run the body twice already
 		return true
 	}
 
@@ -130,8 +128,8 @@ func (r *run) loopBody(loop *wiring.Node) bool {
 // hasLoopAsBody reports whether the body of a range loop is itself a Loop node. The wiring has this form if the body
 // may skip code, as with a break or a continue.
 func hasLoopAsBody(loop *wiring.Node) bool {
-	return loop.Op == wiring.Each && loop.Kids[1].Op == wiring.Loop
+	return loop.Op == wiring.Each && loop.Iteration().Op == wiring.Loop
 }
 
 // rangesOverPlainData reports whether a range loop runs over a number or a string, as in for range 3.
-func rangesOverPlainData(loop *wiring.Node) bool { return loop.Kids[0].Sort == wiring.Data }
+func rangesOverPlainData(loop *wiring.Node) bool { return loop.Collection().Sort == wiring.Data }

@@ -15,12 +15,12 @@ const (
 
 // begin returns a new transaction, or a savepoint if an operand of the call is a transaction.
 func (r *run) begin(c call, e *link.Effect) valueSet {
-	if outer := r.transactionsIn(0, c.operands()); outer != nil {
+	if outer := r.transactionsAmong(c.operands()); outer != nil {
 		return r.allocate(abstractValue{kind: kindDerived, from: outer, savepoint: true})
 	}
 	assumePool(r.handle(c.beginsOn(e)))
 	u := &use{effect: e}
-	r.record(u, r.top)
+	r.record(u, inTopFunction)
 	tx := r.allocate(abstractValue{kind: kindTx, begin: u})
 	r.open(tx[0])
 	return tx
@@ -32,7 +32,7 @@ func assumePool(handles valueSet) {
 	for _, handle := range handles {
 		if handle.kind == kindUnknown {
 			handle.kind = kindExternal
-			handle.fromParameter = true
+			handle.fromParameter = true // the origin is not known, so the value may be a caller's transaction
 			handle.fields = map[string]valueSet{}
 		}
 		handle.beganTx = handle.kind == kindExternal
@@ -69,9 +69,9 @@ func (r *run) end(handle valueSet) {
 	isUnknown := !handle.allOf(kindTx)
 	for _, tx := range r.begun {
 		switch {
-		case handle.equal(valueSet{tx}):
+		case handle.equal(valueSet{tx}): // surely this transaction
 			r.set(cell{tx, openCell}, constant(falseText))
-		case handle.contains(tx), isUnknown && !tx.lent:
+		case handle.contains(tx), isUnknown && !tx.lent: // perhaps this transaction
 			r.set(cell{tx, openCell}, unknown())
 		}
 	}
@@ -80,7 +80,7 @@ func (r *run) end(handle valueSet) {
 // passRecoveryPoint runs a Checkpoint, Step or Call. Each commits pavedroad's transaction, which then lends a new one.
 func (r *run) passRecoveryPoint(c call) {
 	r.request.checkRepeat(c, r.top)
-	if c.site.Site.Has(catalog.RunTx) {
+	if catalogLists(c.site, catalog.RunTx) {
 		r.runCallbacks(c, r.lend())
 	}
 	r.commit(r.request.get(lentTxCell))

@@ -34,6 +34,9 @@ type proof struct {
 	waitsFor []task     // the unfinished tasks that the last evaluation needed
 }
 
+// isFinished reports whether the last evaluation had all the outcomes that it needed.
+func (p *proof) isFinished() bool { return len(p.waitsFor) == 0 }
+
 // A scheduler divides a budget among the tasks of proofs.
 type scheduler struct {
 	budget   Budget
@@ -46,7 +49,8 @@ type scheduler struct {
 // highest allowed limit. If the run has not finished, the current proof waits for the task. A forLookalike task with
 // a final outcome is the exception: its verdict is never an error, and a directive helps more than a larger budget.
 func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
-	o, final := s.outcomes[t], s.isFinal(t)
+	o := s.outcomes[t] // the zero outcome before the first attempt
+	final = s.isFinal(t)
 	isGivenUp := final && t.purpose == forLookalike
 	if !o.finished && !isGivenUp {
 		s.current.waitsFor = append(s.current.waitsFor, t)
@@ -71,7 +75,9 @@ func (s *scheduler) prove(proofs []*proof, total int) {
 		}
 	}
 	if len(urgent) < len(proofs) {
-		total -= s.advance(urgent, total-total/4)
+		reserved := total / 4
+		spent := s.advance(urgent, total-reserved)
+		total -= spent
 	}
 	s.advance(proofs, total)
 	for _, p := range proofs {
@@ -91,11 +97,11 @@ func (s *scheduler) advance(proofs []*proof, allowance int) (spent int) {
 		fairShare := (allowance - spent) / len(open)
 		for _, t := range round {
 			limit := min(nextLimit(lastLimit, fairShare), s.budget.ceiling(t), allowance-spent)
-			if limit <= lastLimit {
+			if limit <= lastLimit { // the steps that are left would take the run no further than its last attempt
 				return spent
 			}
 			s.outcomes[t] = s.execute(t, limit)
-			spent += min(s.outcomes[t].steps, limit)
+			spent += min(s.outcomes[t].steps, limit) // a run may overshoot its limit before it stops
 		}
 	}
 }
@@ -141,8 +147,10 @@ func (s *scheduler) refresh(p *proof) {
 	}
 }
 
+// evaluate computes the verdict of a proof anew. Meanwhile, outcomeOf lists the tasks that the proof waits for.
 func (s *scheduler) evaluate(p *proof) {
-	s.current, p.waitsFor = p, nil
+	s.current = p
+	p.waitsFor = nil
 	p.evaluate()
 }
 

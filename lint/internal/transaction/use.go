@@ -30,11 +30,17 @@ type use struct {
 	afterPoint bool // the write may follow a recovery point such as idempotency.Checkpoint, without a call of KeepWrites
 }
 
-// record adds a use to the run. owner is the top frame if the top function executes the statement,
-// and nil if the statement is in a callee whose body is not run.
-func (r *run) record(u *use, owner *frame) {
-	topExecutes := owner != nil
-	u.liftToStack(r.top, topExecutes)
+// A place says where the statement of a use stands, as seen from the top frame.
+type place int
+
+const (
+	inTopFunction   place = iota // the top function executes the statement
+	inSkippedCallee              // the statement is in a callee whose body is not run
+)
+
+// record adds a use to the run. The caller sets u.effect and u.handle, and record adds the facts of the present path.
+func (r *run) record(u *use, where place) {
+	u.liftToStack(r.top, where)
 	for _, tx := range r.begun {
 		if r.isSurelyOpen(tx) && !u.open.contains(tx) {
 			u.open = append(u.open, tx)
@@ -44,7 +50,7 @@ func (r *run) record(u *use, owner *frame) {
 	u.goroutine = r.goroutine
 	r.noteDoubt(u)
 	r.uses = append(r.uses, u)
-	if isWrite(u.effect) && u.isInLentTx() {
+	if isAnyWrite(u.effect) && u.isInLentTx() {
 		r.request.recordWrite(u)
 	}
 }
@@ -73,6 +79,7 @@ func goroutineOf(tx *abstractValue) int {
 	return tx.begin.goroutine
 }
 
+// isInLentTx reports whether a use surely runs in pavedroad's transaction. The use of a begin has no handle.
 func (u *use) isInLentTx() bool { return len(u.handle) > 0 && u.handle.every((*abstractValue).isLent) }
 
 // A useGroups joins the uses that one call of a function has on one table. Such uses may be
@@ -94,6 +101,7 @@ func groupKeyOf(e *link.Effect) groupKey {
 	return groupKey{e.Site, e.Arg, e.Table, e.Kind, isOutboxInsert(e)}
 }
 
+// groupUses groups the uses as the function of a frame sees them.
 func groupUses(uses []*use, f *frame) *useGroups {
 	joined := map[groupKey]*use{}
 	for _, u := range uses {
@@ -103,7 +111,7 @@ func groupUses(uses []*use, f *frame) *useGroups {
 			joined[key] = u.joinedWith(group)
 		}
 	}
-	return &useGroups{f, joined}
+	return &useGroups{frame: f, joined: joined}
 }
 
 // withAlternatives returns a use with the handles and doubts of its whole group.

@@ -10,13 +10,12 @@ import (
 )
 
 // liftToStack fills u.effectIn. If create calls save, which calls tx.Exec, then the effect in save is at
-// the call of Exec, and the effect in create is at the call of save. topExecutes is true if the top
-// function executes the statement, and false if the statement is in a callee whose body is not run.
-func (u *use) liftToStack(top *frame, topExecutes bool) {
+// the call of Exec, and the effect in create is at the call of save.
+func (u *use) liftToStack(top *frame, where place) {
 	u.direct = u.effect
 	u.effectIn = map[*frame]*link.Effect{}
 	u.guessed = top.guessed
-	ownsEffect := topExecutes // u.effect is at a site of f already, and needs no lifting
+	ownsEffect := where == inTopFunction // u.effect is at a site of f already, and needs no lifting
 	for f := top; f != nil; f = f.caller {
 		if ownsEffect {
 			u.effectIn[f] = u.effect
@@ -31,7 +30,7 @@ func (u *use) liftToStack(top *frame, topExecutes bool) {
 // lift finds a callee's effect (inner) among the effects of the call that frame f is executing. It returns nil if f
 // only runs a callback, because the effect then belongs to the caller that passed the callback.
 func lift(inner *link.Effect, f *frame) *link.Effect {
-	if f.site == nil {
+	if f.site == nil { // the function has made no call yet, or linking has no facts about its call
 		return nil
 	}
 	for _, e := range f.site.Effects {
@@ -68,8 +67,10 @@ func isOfPassedCallback(inner *link.Effect, f *frame) bool {
 // has merged it with an equal effect or has not resolved the call.
 func synthesize(inner *link.Effect, s *link.Site) *link.Effect {
 	e := *inner
-	e.Site, e.Next, e.Arg = s, inner, -1 // -1: the effect of the callee, not of a callback
-	if e.How == effects.Now {            // a go or defer statement at the site also delays the callee's effect
+	e.Site = s
+	e.Next = inner
+	e.Arg = -1                // the effect of the callee, not of a callback
+	if e.How == effects.Now { // a go or defer statement at the site also delays the callee's effect
 		e.How = s.How
 	}
 	return &e

@@ -90,14 +90,14 @@ func (t truth) allows(result bool) bool {
 	return t.mayBeFalse
 }
 
-func (t truth) not() truth { return truth{t.mayBeFalse, t.mayBeTrue} }
+func (t truth) not() truth { return truth{mayBeTrue: t.mayBeFalse, mayBeFalse: t.mayBeTrue} }
 
 func (t truth) and(u truth) truth {
-	return truth{t.mayBeTrue && u.mayBeTrue, t.mayBeFalse || u.mayBeFalse}
+	return truth{mayBeTrue: t.mayBeTrue && u.mayBeTrue, mayBeFalse: t.mayBeFalse || u.mayBeFalse}
 }
 
 func (t truth) or(u truth) truth {
-	return truth{t.mayBeTrue || u.mayBeTrue, t.mayBeFalse && u.mayBeFalse}
+	return truth{mayBeTrue: t.mayBeTrue || u.mayBeTrue, mayBeFalse: t.mayBeFalse && u.mayBeFalse}
 }
 
 // values returns the boolean that the test gives.
@@ -125,7 +125,10 @@ func (a *abstractValue) isPool() bool {
 func (a *abstractValue) mayBeCallersTx() bool { return a.beganTx && a.fromParameter }
 
 // isOwnTx reports whether a value is a transaction that the run began, or that pavedroad lent.
-func (a *abstractValue) isOwnTx() bool { return a.begin != nil || a.lent }
+func (a *abstractValue) isOwnTx() bool { return a.isBegunInRun() || a.lent }
+
+// isBegunInRun reports whether a value is a transaction that the run began. The lent transaction is none.
+func (a *abstractValue) isBegunInRun() bool { return a.begin != nil }
 
 func (a *abstractValue) isLent() bool { return a.lent }
 
@@ -136,4 +139,8 @@ func (a *abstractValue) isLiteral() bool { return a.kind == kindConstant || a.ki
 // hasStructure reports whether a value is known, and more than a literal.
 func (a *abstractValue) hasStructure() bool { return a.kind != kindUnknown && !a.isLiteral() }
 
+// knowsPriorWrite reports whether a value remembers what the request had written before the value arose.
 func (a *abstractValue) knowsPriorWrite() bool { return a.priorWrite != nil }
+
+// isResultOfWrite reports whether a value is res or err in res, err := tx.Exec(insert), or a field of either.
+func (a *abstractValue) isResultOfWrite() bool { return a.kind == kindDerived && a.knowsPriorWrite() }

@@ -61,6 +61,7 @@ func (v valueSet) without(k kind) valueSet {
 }
 
 // flatMap joins the results of a function for each value. It skips nil, because a use of nil would panic.
+// The result is never empty: it is unknown if no value is left.
 func (v valueSet) flatMap(f func(*abstractValue) valueSet) (joined valueSet) {
 	for _, a := range v {
 		if a.kind != kindNil {
@@ -95,9 +96,12 @@ func (v valueSet) isApartFrom(other valueSet) bool {
 // mayShareCallersTx reports whether v and the other handle could be the same transaction if a caller passed one. The run has
 // so far assumed that v is a connection pool.
 func (v valueSet) mayShareCallersTx(other valueSet) bool {
+	if v.some((*abstractValue).mayBeCallersTx) {
+		return true
+	}
 	// No caller can replace a value whose type is a pool, or a transaction that the run has begun or was lent.
 	eitherIsFixed := v.allOf(kindPool) || other.every((*abstractValue).isOwnTx)
-	return !eitherIsFixed || v.some((*abstractValue).mayBeCallersTx)
+	return !eitherIsFixed
 }
 
 // inSavepoint reports whether a handle may be a savepoint, or be derived from one.

@@ -53,7 +53,7 @@ func IsParam(slot string) bool {
 // the same field, variable or result, as in `s.query = "INSERT …"`. A flow lists such a text in its Into.Args.
 func Texts(slot string) string { return textsPrefix + slot }
 
-// IsScript reports whether a text is a Lua script that calls Redis or Valkey.
+// IsScript reports whether a text looks like a Lua script that calls Redis or Valkey, as in redis.call("SET", …).
 func IsScript(text string) bool {
 	return strings.Contains(text, ".call(") || strings.Contains(text, ".pcall(")
 }

@@ -14,6 +14,7 @@ import (
 )
 
 // A Node is an expression or a statement. The comment of each [Op] says how the other fields are used.
+// Accessors such as [Node.Callee] name the children.
 type Node struct {
 	Op    Op
 	Shape Shape // the role of an expression in HTTP routing
