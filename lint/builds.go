@@ -87,6 +87,27 @@ func isUnusedIgnore(f evctl.Finding) bool { return f.Rule == rules.UnusedIgnore.
 
 // merge adds the result of another build of the module, without duplicates.
 func (r *Result) merge(other Result) {
+	r.mergeFindings(other) // first, because it reads the directives of each build
+	r.Folders = union(r.Folders, other.Folders)
+	r.Packages = len(r.Folders)
+	r.Affected = union(r.Affected, other.Affected)
+	r.Skipped = union(r.Skipped, other.Skipped)
+	// The builds share code, so a sum would count that code twice. The larger count is a lower bound.
+	r.Funcs = max(r.Funcs, other.Funcs)
+	r.UnresolvedPublishes = max(r.UnresolvedPublishes, other.UnresolvedPublishes)
+	r.UnresolvedWrites = max(r.UnresolvedWrites, other.UnresolvedWrites)
+	r.Directives = appendNew(r.Directives, other.Directives, func(d *link.Directive) evctl.Position { return d.Pos })
+	r.Broken = appendNew(r.Broken, other.Broken, func(b load.Broken) string { return b.Path })
+	r.Missing = appendNew(r.Missing, other.Missing, func(m load.Missing) string { return m.Path })
+	r.Safe = appendNew(r.Safe, other.Safe, func(a link.Answer) link.Answer { return a })
+	r.Uncovered = append(r.Uncovered, other.Uncovered...)
+	r.facts.Add(other.facts)
+	maps.Copy(r.Sinks, other.Sinks)
+	maps.Copy(r.paths, other.paths)
+}
+
+// mergeFindings adds the findings of another build, unless the same rule has reported their position.
+func (r *Result) mergeFindings(other Result) {
 	// A directive is unused only if no build that includes it uses it.
 	used := r.usedDirectives()
 	for at := range other.usedDirectives() {
@@ -107,19 +128,6 @@ func (r *Result) merge(other Result) {
 	}
 	r.Findings = slices.DeleteFunc(r.Findings, func(f evctl.Finding) bool { return isUnusedIgnore(f) && used[f.Position] })
 	evctl.SortFindings(r.Findings)
-
-	r.Folders, r.Affected, r.Skipped = union(r.Folders, other.Folders), union(r.Affected, other.Affected), union(r.Skipped, other.Skipped)
-	r.Packages, r.Funcs = len(r.Folders), max(r.Funcs, other.Funcs)
-	r.UnresolvedPublishes = max(r.UnresolvedPublishes, other.UnresolvedPublishes)
-	r.UnresolvedWrites = max(r.UnresolvedWrites, other.UnresolvedWrites)
-	r.Directives = appendNew(r.Directives, other.Directives, func(d *link.Directive) evctl.Position { return d.Pos })
-	r.Broken = appendNew(r.Broken, other.Broken, func(b load.Broken) string { return b.Path })
-	r.Missing = appendNew(r.Missing, other.Missing, func(m load.Missing) string { return m.Path })
-	r.Safe = appendNew(r.Safe, other.Safe, func(a link.Answer) link.Answer { return a })
-	r.Uncovered = append(r.Uncovered, other.Uncovered...)
-	r.facts.Add(other.facts)
-	maps.Copy(r.Sinks, other.Sinks)
-	maps.Copy(r.paths, other.paths)
 }
 
 // usedDirectives returns the positions of the directives that no finding reports as unused.

@@ -144,7 +144,8 @@ func (c *cache) summaries(keys []string) (own, dependencies []*effects.Package, 
 			if err := e.encoded.Decode(&e.summary); err != nil {
 				return nil, nil, fmt.Errorf("decode a cached summary; set EVCTL_CACHE=off to do without the cache: %w", err)
 			}
-			e.summary.Dir, e.encoded = c.options.absolute(e.summary.Dir), nil
+			e.encoded = nil
+			e.summary.Dir = c.options.absolute(e.summary.Dir) // put has stored it relative to the root
 		}
 		all = append(all, e.summary)
 	}

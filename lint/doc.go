@@ -25,6 +25,7 @@
 // A build is a module under one choice of platform and build tags. A judgement is the cached result
 // of the second phase for one build. Options.Sinks adds configured functions to the catalogue.
 // A proof is the search for the transaction of a write; all proofs of a build share a budget of steps.
+// Facts are the data about the code that leave lint for the RFC rules, such as retries and the types of payloads.
 //
 // # Analyses of the three forms
 //

@@ -13,12 +13,14 @@ import (
 //
 // Lint tries to prove in which transaction each write runs. All these proofs share one budget of steps,
 // which may run out. So the packages of Options.Changed and of Folders are proved first.
+//
+// A nil Focus differs from an empty one: it asks for all facts, while an empty one asks only for the payloads.
 type Focus struct {
 	// All means that all folders matter equally: Folders is ignored.
 	All     bool
 	Folders []string // relative to the root
-	// Below lists the folder trees for which the caller needs Result.Facts. If any package lies in one of
-	// these trees, the facts of the whole build are collected. Otherwise only the payloads of events are.
+	// Below lists the folder trees for which the caller needs Result.Facts, the data for the RFC rules. If any package
+	// lies in one of these trees, the facts of the whole build are collected. Otherwise only the payloads of events are.
 	Below []string
 	// Quick asks for a small budget that does not grow with the program, as in a hook.
 	Quick bool
@@ -33,16 +35,18 @@ type demand struct {
 }
 
 func (o Options) demand() demand {
-	d := demand{budget: transaction.Budget{Steps: o.ProofSteps}, allFacts: o.Focus == nil}
+	d := demand{budget: transaction.Budget{Steps: o.ProofSteps}}
 	for _, file := range o.Changed {
 		if path.Ext(file) == ".go" {
 			d.first = union(d.first, []string{path.Dir(file)})
 		}
 	}
-	if o.Focus == nil {
+	if o.Focus == nil { // the caller has not said which facts it needs
+		d.allFacts = true
 		return d
 	}
-	d.budget.Quick, d.below = o.Focus.Quick, o.Focus.Below
+	d.budget.Quick = o.Focus.Quick
+	d.below = o.Focus.Below
 	if !o.Focus.All {
 		d.first = union(d.first, o.Focus.Folders)
 	}
@@ -61,7 +65,8 @@ func (d demand) isBelow(folder string) bool {
 // plan sets the budget and the order of a program's proofs.
 // While the rules run, the returned account records the steps used and the unfinished proofs.
 func (d demand) plan(p *link.Program) *transaction.Account {
-	p.Asked = func(f *link.Func) bool { return slices.Contains(d.first, path.Dir(f.Pos.File)) }
+	goesFirst := func(f *link.Func) bool { return slices.Contains(d.first, path.Dir(f.Pos.File)) }
+	p.Asked = goesFirst
 	account := transaction.AccountOf(p)
 	account.Budget = d.budget
 	return account

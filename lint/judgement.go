@@ -51,7 +51,7 @@ func (j judgement) hasFactsFor(d demand) bool { return j.HasFacts || !d.needsFac
 //
 // If the budget of steps is tight, the result depends on which proofs the demand puts first. Such a
 // judgement is stored under a key for this demand. Any other is stored under a key that all demands share.
-func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (j judgement, err error) {
+func (m module) judgement(keys []string, loaded load.Result, salt string, d demand) (judgement, error) {
 	var library fs.FS // the files of pavedroad, if the build imports it
 	if loaded.LibraryDir != "" {
 		library = confined.Dir(loaded.LibraryDir)
@@ -64,7 +64,7 @@ func (m module) judgement(keys []string, loaded load.Result, salt string, d dema
 	if j, ok := m.stored(demandKey); ok && j.hasFactsFor(d) {
 		return j, nil
 	}
-	j, err = m.judge(keys, loaded.Missing, library, d)
+	j, err := m.judge(keys, loaded.Missing, library, d)
 	if err != nil {
 		return j, err
 	}
@@ -144,7 +144,8 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 			j.Safe = append(j.Safe, a.Answer)
 		}
 	}
-	j.AllProved, j.ProofSteps = len(account.Unfinished) == 0, account.Needed
+	j.AllProved = len(account.Unfinished) == 0
+	j.ProofSteps = account.Needed
 	j.Uncovered = slices.Concat(j.Uncovered, testCode, truncated(program), unfinished(account))
 	return j, nil
 }

@@ -88,14 +88,15 @@ func (o Options) uses(module string, byPath map[string]string) []string {
 	if work == "" || work == "off" {
 		return used
 	}
-	o.Dir = module
-	paths := o.goModWords(module)
+	o.Dir = module                  // o is a copy; sources lists the files below Dir
+	paths := o.goModWords(module)   // the required module paths are among these words
 	for _, s := range o.sources() { // a workspace needs no require directive
 		paths = append(paths, s.imports...)
 	}
 	isModulePath := func(prefix string) bool { return byPath[prefix] != "" }
 	for _, importPath := range paths {
-		used = append(used, byPath[longestPrefix(importPath, isModulePath)])
+		folder := byPath[longestPrefix(importPath, isModulePath)] // "" for a foreign path, which equals no module's folder
+		used = append(used, folder)
 	}
 	return union(used, o.replacements(work))
 }

@@ -53,10 +53,12 @@ func (o Options) matchPatterns(r *Result) (matched map[string]bool, matchesAll b
 			matchesAll = true
 			continue
 		}
-		matches, found := o.matcher(pattern), false
+		matches := o.matcher(pattern)
+		found := false
 		for dir, importPath := range r.paths {
 			if matches(dir, importPath) {
-				matched[o.relative(dir)], found = true, true
+				matched[o.relative(dir)] = true
+				found = true
 			}
 		}
 		if !found {

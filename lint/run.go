@@ -76,7 +76,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	sinks, err := entries(o.Sinks)
+	sinks, err := sinkEntries(o.Sinks)
 	if err != nil {
 		return Result{}, err
 	}
@@ -84,7 +84,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	if o.Dir == "" {
 		o.Dir = o.Root
 	}
-	m := module{o, known, sinks, o.openCache(), o.sources()}
+	m := module{options: o, known: known, sinks: sinks, cache: o.openCache(), sources: o.sources()}
 	r, err := m.analyseBuilds(ctx)
 	if err != nil {
 		return Result{}, err
@@ -169,9 +169,11 @@ func (m module) analyse(ctx context.Context, config load.Config) (Result, error)
 	return r, nil
 }
 
-// affected returns the folders that the changed files are in, and those of the
-// packages that import them. A module file changes all packages below it. A package that
-// does not type-check may have lost an import with a module file or a removed file.
+// affected returns the folders that the changed files are in, and those of the packages that import them.
+// The keys of paths are the absolute folders of all packages. Two more kinds of packages count as changed:
+//   - After a change of a module file, all packages below that file.
+//   - After a change of a module file or the removal of a file, all packages that do not type-check,
+//     because they may have lost an import.
 func (o Options) affected(loaded load.Result, paths map[string]string) []string {
 	changed := map[string]bool{}
 	for _, file := range o.Changed {
@@ -201,8 +203,8 @@ func (o Options) affected(loaded load.Result, paths map[string]string) []string 
 // isRemovedFile reports whether a changed file, which is named relative to the root, can no longer be read.
 func (o Options) isRemovedFile(file string) bool { return o.read(o.absolute(file)) == nil }
 
-// entries converts the configured sinks to entries of the catalogue.
-func entries(sinks []catalog.Sink) ([]catalog.Entry, error) {
+// sinkEntries converts the configured sinks to entries of the catalogue.
+func sinkEntries(sinks []catalog.Sink) ([]catalog.Entry, error) {
 	var out []catalog.Entry
 	for _, sink := range sinks {
 		entry, err := sink.Entry()
@@ -268,7 +270,8 @@ func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held
 	checkUndecided(p, report)
 	checkUnusedIgnore(p, report)
 	evctl.SortFindings(out)
-	return slices.CompactFunc(out, func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }), held
+	isDuplicate := func(a, b evctl.Finding) bool { return a.Position == b.Position && a.ID() == b.ID() }
+	return slices.CompactFunc(out, isDuplicate), held
 }
 
 // missingLibraries returns the missing imports of libraries that write, publish or

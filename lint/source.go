@@ -29,10 +29,25 @@ type source struct {
 
 // sources returns the module's Go files, sorted. Unreadable files are left to the loader to report.
 func (o Options) sources() []source {
+	var out []source
+	for _, name := range o.fileNames() {
+		switch {
+		case filepath.Ext(name) != ".go" || isHidden(filepath.Base(name)): // the go command ignores the file
+		case strings.HasSuffix(name, "_test.go"):
+			out = append(out, source{name: name, test: true})
+		default:
+			out = append(out, o.header(name))
+		}
+	}
+	return out
+}
+
+// fileNames returns the absolute names of all files in the module's folders, as the overlay shows them, sorted.
+func (o Options) fileNames() []string {
 	names := map[string]bool{}
 	_ = filepath.WalkDir(o.Dir+string(filepath.Separator), func(name string, d fs.DirEntry, err error) error {
 		switch name = filepath.Clean(name); {
-		case err != nil: // the walk goes on without this entry
+		case err != nil: // the walk goes on without this entry, and so never fails
 		case name == filepath.Clean(o.Dir): // the module's own go.mod must not end the walk
 		case d.IsDir() && o.endsModule(name):
 			return fs.SkipDir
@@ -49,17 +64,7 @@ func (o Options) sources() []source {
 			delete(names, name)
 		}
 	}
-	var out []source
-	for _, name := range slices.Sorted(maps.Keys(names)) {
-		switch {
-		case filepath.Ext(name) != ".go" || isHidden(filepath.Base(name)): // the go command ignores the file
-		case strings.HasSuffix(name, "_test.go"):
-			out = append(out, source{name: name, test: true})
-		default:
-			out = append(out, o.header(name))
-		}
-	}
-	return out
+	return slices.Sorted(maps.Keys(names))
 }
 
 // isSource reports whether a file exists, and is a Go file of the module other than a test.

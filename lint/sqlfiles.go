@@ -21,11 +21,11 @@ func withoutEmptied(findings []evctl.Finding, root string) []evctl.Finding {
 	}
 	_ = filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
 		switch {
-		case err != nil:
+		case err != nil: // the walk goes on without this entry, and so never fails
 		case d.IsDir() && name != root && slices.Contains([]string{".git", "vendor", "node_modules", "testdata"}, d.Name()):
 			return fs.SkipDir
 		case d.Type().IsRegular() && strings.EqualFold(filepath.Ext(name), ".sql"):
-			text, _ := confined.ReadFile(root, name)
+			text, _ := confined.ReadFile(root, name) // an empty text removes no rows
 			findings = slices.DeleteFunc(findings, func(f evctl.Finding) bool {
 				table := f.Path // the rule puts the name of the table there
 				return applies(f) && sqltext.Removes(string(text), table)

@@ -15,7 +15,7 @@ func (o Options) withoutTestCode(packages []*effects.Package, sources []source) 
 	isTestPackage := o.testPackages(packages, sources)
 	funcs := map[string]*effects.Func{} // the remaining functions, by key
 	for _, original := range packages {
-		p := *original
+		p := *original // a copy, because the cache shares the original
 		if isTestPackage[p.Dir] {
 			removeOwnCode(&p)
 		}
@@ -77,7 +77,8 @@ func (o Options) testPackages(packages []*effects.Package, sources []source) map
 	dirs := map[string]string{}       // the folder of each import path
 	imports := map[string][]string{}  // the paths that each folder imports
 	for _, p := range packages {
-		onlyForTests[p.Dir], dirs[p.Path] = hasTestName(p.Dir), p.Dir
+		onlyForTests[p.Dir] = hasTestName(p.Dir)
+		dirs[p.Path] = p.Dir
 	}
 	for _, s := range sources {
 		dir := filepath.Dir(s.name)
@@ -108,7 +109,10 @@ func hasExternalEffect(funcs map[string]*effects.Func, key string, seen map[stri
 	}
 	seen[key] = true
 	external := []catalog.Effect{catalog.Publish, catalog.Outbox, catalog.Write, catalog.Query, catalog.Mutate, catalog.Send}
-	isCallbackWithEffect := func(v effects.Value) bool { return v.Kind == effects.FuncRef && hasExternalEffect(funcs, v.Text, seen) }
+	isCallbackWithEffect := func(v effects.Value) bool {
+		callbackKey := v.Text
+		return v.Kind == effects.FuncRef && hasExternalEffect(funcs, callbackKey, seen)
+	}
 	for _, s := range funcs[key].Sites {
 		if slices.ContainsFunc(external, s.Has) {
 			return true

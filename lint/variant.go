@@ -66,7 +66,7 @@ func (v variant) includes(s source) bool {
 	c := build.Default
 	c.GOOS, c.GOARCH, c.CgoEnabled, c.BuildTags = v.goos, v.goarch, v.cgo, v.tags
 	c.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(header)), nil }
-	ok, _ := c.MatchFile(filepath.Split(s.name))
+	ok, _ := c.MatchFile(filepath.Split(s.name)) // reads the header above in place of the file; an error counts as no match
 	return ok
 }
 

@@ -18,25 +18,27 @@ type family string
 // add stores an entry, and replaces an entry of the same name. It copies the slice, which a cloned index may share.
 func (x index) add(e Entry) {
 	f, _ := cutMajor(e.Func)
-	x[f] = append(slices.DeleteFunc(slices.Clone(x[f]), func(old Entry) bool { return old.Func == e.Func }), e)
+	otherVersions := slices.DeleteFunc(slices.Clone(x[f]), func(old Entry) bool { return old.Func == e.Func })
+	x[f] = append(otherVersions, e)
 }
 
 // find returns the entry of a name. If the name's major version has none, it returns the entry
 // of the nearest lower version, or else of the nearest higher version.
 func (x index) find(name string) (Entry, bool) {
 	f, major := cutMajor(name)
-	best, distance := Entry{}, -1
+	var best Entry
+	bestDistance, found := 0, false
 	for _, e := range x[f] {
-		_, m := cutMajor(e.Func)
-		d := major - m
-		if m > major {
-			d = majorLimit + (m - major) // a higher version ranks after all lower versions
+		_, listed := cutMajor(e.Func)
+		distance := major - listed
+		if listed > major {
+			distance = majorLimit + (listed - major) // a higher version ranks after all lower versions
 		}
-		if distance < 0 || d < distance {
-			best, distance = e, d
+		if !found || distance < bestDistance {
+			best, bestDistance, found = e, distance, true
 		}
 	}
-	return best, distance >= 0
+	return best, found
 }
 
 // has reports whether a name has an entry in exactly its major version.
@@ -61,6 +63,7 @@ func cutMajor(name string) (family, int) {
 	if open, end := strings.IndexByte(name, '['), strings.LastIndexByte(name, ']'); 0 <= open && open < end {
 		name = name[:open] + name[end+1:]
 	}
+	// Each turn examines the next "/v" from offset i on. It is a version if digits and then a dot or a slash follow.
 	for i := 0; ; {
 		at := strings.Index(name[i:], "/v")
 		if at < 0 {

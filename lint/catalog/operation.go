@@ -29,7 +29,8 @@ func (c *Catalog) Operation(f *types.Func) (Entry, bool) {
 	for _, o := range c.operations {
 		if embeds(params, o.params) && o.matches(params.Obj().Name()+"."+f.Name()) {
 			e := o.entry
-			e.Func, e.Args = f.Origin().FullName(), maps.Clone(e.Args)
+			e.Func = f.Origin().FullName()
+			e.Args = maps.Clone(e.Args) // all functions of the operation share the original map
 			e.Args[Value] = f.Signature().Params().Len() - 1
 			hasEffect := len(e.Effects) > 0 // a line with the effect none exempts the function from the later lines
 			return e, hasEffect
@@ -62,7 +63,7 @@ func paramsType(f *types.Func) *types.Named {
 // matches reports whether a pattern of the operation matches a name of the form TYPE.FUNCTION.
 func (o operation) matches(name string) bool {
 	return slices.ContainsFunc(o.patterns, func(pattern string) bool {
-		matched, _ := path.Match(pattern, name)
+		matched, _ := path.Match(pattern, name) // a malformed pattern matches nothing
 		return matched
 	})
 }

@@ -23,23 +23,28 @@ type shape struct {
 // parseShape reads METHOD func(TYPE,…)(TYPE,…) EFFECTS… without any space in
 // the signature.
 func parseShape(fields []string) (shape, error) {
-	params, results, ok := strings.Cut(strings.TrimPrefix(fields[1], "func("), ")(")
-	if !ok || !strings.HasPrefix(fields[1], "func(") || !strings.HasSuffix(results, ")") {
-		return shape{}, fmt.Errorf("%s: %s: want func(…)(…)", fields[0], fields[1])
+	method, signature, rest := fields[0], fields[1], fields[2:]
+	lists, hasStart := strings.CutPrefix(signature, "func(")
+	params, results, hasBothLists := strings.Cut(lists, ")(")
+	results, hasEnd := strings.CutSuffix(results, ")")
+	if !hasStart || !hasBothLists || !hasEnd {
+		return shape{}, fmt.Errorf("%s: %s: want func(…)(…)", method, signature)
 	}
-	s := shape{method: fields[0], params: list(params), results: list(strings.TrimSuffix(results, ")"))}
-	s.entry = parseEntry(append([]string{fields[0]}, fields[2:]...))
+	s := shape{method: method, params: list(params), results: list(results)}
+	s.entry = parseEntry(append([]string{method}, rest...))
+	// These two notes select the methods, and say nothing about a call.
 	s.receiver, s.imports = s.entry.Notes["receiver"], s.entry.Notes["imports"]
 	delete(s.entry.Notes, "receiver")
 	delete(s.entry.Notes, "imports")
 	return s, nil
 }
 
-func list(types string) []string {
-	if types == "" {
+// list splits a text at its commas. An empty text has no items.
+func list(text string) []string {
+	if text == "" {
 		return nil
 	}
-	return strings.Split(types, ",")
+	return strings.Split(text, ",")
 }
 
 func (s shape) fits(f *types.Func) bool {
@@ -61,7 +66,7 @@ func (s shape) fitsReceiver(t types.Type) bool {
 	if !ok {
 		return false
 	}
-	matched, _ := path.Match(s.receiver, named.Obj().Name())
+	matched, _ := path.Match(s.receiver, named.Obj().Name()) // a malformed pattern matches nothing
 	return matched
 }
 
@@ -83,12 +88,13 @@ func (s shape) fitsPackage(p *types.Package) bool {
 // fitsTuple reports whether the parameters or results of a signature match a list of type patterns.
 func fitsTuple(want []string, have *types.Tuple, variadic bool) bool {
 	for i := range have.Len() {
+		isVariadicParam := variadic && i == have.Len()-1
 		switch {
 		case i >= len(want):
 			return false
 		case want[i] == "...":
 			return true
-		case want[i] != "*" && want[i] != typeName(have.At(i).Type(), variadic && i == have.Len()-1):
+		case want[i] != "*" && want[i] != typeName(have.At(i).Type(), isVariadicParam):
 			return false
 		}
 	}

@@ -56,9 +56,9 @@ func (k *checker) faults(u *unit, fset *token.FileSet, files []*ast.File, errs [
 	if !u.own || len(errs) == 0 {
 		return f
 	}
-	if errs = slices.DeleteFunc(slices.Clone(errs), isFollowUp); len(errs) > 0 {
-		f.First.Pos, f.First.Msg = Broken{First: errs[0]}.At()
-		f.Errors = len(errs)
+	if causes := slices.DeleteFunc(slices.Clone(errs), isFollowUp); len(causes) > 0 {
+		f.First.Pos, f.First.Msg = Broken{First: causes[0]}.At()
+		f.Errors = len(causes)
 	}
 	for _, file := range files {
 		for _, spec := range file.Imports {
@@ -82,6 +82,7 @@ func (k *checker) record(u *unit, f Faults) {
 		k.broken = append(k.broken, Broken{Path: u.ImportPath, Dir: u.Dir, First: scanner.ErrorList{&f.First}, More: f.Errors - 1})
 	}
 	for _, m := range f.Missing {
+		// The first file by name wins, so that the order of the workers does not matter.
 		if old, ok := k.missing[m.Path]; !ok || m.At.Filename < old.Filename {
 			k.missing[m.Path] = m.At
 		}

@@ -86,9 +86,8 @@ func (u *unit) size() (bytes int64) {
 	return bytes
 }
 
-// visited reports whether the package is of a kind that the visitor summarises. Unlike needsVisit,
-// it also holds if the summary is cached, so that no visit happens in this run.
-func (u *unit) visited() bool { return u.own || u.reading == Bodies }
+// getsSummary reports whether the package has a summary, whether from the cache or from a visit in this run.
+func (u *unit) getsSummary() bool { return u.own || u.reading == Bodies }
 
 func (k *checker) reading(path string) Reading {
 	if u := k.byPath[path]; u != nil {

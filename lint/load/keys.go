@@ -55,8 +55,8 @@ func (k *checker) addFiles(u *unit, summary, types io.Writer) {
 			fmt.Fprintln(io.MultiWriter(summary, types), err)
 			continue
 		}
-		if !u.visited() {
-			hashText(types, text)
+		if !u.getsSummary() {
+			hashText(types, text) // the package has no summary, and an edit of a body merely renews its types
 			continue
 		}
 		hashText(summary, text)

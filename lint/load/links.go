@@ -17,7 +17,7 @@ func (c Config) root() string { return cmp.Or(c.Root, c.Dir) }
 // The files of the toolchain and of the module cache are read wherever they are.
 func (k *checker) readSource(u *unit, name string) ([]byte, error) {
 	text, err := k.config.read(name)
-	if !confined.Refused(err) {
+	if leavesRepository := confined.Refused(err); !leavesRepository {
 		return text, err
 	}
 	if !u.isEditable() {
@@ -45,7 +45,7 @@ func (c Config) checkModuleFiles() (err error) {
 // checkOtherModules refuses any go.mod or go.sum in the repository that is a symbolic link out of it.
 // A workspace or a replace directive may lead the go command to any of these files.
 func (c Config) checkOtherModules() error {
-	return fs.WalkDir(confined.Dir(c.root()), ".", func(name string, _ fs.DirEntry, _ error) error {
+	return fs.WalkDir(confined.Dir(c.root()), ".", func(name string, _ fs.DirEntry, _ error) error { // an unreadable folder is passed over
 		if base := filepath.Base(name); base != "go.mod" && base != "go.sum" {
 			return nil
 		}

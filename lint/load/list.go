@@ -148,12 +148,14 @@ func ask(ctx context.Context, c Config, tool string, flags ...string) ([]*listed
 		defer remove()
 		args = append(args, "-overlay="+file)
 	}
-	cmd := exec.CommandContext(ctx, tool, append(append(args, "--"), c.Patterns...)...)
+	args = slices.Concat(args, []string{"--"}, c.Patterns)
+	cmd := exec.CommandContext(ctx, tool, args...)
 	cmd.Dir = c.Dir
 	cmd.Env = c.env()
 	var stdout, stderr bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &stdout, &stderr
 	if err := cmd.Run(); err != nil {
+		// The message of go list may quote a file behind a symbolic link, so the refusal of that link takes precedence.
 		return nil, cmp.Or(c.checkOtherModules(), listError(ctx, err, stderr.String()))
 	}
 	return decode(&stdout)

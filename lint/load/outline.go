@@ -88,17 +88,18 @@ func (o *outliner) replaceFrom(start int, text string) {
 // variables moves over the declaration of one variable or of a group. It empties long literals,
 // whose elements do not affect the types.
 func (o *outliner) variables() bool {
-	depth, last := 0, ""
+	depth := 0              // of the open parentheses and square brackets
+	lastWord := ""          // the previous word, unless braces have followed it
 	countsElements := false // the declaration has had a [...], so the elements of a literal may give a length
 	for o.at < len(o.src) {
 		switch c := o.src[o.at]; {
 		case c == '\n' && depth == 0:
 			return true
 		case c == '{':
-			if !o.literal(countsElements || isTypeKeyword(last)) {
+			if !o.literal(countsElements || isTypeKeyword(lastWord)) {
 				return false
 			}
-			last = ""
+			lastWord = ""
 		case c == '(' || c == '[':
 			countsElements = countsElements || bytes.HasPrefix(o.src[o.at:], []byte("[...]"))
 			depth++
@@ -107,7 +108,7 @@ func (o *outliner) variables() bool {
 			depth--
 			o.at++
 		case isLetter(c):
-			last = o.identifier()
+			lastWord = o.identifier()
 		default:
 			if !o.token() {
 				return false
@@ -178,6 +179,7 @@ func (o *outliner) token() bool {
 	return true
 }
 
+// quoted moves over a string or a rune, which must end on its line.
 func (o *outliner) quoted(quote byte) bool {
 	for o.at++; o.at < len(o.src); o.at++ {
 		switch o.src[o.at] {
@@ -193,6 +195,7 @@ func (o *outliner) quoted(quote byte) bool {
 	return false
 }
 
+// comment moves over a comment, or over a slash that starts none. The newline after a line comment is left unread.
 func (o *outliner) comment() bool {
 	rest := o.src[o.at:]
 	switch {
@@ -221,6 +224,7 @@ func (o *outliner) identifier() string {
 	return string(o.src[start:o.at])
 }
 
+// isLetter reports whether a byte may start an identifier. Each byte of a character outside ASCII counts.
 func isLetter(c byte) bool {
 	return c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }

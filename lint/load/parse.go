@@ -34,11 +34,12 @@ func (k *checker) parse(u *unit) syntax {
 		if err != nil {
 			s.errs = append(s.errs, err)
 		}
-		if file != nil && file.Name != nil && file.Name.Name != "" {
+		hasPackageClause := file != nil && file.Name != nil && file.Name.Name != ""
+		if hasPackageClause { // a file with later syntax errors is checked as far as it was parsed
 			s.files = append(s.files, file)
 		}
 	}
-	u.sources = nil
+	u.sources = nil // frees the memory
 	return s
 }
 

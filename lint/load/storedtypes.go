@@ -24,7 +24,7 @@ func (u *unit) storeKey() diskcache.Key { return diskcache.KeyOf([]byte("types")
 // findStored reads a package's entry from the store. It returns fromStore if the entry can replace
 // a type check, and otherwise fromSource.
 func (k *checker) findStored(u *unit) origin {
-	u.stored, _ = k.config.Store.Get(u.storeKey())
+	u.stored, _ = k.config.Store.Get(u.storeKey()) // nil if there is no entry
 	if u.stored == nil || u.needsVisit() {
 		return fromSource
 	}
@@ -65,11 +65,12 @@ func (k *checker) restore(u *unit) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	bundle, err := gcexportdata.ReadBundle(bytes.NewReader(u.stored), token.NewFileSet(), k.packages)
-	delete(k.packages, copiesPath)
+	delete(k.packages, copiesPath) // all entries use this path, and the next one needs an empty package
 	if err != nil {
 		return fmt.Errorf("%w of %s: %w", errStoredTypes, u.ImportPath, err)
 	}
-	restoreUnexported(bundle[1], u.types)
+	copies := bundle[1] // store writes the package itself, and then its exportedCopies
+	restoreUnexported(copies, u.types)
 	return nil
 }
 

@@ -73,13 +73,13 @@ func (u *unit) files() []string {
 }
 
 // needsVisit reports whether the package goes to the visitor in this run:
-// it is of a kind that gets a summary (visited), and the caller does not have that summary.
-func (u *unit) needsVisit() bool { return u.visited() && !u.cached }
+// it gets a summary, and the caller does not have that summary.
+func (u *unit) needsVisit() bool { return u.getsSummary() && !u.cached }
 
 // findCached marks the packages whose summaries the caller has, and records their faults.
 func (k *checker) findCached() {
 	for _, u := range k.units {
-		if u.visited() && k.config.Cached != nil {
+		if u.getsSummary() && k.config.Cached != nil {
 			u.cached = k.config.Cached(u.ImportPath, u.key)
 		}
 		if u.cached && k.config.Faults != nil {
@@ -100,14 +100,18 @@ func (k *checker) plan() {
 		}
 		isSearched := k.isSearched(u)
 		u.origin = fromImporters
-		if importedBySource[u] || isSearched {
+		if needsAllDeclarations := importedBySource[u] || isSearched; needsAllDeclarations {
 			u.origin = k.findStored(u)
 		}
 		u.storable = u.storable || isSearched
 		for _, i := range u.imports {
 			imported[i] = true
-			importedBySource[i] = importedBySource[i] || u.origin == fromSource
-			i.storable = i.storable || u.visited() // after an edit of u, its type check needs all declarations of i
+			if u.origin == fromSource {
+				importedBySource[i] = true
+			}
+			if u.getsSummary() { // after an edit of u, its type check needs all declarations of i
+				i.storable = true
+			}
 		}
 	}
 }
@@ -115,5 +119,5 @@ func (k *checker) plan() {
 // isSearched reports whether the visitor may look up names in a package without importing it directly.
 func (k *checker) isSearched(u *unit) bool {
 	isNamed := k.config.Searched != nil && k.config.Searched(u.ImportPath)
-	return u.visited() || isNamed
+	return u.getsSummary() || isNamed
 }

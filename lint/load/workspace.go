@@ -11,14 +11,20 @@ import (
 // standalone turns the workspace off for a module that go.work does not use. The go
 // command would list none of its packages.
 func (c Config) standalone(ctx context.Context, tool string) Config {
-	work, module := cmp.Or(os.Getenv("GOWORK"), c.nearest("go.work")), c.nearest("go.mod")
-	if work == "" || work == "off" || filepath.Dir(module) != c.Dir {
+	work := cmp.Or(os.Getenv("GOWORK"), c.nearest("go.work"))
+	inWorkspace := work != "" && work != "off"
+	isModuleRoot := filepath.Dir(c.nearest("go.mod")) == c.Dir
+	if !inWorkspace || !isModuleRoot {
 		return c
 	}
 	query := c
 	query.Patterns, query.Tests = nil, false
-	used, err := ask(ctx, query, tool, "-m", "-json=Dir")
-	if err == nil && !slices.ContainsFunc(used, func(m *listed) bool { return m.Dir == c.Dir }) {
+	used, err := ask(ctx, query, tool, "-m", "-json=Dir") // without patterns, go list -m names the modules of the workspace
+	if err != nil {
+		return c // the workspace stays on
+	}
+	isUsed := slices.ContainsFunc(used, func(m *listed) bool { return m.Dir == c.Dir })
+	if !isUsed {
 		c.Env = append(slices.Clone(c.Env), "GOWORK=off")
 	}
 	return c

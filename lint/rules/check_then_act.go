@@ -42,16 +42,20 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 		finding := CheckThenAct.At(lookup.Site.Pos, "%s looks up a key (%s) and inserts it in a separate statement (%s): two concurrent requests can both miss the key",
 			f.Name, lookup.Sink, insert.Sink)
 		finding = f.About(finding, lookup, insert)
-		finding.Path = insert.Sink
+		finding.Path = insert.Sink // the name of the library function that inserts, such as sql.DB.Exec
 		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
-		confidence := min(lookup.Confidence, insert.Confidence, link.Medium) // a unique constraint may refuse the second insert
-		// If the work fails together with the insert, such a constraint makes the code correct.
-		isInTransaction := insert.InTx || inTx(insert.Site) // in a callee, or in this function
-		if isInTransaction || createsBusinessRecord(insert) {
-			confidence = link.Low
-		}
-		report(finding, confidence)
+		report(finding, raceConfidence(lookup, insert))
 	}
+}
+
+// raceConfidence is at most medium, because a unique constraint may refuse the second insert.
+// It is low if the work fails together with the insert: such a constraint then makes the code correct.
+func raceConfidence(lookup, insert *link.Effect) link.Confidence {
+	isInTransaction := insert.InTx || inTx(insert.Site) // in a callee, or in this function
+	if isInTransaction || createsBusinessRecord(insert) {
+		return link.Low
+	}
+	return min(lookup.Confidence, insert.Confidence, link.Medium)
 }
 
 // lookupThenInsert returns a function's first read of keys, and a later insert of a key.
@@ -75,7 +79,7 @@ func lookupThenInsert(f *link.Func) (lookup, insert *link.Effect) {
 
 // createsBusinessRecord reports whether an insert creates a record such as an order, with the key as one column.
 func createsBusinessRecord(insert *link.Effect) bool {
-	return namesBusinessTransaction(insert.Table) && !isKeyTable(insert.Table)
+	return namesBusinessRecord(insert.Table) && !isKeyTable(insert.Table)
 }
 
 // readsAfterConflict reports whether the code reads the key again when the insert fails.

@@ -64,14 +64,14 @@ func ackWithoutWork(s *link.Site) *link.Effect {
 //	store(msg)
 func ackBeforeWork(f *link.Func) (ack, work *link.Effect) {
 	for _, s := range f.Sites {
-		ack := ackWithoutWork(s)
+		ack = ackWithoutWork(s)
 		if ack == nil || endsIteration(f.Body, s.Index) {
 			continue
 		}
 		// An earlier read counts too, because processing often begins with loading the state.
 		workHasBegun := slices.ContainsFunc(sitesBefore(s), hasLastingEffect) || anySiteLeadsTo(sitesBefore(s), catalog.Read)
 		for _, later := range sitesAfter(s) {
-			work := workAfterAck(later, ack, workHasBegun)
+			work = workAfterAck(later, ack, workHasBegun)
 			if work == nil || !link.Together(ack, work) {
 				continue
 			}
@@ -123,12 +123,12 @@ func endsIteration(block []effects.Step, siteIndex int) bool {
 //	msg.Ack()
 func ackDuringWork(f *link.Func) (ack, work *link.Effect) {
 	for _, s := range f.Sites {
-		ack := ackWithoutWork(s)
+		ack = ackWithoutWork(s)
 		if ack == nil || followsSynchronousWork(s) {
 			continue
 		}
 		for _, earlier := range sitesBefore(s) {
-			work := asynchronousWork(earlier, ack)
+			work = asynchronousWork(earlier, ack)
 			if work == nil || !followsInIteration(s, earlier) {
 				continue
 			}
@@ -159,10 +159,15 @@ func asynchronousWork(s *link.Site, ack *link.Effect) *link.Effect {
 		return nil
 	}
 	// A send counts only if it carries a message of the library that acknowledges.
-	library := brokerLibrary(catalog.Entry{Func: ack.Func}.Package())
+	importPath := catalog.Entry{Func: ack.Func}.Package()
+	library := brokerLibrary(importPath)
 	for _, e := range s.Effects {
 		isChannelSend := e.Kind == catalog.HandOff && relay.Inline(e)
-		if isChannelSend && library.isMessage(e.At().In, e.At().Roles[catalog.Value], 0) {
+		if !isChannelSend {
+			continue
+		}
+		send := e.At()
+		if sent := send.Roles[catalog.Value]; library.isMessage(send.In, sent, 0) {
 			return e
 		}
 	}
@@ -212,7 +217,9 @@ func (l brokerLibrary) isMessage(f *link.Func, v effects.Value, depth int) bool 
 	case v.Base != nil: // v is a field, and v.Base is its struct
 		return l.isMessage(f, *v.Base, depth+1)
 	case v.Kind == effects.Field: // the struct is unknown, so the field's qualified name decides
-		return strings.HasPrefix(v.Text, string(l)+".") && isOneOf(unqualified(v.Text), "Value", "Body", "Data", "Payload")
+		field := v.Text
+		isOfLibrary := strings.HasPrefix(field, string(l)+".")
+		return isOfLibrary && isOneOf(unqualified(field), "Value", "Body", "Data", "Payload")
 	}
 	parts := v.Parts
 	if call := producerOf(f, v); call != nil {

@@ -36,13 +36,13 @@ The consumer of pavedroad/franz does not deduplicate by itself: give it the Hand
 }
 
 func checkConsumerWithoutDedup(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	c := consumers{keyOrigins: newKeyOrigins(p), isLoopHandler: wrappedHandlers(p), isFranzHandler: franzHandlers(p)}
+	c := consumers{keyOrigins: newKeyOrigins(p), isLoopHandler: loopHandlers(p), isFranzHandler: franzHandlers(p)}
 	for _, f := range p.Funcs {
 		work, ack := c.repeatedWork(f)
 		if work == nil || isDeduplicated(c.tracer, work) || c.belongsToCallee(work, ack) {
 			continue
 		}
-		if ack == nil && c.isAdapter(f, work) {
+		if acksItself := ack != nil; !acksItself && c.isAdapter(f, work) {
 			f, work = calleeOfWork(work), work.Next // the adapted function gets the finding
 		}
 		finding := ConsumerWithoutDedup.At(work.Site.Pos, "%s does not deduplicate messages, so a redelivery repeats its side effect (%s)", f.Name, work.Sink)
@@ -75,13 +75,13 @@ func franzHandlers(p *link.Program) map[*link.Func]bool {
 // A function is a consumer if it acknowledges messages, is a registered handler, fetches messages in a loop,
 // or lets a helper acknowledge. The result ack is set only in the first and the last case.
 func (c consumers) repeatedWork(f *link.Func) (work, ack *link.Effect) {
-	if work, ack := c.workBeforeAck(f, isDirectAck); work != nil {
+	if work, ack = c.workBeforeAck(f, isDirectAck); work != nil {
 		return work, ack
 	}
-	if work := c.workOfHandler(f); work != nil {
+	if work = c.workOfHandler(f); work != nil {
 		return work, nil
 	}
-	if work := c.workAfterFetch(f); work != nil {
+	if work = c.workAfterFetch(f); work != nil {
 		return work, nil
 	}
 	return c.workBeforeAckHelper(f)
@@ -90,12 +90,12 @@ func (c consumers) repeatedWork(f *link.Func) (work, ack *link.Effect) {
 // workBeforeAck returns a repeatable effect and the acknowledgement that follows it.
 func (c consumers) workBeforeAck(f *link.Func, isAck func(*link.Effect) bool) (work, ack *link.Effect) {
 	for _, s := range f.Sites {
-		ack := firstEffect(s.Effects, isAck)
+		ack = firstEffect(s.Effects, isAck)
 		if ack == nil {
 			continue
 		}
 		for _, earlier := range sitesBefore(s) {
-			work := firstEffect(earlier.Effects, c.isRepeated)
+			work = firstEffect(earlier.Effects, c.isRepeated)
 			if work != nil && mayFollow(s, earlier) {
 				return work, ack
 			}
@@ -166,7 +166,8 @@ func isDirectAck(e *link.Effect) bool { return e.Kind == catalog.Ack && isDirect
 // or that it acknowledges in a loop and also does other work.
 func isAckByHelper(e *link.Effect) bool {
 	isAckInCallee := e.Kind == catalog.Ack && !isDirectCall(e) && !isInCallback(e)
-	if !isAckInCallee || inConsumerGoroutine(e) || e.How == effects.Later {
+	isQueuedTask := e.How == effects.Later
+	if !isAckInCallee || inConsumerGoroutine(e) || isQueuedTask {
 		return false
 	}
 	if leadsTo(e.Site, catalog.Fetch) || leadsTo(e.Site, catalog.Consume) {
@@ -203,12 +204,16 @@ func (c consumers) hasStableKey(request *link.Effect) bool {
 }
 
 // belongsToCallee reports whether the work happens in a callee that is a consumer itself, and so gets the finding.
-// If the caller's own message is acknowledged, the caller keeps the finding, unless the callee is the handler of a loop.
+// The handler of a loop always gets it. A callee that acknowledges or fetches gets it only if the caller
+// has no acknowledgement of its own: neither ack, nor the one that pavedroad/franz makes for it.
 func (c consumers) belongsToCallee(work, ack *link.Effect) bool {
 	callerAcks := ack != nil || c.isFranzHandler[work.Site.In]
 	return slices.ContainsFunc(work.Through(), func(callee *link.Func) bool {
+		if c.isLoopHandler[callee] {
+			return true
+		}
 		calleeConsumes := callee.Has(catalog.Ack) || callee.Has(catalog.Fetch)
-		return c.isLoopHandler[callee] || (calleeConsumes && !callerAcks)
+		return calleeConsumes && !callerAcks
 	})
 }
 
@@ -247,7 +252,8 @@ func (c consumers) confidence(work *link.Effect) link.Confidence {
 //
 //	db.Exec("INSERT INTO orders (id, total) VALUES ($1, $2)", event.OrderID, event.Total)
 func (c consumers) keyRefuses(work *link.Effect) bool {
-	if work.IsWrite() && createsOnEachRun(work) && c.tracer.SetsID(work) {
+	isInsert := work.IsWrite() && createsOnEachRun(work)
+	if isInsert && c.tracer.SetsID(work) {
 		return true
 	}
 	funcEffects := work.Site.In.Effects

@@ -45,7 +45,7 @@ func checkDedupNotAtomic(p *link.Program, report func(evctl.Finding, link.Confid
 		checkPavedHandler(p, h, report)
 	}
 	// Any other consumer may deduplicate by hand, with a cache.
-	isLoopHandler := wrappedHandlers(p) // the functions that a consumer loop calls with each message
+	isLoopHandler := loopHandlers(p) // the functions that a consumer loop calls with each message
 	for _, f := range p.Funcs {
 		if !consumes(f) && !isLoopHandler[f] {
 			continue
@@ -131,9 +131,14 @@ func marksHandled(e *link.Effect) bool {
 func mayShareCache(a, b *link.Effect) bool {
 	callA, callB := a.At(), b.At()
 	inCallees := !isDirectCall(a) && !isDirectCall(b)
-	if inCallees && callA.In.Recv == callB.In.Recv {
+	ownerA, ownerB := callA.In.Recv, callB.In.Recv // the receiver types of the helpers; "" for a plain function
+	if inCallees && ownerA == ownerB {
 		return true
 	}
 	onFields := callA.Recv.Kind == effects.Field && callB.Recv.Kind == effects.Field
-	return !onFields || callA.Recv.Text == callB.Recv.Text
+	if !onFields {
+		return true // nothing tells the caches apart
+	}
+	fieldA, fieldB := callA.Recv.Text, callB.Recv.Text
+	return fieldA == fieldB
 }

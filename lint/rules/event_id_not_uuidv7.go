@@ -29,8 +29,8 @@ func checkEventIDNotUUIDv7(p *link.Program, report func(evctl.Finding, link.Conf
 			if !setsEventID(s) {
 				continue
 			}
-			generator := keys.Minted(f, s.Roles[catalog.Value])
-			if generator == nil || !isCataloguedAs(generator, catalog.NewID) {
+			generator := keys.Minted(f, s.Roles[catalog.Value])                // the call that returns the random id
+			if generator == nil || !isCataloguedAs(generator, catalog.NewID) { // a UUIDv7 is a NewOrderedID instead
 				continue
 			}
 			field := cmp.Or(s.Roles[catalog.Key].Text, "id") // a setter has no field name

@@ -39,7 +39,7 @@ is not wrapped is a warning for any write, and for any use of the middleware's t
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	if hasKeyMiddleware(p) { // such a middleware may cover any route
+	if hasKeyMiddleware(p) { // such a middleware may cover any route, so prefer a missed finding to a false one
 		return
 	}
 	c := &routeCheck{Program: p, pavedRoad: paved.New(p), byHandler: map[*link.Func]*unkeyedHandler{}}
@@ -124,10 +124,10 @@ func (c *routeCheck) add(r registration, e *link.Effect, format string) {
 	c.found = append(c.found, c.byHandler[handler])
 }
 
-// severity is a warning with pavedroad, or if the path, the table or the handler names a business transaction.
+// severity is a warning with pavedroad, or if the path, the table or the handler names a record such as an order.
 func (r registration) severity(e *link.Effect) evctl.Severity {
 	resource := lastSegment(strings.TrimSuffix(r.Path.Text, "/"))
-	if r.usesPavedRoad || namesBusinessTransaction(resource+" "+e.Table+" "+e.Site.In.Name) {
+	if r.usesPavedRoad || namesBusinessRecord(resource+" "+e.Table+" "+e.Site.In.Name) {
 		return evctl.Warning
 	}
 	return evctl.Info

@@ -55,12 +55,12 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 			if !catalog.IsKeyName(keyName(p, set)) {
 				continue
 			}
-			generator := keys.Minted(f, p.Role(set, catalog.Value))
+			generator := keys.Minted(f, p.Role(set, catalog.Value)) // a call such as uuid.NewString()
 			if generator == nil {
 				continue
 			}
-			attempt := describeAttempt(set.Site, generator, calledByRetry[f])
-			if attempt == "" { // the code is not repeated
+			attempt, isRepeated := describeAttempt(set.Site, generator, calledByRetry[f])
+			if !isRepeated {
 				continue
 			}
 			// Storing the key does not help a retry that never looks it up.
@@ -75,25 +75,25 @@ func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []gene
 }
 
 // describeAttempt names the code that generates and sets a new key each time one operation is repeated.
-// It returns "" if the code runs once for each operation. inRetry says that a retry calls the function of the two sites.
-func describeAttempt(set, generator *link.Site, inRetry bool) string {
+// isRepeated is false if the code runs once for each operation. inRetry says that a retry calls the function of the two sites.
+func describeAttempt(set, generator *link.Site, inRetry bool) (attempt string, isRepeated bool) {
 	f := set.In
-	// A loop in a function that a retry merely reaches handles a batch, and each item rightly gets its own key.
-	// That excuse does not hold if f is itself the function that is run until it succeeds.
+	// In for _, item := range batch { send(item, uuid.New()) }, each item rightly gets its own key, even if
+	// a retry reaches f. The exception is a function that is itself run until it succeeds (Retried).
 	generatesPerItem := generator.InLoop && !f.Retried
 	switch {
 	case inRetry && !generatesPerItem:
-		return "a retry"
+		return "a retry", true
 	case slices.ContainsFunc(f.Callers, isCallStep):
-		return "a step that repeats its call"
+		return "a step that repeats its call", true
 	case consumes(f):
-		return "a message handler"
+		return "a message handler", true
 	case handlesRequests(f):
-		return "a request handler"
+		return "a request handler", true
 	case inRetryLoop(set) && inRetryLoop(generator) && !onlyStores(f.Sites):
-		return "a loop"
+		return "a loop", true
 	}
-	return ""
+	return "", false
 }
 
 // looksUpFirst reports whether the attempt may read the database before it generates the key.

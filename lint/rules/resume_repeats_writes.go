@@ -20,7 +20,7 @@ The rule trusts a write that depends on the result of ` + "`RecoveryPoint`" + `,
 
 func checkResumeRepeatsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	for _, h := range proofsOf(p).handlers {
-		r := h.writes.Repeat
+		r := h.writes.Repeat // a write before a recovery point that a resumed attempt makes again
 		if r == nil {
 			continue
 		}

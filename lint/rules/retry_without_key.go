@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/keys"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -71,7 +72,8 @@ func harmfulRetry(origins keyOrigins, s *link.Site) (retried, laterStep *link.Ef
 		if !isRetriedAtSite(e) || isDeduplicatedInCallee(origins.tracer, e) {
 			continue
 		}
-		if changesOtherSystem(p, e) && !needsNoKey(p, e) && lacksKey(origins.originsOf(e)) {
+		needsKey := changesOtherSystem(p, e) && !needsNoKey(p, e)
+		if needsKey && lacksKey(origins.originsOf(e)) {
 			return e, nil
 		}
 		if step := stepAfterInsert(e); step != nil && !hasKeyInChain(p, e) {
@@ -90,7 +92,7 @@ func isRetriedAtSite(e *link.Effect) bool {
 		hasInnerRetry := e.Next.Retried // the callback retries the effect itself, so the inner site is judged instead
 		return !hasInnerRetry && slices.ContainsFunc(s.Targets, retriesArgument)
 	}
-	clientRetries := isDirectCall(e) && s.Notes["retry"] == "true"
+	clientRetries := isDirectCall(e) && s.Notes[note.Retry] == "true"
 	if clientRetries || inRetryLoop(s) {
 		return true
 	}
@@ -161,7 +163,7 @@ func changesOtherSystem(p *link.Program, e *link.Effect) bool {
 	case catalog.Request:
 		return changesState(p, e) && leadsTo(e.Site, catalog.Send)
 	case catalog.Send:
-		builder := producerOf(e.Site.In, p.Role(e, catalog.Req))
+		builder := producerOf(e.Site.In, p.Role(e, catalog.Req)) // for client.Do(req), the call that returned req
 		return builder != nil && slices.ContainsFunc(builder.Effects, func(request *link.Effect) bool {
 			return request.Kind == catalog.Request && changesState(p, request) && !needsNoKey(p, request)
 		})

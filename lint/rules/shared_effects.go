@@ -22,7 +22,10 @@ func leadsTo(s *link.Site, kind catalog.Effect) bool { return effectOfKind(s, ki
 
 // isCataloguedAs reports whether the called function itself is known to have an effect of a kind.
 // Unlike leadsTo, it does not look into callees.
-func isCataloguedAs(s *link.Site, kind catalog.Effect) bool { return s.Site.Has(kind) }
+func isCataloguedAs(s *link.Site, kind catalog.Effect) bool {
+	beforeLinking := s.Site
+	return beforeLinking.Has(kind)
+}
 
 // isDirectCall reports whether an effect's site calls the library itself, with no function in between.
 func isDirectCall(e *link.Effect) bool { return e.Next == nil }
@@ -140,7 +143,8 @@ func runsBefore(a, b *link.Effect) bool {
 func createsOnEachRun(e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Mutate:
-		return !readsByName(e.At().In.Name)
+		sender := e.At().In // the function that calls the library
+		return !readsByName(sender.Name)
 	case !e.IsWrite():
 		return false
 	case e.Verb != sqltext.Unknown:
@@ -158,7 +162,7 @@ func isBroadcast(e *link.Effect) bool {
 	if e.Kind != catalog.Publish {
 		return false
 	}
-	call := e.Described()
+	call := e.Described() // unlike e.At(), this has the catalogue's notes even for a call through an interface
 	command := strings.ToUpper(call.Roles[catalog.Command].Text)
 	isTransient := call.Notes[note.Durable] == "no"
 	isRedisPublish := strings.HasSuffix(command, "PUBLISH") // PUBLISH or SPUBLISH

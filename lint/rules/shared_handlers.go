@@ -19,9 +19,9 @@ func consumes(f *link.Func) bool {
 	return f.Consumer || anySiteLeadsTo(f.Sites, catalog.Fetch) || anySiteLeadsTo(f.Sites, catalog.Ack)
 }
 
-// wrappedHandlers returns the functions that are passed to a library's consumer, or to
+// loopHandlers returns the functions that are passed to a library's consumer, or to
 // a team's own consumer loop, which calls them with each message.
-func wrappedHandlers(p *link.Program) map[*link.Func]bool {
+func loopHandlers(p *link.Program) map[*link.Func]bool {
 	handlers := map[*link.Func]bool{}
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
@@ -54,8 +54,9 @@ func handlersPassedAt(p *link.Program, s *link.Site) (handlers []*link.Func) {
 //	for { m, err := reader.Fetch(ctx); …; handle(m) }
 func callsPerMessage(f *link.Func, param int) bool {
 	return slices.ContainsFunc(f.Effects, func(call *link.Effect) bool {
-		callsOwnParam := call.Kind == link.Call && !isCaptured(call.Callee)
-		return callsOwnParam && call.Callee.Index == param && followsFetch(call)
+		calledParam := call.Callee // set only for the kind link.Call
+		callsOwnParam := call.Kind == link.Call && !isCaptured(calledParam)
+		return callsOwnParam && calledParam.Index == param && followsFetch(call)
 	})
 }
 

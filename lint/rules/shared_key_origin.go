@@ -52,7 +52,7 @@ func (k keyOrigins) originsOf(request *link.Effect) []keys.Origin {
 	origins := []keys.Origin{{Kind: keys.Absent}}
 	for _, send := range sendsOf(request) {
 		origins = k.tracer.Key(send, keyNameTest(request))
-		if !allOfKinds(origins, keys.Absent) {
+		if hasKey := !allOfKinds(origins, keys.Absent); hasKey {
 			return origins
 		}
 	}
@@ -93,16 +93,8 @@ func sendsOf(request *link.Effect) (sends []*link.Effect) {
 	if request.Kind != catalog.Request {
 		return []*link.Effect{request}
 	}
-	if !isDirectCall(request) { // a callee builds the request, and may send it too
-		for _, inCallee := range sendsOf(request.Next) {
-			// The copy extends the call chain of the callee's send by the request's own site.
-			send := *request
-			send.Kind, send.Next = catalog.Send, inCallee
-			sends = append(sends, &send)
-		}
-	}
-	if len(sends) > 0 {
-		return sends
+	if inCallee := sendsInCallee(request); len(inCallee) > 0 {
+		return inCallee
 	}
 	for _, s := range request.Site.In.Sites[request.Site.Index:] {
 		buildsNextRequest := len(sends) > 0 && leadsTo(s, catalog.Request)
@@ -114,6 +106,20 @@ func sendsOf(request *link.Effect) (sends []*link.Effect) {
 				sends = append(sends, e)
 			}
 		}
+	}
+	return sends
+}
+
+// sendsInCallee returns the sends of a request that a callee both builds and sends.
+// Each is a copy whose call chain starts at the request's own site.
+func sendsInCallee(request *link.Effect) (sends []*link.Effect) {
+	if isDirectCall(request) {
+		return nil
+	}
+	for _, inCallee := range sendsOf(request.Next) {
+		send := *request
+		send.Kind, send.Next = catalog.Send, inCallee
+		sends = append(sends, &send)
 	}
 	return sends
 }

@@ -4,10 +4,10 @@ package rules
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/naming"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -56,11 +56,19 @@ func ownsKey(p *link.Program, e *link.Effect) bool {
 	switch {
 	case e.Kind == catalog.Request:
 		sendsChange := changesState(p, e) && anySiteLeadsTo(e.Site.In.Sites, catalog.Send)
-		return sendsChange && (!calleeSends(p, e) || becomesPayment(p, e))
+		if !sendsChange {
+			return false
+		}
+		isInnermost := !calleeSends(p, e)
+		return isInnermost || becomesPayment(p, e)
 	case e.Kind == catalog.Mutate && hasKeyParameter(e):
 		return sdkCallChangesState(p, e) && buildsParams(p, e)
 	case e.Kind == catalog.Mutate:
-		return sdkCallChangesState(p, e) && (!hasHandwrittenCallee(e) || becomesPayment(p, e))
+		if !sdkCallChangesState(p, e) {
+			return false
+		}
+		isInnermost := !hasHandwrittenCallee(e)
+		return isInnermost || becomesPayment(p, e)
 	case e.Kind == catalog.RPC && movesMoney(procedure(p, e)):
 		calleePays := hasHandwrittenCallee(e) && movesMoney(procedure(p, e.Next))
 		return !calleePays
@@ -68,8 +76,11 @@ func ownsKey(p *link.Program, e *link.Effect) bool {
 	return false
 }
 
-// buildsParams reports whether the parameters of an SDK call, which hold its key, come from
-// the effect's function, and neither from its callers nor from a callee.
+// buildsParams reports whether the effect's own function builds the parameters of an SDK call, which hold its key.
+// In this example, cancel builds them, and pay only passes them on:
+//
+//	func cancel()                         { pay(&stripe.RefundParams{…}) }
+//	func pay(params *stripe.RefundParams) { refund.New(params) }
 func buildsParams(p *link.Program, call *link.Effect) bool {
 	hasCallers := len(call.Site.In.Callers) > 0 // without a caller, no other function could own the key
 	if isGivenParams(p, call) && hasCallers {
@@ -81,16 +92,22 @@ func buildsParams(p *link.Program, call *link.Effect) bool {
 	return true
 }
 
-// isGivenParams reports whether the effect's function receives the parameters of an SDK call from its caller.
-// That is not so if the SDK's function is passed on as a callback: the code that runs the callback supplies them.
+// isGivenParams reports whether the effect's function receives the parameters of an SDK call from its caller:
+//
+//	func pay(params *stripe.RefundParams) { refund.New(params) }
 func isGivenParams(p *link.Program, call *link.Effect) bool {
 	params := p.Role(call, catalog.Value)
 	if params.Kind != effects.Param {
 		return false
 	}
-	ofEnclosingFunc := strings.HasPrefix(call.Site.In.Key, params.Of+"$") // a literal in F has the key F$1
+	// In run(refund.New, params), the code that runs the callback supplies the parameters.
 	isPassedOn := slices.ContainsFunc(call.At().Targets, func(t link.Target) bool { return t.Library && isCallback(t) })
-	return (!isCaptured(params) || ofEnclosingFunc) && !isPassedOn
+	if isPassedOn {
+		return false
+	}
+	funcKey, declarerKey := call.Site.In.Key, params.Of
+	ofEnclosingFunc := naming.IsLiteralOf(funcKey, declarerKey)
+	return !isCaptured(params) || ofEnclosingFunc
 }
 
 // calleeSends reports whether a callee that is written by hand knows the method of a request, and sends it.
@@ -107,8 +124,7 @@ func calleeSends(p *link.Program, request *link.Effect) bool {
 //
 //	c.post(ctx, "/v1/refunds", body)
 //
-// The function must add a part to the helper's URL. If the helper supplies all constant paths of the URL, the function
-// does not choose the endpoint, so its name alone does not make a payment. The request must not be a direct call.
+// The request must not be a direct call.
 func becomesPayment(p *link.Program, request *link.Effect) bool {
 	inHelper := request.Next
 	if !isPayment(p, request) || isPayment(p, inHelper) {
@@ -118,9 +134,13 @@ func becomesPayment(p *link.Program, request *link.Effect) bool {
 	if !addsPart {
 		return false
 	}
+	if isCertainPayment(p, request) {
+		return true
+	}
+	// Only the function's name suggests a payment. That is not enough if the helper chooses the endpoint.
 	paths := len(urlPaths(request))
-	helperSuppliesPaths := paths > 0 && paths <= len(urlPaths(inHelper))
-	return isCertainPayment(p, request) || !helperSuppliesPaths
+	helperSuppliesAllPaths := paths > 0 && paths <= len(urlPaths(inHelper))
+	return !helperSuppliesAllPaths
 }
 
 // hasHandwrittenCallee reports whether a callee in an effect's call chain is not generated.

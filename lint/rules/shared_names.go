@@ -72,9 +72,9 @@ func isInbox(table string) bool {
 	return containsAny(strings.ToLower(table), "inbox", "processed", "dedup", "consumed", "handled", "idempot")
 }
 
-// namesBusinessTransaction reports whether a path or a table names a business transaction. A second one with the
-// same content is valid, so no unique constraint stops a repeat, as one does for a user or a group.
-func namesBusinessTransaction(name string) bool {
+// namesBusinessRecord reports whether a path or a table names a record such as an order or a payment. A second
+// order with the same content is valid, so no unique constraint stops a repeat, as one does for a user or a group.
+func namesBusinessRecord(name string) bool {
 	return slices.ContainsFunc(nameWords(name), func(word string) bool {
 		return isOneOf(strings.TrimSuffix(word, "s"), "order", "purchase", "checkout", "booking", "reservation", "shipment",
 			"invoice", "pay", "payment", "charge", "refund", "payout", "transfer", "withdraw", "withdrawal", "deposit", "topup", "transaction", "donation")

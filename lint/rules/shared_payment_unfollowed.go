@@ -18,11 +18,13 @@ import (
 //	jobs <- refund.New    // a payment function becomes a value, and its calls are unknown
 func unfollowedPayments(p *link.Program) (answers []link.Answer) {
 	var values []*link.Site     // where a library's payment function is used as a value
-	called := map[string]bool{} // holds true for the Func.Key of each library function that some site calls
+	called := map[string]bool{} // the Func.Key of each library function that some site calls
 	for _, f := range slices.Concat(p.Funcs, p.Dependencies) {
 		for _, s := range f.Sites {
 			for _, t := range s.Targets {
-				called[t.Key] = called[t.Key] || t.Library
+				if t.Library {
+					called[t.Key] = true
+				}
 			}
 			if f.Generated {
 				continue
@@ -96,7 +98,8 @@ func unresolvedPayment(s *link.Site) string {
 // unresolvedCallee returns the full name of the interface method or function variable that a site
 // calls with arguments, if nothing is known about the callee. Otherwise it returns "".
 func unresolvedCallee(s *link.Site) string {
-	isResolved := len(s.Targets) > 0 || len(s.Site.Effects) > 0
+	isCatalogued := len(s.Site.Effects) > 0 // s.Site is the site before linking
+	isResolved := len(s.Targets) > 0 || isCatalogued
 	switch {
 	case isResolved || len(s.Args) == 0:
 		return ""
@@ -104,7 +107,7 @@ func unresolvedCallee(s *link.Site) string {
 		method, _, _ := strings.Cut(s.Method, "(")
 		return s.Iface.Name + "." + method
 	case s.Called.Kind == effects.Field || s.Called.Kind == effects.Global:
-		return s.Called.Text
+		return s.Called.Text // the full name of the field or package variable that holds the function
 	}
 	return ""
 }
@@ -148,14 +151,17 @@ func uncataloguedPayment(function string) string {
 	if movesNothing || isConstructor {
 		return ""
 	}
+	if movesMoney(action) || hasAny(words, "pay", "charge", "refund", "payout") {
+		return name
+	}
 	// If the action is a bare verb, its owner supplies the noun: refund.New is judged as "Create refund".
 	// In an SDK that is about money, a transaction is a payment.
-	isBareVerb := len(words) == 1
 	actsOnMoney := func(noun string) bool {
 		phrase := strings.NewReplacer("New", "Create", "transaction", "payment").Replace(action + " " + noun)
-		return isBareVerb && movesMoney(phrase)
+		return movesMoney(phrase)
 	}
-	if movesMoney(action) || hasAny(words, "pay", "charge", "refund", "payout") || slices.ContainsFunc(ownerWords, actsOnMoney) {
+	isBareVerb := len(words) == 1
+	if isBareVerb && slices.ContainsFunc(ownerWords, actsOnMoney) {
 		return name
 	}
 	return ""

@@ -26,7 +26,7 @@ func sdkCallChangesState(p *link.Program, call *link.Effect) bool {
 	if p.Role(call, catalog.Method).Kind == effects.Const {
 		return changesState(p, call)
 	}
-	method := call.Described().Notes["method"]
+	method := call.Described().Notes[note.Method]
 	if method != "" && !isPostOrPatch(method) {
 		return false
 	}
@@ -70,7 +70,7 @@ func repeatIsHarmful(request *link.Effect) bool {
 	if request.Kind == catalog.RPC || hasKeyParameter(request) || notes[note.NoKey] != "" {
 		return notes[note.Minor] == ""
 	}
-	return slices.ContainsFunc(urlPaths(request), func(path string) bool { return namesBusinessTransaction(lastSegment(path)) })
+	return slices.ContainsFunc(urlPaths(request), func(path string) bool { return namesBusinessRecord(lastSegment(path)) })
 }
 
 // needsNoKey reports whether a request goes to a chat, SMS or mail service, or is idempotent.
@@ -121,11 +121,14 @@ func urlPaths(request *link.Effect) (paths []string) {
 // urlParts returns the constants, fields and package variables that the URL of a request is made of.
 func urlParts(request *link.Effect) []effects.Value {
 	var callers []*link.Site
-	for ; request.Next != nil; request = request.Next {
-		callers = append(callers, request.Site)
+	libraryCall := request
+	for !isDirectCall(libraryCall) {
+		callers = append(callers, libraryCall.Site)
+		libraryCall = libraryCall.Next
 	}
-	nearest := callers[max(len(callers)-maxKeyDepth, 0):]
-	return appendURLParts(nil, request.Described().Roles[catalog.Path], nearest)
+	url := libraryCall.Described().Roles[catalog.Path]
+	innermostCallers := callers[max(len(callers)-maxKeyDepth, 0):]
+	return appendURLParts(nil, url, innermostCallers)
 }
 
 // appendURLParts appends the constants, fields and package variables in a value. If the value is a parameter,

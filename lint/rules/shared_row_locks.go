@@ -63,7 +63,8 @@ func rowLockOf(values *provenance.Index, e *link.Effect) (rowLock, bool) {
 			case values.Pattern(exclusiveLock).MatchString(statement.Text):
 				return rowLock{Effect: e, ordered: true}, true
 			case strings.Contains(statement.Text, "advisory_unlock"):
-				return rowLock{Effect: e, ordered: true, unlocks: true}, isSynchronous(e.How) && !onErrorPath(inner.Site)
+				releasesInPlace := isSynchronous(e.How) && !onErrorPath(inner.Site) // otherwise later statements still run under the lock
+				return rowLock{Effect: e, ordered: true, unlocks: true}, releasesInPlace
 			}
 		}
 		chain = append(chain, inner)
@@ -91,8 +92,9 @@ func parseRowLock(values *provenance.Index, chain []*link.Effect, statement prov
 	}
 	condition := sql[where:]
 	for _, match := range values.Pattern(keyCondition).FindAllStringSubmatchIndex(condition, -1) {
-		column, placeholder := condition[match[2]:match[3]], where+match[4] // the offset of the placeholder in sql
-		arg, ok := outerArgument(chain, statement.Argument(placeholder))
+		columnStart, columnEnd, placeholderStart := match[2], match[3], match[4] // offsets in condition
+		column := condition[columnStart:columnEnd]
+		arg, ok := outerArgument(chain, statement.Argument(where+placeholderStart))
 		if ok && isKeyColumn(column) {
 			lock.keys = append(lock.keys, lockKey{column, arg})
 		}
@@ -108,7 +110,8 @@ func isKeyColumn(name string) bool {
 // outerArgument returns the argument of a chain's first call that supplies an argument of its last call, if there is one.
 // Both are indexes. For lock(ctx, from), whose body runs tx.Exec(ctx, sql, id), it maps 2 (id) to 1 (from).
 func outerArgument(chain []*link.Effect, arg int) (int, bool) {
-	for _, e := range slices.Backward(chain[1:]) {
+	first, inCallees := chain[0], chain[1:]
+	for _, e := range slices.Backward(inCallees) {
 		if arg >= len(e.Site.Args) {
 			return 0, false
 		}
@@ -121,7 +124,7 @@ func outerArgument(chain []*link.Effect, arg int) (int, bool) {
 		}
 		arg = v.Index
 	}
-	if arg >= len(chain[0].Site.Args) {
+	if arg >= len(first.Site.Args) {
 		return 0, false
 	}
 	return arg, true

@@ -69,17 +69,18 @@ func checkUndecided(p *link.Program, report func(evctl.Finding, link.Confidence)
 }
 
 // callKey returns a text that distinguishes a call from the other calls of its function.
-// The text holds the callee's name and the number of earlier calls of that callee.
+// The text holds the callee's name and the number of earlier calls of that callee. It is "" without a site.
 func callKey(s *link.Site) string {
 	if s == nil {
 		return ""
 	}
-	callee := func(s *link.Site) string {
-		method, _, _ := strings.Cut(s.Method, "(")
-		return cmp.Or(s.Func, method, s.Called.Text, s.Notes[note.MayPay])
+	callee := func(site *link.Site) string {
+		interfaceMethod, _, _ := strings.Cut(site.Method, "(") // without its signature
+		funcValue, uncataloguedFunc := site.Called.Text, site.Notes[note.MayPay]
+		return cmp.Or(site.Func, interfaceMethod, funcValue, uncataloguedFunc)
 	}
 	earlier := 0
-	for _, other := range s.In.Sites[:s.Index] {
+	for _, other := range sitesBefore(s) {
 		if callee(other) == callee(s) {
 			earlier++
 		}

@@ -63,7 +63,7 @@ func unorderedLockFinding(first *link.Effect, lock rowLock) evctl.Finding {
 // locksInTransaction returns the locks that a function takes while a transaction is open, in order.
 func locksInTransaction(values *provenance.Index, f *link.Func) (locks []rowLock) {
 	for e := range effectsAt(f.Sites) {
-		isOpen := f.InTx || inTx(e.Site)
+		isOpen := f.InTx || inTx(e.Site) // the callers' transaction, or the function's own
 		if !isOpen || isInCallback(e) {
 			continue
 		}
@@ -130,7 +130,7 @@ func heldAt(taken []rowLock, lock rowLock) (held []rowLock) {
 // lockOnOtherRow returns the first held lock with another value for a key's column, if both values come from the input.
 // It returns nil if the key's own row is locked already.
 func lockOnOtherRow(values *provenance.Index, held []rowLock, s *link.Site, key lockKey) (first *link.Effect) {
-	row := values.Identity(s, key.arg)
+	row := values.Identity(s, key.arg) // a text that is equal for equal arguments, and "" for a constant
 	for _, earlier := range held {
 		i := slices.IndexFunc(earlier.keys, func(k lockKey) bool { return k.column == key.column })
 		if i < 0 {

@@ -39,11 +39,11 @@ func (f Facts) Add(p *load.Package, sinks ...catalog.Entry) error {
 // ignore directive, which evctl lint judges. It also leaves out the rules that need the whole program.
 func (f Facts) Judge(folder string, least link.Confidence) []evctl.Finding {
 	found := lint.Judge(link.Join(f.packages()), least)
-	return slices.DeleteFunc(found, func(f evctl.Finding) bool {
-		isHint := f.Severity < evctl.Warning
-		isWaived := f.Exempt != "" || f.Ignore != nil
-		needsWholeProgram := f.Rule == rules.UnusedIgnore.ID || f.Rule == rules.OutboxNeverEmptied.ID || f.Rule == rules.Undecided.ID
-		return isHint || isWaived || needsWholeProgram || !isInFolder(f.Position, folder)
+	needWholeProgram := []string{rules.UnusedIgnore.ID, rules.OutboxNeverEmptied.ID, rules.Undecided.ID}
+	return slices.DeleteFunc(found, func(finding evctl.Finding) bool {
+		isHint := finding.Severity < evctl.Warning
+		isWaived := finding.Exempt != "" || finding.Ignore != nil
+		return isHint || isWaived || slices.Contains(needWholeProgram, finding.Rule) || !isInFolder(finding.Position, folder)
 	})
 }
 

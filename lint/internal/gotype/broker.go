@@ -20,7 +20,7 @@ import (
 
 // moduleRole returns the role of a call whose callee is in the repository or in a third-party module.
 func (d *Describer) moduleRole(call *ast.CallExpr, f *types.Func) Call {
-	entry, _ := d.catalog.Lookup(f.FullName())
+	entry, _ := d.catalog.Lookup(f.FullName()) // an unlisted function gets an entry without effects
 	key := lineage.FuncKey(f)
 	isOwn := d.Own(f.Pkg().Path())
 	receiver := f.Signature().Recv()

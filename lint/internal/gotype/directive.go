@@ -40,7 +40,8 @@ func ParseDirective(words string) (p codefacts.Payload, err error) {
 	p.Declared = true
 	p.Events = []string{name}
 	for _, word := range fields[1:] {
-		if word != "consumer" || p.Consumer {
+		isRepeat := p.Consumer
+		if word != "consumer" || isRepeat {
 			return p, fmt.Errorf("has the unknown word %q", word)
 		}
 		p.Consumer = true

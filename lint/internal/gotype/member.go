@@ -78,15 +78,15 @@ func (s *memberSearch) scanStruct(owner types.Type) (found []member) {
 		fieldType := lineage.Deref(f.Type())
 		embedsStruct := f.Embedded() && isStruct(fieldType)
 		switch {
-		case tag == "-":
+		case tag == "-": // the field is never encoded
 		case f.Embedded() && isInvalid(fieldType):
 			s.lacksType = true
-		case embedsStruct && name == "":
+		case embedsStruct && name == "": // its fields are promoted
 			s.embedded = append(s.embedded, fieldType)
 			if s.mayBeNil[owner] || isPointer(f.Type()) {
 				s.mayBeNil[fieldType] = true
 			}
-		case embedsStruct, f.Exported():
+		case embedsStruct, f.Exported(): // an embedded struct with a name in its tag is a member, even if unexported
 			found = append(found, member{
 				field:      f,
 				name:       cmp.Or(name, f.Name()),

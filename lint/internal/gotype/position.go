@@ -95,6 +95,7 @@ func Locate(f *codefacts.Field, fields map[string][]byte) {
 		return
 	}
 	_, rest, _ := bytes.Cut(fields[importPath], linePrefix(key))
+	// For an unlisted key, rest is empty, so the scan fails and sets nothing.
 	_, _ = fmt.Fscanf(bytes.NewReader(rest), positionFormat, &f.Position.File, &f.Position.Line, &f.Position.Column)
 	f.Key = ""
 }

@@ -80,6 +80,8 @@ func (r *Reader) Text() string {
 	}
 	// The code is newTextCode. A Broken reader also comes here, and reads an empty text.
 	size := r.Length()
-	r.texts, r.Data = append(r.texts, string(r.Data[:size])), r.Data[size:]
-	return r.texts[len(r.texts)-1]
+	text := string(r.Data[:size])
+	r.Data = r.Data[size:]
+	r.texts = append(r.texts, text)
+	return text
 }
