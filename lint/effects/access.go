@@ -26,6 +26,13 @@ func (a access) covers(b access) bool {
 	return a.variable == b.variable && strings.HasPrefix(b.path+".", a.path+".")
 }
 
+// outermostField returns "Buyer" for the path "order.Buyer.ID", and false for the path "order".
+func (a access) outermostField() (name string, ok bool) {
+	_, fields, ok := strings.Cut(a.path, ".")
+	name, _, _ = strings.Cut(fields, ".")
+	return name, ok
+}
+
 func (a access) mayWrite() bool { return a.writes || a.takesAddress || a.passesPointer }
 
 // accessesIn returns the accesses to the parameters and local variables of a declaration,
@@ -38,7 +45,8 @@ func accessesIn(src *source, decl *ast.FuncDecl) []access {
 		if !ok || variable.IsField() {
 			return true
 		}
-		if isLocal := decl.Name.Pos() < variable.Pos() && variable.Pos() < decl.End(); isLocal {
+		isLocal := decl.Name.Pos() < variable.Pos() && variable.Pos() < decl.End() // the receiver precedes the name
+		if isLocal {
 			accesses = append(accesses, accessAt(src, id, stack))
 		}
 		return true
@@ -51,10 +59,10 @@ func accessesIn(src *source, decl *ast.FuncDecl) []access {
 func accessAt(src *source, id *ast.Ident, stack []ast.Node) access {
 	a := access{variable: src.info().Uses[id], path: id.Name, at: id.Pos(), block: innermostBlock(stack), reads: true}
 	operand := ast.Expr(id)
-	isElement := false
+	isElement := false // the path ends at the first index: x.f[i].g has the path "x.f"
 	for i, parent := range slices.Backward(stack) {
 		switch parent := parent.(type) {
-		case *ast.ParenExpr, *ast.StarExpr:
+		case *ast.ParenExpr, *ast.StarExpr: // (x) and *x have the path of x
 		case *ast.SelectorExpr:
 			if _, isField := src.info().Uses[parent.Sel].(*types.Var); isField && !isElement {
 				a.path += "." + parent.Sel.Name
@@ -104,7 +112,8 @@ func (a *access) classify(operand ast.Expr, user ast.Node) {
 		a.writes = true
 	case *ast.CallExpr:
 		_, hasPointerType := a.variable.Type().(*types.Pointer)
-		a.passesPointer = hasPointerType && a.path == a.variable.Name()
+		isWholeVariable := a.path == a.variable.Name() // unlike f(p.ID)
+		a.passesPointer = hasPointerType && isWholeVariable
 	case *ast.UnaryExpr:
 		a.takesAddress = user.Op == token.AND
 	}

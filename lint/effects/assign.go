@@ -38,14 +38,14 @@ func (w assignWalker) assignment(s *ast.AssignStmt) {
 // tupleAssignment walks `a, b = f()`. Every target gets the value of the call.
 func (w assignWalker) tupleAssignment(targets []ast.Expr, rhs ast.Expr) {
 	v := w.exprs.walk(rhs)
-	tuple, _ := w.typeOf(rhs).(*types.Tuple)
+	tuple, _ := w.typeOf(rhs).(*types.Tuple) // nil in ill-typed code; a nil tuple has the length 0
 	for i, lhs := range targets {
 		w.assign(lhs, rhs, v)
 		if i < tuple.Len() {
 			w.flows.convert(w.typeOf(lhs), tuple.At(i).Type())
 		}
 	}
-	if isBlank(targets[len(targets)-1]) {
+	if errorTarget := targets[len(targets)-1]; isBlank(errorTarget) {
 		w.calls.noteDroppedError(rhs, v)
 	}
 }
@@ -81,7 +81,7 @@ func (w assignWalker) assign(lhs, rhs ast.Expr, v Value) {
 		w.assignField(lhs, rhs, v)
 	case *ast.IndexExpr:
 		w.assignElement(lhs, rhs, v)
-	case *ast.StarExpr:
+	case *ast.StarExpr: // *p = v: pointers are not followed, so only the calls within p count
 		w.exprs.walk(lhs.X)
 	}
 }
@@ -105,23 +105,30 @@ func (w assignWalker) assignVariable(lhs *ast.Ident, rhs ast.Expr, v Value) {
 // adds a site if the field is an idempotency key or an option of a library.
 func (w assignWalker) assignField(lhs *ast.SelectorExpr, rhs ast.Expr, v Value) {
 	target := w.exprs.walk(lhs)
+	slot := target.Text // pkg.Type.field or pkg.Variable, if the target is stored
 	if target.isStored() {
-		w.flows.store(target.Text, w.typeOf(lhs), rhs, v, outsideLiteral)
-		w.updateAddress(lhs.X, target.Text, v)
+		w.flows.store(slot, w.typeOf(lhs), rhs, v, outsideLiteral)
+		w.updateAddress(lhs.X, slot, v)
 	}
 	w.noteRowMark(lhs, v)
-
-	firstOptionSite := w.body.nextSite()
-	if w.keys.isCataloguedField(target.Text) {
-		w.keys.setCataloguedField(lhs.Sel.Pos(), target.Text, v)
-	} else {
-		w.keys.setByName(lhs.Sel.Pos(), v, lhs.Sel.Name)
-	}
-	if owner := target.Base; owner != nil { // the x of x.f
-		w.paved.assignOptions(firstOptionSite, *owner)
-	}
+	w.recordKeyOrOption(lhs.Sel, target, v)
 	if target.Kind == Field {
-		w.flows.intoSlot(target.Text, w.typeOf(lhs), v)
+		w.flows.intoSlot(slot, w.typeOf(lhs), v)
+	}
+}
+
+// recordKeyOrOption adds the site of x.field = v, if the field is catalogued or is named like a key. The abstract
+// value of x.field is target. An option of pavedroad is recorded as an option of the struct x.
+func (w assignWalker) recordKeyOrOption(field *ast.Ident, target, v Value) {
+	slot, owner := target.Text, target.Base
+	firstOptionSite := w.body.nextSite()
+	if w.keys.isCataloguedField(slot) {
+		w.keys.setCataloguedField(field.Pos(), slot, v)
+	} else {
+		w.keys.setByName(field.Pos(), v, field.Name)
+	}
+	if owner != nil {
+		w.paved.assignOptions(firstOptionSite, *owner)
 	}
 }
 
@@ -161,7 +168,7 @@ func (w assignWalker) noteRowMark(field *ast.SelectorExpr, v Value) {
 func (w assignWalker) assignElement(lhs *ast.IndexExpr, rhs ast.Expr, v Value) {
 	container := w.exprs.walk(lhs.X)
 	key := w.exprs.walk(lhs.Index)
-	if key.Kind == Const {
+	if key.Kind == Const { // headers["Idempotency-Key"] = v
 		w.keys.setByName(lhs.Index.Pos(), v, key.Text)
 	}
 	if container.isStored() {

@@ -62,7 +62,8 @@ func (b *bodyBuilder) collect(walk func()) []Step {
 }
 
 // addSite adds a site and the step that runs it, and returns the site's index.
-// If the function is full, addSite returns the index of the last site.
+// A full function gets no new site, and is listed in [Package.Skipped]. The result is then the index of
+// the last site, so that callers always get a valid index.
 func (b *bodyBuilder) addSite(s Site) int {
 	if b.isFull() {
 		b.markSkipped()
@@ -98,7 +99,8 @@ func (b *bodyBuilder) acceptsHints() bool { return b.nextSite() < maxHintSites }
 // markSkipped records that the summary of the function is incomplete.
 func (b *bodyBuilder) markSkipped() {
 	skipped := b.pkg.Skipped
-	if len(skipped) == 0 || skipped[len(skipped)-1] != b.fn.Key {
+	wasJustMarked := len(skipped) > 0 && skipped[len(skipped)-1] == b.fn.Key
+	if !wasJustMarked {
 		b.pkg.Skipped = append(skipped, b.fn.Key)
 	}
 }
@@ -111,7 +113,8 @@ func (b *bodyBuilder) noteGoroutine(first int) {
 	}
 }
 
-// endsWithJump reports whether control never reaches the end of the steps.
+// endsWithJump reports whether the last step is an Exit or a Leave, so that control never reaches the end.
+// A final Branch does not count, even if each of its arms ends with a jump.
 func endsWithJump(steps []Step) bool {
 	if len(steps) == 0 {
 		return false

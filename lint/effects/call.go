@@ -47,8 +47,10 @@ func (w callWalker) conversion(call *ast.CallExpr) Value {
 	v := w.exprs.walk(call.Args[0])
 	target := w.typeOf(call.Fun)
 	w.flows.intoType(target, call.Args[0], v)
-	if n := named(target); n != nil && v.Kind == FuncRef && !isInterface(target) { // http.HandlerFunc(f)
-		w.flows.add(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text})
+	namedType := named(target)
+	convertsFunc := v.Kind == FuncRef && namedType != nil && !isInterface(target) // http.HandlerFunc(f)
+	if convertsFunc {
+		w.flows.add(Flow{Into: Ref{Name: qualified(namedType.Obj())}, Func: v.Text})
 	}
 	return v
 }
@@ -73,7 +75,8 @@ func (w callWalker) valueCall(call *ast.CallExpr) Value {
 	if site, ok := w.libs.untypedSite(call, called, args); ok {
 		return w.addCallSite(site, call)
 	}
-	if called.Kind == Unknown || called.Kind == Const {
+	isResolvable := called.Kind != Unknown && called.Kind != Const
+	if !isResolvable { // the linker could find no callee, so the call gets no site
 		return Value{Parts: knownParts(args...)}
 	}
 	site := siteCalling(called, w.position(call.Pos()))
@@ -119,11 +122,11 @@ func (w callWalker) declaredCall(callee *types.Func, call *ast.CallExpr) Value {
 func (w callWalker) receiver(call *ast.CallExpr) (Value, types.Type) {
 	selector, _ := uninstantiated(call.Fun).(*ast.SelectorExpr)
 	sel := w.info().Selections[selector]
-	if sel == nil {
+	if sel == nil { // f(…) or pkg.F(…)
 		return Value{}, nil
 	}
 	var recv Value
-	if sel.Kind() == types.MethodVal {
+	if sel.Kind() == types.MethodVal { // unlike T.M(x), whose receiver is among the arguments
 		recv = w.exprs.walk(selector.X)
 		recv.Type = cmp.Or(recv.Type, w.ownType(sel.Recv()))
 	}
@@ -137,19 +140,25 @@ func (w callWalker) arguments(call *ast.CallExpr) []Value {
 	for i, arg := range call.Args {
 		v := w.exprs.walk(arg)
 		v.Type = cmp.Or(v.Type, w.ownType(w.typeOf(arg)))
-		tuple, isTuple := w.typeOf(arg).(*types.Tuple)
-		switch {
-		case !hasSignature:
-		case isTuple: // f(g())
-			w.flows.convertTuple(sig.Params(), tuple)
-		default:
-			param := paramType(sig, call, i)
-			w.flows.intoType(param, arg, v)
-			v = w.flows.withDynamicType(param, arg, v)
+		if hasSignature {
+			v = w.passArgument(sig, call, i, v)
 		}
 		args = append(args, v)
 	}
 	return args
+}
+
+// passArgument records the conversion of argument i, which has the value v, to its parameter's type.
+// It returns v, with its concrete type if the parameter is an interface.
+func (w callWalker) passArgument(sig *types.Signature, call *ast.CallExpr, i int, v Value) Value {
+	arg := call.Args[i]
+	if tuple, ok := w.typeOf(arg).(*types.Tuple); ok { // f(g())
+		w.flows.convertTuple(sig.Params(), tuple)
+		return v
+	}
+	param := paramType(sig, call, i)
+	w.flows.intoType(param, arg, v)
+	return w.flows.withDynamicType(param, arg, v)
 }
 
 // paramType returns the type to which argument i of a call is assigned, or nil.

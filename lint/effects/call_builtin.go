@@ -38,8 +38,9 @@ func (w callWalker) builtin(name string, call *ast.CallExpr) Value {
 func (w callWalker) recordAppended(call *ast.CallExpr, args []Value) {
 	for i, v := range args {
 		arg := call.Args[i]
-		if i > 0 {
-			w.flows.intoType(elem(w.typeOf(call.Args[0])), arg, v)
+		if isAppended := i > 0; isAppended {
+			slice := call.Args[0]
+			w.flows.intoType(elem(w.typeOf(slice)), arg, v)
 			w.flows.intoTaskQueue(w.typeOf(arg), v)
 		}
 		if lit, ok := ast.Unparen(arg).(*ast.FuncLit); ok {
@@ -86,7 +87,7 @@ func (w callWalker) evaluatePure(c staticCall) (result Value, ok bool) {
 		return sprintf(c.args), true
 	case "(context.Context).Value":
 		return contextValue(c.args), true
-	case "fmt.Errorf", "errors.New", "errors.Join", "errors.Is", "errors.As":
+	case "fmt.Errorf", "errors.New", "errors.Join", "errors.Is", "errors.As": // the errorTracker reads these from the syntax
 		return Value{}, true
 	case "strings.TrimSpace", "strings.ToUpper", "strings.ToLower":
 		return firstArgument(c.args), true

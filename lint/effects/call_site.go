@@ -21,19 +21,21 @@ func (w callWalker) siteOf(c staticCall) (Site, bool) {
 	}
 
 	isAbstractMethod := isInterface(c.recvType) || isTypeParam(c.recvType)
+	isInterfaceCall := isAbstractMethod && (isCatalogued || w.mayHaveOwnImplementation(c))
 	switch {
-	case isAbstractMethod && (isCatalogued || w.mayHaveOwnImplementation(c)):
+	case isInterfaceCall:
 		iface := w.table.interfaceRef(c.recvType)
 		site.Iface = &iface
 		site.Method = signature(c.callee)
 		w.markUnitOfWork(&site, c)
-	case isCatalogued: // the site is complete
+		return site, true
+	case isCatalogued:
+		return site, true
 	case w.isOwn(origin):
 		site.Func = origin.FullName()
-	default:
-		return Site{}, false
+		return site, true
 	}
-	return site, true
+	return Site{}, false
 }
 
 // mayHaveOwnImplementation reports whether a call of an abstract method is worth resolving.
@@ -47,7 +49,8 @@ func (w callWalker) mayHaveOwnImplementation(c staticCall) bool {
 func (w callWalker) cataloguedSite(c staticCall) (Site, bool) {
 	entry, byName := w.libs.lookup(c.callee.Origin(), c.recvType)
 	byShape := false
-	if !byName && c.recvType != nil && !isStandard(pkgPath(c.callee)) {
+	isMethod := c.recvType != nil
+	if !byName && isMethod && !isStandard(pkgPath(c.callee)) {
 		entry, byShape = w.libs.catalog.Shape(c.callee)
 	}
 	if !byName && !byShape {
@@ -90,7 +93,8 @@ func rolesOf(entry catalog.Entry, recv Value, args []Value) map[catalog.Role]Val
 func (w callWalker) markUnitOfWork(site *Site, c staticCall) {
 	name := strings.ToLower(c.callee.Name())
 	endsTx := isOneOf(name, "commit", "rollback") && w.libs.isTx(c.recvType)
-	if !endsTx || len(site.Effects) > 0 {
+	hasCataloguedEffects := len(site.Effects) > 0
+	if !endsTx || hasCataloguedEffects {
 		return
 	}
 	site.Func = c.callee.Origin().FullName()

@@ -5,7 +5,6 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/internal/note"
 )
@@ -37,8 +36,13 @@ func noteCaptures(w *walker, site *Site, call *ast.CallExpr) {
 		return
 	}
 	step := site.Args[len(site.Args)-1]
+	if step.Kind != FuncRef {
+		return
+	}
+	// The search is by key, because the argument may be a variable that holds the literal.
+	stepKey := step.Text
 	for literal, key := range w.summary.literals {
-		if step.Kind == FuncRef && step.Text == key {
+		if key == stepKey {
 			c := captureAnalysis{source: w.source, decl: decl, accesses: accessesIn(w.source, decl), stepEnd: call.End()}
 			c.noteOn(site, literal)
 		}
@@ -86,13 +90,23 @@ func (c captureAnalysis) isReadAfterStep(inStep access) bool {
 		if !read.reads || read.at <= c.stepEnd || !overlaps {
 			return false
 		}
-		replaces := func(a access) bool {
-			dominatesRead := c.stepEnd <= a.at && a.at < read.at && encloses(a.block, read.at)
-			// The step's value is lost if the assignment overwrites all that the step accessed, or all that is read.
-			coversEither := a.covers(inStep) || a.covers(read)
-			return dominatesRead && !a.reads && coversEither
-		}
-		return !slices.ContainsFunc(c.accesses, replaces)
+		return !c.isReplacedBetween(inStep, read)
+	})
+}
+
+// isReplacedBetween reports whether an assignment replaces the step's value on every path to a later read:
+//
+//	Step(…, func(…) error { id = insert(); return nil })
+//	id = load()
+//	charge(id)
+func (c captureAnalysis) isReplacedBetween(inStep, read access) bool {
+	return slices.ContainsFunc(c.accesses, func(a access) bool {
+		overwrites := !a.reads // id = …, unlike id += …
+		isBetween := c.stepEnd <= a.at && a.at < read.at
+		alwaysPrecedesRead := isBetween && encloses(a.block, read.at)
+		// The step's value is lost if the assignment overwrites all that the step accessed, or all that is read.
+		coversEither := a.covers(inStep) || a.covers(read)
+		return overwrites && alwaysPrecedesRead && coversEither
 	})
 }
 
@@ -112,7 +126,7 @@ func (c captureAnalysis) isUnset(variable types.Object, earlier []access) bool {
 //	charge(order.ID)
 func (c captureAnalysis) readsOmittedField(pointer access) bool {
 	value := c.initialValue(pointer.variable)
-	if address, ok := value.(*ast.UnaryExpr); ok {
+	if address, ok := value.(*ast.UnaryExpr); ok { // order := &Order{…}
 		value = address.X
 	}
 	literal, ok := value.(*ast.CompositeLit)
@@ -123,9 +137,8 @@ func (c captureAnalysis) readsOmittedField(pointer access) bool {
 		if !read.reads || read.at < c.stepEnd || !pointer.covers(read) {
 			return false
 		}
-		path := strings.Split(read.path, ".") // the variable, and then its fields
-		isField := len(path) > 1
-		return isField && !setsField(literal, path[1]) && !c.maySetOutsideStep(pointer, read)
+		field, readsField := read.outermostField()
+		return readsField && !setsField(literal, field) && !c.maySetOutsideStep(pointer, read)
 	})
 }
 

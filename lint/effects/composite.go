@@ -44,10 +44,11 @@ func (c *compositeWalker) elements(lit *ast.CompositeLit, t types.Type) {
 			c.containerElement(elem(t), element)
 			continue
 		}
-		index, e := fieldOfElement(fields, i, element)
+		e := elementValue(element)
 		v := c.exprs.walk(e)
-		if 0 <= index && index < fields.NumFields() {
-			c.setField(structMember{named(structType), fields.Field(index), fields.Tag(index)}, e, v)
+		if index, ok := fieldOfElement(fields, i, element); ok {
+			member := structMember{owner: named(structType), field: fields.Field(index), tag: fields.Tag(index)}
+			c.setField(member, e, v)
 		}
 	}
 }
@@ -62,7 +63,7 @@ func (c *compositeWalker) containerElement(elemType types.Type, element ast.Expr
 	key := c.exprs.walk(pair.Key)
 	v := c.exprs.walk(pair.Value)
 	c.addElement(elemType, pair.Value, v)
-	if key.Kind == Const {
+	if key.Kind == Const { // map[string]string{"Idempotency-Key": v}
 		c.keys.setByName(pair.Key.Pos(), v, key.Text)
 	}
 }
@@ -79,20 +80,23 @@ func (c *compositeWalker) addElement(elemType types.Type, e ast.Expr, v Value) {
 	}
 }
 
-// fieldOfElement returns the field index and the value of element i of a struct literal.
-// The index is out of range if the literal has a type error.
-func fieldOfElement(fields *types.Struct, i int, element ast.Expr) (index int, value ast.Expr) {
+// fieldOfElement returns the index of the field that element i of a struct literal sets.
+// It returns false if the struct has no such field, which is a type error.
+func fieldOfElement(fields *types.Struct, i int, element ast.Expr) (index int, ok bool) {
 	pair, isKeyed := element.(*ast.KeyValueExpr)
 	if !isKeyed {
-		return i, element
+		return i, i < fields.NumFields()
 	}
-	key, ok := pair.Key.(*ast.Ident)
-	for j := 0; ok && j < fields.NumFields(); j++ {
+	key, isName := pair.Key.(*ast.Ident)
+	if !isName {
+		return 0, false
+	}
+	for j := range fields.NumFields() {
 		if fields.Field(j).Name() == key.Name {
-			return j, pair.Value
+			return j, true
 		}
 	}
-	return -1, pair.Value
+	return 0, false
 }
 
 // A structMember is a field with its tag and its struct.
@@ -125,7 +129,8 @@ func (c *compositeWalker) setField(m structMember, e ast.Expr, v Value) {
 // field.
 func (c *compositeWalker) setFieldOfNamed(m structMember, e ast.Expr, v Value) {
 	slot := qualified(m.owner.Obj()) + "." + m.field.Name()
-	c.flows.store(slot, m.field.Type(), e, v, c.value.Text)
+	literalID := c.value.Text
+	c.flows.store(slot, m.field.Type(), e, v, literalID)
 	c.value = withAddress(c.value, slot, v)
 
 	switch {

@@ -33,7 +33,7 @@ func constValue(c constant.Value) Value {
 // A textBuilder builds a constant with holes.
 type textBuilder struct {
 	text  strings.Builder
-	holes []Value
+	holes []Value // the values of the unknown operands, up to maxParts
 }
 
 func (b *textBuilder) add(v Value) {
@@ -65,7 +65,8 @@ func concat(x, y Value) Value {
 	return b.value()
 }
 
-// sprintf returns the value of fmt.Sprintf(args...).
+// sprintf returns the value of fmt.Sprintf(args...). Each verb takes the next operand as it is:
+// flags, widths and explicit indexes such as %[2]s are ignored.
 func sprintf(args []Value) Value {
 	if len(args) == 0 || args[0].Kind != Const {
 		return Value{Kind: Local, Parts: atMost(maxParts, args)}

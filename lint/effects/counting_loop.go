@@ -48,7 +48,7 @@ func (s *source) countsItems(bound ast.Expr) bool {
 		case "len":
 			return len(call.Args) == 1 && !isDelayList(s.typeOf(call.Args[0]))
 		case "Next", "Scan":
-			return !mentionsAttempts(call) // not backoff.Next()
+			return !mentionsAttempts(call) // rows.Next() takes an item, but backoff.Next() counts attempts
 		}
 		return false
 	})

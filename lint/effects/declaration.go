@@ -25,8 +25,10 @@ func (s *summarizer) addFunc(decl *ast.FuncDecl, generated bool) {
 	if isTestHelper(sig) {
 		return
 	}
-	if s.out.Dependency && s.replaceByCatalogue(obj) {
-		return
+	if s.out.Dependency {
+		if replaced := s.replaceByCatalogue(obj); replaced {
+			return
+		}
 	}
 	f := s.newFunc(obj, decl)
 	f.Generated = generated
@@ -93,8 +95,8 @@ func (s *summarizer) replaceByCatalogue(f *types.Func) bool {
 		s.table.addLibraryFunc(f, entry)
 		return true
 	}
-	_, ok := s.libs.catalog.Shape(f)
-	return ok
+	_, isKnownBySignature := s.libs.catalog.Shape(f)
+	return isKnownBySignature
 }
 
 // addInitializers summarizes each `var x = …` of a declaration as a function without parameters.
@@ -109,7 +111,8 @@ func (s *summarizer) addInitializers(decl *ast.GenDecl, generated bool) {
 func (s *summarizer) addInitializer(spec *ast.ValueSpec, generated bool) {
 	name := spec.Names[0].Name
 	f := &Func{Key: naming.Initializer(s.pkg.Path, name), Name: name, Pos: s.position(spec.Pos()), Generated: generated}
-	w := newWalker(s, &declaration{}, f, types.NewSignatureType(nil, nil, nil, nil, nil, false))
+	emptySignature := types.NewSignatureType(nil, nil, nil, nil, nil, false) // func()
+	w := newWalker(s, &declaration{}, f, emptySignature)
 	hasValuePerName := len(spec.Names) == len(spec.Values) // unlike var a, b = f()
 	for i, e := range spec.Values {
 		v := w.exprs.walk(e)

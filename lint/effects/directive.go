@@ -30,7 +30,8 @@ func (d Directive) Verb() (verb string, words []string) {
 	text = strings.TrimLeft(strings.TrimSpace(text), "/ \t")
 	text = strings.TrimPrefix(text, "evctl:")
 	words = strings.Fields(text)
-	if len(words) == 0 || !strings.HasPrefix(text, words[0]) {
+	verbFollowsColon := len(words) > 0 && strings.HasPrefix(text, words[0])
+	if !verbFollowsColon {
 		return "", words
 	}
 	return words[0], words[1:]
@@ -46,21 +47,22 @@ func (d Directive) Ignores() (rule, exception string) {
 	if d.IsComment() || verb != "ignore" || len(words) == 0 {
 		return "", ""
 	}
-	for _, word := range words[1:] {
+	rule, afterRule := words[0], words[1:]
+	for _, word := range afterRule {
 		word = strings.Trim(word, `()[]"',.:;`)
 		if resemblesExceptionID(word) {
-			return words[0], word
+			return rule, word
 		}
 	}
-	return words[0], ""
+	return rule, ""
 }
 
 // resemblesExceptionID reports whether a word is meant as the id of an exception, which starts with "EX-".
 // A mistyped id, such as ex12, counts too. Otherwise it would be read as a free-text reason, which never expires.
 func resemblesExceptionID(word string) bool {
-	rest, ok := strings.CutPrefix(strings.ToUpper(word), "EX")
+	rest, hasPrefix := strings.CutPrefix(strings.ToUpper(word), "EX")
 	startsWithDigit := strings.IndexAny(strings.TrimLeft(rest, "-_"), "0123456789") == 0
-	isNumbered := ok && startsWithDigit
+	isNumbered := hasPrefix && startsWithDigit
 	return isNumbered || strings.HasPrefix(word, "EX-")
 }
 
@@ -70,5 +72,6 @@ func (d Directive) Reason() string {
 		return ""
 	}
 	_, words := d.Verb()
-	return strings.Join(words[1:], " ")
+	afterRule := words[1:] // Ignores has found the rule, so there is a first word
+	return strings.Join(afterRule, " ")
 }

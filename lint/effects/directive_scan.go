@@ -13,7 +13,7 @@ import (
 
 // fileDirectives returns the directives of a file, including malformed ones.
 func fileDirectives(src *source, file *ast.File) []Directive {
-	// A comment with a space could be prose, so it counts only with a known verb.
+	// "//evctl:" counts with any verb. "// evctl:" and "/* evctl:" could begin prose, so they need a known verb.
 	pattern := regexp.MustCompile(`^(//evctl:|(//|/\*)\s*evctl:(ignore|publish|outbox|store|event)\b)`)
 	owners := commentOwners(file)
 	var directives []Directive

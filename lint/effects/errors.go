@@ -15,6 +15,7 @@ import (
 // site of save, until the code assigns err again.
 //
 // The basic question is sitesOf, which looks up a variable, and leaves other expressions to producingSites.
+// Both also tell whether the error is tracked at all. A tracked error may still have no known site.
 // Two methods also look into a wrapped error: assignedSites for an assignment, and causes for a return statement.
 type errorTracker struct {
 	*source
@@ -27,30 +28,30 @@ func (t *errorTracker) assign(variable types.Object, rhs ast.Expr, v Value) {
 	t.vars.setError(variable, t.assignedSites(rhs, v), t.isNonNil(rhs))
 }
 
-// assignedSites returns the sites that the error in rhs comes from.
+// assignedSites returns the sites that the error in rhs comes from. An error that is not tracked has no sites.
 func (t *errorTracker) assignedSites(rhs ast.Expr, v Value) []int {
 	switch e := ast.Unparen(rhs).(type) {
-	case *ast.Ident, *ast.SelectorExpr:
+	case *ast.Ident, *ast.SelectorExpr: // err = saveErr, or err = db.Create(order).Error
 		sites, _ := t.sitesOf(e)
 		return sites
 	case *ast.CallExpr:
-		if v.isLocalResult() {
+		if v.isLocalResult() { // err = save()
 			return []int{v.Index}
 		}
-		for _, arg := range e.Args { // fmt.Errorf("…: %w", err)
-			if sites, ok := t.sitesOf(arg); ok {
+		for _, arg := range e.Args { // err = fmt.Errorf("…: %w", err)
+			if sites, isTracked := t.sitesOf(arg); isTracked {
 				return sites
 			}
 		}
-		sites, _ := t.sitesOf(e)
+		sites, _ := t.sitesOf(e) // err = client.Set(…).Err()
 		return sites
 	}
 	return nil
 }
 
-// sitesOf returns the sites that an error may come from. It returns false unless the
-// expression is a local error variable or the error of a walked call.
-func (t *errorTracker) sitesOf(e ast.Expr) (sites []int, ok bool) {
+// sitesOf returns the sites that an error may come from. An expression is tracked if it is
+// a local error variable or the error of a walked call.
+func (t *errorTracker) sitesOf(e ast.Expr) (sites []int, isTracked bool) {
 	if id, isIdent := ast.Unparen(e).(*ast.Ident); isIdent {
 		variable, isVar := t.object(id).(*types.Var)
 		if !isVar || !isError(variable.Type()) || isGlobal(variable) {
@@ -70,9 +71,9 @@ func (t *errorTracker) sitesOf(e ast.Expr) (sites []int, ok bool) {
 //	db.Create(order).Error  // the site of Create, and true
 //	db.QueryRow(…).Scan(&x) // no site, and true: Scan may fail although the query succeeded
 //	s.lastError             // no site, and false: the expression comes from no call site
-func (t *errorTracker) producingSites(e ast.Expr) (sites []int, ok bool) {
+func (t *errorTracker) producingSites(e ast.Expr) (sites []int, isTracked bool) {
 	switch e := ast.Unparen(e).(type) {
-	case *ast.Ident:
+	case *ast.Ident: // the result of result.Error, after result := db.Create(order)
 		if v := t.vars.values[t.object(e)]; v.isLocalResult() {
 			return []int{v.Index}, true
 		}
@@ -82,12 +83,12 @@ func (t *errorTracker) producingSites(e ast.Expr) (sites []int, ok bool) {
 		if site, ok := t.callSites[e]; ok {
 			return []int{site}, true
 		}
-		if method, isMethod := e.Fun.(*ast.SelectorExpr); isMethod { // client.Set(…).Err()
-			sites, ok = t.producingSites(method.X)
-			if method.Sel.Name != "Err" {
-				return nil, ok // Scan may fail although the statement succeeded
+		if method, isMethod := e.Fun.(*ast.SelectorExpr); isMethod {
+			sites, isTracked = t.producingSites(method.X)
+			if method.Sel.Name == "Err" { // client.Set(…).Err() is the error of Set itself
+				return sites, isTracked
 			}
-			return sites, ok
+			return nil, isTracked // another method, such as Scan, may fail although the statement succeeded
 		}
 	}
 	return nil, false
@@ -113,13 +114,13 @@ func (t *errorTracker) causes(e ast.Expr, v Value) []int {
 // isNonNil reports whether an error expression is surely not nil.
 func (t *errorTracker) isNonNil(e ast.Expr) bool {
 	switch e := ast.Unparen(e).(type) {
-	case *ast.CompositeLit:
+	case *ast.CompositeLit: // NotFound{…}
 		return true
-	case *ast.UnaryExpr:
+	case *ast.UnaryExpr: // &NotFound{…}
 		return e.Op == token.AND
 	case *ast.CallExpr:
 		return t.constructsError(e)
-	case *ast.SelectorExpr:
+	case *ast.SelectorExpr: // sql.ErrNoRows
 		return t.isNonNil(e.Sel)
 	case *ast.Ident:
 		variable, ok := t.object(e).(*types.Var)
@@ -135,7 +136,7 @@ func (t *errorTracker) isNonNil(e ast.Expr) bool {
 
 // constructsError guesses from the callee's name whether a call returns a non-nil error.
 func (t *errorTracker) constructsError(call *ast.CallExpr) bool {
-	if _, isTuple := t.typeOf(call).(*types.Tuple); isTuple {
+	if _, isTuple := t.typeOf(call).(*types.Tuple); isTuple { // NewClient() (*Client, error) constructs no error
 		return false
 	}
 	name := lineage.LastName(call.Fun)

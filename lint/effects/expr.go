@@ -81,14 +81,14 @@ func (w *exprWalker) ident(id *ast.Ident) Value {
 func (w *exprWalker) unary(e *ast.UnaryExpr) Value {
 	operand := w.walk(e.X)
 	switch e.Op {
-	case token.AND:
+	case token.AND: // &x has the origin of x
 		return operand
 	case token.ARROW:
 		w.channels.await(e.X, e.OpPos)
 		if usesValue := w.unused != e; usesValue {
 			w.channels.receive(e.X, operand)
 		}
-		return operand
+		return operand // a received value has the origin of its channel
 	}
 	return Value{}
 }
@@ -113,13 +113,13 @@ func (w *exprWalker) shortCircuit(e *ast.BinaryExpr) {
 	if e.Op == token.LOR {
 		evaluated.outcome = ifFalse
 	}
-	skipped := alternative{}
+	skipped := alternative{} // the arm without the right operand has no steps, and records no facts
 	w.stmts.branch(evaluated, skipped)
 }
 
 func (w *exprWalker) typeAssertion(e *ast.TypeAssertExpr) Value {
 	v := w.walk(e.X)
-	if e.Type != nil && w.libs.isTx(w.typeOf(e.Type)) {
+	if e.Type != nil && w.libs.isTx(w.typeOf(e.Type)) { // ctx.Value(key).(*sql.Tx)
 		v.Tx = true
 	}
 	return v
@@ -135,9 +135,9 @@ func (w *exprWalker) index(e *ast.IndexExpr) Value {
 	key := w.walk(e.Index)
 	m, isMap := underlying(w.typeOf(e.X)).(*types.Map)
 	switch {
-	case !isMap:
+	case !isMap: // rows[i]
 		return Value{Kind: Local, Text: valueflow.Element + w.place(e), Parts: []Value{container.bounded()}}
-	case holdsFuncOrChan(m.Elem()):
+	case holdsFuncOrChan(m.Elem()): // handlers[topic]
 		return Value{Kind: Local, Text: valueflow.Lookup, Parts: []Value{container.bounded(), key.bounded()}}
 	}
 	return Value{Kind: Local, Text: w.place(e), Parts: []Value{container.bounded()}}

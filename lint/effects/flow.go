@@ -42,7 +42,7 @@ func (r *flowRecorder) intoGlobal(variable types.Object, e ast.Expr, v Value) {
 // It ignores other targets, and nil.
 func (r *flowRecorder) intoType(target types.Type, e ast.Expr, v Value) {
 	isStaticFunc := v.Kind == FuncRef && !v.isInterfaceMethod()
-	if n := named(target); n != nil && isStaticFunc {
+	if n := named(target); n != nil && isStaticFunc { // var h http.HandlerFunc = serve
 		if _, isFuncType := n.Underlying().(*types.Signature); isFuncType {
 			r.add(Flow{Into: Ref{Name: qualified(n.Obj())}, Func: v.Text, Typed: true})
 		}
@@ -63,8 +63,8 @@ func (r *flowRecorder) convert(target, from types.Type) {
 	fromRef := ref(from)
 	if isInterface(from) {
 		fromRef = r.table.interfaceRef(from)
-	} else if n := named(from); !r.isOwn(n.Obj()) {
-		r.table.addLibraryType(n) // an own type is in the summary of the package that declares it
+	} else if concrete := named(from); !r.isOwn(concrete.Obj()) { // hasMethods has shown that the type is named
+		r.table.addLibraryType(concrete) // an own type is in the summary of the package that declares it
 	}
 	r.add(Flow{Into: into, From: &fromRef})
 }

@@ -45,9 +45,9 @@ func (r *flowRecorder) sources(v Value) []Flow {
 		owner = v.Of
 	}
 	switch {
-	case v.Kind == FuncRef:
+	case v.Kind == FuncRef: // Iface is nil, except for a method value such as bus.Publish
 		return []Flow{{Func: v.Text, From: v.Iface}}
-	case v.isStored(), v.isNewChannel():
+	case v.isStored(), v.isNewChannel(): // each make(chan T) counts as a slot of its own
 		return fromSlot(v.Text)
 	case v.Kind == Param:
 		return fromSlot(valueflow.Param(owner, v.Index))
@@ -133,14 +133,16 @@ func isTask(t types.Type) bool {
 func (r *flowRecorder) throughCall(index int, call *ast.CallExpr) {
 	site := r.body.site(index)
 	sig, ok := underlying(r.typeOf(call.Fun)).(*types.Signature)
-	if !ok || len(site.Args) != len(call.Args) {
+	hasValuePerArgument := len(site.Args) == len(call.Args) // in a full function, the site may be another call's
+	if !ok || !hasValuePerArgument {
 		return
 	}
 	callee := cmp.Or(site.Method, site.Func) // empty for a function value
 	if callee != "" {
 		for i, arg := range call.Args {
 			param := min(i, sig.Params().Len()-1) // variadic arguments share a slot
-			r.intoSlot(valueflow.Param(callee, param), r.typeOf(arg), site.Args[i], site.Args...)
+			keys := site.Args                     // in Subscribe("created", f), f is registered under "created"
+			r.intoSlot(valueflow.Param(callee, param), r.typeOf(arg), site.Args[i], keys...)
 		}
 	}
 	if holdsFuncOrChan(firstResult(sig.Results())) {

@@ -17,7 +17,7 @@ import (
 //	s.bus = kafka.New()
 //	s.insert, err = db.Prepare("INSERT INTO orders …")
 
-// outsideLiteral is the literal that store takes for a plain assignment, such as s.bus = b.
+// outsideLiteral tells store that an assignment is in no composite literal, such as s.bus = b.
 const outsideLiteral = ""
 
 // store records the assignment of e, whose abstract value is v, to a slot (a field or a package variable) of
@@ -89,7 +89,8 @@ func (r *flowRecorder) wrapsInterface(t types.Type) bool {
 // as a string, in a container of strings, or as a prepared statement.
 func (r *flowRecorder) storeTexts(slot string, target types.Type, e ast.Expr, v Value) {
 	isPrepared := isPreparedStatement(target)
-	if !isPrepared && !isString(target) && !isString(elem(target)) {
+	mayHoldStatement := isPrepared || isString(target) || isString(elem(target))
+	if !mayHoldStatement {
 		return
 	}
 	candidates := slices.Concat([]Value{v}, v.Parts, r.constantElements(e))
@@ -116,10 +117,7 @@ func (r *flowRecorder) constantElements(e ast.Expr) []Value {
 	}
 	var values []Value
 	for _, element := range lit.Elts {
-		if pair, ok := element.(*ast.KeyValueExpr); ok {
-			element = pair.Value
-		}
-		if c := r.constantOf(element); c != nil {
+		if c := r.constantOf(elementValue(element)); c != nil {
 			values = append(values, constValue(c))
 		}
 	}

@@ -27,11 +27,11 @@ func (r foreignRecorder) call(c staticCall) Value {
 	if c.callee.Name() == "Wait" { // such as sync.WaitGroup and errgroup.Group
 		r.body.addAwait(pos)
 	}
-	if suspicion := r.suspectedEffect(c.callee); suspicion != "" {
-		r.body.addNoteSite(pos, suspicion, c.callee.Origin().FullName())
+	if noteName := r.suspectedEffect(c.callee); noteName != "" {
+		r.body.addNoteSite(pos, noteName, c.callee.Origin().FullName())
 	}
-	if control := chainControl(c.callee); control != "" {
-		r.body.addNoteSite(pos, control, "true")
+	if noteName := chainControl(c.callee); noteName != "" { // c.Next() or c.Abort()
+		r.body.addNoteSite(pos, noteName, "true")
 	}
 	r.keys.foreignCall(c)
 	r.recordCallbacks(c, pos)
@@ -76,11 +76,12 @@ func isCallback(t types.Type, v Value) bool {
 		_, isFunc := underlying(t).(*types.Signature)
 		return isFunc
 	}
-	return isTask(t)
+	return isTask(t) // any other origin, such as the field in once.Do(s.start), counts only for a task
 }
 
 // runsArguments guesses from its name whether and how a function runs its function arguments.
 // For example, group.Go(f) runs f in a goroutine, but mux.HandleFunc(path, f) only registers f.
+// A function whose name says neither is taken to run its arguments at once.
 func runsArguments(f *types.Func) (how How, runs bool) {
 	name := strings.ToLower(f.Name())
 	switch {
@@ -88,7 +89,7 @@ func runsArguments(f *types.Func) (how How, runs bool) {
 		return Go, true
 	case strings.HasPrefix(name, "afterfunc"):
 		return Later, true
-	case name == "once": // not the prefix "on" below
+	case name == "once": // the prefix "on" below would take Once for a registration
 		return Now, true
 	}
 	registers := hasAnyPrefix(name,
@@ -110,11 +111,11 @@ func (r foreignRecorder) suspectedEffect(f *types.Func) string {
 	if isTelemetry || isStandard(path) {
 		return ""
 	}
-	owner := strings.TrimSuffix(f.Origin().FullName(), f.Name()) // import path and receiver type
-	shortOwner := owner[strings.LastIndexByte(owner, '/')+1:]
+	owner := strings.TrimSuffix(f.Origin().FullName(), f.Name()) // "(*example.com/a/queue.Client)."
+	shortOwner := owner[strings.LastIndexByte(owner, '/')+1:]    // "queue.Client)."
 	switch {
 	case valueflow.Publishes(shortOwner, f.Name()):
-		return note.Library
+		return note.Library // the note of a library function that may publish
 	case valueflow.Stores(owner, f.Name()):
 		if r.libs.isInCataloguedModule(f) {
 			return "" // the catalogue lists all writes of the module

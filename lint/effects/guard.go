@@ -64,13 +64,14 @@ func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
 				r.add(e.X, result, from)
 				r.add(e.Y, result, from)
 			}
+			// In either case, the whole condition is a guard too.
 		case token.EQL, token.NEQ:
 			r.addEquality(g, e)
 			return
-		case token.LSS, token.GEQ:
+		case token.LSS, token.GEQ: // a >= b is !(a < b)
 			g.subject = &ast.BinaryExpr{X: e.X, Op: token.LSS, Y: e.Y}
 			g.equal = result == (e.Op == token.LSS)
-		case token.GTR, token.LEQ:
+		case token.GTR, token.LEQ: // a > b is b < a, and a <= b is !(b < a)
 			g.subject = &ast.BinaryExpr{X: e.Y, Op: token.LSS, Y: e.X}
 			g.equal = result == (e.Op == token.GTR)
 		}
@@ -78,20 +79,26 @@ func (r *guardRecorder) add(cond ast.Expr, result bool, from int) {
 	r.guards = append(r.guards, g)
 }
 
-// addEquality records a guard whose condition is x == y or x != y.
+// addEquality completes and records g, whose condition is x == y or x != y. If y is a constant, the subject is x.
+// Otherwise the subject is the whole test x == y, and the value stays "true".
 func (r *guardRecorder) addEquality(g guard, e *ast.BinaryExpr) {
 	x, y := e.X, e.Y
 	if r.constantText(x) != "" {
 		x, y = y, x // "sync" == mode must get the same subject as mode == "sync"
 	}
-	if t := r.typeOf(x); t == nil || isError(t) {
+	t := r.typeOf(x)
+	if t == nil {
+		return // the code does not type-check
+	}
+	if isError(t) {
 		return // the errorTracker follows errors
 	}
 	if e.Op == token.NEQ {
 		g.equal = !g.equal
 	}
 	if value := r.constantText(y); value != "" {
-		g.subject, g.value = ast.Unparen(x), value
+		g.subject = ast.Unparen(x)
+		g.value = value
 	} else {
 		g.subject = &ast.BinaryExpr{X: x, Op: token.EQL, Y: y}
 	}
@@ -142,7 +149,9 @@ func (r *guardRecorder) repeatedGuards() []guard {
 	for _, subject := range slices.Sorted(maps.Keys(bySubject)) {
 		guards := bySubject[subject]
 		isElsewhere := func(g guard) bool { return g.subject.Pos() != guards[0].subject.Pos() }
-		if len(guards) <= maxGuards && slices.ContainsFunc(guards, isElsewhere) {
+		isWithinLimit := len(guards) <= maxGuards
+		isRepeated := slices.ContainsFunc(guards, isElsewhere) // the two arms of one if share a position
+		if isWithinLimit && isRepeated {
 			repeated = append(repeated, guards...)
 		}
 	}

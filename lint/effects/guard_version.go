@@ -28,7 +28,9 @@ func (r *guardRecorder) versionOf(g guard, mutations []mutation) (version string
 		if !slices.Contains(operands.texts, m.target) {
 			continue
 		}
-		if m.anyTime || g.inLoop { // in a loop, an assignment below the test also runs before the next test
+		// In a loop, an assignment below the test also runs before the next test.
+		escapesCount := m.anyTime || g.inLoop
+		if escapesCount {
 			isFixed = false
 		}
 		precedesTest := !m.anyTime && m.end <= g.subject.Pos()
@@ -61,13 +63,13 @@ func (r *guardRecorder) operandsOf(g guard) guardOperands {
 			if variable.Kind() == types.PackageVar || mayDifferByIteration {
 				operands.mayChange = true
 			}
-		case *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.CallExpr:
+		case *ast.SelectorExpr, *ast.IndexExpr, *ast.StarExpr, *ast.CallExpr: // other code may change s.mode or mode()
 			if e := n.(ast.Expr); r.constantText(e) == "" {
 				operands.texts = append(operands.texts, types.ExprString(e))
 				operands.mayChange = true
 			}
 		case *ast.UnaryExpr:
-			if n.Op == token.ARROW {
+			if n.Op == token.ARROW { // each receive gives a new value
 				operands.mayChange = true
 			}
 		}
@@ -91,9 +93,10 @@ func mutationsIn(src *source, decl *ast.FuncDecl) []mutation {
 	ast.PreorderStack(decl, nil, func(n ast.Node, stack []ast.Node) bool {
 		targets, anyTime := mutatedBy(src, n)
 		for _, target := range targets {
-			id, _ := target.(*ast.Ident)
+			id, _ := target.(*ast.Ident) // nil for a field or an element
+			isOmitted := target == nil   // as in `for range items`
 			isDefinition := src.info().Defs[id] != nil
-			if target == nil || isDefinition {
+			if isOmitted || isDefinition {
 				continue
 			}
 			mutations = append(mutations, mutation{

@@ -41,7 +41,7 @@ func (r keyRecorder) isCataloguedField(field string) bool {
 
 // setCataloguedField adds a site for the assignment of v to a catalogued field.
 func (r keyRecorder) setCataloguedField(pos token.Pos, field string, v Value) {
-	entry, _ := r.libs.lookupField(field)
+	entry, _ := r.libs.lookupField(field) // the caller has asked isCataloguedField
 	_, name := splitQualified(field)
 	r.body.addSite(Site{
 		Pos:     r.position(pos),
@@ -79,9 +79,11 @@ func (r keyRecorder) awsOperation(c staticCall, site Site) {
 	}
 	site.Pos = r.position(calleePos(c.syntax))
 	site.Effects = []catalog.Effect{catalog.Mutate}
-	site.Notes = map[string]string{note.Keyed: "true"}
-	if !hasAnyPrefix(operation, "Run", "Start", "Purchase", "Request") {
-		site.Notes[note.Minor] = "true" // most operations create or update a resource by its name
+	site.Notes = map[string]string{note.Keyed: "true"} // the key is within the argument with the role Value
+	// Most operations create or update a resource by its name, so a second call does little harm.
+	repeatsWork := hasAnyPrefix(operation, "Run", "Start", "Purchase", "Request")
+	if !repeatsWork {
+		site.Notes[note.Minor] = "true"
 	}
 	params := c.callee.Signature().Params()
 	for i, arg := range atMost(params.Len(), c.args) {
@@ -107,11 +109,15 @@ func completeKeyRoles(site *Site, entry catalog.Entry) {
 	if name := entry.Notes[note.KeyName]; name != "" {
 		site.Roles[catalog.Key] = Value{Kind: Const, Text: name}
 	}
-	if takesPairs := entry.Notes[note.Pairs] != ""; !takesPairs {
-		return
+	if takesPairs := entry.Notes[note.Pairs] != ""; takesPairs {
+		chooseKeyPair(site, entry.Args[catalog.Key])
 	}
-	// Choose the pair that names an idempotency key, or else a pair that names an event id.
-	for i := entry.Args[catalog.Key]; i+1 < len(site.Args); i += 2 {
+}
+
+// chooseKeyPair gives the roles Key and Value to the last pair of arguments that names an idempotency key, or
+// else to the last pair that names an event id. The pairs begin at the argument with the index first.
+func chooseKeyPair(site *Site, first int) {
+	for i := first; i+1 < len(site.Args); i += 2 {
 		name, value := site.Args[i], site.Args[i+1]
 		hasKey := catalog.IsKeyName(site.Roles[catalog.Key].Text)
 		isFallback := catalog.IsEventID(name.Text) && !hasKey

@@ -77,14 +77,14 @@ func (l *libraries) lookup(f *types.Func, recvType types.Type) (catalog.Entry, b
 	if entry, ok := l.catalog.Lookup(f.FullName()); ok {
 		return entry, true
 	}
-	if entry, ok := l.catalog.Operation(f); ok {
+	if entry, ok := l.catalog.Operation(f); ok { // an SDK function that is known by the type of its last parameter
 		return entry, true
 	}
 	if recvType == nil || l.inRepository(f) {
 		return catalog.Entry{}, false
 	}
 	for _, entry := range l.interfaceMethods[f.Name()] {
-		iface, _, _ := splitMethod(entry.Func)
+		iface, _, _ := splitMethod(entry.Func) // interfaceMethods holds only methods
 		if l.implements(recvType, iface) {
 			return entry, true
 		}

@@ -32,7 +32,7 @@ func (l *libraries) untypedSite(call *ast.CallExpr, recv Value, args []Value) (S
 		site.Shape = true // the effects are only a guess
 		return site, true
 	}
-	if l.packageOf(selector.X) != nil {
+	if l.packageOf(selector.X) != nil { // pkg.F(…) is no method call
 		return Site{}, false
 	}
 	iface := &Ref{Name: unknownTypePrefix + lineage.LastName(selector.X)}
@@ -51,11 +51,15 @@ func (l *libraries) guessEntry(selector *ast.SelectorExpr, argCount int) (catalo
 			candidates = append(candidates, entry)
 		}
 	}
-	differs := func(e catalog.Entry) bool { return !slices.Equal(e.Effects, candidates[0].Effects) }
-	if len(candidates) == 0 || slices.ContainsFunc(candidates, differs) {
+	if len(candidates) == 0 {
 		return catalog.Entry{}, false
 	}
-	return candidates[0], true
+	guess := candidates[0]
+	differs := func(e catalog.Entry) bool { return !slices.Equal(e.Effects, guess.Effects) }
+	if isAmbiguous := slices.ContainsFunc(candidates, differs); isAmbiguous {
+		return catalog.Entry{}, false
+	}
+	return guess, true
 }
 
 // fitsArguments reports whether a call has all the arguments to which an entry gives a role.

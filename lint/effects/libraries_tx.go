@@ -44,7 +44,7 @@ func (l *libraries) hasTxMethods(n *types.Named) bool {
 	ownMethods := map[string]bool{}
 	for method := range methods.Methods() {
 		f := method.Obj().(*types.Func)
-		entry, _ := l.catalog.Lookup(f.Origin().FullName())
+		entry, _ := l.catalog.Lookup(f.Origin().FullName()) // an unlisted method has an entry without effects
 		if beginsOnPool(entry) {
 			return false
 		}

@@ -35,7 +35,8 @@ func (o outcome) and(p outcome) outcome {
 	}
 }
 
-// or returns the facts that hold if at least one outcome holds.
+// or returns the facts that hold if at least one outcome holds. A sure fact must be in both outcomes. The failed
+// sites are only candidates: under `errA != nil || errB != nil`, the sites of both errors are listed.
 func (o outcome) or(p outcome) outcome {
 	either := outcome{
 		unproved:  union(o.unproved, p.unproved),
@@ -71,8 +72,8 @@ func (t *errorTracker) condition(e ast.Expr) (ifTrue, ifFalse outcome) {
 	switch e := ast.Unparen(e).(type) {
 	case *ast.UnaryExpr:
 		if e.Op == token.NOT {
-			ifFalse, ifTrue = t.condition(e.X)
-			return ifTrue, ifFalse
+			operandTrue, operandFalse := t.condition(e.X)
+			return operandFalse, operandTrue
 		}
 	case *ast.BinaryExpr:
 		return t.binaryCondition(e)
@@ -100,22 +101,22 @@ func (t *errorTracker) binaryCondition(e *ast.BinaryExpr) (ifTrue, ifFalse outco
 // comparison returns the outcomes of err == nil, err == ErrNotFound, and their negations.
 func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
 	err, other := e.X, e.Y
-	sites, ok := t.sitesOf(err)
-	if !ok {
+	sites, isTracked := t.sitesOf(err)
+	if !isTracked { // nil == err
 		err, other = other, err
-		sites, ok = t.sitesOf(err)
+		sites, isTracked = t.sitesOf(err)
 	}
-	if !ok {
+	if !isTracked {
 		return outcome{}, outcome{}
 	}
 	failure := outcome{failed: true, failedSites: sites, nonNil: t.variablesIn(err)}
 	success := outcome{succeeded: sites, spared: sites}
 	switch {
-	case t.isNil(other) && e.Op == token.NEQ:
+	case t.isNil(other) && e.Op == token.NEQ: // err != nil
 		return failure, success
-	case t.isNil(other):
+	case t.isNil(other): // err == nil
 		return success, failure
-	case e.Op == token.EQL:
+	case e.Op == token.EQL: // err == ErrNotFound; if that is false, err may be nil or any other error
 		return t.specificFailure(err, sites), outcome{}
 	}
 	// If err != ErrNotFound is false, the error is the one that the code expects.
@@ -123,18 +124,18 @@ func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
 }
 
 // predicateCall returns the outcomes of a call that tests an error, such as
-// errors.Is(err, …), os.IsNotExist(err) or isRetryable(err).
+// errors.Is(err, …), os.IsNotExist(err) or isRetryable(err). The first argument that is a tracked error decides.
 func (t *errorTracker) predicateCall(call *ast.CallExpr) (ifTrue, ifFalse outcome) {
 	for i, arg := range call.Args {
-		sites, ok := t.sitesOf(arg)
-		if !ok {
+		sites, isTracked := t.sitesOf(arg)
+		if !isTracked {
 			continue
 		}
 		const depth = 0 // no nested call has been followed yet
 		switch resultsForNil(t.source, call, i, depth) {
 		case exactly(false): // false for a nil error, so true proves a failure
 			return t.specificFailure(arg, sites), outcome{}
-		case exactly(true):
+		case exactly(true): // true for a nil error, so false proves a failure
 			return outcome{}, t.specificFailure(arg, sites)
 		}
 		// The meaning of the predicate is unknown. The guess is that true means a failure.

@@ -50,9 +50,9 @@ func (r pavedRecorder) listOption(field string, list *ast.CompositeLit) {
 	}
 }
 
-// assignOptions records which struct an option belongs to. The value options is a struct literal, and first is
-// the index of the first site within it. Each site that sets an option gets the literal as its Recv,
-// unless a nested literal has claimed the site already.
+// assignOptions records which struct an option belongs to. The value options is the literal in Options{TTL: d},
+// or the o in o.TTL = d. Each site from index first on that sets an option gets the origin of that struct as
+// its Recv, unless a nested literal has claimed the site already.
 func (r pavedRecorder) assignOptions(first int, options Value) {
 	for _, site := range r.body.sitesFrom(first) {
 		setsOption := site.Notes[note.Role] == note.RoleField

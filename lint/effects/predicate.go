@@ -42,14 +42,19 @@ func resultsForNil(src *source, call *ast.CallExpr, arg, depth int) boolSet {
 	if !ok || depth == maxPredicateDepth {
 		return anyBool()
 	}
-	if !src.isOwn(f) {
-		comparesToNil := slices.ContainsFunc(call.Args, src.isNil) // errors.Is(err, nil) is true for a nil error
-		if isNamedLikeErrorTest(f.Name()) && !comparesToNil {
-			return exactly(false)
-		}
-		return anyBool()
+	if src.isOwn(f) {
+		return evaluateForNil(src, f.Origin(), arg, depth)
 	}
-	f = f.Origin()
+	comparesToNil := slices.ContainsFunc(call.Args, src.isNil) // errors.Is(err, nil) is true for a nil error
+	if isNamedLikeErrorTest(f.Name()) && !comparesToNil {
+		return exactly(false)
+	}
+	return anyBool()
+}
+
+// evaluateForNil is resultsForNil for an own function. Only the syntax of the current package is at hand,
+// so a function of another package may have any result.
+func evaluateForNil(src *source, f *types.Func, arg, depth int) boolSet {
 	decl := src.declarationAt(f.Pos())
 	params := f.Signature().Params()
 	isDeclaredHere := f.Pkg() == src.pkg.Types && decl != nil && decl.Name.Pos() == f.Pos()
@@ -57,7 +62,7 @@ func resultsForNil(src *source, call *ast.CallExpr, arg, depth int) boolSet {
 		return anyBool()
 	}
 	evaluator := nilEvaluator{source: src, err: params.At(arg), depth: depth}
-	results, _ := evaluator.list(decl.Body.List)
+	results, _ := evaluator.list(decl.Body.List) // a function with a result never runs past its end
 	return results
 }
 
@@ -78,9 +83,9 @@ type nilEvaluator struct {
 
 func (n nilEvaluator) list(stmts []ast.Stmt) (results boolSet, returns bool) {
 	for _, s := range stmts {
-		more, returns := n.stmt(s)
+		more, stmtReturns := n.stmt(s)
 		results = results.union(more)
-		if returns {
+		if stmtReturns {
 			return results, true
 		}
 	}
@@ -89,7 +94,7 @@ func (n nilEvaluator) list(stmts []ast.Stmt) (results boolSet, returns bool) {
 
 func (n nilEvaluator) stmt(s ast.Stmt) (results boolSet, returns bool) {
 	switch s := s.(type) {
-	case nil:
+	case nil: // an absent else or init statement
 		return boolSet{}, false
 	case *ast.BlockStmt:
 		return n.list(s.List)
@@ -112,7 +117,8 @@ func (n nilEvaluator) ifStmt(s *ast.IfStmt) (results boolSet, returns bool) {
 	if cond.mayBeFalse {
 		reachable = append(reachable, s.Else)
 	}
-	results, _ = n.stmt(s.Init) // any result is possible if the statement assigns to the error
+	// An init statement cannot return. It adds results only if it makes the evaluator give up, as err = f() does.
+	results, _ = n.stmt(s.Init)
 	returns = true
 	for _, arm := range reachable {
 		more, armReturns := n.stmt(arm)

@@ -52,15 +52,18 @@ func (r panicRecorder) requiresPanic(cond ast.Expr, result bool) bool {
 //   - a && b is true, or a || b is false. Both operands have that result, so one that requires a panic is enough.
 //   - Otherwise either operand may have caused the result. One must require a panic, and the other a panic or an error.
 func (r panicRecorder) operandsRequirePanic(e *ast.BinaryExpr, result bool) bool {
-	left, right := r.requiresPanic(e.X, result), r.requiresPanic(e.Y, result)
+	leftNeedsPanic := r.requiresPanic(e.X, result)
+	rightNeedsPanic := r.requiresPanic(e.Y, result)
 	bothHaveResult := result == (e.Op == token.LAND)
 	switch {
-	case bothHaveResult:
-		return left || right
-	case left:
-		return right || r.requiresError(e.Y, result)
+	case bothHaveResult: // cause != nil && verbose
+		return leftNeedsPanic || rightNeedsPanic
+	case leftNeedsPanic: // cause != nil || err != nil
+		return rightNeedsPanic || r.requiresError(e.Y, result)
+	case rightNeedsPanic: // err != nil || cause != nil
+		return r.requiresError(e.X, result)
 	}
-	return right && r.requiresError(e.X, result)
+	return false
 }
 
 // requiresError reports whether a condition has the given result only after an error.

@@ -88,7 +88,7 @@ func (r *requestScanner) scanCall(call *ast.CallExpr) {
 	switch {
 	case f.Name() == "ServeHTTP" && recv != nil:
 		r.scanHandlerCall(recv, sig)
-	case f.Name() == "Next" && isOnRequest:
+	case f.Name() == "Next" && isOnRequest: // c.Next() runs the router's next handler
 		r.use.Delegates = true
 	case r.inRepository(f):
 		// A concrete callee has its own summary. The callee behind an interface is not known here.
@@ -106,7 +106,8 @@ func (r *requestScanner) scanCall(call *ast.CallExpr) {
 	}
 }
 
-// scanHandlerCall handles handler(w, r) and handler.ServeHTTP(w, r).
+// scanHandlerCall handles handler(w, r) and handler.ServeHTTP(w, r). A handler that is a parameter or the
+// receiver is the next handler of a middleware. Any other handler counts as code that is not analysed.
 func (r *requestScanner) scanHandlerCall(handler ast.Expr, sig *types.Signature) {
 	if !takesRequest(sig) {
 		return
@@ -119,7 +120,7 @@ func (r *requestScanner) scanHandlerCall(handler ast.Expr, sig *types.Signature)
 }
 
 func (r *requestScanner) isParamOrReceiver(e ast.Expr) bool {
-	id, _ := e.(*ast.Ident)
+	id, _ := e.(*ast.Ident) // a nil identifier has no object
 	variable, ok := r.object(id).(*types.Var)
 	return ok && (variable.Kind() == types.ParamVar || variable.Kind() == types.RecvVar)
 }

@@ -44,16 +44,17 @@ func (r retryRecorder) noteLoop(stmt ast.Stmt, sites []*Site) {
 		return
 	}
 	exitArms, exitsOnSuccess := r.exitArms(loop.body)
-	tail, hasTail := tailAfterContinue(loop.body)
+	tail, repeatsOnlyByContinue := tailAfterContinue(loop.body)
 	isNamedRetry := slices.ContainsFunc(loop.header, mentionsAttempts)
-	isRetry := isNamedRetry || exitsOnSuccess || hasTail || r.runsWhileFailing(stmt)
+	isRetry := isNamedRetry || exitsOnSuccess || repeatsOnlyByContinue || r.runsWhileFailing(stmt)
 	if !isRetry {
 		return
 	}
 	runOnce := slices.Concat(exitArms, tail) // these statements end the loop, so their sites are not retried
 	for _, site := range sites {
 		containsSite := func(s ast.Stmt) bool { return r.containsSite(s, site) }
-		if site.InLoop && !slices.ContainsFunc(runOnce, containsSite) {
+		isRetried := site.InLoop && !slices.ContainsFunc(runOnce, containsSite) // the sites include the loop's init
+		if isRetried {
 			site.setDefaultNote(note.RetryLoop, retryLoopWithoutPosition)
 		}
 	}
@@ -157,15 +158,22 @@ func (r retryRecorder) testsStatus(e *ast.BinaryExpr, want retryTest) bool {
 func (r retryRecorder) notePositions(declBody *ast.BlockStmt, funcs []*Func) {
 	for n := range ast.Preorder(declBody) {
 		body := r.repeatedBody(n)
-		if body == nil || !slices.ContainsFunc(body.List, func(s ast.Stmt) bool { return r.endsOnSuccess(body, s) }) {
+		if body == nil {
 			continue
 		}
-		pos := r.position(n.Pos())
-		for _, f := range funcs {
-			for i := range f.Sites {
-				if site := &f.Sites[i]; r.containsSite(body, site) {
-					site.setNote(note.RetryLoop, fmt.Sprintf("%d:%d", pos.Line, pos.Column))
-				}
+		endsOnSuccess := func(s ast.Stmt) bool { return r.endsOnSuccess(body, s) }
+		if slices.ContainsFunc(body.List, endsOnSuccess) {
+			r.notePosition(r.position(n.Pos()), body, funcs)
+		}
+	}
+}
+
+// notePosition writes the position of one loop into the notes of the sites in its body.
+func (r retryRecorder) notePosition(loop evctl.Position, body *ast.BlockStmt, funcs []*Func) {
+	for _, f := range funcs {
+		for i := range f.Sites {
+			if site := &f.Sites[i]; r.containsSite(body, site) {
+				site.setNote(note.RetryLoop, fmt.Sprintf("%d:%d", loop.Line, loop.Column))
 			}
 		}
 	}
@@ -206,7 +214,9 @@ func (r retryRecorder) endsOnSuccess(loopBody *ast.BlockStmt, s ast.Stmt) bool {
 	if leavesLoop(test.Body) { // the loop goes on only if the condition is false, and that must mean an error
 		return ifFalse.failed
 	}
-	return ifTrue.failed && (leavesLoop(loopBody) || elseLeavesLoop(test))
+	// The if statement handles the error, so a success takes the else arm or reaches the end of the loop's body.
+	successLeavesLoop := leavesLoop(loopBody) || elseLeavesLoop(test)
+	return ifTrue.failed && successLeavesLoop
 }
 
 func elseLeavesLoop(test *ast.IfStmt) bool {

@@ -16,7 +16,10 @@ func isRequest(t types.Type) bool {
 	if isTypeNamed(t, "net/http", "Request") {
 		return true
 	}
-	return isNamedOneOf(t, "Context", "Ctx", "RequestContext") && !isStandard(pkgPath(named(t).Obj()))
+	if !isNamedOneOf(t, "Context", "Ctx", "RequestContext") {
+		return false
+	}
+	return !isStandard(pkgPath(named(t).Obj())) // gin.Context is a request, but context.Context is not
 }
 
 // takesRequest reports whether a function has a parameter that is a request.
@@ -56,7 +59,11 @@ func takesAllHeaders(method string) bool {
 // isHeaderBinding reports whether an expression is a library's decoder of headers, like binding.Header.
 func (s *source) isHeaderBinding(e ast.Expr) bool {
 	selector, ok := ast.Unparen(e).(*ast.SelectorExpr)
-	return ok && selector.Sel.Name == "Header" && s.info().Selections[selector] == nil
+	if !ok || selector.Sel.Name != "Header" {
+		return false
+	}
+	isPackageMember := s.info().Selections[selector] == nil // unlike the field r.Header
+	return isPackageMember
 }
 
 // hasKeyHeader reports whether an expression points to a struct with a field tagged `header:"Idempotency-Key"`.
@@ -66,6 +73,7 @@ func (s *source) hasKeyHeader(e ast.Expr) bool {
 }
 
 // keyHeader returns the name and the lower-case tag of the field that hasKeyHeader looks for.
+// Both are empty if there is no such field.
 func (s *source) keyHeader(e ast.Expr) (field, tag string) {
 	pointer, ok := underlying(s.typeOf(e)).(*types.Pointer)
 	if !ok {
@@ -76,7 +84,8 @@ func (s *source) keyHeader(e ast.Expr) (field, tag string) {
 		return "", ""
 	}
 	for i := range fields.NumFields() {
-		if tag := strings.ToLower(fields.Tag(i)); strings.Contains(tag, `header:"idempotency-key`) {
+		tag = strings.ToLower(fields.Tag(i))
+		if strings.Contains(tag, `header:"idempotency-key`) {
 			return fields.Field(i).Name(), tag
 		}
 	}

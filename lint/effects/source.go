@@ -91,8 +91,8 @@ func (s *source) declarationAt(pos token.Pos) *ast.FuncDecl {
 			continue
 		}
 		for _, decl := range file.Decls {
-			if decl, ok := decl.(*ast.FuncDecl); ok && decl.Pos() <= pos && pos < decl.End() {
-				return decl
+			if function, ok := decl.(*ast.FuncDecl); ok && function.Pos() <= pos && pos < function.End() {
+				return function
 			}
 		}
 	}
@@ -165,20 +165,24 @@ func (s *source) neverReturns(e ast.Expr) bool {
 	case *types.Builtin:
 		return f.Name() == "panic"
 	case *types.Func:
-		switch f.Name() {
-		case "Exit", "Goexit":
-			return pkgPath(f) == "os" || pkgPath(f) == "runtime"
-		case "Fatal", "Fatalf", "Fatalln", "Fatalw", "Panic", "Panicf", "Panicln", "Panicw":
-			// A library's function or any method of this name is taken for a logger, which always stops.
-			// An own function, such as Fatal(err), may test its argument first.
-			mayBeCheck := s.isOwn(f) && f.Signature().Recv() == nil
-			return !mayBeCheck
-		}
-		if method, ok := call.Fun.(*ast.SelectorExpr); ok { // log.Fatal().Err(err).Msg("…")
-			return s.neverReturns(method.X)
-		}
+		return s.callStops(f, call)
 	}
 	return false
+}
+
+// callStops is neverReturns for a call of the declared function f, which it judges by name.
+func (s *source) callStops(f *types.Func, call *ast.CallExpr) bool {
+	switch f.Name() {
+	case "Exit", "Goexit":
+		return pkgPath(f) == "os" || pkgPath(f) == "runtime"
+	case "Fatal", "Fatalf", "Fatalln", "Fatalw", "Panic", "Panicf", "Panicln", "Panicw":
+		// A library's function or any method of this name is taken for a logger, which always stops.
+		// An own function, such as Fatal(err), may test its argument first.
+		mayBeCheck := s.isOwn(f) && f.Signature().Recv() == nil
+		return !mayBeCheck
+	}
+	method, ok := call.Fun.(*ast.SelectorExpr) // log.Fatal().Err(err).Msg("…") stops because of its receiver
+	return ok && s.neverReturns(method.X)
 }
 
 // isGlobal reports whether an object is declared at package level.

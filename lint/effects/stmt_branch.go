@@ -32,7 +32,7 @@ func (w *stmtWalker) branch(alternatives ...alternative) {
 			ends = append(ends, w.vars.save())
 		}
 	}
-	w.vars.restore(before)
+	w.vars.restore(before) // this state stays if every arm ends with a jump
 	w.vars.join(ends...)
 	if slices.ContainsFunc(arms, func(arm Arm) bool { return len(arm.Steps) > 0 }) {
 		w.body.addStep(Step{Op: Branch, Arms: arms})
@@ -83,18 +83,12 @@ func (w *stmtWalker) appends(s ast.Stmt) bool {
 
 func (w *stmtWalker) typeSwitchStmt(s *ast.TypeSwitchStmt) {
 	w.walk(s.Init)
-	var subject Value
-	for n := range ast.Preorder(s.Assign) {
-		if assertion, ok := n.(*ast.TypeAssertExpr); ok {
-			subject = w.exprs.walk(assertion.X)
-			break
-		}
-	}
+	subject := w.typeSwitchSubject(s)
 	noMatch := alternative{} // the path through no clause is kept even if the switch has a default clause
 	alternatives := []alternative{noMatch}
 	for _, clause := range s.Body.List {
 		walkClause := func() {
-			if variable := w.info().Implicits[clause]; variable != nil {
+			if variable := w.info().Implicits[clause]; variable != nil { // the clause's own v of v := x.(type)
 				w.vars.setTyped(variable, subject)
 			}
 			w.list(clause.(*ast.CaseClause).Body)
@@ -104,10 +98,20 @@ func (w *stmtWalker) typeSwitchStmt(s *ast.TypeSwitchStmt) {
 	w.branch(alternatives...)
 }
 
+// typeSwitchSubject walks the x of `switch x.(type)` or `switch v := x.(type)`.
+func (w *stmtWalker) typeSwitchSubject(s *ast.TypeSwitchStmt) Value {
+	for n := range ast.Preorder(s.Assign) {
+		if assertion, ok := n.(*ast.TypeAssertExpr); ok {
+			return w.exprs.walk(assertion.X)
+		}
+	}
+	return Value{}
+}
+
 func (w *stmtWalker) selectStmt(s *ast.SelectStmt) {
 	var alternatives []alternative
-	for _, clause := range s.Body.List {
-		clause := clause.(*ast.CommClause)
+	for _, stmt := range s.Body.List {
+		clause := stmt.(*ast.CommClause)
 		walkClause := func() {
 			w.walk(clause.Comm)
 			w.list(clause.Body)

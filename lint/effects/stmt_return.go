@@ -23,6 +23,8 @@ func (w *stmtWalker) returnStmt(s *ast.ReturnStmt) {
 	}
 	hasErrorResult := returnsError(w.returnsTo.Results())
 	last := s.Results[len(s.Results)-1]
+
+	// Passes and Fails are read from the state before the operands are walked. Failed needs the sites of the walk.
 	exit := Step{Op: Exit, Passes: w.errors.receivesNonNil(last)}
 	if hasErrorResult {
 		exit.Fails = w.errors.isNonNil(last)

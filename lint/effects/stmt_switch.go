@@ -27,7 +27,7 @@ func clausesOf(s *ast.SwitchStmt) []switchClause {
 	defaultClause := switchClause{CaseClause: &ast.CaseClause{}}
 	fallsThrough := false
 	for _, stmt := range s.Body.List {
-		clause := switchClause{stmt.(*ast.CaseClause), fallsThrough}
+		clause := switchClause{CaseClause: stmt.(*ast.CaseClause), afterFallthrough: fallsThrough}
 		if clause.List == nil {
 			defaultClause = clause
 		} else {
@@ -71,7 +71,7 @@ func (w *stmtWalker) caseList(tag ast.Expr, list []ast.Expr) (matched, unmatched
 	for i, e := range list {
 		w.exprs.walk(e)
 		ifTrue, ifFalse := w.errors.condition(caseCondition(tag, e))
-		if i == 0 {
+		if i == 0 { // the zero outcome has no facts, so an `or` with it would lose the facts of ifTrue
 			matched = ifTrue
 		} else {
 			matched = matched.or(ifTrue)

@@ -75,7 +75,7 @@ func (s *summarizer) newLineageSource() *lineage.Source {
 		Lookup:   s.libs.entryOfCall,
 		Counts:   func(loop ast.Stmt) bool { return s.countingLoop(loop) != nil },
 	}
-	if s.pkg.Events {
+	if mayHoldEvents := s.pkg.Events; mayHoldEvents { // only then does the lineage describe the types of payloads
 		src.Types = s.payloads
 	}
 	return src
@@ -116,11 +116,13 @@ func hasOpaqueGenerator(file *ast.File) bool {
 func markDependency(p *Package) {
 	p.Directives = nil
 	for _, f := range p.Funcs {
-		f.Dependency = !f.Library
-		f.Generated = !f.Library
+		isStub := f.Library // a stub stands for a library's function, which is no code of the dependency
+		f.Dependency = !isStub
+		f.Generated = !isStub
 	}
 }
 
+// sortedUniqueFlows sorts the flows in place, and keeps one flow for each Into, From and Func.
 func sortedUniqueFlows(flows []Flow) []Flow {
 	key := func(f Flow) string {
 		from := ""

@@ -35,6 +35,14 @@ func calleePos(call *ast.CallExpr) token.Pos {
 	return call.Pos()
 }
 
+// elementValue returns the value of an element of a composite literal: the v of `key: v`, or the whole element.
+func elementValue(element ast.Expr) ast.Expr {
+	if pair, ok := element.(*ast.KeyValueExpr); ok {
+		return pair.Value
+	}
+	return element
+}
+
 func isBlank(e ast.Expr) bool {
 	id, ok := e.(*ast.Ident)
 	return ok && id.Name == "_"

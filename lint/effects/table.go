@@ -32,8 +32,8 @@ func newTypeTable(src *source, libs *libraries, out *Package) *typeTable {
 	}
 }
 
-// interfaceRef returns the name of an interface or a type parameter. It adds an interface to
-// the summary, unless the package declares it and addDeclaredTypes will add it.
+// interfaceRef returns the name of an interface or a type parameter. It also adds an imported or unnamed
+// interface to the summary. The package's own interfaces are left to addDeclaredTypes.
 func (t *typeTable) interfaceRef(typ types.Type) Ref {
 	if isTypeParam(typ) {
 		return Ref{Name: typeText(typ)}

@@ -72,7 +72,7 @@ func (t *typeTable) concreteType(n *types.Named) *Type {
 func (t *typeTable) method(sel *types.Selection) Method {
 	f := sel.Obj().(*types.Func)
 	recvType := selectedType(sel)
-	if isInterface(recvType) {
+	if isInterface(recvType) { // the method is promoted from an embedded interface, as in struct{ Bus }
 		iface := t.interfaceRef(recvType)
 		return Method{Sig: signature(f), Iface: &iface}
 	}

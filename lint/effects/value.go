@@ -55,7 +55,8 @@ func (v Value) isComputed() bool {
 	return v.Kind == Local && v.Text == "" && v.Type == "" && len(v.Parts) > 0
 }
 
-// joinValues returns the value of a variable that holds a on one path and b on another.
+// joinValues returns the value of a variable that holds a on one path and b on another. A known value wins over
+// an unknown one, so the result says what the variable may hold. Two other origins become the parts of a merge.
 func joinValues(variable types.Object, a, b Value) Value {
 	switch {
 	case a.Kind == Const && b.Kind == Const:

@@ -39,6 +39,7 @@ func (vs *variables) valueOf(variable *types.Var) Value {
 	if isGlobal(variable) {
 		return Value{Kind: Global, Text: qualified(variable), Tx: isTx}
 	}
+	// A local variable without a known value is identified by the position of its declaration.
 	definition := &ast.Ident{NamePos: variable.Pos()}
 	return Value{Kind: Local, Text: vs.src.place(definition), Tx: isTx}
 }
@@ -54,7 +55,7 @@ func (vs *variables) setTyped(variable types.Object, v Value) {
 // setError records the sites that an error variable comes from, and whether it is surely not nil.
 func (vs *variables) setError(variable types.Object, sites []int, isNonNil bool) {
 	vs.errorSites[variable] = sites
-	vs.nonNil = difference(vs.nonNil, []types.Object{variable})
+	vs.nonNil = difference(vs.nonNil, []types.Object{variable}) // a new slice, so the append changes no saved state
 	if isNonNil {
 		vs.nonNil = append(vs.nonNil, variable)
 	}
@@ -80,7 +81,8 @@ func (vs *variables) join(predecessors ...state) {
 	for _, other := range predecessors[1:] {
 		vs.nonNil = intersection(vs.nonNil, other.nonNil)
 		for variable, v := range other.values {
-			if current, ok := vs.values[variable]; !ok || !sameOrigin(current, v) {
+			current, isSet := vs.values[variable] // unknown if unset, and joinValues then returns v
+			if !isSet || !sameOrigin(current, v) {
 				vs.values[variable] = joinValues(variable, current, v)
 			}
 		}

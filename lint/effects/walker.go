@@ -116,7 +116,7 @@ func (w *walker) bindParams(field *ast.Field) {
 }
 
 // summarizeLiteral summarizes a function literal once, and returns its key. The literal
-// sees the current values of the variables that it captures.
+// sees the current values of the variables that it captures. The key is empty if the literal has no type.
 func (w *walker) summarizeLiteral(lit *ast.FuncLit) string {
 	if key, ok := w.summary.literals[lit]; ok {
 		return key
@@ -139,8 +139,9 @@ func (w *walker) summarizeLiteral(lit *ast.FuncLit) string {
 
 	inner := newWalker(w.summary, w.decl, f, sig)
 	inner.depth = w.depth
-	for obj, v := range w.vars.values {
-		inner.vars.set(obj, v.capturedFrom(w.fn.Key))
+	// Only the values pass to the literal. The sites of an error are indexes into the outer function's sites.
+	for variable, v := range w.vars.values {
+		inner.vars.set(variable, v.capturedFrom(w.fn.Key))
 	}
 	inner.walkFunc(lit.Type, lit.Body)
 	w.summary.out.Funcs = append(w.summary.out.Funcs, f)

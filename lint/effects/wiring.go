@@ -31,7 +31,7 @@ type wiringInput struct {
 }
 
 func newWirer(input wiringInput) *wirer {
-	w := &wirer{}
+	w := &wirer{} // w must exist first, because its exprWirer calls back into w for function literals
 	w.exprWirer = exprWirer{wiringInput: input, elements: map[string]string{}, funcLiteral: w.function}
 	return w
 }
@@ -39,18 +39,12 @@ func newWirer(input wiringInput) *wirer {
 // wire stores the wiring of a function in its summary, and sets [Func.Routes] if the function may
 // matter to HTTP routing. A function with a goto gets no wiring, because the tree cannot express goto.
 func (w *wirer) wire(decl *ast.FuncDecl) {
-	routes := isStringPredicate(w.sig)
-	for n := range ast.Preorder(decl) {
-		switch n := n.(type) {
-		case *ast.BranchStmt:
-			if n.Tok == token.GOTO {
-				return
-			}
-		case *ast.Ident:
-			routes = routes || w.shapes.concernsRouting(w.typeOf(n))
-		}
+	isGoto := func(s *ast.BranchStmt) bool { return s.Tok == token.GOTO }
+	if containsNode(decl, isGoto) {
+		return
 	}
-	w.fn.Routes = routes
+	concernsRouting := func(id *ast.Ident) bool { return w.shapes.concernsRouting(w.typeOf(id)) }
+	w.fn.Routes = isStringPredicate(w.sig) || containsNode(decl, concernsRouting)
 	w.fn.Wiring = w.function(w.fn.Key, w.sig, decl.Body).Encode()
 }
 

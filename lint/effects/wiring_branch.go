@@ -14,7 +14,8 @@ func (w *wirer) ifStmt(s *ast.IfStmt) wiring.Node {
 	ifTrue, ifFalse := w.errors.condition(s.Cond)
 	initial := w.statements(s.Init)
 	condition := w.value(s.Cond)
-	thenArm := w.arm(s.Body, ifTrue.failed || w.testsError(s.Cond))
+	thenFollowsError := ifTrue.failed || w.testsError(s.Cond)
+	thenArm := w.arm(s.Body, thenFollowsError)
 	elseArm := w.arm(s.Else, ifFalse.failed)
 	return blockNode(initial, node(wiring.Branch, "", condition, thenArm, elseArm))
 }
@@ -58,10 +59,11 @@ func (w *wirer) typeSwitchStmt(s *ast.TypeSwitchStmt) wiring.Node {
 // object for v, but all those objects have one position, and so one name.
 func (w *wirer) typeSwitchGuard(s *ast.TypeSwitchStmt) wiring.Node {
 	assign, ok := s.Assign.(*ast.AssignStmt)
-	if !ok {
+	if !ok { // switch x.(type)
 		return w.opaque(s.Assign)
 	}
-	return node(wiring.Define, w.variable(assign.Lhs[0].Pos()), w.value(assign.Rhs[0]))
+	variable, assertion := assign.Lhs[0], assign.Rhs[0]
+	return node(wiring.Define, w.variable(variable.Pos()), w.value(assertion))
 }
 
 // caseClauses translates the body of a switch into a chain of branches, which ends with the default clause.
@@ -73,7 +75,7 @@ func (w *wirer) caseClauses(body *ast.BlockStmt, tagVariable string) wiring.Node
 	for _, s := range body.List {
 		clause := s.(*ast.CaseClause)
 		hasFallthrough = hasFallthrough || slices.ContainsFunc(clause.Body, isFallthrough)
-		if clause.List == nil {
+		if isDefault := clause.List == nil; isDefault {
 			chain = w.caseBody(clause)
 		} else {
 			cases = append(cases, clause)

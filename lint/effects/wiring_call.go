@@ -21,7 +21,8 @@ func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 		return w.conversion(w.typeOf(call.Fun), args[0])
 	}
 	name := lineage.LastName(call.Fun)
-	pos, onRequest := call.Pos(), false
+	pos := call.Pos()
+	onRequest := false // the callee is a method of a request or of a router's context
 	if selector := w.calledSelector(call); selector != nil {
 		pos = selector.Sel.Pos()
 		onRequest = isRequest(w.typeOf(selector.X))
@@ -41,7 +42,7 @@ func (w *exprWirer) call(call *ast.CallExpr) wiring.Node {
 	}
 	n := wiring.Node{Op: wiring.Call, Pos: w.position(pos)}
 	n.Kids = append([]wiring.Node{w.value(call.Fun)}, args...)
-	if i := statusParameter(w.typeOf(call.Fun)); i >= 0 && i < len(args) {
+	if i, ok := statusParameter(w.typeOf(call.Fun)); ok && i < len(args) {
 		// In a Call node, Names holds the index of the argument that is an HTTP status.
 		n.Names = []string{strconv.Itoa(i)}
 	}
@@ -72,21 +73,21 @@ func (w *exprWirer) calledSelector(call *ast.CallExpr) *ast.SelectorExpr {
 // conversion translates T(x). The conversion gets a node only if T is a concrete type that a summarized
 // package declares, because the methods of T may be called later.
 func (w *exprWirer) conversion(t types.Type, operand wiring.Node) wiring.Node {
-	typeName := w.ownType(t)
-	if typeName == "" || isInterface(t) {
+	ownType := w.ownType(t)
+	if ownType == "" || isInterface(t) {
 		return operand
 	}
-	return node(wiring.Convert, typeName, operand)
+	return node(wiring.Convert, ownType, operand)
 }
 
 func (w *exprWirer) builtinCall(call *ast.CallExpr, args []wiring.Node) wiring.Node {
 	switch name := lineage.LastName(call.Fun); {
-	case name == "append" && len(args) > 0:
+	case name == "append" && len(args) > 0: // append(list, x) becomes the list {list..., x}
 		args[0] = node(wiring.Spread, "", args[0])
 		return node(wiring.List, "", args...)
 	case name == "new" && len(args) == 1 && w.isType(call.Args[0]):
-		if typeName := w.ownType(w.typeOf(call)); typeName != "" {
-			return node(wiring.Struct, typeName)
+		if ownType := w.ownType(w.typeOf(call)); ownType != "" { // new(T) is like &T{}
+			return node(wiring.Struct, ownType)
 		}
 	case name == "len":
 		return node(wiring.Operator, wiring.Length, args...)
@@ -113,19 +114,19 @@ func (w *exprWirer) keyBinding(call *ast.CallExpr, args []wiring.Node) wiring.No
 	return n
 }
 
-// statusParameter returns the index of a function's int parameter that is named for an HTTP status, or -1.
-func statusParameter(t types.Type) int {
+// statusParameter returns the index of a function's int parameter that is named for an HTTP status.
+func statusParameter(t types.Type) (index int, ok bool) {
 	sig, ok := underlying(t).(*types.Signature)
 	if !ok {
-		return -1
+		return 0, false
 	}
 	for i := range sig.Params().Len() {
 		param := sig.Params().At(i)
 		name := strings.ToLower(param.Name())
 		namesStatus := strings.HasSuffix(name, "code") || strings.HasSuffix(name, "status")
 		if namesStatus && param.Type() == types.Typ[types.Int] {
-			return i
+			return i, true
 		}
 	}
-	return -1
+	return 0, false
 }

@@ -77,7 +77,7 @@ func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 	case w.isType(e):
 		return opaqueNode()
 	case w.isHTTPMethod(e):
-		return node(wiring.Verb, "")
+		return node(wiring.Verb, "") // r.Method
 	}
 	switch e := e.(type) {
 	case *ast.Ident:
@@ -88,7 +88,9 @@ func (w *exprWirer) expression(e ast.Expr) wiring.Node {
 		return w.call(e)
 	case *ast.CompositeLit:
 		return w.compositeLiteral(e)
-	case *ast.KeyValueExpr: // in an opaque literal; Foreign lets a transaction in the value pass to that literal
+	case *ast.KeyValueExpr:
+		// This is the element Tx: tx of an opaque literal, such as lib.Options{Tx: tx}. The name Foreign
+		// lets a transaction in the element's value pass to that literal.
 		return node(wiring.Opaque, wiring.Foreign, w.value(e.Key), w.value(e.Value))
 	case *ast.FuncLit:
 		if sig, ok := w.typeOf(e).(*types.Signature); ok {
@@ -133,8 +135,8 @@ func (w *exprWirer) constant(c types.TypeAndValue) wiring.Node {
 	} else {
 		n.Name = c.Value.String()
 	}
-	if typeName := w.ownType(c.Type); typeName != "" {
-		n.Names = []string{typeName}
+	if ownType := w.ownType(c.Type); ownType != "" {
+		n.Names = []string{ownType}
 	}
 	return n
 }
@@ -178,7 +180,8 @@ func (w *exprWirer) selector(e *ast.SelectorExpr) wiring.Node {
 func (w *exprWirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wiring.Node, types.Type) {
 	t := sel.Recv()
 	indexes := sel.Index()
-	for _, i := range indexes[:len(indexes)-1] {
+	embeddedFields := indexes[:len(indexes)-1] // the last index is that of the selected field or method
+	for _, i := range embeddedFields {
 		fieldType := structField(t, i)
 		n := named(t)
 		isOwnStruct := n != nil && isStruct(n) && w.ownType(t) != ""
@@ -194,7 +197,7 @@ func (w *exprWirer) selectEmbedded(owner wiring.Node, sel *types.Selection) (wir
 
 func (w *exprWirer) unary(e *ast.UnaryExpr) wiring.Node {
 	switch {
-	case e.Op == token.AND && isStruct(w.typeOf(e.X)):
+	case e.Op == token.AND && isStruct(w.typeOf(e.X)): // a struct and its pointer have the same node
 		return w.value(e.X)
 	case e.Op == token.AND:
 		return node(wiring.Address, "", w.value(e.X))
@@ -205,6 +208,7 @@ func (w *exprWirer) unary(e *ast.UnaryExpr) wiring.Node {
 }
 
 // binary translates a binary operation whose left operand is translated already.
+// The tree has one test for nil, so x == nil becomes !(x != nil).
 func (w *exprWirer) binary(left wiring.Node, op token.Token, right ast.Expr) wiring.Node {
 	if !w.isNil(right) {
 		return node(wiring.Operator, op.String(), left, w.value(right))

@@ -4,10 +4,8 @@ import (
 	"go/ast"
 	"go/types"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/lint/internal/lineage"
-	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/wiring"
 )
 
@@ -19,8 +17,8 @@ func (w *exprWirer) compositeLiteral(e *ast.CompositeLit) wiring.Node {
 	case *types.Slice:
 		return node(wiring.List, "", w.values(e.Elts...)...)
 	case *types.Struct:
-		if typeName := w.ownType(t); typeName != "" {
-			return node(wiring.Struct, typeName, w.structFields(e, u)...)
+		if ownType := w.ownType(t); ownType != "" {
+			return node(wiring.Struct, ownType, w.structFields(e, u)...)
 		}
 	}
 	return w.opaqueLiteral(e, t)
@@ -42,16 +40,17 @@ func (w *exprWirer) structFields(e *ast.CompositeLit, t *types.Struct) (fields [
 func (w *exprWirer) opaqueLiteral(e *ast.CompositeLit, t types.Type) wiring.Node {
 	n := w.opaque(e)
 	if isStruct(t) {
-		n.Name = wiring.Foreign
+		n.Name = wiring.Foreign // marks a library's struct, which may carry a transaction among its elements
 	}
 	// A router in pavedroad's options does not escape, because pavedroad reads the idempotency key
 	// before it passes a request to that router.
-	if owner := named(t); owner != nil && strings.HasPrefix(pkgPath(owner.Obj()), note.LibraryPackage) {
+	if owner := named(t); owner != nil && isPaved(pkgPath(owner.Obj())) {
 		n.Kids = slices.DeleteFunc(n.Kids, hasRouterOperand)
 	}
 	return n
 }
 
-func hasRouterOperand(n wiring.Node) bool {
-	return slices.ContainsFunc(n.Kids, func(operand wiring.Node) bool { return operand.Shape == wiring.Router })
+// hasRouterOperand recognises an element such as Router: mux, whose operands are the key and the value.
+func hasRouterOperand(element wiring.Node) bool {
+	return slices.ContainsFunc(element.Kids, func(operand wiring.Node) bool { return operand.Shape == wiring.Router })
 }

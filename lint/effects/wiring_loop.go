@@ -14,7 +14,7 @@ import (
 // forStmt translates a for loop. Only the backward index loop becomes an Each. That loop is the usual way to
 // wrap a handler in a list of middleware.
 func (w *wirer) forStmt(s *ast.ForStmt) wiring.Node {
-	if list, index := backwardIndexLoop(s); list != nil {
+	if list, index, ok := backwardIndexLoop(s); ok {
 		return w.each(list, index, nil, s.Body)
 	}
 	initial := w.statements(s.Init)
@@ -60,31 +60,33 @@ func (w *wirer) each(list, index, item ast.Expr, body *ast.BlockStmt) wiring.Nod
 	return node(wiring.Each, element, w.value(list), iteration)
 }
 
-// backwardIndexLoop returns x and i of the following loop. For any other loop, the list is nil.
+// backwardIndexLoop returns x and i of the following loop, and false for any other loop.
 //
 //	for i := len(x) - 1; i >= 0; i-- {
-func backwardIndexLoop(s *ast.ForStmt) (list, index ast.Expr) {
-	initial, _ := s.Init.(*ast.AssignStmt)
-	post, _ := s.Post.(*ast.IncDecStmt)
-	if initial == nil || post == nil || s.Cond == nil {
-		return nil, nil
+func backwardIndexLoop(s *ast.ForStmt) (list, index ast.Expr, ok bool) {
+	initial, hasInitial := s.Init.(*ast.AssignStmt)
+	post, hasPost := s.Post.(*ast.IncDecStmt)
+	if !hasInitial || !hasPost || s.Cond == nil {
+		return nil, nil, false
 	}
-	i := types.ExprString(initial.Lhs[0])
-	decrements := post.Tok == token.DEC && types.ExprString(post.X) == i
-	endsAtZero := types.ExprString(s.Cond) == i+" >= 0"
+	index = initial.Lhs[0]
+	indexName := types.ExprString(index)
+	decrements := post.Tok == token.DEC && types.ExprString(post.X) == indexName
+	endsAtZero := types.ExprString(s.Cond) == indexName+" >= 0"
 	if !decrements || !endsAtZero {
-		return nil, nil
+		return nil, nil, false
 	}
-	return listOfLastIndex(initial.Rhs[0]), initial.Lhs[0]
+	list = listOfLastIndex(initial.Rhs[0])
+	return list, index, list != nil
 }
 
 // listOfLastIndex returns x of the expression len(x) - 1, or nil.
 func listOfLastIndex(e ast.Expr) ast.Expr {
-	difference, ok := e.(*ast.BinaryExpr)
+	subtraction, ok := e.(*ast.BinaryExpr)
 	if !ok {
 		return nil
 	}
-	length, ok := difference.X.(*ast.CallExpr)
+	length, ok := subtraction.X.(*ast.CallExpr)
 	if !ok || len(length.Args) != 1 {
 		return nil
 	}

@@ -71,8 +71,8 @@ func isHandlerSignature(sig *types.Signature) bool {
 	if results.Len() > 0 && !returnsOnlyError {
 		return false
 	}
-	last := params.At(params.Len() - 1).Type()
-	if isError(last) { // the function reports an error
+	last := params.At(params.Len() - 1).Type() // a request is among the parameters, so there is one
+	if isError(last) {                         // func(w, r, err) handles an error, and is no handler of a route
 		return false
 	}
 	switch typeText(params.At(0).Type()) {

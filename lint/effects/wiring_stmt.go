@@ -80,7 +80,7 @@ func (w *wirer) assignment(targets []ast.Expr, values ...wiring.Node) wiring.Nod
 		left = append(left, n)
 	}
 	right := padWithResults(values, len(targets))
-	assign := node(wiring.Assign, "", slices.Concat(left, right)...)
+	assign := node(wiring.Assign, "", slices.Concat(left, right)...) // two halves of equal length
 	return blockNode(append(statements, assign)...)
 }
 
@@ -95,10 +95,8 @@ func padWithResults(values []wiring.Node, n int) []wiring.Node {
 // declaration translates the variables of a declaration into assignments.
 func (w *wirer) declaration(decl *ast.GenDecl) wiring.Node {
 	var assignments []wiring.Node
-	for _, spec := range decl.Specs {
-		if spec, ok := spec.(*ast.ValueSpec); ok && decl.Tok == token.VAR {
-			assignments = append(assignments, w.varSpec(spec))
-		}
+	for _, spec := range varSpecs(decl) {
+		assignments = append(assignments, w.varSpec(spec))
 	}
 	return blockNode(assignments...)
 }
@@ -124,8 +122,9 @@ func (w *wirer) returnStmt(s *ast.ReturnStmt) wiring.Node {
 			values = append(values, node(wiring.Var, w.variable(result.Pos())))
 		}
 	}
-	n := node(wiring.Return, "", padWithResults(values, w.results.Len())...)
-	if w.returnsFailure(n.Kids) {
+	results := padWithResults(values, w.results.Len()) // `return f()` has one value for several results
+	n := node(wiring.Return, "", results...)
+	if w.returnsFailure(results) {
 		n.Name = wiring.Failed
 	}
 	if w.failsSetup(values) {
@@ -141,12 +140,16 @@ func (w *wirer) returnsFailure(results []wiring.Node) bool {
 	if last < 0 || !isError(w.results.At(last).Type()) {
 		return false
 	}
-	if results[last].Op == wiring.Error {
+	err := results[last]
+	if isSurelyNonNil := err.Op == wiring.Error; isSurelyNonNil {
 		return true
+	}
+	if !w.onErrorPath || err.Op == wiring.Nil {
+		return false
 	}
 	// A fallback such as `if err != nil { return load(id) }` may succeed, although it is on an error path.
 	isFallback := last > 0 && results[0].Op == wiring.Call
-	return w.onErrorPath && results[last].Op != wiring.Nil && !isFallback
+	return !isFallback
 }
 
 // failsSetup recognises `return nil, err` in the constructor of a router or a handler.

@@ -21,6 +21,17 @@ const (
 	endsNormally                   // any other reason
 )
 
+// endsNote returns the value of the note Ends. The value is empty for a loop that surely runs until shutdown.
+func (e loopEnd) endsNote() string {
+	switch e {
+	case endsOnError, endsAmbiguously:
+		return note.Perhaps
+	case endsWithInput:
+		return note.WithInput
+	}
+	return ""
+}
+
 // A workerRecorder marks the sites in a worker loop, which may run until shutdown:
 //
 //	for {
@@ -41,15 +52,9 @@ type workerRecorder struct {
 // noteLoop marks the sites of a loop that may be a worker loop. The note Worker holds the loop's
 // position, and the note Ends says why the loop may stop before shutdown.
 func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
-	var endsNote string
-	switch r.endOf(loop) {
-	case endsNever, endsOnShutdown: // the loop surely runs until shutdown, so the note stays empty
-	case endsNormally:
+	end := r.endOf(loop)
+	if end == endsNormally {
 		return
-	case endsOnError, endsAmbiguously:
-		endsNote = note.Perhaps
-	case endsWithInput:
-		endsNote = note.WithInput
 	}
 	for _, site := range sites {
 		// Inner loops are marked first. A site keeps the notes of an endless inner loop. An inner
@@ -57,7 +62,7 @@ func (r workerRecorder) noteLoop(loop ast.Stmt, sites []*Site) {
 		isInEndlessLoop := site.Notes[note.Worker] != "" && site.Notes[note.Ends] == ""
 		if site.InLoop && !isInEndlessLoop {
 			site.setNote(note.Worker, r.place(loop))
-			site.setNote(note.Ends, endsNote)
+			site.setNote(note.Ends, end.endsNote())
 		}
 	}
 }
@@ -68,11 +73,11 @@ func (r workerRecorder) endOf(loop ast.Stmt) loopEnd {
 	switch loop := loop.(type) {
 	case *ast.ForStmt:
 		switch {
-		case loop.Cond == nil:
+		case loop.Cond == nil: // for {…}
 			return r.exits(loop.Body, inBody)
-		case r.testsContext(loop.Cond):
+		case r.testsContext(loop.Cond): // for ctx.Err() == nil {…}
 			return max(endsOnShutdown, r.exits(loop.Body, inBody))
-		case r.testsAtomicFlag(loop.Cond):
+		case r.testsAtomicFlag(loop.Cond): // for running.Load() {…}
 			return max(endsAmbiguously, r.exits(loop.Body, inBody))
 		}
 	case *ast.RangeStmt:
@@ -96,30 +101,37 @@ func (c exitContext) withReason(reason loopEnd) exitContext {
 
 // exits returns the greatest loopEnd among the statements below root that leave the loop.
 func (r workerRecorder) exits(root ast.Node, c exitContext) loopEnd {
-	end := endsNever
+	greatest := endsNever
 	ast.Inspect(root, func(n ast.Node) bool {
 		if n == root {
 			return true
 		}
-		switch n := n.(type) {
-		case *ast.FuncLit: // its returns do not leave the loop
-		case *ast.ReturnStmt:
-			end = max(end, r.reasonOfReturn(n, c))
-		case *ast.BranchStmt:
-			end = max(end, reasonOfJump(n, c))
-		case *ast.IfStmt:
-			end = max(end, r.exitsOfIf(n, root, c))
-		case *ast.CommClause:
-			reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the lesser reason counts
-			end = max(end, r.exits(n, c.withReason(reason)))
-		case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
-			end = max(end, r.exits(n, exitContext{reason: c.reason, breakLeavesLoop: false}))
-		default:
-			return true
-		}
-		return false
+		end, isJudged := r.exitsOfNode(n, root, c)
+		greatest = max(greatest, end)
+		return !isJudged
 	})
-	return end
+	return greatest
+}
+
+// exitsOfNode returns the greatest loopEnd of a node that is an exit, or that changes the context of the exits
+// within it. For any other node, isJudged is false, and the caller must search the node's children.
+func (r workerRecorder) exitsOfNode(n, block ast.Node, c exitContext) (end loopEnd, isJudged bool) {
+	switch n := n.(type) {
+	case *ast.FuncLit: // its returns do not leave the loop
+		return endsNever, true
+	case *ast.ReturnStmt:
+		return r.reasonOfReturn(n, c), true
+	case *ast.BranchStmt:
+		return reasonOfJump(n, c), true
+	case *ast.IfStmt:
+		return r.exitsOfIf(n, block, c), true
+	case *ast.CommClause:
+		reason := min(c.reason, r.reasonOfCase(n)) // the exit needs both conditions, so the lesser reason counts
+		return r.exits(n, c.withReason(reason)), true
+	case *ast.ForStmt, *ast.RangeStmt, *ast.SwitchStmt, *ast.TypeSwitchStmt, *ast.SelectStmt:
+		return r.exits(n, exitContext{reason: c.reason, breakLeavesLoop: false}), true
+	}
+	return endsNever, false
 }
 
 // exitsOfIf is exits for an if statement within a block.
@@ -151,8 +163,9 @@ func (r workerRecorder) reasonOfReturn(s *ast.ReturnStmt, c exitContext) loopEnd
 // A break or goto after an error drops the error, as in reasonOfReturn.
 func reasonOfJump(s *ast.BranchStmt, c exitContext) loopEnd {
 	leavesByBreak := s.Tok == token.BREAK && (c.breakLeavesLoop || s.Label != nil)
+	leaves := leavesByBreak || s.Tok == token.GOTO
 	switch {
-	case !leavesByBreak && s.Tok != token.GOTO:
+	case !leaves:
 		return endsNever
 	case c.reason == endsOnError:
 		return endsAmbiguously

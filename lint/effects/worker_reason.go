@@ -29,7 +29,7 @@ func (r workerRecorder) reasonOfCondition(cond ast.Expr, block ast.Node, outer l
 		return outer
 	}
 	if channel := r.channelOfFlag(flag, block); channel != nil { // if !ok
-		// A test for a closed channel may always mean shutdown, so the reason is never endsWithInput.
+		// A test for a closed channel may always mean shutdown, so min lowers endsWithInput to endsAmbiguously.
 		return min(r.reasonOfClose(channel), endsAmbiguously)
 	}
 	return endsWithInput // if !more
@@ -55,11 +55,11 @@ func (r workerRecorder) reasonOfError(cond ast.Expr) loopEnd {
 			continue
 		}
 		switch {
-		case pkgPath(sentinel) == "context":
+		case pkgPath(sentinel) == "context": // context.Canceled
 			end = max(end, endsOnShutdown)
 		case qualified(sentinel) == "io.EOF":
 			end = max(end, endsWithInput)
-		default:
+		default: // such as net.ErrClosed
 			end = max(end, endsAmbiguously)
 		}
 	}
@@ -77,7 +77,7 @@ func (r workerRecorder) channelOfFlag(flag *ast.Ident, block ast.Node) ast.Expr 
 		if !ok || receive.Op != token.ARROW {
 			continue
 		}
-		if id, ok := s.Lhs[1].(*ast.Ident); ok && r.object(id) == r.object(flag) {
+		if assignedFlag, ok := s.Lhs[1].(*ast.Ident); ok && r.object(assignedFlag) == r.object(flag) {
 			return receive.X
 		}
 	}
@@ -95,14 +95,15 @@ func (r workerRecorder) reasonOfClose(channel ast.Expr) loopEnd {
 	return endsAmbiguously
 }
 
-// carriesDeliveries reports whether the elements of a channel have a type of a broker's client.
+// carriesDeliveries reports whether the elements of a channel have a type of a broker's client, such as
+// amqp.Delivery. The type of any catalogued module that writes, publishes or consumes counts.
 func (r workerRecorder) carriesDeliveries(channel ast.Expr) bool {
 	n := named(elem(r.typeOf(channel)))
 	if n == nil || n.Obj().Pkg() == nil {
 		return false
 	}
 	module, ok := r.libs.catalog.Module(pkgPath(n.Obj()))
-	return ok && r.libs.catalog.Acting()[module] // the module has functions that write, publish or consume
+	return ok && r.libs.catalog.Acting()[module]
 }
 
 // reasonOfCase returns the meaning of an exit in a case of a select. Only a case that
@@ -125,7 +126,7 @@ func (r workerRecorder) reasonOfCase(clause *ast.CommClause) loopEnd {
 	case r.isVariableOfKind(receive.X, Local): // a channel that the function made may announce the end of its own work
 		return endsAmbiguously
 	}
-	return endsOnShutdown
+	return endsOnShutdown // any other channel, such as ctx.Done() or s.stop, is taken for a stop channel
 }
 
 // isVariableOfKind reports whether an expression is an identifier whose abstract value has the given kind.
