@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -8,7 +9,8 @@ import (
 )
 
 // This file unifies and instantiates types and signatures, which summaries hold as text.
-// A type parameter is written ‹0›, ‹1› … in such a text.
+// A type parameter is written ‹0›, ‹1› … in such a text. Each generic declaration numbers its own
+// parameters from 0, so the ‹0› of a text and the ‹0› of a pattern are unrelated.
 
 func hasTypeParam(text string) bool        { return strings.Contains(text, naming.TypeParamOpen) }
 func startsWithTypeParam(text string) bool { return strings.HasPrefix(text, naming.TypeParamOpen) }
@@ -53,24 +55,23 @@ func substituteAll(texts, args []string) []string {
 	return replaced
 }
 
-// substituteBound replaces the type parameters that match has bound. An unbound parameter stays.
+// substituteBound is substituteAll for the types that match has bound. An unbound parameter stays.
+// A bound type may contain parameters of the matched text, which are not replaced in turn.
 func substituteBound(texts, bound []string) []string {
-	replaced := make([]string, len(texts))
-	for i, text := range texts {
-		for number, arg := range bound {
-			if arg != "" {
-				text = strings.ReplaceAll(text, naming.TypeParam(number), arg)
-			}
-		}
-		replaced[i] = text
+	args := make([]string, len(bound))
+	for number, typ := range bound {
+		args[number] = cmp.Or(typ, naming.TypeParam(number))
 	}
-	return replaced
+	return substituteAll(texts, args)
 }
 
 // match reports whether a text is an instance of a pattern, and stores the type for each
 // parameter of the pattern in bound. A type parameter in the text matches any type.
 //
 //	match("Save(Order)", "Save(‹0›)", bound) // true, and bound[0] is "Order"
+//
+// The caller gives bound one entry for each parameter of the pattern: the type if it is known, or else "".
+// A parameter without an entry matches nothing. A failed match may leave some entries filled.
 func match(text, pattern string, bound []string) bool {
 	for pattern != "" {
 		switch {
@@ -97,18 +98,22 @@ func match(text, pattern string, bound []string) bool {
 	return text == ""
 }
 
-// bindTypeParam binds a type parameter to a type. It reports false if the parameter is bound to another type.
+// bindTypeParam binds a parameter of the pattern to a type from the text, which may be one of the text's own
+// parameters. It reports false if the parameter has no entry in bound, or is bound to another type.
 func bindTypeParam(bound []string, number, typ string) bool {
 	i, err := strconv.Atoi(number)
 	if err != nil || i >= len(bound) {
 		return false
 	}
-	isOpen := bound[i] == "" || startsWithTypeParam(bound[i]) // a binding to another parameter gives way to a type
-	if isOpen {
+	switch earlier := bound[i]; {
+	case earlier == "", startsWithTypeParam(earlier): // unbound, or bound to a parameter of the text, which gives way
 		bound[i] = typ
+		return true
+	case startsWithTypeParam(typ): // a parameter of the text matches any type, and so the earlier one
+		return true
+	default:
+		return earlier == typ
 	}
-	matchesAnyType := startsWithTypeParam(typ)
-	return bound[i] == typ || matchesAnyType
 }
 
 // matchAll applies match to two lists of type arguments. An empty list matches any list.

@@ -37,6 +37,14 @@ func TestSubstitute(t *testing.T) {
 	}
 }
 
+func TestSubstituteBound(t *testing.T) {
+	// The ‹1› in bound is a parameter of the matched text, and not the pattern's ‹1›.
+	got := substituteBound([]string{"Pair[‹0›,‹1›,‹2›]"}, []string{"‹1›", "Order", ""})
+	if want := "Pair[‹1›,Order,‹2›]"; got[0] != want {
+		t.Errorf("got %s, want %s", got[0], want)
+	}
+}
+
 func FuzzMatch(f *testing.F) {
 	f.Add("F(a,b[c])", "F(‹0›,‹1›)")
 	f.Fuzz(func(t *testing.T, text, pattern string) {
