@@ -48,23 +48,20 @@ func (m module) analyseBuilds(ctx context.Context) (Result, error) {
 	return r, nil
 }
 
-// neededVariants returns the variants that the files of Options.BuildsFor need. It also returns the files
-// of all variants that none of the needed variants includes.
+// neededVariants returns the variants that the files of Options.BuildsFor need.
+// The result leftOut lists the files that lose their build: a variant in all includes them, but no needed variant does.
 //
-// The overlay may hide an added file, to show the state before a change. Such a file is still read
-// from the disk here, so that the states before and after the change get the same builds.
+// To show the state before a change, the overlay hides the files that the change adds. Such a file is
+// still read from the disk here, so that the states before and after the change get the same builds.
 func (m module) neededVariants(all []variant) (needed []variant, leftOut []string) {
-	hidesFile := func(_ string, text []byte) bool { return text == nil }
-	withHiddenFiles := m.options
-	withHiddenFiles.Overlay = maps.Clone(m.options.Overlay)
-	maps.DeleteFunc(withHiddenFiles.Overlay, hidesFile)
+	unhidden := m.options.withoutDeletions()
 	var edited []source
-	for _, file := range withHiddenFiles.BuildsFor {
-		if name := withHiddenFiles.absolute(file); withHiddenFiles.isSource(name) {
-			edited = append(edited, withHiddenFiles.header(name))
+	for _, file := range unhidden.BuildsFor {
+		if name := unhidden.absolute(file); unhidden.isSource(name) {
+			edited = append(edited, unhidden.header(name))
 		}
 	}
-	needed, _ = withHiddenFiles.variants(edited)
+	needed, _ = unhidden.variants(edited) // analyseBuilds has recorded the files that fit no build
 	for _, v := range all {
 		for _, file := range v.files {
 			header := m.options.header(file)
@@ -76,6 +73,14 @@ func (m module) neededVariants(all []variant) (needed []variant, leftOut []strin
 	return needed, leftOut
 }
 
+// withoutDeletions returns a copy of the options whose overlay replaces files, but hides none.
+func (o Options) withoutDeletions() Options {
+	hidesFile := func(_ string, text []byte) bool { return text == nil }
+	o.Overlay = maps.Clone(o.Overlay)
+	maps.DeleteFunc(o.Overlay, hidesFile)
+	return o
+}
+
 // addUnbuilt records that no analysed build includes the files.
 func (r *Result) addUnbuilt(o Options, files []string, reason string) {
 	for _, file := range files {
@@ -85,9 +90,10 @@ func (r *Result) addUnbuilt(o Options, files []string, reason string) {
 
 func isUnusedIgnore(f evctl.Finding) bool { return f.Rule == rules.UnusedIgnore.ID }
 
-// merge adds the result of another build of the module, without duplicates.
+// merge adds the result of another build of the module. The builds share most files, so an item that
+// both results have is kept once. The exception is Uncovered, whose places are only appended.
 func (r *Result) merge(other Result) {
-	r.mergeFindings(other) // first, because it reads the directives of each build
+	r.mergeFindings(other) // needs the directives of each build apart, so it runs before they are merged
 	r.Folders = union(r.Folders, other.Folders)
 	r.Packages = len(r.Folders)
 	r.Affected = union(r.Affected, other.Affected)

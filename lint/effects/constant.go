@@ -7,10 +7,12 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 )
 
-// This file folds constants and the texts that are built from them. An unknown operand
-// becomes a placeholder (a hole) in the text, and a part of the value. For example, "DELETE FROM " + table
-// is a constant that ends with sqltext.Hole, and has the value of table as its only part.
+// This file folds constants and the texts that are built from them. An unknown operand leaves two traces:
+// a hole, which is the placeholder sqltext.Hole in Value.Text, and a part, which is the operand's value in Value.Parts.
+// For example, "DELETE FROM " + table ends with a hole, and has the value of table as its only part.
 // A constant operand contributes its text and its parts, so "a" + x + "b" has the part x.
+//
+// Holes and parts do not correspond by position: a hole may lack a part, as beyond maxParts or in sprintf.
 
 // maxText bounds the bytes of a constant.
 const maxText = 64 << 10
@@ -33,7 +35,7 @@ func constValue(c constant.Value) Value {
 // A textBuilder builds a constant with holes.
 type textBuilder struct {
 	text  strings.Builder
-	holes []Value // the values of the unknown operands, up to maxParts
+	parts []Value // the values of the unknown operands, and the parts of the constant ones; up to maxParts
 }
 
 func (b *textBuilder) add(v Value) {
@@ -47,11 +49,11 @@ func (b *textBuilder) add(v Value) {
 }
 
 func (b *textBuilder) addParts(parts ...Value) {
-	b.holes = atMost(maxParts, append(b.holes, parts...))
+	b.parts = atMost(maxParts, append(b.parts, parts...))
 }
 
 func (b *textBuilder) value() Value {
-	return Value{Kind: Const, Text: sqltext.Clip(b.text.String(), maxText), Parts: b.holes}
+	return Value{Kind: Const, Text: sqltext.Clip(b.text.String(), maxText), Parts: b.parts}
 }
 
 // concat returns the value of x + y.
@@ -66,7 +68,9 @@ func concat(x, y Value) Value {
 }
 
 // sprintf returns the value of fmt.Sprintf(args...). Each verb takes the next operand as it is:
-// flags, widths and explicit indexes such as %[2]s are ignored.
+// flags, widths and explicit indexes such as %[2]s are ignored. A verb without an operand becomes a hole without a part.
+// Only the text of the format is used: in Sprintf("SELECT "+columns+" FROM %s", table), the hole for
+// columns stays, but its part is dropped.
 func sprintf(args []Value) Value {
 	if len(args) == 0 || args[0].Kind != Const {
 		return Value{Kind: Local, Parts: atMost(maxParts, args)}

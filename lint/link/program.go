@@ -26,8 +26,9 @@ type Program struct {
 	Directives []*Directive
 	// Answers are the safe and the undecided results of linking and of the rules, in no order.
 	Answers []Answer
-	// Asked selects the functions whose transactions the rules try to prove first. The order matters,
-	// because all proofs share a limited number of steps. If Asked is nil, it selects all functions.
+	// Asked gives priority: it selects the functions whose transactions the rules try to prove first, and
+	// excludes no function. The order matters, because all proofs share a limited number of steps.
+	// If Asked is nil, all functions have priority.
 	Asked func(*Func) bool
 
 	graph  callGraph
@@ -49,27 +50,41 @@ func Join(packages []*effects.Package) *Program {
 func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p := &Program{
 		graph: newCallGraph(indexDeclarations(packages, outboxes)),
-		pairs: pairFinder{drained: map[string]bool{}},
+		pairs: pairFinder{drained: map[string]bool{}}, // phase 3 adds each table from which a relay takes rows
 	}
+
+	// 1. Build the call graph, and drop the targets that an interface call cannot reach.
 	graph := &p.graph
 	graph.build()
 	narrowing := newNarrower(graph)
 	narrowing.narrowCalls()
+
+	// 2. Prepare the propagation. It must know which handlers the runtime library, pavedroad,
+	// calls in a transaction. The order of the functions follows from the narrowed calls.
 	propagation := propagator{graph: graph, narrower: narrowing, classifier: newClassifier(graph), pairs: &p.pairs}
 	markPavedHandlers(graph)
 	components := calleesFirst(graph)
 	graph.sealed = true // a later node would belong to no component
 
+	// 3. Pass the effects up to the callers, and pair the writes and publishes of each function.
+	// Then pass the calling contexts, such as "in a transaction", down to the callees.
 	propagation.run(components)
 	propagateContexts(graph)
 
+	// 4. Fill in the lists and counts.
 	p.Funcs, p.Dependencies = splitDependencies(graph.funcs)
 	p.Skipped = skippedFuncs(graph)
 	p.Directives = directivesOf(packages)
 	p.countUnresolved()
+
+	// 5. Merge the unsafe pairs of each call, and turn the other pairs into answers.
+	// That needs the calling contexts and all drained tables.
 	p.Answers = p.pairs.settle()
-	p.wrapHandlers()
-	p.wrapConsumers()
+
+	// 6. Pair the writes of each handler with the publishes of the code around it.
+	// Both steps add to the settled pairs and to p.Answers, so they come last.
+	p.wrapHandlers()  // a middleware, as in audit(saveOrder)
+	p.wrapConsumers() // a consumer framework that calls the handler and then publishes
 	return p
 }
 
@@ -80,7 +95,7 @@ func skippedFuncs(graph *callGraph) []string {
 	return slices.Compact(keys)
 }
 
-// Asks reports whether the transactions of a function are proved first.
+// Asks reports whether a function has priority, so that its transactions are proved first. See [Program.Asked].
 func (p *Program) Asks(f *Func) bool { return p.Asked == nil || p.Asked(f) }
 
 // Registered returns the functions that a site registers as callbacks, such as the handlers of a route.

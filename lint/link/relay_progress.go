@@ -9,7 +9,7 @@ import (
 
 // This file recognises how a relay records its progress: it marks or deletes the rows, or it saves a cursor.
 // drainedTables finds the tables that have a relay. savesCursor is a guess about all writes beside
-// a publish, for which a table's name may suffice. proveProgress is a proof about one write, from its SQL.
+// a publish, for which a table's name may suffice. proveProgress judges one write, from its SQL.
 
 // drainedTables returns the tables that the function drains as a relay: it fetches rows, publishes,
 // and avoids a second fetch of those rows by a mark, a delete or a cursor.
@@ -44,7 +44,9 @@ func (e *Effect) marksRowsOf(fetch *Effect) bool {
 	if e == fetch {
 		return slices.Contains(e.sqlWords(), "returning")
 	}
-	followsFetch := e.Site.Index > fetch.Site.Index // by the order of the sites, whatever the paths
+	// The order of the sites decides, whatever the paths. The test of precedes differs in two ways: it needs
+	// a successful path within one iteration, and it accepts two effects of one site in either order.
+	followsFetch := e.Site.Index > fetch.Site.Index
 	return followsFetch
 }
 
@@ -59,6 +61,8 @@ func (f *Func) readsBefore(later *Effect) []*Effect {
 //	SELECT … FROM events WHERE id > $1 ORDER BY id
 //	(publish)
 //	UPDATE relays SET last_id = $1
+//
+// If no known write stands beside the publish, the result is true.
 func (f *Func) savesCursor(publish *Effect) bool {
 	hasCursor := func(read *Effect) bool { return read.sqlWords().cursorColumn() != "" }
 	readsByCursor := slices.ContainsFunc(f.readsBefore(publish), hasCursor)
@@ -81,19 +85,27 @@ func (f *Func) proveProgress(write, publish *Effect) string {
 	}
 	reads := f.readsBefore(publish)
 	assigned := write.sqlWords().assignedColumns()
-	readsWrittenTable := slices.ContainsFunc(reads, func(read *Effect) bool { return read.Table == write.Table })
 
 	// The write deletes the rows, or assigns a column by which the read filters.
 	hidesRows := func(read *Effect) bool {
 		return write.Verb == sqltext.Delete || slices.ContainsFunc(assigned, read.sqlWords().filtersBy)
 	}
-	// The write assigns a column that is named for the read's cursor, or updates a table that was read before.
+	// A relay loads its position from the table in which it saves that position, whatever the column's name:
+	//
+	//	SELECT pos FROM relays
+	//	SELECT … FROM events WHERE id > $1 ORDER BY id
+	//	UPDATE relays SET pos = $1 -- after the publish
+	//
+	// This is an approximation, which prefers a missed finding to a false one. The values are not
+	// followed, so an update of any other table that was read before the publish passes too.
+	mayHaveLoadedCursor := slices.ContainsFunc(reads, func(read *Effect) bool { return read.Table == write.Table })
+	// The write assigns a column that is named for the read's cursor, or updates the table that the cursor may come from.
 	advancesCursor := func(read *Effect) bool {
 		cursor := read.sqlWords().cursorColumn()
 		if cursor == "" || len(assigned) == 0 {
 			return false
 		}
-		return slices.Contains(assigned, cursor) || slices.Contains(assigned, "last_"+cursor) || readsWrittenTable
+		return slices.Contains(assigned, cursor) || slices.Contains(assigned, "last_"+cursor) || mayHaveLoadedCursor
 	}
 	for _, read := range reads {
 		sameTable := read.Table == write.Table

@@ -70,7 +70,13 @@ func localFolders(moduleFile []byte) (folders []string) {
 	if len(moduleFile) == 0 {
 		return nil
 	}
-	folder := regexp.MustCompile(`(?m)(?:=>|^\s*use\b|^)[ \t(]*("[^"\n]+"|[^\s()]+)[ \t\r)]*(?://.*)?$`)
+	const (
+		start  = `(?:=>|^\s*use\b|^)`   // the arrow of a replace directive, the word use, or the start of a line
+		before = `[ \t(]*`              // blanks, and the parenthesis of use (../bus)
+		path   = `("[^"\n]+"|[^\s()]+)` // the submatch: a quoted text, or one word
+		after  = `[ \t\r)]*(?://.*)?$`  // only blanks, a parenthesis and a comment may follow on the line
+	)
+	folder := regexp.MustCompile(`(?m)` + start + before + path + after)
 	for _, match := range folder.FindAllSubmatch(moduleFile, -1) {
 		folders = append(folders, strings.Trim(string(match[1]), "\"`"))
 	}
@@ -155,12 +161,16 @@ func (in *inputs) addFolder(dir string) (subfolders []string) {
 }
 
 // addOverlaid adds a file of the overlay, or removes it if the overlay does.
+//
+// An overlaid go.mod counts as a source, because it moves the files below it to another module. Those files alone
+// may not show the move: addTree adds overlaid files even in a folder that ./... does not match.
+// A go.mod does not parse as Go, so header returns all of it.
 func (in *inputs) addOverlaid(name string) {
 	isGone := in.config.Overlay[name] == nil
 	switch {
 	case isGone:
 		delete(in.sources, name)
-	case filepath.Ext(name) == ".go" || filepath.Base(name) == "go.mod": // a go.mod changes which folders match
+	case filepath.Ext(name) == ".go" || filepath.Base(name) == "go.mod":
 		in.sources[name] = sourceKind{isRegular: false}
 	}
 }
@@ -168,8 +178,11 @@ func (in *inputs) addOverlaid(name string) {
 // sum reads the Go files, and returns the hash of all inputs.
 func (in *inputs) sum() diskcache.Key {
 	for _, name := range slices.Sorted(maps.Keys(in.sources)) {
+		// Config.read tries Texts, then Overlay, then the disk. Overlay replaces files, whereas
+		// Texts only saves a second read of the files that the caller has read already.
 		read := in.config.read
-		if in.sources[name].isRegular && in.config.Texts[name] == nil {
+		isReadAlready := in.config.Texts[name] != nil
+		if in.sources[name].isRegular && !isReadAlready {
 			read = os.ReadFile // faster, and the text goes only into the hash
 		}
 		text, err := read(name)

@@ -38,7 +38,7 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		finding.Path = mark.Sink
 		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/library/outbox.md)"
 		confidence := min(mark.Confidence, publish.Confidence)
-		if relay.MayMiss(mark, publish) {
+		if relay.MayMissRow(mark, publish) {
 			confidence = link.Low
 		}
 		report(finding, confidence)

@@ -23,29 +23,55 @@ package lineage
 // A node is identified by its index. Node 0 is a [Zero].
 type Graph []Node
 
-// A Node is one value, or a record of control flow. The comment of each [Op] says how Text, Index and In are used.
+// A Node is one value, or a record of control flow. The comment of each [Op] says what the inputs are.
+// The Op also decides what the other fields mean. A blank cell is an unused field:
+//
+//	Op         Text               Index       With               Key               Holds
+//	Zero
+//	Unknown    description
+//	Const      value                                             Duration, or ""
+//	Global     description                                       package variable  room
+//	Param      function key       operand                                          room
+//	Mix        see below          Form        Written: the Call
+//	Either
+//	Default                                                                        room
+//	Field      name               Embedded                       own struct        room
+//	Element    index or variable  Form        index                                room
+//	Part       name               Embedded                       own struct        alias
+//	Update
+//	Call       function name      Class       type arguments     callee
+//	Result                        result                                           room
+//	After                         operand                                          room
+//	Return     function key       result
+//	Exit       function key       operand
+//	Block                         end
+//	Loop       "<" or "<="        end         see below
+//	Box                           shape       TypeParam          dynamic type
+//	TypeParam  function key       position
+//	Func       function key                   see below
+//	Store                                                        package variable
+//	Guard      constants                      tested value
+//	Choice     MapKey, or ""      end         conditions
+//
+// A cell that does not apply to a node is empty too: the Call of a function value has no callee, and only
+// an embedded field has the Index [Embedded]. The other terms are:
+//
+//   - end: the first node after a range, so the range excludes Index.
+//   - own struct: the struct of the field, if the repository declares it.
+//   - room: where the value's type has room for an idempotency key. It is the name of the type's field
+//     for the key, [Scalar] ("-"), [Context] ("@"), [Carrier] ("*"), or else empty.
+//   - alias: a second name of a struct's field. It is the name in JSON, or "Order.ID" for the field ID of Order.
+//   - The Text of a Mix is [Failure] for a test of an error, or the promoted fields for the form Embedded.
+//   - The With of a Func holds its type arguments, or the first node of a function literal.
+//   - The With of a Loop holds the limit and the start of its counter, or only the limit n of `for range n`.
 type Node struct {
 	Op    Op
-	Text  string // a name, a constant or a description, depending on Op
-	Index int    // a position, a Form, a Class or the end of a range of nodes, depending on Op
-	In    []int  // the inputs
+	Text  string
+	Index int
+	In    []int // the inputs
 
-	// With holds related nodes that are no inputs: the type arguments of a Call or a Func,
-	// the first node of a function literal, or the index of an Element. The comments of Loop,
-	// Box, Guard, Choice and Written give the other uses.
-	With []int
-	// Key names the declaration that a node refers to:
-	//   - for a Global or a Store, the package variable;
-	//   - for a Field or a Part, the struct, if the repository declares it;
-	//   - for a Call, the callee, or nothing if a function value is called;
-	//   - for a Box, the dynamic type;
-	//   - for a Const, its type if that is [Duration].
-	Key string
-	// Holds tells the search for idempotency keys where the value's type has room for a key. It is [Scalar],
-	// [Context], [Carrier], the name of the type's field for the key, or else empty.
-	//
-	// In a Part for a struct's field, Holds is instead a second name of the field: the name in JSON, or
-	// "Order.ID" for the field ID of the struct Order.
+	With  []int  // related nodes that are no inputs
+	Key   string // the declaration that the node refers to
 	Holds string
 
 	Role  string // of a Call, a Field or a Part: the role that [Types] gives
@@ -69,8 +95,8 @@ const (
 	Global              // a value that many requests share, such as a package variable; Text describes the value
 	Param               // operand Index of the function with the key Text
 	Mix                 // a combination of all inputs, in the Form Index
-	Either              // one of the inputs
-	Default             // one of the inputs, where an empty input may have been replaced: after `if x == "" { x = … }`, a loop or several returns
+	Either              // one of the inputs: x after `if c { x = a } else { x = b }`
+	Default             // like Either, but an empty input may have been replaced by another: x after `if x == "" { x = … }`, cmp.Or, a loop or several returns
 	Field               // the field or map entry Text of In[0]
 	Element             // an element of In[0], obtained in the Form Index; Text is the element's index or variable
 	Part                // the value In[0] as a field, map entry or header; the name is Text, or else the value In[1]
@@ -80,14 +106,14 @@ const (
 	After               // In[0] after the Call In[1], which got In[0] as operand Index and may have changed it
 	Return              // result Index of the function with the key Text
 	Exit                // operand Index of the function with the key Text, when the function returns
-	Block               // no value: the nodes from here to Index may be skipped
-	Loop                // no value: the nodes from here to Index may be skipped or repeated; With holds the counter's limit and start, and Text is "<" or "<="
+	Block               // no value: the nodes from here to Index-1 may be skipped
+	Loop                // no value: the nodes from here to Index-1 may be skipped or repeated; With holds the counter's limit and start, and Text is "<" or "<="
 	Box                 // In[0] in an interface; the dynamic type has the name Key and the shape Index, or is the TypeParam With[0]
 	TypeParam           // type parameter Index of the function with the key Text
 	Func                // the function with the key Text; In holds the receiver or, for a literal, the Exit nodes
 	Store               // no value: In[0] is assigned to the package variable Key, or else is sent on a channel
 	Guard               // no value: the path condition that With[0] is one of the constants in [Node.Values]
-	Choice              // no value: the conditions With decide which nodes from here to Index run; Text is MapKey in a loop over a map
+	Choice              // no value: the conditions With decide which nodes from here to Index-1 run; Text is MapKey in a loop over a map
 )
 
 // A Form says how a Mix combines its inputs, or how an Element is obtained.
@@ -118,14 +144,14 @@ type Class int
 
 // The classes.
 const (
-	Opaque   Class = iota // depends on state that is not followed
-	Computed              // follows from the operands, as far as the signature shows
-	Pure                  // follows from the operands
-	Random                // differs in each call or process
-	Clock                 // depends on the current time
+	Opaque   Class = iota // depends on state that is not followed: os.Getenv(name), client.Get(ctx, key)
+	Computed              // probably follows from the operands, as far as the signature shows: slug.Make(title)
+	Pure                  // follows from the operands: strings.ToLower(s), id.String()
+	Random                // differs in each call or process: rand.Int()
+	Clock                 // depends on the current time: time.Now()
 )
 
-// Values of Node.Holds other than the name of a field.
+// Values of Node.Holds other than the name of a field. They are punctuation, so that no field has such a name.
 const (
 	Scalar  = "-" // a string or number
 	Context = "@" // a context.Context

@@ -26,8 +26,8 @@ func (x *Index) checked(c check, s *link.Site, arg int) bool {
 	return q.holds(trace.Value{Ref: call.Argument(arg)}, call)
 }
 
-// A checkSearch finds out whether values have passed one check. Its methods get a copy of the struct:
-// all copies share the two caches, but each call of holds sets a Walk.Stop of its own.
+// A checkSearch finds out whether values have passed one check.
+// It is passed by value: all copies share the two caches, but each has its own Walk.
 type checkSearch struct {
 	check
 	trace.Walk
@@ -36,26 +36,39 @@ type checkSearch struct {
 }
 
 // A valueUse is the cache key of holds: a value, the call that uses it, and the last field of its path.
+// The key is an approximation: e.Old.ID and e.New.ID share the answer for whichever is asked first.
 type valueUse struct {
 	value, use trace.Ref
 	field      string
 }
 
 // holds reports whether a value, or one that it is made of, is checked before a use: in the
-// function, in a callee, or in every caller. One checked origin is enough. Beyond the limit, nothing counts as checked.
+// function, in a callee, or in the callers.
+//
+// One checked origin is enough, so a value that is checked on only one branch counts as checked.
+// But an origin that is a parameter counts only if every caller passes a checked value.
 func (q checkSearch) holds(v trace.Value, use trace.Ref) bool {
 	key := valueUse{v.Ref, use, v.Last().Name}
 	if answer, ok := q.answers[key]; ok {
 		return answer
 	}
-	if len(q.answers) > maxIngredients {
+	// Each visited value has an entry in answers. Beyond the limit, a further value counts as unchecked.
+	if visited := len(q.answers); visited > maxIngredients {
 		return false
 	}
 	q.answers[key] = false // ends recursion
-	q.Stop = func(source trace.Value) bool { return q.isChecked(source, use) }
-	answer := slices.ContainsFunc(q.Origins(v), func(origin trace.Value) bool { return q.holdsForOrigin(origin, use) })
+	search := q.stoppingAtChecked(use)
+	answer := slices.ContainsFunc(search.Origins(v), func(origin trace.Value) bool { return search.holdsForOrigin(origin, use) })
 	q.answers[key] = answer
 	return answer
+}
+
+// stoppingAtChecked returns a copy of the search whose method Origins also ends at each value that is checked
+// before a use. Otherwise the walk would pass such a value on its way to the unchecked source.
+func (q checkSearch) stoppingAtChecked(use trace.Ref) checkSearch {
+	search := q
+	search.Stop = func(source trace.Value) bool { return q.isChecked(source, use) }
+	return search
 }
 
 // holdsForOrigin reports whether one origin of a value, or a value that the origin is computed from, is checked before a use.
@@ -72,6 +85,8 @@ func (q checkSearch) holdsForOrigin(origin trace.Value, use trace.Ref) bool {
 }
 
 // holdsInCallers reports whether every caller passes a checked value for a parameter.
+// For a function without callers, the result is false, because Callers then returns one unknown call.
+// Callers returns nothing only in a recursion, whose calls the walk has all entered already.
 func (q checkSearch) holdsInCallers(param trace.Value) bool {
 	if callersClimbed := param.Frame.Above; callersClimbed >= trace.MaxCalls {
 		return false
@@ -110,20 +125,26 @@ func (q checkSearch) isChecked(v trace.Value, use trace.Ref) bool {
 	return v.Frame != use.Frame || checkNode < use.Node
 }
 
-// isResultOfCheck reports whether a node is a comparison, or the result of a call, that is itself a check.
-// A helper that only passes its argument to a validator does not count.
+// isResultOfCheck reports whether a value is produced by the check itself:
+//
+//	event, err := validate(raw)  // event is validated
+//	ids := slices.Sorted(keys)   // ids is sorted
+//	first := min(a, b)           // first is chosen by a comparison
+//
+// The result of a helper that only passes its argument to a validator does not count.
 func (q checkSearch) isResultOfCheck(r trace.Ref) bool {
-	isCallResult := r.Def().Op == lineage.Result && callsNamedFunction(r.Maker())
-	isComparison := r.Def().Is(lineage.Ordered) // a < b, or min(a, b)
-	if !isCallResult && !isComparison {
+	var operation trace.Ref
+	switch {
+	case r.Def().Op == lineage.Result && callsNamedFunction(r.Maker()):
+		operation = r.Maker()
+	case r.Def().Is(lineage.Ordered): // a < b, or min(a, b)
+		operation = r
+	default:
 		return false
 	}
-	node := r
-	if isCallResult {
-		node = r.Maker()
-	}
-	isDirect := isValidator(node.Def()) || len(orders(node)) > 0
-	return isDirect && len(q.subjects(node)) > 0
+	// The first test rules out a helper, and the second a check of the other kind, such as a sort in a search for validation.
+	checksDirectly := isValidator(operation.Def()) || len(orderedValues(operation)) > 0
+	return checksDirectly && len(q.subjects(operation)) > 0
 }
 
 // firstChecks returns the first node of a frame that checks a value, by the identity of the value.

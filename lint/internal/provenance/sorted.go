@@ -13,24 +13,37 @@ import (
 
 // Sorted reports whether an argument has been sorted, or compared with another value.
 func (x *Index) Sorted(s *link.Site, arg int) bool {
-	return x.checked(check{subjects: orders, covers: func(trace.Step) bool { return true }}, s, arg)
+	ordering := check{
+		subjects: orderedValues,
+		covers:   func(trace.Step) bool { return true }, // after a sort of rows, rows[i].ID counts as sorted too
+	}
+	return x.checked(ordering, s, arg)
 }
 
-// orders returns the values that a node sorts, or compares with each other. A comparison with a constant does not count.
-func orders(node trace.Ref) (subjects []int) {
+// orderedValues returns the values that a node sorts, or compares with each other. A comparison with a constant does not count.
+func orderedValues(node trace.Ref) []int {
 	g := node.Frame.Graph
-	subjects = comparedOperands(node.Def())
-	if slices.ContainsFunc(subjects, func(in int) bool { return g[in].Op == lineage.Const }) {
+	operands := comparedOperands(node.Def())
+	if slices.ContainsFunc(operands, func(in int) bool { return g[in].Op == lineage.Const }) {
 		return nil
 	}
-	for _, in := range subjects {
-		maker := node.To(g.Plain(in)).Maker().Def()
-		if maker.Name() == "String" { // a.String() < b.String() orders a and b too
-			receiver := maker.In[receiverOperand]
-			subjects = append(slices.Clip(subjects), receiver)
+	var receivers []int // a.String() < b.String() orders a and b too
+	for _, operand := range operands {
+		if receiver, ok := receiverOfString(node.To(operand)); ok {
+			receivers = append(receivers, receiver)
 		}
 	}
-	return subjects
+	return slices.Concat(operands, receivers)
+}
+
+// receiverOfString returns the node of a, if a value is a.String() or a conversion of that result.
+func receiverOfString(value trace.Ref) (receiver int, ok bool) {
+	unconverted := value.To(value.Frame.Graph.Plain(value.Node))
+	call := unconverted.Maker().Def() // an Unknown node if no call has made the value
+	if call.Name() != "String" {
+		return 0, false
+	}
+	return call.In[receiverOperand], true
 }
 
 // comparedOperands returns the inputs that a node sorts or compares, constants included.
@@ -45,9 +58,10 @@ func comparedOperands(n *lineage.Node) []int {
 	switch name := n.Name(); {
 	case strings.HasPrefix(n.Key, "sort."), strings.HasPrefix(name, "Sort"): // slices.Sort(ids)
 		return n.In[firstArgument : firstArgument+1]
-	case name == "Compare", name == "Less", name == "Cmp": // bytes.Compare(a, b), a.Less(b)
-		lastTwoOperands := n.In[len(n.In)-2:]
-		return lastTwoOperands
+	case name == "Compare", name == "Less", name == "Cmp":
+		// Input 0 is the receiver, or a zero value for a function. So the inputs are (a, b)
+		// in a.Less(b), and (zero, a, b) in bytes.Compare(a, b). Both lists end with a and b.
+		return n.In[len(n.In)-2:]
 	}
 	return nil
 }

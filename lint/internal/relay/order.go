@@ -13,24 +13,26 @@ import (
 // This file finds marks that may be made although the publish has not succeeded.
 // A mark is the write that records an outbox row as sent, such as UPDATE outbox SET sent_at = now().
 // When the order or the outcome is in doubt, the file prefers a missed finding to a false one.
+//
+// The site of a mark or a publish is the call in the judged function that leads to the effect.
 
 // MarksUnsent finds a write by which a function marks an event as sent although the event may not have been published.
-// It returns that write, the publish and the reason. If there is no such write, marked is nil.
-func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
+// It returns that mark, the publish and the reason, or nil, nil and "". The mark and the publish have different sites.
+func MarksUnsent(f *link.Func) (*link.Effect, *link.Effect, string) {
 	if !slices.ContainsFunc(f.Effects, isPublish) {
 		return nil, nil, ""
 	}
-	marks, sends := marksAndPublishes(f)
-	for _, send := range sends {
-		if slices.ContainsFunc(marks, func(m mark) bool { return m.Site == send.Site }) {
+	marks, publishes := marksAndPublishes(f)
+	for _, publish := range publishes {
+		if slices.ContainsFunc(marks, func(m mark) bool { return m.Site == publish.Site }) {
 			continue // one callee both publishes and marks, so the order is judged in that callee
 		}
 		for _, m := range marks {
-			if !link.Together(m.Effect, send) {
+			if !link.Together(m.Effect, publish) {
 				continue
 			}
-			if reason := tooEarly(m, send.Site, marks); reason != "" {
-				return m.Effect, send, reason
+			if reason := tooEarly(m, publish.Site, marks); reason != "" {
+				return m.Effect, publish, reason
 			}
 		}
 	}
@@ -38,33 +40,35 @@ func MarksUnsent(f *link.Func) (marked, publish *link.Effect, why string) {
 }
 
 // marksAndPublishes returns the marks and the publishes of a function, each in the order of their sites.
-func marksAndPublishes(f *link.Func) (marks []mark, sends []*link.Effect) {
+func marksAndPublishes(f *link.Func) (marks []mark, publishes []*link.Effect) {
 	for _, s := range f.Sites {
 		for _, e := range s.Effects {
 			if isPublish(e) {
-				sends = append(sends, e)
+				publishes = append(publishes, e)
 			} else if m, ok := markOf(f, e); ok {
 				marks = append(marks, m)
 			}
 		}
 	}
-	return marks, sends
+	return marks, publishes
 }
 
-// MayMiss reports whether a mark may match no row after a failed publish, and so does no harm. That is so if
+// MayMissRow reports whether a mark may miss its row after a failed publish, and so does no harm. That is so if
 // the failure path deletes the row, or if it updates the row and the mark may have further conditions:
 //
 //	UPDATE outbox SET status = 'failed' WHERE id = $1                      -- on failure
 //	UPDATE outbox SET status = 'sent' WHERE id = $1 AND status = 'pending' -- the mark
-func MayMiss(marked, publish *link.Effect) bool {
-	publishSite, markSite := publish.Site, marked.Site
+//
+// The mark and the publish must have different sites in one function, as the results of [MarksUnsent] do.
+func MayMissRow(mark, publish *link.Effect) bool {
+	publishSite, markSite := publish.Site, mark.Site
 	if markSite.Index < publishSite.Index { // the mark has run before any failure path
 		return false
 	}
-	selectsByKey := onlyKey.regexp().MatchString(conditions(sqlOf(marked)))
+	selectsByKey := onlyKey.regexp().MatchString(conditions(sqlOf(mark)))
 	hidesRow := func(e *link.Effect) bool {
 		writes := e.Kind == catalog.Outbox || e.IsWrite()
-		mayShareTable := e.Table == marked.Table || e.Table == "" || marked.Table == ""
+		mayShareTable := e.Table == mark.Table || e.Table == "" || mark.Table == ""
 		mayDefeatMark := e.Verb == sqltext.Delete || !selectsByKey // a mark that tests only the key still finds an updated row
 		return writes && mayShareTable && mayDefeatMark
 	}
@@ -81,32 +85,36 @@ func MayMiss(marked, publish *link.Effect) bool {
 }
 
 // tooEarly returns the reason why a mark may record an unpublished event as sent, or "" if there is none.
-func tooEarly(m mark, publish *link.Site, marks []mark) string {
-	hasKnownOrder := Starts(m.Site, publish) || SameGoroutine(m.Site, publish)
+func tooEarly(m mark, publishSite *link.Site, marks []mark) string {
+	// The order is known within one goroutine, and if the goroutine of the mark starts that of the publish:
+	//
+	//	go publish(row)
+	//	markSent(row)
+	hasKnownOrder := Starts(m.Site, publishSite) || SameGoroutine(m.Site, publishSite)
 	switch {
 	case !hasKnownOrder:
 		return ""
-	case m.Site.Index >= publish.Index:
-		return faultAfterPublish(m, publish)
-	case isFinalBefore(m.Site, publish, marks):
+	case m.Site.Index >= publishSite.Index:
+		return faultAfterPublish(m, publishSite)
+	case isFinalBefore(m.Site, publishSite, marks):
 		return "before publishing it"
 	}
 	return ""
 }
 
 // faultAfterPublish is tooEarly for a mark that stands after the publish in the source.
-func faultAfterPublish(m mark, publish *link.Site) string {
-	detached := Starts(m.Site, publish) // the goroutine of the mark runs go publish(row)
+func faultAfterPublish(m mark, publishSite *link.Site) string {
+	detached := Starts(m.Site, publishSite) // the goroutine of the mark runs go publish(row)
 	switch {
-	case !precedesInIteration(publish, m.Site):
+	case !precedesInIteration(publishSite, m.Site):
 		return ""
-	case detached && !Awaited(publish, m.Site):
+	case detached && !Awaited(publishSite, m.Site):
 		return "without waiting for the publish"
-	case usesOutcome(m.Site, publish): // such a mark may skip the failed rows, which rules out both faults below
+	case usesOutcome(m.Site, publishSite): // such a mark may skip the failed rows, which rules out both faults below
 		return ""
-	case publish.Dropped: // its error is discarded
+	case publishSite.Dropped: // its error is discarded
 		return "whether or not it was published"
-	case m.followsFailure(publish):
+	case m.followsFailure(publishSite):
 		return "even when the publish failed"
 	}
 	return ""
@@ -114,42 +122,47 @@ func faultAfterPublish(m mark, publish *link.Site) string {
 
 // isFinalBefore reports whether a mark that stands before a publish runs in the same iteration, cannot be
 // rolled back, and is no mere claim that a later mark completes.
-func isFinalBefore(at, publish *link.Site, marks []mark) bool {
-	inTx := at.InTx || publish.In.HeldTx
-	isClaim := slices.ContainsFunc(marks, func(other mark) bool { return other.Site.Index > publish.Index })
-	return precedesInIteration(at, publish) && !inTx && !isClaim
+func isFinalBefore(markSite, publishSite *link.Site, marks []mark) bool {
+	inTx := markSite.InTx || publishSite.In.HeldTx
+	// If another mark follows the publish, the earlier write is taken for a claim, which only reserves the row.
+	laterMarkCompletes := slices.ContainsFunc(marks, func(other mark) bool { return other.Site.Index > publishSite.Index })
+	return precedesInIteration(markSite, publishSite) && !inTx && !laterMarkCompletes
 }
 
 // followsFailure reports whether both the write and the decision of a mark may happen although a publish fails.
-func (m mark) followsFailure(publish *link.Site) bool {
-	if !reachedAfterFailure(publish, m.Site) {
+// The decision, m.decided, is the site that sets the value "done". It is the write itself, or an earlier assignment:
+//
+//	if err == nil { row.Status = "sent" } // the decision, which a failure does not reach
+//	db.Save(&row)                         // the write
+func (m mark) followsFailure(publishSite *link.Site) bool {
+	if !reachedAfterFailure(publishSite, m.Site) {
 		return false
 	}
-	decidedEarlier := m.decided.Index < publish.Index // such a decision cannot depend on the outcome
-	return decidedEarlier || reachedAfterFailure(publish, m.decided)
+	decidedBeforePublish := m.decided.Index < publishSite.Index // such a decision cannot depend on the outcome
+	return decidedBeforePublish || reachedAfterFailure(publishSite, m.decided)
 }
 
 // usesOutcome reports whether a mark is given the result of the publish, or may
 // be given a list that was filtered by it, in the function or in a callback.
-func usesOutcome(markSite, publish *link.Site) bool {
+func usesOutcome(markSite, publishSite *link.Site) bool {
 	f := markSite.In
 	isResult := func(v effects.Value) bool {
 		isCaptured := v.Of != "" // Index then refers to a site of an enclosing function
-		return v.Kind == effects.Result && !isCaptured && v.Index == publish.Index
+		return v.Kind == effects.Result && !isCaptured && v.Index == publishSite.Index
 	}
 	hasCallee := len(markSite.Targets) > 0 // a callee can test the result before it writes
 	if hasCallee && slices.ContainsFunc(markSite.Args, isResult) {
 		return true
 	}
-	if markSite.InLoop && publish.InLoop && sameLoop(f.Body, publish.Index, markSite.Index) {
+	if markSite.InLoop && publishSite.InLoop && sameLoop(f.Body, publishSite.Index, markSite.Index) {
 		return false // each iteration marks the one row that it publishes, so no list of rows is filtered
 	}
 	filters := func(s *link.Site) bool { return s.Notes[note.Filters] != "" } // if err == nil { sent = append(sent, id) }
-	if slices.ContainsFunc(f.Sites[publish.Index:markSite.Index], filters) {
+	if slices.ContainsFunc(f.Sites[publishSite.Index:markSite.Index], filters) {
 		return true
 	}
 	// A callback of the publish may collect the sent rows in a local variable, which the mark is then given.
-	return hasArgument(publish, effects.FuncRef) && hasArgument(markSite, effects.Local)
+	return hasArgument(publishSite, effects.FuncRef) && hasArgument(markSite, effects.Local)
 }
 
 func hasArgument(s *link.Site, kind effects.Kind) bool {

@@ -79,9 +79,9 @@ func cursorColumn(text string) string {
 	if len(stateColumns(text)) > 0 || strings.Contains(text, "snapshot_xmin") {
 		return ""
 	}
-	for _, m := range greater.regexp().FindAllStringSubmatch(conditions(text), -1) {
+	for _, m := range lowerBound.regexp().FindAllStringSubmatch(conditions(text), -1) {
 		column := m[1]
-		if position.regexp().MatchString(column) || strings.Contains(text, "order by "+column) {
+		if positionColumn.regexp().MatchString(column) || strings.Contains(text, "order by "+column) {
 			return column
 		}
 	}

@@ -42,7 +42,7 @@ func withoutCoalesce(text string) string { return orZero.regexp().ReplaceAllStri
 
 // addsToItself reports whether an assignment is like a = a + $1. An unknown column may be any.
 func addsToItself(a assignment) bool {
-	match := sum.regexp().FindStringSubmatch(a.value)
+	match := columnPlusAmount.regexp().FindStringSubmatch(a.value)
 	if match == nil {
 		return false
 	}
@@ -68,7 +68,7 @@ func ChangesLockedState(read, update *link.Effect) bool {
 // NamesKey reports whether an insert is given the value of a column that is unique
 // by convention: id, order_id in orders, or an idempotency key.
 func NamesKey(e *link.Effect) bool {
-	m := inserted.regexp().FindStringSubmatch(sqlOf(e))
+	m := intoClause.regexp().FindStringSubmatch(sqlOf(e))
 	if m == nil {
 		return false
 	}
