@@ -22,6 +22,9 @@ type judge struct {
 	funcs         map[*flow.Routine]*link.Func // the linked function of each routine
 	findings      []evctl.Finding
 	judged        map[evctl.Position]bool // the publishes that have their final verdict, which later rules skip
+	resent        map[string]bool         // see resentTables
+	isPlain       bool                    // the judge finds the established findings; see extended.go
+	hasDoubts     bool                    // an unsafe pair has become undecided, so that a caller may have an extended finding
 }
 
 // newJudge links the summary of a program.
@@ -36,6 +39,7 @@ func newJudge(s *summary, sources []*project.Source, minConfidence link.Confiden
 		j.Outboxes = append(j.Outboxes, tables...)
 		j.Program = link.Join([]*effects.Package{&j.Package})
 	}
+	j.resent = resentTables(j.Program)
 	for _, f := range slices.Concat(j.Program.Funcs, j.Dependencies) {
 		j.funcs[j.routine(f)] = f
 	}
@@ -88,6 +92,7 @@ func (j *judge) judgeDualWrites() {
 
 // judgeExtendedRules runs the rules whose findings are all extended. Each appends to j.findings.
 func (j *judge) judgeExtendedRules() {
+	j.judgeSweeps()
 	j.judgeLostMessages()
 	j.judgePayments()
 }

@@ -12,7 +12,7 @@
 // then lost.go and payment.go. payload.go only describes what is sent (internal/message, internal/jackson).
 //
 // An extended finding is one that must not fail a check unless lint.jvm.strict is set: it needs an
-// extended call (extended.go), or comes from lost.go or payment.go. The gate caps its severity.
+// extended call (extended.go), or comes from doubt.go, lost.go or payment.go. The gate caps its severity.
 //
 // A routine is a method together with its lambdas. An effect (link.Effect) is a write or a publish as one
 // function sees it, and Effect.Next is the same effect one call deeper. A pair is a write and a publish

@@ -17,11 +17,14 @@ import (
 // This file recognises outbox tables, and checks that an outbox row is written in the transaction of its state.
 // A row is an insert into an outbox table. State is the business data, which is in the other tables.
 
+// messageTable matches the name of a table of messages.
+const messageTable = `event|message|msg|notification|publication|outgoing|outbound`
+
 // relayedTables returns the tables that the code uses as outboxes. Such a table has a name like "events",
 // and a relay function reads its rows, publishes in a loop, and updates or deletes rows of that table only.
 // The relay may leave each step to a callee.
 func relayedTables(p *link.Program) (tables []string) {
-	holdsMessages := regexp.MustCompile(`event|message|msg|notification|publication|outgoing|outbound`)
+	holdsMessages := regexp.MustCompile(messageTable)
 	for _, f := range p.Funcs {
 		writes := effectsOf(f, (*link.Effect).IsWrite)
 		if len(writes) == 0 || !holdsMessages.MatchString(writes[0].Table) {
@@ -30,16 +33,40 @@ func relayedTables(p *link.Program) (tables []string) {
 		table := writes[0].Table
 		// A relay only marks or deletes the rows of its table. Any other write changes state.
 		changesState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
-		publishes := effectsOf(f, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
-		feeds := func(read *link.Effect) bool {
-			scansTable := read.Kind == catalog.Read && read.Table == table && !strings.HasSuffix(read.Sink, "ById")
-			return scansTable && slices.ContainsFunc(publishes, func(publish *link.Effect) bool { return precedes(read, publish) })
-		}
-		if !slices.ContainsFunc(writes, changesState) && effectsOf(f, feeds) != nil {
+		if !slices.ContainsFunc(writes, changesState) && slices.Contains(sentTables(f), table) {
 			tables = append(tables, table)
 		}
 	}
 	return tables
+}
+
+// sentTables returns the tables that a function scans before it publishes in a loop.
+func sentTables(f *link.Func) (tables []string) {
+	publishes := effectsOf(f, func(e *link.Effect) bool { return isPublish(e) && e.InLoop })
+	for _, read := range effectsOf(f, func(e *link.Effect) bool { return e.Kind == catalog.Read && !strings.HasSuffix(e.Sink, "ById") }) {
+		if slices.ContainsFunc(publishes, func(publish *link.Effect) bool { return precedes(read, publish) }) {
+			tables = append(tables, read.Table)
+		}
+	}
+	return tables
+}
+
+// resentTables returns the tables that may be outboxes with a relay in two parts: one function
+// sends the rows, and another, such as the handler of a confirmation, updates or deletes them.
+func resentTables(p *link.Program) map[string]bool {
+	holdsMessages := regexp.MustCompile(messageTable)
+	changed, resent := map[string]bool{}, map[string]bool{}
+	for _, f := range p.Funcs {
+		for _, write := range effectsOf(f, (*link.Effect).IsWrite) {
+			changed[write.Table] = changed[write.Table] || !isInsert(write)
+		}
+	}
+	for _, f := range p.Funcs {
+		for _, table := range sentTables(f) {
+			resent[table] = changed[table] && holdsMessages.MatchString(table)
+		}
+	}
+	return resent
 }
 
 // addsOutboxRow reports whether an effect adds a row to an outbox: by an insert, or by a library's outbox call without SQL.

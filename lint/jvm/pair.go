@@ -33,11 +33,17 @@ func (j *judge) judgePairs(linkAnswers []link.Answer) {
 	}
 	faulty := map[*link.Site]bool{}            // the publishes that get a finding, because no committed outbox row makes them safe
 	for _, p := range slices.Backward(pairs) { // the first pair of a call gives the verdict
-		faulty[p.publish.Site] = j.committedRow(p.write, p.publish) == nil
+		isLeftToCallers := !j.isPlain && j.doubtAbout(p) != ""
+		j.hasDoubts = j.hasDoubts || isLeftToCallers
+		faulty[p.publish.Site] = j.committedRow(p, j.addsOutboxRow) == nil && !isLeftToCallers
+	}
+	isUndecided := map[*link.Site]bool{}
+	for _, publish := range undecided {
+		isUndecided[publish.Site] = true
 	}
 	for _, p := range pairs {
-		if !isFaultyInCallee(p.publish, faulty) {
-			j.judgePair(p.write, p.publish)
+		if !repeatsCallee(p.publish, faulty, isUndecided) {
+			j.judgePair(p)
 		}
 	}
 	j.settleRepeats(undecided, faulty)
@@ -69,10 +75,17 @@ func (j *judge) pairsByTransaction(publish *link.Effect) (found []pair) {
 	return found
 }
 
-// isFaultyInCallee reports whether the call chain of a publish passes a faulty call in a callee.
-func isFaultyInCallee(publish *link.Effect, faulty map[*link.Site]bool) bool {
+// repeatsCallee reports whether callees already have the findings of a publish. An undecided one
+// suffices only if another publish of the same call is faulty, so that a dual write is not left as a warning.
+func repeatsCallee(publish *link.Effect, faulty, undecided map[*link.Site]bool) bool {
+	isFaulty := func(e *link.Effect) bool { return isPublish(e) && passesInCallee(e, faulty) }
+	return isFaulty(publish) || passesInCallee(publish, undecided) && slices.ContainsFunc(publish.Site.Effects, isFaulty)
+}
+
+// passesInCallee reports whether the call chain of a publish passes one of some calls in a callee.
+func passesInCallee(publish *link.Effect, calls map[*link.Site]bool) bool {
 	for inner := publish.Next; inner != nil; inner = inner.Next {
-		if isCallee := inner.Site != publish.Site; isCallee && faulty[inner.Site] {
+		if isCallee := inner.Site != publish.Site; isCallee && calls[inner.Site] {
 			return true
 		}
 	}
@@ -83,7 +96,7 @@ func isFaultyInCallee(publish *link.Effect, faulty map[*link.Site]bool) bool {
 func (j *judge) settleRepeats(undecided []*link.Effect, faulty map[*link.Site]bool) {
 	isOpen := map[evctl.Position]bool{}
 	for _, publish := range undecided {
-		isOpen[publish.Site.Pos] = isOpen[publish.Site.Pos] || !isFaultyInCallee(publish, faulty)
+		isOpen[publish.Site.Pos] = isOpen[publish.Site.Pos] || !passesInCallee(publish, faulty)
 	}
 	for at, open := range isOpen {
 		j.judged[at] = j.judged[at] || !open
@@ -91,15 +104,21 @@ func (j *judge) settleRepeats(undecided []*link.Effect, faulty map[*link.Site]bo
 }
 
 // judgePair gives a publish its verdict, unless it has one. The pair is safe only with a committed outbox row.
-func (j *judge) judgePair(write, publish *link.Effect) {
+func (j *judge) judgePair(p pair) {
+	write, publish := p.write, p.publish
 	at, r := publish.Site, j.routine(publish.Site.In)
 	if j.judged[at.Pos] {
 		return
 	}
 	j.judged[at.Pos] = true
-	if row := j.committedRow(write, publish); row != nil {
+	if row := j.committedRow(p, j.addsOutboxRow); row != nil {
 		reason := fmt.Sprintf("%s publishes (%s) after the commit of an outbox row (%s), from which a relay delivers the event", display(r), publish.Sink, row.Sink)
 		j.answerSafe(link.PublishQuestion, at, reason)
+		return
+	}
+	if doubt := j.doubtAbout(p); doubt != "" {
+		reason := fmt.Sprintf("%s publishes (%s); %s", display(r), publish.Sink, doubt)
+		j.answerUndecided(link.PublishQuestion, at, reason, frameworkOf(r).outboxRemedy()+orException, slices.Concat(write.Chain(), publish.Chain())...)
 		return
 	}
 	f := rules.DualWrite.At(at.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
@@ -125,12 +144,13 @@ func (j *judge) lowerForBroadcast(f *evctl.Finding, call *link.Site) {
 	}
 }
 
-// committedRow returns the outbox row that is committed with a write before a publish, or nil.
-func (j *judge) committedRow(write, publish *link.Effect) *link.Effect {
+// committedRow returns a row that passes a test and is committed with the write before the publish, or nil.
+func (j *judge) committedRow(p pair, isRow func(*link.Effect) bool) *link.Effect {
+	write, publish := p.write, p.publish
 	if j.isInTransaction(write, publish) {
 		return nil
 	}
-	for _, row := range effectsOf(publish.Site.In, j.addsOutboxRow) {
+	for _, row := range effectsOf(publish.Site.In, isRow) {
 		together := row.Site == write.Site || link.Together(row, write)
 		// If one callee both adds the row and publishes, the row is taken to come first.
 		before := row.Site == publish.Site || precedes(row, publish) || j.call(publish.Site).IsAfterCommit()

@@ -10,7 +10,8 @@ import (
 
 const (
 	guide       = "docs/reference/java-kotlin.md"
-	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks (" + guide + "); if a review shows that the code is correct, file an exception"
+	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks (" + guide + ")" + orException
+	orException = "; if a review shows that the code is correct, file an exception"
 )
 
 // A framework decides the terms of a remedy.

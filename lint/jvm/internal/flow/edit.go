@@ -42,7 +42,7 @@ func (r *reader) addEdit(e edit, label string, at place) {
 	case e.root == 0:
 	case e.root != fromDatabase:
 		r.routine.addEdit(e)
-	case e.entity != "":
+	case e.entity != "" && !r.isImmutable(e.entity, e.fields):
 		table := r.tableOf(e.entity, r.module)
 		last := r.routine.Blocks[r.current].Call
 		if isRepeat := last != nil && last.Kind == Change && last.Table == table && last.Line == at.line; isRepeat {

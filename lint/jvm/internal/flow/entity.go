@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
@@ -54,9 +55,18 @@ func (r *reader) change(owner value, fields []string, name string, at place) {
 	}
 	table := r.tableOf(owner.typ, r.module)
 	r.changed[table] = union(r.changed[table], fields)
-	if isEntity && owner.loaded {
+	if isEntity && owner.loaded && !r.isImmutable(owner.typ, fields) {
 		r.add(&Call{Kind: Change, Label: label(owner.typ, name), Verb: sqltext.Update, Table: table, Clauses: assignments(fields)}, at)
 	}
+}
+
+// isImmutable reports whether Hibernate ignores a change of an entity's fields. It still writes a collection of an @Immutable entity.
+func (r *reader) isImmutable(entity string, fields []string) bool {
+	class := r.class(entity, r.module)
+	isChangedCollection := func(f *classfile.Field) bool {
+		return slices.Contains(fields, f.Name) && isCollection(strings.TrimPrefix(f.Descriptor, "L"))
+	}
+	return class != nil && hasAnnotation(class.Annotations, "Immutable") && !slices.ContainsFunc(class.Fields, isChangedCollection)
 }
 
 // maxFields bounds the changed fields that are kept of an object.

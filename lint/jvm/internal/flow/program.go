@@ -110,17 +110,18 @@ const (
 
 // A Call is a place where a routine may have an effect.
 type Call struct {
-	Kind      Kind
-	In        *Routine // the routine that makes the call
-	Line      int
-	Label     string // Class.method
-	Topic     string // the first constant among the arguments
-	Targets   []*Routine
-	Several   bool // the method has several implementations; Targets omits those that have no calls
-	InLoop    bool
-	Awaited   bool // the code waits until the result is there
-	Swallowed bool // the routine may catch its failure and return
-	Transient bool // the broker does not store the message of a Publish
+	Kind        Kind
+	In          *Routine // the routine that makes the call
+	Line        int
+	Label       string // Class.method
+	Topic       string // the first constant among the arguments
+	Targets     []*Routine
+	Several     bool // the method has several implementations; Targets omits those that have no calls
+	InLoop      bool
+	Awaited     bool // the code waits until the result is there
+	Swallowed   bool // the routine may catch its failure and return
+	EndsInThrow bool // no normal path leads from the call to a return
+	Transient   bool // the broker does not store the message of a Publish
 	// Extended marks a call that only an extended entry of the catalogue, an indirect change of an entity
 	// or the package of a client gives an effect. See frameworks.Method.Extended.
 	Extended bool

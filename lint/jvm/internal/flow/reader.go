@@ -92,7 +92,7 @@ func (r *reader) runUnusedClosures() {
 	}
 }
 
-// markSwallowed sets Swallowed for each call whose exception handler can reach a normal return.
+// markSwallowed sets Swallowed for each call whose exception handler can reach a normal return, and EndsInThrow.
 // The current block must be the routine's exit. A backward edge is assumed to reach it.
 func (r *reader) markSwallowed() {
 	blocks := r.routine.Blocks
@@ -107,6 +107,7 @@ func (r *reader) markSwallowed() {
 	}
 	for _, c := range r.routine.Calls {
 		c.Swallowed = slices.ContainsFunc(blocks[c.fails].Catch, func(handler int) bool { return returns[handler] })
+		c.EndsInThrow = !returns[c.fails]
 	}
 }
 
