@@ -119,18 +119,26 @@ func (o Options) header(name string) source {
 		path, _ := strconv.Unquote(spec.Path.Value)
 		s.imports = append(s.imports, path)
 	}
+	var plusBuild constraint.Expr // all old // +build lines, which must hold together
 	for _, group := range file.Comments {
 		if group.Pos() > file.Package {
 			break
 		}
 		s.generated = s.generated || load.IsOpaque(group.Text())
 		for _, c := range group.List {
-			// A //go:build line takes precedence over an old // +build line.
-			takesPrecedence := s.constraint == nil || constraint.IsGoBuild(c.Text)
-			if expr, err := constraint.Parse(c.Text); err == nil && takesPrecedence {
+			switch expr, err := constraint.Parse(c.Text); {
+			case err != nil: // an ordinary comment
+			case constraint.IsGoBuild(c.Text):
 				s.constraint = expr
+			case plusBuild == nil:
+				plusBuild = expr
+			default:
+				plusBuild = &constraint.AndExpr{X: plusBuild, Y: expr}
 			}
 		}
+	}
+	if s.constraint == nil { // a //go:build line takes precedence
+		s.constraint = plusBuild
 	}
 	return s
 }

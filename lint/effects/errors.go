@@ -38,15 +38,23 @@ func (t *errorTracker) assignedSites(rhs ast.Expr, v Value) []int {
 		if v.isLocalResult() { // err = save()
 			return []int{v.Index}
 		}
-		for _, arg := range e.Args { // err = fmt.Errorf("…: %w", err)
-			if sites, isTracked := t.sitesOf(arg); isTracked {
-				return sites
-			}
+		if sites, wrapsError := t.argumentSites(e); wrapsError { // err = fmt.Errorf("…: %w", err), or errors.Join(a, b)
+			return sites
 		}
 		sites, _ := t.sitesOf(e) // err = client.Set(…).Err()
 		return sites
 	}
 	return nil
+}
+
+// argumentSites returns the sites of all tracked errors among the arguments of a call.
+func (t *errorTracker) argumentSites(call *ast.CallExpr) (sites []int, hasTracked bool) {
+	for _, arg := range call.Args {
+		if more, isTracked := t.sitesOf(arg); isTracked {
+			sites, hasTracked = union(sites, more), true
+		}
+	}
+	return sites, hasTracked
 }
 
 // sitesOf returns the sites that an error may come from. An expression is tracked if it is

@@ -118,8 +118,10 @@ func (t *errorTracker) comparison(e *ast.BinaryExpr) (ifTrue, ifFalse outcome) {
 		return success, failure
 	case e.Op == token.EQL: // err == ErrNotFound; if that is false, err may be nil or any other error
 		return t.specificFailure(err, sites), outcome{}
+	case t.isNonNil(other): // err != ErrNotFound
+		return outcome{}, t.specificFailure(err, sites)
 	}
-	// If err != ErrNotFound is false, the error is the one that the code expects.
+	// If err != expected is false, the error is the one that the code expects, which may be nil.
 	return outcome{}, outcome{spared: sites}
 }
 

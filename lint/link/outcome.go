@@ -110,19 +110,24 @@ func (e *Effect) excludes(later *Effect) bool {
 	if !onlyIfCallFails || !later.Site.mayFollow(e.Site.Index) {
 		return false
 	}
+	return !e.Site.failureReaches(later.Site)
+}
+
+// failureReaches reports whether a later site may run after the site has failed, within the same iteration.
+func (s *Site) failureReaches(later *Site) bool {
 	reached := false
-	needsSuccess := e.Site.succeededIn // the call has failed, so the walk skips such arms
+	needsSuccess := s.succeededIn // the call has failed, so the walk skips such arms
 	// The result of Follow is dropped: only the later site matters, and not the end of the function.
-	e.Site.Follow(needsSuccess, func(at Passage) bool {
+	s.Follow(needsSuccess, func(at Passage) bool {
 		if at.Again { // the path has entered the next iteration
 			return false
 		}
-		if later.Site.isStep(at.Step) {
+		if later.isStep(at.Step) {
 			reached = true
 		}
 		return true
 	})
-	return !reached
+	return reached
 }
 
 // isStep reports whether a step of the site's function is the site's call.

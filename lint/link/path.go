@@ -119,7 +119,12 @@ func (s *Site) follows(e *Effect) bool {
 	}
 	// An error branch may serve several calls. If a later call leads into it, the effect's call may have succeeded.
 	failsLater := func(other *Site) bool { return handlesFailureOf(other) && other.mayFollow(e.Site.Index) }
-	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, failsLater)
+	// The same holds for an earlier call whose error is tested only after the effect's call, as in errors.Join(a, b).
+	failsEarlier := func(other *Site) bool {
+		isTestedLater := handlesFailureOf(other) && !e.Site.failed.Has(other.Index)
+		return isTestedLater && other.failureReaches(e.Site)
+	}
+	return e.outlivesFailure() || slices.ContainsFunc(s.In.Sites, failsLater) || slices.ContainsFunc(s.In.Sites, failsEarlier)
 }
 
 // outlivesFailure reports whether a callee may return an error after the effect has become final.

@@ -132,7 +132,7 @@ func mayShareCache(a, b *link.Effect) bool {
 	callA, callB := a.At(), b.At()
 	inCallees := !isDirectCall(a) && !isDirectCall(b)
 	ownerA, ownerB := callA.In.Recv, callB.In.Recv // the receiver types of the helpers; "" for a plain function
-	if inCallees && ownerA == ownerB {
+	if inCallees && ownerA != "" && ownerA == ownerB {
 		return true
 	}
 	onFields := callA.Recv.Kind == effects.Field && callB.Recv.Kind == effects.Field

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -31,10 +33,22 @@ func (q *query) mayCreate(call trace.Ref) bool {
 }
 
 // namesRead reports whether an RPC, such as /shop.Orders/GetOrder, is named for reading.
+// ReadyShipment starts with another word, and GetOrCreateOrder has a second verb.
 func namesRead(rpc string) bool {
 	name := rpc[strings.LastIndexAny(rpc, "/.")+1:]
 	verbs := []string{"Get", "List", "Find", "Lookup", "Search", "Describe", "Fetch", "Read", "Query"}
-	return slices.ContainsFunc(verbs, func(verb string) bool { return strings.HasPrefix(name, verb) })
+	return slices.ContainsFunc(verbs, func(verb string) bool {
+		rest := strings.TrimPrefix(name, verb)
+		hasSecondVerb := startsWithWord(rest, "Or") || startsWithWord(rest, "And")
+		return startsWithWord(name, verb) && !hasSecondVerb
+	})
+}
+
+// startsWithWord reports whether the first word of a name in camel case is the given word.
+func startsWithWord(name, word string) bool {
+	rest, hasPrefix := strings.CutPrefix(name, word)
+	next, _ := utf8.DecodeRuneInString(rest)
+	return hasPrefix && !unicode.IsLower(next)
 }
 
 // httpMethod returns the method of the request that a call sends, or "". Unless the catalogue names the method,

@@ -129,20 +129,23 @@ func (b *builder) clauses(body *ast.BlockStmt, subject ast.Expr) {
 	choice := b.beginChoice(condition)
 	varsBefore := b.vars
 	outerJumps := b.jumps
-	b.jumps = nil       // collects the variables of each path that leaves this statement, for the join below
-	fallenInto := false // the previous clause ends with fallthrough
+	b.jumps = nil        // collects the variables of each path that leaves this statement, for the join below
+	var fallen variables // the variables at the fallthrough of the previous clause; nil without one
 	for _, clause := range body.List {
-		b.vars = maps.Clone(varsBefore)
+		b.vars = b.join(Either, maps.Clone(varsBefore), fallen)
 		switch c := clause.(type) {
 		case *ast.CaseClause:
 			b.defineClauseVariable(c, subject, tag)
 			b.addConditions(choice, b.values(c.List, len(c.List)))
 			var guards []guard
-			if !fallenInto { // after fallthrough, the body runs although its case has not matched
+			if !fallen.reachable() { // after fallthrough, the body runs although its case has not matched
 				guards = b.caseGuards(c, tag)
 			}
 			b.guarded(guards, func() { b.statements(c.Body) })
-			fallenInto = fallsThrough(c)
+			fallen = nil
+			if fallsThrough(c) { // the path goes on in the next clause, and not after the statement
+				fallen, b.vars = b.vars, nil
+			}
 		case *ast.CommClause:
 			b.statement(c.Comm)
 			b.within(Block, func() { b.statements(c.Body) })

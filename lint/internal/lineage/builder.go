@@ -34,7 +34,8 @@ func (v variables) reachable() bool { return v != nil }
 // A controlFlow holds the builder's state about the statements that enclose the current point.
 type controlFlow struct {
 	depth          int         // the number of enclosing loops and function literals
-	jumps          []variables // the variables at each jump or end of a clause, which the innermost loop or switch joins at its end
+	jumps          []variables // the variables at each break, goto or end of a clause, which the innermost loop or switch joins at its end
+	continues      []variables // the variables at each continue, which the innermost loop joins at its end
 	jumpingChoices []int       // the Choice nodes (if, switch) in the innermost loop that contain break or continue
 	openBlocks     []int       // the Block and Loop nodes that have not ended
 	farthestJump   jumpKind    // the farthest jump in the innermost block so far

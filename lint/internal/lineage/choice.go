@@ -16,8 +16,10 @@ type branchChoice struct {
 
 func (b *builder) beginChoice(condition int) branchChoice {
 	node := b.add(Node{Op: Choice, With: []int{condition}})
-	return branchChoice{node: node, returnsBefore: b.fn.returns, jumpsBefore: len(b.jumps)}
+	return branchChoice{node: node, returnsBefore: b.fn.returns, jumpsBefore: b.jumpCount()}
 }
+
+func (b *builder) jumpCount() int { return len(b.jumps) + len(b.continues) }
 
 // addConditions adds the expressions of a case clause to the Choice of a switch.
 func (b *builder) addConditions(c branchChoice, conditions []int) {
@@ -31,7 +33,7 @@ func (b *builder) endChoice(c branchChoice) {
 	switch {
 	case b.fn.returns > c.returnsBefore:
 		b.fn.returningChoices = append(b.fn.returningChoices, c.node)
-	case len(b.jumps) > c.jumpsBefore:
+	case b.jumpCount() > c.jumpsBefore:
 		b.jumpingChoices = append(b.jumpingChoices, c.node)
 	}
 }

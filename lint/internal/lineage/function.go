@@ -133,7 +133,7 @@ func (b *builder) returnStmt(s *ast.ReturnStmt) {
 	if !b.returnsError(s) { // the code after a check for an error still runs on every successful path
 		b.farthestJump = leavesFunction
 	}
-	if last := len(s.Results) - 1; last >= 0 && b.isNewError(s.Results[last]) {
+	if last := len(s.Results) - 1; last >= 0 && b.surelyFails(s.Results[last]) {
 		b.vars = nil // endPath then records nothing, because a caller ignores the operands after an error
 	}
 	b.endPath()
@@ -174,7 +174,22 @@ func (b *builder) returnsError(s *ast.ReturnStmt) bool {
 	return isError(b.Info.TypeOf(last)) && (isVariable || b.fn.branch.handlesError)
 }
 
-// isNewError recognises errors.New(…), fmt.Errorf(…), and a sentinel error such as ErrMissing.
+// surelyFails reports whether a returned expression is a new error that cannot be nil. A wrapper such as
+// errors.Wrap(err, "…") or errors.Join(a, b) is nil if its causes are nil.
+func (b *builder) surelyFails(e ast.Expr) bool {
+	if !b.isNewError(e) {
+		return false
+	}
+	call, isCall := e.(*ast.CallExpr)
+	if !isCall || b.fn.branch.handlesError || LastName(call.Fun) == "Errorf" {
+		return true
+	}
+	isCause := func(arg ast.Expr) bool { return isError(b.Info.TypeOf(arg)) }
+	isWrapper := LastName(call.Fun) == "Join" || slices.ContainsFunc(call.Args, isCause)
+	return !isWrapper || slices.ContainsFunc(call.Args, b.surelyFails)
+}
+
+// isNewError recognises fmt.Errorf(…), a call into a package named errors, and a sentinel error such as ErrMissing.
 func (s *Source) isNewError(e ast.Expr) bool {
 	if call, ok := e.(*ast.CallExpr); ok {
 		e = call.Fun

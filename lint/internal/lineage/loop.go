@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"slices"
 )
 
 // This file walks loops. The body of a loop is walked once, inside a Loop node and a Choice node.
@@ -115,15 +116,15 @@ func (b *builder) rangeVariables(s *ast.RangeStmt, collection int) (key, value i
 func (b *builder) loopBody(body *ast.BlockStmt, head func()) {
 	carried := b.addLoopCarried(body)
 	varsBefore := maps.Clone(b.vars)
-	outerJumps := b.jumps
-	b.jumps = nil // collects the variables at each break and continue of this loop
+	outerJumps, outerContinues := b.jumps, b.continues
+	b.jumps, b.continues = nil, nil // these collect the variables at each break and continue of this loop
 	b.depth++
 	head()
 	b.statements(body.List)
 	b.depth--
-	paths := append(b.jumps, varsBefore, b.vars)
+	paths := slices.Concat(b.jumps, b.continues, []variables{varsBefore, b.vars})
 	b.vars = b.join(Default, paths...)
-	b.jumps = outerJumps
+	b.jumps, b.continues = outerJumps, outerContinues
 	for node, v := range carried { // the next iteration starts with the values that this one leaves
 		b.graph[node].In = append(b.graph[node].In, b.vars[v])
 	}

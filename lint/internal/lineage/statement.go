@@ -84,11 +84,15 @@ func (b *builder) declare(spec *ast.ValueSpec) {
 
 // jump walks break, continue, goto or fallthrough. A jump to a label may skip the rest of the function.
 func (b *builder) jump(s *ast.BranchStmt) {
-	if s.Tok == token.FALLTHROUGH { // skips no code; clauses drops the guards of the next clause
+	if s.Tok == token.FALLTHROUGH { // skips no code; clauses leads the path into the next clause
 		return
 	}
-	b.jumps = append(b.jumps, b.vars) // the path goes on at the end of the innermost loop or switch
-	b.vars = nil                      // the code that follows is unreachable
+	if s.Tok == token.CONTINUE {
+		b.continues = append(b.continues, b.vars)
+	} else {
+		b.jumps = append(b.jumps, b.vars)
+	}
+	b.vars = nil // the code that follows is unreachable
 	b.farthestJump = max(b.farthestJump, leavesIteration)
 	if s.Label != nil {
 		b.farthestJump = leavesFunction

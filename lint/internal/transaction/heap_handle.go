@@ -67,7 +67,9 @@ func (h *heap) transactionsIn(depth int, values ...valueSet) (found valueSet) {
 				found = join(found, handle)
 			}
 		case isContainer && depth > 0:
-			found = join(found, h.transactionsIn(depth, a.from)) // a parent context or an original is no level deeper
+			if !h.isOverwritten(a) {
+				found = join(found, h.transactionsIn(depth, a.from)) // a parent context or an original is no level deeper
+			}
 			for _, name := range slices.Sorted(maps.Keys(a.fields)) {
 				found = join(found, h.transactionsIn(depth-1, h.field(a, name)))
 			}

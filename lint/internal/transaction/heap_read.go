@@ -44,6 +44,9 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 	}
 	switch owner.kind {
 	case kindStruct:
+		if h.isOverwritten(owner) {
+			return unknown()
+		}
 		if !owner.isStructCopy() {
 			return nilValue() // a field that the literal omits has its zero value
 		}
@@ -69,6 +72,11 @@ func (h *heap) field(owner *abstractValue, name string) valueSet {
 	return unknown()
 }
 
+// overwrittenCell is a cell of a struct. It is set if an assignment such as *p = v may have replaced the struct.
+const overwrittenCell = "overwritten struct"
+
+func (h *heap) isOverwritten(a *abstractValue) bool { return h.cells[cell{a, overwrittenCell}] != nil }
+
 // isStructCopy reports whether a value is a copy of another struct, from which it takes its initial fields.
 func (a *abstractValue) isStructCopy() bool { return a.kind == kindStruct && a.from != nil }
 
@@ -80,6 +88,9 @@ func contextKey(v valueSet) string {
 	key := v[0]
 	if key.isStructCopy() {
 		return contextKey(key.from)
+	}
+	if key.typeName != "" {
+		return key.text + " " + key.typeName
 	}
 	switch key.kind {
 	case kindConstant, kindStruct, kindExternal: // the constant, the type of txKey{}, or the name of a package variable

@@ -79,9 +79,12 @@ func (r *run) assignIndirectly(target *wiring.Node) {
 		return
 	}
 	for _, a := range operands[0] {
-		if a.kind == kindStruct { // the struct becomes a copy of an unknown value
-			a.fields = map[string]valueSet{}
-			a.from = unknown()
+		if a.kind != kindStruct {
+			continue
+		}
+		r.set(cell{a, overwrittenCell}, constant(trueText))
+		for name := range a.fields { // updateField lists each assigned field here
+			r.set(cell{a, name}, unknown())
 		}
 	}
 }

@@ -78,8 +78,8 @@ func (r *run) operation(n *wiring.Node) valueSet {
 	switch n.Op {
 	case wiring.Nil:
 		return nilValue()
-	case wiring.Text: // the text and the type, so that context keys of two types differ
-		return constant(strings.Join(append([]string{n.Name}, n.Names...), " "))
+	case wiring.Text:
+		return valueSet{{kind: kindConstant, text: n.Name, typeName: strings.Join(n.Names, " ")}}
 	case wiring.Var:
 		return r.readVariable(n)
 	case wiring.Global:

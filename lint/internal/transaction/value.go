@@ -10,6 +10,8 @@ type abstractValue struct {
 	fields map[string]valueSet // the initial values of the fields
 	born   int                 // the heap's clock at the allocation; 0 if the heap did not allocate the value
 
+	typeName string // the named type of a constant, so that context keys of two types differ
+
 	code  *wiring.Node // the syntax tree of a function value
 	frame *frame       // the call whose variables a closure captures, or the call that made an error
 
@@ -59,7 +61,7 @@ func (a *abstractValue) equal(b *abstractValue) bool {
 	if a.kind != b.kind || a.kind.isComparedByIdentity() {
 		return false
 	}
-	return a.text == b.text && a.priorWrite == b.priorWrite
+	return a.text == b.text && a.typeName == b.typeName && a.priorWrite == b.priorWrite
 }
 
 // A truth holds the results that a test may have. A value that is no boolean counts as true unless it is nil.

@@ -31,7 +31,10 @@ func join(v, w valueSet) valueSet {
 
 func (v valueSet) contains(a *abstractValue) bool { return v.some(a.equal) }
 
-func (v valueSet) containsConstant(text string) bool { return v.contains(constant(text)[0]) }
+// containsConstant reports whether a set has a constant with a text, of any type.
+func (v valueSet) containsConstant(text string) bool {
+	return v.some(func(a *abstractValue) bool { return a.kind == kindConstant && a.text == text })
+}
 
 // equal reports whether two sets have the same values: they have one size, and w adds nothing to v.
 func (v valueSet) equal(w valueSet) bool { return len(v) == len(w) && len(join(v, w)) == len(v) }
