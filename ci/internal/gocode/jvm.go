@@ -122,13 +122,8 @@ func capExtended(cfg *config.Config, f evctl.Finding) evctl.Finding {
 		return f
 	}
 	f.Severity = evctl.Warning
-	f.Remedy = strings.TrimPrefix(f.Remedy+"; lint.jvm.strict makes this finding an error", "; ")
+	f.Remedy = strings.TrimPrefix(f.Remedy+"; lint.jvm.strict gives this finding its rule's severity", "; ")
 	return f
-}
-
-// failingClauses returns the findings that fail a service's clauses. An extended one does so only with lint.jvm.strict.
-func failingClauses(cfg *config.Config, found []evctl.Finding, extended map[string]bool) []evctl.Finding {
-	return finding.Filter(found, func(f evctl.Finding) bool { return cfg.Lint.JVM.Strict || !extended[f.ID()] })
 }
 
 // leadsThroughChange reports whether a changed file holds a place of a finding, or may have caused it.
@@ -209,10 +204,30 @@ func provedOutboxes(result jvm.Result) (files []string) {
 	return files
 }
 
+// withoutExtended drops the extended findings, which fail a service's clauses only with lint.jvm.strict.
+// If one of them is or may be a dual write, the outboxes prove nothing, and are dropped too.
+func withoutExtended(code check.JVM) check.JVM {
+	atomicityRules := []string{lintrules.DualWrite.ID, lintrules.PublishInTx.ID, lintrules.OutboxWrongHandle.ID, lintrules.Undecided.ID}
+	var kept []evctl.Finding
+	for _, f := range code.Findings {
+		if !code.Extended[f.ID()] {
+			kept = append(kept, f)
+		} else if slices.Contains(atomicityRules, f.Rule) && !f.Waived() {
+			code.Outboxes = nil
+		}
+	}
+	code.Findings = kept
+	return code
+}
+
 // withJVM adds the findings and the outboxes of JVM code to an analysis of Go code, which may be nil.
 // The folders stay those of Go: the absence of findings alone passes no clause.
-func withJVM(code *service.Lint, found []evctl.Finding, outboxes []string) *service.Lint {
-	found = finding.Filter(found, func(f evctl.Finding) bool { return f.Rule != lintrules.Incomplete.ID })
+func withJVM(cfg *config.Config, code *service.Lint, jvmCode check.JVM) *service.Lint {
+	if !cfg.Lint.JVM.Strict {
+		jvmCode = withoutExtended(jvmCode)
+	}
+	outboxes := jvmCode.Outboxes
+	found := finding.Filter(jvmCode.Findings, func(f evctl.Finding) bool { return f.Rule != lintrules.Incomplete.ID })
 	if len(found) == 0 && len(outboxes) == 0 {
 		return code
 	}
@@ -229,6 +244,5 @@ func withJVM(code *service.Lint, found []evctl.Finding, outboxes []string) *serv
 
 // ForServices returns what a check has found in code of any language, or nil.
 func ForServices(out *check.Result) *service.Lint {
-	found := failingClauses(out.Input.Policy.Config, out.Code.JVM.Findings, out.Code.JVM.Extended)
-	return withJVM(out.Code.Lint, found, out.Code.JVM.Outboxes)
+	return withJVM(out.Input.Policy.Config, out.Code.Lint, out.Code.JVM)
 }

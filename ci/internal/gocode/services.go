@@ -140,7 +140,8 @@ func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.
 		return code, err
 	}
 	a, result, err := analyseJVM(ctx, cfg, &change.Change{})
-	return withJVM(code, failingClauses(cfg, a.findings, result.Extended), provedOutboxes(result)), err
+	jvmCode := check.JVM{Findings: a.findings, Extended: result.Extended, Outboxes: provedOutboxes(result)}
+	return withJVM(cfg, code, jvmCode), err
 }
 
 func analyseGo(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
