@@ -20,7 +20,7 @@ type Facts struct {
 	Routes       []Route
 	Payloads     []Payload // in no order, and several for one position
 	// Former has, for each payload of Java and Kotlin code, its shapes before the change, as far as
-	// the former sources tell them. Its Unknown says what they do not tell.
+	// the former sources tell them.
 	Former []Payload
 
 	// JVMOutboxes are the files of Java and Kotlin code that write an outbox in the

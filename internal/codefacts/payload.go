@@ -19,6 +19,7 @@ type Payload struct {
 	Shapes   []Shape  // the table that Shape, Shape.Elem and Field.Shape index
 	Shape    int
 	Unknown  string // what could not be followed; Shapes is nil if that is the type
+	Doubt    string // why a change may have taken names from a JVM class, although the shapes do not show it
 	// AvroShapes is like Shapes, with the names of an Avro record and the payload's own shape first.
 	// It is nil unless the type has such names, and may be encoded with them.
 	AvroShapes []Shape

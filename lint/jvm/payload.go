@@ -92,10 +92,8 @@ func (s sent) mapper(x *jackson.Index, c message.Content) jackson.Mapper {
 	if library := cmp.Or(c.Library, s.content.Library); library != "" {
 		return jackson.Mapper{Unknown: library + " encodes it, and lint knows only Jackson"}
 	}
-	if encoder := cmp.Or(c.Encoder, s.content.Encoder); encoder != nil && encoder.Module != nil {
-		return x.MapperOf(encoder)
-	}
-	if flow.Mentions(path.Base(s.client), "kafka producer rabbit amqp jms") {
+	isEncoded := c.ByMapper || s.content.ByMapper
+	if !isEncoded && flow.Mentions(path.Base(s.client), "kafka producer rabbit amqp jms") {
 		return x.Mapper(s.module, jackson.Serializer)
 	}
 	return x.Mapper(s.module, jackson.Application)
@@ -111,7 +109,7 @@ func (d *describer) declared(p *project.Project, messages []message.Message, wan
 		}
 		if i := slices.IndexFunc(messages, sendsClass); i >= 0 { // the send tells the mapper
 			m := messages[i]
-			s.module, s.client, s.content.Encoder, s.content.Library = m.Module, m.Client, m.Encoder, m.Library
+			s.module, s.client, s.content.ByMapper, s.content.Library = m.Module, m.Client, m.ByMapper, m.Library
 		}
 		all = append(all, s)
 	}
@@ -144,24 +142,24 @@ func eventDirective(c project.Comment) (p codefacts.Payload, isValid bool) {
 // typeName returns the name of a class as an import has it.
 func typeName(class string) string { return strings.NewReplacer("/", ".", "$", ".").Replace(class) }
 
-// describe returns a payload with its shapes, now and before the change. Before.Unknown says what the former text does not tell.
+// describe returns a payload with its shapes, now and before the change.
 func (d *describer) describe(s sent) (now, before codefacts.Payload) {
 	if s.content.Class == nil {
 		s.Unknown = "the message is not an object of the project's classes that Jackson encodes"
-		now, s.Unknown = s.Payload, ""
-		return now, s.Payload
+		return s.Payload, s.Payload
 	}
 	outer := d.tableOf(s, s.content)
 	var inner table
 	if len(s.content.Inner) > 0 && s.content.Inner[0].Class != nil {
 		inner = d.tableOf(s, s.content.Inner[0])
 	}
-	s.Via = slices.Concat(s.Via, outer.classes, inner.classes)
+	s.Via = slices.Concat(s.Via, outer.via, inner.via)
+	s.Doubt = cmp.Or(outer.doubt, inner.doubt)
 	now, before = s.with(outer.now, inner.now), s.with(outer.before, inner.before)
 	if root, kind := now.Resolve(0); kind == codefacts.Opaque && !s.Declared {
 		now.Unknown = "the JSON of " + root.Name + " is not known: " + root.Unknown
 	}
-	before.Unknown = cmp.Or(outer.doubt, inner.doubt)
+	before.Unknown = now.Unknown
 	return now, before
 }
 
@@ -178,7 +176,8 @@ func (s sent) with(shapes, inner []codefacts.Shape) codefacts.Payload {
 		setInner(&p, &fields[i], inner)
 	}
 	i := named(s.content.TypeField)
-	if isTypedEnvelope := i >= 0 && p.Inner != nil && s.content.TypeField != "type"; isTypedEnvelope { // many events may share its topic
+	namesEvent := i >= 0 && s.content.TypeField != "type" // a mere "type" is often a property of the data, such as a kind of account
+	if namesEvent && p.Inner != nil {                     // many events may share the topic of an envelope
 		p.Names, p.Settings = nil, nil
 	}
 	if i >= 0 && s.content.Type != "" {

@@ -2,8 +2,11 @@ package jvm
 
 import (
 	"cmp"
+	"fmt"
 	"io/fs"
 	"path"
+	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -19,11 +22,12 @@ import (
 
 // A history holds the classes of the sources, now and before the change.
 type history struct {
-	files   fs.FS
-	current map[*project.Source][]*project.Declaration
-	former  map[string][]*project.Declaration // by changed file
-	gone    []*project.Declaration            // those of former that their file no longer has
-	names   map[string]bool                   // the simple names of the classes on either side
+	files    fs.FS
+	current  map[*project.Source][]*project.Declaration
+	former   map[string][]*project.Declaration // by changed file
+	gone     []*project.Declaration            // those of former that their file no longer has
+	names    map[string]bool                   // the simple names of the classes on either side
+	remapped []*project.Module                 // those whose code sets up a mapper differently
 }
 
 func newHistory(files fs.FS, p *project.Project, o Options) *history {
@@ -31,6 +35,11 @@ func newHistory(files fs.FS, p *project.Project, o Options) *history {
 	for _, file := range o.Changed {
 		if !IsSource(file) {
 			continue
+		}
+		for _, m := range p.Modules {
+			if strings.HasPrefix(file, path.Join(m.Dir, "src")+"/") && !slices.Equal(mapperCalls(o.Former, file), mapperCalls(files, file)) {
+				h.remapped = append(h.remapped, m)
+			}
 		}
 		source := &project.Source{File: file}
 		h.former[file] = source.Declarations(o.Former)
@@ -45,6 +54,22 @@ func newHistory(files fs.FS, p *project.Project, o Options) *history {
 		h.names[innermost(class.Name)] = true
 	}
 	return h
+}
+
+// mapperCall matches the code that may change the names which a mapper writes: a setting, or a bean that replaces the framework's mapper.
+var mapperCall = regexp.MustCompile(`(?:[pP]ropertyNamingStrategy|(?:setV|\.v)isibility|[mM]ixIn\w*|addSerializer|DefaultTyping\w*)\s*(?:\([^)]*|=.*)` +
+	`|WRAP_ROOT_VALUE|@Bean[^{=;]*(?:Object|Json)Mapper(?:\s+\w+\(|\s*[{=])`)
+
+// mapperCalls returns the matches of mapperCall in a source that names Jackson, without their spaces.
+func mapperCalls(files fs.FS, file string) (calls []string) {
+	text := project.Text(files, file)
+	if !strings.Contains(text, "ackson") {
+		return nil
+	}
+	for _, call := range mapperCall.FindAllString(text, -1) {
+		calls = append(calls, strings.Join(strings.Fields(call), ""))
+	}
+	return calls
 }
 
 func innermost(class string) string { return class[strings.LastIndexAny(class, "/$")+1:] }
@@ -100,7 +125,7 @@ func (h *history) predecessor(class *project.Class) *project.Declaration {
 // A table holds the shapes of a class, now and before the change.
 type table struct {
 	now, before []codefacts.Shape
-	classes     []evctl.Position // of the project's classes among the shapes, and of their supertypes
+	via         []evctl.Position // the project's classes among the shapes, their supertypes, and the setups of the mapper
 	doubt       string           // what the former text does not tell
 
 	naming, formerNaming jackson.Naming // of the mapper
@@ -109,7 +134,15 @@ type table struct {
 func (d *describer) tableOf(s sent, root message.Content) table {
 	mapper := s.mapper(d.index, root)
 	t := table{naming: mapper.Naming, formerNaming: s.mapper(d.formerIndex, root).Naming}
-	t.now = cloneShapes(d.index.Shapes(s.module, mapper, root.Class.Name))
+	for _, file := range mapper.Files {
+		t.via = append(t.via, evctl.Position{File: file})
+	}
+	isReconfigured := mapper.Unknown != "" && !reflect.DeepEqual(d.index.Configured(s.module), d.formerIndex.Configured(s.module))
+	if isReconfigured || slices.ContainsFunc(d.remapped, s.module.RunsWith) {
+		t.doubt = "the settings of a mapper have changed, so " + innermost(root.Class.Name) + " may have lost names"
+	}
+	signature := fmt.Sprintf(cmp.Or(root.Container, "%s"), "L"+root.Class.Name+";")
+	t.now = cloneShapes(d.index.Shapes(s.module, mapper, signature))
 	t.now = append(t.now, codefacts.Shape{}) // the last shape stands for the type of any lost field
 	for i := range t.now {
 		shape := &t.now[i]
@@ -127,7 +160,7 @@ func (d *describer) tableOf(s sent, root message.Content) table {
 // readText gives the fields of a shape their lines, and returns the fields that its class had before the change.
 func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Class) []codefacts.Field {
 	var current, former []*project.Declaration
-	isChanged, losesSupertype, isReshaped := t.naming != t.formerNaming, false, false
+	isChanged, isInDoubt := t.naming != t.formerNaming, false
 	for _, c := range d.Lineage(class) {
 		now := d.declaration(c)
 		if now == nil {
@@ -136,9 +169,8 @@ func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Cl
 		before := cmp.Or(d.predecessor(c), now)
 		current, former = append(current, now), append(former, before)
 		isChanged = isChanged || before != now
-		losesSupertype = losesSupertype || d.dropsClass(before.Extends, now.Extends)
-		isReshaped = isReshaped || reshapes(before, now)
-		t.classes = append(t.classes, evctl.Position{File: c.Source.File, Line: now.Line})
+		isInDoubt = isInDoubt || d.dropsClass(before.Extends, now.Extends) || reshapes(before, now)
+		t.via = append(t.via, evctl.Position{File: c.Source.File, Line: now.Line})
 	}
 	now := propertiesOf(current, t.naming)
 	for i, f := range shape.Fields {
@@ -146,20 +178,13 @@ func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Cl
 			shape.Fields[i].Position.Line = p.line
 		}
 	}
-	if isReshaped {
-		t.doubt = "a Jackson annotation of " + shape.Name + " has changed, which may take names away"
-	}
-	if !isChanged || shape.Writes != codefacts.Struct && shape.Writes != codefacts.Opaque {
-		return shape.Fields
-	}
 	before := propertiesOf(former, t.formerNaming)
-	switch {
-	case losesSupertype:
-		t.doubt = shape.Name + " no longer extends a class, whose names it may have lost"
-	case d.replacesClass(before, now):
-		t.doubt = "a field of " + shape.Name + " has another class than before, which may lack some names"
-	case !now.agreeWith(*shape) && !now.keepAll(before):
-		t.doubt = "a member of " + shape.Name + " has changed, and its source does not tell which JSON name it had"
+	isCompared := isChanged && (shape.Writes == codefacts.Struct || shape.Writes == codefacts.Opaque)
+	isMisread := isCompared && !now.agreeWith(*shape) && !now.keepAll(before)
+	if isInDoubt || isMisread || isCompared && d.replacesClass(before, now) {
+		t.doubt = shape.Name + " has changed, and its source does not tell which JSON names it had"
+	}
+	if !isCompared || isMisread {
 		return shape.Fields
 	}
 	return formerFields(shape.Fields, before, now, len(t.now)-1)

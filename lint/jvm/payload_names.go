@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/jvm/internal/jackson"
@@ -86,7 +87,8 @@ func implicitName(class *project.Declaration, m project.Member) (name string, is
 		if name, isGetter := jackson.GetterName(m.Name); isGetter && slices.Contains(m.Type, "boolean") { // isPaid keeps its name as a getter
 			return name, true
 		}
-		name, _ = jackson.GetterName("get" + strings.ToUpper(m.Name[:1]) + m.Name[1:])
+		first, size := utf8.DecodeRuneInString(m.Name)
+		name, _ = jackson.GetterName("get" + strings.ToUpper(string(first)) + m.Name[size:])
 		return name, true
 	}
 	isDetected := m.Has("public") || slices.Contains(class.Annotations["JsonAutoDetect"], "ANY")

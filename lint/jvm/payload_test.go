@@ -63,7 +63,7 @@ func summaryOf(p, before codefacts.Payload) string {
 			text += fmt.Sprintf(" loses %s", old.Name)
 		}
 	}
-	if before.Unknown != "" {
+	if p.Doubt != "" {
 		text += " in doubt"
 	}
 	return text

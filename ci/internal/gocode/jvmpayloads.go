@@ -45,8 +45,8 @@ func (l linter) checkJVMPayloads(ctx context.Context, a *analysis, result jvm.Re
 	if c.subjects, err = l.changedSubjects(ctx); err != nil {
 		return err
 	}
-	if len(c.subjects) > 0 && len(result.Uncompiled) > 0 {
-		l.out.Notef("the changed schemas were not compared with the Java and Kotlin code that has no fresh class; compile first")
+	if len(result.Uncompiled) > 0 && l.changesPayloads(ctx) {
+		l.out.Notef("the changed schemas or settings were not compared with the Java and Kotlin code that has no fresh class; compile first")
 	}
 	var results []payloads.Result
 	for i, p := range facts.Payloads {
@@ -72,8 +72,6 @@ func (l linter) checkJVMPayloads(ctx context.Context, a *analysis, result jvm.Re
 
 // compare reports the findings of one payload, and returns its result.
 func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payload) (r payloads.Result, err error) {
-	doubt := before.Unknown
-	before.Unknown = now.Unknown
 	if r, err = c.checkPayload(ctx, now); err != nil {
 		return r, err
 	}
@@ -83,12 +81,16 @@ func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payloa
 	}
 	isRetyped := !reflect.DeepEqual(now, before)
 	losesName := isRetyped && len(payloads.Losses([]codefacts.Payload{before}, []codefacts.Payload{now})) > 0
-	isRebound := slices.ContainsFunc(c.subjects, r.IsAbout) || c.isNewLine(now.Position)
-	isEdited := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return c.Change.Paths[at.File] })
+	hasNewSchema := slices.ContainsFunc(c.subjects, r.IsAbout)
+	isChanged := isRetyped || hasNewSchema || c.isNewLine(now.Position)
+	isEditedNearby := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return c.Change.Paths[at.File] })
+	isInDoubt := now.Doubt != ""
+	isNewMismatch := isChanged || isEditedNearby || isInDoubt
+	isNewUndecided := isChanged && !losesName && !isInDoubt // a loss and a doubt have findings of their own
 	for _, f := range r.Findings {
-		isNew := isRebound || isRetyped || isEdited
-		if f.Rule == lintrules.Undecided.ID { // a lost name says more, and an edit nearby says nothing
-			isNew = (isRebound || isRetyped) && !losesName && doubt == ""
+		isNew := isNewMismatch
+		if f.Rule == lintrules.Undecided.ID {
+			isNew = isNewUndecided
 		}
 		wasThere := slices.ContainsFunc(former.Findings, func(old evctl.Finding) bool { return old.ID() == f.ID() })
 		if standsForLoss := losesName && !wasThere; !standsForLoss {
@@ -98,9 +100,9 @@ func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payloa
 			return r, err
 		}
 	}
-	if doubt != "" {
+	if isInDoubt {
 		now.Unknown = ""
-		f := payloads.Unchecked(now, doubt, "check that consumers still get each name that they read").Findings[0]
+		f := payloads.Unchecked(now, now.Doubt, "check that consumers still get each name that they read").Findings[0]
 		f.Key = "lost"
 		return r, c.report(ctx, f, r.Payload.Events, true)
 	}

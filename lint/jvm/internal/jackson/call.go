@@ -1,6 +1,7 @@
 package jackson
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -16,7 +17,7 @@ type call struct {
 
 // harmlessCalls lists the methods of mappers and builders that change no name and no JSON type.
 // A module counts where it is made.
-const harmlessCalls = `read* write writeValue* writeTree writer writerFor writerWithDefaultPrettyPrinter convertValue valueToTree tree* updateValue
+const harmlessCalls = `build read* write writeValue* writeTree writer writerFor writerWithDefaultPrettyPrinter convertValue valueToTree tree* updateValue
 	create* get* construct* can* is* nullNode missingNode version toString hashCode equals
 	registerModule* addModule* modules* registerSubtypes addHandler deserializer* coercionConfig* withCoercionConfig*
 	setTimeZone timeZone defaultTimeZone setLocale locale defaultLocale indentOutput setDefaultPrettyPrinter defaultPrettyPrinter
@@ -31,21 +32,21 @@ func (x *Index) readCall(s *setup, c call) bool {
 	isOnMapper := isMapperOrBuilder(c.Owner)
 	isKnown := true
 	switch {
-	case isSpring(c.Owner) && among(baseName(c.Owner), serializerClasses):
+	case isSpring(c.Owner) && among(path.Base(c.Owner), serializerClasses):
 		s.feedsSerializer = s.feedsSerializer || slices.ContainsFunc(parameters, isMapper)
 		return false
 	case s.readCreation(c):
 	case isJackson(c.Owner) && among(c.Name, "registerKotlinModule kotlinModule*"), strings.Contains(c.Owner, "/KotlinModule"):
 		s.changes.set(kotlinModule, on)
 		return false
-	case c.Name == "<init>" && baseName(c.Owner) == "ParameterNamesModule":
+	case c.Name == "<init>" && path.Base(c.Owner) == "ParameterNamesModule":
 		s.changes.set(parameterNames, on)
-	case c.Name == "<init>" && among(baseName(c.Owner), "JaxbAnnotationModule JakartaXmlBindAnnotationModule"):
+	case c.Name == "<init>" && among(path.Base(c.Owner), "JaxbAnnotationModule JakartaXmlBindAnnotationModule"):
 		isKnown = false
 	case c.Name == "<init>" && strings.HasSuffix(c.Owner, "Module"):
-		isKnown = isJackson(c.Owner) || among(baseName(c.Owner), harmlessModules) || x.isOwn(c.Owner)
+		isKnown = isJackson(c.Owner) || among(path.Base(c.Owner), harmlessModules) || x.isOwn(c.Owner)
 	case isJackson(c.Owner) && among(c.Name, "withView withRootName"):
-		isKnown = baseName(c.Owner) != "ObjectWriter"
+		isKnown = path.Base(c.Owner) != "ObjectWriter"
 	case among(c.Name, "setSerializerModifier addBeanSerializerModifier addSerializers setSerializers insertAnnotationIntrospector setNamingStrategy"):
 		isKnown = !strings.Contains(c.Descriptor, "jackson/")
 	case among(c.Name, "addSerializer serializers serializerByType addMixIn mixIn setMixInAnnotation* configOverride withConfigOverride"):
@@ -66,7 +67,7 @@ func (c call) String() string {
 	if c.Name == "<init>" {
 		return "new " + simpleName(c.Owner)
 	}
-	return baseName(c.Owner) + "." + c.Name
+	return path.Base(c.Owner) + "." + c.Name
 }
 
 // springsMapper is the method by which Spring's serializers make their mapper.
@@ -77,23 +78,17 @@ func (s *setup) readCreation(c call) bool {
 	isOnMapper := isMapperOrBuilder(c.Owner)
 	isForKotlin := isJackson(c.Owner) && among(c.Name, "jacksonObjectMapper* jacksonMapperBuilder*")
 	isSpringUtility := isSpring(c.Owner) && c.Name == springsMapper
-	isCopy := isOnMapper && among(c.Name, "copy rebuild build")
+	isCopy := isOnMapper && among(c.Name, "copy rebuild")
 	isNew := isOnMapper && among(c.Name, "<init> builder json") || isJackson(c.Owner) && c.Name == "jsonMapper"
 	if !isNew && !isCopy && !isForKotlin && !isSpringUtility {
 		return false
 	}
-	switch {
-	case !isCopy:
-		s.origin, s.isVersion3 = made, strings.HasPrefix(c.Owner, version3Package)
-	case s.origin != none:
-	case c.Name == "build":
-		s.origin = built
-	default:
-		s.origin = copied
+	s.copies = s.copies || isCopy
+	if !isCopy {
+		s.creates, s.isVersion3 = true, strings.HasPrefix(c.Owner, version3Package)
 	}
 	if slices.Contains(s.class.Supertypes, c.Owner) {
-		s.isBean = true // its users need not name Jackson, so any of them may have it
-		s.changes.refuse(dotted(s.class.Name) + " is a subclass of " + baseName(c.Owner))
+		s.changes.refuse(dotted(s.class.Name) + " is a subclass of " + path.Base(c.Owner))
 	}
 	if isForKotlin || isSpring(c.Owner) {
 		s.changes.set(kotlinModule, on)
@@ -109,7 +104,7 @@ func (x *Index) readCustom(s *setup, c call) bool {
 		case in.Op == classfile.ClassName:
 			classes = append(classes, in.Text)
 		case in.Op == classfile.New && isJackson(in.Text) && strings.HasSuffix(in.Text, "Serializer"):
-			classes = append(classes, "java/time/"+strings.TrimSuffix(baseName(in.Text), "Serializer"))
+			classes = append(classes, "java/time/"+strings.TrimSuffix(path.Base(in.Text), "Serializer"))
 		case in.Op == classfile.New:
 			classes = append(classes, x.serializedBy(s.class.Module, in.Text)...)
 		case in.Op == classfile.GetField && in.Member.Name == "TYPE": // long.class
@@ -121,7 +116,7 @@ func (x *Index) readCustom(s *setup, c call) bool {
 }
 
 func primitiveOf(box string) string {
-	return map[string]string{"Boolean": "Z", "Byte": "B", "Character": "C", "Short": "S", "Integer": "I", "Long": "J", "Float": "F", "Double": "D"}[baseName(box)]
+	return map[string]string{"Boolean": "Z", "Byte": "B", "Character": "C", "Short": "S", "Integer": "I", "Long": "J", "Float": "F", "Double": "D"}[path.Base(box)]
 }
 
 // readSetting applies a call on a mapper or a builder, and reports whether its effect is known.
@@ -175,7 +170,7 @@ func (m *Mapper) readFeatures(c call) bool {
 			continue
 		}
 		found = true
-		if !among(baseName(in.Member.Owner), readingFeatures) && !m.setFeature(in.Member.Name, state) {
+		if !among(path.Base(in.Member.Owner), readingFeatures) && !m.setFeature(in.Member.Name, state) {
 			return false
 		}
 	}
@@ -185,7 +180,7 @@ func (m *Mapper) readFeatures(c call) bool {
 // constants returns the operands that are constants of an enum.
 func (c call) constants(enum string) (names []string) {
 	for _, in := range c.operands {
-		if in.Op == classfile.GetField && baseName(in.Member.Owner) == enum {
+		if in.Op == classfile.GetField && path.Base(in.Member.Owner) == enum {
 			names = append(names, in.Member.Name)
 		}
 	}

@@ -6,7 +6,12 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
-// settingsOf returns the configuration of the applications that hold a module. Its keys are in lower case, with dashes.
+// Key returns one spelling for the keys that Spring treats alike: orderPaid and order_paid give order-paid.
+func Key(name string) string {
+	return strings.NewReplacer("._", ".", "-_", "-", "_", "-").Replace(snakeCase(name))
+}
+
+// settingsOf returns the configuration of the applications that hold a module. Its keys are spelled by Key.
 func (x *Index) settingsOf(module *project.Module) (all []project.Setting) {
 	for _, m := range x.modules {
 		if m != module && !m.Sees(module) && !module.Sees(m) {
@@ -15,7 +20,7 @@ func (x *Index) settingsOf(module *project.Module) (all []project.Setting) {
 		if _, isRead := x.settings[m]; !isRead {
 			x.settings[m] = project.Settings(x.files, m)
 			for i, s := range x.settings[m] {
-				x.settings[m][i].Key = strings.NewReplacer("._", ".", "-_", "-", "_", "-").Replace(snakeCase(s.Key))
+				x.settings[m][i].Key = Key(s.Key)
 			}
 		}
 		all = append(all, x.settings[m]...)
@@ -23,11 +28,11 @@ func (x *Index) settingsOf(module *project.Module) (all []project.Setting) {
 	return all
 }
 
-// configured returns the changes that a configuration makes to the framework's mapper.
+// Configured returns the changes that a module's configuration makes to the framework's mapper.
 // A setting varies if two keys differ in it, or if only a profile has it.
-func configured(settings []project.Setting) (changes Mapper) {
+func (x *Index) Configured(module *project.Module) (changes Mapper) {
 	general := map[string]bool{}
-	for _, s := range settings {
+	for _, s := range x.settingsOf(module) {
 		var one Mapper
 		switch {
 		case s.Key == "":

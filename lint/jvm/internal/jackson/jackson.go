@@ -13,14 +13,14 @@ import (
 
 // An Index holds the classes of a project, and the code that sets up its mappers.
 type Index struct {
-	files      fs.FS
-	classes    map[string][]*project.Class // by name; several modules may have one name
-	extended   map[string]bool             // the classes that have a subclass
-	modules    []*project.Module
-	setups     []*setup
-	mapperUses map[*project.Class][]string // the classes from which a class may take a mapper, or to which it may give one
-	version3   []*project.Module           // the modules that use Jackson 3
-	settings   map[*project.Module][]project.Setting
+	files     fs.FS
+	classes   map[string][]*project.Class // by name; several modules may have one name
+	extended  map[string]bool             // the classes that have a subclass
+	modules   []*project.Module
+	setups    []*setup
+	injecting []*project.Module // the modules that use a framework
+	version3  []*project.Module // the modules that use Jackson 3
+	settings  map[*project.Module][]project.Setting
 }
 
 // NewIndex indexes classes, which must still have their code.

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/jackson"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
@@ -116,7 +117,6 @@ func (b *build) compile(t *testing.T) (*jackson.Index, map[string]*project.Class
 	classes := map[string]*project.Class{}
 	for _, c := range p.Classes {
 		classes[c.Name] = c
-		c.DropCode()
 	}
 	return x, classes
 }
@@ -133,15 +133,19 @@ func TestShapesEqualWhatJacksonWrites(t *testing.T) {
 	for _, file := range archive(t, "written.txtar") {
 		b.add(t, "shop", file.Name, file.Data)
 	}
-	x, classes := b.compile(t)
-	types := map[string]bool{}
+	_, classes := b.compile(t)
+	types, indexes := map[string]bool{}, map[*project.Class]*jackson.Index{}
 	for line := range strings.Lines(java(t, b.classPath, "shop.Write")) {
 		parts := strings.SplitN(line, " ", 3)
 		writer, typ, text := classes["shop/"+parts[0]], "shop/"+parts[1], parts[2]
 		types[typ] = true
 		var value any
 		must(t, json.Unmarshal([]byte(text), &value))
-		p := codefacts.Payload{Shapes: x.Shapes(writer.Module, x.MapperOf(writer), typ)}
+		if indexes[writer] == nil {
+			indexes[writer] = jackson.NewIndex(b.files, withOneWriter(classes, writer))
+		}
+		x := indexes[writer]
+		p := codefacts.Payload{Shapes: x.Shapes(writer.Module, x.Mapper(writer.Module, jackson.Application), typ)}
 		if faults := differences(p, 0, value, ""); faults != nil {
 			t.Errorf("%s\t%s", line, strings.Join(faults, "; "))
 		}
@@ -149,6 +153,18 @@ func TestShapesEqualWhatJacksonWrites(t *testing.T) {
 	if len(types) < 40 {
 		t.Errorf("only %d types were written", len(types))
 	}
+}
+
+// withOneWriter returns the classes of an application that has only one of the writers, which have a method make.
+func withOneWriter(classes map[string]*project.Class, writer *project.Class) (kept []*project.Class) {
+	for name, c := range classes {
+		outer, _, _ := strings.Cut(name, "$")
+		isWriter := slices.ContainsFunc(classes[outer].Methods, func(m *classfile.Method) bool { return m.Name == "make" })
+		if !isWriter || outer == writer.Name {
+			kept = append(kept, c)
+		}
+	}
+	return kept
 }
 
 // differences compares a shape with a value. A member that a sample leaves out has a name that begins with "absent".

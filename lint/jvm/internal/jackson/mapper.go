@@ -9,7 +9,8 @@ import (
 // A Mapper holds the settings of an ObjectMapper that bear on what it writes.
 type Mapper struct {
 	Naming  Naming
-	Unknown string // why the settings are not known
+	Unknown string   // why the settings are not known
+	Files   []string // the sources that set up the mapper
 
 	settings map[string]string
 	custom   []string // the classes that have a custom serializer or a mix-in

@@ -34,12 +34,9 @@ func TestMappersAndUndecidedTypes(t *testing.T) {
 	routes := map[string]jackson.Route{"application": jackson.Application, "serializer": jackson.Serializer}
 	for line := range strings.Lines(want) {
 		words := strings.SplitN(strings.TrimSpace(line), " ", 4)
-		pkg, writer, typ := words[0], words[1], words[2]
+		pkg, route, typ := words[0], words[1], words[2]
 		module := classes[pkg+"/Order"].Module
-		mapper := x.Mapper(module, routes[writer])
-		if class := classes[pkg+"/"+writer]; class != nil {
-			mapper = x.MapperOf(class)
-		}
+		mapper := x.Mapper(module, routes[route])
 		if !strings.HasSuffix(typ, ";") {
 			typ = pkg + "/" + typ
 		}

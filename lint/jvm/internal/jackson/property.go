@@ -175,7 +175,7 @@ func (c *collector) getterName(owner *project.Class, method, result string) (nam
 	if c.isComponent(method) {
 		return method, getterVisibility
 	}
-	if c.usesKotlinModule(owner) {
+	if mayDiffer := strings.HasPrefix(method, "is") || strings.Contains(method, "-"); mayDiffer && c.usesKotlinModule(owner) {
 		method, _, _ = strings.Cut(method, "-") // the getter of a value class has a hash in its name
 		if strings.HasPrefix(method, "is") {
 			return method, getterVisibility

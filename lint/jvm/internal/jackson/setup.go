@@ -1,6 +1,7 @@
 package jackson
 
 import (
+	"path"
 	"slices"
 	"strings"
 
@@ -13,27 +14,15 @@ type setup struct {
 	class   *project.Class
 	changes Mapper
 
-	origin      origin
 	serializers []string // the serializers for Kafka that the method names, with dots
 
+	creates         bool // the method makes a mapper
+	copies          bool // the method copies a mapper
 	isVersion3      bool
-	returnsBuilder  bool
-	isBean          bool // the framework injects the method's mapper
-	isPrimary       bool // it does so unless a qualifier asks for another
+	isBean          bool // the method's mapper replaces that of the framework
 	isCustomizer    bool // the changes are for the framework's mapper
-	feedsSerializer bool // a template's serializer gets the mapper of the class
+	feedsSerializer bool // a template's serializer gets a mapper of the application
 }
-
-// An origin says where the mapper of a setup comes from.
-type origin int
-
-const (
-	none     origin = iota // the setup changes a mapper from elsewhere
-	made                   // by a constructor, a builder or a library
-	copied                 // from another mapper
-	built                  // by an injected builder
-	borrowed               // a bean's method takes it from another method
-)
 
 // The simple names of the classes through which code sets up a mapper.
 const (
@@ -44,35 +33,30 @@ const (
 		MappingJackson2MessageConverter`
 )
 
-// baseName returns the name of a class without its package.
-func baseName(class string) string { return class[strings.LastIndexByte(class, '/')+1:] }
-
-func outerClass(class string) string {
-	outer, _, _ := strings.Cut(class, "$")
-	return outer
-}
-
-func areNested(a, b *project.Class) bool { return outerClass(a.Name) == outerClass(b.Name) }
-
-func isMapper(class string) bool { return isJackson(class) && among(baseName(class), mapperClasses) }
+func isMapper(class string) bool { return isJackson(class) && among(path.Base(class), mapperClasses) }
 
 func isBuilder(class string) bool {
-	return (isJackson(class) || isSpring(class)) && among(baseName(class), builderClasses)
+	return (isJackson(class) || isSpring(class)) && among(path.Base(class), builderClasses)
 }
 
 func isMapperOrBuilder(class string) bool { return isMapper(class) || isBuilder(class) }
 
 func isSpring(class string) bool { return strings.HasPrefix(class, "org/springframework/") }
 
+// injectingPackages show that a framework may give a mapper to the code.
+const injectingPackages = "org/springframework/ io/quarkus/ org/eclipse/microprofile/ jakarta/ javax/inject/"
+
 // readSetups reads the code of the project's classes that name a mapper, a builder or a module.
 func (x *Index) readSetups(classes []*project.Class) {
-	x.mapperUses = map[*project.Class][]string{}
 	for _, c := range classes {
 		if c.Module == nil {
 			continue
 		}
 		if c.Mentions(version3Package) && !slices.Contains(x.version3, c.Module) {
 			x.version3 = append(x.version3, c.Module)
+		}
+		if slices.ContainsFunc(strings.Fields(injectingPackages), c.Mentions) && !slices.Contains(x.injecting, c.Module) {
+			x.injecting = append(x.injecting, c.Module)
 		}
 		usesJackson := c.Mentions("jackson/") || c.Mentions("Jackson")
 		if usesJackson {
@@ -92,7 +76,7 @@ func (x *Index) readSetups(classes []*project.Class) {
 
 func (x *Index) addSetup(s *setup) {
 	hasChanges := s.changes.settings != nil || s.changes.custom != nil || s.changes.Unknown != ""
-	if hasChanges || s.origin != none || s.feedsSerializer || s.serializers != nil {
+	if hasChanges || s.creates || s.isBean || s.feedsSerializer || s.serializers != nil {
 		x.setups = append(x.setups, s)
 	}
 }
@@ -101,7 +85,8 @@ func (x *Index) addSetup(s *setup) {
 func (x *Index) readDeclaration(c *project.Class) *setup {
 	s := &setup{class: c, isCustomizer: true}
 	declared := annotations(c.Annotations)
-	if outer := x.class(c.Module, outerClass(c.Name)); outer != nil {
+	outerName, _, _ := strings.Cut(c.Name, "$")
+	if outer := x.class(c.Module, outerName); outer != nil {
 		declared = slices.Concat(declared, outer.Annotations)
 	}
 	if declared.has("JsonComponent JacksonComponent") {
@@ -129,35 +114,11 @@ func (x *Index) serializedBy(module *project.Module, serializer string) []string
 	return nil
 }
 
-// calls reports whether a class may exchange a mapper with another class, or uses a module that the other defines.
-func (x *Index) calls(from, to *project.Class) bool {
-	return slices.Contains(x.mapperUses[from], outerClass(to.Name))
-}
-
-// receivesMapper reports whether a mapper is injected into a class.
-func receivesMapper(c *project.Class) bool {
-	takesMapper := func(m *classfile.Method) bool {
-		parameters, _ := classfile.Types(m.Descriptor)
-		return (m.Name == "<init>" || annotations(m.Annotations).has("Bean")) && slices.ContainsFunc(parameters, isMapper)
-	}
-	isInjected := func(f *classfile.Field) bool {
-		return isMapper(classfile.ParseType(f.Descriptor).Name) && annotations(f.Annotations).has("Autowired Inject Resource")
-	}
-	return slices.ContainsFunc(c.Methods, takesMapper) || slices.ContainsFunc(c.Fields, isInjected)
-}
-
-// hasQualifier reports whether a class asks for some bean by its name.
-func hasQualifier(c *project.Class) bool {
-	const qualifiers = "Qualifier Named Resource"
-	return slices.ContainsFunc(c.Methods, func(m *classfile.Method) bool { return annotations(m.Annotations).has(qualifiers) }) ||
-		slices.ContainsFunc(c.Fields, func(f *classfile.Field) bool { return annotations(f.Annotations).has(qualifiers) })
-}
-
 func (x *Index) readMethod(c *project.Class, m *classfile.Method) *setup {
 	parameters, result := classfile.Types(m.Descriptor)
 	isBean := annotations(m.Annotations).has("Bean Produces Singleton ApplicationScoped")
-	s := &setup{class: c, isBean: isBean && isMapperOrBuilder(result), isPrimary: annotations(m.Annotations).has("Primary")}
-	s.returnsBuilder = isBuilder(result)
+	takesMapper := slices.ContainsFunc(parameters, isMapperOrBuilder)
+	s := &setup{class: c, isBean: isBean && isMapperOrBuilder(result) && !takesMapper}
 	takesBuilder := slices.ContainsFunc(parameters, isBuilder)
 	isForBoot := takesBuilder && (c.Mentions("BuilderCustomizer") || strings.Contains(m.Descriptor, "Jackson2ObjectMapperBuilder"))
 	s.isCustomizer = isForBoot || isBean && strings.HasSuffix(result, "Module")
@@ -167,9 +128,6 @@ func (x *Index) readMethod(c *project.Class, m *classfile.Method) *setup {
 	}
 	x.readCode(s, code.Instructions)
 	s.serializers = namedSerializers(code.Instructions)
-	if s.isBean && s.origin == none {
-		s.origin = borrowed
-	}
 	return s
 }
 
@@ -179,9 +137,8 @@ func (x *Index) readCode(s *setup, instructions []classfile.Instruction) {
 	branchEnd := -1 // the last instruction at which two paths meet
 	for i, in := range instructions {
 		isCall := in.Op == classfile.Invoke || in.Op == classfile.Special || in.Op == classfile.Function
-		x.noteUse(s.class, in)
 		if x.takesFromLibrary(in) {
-			s.origin = made
+			s.creates = true
 			s.changes.refuse(dotted(s.class.Name) + " takes its mapper from " + dotted(in.Member.Owner))
 		}
 		switch {
@@ -216,19 +173,4 @@ const valueSerializer = "value.serializer"
 func (x *Index) takesFromLibrary(in classfile.Instruction) bool {
 	isRead := x.isOwn(in.Member.Owner) || isJackson(in.Member.Owner) || isMapperOrBuilder(in.Member.Owner)
 	return !isRead && in.Member.Name != springsMapper && isMapper(classfile.ParseType(in.Member.Descriptor).Name)
-}
-
-// noteUse records the class of a member that is a mapper, a builder or a module, or that takes or returns one.
-func (x *Index) noteUse(c *project.Class, in classfile.Instruction) {
-	owner := in.Member.Owner
-	if x.classes[owner] == nil {
-		return
-	}
-	isModule := slices.ContainsFunc(x.ancestors(c.Module, classfile.Type{Name: owner}), func(a ancestor) bool {
-		return isJackson(a.Name) && strings.HasSuffix(a.Name, "Module")
-	})
-	isInjection := in.Member.Name == "<init>" // a class that is given a mapper seldom sets it up
-	if isModule || strings.Contains(in.Member.Descriptor, "jackson/databind/") && !isInjection {
-		x.mapperUses[c] = append(x.mapperUses[c], outerClass(owner))
-	}
 }

@@ -123,7 +123,7 @@ func (s *shaper) classShape(c *collector, f format) codefacts.Shape {
 	case f != "":
 		return opaque("@JsonFormat changes its form")
 	}
-	fields := s.fields(c, properties)
+	fields := c.fields(properties)
 	if c.unknown != "" {
 		return opaque(c.unknown)
 	}
@@ -138,55 +138,67 @@ func (s *shaper) naming(class annotations) (Naming, bool) {
 	return s.mapper.Naming, true
 }
 
-// fields returns the members of the object that a class is written as.
-func (s *shaper) fields(c *collector, properties []property) (fields []codefacts.Field) {
-	naming, isKnown := s.naming(c.annotations)
+// fields returns the members of the object that a class is written as. They count only while c.unknown is empty.
+func (c *collector) fields(properties []property) (fields []codefacts.Field) {
+	naming, isKnown := c.naming(c.annotations)
 	if !isKnown {
 		c.unknown = "@JsonNaming sets a custom strategy"
 	}
-	fields = s.typeID(c)
+	fields = c.typeID()
 	for _, p := range properties {
 		name := cmp.Or(p.explicitName, naming.Apply(p.name))
 		isTaken := slices.ContainsFunc(fields, func(f codefacts.Field) bool { return f.Name == name })
+		hasIgnoredType := c.classAnnotations(c.Index.ancestors(c.module, p.typ)).has("JsonIgnoreType")
+		if isTaken || hasIgnoredType || c.omits(name) {
+			continue
+		}
 		switch {
-		case isTaken, c.omits(name), s.classAnnotations(s.ancestors(s.module, p.typ)).has("JsonIgnoreType"):
 		case p.annotations.has("JsonAnyGetter"):
 			c.unknown = "@JsonAnyGetter adds names at run time"
 		case p.annotations.has("JsonUnwrapped"):
-			fields = append(fields, s.unwrap(c, p)...)
+			fields = append(fields, c.unwrap(p)...)
 		default:
-			fields = append(fields, s.field(c, p, name))
+			fields = append(fields, c.field(p, name))
 		}
 	}
 	return fields
 }
 
+// annotationTrue is how a class file holds true in an annotation.
+const annotationTrue = "1"
+
 // omits reports whether an annotation of the class leaves out a name.
 func (c *collector) omits(name string) bool {
 	ignored, _ := c.annotations.find("JsonIgnoreProperties")
 	included, isLimited := c.annotations.find("JsonIncludeProperties")
-	isIgnored := slices.Contains(ignored.Values["value"], name) && ignored.Value("allowGetters") != "1"
+	isIgnored := slices.Contains(ignored.Values["value"], name) && ignored.Value("allowGetters") != annotationTrue
 	return isIgnored || isLimited && !slices.Contains(included.Values["value"], name)
 }
 
-func (s *shaper) field(c *collector, p property, name string) codefacts.Field {
-	f := codefacts.Field{Name: name, Go: p.name, Key: p.owner.Name + " " + p.name, Shape: s.valueShape(p)}
+func (c *collector) field(p property, name string) codefacts.Field {
+	f := codefacts.Field{Name: name, Go: p.name, Key: p.owner.Name + " " + p.name, Shape: c.valueShape(p)}
 	if p.owner.Source != nil {
 		f.Position.File = p.owner.Source.File
 	}
-	inclusion := "ALWAYS"
-	for _, declared := range []string{s.mapper.settings[inclusionSetting], inclusionOf(c.annotations), inclusionOf(p.annotations)} {
+	inclusion := c.inclusion(p)
+	if mayWriteNull := among(inclusion, "ALWAYS CUSTOM "+varies); mayWriteNull && p.mayBeNull() {
+		f.Shape = c.addNamed(p.typ, codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: f.Shape})
+	}
+	omitsNull := inclusion != "ALWAYS" && p.mayBeNull()
+	omitsEmptyOptional := inclusion == "NON_ABSENT" && c.shapes[f.Shape].Nullable
+	omitsOtherValues := !among(inclusion, "ALWAYS NON_NULL NON_ABSENT")
+	f.Optional = omitsNull || omitsEmptyOptional || omitsOtherValues
+	return f
+}
+
+// inclusion returns the constant of JsonInclude.Include for a property: its own, its class's, or the mapper's.
+func (c *collector) inclusion(p property) string {
+	for _, declared := range []string{inclusionOf(p.annotations), inclusionOf(c.annotations), c.mapper.settings[inclusionSetting]} {
 		if declared != "" && declared != "USE_DEFAULTS" {
-			inclusion = declared
+			return declared
 		}
 	}
-	writesNull := p.mayBeNull() && among(inclusion, "ALWAYS CUSTOM "+varies)
-	if writesNull {
-		f.Shape = s.addNamed(p.typ, codefacts.Shape{Writes: codefacts.Pointer, Nullable: true, Elem: f.Shape})
-	}
-	isAbsentIfEmpty := inclusion == "NON_ABSENT" && s.shapes[f.Shape].Nullable
-	f.Optional = p.mayBeNull() && inclusion != "ALWAYS" || isAbsentIfEmpty || !among(inclusion, "ALWAYS NON_NULL NON_ABSENT")
-	return f
+	return "ALWAYS"
 }
 
 func (p property) mayBeNull() bool { return !p.neverNull && !among(p.typ.Name, primitives) }
@@ -213,8 +225,8 @@ func (s *shaper) valueShape(p property) int {
 }
 
 // unwrap returns the members that @JsonUnwrapped moves into the enclosing object.
-func (s *shaper) unwrap(c *collector, p property) (fields []codefacts.Field) {
-	inner := s.shapes[s.valueShape(p)]
+func (c *collector) unwrap(p property) (fields []codefacts.Field) {
+	inner := c.shapes[c.valueShape(p)]
 	if inner.Writes != codefacts.Struct {
 		c.unknown = "the names that @JsonUnwrapped takes from " + p.name + " are not known"
 	}
@@ -227,7 +239,7 @@ func (s *shaper) unwrap(c *collector, p property) (fields []codefacts.Field) {
 }
 
 // typeID returns the member that @JsonTypeInfo adds, if it adds one.
-func (s *shaper) typeID(c *collector) []codefacts.Field {
+func (c *collector) typeID() []codefacts.Field {
 	info, _ := c.annotations.find("JsonTypeInfo")
 	use, include := info.Value("use"), cmp.Or(info.Value("include"), "PROPERTY")
 	if use == "" || among(use, "NONE DEDUCTION") || include == "EXISTING_PROPERTY" {
@@ -237,10 +249,10 @@ func (s *shaper) typeID(c *collector) []codefacts.Field {
 	switch {
 	case include != "PROPERTY" || name == "":
 		c.unknown = "this form of @JsonTypeInfo is not understood"
-	case isArgument(c.ancestors[0].Name, s.root):
+	case isArgument(c.ancestors[0].Name, c.root):
 		c.unknown = "@JsonTypeInfo may not apply to a type argument, which is erased at run time"
 	}
-	return []codefacts.Field{{Name: name, Go: "@JsonTypeInfo", Shape: s.shape(classfile.Type{Name: "java/lang/String"}, "")}}
+	return []codefacts.Field{{Name: name, Go: "@JsonTypeInfo", Shape: c.shape(classfile.Type{Name: "java/lang/String"}, "")}}
 }
 
 // isArgument reports whether a class is among the arguments of a type, at any depth.

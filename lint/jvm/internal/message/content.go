@@ -20,9 +20,10 @@ const (
 // A Content is an object that a message may hold. The zero Content stands for one that is not known.
 type Content struct {
 	Class     *project.Class
-	Encoder   *project.Class // whose code calls the mapper; nil if the client encodes the object
-	Library   string         // the class that encodes the object, unless that is Jackson or the client
-	IsGuessed bool           // the code shows only a supertype of the class
+	Container string // the signature of the collection around the object, with %s for its class; or empty
+	ByMapper  bool   // the code calls a mapper of Jackson, and leaves no encoding to the client
+	Library   string // the class that encodes the object, unless that is Jackson or the client
+	IsGuessed bool   // the code shows only a supertype of the class
 
 	TypeField, Type string // the field that names the event, and its constant
 	InnerField      string // the field in which an envelope would hold the event
@@ -53,6 +54,11 @@ const (
 
 // contents returns what a value may hold. It returns nothing for null.
 func (q *query) contents(r ref, f form) (found []Content) {
+	if f != asText && isContainer(r.typ) && !q.isSpent() {
+		if found = q.elements(r); found != nil {
+			return found
+		}
+	}
 	if r.typ == text || r.typ == "[" {
 		f = asText
 	}
@@ -68,7 +74,7 @@ func (q *query) contents(r ref, f form) (found []Content) {
 	case isJacksonCall(r):
 		found = q.contents(r.to(r.operands[1]), asInput)
 		for i := range found {
-			found[i].Encoder = r.frame.class
+			found[i].ByMapper = true
 		}
 		return found
 	case q.isOtherEncoder(r):
@@ -189,9 +195,9 @@ func (q *query) carried(r ref, f form) []Content {
 		if isMessage {
 			q.noteTopics(r.to(call), call.Member.Name == "<init>" && path.Base(owner) == "ProducerRecord")
 		}
-		found = better(found, q.passed(r.to(call), f))
+		found = firstKnown(found, q.passed(r.to(call), f))
 		if isChained := call == r.node && call.Op != classfile.Function; isChained {
-			found = better(found, q.contents(r.to(call.operands[0]), f))
+			found = firstKnown(found, q.contents(r.to(call.operands[0]), f))
 		}
 		delete(q.busy, r.to(call))
 	}
@@ -203,7 +209,7 @@ func (q *query) built(lambda ref, f form) (found []Content) {
 	for _, callee := range q.enter(lambda) {
 		for _, action := range callee.actions {
 			if action.Op == classfile.Invoke && q.Class(action.Member.Owner, q.module) == nil {
-				found = better(found, q.carried(ref{action, callee}, f))
+				found = firstKnown(found, q.carried(ref{action, callee}, f))
 			}
 		}
 	}
@@ -225,7 +231,7 @@ func (q *query) passed(call ref, f form) (found []Content) {
 		return nil
 	}
 	for _, argument := range bodies(call.node) {
-		found = better(found, q.contents(call.to(argument), f))
+		found = firstKnown(found, q.contents(call.to(argument), f))
 	}
 	return found
 }
@@ -244,8 +250,8 @@ func bodies(call *node) (found []*node) {
 	return found
 }
 
-// better returns the first answer unless only the second knows something.
-func better(first, second []Content) []Content {
+// firstKnown returns the first answer unless only the second knows something.
+func firstKnown(first, second []Content) []Content {
 	if anyKnown(first) || !anyKnown(second) {
 		return first
 	}

@@ -28,6 +28,14 @@ func (n *node) arguments() (arguments []*node, types []string) {
 	return n.operands[max(len(n.operands)-len(types), 0):], types
 }
 
+// spread returns the elements of an array that the method fills, as for a variable number of arguments, or else the node.
+func (n *node) spread() []*node {
+	if isArray := n.Op == classfile.Other; isArray { // step gives no other such node operands
+		return n.operands
+	}
+	return []*node{n}
+}
+
 func oneOf(typ string, operands ...*node) *node {
 	return &node{Instruction: &classfile.Instruction{Op: classfile.Cast}, typ: typ, operands: operands}
 }

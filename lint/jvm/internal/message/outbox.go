@@ -19,7 +19,7 @@ func isOutboxRow(class string) bool {
 // rowContents returns what a database call stores in an outbox. It returns nothing for any other call,
 // and for a row that the code only updates.
 func (q *query) rowContents(call ref) []Content {
-	for _, operand := range call.all(call.operands) {
+	for _, operand := range call.toEach(call.operands) {
 		if class := q.Class(operand.typ, q.module); class != nil && isOutboxRow(class.Name) {
 			return q.entityContents(operand)
 		}
@@ -31,6 +31,7 @@ func (q *query) rowContents(call ref) []Content {
 	return nil
 }
 
+// entityContents returns the body of a row, and notes its event type and its destination as topics.
 func (q *query) entityContents(row ref) (found []Content) {
 	class := q.Class(row.typ, q.module)
 	for _, value := range q.stored(row, q.firstField(class, "payload body data content message eventData eventPayload json event")) {
@@ -44,16 +45,12 @@ func (q *query) entityContents(row ref) (found []Content) {
 	return found
 }
 
-// statementContents takes any constant among the arguments of a statement for a possible name of the event.
+// statementContents returns the JSON among the arguments of a statement, and notes each constant there as a topic.
 func (q *query) statementContents(call ref) (found []Content) {
 	arguments, _ := call.arguments()
 	for _, argument := range arguments[min(1, len(arguments)):] {
-		values := []*node{argument}
-		if isArray := argument.Op == classfile.Other; isArray {
-			values = argument.operands
-		}
-		for _, value := range call.all(values) {
-			found = better(found, q.contents(value, asText))
+		for _, value := range call.toEach(argument.spread()) {
+			found = firstKnown(found, q.contents(value, asText))
 			q.addTopic(q.text(value))
 		}
 	}

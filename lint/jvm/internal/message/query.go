@@ -25,7 +25,7 @@ type ref struct {
 
 func (r ref) to(n *node) ref { return ref{n, r.frame} }
 
-func (r ref) all(nodes []*node) (refs []ref) {
+func (r ref) toEach(nodes []*node) (refs []ref) {
 	for _, n := range nodes {
 		refs = append(refs, r.to(n))
 	}
@@ -65,16 +65,16 @@ func (q *query) sources(r ref) (found []ref) {
 	case q.isSpent():
 		return nil
 	case r.Op == classfile.Cast:
-		return r.all(r.operands)
+		return r.toEach(r.operands)
 	case r.Op == classfile.Load:
 		return q.argument(r)
 	case r.Op == classfile.GetField:
 		return q.fieldValues(r)
 	case r.Member.Name == "requireNonNull" && len(r.operands) > 0:
-		return r.all(r.operands[:1])
+		return r.toEach(r.operands[:1])
 	}
 	for _, callee := range q.enter(r) {
-		found = append(found, ref{frame: callee}.all(callee.results)...)
+		found = append(found, ref{frame: callee}.toEach(callee.results)...)
 	}
 	return found
 }

@@ -2,13 +2,13 @@ package message
 
 import (
 	"cmp"
-	"maps"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
+	"github.com/evctl/evctl/lint/jvm/internal/jackson"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
@@ -94,7 +94,7 @@ func (q *query) bound(field classfile.Member) string {
 	if i < 0 {
 		return ""
 	}
-	prefix, suffix := propertyKey(class.Annotations[i].Value("prefix", "value"))+".", "."+propertyKey(field.Name)
+	prefix, suffix := jackson.Key(class.Annotations[i].Value("prefix", "value"))+".", "."+jackson.Key(field.Name)
 	var values []string
 	for key, value := range q.properties(q.module) {
 		if strings.HasPrefix(key, prefix) && strings.HasSuffix(key, suffix) {
@@ -133,25 +133,16 @@ func (q *query) expand(text string) string {
 	return ""
 }
 
-// propertyKey returns one spelling for the names that Spring treats alike, such as order-paid and orderPaid.
-func propertyKey(name string) string {
-	return strings.ReplaceAll(strings.ReplaceAll(strings.ToLower(name), "-", ""), "_", "")
-}
-
-// properties returns the settings of a module by their propertyKey.
+// properties returns the settings of a module by their jackson.Key.
 func (f *finder) properties(m *project.Module) map[string]string {
 	if f.settings[m] == nil {
-		f.settings[m] = map[string]string{}
-		all := f.configured(m)
-		for _, name := range slices.Sorted(maps.Keys(all)) {
-			f.settings[m][propertyKey(name)] = all[name]
-		}
+		f.settings[m] = f.configured(m)
 	}
 	return f.settings[m]
 }
 
 func (q *query) property(name string) string {
-	return q.properties(q.module)[propertyKey(name)]
+	return q.properties(q.module)[jackson.Key(name)]
 }
 
 // addTopic notes a topic, or the topic of a Cloud Stream binding or of a MicroProfile channel.

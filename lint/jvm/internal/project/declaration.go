@@ -251,3 +251,9 @@ func (s *scope) add(name term, typ []term, isMethod, isPublic bool) {
 	}
 	s.owner.Members = append(s.owner.Members, m)
 }
+
+// Text returns the text of a source, or "" if it cannot be read.
+func Text(files fs.FS, file string) string {
+	text, _ := readFile(files, file) // a new file has no former text
+	return string(text)
+}
