@@ -13,16 +13,14 @@ import (
 // This file tells the findings that need an extended call (flow.Call.Extended) from the established ones.
 // The established findings are those of the program without its extended calls. So an extended call
 // cannot move such a finding, or change its rule or its fingerprint.
-// The finding of a caller whose callee has only a doubt (doubt.go) is extended too.
 
 // splitExtended numbers the findings, and sets apart those that need an extended call.
 func (j *judge) splitExtended() (established, extended []evctl.Finding) {
-	if !hasExtendedCalls(j.flow) && !j.hasDoubts {
+	if !hasExtendedCalls(j.flow) {
 		numberCalls(j.findings)
 		return j.findings, nil
 	}
 	plain := newJudge(summarizeCalls(j.flow, func(c *flow.Call) bool { return !c.Extended }), nil, j.minConfidence)
-	plain.isPlain = true
 	plain.judgeDualWrites()
 	numberCalls(plain.findings)
 	established = withoutSettled(plain.findings, j.findings)

@@ -22,16 +22,15 @@ type judge struct {
 	funcs         map[*flow.Routine]*link.Func // the linked function of each routine
 	findings      []evctl.Finding
 	judged        map[evctl.Position]bool // the publishes that have their final verdict, which later rules skip
+	paired        map[evctl.Position]bool // those of judged that have their verdict from a pair
 	resent        map[string]bool         // see resentTables
-	isPlain       bool                    // the judge finds the established findings; see extended.go
-	hasDoubts     bool                    // an unsafe pair has become undecided, so that a caller may have an extended finding
 }
 
 // newJudge links the summary of a program.
 func newJudge(s *summary, sources []*project.Source, minConfidence link.Confidence) *judge {
 	j := &judge{
 		summary: s, flow: s.program, minConfidence: minConfidence,
-		funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{},
+		funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{}, paired: map[evctl.Position]bool{},
 	}
 	j.Package.Directives = directives(sources)
 	j.Program = link.Join([]*effects.Package{&j.Package})
@@ -71,7 +70,7 @@ func (j *judge) run() (findings []evctl.Finding, isExtended map[string]bool) {
 	for i := range findings {
 		j.ApplyIgnores(&findings[i])
 	}
-	return append(findings, j.directiveFaults()...), isExtended
+	return append(j.joinRepeats(findings), j.directiveFaults()...), isExtended
 }
 
 // judgeDualWrites runs the rules on writes that go with a publish or an outbox row.
@@ -83,7 +82,7 @@ func (j *judge) judgeDualWrites() {
 	j.judgeOutboxes()
 	for _, a := range linkAnswers {
 		if !j.judged[a.Position] {
-			a.Remedy = declareCall // the remedies of link are written for Go
+			a.Remedy = j.declareRemedy(a) // the remedies of link are written for Go
 			j.Answers = append(j.Answers, a)
 		}
 	}

@@ -9,7 +9,8 @@
 // calls. This package compares the transactions of a write and a publish, to find the rule that the pair breaks.
 //
 // The rules on dual writes are in listener.go, pair.go and outbox.go; judge.go runs them in that order, and
-// then lost.go and payment.go. payload.go only describes what is sent (internal/message, internal/jackson).
+// then lost.go and payment.go. repeat.go joins the findings of one publish.
+// payload.go only describes what is sent (internal/message, internal/jackson).
 //
 // An extended finding is one that must not fail a check unless lint.jvm.strict is set: it needs an
 // extended call (extended.go), or comes from doubt.go, lost.go or payment.go. The gate caps its severity.

@@ -136,6 +136,15 @@ func checkCompanyCode(t *testing.T, root string) {
 	r := run(t, jvm.Options{Root: root, Jars: []string{"lib/*.jar"}})
 	expect(t, about(r, "Quiet"), `error lint/dual-write: .*\(KafkaTemplate.send\).*`)
 
+	expect(t, about(r, "Sensors"), `warning lint/undecided: .*MqttClient.publish.*`)
+	const advised = "org.eclipse.paho.client.MqttClient.publish"
+	if !slices.ContainsFunc(r.Findings, func(f evctl.Finding) bool { return strings.Contains(f.Remedy, "{match: "+advised+",") }) {
+		t.Errorf("no remedy names %s", advised)
+	}
+	r = run(t, jvm.Options{Root: root, Jars: []string{"**/lib/**/*.jar"}, Sinks: []catalog.Sink{{Match: advised}}})
+	expect(t, about(r, "Sensors"), `error lint/dual-write: .*`)
+	expect(t, about(r, "Quiet"), `error lint/dual-write: .*`)
+
 	sinks := []catalog.Sink{{Match: "example.com/bus.Emit"}, {Match: "com.acme.bus.Bus.announce"}, {Match: "com.acme.bus.Bus.anounce"}}
 	r = run(t, jvm.Options{Root: root, Sinks: sinks})
 	expect(t, about(r, "Quiet"), `error lint/dual-write: .*\(Bus.announce\).*`)

@@ -19,87 +19,34 @@ import (
 type pair struct{ write, publish *link.Effect }
 
 // judgePairs judges the pairs that link has found, and then the publishes that link has left undecided.
-//
-// A publish that has a finding in a callee gets none in the callers. The Go analysis also reports a caller that adds its own write.
-// The JVM analysis does not, because it ignores branch conditions and so cannot tell whether that write ever runs together with the publish.
 func (j *judge) judgePairs(linkAnswers []link.Answer) {
-	var pairs []pair
 	for _, m := range j.Meets() {
-		pairs = append(pairs, pair{m.Write, m.Publish})
+		j.judgePair(pair{m.Write, m.Publish})
 	}
-	undecided := j.undecidedPublishes(linkAnswers)
-	for _, publish := range undecided {
-		pairs = append(pairs, j.pairsByTransaction(publish)...)
+	for _, publish := range j.undecidedPublishes(linkAnswers) {
+		j.pairByTransaction(publish)
 	}
-	faulty := map[*link.Site]bool{}            // the publishes that get a finding, because no committed outbox row makes them safe
-	for _, p := range slices.Backward(pairs) { // the first pair of a call gives the verdict
-		isLeftToCallers := !j.isPlain && j.doubtAbout(p) != ""
-		j.hasDoubts = j.hasDoubts || isLeftToCallers
-		faulty[p.publish.Site] = j.committedRow(p, j.addsOutboxRow) == nil && !isLeftToCallers
-	}
-	isUndecided := map[*link.Site]bool{}
-	for _, publish := range undecided {
-		isUndecided[publish.Site] = true
-	}
-	for _, p := range pairs {
-		if !repeatsCallee(p.publish, faulty, isUndecided) {
-			j.judgePair(p)
-		}
-	}
-	j.settleRepeats(undecided, faulty)
 }
 
-// undecidedPublishes returns the certain and the possible publishes of the calls that link has left undecided.
+// undecidedPublishes returns the publishes of the calls that link has left undecided.
 func (j *judge) undecidedPublishes(linkAnswers []link.Answer) (found []*link.Effect) {
 	undecided := map[evctl.Position]bool{}
 	for _, a := range linkAnswers {
 		undecided[a.Position] = undecided[a.Position] || !a.Safe
 	}
 	for _, f := range j.Program.Funcs {
-		found = append(found, effectsOf(f, func(e *link.Effect) bool { return undecided[e.Site.Pos] && (isPublish(e) || e.MayPublish()) })...)
+		found = append(found, effectsOf(f, func(e *link.Effect) bool { return undecided[e.Site.Pos] && isPublish(e) && !isJudgedByLink(e) })...)
 	}
 	return found
 }
 
-// pairsByTransaction pairs a publish with the earlier inserts whose transaction is still open.
+// pairByTransaction pairs a publish with an earlier insert whose transaction is still open.
 // Package link cannot find such a pair, because it does not know the JVM's transactions.
-func (j *judge) pairsByTransaction(publish *link.Effect) (found []pair) {
-	if !isPublish(publish) || isJudgedByLink(publish) {
-		return nil
-	}
+func (j *judge) pairByTransaction(publish *link.Effect) {
 	for _, write := range effectsOf(publish.Site.In, isInsert) {
 		if precedes(write, publish) && j.isInTransaction(write, publish) {
-			found = append(found, pair{write, publish})
+			j.judgePair(pair{write, publish})
 		}
-	}
-	return found
-}
-
-// repeatsCallee reports whether callees already have the findings of a publish. An undecided one
-// suffices only if another publish of the same call is faulty, so that a dual write is not left as a warning.
-func repeatsCallee(publish *link.Effect, faulty, undecided map[*link.Site]bool) bool {
-	isFaulty := func(e *link.Effect) bool { return isPublish(e) && passesInCallee(e, faulty) }
-	return isFaulty(publish) || passesInCallee(publish, undecided) && slices.ContainsFunc(publish.Site.Effects, isFaulty)
-}
-
-// passesInCallee reports whether the call chain of a publish passes one of some calls in a callee.
-func passesInCallee(publish *link.Effect, calls map[*link.Site]bool) bool {
-	for inner := publish.Next; inner != nil; inner = inner.Next {
-		if isCallee := inner.Site != publish.Site; isCallee && calls[inner.Site] {
-			return true
-		}
-	}
-	return false
-}
-
-// settleRepeats drops link's answer for an undecided call if each of its publishes has a finding in a callee.
-func (j *judge) settleRepeats(undecided []*link.Effect, faulty map[*link.Site]bool) {
-	isOpen := map[evctl.Position]bool{}
-	for _, publish := range undecided {
-		isOpen[publish.Site.Pos] = isOpen[publish.Site.Pos] || !passesInCallee(publish, faulty)
-	}
-	for at, open := range isOpen {
-		j.judged[at] = j.judged[at] || !open
 	}
 }
 
@@ -110,7 +57,7 @@ func (j *judge) judgePair(p pair) {
 	if j.judged[at.Pos] {
 		return
 	}
-	j.judged[at.Pos] = true
+	j.judged[at.Pos], j.paired[at.Pos] = true, true
 	if row := j.committedRow(p, j.addsOutboxRow); row != nil {
 		reason := fmt.Sprintf("%s publishes (%s) after the commit of an outbox row (%s), from which a relay delivers the event", display(r), publish.Sink, row.Sink)
 		j.answerSafe(link.PublishQuestion, at, reason)

@@ -1,11 +1,15 @@
 package jvm
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
+	"github.com/evctl/evctl/lint/link"
 )
 
 const (
@@ -13,6 +17,24 @@ const (
 	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks (" + guide + ")" + orException
 	orException = "; if a review shows that the code is correct, file an exception"
 )
+
+// declareRemedy returns the remedy for an answer that link has left undecided.
+// If a call of a client is the cause, it gives the entry of lint.sinks, because the client's jar would not decide the call.
+func (j *judge) declareRemedy(a link.Answer) string {
+	for _, c := range j.flow.ClientCalls {
+		at := position(c.In, c.Line)
+		isShown := slices.ContainsFunc(a.Chains(), func(r evctl.Related) bool { return r.Position == at })
+		if !isShown || !strings.Contains(a.Reason, c.Label) {
+			continue
+		}
+		effect := catalog.Publish
+		if c.Kind == flow.MayWrite {
+			effect = catalog.Write
+		}
+		return fmt.Sprintf("add {match: %s, effect: %s} to lint.sinks, or the effect run if the method has none (%s)", c.Method, effect, guide) + orException
+	}
+	return declareCall
+}
 
 // A framework decides the terms of a remedy.
 type framework int

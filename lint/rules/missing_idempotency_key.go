@@ -94,8 +94,8 @@ and no other request. It does not follow a key's origin, so a random key is not 
 
 | The payment's request options | Verdict |
 |---|---|
-| are absent, or the method creates them without a key | warning; error with ` + "`lint.jvm.strict`" + ` |
-| get a key in the method | not reported |
+| are absent, or the method or a helper creates them without a key | warning; error with ` + "`lint.jvm.strict`" + ` |
+| get a key in the method or that helper | not reported |
 | come from other code, or pass through it | undecided if no analysed code sets a key for that SDK; otherwise not reported |
 
 ## With pavedroad

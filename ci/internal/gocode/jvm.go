@@ -5,6 +5,7 @@ import (
 	"context"
 	"io/fs"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -62,6 +63,7 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 	}
 	found := l.coverCode(a)
 	l.countJVM(result)
+	l.noteShortSinks()
 	a.answers(out.Families["lint"], found)
 	return found, nil
 }
@@ -187,6 +189,16 @@ func (l linter) countJVM(result jvm.Result) {
 	isUncompiled := func(file string) bool { return slices.Contains(result.Uncompiled, file) }
 	if unread := slices.DeleteFunc(slices.Clone(result.Unanalysed), isUncompiled); len(unread) > 0 {
 		l.out.Notef("could not be read and was not analysed: %s", listed(unread))
+	}
+}
+
+// noteShortSinks names the sinks that give a class without its package. A finding could fail a check that such a sink has always passed.
+func (l linter) noteShortSinks() {
+	startsWithClass := regexp.MustCompile(`^([A-Z][\w$]*\.)+\w+$`)
+	for _, sink := range l.Policy.Config.Lint.Sinks {
+		if startsWithClass.MatchString(sink.Match) {
+			l.out.Notef("%s in lint.sinks matches nothing: put the package before the class", sink.Match)
+		}
 	}
 }
 

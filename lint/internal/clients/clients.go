@@ -14,7 +14,8 @@ const (
 	// Brokers are the clients that send messages.
 	Brokers = `org.apache.kafka io.confluent.kafka reactor.kafka io.vertx.kafka io.micronaut.configuration.kafka
 		com.rabbitmq reactor.rabbitmq io.micronaut.rabbitmq org.apache.qpid io.nats org.apache.pulsar org.apache.rocketmq
-		org.apache.activemq javax.jms jakarta.jms org.eclipse.paho org.eclipse.microprofile.reactive.messaging io.smallrye.reactive.messaging
+		org.apache.activemq javax.jms jakarta.jms org.eclipse.paho com.hivemq.client
+		org.eclipse.microprofile.reactive.messaging io.smallrye.reactive.messaging
 		org.springframework.kafka org.springframework.amqp org.springframework.jms org.springframework.pulsar org.springframework.cloud.stream
 		io.awspring.cloud.sqs io.awspring.cloud.sns io.awspring.cloud.messaging software.amazon.kinesis
 		software.amazon.awssdk.services.sqs software.amazon.awssdk.services.sns software.amazon.awssdk.services.kinesis

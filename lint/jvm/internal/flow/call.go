@@ -82,7 +82,7 @@ func (r *reader) invoke(in invocation, at place, current **scope) value {
 		result = r.dispatch(in, owner, declared, at, current)
 	}
 	if !isKotlinCheck {
-		result.key = r.followKey(in, at)
+		result.key = cmp.Or(r.followKey(in, at), result.key)
 	}
 	return result.as(typ)
 }
@@ -126,6 +126,9 @@ func (r *reader) dispatch(in invocation, owner *project.Class, declared method, 
 	}
 	defer r.noteSettling(effect, targets) // in the block of the call, if it gets one
 	if len(targets) > 0 {
+		if effect == "" {
+			r.enterClient(in, declared, at)
+		}
 		return r.callOwn(in, targets, at)
 	}
 	if effect == "" && runsStatement {
@@ -235,6 +238,9 @@ func (r *reader) callOwn(in invocation, targets []*Routine, at place) (result va
 		case !t.complete || len(t.Calls) > 0: // a target that is still being read may yet get calls
 			call.Targets = append(call.Targets, t)
 		}
+	}
+	if key := targets[0].returnsKey; key != nil && !call.Several {
+		result.key = new(*key) // each call returns options of its own
 	}
 	if call.Targets != nil {
 		result.result = r.add(call, at)

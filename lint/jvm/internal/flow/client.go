@@ -19,6 +19,35 @@ func newClientPackages() clientPackages {
 	return clientPackages{clients.Parse(clients.Brokers), clients.Parse(clients.Redis), clients.Parse(clients.Stores)}
 }
 
+// has reports whether a class belongs to a client.
+func (p clientPackages) has(class string) bool {
+	return p.brokers.Has(class) || p.redis.Has(class) || p.stores.Has(class)
+}
+
+// addPossible adds a call that may publish or write.
+func (r *reader) addPossible(in invocation, kind Kind, at place) {
+	call := r.add(in.call(kind), at)
+	if r.clients.has(in.Owner) {
+		call.Method = strings.NewReplacer("/", ".", "$", ".").Replace(in.Owner) + "." + in.Name
+		r.ClientCalls = append(r.ClientCalls, call)
+	}
+}
+
+// enterClient adds what a call into a client's jar may do. The client's code ends in a socket, and so does not show its effect.
+func (r *reader) enterClient(in invocation, declared method, at place) {
+	isInJar := declared.Method != nil && declared.class.Module == nil
+	if !isInJar || r.clients.has(r.routine.Class.Name) {
+		return
+	}
+	in.extended = true
+	switch r.clientEffect(in, declared) {
+	case frameworks.MayPublish:
+		r.addPossible(in, MayPublish, at)
+	case frameworks.MayWrite:
+		r.addPossible(in, MayWrite, at)
+	}
+}
+
 // The words by which the names of methods and classes are judged.
 const (
 	sendVerbs = "send publish produce emit enqueue xadd"

@@ -17,13 +17,14 @@ import (
 
 // indexEntities finds the tables of the entities, for the queries that name their classes.
 func (p *Program) indexEntities(classes []*project.Class) {
-	p.tables = map[string]string{}
+	p.tables, p.entityOf = map[string]string{}, map[string]string{}
 	for _, class := range classes {
 		if !p.typeHas(class.Name, frameworks.Entity, class.Module) && !p.typeHas(class.Name, frameworks.Table, class.Module) {
 			continue
 		}
 		table := p.tableOf(class.Name, class.Module)
 		p.tables[strings.ToLower(simpleName(class.Name))] = table
+		p.entityOf[table] = class.Name
 		if mentions(simpleName(class.Name), "outbox") {
 			p.Outboxes = append(p.Outboxes, table)
 		}

@@ -170,7 +170,9 @@ func (p *Program) follow(f Failure, at int) (_ Failure, isLeft bool) {
 		_, result := classfile.Types(f.Chain[1].In.method.Descriptor)
 		mayReportFailure := result != "V"
 		path := failurePath{r, at, at}
-		return f, !path.withholdsAck() && !(mayReportFailure && (path.keepsMessage() || path.firstThrow() != nil))
+		reactsToResult := mayReportFailure && (path.keepsMessage() || path.firstThrow() != nil)
+		isDealtWith := reactsToResult || path.withholdsAck()
+		return f, !isDealtWith
 	}
 	for clauses := call.clauses; ; {
 		i := slices.IndexFunc(clauses, func(c clause) bool { return p.catches(c, f.typ, r) })

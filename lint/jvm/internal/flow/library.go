@@ -26,11 +26,11 @@ func (r *reader) callLibrary(in invocation, effect frameworks.Effect, declared m
 	case frameworks.Save, frameworks.Insert, frameworks.Update, frameworks.Delete, frameworks.Read, frameworks.Execute, frameworks.Query:
 		result = r.callStore(in, effect, declared, at)
 	case frameworks.MayPublish:
-		r.add(in.call(MayPublish), at)
+		r.addPossible(in, MayPublish, at)
 	case frameworks.Cache:
 		r.add(in.call(Cache), at)
 	case frameworks.MayWrite:
-		r.add(in.call(MayWrite), at)
+		r.addPossible(in, MayWrite, at)
 	case frameworks.Raise:
 		if len(in.args) > 0 {
 			r.raise(in, in.args[0], at)

@@ -17,6 +17,7 @@ type origin struct {
 	// root is fromDatabase, or the position of a value among the routine's receiver and parameters, from 1.
 	root          int
 	entity, field string // the nearest entity that holds the value, and the field that does; "" if none was passed
+	read          string // the entity that a repository has read, or ""
 	viaLibrary    bool   // a library has returned the value, which may be a copy and no part of the entity
 }
 
@@ -59,6 +60,9 @@ func (r *reader) partOf(holder value, field string) *origin {
 	o := holder.origin()
 	if o.root == 0 || r.isTransient(holder.typ, field) {
 		return nil
+	}
+	if isUncast := holder.typ == object && o.entity == ""; isUncast { // the compiler casts no argument for a parameter of type Object
+		holder.typ = o.read
 	}
 	switch {
 	case r.isEntity(holder.typ):

@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 )
 
-// This file finds the payments of a routine, and follows their request options within the routine:
+// This file finds the payments of a routine, and follows their request options within the routine and out of its helpers:
 //
 //	Refund.create(params, RequestOptions.builder().setIdempotencyKey(key).build());
 

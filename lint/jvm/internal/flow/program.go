@@ -19,18 +19,20 @@ import (
 
 // A Program is the routines of a project's sources, and those that they reach.
 type Program struct {
-	Routines  []*Routine
-	Faults    []project.Fault
-	Outboxes  []string        // the tables of the entities that are named for an outbox
-	Called    map[string]bool // the configured methods that the code calls, as owner.name
-	Payments  []Payment
-	KeyedSDKs map[string]bool // the SDKs for which some code sets an idempotency key; see Payment.SDK
+	Routines    []*Routine
+	Faults      []project.Fault
+	ClientCalls []*Call         // the calls of clients that may publish or write
+	Outboxes    []string        // the tables of the entities that are named for an outbox
+	Called      map[string]bool // the configured methods that the code calls, as owner.name
+	Payments    []Payment
+	KeyedSDKs   map[string]bool // the SDKs for which some code sets an idempotency key; see Payment.SDK
 
 	*hierarchy
 	routines  map[*classfile.Method]*Routine
 	waiting   []*Routine            // the routines whose code is not read yet
 	depth     int                   // the number of nested routines that are being read
 	listeners map[string][]listener // the listeners of application events, by the class of the event
+	entityOf  map[string]string     // the class of an entity, by its table
 	tables    map[string]string     // the table of each entity, by the entity's simple name in lower case
 	entities  map[typeInModule]bool // the cached results of isEntity
 	clients   clientPackages
@@ -63,6 +65,7 @@ type summary struct {
 	wraps         propagation // the transaction in which the routine runs its function parameters
 	settles       settling    // what the routine or a callee may do about a message
 	returnsLoaded bool        // the result comes from a database read
+	returnsKey    *KeyState   // the key of the request options that the routine returns; may be nil
 	changes       []string    // the fields of the receiver that the routine assigns
 	edits         []edit      // the changes of the receiver, of the parameters, and of what they hold
 	returns       origin      // the origin of the result
@@ -114,6 +117,7 @@ type Call struct {
 	In          *Routine // the routine that makes the call
 	Line        int
 	Label       string // Class.method
+	Method      string // of a call in Program.ClientCalls: the full name, as lint.sinks takes it
 	Topic       string // the first constant among the arguments
 	Targets     []*Routine
 	Several     bool // the method has several implementations; Targets omits those that have no calls

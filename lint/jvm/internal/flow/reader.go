@@ -56,6 +56,7 @@ func (r *reader) readMethod() {
 	}
 	returned, returnLine := r.inline(m, entryValues(m, parameters), place{ownLines: true})
 	r.routine.returnsLoaded, r.routine.returns = returned.loaded, returned.origin()
+	r.routine.returnsKey = returned.key
 	r.markSwallowed()
 	r.sendResult(m, returned, returnLine)
 	r.runUnusedClosures()

@@ -54,7 +54,11 @@ func (r *reader) callStore(in invocation, effect frameworks.Effect, declared met
 	if call.Verb != sqltext.Select {
 		return value{}
 	}
-	return value{loaded: true, from: &origin{root: fromDatabase}}
+	from := &origin{root: fromDatabase}
+	if effect == frameworks.Read {
+		from.read = r.entityOf[call.Table]
+	}
+	return value{loaded: true, from: from}
 }
 
 // isName reports whether a text may be the name of a table.

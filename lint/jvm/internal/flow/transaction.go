@@ -49,7 +49,7 @@ const (
 	OpenTx
 )
 
-// A Tx is a transaction. Two are the same if they are equal.
+// A Tx is a transaction. Two are equal if they have the same state, and the same code began them or both are inherited.
 type Tx struct {
 	State TxState
 	Start any // identifies the routine, call or scope that began the transaction; nil if inherited from the caller

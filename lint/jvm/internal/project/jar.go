@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bmatcuk/doublestar/v4"
+
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 )
@@ -26,12 +28,15 @@ func (p *Project) readJars(root, pattern string) {
 		home, _ := os.UserHomeDir() // without one, nothing matches
 		glob = filepath.Join(home, rest)
 	}
-	var jars []string
-	if filepath.IsAbs(glob) {
-		jars, _ = filepath.Glob(glob)
-	} else {
-		jars, _ = filepath.Glob(filepath.Join(escape(root), glob))
+	if !filepath.IsAbs(glob) {
+		glob = filepath.Join(escape(root), glob)
 	}
+	var options []doublestar.GlobOption
+	if strings.Contains(pattern, "**") {
+		options = append(options, doublestar.WithFilesOnly(), doublestar.WithNoFollow()) // links may form a cycle
+	}
+	jars, _ := doublestar.FilepathGlob(glob, options...) // a malformed pattern matches nothing
+	slices.Sort(jars)
 	if len(jars) == 0 {
 		p.Faults = append(p.Faults, Fault{File: pattern, Cause: "no jar matches this entry of lint.jvm.jars"})
 	}
@@ -49,7 +54,7 @@ func (p *Project) readJars(root, pattern string) {
 
 // escape makes a glob that matches only the given path.
 func escape(name string) string {
-	return strings.NewReplacer("[", "[[]", "*", "[*]", "?", "[?]").Replace(name)
+	return strings.NewReplacer("[", "[[]", "*", "[*]", "?", "[?]", "{", "[{]", "}", "[}]").Replace(name)
 }
 
 // readJar adds every readable class of a jar, and returns the first error.
