@@ -40,7 +40,7 @@ type sent struct {
 func findPayloads(files fs.FS, p *project.Project, program *flow.Program, o Options) (facts codefacts.Facts) {
 	d := &describer{Program: program, history: newHistory(files, p, o), index: jackson.NewIndex(files, p.Classes)}
 	d.formerIndex = d.index
-	if slices.ContainsFunc(o.Changed, codefacts.IsJVMConfiguration) {
+	if d.configurations != nil {
 		d.formerIndex = jackson.NewIndex(o.Former, p.Classes)
 	}
 	messages := message.Find(p.Classes, program, d.index.Settings)

@@ -28,11 +28,16 @@ type history struct {
 	gone     []*project.Declaration            // those of former that their file no longer has
 	names    map[string]bool                   // the simple names of the classes on either side
 	remapped []*project.Module                 // those whose code sets up a mapper differently
+
+	configurations []string // the changed files of settings
 }
 
 func newHistory(files fs.FS, p *project.Project, o Options) *history {
 	h := &history{files: files, current: map[*project.Source][]*project.Declaration{}, former: map[string][]*project.Declaration{}, names: map[string]bool{}}
 	for _, file := range o.Changed {
+		if codefacts.IsJVMConfiguration(file) {
+			h.configurations = append(h.configurations, file)
+		}
 		if !IsSource(file) {
 			continue
 		}
@@ -125,16 +130,20 @@ func (h *history) predecessor(class *project.Class) *project.Declaration {
 // A table holds the shapes of a class, now and before the change.
 type table struct {
 	now, before []codefacts.Shape
-	via         []evctl.Position // the project's classes among the shapes, their supertypes, and the setups of the mapper
+	via         []evctl.Position // the files of the changed classes and of the mapper; unlike calls, they have no line
 	doubt       string           // what the former text does not tell
 
 	naming, formerNaming jackson.Naming // of the mapper
 }
 
 func (d *describer) tableOf(s sent, root message.Content) table {
-	mapper := s.mapper(d.index, root)
-	t := table{naming: mapper.Naming, formerNaming: s.mapper(d.formerIndex, root).Naming}
-	for _, file := range mapper.Files {
+	mapper, formerMapper := s.mapper(d.index, root), s.mapper(d.formerIndex, root)
+	t := table{naming: mapper.Naming, formerNaming: formerMapper.Naming}
+	files := mapper.Files
+	if !reflect.DeepEqual(mapper, formerMapper) {
+		files = slices.Concat(files, d.configurations)
+	}
+	for _, file := range files {
 		t.via = append(t.via, evctl.Position{File: file})
 	}
 	isReconfigured := mapper.Unknown != "" && !reflect.DeepEqual(d.index.Configured(s.module), d.formerIndex.Configured(s.module))
@@ -170,7 +179,9 @@ func (d *describer) readText(t *table, shape *codefacts.Shape, class *project.Cl
 		current, former = append(current, now), append(former, before)
 		isChanged = isChanged || before != now
 		isInDoubt = isInDoubt || d.dropsClass(before.Extends, now.Extends) || reshapes(before, now)
-		t.via = append(t.via, evctl.Position{File: c.Source.File, Line: now.Line})
+		if !now.Equal(d.predecessor(c)) {
+			t.via = append(t.via, evctl.Position{File: c.Source.File})
+		}
 	}
 	now := propertiesOf(current, t.naming)
 	for i, f := range shape.Fields {

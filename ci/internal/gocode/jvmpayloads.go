@@ -82,17 +82,21 @@ func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payloa
 	isRetyped := !reflect.DeepEqual(now, before)
 	losesName := isRetyped && len(payloads.Losses([]codefacts.Payload{before}, []codefacts.Payload{now})) > 0
 	hasNewSchema := slices.ContainsFunc(c.subjects, r.IsAbout)
-	isChanged := isRetyped || hasNewSchema || c.isNewLine(now.Position)
-	isEditedNearby := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return c.Change.Paths[at.File] })
+	isRebound := hasNewSchema || c.isNewLine(now.Position)
 	isInDoubt := now.Doubt != ""
-	isNewMismatch := isChanged || isEditedNearby || isInDoubt
-	isNewUndecided := isChanged && !losesName && !isInDoubt // a loss and a doubt have findings of their own
+	isCallEdited := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return at.Line > 0 && c.Change.Paths[at.File] })
+	isAnyFileEdited := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return c.Change.Paths[at.File] })
 	for _, f := range r.Findings {
-		isNew := isNewMismatch
-		if f.Rule == lintrules.Undecided.ID {
-			isNew = isNewUndecided
-		}
 		wasThere := slices.ContainsFunc(former.Findings, func(old evctl.Finding) bool { return old.ID() == f.ID() })
+		var isNew bool
+		switch {
+		case f.Rule == lintrules.Undecided.ID: // a loss and a doubt have findings of their own
+			isNew = (isRebound || isRetyped) && !losesName && !isInDoubt
+		case payloads.IsAboutName(f): // the former payload tells the names, but not the types
+			isNew = isRebound || !wasThere || isCallEdited || isInDoubt
+		default:
+			isNew = isRebound || isRetyped || isAnyFileEdited || isInDoubt
+		}
 		if standsForLoss := losesName && !wasThere; !standsForLoss {
 			f = capExtended(c.config, f)
 		}

@@ -59,14 +59,28 @@ func Unchecked(p codefacts.Payload, reason, remedy string) Result {
 }
 
 func unknown(p codefacts.Payload) Result {
-	remedy := "name the event on the " + typeNoun(p) + ": " + directive(p)
+	remedy := "name the event on the Go type: " + directive(p)
 	if typed := cmp.Or(p.Inner, &p); typed.Shapes == nil {
 		remedy += "; lint does not see the type here, so then file an exception"
 	}
-	if isJVM(p) && namedShape(p).Type == "" { // no directive tells the JSON
+	if !isJVM(p) {
+		return Unchecked(p, p.Unknown, remedy)
+	}
+	switch class := namedShape(p); {
+	case p.Shapes == nil:
+		remedy = "no class was found for the message; if it is JSON, let Jackson write it from a class"
+	case class.Writes != codefacts.Struct: // no directive tells the JSON
 		remedy = validateInstead
+	default:
+		remedy = "name the event on the class " + class.Name + ": " + directive(p)
 	}
 	return Unchecked(p, p.Unknown, remedy)
+}
+
+// IsAboutName reports whether a mismatch is a name that only the type or only the schema has.
+func IsAboutName(f evctl.Finding) bool {
+	kind, _, _ := strings.Cut(f.Key, " ")
+	return kind == "name" || kind == "required"
 }
 
 const validateInstead = "validate the encoded event in a test and file an exception"

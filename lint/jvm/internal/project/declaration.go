@@ -2,6 +2,7 @@ package project
 
 import (
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -41,6 +42,16 @@ type Member struct {
 	Header
 	Type     []string // its words
 	IsMethod bool
+}
+
+// Equal reports whether another declaration, which may be nil, differs at most in its lines.
+func (d *Declaration) Equal(other *Declaration) bool {
+	sameMember := func(a, b Member) bool { return a.equal(b.Header) && slices.Equal(a.Type, b.Type) }
+	return other != nil && d.equal(other.Header) && slices.Equal(d.Extends, other.Extends) && slices.EqualFunc(d.Members, other.Members, sameMember)
+}
+
+func (h Header) equal(other Header) bool {
+	return h.Name == other.Name && slices.Equal(h.Modifiers, other.Modifiers) && maps.EqualFunc(h.Annotations, other.Annotations, slices.Equal)
 }
 
 // Declarations returns the classes of the source, or none if it cannot be read.
