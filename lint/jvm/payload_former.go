@@ -127,6 +127,15 @@ func (h *history) predecessor(class *project.Class) *project.Declaration {
 	return best
 }
 
+// isNew reports whether the change adds a class, or else the source that sends a library's class. Without a base, all are new.
+func (h *history) isNew(class *project.Class, sender string) bool {
+	if h.declaration(class) != nil {
+		return h.predecessor(class) == nil
+	}
+	former, isChanged := h.former[sender]
+	return isChanged && former == nil
+}
+
 // A table holds the shapes of a class, now and before the change.
 type table struct {
 	now, before []codefacts.Shape
@@ -147,7 +156,8 @@ func (d *describer) tableOf(s sent, root message.Content) table {
 		t.via = append(t.via, evctl.Position{File: file})
 	}
 	isReconfigured := mapper.Unknown != "" && !reflect.DeepEqual(d.index.Configured(s.module), d.formerIndex.Configured(s.module))
-	if isReconfigured || slices.ContainsFunc(d.remapped, s.module.RunsWith) {
+	isRemapped := isReconfigured || slices.ContainsFunc(d.remapped, s.module.RunsWith)
+	if isRemapped && !d.isNew(root.Class, s.Position.File) {
 		t.doubt = "the settings of a mapper have changed, so " + innermost(root.Class.Name) + " may have lost names"
 	}
 	signature := fmt.Sprintf(cmp.Or(root.Container, "%s"), "L"+root.Class.Name+";")
