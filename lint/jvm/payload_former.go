@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/jackson"
 	"github.com/evctl/evctl/lint/jvm/internal/message"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
@@ -170,10 +171,35 @@ func (d *describer) tableOf(s sent, root message.Content) table {
 		former := *shape
 		if class := d.Class(strings.ReplaceAll(name, ".", "/"), s.module); class != nil {
 			former.Fields = d.readText(&t, shape, class)
+			if shape.Writes == codefacts.Opaque {
+				d.readHeld(&t, classfile.Type{Name: class.Name}, s.module, map[*project.Class]bool{})
+			}
 		}
 		t.before = append(t.before, former)
 	}
 	return t
+}
+
+// readHeld reads the text of each class that a value of unknown JSON may be or hold. No shape shows those classes, so a lost name is a doubt.
+func (d *describer) readHeld(t *table, typ classfile.Type, from *project.Module, seen map[*project.Class]bool) {
+	for _, argument := range typ.Arguments {
+		d.readHeld(t, argument, from, seen)
+	}
+	declared := d.Class(typ.Name, from)
+	if declared == nil || declared.Source == nil || seen[declared] {
+		return
+	}
+	seen[declared] = true
+	for _, class := range d.Instances(declared, from) {
+		d.readText(t, &codefacts.Shape{Name: innermost(class.Name)}, class)
+		for _, c := range d.Lineage(class) {
+			for _, f := range c.Fields {
+				if !f.Flags.Has(classfile.Static) {
+					d.readHeld(t, classfile.ParseType(cmp.Or(f.Signature, f.Descriptor)), from, seen)
+				}
+			}
+		}
+	}
 }
 
 // readText gives the fields of a shape their lines, and returns the fields that its class had before the change.
