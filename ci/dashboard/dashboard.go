@@ -46,6 +46,9 @@ type Repository struct {
 	Notes    []string        `json:"notes,omitempty"`
 	Policy   *Policy         `json:"policy,omitempty"`  // its own
 	Differs  []string        `json:"differs,omitempty"` // from the group's
+	// ExceptionsFile is empty if the repository has none. CodeOwners are those of that file.
+	ExceptionsFile string   `json:"exceptionsFile,omitempty"`
+	CodeOwners     []string `json:"codeOwners,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
@@ -79,6 +82,8 @@ type Exception struct {
 	Took     *int `json:"took,omitempty"`
 	Renewals int  `json:"renewals,omitempty"` // how often it was renewed before
 	Findings int  `json:"findings"`           // that it waives today
+	// Unwaived counts the findings that it matches and does not waive, as after its last day.
+	Unwaived int `json:"unwaived,omitempty"`
 	// Unapproved says that the approver is none of the group's, so the exception waives nothing.
 	Unapproved bool   `json:"unapproved,omitempty"`
 	Renews     string `json:"renews,omitempty"` // the id of the exception that this one follows
