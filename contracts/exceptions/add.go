@@ -45,7 +45,7 @@ func Add(path string, filing Filing, now time.Time, resolve func(string) (string
 		}
 	}
 	request := exceptionfile.Request{Rules: filing.Rules, Match: filing.Match.stored(),
-		Waives: exceptionfile.Description(filing.Waives), ExpiresAt: format(filing.ExpiresAt),
+		Waives: filing.Waives.stored(), ExpiresAt: format(filing.ExpiresAt),
 		Reason: filing.Reason, Owner: filing.Owner, URL: filing.URL, Renews: filing.Renews}
 	return exceptionfile.Append(path, request, now, func(text []byte) (*File, error) { return Parse(path, text, resolve) })
 }

@@ -18,6 +18,8 @@ type Description struct {
 	Subject    string   `json:"subject,omitempty"` // an event type, a function, or another part of the service
 	File       string   `json:"file,omitempty"`
 	Finding    string   `json:"finding,omitempty"` // in words
+	// Consumers are the services that the findings break.
+	Consumers []string `json:"consumers,omitempty"`
 }
 
 // namedOperations is how many operations the line of a description names.
@@ -35,12 +37,12 @@ func (d Description) String() string {
 	}
 	place := strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), " ")
 	if place == "" || d.Finding == "" {
-		return place + d.Finding
+		return place + d.findingWithConsumers()
 	}
-	return place + ": " + d.Finding
+	return place + ": " + d.findingWithConsumers()
 }
 
-// Describe returns the description of the first finding, with the operations of all findings.
+// Describe returns the description of the first finding, with the operations and the consumers of all findings.
 func Describe(findings []evctl.Finding) Description {
 	if len(findings) == 0 {
 		return Description{}
@@ -50,6 +52,7 @@ func Describe(findings []evctl.Finding) Description {
 	others := 0
 	for _, f := range findings {
 		d.Operations = append(d.Operations, operationsOf(f)...)
+		d = d.hitting(f.Consumers)
 		if wording(f) != d.Finding {
 			others++
 		}
@@ -90,8 +93,17 @@ func (d Description) within(m Match) Description {
 	return d
 }
 
+// hitting returns the description with further consumers.
+func (d Description) hitting(consumers []string) Description {
+	all := slices.Concat(d.Consumers, consumers)
+	slices.Sort(all)
+	d.Consumers = slices.Compact(all)
+	return d
+}
+
 // Described returns a copy of the file in which each exception is described by the findings
 // that it matches. An exception without such a finding keeps its stored description.
+// The stored consumers always stay, because a check may lack the list that named them.
 func (f *File) Described(findings []evctl.Finding) *File {
 	byTarget := map[match.Target][]int{}
 	for i := range findings {
@@ -119,7 +131,7 @@ func (f *File) Described(findings []evctl.Finding) *File {
 			}
 		}
 		if len(covered) > 0 {
-			described.Exceptions[i].Waives = Describe(covered).within(e.Match)
+			described.Exceptions[i].Waives = Describe(covered).within(e.Match).hitting(e.Waives.Consumers)
 		}
 	}
 	return &described

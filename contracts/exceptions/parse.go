@@ -97,7 +97,7 @@ func (r *reader) read() {
 	r.readID()
 	r.readRules()
 	r.readMatch()
-	r.e.Waives = Description(r.Waives).within(r.e.Match)
+	r.e.Waives = fromStored(r.Waives).within(r.e.Match)
 	if strings.TrimSpace(r.Reason) == "" {
 		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}

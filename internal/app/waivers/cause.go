@@ -59,7 +59,7 @@ func pendingFor(fingerprint string, checked *report.Report) (id string) {
 // addition that make up a rename.
 func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl.Finding) {
 	identities, words := []string{named.Identity}, []string{filing.Waives.Finding}
-	consumers := slices.Clone(named.Consumers)
+	consumers := slices.Clone(filing.Waives.Consumers)
 	for _, f := range sameCause {
 		if f.Identity == "" || isFiled(f) || slices.Contains(identities, f.Identity) {
 			continue
@@ -75,10 +75,8 @@ func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl
 	if more := len(words) - maxWorded; more > 0 {
 		words = append(words[:maxWorded], fmt.Sprintf("and %d more", more))
 	}
-	if len(consumers) > 0 {
-		slices.Sort(consumers)
-		words = append(words, "hits "+strings.Join(slices.Compact(consumers), ", "))
-	}
+	slices.Sort(consumers)
+	filing.Waives.Consumers = slices.Compact(consumers)
 	filing.Match.Identity = strings.Join(identities, " ")
 	filing.Waives.Finding = strings.Join(words, "; ")
 }
