@@ -46,7 +46,7 @@ func textOverview(b *strings.Builder, r *Report, style Style) {
 	if name, step := nextStep(services); step.Clause != "" {
 		fmt.Fprintf(b, "Next step for %s: %s (evctl explain %s)\n", escape.Line(name), escape.Line(step.Next), step.Clause)
 	}
-	b.WriteString("evctl rfc -v lists every clause and operation.\n")
+	b.WriteString("evctl rfc -v lists every clause and operation, and --explain-missing what to add for each.\n")
 }
 
 // shortRows returns the seven requirements, without the advice that follows each cause.

@@ -34,7 +34,7 @@ const (
 func checkKey013(s *target, v *verdict.Sheet) {
 	at := s.Position("spec", "clients")
 	if len(s.Spec.Clients) == 0 {
-		v.NotConfigured(at, "the contract names no clients")
+		v.NotConfigured(at, askForClients)
 		return
 	}
 	ttl, operation := shortestTTL(s)

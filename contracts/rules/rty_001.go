@@ -55,7 +55,7 @@ func checkRty001(s *target, v *verdict.Sheet) {
 	v.On("", s.MoneyMoving())
 	at := s.Position("spec", "retries")
 	if len(s.Spec.Clients) == 0 && s.Layers.State == service.Absent {
-		v.NotConfigured(at, "the contract names no clients and no retries")
+		v.NotConfigured(at, "the contract names no clients and no retries; list the callers in spec.clients, and the files of each mesh or gateway in spec.retries")
 		return
 	}
 	var worst []hop

@@ -22,11 +22,14 @@ retryThrottling. A budget without a number is 20%.
 - Confidence: exact for what is declared`,
 }
 
+const askForClients = "the contract names no clients; list them in spec.clients, such as " +
+	"[{name: web, role: key_holder, maxAttempts: 3, retryBudget: 0.1, retryHorizon: 1h}]"
+
 func checkRty007(s *target, v *verdict.Sheet) {
 	if len(s.Spec.Clients) == 0 && onlyAnswersReads(s) {
 		v.NotApplicable(s.Position("spec", "clients"), "the service has no mutating operations")
 	} else if len(s.Spec.Clients) == 0 {
-		v.NotConfigured(s.Position("spec", "clients"), "the contract names no clients")
+		v.NotConfigured(s.Position("spec", "clients"), askForClients)
 	}
 	for i, c := range s.Spec.Clients {
 		v.On(c.Name, s.MoneyMoving())

@@ -204,6 +204,6 @@ func recordUses(s *target, v *verdict.Sheet, judge func(recordUse)) {
 	case shared.Mode == "none" || s.Spec.OpenAPI == "" && len(s.Spec.Operations) == 0:
 		v.NotApplicable(at, "the service has no operations that take a key")
 	default:
-		v.NotConfigured(at, "the contract names no record table; set idempotency.record.table")
+		v.NotConfigured(at, "the contract names no record table; set idempotency.record.table, or for Redis idempotency.record.store")
 	}
 }

@@ -100,7 +100,7 @@ func (s *Service) loadAPI() error {
 	names := s.Spec.APIs()
 	switch {
 	case len(names) == 0:
-		s.API.Why = "the contract names no OpenAPI document"
+		s.API.Why = "the contract names no OpenAPI document; name its file or URL in spec.openapi"
 		return nil
 	case isAddress(names[0]):
 		s.API = s.observedAPI(names[0])
@@ -140,7 +140,7 @@ func (s *Service) loadMetrics() error {
 		s.Metrics = s.observedMetrics()
 		return nil
 	case m.File == "":
-		s.Metrics.Why = "the contract names no metrics file"
+		s.Metrics.Why = "the contract names no metrics file; name the path of the endpoint in metrics.scrape, or a saved scrape in metrics.file"
 		return nil
 	}
 	text, err := s.read(m.File, "spec", "metrics", "file")

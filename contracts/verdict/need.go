@@ -27,7 +27,7 @@ func Endpoints(sheet *Sheet, s *service.Service) iter.Seq[service.Endpoint] {
 	return func(yield func(service.Endpoint) bool) {
 		at := s.Position("spec", "openapi")
 		if s.API.State == service.Absent && len(s.Spec.Operations) > 0 {
-			sheet.Inconclusive(s.Position("spec", "operations"), "the contract lists operations but names no OpenAPI document").Lacking()
+			sheet.Inconclusive(s.Position("spec", "operations"), "the contract lists operations but names no OpenAPI document; name its file or URL in spec.openapi").Lacking()
 			return
 		}
 		if !Need(sheet, s.API, at) {

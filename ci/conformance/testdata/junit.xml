@@ -83,10 +83,10 @@
       <skipped message="not applicable: shop/openapi.yaml:4:11: the operation has no Idempotency-Key header; see KEY-001"></skipped>
     </testcase>
     <testcase classname="rfc/rec-001" name="REC-001 shop">
-      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table, or for Redis idempotency.record.store"></skipped>
     </testcase>
     <testcase classname="rfc/rec-002" name="REC-002 shop">
-      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table"></skipped>
+      <skipped message="no evidence yet: shop/contract.yaml:10:3: the contract names no record table; set idempotency.record.table, or for Redis idempotency.record.store"></skipped>
     </testcase>
     <testcase classname="rfc/rec-004" name="REC-004 shop pay">
       <skipped message="not applicable: shop/openapi.yaml:3:10: the operation has no Idempotency-Key header; see KEY-001"></skipped>
