@@ -50,6 +50,7 @@ func (d *draft) addBuild() {
 	if len(d.Publishes) == 0 {
 		d.Publishes = d.unreadOutbox()
 	}
+	d.addChannels()
 	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
 	for _, list := range []*[]contracttext.Entry{&d.Publishes, &d.Consumes} {
 		if client != "" && len(*list) == 0 {

@@ -12,6 +12,9 @@
 // adds is found only in FastAPI, Flask, Express and NestJS, and only if the router is imported and
 // mounted once. A schema.sql or structure.sql stands in for migrations that are not plain SQL.
 //
+// The channels of Quarkus and the bindings of Spring Cloud Stream become publishes and consumes, as
+// application.properties or application.yml sets them for production. Compiled classes are not read.
+//
 // In Go code, constant topics become publishes and consumes, with the outbox or inbox table that
 // the same code uses. A Debezium connector that captures the outbox gives via: cdc. The only file
 // of KafkaTopic resources becomes org.topics in a new evctl.yaml.
@@ -36,6 +39,9 @@ import (
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/lint"
 )
+
+// NoOwner is the owner in a proposed contract if no file names one.
+const NoOwner = "nobody yet"
 
 // A Result is what can be proposed for a repository.
 type Result struct {
@@ -84,7 +90,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 		case exists(files, target):
 			p.note(target, "exists and is not a service contract, so none is proposed")
 		default:
-			p.propose(ctx, root, target, cmp.Or(owner(target), "nobody yet"))
+			p.propose(ctx, root, target, cmp.Or(owner(target), NoOwner))
 		}
 	}
 	return p.Result, ctx.Err()

@@ -3,6 +3,7 @@ package jackson
 import (
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/appconfig"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
@@ -12,13 +13,13 @@ func Key(name string) string {
 }
 
 // settingsOf returns the configuration of the applications that hold a module. Its keys are spelled by Key.
-func (x *Index) settingsOf(module *project.Module) (all []project.Setting) {
+func (x *Index) settingsOf(module *project.Module) (all []appconfig.Setting) {
 	for _, m := range x.modules {
 		if m != module && !m.Sees(module) && !module.Sees(m) {
 			continue
 		}
 		if _, isRead := x.settings[m]; !isRead {
-			x.settings[m] = project.Settings(x.files, m)
+			x.settings[m] = appconfig.Read(x.files, m.Dir)
 			for i, s := range x.settings[m] {
 				x.settings[m][i].Key = Key(s.Key)
 			}
@@ -45,7 +46,7 @@ func (x *Index) Configured(module *project.Module) (changes Mapper) {
 				value = varies
 			}
 			changes.set(key, value)
-			general[key] = general[key] || !s.InProfile
+			general[key] = general[key] || s.Profile == ""
 		}
 	}
 	for key, isGeneral := range general {
@@ -61,7 +62,7 @@ const harmlessKeys = `deserialization.* parser.* read.* json.read.* constructor-
 	fail-on-* accept-case-insensitive-enums find-and-add-modules`
 
 // readKey applies one key, and reports whether its effect is known.
-func (m *Mapper) readKey(s project.Setting) bool {
+func (m *Mapper) readKey(s appconfig.Setting) bool {
 	key, isForJackson := cutPrefix(s.Key, "spring.jackson.", "spring.jackson2.", "quarkus.jackson.")
 	constant := func(text string) string { return strings.ToUpper(strings.ReplaceAll(text, "-", "_")) }
 	value := constant(s.Value)
@@ -85,12 +86,12 @@ func (m *Mapper) readKey(s project.Setting) bool {
 }
 
 // namesVersion3 reports whether a setting names Spring's serializer for Jackson 3.
-func namesVersion3(s project.Setting) bool { return simpleName(s.Value) == "JacksonJsonSerializer" }
+func namesVersion3(s appconfig.Setting) bool { return simpleName(s.Value) == "JacksonJsonSerializer" }
 
-func isForQuarkus(s project.Setting) bool { return hasPrefix(s.Key, "quarkus.", "mp.messaging.") }
+func isForQuarkus(s appconfig.Setting) bool { return hasPrefix(s.Key, "quarkus.", "mp.messaging.") }
 
 // configuredSerializers returns the classes that a configuration names as Kafka's serializer of values.
-func configuredSerializers(settings []project.Setting) (names []string) {
+func configuredSerializers(settings []appconfig.Setting) (names []string) {
 	for _, s := range settings {
 		if strings.HasSuffix(s.Key, "value-serializer") || strings.HasSuffix(s.Key, valueSerializer) {
 			names = append(names, s.Value)

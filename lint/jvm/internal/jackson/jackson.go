@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/appconfig"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
@@ -20,12 +21,12 @@ type Index struct {
 	setups    []*setup
 	injecting []*project.Module // the modules that use a framework
 	version3  []*project.Module // the modules that use Jackson 3
-	settings  map[*project.Module][]project.Setting
+	settings  map[*project.Module][]appconfig.Setting
 }
 
 // NewIndex indexes classes, which must still have their code.
 func NewIndex(files fs.FS, classes []*project.Class) *Index {
-	x := &Index{files: files, classes: map[string][]*project.Class{}, extended: map[string]bool{}, settings: map[*project.Module][]project.Setting{}}
+	x := &Index{files: files, classes: map[string][]*project.Class{}, extended: map[string]bool{}, settings: map[*project.Module][]appconfig.Setting{}}
 	for _, c := range classes {
 		x.classes[c.Name] = append(x.classes[c.Name], c)
 		if len(c.Supertypes) > 0 {

@@ -7,7 +7,7 @@ import "github.com/evctl/evctl/lint/jvm/internal/project"
 func (x *Index) Settings(module *project.Module) map[string]string {
 	all := map[string]string{}
 	for _, s := range x.settingsOf(module) {
-		if s.InProfile {
+		if s.Profile != "" {
 			continue
 		}
 		if earlier, isSet := all[s.Key]; isSet && earlier != s.Value {

@@ -3,10 +3,10 @@ package message
 import (
 	"cmp"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/appconfig"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/jackson"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
@@ -107,30 +107,15 @@ func (q *query) bound(field classfile.Member) string {
 	return q.expand(values[0])
 }
 
-// placeholder matches ${name} and ${name:default}, without a placeholder inside.
-var placeholder = regexp.MustCompile(`\$\{([^${}:]+)(?::([^${}]*))?\}`)
+// maxText bounds a text.
+const maxText = 1000
 
-// The limits of a text, and of the placeholders in it.
-const (
-	maxText         = 1000
-	maxPlaceholders = 20
-)
-
-// expand replaces the placeholders of a text with properties or defaults. It returns "" if one has neither.
+// expand replaces the placeholders of a text, and notes their names. It returns "" if one has no value.
 func (q *query) expand(text string) string {
-	for range maxPlaceholders {
-		match := placeholder.FindStringSubmatch(text)
-		if match == nil {
-			return text
-		}
-		q.settings = append(append(q.settings, match[1]), strings.Split(match[1], ".")...)
-		value := cmp.Or(q.property(match[1]), match[2])
-		if value == "" {
-			break
-		}
-		text = strings.Replace(text, match[0], value, 1)
-	}
-	return ""
+	return appconfig.Expand(text, func(name string) string {
+		q.settings = append(append(q.settings, name), strings.Split(name, ".")...)
+		return q.property(name)
+	})
 }
 
 // properties returns the settings of a module by their jackson.Key.

@@ -1,10 +1,14 @@
-package project
+// Package appconfig reads the configuration of a Spring or Quarkus application, without running it.
+//
+// Call [Read] for a module's settings, then [Channels] for the topics that they name.
+// Environment variables are not known, so a placeholder has the value of a setting, or its default.
+package appconfig
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
@@ -14,23 +18,23 @@ import (
 type Setting struct {
 	File       string
 	Key, Value string
-	InProfile  bool // it holds only while some profile is active
+	Profile    string // the profile or condition under which it holds; empty if it always holds
 }
 
-// Settings reads a module's application.properties and application.yml, with their profiles except that for tests.
-func Settings(files fs.FS, m *Module) (all []Setting) {
-	fileName := regexp.MustCompile(`^application(-.+)?\.(properties|ya?ml)$`)
+// Read reads a module's application.properties and application.yml, with their profiles except that for tests.
+func Read(files fs.FS, module string) (all []Setting) {
+	fileName := regexp.MustCompile(`^application(?:-(.+))?\.(properties|ya?ml)$`)
 	for _, folder := range []string{"resources", "resources/config"} {
-		folder = path.Join(m.Dir, mainSources[1:], folder)
+		folder = path.Join(module, "src/main", folder)
 		listed, _ := fs.ReadDir(files, folder) // most modules lack one of them
 		for _, d := range listed {
 			match := fileName.FindStringSubmatch(d.Name())
-			if match == nil || match[1] == "-test" {
+			if match == nil || match[1] == "test" {
 				continue
 			}
 			name := path.Join(folder, d.Name())
 			for _, s := range readSettings(files, name) {
-				s.File, s.InProfile = name, s.InProfile || match[1] != ""
+				s.File, s.Profile = name, cmp.Or(match[1], s.Profile)
 				all = append(all, s)
 			}
 		}
@@ -38,9 +42,16 @@ func Settings(files fs.FS, m *Module) (all []Setting) {
 	return all
 }
 
+// maxBytes bounds one file.
+const maxBytes = 16 << 20
+
 func readSettings(files fs.FS, name string) (all []Setting) {
 	unreadable := []Setting{{}}
-	text, err := readFile(files, name)
+	info, err := fs.Stat(files, name)
+	if err != nil || !info.Mode().IsRegular() || info.Size() > maxBytes {
+		return unreadable
+	}
+	text, err := fs.ReadFile(files, name)
 	if err != nil {
 		return unreadable
 	}
@@ -81,20 +92,26 @@ func yamlSettings(key string, node yamldoc.Node) (all []Setting) {
 	return all
 }
 
-// markProfiles marks the settings of one document that hold only in a profile. Quarkus writes it before a key, as in %prod.key.
+// markProfiles marks the settings of one document that hold only in a profile. Quarkus writes it before a key, as in %prod.key or %prod,staging.key.
 func markProfiles(document []Setting) (all []Setting) {
-	isProfile := slices.ContainsFunc(document, func(s Setting) bool {
-		return s.Key == "spring.profiles" || strings.HasPrefix(s.Key, "spring.config.activate.")
-	})
+	condition := ""
 	for _, s := range document {
-		s.InProfile = isProfile
-		if profile, key, hasKey := strings.Cut(s.Key, "."); hasKey && strings.HasPrefix(profile, "%") {
-			if profile == "%test" || profile == "%dev" {
-				continue
-			}
-			s.Key, s.InProfile = key, true
+		if s.Key == "spring.profiles" || strings.HasPrefix(s.Key, "spring.config.activate.") {
+			condition = cmp.Or(s.Value, s.Key) // a list has no text
 		}
-		all = append(all, s)
+	}
+	for _, s := range document {
+		prefix, key, hasKey := strings.Cut(s.Key, ".")
+		if !hasKey || !strings.HasPrefix(prefix, "%") {
+			s.Profile = condition
+			all = append(all, s)
+			continue
+		}
+		for profile := range strings.SplitSeq(prefix[1:], ",") {
+			if profile != "test" && profile != "dev" {
+				all = append(all, Setting{Key: key, Value: s.Value, Profile: cmp.Or(profile, prefix)})
+			}
+		}
 	}
 	return all
 }
