@@ -54,7 +54,7 @@ func Apply(fsys fs.FS, files []string, cache *diskcache.Cache, scripts ...Script
 		default:
 			up, down := tool.sections(text)
 			a.conditions(fsys, file, up)
-			if a.file(up); tool.ambiguous {
+			if a.file(endChangesets(up)); tool.ambiguous {
 				a.unknown(down, false, "the folder has the conventions of several migration tools, so a down section may run; keep to one tool")
 			}
 		}

@@ -4,11 +4,21 @@ import (
 	"encoding/xml"
 	"io/fs"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
+
+// endChangesets puts a semicolon before each changeset of a formatted SQL changelog, because
+// the last statement of a changeset needs none. Every statement keeps its line and column.
+func endChangesets(text string) string {
+	if !regexp.MustCompile(`(?i)\A\W*--\s*liquibase\s+formatted\s+sql`).MatchString(text) {
+		return text
+	}
+	return regexp.MustCompile(`(?im)^[ \t]*--[ \t]*changeset\s`).ReplaceAllString(text, ";$0")
+}
 
 // An include is an entry of a Liquibase changelog that names a file, or a folder in Path.
 type include struct {

@@ -89,6 +89,8 @@ func TestApply(t *testing.T) {
 		"flyway condition":      {[]string{"V1__a.sql", create, "V2__b.sql", key, "V2__b.sql.conf", "shouldExecute=${test}"}, "unknown"},
 		"flyway setting":        {[]string{"V1__a.sql", create, "V2__b.sql", key, "V2__b.sql.conf", "executeInTransaction=false"}, "t_a_idx"},
 		"changeset":             {[]string{"1.sql", "--changeset a:1 dbms:h2,postgresql runOnChange:true\n" + create + key + "--changeset a:2 context:test\nINSERT INTO t VALUES (1);"}, "t_a_idx"},
+		"changeset end":         {[]string{"1.sql", "\ufeff--liquibase formatted sql\r\n--changeset a:1\r\nCREATE TABLE t (a int) -- note\r\n--rollback DROP TABLE t;\r\n-- changeset a:2\nINSERT INTO t VALUES (1)\n--changeset a:3\n" + key + "\n--changeset a:4\n"}, "t_a_idx"},
+		"changeset in prose":    {[]string{"1.sql", "CREATE TABLE t (\n-- changeset of the row\na int);" + key}, "t_a_idx"},
 		"changeset context":     {[]string{"1.sql", "--changeset a:1\n" + create + "-- changeset a:2 context:test\n" + key}, "unknown"},
 		"changeset product":     {[]string{"1.sql", "--changeset a:1\n" + create + "--changeset a:2 dbms:!postgresql\n" + key}, "unknown"},
 		"changeset for others":  {[]string{"1.sql", create + "--changeset a:2 dbms:all,!postgresql\n" + key}, "unknown"},

@@ -9,6 +9,7 @@
 //   - With sqitch.plan, the deploy scripts are applied in the plan's order.
 //   - With one Liquibase changelog that only includes SQL files below the folder, without contexts
 //     or labels, these files are applied in the changelog's order.
+//   - In Liquibase's formatted SQL, the next changeset also ends a statement.
 //   - With Flyway, the newest baseline is applied, then the later versions, the repeatable
 //     migrations and the callbacks of migrate.
 //   - Otherwise the SQL files are applied in order of version. The down files and sections of
