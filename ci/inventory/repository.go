@@ -15,11 +15,14 @@ import (
 	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // A source is one repository under way.
@@ -39,6 +42,13 @@ type source struct {
 	report     report.Report
 	notes      []string
 	out        dashboard.Dashboard
+
+	filed []exceptions.Exception // the entries that the default branch has or had
+
+	jvm      *published.JVM      // see jvmLint
+	evidence *dashboard.Evidence // that the fleet has taken
+
+	settings map[string]dir.Settings // by subject
 
 	knowsConsumers bool // every contract was read
 }
@@ -60,14 +70,19 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		return s.out, nil, ctx.Err()
 	}
 	if s.config != nil {
-		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.debt, s.accepted, s.subjects, s.consumers, s.services} {
+		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.requests, s.debt, s.accepted, s.subjects, s.consumers, s.services, s.owners} {
 			if err := part(ctx); err != nil {
 				s.notes = append(s.notes, err.Error())
 			}
 		}
 	}
+	adoption := s.adoption(ctx)
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
+	entry.Adoption = adoption
+	entry.Differs = s.looserSettings()
 	entry.Exemptions = s.report.Exemptions
+	entry.Evidence = s.evidence
+	s.addCodeOwners(&entry)
 	entry.ConsumersUnread = !s.knowsConsumers
 	if failure != nil {
 		entry.Unjudged = failure.Error()
@@ -76,6 +91,13 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		}
 	}
 	s.out.Repositories = []dashboard.Repository{entry}
+	if failure != nil && s.lacksEvctl() { // no team has asked for this check, so it fails no job
+		delete(s.fleet.producers, s.name)
+		failure = nil
+	}
+	if failure == nil {
+		failure = s.writeEvidence()
+	}
 	return s.out, failure, ctx.Err()
 }
 
@@ -91,7 +113,7 @@ func unjudged(dir string, err error) dashboard.Dashboard {
 // judge runs the gate on everything. HEAD counts as published: a dashboard
 // shows a state, not a change.
 func (s *source) judge(ctx context.Context, dir string) (err error) {
-	if err = s.configure(dir); err != nil {
+	if err = s.configureOrDefault(dir); err != nil {
 		return err
 	}
 	if s.fleet != nil {
@@ -99,6 +121,9 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 	}
 	if s.commit, err = s.repo.Head(ctx); err != nil {
 		return err
+	}
+	if s.fleet != nil {
+		s.takeEvidence(ctx)
 	}
 	o := s.options()
 	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool

@@ -38,7 +38,10 @@ func (s *source) services(ctx context.Context) error {
 			return err
 		}
 		card := s.card(of)
-		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: of.Owner, Verdicts: clauses(of.Verdicts)}
+		if s.fleet != nil {
+			adviseToPublish(&card)
+		}
+		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: s.serviceOwner(of.Owner, of.File), Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)
 		out.Card = card
 		out.Publishes, out.Consumes = topics(contract)

@@ -8,10 +8,12 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text/projectname"
 )
@@ -20,6 +22,9 @@ import (
 type Project struct {
 	Name   string
 	Folder string // relative to the root
+	Owner  string // as in the list; may be empty
+	// Adopted says that the repository has a configuration, in this project or another.
+	Adopted bool
 
 	all []string // the folders of the repository's projects
 }
@@ -28,14 +33,15 @@ type Project struct {
 // project too if there is no other, or if a contract would otherwise go unchecked.
 func (m Member) Projects(clone string) (projects []Project) {
 	folders := foldersWith(clone, discover.ConfigNames()...)
-	if len(folders) == 0 || !slices.Contains(folders, ".") && hasStrayContract(clone, folders) {
+	adopted := len(folders) > 0
+	if !adopted || !slices.Contains(folders, ".") && hasStrayContract(clone, folders) {
 		folders = slices.Insert(folders, 0, ".")
 	}
 	if len(folders) == 1 {
-		return []Project{{Name: m.Name, Folder: folders[0]}}
+		return []Project{{Name: m.Name, Folder: folders[0], Adopted: adopted, Owner: m.Owner}}
 	}
 	for _, folder := range folders {
-		projects = append(projects, Project{projectname.Of(m.Name, folder), folder, folders})
+		projects = append(projects, Project{Name: projectname.Of(m.Name, folder), Folder: folder, Owner: m.Owner, Adopted: adopted, all: folders})
 	}
 	return projects
 }
@@ -83,12 +89,30 @@ func DownloadModules(ctx context.Context, clone string) error {
 	return nil
 }
 
-// foldersWith returns the sorted folders of a clone that have a file with one of the names. It leaves
-// out the code of others, test data, and CI jobs, of which one is named evctl.yml.
+// RemovedConfig returns the last change to a configuration. In a repository that has none, that is its removal.
+func RemovedConfig(ctx context.Context, repo *git.Repo) (removal git.Edit, found bool, err error) {
+	history, err := git.HistoryOf(ctx, repo, "HEAD", "")
+	if err != nil {
+		return removal, false, err
+	}
+	edits, err := history.Edits(ctx, nil, discover.ConfigNames())
+	for _, edit := range edits {
+		if !slices.ContainsFunc(strings.Split(edit.Path, "/"), isSkipped) {
+			return edit, true, nil
+		}
+	}
+	return removal, false, err
+}
+
+// isSkipped reports whether a folder holds the code of others, test data, or CI jobs, of which one is named evctl.yml.
+func isSkipped(folder string) bool {
+	return slices.Contains([]string{".git", ".github", ".gitlab", "vendor", "third_party", "testdata", "node_modules"}, folder)
+}
+
+// foldersWith returns the sorted folders of a clone that have a file with one of the names.
 func foldersWith(clone string, names ...string) (folders []string) {
-	skipped := []string{".git", ".github", ".gitlab", "vendor", "third_party", "testdata", "node_modules"}
 	_ = fs.WalkDir(confined.Dir(clone), ".", func(file string, entry fs.DirEntry, err error) error {
-		if err != nil || entry.IsDir() && slices.Contains(skipped, entry.Name()) {
+		if err != nil || entry.IsDir() && isSkipped(entry.Name()) {
 			return fs.SkipDir
 		}
 		if slices.Contains(names, entry.Name()) {

@@ -37,7 +37,11 @@ type Setup struct {
 
 // Init writes the files that the platform group's repository lacks, and prints the next steps.
 func Init(ctx context.Context, s Setup, out io.Writer) error {
-	if _, err := membersOf(s.Repositories); err != nil {
+	var entries []Member
+	for _, address := range s.Repositories {
+		entries = append(entries, Member{Address: address})
+	}
+	if _, err := membersOf(entries); err != nil {
 		return usage.Wrap(err, "")
 	}
 	if _, err := config.Parse(PolicyFile, []byte(render(PolicyFile, s))); err != nil {
@@ -106,16 +110,16 @@ func (s Setup) home(ctx context.Context) (host, name string) {
 	return host, name
 }
 
-// listAddress returns where a server gives the report to the bearer of a token.
+// listAddress returns where a server gives the list of consumers to the bearer of a token.
 func listAddress(host, name string, isGitLab bool) string {
 	if isGitLab {
-		return fmt.Sprintf("https://%s/api/v4/projects/%s/repository/files/fleet.json/raw?ref=evctl-reports", cmp.Or(host, "gitlab.com"), url.PathEscape(name))
+		return fmt.Sprintf("https://%s/api/v4/projects/%s/repository/files/consumers.json/raw?ref=evctl-reports", cmp.Or(host, "gitlab.com"), url.PathEscape(name))
 	}
 	raw := host + "/raw"
 	if host == "" || host == "github.com" {
 		raw = "raw.githubusercontent.com"
 	}
-	return fmt.Sprintf("https://%s/%s/evctl-reports/fleet.json", raw, name)
+	return fmt.Sprintf("https://%s/%s/evctl-reports/consumers.json", raw, name)
 }
 
 // render fills an embedded template. Its delimiters leave GitHub's expressions alone.
