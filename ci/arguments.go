@@ -43,7 +43,7 @@ func (o Options) openChange(ctx context.Context) (*change.Change, error) {
 }
 
 func (o Options) policy() policy.Options {
-	return policy.Options{Now: o.Now, All: o.All, Approvers: o.Approvers, Calendar: o.Calendar}
+	return policy.Options{Now: o.Now, All: o.All, Approvers: o.Approvers, Calendar: o.Calendar, Offline: o.Staged || o.Offline}
 }
 
 func (o Options) scope(parts check.Part) (check.Scope, error) {
@@ -61,5 +61,6 @@ func (o Options) tools() check.Tools {
 		Offline:          o.Staged || o.Offline,
 		PartialConsumers: o.PartialConsumers,
 		WholeEvents:      o.WholeEvents,
+		JVM:              o.JVM,
 	}
 }

@@ -19,11 +19,14 @@ import (
 )
 
 // Services judges the services of the work tree by the RFC, as evctl rfc does. Exceptions and
-// approvers count as the work tree has them. Of the options it uses the configuration,
+// approvers count as the work tree has them, but see [Follow]. Of the options it uses the configuration,
 // Services, Strict, Approvers, Calendar, Cache, Build and Now.
 func Services(ctx context.Context, o Options) (result contracts.Result, err error) {
 	if o, err = o.resolved(); err != nil {
 		return result, &UsageError{Err: err}
+	}
+	if o, err = Follow(ctx, o); err != nil {
+		return result, err
 	}
 	cfg := o.Config
 	fsys := confined.Dir(cfg.Root)
@@ -33,7 +36,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 	}
 	inputs := contracts.Options{Services: o.Services, Strict: o.Strict, Now: o.Now, Cache: o.Cache}
 	if len(files) > 0 {
-		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys); err != nil {
+		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys, o.JVM.Given); err != nil {
 			return result, publicError(err)
 		}
 	}
@@ -55,7 +58,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		}
 		defer func() { err = errors.Join(err, close()) }()
 		inputs.Compat = func() ([]evctl.Finding, error) {
-			out, err := Run(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build, All: true, Offline: true, Only: []string{"compat"}})
+			out, err := Run(ctx, Options{Config: cfg, Now: o.Now, Cache: o.Cache, Build: o.Build, Approvers: o.Approvers, All: true, Offline: true, Only: []string{"compat"}})
 			return compatFindings(out), err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/consumergroups"
 )
 
 // Version is the version of the JSON shape. It rises when a field changes its
@@ -33,6 +34,8 @@ type Dashboard struct {
 	Events       []Event         `json:"events"`
 	Group        *Policy         `json:"group,omitempty"` // the platform group's, if it judged the repositories
 	Trend        []Point         `json:"trend,omitempty"` // of earlier days
+
+	ConsumerGroups consumergroups.List `json:"consumerGroups,omitzero"` // of a fleet with brokers
 }
 
 // A Repository is one source of the dashboard.
@@ -49,6 +52,8 @@ type Repository struct {
 	// ExceptionsFile is empty if the repository has none. CodeOwners are those of that file.
 	ExceptionsFile string   `json:"exceptionsFile,omitempty"`
 	CodeOwners     []string `json:"codeOwners,omitempty"`
+	// Evidence names the team's report from which a fleet has taken test results and JVM lint.
+	Evidence *Evidence `json:"evidence,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
@@ -56,6 +61,14 @@ type Repository struct {
 	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
 	// ConsumersUnread says that not all of its consumers could be read. A fleet's report has the last known ones.
 	ConsumersUnread bool `json:"consumersUnread,omitempty"`
+	// Adoption is "adopted", "not adopted" or "lost" for a repository that a fleet has cloned, and empty otherwise.
+	Adoption string `json:"adoption,omitempty"`
+}
+
+// Evidence identifies a report that a team's nightly job has published.
+type Evidence struct {
+	Commit string `json:"commit"` // that the job checked
+	Day    Day    `json:"day"`
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,
@@ -87,6 +100,8 @@ type Exception struct {
 	// Unapproved says that the approver is none of the group's, so the exception waives nothing.
 	Unapproved bool   `json:"unapproved,omitempty"`
 	Renews     string `json:"renews,omitempty"` // the id of the exception that this one follows
+	// Branches are the unmerged branches on which a request waits. Its id may be that of another entry.
+	Branches []string `json:"branches,omitempty"`
 }
 
 // An Event is a step in the life of an exception, as git tells it.
@@ -210,6 +225,8 @@ type Subject struct {
 	Changed    Day    `json:"changed,omitempty"`    // when its files last changed
 	Errors     int    `json:"errors"`
 	Warnings   int    `json:"warnings"`
+	// Looser are the settings under which the subject's check finds less than under the group's.
+	Looser []string `json:"looser,omitempty"`
 }
 
 // A Consumer is a service that declares to read a subject, which may be another
@@ -252,6 +269,9 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 		d.Subjects = append(d.Subjects, p.Subjects...)
 		d.Consumers = append(d.Consumers, p.Consumers...)
 		d.Events = append(d.Events, p.Events...)
+		if p.ConsumerGroups.Day >= d.ConsumerGroups.Day && !p.ConsumerGroups.IsZero() {
+			d.ConsumerGroups = p.ConsumerGroups
+		}
 	}
 	sortBy(d.Repositories, func(r Repository) []string { return []string{r.Name, r.From} })
 	sortBy(d.Exceptions, func(e Exception) []string { return []string{e.Repository, e.ID} })

@@ -38,6 +38,7 @@ type Step struct {
 	State      standard.State `json:"state"`
 	Cause      Cause          `json:"cause,omitempty"`
 	Message    string         `json:"message"`
+	Fix        string         `json:"fix,omitempty"`   // how the result reaches a fleet
 	Operations int            `json:"operations"`      // that wait for it
 	Alone      int            `json:"alone,omitempty"` // of those, the ones that wait for nothing else
 }
@@ -92,6 +93,7 @@ func (s Service) causeOf(f Finding) Cause {
 // A stepRow is the same step in several services.
 type stepRow struct {
 	Title, Example    string
+	Fix               string
 	State             string
 	Tone              tone
 	Operations, Alone int
@@ -129,6 +131,7 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 			}
 			r := &rows[index[key]]
 			r.Operations, r.Alone, r.services = r.Operations+step.Operations, r.Alone+step.Alone, append(r.services, s.Name)
+			r.Fix = cmp.Or(r.Fix, step.Fix)
 			if step.Operations > r.most {
 				r.most, r.Example = step.Operations, s.Name+": "+step.Message
 			}

@@ -11,9 +11,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/platform"
@@ -26,12 +28,15 @@ type FleetOptions struct {
 	Options
 	Reports         string // the folder that has the last reports, and gets the new ones
 	DownloadModules bool   // of Go code; without them, lint is incomplete
+
+	BrokerTimeout time.Duration // for reading all consumer groups; two minutes if zero
 }
 
 // A fleet is the state of one run over the clones.
 type fleet struct {
 	projects  map[string]platform.Project // by their folder on disk
 	producers map[string]*config.Config   // of the repositories with schemas, by name
+	evidence  map[string]published.Report // by project; see keptFile
 }
 
 // RunFleet clones and checks the repositories in fleet.yaml, and writes the reports. A repository
@@ -47,15 +52,18 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 		return nil, err
 	}
 	o.ConfigFile = cmp.Or(o.ConfigFile, platform.PolicyFile)
-	policy, err := readGroup(ctx, nil, o.Options)
+	o.Offline = true // a repository must not choose where the job's credentials go
+	o.fleet = &fleet{projects: map[string]platform.Project{}, producers: map[string]*config.Config{}}
+	if o.fleet.evidence, err = readKept(o.path(o.Reports)); err != nil {
+		return nil, err
+	}
+	if _, err := readGroup(ctx, nil, o.Options); err != nil { // a mistake shows before the slow clones
+		return nil, err
+	}
+	cluster, err := platform.ReadCluster(o.path("."), o.path(o.ConfigFile))
 	if err != nil {
 		return nil, err
 	}
-	if policy == nil {
-		o.ConfigFile = "" // or it would replace each repository's configuration
-	}
-	o.Offline = true // a repository must not choose where the job's credentials go
-	o.fleet = &fleet{projects: map[string]platform.Project{}, producers: map[string]*config.Config{}}
 
 	folder, err := os.MkdirTemp("", "evctl-fleet-")
 	if err != nil {
@@ -69,17 +77,23 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 	}
 	d.Repositories = append(unread, d.Repositories...)
 	keepLastKnown(&d, &last)
+	keepAdoption(&d, &last)
 	joinFailure := o.fleet.joinConsumers(ctx, &d)
+	groups, brokerFailure := cluster.Groups(ctx, last.ConsumerGroups, string(d.Day), cmp.Or(o.BrokerTimeout, platform.BrokerTimeout))
+	d.ConsumerGroups = groups
 	if last.Day != "" {
 		d.AddTrend(last)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+	if err := writeJSON(filepath.Join(o.path(o.Reports), keptFile), o.fleet.evidence); err != nil {
+		return nil, err
+	}
 	if err := platform.WriteReports(o.path(o.Reports), &d); err != nil {
 		return nil, err
 	}
-	return &d, errors.Join(cloneFailure, checkFailure, joinFailure)
+	return &d, errors.Join(cloneFailure, checkFailure, joinFailure, brokerFailure)
 }
 
 func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, folder string) (clones []string, unread []dashboard.Repository, failure error) {
@@ -90,12 +104,13 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 			failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
 			continue
 		}
+		projects := m.Projects(clone)
 		if o.DownloadModules {
-			if err := platform.DownloadModules(ctx, clone); err != nil {
+			if err := platform.DownloadModules(ctx, clone); err != nil && projects[0].Adopted {
 				failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
 			}
 		}
-		for _, project := range m.Projects(clone) {
+		for _, project := range projects {
 			dir := filepath.Join(clone, project.Folder)
 			o.fleet.projects[dir] = project
 			clones = append(clones, dir)

@@ -24,6 +24,9 @@ type Options struct {
 	Offline    bool      // leave remote registries out
 	Tool       string    // evctl and its version
 
+	// EvidenceFile gets the test results and the JVM lint of the only source, for the fleet. Empty means no file.
+	EvidenceFile string
+
 	Cache *diskcache.Cache // see ci.Options
 	Build string
 
@@ -42,6 +45,9 @@ func (o Options) path(name string) string {
 // [*ci.UsageError] and nothing is gathered. What exists and cannot be judged is
 // part of the dashboard as such, and of the error that comes with it.
 func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboard, error) {
+	if o.EvidenceFile != "" && !o.isOneFolder(sources) {
+		return dashboard.Dashboard{}, &ci.UsageError{Err: errors.New("--evidence describes one repository"), Hint: "name one directory, or none"}
+	}
 	g, err := readGroup(ctx, sources, o)
 	if err != nil {
 		return dashboard.Dashboard{}, err

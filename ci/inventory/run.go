@@ -216,6 +216,8 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 		e.Rules = distinct(append(e.Rules, f.Rule))
 		if f.Exception.Waives {
 			e.Findings++
+		} else {
+			e.Unwaived++
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(known)) {

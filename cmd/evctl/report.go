@@ -15,6 +15,7 @@ import (
 
 type reportFlags struct {
 	output, asOf     string
+	evidence         string
 	formats, earlier []string
 	offline          bool
 }
@@ -49,6 +50,7 @@ org.calendar judge every repository, and the dashboard shows where one differs.`
 	formatFlagOf(c, &f.formats, formats.Dashboard().Names())
 	flags.StringVar(&f.asOf, "as-of", "", "compute ages and states as of `DAY`, given as YYYY-MM-DD (default: today)")
 	flags.StringArrayVar(&f.earlier, "earlier", nil, "show the trend since the JSON report in `PATH`, or those in that directory; repeatable")
+	flags.StringVar(&f.evidence, "evidence", "", "also write the repository's test results and JVM lint to `FILE`, which the nightly job publishes for the fleet")
 	flags.BoolVar(&f.offline, "offline", false, "do not contact remote registries")
 	return c
 }
@@ -72,7 +74,7 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if len(sources) == 0 {
 		sources = []string{"."}
 	}
-	o := inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, Tool: tool(), Cache: cache(), Build: build()}
+	o := inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: now, Offline: f.offline, EvidenceFile: f.evidence, Tool: tool(), Cache: cache(), Build: build()}
 	earlier, err := inventory.Earlier(f.earlier, o)
 	if err != nil {
 		return err

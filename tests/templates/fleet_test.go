@@ -12,6 +12,9 @@ import (
 	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
+// runnerHelper is a runner's own credential helper, whose token opens no repository.
+const runnerHelper = "[credential]\nhelper = \"!f() { echo username=runner; echo password=runner; }; f\"\n"
+
 func TestFleetJobPassesTheLinters(t *testing.T) {
 	s := gittest.New(t)
 	s.Repo("a")
@@ -37,7 +40,8 @@ func TestFleetJobClonesAndPushesWithItsTokens(t *testing.T) {
 	}))
 	defer host.Close()
 	s.Git("platform", "clone", "-q", ".", s.Path("work"))
-	env := variables{"PATH": pathWithEvctl(), "GIT_ALLOW_PROTOCOL": "file:http", "no_proxy": "*", "CI_SERVER_URL": host.URL, "CI_PROJECT_URL": host.URL + "/platform/",
+	s.Write("runner", "gitconfig", runnerHelper)
+	env := variables{"GIT_CONFIG_GLOBAL": s.Path("runner/gitconfig"), "PATH": pathWithEvctl(), "GIT_ALLOW_PROTOCOL": "file:http", "no_proxy": "*", "CI_SERVER_URL": host.URL, "CI_PROJECT_URL": host.URL + "/platform/",
 		"EVCTL_FLEET_TOKEN": "origin", "EVCTL_REPORTS_TOKEN": "platform"}
 	s.script(env, `evctl fleet init --ci gitlab "$CI_SERVER_URL/origin"`)
 	jobs := parse[map[string]struct{ Script []string }](t, read(t, s.Path("work/.gitlab-ci.yml")))

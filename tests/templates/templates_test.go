@@ -162,7 +162,7 @@ func TestPagesAreAskedFor(t *testing.T) {
 			t.Errorf("job %s: if %q, permissions %v", name, job.If, job.Permissions)
 		}
 	}
-	if len(workflow.Permissions) != 1 || workflow.Permissions["contents"] != "read" || len(workflow.Jobs) != 3 {
+	if len(workflow.Permissions) != 1 || workflow.Permissions["contents"] != "read" || len(workflow.Jobs) != 4 {
 		t.Errorf("got %+v", workflow)
 	}
 	var gitlab struct {

@@ -35,6 +35,8 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		return slices.Clone(out.Code.JVM.Inherited), nil
 	case !reports && !analysesWithoutLint(in) || !l.asksForJVM() || in.Change.Head.Commit != "":
 		return nil, nil
+	case in.JVM.Given != nil:
+		return l.takeJVM(ctx, in.JVM.Given), nil
 	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesPayloads(ctx):
 		l.skipJVM()
 		return nil, nil
@@ -58,6 +60,7 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 	if err := l.checkJVMPayloads(ctx, a, result); err != nil {
 		return nil, err
 	}
+	l.recordJVM(a, result)
 	if l.isNarrowed() {
 		l.narrowJVM(a, &result)
 	}

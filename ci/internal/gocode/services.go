@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/services"
@@ -134,10 +135,14 @@ func (l linter) codeFolders(contractFiles []string, files fs.FS) map[string]stri
 }
 
 // AnalyseAll analyses the code of the work tree for the RFC's rules; nil if there is none.
-func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
+// A given result takes the place of the analysis of JVM code.
+func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS, given *published.JVM) (*service.Lint, error) {
 	code, err := analyseGo(ctx, cfg, files)
 	if err != nil || !cfg.Lint.JVM.Enabled {
 		return code, err
+	}
+	if given != nil {
+		return withJVM(cfg, code, codeOf(given)), nil
 	}
 	a, result, err := analyseJVM(ctx, cfg, &change.Change{})
 	jvmCode := check.JVM{Findings: a.findings, Extended: result.Extended, Outboxes: provedOutboxes(result)}

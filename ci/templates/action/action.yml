@@ -12,6 +12,9 @@ inputs:
   probe:
     description: With report, a shell command that starts the service and runs evctl probe. The dashboard shows its evidence.
     default: ""
+  evidence:
+    description: With report, true also writes evctl-evidence.json, which a later job publishes for the fleet.
+    default: "false"
   push:
     description: Run evctl registry push, which has a check of its own.
     default: "false"
@@ -93,6 +96,7 @@ runs:
       env:
         OUTPUT: ${{ github.workspace }}/${{ inputs.report }}
         EVCTL_PROBE: ${{ inputs.probe }}
+        EVCTL_EVIDENCE: ${{ inputs.evidence }}
       run: sh "$GITHUB_ACTION_PATH/report.sh" "$RUNNER_TEMP/evctl-action/evctl" "$OUTPUT" ${{ inputs.args }}
     - if: inputs.push == 'true'
       shell: bash

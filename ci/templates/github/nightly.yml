@@ -42,6 +42,7 @@ jobs:
         with:
           report: evctl-dashboard
           probe: ${{ vars.EVCTL_PROBE }} # a command that starts the service and runs evctl probe
+          evidence: ${{ vars.EVCTL_EVIDENCE }}
         env:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
@@ -56,6 +57,27 @@ jobs:
         if: always() && vars.EVCTL_PAGES == 'true'
         with:
           path: evctl-dashboard/
+
+  # Publishes the probe's results and the lint of Java and Kotlin for the fleet, once the
+  # variable EVCTL_EVIDENCE is true. Only this job may write, and it runs none of your code.
+  evidence:
+    needs: report
+    if: always() && vars.EVCTL_EVIDENCE == 'true' && (github.event_name == 'schedule' || github.ref_type == 'branch' && github.ref_name == github.event.repository.default_branch)
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write # for the branch evctl-evidence
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v7
+        with:
+          name: evctl-dashboard
+          path: evctl-dashboard/
+      - run: |
+          blob=$(git hash-object -w evctl-dashboard/evctl-evidence.json)
+          tree=$(printf '100644 blob %s\tevctl-evidence.json\n' "$blob" | git mktree)
+          commit=$(git -c user.name=evctl -c user.email=evctl@localhost commit-tree -m "Evidence of $GITHUB_SHA [skip ci]" "$tree")
+          git push --quiet --force origin "$commit:refs/heads/evctl-evidence"
 
   # Off until you set the variable EVCTL_PAGES to true and GitHub Actions as the
   # source of Pages. Mind who can see them: outside of GitHub Enterprise Cloud,

@@ -131,16 +131,39 @@ evctl-report:
   script:
     - mkdir -p public
     - sh -ec "${EVCTL_PROBE:-}" || echo "the probe did not pass" >&2
+    - if [ "${EVCTL_EVIDENCE:-}" = true ]; then evidence=--evidence=public/evctl-evidence.json; fi
     - >-
       evctl report -f html=public/index.html -f json=public/dashboard.json
       -f openmetrics=public/evctl.prom -f markdown=public/dashboard.md
-      -f csv=public/exceptions.csv
+      -f csv=public/exceptions.csv ${evidence:-}
   artifacts:
     when: always
     expire_in: 30 days
     paths: [public/]
 
-# Publishes it as GitLab Pages (17.6 or newer) once the variable EVCTL_PAGES is
+# Publishes the probe's results and the lint of Java and Kotlin for the fleet, once the variable
+# EVCTL_EVIDENCE is true. EVCTL_EVIDENCE_TOKEN is an access token with the scope write_repository.
+# Make it a masked, protected variable of this environment, so that no job with your code gets it.
+evctl-evidence:
+  stage: test
+  image: $EVCTL_IMAGE
+  variables:
+    EVCTL_IMAGE: golang:1.26
+  needs: [evctl-report]
+  environment: evctl-evidence
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule" && $EVCTL_EVIDENCE == "true" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
+  before_script: []
+  script:
+    - |
+      : "${EVCTL_EVIDENCE_TOKEN:?set this variable to an access token with the scope write_repository}"
+      blob=$(git hash-object -w public/evctl-evidence.json)
+      tree=$(printf '100644 blob %s\tevctl-evidence.json\n' "$blob" | git mktree)
+      commit=$(git -c user.name=evctl -c user.email=evctl@localhost commit-tree -m "Evidence of $CI_COMMIT_SHA [skip ci]" "$tree")
+      helper='!f() { echo username=evctl; echo "password=$EVCTL_EVIDENCE_TOKEN"; }; f'
+      git -c credential.helper= -c credential.helper="$helper" push --quiet --force "$CI_PROJECT_URL.git" "$commit:refs/heads/evctl-evidence"
+
+# Publishes the dashboard as GitLab Pages (17.6 or newer) once the variable EVCTL_PAGES is
 # true. Who sees it is a setting of the project.
 evctl-pages:
   stage: test

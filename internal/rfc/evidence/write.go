@@ -67,6 +67,20 @@ func (f *File) stamp(ctx context.Context, dir string) (err error) {
 	return err
 }
 
+// Merge returns the newer of two runs of a test, with the failures of the older one that it did not settle.
+// The first run may be nil.
+func Merge(first, second *File) *File {
+	if first == nil {
+		return second
+	}
+	older, newer := *first, *second
+	if newer.Time.Before(older.Time) {
+		older, newer = newer, older
+	}
+	newer.keepFailures(&older)
+	return &newer
+}
+
 // keepFailures adds the failures of an earlier run for which this one has neither a pass nor a failure, unless their item is gone.
 func (f *File) keepFailures(old *File) {
 	f.Results = slices.Clip(f.Results)

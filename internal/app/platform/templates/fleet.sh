@@ -11,11 +11,13 @@ branch=evctl-reports
 : "${EVCTL_PIN:=<% .Ref %>}"
 
 # Runs a command in which git gives a token to the server, and to no other host.
+# The empty value drops the runner's own helpers, which git would ask first.
 with_token() (
-	export EVCTL_GIT_TOKEN="$1" GIT_CONFIG_COUNT=2
-	export GIT_CONFIG_KEY_0="credential.$server.helper"
-	export GIT_CONFIG_VALUE_0="!f() { echo username=x-access-token; echo \"password=\$EVCTL_GIT_TOKEN\"; }; f"
-	export GIT_CONFIG_KEY_1="url.$server/.insteadOf" GIT_CONFIG_VALUE_1="git@${server#*://}:"
+	export EVCTL_GIT_TOKEN="$1" GIT_CONFIG_COUNT=3
+	export GIT_CONFIG_KEY_0="credential.$server.helper" GIT_CONFIG_VALUE_0=
+	export GIT_CONFIG_KEY_1="credential.$server.helper"
+	export GIT_CONFIG_VALUE_1="!f() { echo username=x-access-token; echo \"password=\$EVCTL_GIT_TOKEN\"; }; f"
+	export GIT_CONFIG_KEY_2="url.$server/.insteadOf" GIT_CONFIG_VALUE_2="git@${server#*://}:"
 	shift
 	"$@"
 )

@@ -25,6 +25,14 @@ jobs:
         env:
           EVCTL_FLEET_TOKEN: ${{ secrets.EVCTL_FLEET_TOKEN }}
           EVCTL_GIT_URL: ${{ vars.EVCTL_GIT_URL }} # only for a mirror of evctl
+          # Only for brokers in fleet.yaml; kafka in platform.yaml has the other settings.
+          EVCTL_KAFKA_USER: ${{ secrets.EVCTL_KAFKA_USER }}
+          EVCTL_KAFKA_PASSWORD: ${{ secrets.EVCTL_KAFKA_PASSWORD }}
+          EVCTL_KAFKA_TOKEN: ${{ secrets.EVCTL_KAFKA_TOKEN }}
+          EVCTL_KAFKA_OAUTH_CLIENT_SECRET: ${{ secrets.EVCTL_KAFKA_OAUTH_CLIENT_SECRET }}
+          EVCTL_KAFKA_OAUTH_URL: ${{ vars.EVCTL_KAFKA_OAUTH_URL }}
+          EVCTL_KAFKA_OAUTH_CLIENT_ID: ${{ vars.EVCTL_KAFKA_OAUTH_CLIENT_ID }}
+          EVCTL_KAFKA_OAUTH_SCOPE: ${{ vars.EVCTL_KAFKA_OAUTH_SCOPE }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:

@@ -2,6 +2,7 @@
 # CI/CD variables: EVCTL_FLEET_TOKEN with read_repository for those repositories, and
 # EVCTL_REPORTS_TOKEN with write_repository for this one. The CI/CD variable EVCTL_IMAGE
 # may name an image that has evctl. To check Go code, that image needs Go too.
+# For brokers in fleet.yaml, add the masked variables EVCTL_KAFKA_USER and EVCTL_KAFKA_PASSWORD.
 evctl-fleet:
   image: $EVCTL_IMAGE
   variables:

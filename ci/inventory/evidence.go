@@ -1,0 +1,176 @@
+package inventory
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/published"
+	"github.com/evctl/evctl/ci/internal/requirement"
+	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/lint/jvm"
+)
+
+// keptFile holds, by project, the evidence that the fleet has seen. A failure thus outlives the team's branch.
+const keptFile = "evidence.json"
+
+func readKept(folder string) (map[string]published.Report, error) {
+	var kept map[string]published.Report
+	file := filepath.Join(folder, keptFile)
+	text, err := confined.ReadFile(folder, file)
+	if err == nil {
+		err = json.Unmarshal(text, &kept)
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, usage.Wrap(fmt.Errorf("read %s: %w", file, err), "restore the file, or delete it and lose the failures that teams no longer publish")
+	}
+	if kept == nil {
+		kept = map[string]published.Report{}
+	}
+	return kept, nil
+}
+
+// takeEvidence makes the team's published evidence an input of the clone's check, which ages that evidence like any other.
+func (s *source) takeEvidence(ctx context.Context) {
+	r := s.fleet.evidence[s.name]
+	if next, err := s.readPublished(ctx); err != nil {
+		s.notes = append(s.notes, fmt.Sprintf("the report on the branch %s does not count: %v", published.Branch, err))
+	} else if next != nil {
+		r = r.Update(*next)
+		s.fleet.evidence[s.name] = r
+	}
+	s.jvm = s.ageJVM(ctx, r.JVM)
+	if r.Commit == "" {
+		return
+	}
+	s.evidence = &dashboard.Evidence{Commit: r.Commit, Day: dashboard.DayOf(r.Time)}
+	s.notes = append(s.notes, fmt.Sprintf("evidence of commit %.7s, published on %s", r.Commit, s.evidence.Day))
+	files := s.testFiles()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if err := s.placeTest(files[name], r.Tests[name]); err != nil {
+			s.notes = append(s.notes, fmt.Sprintf("cannot take the published %s: %v", files[name], cause(err)))
+		}
+	}
+}
+
+// readPublished returns the report on the clone's branch of evidence, or nil without that branch.
+func (s *source) readPublished(ctx context.Context) (*published.Report, error) {
+	tip, err := s.repo.Resolve(ctx, "refs/remotes/origin/"+published.Branch)
+	if err != nil {
+		return nil, nil
+	}
+	tree, err := s.repo.Tree(ctx, tip, published.File)
+	if err != nil {
+		return nil, err
+	}
+	text, err := fs.ReadFile(tree, published.File)
+	if err != nil {
+		return nil, err
+	}
+	r, err := published.Parse(text, s.Now)
+	if err != nil {
+		return nil, err
+	}
+	if !s.isOnDefaultBranch(ctx, r.Commit) {
+		return nil, fmt.Errorf("its commit %.7s is not on the default branch", r.Commit)
+	}
+	if r.Config != s.config.File { // lint has run with the settings of another project
+		r.JVM = nil
+	}
+	if r.JVM != nil {
+		r.JVM.Commit, r.JVM.Time = r.Commit, r.Time
+	}
+	return &r, nil
+}
+
+func (s *source) isOnDefaultBranch(ctx context.Context, commit string) bool {
+	resolved, err := s.repo.Resolve(ctx, commit)
+	isFullID := err == nil && resolved == commit
+	return isFullID && (commit == s.commit || git.Precedes(ctx, s.repo, commit, s.commit))
+}
+
+// ageJVM returns the result that stands for JVM lint in the clone, which has no classes.
+func (s *source) ageJVM(ctx context.Context, result *published.JVM) *published.JVM {
+	const how = "; keep the compile step in the nightly job's report, and " + published.HowTo
+	if result == nil {
+		return &published.JVM{Outdated: "a clone has no classes" + how}
+	}
+	var changed []string
+	changes, err := git.Between(ctx, s.repo, result.Commit, s.commit)
+	for _, c := range changes {
+		if jvm.IsSource(c.Path) || jvm.IsSource(c.Old) || jvm.IsBuildFile(c.Path) || c.Path == s.config.File {
+			changed = append(changed, c.Path)
+		}
+	}
+	why := cmp.Or(evidence.Stale(changed), evidence.Lapsed(result.Time, s.Now, evidence.DefaultAge, "30d"))
+	if err != nil {
+		why = "is of a commit that the clone lacks"
+	}
+	aged := *result
+	if why != "" {
+		aged.Outdated = "the published lint " + why + how
+	}
+	return &aged
+}
+
+// placeTest writes a published test, which may be nil, into the clone. The failures of a committed file stand.
+func (s *source) placeTest(file string, test *evidence.File) error {
+	if test == nil {
+		return nil
+	}
+	if path.Ext(file) != ".json" || strings.Contains("/"+strings.ToLower(file), "/.git/") {
+		return errors.New("want a .json file of the work tree")
+	}
+	own, err := s.readTest(file)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	merged := *evidence.Merge(own, test)
+	if own != nil {
+		passedOrOpen := func(r evidence.Result) bool { return r.Outcome != evidence.Fail }
+		merged.Results = slices.Concat(slices.DeleteFunc(slices.Clone(own.Results), passedOrOpen), merged.Results)
+	}
+	text, err := json.MarshalIndent(merged, "", "  ")
+	if err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(s.repo.Root())
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	if err := root.MkdirAll(path.Dir(file), 0o755); err != nil {
+		return err
+	}
+	return root.WriteFile(file, text, 0o644)
+}
+
+// adviseToPublish says how a test reaches the fleet, in each step and finding that waits for one.
+func adviseToPublish(card *dashboard.Card) {
+	const advice = "Put the test's command in the CI variable EVCTL_PROBE, and " + published.HowTo + "."
+	awaited := map[string]bool{}
+	for i, step := range card.Steps {
+		if step.State == standard.NotKnown && (step.Test != "" || requirement.Proof(step.Clause) != "") {
+			card.Steps[i].Fix, awaited[step.Clause] = advice, true
+		}
+	}
+	for i, f := range card.Findings {
+		if f.State == standard.NotKnown && (awaited[f.Clause] || requirement.Proof(f.Clause) != "") {
+			card.Findings[i].Fix = advice + " " + f.Fix
+		}
+	}
+}

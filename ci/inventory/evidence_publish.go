@@ -1,0 +1,87 @@
+package inventory
+
+import (
+	"bytes"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"time"
+
+	"github.com/evctl/evctl/ci/internal/published"
+	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/files/atomicfile"
+	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/rfc/evidence"
+)
+
+func (o Options) isOneFolder(sources []string) bool {
+	if len(sources) != 1 {
+		return false
+	}
+	info, err := os.Stat(o.path(sources[0]))
+	return err == nil && info.IsDir()
+}
+
+// writeEvidence writes the report that the team publishes for the fleet, if the options name a file.
+func (s *source) writeEvidence() error {
+	if s.EvidenceFile == "" {
+		return nil
+	}
+	r := published.Report{Version: published.Version, Commit: s.commit, Time: s.Now.UTC().Truncate(time.Second), Config: s.config.File, JVM: s.jvm}
+	r.Tests = map[string]*evidence.File{}
+	for name, file := range s.testFiles() {
+		if test, err := s.readTest(file); err == nil { // the check reports a damaged file
+			published.Redact(test)
+			r.Tests[name] = test
+		}
+	}
+	return writeJSON(s.path(s.EvidenceFile), r)
+}
+
+// jvmLint takes JVM lint from the published report in a fleet, and records the result elsewhere.
+func (s *source) jvmLint() published.Lint {
+	if s.fleet != nil {
+		return published.Lint{Given: s.jvm}
+	}
+	return published.Lint{Record: func(result published.JVM) { s.jvm = &result }}
+}
+
+// testFiles returns the evidence files that the contracts name, by their names in a published report.
+func (s *source) testFiles() map[string]string {
+	files, _ := services.Files(s.config, s.files) // the check reports both errors
+	declared, _, _ := contracts.Declared(s.files, files)
+	named := map[string]string{}
+	for _, c := range declared {
+		add := func(test, file string) {
+			if file != "" {
+				named[c.Metadata.Name+" "+test] = path.Join(path.Dir(c.File), file)
+			}
+		}
+		add("probe", c.Spec.Probe.Evidence)
+		for _, consumer := range c.Spec.Consumes {
+			add("full-replay "+consumer.FullReplayTest.Evidence, consumer.FullReplayTest.Evidence)
+		}
+	}
+	return named
+}
+
+func (s *source) readTest(file string) (*evidence.File, error) {
+	text, err := fs.ReadFile(s.files, file)
+	if err != nil {
+		return nil, err
+	}
+	return evidence.Parse(text)
+}
+
+func writeJSON(file string, value any) error {
+	var text bytes.Buffer
+	if err := output.JSON(&text, value); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
+		return atomicfile.Failed(file, err)
+	}
+	return atomicfile.Write(file, text.Bytes(), 0o644)
+}
