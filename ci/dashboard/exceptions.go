@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/evctl/evctl/contracts/exceptions"
@@ -47,6 +48,8 @@ type exceptionRow struct {
 	Age     int  // days since it was filed
 	HasAge  bool
 	Late    bool // the decision took, or takes, longer than it may
+	// OwnerProblem says why somebody who is no approver can have merged the decision.
+	OwnerProblem string
 }
 
 func (e Exception) row(day Day) exceptionRow {
@@ -83,7 +86,26 @@ func (r exceptionRow) Description() string {
 	if r.Waives.Finding == "" && len(r.Waives.Operations) == 0 {
 		return r.Covers
 	}
-	return r.Waives.String()
+	withoutConsumers := r.Waives
+	withoutConsumers.Consumers = nil
+	return withoutConsumers.String()
+}
+
+// Hits names the consumers that the waived findings break.
+func (r exceptionRow) Hits() string { return strings.Join(r.Waives.Consumers, ", ") }
+
+// Effect counts the findings that the exception matches, as "2 waived" or "2 not waived".
+func (r exceptionRow) Effect() string {
+	waived, unwaived := r.findingCounts()
+	return or(commaList(gap(waived, "waived", "waived"), gap(unwaived, "not waived", "not waived")), "–")
+}
+
+// findingCounts goes by the state, because a stored report has the counts of an earlier day or another policy.
+func (r exceptionRow) findingCounts() (waived, unwaived int) {
+	if r.State == stateExpired || r.State == stateUnapproved {
+		return 0, r.Findings + r.Unwaived
+	}
+	return r.Findings, r.Unwaived
 }
 
 // Open reports whether somebody still owes something: a decision or the debt.
@@ -97,7 +119,11 @@ func markRenewed(rows []exceptionRow) {
 	type key struct{ repository, id string }
 	byID := map[key]*exceptionRow{}
 	for i, r := range rows {
-		byID[key{r.Repository, r.ID}] = &rows[i]
+		if len(r.Branches) == 0 { // a request on a branch may repeat an id
+			if len(r.Branches) == 0 { // an id on a branch may be taken
+			byID[key{r.Repository, r.ID}] = &rows[i]
+		}
+		}
 	}
 	renewed := map[*exceptionRow]bool{}
 	for _, r := range rows {
@@ -119,8 +145,10 @@ func markRenewed(rows []exceptionRow) {
 // then by last day.
 func (d *Dashboard) exceptionRows() []exceptionRow {
 	rows := make([]exceptionRow, len(d.Exceptions))
+	problems := d.ownerProblems()
 	for i, e := range d.Exceptions {
 		rows[i] = e.row(d.Day)
+		rows[i].OwnerProblem = problems[e.Repository]
 	}
 	markRenewed(rows)
 	rank := map[string]int{}
@@ -210,7 +238,7 @@ func expiryChart(rows []exceptionRow, day Day) chart {
 			columns[len(columns)-1].Count++
 		}
 	}
-	return chart{"expiry", "Expiry dates", "Approved exceptions by month of expiry; expired exceptions come first.", columns}
+	return chart{"expiry", "Exceptions by month of expiry", "Approved exceptions by month of expiry; expired exceptions come first.", columns}
 }
 
 // decisionChart counts decided exceptions by the business days it took.
@@ -231,7 +259,7 @@ func decisionChart(rows []exceptionRow) chart {
 			columns[DecisionLimit+2].Count++
 		}
 	}
-	return chart{"decisions", "Business days to a decision", "Decided exceptions by the business days between filing and decision; more than five is late.", columns}
+	return chart{"decisions", "Exceptions by business days to a decision", "Decided exceptions by the business days between filing and decision; more than five is late.", columns}
 }
 
 // ageChart counts open exceptions by the days since they were filed.
@@ -242,7 +270,7 @@ func ageChart(rows []exceptionRow) chart {
 			columns[ageBucket(r.Age)].Count++
 		}
 	}
-	return chart{"age", "Age of open exceptions", "Exceptions that are not renewed, denied or closed, by days since they were filed.", columns}
+	return chart{"age", "Open exceptions by age", "Exceptions that are not renewed, denied or closed, by days since they were filed.", columns}
 }
 
 func ageColumns() []column {

@@ -27,12 +27,19 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.table([]string{"", "", ""}, len(p.Tiles), func(i int) []string {
 		return []string{escape.Markdown(p.Tiles[i].Label), "**" + escape.Markdown(p.Tiles[i].Value) + "**", escape.Markdown(p.Tiles[i].Detail)}
 	})
+	if scope := p.RequestScope(); scope != "" {
+		b.line("\n%s", scope)
+	}
+	for _, row := range p.Adoption() {
+		b.line("\n**%s** %s", escape.Markdown(row.Count), row.Fix)
+	}
 	b.section("Success metrics", len(p.Goals), "")
 	b.table([]string{"metric", "target", "state", "today", "from"}, len(p.Goals), func(i int) []string {
 		g := p.Goals[i]
 		return []string{escape.Markdown(g.Name), escape.Markdown(g.Target), escape.Markdown(words.State(g.State)), escape.Markdown(g.Value), escape.Markdown(g.Detail)}
 	})
 	b.exceptions(&p)
+	b.approvals(&p)
 	b.fleet(&p)
 	b.services(&p)
 	b.debt(&p)
@@ -40,6 +47,7 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	b.exemptions(&p)
 	b.conformance(&p)
 	b.schemas(&p)
+	b.consumerGroups(&p)
 	b.section("Repositories", len(p.Sources), "No repository was read.")
 	b.table([]string{"repository", "state", "commit", "checked", "not checked", "notes"}, len(p.Sources), func(i int) []string {
 		s := p.Sources[i]
@@ -96,11 +104,11 @@ func (b *markdown) list(title string, head []string, n int, row func(i int) []an
 }
 
 func (b *markdown) fleet(p *page) {
-	b.list("Next steps", []string{"step", "state", "operations", "wait for nothing else", "services"}, len(p.Steps), func(i int) []any {
+	b.list("Next steps", []string{"step", "state", "operations", "operations that wait for nothing else", "services"}, len(p.Steps), func(i int) []any {
 		s := p.Steps[i]
-		return []any{s.Title, s.State, s.Operations, s.Alone, s.Services()}
+		return []any{strings.TrimSuffix(s.Title+". "+s.Fix, ". "), s.State, s.Operations, s.Alone, s.Services()}
 	})
-	b.list("Trend", []string{"day", "services", "operations", "comply", "fail"}, len(p.Days), func(i int) []any {
+	b.list("Trend", []string{"day", "services", "operations", "operations that comply", "operations that fail"}, len(p.Days), func(i int) []any {
 		d := p.Days[i]
 		day := string(d.Day)
 		if d.Incomplete {
@@ -108,13 +116,16 @@ func (b *markdown) fleet(p *page) {
 		}
 		return []any{day, d.Services, d.Total, d.Comply, d.Fail}
 	})
-	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "waived", "no evidence yet", "evctl cannot read"}, len(p.Teams), func(i int) []any {
+	b.list("Owners", []string{"owner", "services", "operations that comply", "requirements that fail", "requirements waived", "requirements with no evidence yet", "requirements that evctl cannot read"}, len(p.Teams), func(i int) []any {
 		t := p.Teams[i]
 		return []any{t.Owner, t.Services, share(t.Operations.Comply, t.Operations.Total, "–"), t.Fails, t.Waived, t.NotActed, t.Unreadable}
 	})
 	b.list("Differences from the group's settings", []string{"repository", "differences"}, len(p.Differing), func(i int) []any {
 		return []any{p.Differing[i].Name, strings.Join(p.Differing[i].Lines, "; ")}
 	})
+	if g := p.Group; g != nil {
+		b.list("The group's keys without effect", []string{"warning"}, len(g.Warnings), func(i int) []any { return []any{g.Warnings[i]} })
+	}
 }
 
 func (b *markdown) services(p *page) {
@@ -155,22 +166,32 @@ func (b *markdown) exceptions(p *page) {
 			open = append(open, r)
 		}
 	}
-	b.table([]string{"exception", "state", "owner", "expires", "waives", "decision", "repository"}, len(open), func(i int) []string {
+	b.table([]string{"exception", "state", "owner", "expires", "waives", "decision", "repository", "findings"}, len(open), func(i int) []string {
 		r := open[i]
 		waives := strings.TrimSpace(code(strings.Join(r.Rules, " ")) + " " + escape.Markdown(r.Waives.String()))
-		return []string{escape.Markdown(r.ID), escape.Markdown(r.State), escape.Markdown(or(r.Owner, "–")), escape.Markdown(r.lastDay()), waives, escape.Markdown(r.decision()), escape.Markdown(r.Repository)}
+		return []string{escape.Markdown(r.ID), escape.Markdown(r.State), escape.Markdown(or(r.Owner, "–")), escape.Markdown(r.lastDay()), waives, escape.Markdown(r.decision()), escape.Markdown(r.Origin()), r.Effect()}
 	})
 	if len(p.Owners) == 0 {
 		return
 	}
 	b.line("")
-	b.table(append(append([]string{"owner"}, p.States...), "oldest", "next expiry"), len(p.Owners), func(i int) []string {
+	b.table(append(append([]string{"exceptions by owner"}, p.States...), "oldest", "next expiry"), len(p.Owners), func(i int) []string {
 		o := p.Owners[i]
 		cells := []string{escape.Markdown(o.Owner)}
 		for _, s := range p.States {
 			cells = append(cells, strconv.Itoa(o.Counts[s]))
 		}
-		return append(cells, strconv.Itoa(o.Oldest)+" d", escape.Markdown(or(string(o.Next), "–")))
+		return append(cells, textfmt.Count(o.Oldest, "day", "days"), escape.Markdown(or(string(o.Next), "–")))
+	})
+}
+
+func (b *markdown) approvals(p *page) {
+	if len(p.Exceptions) > 0 {
+		b.line("\n%s", p.TypedApprovals())
+	}
+	rows := p.Unguarded()
+	b.list("Unguarded approvals", []string{"repository", "problem", "fix"}, len(rows), func(i int) []any {
+		return []any{rows[i].Name, rows[i].Problem, rows[i].Fix}
 	})
 }
 
@@ -197,7 +218,7 @@ func (r exceptionRow) decision() string {
 
 func (b *markdown) debt(p *page) {
 	b.section("Known debt", len(p.Debt), or(p.Incomplete(), "No baseline lists a finding."))
-	head := []string{"owner", "all"}
+	head := []string{"findings by owner", "all"}
 	for _, bucket := range p.Buckets {
 		head = append(head, bucket.Label)
 	}
@@ -207,7 +228,7 @@ func (b *markdown) debt(p *page) {
 		for _, n := range row.Ages {
 			cells = append(cells, strconv.Itoa(n))
 		}
-		return append(cells, strconv.Itoa(row.Oldest)+" d")
+		return append(cells, textfmt.Count(row.Oldest, "day", "days"))
 	})
 }
 

@@ -104,7 +104,7 @@ func (d *Dashboard) decisions() goal {
 	}
 	unread := 0
 	for _, r := range d.Repositories {
-		if r.Unjudged != "" || r.From != "" && r.Day == "" { // a report of evctl check lists only some exceptions
+		if r.isUnchecked() || r.From != "" && r.Day == "" { // a report of evctl check lists only some exceptions
 			unread++
 		}
 	}
@@ -131,7 +131,7 @@ func (d *Dashboard) coverage(g goal, money bool) goal {
 		}
 	}
 	g.Value = share(sum.Comply, sum.Total, "")
-	failing := gap(sum.Fail, "fails", "fail")
+	failing := gap(sum.Fail, "operation fails", "operations fail")
 	switch {
 	case sum.Total == 0:
 		g = unknown(g, "no contract lists such operations")
@@ -145,7 +145,7 @@ func (d *Dashboard) coverage(g goal, money bool) goal {
 		g.Detail = failing + "; the deadline was " + string(due)
 		g = met(g, false)
 	}
-	return withGaps(g, gap(sum.Unknown(), "has no evidence yet", "have no evidence yet"), gap(sum.Unclassified, "operation is unclassified", "operations are unclassified"),
+	return withGaps(g, gap(sum.Unknown(), "operation has no evidence yet", "operations have no evidence yet"), gap(sum.Unclassified, "operation is unclassified", "operations are unclassified"),
 		gap(unlisted, "service lists no operations", "services list no operations"), d.repositoryGap())
 }
 

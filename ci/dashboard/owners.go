@@ -65,7 +65,7 @@ func (p *page) summary() []tile {
 	}
 	tiles[4].Label, tiles[4].Value = "repositories checked", tiles[4].Value+" of "+strconv.Itoa(len(p.Sources))
 	if p.Group != nil {
-		return append(tiles, count(len(p.Differing), textfmt.Plural(len(p.Differing), "repository differs", "repositories differ"), "#policy", warn))
+		return append(tiles, count(len(p.Differing), textfmt.Plural(len(p.Differing), "repository differs", "repositories differ")+" from the group's settings", "#policy", warn))
 	}
 	return append(tiles, count(p.openExceptions(), "open exceptions", "#exceptions", note))
 }

@@ -82,7 +82,7 @@ func newPage(d *Dashboard) page {
 	}
 	unjudged := map[string]bool{}
 	for _, r := range d.Repositories {
-		row := r.row()
+		row := r.row().withAdoption()
 		row.Age, _ = r.Day.To(d.Day)
 		p.Sources = append(p.Sources, row)
 		unjudged[r.Name] = r.Unjudged != ""
@@ -130,9 +130,12 @@ func (s Subject) row(day Day) subjectRow {
 	}
 	if s.Warnings > 0 {
 		parts = append(parts, textfmt.Count(s.Warnings, "warning", "warnings"))
-		if r.Tone == good {
-			r.Tone = warn
-		}
+	}
+	if len(s.Looser) > 0 {
+		parts = append(parts, "under looser settings")
+	}
+	if len(parts) > 0 && r.Tone == good {
+		r.Tone = warn
 	}
 	if len(parts) > 0 {
 		r.State = strings.Join(parts, ", ")
@@ -181,15 +184,15 @@ func (p *page) tiles() []tile {
 	}
 	ahead := "no upcoming expiry"
 	if next.Expires != "" {
-		ahead = "next: " + next.ID + ", " + left(next.Left)
+		ahead = "next: " + next.ID + " of " + next.Repository + ", " + left(next.Left)
 	}
 	waiting := counts[stateWaiting] + counts[stateOverdue]
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
-		{"Expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
-		{"Waiting for a decision", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
+		{"Exceptions expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
+		{"Exceptions waiting for a decision", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
 		{"Open exceptions", strconv.Itoa(p.openExceptions()), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
-		{"Known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
+		{"Findings in known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
 		p.judgedTile(),
 	}
 }

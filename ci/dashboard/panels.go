@@ -16,7 +16,8 @@ type panel struct {
 	entries []panelEntry // the most urgent first
 }
 
-type panelEntry struct{ Name, Status, Detail string }
+// A panelEntry has its repository in Source, because ids and names are unique only within a repository.
+type panelEntry struct{ Name, Status, Source, Detail, Hits string }
 
 const maxPanelEntries = 3
 
@@ -46,8 +47,8 @@ func (p page) exceptionPanel(state, label string, t tone) panel {
 		if state == stateOverdue {
 			status = textfmt.Count(*e.Took, "business day", "business days")
 		}
-		detail := or(e.Owner, e.Repository) + ": " + or(e.Description(), strings.Join(e.Rules, ", "))
-		entries = append(entries, panelEntry{e.ID, status, detail})
+		detail := or(e.Description(), strings.Join(e.Rules, ", "))
+		entries = append(entries, panelEntry{Name: e.ID, Status: status, Source: commaList(e.Origin(), e.Owner), Detail: detail, Hits: e.Hits()})
 	}
 	n := len(entries)
 	label = textfmt.Plural(n, "exception ", "exceptions ") + label
@@ -61,8 +62,9 @@ func (p page) moneyPanel() panel {
 	var entries []panelEntry
 	for _, r := range rows {
 		if c := r.Money; c.Comply < c.Total {
-			detail := fmt.Sprintf("%s: %d failing, %d with no evidence yet", or(r.Owner, r.Repository), c.Fail, c.Unknown())
-			entries = append(entries, panelEntry{r.Name, share(c.Comply, c.Total, ""), detail})
+			detail := fmt.Sprintf("%s failing, %d with no evidence yet", textfmt.Count(c.Fail, "operation", "operations"), c.Unknown())
+			status := share(c.Comply, c.Total, "") + " comply"
+			entries = append(entries, panelEntry{Name: r.Name, Status: status, Source: commaList(r.Repository, r.Owner), Detail: detail})
 		}
 	}
 	g := p.coverage(goal{}, true)

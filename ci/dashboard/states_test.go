@@ -151,11 +151,11 @@ func TestGoals(t *testing.T) {
 		{"money-moving", service("", holds, fails), "not yet", "org.adopted"},
 		{"money-moving", service("2026-11-30", holds, fails), "not yet", "deadline is 2026-11-30"},
 		{"money-moving", service("2026-11-29", holds, fails), "missed", "deadline was 2026-11-29"},
-		{"money-moving", service("", holds, Operation{State: standard.NotKnown, Money: true}), "not known", "1 has no evidence yet"},
+		{"money-moving", service("", holds, Operation{State: standard.NotKnown, Money: true}), "not known", "1 operation has no evidence yet"},
 		{"money-moving", service("", holds, Operation{State: standard.Holds, Unclassified: true}), "not known", "unclassified"},
 		{"money-moving", Join("", "", service("", holds), service("")), "not known", "lists no operations"},
 		{"money-moving", Join("", "", service("", holds), Dashboard{Repositories: []Repository{{Name: "b"}}}), "not known", "no checked contract"},
-		{"money-moving", Dashboard{Services: []Service{{Money: &Coverage{2, 2, ""}}}}, "not known", "2 have no evidence yet"}, // an earlier release's report
+		{"money-moving", Dashboard{Services: []Service{{Money: &Coverage{2, 2, ""}}}}, "not known", "2 operations have no evidence yet"}, // an earlier release's report
 		{"duplicates", Join("", "", service(""), measures(Measure{Service: "b", Name: Duplicates})), "not known", "1 service lacks data"},
 		{"unknown-outcomes", measures(Measure{Service: "a", Name: Unknown, Value: 500}, Measure{Service: "b", Name: Unknown}, Measure{Service: "b", Name: Operations, Value: 2e6}), "not known", "0 of 2"},
 		{"duplicates", measures(), "not known", "dup_detector"},

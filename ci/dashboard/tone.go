@@ -2,6 +2,8 @@ package dashboard
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 )
 
 // A tone says how a number or a row feels; it never stands without words.
@@ -104,6 +106,11 @@ func share(part, whole int, none string) string {
 		return none
 	}
 	return fmt.Sprintf("%d of %d", part, whole)
+}
+
+// commaList joins the texts that are not empty.
+func commaList(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), ", ")
 }
 
 // or returns a text, or what stands for one that is not known.

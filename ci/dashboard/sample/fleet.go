@@ -7,9 +7,11 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/adoption"
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/internal/consumergroups"
 )
 
 // Fleet makes up a dashboard of some services, each in a repository of its own.
@@ -57,10 +59,14 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		e := dashboard.Exception{Repository: fmt.Sprintf("acme/service-%02d", i%services), ID: fmt.Sprintf("EX-2026-%03d", i+1), Rules: []string{"rfc/key-014"},
 			Covers: fmt.Sprintf("service-%02d createOrder", i%services), Reason: "A partner sends keys of its own until its migration in spring, see PAY-812",
 			Owner: owner(i), Approver: "@platform", Decision: "approved", Filed: at(-20 - i%200), Decided: at(-15 - i%200), Expires: at(i%240 - 10), Took: &took, Findings: i % 4}
+		if i%5 == 0 {
+			e.Rules, e.Waives.Subject, e.Waives.Consumers = []string{"compat/field-removed"}, "order.paid", []string{"billing", "search"}
+			e.Waives.File, e.Waives.Finding = "schemas/events/order.paid/2.json", `required property "currency" was removed`
+		}
 		switch i % 9 {
 		case 3:
 			e.Decision, e.Decided, e.Expires, e.Approver, e.Findings = "pending", "", "", "", 0
-			e.Filed = at(-took)
+			e.Filed, e.Branches = at(-took), []string{"exception/partner-keys"}
 		case 5:
 			e.Decision, e.Expires, e.Findings = "denied", "", 0
 		case 7:
@@ -70,6 +76,9 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Events = append(d.Events, dashboard.Event{Repository: e.Repository, Exception: e.ID, Step: "filed", Day: e.Filed, By: "Jo Doe", Commit: strings.Repeat("ab", 20)})
 	}
 	d.Group, d.Repositories[0].Differs = &dashboard.Policy{Approvers: []string{"@platform"}, Adopted: "2026-07-01"}, []string{"org.approvers also lists @lead", "org.adopted is 2026-11-02"}
+	d.Repositories[0].ExceptionsFile = "evctl.exceptions.yaml"
+	d.Repositories[services-1].Adoption = adoption.None
+	d.ConsumerGroups = consumergroups.List{Day: string(day), Groups: []consumergroups.Group{{Name: "audit-export", Topics: []string{"service-00.events"}, Day: string(day)}}}
 	for week := range 10 {
 		d.Trend = append(d.Trend, dashboard.Point{Day: at(7 * (week - 10)), Services: services, Operations: 2 * services, Comply: services * week / 10, Fail: services / 2})
 	}
