@@ -4,3 +4,5 @@ repositories:
 <%- range .Repositories %>
   - <% printf "%q" . %>
 <%- end %>
+# Kafka brokers, to list the consumer groups that no contract declares.
+# brokers: [HOST:PORT]
