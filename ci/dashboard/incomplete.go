@@ -2,10 +2,16 @@ package dashboard
 
 import textfmt "github.com/evctl/evctl/internal/text"
 
+// isUnchecked reports whether the check failed in a repository that uses evctl, or may.
+func (r Repository) isUnchecked() bool {
+	_, lacksEvctl := r.lacksEvctl()
+	return r.Unjudged != "" && !lacksEvctl
+}
+
 // unchecked names the repositories whose exceptions and operations may be missing.
 func (d *Dashboard) unchecked() (names []string) {
 	for _, r := range d.Repositories {
-		if r.Unjudged != "" {
+		if r.isUnchecked() {
 			names = append(names, r.Name)
 		}
 	}

@@ -109,7 +109,9 @@ func (d *Dashboard) serviceRows() []serviceRow {
 func (r Repository) absence() (string, Finding) {
 	label, f := "no contract", Finding{State: standard.NotKnown, Cause: NotActed,
 		Message: "the repository has no service contract", Fix: "Run evctl init --contracts, or write a contract.yaml for each service."}
-	switch {
+	switch state, lacksEvctl := r.lacksEvctl(); {
+	case lacksEvctl:
+		label, f.Message, f.Fix = state.label, "the repository has no evctl.yaml", state.fix
 	case r.Unjudged != "":
 		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."
 		f.Cause = cmp.Or(r.Cause, Unreadable)

@@ -35,6 +35,7 @@ func (s *source) exceptions(context.Context) error {
 	if n := len(file.Faults()); n > 0 {
 		s.notes = append(s.notes, fmt.Sprintf("%s has %s; invalid entries are not shown", name, textfmt.Count(n, "error", "errors")))
 	}
+	s.filed = append(s.filed, file.Exceptions...)
 	for _, row := range file.Described(s.report.Findings).List(s.Now, calendar) {
 		s.out.Exceptions = append(s.out.Exceptions, s.exception(row))
 	}
@@ -47,7 +48,8 @@ func (s *source) exception(row exceptions.Row) dashboard.Exception {
 		Repository: s.name, ID: row.ID, Rules: row.Rules, Covers: words(row.Match), Waives: row.Waives, Reason: row.Reason, Owner: row.Owner,
 		Approver: row.Approver, URL: row.URL, Decision: string(row.Decision),
 		Filed: dashboard.DayOf(row.FiledAt), Decided: dashboard.DayOf(row.DecidedAt), Expires: dashboard.DayOf(row.ExpiresAt), Closed: dashboard.DayOf(row.ClosedAt),
-		Took: &took, Renews: row.Renews, Renewals: row.Renewals, Findings: waived(s.report.Findings, row.ID),
+		Took: &took, Renews: row.Renews, Renewals: row.Renewals,
+		Findings: matched(s.report.Findings, row.ID, true), Unwaived: matched(s.report.Findings, row.ID, false),
 	}
 }
 
@@ -71,11 +73,11 @@ func words(m exceptions.Match) string {
 	return strings.Join(given, " ")
 }
 
-// waived counts the findings that an exception waives.
-func waived(findings []evctl.Finding, id string) int {
+// matched counts the findings of an exception: those that it waives, or those that it does not.
+func matched(findings []evctl.Finding, id string, waives bool) int {
 	n := 0
 	for _, f := range findings {
-		if f.Accepted == nil && f.Exception != nil && f.Exception.ID == id && f.Exception.Waives {
+		if f.Accepted == nil && f.Exception != nil && f.Exception.ID == id && f.Exception.Waives == waives {
 			n++
 		}
 	}
@@ -103,6 +105,7 @@ func (s *source) history(ctx context.Context) error {
 	gone := map[string]dashboard.Exception{}
 	var order []string
 	for _, event := range events {
+		s.filed = append(s.filed, event.Exception)
 		s.out.Events = append(s.out.Events, dashboard.Event{
 			Repository: s.name, Exception: event.ID, Step: string(event.Step), Day: dashboard.DayOf(event.At), By: event.By, Commit: event.Commit,
 		})

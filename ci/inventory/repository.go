@@ -65,7 +65,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		s.project = o.fleet.projects[dir]
 		s.name = s.project.Name
 	}
-	failure := s.judge(ctx, dir)
+	failure := s.excuseEmpty(s.judge(ctx, dir))
 	if ctx.Err() != nil {
 		return s.out, nil, ctx.Err()
 	}

@@ -14,6 +14,9 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
+// ErrNothing says that a repository has no input for the check, and its configuration names none.
+var ErrNothing = errors.New("nothing to check: found no schema, event, contract or Go code")
+
 // requireInput refuses a configuration that leads to no schema, event, contract or Go code, on
 // neither side: a run over nothing is not a pass. A hook is left alone, since
 // what is configured may not be staged yet.
@@ -44,7 +47,7 @@ func (o *opener) requireInput() error {
 		}
 	}
 	if !o.Policy.Config.HasPlaces() {
-		return usage.Wrap(errors.New("nothing to check: found no schema, event, contract or Go code"), sources.ConfigureHint)
+		return usage.Wrap(ErrNothing, sources.ConfigureHint)
 	}
 	return usage.Wrap(fmt.Errorf("nothing to check: the paths in %s match no file", o.Policy.Config.File), "correct the paths under registry and schemas, or add a schema there")
 }

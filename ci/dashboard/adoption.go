@@ -1,0 +1,76 @@
+package dashboard
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/ci/internal/adoption"
+	textfmt "github.com/evctl/evctl/internal/text"
+)
+
+// An adoptionState is the wording of a repository without evctl.
+type adoptionState struct {
+	value, label, fix string
+	tone              tone
+}
+
+func adoptionStates() []adoptionState {
+	return []adoptionState{
+		{adoption.Lost, "had evctl and lost it", "Restore evctl.yaml from git, or run evctl init and commit its files.", bad},
+		{adoption.None, "not adopted", "Run evctl init in the repository, and commit its files.", warn},
+	}
+}
+
+// lacksEvctl returns the state of a fleet's repository that has no configuration.
+func (r Repository) lacksEvctl() (adoptionState, bool) {
+	states := adoptionStates()
+	i := slices.IndexFunc(states, func(s adoptionState) bool { return s.value == r.Adoption })
+	if i < 0 {
+		return adoptionState{}, false
+	}
+	return states[i], true
+}
+
+// withAdoption puts the lack of evctl before the result of the check with the defaults.
+func (row sourceRow) withAdoption() sourceRow {
+	if row.Adoption != "" && row.Unjudged == "" && len(row.Families) == 0 {
+		row.State, row.Tone = "nothing to check", mute
+	}
+	state, lacks := row.lacksEvctl()
+	if !lacks {
+		return row
+	}
+	if row.Tone == good {
+		row.State = state.label
+	} else {
+		row.State = state.label + ", " + row.State
+	}
+	if row.Summary.Error == 0 {
+		row.Tone = state.tone
+	}
+	return row
+}
+
+// An adoptionRow counts the repositories in one state.
+type adoptionRow struct {
+	Count, Fix string
+	Tone       tone
+}
+
+// Adoption returns a row for each state that a repository without evctl is in.
+func (p page) Adoption() (rows []adoptionRow) {
+	for _, state := range adoptionStates() {
+		var names []string
+		for _, r := range p.Repositories {
+			if r.Adoption == state.value {
+				names = append(names, r.Name)
+			}
+		}
+		if len(names) > 0 {
+			all := textfmt.Count(len(p.Repositories), "repository", "repositories")
+			count := fmt.Sprintf("%d of %s %s: %s.", len(names), all, state.label, firstOf(names, 4))
+			rows = append(rows, adoptionRow{count, state.fix, state.tone})
+		}
+	}
+	return rows
+}

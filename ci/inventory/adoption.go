@@ -1,0 +1,67 @@
+package inventory
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/adoption"
+	"github.com/evctl/evctl/ci/internal/registries"
+	"github.com/evctl/evctl/internal/app/platform"
+)
+
+// lacksEvctl reports whether the source is a fleet's repository without any configuration.
+func (s *source) lacksEvctl() bool { return s.fleet != nil && !s.project.Adopted }
+
+// adoption returns the state of a fleet's repository, and notes a configuration that was removed.
+func (s *source) adoption(ctx context.Context) string {
+	if s.fleet == nil {
+		return ""
+	}
+	if s.project.Adopted {
+		return adoption.Adopted
+	}
+	removal, found, err := platform.RemovedConfig(ctx, s.repo)
+	if err != nil {
+		s.notes = append(s.notes, err.Error())
+	}
+	if !found {
+		return adoption.None
+	}
+	s.notes = append(s.notes, fmt.Sprintf("commit %.7s removed %s", removal.Commit, removal.Path))
+	return adoption.Lost
+}
+
+// configureOrDefault is configure, except that a repository without evctl needs nothing to check.
+func (s *source) configureOrDefault(dir string) error {
+	err := s.configure(dir)
+	if s.lacksEvctl() && errors.Is(err, config.ErrNothing) {
+		return nil
+	}
+	return err
+}
+
+// excuseEmpty makes a note of a fleet's repository that has nothing to check, even after evctl init.
+func (s *source) excuseEmpty(failure error) error {
+	isEmpty := errors.Is(failure, config.ErrNothing) || errors.Is(failure, registries.ErrNothing)
+	if s.fleet == nil || !isEmpty {
+		return failure
+	}
+	s.notes = append(s.notes, registries.ErrNothing.Error())
+	return nil
+}
+
+// keepAdoption marks the losses that only the last report knows, as after a force push.
+func keepAdoption(d, last *dashboard.Dashboard) {
+	for i, r := range d.Repositories {
+		hadEvctl := func(before dashboard.Repository) bool {
+			return areOfOneRepository(before.Name, r.Name) && (before.Adoption == adoption.Adopted || before.Adoption == adoption.Lost)
+		}
+		if r.Adoption == adoption.None && slices.ContainsFunc(last.Repositories, hadEvctl) {
+			d.Repositories[i].Adoption = adoption.Lost
+		}
+	}
+}
