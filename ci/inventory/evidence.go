@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
@@ -105,7 +106,7 @@ func (s *source) isOnDefaultBranch(ctx context.Context, commit string) bool {
 
 // ageJVM returns the result that stands for JVM lint in the clone, which has no classes.
 func (s *source) ageJVM(ctx context.Context, result *published.JVM) *published.JVM {
-	const how = "; keep the compile step in the nightly job's report, and " + published.HowTo
+	const how = "; add a compile step to the CI job that writes the report, and " + published.HowTo
 	if result == nil {
 		return &published.JVM{Outdated: "a clone has no classes" + how}
 	}
@@ -160,16 +161,19 @@ func (s *source) placeTest(file string, test *evidence.File) error {
 }
 
 // adviseToPublish says how a test reaches the fleet, in each step and finding that waits for one.
-func adviseToPublish(card *dashboard.Card) {
+func adviseToPublish(card *dashboard.Card, verdicts []verdict.Verdict) {
 	const advice = "Put the test's command in the CI variable EVCTL_PROBE, and " + published.HowTo + "."
-	awaited := map[string]bool{}
+	waits := func(state standard.State, clause string) bool {
+		asksForTest := func(v verdict.Verdict) bool { return v.Clause == clause && v.Awaits != "" }
+		return state == standard.NotKnown && (requirement.Proof(clause) != "" || slices.ContainsFunc(verdicts, asksForTest))
+	}
 	for i, step := range card.Steps {
-		if step.State == standard.NotKnown && (step.Test != "" || requirement.Proof(step.Clause) != "") {
-			card.Steps[i].Fix, awaited[step.Clause] = advice, true
+		if waits(step.State, step.Clause) {
+			card.Steps[i].Fix = advice
 		}
 	}
 	for i, f := range card.Findings {
-		if f.State == standard.NotKnown && (awaited[f.Clause] || requirement.Proof(f.Clause) != "") {
+		if waits(f.State, f.Clause) {
 			card.Findings[i].Fix = advice + " " + f.Fix
 		}
 	}

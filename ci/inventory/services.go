@@ -39,7 +39,7 @@ func (s *source) services(ctx context.Context) error {
 		}
 		card := s.card(of)
 		if s.fleet != nil {
-			adviseToPublish(&card)
+			adviseToPublish(&card, of.Verdicts)
 		}
 		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: s.serviceOwner(of.Owner, of.File), Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)
