@@ -47,7 +47,7 @@ func openGate(ctx context.Context, o Options) (*gate, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newGate(o, c, scope)
+	return newGate(ctx, o, c, scope)
 }
 
 // openGateForCode is openGate for code alone. A check of all code works without git.
@@ -67,14 +67,14 @@ func openGateForCode(ctx context.Context, o Options) (*gate, error) {
 		}
 		c = change.None(confined.Dir(o.Config.Root))
 	}
-	return newGate(o, c, scope)
+	return newGate(ctx, o, c, scope)
 }
 
-func newGate(o Options, c *change.Change, scope check.Scope) (_ *gate, err error) {
+func newGate(ctx context.Context, o Options, c *change.Change, scope check.Scope) (_ *gate, err error) {
 	g := &gate{options: o, engine: engine.New(o.tools()), change: c, scope: scope}
 	additions := o.policy()
 	additions.NeedsSchemas = scope.Has(check.Schemas)
-	if g.policy, err = policy.Read(c, o.Config, additions); err != nil {
+	if g.policy, err = policy.Read(ctx, c, o.Config, additions); err != nil {
 		g.close()
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (g *gate) policyFor(scope check.Scope) (*policy.Policy, error) {
 
 func (g *gate) report(result *check.Result, families []report.Family) report.Report {
 	out := report.New(g.options.Tool, comparedWith(result.Input), families, result.Findings)
-	out.Notes = result.Notes
+	out.Notes = append(result.Notes, result.GroupNotes()...)
 	out.Exemptions = result.Exemptions
 	out.UpgradeNotes = result.UpgradeNotes
 	out.Unstaged = unstagedEntries(result)

@@ -72,7 +72,7 @@ func checkChange(ctx context.Context, o Options, c *change.Change) (report.Repor
 	if err != nil {
 		return report.Report{}, err
 	}
-	g, err := newGate(o, c, scope)
+	g, err := newGate(ctx, o, c, scope)
 	if err != nil {
 		return report.Report{}, err
 	}

@@ -174,6 +174,8 @@ type Org struct {
 	Replay     string   `yaml:"replay"`
 	// ReplayRequests are globs of files that each request one replay.
 	ReplayRequests []string `yaml:"replay-requests"`
+	// Follow is the entry of Consumers whose approvers, day of adoption and calendar replace those here.
+	Follow string `yaml:"follow"`
 }
 
 // Exceptions says where waivers are and whether a change may approve its own.

@@ -18,7 +18,7 @@ import (
 var ErrNothing = errors.New("nothing to check: found no evctl.yaml, schema file, contract.yaml or go.mod; evctl init writes a configuration")
 
 // Discover returns the configuration of a repository without a file: the embedded
-// registry in schemas, and every other schema file. Fsys holds the repository's
+// registry in schemas, and every other schema file but those of Helm charts. Fsys holds the repository's
 // files, root is where they are. With ErrNothing it also returns the defaults.
 func Discover(root string, fsys fs.FS) (*Config, error) {
 	if isBare(fsys) {
@@ -62,7 +62,7 @@ func (c *Config) fill(fsys fs.FS) (discover.Result, error) {
 	if err != nil {
 		return found, err
 	}
-	files := found.Schemas
+	files := slices.DeleteFunc(slices.Clone(found.Schemas), func(file string) bool { return discover.IsHelmSchema(below, file) })
 	switch registries := registriesOf(slices.Concat(files, found.Numbered)); {
 	case slices.Contains(registries, c.Registry.Name) || len(registries) == 1 && c.Registry.Name == "":
 		c.Registry.Name, c.Registry.Dir = cmp.Or(c.Registry.Name, registries[0]), path.Join(c.dir(), "schemas")

@@ -87,7 +87,10 @@ func Parse(file string, text []byte) (*Config, error) {
 	if err := c.check(); err != nil {
 		return nil, err
 	}
-	return c, c.anchor()
+	if err := c.anchor(); err != nil {
+		return c, err
+	}
+	return c, c.checkFollow()
 }
 
 // anchor makes every path relative to the repository's root.
@@ -112,8 +115,9 @@ func (c *Config) anchor() error {
 	paths = append(paths, places(c.ImportRoots, "import-roots")...)
 	paths = append(paths, places(c.Contracts, "contracts")...)
 	paths = append(paths, places(c.Consumers, "consumers")...)
+	paths = append(paths, place{&c.Org.Follow, []any{"org", "follow"}})
 	for _, p := range paths {
-		besides := p.keys[0] == "consumers" // other repositories may lie beside this one
+		besides := p.keys[0] == "consumers" || p.path == &c.Org.Follow // other repositories may lie beside this one
 		if *p.path == "" || besides && isAddress(*p.path) {
 			continue
 		}

@@ -1,6 +1,7 @@
 package dashboard
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -10,6 +11,11 @@ type Policy struct {
 	Approvers []string `json:"approvers,omitempty"`
 	Adopted   Day      `json:"adopted,omitempty"`
 	Calendar  string   `json:"calendar,omitempty"` // identifies the business days; empty means Monday to Friday
+	// Follows says that a repository's check takes these settings from the fleet's list.
+	Follows bool `json:"follows,omitempty"`
+	// CalendarText is the group's calendar file, for the repositories that follow the group.
+	CalendarText string   `json:"calendarText,omitempty"`
+	Warnings     []string `json:"warnings,omitempty"` // of the keys of the group's file that have no effect
 }
 
 // A differingRow is a repository that does not keep to the group's settings.
@@ -50,5 +56,5 @@ func (p *Policy) String() string {
 	if p.Calendar != "" {
 		parts = append(parts, "its calendar")
 	}
-	return strings.Join(parts, "; ")
+	return cmp.Or(strings.Join(parts, "; "), "no approvers and no dates")
 }

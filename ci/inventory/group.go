@@ -15,6 +15,8 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/adoption"
+	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
@@ -26,10 +28,11 @@ type group struct {
 	dashboard.Policy
 	file     string               // absolute
 	calendar *exceptions.Calendar // nil if it names none
+	standard *policy.Standard
 }
 
-// readGroup returns nil unless the options name a configuration with approvers, a day of
-// adoption or a calendar. A relative name that is not in the working directory is one in each repository,
+// readGroup returns nil outside of a fleet, unless the options name a configuration with approvers,
+// a day of adoption or a calendar. A relative name that is not in the working directory is one in each repository,
 // and at least one must have it.
 func readGroup(ctx context.Context, sources []string, o Options) (*group, error) {
 	if o.ConfigFile == "" {
@@ -61,16 +64,28 @@ func readGroup(ctx context.Context, sources []string, o Options) (*group, error)
 		defer repo.Close()
 		files = confined.Dir(repo.Root())
 	}
+	cfg.Org.Follow = ""
 	g := &group{Policy: *policyOf(cfg, files), file: file}
 	if cfg.Org.Calendar != "" {
 		calendar, err := ci.Calendar(cfg, files)
 		if err != nil {
 			return nil, err
 		}
-		g.calendar = &calendar
+		days, err := fs.ReadFile(files, cfg.Org.Calendar)
+		if err != nil {
+			return nil, err
+		}
+		g.calendar, g.CalendarText = &calendar, string(days)
 	}
-	if g.String() == "" {
+	setsOrg := len(g.Approvers) > 0 || g.Adopted != "" || g.calendar != nil
+	if o.fleet == nil && !setsOrg {
 		return nil, nil
+	}
+	if g.standard, err = policy.NewStandard(*cfg, text); err != nil {
+		return nil, err
+	}
+	if o.fleet != nil { // elsewhere the file is also the configuration of repositories that have none
+		g.Warnings = g.standard.Ignored
 	}
 	return g, nil
 }
@@ -81,7 +96,7 @@ func isDir(name string) bool {
 }
 
 func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {
-	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted)}
+	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted), Follows: cfg.Org.Follow != ""}
 	if calendar, err := ci.Calendar(cfg, files); err == nil && cfg.Org.Calendar != "" {
 		p.Calendar = fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, calendar)))
 	}
@@ -116,6 +131,7 @@ func (s *source) configure(dir string) (err error) {
 		}
 	}
 	if err == nil {
+		s.config.Org.Follow = "" // the group's settings are at hand, and a repository must not choose what the job reads
 		s.config.Org.Adopted = cmp.Or(string(g.Adopted), s.config.Org.Adopted)
 	}
 	return err
@@ -123,8 +139,9 @@ func (s *source) configure(dir string) (err error) {
 
 // options are those of the gate, under the group's settings.
 func (s *source) options() ci.Options {
-	o := ci.Options{Config: s.config, Now: s.Now, Cache: s.Cache, Build: s.Build}
+	o := ci.Options{Config: s.config, Now: s.Now, Offline: s.Offline, Cache: s.Cache, Build: s.Build}
 	o.PartialConsumers = s.lacksLists
+	o.JVM = s.jvmLint()
 	if s.group != nil {
 		o.Approvers, o.Calendar = s.group.Approvers, s.group.calendar
 	}
@@ -136,6 +153,11 @@ func (g *group) judge(d *dashboard.Dashboard) {
 	d.Group = &g.Policy
 	for i, r := range d.Repositories {
 		d.Repositories[i].Differs = g.differences(r)
+		if r.From != "" && r.Unjudged == "" {
+			d.Repositories[i].Notes = append(r.Notes, "only the org keys of a stored report are compared with the group's; pass the clone for the rest")
+		} else {
+			d.Repositories[i].Differs = append(d.Repositories[i].Differs, r.Differs...)
+		}
 	}
 	for i := range d.Accepted {
 		b := &d.Accepted[i]
@@ -177,13 +199,16 @@ func outsiders(people, approvers []string) string {
 func (g *group) differences(r dashboard.Repository) (lines []string) {
 	own := r.Policy
 	switch {
-	case own == nil && r.Unjudged != "":
+	case r.Adoption == adoption.None, r.Adoption == adoption.Lost, own == nil && r.Unjudged != "":
 		return nil
 	case own == nil:
 		return []string{"the stored report does not tell the repository's policy; run evctl report on the repository"}
 	}
 	if more := outsiders(own.Approvers, g.Approvers); more != "" && len(g.Approvers) > 0 {
 		lines = append(lines, "org.approvers also lists "+more)
+	}
+	if own.Follows {
+		return lines
 	}
 	if less := outsiders(g.Approvers, own.Approvers); less != "" {
 		lines = append(lines, "org.approvers lacks "+less)

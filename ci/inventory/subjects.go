@@ -37,7 +37,9 @@ func (s *source) subjects(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	s.settings = map[string]dir.Settings{}
 	for _, name := range registry.Subjects() {
+		s.settings[name] = registry.Settings(name)
 		subject, err := s.subject(ctx, registry, name, changes)
 		if err != nil {
 			return err

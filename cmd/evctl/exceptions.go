@@ -65,6 +65,11 @@ func (a *app) exceptionsList(ctx context.Context, due bool, outputs []string) er
 	if err != nil {
 		return err
 	}
+	if followed, err := ci.Follow(ctx, ci.Options{Config: conf}); err != nil {
+		escape.Linef(a.stderr, "business days are those of this repository's calendar: %v", err)
+	} else if followed.Calendar != nil {
+		calendar = *followed.Calendar
+	}
 	breaks, malformed, err := waivers.ReadBreaks(conf)
 	if err != nil {
 		return err

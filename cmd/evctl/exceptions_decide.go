@@ -1,10 +1,12 @@
 package main
 
 import (
+	"context"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/output/escape"
 )
@@ -35,7 +37,7 @@ evctl exceptions approve and evctl exceptions deny imply the flag of that name.`
 		RunE: func(cmd *cobra.Command, args []string) error {
 			f.approve = f.approve || cmd.CalledAs() == "approve"
 			f.deny = f.deny || cmd.CalledAs() == "deny"
-			return a.exceptionsDecide(args[0], f)
+			return a.exceptionsDecide(cmd.Context(), args[0], f)
 		},
 	}
 	c.ValidArgsFunction = a.completePending
@@ -46,7 +48,7 @@ evctl exceptions approve and evctl exceptions deny imply the flag of that name.`
 	return c
 }
 
-func (a *app) exceptionsDecide(id string, f decideFlags) error {
+func (a *app) exceptionsDecide(ctx context.Context, id string, f decideFlags) error {
 	if f.approve == f.deny || f.approver == "" || f.deny && f.expires != "" {
 		return usage("evctl exceptions decide "+id+" --approve --approver @team [--expires DAY], or --deny --approver @team", "give --approver and either --approve or --deny; --expires requires --approve")
 	}
@@ -62,13 +64,18 @@ func (a *app) exceptionsDecide(id string, f decideFlags) error {
 	if err != nil {
 		return err
 	}
-	if isAccepted, err := exceptionStore(conf).DecideAccepted(id, ruling, time.Now()); err != nil {
+	followed, err := ci.Follow(ctx, ci.Options{Config: conf})
+	if err != nil {
+		return err
+	}
+	store := exceptionStore(followed.Config)
+	if isAccepted, err := store.DecideAccepted(id, ruling, time.Now()); err != nil {
 		return err
 	} else if isAccepted {
 		escape.Linef(a.stdout, "%s is %s by %s; the decision takes effect once it is on the base branch", id, ruling.Decision, ruling.Approver)
 		return nil
 	}
-	e, err := exceptionStore(conf).Decide(id, ruling, time.Now())
+	e, err := store.Decide(id, ruling, time.Now())
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,8 @@
 package policy
 
 import (
+	"cmp"
+	"context"
 	"fmt"
 	"path"
 	"reflect"
@@ -30,6 +32,7 @@ type Policy struct {
 	Base    *config.Config // the base branch's configuration; nil if it has none
 	// Approval is Base or the defaults, with the people who may approve.
 	Approval *config.Config
+	Group    Group // zero unless the base branch has org.follow
 
 	// SubjectSettings is the side whose subject.yaml counts for a published subject.
 	SubjectSettings Side
@@ -65,12 +68,13 @@ type Options struct {
 	All          bool                 // exceptions are judged as in a check of everything
 	Approvers    []string             // replace the configured ones, if set
 	Calendar     *exceptions.Calendar // likewise
+	Offline      bool                 // ask no address
 	NeedsSchemas bool                 // a repository without a configuration must have or have had something to check
 }
 
 // Read returns the change's own policy. given is the work tree's configuration, with the
 // caller's overrides. The result has no accepted breaks; see [Policy.WithAccepted].
-func Read(c *change.Change, given *config.Config, o Options) (*Policy, error) {
+func Read(ctx context.Context, c *change.Change, given *config.Config, o Options) (*Policy, error) {
 	p := &Policy{Config: given}
 	if o.NeedsSchemas && !c.HasBase() {
 		p.Notes = append(p.Notes, "this is the first commit: nothing was published before it")
@@ -82,7 +86,11 @@ func Read(c *change.Change, given *config.Config, o Options) (*Policy, error) {
 	if err := p.readMergedConfig(c); err != nil {
 		return nil, err
 	}
-	if err := p.readExceptions(c, o); err != nil {
+	p.Approval = new(*cmp.Or(p.Base, config.Default()))
+	if err := p.readGroup(ctx, c, o); err != nil {
+		return nil, err
+	}
+	if err := p.readExceptions(c, o.under(p.Group)); err != nil {
 		return nil, err
 	}
 	if o.NeedsSchemas {
@@ -90,6 +98,7 @@ func Read(c *change.Change, given *config.Config, o Options) (*Policy, error) {
 			return nil, err
 		}
 	}
+	p.takeAdoption()
 	p.compareWithBase(c)
 	return p, nil
 }

@@ -19,7 +19,6 @@ import (
 // readExceptions reads the exceptions of the change and of the base branch. Without a
 // configuration on the base branch, nobody may approve.
 func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
-	p.Approval = new(*cmp.Or(p.Base, config.Default()))
 	p.Approval.Org.Approvers = o.ApproversOf(p.Approval)
 	merged, cfg := p.approvedState(c)
 	p.ExceptionRun.Approvers = o.ApproversOf(cfg)

@@ -1,0 +1,138 @@
+package policy
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/internal/change"
+	allrules "github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// A Standard is the platform group's configuration. A repository is compared with
+// the standard as a change is with its base branch.
+type Standard struct {
+	config  *config.Config
+	Ignored []string // a warning for each key that holds for one repository only
+}
+
+// standardKeys are the keys whose values mean the same in every repository.
+func standardKeys() []string {
+	return strings.Fields(`compatibility overrides rules fail-on coverage match-event-types
+		semantics.policy semantics.formats semantics.protobuf asyncapi.messages exceptions.same-change
+		envelope.version envelope.max-bytes envelope.cloudevents.accept envelope.cloudevents.version-attribute
+		lint.packages lint.exclude lint.min-confidence lint.proof-steps lint.sinks
+		lint.jvm.enabled lint.jvm.strict lint.jvm.exclude org.regions`)
+}
+
+// NewStandard takes a configuration and its text. A key that the text leaves out has its default.
+func NewStandard(cfg config.Config, text []byte) (*Standard, error) {
+	doc, err := yamldoc.Parse(cfg.File, text)
+	if err != nil {
+		return nil, err
+	}
+	if !doc.Root().Get("semantics", "protobuf").Exists() {
+		cfg.Semantics.Protobuf = evctl.Wire // init takes any level from buf.yaml
+	}
+	s := &Standard{config: &cfg}
+	effective := append(standardKeys(), "version", "kafka", "org.approvers", "org.adopted", "org.calendar")
+	for _, key := range slices.Sorted(maps.Keys(configDirections())) {
+		value := doc.Root().Get(strings.Split(key, ".")...)
+		if value.Exists() && !slices.Contains(effective, key) {
+			s.Ignored = append(s.Ignored, fmt.Sprintf("%s: %s has no effect here: set the key in each repository's evctl.yaml", value.Position(), key))
+		}
+	}
+	return s, cfg.ResolveRules(allrules.All())
+}
+
+// A Deviation is a setting under which more passes than under the standard.
+type Deviation struct {
+	Setting  string
+	Is, Want string
+	Subjects []string // whose checks the setting loosens; sorted
+}
+
+func (d Deviation) String() string {
+	return fmt.Sprintf("%s is %s (the group's: %s)", d.Setting, d.Is, d.Want)
+}
+
+// Compare returns the deviations of a repository with these files and subjects.
+func (s *Standard) Compare(own *config.Config, files fs.FS, subjects map[string]dir.Settings) (found []Deviation) {
+	names := slices.Sorted(maps.Keys(subjects))
+	directions, state := configDirections(), change.None(files)
+	for _, key := range standardKeys() {
+		for _, l := range directions[key](state, valueOf(s.config, key).Interface(), valueOf(own, key).Interface()) {
+			if strings.HasPrefix(key, "lint.jvm.") && !hasJVMSources(files) {
+				continue
+			}
+			d := Deviation{Setting: key, Is: l.is, Want: l.was}
+			if l.below != "" {
+				d.Setting += "." + l.below
+			}
+			if judgesSchemas(d.Setting) {
+				d.Subjects = names
+			}
+			found = append(found, d)
+		}
+	}
+	return append(found, s.compareSubjects(own, subjects)...)
+}
+
+func hasJVMSources(files fs.FS) bool {
+	sources, _ := discover.Glob(files, []string{"**/*.java", "**/*.kt"})
+	return len(sources) > 0
+}
+
+// judgesSchemas reports whether a setting can hide a finding about a subject.
+func judgesSchemas(setting string) bool {
+	prefixes := []string{"semantics.", "rules.parse/", "rules.schema/", "rules.compat/", "rules.registry/"}
+	return slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(setting, prefix) })
+}
+
+// compareSubjects compares the mode and the policy: those of the configuration, and those that each subject ends up with.
+func (s *Standard) compareSubjects(own *config.Config, subjects map[string]dir.Settings) (found []Deviation) {
+	add := func(setting string, is, want any, subjects ...string) {
+		d := Deviation{Setting: setting, Is: fmt.Sprint(is), Want: fmt.Sprint(want), Subjects: subjects}
+		if i := slices.IndexFunc(found, func(other Deviation) bool { return other.String() == d.String() }); i >= 0 {
+			found[i].Subjects = append(found[i].Subjects, subjects...)
+			return
+		}
+		found = append(found, d)
+	}
+	if is, want := own.Compatibility.Mode, s.config.Compatibility.Mode; registry.Looser(is, want) {
+		add("compatibility", is, want)
+	}
+	wantsStrict := s.config.Semantics.Policy == evctl.Strict
+	if wantsStrict && own.Semantics.Policy != evctl.Strict {
+		add("semantics.policy", evctl.Lenient, evctl.Strict)
+	}
+	for _, name := range slices.Sorted(maps.Keys(subjects)) {
+		settings := subjects[name]
+		setting, mode := "compatibility", own.Mode(name)
+		if settings.Mode != nil {
+			setting, mode = "mode in subject.yaml of "+name, *settings.Mode
+		} else if mode != own.Compatibility.Mode || s.config.Mode(name) != s.config.Compatibility.Mode {
+			setting = "the mode of " + name + " under overrides"
+		}
+		if want := s.config.Mode(name); registry.Looser(mode, want) {
+			add(setting, mode, want, name)
+		}
+		setting = "semantics.policy"
+		if settings.Policy != "" {
+			setting = "policy in subject.yaml of " + name
+		}
+		if wantsStrict && cmp.Or(settings.Policy, own.Semantics.Policy) != evctl.Strict {
+			add(setting, evctl.Lenient, evctl.Strict, name)
+		}
+	}
+	return found
+}
