@@ -214,7 +214,7 @@ func (c *Contract) checkParts() error {
 	stores := slices.Sorted(maps.Keys(c.Spec.Stores))
 	known := func(store string, keys ...any) {
 		if store != "" && !slices.Contains(stores, store) {
-			faults = append(faults, c.errorAt(keys, "unknown store %q%s", store, suggest.Hint(store, stores)))
+			faults = append(faults, c.errorAt(keys, "unknown store %q%s", store, cmp.Or(suggest.Hint(store, stores), "; add it to spec.stores")))
 		}
 	}
 	known(c.Spec.Idempotency.Record.Store, "spec", "idempotency", "record", "store")

@@ -12,13 +12,17 @@ import (
 type Job struct {
 	Name          string
 	Variables     map[string]string
-	Script, After string // Script includes before_script
+	Script, After string   // Script includes before_script
+	Needs         []string // the jobs whose artifacts it gets
+	Artifacts     []string // paths
 }
 
 type definition struct {
 	Extends   string
 	Variables map[string]string
 	Rules     []rule
+	Needs     []string
+	Artifacts struct{ Paths []string }
 	Script    []string
 	Before    []string `yaml:"before_script"`
 	After     []string `yaml:"after_script"`
@@ -47,6 +51,8 @@ func GitLab(t Failer, text string, given map[string]string) (jobs []Job) {
 			Variables: merged(parent.Variables, own.Variables, chosen.Variables, given),
 			Script:    strings.Join(slices.Concat(parent.Before, own.Script), "\n"),
 			After:     strings.Join(parent.After, "\n"),
+			Needs:     own.Needs,
+			Artifacts: own.Artifacts.Paths,
 		})
 	}
 	return jobs

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/goccy/go-yaml"
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
@@ -55,6 +56,33 @@ func hasFindings(ts *testscript.TestScript, err error) bool {
 func paste(ts *testscript.TestScript, _ bool, args []string) {
 	text := ts.ReadFile(args[0]) + advice(ts, args[1], args[2:]) + "\n"
 	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(text), 0o600))
+}
+
+// declare takes the key from evctl, as a path below spec, and the value from the team.
+func declare(ts *testscript.TestScript, _ bool, args []string) {
+	const file = "contract.yaml"
+	var contract map[string]any
+	var value any
+	ts.Check(yaml.Unmarshal([]byte(ts.ReadFile(file)), &contract))
+	ts.Check(yaml.Unmarshal([]byte(args[1]), &value))
+	path := "spec." + strings.TrimPrefix(advice(ts, args[0], nil), "spec.")
+	text, err := yaml.Marshal(with(contract, path, value))
+	ts.Check(err)
+	ts.Check(os.WriteFile(ts.MkAbs(file), text, 0o600))
+}
+
+// with returns a mapping with a value at a path of keys.
+func with(mapping any, path string, value any) map[string]any {
+	entries, _ := mapping.(map[string]any)
+	if entries == nil {
+		entries = map[string]any{}
+	}
+	key, rest, nested := strings.Cut(path, ".")
+	if nested {
+		value = with(entries[key], rest, value)
+	}
+	entries[key] = value
+	return entries
 }
 
 func keep(ts *testscript.TestScript, _ bool, args []string) {

@@ -1,15 +1,18 @@
-// Package journey follows evctl's advice from one use to the next. A producer, a consumer and a
-// platform team start without evctl, and share one server that plays GitLab.
+// Package journey follows evctl's advice from one use to the next. A producer, a consumer, a service with
+// an API and a platform team start without evctl, and share one server that plays GitLab.
 //
 // The chapters in testdata form one script, in the order of their names. A chapter writes only
 // what people write, such as code. Everything else comes from evctl, through these commands:
 //
 //	follow PATTERN [PLACEHOLDER=VALUE…]       run the command that the last output advises
 //	paste FILE PATTERN [PLACEHOLDER=VALUE…]   append the lines that the last output advises
+//	declare PATTERN VALUE                     set the key of contract.yaml that the last output names
 //	keep NAME PATTERN                         set a variable to a part of the last output
 //	manual PAGE                               make a page of docs the last output
+//	report FILE                               make a file that the fleet has published the last output
 //	edit FILE OLD NEW                         replace a text
 //	host NAME                                 make the folder NAME a repository on the server
+//	serve NAME                                start the service refunds, and set a variable to its URL
 //	propose BRANCH                            commit without the hook, push, and run the jobs that guard the merge
 //	merge                                     squash the branch into main, push, and run main's jobs
 //	night                                     run the scheduled jobs
@@ -44,8 +47,8 @@ func TestJourney(t *testing.T) {
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"follow": follow, "paste": paste, "keep": keep, "manual": manual, "edit": edit,
-			"host": server.host, "propose": propose, "merge": merge, "night": night,
+			"follow": follow, "paste": paste, "declare": declare, "keep": keep, "manual": manual, "edit": edit,
+			"host": server.host, "serve": serve, "propose": propose, "merge": merge, "night": night, "report": server.report,
 		},
 	})
 }

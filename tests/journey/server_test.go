@@ -62,3 +62,7 @@ func (s *server) host(ts *testscript.TestScript, _ bool, args []string) {
 	git(ts, "-C", name, "commit", "-q", "-m", "Start")
 	git(ts, "-C", name, "push", "-q", "-u", "origin", "main")
 }
+
+func (s *server) report(ts *testscript.TestScript, _ bool, args []string) {
+	git(ts, "-C", filepath.Join(s.root, "shop", "platform.git"), "show", "evctl-reports:"+args[0])
+}
