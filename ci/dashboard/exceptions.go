@@ -96,16 +96,7 @@ func (r exceptionRow) Hits() string { return strings.Join(r.Waives.Consumers, ",
 
 // Effect counts the findings that the exception matches, as "2 waived" or "2 not waived".
 func (r exceptionRow) Effect() string {
-	waived, unwaived := r.findingCounts()
-	return or(commaList(gap(waived, "waived", "waived"), gap(unwaived, "not waived", "not waived")), "–")
-}
-
-// findingCounts goes by the state, because a stored report has the counts of an earlier day or another policy.
-func (r exceptionRow) findingCounts() (waived, unwaived int) {
-	if r.State == stateExpired || r.State == stateUnapproved {
-		return 0, r.Findings + r.Unwaived
-	}
-	return r.Findings, r.Unwaived
+	return or(commaList(gap(r.Findings, "waived", "waived"), gap(r.Unwaived, "not waived", "not waived")), "–")
 }
 
 // Open reports whether somebody still owes something: a decision or the debt.
@@ -120,9 +111,7 @@ func markRenewed(rows []exceptionRow) {
 	byID := map[key]*exceptionRow{}
 	for i, r := range rows {
 		if len(r.Branches) == 0 { // a request on a branch may repeat an id
-			if len(r.Branches) == 0 { // an id on a branch may be taken
 			byID[key{r.Repository, r.ID}] = &rows[i]
-		}
 		}
 	}
 	renewed := map[*exceptionRow]bool{}
