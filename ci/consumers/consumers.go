@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/consumergroups"
 )
 
 // A Consumer is what one service declares to read of one subject from one topic.
@@ -55,8 +56,13 @@ type Declared struct {
 	Unread    []evctl.Finding       // about contracts that cannot be read: what they declare is not known
 	Published []service.Publication // by the repository's own contracts
 	Notes     []string              // about the lists, such as their dates
+	Lists     [][]byte              // the texts of the lists that were read
 	// Unjoined has a note for each subject whose consumers may be missing because its topic is unknown.
 	Unjoined map[string]string
+	// Groups are the Kafka consumer groups in the lists. They are no declarations, and decide nothing.
+	Groups []consumergroups.Group
+	// Undeclared has notes for each subject, on the groups that no consumer accounts for.
+	Undeclared map[string][]string
 }
 
 // Join adds an entry for each subject that a consumer of a whole topic reads.

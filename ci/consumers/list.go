@@ -3,6 +3,7 @@ package consumers
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/consumergroups"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 	"github.com/evctl/evctl/internal/text/projectname"
@@ -32,6 +34,7 @@ type list struct {
 	consumers []Consumer
 	day       string   // of a report
 	unread    []string // the repositories of which a report has only the last known consumers
+	groups    consumergroups.List
 }
 
 // parseList ignores the members that it has no use for. The error is a *jsondoc.Error.
@@ -60,6 +63,9 @@ func parseList(file string, text []byte) (list, error) {
 			out.unread = append(out.unread, n.TextOf("name"))
 		}
 	}
+	if n := doc.Root.Get("consumerGroups"); n != nil && json.Unmarshal(doc.Text[n.Start:n.End], &out.groups) != nil {
+		return list{}, l.wrong(n, "invalid consumer groups: want those that evctl fleet run writes")
+	}
 	return out, nil
 }
 
@@ -79,6 +85,9 @@ func (l list) notes(place string, now time.Time) (notes []string) {
 	}
 	if len(l.unread) > 0 {
 		notes = append(notes, fmt.Sprintf("the fleet's job could not read %s: only the last known consumers count", strings.Join(l.unread, ", ")))
+	}
+	if warning := l.groups.Warning(); warning != "" {
+		notes = append(notes, warning)
 	}
 	return notes
 }

@@ -89,6 +89,8 @@ func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error
 func (d *Declared) readList(ctx context.Context, s Sources, name string, text []byte) error {
 	list, err := parseList(name, text)
 	d.addList(list.consumers, func(repository string) bool { return isNamed(ctx, s.Config.Root, repository) })
+	d.Groups = append(d.Groups, list.groups.Groups...)
+	d.Lists = append(d.Lists, text)
 	d.Notes = append(d.Notes, list.notes(name, s.Now)...)
 	return err
 }

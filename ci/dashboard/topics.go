@@ -5,6 +5,9 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/evctl/evctl/internal/consumergroups"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // A flow is the picture of one topic between its producers and its consumers. A service
@@ -47,39 +50,51 @@ func (p page) Flows() (flows []flow) {
 			consumers[c.Topic] = append(consumers[c.Topic], c.Service)
 		}
 	}
-	topics := maps.Clone(producers)
-	maps.Copy(topics, consumers)
-	for _, topic := range slices.Sorted(maps.Keys(topics)) {
-		flows = append(flows, newFlow(topic, producers[topic], consumers[topic]))
+	groups := p.undeclaredGroups()
+	topics := slices.Collect(maps.Keys(groups))
+	topics = slices.AppendSeq(topics, maps.Keys(producers))
+	topics = slices.AppendSeq(topics, maps.Keys(consumers))
+	slices.Sort(topics)
+	for _, topic := range slices.Compact(topics) {
+		flows = append(flows, newFlow(topic, producers[topic], consumers[topic], groups[topic]))
 	}
 	return flows
 }
 
-func newFlow(topic string, producers, consumers []string) flow {
+func newFlow(topic string, producers, consumers []string, groups []consumergroups.Group) flow {
 	names := func(services []string) string { return or(strings.Join(services, ", "), "none declared") }
-	f := flow{Topic: topic, Height: flowRow * max(len(producers), len(consumers))}
+	f := flow{Topic: topic, Height: flowRow * max(len(producers), len(consumers)+len(groups))}
 	f.Description = fmt.Sprintf("Producers: %s. Consumers: %s.", names(producers), names(consumers))
+	if len(groups) > 0 {
+		f.Description += " Not declared: " + consumergroups.Describe(groups) + "."
+	}
 	middle := flowBox{topic, "topic", serviceWidth + arrowWidth, f.Height / 2, topicWidth}
 	f.Boxes = []flowBox{middle}
-	for _, box := range serviceBoxes(producers, 0, middle.Y) {
+	for _, box := range boxColumn(producers, nil, 0, middle.Y) {
 		f.Boxes = append(f.Boxes, box)
 		f.Arrows = append(f.Arrows, arrow(box, middle))
 	}
-	for _, box := range serviceBoxes(consumers, middle.X+topicWidth+arrowWidth, middle.Y) {
+	for _, box := range boxColumn(consumers, groups, middle.X+topicWidth+arrowWidth, middle.Y) {
 		f.Boxes = append(f.Boxes, box)
 		f.Arrows = append(f.Arrows, arrow(middle, box))
 	}
 	return f
 }
 
-// serviceBoxes returns a column of boxes that is centred on y.
-func serviceBoxes(names []string, x, y int) (boxes []flowBox) {
-	if len(names) == 0 {
-		return []flowBox{{"none declared", "absent", x, y, serviceWidth}}
+// boxColumn returns the boxes of services and consumer groups, centred on y.
+func boxColumn(services []string, groups []consumergroups.Group, x, y int) (boxes []flowBox) {
+	for _, name := range services {
+		boxes = append(boxes, flowBox{Name: name, Class: "service"})
 	}
-	top := y - (len(names)-1)*flowRow/2
-	for i, name := range names {
-		boxes = append(boxes, flowBox{name, "service", x, top + i*flowRow, serviceWidth})
+	for _, g := range groups {
+		boxes = append(boxes, flowBox{Name: escape.Line(g.Name), Class: "absent"})
+	}
+	if len(boxes) == 0 {
+		boxes = []flowBox{{Name: "none declared", Class: "absent"}}
+	}
+	top := y - (len(boxes)-1)*flowRow/2
+	for i := range boxes {
+		boxes[i].X, boxes[i].Y, boxes[i].Width = x, top+i*flowRow, serviceWidth
 	}
 	return boxes
 }

@@ -70,6 +70,7 @@ and write the dashboard with its JSON. That JSON is also the list of consumers t
 producers read. The trend continues from the report that is in the directory.
 
 A repository that cannot be read is shown as such, and keeps its last known consumers.
+If the brokers in fleet.yaml do not answer, the last known consumer groups stay.
 evctl then writes the reports, and exits with that error's exit code.`,
 		Example: "  evctl fleet run\n  evctl fleet run -o public --download-modules",
 		Args:    takes(0, 0),
@@ -80,11 +81,18 @@ evctl then writes the reports, and exits with that error's exit code.`,
 			done()
 			if d != nil {
 				escape.Linef(a.stdout, "wrote the reports of %s to %s", text.Count(len(d.Repositories), "repository", "repositories"), o.Reports)
+				for _, warning := range d.Group.Warnings {
+					escape.Linef(a.stderr, "evctl: warning: %s", warning)
+				}
+				if warning := d.ConsumerGroups.Warning(); warning != "" {
+					escape.Linef(a.stderr, "evctl: warning: %s", warning)
+				}
 			}
 			return err
 		},
 	}
 	c.Flags().StringVarP(&o.Reports, "output", "o", "reports", "write the reports to `DIR`")
 	c.Flags().BoolVar(&o.DownloadModules, "download-modules", false, "run go mod download in each clone, so that lint can analyse its Go code")
+	c.Flags().DurationVar(&o.BrokerTimeout, "broker-timeout", platform.BrokerTimeout, "stop reading the consumer groups after this `DURATION`")
 	return c
 }

@@ -38,7 +38,8 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 	}
 	hasDeclarations := len(declared.Consumers)+len(declared.Contracts) > 0
 	joinsTypes := hasDeclarations && sources.EventTypes(s.Config, nil).Joins()
-	if !joinsTypes && len(declared.Of("")) == 0 {
+	readsTopics := len(declared.Of("")) > 0 || len(declared.Groups) > 0
+	if !joinsTypes && !readsTopics {
 		return declared, nil
 	}
 	registries = slices.DeleteFunc(registries, func(r *dir.Registry) bool { return r == nil })
@@ -53,6 +54,7 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 	carried := SubjectsByTopic(declared, registries...)
 	declared.Join(carried)
 	declared.Unjoined = unjoined(declared, carried, registries[0])
+	declared.Undeclared = undeclared(declared, carried, registries[0])
 	return declared, nil
 }
 
@@ -94,7 +96,7 @@ func ConsumerTable(ctx context.Context, cfg *config.Config, workDir, subject, pr
 		list = declared.Of(subject)
 	}
 	table := consumers.NewTable(subject, list, past)
-	table.Notes = declared.Notes
+	table.Notes = slices.Concat(declared.Notes, declared.Undeclared[subject])
 	topicNote, isUnjoined := declared.Unjoined[subject]
 	if isUnjoined {
 		table.Notes = append(table.Notes, topicNote)

@@ -63,14 +63,22 @@ func unjoined(declared *consumers.Declared, carried map[string][]string, registr
 	}
 	notes := map[string]string{}
 	for _, subject := range registry.Subjects() {
-		carriesSubject := func(p service.Publication) bool { return slices.Contains(carried[p.Topic], subject) }
-		isPublished := len(declared.Publications(subject)) > 0 || slices.ContainsFunc(declared.Published, carriesSubject)
-		if !isPublished && topicOf(registry, subject) == "" {
-			notes[subject] = fmt.Sprintf("the topic of %[1]s is unknown, so a break may hit the consumers of %[2]s; "+
-				"add to the spec of the producer's contract: publishes: [{topic: TOPIC, events: [%[1]s]}]", subject, strings.Join(topics, ", "))
+		if !hasKnownTopic(declared, carried, registry, subject) {
+			notes[subject] = unknownTopicNote(subject, "the consumers of "+strings.Join(topics, ", "))
 		}
 	}
 	return notes
+}
+
+func hasKnownTopic(declared *consumers.Declared, carried map[string][]string, registry *dir.Registry, subject string) bool {
+	carriesSubject := func(p service.Publication) bool { return slices.Contains(carried[p.Topic], subject) }
+	isPublished := len(declared.Publications(subject)) > 0 || slices.ContainsFunc(declared.Published, carriesSubject)
+	return isPublished || topicOf(registry, subject) != ""
+}
+
+func unknownTopicNote(subject, readers string) string {
+	return fmt.Sprintf("the topic of %[1]s is unknown, so a break may hit %[2]s; "+
+		"add to the spec of the producer's contract: publishes: [{topic: TOPIC, events: [%[1]s]}]", subject, readers)
 }
 
 // ForgetMisses changes "hits no declared consumer" to "unknown" in the findings about a

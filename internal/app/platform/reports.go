@@ -67,7 +67,8 @@ func WriteReports(folder string, d *dashboard.Dashboard) error {
 
 // writeConsumers writes the part that producers read, for a fleet whose report is over the limit of a list.
 func writeConsumers(w io.Writer, d *dashboard.Dashboard) error {
-	return output.JSON(w, dashboard.Join(d.Tool, d.Day, dashboard.Dashboard{Repositories: d.Repositories, Consumers: d.Consumers}))
+	part := dashboard.Dashboard{Repositories: d.Repositories, Consumers: d.Consumers, ConsumerGroups: d.ConsumerGroups, Group: d.Group}
+	return output.JSON(w, dashboard.Join(d.Tool, d.Day, part))
 }
 
 func writeFile(file string, text []byte) error {
