@@ -61,14 +61,13 @@ func (r exceptionRow) cells() []csvCell {
 	if r.Took != nil {
 		took = strconv.Itoa(*r.Took)
 	}
-	waived, unwaived := r.findingCounts()
 	return []csvCell{
 		{"repository", r.Repository}, {"id", r.ID}, {"state", r.State}, {"rules", strings.Join(r.Rules, " ")}, {"covers", r.Covers},
 		{"service", r.Waives.Service}, {"operations", strings.Join(r.Waives.Operations, ", ")},
 		{"subject", r.Waives.Subject}, {"file", r.Waives.File}, {"finding", r.Waives.Finding},
 		{"reason", r.Reason}, {"owner", r.Owner}, {"decision", r.Decision}, {"approver", r.Approver},
 		{"filed", string(r.Filed)}, {"decided", string(r.Decided)}, {"expires", string(r.Expires)}, {"closed", string(r.Closed)},
-		{"business_days", took}, {"renewals", strconv.Itoa(r.Renewals)}, {"findings", strconv.Itoa(waived)}, {"url", r.URL},
-		{"consumers", r.Hits()}, {"unwaived", strconv.Itoa(unwaived)}, {"code_owner_problem", r.OwnerProblem}, {"branches", strings.Join(r.Branches, " ")},
+		{"business_days", took}, {"renewals", strconv.Itoa(r.Renewals)}, {"findings", strconv.Itoa(r.Findings)}, {"url", r.URL},
+		{"consumers", r.Hits()}, {"unwaived", strconv.Itoa(r.Unwaived)}, {"code_owner_problem", r.OwnerProblem}, {"branches", strings.Join(r.Branches, " ")},
 	}
 }

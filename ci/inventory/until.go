@@ -90,6 +90,7 @@ func endWaivers(d *dashboard.Dashboard) {
 				unwaive(&d.Services[j], e)
 			}
 		}
+		d.Exceptions[i].Unwaived += e.Findings
 		d.Exceptions[i].Findings = 0
 	}
 }

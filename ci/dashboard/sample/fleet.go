@@ -59,6 +59,9 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		e := dashboard.Exception{Repository: fmt.Sprintf("acme/service-%02d", i%services), ID: fmt.Sprintf("EX-2026-%03d", i+1), Rules: []string{"rfc/key-014"},
 			Covers: fmt.Sprintf("service-%02d createOrder", i%services), Reason: "A partner sends keys of its own until its migration in spring, see PAY-812",
 			Owner: owner(i), Approver: "@platform", Decision: "approved", Filed: at(-20 - i%200), Decided: at(-15 - i%200), Expires: at(i%240 - 10), Took: &took, Findings: i % 4}
+		if e.Expires < day {
+			e.Findings, e.Unwaived = 0, e.Findings
+		}
 		if i%5 == 0 {
 			e.Rules, e.Waives.Subject, e.Waives.Consumers = []string{"compat/field-removed"}, "order.paid", []string{"billing", "search"}
 			e.Waives.File, e.Waives.Finding = "schemas/events/order.paid/2.json", `required property "currency" was removed`
