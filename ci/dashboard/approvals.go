@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/text/person"
 )
 
 // TypedApprovals says what an approval proves.
@@ -45,7 +45,7 @@ func (d *Dashboard) approversOf(r Repository) []string {
 // ownerProblem returns "" if only approvers own the exceptions file. The review of any one code owner allows a merge.
 func (r Repository) ownerProblem(approvers []string) string {
 	outsiders := slices.DeleteFunc(slices.Clone(r.CodeOwners), func(owner string) bool {
-		return exceptionfile.Approval{Approver: owner}.ByOutsider(approvers) == ""
+		return slices.ContainsFunc(approvers, func(name string) bool { return person.Key(name) == person.Key(owner) })
 	})
 	switch {
 	case r.ExceptionsFile == "":

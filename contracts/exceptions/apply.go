@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/text/person"
 )
 
 // A Run is what exceptions are judged by, beside the findings.
@@ -158,7 +159,7 @@ func (f *File) approves(e *Exception) bool {
 	b := f.Find(e.ID)
 	return b != nil && b.Decision == Approved && b.ClosedAt.IsZero() &&
 		slices.Equal(b.Rules, e.Rules) && b.Match.equal(e.Match) &&
-		exceptionfile.Person(b.Owner) == exceptionfile.Person(e.Owner) && exceptionfile.Person(b.Approver) == exceptionfile.Person(e.Approver) &&
+		person.Key(b.Owner) == person.Key(e.Owner) && person.Key(b.Approver) == person.Key(e.Approver) &&
 		b.DecidedAt.Equal(e.DecidedAt) && b.ExpiresAt.Equal(e.ExpiresAt)
 }
 

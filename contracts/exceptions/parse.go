@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/person"
 )
 
 // document is the file as it is written.
@@ -101,7 +102,7 @@ func (r *reader) read() {
 	if strings.TrimSpace(r.Reason) == "" {
 		r.fault("reason", "reason is missing: say why the finding cannot be fixed yet")
 	}
-	if exceptionfile.Person(r.Owner) == "" {
+	if person.Key(r.Owner) == "" {
 		r.fault("owner", "owner is missing: name who requests the exception")
 	}
 	r.e.FiledAt = r.day("filed_at", r.FiledAt, true)
@@ -204,7 +205,7 @@ func (r *reader) readDecision() {
 	if r.e.DecidedAt.Before(r.e.FiledAt) && !r.e.DecidedAt.IsZero() {
 		r.fault("decided_at", "decided on %s before it was filed on %s", format(r.e.DecidedAt), format(r.e.FiledAt))
 	}
-	if exceptionfile.Person(r.e.Approver) == "" {
+	if person.Key(r.e.Approver) == "" {
 		r.fault("approver", "approver is missing: name who decided")
 	}
 	r.e.ExpiresAt = r.day("expires_at", r.entry.ExpiresAt, r.Decision == Approved)

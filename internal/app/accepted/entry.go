@@ -19,10 +19,10 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/match"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
+	"github.com/evctl/evctl/internal/text/person"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
 
@@ -155,11 +155,11 @@ func (e *Entry) faults() (faults []evctl.Finding) {
 	case "", exceptions.Pending:
 	case exceptions.Approved, exceptions.Denied:
 		need(isDay(e.DecidedAt), "decided_at must be a date as YYYY-MM-DD", "decided_at")
-		need(exceptionfile.Person(e.Approver) != "", "approver is missing: name who decided", "approver")
+		need(person.Key(e.Approver) != "", "approver is missing: name who decided", "approver")
 	default:
 		need(false, "decision must be pending, approved or denied", "decision")
 	}
-	need(e.Decision == "" || exceptionfile.Person(e.Owner) != "", "owner is missing: name who asks for the decision", "owner")
+	need(e.Decision == "" || person.Key(e.Owner) != "", "owner is missing: name who asks for the decision", "owner")
 	need(len(e.Records) > 0, "findings is missing: an entry covers only the findings that it lists", "findings")
 	for i, r := range e.Records {
 		need(isHex(r.Fingerprint, len(evctl.Finding{}.ID())), "a finding needs its fingerprint", "findings", i, "fingerprint")
@@ -202,7 +202,7 @@ func (e *Entry) finding(rule evctl.Rule, key, message string, args ...any) evctl
 
 // decision is what an entry says, without its name and its reason.
 func (e *Entry) decision() string {
-	return fmt.Sprintf("%q", []any{e.Base, e.Decision, e.DecidedAt, exceptionfile.Person(e.Owner), exceptionfile.Person(e.Approver), e.Records})
+	return fmt.Sprintf("%q", []any{e.Base, e.Decision, e.DecidedAt, person.Key(e.Owner), person.Key(e.Approver), e.Records})
 }
 
 // Without returns the entries for which the other set has none with the same decision about

@@ -4,7 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
+
+	"github.com/evctl/evctl/internal/text/person"
 )
 
 // An Approval is a decision on an exception or an accepted break. Its methods say why the
@@ -13,7 +14,7 @@ type Approval struct{ ID, Owner, Approver string }
 
 // ByOwner is empty if the approver is not the owner.
 func (a Approval) ByOwner() string {
-	if Person(a.Approver) != Person(a.Owner) {
+	if person.Key(a.Approver) != person.Key(a.Owner) {
 		return ""
 	}
 	return fmt.Sprintf("%s is approved by its owner %s; another person must approve it", a.ID, a.Owner)
@@ -21,7 +22,7 @@ func (a Approval) ByOwner() string {
 
 // ByOutsider is empty if the approver is one of the base branch's approvers.
 func (a Approval) ByOutsider(approvers []string) string {
-	if slices.ContainsFunc(approvers, func(name string) bool { return Person(name) == Person(a.Approver) }) {
+	if slices.ContainsFunc(approvers, func(name string) bool { return person.Key(name) == person.Key(a.Approver) }) {
 		return ""
 	}
 	return fmt.Sprintf("%s is approved by %s, but org.approvers on the base branch lists %s", a.ID, a.Approver, names(approvers))
@@ -41,17 +42,6 @@ func (a Approval) MayDecide(approvers []string) error {
 		return fmt.Errorf("%s owns %s; another person must decide", a.Approver, a.ID)
 	}
 	return nil
-}
-
-// Person is a name as it is compared: without case, spaces, invisible
-// characters and a leading @.
-func Person(name string) string {
-	return strings.TrimLeft(strings.Map(func(r rune) rune {
-		if unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) {
-			return -1
-		}
-		return unicode.ToLower(unicode.ToUpper(r))
-	}, name), "@")
 }
 
 func names(people []string) string {
