@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/rfc/quarantine"
 	"github.com/evctl/evctl/internal/server/users"
 	"github.com/evctl/evctl/registry/dir"
@@ -27,7 +30,7 @@ const contractHead = "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: shop
 // so a block need not say which file it is. The paragraph above a file of another tool names it.
 func TestYAMLIsRead(t *testing.T) {
 	foreign := regexp.MustCompile(`pre-commit\.com|\.custom-gcl\.yml|\.golangci\.yml|Kubernetes pod`)
-	readers := []func(string) error{readConfig, readSubject, readContract, readExceptions, readCalendar, readUsers, readQuarantine}
+	readers := []func(string) error{readConfig, readSubject, readContract, readExceptions, readCalendar, readUsers, readQuarantine, readFleet(t)}
 	for _, p := range guides(t) {
 		for _, b := range p.blocks {
 			if b.kind != "yaml" && b.kind != "yml" || foreign.MatchString(b.above) || p.configures(b.file) {
@@ -121,4 +124,18 @@ func readUsers(text string) error {
 func readQuarantine(text string) error {
 	_, err := quarantine.Parse("quarantine.yaml", []byte(text))
 	return err
+}
+
+func readFleet(t *testing.T) func(string) error {
+	folder := t.TempDir()
+	return func(text string) error {
+		if !hasKey(text, "repositories") {
+			text += "repositories: [orders]\n"
+		}
+		if err := os.WriteFile(filepath.Join(folder, platform.ListFile), []byte(text), 0o600); err != nil {
+			return err
+		}
+		_, err := platform.Members(folder)
+		return err
+	}
 }
