@@ -70,7 +70,10 @@ func readSettings(files fs.FS, name string) (all []Setting) {
 }
 
 func propertySettings(text string) (all []Setting) {
-	text = regexp.MustCompile(`\\\r?\n[ \t]*`).ReplaceAllString(text, "")
+	text = strings.TrimPrefix(text, "\uFEFF")
+	text = strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text)
+	continuation := regexp.MustCompile(`\\\n[ \t]*`)
+	text = continuation.ReplaceAllString(text, "")
 	line := regexp.MustCompile(`(?m)^[ \t]*([^\s#!=:][^\s=:]*)[ \t]*[=:]?(.*)$`)
 	for document := range strings.SplitSeq(text, "\n#---") {
 		var settings []Setting
