@@ -82,6 +82,7 @@ add_service() { # NAME RULE EXCEPTION-ID REASON FILED DECISION
 		exceptions:
 		  - {id: $3, rules: [rfc/$2], match: {service: $1}, owner: "@$1", reason: "$4", filed_at: $5, $6}
 	YAML
+	echo '/evctl.exceptions.yaml @platform' >CODEOWNERS
 	commit_all
 }
 
@@ -97,7 +98,7 @@ draw_dashboard() {
 
 	cd "$work"
 	"$evctl" report --as-of 2026-12-14 -o dashboard.html orders billing payouts shipping
-	screenshot dashboard 1100,580
+	screenshot dashboard 1100,634
 }
 
 draw_pull_request
