@@ -31,7 +31,7 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 	if err != nil || len(declared.Consumers) == 0 {
 		return nil, err
 	}
-	m := matcher{Input: in, local: services.NewProducer(in.Policy.Config, declared, in.Registries.CheckedOut())}
+	m := matcher{Input: in, local: services.NewProducer(ctx, in.Policy.Config, declared, in.Registries.CheckedOut())}
 	var found []evctl.Finding
 	for _, c := range declared.Consumers {
 		faults, at, err := m.faults(ctx, c)

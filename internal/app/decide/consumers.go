@@ -51,7 +51,7 @@ func ReadConsumers(ctx context.Context, s consumers.Sources, registries ...*dir.
 		registries = append(registries, local)
 	}
 	nameSubjects(declared, s.Config, registries)
-	carried := SubjectsByTopic(declared, registries...)
+	carried := SubjectsByTopic(ctx, declared, registries...)
 	declared.Join(carried)
 	declared.Unjoined = unjoined(declared, carried, registries[0])
 	declared.Undeclared = undeclared(declared, carried, registries[0])

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -13,21 +14,21 @@ import (
 
 // SubjectsByTopic returns the subjects that each topic carries, as contracts, settings and names
 // tell. If nothing tells what a topic of the repository carries, it may carry any subject
-// without a known topic.
-func SubjectsByTopic(declared *consumers.Declared, registries ...*dir.Registry) map[string][]string {
+// without a known topic; see likelyEvents.
+func SubjectsByTopic(ctx context.Context, declared *consumers.Declared, registries ...*dir.Registry) map[string][]string {
 	carried := map[string][]string{}
 	for _, c := range declared.Contracts {
 		for _, p := range c.Spec.Publishes {
 			carried[p.Topic] = append(carried[p.Topic], p.Events...)
 		}
 	}
-	var unplaced []string
+	unplaced := map[*dir.Registry][]string{}
 	for _, registry := range registries {
 		for _, subject := range registry.Subjects() {
 			topic := topicOf(registry, subject)
 			if topic == "" && len(declared.Publications(subject)) == 0 {
 				topic = subject
-				unplaced = append(unplaced, subject)
+				unplaced[registry] = append(unplaced[registry], subject)
 			}
 			if topic != "" {
 				carried[topic] = append(carried[topic], subject)
@@ -36,7 +37,7 @@ func SubjectsByTopic(declared *consumers.Declared, registries ...*dir.Registry) 
 	}
 	for _, p := range declared.Published {
 		if len(carried[p.Topic]) == 0 {
-			carried[p.Topic] = unplaced
+			carried[p.Topic] = likelyEvents(ctx, unplaced)
 		}
 	}
 	for topic, subjects := range carried {
@@ -46,11 +47,12 @@ func SubjectsByTopic(declared *consumers.Declared, registries ...*dir.Registry) 
 }
 
 // unjoined returns a note for each subject without a known topic, if other repositories consume
-// topics without a known subject.
+// topics without a known subject, or if anybody consumes a topic whose subjects are guessed.
 func unjoined(declared *consumers.Declared, carried map[string][]string, registry *dir.Registry) map[string]string {
 	var topics []string
 	for _, c := range declared.Of("") {
-		if !c.Own && len(carried[c.Topic]) == 0 && !slices.Contains(topics, c.Topic) {
+		isUnknown := !c.Own && len(carried[c.Topic]) == 0
+		if (isUnknown || isGuessed(declared, carried, registry, c.Topic)) && !slices.Contains(topics, c.Topic) {
 			topics = append(topics, c.Topic)
 		}
 	}
@@ -68,6 +70,15 @@ func unjoined(declared *consumers.Declared, carried map[string][]string, registr
 		}
 	}
 	return notes
+}
+
+// isGuessed reports whether the repository publishes to a topic, and nothing tells what the topic carries.
+func isGuessed(declared *consumers.Declared, carried map[string][]string, registry *dir.Registry, topic string) bool {
+	isPublished := slices.ContainsFunc(declared.Published, func(p service.Publication) bool { return p.Topic == topic })
+	isGuess := func(subject string) bool {
+		return subject != topic && topicOf(registry, subject) == "" && len(declared.Publications(subject)) == 0
+	}
+	return isPublished && slices.ContainsFunc(carried[topic], isGuess)
 }
 
 func hasKnownTopic(declared *consumers.Declared, carried map[string][]string, registry *dir.Registry, subject string) bool {

@@ -27,8 +27,8 @@ type Producer struct {
 }
 
 // NewProducer returns the producer of a registry's subjects.
-func NewProducer(cfg *config.Config, declared *consumers.Declared, registry *dir.Registry) Producer {
-	return Producer{registry, decide.SubjectsByTopic(declared, registry), fields(cfg.Semantics.Evctl()), sources.EventTypes(cfg, registry)}
+func NewProducer(ctx context.Context, cfg *config.Config, declared *consumers.Declared, registry *dir.Registry) Producer {
+	return Producer{registry, decide.SubjectsByTopic(ctx, declared, registry), fields(cfg.Semantics.Evctl()), sources.EventTypes(cfg, registry)}
 }
 
 // OpenProducer reads a work tree that has schemas. The caller must call close.
@@ -43,7 +43,7 @@ func OpenProducer(ctx context.Context, cfg *config.Config) (p Producer, close fu
 	if err != nil {
 		return p, nil, err
 	}
-	return NewProducer(cfg, declared, registry), close, nil
+	return NewProducer(ctx, cfg, declared, registry), close, nil
 }
 
 // A Match is the result of comparing one declaration with a producer.
