@@ -9,6 +9,8 @@ type Interaction struct {
 	Name     string   // "POST /path" or a topic; empty if the topic is not a constant
 	Outbox   bool     // the publish is an insert into an outbox
 	Tables   []string // that a publisher takes its messages from, or that a consumer writes
+	Group    string   // of a listener in Java or Kotlin
+	Profile  string   // that such a listener needs, unless production has it
 
 	Validated bool // the event is validated before its insert into the outbox
 }

@@ -52,6 +52,8 @@ type Options struct {
 	Former  fs.FS
 	// Type names a class, with or without its package, that gets a payload even if no code sends it.
 	Type string
+	// Topics adds to the facts the Kafka topics that fresh classes surely publish to or consume in production.
+	Topics bool
 }
 
 // A Result is what was found, and what was read.
@@ -89,6 +91,9 @@ func Run(ctx context.Context, o Options) (Result, error) {
 		return Result{}, err
 	}
 	facts := findPayloads(files, p, program, o)
+	if o.Topics {
+		facts.Interactions = findTopics(files, p, program)
+	}
 	for _, class := range p.Classes {
 		class.DropCode()
 	}

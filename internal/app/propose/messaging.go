@@ -51,6 +51,7 @@ func (d *draft) addBuild() {
 		d.Publishes = d.unreadOutbox()
 	}
 	d.addChannels()
+	d.addClasses()
 	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
 	for _, list := range []*[]contracttext.Entry{&d.Publishes, &d.Consumes} {
 		if client != "" && len(*list) == 0 {

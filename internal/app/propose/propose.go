@@ -13,7 +13,8 @@
 // mounted once. A schema.sql or structure.sql stands in for migrations that are not plain SQL.
 //
 // The channels of Quarkus and the bindings of Spring Cloud Stream become publishes and consumes, as
-// application.properties or application.yml sets them for production. Compiled classes are not read.
+// application.properties or application.yml sets them for production. So do the Kafka topics of
+// sends and of @KafkaListener, if the classes are compiled and fresh.
 //
 // In Go code, constant topics become publishes and consumes, with the outbox or inbox table that
 // the same code uses. A Debezium connector that captures the outbox gives via: cdc. The only file
@@ -31,6 +32,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -61,10 +63,11 @@ type Note struct{ Path, Why string }
 type proposer struct {
 	*inventory
 	Result
-	dir   string
-	files fs.FS
-	roots []string
-	code  map[string]codefacts.Facts // by module
+	dir      string
+	files    fs.FS
+	roots    []string
+	code     map[string]codefacts.Facts     // by module
+	compiled func() []codefacts.Interaction // the topics of Java and Kotlin
 }
 
 // Contracts proposes contracts for the repository in the absolute folder dir. Owner returns the
@@ -75,6 +78,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 		return Result{}, err
 	}
 	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}}
+	p.compiled = sync.OnceValue(func() []codefacts.Interaction { return p.readClasses(ctx) })
 	p.Notes = v.unread
 	p.Documents = v.documents
 	p.Existing = v.contracts

@@ -261,6 +261,11 @@ func firstKnown(first, second []Content) []Content {
 // noteTopics notes the topic that a call gives to a message. With takesTopic, any string parameter may be one.
 func (q *query) noteTopics(call ref, takesTopic bool) {
 	arguments, types := call.arguments()
+	isKafkaSend := call.Member.Name == "send" && strings.HasPrefix(call.Member.Owner, "org/springframework/kafka/")
+	isKafkaRecord := call.Member.Name == "<init>" && call.Member.Owner == "org/apache/kafka/clients/producer/ProducerRecord"
+	if (isKafkaSend || isKafkaRecord) && len(arguments) > 1 && types[0] == text {
+		q.kafkaTopic = q.text(call.to(arguments[0]))
+	}
 	if len(arguments) == 2 && arguments[0].Text == "kafka_topic" { // setHeader(KafkaHeaders.TOPIC, …)
 		q.addTopic(q.text(call.to(arguments[1])))
 	}

@@ -21,12 +21,13 @@ import (
 // A Message is one object that the code may send.
 type Message struct {
 	Content
-	Module   *project.Module
-	Client   string           // the class whose method sends; empty for a method's result
-	Function string           // that holds the first of Calls
-	Calls    []evctl.Position // from the outermost call to the send
-	Topics   []string         // the names that may stand for the event, the most specific first
-	Settings []string         // the names of the fields and properties on the way to those
+	Module     *project.Module
+	Client     string           // the class whose method sends; empty for a method's result
+	Function   string           // that holds the first of Calls
+	Calls      []evctl.Position // from the outermost call to the send
+	Topics     []string         // the names that may stand for the event, the most specific first
+	KafkaTopic string           // the topic, if an API of Kafka surely takes it as one
+	Settings   []string         // the names of the fields and properties on the way to those
 }
 
 type finder struct {
@@ -181,7 +182,7 @@ func (f *finder) follow(read reader, chain []ref) {
 }
 
 func (q *query) record(contents []Content, chain []ref) {
-	m := Message{Module: q.module, Client: chain[len(chain)-1].Member.Owner, Topics: q.topics, Settings: q.settings}
+	m := Message{Module: q.module, Client: chain[len(chain)-1].Member.Owner, Topics: q.topics, KafkaTopic: q.kafkaTopic, Settings: q.settings}
 	for _, call := range slices.Backward(chain) {
 		if class := call.frame.class; class.Source != nil && !call.frame.Flags.Has(classfile.Bridge) {
 			name, _, _ := strings.Cut(strings.TrimPrefix(call.frame.Name, "lambda$"), "$")

@@ -45,6 +45,7 @@ type query struct {
 	busy        map[ref]bool    // the calls of libraries that are being read
 	steps       int
 	topics      []string
+	kafkaTopic  string
 	settings    []string
 }
 
