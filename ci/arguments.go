@@ -61,6 +61,5 @@ func (o Options) tools() check.Tools {
 		Offline:          o.Staged || o.Offline,
 		PartialConsumers: o.PartialConsumers,
 		WholeEvents:      o.WholeEvents,
-		JVM:              o.JVM,
 	}
 }

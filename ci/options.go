@@ -6,7 +6,6 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/diskcache"
@@ -44,9 +43,6 @@ type Options struct {
 	// Approvers and Calendar, if set, take the place of the repository's, also on the base branch.
 	Approvers []string
 	Calendar  *exceptions.Calendar
-
-	// JVM is internal to evctl: it carries the result of JVM lint from a team's job to the fleet.
-	JVM published.Lint
 
 	Cache *diskcache.Cache // of verdicts; nil means that all are worked out
 	Build string           // names the program to the cache: another build, another name

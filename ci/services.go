@@ -36,7 +36,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 	}
 	inputs := contracts.Options{Services: o.Services, Strict: o.Strict, Now: o.Now, Cache: o.Cache}
 	if len(files) > 0 {
-		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys, o.JVM.Given); err != nil {
+		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys); err != nil {
 			return result, publicError(err)
 		}
 	}

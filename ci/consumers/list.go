@@ -86,7 +86,7 @@ func (l list) notes(place string, now time.Time) (notes []string) {
 	if len(l.unread) > 0 {
 		notes = append(notes, fmt.Sprintf("the fleet's job could not read %s: only the last known consumers count", strings.Join(l.unread, ", ")))
 	}
-	if warning := l.groups.Warning(); warning != "" {
+	if warning := consumergroups.Warning(l.groups); warning != "" {
 		notes = append(notes, warning)
 	}
 	return notes

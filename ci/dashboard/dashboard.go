@@ -52,8 +52,6 @@ type Repository struct {
 	// ExceptionsFile is empty if the repository has none. CodeOwners are those of that file.
 	ExceptionsFile string   `json:"exceptionsFile,omitempty"`
 	CodeOwners     []string `json:"codeOwners,omitempty"`
-	// Evidence names the team's report from which a fleet has taken test results and JVM lint.
-	Evidence *Evidence `json:"evidence,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
@@ -63,12 +61,6 @@ type Repository struct {
 	ConsumersUnread bool `json:"consumersUnread,omitempty"`
 	// Adoption is "adopted", "not adopted" or "lost" for a repository that a fleet has cloned, and empty otherwise.
 	Adoption string `json:"adoption,omitempty"`
-}
-
-// Evidence identifies a report that a team's nightly job has published.
-type Evidence struct {
-	Commit string `json:"commit"` // that the job checked
-	Day    Day    `json:"day"`
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,
@@ -225,8 +217,8 @@ type Subject struct {
 	Changed    Day    `json:"changed,omitempty"`    // when its files last changed
 	Errors     int    `json:"errors"`
 	Warnings   int    `json:"warnings"`
-	// Looser are the settings under which the subject's check finds less than under the group's.
-	Looser []string `json:"looser,omitempty"`
+	// Looser are the settings under which the subject's check finds less than under the group's, separated by semicolons.
+	Looser string `json:"looser,omitempty"`
 }
 
 // A Consumer is a service that declares to read a subject, which may be another
@@ -269,7 +261,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 		d.Subjects = append(d.Subjects, p.Subjects...)
 		d.Consumers = append(d.Consumers, p.Consumers...)
 		d.Events = append(d.Events, p.Events...)
-		if p.ConsumerGroups.Day >= d.ConsumerGroups.Day && !p.ConsumerGroups.IsZero() {
+		if p.ConsumerGroups.Day >= d.ConsumerGroups.Day && !consumergroups.IsZero(p.ConsumerGroups) {
 			d.ConsumerGroups = p.ConsumerGroups
 		}
 	}

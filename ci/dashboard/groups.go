@@ -19,7 +19,7 @@ func (d *Dashboard) undeclaredGroups() map[string][]consumergroups.Group {
 
 // GroupsWarning says why the consumer groups are not current, or returns "".
 func (p page) GroupsWarning() string {
-	warning := p.ConsumerGroups.Warning()
+	warning := consumergroups.Warning(p.ConsumerGroups)
 	if warning == "" {
 		return ""
 	}
@@ -30,7 +30,7 @@ func (p page) GroupsWarning() string {
 }
 
 func (b *markdown) consumerGroups(p *page) {
-	if p.ConsumerGroups.IsZero() {
+	if consumergroups.IsZero(p.ConsumerGroups) {
 		return
 	}
 	groups := p.undeclaredGroups()

@@ -131,7 +131,7 @@ func (s Subject) row(day Day) subjectRow {
 	if s.Warnings > 0 {
 		parts = append(parts, textfmt.Count(s.Warnings, "warning", "warnings"))
 	}
-	if len(s.Looser) > 0 {
+	if s.Looser != "" {
 		parts = append(parts, "under looser settings")
 	}
 	if len(parts) > 0 && r.Tone == good {

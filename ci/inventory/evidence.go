@@ -10,7 +10,6 @@ import (
 	"maps"
 	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -19,75 +18,54 @@ import (
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
-	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/lint/jvm"
 )
 
-// keptFile holds, by project, the evidence that the fleet has seen. A failure thus outlives the team's branch.
-const keptFile = "evidence.json"
-
-func readKept(folder string) (map[string]published.Report, error) {
-	var kept map[string]published.Report
-	file := filepath.Join(folder, keptFile)
-	text, err := confined.ReadFile(folder, file)
-	if err == nil {
-		err = json.Unmarshal(text, &kept)
-	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, usage.Wrap(fmt.Errorf("read %s: %w", file, err), "restore the file, or delete it and lose the failures that teams no longer publish")
-	}
-	if kept == nil {
-		kept = map[string]published.Report{}
-	}
-	return kept, nil
-}
-
 // takeEvidence makes the team's published evidence an input of the clone's check, which ages that evidence like any other.
 func (s *source) takeEvidence(ctx context.Context) {
-	r := s.fleet.evidence[s.name]
-	if next, err := s.readPublished(ctx); err != nil {
+	k := s.fleet.evidence[s.name]
+	if err := s.takePublished(ctx, &k); err != nil {
 		s.notes = append(s.notes, fmt.Sprintf("the report on the branch %s does not count: %v", published.Branch, err))
-	} else if next != nil {
-		r = r.Update(*next)
-		s.fleet.evidence[s.name] = r
 	}
-	s.jvm = s.ageJVM(ctx, r.JVM)
-	if r.Commit == "" {
+	s.jvm = s.ageJVM(ctx, k.JVM)
+	if k.Commit == "" {
 		return
 	}
-	s.evidence = &dashboard.Evidence{Commit: r.Commit, Day: dashboard.DayOf(r.Time)}
-	s.notes = append(s.notes, fmt.Sprintf("evidence of commit %.7s, published on %s", r.Commit, s.evidence.Day))
 	files := s.testFiles()
+	k.attach(files)
+	s.fleet.takeOver(s.name, &k)
+	k.lintsJVM = s.config.Lint.JVM.Enabled
+	s.fleet.evidence[s.name] = k
+	s.notes = append(s.notes, fmt.Sprintf("evidence of commit %.7s, published on %s", k.Commit, dashboard.DayOf(k.Time)))
 	for _, name := range slices.Sorted(maps.Keys(files)) {
-		if err := s.placeTest(files[name], r.Tests[name]); err != nil {
+		if err := s.placeTest(files[name], k.Tests[name]); err != nil {
 			s.notes = append(s.notes, fmt.Sprintf("cannot take the published %s: %v", files[name], cause(err)))
 		}
 	}
 }
 
-// readPublished returns the report on the clone's branch of evidence, or nil without that branch.
-func (s *source) readPublished(ctx context.Context) (*published.Report, error) {
+// takePublished adds the report on the clone's branch of evidence, if that branch has a new commit.
+func (s *source) takePublished(ctx context.Context, k *kept) error {
 	tip, err := s.repo.Resolve(ctx, "refs/remotes/origin/"+published.Branch)
-	if err != nil {
-		return nil, nil
+	if err != nil || tip == k.Tip {
+		return nil
 	}
 	tree, err := s.repo.Tree(ctx, tip, published.File)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	text, err := fs.ReadFile(tree, published.File)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	r, err := published.Parse(text, s.Now)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if !s.isOnDefaultBranch(ctx, r.Commit) {
-		return nil, fmt.Errorf("its commit %.7s is not on the default branch", r.Commit)
+		return fmt.Errorf("its commit %.7s is not on the default branch", r.Commit)
 	}
 	if r.Config != s.config.File { // lint has run with the settings of another project
 		r.JVM = nil
@@ -95,7 +73,8 @@ func (s *source) readPublished(ctx context.Context) (*published.Report, error) {
 	if r.JVM != nil {
 		r.JVM.Commit, r.JVM.Time = r.Commit, r.Time
 	}
-	return &r, nil
+	k.Report, k.Tip = k.Update(r), tip
+	return nil
 }
 
 func (s *source) isOnDefaultBranch(ctx context.Context, commit string) bool {

@@ -15,7 +15,6 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
-	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/platform"
@@ -36,7 +35,7 @@ type FleetOptions struct {
 type fleet struct {
 	projects  map[string]platform.Project // by their folder on disk
 	producers map[string]*config.Config   // of the repositories with schemas, by name
-	evidence  map[string]published.Report // by project; see keptFile
+	evidence  map[string]kept             // by project; see keptFile
 }
 
 // RunFleet clones and checks the repositories in fleet.yaml, and writes the reports. A repository
@@ -78,6 +77,7 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 	d.Repositories = append(unread, d.Repositories...)
 	keepLastKnown(&d, &last)
 	keepAdoption(&d, &last)
+	o.fleet.noteDetached(&d)
 	joinFailure := o.fleet.joinConsumers(ctx, &d)
 	groups, brokerFailure := cluster.Groups(ctx, last.ConsumerGroups, string(d.Day), cmp.Or(o.BrokerTimeout, platform.BrokerTimeout))
 	d.ConsumerGroups = groups

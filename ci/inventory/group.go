@@ -84,8 +84,9 @@ func readGroup(ctx context.Context, sources []string, o Options) (*group, error)
 	if g.standard, err = policy.NewStandard(*cfg, text); err != nil {
 		return nil, err
 	}
+	g.Warnings = g.standard.Unknown
 	if o.fleet != nil { // elsewhere the file is also the configuration of repositories that have none
-		g.Warnings = g.standard.Ignored
+		g.Warnings = slices.Concat(g.Warnings, g.standard.Ignored)
 	}
 	return g, nil
 }
@@ -141,7 +142,6 @@ func (s *source) configure(dir string) (err error) {
 func (s *source) options() ci.Options {
 	o := ci.Options{Config: s.config, Now: s.Now, Offline: s.Offline, Cache: s.Cache, Build: s.Build}
 	o.PartialConsumers = s.lacksLists
-	o.JVM = s.jvmLint()
 	if s.group != nil {
 		o.Approvers, o.Calendar = s.group.Approvers, s.group.calendar
 	}

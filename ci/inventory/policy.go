@@ -1,6 +1,9 @@
 package inventory
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // looserSettings lists the repository's settings that are looser than the group's, and marks the subjects under them.
 func (s *source) looserSettings() (lines []string) {
@@ -11,7 +14,7 @@ func (s *source) looserSettings() (lines []string) {
 		lines = append(lines, d.String())
 		for i, subject := range s.out.Subjects {
 			if _, isLoosened := slices.BinarySearch(d.Subjects, subject.Name); isLoosened {
-				s.out.Subjects[i].Looser = append(subject.Looser, d.String())
+				s.out.Subjects[i].Looser = strings.TrimPrefix(subject.Looser+"; "+d.String(), "; ")
 			}
 		}
 	}

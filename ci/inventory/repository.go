@@ -45,8 +45,7 @@ type source struct {
 
 	filed []exceptions.Exception // the entries that the default branch has or had
 
-	jvm      *published.JVM      // see jvmLint
-	evidence *dashboard.Evidence // that the fleet has taken
+	jvm *published.JVM // see jvmLint
 
 	settings map[string]dir.Settings // by subject
 
@@ -81,7 +80,6 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	entry.Adoption = adoption
 	entry.Differs = s.looserSettings()
 	entry.Exemptions = s.report.Exemptions
-	entry.Evidence = s.evidence
 	s.addCodeOwners(&entry)
 	entry.ConsumersUnread = !s.knowsConsumers
 	if failure != nil {
@@ -127,7 +125,7 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 	}
 	o := s.options()
 	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool
-	s.report, err = ci.Run(ctx, o)
+	s.report, err = ci.Run(s.jvmLint().In(ctx), o)
 	for i, f := range s.report.Families {
 		if f.State == report.Cached { // a dashboard is the same with and without the cache
 			s.report.Families[i].State = report.LookedAt

@@ -18,7 +18,7 @@ import (
 
 // services judges every contract, and reads the numbers that its metrics tell.
 func (s *source) services(ctx context.Context) error {
-	result, err := ci.Services(ctx, s.options())
+	result, err := ci.Services(s.jvmLint().In(ctx), s.options())
 	if err != nil {
 		return fmt.Errorf("check the contracts: %w", err)
 	}

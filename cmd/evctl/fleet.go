@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/inventory"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/platform"
+	"github.com/evctl/evctl/internal/consumergroups"
 	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -84,7 +85,7 @@ evctl then writes the reports, and exits with that error's exit code.`,
 				for _, warning := range d.Group.Warnings {
 					escape.Linef(a.stderr, "evctl: warning: %s", warning)
 				}
-				if warning := d.ConsumerGroups.Warning(); warning != "" {
+				if warning := consumergroups.Warning(d.ConsumerGroups); warning != "" {
 					escape.Linef(a.stderr, "evctl: warning: %s", warning)
 				}
 			}

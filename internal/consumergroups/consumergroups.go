@@ -11,8 +11,9 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
-// A List is the last known state of a cluster's consumer groups.
-type List struct {
+// A List is the last known state of a cluster's consumer groups. List and Group are aliases
+// because exported fields have these types, and an exported field must expose no internal type.
+type List = struct {
 	Day        string   `json:"day,omitempty"` // of the brokers' last answer; empty if there was none
 	Groups     []Group  `json:"groups,omitempty"`
 	Unanswered bool     `json:"unanswered,omitempty"` // the latest attempt failed
@@ -20,17 +21,17 @@ type List struct {
 }
 
 // A Group has committed offsets or live members on its topics.
-type Group struct {
+type Group = struct {
 	Name   string   `json:"name"`
 	Topics []string `json:"topics"`
 	Day    string   `json:"day"` // when it was last read
 }
 
 // IsZero reports whether no brokers were asked.
-func (l List) IsZero() bool { return l.Day == "" && !l.Unanswered }
+func IsZero(l List) bool { return l.Day == "" && !l.Unanswered }
 
 // Updated returns the list after an answer with the topics of each group. A denied group keeps its entry.
-func (l List) Updated(day string, topics map[string][]string, denied []string) List {
+func Updated(l List, day string, topics map[string][]string, denied []string) List {
 	next := List{Day: day, Denied: denied}
 	for name := range topics {
 		next.Groups = append(next.Groups, Group{name, topics[name], day})
@@ -45,20 +46,20 @@ func (l List) Updated(day string, topics map[string][]string, denied []string) L
 }
 
 // Warning says why the list is not current, or returns "".
-func (l List) Warning() string {
+func Warning(l List) string {
 	switch {
 	case l.Unanswered && l.Day == "":
 		return "the fleet's job could not read the brokers, so no consumer group is known"
 	case l.Unanswered:
 		return "the fleet's job could not read the brokers, so the consumer groups are as of " + l.Day
 	case len(l.Denied) > 0:
-		return "the brokers denied the fleet's job access to " + Describe(l.deniedGroups())
+		return "the brokers denied the fleet's job access to " + Describe(deniedGroups(l))
 	}
 	return ""
 }
 
 // deniedGroups returns the last entry of each denied group, or one without a day.
-func (l List) deniedGroups() (groups []Group) {
+func deniedGroups(l List) (groups []Group) {
 	for _, name := range l.Denied {
 		group := Group{Name: name}
 		if i := slices.IndexFunc(l.Groups, func(g Group) bool { return g.Name == name }); i >= 0 {

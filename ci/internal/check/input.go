@@ -13,7 +13,6 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/policy"
-	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -33,8 +32,6 @@ type Tools struct {
 
 	PartialConsumers bool // the caller has left lists of consumers out
 	ListTypes        bool // Code.FirstSchemas is wanted
-
-	JVM published.Lint
 }
 
 // An Input holds the arguments of one check, and the registries that follow from them.

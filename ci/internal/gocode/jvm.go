@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -29,14 +30,16 @@ import (
 func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
 	l := linter{in, out}
 	reports := in.Scope.Rules.Family("lint")
+	given := published.LintOf(ctx).Given
+	isWanted := l.asksForJVM() || given.HasFindings()
 	switch {
 	case in.Scope.FixedModules:
 		out.Code.JVM.Findings = out.Code.JVM.Inherited
 		return slices.Clone(out.Code.JVM.Inherited), nil
-	case !reports && !analysesWithoutLint(in) || !l.asksForJVM() || in.Change.Head.Commit != "":
+	case !reports && !analysesWithoutLint(in) || !isWanted || in.Change.Head.Commit != "":
 		return nil, nil
-	case in.JVM.Given != nil:
-		return l.takeJVM(ctx, in.JVM.Given), nil
+	case given != nil:
+		return l.takeJVM(ctx, given), nil
 	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesPayloads(ctx):
 		l.skipJVM()
 		return nil, nil
@@ -60,7 +63,7 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 	if err := l.checkJVMPayloads(ctx, a, result); err != nil {
 		return nil, err
 	}
-	l.recordJVM(a, result)
+	recordJVM(ctx, a, result)
 	if l.isNarrowed() {
 		l.narrowJVM(a, &result)
 	}

@@ -12,15 +12,16 @@ import (
 )
 
 // recordJVM hands the result of an analysis to the caller that publishes it.
-func (l linter) recordJVM(a *analysis, result jvm.Result) {
-	if l.JVM.Record == nil {
+func recordJVM(ctx context.Context, a *analysis, result jvm.Result) {
+	lint := published.LintOf(ctx)
+	if lint.Record == nil {
 		return
 	}
 	record := published.JVM{Outboxes: provedOutboxes(result), Analysed: len(result.Analysed), Unanalysed: result.Unanalysed}
 	for _, f := range slices.Concat(a.findings, a.payloads) {
 		record.Findings = append(record.Findings, published.Pack(f, result.Extended[f.ID()]))
 	}
-	l.JVM.Record(record)
+	lint.Record(record)
 }
 
 // takeJVM reports a published result in place of an analysis.

@@ -23,6 +23,7 @@ import (
 type Standard struct {
 	config  *config.Config
 	Ignored []string // a warning for each key that holds for one repository only
+	Unknown []string // a warning for each rule that does not exist
 }
 
 // standardKeys are the keys whose values mean the same in every repository.
@@ -51,7 +52,11 @@ func NewStandard(cfg config.Config, text []byte) (*Standard, error) {
 			s.Ignored = append(s.Ignored, fmt.Sprintf("%s: %s has no effect here: set the key in each repository's evctl.yaml", value.Position(), key))
 		}
 	}
-	return s, cfg.ResolveRules(allrules.All())
+	if err := cfg.ResolveRules(allrules.All()); err != nil {
+		s.Unknown = strings.Split(err.Error(), "\n")
+		delete(cfg.Rules, "") // the id of each unknown rule
+	}
+	return s, nil
 }
 
 // A Deviation is a setting under which more passes than under the standard.

@@ -1,6 +1,7 @@
 package published
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -14,6 +15,17 @@ type Lint struct {
 	Given  *JVM      // takes the place of the analysis
 }
 
+type lintKey struct{}
+
+// In returns a context that carries l. The options of package ci are for users, and cannot hold l.
+func (l Lint) In(ctx context.Context) context.Context { return context.WithValue(ctx, lintKey{}, l) }
+
+// LintOf returns the Lint that a context carries, or the zero value.
+func LintOf(ctx context.Context) Lint {
+	l, _ := ctx.Value(lintKey{}).(Lint)
+	return l
+}
+
 // JVM is the result of lint on the class files of one commit.
 type JVM struct {
 	Commit     string    `json:"commit"`
@@ -25,6 +37,12 @@ type JVM struct {
 
 	// Outdated says why the absence of a finding proves nothing; empty if it does. Findings stand.
 	Outdated string `json:"-"`
+}
+
+// HasFindings reports whether a result, which may be nil, has findings other than gaps in the analysis.
+// Such findings stand although the configuration turns JVM lint off.
+func (j *JVM) HasFindings() bool {
+	return j != nil && slices.ContainsFunc(j.Findings, func(f Finding) bool { return f.Rule != lintrules.Incomplete.ID })
 }
 
 // A Finding is one of lint, with the fields that exceptions and the baseline match and that other reports leave out.

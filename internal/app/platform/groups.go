@@ -92,5 +92,5 @@ func (c Cluster) update(ctx context.Context, last consumergroups.List, day strin
 	if failed, ok := errors.AsType[*kafka.Error](err); ok {
 		failed.Hint = strings.ReplaceAll(failed.Hint, "evctl.yaml", PolicyFile)
 	}
-	return last.Updated(day, read, denied), err
+	return consumergroups.Updated(last, day, read, denied), err
 }
