@@ -61,3 +61,13 @@ func TestGitLabPublishesEvidenceOfTheDefaultBranch(t *testing.T) {
 		t.Error("a schedule of another branch publishes")
 	}
 }
+
+// A default such as after_script, hooks or services would run a team's code with the token.
+func TestGitLabEvidenceInheritsOnlyRunnerTags(t *testing.T) {
+	jobs := parse[map[string]struct {
+		Inherit struct{ Default []string }
+	}](t, templates.GitLab("main"))
+	if got := jobs["evctl-evidence"].Inherit.Default; !slices.Equal(got, []string{"tags"}) {
+		t.Errorf("inherit.default is %v, want only tags", got)
+	}
+}

@@ -143,7 +143,8 @@ evctl-report:
 
 # Publishes the probe's results and the lint of Java and Kotlin for the fleet, once the variable
 # EVCTL_EVIDENCE is true. EVCTL_EVIDENCE_TOKEN is an access token with the scope write_repository.
-# Make it a masked, protected variable of this environment, so that no job with your code gets it.
+# Make it a masked, protected variable with the environment scope evctl-evidence: with the
+# default scope, every job gets it, also those that run your code.
 evctl-evidence:
   stage: test
   image: $EVCTL_IMAGE
@@ -153,7 +154,8 @@ evctl-evidence:
   environment: evctl-evidence
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $EVCTL_EVIDENCE == "true" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-  before_script: []
+  inherit:
+    default: [tags] # no default scripts, hooks, services or cache: this job has the token
   script:
     - |
       : "${EVCTL_EVIDENCE_TOKEN:?set this variable to an access token with the scope write_repository}"
