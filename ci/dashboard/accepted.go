@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/internal/output/escape"
-	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
@@ -26,6 +25,9 @@ type AcceptedBreak struct {
 	Unapproved bool     `json:"unapproved,omitempty"` // the approver is none of the group's
 	Approver   string   `json:"approver,omitempty"`
 	Day        Day      `json:"day,omitempty"`
+	Owner      string   `json:"owner,omitempty"`    // who asks for the decision
+	Waited     *int     `json:"waited,omitempty"`   // business days, while the entry is pending
+	Branches   []string `json:"branches,omitempty"` // the unmerged branches on which the request waits
 }
 
 // maxSubjects limits a cell: the break of a shared file names every importer.
@@ -45,16 +47,30 @@ func (d *Dashboard) acceptedRows() []acceptedRow {
 		if more := len(b.Subjects) - maxSubjects; more > 0 {
 			row.Names += fmt.Sprintf(" and %d more", more)
 		}
-		switch b.State {
-		case "pending":
-			row.Tone = warn
-		case "denied":
+		isLate := b.Waited != nil && *b.Waited > DecisionLimit
+		switch {
+		case b.State == "pending" && isLate:
+			row.State, row.Tone = stateOverdue, bad
+		case b.State == "pending":
+			row.State, row.Tone = stateWaiting, warn
+		case b.State == stateDenied:
 			row.Tone = mute
 		}
 		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b acceptedRow) int { return cmp.Compare(b.Day, a.Day) })
 	return rows
+}
+
+// Origin names the repository and, for a request that is not merged, its branches.
+func (r acceptedRow) Origin() string { return origin(r.Repository, r.Branches) }
+
+// Wait says how long a request has waited. It is "" for other entries, and if the report does not tell.
+func (r acceptedRow) Wait() string {
+	if r.Waited == nil {
+		return ""
+	}
+	return textfmt.Count(*r.Waited, "business day", "business days")
 }
 
 // AcceptedCount counts the breaks that are in force, and the others.
@@ -64,9 +80,9 @@ func (p page) AcceptedCount() string {
 		counts[b.State]++
 	}
 	text := textfmt.Count(counts["accepted"]+counts["approved"], "accepted break", "accepted breaks")
-	for _, state := range []string{"pending", "denied"} {
+	for _, state := range []string{stateWaiting, stateOverdue, stateDenied} {
 		if counts[state] > 0 {
-			text += fmt.Sprintf(", %d %s", counts[state], words.State(state))
+			text += fmt.Sprintf(", %d %s", counts[state], state)
 		}
 	}
 	return text
@@ -79,7 +95,7 @@ func (b *markdown) accepted(p *page) {
 	b.line("\n## Accepted breaks\n\n%s. An accepted break is intended, and is not debt.\n", p.AcceptedCount())
 	b.table([]string{"entry", "state", "subjects", "findings", "author", "date", "reason", "repository"}, len(p.Breaks), func(i int) []string {
 		r := p.Breaks[i]
-		cells := []string{r.ID, words.State(r.State), r.Names, strconv.Itoa(r.Findings), or(r.Author, "–"), or(string(r.Day), "–"), strings.Join(strings.Fields(r.Reason), " "), r.Repository}
+		cells := []string{r.ID, r.State, r.Names, strconv.Itoa(r.Findings), or(r.Author, "–"), or(commaList(string(r.Day), r.Wait()), "–"), strings.Join(strings.Fields(r.Reason), " "), r.Origin()}
 		for i, cell := range cells {
 			cells[i] = escape.Markdown(cell)
 		}

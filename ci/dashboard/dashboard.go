@@ -49,9 +49,8 @@ type Repository struct {
 	Notes    []string        `json:"notes,omitempty"`
 	Policy   *Policy         `json:"policy,omitempty"`  // its own
 	Differs  []string        `json:"differs,omitempty"` // from the group's
-	// ExceptionsFile is empty if the repository has none. CodeOwners are those of that file.
-	ExceptionsFile string   `json:"exceptionsFile,omitempty"`
-	CodeOwners     []string `json:"codeOwners,omitempty"`
+	// CodeOwners are the owners of each path that holds approvals or approvers, if the repository uses approvals. A folder ends in a slash.
+	CodeOwners map[string][]string `json:"codeOwners,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.

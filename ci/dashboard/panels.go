@@ -30,7 +30,7 @@ func (p panel) More() int { return len(p.entries) - len(p.Entries()) }
 // Panels returns the top of the page.
 func (p page) Panels() []panel {
 	return []panel{
-		p.exceptionPanel(stateOverdue, "overdue for a decision", bad),
+		p.overduePanel(),
 		p.exceptionPanel(stateSoon, fmt.Sprintf("expiring in %d days", exceptions.WarningDays), warn),
 		p.exceptionPanel(stateExpired, "expired", bad),
 		p.moneyPanel(),

@@ -6,7 +6,9 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/waivers"
 	matcher "github.com/evctl/evctl/internal/match"
 )
@@ -22,16 +24,25 @@ func (s *source) accepted(ctx context.Context) error {
 	}
 	err = waivers.AddAuthors(ctx, s.config, breaks)
 	for _, b := range breaks {
-		var rules []string
-		for _, r := range b.Records {
-			rules = append(rules, r.Rule)
-		}
-		s.out.Accepted = append(s.out.Accepted, dashboard.AcceptedBreak{
-			Repository: s.name, ID: b.ID, State: b.State(), Subjects: b.Subjects(), Rules: distinct(rules), Findings: len(b.Records),
-			Reason: b.Reason, Author: b.Author, Approver: b.Approver, Day: dashboard.Day(b.AcceptedAt),
-		})
+		s.out.Accepted = append(s.out.Accepted, s.acceptedBreak(b))
 	}
 	return err
+}
+
+func (s *source) acceptedBreak(b waivers.Break) dashboard.AcceptedBreak {
+	var rules []string
+	for _, r := range b.Records {
+		rules = append(rules, r.Rule)
+	}
+	out := dashboard.AcceptedBreak{
+		Repository: s.name, ID: b.ID, State: b.State(), Subjects: b.Subjects(), Rules: distinct(rules), Findings: len(b.Records),
+		Reason: b.Reason, Author: b.Author, Owner: b.Owner, Approver: b.Approver, Day: dashboard.Day(b.AcceptedAt),
+	}
+	if b.Decision == exceptions.Pending {
+		calendar, _ := ci.Calendar(s.config, s.files) // history reports the error
+		out.Waited = new(calendar.BusinessDays(out.Day.Time(), s.Now))
+	}
+	return out
 }
 
 // acceptedIn returns the entries that cover findings of a report.

@@ -13,7 +13,7 @@ import (
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
-// maxBranchFile bounds the exceptions file of a branch, which nobody has reviewed.
+// maxBranchFile bounds a file of a branch, which nobody has reviewed.
 const maxBranchFile = 4 << 20
 
 // A branchFile is one version of the exceptions file, and the branches that have it.
@@ -120,6 +120,14 @@ func (s *source) requestsIn(from *branchFile) *exceptions.File {
 
 func (s *source) parseBlob(blob string) (*exceptions.File, error) {
 	name := s.config.Exceptions.File
+	text, err := s.branchText(name, blob)
+	if err != nil {
+		return nil, err
+	}
+	return exceptions.Parse(name, text, resolveRule)
+}
+
+func (s *source) branchText(name, blob string) ([]byte, error) {
 	text, err := s.repo.Blob(blob)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
@@ -127,7 +135,7 @@ func (s *source) parseBlob(blob string) (*exceptions.File, error) {
 	if len(text) > maxBranchFile {
 		return nil, fmt.Errorf("read %s: %d bytes are over the limit of %d", name, len(text), maxBranchFile)
 	}
-	return exceptions.Parse(name, text, resolveRule)
+	return text, nil
 }
 
 // A requestKey identifies a request across branches. An id alone cannot: two branches may have taken the same.

@@ -81,27 +81,49 @@ func (t *Tree) addFolder(prefix, id string, idBytes int) error {
 	return err
 }
 
-// blobAt returns the object id of a regular file of a commit, or "". It reads only the folders above the file.
+// blobAt returns the object id of a regular file of a commit, or "".
 func (r *Repo) blobAt(commit, file string) (string, error) {
+	found, err := r.entryAt(commit, file)
+	if err != nil || !isRegular(found.mode) {
+		return "", err
+	}
+	return found.id, nil
+}
+
+// BlobsIn returns the object ids of the regular files directly in a folder of a commit, by path. It starts no process.
+func BlobsIn(r *Repo, commit, folder string) (map[string]string, error) {
+	found, err := r.entryAt(commit, folder)
+	if err != nil || found.mode != folderMode {
+		return nil, err
+	}
+	entries, err := r.folder(found.id, len(commit)/2)
+	blobs := map[string]string{}
+	for _, e := range entries {
+		if isRegular(e.mode) {
+			blobs[folder+"/"+e.path] = e.id
+		}
+	}
+	return blobs, err
+}
+
+// entryAt returns what a commit has at a path, or the zero value. It reads only the folders above the path.
+func (r *Repo) entryAt(commit, file string) (listed, error) {
 	found := listed{mode: folderMode, id: commit + "^{tree}"}
 	for name := range strings.SplitSeq(file, "/") {
 		if found.mode != folderMode {
-			return "", nil
+			return listed{}, nil
 		}
 		entries, err := r.folder(found.id, len(commit)/2)
 		if err != nil {
-			return "", err
+			return listed{}, err
 		}
 		at := slices.IndexFunc(entries, func(e listed) bool { return e.path == name })
 		if at < 0 {
-			return "", nil
+			return listed{}, nil
 		}
 		found = entries[at]
 	}
-	if !isRegular(found.mode) {
-		return "", nil
-	}
-	return found.id, nil
+	return found, nil
 }
 
 // folderMode is a folder's mode in a tree object.

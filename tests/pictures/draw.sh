@@ -82,7 +82,7 @@ add_service() { # NAME RULE EXCEPTION-ID REASON FILED DECISION
 		exceptions:
 		  - {id: $3, rules: [rfc/$2], match: {service: $1}, owner: "@$1", reason: "$4", filed_at: $5, $6}
 	YAML
-	echo '/evctl.exceptions.yaml @platform' >CODEOWNERS
+	printf '/%s @platform\n' evctl.exceptions.yaml evctl.accepted/ evctl.yaml >CODEOWNERS
 	commit_all
 }
 

@@ -79,7 +79,7 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Events = append(d.Events, dashboard.Event{Repository: e.Repository, Exception: e.ID, Step: "filed", Day: e.Filed, By: "Jo Doe", Commit: strings.Repeat("ab", 20)})
 	}
 	d.Group, d.Repositories[0].Differs = &dashboard.Policy{Approvers: []string{"@platform"}, Adopted: "2026-07-01"}, []string{"org.approvers also lists @lead", "org.adopted is 2026-11-02"}
-	d.Repositories[0].ExceptionsFile = "evctl.exceptions.yaml"
+	d.Repositories[0].CodeOwners = map[string][]string{"evctl.exceptions.yaml": {}}
 	d.Repositories[services-1].Adoption = adoption.None
 	d.ConsumerGroups = consumergroups.List{Day: string(day), Groups: []consumergroups.Group{{Name: "audit-export", Topics: []string{"service-00.events"}, Day: string(day)}}}
 	for week := range 10 {

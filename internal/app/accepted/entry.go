@@ -100,7 +100,7 @@ func Read(fsys fs.FS, folder string) (*Set, error) {
 	}
 	set := &Set{}
 	for _, file := range files {
-		if ending := strings.ToLower(path.Ext(file.Name())); ending != ".yaml" && ending != ".yml" {
+		if !IsEntryFile(file.Name()) {
 			continue
 		}
 		e, faults := readEntry(fsys, path.Join(folder, file.Name()))
@@ -111,20 +111,27 @@ func Read(fsys fs.FS, folder string) (*Set, error) {
 	return set, nil
 }
 
+// IsEntryFile reports whether a file of the folder is read as an entry.
+func IsEntryFile(name string) bool {
+	ending := strings.ToLower(path.Ext(name))
+	return ending == ".yaml" || ending == ".yml"
+}
+
 // readEntry returns the entry in a file, or what is wrong with the file.
 func readEntry(fsys fs.FS, file string) (*Entry, []evctl.Finding) {
 	text, err := fs.ReadFile(fsys, file)
 	if err != nil {
 		return nil, []evctl.Finding{newEntry(file).fault(evctl.Position{File: file}, "", "%v", err)}
 	}
-	return parse(file, text)
+	return Parse(file, text)
 }
 
 func newEntry(file string) *Entry {
 	return &Entry{Version: 1, File: file, ID: strings.TrimSuffix(path.Base(file), path.Ext(file))}
 }
 
-func parse(file string, text []byte) (*Entry, []evctl.Finding) {
+// Parse returns the entry in the text of a file, or what is wrong with the text.
+func Parse(file string, text []byte) (*Entry, []evctl.Finding) {
 	e := newEntry(file)
 	var err error
 	if e.doc, err = yamldoc.ParseLarge(file, text); err == nil {

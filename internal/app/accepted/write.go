@@ -63,7 +63,7 @@ func Write(cfg *config.Config, e *Entry, base string, now time.Time) error {
 	text += "findings:\n" + records.String()
 	e.ID = "AB-" + contentdigest.Sum(text)[:8]
 	e.File = path.Join(Folder(cfg), e.ID+".yaml")
-	if _, faults := parse(e.File, []byte(text)); len(faults) > 0 {
+	if _, faults := Parse(e.File, []byte(text)); len(faults) > 0 {
 		return fmt.Errorf("the entry was not written, because it could not be read back: %s", faults[0].Message)
 	}
 	if err := os.MkdirAll(cfg.Path(Folder(cfg)), 0o755); err != nil {
@@ -95,7 +95,7 @@ func Decide(cfg *config.Config, e *Entry, ruling exceptions.Ruling, now time.Tim
 	lines := []string{"decision: " + string(ruling.Decision), "decided_at: " + day(now), "approver: " + strconv.Quote(ruling.Approver)}
 	pending := regexp.MustCompile(`(?m)^decision:[ \t]*["']?pending["']?`)
 	text := pending.ReplaceAllLiteral(old, []byte(strings.Join(lines, exceptionfile.Newline(string(old)))))
-	if after, _ := parse(e.File, text); after == nil || !pending.Match(old) || after.Decision != ruling.Decision {
+	if after, _ := Parse(e.File, text); after == nil || !pending.Match(old) || after.Decision != ruling.Decision {
 		return fmt.Errorf("cannot edit %s: it needs the line \"decision: pending\", and no other key of a decision", e.File)
 	}
 	return atomicfile.Write(cfg.Path(e.File), text, 0o644)
