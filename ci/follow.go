@@ -24,10 +24,7 @@ func Follow(ctx context.Context, o Options) (Options, error) {
 	if err != nil {
 		return o, publicError(err)
 	}
-	if len(o.Approvers) == 0 {
-		o.Approvers = p.Group.Approvers
-	}
-	o.Calendar = cmp.Or(o.Calendar, p.Group.Calendar)
+	o.Approvers, o.Calendar = p.Group.Approvers, p.Group.Calendar
 	o.Config = new(*o.Config)
 	org := &o.Config.Org
 	org.Approvers = o.policy().ApproversOf(o.Config)

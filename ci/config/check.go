@@ -217,6 +217,7 @@ func (c *Config) ResolveRules(rules []evctl.Rule) error {
 		id, ok := byName[name]
 		if !ok {
 			faults = append(faults, c.errorAt([]any{"rules", name}, "unknown rule %q%s", name, suggest.Hint(name, known)))
+			continue
 		}
 		resolved[id] = severity
 	}

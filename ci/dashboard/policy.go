@@ -11,8 +11,8 @@ type Policy struct {
 	Approvers []string `json:"approvers,omitempty"`
 	Adopted   Day      `json:"adopted,omitempty"`
 	Calendar  string   `json:"calendar,omitempty"` // identifies the business days; empty means Monday to Friday
-	// Follows says that a repository's check takes these settings from the fleet's list.
-	Follows bool `json:"follows,omitempty"`
+	// Follow is org.follow: the list from which a repository's check takes these settings.
+	Follow string `json:"follow,omitempty"`
 	// CalendarText is the group's calendar file, for the repositories that follow the group.
 	CalendarText string   `json:"calendarText,omitempty"`
 	Warnings     []string `json:"warnings,omitempty"` // of the keys of the group's file that have no effect
@@ -42,6 +42,14 @@ func (d *Dashboard) differing() (rows []differingRow) {
 		}
 	}
 	return rows
+}
+
+// Alignment returns the step for the repositories that differ, or "".
+func (p page) Alignment() string {
+	if p.Group == nil || len(p.Differing) == 0 {
+		return ""
+	}
+	return "Give each listed key the group's value in the repository, and have a listed approval decided by the group. The group has: " + p.Group.String() + "."
 }
 
 // String words the policy.

@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"net/url"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,9 +20,11 @@ import (
 	"github.com/evctl/evctl/ci/internal/adoption"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/text/password"
 )
 
 // A group is the policy of the platform group. What it does not set is left to each repository.
@@ -29,6 +33,9 @@ type group struct {
 	file     string               // absolute
 	calendar *exceptions.Calendar // nil if it names none
 	standard *policy.Standard
+
+	root      string   // of the group's repository; absolute
+	addresses []string // of the group's list of consumers
 }
 
 // readGroup returns nil outside of a fleet, unless the options name a configuration with approvers,
@@ -59,13 +66,14 @@ func readGroup(ctx context.Context, sources []string, o Options) (*group, error)
 	if err != nil {
 		return nil, err
 	}
-	files := confined.Dir(filepath.Dir(file))
-	if repo, err := git.Open(ctx, filepath.Dir(file), git.Offline); err == nil { // paths are relative to its root
+	root := filepath.Dir(file)
+	if repo, err := git.Open(ctx, root, git.Offline); err == nil { // paths are relative to its root
 		defer repo.Close()
-		files = confined.Dir(repo.Root())
+		root = repo.Root()
 	}
-	cfg.Org.Follow = ""
-	g := &group{Policy: *policyOf(cfg, files), file: file}
+	files := confined.Dir(root)
+	g := &group{Policy: *policyOf(cfg, files), file: file, root: root}
+	g.addresses = append(platform.ListAddresses(ctx, root), g.Follow)
 	if cfg.Org.Calendar != "" {
 		calendar, err := ci.Calendar(cfg, files)
 		if err != nil {
@@ -97,11 +105,19 @@ func isDir(name string) bool {
 }
 
 func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {
-	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted), Follows: cfg.Org.Follow != ""}
+	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted), Follow: withoutSecrets(cfg.Org.Follow)}
 	if calendar, err := ci.Calendar(cfg, files); err == nil && cfg.Org.Calendar != "" {
 		p.Calendar = fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, calendar)))
 	}
 	return p
+}
+
+// withoutSecrets keeps of an address's user and query only ref, with which GitLab names a branch.
+func withoutSecrets(list string) string {
+	if address, err := url.Parse(list); err == nil && address.Query().Has("ref") {
+		return password.Bare(list) + "?ref=" + address.Query().Get("ref")
+	}
+	return password.Bare(list)
 }
 
 // configure loads a repository's configuration. The group's file takes its place only
@@ -162,6 +178,9 @@ func (g *group) judge(d *dashboard.Dashboard) {
 	for i := range d.Accepted {
 		b := &d.Accepted[i]
 		b.Unapproved = b.State == "approved" && g.refuses(b.Approver)
+		if g.calendar != nil && b.State == "pending" && b.Day != "" {
+			b.Waited = new(g.calendar.BusinessDays(b.Day.Time(), d.Day.Time()))
+		}
 	}
 	for i := range d.Exceptions {
 		e := &d.Exceptions[i]
@@ -196,6 +215,13 @@ func outsiders(people, approvers []string) string {
 	}), ", ")
 }
 
+// ownsList reports whether a list is the group's, without reading the list.
+// A path counts from a repository beside the group's, and must lead into the group's.
+func (g *group) ownsList(list string) bool {
+	inside := path.Join("..", filepath.Base(g.root)) + "/"
+	return slices.Contains(g.addresses, list) || strings.HasPrefix(list, inside)
+}
+
 func (g *group) differences(r dashboard.Repository) (lines []string) {
 	own := r.Policy
 	switch {
@@ -207,8 +233,11 @@ func (g *group) differences(r dashboard.Repository) (lines []string) {
 	if more := outsiders(own.Approvers, g.Approvers); more != "" && len(g.Approvers) > 0 {
 		lines = append(lines, "org.approvers also lists "+more)
 	}
-	if own.Follows {
-		return lines
+	if own.Follow != "" {
+		if g.ownsList(own.Follow) {
+			return lines
+		}
+		lines = append(lines, "org.follow is "+own.Follow+", which is not the group's list")
 	}
 	if less := outsiders(g.Approvers, own.Approvers); less != "" {
 		lines = append(lines, "org.approvers lacks "+less)

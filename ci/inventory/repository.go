@@ -69,7 +69,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		return s.out, nil, ctx.Err()
 	}
 	if s.config != nil {
-		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.requests, s.debt, s.accepted, s.subjects, s.consumers, s.services, s.owners} {
+		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.requests, s.debt, s.accepted, s.breakRequests, s.subjects, s.consumers, s.services, s.owners} {
 			if err := part(ctx); err != nil {
 				s.notes = append(s.notes, err.Error())
 			}
@@ -78,7 +78,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	adoption := s.adoption(ctx)
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	entry.Adoption = adoption
-	entry.Differs = s.looserSettings()
+	entry.Differs = s.looserSettings(ctx)
 	entry.Exemptions = s.report.Exemptions
 	s.addCodeOwners(&entry)
 	entry.ConsumersUnread = !s.knowsConsumers

@@ -93,7 +93,7 @@ func configDirections() map[string]direction {
 		"org.regions":         dropped(func(*change.Change, string, []string) bool { return true }),
 		"org.adopted":         typed(laterAdoption),
 		"org.approvers":       typed(approversDirection),
-		"org.follow":          changed, // any list may name other approvers
+		"org.follow":          changed, // but see followDirection
 		"org.calendar":        neutral, // due dates of decisions; a pending exception waives nothing
 
 		"exceptions.file":        neutral, // approvals count only from the base branch's file

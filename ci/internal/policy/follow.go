@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -25,27 +27,75 @@ type Group struct {
 
 var errUnasked = errors.New("the hook and --offline skip the list")
 
-// readGroup reads the list that org.follow names on the base branch. A list that cannot be read is an error,
+// readGroup sets p.Group: the caller's settings, and for the rest those of the list that the base branch follows.
+func (p *Policy) readGroup(ctx context.Context, c *change.Change, o Options) (err error) {
+	p.Group, err = p.followedGroup(ctx, c, o)
+	if len(o.Approvers) > 0 {
+		p.Group.Approvers = o.Approvers
+	}
+	p.Group.Calendar = cmp.Or(o.Calendar, p.Group.Calendar)
+	return err
+}
+
+// followedGroup reads the list that org.follow names on the base branch. A list that cannot be read is an error,
 // except for a change that stops following that list: such a change is a loosening, and the only way out.
-func (p *Policy) readGroup(ctx context.Context, c *change.Change, o Options) error {
+func (p *Policy) followedGroup(ctx context.Context, c *change.Change, o Options) (Group, error) {
 	_, approved := p.approvedState(c)
 	base := p.overrides.on(approved)
 	list := base.Org.Follow
 	if list == "" {
-		return nil
+		return Group{}, nil
 	}
-	base.Root, base.Contracts, base.Consumers = p.Config.Root, nil, []string{list}
-	group, err := fetchGroup(ctx, consumers.Sources{Config: base, Files: c.Base.Files, Offline: o.Offline, Tolerant: c.Staged})
+	group, err := fetchGroup(ctx, p.listSources(c, *base, list, o))
 	if err == nil {
-		p.Group = group
-		return nil
+		return group, nil
 	}
 	err = password.HideIn(err, list)
 	if errors.Is(err, errUnasked) || list != p.Config.Org.Follow {
 		p.Notes = append(p.Notes, fmt.Sprintf("the group's approvers and dates were not read, so those in %s count: %v", base.File, err))
-		return nil
+		return Group{}, nil
 	}
-	return sources.WithOfflineHint(fmt.Errorf("read the group's approvers and dates for org.follow: %w", err))
+	return Group{}, sources.WithOfflineHint(fmt.Errorf("read the group's approvers and dates for org.follow: %w", err))
+}
+
+// readJoined sets p.joined if the change first sets org.follow, and to a list that the base branch has under consumers.
+// The hook asks no address, and leaves that list to the pull request's check.
+func (p *Policy) readJoined(ctx context.Context, c *change.Change, o Options) {
+	list := p.Config.Org.Follow
+	startsFollowing := p.Base != nil && p.Base.Org.Follow == "" && list != ""
+	if !startsFollowing || len(p.Base.Org.Approvers) == 0 || !slices.Contains(p.Base.Consumers, list) {
+		return
+	}
+	group, err := fetchGroup(ctx, p.listSources(c, *p.Base, list, o))
+	if err != nil {
+		p.Notes = append(p.Notes, fmt.Sprintf("the list in org.follow was not compared with the base branch's approvers and dates: %v", password.HideIn(err, list)))
+	}
+	if err == nil || c.Staged && errors.Is(err, errUnasked) {
+		p.joined = &group
+	}
+}
+
+// followDirection is the direction of org.follow. A list that was not read may name anybody.
+func (p *Policy) followDirection(c *change.Change, was, is any) (out []loosening) {
+	switch {
+	case len(p.Base.Org.Approvers) == 0:
+		return nil // the first approvers are allowed
+	case p.joined == nil:
+		return changed(c, was, is)
+	}
+	if len(p.joined.Approvers) > 0 {
+		out = approversDirection(c, p.Base.Org.Approvers, p.joined.Approvers)
+	}
+	if p.joined.Adopted != "" {
+		out = append(out, laterAdoption(c, p.Base.Org.Adopted, p.joined.Adopted)...)
+	}
+	return out
+}
+
+// listSources returns the sources that hold one list alone.
+func (p *Policy) listSources(c *change.Change, base config.Config, list string, o Options) consumers.Sources {
+	base.Root, base.Contracts, base.Consumers = p.Config.Root, nil, []string{list}
+	return consumers.Sources{Config: &base, Files: c.Base.Files, Offline: o.Offline, Tolerant: c.Staged}
 }
 
 func fetchGroup(ctx context.Context, from consumers.Sources) (g Group, _ error) {
@@ -76,15 +126,6 @@ func fetchGroup(ctx context.Context, from consumers.Sources) (g Group, _ error) 
 	}
 	g.Calendar = &calendar
 	return g, err
-}
-
-// under fills what the caller has left unset with the group's settings.
-func (o Options) under(g Group) Options {
-	if len(o.Approvers) == 0 {
-		o.Approvers = g.Approvers
-	}
-	o.Calendar = cmp.Or(o.Calendar, g.Calendar)
-	return o
 }
 
 // takeAdoption makes the group's day of adoption an override, so that the day holds on both sides of the change.

@@ -25,12 +25,10 @@ func (p *Policy) LoosenedKeys(c *change.Change) (found []evctl.Finding) {
 		return nil
 	}
 	directions := configDirections()
+	directions["org.follow"] = p.followDirection
 	for _, key := range slices.Sorted(maps.Keys(directions)) {
 		if strings.HasPrefix(key, "registry.") && !p.Base.Registry.Remote() {
 			continue // the other keys of registry are compared by subject
-		}
-		if key == "org.follow" && len(p.Base.Org.Approvers) == 0 {
-			continue // the first approvers are allowed
 		}
 		for _, l := range directions[key](c, valueOf(p.Base, key).Interface(), valueOf(p.Written, key).Interface()) {
 			found = append(found, p.guardFinding(key, l))

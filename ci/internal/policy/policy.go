@@ -32,7 +32,7 @@ type Policy struct {
 	Base    *config.Config // the base branch's configuration; nil if it has none
 	// Approval is Base or the defaults, with the people who may approve.
 	Approval *config.Config
-	Group    Group // zero unless the base branch has org.follow
+	Group    Group // the caller's settings, or those of the list that the base branch follows
 
 	// SubjectSettings is the side whose subject.yaml counts for a published subject.
 	SubjectSettings Side
@@ -49,6 +49,7 @@ type Policy struct {
 
 	Notes []string // for the report, such as a file that is ignored
 
+	joined    *Group // of the list that the change starts to follow; see readJoined
 	overrides overrides
 	consumers *consumers.Sources // nil means those of Config, in the files that are checked
 }
@@ -90,7 +91,9 @@ func Read(ctx context.Context, c *change.Change, given *config.Config, o Options
 	if err := p.readGroup(ctx, c, o); err != nil {
 		return nil, err
 	}
-	if err := p.readExceptions(c, o.under(p.Group)); err != nil {
+	p.readJoined(ctx, c, o)
+	o.Approvers, o.Calendar = p.Group.Approvers, p.Group.Calendar
+	if err := p.readExceptions(c, o); err != nil {
 		return nil, err
 	}
 	if o.NeedsSchemas {

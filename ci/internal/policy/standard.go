@@ -45,7 +45,10 @@ func NewStandard(cfg config.Config, text []byte) (*Standard, error) {
 		cfg.Semantics.Protobuf = evctl.Wire // init takes any level from buf.yaml
 	}
 	s := &Standard{config: &cfg}
-	effective := append(standardKeys(), "version", "kafka", "org.approvers", "org.adopted", "org.calendar")
+	effective := append(standardKeys(), "version", "kafka", "org.approvers", "org.adopted", "org.calendar", "org.follow")
+	if cfg.Org.Follow != "" {
+		effective = append(effective, "consumers") // org.follow must be an entry
+	}
 	for _, key := range slices.Sorted(maps.Keys(configDirections())) {
 		value := doc.Root().Get(strings.Split(key, ".")...)
 		if value.Exists() && !slices.Contains(effective, key) {
@@ -54,7 +57,6 @@ func NewStandard(cfg config.Config, text []byte) (*Standard, error) {
 	}
 	if err := cfg.ResolveRules(allrules.All()); err != nil {
 		s.Unknown = strings.Split(err.Error(), "\n")
-		delete(cfg.Rules, "") // the id of each unknown rule
 	}
 	return s, nil
 }
@@ -64,10 +66,26 @@ type Deviation struct {
 	Setting  string
 	Is, Want string
 	Subjects []string // whose checks the setting loosens; sorted
+
+	isFromDefault bool // Want is evctl's default, since there is no group
 }
 
 func (d Deviation) String() string {
+	if d.isFromDefault {
+		return fmt.Sprintf("%s is %s (the default: %s)", d.Setting, d.Is, d.Want)
+	}
 	return fmt.Sprintf("%s is %s (the group's: %s)", d.Setting, d.Is, d.Want)
+}
+
+// LoweredRules returns the rules about schemas whose severity is below its default.
+func LoweredRules(own *config.Config, subjects map[string]dir.Settings) (found []Deviation) {
+	names := slices.Sorted(maps.Keys(subjects))
+	for _, l := range severitiesDirection(nil, nil, own.Rules) {
+		if setting := "rules." + l.below; judgesSchemas(setting) {
+			found = append(found, Deviation{Setting: setting, Is: l.is, Want: l.was, Subjects: names, isFromDefault: true})
+		}
+	}
+	return found
 }
 
 // Compare returns the deviations of a repository with these files and subjects.

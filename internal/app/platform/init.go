@@ -99,15 +99,30 @@ func (s Setup) has(file string) bool {
 
 // home returns the server and the name of the platform group's repository, as far as they are known.
 func (s Setup) home(ctx context.Context) (host, name string) {
-	if repo, err := git.Open(ctx, s.Dir); err == nil {
-		defer repo.Close()
-		host, name = pin.Split(repo.Origin(ctx))
-	}
-	if host == "" {
+	if host, name = origin(ctx, s.Dir); host == "" {
 		host, _ = pin.Split(s.Repositories[0])
 		name = "OWNER/REPOSITORY"
 	}
 	return host, name
+}
+
+// origin returns the server and the name that the repository in dir was cloned from, if any.
+func origin(ctx context.Context, dir string) (host, name string) {
+	repo, err := git.Open(ctx, dir)
+	if err != nil {
+		return "", ""
+	}
+	defer repo.Close()
+	return pin.Split(repo.Origin(ctx))
+}
+
+// ListAddresses returns the addresses that [Init] may print for the list of consumers of the repository in dir.
+func ListAddresses(ctx context.Context, dir string) []string {
+	host, name := origin(ctx, dir)
+	if host == "" {
+		return nil
+	}
+	return []string{listAddress(host, name, false), listAddress(host, name, true)}
 }
 
 // listAddress returns where a server gives the list of consumers to the bearer of a token.
