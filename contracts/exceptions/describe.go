@@ -42,26 +42,30 @@ func (d Description) String() string {
 	return place + ": " + d.findingWithConsumers()
 }
 
-// Describe returns the description of the first finding, with the operations and the consumers of all findings.
+// wordedFindings is how many different findings a description words.
+const wordedFindings = 3
+
+// Describe returns the place of the first finding, with the words, the operations and the consumers of all findings.
 func Describe(findings []evctl.Finding) Description {
 	if len(findings) == 0 {
 		return Description{}
 	}
 	first := findings[0]
-	d := Description{Subject: first.Subject, File: first.Position.File, Finding: wording(first)}
-	others := 0
+	d := Description{Subject: first.Subject, File: first.Position.File}
+	var words []string
 	for _, f := range findings {
 		d.Operations = append(d.Operations, operationsOf(f)...)
 		d = d.hitting(f.Consumers)
-		if wording(f) != d.Finding {
-			others++
+		if !slices.Contains(words, wording(f)) {
+			words = append(words, wording(f))
 		}
 	}
 	slices.Sort(d.Operations)
 	d.Operations = slices.Compact(d.Operations)
-	if others > 0 {
-		d.Finding += fmt.Sprintf(" (and %d more)", others)
+	if more := len(words) - wordedFindings; more > 0 {
+		words = append(words[:wordedFindings], fmt.Sprintf("and %d more", more))
 	}
+	d.Finding = strings.Join(words, "; ")
 	if family := (evctl.Rule{ID: first.Rule}).Family(); family == "rfc" || family == "contract" {
 		d.Service, d.Subject = first.Subject, ""
 		if family == "rfc" && len(d.Operations) == 0 {
@@ -130,6 +134,8 @@ func (f *File) Described(findings []evctl.Finding) *File {
 				covered = append(covered, findings[j])
 			}
 		}
+		// The first rule is that of the finding for which the exception was filed.
+		slices.SortStableFunc(covered, func(a, b evctl.Finding) int { return slices.Index(e.Rules, a.Rule) - slices.Index(e.Rules, b.Rule) })
 		if len(covered) > 0 {
 			described.Exceptions[i].Waives = Describe(covered).within(e.Match).hitting(e.Waives.Consumers)
 		}
