@@ -31,9 +31,13 @@ func (r Repository) lacksEvctl() (adoptionState, bool) {
 	return states[i], true
 }
 
+func (r Repository) hasNothingToCheck() bool {
+	return r.Adoption != "" && r.Unjudged == "" && len(r.Families) == 0
+}
+
 // withAdoption puts the lack of evctl before the result of the check with the defaults.
 func (row sourceRow) withAdoption() sourceRow {
-	if row.Adoption != "" && row.Unjudged == "" && len(row.Families) == 0 {
+	if row.hasNothingToCheck() {
 		row.State, row.Tone = "nothing to check", mute
 	}
 	state, lacks := row.lacksEvctl()

@@ -26,7 +26,7 @@ var pageJS string
 // escaped.
 func HTML(w io.Writer, d *Dashboard) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": textfmt.Count, "debts": newDebtTable, "short": short,
+		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": textfmt.Count, "debts": newDebtTable, "short": short, "pieces": pieces,
 		"name": func(state any) string { return words.State(fmt.Sprint(state)) },
 	}).Parse(pageHTML)
 	if err != nil {
@@ -36,6 +36,22 @@ func HTML(w io.Writer, d *Dashboard) error {
 		page
 		webpage.Assets
 	}{newPage(d), webpage.New(pageCSS, pageJS)})
+}
+
+// pieces cuts a text after the dots and slashes of its long words, where a narrow box may end a line.
+func pieces(text string) (list []string) {
+	const longWord = 28
+	start, end := 0, 0
+	for _, word := range strings.SplitAfter(text, " ") {
+		for i, r := range word {
+			isInside := i < len(word)-2
+			if len(word) > longWord && isInside && (r == '.' || r == '/') {
+				list, start = append(list, text[start:end+i+1]), end+i+1
+			}
+		}
+		end += len(word)
+	}
+	return append(list, text[start:])
 }
 
 // link lets through only addresses that a browser may follow from the page.

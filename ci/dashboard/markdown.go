@@ -123,6 +123,9 @@ func (b *markdown) fleet(p *page) {
 	b.list("Differences from the group's settings", []string{"repository", "differences"}, len(p.Differing), func(i int) []any {
 		return []any{p.Differing[i].Name, strings.Join(p.Differing[i].Lines, "; ")}
 	})
+	if step := p.Alignment(); step != "" {
+		b.line("\n%s", escape.Markdown(step))
+	}
 	if g := p.Group; g != nil {
 		b.list("The group's keys without effect", []string{"warning"}, len(g.Warnings), func(i int) []any { return []any{g.Warnings[i]} })
 	}

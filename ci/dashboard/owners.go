@@ -49,21 +49,28 @@ func (p *page) teams() (rows []teamRow) {
 
 // summary returns the tiles below the panels.
 func (p *page) summary() []tile {
-	var all teamRow
+	var all, absent teamRow
 	for _, r := range p.Rows {
 		all.add(r)
+		if r.Absent != "" {
+			absent.add(r)
+		}
 	}
+	noEvidence := commaList(" no evidence yet", gap(absent.NotActed, "for lack of a contract", "for lack of a contract"))
 	count := func(n int, label, href string, t tone) tile {
 		return tile{Label: label, Value: strconv.Itoa(n), Href: href, Tone: badIf(n, t)}
 	}
 	tiles := []tile{
 		{Label: "operations comply", Value: share(all.Operations.Comply, all.Operations.Total, "0"), Href: "#services", Tone: note},
 		count(all.Fails, textfmt.Plural(all.Fails, "requirement fails", "requirements fail"), "#findings", bad),
-		count(all.NotActed, textfmt.Plural(all.NotActed, "requirement has", "requirements have")+" no evidence yet", "#owners", warn),
+		count(all.NotActed, textfmt.Plural(all.NotActed, "requirement has", "requirements have")+noEvidence, "#owners", warn),
 		count(all.Unreadable, textfmt.Plural(all.Unreadable, "requirement has", "requirements have")+" input that evctl cannot read", "#owners", note),
 		p.judgedTile(),
 	}
 	tiles[4].Label, tiles[4].Value = "repositories checked", tiles[4].Value+" of "+strconv.Itoa(len(p.Sources))
+	if slices.ContainsFunc(p.Repositories, Repository.hasNothingToCheck) {
+		tiles[4].Label += "; " + tiles[4].Detail
+	}
 	if p.Group != nil {
 		return append(tiles, count(len(p.Differing), textfmt.Plural(len(p.Differing), "repository differs", "repositories differ")+" from the group's settings", "#policy", warn))
 	}

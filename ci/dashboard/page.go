@@ -186,11 +186,10 @@ func (p *page) tiles() []tile {
 	if next.Expires != "" {
 		ahead = "next: " + next.ID + " of " + next.Repository + ", " + left(next.Left)
 	}
-	waiting := counts[stateWaiting] + counts[stateOverdue]
 	return []tile{
 		{"Expired exceptions", strconv.Itoa(counts[stateExpired]), "these waive nothing", "#exceptions", badIf(counts[stateExpired], bad)},
 		{"Exceptions expiring in " + strconv.Itoa(exceptions.WarningDays) + " days", strconv.Itoa(counts[stateSoon]), ahead, "#exceptions", badIf(counts[stateSoon], warn)},
-		{"Exceptions waiting for a decision", strconv.Itoa(waiting), overdue(counts[stateOverdue]), "#exceptions", badIf(counts[stateOverdue], bad)},
+		p.waitingTile(),
 		{"Open exceptions", strconv.Itoa(p.openExceptions()), "of " + strconv.Itoa(len(p.Exceptions)) + " filed in total", "#exceptions", note},
 		{"Findings in known debt", strconv.Itoa(len(p.Debt)), oldest(p.DebtOwners), "#debt", badIf(len(p.Debt), note)},
 		p.judgedTile(),
@@ -198,17 +197,16 @@ func (p *page) tiles() []tile {
 }
 
 func (p *page) judgedTile() tile {
-	t := tile{"Repositories checked", strconv.Itoa(len(p.Sources)), "all of them", "#repositories", good}
-	if i := slices.IndexFunc(p.Sources, func(r sourceRow) bool { return r.Unjudged != "" }); i >= 0 {
-		n := 0
-		for _, r := range p.Sources {
-			if r.Unjudged != "" {
-				n++
-			}
+	var failed, empty int
+	for _, r := range p.Sources {
+		if r.Unjudged != "" {
+			failed++
+		} else if r.hasNothingToCheck() {
+			empty++
 		}
-		t.Value, t.Detail, t.Tone = strconv.Itoa(len(p.Sources)-n), strconv.Itoa(n)+" could not be checked", bad
 	}
-	return t
+	detail := commaList(gap(failed, "could not be checked", "could not be checked"), gap(empty, "has nothing to check", "have nothing to check"))
+	return tile{"Repositories checked", strconv.Itoa(len(p.Sources) - failed - empty), or(detail, "all of them"), "#repositories", badIf(failed, bad)}
 }
 
 func overdue(n int) string {
