@@ -67,6 +67,11 @@ func (s *source) takePublished(ctx context.Context, k *kept) error {
 	if !s.isOnDefaultBranch(ctx, r.Commit) {
 		return fmt.Errorf("its commit %.7s is not on the default branch", r.Commit)
 	}
+	isRerun := r.Commit != k.Commit && s.isOnDefaultBranch(ctx, k.Commit) && git.Precedes(ctx, s.repo, r.Commit, k.Commit)
+	if isRerun {
+		return fmt.Errorf("its commit %.7s precedes %.7s, that of an earlier report", r.Commit, k.Commit)
+	}
+	s.dropStalePasses(ctx, r.Tests)
 	if r.Config != s.config.File { // lint has run with the settings of another project
 		r.JVM = nil
 	}
@@ -75,6 +80,18 @@ func (s *source) takePublished(ctx context.Context, k *kept) error {
 	}
 	k.Report, k.Tip = k.Update(r), tip
 	return nil
+}
+
+// dropStalePasses removes the passes of the tests that are not about the clone's files, so that none replaces a failure.
+func (s *source) dropStalePasses(ctx context.Context, tests map[string]*evidence.File) {
+	files, tree := s.testFiles(), evidence.TreeOf(ctx, s.repo.Root(), s.files)
+	for name, test := range tests {
+		now, err := tree.State(path.Join(path.Dir(files[name]), test.Folder), test.Inputs)
+		isCurrent := files[name] != "" && err == nil && len(test.State.Changes(now)) == 0
+		if !isCurrent {
+			test.Results = slices.DeleteFunc(test.Results, func(r evidence.Result) bool { return r.Outcome == evidence.Pass })
+		}
+	}
 }
 
 func (s *source) isOnDefaultBranch(ctx context.Context, commit string) bool {
@@ -141,19 +158,35 @@ func (s *source) placeTest(file string, test *evidence.File) error {
 
 // adviseToPublish says how a test reaches the fleet, in each step and finding that waits for one.
 func adviseToPublish(card *dashboard.Card, verdicts []verdict.Verdict) {
-	const advice = "Put the test's command in the CI variable EVCTL_PROBE, and " + published.HowTo + "."
-	waits := func(state standard.State, clause string) bool {
-		asksForTest := func(v verdict.Verdict) bool { return v.Clause == clause && v.Awaits != "" }
-		return state == standard.NotKnown && (requirement.Proof(clause) != "" || slices.ContainsFunc(verdicts, asksForTest))
+	const how = ", put the test's command in the CI variable EVCTL_PROBE, and " + published.HowTo + "."
+	probe, replay := requirement.Test(string(evidence.Probe)), requirement.Test(string(evidence.FullReplay))
+	advice := map[string]string{
+		probe:  "Name a file in the contract's probe.evidence" + how,
+		replay: "Name a file in the consumer's fullReplayTest.evidence" + how,
 	}
-	for i, step := range card.Steps {
-		if waits(step.State, step.Clause) {
-			card.Steps[i].Fix = advice
+	awaited := func(state standard.State, clause string) string {
+		if state != standard.NotKnown {
+			return ""
 		}
+		asksForTest := func(v verdict.Verdict) bool { return v.Clause == clause && v.Awaits != "" }
+		if i := slices.IndexFunc(verdicts, asksForTest); i >= 0 {
+			return requirement.Test(verdicts[i].Awaits)
+		}
+		return requirement.Proof(clause)
+	}
+	var lacksHeader, offersProbe bool
+	for i, step := range card.Steps {
+		test := awaited(step.State, step.Clause)
+		card.Steps[i].Fix = advice[test]
+		offersProbe = offersProbe || test == probe
+		lacksHeader = lacksHeader || step.Clause == "KEY-001" && step.State == standard.Fails
+	}
+	if lacksHeader && !offersProbe {
+		advice[probe] = "Fix KEY-001 first: a probe needs operations that take a key. " + advice[probe]
 	}
 	for i, f := range card.Findings {
-		if waits(f.State, f.Clause) {
-			card.Findings[i].Fix = advice + " " + f.Fix
+		if test := awaited(f.State, f.Clause); test != "" {
+			card.Findings[i].Fix = advice[test] + " " + f.Fix
 		}
 	}
 }

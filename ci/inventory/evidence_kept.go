@@ -13,6 +13,9 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/published"
+	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/contracts/standard"
+	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/rfc/evidence"
@@ -28,8 +31,9 @@ type kept struct {
 	Tip   string            `json:"tip,omitempty"`
 	Files map[string]string `json:"files,omitempty"` // the last file of each test; see source.testFiles
 
-	named    map[string]string // the tests that the contracts name in this run
-	lintsJVM bool              // in this run
+	named    map[string]string   // the tests that the contracts name in this run
+	gone     map[string][]string // by named test, the failures of items that its service has no more
+	lintsJVM bool                // in this run
 }
 
 func readKept(folder string) (map[string]kept, error) {
@@ -69,7 +73,7 @@ func (k *kept) attach(files map[string]string) {
 			}
 		}
 	}
-	k.Files, k.named = last, files
+	k.Files, k.named, k.gone = last, files, map[string][]string{}
 }
 
 // siblings returns what is kept of all projects of one project's repository.
@@ -98,18 +102,61 @@ func (f *fleet) takeOver(project string, k *kept) {
 	k.Tests = tests
 }
 
+func failuresOf(test *evidence.File) []evidence.Result {
+	if test == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(test.Results), func(r evidence.Result) bool { return r.Outcome != evidence.Fail })
+}
+
+func nameOfResult(r evidence.Result) string { return r.Clause + " of " + r.Item }
+
+// uncounted returns a finding for the failures of a service that none of its verdicts shows.
+// It leaves those of items that the service has no more to [fleet.detached].
+func (k kept) uncounted(of contracts.Service) []dashboard.Finding {
+	var hidden []string
+	for name := range k.named {
+		if !strings.HasPrefix(name, of.Name+" ") {
+			continue
+		}
+		for _, r := range failuresOf(k.Tests[name]) {
+			isAbout := func(v verdict.Verdict) bool { return v.Item == r.Item }
+			shows := func(v verdict.Verdict) bool {
+				fails := v.Outcome == verdict.Fail || v.Outcome == verdict.Waived
+				return fails && v.Clause == r.Clause && (isAbout(v) || v.Item == "" || v.Item == of.Name)
+			}
+			switch {
+			case slices.ContainsFunc(of.Verdicts, shows):
+			case r.Item == of.Name || slices.ContainsFunc(of.Verdicts, isAbout):
+				hidden = append(hidden, nameOfResult(r))
+			default:
+				k.gone[name] = append(k.gone[name], nameOfResult(r))
+			}
+		}
+	}
+	if len(hidden) == 0 {
+		return nil
+	}
+	return []dashboard.Finding{{
+		State: standard.Fails, Location: of.File,
+		Message: "a published test failed clauses that do not count yet: " + strings.Join(distinct(hidden), ", "),
+		Fix:     "The report of the repository's nightly job has the reasons. Each failure counts once its clause applies, and stands until a published pass replaces it.",
+	}}
+}
+
 // detached describes the failures of a project that no test of its repository can replace.
 func (f *fleet) detached(project string) (failures []string) {
 	k := f.evidence[project]
 	for _, name := range slices.Sorted(maps.Keys(k.Tests)) {
 		var failed []string
-		for _, r := range k.Tests[name].Results {
-			if r.Outcome == evidence.Fail {
-				failed = append(failed, r.Clause+" of "+r.Item)
-			}
+		for _, r := range failuresOf(k.Tests[name]) {
+			failed = append(failed, nameOfResult(r))
 		}
 		isNamed := slices.ContainsFunc(f.siblings(project), func(sibling kept) bool { return sibling.named[name] != "" })
-		if len(failed) > 0 && !isNamed {
+		if isNamed {
+			failed = k.gone[name]
+		}
+		if len(failed) > 0 {
 			failures = append(failures, fmt.Sprintf("%s (%s)", name, strings.Join(distinct(failed), ", ")))
 		}
 	}

@@ -2,10 +2,13 @@ package inventory
 
 import (
 	"bytes"
+	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/evctl/evctl/ci/internal/published"
@@ -13,6 +16,7 @@ import (
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/output"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 )
 
@@ -31,13 +35,28 @@ func (s *source) writeEvidence() error {
 	}
 	r := published.Report{Version: published.Version, Commit: s.commit, Time: s.Now.UTC().Truncate(time.Second), Config: s.config.File, JVM: s.jvm}
 	r.Tests = map[string]*evidence.File{}
-	for name, file := range s.testFiles() {
-		if test, err := s.readTest(file); err == nil { // the check reports a damaged file
+	files := s.testFiles()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		test, err := s.readTest(files[name])
+		if err == nil { // the check reports a damaged file
 			published.Redact(test)
 			r.Tests[name] = test
+		} else if errors.Is(err, fs.ErrNotExist) {
+			s.warn("%s does not exist, so %s lacks that test; run the test first", files[name], s.EvidenceFile)
+		}
+	}
+	for _, service := range s.out.Services {
+		if len(service.Operations) > 0 && files[service.Name+" probe"] == "" {
+			s.warn("%s has no probe of %s, whose contract names no evidence file; %s", s.EvidenceFile, service.Name, evidence.HowToName)
 		}
 	}
 	return writeJSON(s.path(s.EvidenceFile), r)
+}
+
+func (o Options) warn(format string, args ...any) {
+	if o.Warnings != nil {
+		escape.Linef(o.Warnings, "evctl: warning: "+format, args...)
+	}
 }
 
 // jvmLint takes JVM lint from the published report in a fleet, and records the result elsewhere.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,6 +27,8 @@ type Options struct {
 
 	// EvidenceFile gets the test results and the JVM lint of the only source, for the fleet. Empty means no file.
 	EvidenceFile string
+	// Warnings gets a line for each test that EvidenceFile lacks. It may be nil.
+	Warnings io.Writer
 
 	Cache *diskcache.Cache // see ci.Options
 	Build string

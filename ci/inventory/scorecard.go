@@ -3,6 +3,7 @@ package inventory
 import (
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -83,10 +84,16 @@ func (s *source) fix(id string) string {
 	rule, _ := ci.FindRule(id)
 	fix := "See evctl explain " + id + "."
 	if paragraphs := strings.Split(rule.Doc, "\n\n"); len(paragraphs) > 2 && !strings.HasPrefix(paragraphs[2], "- ") {
-		fix = strings.Join(strings.Fields(strings.ReplaceAll(paragraphs[2], "`", "")), " ") + " " + fix
+		fix = plainText(paragraphs[2]) + " " + fix
 	}
 	s.fixes[id] = fix
 	return fix
+}
+
+// plainText returns a paragraph of Markdown as one line, without code marks and with each link as its text.
+func plainText(paragraph string) string {
+	text := regexp.MustCompile(`\[([^\]]+)\]\([^)]+\)`).ReplaceAllString(paragraph, "$1")
+	return strings.Join(strings.Fields(strings.ReplaceAll(text, "`", "")), " ")
 }
 
 // locate sets a finding's location; without a position, it is the fallback file.

@@ -13,11 +13,15 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/rfc/evidence"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // services judges every contract, and reads the numbers that its metrics tell.
 func (s *source) services(ctx context.Context) error {
+	if s.fleet != nil {
+		ctx = evidence.CapAge(ctx)
+	}
 	result, err := ci.Services(s.jvmLint().In(ctx), s.options())
 	if err != nil {
 		return fmt.Errorf("check the contracts: %w", err)
@@ -40,6 +44,7 @@ func (s *source) services(ctx context.Context) error {
 		card := s.card(of)
 		if s.fleet != nil {
 			adviseToPublish(&card, of.Verdicts)
+			card.Findings = append(s.fleet.evidence[s.name].uncounted(of), card.Findings...)
 		}
 		out := dashboard.Service{Repository: s.name, Name: of.Name, Owner: s.serviceOwner(of.Owner, of.File), Verdicts: clauses(of.Verdicts)}
 		out.Money, out.Mutating = coverage(card.Operations, adopted)

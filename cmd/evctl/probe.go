@@ -152,6 +152,9 @@ func (a *app) probe(ctx context.Context, f probeFlags) error {
 	if err := a.stopped(); err != nil { // the tests that did not run are in the report; earlier evidence stays
 		return err
 	}
+	if job.Warning != "" {
+		fmt.Fprintln(a.stderr, "evctl: warning:", job.Warning)
+	}
 	if err := job.WriteEvidence(ctx, result.Report); err != nil {
 		return err
 	}

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"slices"
 	"time"
 
@@ -79,9 +81,12 @@ func (a *app) report(ctx context.Context, sources []string, f reportFlags) error
 	if err != nil {
 		return err
 	}
+	var warnings bytes.Buffer // held back while the progress line is shown
+	o.Warnings = &warnings
 	done := a.progress("reporting")
 	d, failure := inventory.Gather(ctx, sources, o)
 	done()
+	fmt.Fprint(a.stderr, warnings.String())
 	if len(d.Repositories) == 0 {
 		return failure
 	}

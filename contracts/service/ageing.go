@@ -10,6 +10,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/evidence"
@@ -30,6 +31,9 @@ func (s *Service) ageEvidence(ctx context.Context) {
 	for name, proof := range read.Proofs {
 		if proof.File != nil {
 			proof.Outdated = s.outdated(ctx, tree, s.resolve(name), proof.File)
+			if evidence.IsAgeCapped(ctx) {
+				proof.Outdated = cmp.Or(proof.Outdated, lapsed(proof.File.Time, run.Now))
+			}
 			read.Proofs[name] = proof
 		}
 	}
@@ -37,9 +41,14 @@ func (s *Service) ageEvidence(ctx context.Context) {
 		r, folder := &s.Reports[i], path.Dir(s.File)
 		changes, written, err := tree.ChangesSince(ctx, evidence.Run{File: r.File, Revisions: r.Revisions, Time: r.Time}, folder, s.filesFrom(folder))
 		if r.Time, r.Outdated = cmp.Or(r.Time, written), cmp.Or(r.Outdated, stale(changes, err)); r.Outdated == "" && !r.Time.IsZero() && !run.Now.IsZero() {
-			r.Outdated = evidence.Lapsed(r.Time, run.Now, evidence.DefaultAge, Duration{Duration: evidence.DefaultAge}.String())
+			r.Outdated = lapsed(r.Time, run.Now)
 		}
 	}
+}
+
+// lapsed says why evidence of a time is past the default age, or returns "".
+func lapsed(made, now time.Time) string {
+	return evidence.Lapsed(made, now, evidence.DefaultAge, Duration{Duration: evidence.DefaultAge}.String())
 }
 
 // filesFrom returns the files that the contract names, relative to a folder.

@@ -30,6 +30,7 @@ func Action(state standard.State, clause, test string) string {
 
 // Steps returns what the operations of an assessment wait for. One test of the running
 // service, or one missing input, is one step however many clauses need it.
+// A probe is no step for an operation that takes no key yet.
 func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 	type need struct{ step, requirement int }
 	isOperation := map[string]bool{}
@@ -88,13 +89,33 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 				waits[first[n.step]] = true
 			}
 		}
+		lacksKey := lacksKey(verdicts, o.Name)
 		for step := range waits {
+			if lacksKey && steps[step].isProbe() {
+				continue
+			}
 			if steps[step].Operations++; len(waits) == 1 {
 				steps[step].Alone++
 			}
 		}
 	}
 	return slices.DeleteFunc(steps, func(s Step) bool { return s.Operations == 0 })
+}
+
+func (s Step) isProbe() bool {
+	return s.State == standard.NotKnown && cmp.Or(Test(s.Test), Proof(s.Clause)) == Test("probe")
+}
+
+// lacksKey reports whether an operation fails KEY-001 in a way that leaves a probe nothing to decide.
+func lacksKey(verdicts []verdict.Verdict, operation string) bool {
+	fails := func(v verdict.Verdict) bool {
+		return v.Item == operation && v.Clause == "KEY-001" && statusOf(&v).State == standard.Fails
+	}
+	isProbed := func(v verdict.Verdict) bool {
+		isAbout := v.Item == operation || v.Item == ""
+		return isAbout && v.Clause == "REC-004" && v.Outcome != verdict.NotApplicable
+	}
+	return slices.ContainsFunc(verdicts, fails) && !slices.ContainsFunc(verdicts, isProbed)
 }
 
 // preferTest gives a step that is a test the status of a verdict that asks for this test.

@@ -39,6 +39,9 @@ func (j *Job) chooseEvidence(c contract, root string) error {
 		}
 	}
 	if len(j.evidence) == 0 {
+		if j.kind == evidence.Probe && len(j.config.Only) == 0 {
+			j.Warning = c.File + " names no evidence file, so no check or report gets these results; " + evidence.HowToName
+		}
 		return nil
 	}
 	for _, file := range j.evidence {

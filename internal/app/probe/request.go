@@ -60,6 +60,8 @@ type Operation struct {
 // A Job is a checked request. Nothing that has an effect has been sent.
 type Job struct {
 	Plan engine.Plan
+	// Warning says why a full run will write no evidence, or is empty.
+	Warning string
 
 	request  Request
 	config   engine.Config

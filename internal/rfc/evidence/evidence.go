@@ -106,6 +106,9 @@ func (f *File) Spread(sharers map[string][]string) (from []int) {
 	return from
 }
 
+// HowToName tells a team how its contract names the evidence file of a probe.
+const HowToName = "add this line under spec, or its key to the probe block: probe: {evidence: evidence/probe.json}"
+
 // A FormatError reports a malformed file.
 type FormatError struct {
 	Pointer string // JSON pointer of the value
