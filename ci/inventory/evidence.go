@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/evidence"
 	"github.com/evctl/evctl/lint/jvm"
@@ -145,15 +145,7 @@ func (s *source) placeTest(file string, test *evidence.File) error {
 	if err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(s.repo.Root())
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-	if err := root.MkdirAll(path.Dir(file), 0o755); err != nil {
-		return err
-	}
-	return root.WriteFile(file, text, 0o644)
+	return confined.Dir(s.repo.Root()).WriteFile(file, text)
 }
 
 // adviseToPublish says how a test reaches the fleet, in each step and finding that waits for one.
