@@ -179,7 +179,7 @@ func (f *fleet) noteDetached(d *dashboard.Dashboard) {
 		}
 		r := &d.Repositories[i]
 		note := fmt.Sprintf("a failure stands that the repository no longer tests: %s", strings.Join(failures, ", "))
-		if isUnread := r.Adoption == ""; isUnread {
+		if isUnread := r.Adoption == "" || r.ConsumersUnread; isUnread { // an unread file may still name the test
 			note = "a failure stands from an earlier run: " + strings.Join(failures, ", ")
 		} else {
 			note += fmt.Sprintf(". Restore the test and publish a pass, or ask the platform team to delete the entry under %s in the reports' %s", project, keptFile)
