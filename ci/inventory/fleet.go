@@ -104,13 +104,12 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 			failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
 			continue
 		}
-		projects := m.Projects(clone)
 		if o.DownloadModules {
-			if err := platform.DownloadModules(ctx, clone); err != nil && projects[0].Adopted {
+			if err := platform.DownloadModules(ctx, clone); err != nil {
 				failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
 			}
 		}
-		for _, project := range projects {
+		for _, project := range m.Projects(clone) {
 			dir := filepath.Join(clone, project.Folder)
 			o.fleet.projects[dir] = project
 			clones = append(clones, dir)
