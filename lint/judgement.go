@@ -147,5 +147,8 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	j.AllProved = len(account.Unfinished) == 0
 	j.ProofSteps = account.Needed
 	j.Uncovered = slices.Concat(j.Uncovered, testCode, truncated(program), unfinished(account))
+	if j.HasFacts { // after the rules, which share the tracer's caches
+		j.Facts.KafkaTopics = payload.KafkaTopics(program)
+	}
 	return j, nil
 }

@@ -22,6 +22,9 @@ type Facts struct {
 	// Former has, for each payload of Java and Kotlin code, its shapes before the change, as far as
 	// the former sources tell them.
 	Former []Payload
+	// KafkaTopics are the topics that Go code passes to a Kafka client, several for one position.
+	// They serve to propose a contract, and no rule reads them.
+	KafkaTopics []Interaction
 
 	// JVMOutboxes are the files of Java and Kotlin code that write an outbox in the
 	// transaction of their state. There are none unless all such code was analysed.
@@ -78,6 +81,7 @@ func (f *Facts) Add(other Facts) {
 	f.Library = merge(f.Library, other.Library, func(u Use) evctl.Position { return u.Position })
 	f.Routes = merge(f.Routes, other.Routes, func(r Route) evctl.Position { return r.Position })
 	f.Payloads = slices.Concat(f.Payloads, other.Payloads)
+	f.KafkaTopics = slices.Concat(f.KafkaTopics, other.KafkaTopics)
 	f.Retries = merge(f.Retries, other.Retries, func(r Retry) evctl.Position { return r.Position })
 }
 

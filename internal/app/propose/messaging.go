@@ -34,6 +34,27 @@ func (d *draft) addCode(code []codefacts.Interaction) {
 	d.addReads()
 }
 
+// withKafkaTopics returns the interactions, with the Kafka topics of a call in place of its unnamed topic.
+// The call's tables belong to a topic only if the call has no other topic.
+func withKafkaTopics(facts codefacts.Facts) []codefacts.Interaction {
+	var all []codefacts.Interaction
+	for _, i := range facts.Interactions {
+		var topics []string
+		for _, t := range facts.KafkaTopics {
+			if t.Position == i.Position && t.Kind == i.Kind && !slices.Contains(topics, t.Name) {
+				topics = append(topics, t.Name)
+			}
+		}
+		if i.Name != "" || len(topics) == 0 {
+			all = append(all, i)
+		} else if len(topics) == 1 {
+			i.Name = topics[0]
+			all = append(all, i)
+		}
+	}
+	return append(all, facts.KafkaTopics...)
+}
+
 // addBuild adds what the manifest and the text of a service in another language show. Only an API
 // document settles a list: a dependency that is not known may serve, publish, consume or call.
 func (d *draft) addBuild() {

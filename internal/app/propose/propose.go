@@ -187,7 +187,7 @@ func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 		return innermost(p.roots, file) != root || slices.ContainsFunc(strings.Split(path.Dir(file), "/"), func(name string) bool { return name != "." && isSkipped(name) })
 	}
 	return codefacts.Facts{
-		Interactions: slices.DeleteFunc(slices.Clone(p.code[module].Interactions), func(i codefacts.Interaction) bool { return foreign(i.Position.File) }),
+		Interactions: slices.DeleteFunc(withKafkaTopics(p.code[module]), func(i codefacts.Interaction) bool { return foreign(i.Position.File) }),
 		Payloads:     slices.DeleteFunc(slices.Clone(p.code[module].Payloads), func(u codefacts.Payload) bool { return !u.Consumer || foreign(u.Position.File) }),
 		Library:      slices.DeleteFunc(slices.Clone(p.code[module].Library), func(u codefacts.Use) bool { return foreign(u.Position.File) }),
 	}
