@@ -26,8 +26,7 @@ func bindHandlerKey(slots *slotGraph, e *Effect, s *Site, t Target) bool {
 	}
 	e.handler = nil // the condition ends at this site, unless the callers supply the key
 
-	keyIsExact := h.key.Kind == effects.Const && len(h.key.Parts) == 0 // a merge of two constants has parts
-	keysAreConstant := keyIsExact && len(h.registered) > 0
+	keysAreConstant := isExactConstant(h.key) && len(h.registered) > 0
 	callersSupplyKey := h.key.Kind == effects.Param && !isCaptured(h.key)
 	switch {
 	case keysAreConstant:

@@ -164,8 +164,7 @@ func (e *Effect) beginsReadOnly() bool {
 // isReadOnlyOption reports whether the value of a field in a transaction's options means read-only.
 // ReadOnly is the only flag among the options of database/sql, and pgx has a constant.
 func isReadOnlyOption(v effects.Value) bool {
-	isExactConstant := v.Kind == effects.Const && len(v.Parts) == 0 // a merge of two constants has parts
-	if !isExactConstant {
+	if !isExactConstant(v) {
 		return false
 	}
 	return v.Text == "true" || v.Text == "read only"

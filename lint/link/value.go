@@ -16,6 +16,9 @@ import (
 // maxTraceDepth bounds the calls that are followed to the origin of a value.
 const maxTraceDepth = 4
 
+// isExactConstant reports whether a value is one known constant. A merge of two constants has parts.
+func isExactConstant(v effects.Value) bool { return v.Kind == effects.Const && len(v.Parts) == 0 }
+
 // isStored reports whether a value is loaded from a field or a package variable. Its text names the slot.
 func isStored(v effects.Value) bool { return v.Kind == effects.Field || v.Kind == effects.Global }
 
