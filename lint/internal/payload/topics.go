@@ -39,8 +39,11 @@ func KafkaTopics(p *link.Program) (all []codefacts.Interaction) {
 			continue
 		}
 		for i, n := range d.Graph {
+			if n.Op != lineage.Call {
+				continue
+			}
 			callee := kafkaCallee.FindStringSubmatch(n.Key)
-			if n.Op != lineage.Call || callee == nil {
+			if callee == nil {
 				continue
 			}
 			scope := path.Dir(f.Pos.File) + " " + callee[1]
