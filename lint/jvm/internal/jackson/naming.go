@@ -4,9 +4,6 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/evctl/evctl/lint/jvm/internal/classfile"
-	"github.com/evctl/evctl/lint/jvm/internal/project"
 )
 
 // A Naming is one of Jackson's naming strategies, by the name of its constant. The empty one changes no name.
@@ -45,13 +42,6 @@ func (n Naming) Apply(name string) string {
 		return separate(name, '.')
 	}
 	return name
-}
-
-// Naming returns the strategy in force for a class: that of @JsonNaming, or else the mapper's.
-func (x *Index) Naming(module *project.Module, m Mapper, class string) Naming {
-	s := shaper{Index: x, module: module, mapper: m}
-	naming, _ := s.naming(s.classAnnotations(x.ancestors(module, classfile.Type{Name: class})))
-	return naming
 }
 
 // snakeCase takes a run of capitals as the start of one word: "theURLPath" gives "the_urlpath".

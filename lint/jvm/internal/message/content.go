@@ -13,7 +13,7 @@ import (
 // This file finds the classes that a value holds, in a message or as JSON text.
 
 const (
-	object = "java/lang/Object"
+	object = classfile.ObjectType
 	text   = "java/lang/String"
 )
 

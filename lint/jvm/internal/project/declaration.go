@@ -56,8 +56,7 @@ func (h Header) equal(other Header) bool {
 
 // Declarations returns the classes of the source, or none if it cannot be read.
 func (s *Source) Declarations(files fs.FS) []*Declaration {
-	text, _ := readFile(files, s.File) // Project.Read has reported the file
-	return Declarations(s.File, string(text))
+	return Declarations(s.File, Text(files, s.File))
 }
 
 // Declarations returns the classes in the text of a file, nested ones included.
@@ -265,6 +264,6 @@ func (s *scope) add(name term, typ []term, isMethod, isPublic bool) {
 
 // Text returns the text of a source, or "" if it cannot be read.
 func Text(files fs.FS, file string) string {
-	text, _ := readFile(files, file) // a new file has no former text
+	text, _ := readFile(files, file) // Project.Read reports a current file, and a new file has no former text
 	return string(text)
 }
