@@ -3,12 +3,10 @@ package dashboard
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/contracts/standard"
 	"github.com/evctl/evctl/internal/output/words"
-	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // A Cause says why a state is not known. It is empty if a report does not tell.
@@ -144,10 +142,4 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 }
 
 // Services names the first services, and counts the others.
-func (r stepRow) Services() string {
-	const named = 4
-	if len(r.services) > named {
-		return strings.Join(r.services[:named], ", ") + " and " + textfmt.Count(len(r.services)-named, "other", "others")
-	}
-	return strings.Join(r.services, ", ")
-}
+func (r stepRow) Services() string { return firstOf(r.services, 4) }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
@@ -35,9 +36,10 @@ func SubjectsByTopic(ctx context.Context, declared *consumers.Declared, registri
 			}
 		}
 	}
+	guess := sync.OnceValue(func() []string { return likelyEvents(ctx, unplaced) }) // compiles schemas
 	for _, p := range declared.Published {
 		if len(carried[p.Topic]) == 0 {
-			carried[p.Topic] = likelyEvents(ctx, unplaced)
+			carried[p.Topic] = guess()
 		}
 	}
 	for topic, subjects := range carried {
