@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/waivers"
@@ -39,7 +38,7 @@ func (s *source) acceptedBreak(b waivers.Break) dashboard.AcceptedBreak {
 		Reason: b.Reason, Author: b.Author, Owner: b.Owner, Approver: b.Approver, Day: dashboard.Day(b.AcceptedAt),
 	}
 	if b.Decision == exceptions.Pending {
-		calendar, _ := ci.Calendar(s.config, s.files) // history reports the error
+		calendar, _ := s.calendar() // history reports the error
 		out.Waited = new(calendar.BusinessDays(out.Day.Time(), s.Now))
 	}
 	return out

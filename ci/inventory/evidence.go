@@ -138,8 +138,7 @@ func (s *source) placeTest(file string, test *evidence.File) error {
 	}
 	merged := *evidence.Merge(own, test)
 	if own != nil {
-		passedOrOpen := func(r evidence.Result) bool { return r.Outcome != evidence.Fail }
-		merged.Results = slices.Concat(slices.DeleteFunc(slices.Clone(own.Results), passedOrOpen), merged.Results)
+		merged.Results = slices.Concat(failuresOf(own), merged.Results)
 	}
 	text, err := json.MarshalIndent(merged, "", "  ")
 	if err != nil {

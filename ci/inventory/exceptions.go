@@ -28,7 +28,7 @@ func (s *source) exceptions(context.Context) error {
 	if err != nil {
 		return err
 	}
-	calendar, err := ci.Calendar(s.config, s.files)
+	calendar, err := s.calendar()
 	if err != nil {
 		return err
 	}
@@ -94,7 +94,7 @@ func (s *source) history(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the history of exceptions: %w", err)
 	}
-	calendar, err := ci.Calendar(s.config, s.files)
+	calendar, err := s.calendar()
 	if err != nil {
 		return err
 	}

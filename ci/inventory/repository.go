@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci"
@@ -45,6 +46,10 @@ type source struct {
 
 	filed []exceptions.Exception // the entries that the default branch has or had
 
+	// Each reads once, for all parts of the dashboard.
+	calendar func() (exceptions.Calendar, error)
+	unmerged func() ([]git.Branch, error)
+
 	jvm *published.JVM // see jvmLint
 
 	settings map[string]dir.Settings // by subject
@@ -69,6 +74,8 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		return s.out, nil, ctx.Err()
 	}
 	if s.config != nil {
+		s.calendar = sync.OnceValues(func() (exceptions.Calendar, error) { return ci.Calendar(s.config, s.files) })
+		s.unmerged = sync.OnceValues(func() ([]git.Branch, error) { return git.Unmerged(ctx, repo) })
 		for _, part := range []func(context.Context) error{s.exceptions, s.history, s.requests, s.debt, s.accepted, s.breakRequests, s.subjects, s.consumers, s.services, s.owners} {
 			if err := part(ctx); err != nil {
 				s.notes = append(s.notes, err.Error())

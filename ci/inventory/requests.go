@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/git"
 	textfmt "github.com/evctl/evctl/internal/text"
@@ -31,7 +30,7 @@ func (s *source) requests(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the requests on branches: %w", err)
 	}
-	calendar, _ := ci.Calendar(s.config, s.files) // history reports the error
+	calendar, _ := s.calendar() // history reports the error
 	const merged = -1
 	places := map[requestKey]int{} // in s.out.Exceptions
 	for _, e := range s.filed {
@@ -66,7 +65,7 @@ func (s *source) requests(ctx context.Context) error {
 // branchFiles returns the distinct versions of the exceptions file that the default branch never had.
 func (s *source) branchFiles(ctx context.Context) ([]*branchFile, error) {
 	name := s.config.Exceptions.File
-	branches, err := git.Unmerged(ctx, s.repo)
+	branches, err := s.unmerged()
 	if err != nil || len(branches) == 0 {
 		return nil, err
 	}

@@ -18,7 +18,7 @@ func (s *source) breakRequests(ctx context.Context) error {
 		return nil
 	}
 	folder := accepted.Folder(s.config)
-	branches, err := git.Unmerged(ctx, s.repo)
+	branches, err := s.unmerged()
 	if err != nil || len(branches) == 0 {
 		return err
 	}
