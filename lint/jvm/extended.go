@@ -1,7 +1,6 @@
 package jvm
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -26,7 +25,7 @@ func (j *judge) splitExtended() (established, extended []evctl.Finding) {
 	established = withoutSettled(plain.findings, j.findings)
 	covered := plain.coveredCalls(established)
 	extended = slices.DeleteFunc(slices.Clone(j.findings), func(f evctl.Finding) bool { return covered[f.Position] })
-	numberAfter(established, extended)
+	numberCalls(extended, established...)
 	j.Answers = slices.DeleteFunc(j.Answers, func(a link.Answer) bool { return a.Safe && hasFindingAt(established, a.Position) })
 	return established, extended
 }
@@ -63,19 +62,4 @@ func isDecided(f evctl.Finding) bool { return f.Rule != rules.Undecided.ID }
 
 func hasFindingAt(found []evctl.Finding, at evctl.Position) bool {
 	return slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Position == at })
-}
-
-// numberAfter appends to the key of each new finding the lowest serial number that no earlier finding has taken.
-func numberAfter(earlier, found []evctl.Finding) {
-	taken := map[string]bool{}
-	for _, f := range earlier {
-		taken[f.ID()] = true
-	}
-	evctl.SortFindings(found)
-	for i, f := range found {
-		for serial := 0; serial == 0 || taken[found[i].ID()]; serial++ {
-			found[i].Key = fmt.Sprint(f.Key, " ", serial)
-		}
-		taken[found[i].ID()] = true
-	}
 }

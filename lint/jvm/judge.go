@@ -17,7 +17,6 @@ import (
 type judge struct {
 	*link.Program
 	*summary
-	flow          *flow.Program
 	minConfidence link.Confidence              // a finding with less confidence becomes an undecided answer
 	funcs         map[*flow.Routine]*link.Func // the linked function of each routine
 	findings      []evctl.Finding
@@ -29,7 +28,7 @@ type judge struct {
 // newJudge links the summary of a program.
 func newJudge(s *summary, sources []*project.Source, minConfidence link.Confidence) *judge {
 	j := &judge{
-		summary: s, flow: s.program, minConfidence: minConfidence,
+		summary: s, minConfidence: minConfidence,
 		funcs: map[*flow.Routine]*link.Func{}, judged: map[evctl.Position]bool{}, paired: map[evctl.Position]bool{},
 	}
 	j.Package.Directives = directives(sources)
@@ -136,12 +135,19 @@ func (j *judge) callName(s *link.Site) string {
 }
 
 // numberCalls appends a serial number to each key, so that equal calls in a method and its overloads have distinct IDs.
-func numberCalls(found []evctl.Finding) {
+// It takes the lowest number that is free, also among the earlier findings.
+func numberCalls(found []evctl.Finding, earlier ...evctl.Finding) {
+	taken := map[string]bool{}
+	for _, f := range earlier {
+		taken[f.ID()] = true
+	}
 	evctl.SortFindings(found)
-	earlier := map[string]int{}
+	next := map[string]int{} // by the ID without a number
 	for i, f := range found {
-		found[i].Key = fmt.Sprint(f.Key, " ", earlier[f.ID()])
-		earlier[f.ID()]++
+		for isFree := false; !isFree; next[f.ID()]++ {
+			found[i].Key = fmt.Sprint(f.Key, " ", next[f.ID()])
+			isFree = !taken[found[i].ID()]
+		}
 	}
 }
 

@@ -18,7 +18,7 @@ import (
 // A summary is a program in the form that link takes, without the routines that reach no effect.
 type summary struct {
 	effects.Package
-	program  *flow.Program
+	flow     *flow.Program
 	counts   func(*flow.Call) bool          // selects the calls that have a site
 	keys     map[*flow.Routine]string       // the key that names each routine in link
 	routines map[string]*flow.Routine       // the inverse of keys
@@ -33,7 +33,7 @@ func summarize(p *flow.Program) *summary {
 
 // summarizeCalls is like summarize, but leaves out the calls that do not count.
 func summarizeCalls(p *flow.Program, counts func(*flow.Call) bool) *summary {
-	s := &summary{program: p, counts: counts, keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
+	s := &summary{flow: p, counts: counts, keys: map[*flow.Routine]string{}, routines: map[string]*flow.Routine{}, calls: map[*flow.Routine][]*flow.Call{}}
 	s.Outboxes = p.Outboxes
 	s.sends = leadingTo(p, func(c *flow.Call) bool { return counts(c) && (c.Kind == flow.Publish || c.Kind == flow.MayPublish) })
 	hasEffect := leadingTo(p, func(c *flow.Call) bool { return counts(c) && c.Kind != flow.Invoke })
