@@ -27,9 +27,8 @@ func (f *Func) Announces() []*Effect {
 // replacesHandler reports whether a site of a middleware runs only if the handler fails or does not run.
 func (s *Site) replacesHandler() bool {
 	f := s.In
-	handlerCalls := slices.DeleteFunc(slices.Clone(f.Sites), func(call *Site) bool { return !call.callsHandler() })
-	afterFailedHandler := slices.ContainsFunc(handlerCalls, func(call *Site) bool { return s.failed.Has(call.Index) })
-	afterHandler := slices.ContainsFunc(handlerCalls, func(call *Site) bool { return s.mayFollow(call.Index) })
+	afterFailedHandler := slices.ContainsFunc(f.Sites, func(call *Site) bool { return call.callsHandler() && s.failed.Has(call.Index) })
+	afterHandler := slices.ContainsFunc(f.Sites, func(call *Site) bool { return call.callsHandler() && s.mayFollow(call.Index) })
 	takesRequest := f.Request.Takes
 	switch {
 	case !takesRequest: // the function has no HTTP request, so only its error branches tell

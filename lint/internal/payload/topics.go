@@ -34,8 +34,11 @@ func KafkaTopics(p *link.Program) (all []codefacts.Interaction) {
 	}
 	subscribed, fetches := map[string][]string{}, map[string][]trace.Ref{} // by folder and library
 	for _, f := range p.Funcs {
+		if f.Library {
+			continue
+		}
 		d := c.Declaration(f.Key)
-		if f.Library || d.Func != f { // the graph of a declaration includes its literals
+		if d.Func != f { // the graph of a declaration includes its literals
 			continue
 		}
 		for i, n := range d.Graph {
