@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/internal/app/formats"
 	"github.com/evctl/evctl/internal/app/probe"
+	"github.com/evctl/evctl/internal/output/escape"
 	"github.com/evctl/evctl/internal/output/help"
 	engine "github.com/evctl/evctl/internal/rfc/probe"
 )
@@ -153,7 +154,7 @@ func (a *app) probe(ctx context.Context, f probeFlags) error {
 		return err
 	}
 	if job.Warning != "" {
-		fmt.Fprintln(a.stderr, "evctl: warning:", job.Warning)
+		escape.Linef(a.stderr, "evctl: warning: %s", job.Warning)
 	}
 	if err := job.WriteEvidence(ctx, result.Report); err != nil {
 		return err
