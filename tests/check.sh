@@ -6,7 +6,7 @@ fail=0
 export GOGC=400 # for the compiler and the linker
 complain() { printf 'check: %s\n' "$*" >&2; fail=1; }
 
-modules=". tests tests/frameworks tests/producers tests/tools golangci packaging $(dirname examples/*/go.mod)"
+modules=". tests tests/services/frameworks tests/validation/producers tests/support/tools golangci packaging $(dirname examples/*/go.mod)"
 tags=bench,broker,clients,corpus,debezium,jars,peers,record,trials # these only add tests
 check_module() { # DIR [ARGUMENT OF env…]
 	module=$1
@@ -17,12 +17,12 @@ check_module() { # DIR [ARGUMENT OF env…]
 
 # This half is slow and writes nothing, so it can run beside the tests.
 analysis() {
-	staticcheck=$(cd tests/tools && go tool -n staticcheck)
+	staticcheck=$(cd tests/support/tools && go tool -n staticcheck)
 	for dir in $modules; do
 		check_module "$dir"
 	done
-	check_module tests/producers/confluent -u CGO_ENABLED # go then enables cgo if it finds a C compiler
-	(cd tests/catalog && go vet .) || complain "go vet in tests/catalog" # the rest of it downloads: make test-catalog
+	check_module tests/validation/producers/confluent -u CGO_ENABLED # go then enables cgo if it finds a C compiler
+	(cd tests/gate/catalog && go vet .) || complain "go vet in tests/gate/catalog" # the rest of it downloads: make test-catalog
 
 	make -s check-api || complain "the exported API differs from api/"
 }
@@ -32,7 +32,7 @@ files() {
 	[ -z "$unformatted" ] || complain "run gofmt -w on: $unformatted"
 
 	# This also downloads the modules that tests read without network.
-	for module in $modules tests/producers/confluent; do
+	for module in $modules tests/validation/producers/confluent; do
 		(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"
 	done
 	grep -q '^go 1\.26$' go.mod || complain "go.mod must say go 1.26"

@@ -32,7 +32,7 @@ sed -e 's|/testdata/.*|/testdata|' -e 's|^|./|' -e 's|/[^/]*$||' "$work/files" |
 	while read -r dir; do nearest "$dir" '*.go'; done >"$work/folders"
 modules=$(
 	{
-		printf '%s\n' . ./golangci ./tests ./tests/frameworks ./tests/producers
+		printf '%s\n' . ./golangci ./tests ./tests/services/frameworks ./tests/validation/producers
 		while read -r dir; do nearest "$dir" go.mod; done <"$work/folders"
 	} | LC_ALL=C sort -u
 )
@@ -74,7 +74,7 @@ for module in $modules; do
 	[ -n "$list" ] || continue
 	echo "== $module"
 	count=
-	case $module in ./tests | ./tests/producers*)
+	case $module in ./tests | ./tests/validation/producers*)
 		count=-count=1 # the test cache does not see the command change
 		export EVCTL="$work/evctl"
 		go build -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl

@@ -3,7 +3,7 @@
 # needs more than Go and git skips and says how to get it; with EVCTL_STRICT=1 a skip is a
 # failure. The argument race-build only compiles what `make race` needs.
 set -eu
-sum=$(cd tests/tools && go tool -n gotestsum)
+sum=$(cd tests/support/tools && go tool -n gotestsum)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM
@@ -46,7 +46,7 @@ short_packages='. ./cmd/evctl ./internal/git
 	./envelope ./envelope/rules ./envelope/program ./envelope/avro ./envelope/protobuf ./envelope/wire
 	./contracts ./contracts/rules ./contracts/exceptions ./contracts/exceptions/rules'
 
-# The scripts in tests/cli/testdata that play the four uses.
+# The scripts in tests/gate/cli/testdata that play the four uses.
 short_scripts='init|check|check-output|accept|baseline|lint|lint-changed|hook|lint-hook|bundle|validate|exceptions.*|report'
 
 # shellcheck disable=SC2086 # a list of packages
@@ -55,7 +55,7 @@ short() {
 	go build -ldflags '-s -w' -o "$EVCTL" ./cmd/evctl
 	large='Large|LockOf100000Versions|HostileSizes|FocusReportsWhatAFullRunReports|ASettledBreakStaysSettled'
 	run "the four uses and every rule" . -skip "^Test($clocked|$long|$large)\$" $short_packages
-	run "the command" tests -count=1 -run "^TestScripts\$/^($short_scripts)\$" ./cli
+	run "the command" tests -count=1 -run "^TestScripts\$/^($short_scripts)\$" ./gate/cli
 }
 
 print_left_out() {
@@ -77,13 +77,13 @@ all() {
 	run "as on processors without AVX2" . -tags evctl_purego ./envelope ./envelope/program ./envelope/rules
 	# The test cache does not see the command change. These tests often wait, so one more package runs at a time.
 	run "the command, beside peers and servers" tests -count=1 -p $(($(getconf _NPROCESSORS_ONLN) + 1)) ./...
-	run "the recipes for frameworks" tests/frameworks ./...
-	run "the recipes for Kafka clients" tests/producers -count=1 ./...
+	run "the recipes for frameworks" tests/services/frameworks ./...
+	run "the recipes for Kafka clients" tests/validation/producers -count=1 ./...
 	run "the plugin" golangci ./...
 	run "the packaging" packaging ./...
-	run "the API check" tests/tools ./...
+	run "the API check" tests/support/tools ./...
 	unset CGO_ENABLED # go then enables cgo if it finds a C compiler; without one, the test skips
-	run "the recipe for confluent-kafka-go" tests/producers/confluent -count=1 ./...
+	run "the recipe for confluent-kafka-go" tests/validation/producers/confluent -count=1 ./...
 }
 
 # select_for_race sets what runs under the race detector:
@@ -93,7 +93,7 @@ all() {
 select_for_race() {
 	whole=$(go list ./pavedroad/... ./envelope/serve ./envelope/httpguard ./registry/server/... ./internal/app/serve \
 		./internal/rfc/probe ./internal/app/probe ./ci ./ci/internal/... ./ci/registrypage)
-	peers='./pavedroad/... ./franz ./clients ./server/... ./probe'
+	peers='./services/pavedroad/... ./validation/franz ./validation/clients ./schemas/server/... ./services/probe'
 	partly='' names=''
 	module=$(go list -m)
 	for package in $(go list ./... | grep -vxF "$whole"); do
@@ -121,7 +121,7 @@ build_race() {
 race_topic_commands() {
 	export CGO_ENABLED=0
 	set -- CopiesWhatIsNew GroupSharesPartitions ArchiveThenTopic StatusOfPartitionsWithoutRecords
-	run "archive and replay, under the race detector" tests -count=1 -run "^Test($(echo "$*" | tr ' ' '|'))\$" ./archive ./replay
+	run "archive and replay, under the race detector" tests -count=1 -run "^Test($(echo "$*" | tr ' ' '|'))\$" ./services/archive ./services/replay
 	for name; do
 		grep -q "\"Test\":\"Test$name\"" "$work/log" || { echo "Test$name did not run" >&2 && fail=1; }
 	done

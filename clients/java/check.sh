@@ -15,7 +15,7 @@ compile() { javac -J$quick --release 17 -encoding UTF-8 -proc:none -cp "$jars/*"
 
 case $1 in
 lint)
-	compile -Xlint:all -Werror ../../tests/clients/testdata/Drive.java
+	compile -Xlint:all -Werror ../../tests/validation/clients/testdata/Drive.java
 	java $quick -cp "$jars/*" com.puppycrawl.tools.checkstyle.Main -c checkstyle.xml src
 	;;
 test)

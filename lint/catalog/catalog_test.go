@@ -20,7 +20,7 @@ func newCatalog(t *testing.T) *Catalog {
 	return c
 }
 
-// What tests/catalog does with all libraries, for the standard one.
+// What tests/gate/catalog does with all libraries, for the standard one.
 func TestStandardLibraryIsAsTheDataSay(t *testing.T) {
 	source := importer.Default()
 	checked := 0

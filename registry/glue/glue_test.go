@@ -18,7 +18,7 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// What Glue does when all is well is tested by tests/cli/testdata/glue.txtar.
+// What Glue does when all is well is tested by tests/gate/cli/testdata/glue.txtar.
 
 // answering returns a registry that gets these answers one after another: a
 // status, a space and a body.

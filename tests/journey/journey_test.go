@@ -31,7 +31,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
 
-	"github.com/evctl/evctl/tests/evctltest"
+	"github.com/evctl/evctl/tests/support/evctltest"
 )
 
 func TestJourney(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/evctl/evctl/tests/cijob"
+	"github.com/evctl/evctl/tests/support/cijob"
 )
 
 type variables = map[string]string

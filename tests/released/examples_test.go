@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
-	"github.com/evctl/evctl/tests/live"
+	"github.com/evctl/evctl/tests/services/live"
 )
 
 // workspace makes the services in dir use the library of this checkout, and returns their

@@ -18,7 +18,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad/outbox"
-	"github.com/evctl/evctl/tests/server/servertest"
+	"github.com/evctl/evctl/tests/schemas/server/servertest"
 )
 
 func recordRegistry(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 
 	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
-	"github.com/evctl/evctl/tests/server/servertest"
+	"github.com/evctl/evctl/tests/schemas/server/servertest"
 )
 
 var release = flag.String("release", "", "the name of the release that this checkout is")

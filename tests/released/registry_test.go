@@ -14,7 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
-	"github.com/evctl/evctl/tests/server/servertest"
+	"github.com/evctl/evctl/tests/schemas/server/servertest"
 )
 
 // An exchange is a request to the registry server, and the answer of the release.

@@ -26,7 +26,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/evctl/evctl/tests/evctltest"
+	"github.com/evctl/evctl/tests/support/evctltest"
 )
 
 // binary is the path of the evctl under test.

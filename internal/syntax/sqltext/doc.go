@@ -7,5 +7,5 @@
 // dialects and placeholders of PostgreSQL, MySQL, SQLite and SQL Server (?, $1,
 // :name, @p1), and often with holes, which a parser of one dialect refuses; of
 // PostgreSQL's own there is none without C or WebAssembly. Where a text is whole
-// and PostgreSQL takes it, tests/sqltext holds Read against PostgreSQL's parser.
+// and PostgreSQL takes it, tests/gate/sqltext holds Read against PostgreSQL's parser.
 package sqltext

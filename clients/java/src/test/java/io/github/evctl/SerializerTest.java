@@ -22,7 +22,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.Test;
 
-/** The serializer and its properties. The tests in tests/clients send to a broker. */
+/** The serializer and its properties. The tests in tests/validation/clients send to a broker. */
 public class SerializerTest extends Fixture {
     private final ValidatingSerializer<String> serializer = new ValidatingSerializer<>();
     private final Map<String, Object> properties = new HashMap<>(Map.of(
