@@ -129,7 +129,7 @@ func TestImportsPointOneWay(t *testing.T) {
 var homes = map[string][]string{
 	"github.com/santhosh-tekuri/jsonschema": {"internal/schema/jsonschema"},
 	"github.com/dlclark/regexp2":            {"internal/schema/jsonschema"},
-	"github.com/hamba/avro":                 {"internal/schema/avro"},
+	"github.com/hamba/avro":                 {"internal/schema/avro/hamba"},
 	"github.com/bufbuild/protocompile":      {"internal/schema/protobuf", "internal/schema/fieldlist"},
 	"github.com/go-json-experiment/json":    {"internal/syntax/jsondoc"},
 	"go.yaml.in/yaml":                       {"internal/syntax/yamltree", "internal/syntax/yamldoc", "internal/rfc/openapi", "internal/schema/eventdoc"},

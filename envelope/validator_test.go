@@ -225,7 +225,6 @@ func TestImportClosure(t *testing.T) {
 		`|github\.com/evctl/evctl/internal/(schema/(avroidl|bundlefile|discover|embedded|eventtype|opaque|resolve(/parsers)?|sameschema|schemafile)` + // for FromFS and FromBundle
 		`|syntax/(jsonlayout|textenc|yamldoc|yamltree)|text/suggest)|go\.yaml\.in/yaml/v4(/.*)?|github\.com/bmatcuk/doublestar/v4` +
 		`|github\.com/go-json-experiment/json/.*|github\.com/santhosh-tekuri/jsonschema/.*|github\.com/dlclark/regexp2/v2(/.*)?` +
-		`|github\.com/hamba/avro/.*|github\.com/(json-iterator/go|modern-go/.*|go-viper/mapstructure/.*)` + // which hamba needs
 		`|github\.com/bufbuild/protocompile(/.*)?|google\.golang\.org/protobuf/.*|golang\.org/x/sync/(semaphore|errgroup)` +
 		`|golang\.org/x/text/.*)$`) // x/text words the errors of jsonschema v6
 	refused := regexp.MustCompile(`^(database/sql|net/http|os/exec|go/(ast|parser|types|build))(/|$)`)

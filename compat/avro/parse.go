@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/compat/rules/parse"
 	"github.com/evctl/evctl/compat/rules/schema"
 	model "github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/avro/hamba"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
@@ -30,7 +31,7 @@ func readNew(s *evctl.Schema) (*model.Schema, []evctl.Finding) {
 		findings = append(findings, problem(s, fault))
 	}
 	if len(findings) == 0 && len(s.Opaque) == 0 {
-		if err := parsed.SecondOpinion(); err != nil {
+		if err := hamba.Check(parsed); err != nil {
 			findings = append(findings, problem(s, err))
 		}
 	}

@@ -8,9 +8,13 @@ import (
 
 // Canonical returns the parsing canonical form (Avro 1.12, "Transforming into
 // Parsing Canonical Form"), which fingerprints are made of.
-func (s *Schema) Canonical() []byte {
-	c := canonical{declared: map[*Type]bool{}}
-	c.write(s.Root)
+func (s *Schema) Canonical() []byte { return s.Root.Canonical("") }
+
+// Canonical returns the type's parsing canonical form. Names without a namespace
+// get nullNamespace, unless that is empty.
+func (t *Type) Canonical(nullNamespace string) []byte {
+	c := canonical{declared: map[*Type]bool{}, nullNamespace: nullNamespace}
+	c.write(t)
 	return c.text
 }
 

@@ -3,7 +3,6 @@
 // types, references between documents resolved.
 //
 // Call [Parse]. What is wrong is an [*Error], or stands in [Schema.Faults] if data
-// can be read all the same; what is legal but odd stands in [Schema.Notes]. The
-// package is the only one that imports hamba/avro, which gives a second opinion,
-// [Schema.SecondOpinion]. No event is decoded here, by hamba or otherwise.
+// can be read all the same; what is legal but odd stands in [Schema.Notes].
+// No event is decoded here.
 package avro

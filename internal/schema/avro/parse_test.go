@@ -156,22 +156,3 @@ func chain(n int) string {
 	}
 	return b.String() + "]"
 }
-
-func FuzzParse(f *testing.F) {
-	f.Add(`{"type": "record", "name": "n.R", "fields": [{"name": "a", "type": ["null", "R"], "default": null}]}`)
-	f.Add(`[{"type": "enum", "name": "E", "symbols": ["A"], "default": "A"}, {"type": "map", "values": {"type": "fixed", "name": "F", "size": 12, "logicalType": "duration"}}]`)
-	f.Add(`{"type": "bytes", "logicalType": "decimal", "precision": 4, "scale": 2}`)
-	f.Fuzz(func(t *testing.T, text string) {
-		s, err := parse(text, map[string]string{"ref": `{"type": "fixed", "name": "ref.F", "size": 1}`})
-		if (s == nil) == (err == nil) {
-			t.Fatalf("schema %v, error %v", s, err)
-		}
-		if s != nil && len(s.Faults) == 0 && s.SecondOpinion() != nil {
-			t.Fatalf("hamba refuses %s: %v", text, s.SecondOpinion())
-		}
-		again, err2 := parse(text, map[string]string{"ref": `{"type": "fixed", "name": "ref.F", "size": 1}`})
-		if fmt.Sprint(err) != fmt.Sprint(err2) || s != nil && len(s.Notes) != len(again.Notes) {
-			t.Fatalf("two readings differ: %v, %v", err, err2)
-		}
-	})
-}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/avro"
+	"github.com/evctl/evctl/internal/schema/avro/hamba"
 	"github.com/evctl/evctl/internal/schema/avroidl"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
@@ -122,8 +123,8 @@ func FuzzToProtocol(f *testing.F) {
 		if _, ok := errors.AsType[*jsondoc.Error](err); ok {
 			t.Fatalf("%v in\n%s", err, text)
 		}
-		if err == nil && len(s.Faults) == 0 && s.SecondOpinion() != nil {
-			t.Fatalf("hamba refuses %s: %v", text, s.SecondOpinion())
+		if err == nil && len(s.Faults) == 0 && hamba.Check(s) != nil {
+			t.Fatalf("hamba refuses %s: %v", text, hamba.Check(s))
 		}
 	})
 }

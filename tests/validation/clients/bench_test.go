@@ -111,7 +111,7 @@ func httpClients(t *testing.T) map[string]httpClient {
 	archive := filepath.Join(dir, "release.tar")
 	output(t, exec.Command("git", "-C", "../../..", "archive", "-o", archive, release04, "examples/clients", "tests/clients/testdata"))
 	output(t, exec.Command("tar", "-C", dir, "-xf", archive))
-	clients, ask := dir+"/examples/clients", dir+"/tests/validation/clients/testdata"
+	clients, ask := dir+"/examples/clients", dir+"/tests/clients/testdata"
 	output(t, exec.Command("javac", "-d", dir, clients+"/Client.java", ask+"/Ask.java"))
 	built := api.Build(api.BuildOptions{EntryPoints: []string{ask + "/ask.ts"}, Outfile: dir + "/ask.cjs", Bundle: true, Write: true, Platform: api.PlatformNode})
 	if len(built.Errors) > 0 {

@@ -75,7 +75,6 @@ import (
 	"github.com/bufbuild/protocompile"
 	"github.com/dlclark/regexp2/v2"
 	"github.com/go-json-experiment/json/jsontext"
-	"github.com/hamba/avro/v2"
 	v5 "github.com/santhosh-tekuri/jsonschema/v5"
 	v6 "github.com/santhosh-tekuri/jsonschema/v6"
 )
@@ -90,13 +89,12 @@ func main() {
 	if err5 == nil && err6 == nil {
 		println(five.Validate(1), six.Validate(1))
 	}
-	_, err := avro.Parse(text)
 	files := protocompile.SourceAccessorFromMap(map[string]string{"a": text})
 	proto := protocompile.Compiler{Resolver: &protocompile.SourceResolver{Accessor: files}}
 	_, errProto := proto.Compile(context.Background(), "a")
 	_, errPattern := regexp2.Compile(text, regexp2.ECMAScript)
 	_, errToken := jsontext.NewDecoder(strings.NewReader(text)).ReadToken()
-	println(err != nil, errProto != nil, errPattern != nil, errToken != nil)
+	println(errProto != nil, errPattern != nil, errToken != nil)
 }
 `
 
@@ -142,6 +140,13 @@ func TestProducersCarryNoSQLParser(t *testing.T) {
 	rejectImports(t, "./envelope", "", "pg_query", "go-pgquery", "wazero", "evctl/internal/rfc/sqlschema")
 }
 
+func TestProducersCarryNoArchivedAvroLibrary(t *testing.T) {
+	t.Parallel()
+	for _, packages := range []string{"./envelope/...", "./pavedroad/...", "./registry/confluent", "./registry/glue"} {
+		rejectImports(t, packages, "", "hamba/avro")
+	}
+}
+
 func TestProducersCarryNeitherGitNorTheCommand(t *testing.T) {
 	t.Parallel()
 	rejectImports(t, "./envelope", "", "os/exec", "evctl/internal/git", "evctl/internal/app", "evctl/registry", "spf13/")
@@ -149,7 +154,7 @@ func TestProducersCarryNeitherGitNorTheCommand(t *testing.T) {
 
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
 	t.Parallel()
-	rejectImports(t, "./envelope", jsonOnly, "hamba/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
+	rejectImports(t, "./envelope", jsonOnly, "evctl/internal/schema/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
 	event := `{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"a.b","schema_version":1,"aggregate_type":"a","aggregate_id":"p",` +
 		`"aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":`
 	schemas := filepath.Join(t.TempDir(), "events/a.b")

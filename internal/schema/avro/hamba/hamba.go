@@ -1,30 +1,33 @@
-package avro
+// Package hamba has hamba/avro give a second opinion on a schema. The library is archived, so it
+// decodes no event, and no package that a producer links may import this package.
+package hamba
 
 import (
 	"fmt"
 	"unicode"
 
 	"github.com/hamba/avro/v2"
+
+	model "github.com/evctl/evctl/internal/schema/avro"
 )
 
-// SecondOpinion has hamba/avro parse the schema's canonical form, with all types
+// Check has hamba/avro parse the schema's canonical form, with all types
 // of a protocol. Its errors have no position, so whatever has one is checked by
-// Parse. Call it for schemas that are not published yet.
+// [model.Parse]. Call Check for schemas that are not published yet.
 //
 // The original text is not used: hamba refuses defaults that the specification
 // allows, and does not read references. The cache is private, because hamba's
 // global cache would resolve names of other files.
-func (s *Schema) SecondOpinion() error {
-	roots := []*Type{s.Root}
+func Check(s *model.Schema) error {
+	roots := []*model.Type{s.Root}
 	if s.Protocol != nil {
-		roots = append(roots, &Type{Kind: Union, Branches: s.Protocol.Types})
+		roots = append(roots, &model.Type{Kind: model.Union, Branches: s.Protocol.Types})
 	}
 	for _, root := range roots {
 		// hamba moves a nested type without a namespace into the enclosing one.
-		c := canonical{declared: map[*Type]bool{}, nullNamespace: "null_namespace"}
-		c.write(root)
-		if _, err := avro.ParseBytesWithCache(asciiNames(c.text), "", &avro.SchemaCache{}); err != nil {
-			return &Error{Place: s.Root.Place, Message: err.Error()}
+		text := root.Canonical("null_namespace")
+		if _, err := avro.ParseBytesWithCache(asciiNames(text), "", &avro.SchemaCache{}); err != nil {
+			return &model.Error{Place: s.Root.Place, Message: err.Error()}
 		}
 	}
 	return nil
