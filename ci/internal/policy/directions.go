@@ -30,78 +30,103 @@ type loosening struct {
 	was, is string
 }
 
-// configDirections declares the direction of every key of evctl.yaml.
-func configDirections() map[string]direction {
-	return map[string]direction{
-		"version":       neutral,
-		"registry.name": bySubject, "registry.dir": bySubject, "exclude": bySubject,
-		"schemas":        typed(layoutsDirection),
-		"import-roots":   dropped(func(c *change.Change, root string, _ []string) bool { return change.Exists(c.Head.Files, root) }),
-		"external":       neutral, // what the base branch resolves never becomes opaque
-		"published.tags": typed(tagsDirection),
+// A configKey is a key of evctl.yaml.
+type configKey struct {
+	scope     keyScope
+	direction direction
+}
 
-		"registry.url": changedOnceSet, "registry.glue.registry": changedOnceSet, "registry.glue.region": changedOnceSet,
-		"registry.subject-name": changed, "registry.context": changed,
+// A keyScope says what a key means in the platform group's configuration: see [Standard].
+type keyScope int
 
-		"compatibility": bySubject, "overrides": bySubject, "semantics.policy": bySubject,
-		"semantics.formats":  ordered("annotate", "assert"),
-		"semantics.protobuf": ordered("wire", "wire_json", "source"),
-		"semantics.draft":    changed,
+const (
+	perRepository keyScope = iota // no effect, since the value describes one repository
+	inStandard                    // each repository's value is compared with the group's value
+	forFleet                      // the fleet uses the value, and compares nothing
+)
 
-		"asyncapi.messages": ordered("sent", "all"),
+// configDirections declares the scope and the direction of every key of evctl.yaml.
+// The rows have no field names, so that the compiler demands both columns.
+func configDirections() map[string]configKey {
+	return map[string]configKey{
+		"version":        {forFleet, neutral},
+		"registry.name":  {perRepository, bySubject},
+		"registry.dir":   {perRepository, bySubject},
+		"exclude":        {perRepository, bySubject},
+		"schemas":        {perRepository, typed(layoutsDirection)},
+		"import-roots":   {perRepository, dropped(func(c *change.Change, root string, _ []string) bool { return change.Exists(c.Head.Files, root) })},
+		"external":       {perRepository, neutral}, // what the base branch resolves never becomes opaque
+		"published.tags": {perRepository, typed(tagsDirection)},
 
-		"coverage": typed(func(_ *change.Change, was, is string) []loosening {
+		"registry.url":           {perRepository, changedOnceSet},
+		"registry.glue.registry": {perRepository, changedOnceSet},
+		"registry.glue.region":   {perRepository, changedOnceSet},
+		"registry.subject-name":  {perRepository, changed},
+		"registry.context":       {perRepository, changed},
+
+		"compatibility":      {inStandard, bySubject},
+		"overrides":          {inStandard, bySubject},
+		"semantics.policy":   {inStandard, bySubject},
+		"semantics.formats":  {inStandard, ordered("annotate", "assert")},
+		"semantics.protobuf": {inStandard, ordered("wire", "wire_json", "source")},
+		"semantics.draft":    {perRepository, changed},
+
+		"asyncapi.messages": {inStandard, ordered("sent", "all")},
+
+		"coverage": {inStandard, typed(func(_ *change.Change, was, is string) []loosening {
 			return loosenedIf(was == "strict" && is != was, was, show(is))
-		}),
-		"git-url": neutral, // only init reads it
-		"bundles": dropped(losesFiles),
+		})},
+		"git-url": {perRepository, neutral}, // only init reads it
+		"bundles": {perRepository, dropped(losesFiles)},
 
-		"event-types":       bySubject,
-		"match-event-types": ordered("false", "true"),
+		"event-types":       {perRepository, bySubject},
+		"match-event-types": {inStandard, ordered("false", "true")},
 
-		"envelope.version": changedOnceSet,
-		"envelope.max-bytes": typed(func(_ *change.Change, was, is int) []loosening {
+		"envelope.version": {inStandard, changedOnceSet},
+		"envelope.max-bytes": {inStandard, typed(func(_ *change.Change, was, is int) []loosening {
 			return loosenedIf(is > was, strconv.Itoa(was), strconv.Itoa(is))
-		}),
-		"envelope.topics": neutral, // the gate's samples have no topic
-		"envelope.events": dropped(losesFiles),
-		"envelope.cloudevents.accept": typed(func(_ *change.Change, was, is *bool) []loosening {
+		})},
+		"envelope.topics": {perRepository, neutral}, // the gate's samples have no topic
+		"envelope.events": {perRepository, dropped(losesFiles)},
+		"envelope.cloudevents.accept": {inStandard, typed(func(_ *change.Change, was, is *bool) []loosening {
 			refused, accepts := was != nil && !*was, is == nil || *is
 			return loosenedIf(refused && accepts, "false", "true or unset")
-		}),
-		"envelope.cloudevents.version-attribute":   changedOnceSet,
-		"envelope.cloudevents.aggregate-attribute": changed,
+		})},
+		"envelope.cloudevents.version-attribute":   {inStandard, changedOnceSet},
+		"envelope.cloudevents.aggregate-attribute": {perRepository, changed},
 
-		"lint.packages":       dropped(losesPackages),
-		"lint.exclude":        typed(lintExcludeDirection),
-		"lint.min-confidence": ordered("high", "medium", "low"),
-		"lint.proof-steps": typed(func(_ *change.Change, was, is int) []loosening {
+		"lint.packages":       {inStandard, dropped(losesPackages)},
+		"lint.exclude":        {inStandard, typed(lintExcludeDirection)},
+		"lint.min-confidence": {inStandard, ordered("high", "medium", "low")},
+		"lint.proof-steps": {inStandard, typed(func(_ *change.Change, was, is int) []loosening {
 			return loosenedIf(is < was, strconv.Itoa(was), strconv.Itoa(is))
-		}),
-		"lint.sinks":       typed(sinksDirection),
-		"lint.jvm.enabled": ordered("false", "true"),
-		"lint.jvm.strict":  ordered("false", "true"),
-		"lint.jvm.classes": neutral, // a source without a class is a finding
-		"lint.jvm.jars":    dropped(func(*change.Change, string, []string) bool { return true }),
-		"lint.jvm.exclude": typed(jvmExcludeDirection),
+		})},
+		"lint.sinks":       {inStandard, typed(sinksDirection)},
+		"lint.jvm.enabled": {inStandard, ordered("false", "true")},
+		"lint.jvm.strict":  {inStandard, ordered("false", "true")},
+		"lint.jvm.classes": {perRepository, neutral}, // a source without a class is a finding
+		"lint.jvm.jars":    {perRepository, dropped(func(*change.Change, string, []string) bool { return true })},
+		"lint.jvm.exclude": {inStandard, typed(jvmExcludeDirection)},
 
-		"contracts": dropped(losesFiles),
-		"consumers": dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) }),
+		"contracts": {perRepository, dropped(losesFiles)},
+		"consumers": {perRepository, dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) })},
 
-		"org.topics": otherFile, "org.replay": otherFile, "org.quarantine": otherFile,
-		"org.replay-requests": dropped(losesFiles),
-		"org.regions":         dropped(func(*change.Change, string, []string) bool { return true }),
-		"org.adopted":         typed(laterAdoption),
-		"org.approvers":       typed(approversDirection),
-		"org.follow":          changed, // but see followDirection
-		"org.calendar":        neutral, // due dates of decisions; a pending exception waives nothing
+		"org.topics":          {perRepository, otherFile},
+		"org.replay":          {perRepository, otherFile},
+		"org.quarantine":      {perRepository, otherFile},
+		"org.replay-requests": {perRepository, dropped(losesFiles)},
+		"org.regions":         {inStandard, dropped(func(*change.Change, string, []string) bool { return true })},
+		"org.adopted":         {forFleet, typed(laterAdoption)},
+		"org.approvers":       {forFleet, typed(approversDirection)},
+		"org.follow":          {forFleet, changed}, // but see followDirection
+		"org.calendar":        {forFleet, neutral}, // due dates of decisions; a pending exception waives nothing
 
-		"exceptions.file":        neutral, // approvals count only from the base branch's file
-		"exceptions.same-change": ordered("allow", "deny"),
-		"rules":                  typed(severitiesDirection),
-		"fail-on":                ordered("never", "error", "warning", "info"),
+		"exceptions.file":        {perRepository, neutral}, // approvals count only from the base branch's file
+		"exceptions.same-change": {inStandard, ordered("allow", "deny")},
+		"rules":                  {inStandard, typed(severitiesDirection)},
+		"fail-on":                {inStandard, ordered("never", "error", "warning", "info")},
 
-		"kafka": neutral, // only evctl validate connects to brokers
+		"kafka": {forFleet, neutral}, // only evctl validate connects to brokers
 	}
 }
 

@@ -20,7 +20,7 @@ func TestEveryKeyDeclaresItsDirection(t *testing.T) {
 			scalar := reflect.PointerTo(field.Type).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
 			switch key := prefix + name; {
 			case name == "" || name == "-":
-			case declared[key] != nil:
+			case declared[key].direction != nil:
 				if got := valueOf(config.Default(), key).Type(); got != field.Type {
 					t.Errorf("%s is read as %s, want %s", key, got, field.Type)
 				}

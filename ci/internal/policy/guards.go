@@ -25,12 +25,12 @@ func (p *Policy) LoosenedKeys(c *change.Change) (found []evctl.Finding) {
 		return nil
 	}
 	directions := configDirections()
-	directions["org.follow"] = p.followDirection
+	directions["org.follow"] = configKey{direction: p.followDirection}
 	for _, key := range slices.Sorted(maps.Keys(directions)) {
 		if strings.HasPrefix(key, "registry.") && !p.Base.Registry.Remote() {
 			continue // the other keys of registry are compared by subject
 		}
-		for _, l := range directions[key](c, valueOf(p.Base, key).Interface(), valueOf(p.Written, key).Interface()) {
+		for _, l := range directions[key].direction(c, valueOf(p.Base, key).Interface(), valueOf(p.Written, key).Interface()) {
 			found = append(found, p.guardFinding(key, l))
 		}
 	}

@@ -26,13 +26,11 @@ type Standard struct {
 	Unknown []string // a warning for each rule that does not exist
 }
 
-// standardKeys are the keys whose values mean the same in every repository.
-func standardKeys() []string {
-	return strings.Fields(`compatibility overrides rules fail-on coverage match-event-types
-		semantics.policy semantics.formats semantics.protobuf asyncapi.messages exceptions.same-change
-		envelope.version envelope.max-bytes envelope.cloudevents.accept envelope.cloudevents.version-attribute
-		lint.packages lint.exclude lint.min-confidence lint.proof-steps lint.sinks
-		lint.jvm.enabled lint.jvm.strict lint.jvm.exclude org.regions`)
+// keysOf returns the keys of evctl.yaml that have a scope, sorted.
+func keysOf(scope keyScope) []string {
+	keys := configDirections()
+	maps.DeleteFunc(keys, func(_ string, key configKey) bool { return key.scope != scope })
+	return slices.Sorted(maps.Keys(keys))
 }
 
 // NewStandard takes a configuration and its text. A key that the text leaves out has its default.
@@ -45,13 +43,11 @@ func NewStandard(cfg config.Config, text []byte) (*Standard, error) {
 		cfg.Semantics.Protobuf = evctl.Wire // init takes any level from buf.yaml
 	}
 	s := &Standard{config: &cfg}
-	effective := append(standardKeys(), "version", "kafka", "org.approvers", "org.adopted", "org.calendar", "org.follow")
-	if cfg.Org.Follow != "" {
-		effective = append(effective, "consumers") // org.follow must be an entry
-	}
-	for _, key := range slices.Sorted(maps.Keys(configDirections())) {
-		value := doc.Root().Get(strings.Split(key, ".")...)
-		if value.Exists() && !slices.Contains(effective, key) {
+	for _, key := range keysOf(perRepository) {
+		if key == "consumers" && cfg.Org.Follow != "" {
+			continue // org.follow must be an entry of consumers
+		}
+		if value := doc.Root().Get(strings.Split(key, ".")...); value.Exists() {
 			s.Ignored = append(s.Ignored, fmt.Sprintf("%s: %s has no effect here: set the key in each repository's evctl.yaml", value.Position(), key))
 		}
 	}
@@ -92,8 +88,8 @@ func LoweredRules(own *config.Config, subjects map[string]dir.Settings) (found [
 func (s *Standard) Compare(own *config.Config, files fs.FS, subjects map[string]dir.Settings) (found []Deviation) {
 	names := slices.Sorted(maps.Keys(subjects))
 	directions, state := configDirections(), change.None(files)
-	for _, key := range standardKeys() {
-		for _, l := range directions[key](state, valueOf(s.config, key).Interface(), valueOf(own, key).Interface()) {
+	for _, key := range keysOf(inStandard) {
+		for _, l := range directions[key].direction(state, valueOf(s.config, key).Interface(), valueOf(own, key).Interface()) {
 			if strings.HasPrefix(key, "lint.jvm.") && !hasJVMSources(files) {
 				continue
 			}
