@@ -45,27 +45,43 @@ type Finding struct {
 	// they name what fails: "header", or the handler. A long value
 	// is named by its start and a digest of the whole. An exception can be limited to them.
 	Values []string `json:"values,omitempty"`
-	// Excerpts hold the form in which exceptions of release 0.2 name a value, where it differs.
-	Excerpts map[string]string `json:"-"`
 	// Digest identifies the new content at the place of a break. Only a finding that
 	// evctl accept can record has one.
 	Digest string `json:"digest,omitempty"`
-	// FormerDigests are those that the same break had in earlier published versions.
-	FormerDigests []string `json:"-"`
-	// Identity names a break without positions, version numbers and file names. Only a check with
-	// ci.Options.Identify sets it.
-	Identity string `json:"-"`
-	// Recorded has the stored identities that stand for this break. The value is false for one
-	// that was recorded before a revert.
-	Recorded map[string]bool `json:"-"`
 	// Routes are those that a reported handler is registered for, such as "POST /orders",
 	// without the prefix of their group.
 	Routes []string `json:"routes,omitempty"`
 	// Outcome is that of the verdict behind a finding of an RFC rule: fail, warn, waived or inconclusive.
 	Outcome string `json:"outcome,omitempty"`
 	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
-	Repeats string `json:"-"`             // fingerprint of the finding of another rule that this one restates
-	Overdue string `json:"-"`             // takes the place of Due once that day has passed
+
+	Exception *ExceptionState `json:"exception,omitempty"`
+	Ignore    *IgnoreState    `json:"ignore,omitempty"`
+	Baseline  *BaselineState  `json:"baseline,omitempty"`
+	Accepted  *AcceptedBreak  `json:"accepted,omitempty"`
+
+	// Bookkeeping. No report has the fields below: evctl uses them to identify a finding,
+	// to match its former identities, and to group findings with one cause.
+
+	// Key tells findings of one rule at one place apart: the enum value, the
+	// required name. It enters the fingerprint, so it must not contain
+	// versions, line numbers or wording.
+	Key string `json:"-"`
+	// Below leads from Path to the element where Path cannot: the element is gone,
+	// or stands in another document. It enters the fingerprint as part of the key.
+	Below string `json:"-"`
+	// Site is the fingerprint of one call, where ID or FormerIDs may stand for all calls of a
+	// function. The baseline stores it, and the base branch's findings are matched by it.
+	Site string `json:"-"`
+	// Identity names a break without positions, version numbers and file names. Only a check with
+	// ci.Options.Identify sets it.
+	Identity string `json:"-"`
+	// Recorded has the stored identities that stand for this break. The value is false for one
+	// that was recorded before a revert.
+	Recorded map[string]bool `json:"-"`
+	Exempt   string          `json:"-"` // id of the exception that the code itself names for it
+	Overdue  string          `json:"-"` // takes the place of Due once that day has passed
+
 	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`
@@ -75,24 +91,12 @@ type Finding struct {
 	FormerPaths []string `json:"-"`
 	// FormerSubjects are other subjects that the same fact had. Exceptions with one of them match too.
 	FormerSubjects []string `json:"-"`
-	// Site is the fingerprint of one call, where ID or FormerIDs may stand for all calls of a
-	// function. The baseline stores it, and the base branch's findings are matched by it.
-	Site string `json:"-"`
+	// FormerDigests are the digests that the same break had in earlier published versions.
+	FormerDigests []string `json:"-"`
+	// Excerpts hold the form in which exceptions of release 0.2 name a value, where it differs.
+	Excerpts map[string]string `json:"-"`
 
-	Exempt    string          `json:"-"` // id of the exception that the code itself names for it
-	Exception *ExceptionState `json:"exception,omitempty"`
-	Ignore    *IgnoreState    `json:"ignore,omitempty"`
-	Baseline  *BaselineState  `json:"baseline,omitempty"`
-	Accepted  *AcceptedBreak  `json:"accepted,omitempty"`
-
-	// Key tells findings of one rule at one place apart: the enum value, the
-	// required name. It enters the fingerprint, so it must not contain
-	// versions, line numbers or wording.
-	Key string `json:"-"`
-	// Below leads from Path to the element where Path cannot: the element is gone,
-	// or stands in another document. It enters the fingerprint as part of the key.
-	Below string `json:"-"`
-
+	Repeats string `json:"-"` // fingerprint of the finding of another rule that this one restates
 	// Repeated is set if the finding also stands for breaks of the same statement at other paths of an event.
 	Repeated bool `json:"-"`
 	// Imported is set if the element stands in a file that the subject refers to.

@@ -17,18 +17,28 @@ import (
 // A Registry is the subjects of one file system. Names are read when it is
 // opened, texts when they are asked for. It is safe for concurrent use and
 // implements evctl.Source.
+//
+// A Registry is in one of three states, which differ in the versions of a file that is edited in place:
+//
+//   - A work tree, from [Open]. The file's content is its only version. After [Registry.Continue],
+//     the published versions come first.
+//   - A published state, from [Published]. The versions are the file's contents in git's history.
+//   - An earlier commit. A published state opens such a registry for itself, to resolve the
+//     references of an old version among the files of that time.
 type Registry struct {
 	layout   Layout
 	matchers []*matcher
 	globs    []*matcher          // the matchers that are not literal
 	literals map[string]*matcher // the others, by path
 	fsys     fs.FS
-	history  *history // nil: files edited in place have only the version they show
 	lock     lock
-	before   *Registry // what is published, where files edited in place go on from it
-	tip      *Registry // of an earlier commit: the registry whose history has it, and whose lock guards it
 	blobs    blobCache // shared with the registries of earlier commits
 	digests  sync.Map  // from the first byte of a text to its digest
+
+	// The state. A work tree that continues nothing has none of these fields.
+	before  *Registry // in a work tree: the published state that the work tree continues
+	history *history  // in a published state: the commits
+	tip     *Registry // in an earlier commit: the published state whose history has the commit, and whose lock guards it
 
 	mu       sync.Mutex
 	subjects map[string]*subject
