@@ -12,7 +12,7 @@
 // Commands in code spans are run too. See [spansRun].
 //
 // A guide whose first command is git init starts in an empty folder. Any other
-// guide starts in a clone of this repository.
+// guide starts in a clone of this repository, which no page of the manual may do.
 package guides
 
 import (
@@ -41,18 +41,37 @@ func TestCommands(t *testing.T) {
 	output(t, root, "go", "-C", "examples/orders", "mod", "download") // the guides themselves run without network
 	origin := commitWorkTree(t)
 	for _, p := range guides(t) {
-		first := slices.IndexFunc(p.blocks, func(b block) bool { return b.kind == "console" })
-		if first < 0 {
+		if !slices.ContainsFunc(p.blocks, func(b block) bool { return b.kind == "console" }) {
 			continue
 		}
 		t.Run(p.name, func(t *testing.T) {
 			t.Parallel()
 			s := newStage(t, evctl)
-			if !strings.HasPrefix(p.blocks[first].text, "$ git init") {
+			if !p.startsInEmptyFolder() {
 				output(t, s.dir, "git", "clone", "-q", origin, ".")
 			}
 			s.play(p)
 		})
+	}
+}
+
+// TestCommands runs the examples. This test holds that they run in a repository like the
+// reader's: one without evctl's own files, and with the configuration that evctl init writes.
+func TestManualExamplesStartFromInit(t *testing.T) {
+	for _, p := range guides(t) {
+		if path.Dir(p.name) != "docs/manual" {
+			continue
+		}
+		if !p.startsInEmptyFolder() {
+			t.Errorf("%s runs in a clone of evctl: start its example with git init", p.name)
+		}
+		script := strings.Join(p.commands(), "\n")
+		if !strings.Contains(script, "evctl init") {
+			t.Errorf("%s does not run evctl init", p.name)
+		}
+		if strings.Contains(script, " > evctl.yaml") || slices.ContainsFunc(p.blocks, func(b block) bool { return b.file == "evctl.yaml" }) {
+			t.Errorf("%s replaces the evctl.yaml that evctl init wrote", p.name)
+		}
 	}
 }
 

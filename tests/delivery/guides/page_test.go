@@ -62,6 +62,29 @@ func parse(name, text string) page {
 	return p
 }
 
+// commands returns the first line of each command in the console blocks.
+func (p page) commands() []string {
+	var list []string
+	for _, b := range p.blocks {
+		for line := range strings.SplitSeq(b.text, "\n") {
+			if command, ok := strings.CutPrefix(line, "$ "); ok && b.kind == "console" {
+				list = append(list, command)
+			}
+		}
+	}
+	return list
+}
+
+// startsInEmptyFolder reports whether the page's first command that needs a repository creates one.
+func (p page) startsInEmptyFolder() bool {
+	for _, command := range p.commands() {
+		if command != "evctl --version" {
+			return strings.HasPrefix(command, "git init")
+		}
+	}
+	return false
+}
+
 // spans returns the text of the code spans, each on one line.
 func (p page) spans() []string {
 	var list []string
