@@ -7,6 +7,7 @@ import (
 	"compress/gzip"
 	"encoding/base64"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -127,4 +128,20 @@ func recordSteps(t *testing.T) {
 	dir := t.TempDir()
 	dump(t, url, filepath.Join(dir, "steps.sql"))
 	check(t, pack("steps.txtar", dir, "The tables of the library, with the unfinished operations of steps_test.go."))
+}
+
+func recordVersions(t *testing.T) {
+	url := pgtest.Shared(t).Database(t)
+	quote := oldQuote{Cents: 450, Lines: []quoteLine{{Discount: 0}, {Discount: 3}}}
+	for _, version := range []int{1, 2, 4} {
+		s := newInsurer(t, url, true, version, quote)
+		must(s.pool.Exec(t.Context(), `CREATE TABLE IF NOT EXISTS policies (n SERIAL, id TEXT, step TEXT)`))
+		for _, finisher := range []string{"client", "resolver"} {
+			id := fmt.Sprint(finisher, "-", version)
+			s.want(id, s.order(id).Code, "503")
+		}
+	}
+	dir := t.TempDir()
+	dump(t, url, filepath.Join(dir, "versions.sql"))
+	check(t, pack("versions.txtar", dir, "The tables of the library, with the unfinished operations of versions_test.go."))
 }

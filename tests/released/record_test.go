@@ -4,11 +4,15 @@ package released
 
 import (
 	"bytes"
+	"crypto/rand"
 	"encoding/base64"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"io/fs"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -29,12 +33,12 @@ import (
 var release = flag.String("release", "", "the name of the release that this checkout is")
 
 // TestRecord writes the folder of a release with the binary and the library of this checkout.
-// It needs PostgreSQL with pg_dump. At the commit of a release, run:
+// It needs PostgreSQL with pg_dump, and javac. At the commit of a release, run:
 //
 //	go -C tests test -tags record -run TestRecord ./released -release NAME
 //
-// Then copy the scripts of the release before, adapt them, and run the package's tests at that
-// commit, which confirms that the expectations are those of the release.
+// Then copy the scripts and programs of the release before, adapt them, and run the package's tests
+// at that commit, which confirms that the expectations are those of the release.
 //
 // To record an earlier commit, copy this folder into a checkout of that commit, and run the test there.
 func TestRecord(t *testing.T) {
@@ -45,7 +49,7 @@ func TestRecord(t *testing.T) {
 	for name, record := range map[string]func(*testing.T){
 		"commands": recordCommands, "rules": recordRules, "repository": recordRepository,
 		"registry": recordRegistry, "tables": recordTables, "examples": recordExamples, "archive": recordArchive,
-		"steps": recordSteps,
+		"steps": recordSteps, "versions": recordVersions, "producer": recordProducer,
 	} {
 		t.Run(name, record)
 	}
@@ -127,10 +131,18 @@ func recordRules(t *testing.T) {
 
 func recordRepository(t *testing.T) {
 	registry := servertest.Start(t, binary, "--data="+t.TempDir())
+	// This service ignores idempotency keys, so the probe records failures.
+	checkout := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(http.StatusCreated)
+		fmt.Fprintf(w, `{"id": %q}`, rand.Text())
+	}))
+	t.Cleanup(checkout.Close)
 	testscript.Run(t, testscript.Params{
 		Files: []string{"testdata/record-repository.txtar"},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("REGISTRY", registry)
+			env.Setenv("CHECKOUT", checkout.URL)
 			return enterRepository(env)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
@@ -140,6 +152,23 @@ func recordRepository(t *testing.T) {
 			},
 		},
 	})
+}
+
+func recordProducer(t *testing.T) {
+	dir := t.TempDir()
+	check(t, unpack("testdata/record-producer.txtar", dir))
+	project := filepath.Join(dir, "project")
+	run(t, project, "git", "init", "-q", "-b", "main")
+	run(t, project, "git", "add", ".")
+	run(t, project, "git", "commit", "-q", "-m", "one")
+	run(t, project, binary, "bundle", "-o", filepath.Join(dir, "contracts.zip"))
+
+	var answers bytes.Buffer
+	for _, answer := range serveStdio(t, dir) {
+		check(t, json.NewEncoder(&answers).Encode(answer))
+	}
+	check(t, os.WriteFile(filepath.Join(dir, "answers.jsonl"), answers.Bytes(), 0o644))
+	check(t, pack("producer.txtar", dir, "A project, its bundle, and the answers of evctl serve --stdio without their messages."))
 }
 
 func recordExamples(t *testing.T) {

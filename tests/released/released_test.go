@@ -2,16 +2,19 @@
 // results, never wording. A folder of testdata holds what one release offered and wrote:
 //
 //	commands.txt, rules.txt  its commands, flags and rule ids
-//	repository.txtar         a repository with its configuration, lock, baseline, exceptions, accepted breaks, bundles, reports and fleet
+//	repository.txtar         a repository with its configuration, lock, baseline, exceptions, accepted breaks, bundles, reports, fleet and published evidence
 //	scripts/                 what evctl must make of that repository
 //	registry.txtar           the server's stores, backup and users file, and the answers that the server gave
 //	tables.txtar             the library's tables, with a row in each state
 //	steps.txtar              the library's tables, with unfinished operations of named steps
+//	versions.txtar           the library's tables, with unfinished operations of a handler with versions
+//	producer.txtar           a producer's bundle, and the answers of evctl serve --stdio
+//	programs/                a producer for each of the packages for Python, Node.js and Java, and their common output
 //	archive.txtar            the archive of a topic, and the checkpoints of a replay
 //	examples.txtar           its example services, with the evidence of the probe and of inboxtest
 //
 // A release has the files of the features that it had. TestRecord, in record_test.go, writes all
-// but the scripts, and says how to add a release. Do not edit a recorded file.
+// but the scripts and programs, and says how to add a release. Do not edit a recorded file.
 package released
 
 import (
