@@ -120,7 +120,8 @@ type Problem struct {
 	Events     []Faults             `json:"events,omitempty"`     // for a batch: the invalid events, 100 violations at most
 }
 
-// InvalidEvent is the Type of a Problem that is caused by an invalid event.
+// InvalidEvent is the Type of a Problem that is caused by an invalid event. The URL is only an
+// identifier, which clients compare; docs/reference/validator.md describes the problem.
 const InvalidEvent = "https://github.com/evctl/evctl/blob/main/docs/guides/producers.md#relays"
 
 func unreadable(err error) Problem {
