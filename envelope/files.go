@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/embedded"
@@ -23,6 +24,7 @@ type Files struct {
 	options  Options
 
 	remoteOnly []*evctl.Schema // see bundlefile.RemoteOnly
+	registry   evctl.Source    // see WithRegistry; may be nil
 }
 
 var _ evctl.Source = (*Files)(nil)
@@ -65,6 +67,29 @@ func groupBySubject(all []*evctl.Schema) map[string][]*evctl.Schema {
 // Options returns the options that a bundle was written with, so that a producer validates
 // as evctl validate does. After [FromFS], only Policies is set.
 func (s *Files) Options() Options { return s.options }
+
+// registryTimeout is the FetchTimeout of [Files.WithRegistry].
+const registryTimeout = 2 * time.Second
+
+// WithRegistry returns a copy of the files whose schema ids are resolved by a registry of package
+// confluent or glue. The ids that a bundle stores are dropped, so one bundle serves every
+// environment. The copy's options have a FetchTimeout of 2 seconds.
+//
+// A Validator asks the registry when a record first has an id, and never at start-up. While
+// the registry is down, a writer's record must match a bundled version of its topic's subject.
+func (s *Files) WithRegistry(registry evctl.Source) *Files {
+	joined := &Files{subjects: map[string][]*evctl.Schema{}, broken: s.broken, skipped: s.skipped, options: s.options, registry: registry}
+	joined.options.FetchTimeout = registryTimeout
+	for subject, versions := range s.subjects {
+		joined.subjects[subject] = nil
+		for _, v := range versions {
+			own := *v
+			own.ID, own.GUID, own.GlueID = 0, "", ""
+			joined.subjects[subject] = append(joined.subjects[subject], &own)
+		}
+	}
+	return joined
+}
 
 // Subjects lists all subjects, sorted.
 func (s *Files) Subjects() []string { return slices.Sorted(maps.Keys(s.subjects)) }

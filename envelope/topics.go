@@ -28,6 +28,9 @@ type TopicOptions struct {
 	Subject string `json:"subject,omitempty"`
 	// Tombstones allows records whose value is nil. An empty value is no tombstone.
 	Tombstones bool `json:"tombstones,omitempty"`
+	// Unchecked lets a writer's records without the envelope pass, and counts them as unchecked.
+	// It excludes Plain and Subject.
+	Unchecked bool `json:"unchecked,omitempty"`
 }
 
 // A topicRule is the parsed form of TopicOptions, or of the settings of a Stream.
