@@ -21,7 +21,7 @@ final class Command {
     private final String bundle;
     private final ClassLoader application = Thread.currentThread().getContextClassLoader();
 
-    /** The binary is null for the jar's own. The bundle is null if the flags name a registry. */
+    /** The binary is null for the jar's own. The bundle is null if a registry is the only source. */
     Command(String binary, Path folder, String bundle, List<String> flags) {
         this.binary = binary;
         this.folder = folder;

@@ -13,6 +13,8 @@ import java.util.Map;
 final class Frames {
     /** Stands for a key that the caller cannot know. It is compared by identity. */
     static final byte[] UNKNOWN_KEY = new byte[0];
+    /** The warning for a record that passes without a check: a dead letter, or a record of an unchecked topic. */
+    static final Violation EXEMPT = new Violation("envelope/payload-unchecked", "", "");
 
     private static final int NULL_LENGTH = -1;
     private static final int UNKNOWN_LENGTH = -2;

@@ -7,11 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The settings of a {@link Validator}. Set either a bundle or a registry, and call {@link #start}. */
+/** The settings of a {@link Validator}. Set a bundle, a registry or both, and call {@link #start}. */
 public final class Options {
     private final List<String> flags = new ArrayList<>();
     private String bundle;
     private String registry;
+    private boolean requireAll;
     private String binary = System.getenv("EVCTL_BINARY");
     private Path folder = Path.of(System.getProperty("java.io.tmpdir"));
     private Mode mode = Mode.ENFORCE;
@@ -27,7 +28,7 @@ public final class Options {
         return this;
     }
 
-    /** Sets the address of a registry, as for {@code evctl check --registry}. */
+    /** Sets the address of a registry, as for {@code evctl check --registry}. With a bundle, the registry resolves schema ids. */
     public Options registry(String address) {
         registry = address;
         return this;
@@ -36,6 +37,20 @@ public final class Options {
     /** Lets a topic hold payloads of a subject, without an envelope. */
     public Options topic(String topic, String subject) {
         return args("--topic=" + topic + "=" + subject);
+    }
+
+    /** Lets records without an envelope pass on these topics: names, prefixes that end in *, or * alone. A more specific entry wins. */
+    public Options unchecked(String... topics) {
+        for (String topic : topics) {
+            args("--unchecked=" + topic);
+        }
+        return this;
+    }
+
+    /** Sets whether start-up fails if a subject is missing or cannot be loaded. The default is false. */
+    public Options requireAll(boolean value) {
+        requireAll = value;
+        return this;
     }
 
     /** Sets the mode. The default is to enforce. */
@@ -83,18 +98,19 @@ public final class Options {
     }
 
     /**
-     * Starts the child process, and waits until it is ready. With a registry in observing mode, it does not wait.
+     * Starts the child process, and waits until it is ready. An observing validator waits only with a bundle or {@link #requireAll}.
      *
      * @throws StartupException if the child cannot start, or cannot load the schemas
      */
     public Validator start() {
-        return start(bundle != null);
+        return start(true);
     }
 
     /** An enforcing validator always waits for the child. One that does not wait reports a failed start as UNCHECKED. */
-    Validator start(boolean waitWhenObserving) {
-        require((bundle == null) != (registry == null), "set either a bundle or a registry");
+    Validator start(boolean atStartup) {
+        require(bundle != null || registry != null, "set a bundle, a registry or both");
         Supervisor supervisor = new Supervisor(command(), timeout);
+        boolean waitWhenObserving = atStartup && (bundle != null || requireAll);
         if (mode == Mode.ENFORCE || waitWhenObserving) {
             try {
                 supervisor.awaitReady();
@@ -109,6 +125,9 @@ public final class Options {
         List<String> words = new ArrayList<>(flags);
         if (registry != null) {
             words.add("--registry=" + registry);
+        }
+        if (requireAll) {
+            words.add("--require-all");
         }
         boolean ownBinary = binary == null || binary.isEmpty();
         return new Command(ownBinary ? null : binary, folder, bundle, words);

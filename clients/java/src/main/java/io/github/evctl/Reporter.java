@@ -38,17 +38,23 @@ final class Reporter {
         }
         try {
             listener.onResult(outcome);
+        } catch (InvalidRecordException e) {
+            log("listener", "the listener failed: a record is " + withoutValues(e));
         } catch (Throwable e) {
             log("listener", "the listener failed: " + e);
         }
     }
 
     // A violation's message may quote the record, so the log has only the rule and the field.
+    private static String withoutValues(InvalidRecordException invalid) {
+        return "invalid at \"" + invalid.field() + "\" [" + invalid.rule() + "]";
+    }
+
     private void logProblem(Outcome outcome) {
         String record = "a record of topic \"" + outcome.topic() + "\"";
         if (outcome.error() instanceof InvalidRecordException invalid) {
-            log(invalid.rule(), record + " is invalid at \"" + invalid.field() + "\" [" + invalid.rule() + "]");
-        } else if (outcome.result() == Result.UNCHECKED) {
+            log(invalid.rule(), record + " is " + withoutValues(invalid));
+        } else if (outcome.error() != null) {
             log("unchecked", record + " has " + outcome.error().getMessage());
         } else if (outcome.result() == Result.SKIPPED) {
             log("skipped", record + " was skipped, because the queue is full or closed");

@@ -8,7 +8,7 @@ public enum Result {
     REFUSED,
     /** The record is invalid, and the validator only observes. */
     OBSERVED,
-    /** There was no verdict. */
+    /** There was no verdict. If the outcome has no error, the record needs none: it is a dead letter, or its topic is unchecked. */
     UNCHECKED,
     /** The observing queue was full or closed. */
     SKIPPED

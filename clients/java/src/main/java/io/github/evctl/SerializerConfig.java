@@ -34,8 +34,8 @@ final class SerializerConfig {
                 throw new ConfigException(name, properties.get(name), e.getMessage());
             }
         }
-        if ((properties.get("evctl.bundle") == null) == (properties.get("evctl.registry") == null)) {
-            throw new ConfigException("Set either evctl.bundle or evctl.registry");
+        if (properties.get("evctl.bundle") == null && properties.get("evctl.registry") == null) {
+            throw new ConfigException("Set evctl.bundle, evctl.registry or both");
         }
         return options;
     }
@@ -70,6 +70,8 @@ final class SerializerConfig {
             case "evctl.bundle" -> options.bundle(text);
             case "evctl.registry" -> options.registry(text);
             case "evctl.topics" -> list(name, value).forEach(pair -> addTopic(options, pair));
+            case "evctl.unchecked" -> list(name, value).forEach(options::unchecked);
+            case "evctl.require.all" -> options.requireAll((Boolean) ConfigDef.parseType(name, text, Type.BOOLEAN));
             case "evctl.mode" -> options.mode(mode(text));
             case "evctl.timeout.ms" -> options.timeout(Duration.ofMillis(number(name, text)));
             case "evctl.queue.size" -> options.queueSize(number(name, text));
@@ -78,7 +80,7 @@ final class SerializerConfig {
             case "evctl.folder" -> options.folder(Path.of(text));
             case "evctl.args" -> list(name, value).forEach(options::args);
             default -> throw new ConfigException("Unknown property " + name + ". After \"evctl.\" comes delegate, bundle, registry, "
-                + "topics, mode, timeout.ms, queue.size, listener, binary, folder or args");
+                + "topics, unchecked, require.all, mode, timeout.ms, queue.size, listener, binary, folder or args");
         }
     }
 

@@ -4,6 +4,8 @@ import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
@@ -16,7 +18,7 @@ import org.apache.kafka.common.serialization.Serializer;
  *
  * @param <T> the type that the delegate serializes
  */
-public final class ValidatingSerializer<T> implements Serializer<T> {
+public final class ValidatingSerializer<T> implements Serializer<T>, ClusterResourceListener {
     private volatile Serializer<T> delegate;
     private volatile Validator validator;
     // Spring gives one instance to several producers. It configures the instance for each, and each closes it.
@@ -26,19 +28,32 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
     /** Creates a serializer that {@link #configure} sets up. */
     public ValidatingSerializer() { }
 
+    /**
+     * Returns a serializer that is configured with a producer's properties. Call this method when the application starts.
+     * It waits for the child as {@link Options#start} does, so a wrong bundle or subject also fails in observing mode.
+     *
+     * @throws StartupException if the child cannot start, or cannot load the schemas
+     */
+    public static <T> ValidatingSerializer<T> start(Map<String, ?> properties) {
+        ValidatingSerializer<T> serializer = new ValidatingSerializer<>();
+        serializer.addUser(properties, true);
+        return serializer;
+    }
+
     @Override
-    public synchronized void configure(Map<String, ?> properties, boolean isKey) {
+    public void configure(Map<String, ?> properties, boolean isKey) {
         if (isKey) {
             throw new ConfigException("ValidatingSerializer checks values: name it in value.serializer, not in key.serializer");
         }
-        Map<String, Object> wanted = SerializerConfig.settings(properties);
-        if (users == 0) {
-            open(properties);
-            settings = wanted;
-        } else if (!wanted.equals(settings)) {
-            throw new ConfigException("Producers that share a ValidatingSerializer need the same evctl properties: give this producer its own");
+        addUser(properties, false); // Spring calls configure inside a send, which an observing serializer must not fail
+    }
+
+    /** Passes the cluster's id to the delegate, whose subject strategy may need it. */
+    @Override
+    public void onUpdate(ClusterResource cluster) {
+        if (delegate instanceof ClusterResourceListener listener) {
+            listener.onUpdate(cluster);
         }
-        users++;
     }
 
     @Override
@@ -69,7 +84,18 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
         }
     }
 
-    private void open(Map<String, ?> properties) {
+    private synchronized void addUser(Map<String, ?> properties, boolean atStartup) {
+        Map<String, Object> wanted = SerializerConfig.settings(properties);
+        if (users == 0) {
+            open(properties, atStartup);
+            settings = wanted;
+        } else if (!wanted.equals(settings)) {
+            throw new ConfigException("Producers that share a ValidatingSerializer need the same evctl properties: give this producer its own");
+        }
+        users++;
+    }
+
+    private void open(Map<String, ?> properties, boolean atStartup) {
         Options options = SerializerConfig.options(properties);
         @SuppressWarnings("unchecked")
         Serializer<T> serializer = SerializerConfig.instance(properties, SerializerConfig.DELEGATE, Serializer.class);
@@ -79,7 +105,7 @@ public final class ValidatingSerializer<T> implements Serializer<T> {
         serializer.configure(properties, false);
         delegate = serializer;
         try {
-            validator = options.start(false); // Spring calls configure inside a send
+            validator = options.start(atStartup);
         } catch (StartupException e) {
             serializer.close();
             throw e;

@@ -10,7 +10,7 @@ import java.util.Objects;
  * Checks records against their contracts, with evctl as a child process. Threads may share a validator.
  *
  * <p>When enforcing, {@code validate} throws {@link InvalidRecordException} or {@link NoVerdictException}
- * unless the record is valid. When observing, it returns at once.
+ * unless the record is valid or its topic is unchecked. When observing, it returns at once.
  */
 public final class Validator implements AutoCloseable {
     private final Supervisor supervisor;
@@ -102,6 +102,9 @@ public final class Validator implements AutoCloseable {
         }
         String kind = answer.get(0);
         List<Violation> violations = Frames.violations(answer);
+        if (kind.equals("warning") && violations.contains(Frames.EXEMPT)) {
+            return new Outcome(topic, Result.UNCHECKED, null, List.of());
+        }
         if (kind.equals("warning")) {
             return new Outcome(topic, Result.VALID, null, violations.stream().map(Violation::rule).toList());
         }
