@@ -10,12 +10,16 @@ export type HeaderObject = { readonly [name: string]: HeaderValue | readonly Hea
 export type Headers = HeaderObject | Iterable<HeaderObject | readonly [string, HeaderValue]>;
 
 export interface Options {
-  /** The file that `evctl bundle` wrote. Set either this option or `registry`. */
+  /** The file that `evctl bundle` wrote. Set this option, `registry` or both. */
   bundle?: string;
-  /** The address of a schema registry, as for `evctl check --registry`. */
+  /** The address of a schema registry, as for `evctl check --registry`. With a bundle, the registry resolves schema ids. */
   registry?: string;
   /** The subject of each topic whose records have no envelope. */
   topics?: Readonly<Record<string, string>>;
+  /** The topics on which records without an envelope pass: names, prefixes that end in `*`, or `*` alone. A more specific entry wins. */
+  unchecked?: readonly string[];
+  /** Fails at start-up if a subject is missing or cannot be loaded. */
+  requireAll?: boolean;
   /** `enforce`, the default, refuses an invalid record. `observe` only reports it. */
   mode?: "enforce" | "observe";
   /** The longest wait for a verdict, including a restart of the child process. The default is 5,000. */
@@ -36,6 +40,7 @@ export type Result = "valid" | "refused" | "observed" | "unchecked" | "skipped";
 export interface Outcome {
   topic: string;
   result: Result;
+  /** An `unchecked` record without an error needs no verdict: it is a dead letter, or its topic is unchecked. */
   error?: InvalidRecordError | NoVerdictError;
   /** The rules that warned about a valid record. */
   warnings: string[];
@@ -94,7 +99,7 @@ export interface Validator {
 }
 
 export const Validator: {
-  /** Starts the child process, or rejects with StartupError. With a registry in observing mode, it neither waits nor fails. */
+  /** Starts the child process, or rejects with StartupError. In observing mode, it waits and fails only with `bundle` or `requireAll`. */
   start(options: Options): Promise<Validator>;
 };
 

@@ -5,11 +5,15 @@ const { resolve } = require("node:path");
 const { version } = require("../package.json");
 
 /** @param {Options} options */
-function commandOf({ binary, bundle, registry, topics = {}, args = [] }) {
+function commandOf({ binary, bundle, registry, topics = {}, unchecked = [], requireAll, args = [] }) {
   const chosen = binary || process.env.EVCTL_BINARY;
-  const source = bundle ? `--bundle=${resolve(bundle)}` : `--registry=${registry}`;
-  const subjects = Object.entries(topics).map(([topic, subject]) => `--topic=${topic}=${subject}`);
-  return { binary: chosen && resolve(chosen), args: ["serve", "--stdio", source, ...subjects, ...args] };
+  const flags = [];
+  if (bundle) flags.push(`--bundle=${resolve(bundle)}`);
+  if (registry) flags.push(`--registry=${registry}`);
+  if (requireAll) flags.push("--require-all");
+  for (const [topic, subject] of Object.entries(topics)) flags.push(`--topic=${topic}=${subject}`);
+  for (const topic of unchecked) flags.push(`--unchecked=${topic}`);
+  return { binary: chosen && resolve(chosen), args: ["serve", "--stdio", ...flags, ...args] };
 }
 
 function packagedBinary() {

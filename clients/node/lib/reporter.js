@@ -1,5 +1,5 @@
 /** @import { Options, Outcome } from "@evctl/validator" */
-const { messageOf } = require("./errors.js");
+const { InvalidRecordError, messageOf } = require("./errors.js");
 
 const LOG_INTERVAL_MS = 60_000;
 
@@ -22,8 +22,8 @@ class Reporter {
     const { result, error } = outcome;
     this.counts[result]++;
     if (this.#onResult) this.#notify(outcome);
-    if (this.#logsOutcomes && result !== "valid") {
-      this.#log(result, `${result} (${this.counts[result]} so far): ${error?.message ?? "the queue is full"}`);
+    if (this.#logsOutcomes && (error || result === "skipped")) {
+      this.#log(result, `${result} (${this.counts[result]} so far): ${error ? withoutValues(error) : "the queue is full"}`);
     }
   }
 
@@ -32,7 +32,7 @@ class Reporter {
     try {
       await this.#onResult?.(outcome);
     } catch (error) {
-      this.#log("callback", `onResult failed: ${messageOf(error)}`);
+      this.#log("callback", `onResult failed: ${withoutValues(error)}`);
     }
   }
 
@@ -43,6 +43,12 @@ class Reporter {
     this.#quietUntil.set(kind, now + LOG_INTERVAL_MS);
     console.warn(`evctl: ${line}`);
   }
+}
+
+/** A violation's message may quote the record, so the log has only the rule and the field. @param {unknown} error */
+function withoutValues(error) {
+  if (!(error instanceof InvalidRecordError)) return messageOf(error);
+  return `a record of topic "${error.topic}" is invalid at ${JSON.stringify(error.field)} [${error.rule}]`;
 }
 
 module.exports = { Reporter };

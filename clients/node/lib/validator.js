@@ -1,4 +1,4 @@
-/** @import { Bytes, EnvelopeFields, Headers, Options, Outcome, Producer } from "@evctl/validator" */
+/** @import { Bytes, EnvelopeFields, Headers, Options, Outcome, Producer, Violation } from "@evctl/validator" */
 const { commandOf } = require("./command.js");
 const { buildEnvelope } = require("./envelope.js");
 const { InvalidRecordError, NoVerdictError, StartupError, messageOf } = require("./errors.js");
@@ -25,7 +25,7 @@ class Validator {
   static async start(options) {
     const validator = new Validator(options);
     const started = validator.#supervisor.start();
-    if (options.registry && validator.#observing) return validator;
+    if (validator.#observing && !options.bundle && !options.requireAll) return validator;
     const keepAlive = setTimeout(() => {}, MAX_TIMER_MS);
     const failure = await started;
     clearTimeout(keepAlive);
@@ -36,8 +36,9 @@ class Validator {
 
   /** @param {Options} options */
   constructor(options) {
-    const { bundle, registry, mode = "enforce", timeoutMs = 5_000, queueSize = 10_000 } = options ?? {};
-    if (!bundle === !registry) throw new StartupError('set exactly one of the options "bundle" and "registry"');
+    const { bundle, registry, unchecked = [], mode = "enforce", timeoutMs = 5_000, queueSize = 10_000 } = options ?? {};
+    if (!bundle && !registry) throw new StartupError('set the option "bundle", "registry" or both');
+    if (!Array.isArray(unchecked)) throw new StartupError('unchecked must be an array of topics, such as ["*"]');
     if (mode !== "enforce" && mode !== "observe") throw new StartupError(`mode is "${mode}"; set "enforce" or "observe"`);
     for (const [name, number] of Object.entries({ timeoutMs, queueSize })) {
       const inRange = typeof number === "number" && number >= 1 && number <= MAX_TIMER_MS;
@@ -109,12 +110,18 @@ function outcomeOf(topic, answer, observing) {
   const kind = answer[0];
   const violations = [];
   for (let i = 1; i + 2 < answer.length; i += 3) violations.push({ rule: answer[i], field: answer[i + 1], message: answer[i + 2] });
+  if (kind === "warning" && violations.some(isExempt)) return { topic, result: "unchecked", warnings: [] };
   if (answer.length === 0 || kind === "warning") return { topic, result: "valid", warnings: violations.map(({ rule }) => rule) };
   if (kind === "invalid" && violations.length > 0) {
     return { topic, result: observing ? "observed" : "refused", error: new InvalidRecordError(topic, violations), warnings: [] };
   }
   const cause = kind === "error" ? answer[1] : `evctl gave the unknown answer "${kind}"`;
   return { topic, result: "unchecked", error: new NoVerdictError(`the record was not checked: ${cause}`), warnings: [] };
+}
+
+/** Whether the warning marks a dead letter or a record of an unchecked topic, which pass without a check. @param {Violation} warning */
+function isExempt({ rule, field, message }) {
+  return rule === "envelope/payload-unchecked" && !field && !message;
 }
 
 module.exports = { Validator };

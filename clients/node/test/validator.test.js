@@ -35,6 +35,14 @@ test("an invalid record has a rule and a field, whatever the callback does", asy
   assert.equal(warn.mock.callCount(), 1);
 });
 
+test("records of unchecked topics pass, and are counted", async (t) => {
+  const { validator } = await start(t, { unchecked: ["*"], requireAll: true });
+  await validator.validate("audit", "text");
+  await validator.validate("cache", null);
+  assert.equal(await verdictOf(validator.validate("orders", INVALID)), "InvalidRecordError");
+  assert.deepEqual(validator.counts, { valid: 0, refused: 1, observed: 0, unchecked: 2, skipped: 0 });
+});
+
 test("built envelopes are valid, and only an omitted key is not checked", async (t) => {
   /** @type {string[][]} */
   const warnings = [];
@@ -84,7 +92,10 @@ test("start-up names what is wrong", async () => {
     [{ bundle: "absent.zip" }, /absent\.zip/],
     [{ bundle: __filename, mode: "observe" }, /validator\.test\.js/],
     [{ binary: "absent-evctl" }, /absent-evctl/],
-    [{ registry: "http://127.0.0.1:1" }, /exactly one/],
+    [{ bundle: undefined }, /"registry" or both/],
+    [{ unchecked: /** @type {any} */ ("audit.*") }, /array of topics/],
+    [{ topics: { orders: "order.piad" }, requireAll: true }, /order\.piad/],
+    [{ topics: { orders: "order.piad" }, requireAll: true, mode: "observe" }, /order\.piad/],
     [{ mode: /** @type {any} */ ("watch") }, /"observe"/],
     [{ timeoutMs: 0 }, /timeoutMs/],
   ];
@@ -109,13 +120,15 @@ test("observing copies the record, and counts what a full queue skips", async (t
   assert.equal(outcomes[3].error?.name, "InvalidRecordError");
 });
 
-test("observing without a callback logs at a limited rate", async (t) => {
+test("observing without a callback logs at a limited rate, without values or unchecked topics", async (t) => {
   const warn = t.mock.method(console, "warn", () => {});
-  const { validator } = await start(t, { mode: "observe" });
+  const { validator } = await start(t, { mode: "observe", unchecked: ["*"] });
+  await validator.validate("audit", "text");
   for (const value of [VALID, INVALID, INVALID]) await validator.validate("orders", value);
   await validator.close();
   assert.equal(warn.mock.callCount(), 1);
-  assert.match(warn.mock.calls[0].arguments[0], /envelope\/payload-valid/);
+  const [line] = warn.mock.calls[0].arguments;
+  assert.equal(line, 'evctl: observed (1 so far): a record of topic "orders" is invalid at "/amount" [envelope/payload-valid]');
 });
 
 test("observing with a registry starts although the child fails", async (t) => {

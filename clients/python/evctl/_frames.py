@@ -20,6 +20,8 @@ Headers = Union[Mapping[str, Data], Iterable[tuple[str, Data]], None]
 LENGTH = struct.Struct(">i")
 _NULL = LENGTH.pack(-1)
 _UNKNOWN = LENGTH.pack(-2)
+# The warning for a record that passes without a check: a dead letter, or a record of an unchecked topic.
+_EXEMPT = Violation(rule="envelope/payload-unchecked", field="", message="")
 
 
 def request(topic: str, value: Data, key: Data | Key, headers: Headers) -> bytes:
@@ -60,6 +62,8 @@ def outcome(topic: str, answer: bytes, if_invalid: Result) -> Outcome:
         return Outcome(topic, "valid")
     kind, *rest = texts(answer) or [""]
     violations = [Violation(*rest[i : i + 3]) for i in range(0, len(rest) - 2, 3)]
+    if kind == "warning" and _EXEMPT in violations:
+        return Outcome(topic, "unchecked")
     if kind == "warning":
         return Outcome(topic, "valid", warnings=tuple(violation.rule for violation in violations))
     if kind == "invalid" and violations:

@@ -45,7 +45,10 @@ class InvalidRecordError(EvctlError):
 
 
 class Outcome(NamedTuple):
-    """What became of one record. `warnings` holds the rules that a valid record was warned by."""
+    """What became of one record. `warnings` holds the rules that a valid record was warned by.
+
+    An "unchecked" record without an error needs no verdict: it is a dead letter, or its topic is unchecked.
+    """
 
     topic: str
     result: Result

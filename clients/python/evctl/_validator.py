@@ -23,9 +23,11 @@ class Validator:
     """Validates records in a child process. Threads and forked processes may share one validator.
 
     Args:
-        bundle: The file that `evctl bundle` wrote. Give either this or `registry`.
-        registry: The address of a schema registry.
+        bundle: The file that `evctl bundle` wrote. Give this, `registry` or both.
+        registry: The address of a schema registry. With a bundle, the registry resolves schema ids.
         topics: The subject of each topic whose records have no envelope.
+        unchecked: The topics on which records without an envelope pass: names, prefixes that end in *, or "*".
+        require_all: Fails at start-up if a subject is missing or cannot be loaded.
         mode: "enforce" raises errors. "observe" validates in the background, and only reports.
         timeout: The seconds to wait for a verdict, a restart included.
         queue_size: The number of records that may wait when observing.
@@ -43,6 +45,8 @@ class Validator:
         *,
         registry: str | None = None,
         topics: Mapping[str, str] | None = None,
+        unchecked: Sequence[str] = (),
+        require_all: bool = False,
         mode: Literal["enforce", "observe"] = "enforce",
         timeout: float = 5.0,
         queue_size: int = 10_000,
@@ -50,24 +54,34 @@ class Validator:
         binary: str | os.PathLike[str] | None = None,
         args: Sequence[str] = (),
     ) -> None:
-        if bool(bundle) == bool(registry):
-            raise ValueError("give either bundle or registry")
+        if not bundle and not registry:
+            raise ValueError("give bundle, registry or both")
         if mode not in ("enforce", "observe"):
             raise ValueError(f"mode must be 'enforce' or 'observe', not {mode!r}")
         if not 0 < timeout < threading.TIMEOUT_MAX or queue_size < 1:
             raise ValueError("timeout and queue_size must be positive and finite")
         if isinstance(args, str):
             raise TypeError("args must be a list of flags, not a str")
+        if isinstance(unchecked, str):
+            raise TypeError("unchecked must be a list of topics, not a str")
 
-        # The path is absolute because a restart may follow a change of the working directory.
-        source = f"--bundle={os.path.abspath(bundle)}" if bundle else f"--registry={registry}"
-        subjects = [f"--topic={topic}={subject}" for topic, subject in (topics or {}).items()]
-        command = [_binary.find(binary), "serve", "--stdio", source, *subjects, *args]
+        command = [_binary.find(binary), "serve", "--stdio"]
+        if bundle:
+            # The path is absolute because a restart may follow a change of the working directory.
+            command.append(f"--bundle={os.path.abspath(bundle)}")
+        if registry:
+            command.append(f"--registry={registry}")
+        if require_all:
+            command.append("--require-all")
+        command += [f"--topic={topic}={subject}" for topic, subject in (topics or {}).items()]
+        command += [f"--unchecked={topic}" for topic in unchecked]
+        command += args
+
         self._observing = observing = mode == "observe"
         self._registry = _DEFAULT_REGISTRY
         self._sessions = Sessions(lambda: Session(command, timeout, queue_size, Reporter(on_result, observing)))
         weakref.finalize(self, self._sessions.release)
-        if bundle or not observing:
+        if bundle or require_all or not observing:
             self._registry = self._sessions.current().supervisor.start()
 
     def validate(self, topic: str | None, value: Data, key: Data | Key = Key.UNKNOWN, headers: Headers = None) -> None:

@@ -44,6 +44,13 @@ class Enforcing(Case):
     def test_topics(self) -> None:
         self.open(topics={"paid": "order.paid"}).validate("paid", VALID)
 
+    def test_unchecked_topics_pass_and_are_counted(self) -> None:
+        validator = self.open(unchecked=["*"], require_all=True)
+        validator.validate("audit", "text")
+        validator.validate("cache", None)
+        self.assert_works(validator)
+        self.assertEqual(validator.counts, {"valid": 1, "refused": 1, "observed": 0, "unchecked": 2, "skipped": 0})
+
     def test_callback_sees_each_result_and_cannot_raise(self) -> None:
         results = []
 
@@ -80,6 +87,19 @@ class Observing(Case):
         self.assertEqual(validator.counts, {"valid": 2500, "refused": 0, "observed": 2500, "unchecked": 1, "skipped": 0})
         self.assertLess(len(log.output), 10)
 
+    def test_log_has_no_values_and_no_unchecked_topics(self) -> None:
+        def reraise(outcome: evctl.Outcome) -> None:
+            if outcome.error:
+                raise outcome.error
+
+        for callback in None, reraise:
+            with self.assertLogs("evctl") as log, self.open(mode="observe", unchecked=["*"], on_result=callback) as validator:
+                validator.validate("audit", "text")
+                validator.validate("orders", '{"order_id": "o_1", "amount_minor": -77}')
+            (line,) = log.output
+            self.assertIn("'/amount_minor' [envelope/payload-valid]", line)
+            self.assertNotIn("77", line)
+
     def test_full_queue_skips(self) -> None:
         validator = self.open(mode="observe", queue_size=3, on_result=lambda _: None)
         hang(validator)
@@ -102,9 +122,16 @@ class Starting(Case):
             for name in "missing.zip", "evctl.yaml":
                 self.assertRaisesRegex(evctl.StartupError, name, self.open, bundle=bundle().with_name(name), mode=mode)
 
+    def test_misspelt_subject_fails_with_require_all(self) -> None:
+        topics = {"paid": "order.piad"}
+        self.assert_works(self.open(topics=topics))
+        for mode in "enforce", "observe":
+            self.assertRaisesRegex(evctl.StartupError, "order.piad", self.open, topics=topics, require_all=True, mode=mode)
+
     def test_bad_options(self) -> None:
         self.assertRaisesRegex(evctl.StartupError, "cannot run", self.open, binary="sh")
-        cases: list[dict[str, Any]] = [{"bundle": None}, {"registry": "x"}, {"mode": "off"}, {"timeout": 0}, {"queue_size": 0}]
+        self.assertRaisesRegex(TypeError, "list of topics", self.open, unchecked="audit.*")
+        cases: list[dict[str, Any]] = [{"bundle": None}, {"mode": "off"}, {"timeout": 0}, {"queue_size": 0}]
         for options in cases:
             self.assertRaises(ValueError, self.open, **options)
 
