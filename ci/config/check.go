@@ -288,7 +288,11 @@ func (c *Config) checkTopics() error {
 		if strings.Contains(strings.TrimSuffix(name, "*"), "*") {
 			return c.errorAt([]any{"envelope", "topics", name}, "%q is not a valid topic: * may stand only at the end", name)
 		}
-		subject := c.Envelope.Topics[name].Subject
+		topic := c.Envelope.Topics[name]
+		subject := topic.Subject
+		if topic.Unchecked && (topic.Plain || subject != "") {
+			return c.errorAt([]any{"envelope", "topics", name, "unchecked"}, "unchecked cannot be used with plain or subject: keep one")
+		}
 		_, err := evctl.ParseSchemaRef(subject)
 		if err != nil && strings.Contains(subject, "@") {
 			return c.errorAt([]any{"envelope", "topics", name, "subject"}, "%q is not a valid subject: want a name such as order.paid or order.paid@2", subject)

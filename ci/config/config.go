@@ -9,6 +9,7 @@ package config
 
 import (
 	_ "embed"
+	"io/fs"
 	"path"
 	"strings"
 
@@ -141,6 +142,7 @@ type TopicOptions struct {
 	Plain      bool   `yaml:"plain"`
 	Subject    string `yaml:"subject"`
 	Tombstones bool   `yaml:"tombstones"`
+	Unchecked  bool   `yaml:"unchecked"`
 }
 
 // CloudEvents says where CloudEvents are valid, and how they are ordered.
@@ -227,14 +229,20 @@ func (c *Config) Severity(rule string, otherwise evctl.Severity) evctl.Severity 
 func (r Registry) Remote() bool { return r.URL != "" || r.Glue != Glue{} }
 
 // BaselineFile returns where the baseline lives: beside the configuration.
-func (c *Config) BaselineFile() string { return path.Join(c.dir(), "evctl.baseline.yaml") }
+func (c *Config) BaselineFile() string { return path.Join(c.Dir(), "evctl.baseline.yaml") }
 
 // SubjectsDir returns the folder with SUBJECT/subject.yaml for the subjects outside the
 // embedded registry: beside the configuration.
-func (c *Config) SubjectsDir() string { return path.Join(c.dir(), "evctl.subjects") }
+func (c *Config) SubjectsDir() string { return path.Join(c.Dir(), "evctl.subjects") }
 
-// dir is the folder of the configuration file, relative to Root.
-func (c *Config) dir() string { return path.Dir(c.File) }
+// Dir returns the folder, relative to Root, at which the file's paths start: the file's own
+// folder, or the repository's root for a file outside the repository.
+func (c *Config) Dir() string {
+	if dir := path.Dir(c.File); fs.ValidPath(dir) {
+		return dir
+	}
+	return "."
+}
 
 // Position returns the place of a value in the file.
 func (c *Config) Position(keys ...any) evctl.Position {

@@ -319,3 +319,14 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestOutsideFileIsAnchoredAtTheRoot(t *testing.T) {
+	c, err := Parse("../shared/company.yaml", []byte("version: 1\nregistry: {name: events, dir: schemas}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := []string{c.Registry.Dir, c.Exceptions.File, c.BaselineFile()}
+	if want := []string{"schemas", "evctl.exceptions.yaml", "evctl.baseline.yaml"}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

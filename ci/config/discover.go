@@ -54,7 +54,7 @@ func (c *Config) Fill(fsys fs.FS) error {
 }
 
 func (c *Config) fill(fsys fs.FS) (discover.Result, error) {
-	below, err := fs.Sub(fsys, c.dir())
+	below, err := fs.Sub(fsys, c.Dir())
 	if err != nil {
 		return discover.Result{}, err
 	}
@@ -65,12 +65,12 @@ func (c *Config) fill(fsys fs.FS) (discover.Result, error) {
 	files := slices.DeleteFunc(slices.Clone(found.Schemas), func(file string) bool { return discover.IsHelmSchema(below, file) })
 	switch registries := registriesOf(slices.Concat(files, found.Numbered)); {
 	case slices.Contains(registries, c.Registry.Name) || len(registries) == 1 && c.Registry.Name == "":
-		c.Registry.Name, c.Registry.Dir = cmp.Or(c.Registry.Name, registries[0]), path.Join(c.dir(), "schemas")
+		c.Registry.Name, c.Registry.Dir = cmp.Or(c.Registry.Name, registries[0]), path.Join(c.Dir(), "schemas")
 		files = slices.DeleteFunc(files, func(file string) bool { return strings.HasPrefix(file, "schemas/"+c.Registry.Name+"/") })
 	case len(registries) > 1:
 		return found, fmt.Errorf("schemas holds more than one registry (%s): name one as registry.name in evctl.yaml", strings.Join(registries, ", "))
 	}
-	c.Schemas = layoutsOf(files, c.dir())
+	c.Schemas = layoutsOf(files, c.Dir())
 	return found, nil
 }
 

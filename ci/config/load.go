@@ -44,7 +44,7 @@ func Load(dir, file string) (*Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the configuration: %w", err)
 	}
-	rel, err := filepath.Rel(root, file)
+	rel, err := relativeName(root, file)
 	if err != nil {
 		return nil, err
 	}
@@ -54,6 +54,19 @@ func Load(dir, file string) (*Config, error) {
 	}
 	c.Root = root
 	return c, c.Fill(files)
+}
+
+// relativeName returns a file's name relative to root. A file that seems to lie outside may be
+// named through a link to the repository.
+func relativeName(root, file string) (string, error) {
+	if rel, err := filepath.Rel(root, file); err == nil && filepath.IsLocal(rel) {
+		return rel, nil
+	}
+	folder, err := filepath.EvalSymlinks(filepath.Dir(file))
+	if err != nil {
+		return "", err
+	}
+	return filepath.Rel(root, filepath.Join(folder, filepath.Base(file)))
 }
 
 func lookUp(dir, root string) string {
@@ -72,7 +85,7 @@ func lookUp(dir, root string) string {
 }
 
 // Parse reads a configuration from its text. File is its name relative to the
-// repository's root; the paths in the text are relative to the file. Root of
+// repository's root; the paths in the text are relative to [Config.Dir]. Root of
 // the result is empty.
 func Parse(file string, text []byte) (*Config, error) {
 	doc, err := yamldoc.Parse(file, text)
@@ -124,7 +137,7 @@ func (c *Config) anchor() error {
 		if path.IsAbs(*p.path) || strings.Contains(*p.path, `\`) {
 			return c.errorAt(p.keys, "path %q must be relative to this file and use forward slashes", *p.path)
 		}
-		joined := path.Join(c.dir(), *p.path)
+		joined := path.Join(c.Dir(), *p.path)
 		if !fs.ValidPath(joined) && !besides {
 			return c.errorAt(p.keys, "path %q leads out of the repository", *p.path)
 		}

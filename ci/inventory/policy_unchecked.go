@@ -59,7 +59,7 @@ func freshConfig(ctx context.Context, root string) (*config.Config, error) {
 
 // governs reports whether the source's configuration is the nearest one above a file.
 func (s *source) governs(file string) bool {
-	for folder := path.Dir(file); folder != path.Dir(s.config.File); folder = path.Dir(folder) {
+	for folder := path.Dir(file); folder != s.config.Dir(); folder = path.Dir(folder) {
 		hasConfig := slices.ContainsFunc(discover.ConfigNames(), func(name string) bool {
 			_, err := fs.Stat(s.files, path.Join(folder, name))
 			return err == nil

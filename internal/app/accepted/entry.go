@@ -28,7 +28,7 @@ import (
 
 // Folder returns where the entries are: beside the configuration.
 func Folder(cfg *config.Config) string {
-	return path.Join(path.Dir(cfg.File), discover.AcceptedFolder)
+	return path.Join(cfg.Dir(), discover.AcceptedFolder)
 }
 
 // CanCover reports whether an entry can cover the findings of a rule.

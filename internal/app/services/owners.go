@@ -22,7 +22,7 @@ func OfCode(cfg *config.Config, fsys fs.FS) func(file string) string {
 		for folder := path.Dir(file); ; folder = path.Dir(folder) {
 			name, found := names[folder]
 			_, err := fs.Stat(fsys, path.Join(folder, "evctl.yaml"))
-			isOtherProject := err == nil && folder != path.Dir(cfg.File)
+			isOtherProject := err == nil && folder != cfg.Dir()
 			if found || isOtherProject || folder == path.Dir(folder) {
 				return name
 			}

@@ -8,7 +8,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io/fs"
 	"path"
 
 	"github.com/evctl/evctl/ci/config"
@@ -36,8 +35,7 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 		return r, func() error { return nil }, nil
 	}
 	published, close, err := OpenPublished(ctx, cfg, base)
-	var missing *git.Error
-	if errors.As(err, &missing) && (missing.Missing == git.Repository || missing.Missing == git.Git) && layout.Dir != "" {
+	if LacksGit(err) && layout.Dir != "" {
 		return r, func() error { return nil }, nil // the embedded layout needs no git
 	}
 	if err != nil {
@@ -45,6 +43,12 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	}
 	Pair{Current: r, Published: published}.AddLater(r)
 	return r, close, nil
+}
+
+// LacksGit reports whether an error means that there is no git repository, or no git.
+func LacksGit(err error) bool {
+	missing, ok := errors.AsType[*git.Error](err)
+	return ok && (missing.Missing == git.Repository || missing.Missing == git.Git)
 }
 
 // OpenPublished opens the registry at HEAD, which is empty before the first commit.
@@ -85,9 +89,7 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 // Layout returns the schema locations that the configuration lists.
 func Layout(cfg *config.Config) dir.Layout {
 	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
-	if fs.ValidPath(cfg.SubjectsDir()) { // the configuration may lie outside the repository
-		l.Settings = cfg.SubjectsDir()
-	}
+	l.Settings = cfg.SubjectsDir()
 	l.Checkout = cfg.Root
 	l.AllMessages = cfg.AsyncAPI.Messages == "all"
 	for _, s := range cfg.Schemas {
@@ -112,7 +114,7 @@ func Embedded(cfg *config.Config) (dir.Layout, error) {
 	case hasLocal(cfg):
 		return layout, usage.Errorf("create the file where a path under schemas matches it, or "+EmbedHint, "the configuration has no folder for numbered files")
 	default:
-		layout.Dir, layout.Name = path.Join(path.Dir(cfg.File), "schemas"), cmp.Or(layout.Name, "events")
+		layout.Dir, layout.Name = path.Join(cfg.Dir(), "schemas"), cmp.Or(layout.Name, "events")
 	}
 	return layout, nil
 }

@@ -28,6 +28,9 @@ func VerifyLayout(ctx context.Context, cfg *config.Config) error {
 		return err
 	}
 	var errs []error
+	for _, note := range ShadowedLayouts(cfg) {
+		errs = append(errs, errors.New(note))
+	}
 	for _, i := range r.Unmatched() {
 		errs = append(errs, fmt.Errorf("%s: %s matches no file", cfg.Position("schemas", i, "path"), cfg.Schemas[i].Path))
 	}

@@ -50,7 +50,7 @@ func placeFor(ctx context.Context, cfg *config.Config, files fs.FS, existing *di
 			return p, usage.Errorf("add under schemas: "+entry, "%s has no path for a JSON Schema of %s", cfg.File, subject)
 		}
 		layout = sources.Layout(parsed)
-		p.schema = path.Join(path.Dir(cfg.File), "schemas", subject, "1.json")
+		p.schema = path.Join(cfg.Dir(), "schemas", subject, "1.json")
 		p.config = []edit{{cfg.File, edited}}
 	}
 	if !takes(p.schema) {
