@@ -29,6 +29,7 @@ type codec struct {
 	// selected reads the message indexes after a header, and returns the codec of the
 	// message that they select and the remaining bytes. It is nil for most Avro schemas.
 	selected func(wire.Format, []byte) (*codec, []byte, error)
+	messages sync.Map // a name to a *compiledSchema or nil; see asTopicMessage
 
 	// A pair is a copy of a writer's codec that a reader's codec has adapted; see readBy.
 	adapt   func(pair *codec)

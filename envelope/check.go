@@ -18,6 +18,9 @@ type Checker struct {
 	store   *schemaStore
 	fast    *fastValidator
 	topics  *topicTable
+
+	hasLocalSource bool // the schemas are the user's own files
+	isJoined       bool // the source is a result of Files.WithRegistry
 }
 
 // NewChecker returns a Checker. If source is nil, only the envelope is validated, and
@@ -26,7 +29,21 @@ type Checker struct {
 // none of the source's own schemas. So are the registries of packages confluent and glue.
 func NewChecker(source evctl.Source, options Options) *Checker {
 	options = options.withDefaults()
-	return &Checker{options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics)}
+	c := &Checker{
+		options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics),
+		hasLocalSource: isLocal(source), isJoined: idResolverOf(joinedRegistry(source)) != nil,
+	}
+	c.store.directory.ask = c.idResolver(source)
+	c.store.asksRegistry = c.store.directory.ask != nil
+	return c
+}
+
+// idResolver returns nil if the Checker's source resolves no names.
+func (c *Checker) idResolver(source evctl.Source) idResolver {
+	if c.isJoined {
+		return joinedResolver{registry: joinedRegistry(source), bundle: c.store, topics: c.topics}.resolve
+	}
+	return idResolverOf(source)
 }
 
 // Check validates one event and returns all findings, sorted. File is the file name
@@ -58,6 +75,7 @@ type result struct {
 	stub         bool            // see QuarantinedType
 	batch        []result        // of each CloudEvent, if it is a batch
 	plain        bool            // the record has no envelope
+	exempt       bool            // see Judgement.Exempt
 
 	missingSchema schemaKey // the last schema that was looked for in vain
 }

@@ -93,6 +93,7 @@ type decodedEvent struct {
 	codec  *codec
 	data   []byte
 	fields eventFields
+	value  []byte // data, with the message indexes
 }
 
 func (h *wireHeader) hasNestedPayload() bool {
@@ -128,9 +129,10 @@ func (r *recordReader) decode(c *compiledSchema, frame wire.Frame) ([]byte, *dec
 	if event == nil {
 		return nil, nil, nil
 	}
-	data = bytes.Clone(data) // a stream reuses the record's memory
+	value := bytes.Clone(frame.Payload) // a stream reuses the record's memory
+	data = value[len(value)-len(data):]
 	text, err := event.toJSON(data)
-	return text, &decodedEvent{c, selected, data, event.scan(data)}, err
+	return text, &decodedEvent{schema: c, codec: selected, data: data, fields: event.scan(data), value: value}, err
 }
 
 // unlessPlain drops an error that checkPlain will report.
@@ -208,5 +210,5 @@ func (d *customDecoders) decode(schema *evctl.Schema, frame wire.Frame, plain bo
 	if plain && errors.Is(err, errors.ErrUnsupported) {
 		return nil, nil, nil
 	}
-	return text, &decodedEvent{}, err
+	return text, &decodedEvent{value: bytes.Clone(frame.Payload)}, err
 }

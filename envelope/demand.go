@@ -14,9 +14,8 @@ import (
 )
 
 // loadsOnDemand reports whether a Validator loads the named subjects first, and others when a record needs them.
-func (c *Checker) loadsOnDemand(source evctl.Source, subjects []string) bool {
-	namesAny := len(subjects)+len(c.topics.subjects) > 0
-	return namesAny && c.options.FetchTimeout > 0 && !c.options.RequireAll && !isLocal(source)
+func (c *Checker) loadsOnDemand(source evctl.Source) bool {
+	return c.options.FetchTimeout > 0 && !c.options.RequireAll && !isLocal(source)
 }
 
 func isLocal(source evctl.Source) bool {
@@ -87,7 +86,7 @@ func (v *Validator) nextFetch(r *recordReader, found *result, d *demand, tried [
 	isID := missing.name.Format != wire.Bare
 	isInDoubt := found.unchecked || len(found.findings) > 0
 	switch {
-	case isID && loaded.onDemand() && isInDoubt:
+	case isID && (r.isJoined || found.exempt || loaded.onDemand() && isInDoubt):
 		keys = append(keys, missing)
 	case fails && !loaded.lacks(missing.ref.Subject):
 		keys = append(keys, missing)

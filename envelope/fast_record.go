@@ -39,21 +39,53 @@ const confluentPrefix = 5
 
 // fastValue reads what follows a wire header, or a value without one.
 func (r *recordReader) fastValue(key *recordKey, headers []Header, name *wire.Name, text []byte) (*compiledSchema, *InvalidError) {
-	if isObject(text) && (!r.rule.plain || r.rule.mayBeEvent(text)) {
-		return r.fastEnvelope(key, headers, text, &wireHeader{name: *name})
+	mayBeEvent := isObject(text) && (!r.rule.plain || r.rule.mayBeEvent(text))
+	if mayBeEvent {
+		if c, invalid := r.fastEnvelope(key, headers, text, &wireHeader{name: *name}); c != nil || !r.rule.plain {
+			return c, invalid
+		}
 	}
-	c := r.loadedSchema(name)
-	if c == nil || c.err != nil || mayAnnounceCloudEvent(headers) || slices.ContainsFunc(headers, isApicurioID) {
+	if mayAnnounceCloudEvent(headers) || slices.ContainsFunc(headers, isApicurioID) {
 		return nil, nil
 	}
+	c := r.loadedSchema(name)
+	switch {
+	case c == nil:
+		return r.fastUnknownID(key, name.Format, text), nil
+	case c.err != nil, mayBeEvent && !r.mayBeOwnEnvelope(c):
+		return nil, nil
+	}
+	used := r.fastBySchema(key, c, name.Format, text)
+	if used == nil && name.Format == wire.Bare {
+		used = r.fastBySchema(key, r.acceptingVersion(wire.Bare, text), wire.Bare, text)
+	}
+	return used, nil
+}
+
+// fastUnknownID accepts a record whose id no registry can resolve, and notes the warning.
+func (r *recordReader) fastUnknownID(key *recordKey, format wire.Format, text []byte) *compiledSchema {
+	severity, isSet := r.options.Rules[rules.HeaderKnown.ID]
+	if format == wire.Bare || r.store.asksRegistry || severity >= evctl.Error {
+		return nil
+	}
+	used := r.fastBySchema(key, r.acceptingVersion(format, text), format, text)
+	r.warnsOfID = used != nil && (!isSet || severity == evctl.Warning)
+	return used
+}
+
+// fastBySchema returns the payload's schema of a record that c accepts, or else nil. c may be nil.
+func (r *recordReader) fastBySchema(key *recordKey, c *compiledSchema, format wire.Format, text []byte) *compiledSchema {
+	if c == nil {
+		return nil
+	}
 	if c.bytes != nil {
-		return r.fastBinary(key, c, name.Format, text), nil
+		return r.fastBinary(key, c, format, text)
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && !r.role.names() && !mayBeCloudEvent(text, nil)
 	if isPlain && c.accepts(r.role, text) {
-		return c, nil
+		return c
 	}
-	return nil, nil
+	return nil
 }
 
 // loadedSchema returns the schema that a wire header names, or the topic's schema for a
@@ -74,7 +106,7 @@ func (r *recordReader) loadedSchema(name *wire.Name) *compiledSchema {
 	if len(named) == 0 {
 		return nil
 	}
-	return named[0]
+	return r.asTopicMessage(named[0])
 }
 
 // fastEnvelope reads a JSON event. The header may be nil.
@@ -96,8 +128,8 @@ func (r *recordReader) fastEnvelope(key *recordKey, headers []Header, event []by
 		return read.named, nil
 	}
 	switch {
-	case said != invalid || !h.none() || r.rule.plain:
-	case r.hasTopic && read.seen&(1<<eventType) == 0: // it may be no event
+	case said != invalid || !h.none() || r.rule.plain || r.rule.unchecked:
+	case r.hasTopic && !fieldSet(read.seen).has(1<<eventID|1<<eventType): // it may be no event
 	case r.options.CloudEvents.Accept && mayBeCloudEvent(event, nil), mayAnnounceCloudEvent(headers):
 	case fault.Keyword == rules.SchemaKnown.ID && r.mayLackSchemas():
 	case read.named == nil && r.store.loaded.onDemand(): // the findings need the subject
@@ -123,7 +155,9 @@ func (r *recordReader) fastBinary(key *recordKey, c *compiledSchema, format wire
 		return nil
 	}
 	if event := r.eventCodec(selected); event != nil {
-		return r.fastBinaryEvent(key, event, data)
+		if used := r.fastBinaryEvent(key, event, data); used != nil || !r.mayBeOwnEnvelope(c) {
+			return used
+		}
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && r.allowsMessage(c, selected)
 	if !isPlain {

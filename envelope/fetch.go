@@ -23,6 +23,9 @@ const (
 	fullLoadPeriod = 10 * time.Minute // likewise, if it is for all subjects
 )
 
+// outageWait is how long a record that can pass without the registry waits for the retry of a failed fetch.
+const outageWait = 100 * time.Millisecond
+
 // A schemaKey is what a record calls a schema: the name in a wire header, or a ref. With both,
 // the name is known, but not yet for the ref's subject.
 type schemaKey struct {
@@ -50,6 +53,8 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 		return false
 	case key.name.Format != wire.Bare:
 		return c.store.asksRegistry
+	case c.isJoined: // the registry only resolves ids
+		return false
 	case c.store.loaded.onDemand():
 		return true
 	}
@@ -108,7 +113,7 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 
 // fetchVersions fetches one version, or the versions that have an id.
 func (v *Validator) fetchVersions(ctx context.Context, key schemaKey) (learned bool, err error) {
-	schemas, err := askSource(ctx, v.initial.source, key)
+	schemas, err := v.current.Load().askSource(ctx, v.initial.source, key)
 	if err != nil || len(schemas) == 0 {
 		return false, err
 	}
@@ -123,9 +128,9 @@ func (v *Validator) fetchVersions(ctx context.Context, key schemaKey) (learned b
 	return after.size() > before.size(), nil
 }
 
-func askSource(ctx context.Context, source evctl.Source, key schemaKey) ([]*evctl.Schema, error) {
+func (c *Checker) askSource(ctx context.Context, source evctl.Source, key schemaKey) ([]*evctl.Schema, error) {
 	if key.name.Format != wire.Bare {
-		return idResolverOf(source)(ctx, key.name)
+		return c.idResolver(source)(ctx, key.name)
 	}
 	schema, err := source.Get(ctx, key.ref)
 	if errors.Is(err, evctl.ErrNotFound) {

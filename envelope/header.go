@@ -22,6 +22,8 @@ type wireHeader struct {
 	binding   *binding      // nil unless the message's headers announce a CloudEvent
 	decoded   *decodedEvent // nil unless the event was converted from Avro or Protobuf
 	tombstone bool          // the record has no value
+
+	hasEventSchema bool // the Avro or Protobuf schema has the envelope, even if the bytes are broken
 }
 
 // where says what stands before the event.

@@ -17,7 +17,9 @@ import (
 	"github.com/evctl/evctl/envelope/fault"
 	"github.com/evctl/evctl/envelope/protobuf"
 	"github.com/evctl/evctl/envelope/wire"
+	avrofile "github.com/evctl/evctl/internal/schema/avro"
 	protofile "github.com/evctl/evctl/internal/schema/protobuf"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 )
 
 // The Avro and Protobuf parsers are included by default, because a missing opt-in would be noticed
@@ -40,6 +42,30 @@ func compileBinary(schema *evctl.Schema) (*codec, error) {
 	}
 	c.selected, c.adapt, s.own = s.find, s.adapt, c
 	return c, nil
+}
+
+// sameContent reports whether a registry's schema equals a local one, apart from its spelling.
+func sameContent(ctx context.Context, local, remote *evctl.Schema) bool {
+	file := *local
+	file.Message = remote.Message // an id stands for the whole file
+	return sameschema.Same(ctx, &file, remote)
+}
+
+// typeNames returns the full name of an Avro schema's type, or those of a .proto file's messages.
+func typeNames(schema *evctl.Schema) (names []string) {
+	switch schema.Format {
+	case evctl.Avro:
+		if parsed, err := avrofile.Parse(schema); err == nil {
+			names = append(names, parsed.Root.Name)
+		}
+	case evctl.Protobuf:
+		if file, err := protofile.Compile(context.Background(), schema); err == nil {
+			for _, message := range protofile.Ranked(file.Messages()) {
+				names = append(names, string(message.FullName()))
+			}
+		}
+	}
+	return names
 }
 
 func compileAvro(schema *evctl.Schema) (*codec, error) {

@@ -49,6 +49,11 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 		subjects = loaded.types().Subjects(subjects)
 		optional = slices.DeleteFunc(c.usedSubjects(loaded), func(s string) bool { return slices.Contains(subjects, s) })
 		slices.Sort(optional)
+		if len(subjects)+len(optional)+len(loaded.listed) == 0 { // no other request would show a wrong address
+			if _, err := subjectsOf(ctx, source); err != nil {
+				return nil, err
+			}
+		}
 	} else {
 		subjects = loaded.typeSettings.Index(localSubjects(source)).Subjects(subjects)
 	}
@@ -72,6 +77,7 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 		loaded.add(c.store, subject)
 		heartbeat.Beat(ctx)
 	}
+	c.addMessages(loaded)
 	for _, schema := range remoteOnlyVersions(source) {
 		loaded.versions = append(loaded.versions, c.store.recompile(schema))
 	}

@@ -30,6 +30,9 @@ type Judgement struct {
 	// Unchecked means that the event has no error, but its payload or schema id could not be
 	// checked. The rule that reports this is a warning.
 	Unchecked bool
+	// Exempt means that the record is Unchecked by design: it is a dead letter, or
+	// TopicOptions.Unchecked applies.
+	Exempt bool
 	// Warnings is empty for an invalid event.
 	Warnings Warnings
 }

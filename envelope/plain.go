@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -46,7 +47,7 @@ func hasEnvelope(value *jsondoc.Node) bool { return fieldsOf(value).isEnvelope()
 // declared plain, a team's own envelope with event_id, event_type and payload is none.
 func (t *topicRule) isEvent(fields fieldSet) bool {
 	if t.declared && t.plain {
-		return fields.has(namingFields | 1<<schemaVersion | 1<<aggregateVersion)
+		return !t.onlyPlain && fields.has(namingFields|1<<schemaVersion|1<<aggregateVersion)
 	}
 	return fields.isEnvelope()
 }
@@ -142,15 +143,16 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	case j.doc != nil && !c.describesRecord(j.doc.Root, h):
 		return nil
 	}
+	if len(named) == 0 {
+		c = cmp.Or(r.acceptingVersion(name.Format, text), c)
+	}
 	j.plain, j.usedSchema = true, c
 	j.subject, j.result.ref = c.subject(), c.schema.SchemaRef
 	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, h) && c.declares("data")
-	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
-		rule := rules.HeaderKnown
-		rule.Severity = evctl.Error
-		j.add(rule.At(j.start(), "the %s refers to unknown %s; %s", name.Format, name.Schema(), unknownIDHint))
-	}
 	r.checkPlainValue(j, c, name, text)
+	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
+		r.reportUnknownID(j, name)
+	}
 	for i := range j.findings {
 		j.findings[i].Path = strings.TrimPrefix(j.findings[i].Path, "/payload")
 		if j.findings[i].Rule == rules.PayloadUnknownField.ID && r.rule.declared {
@@ -160,8 +162,6 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	evctl.SortFindings(j.findings)
 	return nil
 }
-
-const unknownIDHint = "load the schemas from the serializer's registry, or list the topic in envelope.topics and write the bundle again with that registry"
 
 func (r *recordReader) checkPlainValue(j *fullValidator, c *compiledSchema, name wire.Name, text []byte) {
 	switch {
@@ -202,7 +202,8 @@ func (r *recordReader) expects(schema *evctl.Schema) bool {
 // allowsMessage reports whether a plain record may be the selected message of a .proto file.
 // Any message is allowed, unless the topic's subject stands for one of them.
 func (r *recordReader) allowsMessage(c *compiledSchema, selected *codec) bool {
-	pinned := r.rule.declared && r.rule.subject.Subject != "" && c.schema.Message != ""
+	subject := r.rule.subject.Subject
+	pinned := c.schema.Message != "" && subject != "" && (r.rule.declared || subject == c.schema.Message)
 	return !pinned || selected == c.bytes
 }
 
@@ -212,7 +213,10 @@ func (r *recordReader) plainSchema(ctx context.Context, j *fullValidator, named 
 	if len(named) > 0 {
 		i := slices.IndexFunc(named, r.expects)
 		writer := r.store.compileNamed(named[max(i, 0)])
-		if i < 0 || !r.role.names() {
+		if i < 0 {
+			writer = r.asTopicMessage(writer)
+		}
+		if !r.expects(writer.schema) || !r.role.names() {
 			return writer, nil
 		}
 		reader, err := j.schemaFor(ctx, r.store, r.role.with)

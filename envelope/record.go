@@ -15,10 +15,11 @@ import (
 // it: open finds out what a record is, and check validates the result.
 type recordReader struct {
 	*Checker
-	role     Role
-	rule     *topicRule
-	hasTopic bool
-	custom   *customDecoders // nil without Stream.Decode
+	role      Role
+	rule      *topicRule
+	hasTopic  bool
+	warnsOfID bool            // a result of validateFast; a Validator has a reader for each record
+	custom    *customDecoders // nil without Stream.Decode
 }
 
 // eventReader returns a reader for which every record must be an event.
@@ -79,6 +80,7 @@ func (r *recordReader) unframe(ctx context.Context, headers []Header, schemaID, 
 		return nil, h, err
 	}
 	event, decoded, err := r.decode(c, frame)
+	h.hasEventSchema = decoded != nil
 	isPlain := r.rule.plain && (c != nil || r.rule.subject.Subject != "")
 	switch {
 	case err != nil:
@@ -171,7 +173,40 @@ func (r *recordReader) check(ctx context.Context, file string, text []byte, h *w
 	if mayBeForeign && j.cloud == nil && j.event != nil && isForeign(j.event) {
 		r.foreign(j, h)
 	}
+	looksLikeEvent := j.cloud == nil && j.event != nil || h != nil && h.hasEventSchema
+	if err == nil && looksLikeEvent && j.failsBeyondID() && r.rule.declared && r.rule.subject.Subject != "" {
+		return r.checkOwnEnvelope(ctx, j, text, h)
+	}
 	return j.result, err
+}
+
+// checkOwnEnvelope reads an invalid event again as a plain record, since the topic's subject may
+// describe a team's own envelope. It returns the result that applies.
+func (r *recordReader) checkOwnEnvelope(ctx context.Context, asEvent *fullValidator, text []byte, h *wireHeader) (result, error) {
+	if h != nil && h.decoded != nil {
+		text = h.decoded.value
+	}
+	if h != nil {
+		h = &wireHeader{name: h.name, err: h.err}
+	}
+	plain, rule := *r, *r.rule
+	plain.rule, rule.onlyPlain = &rule, true
+	j := &fullValidator{options: r.options, role: r.role, file: asEvent.file}
+	if err := plain.checkPlain(ctx, j, text, h); err != nil || j.usedSchema == nil || j.unchecked {
+		return asEvent.result, err
+	}
+	isValid := !j.failsBeyondID() && r.mayBeOwnEnvelope(j.usedSchema)
+	explainsBetter := asEvent.usedSchema == nil && j.usedSchema.declares("payload")
+	if isValid || explainsBetter {
+		return j.result, nil
+	}
+	return asEvent.result, nil
+}
+
+// mayBeOwnEnvelope reports whether a schema's verdict counts for a record that looks like an event.
+// A reader ignores undeclared fields, so a payload's schema could accept any faulty event.
+func (r *recordReader) mayBeOwnEnvelope(c *compiledSchema) bool {
+	return r.rule.subject.Subject != "" && (!r.role.reads || c.bytes != nil || c.declares("payload"))
 }
 
 func (r *recordReader) checkTombstone(j *fullValidator) {

@@ -23,8 +23,8 @@ type initialSource struct {
 // the packages dir, confluent and glue.
 //
 // With Options.FetchTimeout and a remote registry, it loads the given subjects and those of
-// Options.Topics, and any other subject when a record needs it. If neither names a subject,
-// or with Options.RequireAll, nothing is left for later.
+// Options.Topics, and any other subject when a record needs it. With
+// Options.RequireAll, nothing is left for later.
 //
 // A schema that cannot be loaded is reported to Options.Logger and Options.LoadObserver, and
 // its records fail; with Options.RequireAll it is an error here. A source that cannot be read
@@ -32,13 +32,19 @@ type initialSource struct {
 // Such a validator starts as soon as a registry has been silent for a second, and its records
 // are unchecked until the schemas arrive.
 func NewValidator(ctx context.Context, source evctl.Source, options Options, subjects ...string) (*Validator, error) {
+	if registry := joinedRegistry(source); registry != nil {
+		if idResolverOf(registry) == nil {
+			return nil, errors.New("the source of WithRegistry resolves no schema ids: pass a registry of package confluent or glue")
+		}
+		options.FetchTimeout = cmp.Or(options.FetchTimeout, registryTimeout)
+	}
 	c := NewChecker(source, options)
 	if err := cmp.Or(options.observable(), c.topics.err); err != nil {
 		return nil, err
 	}
 	fetches := options.FetchTimeout > 0
 	none := &loadedSchemas{typeSettings: c.store.typeSettings}
-	if c.loadsOnDemand(source, subjects) {
+	if c.loadsOnDemand(source) {
 		none.asked = map[string]bool{}
 	}
 	c.store = none.seal(c.options, fetches && c.store.asksRegistry)
@@ -46,7 +52,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 	v.current.Store(c)
 
 	_, isRemote := source.(remoteLister)
-	findsSubjects := isRemote || isLocal(source) || len(subjects) > 0 || none.onDemand()
+	findsSubjects := isRemote || isLocal(source) || len(subjects) > 0 || none.onDemand() && len(c.topics.subjects) > 0
 	canRecover := fetches && options.Mode != Enforce && !options.RequireAll && findsSubjects
 	if canRecover {
 		v.startObserving(ctx)

@@ -121,6 +121,8 @@ type schemaStore struct {
 	compiled map[evctl.SchemaRef]*compiledSchema
 	absent   map[evctl.SchemaRef]*compiledSchema
 	named    *sync.Map // *evctl.Schema to *compiledSchema; see compileNamed
+
+	streamSubjects sync.Map // the set of names that may be those of Protobuf messages
 }
 
 func newSchemaStore(source evctl.Source, options Options) *schemaStore {
@@ -130,8 +132,7 @@ func newSchemaStore(source evctl.Source, options Options) *schemaStore {
 		absent:   map[evctl.SchemaRef]*compiledSchema{},
 		named:    &sync.Map{},
 	}
-	l.directory = &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all, ask: idResolverOf(source)}
-	l.asksRegistry = l.directory.ask != nil
+	l.directory = &directory{known: map[wire.Name][]*evctl.Schema{}, list: l.all}
 	l.typeSettings = options.typeSettings(source)
 	l.typeIndex.Store(l.typeSettings.Index(localSubjects(source)))
 	return l
@@ -223,6 +224,9 @@ func (l *schemaStore) fetch(ctx context.Context, ref evctl.SchemaRef) (*compiled
 // get asks the source. A registry without a name answers to the default name.
 func (l *schemaStore) get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
 	schema, err := l.source.Get(ctx, ref)
+	if _, mayBeMessage := l.streamSubjects.Load(ref.Subject); mayBeMessage && ref.Registry == "" && errors.Is(err, evctl.ErrNotFound) {
+		return l.getMessage(ctx, ref)
+	}
 	if !isLocal(l.source) || ref.Registry != bundlefile.DefaultRegistry || !errors.Is(err, evctl.ErrNotFound) {
 		return schema, err
 	}

@@ -186,13 +186,14 @@ type stream struct {
 
 func (c *Checker) newStream(in Stream) *stream {
 	reader := c.topicReader(c.options.Role, in.Topic)
-	useTopic := reader.hasTopic && reader.rule.declared && in.Subject.Subject == ""
+	useTopic := reader.hasTopic && reader.rule.declared && !reader.rule.unchecked && in.Subject.Subject == ""
 	if !useTopic {
 		reader.rule = &topicRule{plain: in.Plain, tombstones: true}
 		if in.Plain {
 			reader.rule.subject = in.Subject
 		}
 	}
+	c.store.streamSubjects.Store(reader.rule.subject.Subject, true)
 	if in.Decode != nil {
 		reader.custom = &customDecoders{create: in.Decode, bySchema: map[*evctl.Schema]decoder{}}
 	}

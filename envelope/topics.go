@@ -24,12 +24,13 @@ type TopicOptions struct {
 	Plain bool `json:"plain,omitempty"`
 	// Subject is the schema of the topic's plain records: "order.paid" for the latest
 	// version, or "order.paid@2". A wire header must name a version of this subject.
-	// Subject implies Plain.
+	// If the schemas come only from a registry, "order.paid" means any version. The full name
+	// of a Protobuf message is a subject too. Subject implies Plain.
 	Subject string `json:"subject,omitempty"`
 	// Tombstones allows records whose value is nil. An empty value is no tombstone.
 	Tombstones bool `json:"tombstones,omitempty"`
-	// Unchecked lets a writer's records without the envelope pass, and counts them as unchecked.
-	// It excludes Plain and Subject.
+	// Unchecked lets a Validator pass records without the envelope, and count them as unchecked.
+	// It excludes Plain and Subject. A [Stream] ignores such an entry.
 	Unchecked bool `json:"unchecked,omitempty"`
 }
 
@@ -39,6 +40,9 @@ type topicRule struct {
 	subject    evctl.SchemaRef
 	tombstones bool
 	declared   bool // the rule is an entry of Options.Topics
+	listed     bool // that entry is not "*"
+	unchecked  bool
+	onlyPlain  bool // no record is read as an event; see checkOwnEnvelope
 }
 
 // A topicTable finds the rule of a topic.
@@ -67,7 +71,10 @@ func newTopicTable(topics map[string]TopicOptions) *topicTable {
 }
 
 func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
-	rule := &topicRule{plain: o.Plain || o.Subject != "", tombstones: o.Tombstones, declared: true}
+	rule := &topicRule{plain: o.Plain || o.Subject != "", tombstones: o.Tombstones, declared: true, listed: pattern != "*", unchecked: o.Unchecked}
+	if rule.unchecked && rule.plain {
+		return errors.New("unchecked excludes plain and subject; remove one")
+	}
 	name, _, hasVersion := strings.Cut(o.Subject, "@")
 	if hasVersion {
 		if rule.subject, err = evctl.ParseSchemaRef(o.Subject); err != nil {

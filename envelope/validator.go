@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
 )
 
@@ -112,7 +113,7 @@ func (v *Validator) validateAndObserve(r *recordReader, key *recordKey, headers 
 	}
 	start := time.Now()
 	v.validate(&j, r, key, headers, schemaID, value)
-	if j.Subject == "" {
+	if j.Subject == "" && !j.Exempt {
 		j.Subject = r.typeOf(schemaID, value)
 	}
 	j.Refused = j.Err != nil && r.options.Mode == Enforce
@@ -126,6 +127,10 @@ func (v *Validator) validateAndObserve(r *recordReader, key *recordKey, headers 
 
 // validate sets the verdict in j, and the subject if validation finds it. It logs the warnings.
 func (v *Validator) validate(j *Judgement, r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) {
+	if len(headers) > 0 && r.isDeadLetter(headers) || r.rule.unchecked && r.isPlainlyNoEvent(headers, schemaID, value) {
+		j.Unchecked, j.Exempt = true, true
+		return
+	}
 	c, invalid := r.validateFast(key, headers, schemaID, value)
 	j.Subject = c.subject()
 	switch {
@@ -133,6 +138,8 @@ func (v *Validator) validate(j *Judgement, r *recordReader, key *recordKey, head
 		j.Err = invalid
 	case c == nil:
 		*j = v.validateInFull(r, key, headers, schemaID, value)
+	case r.warnsOfID:
+		j.Warnings.add(rules.HeaderKnown.ID)
 	}
 	if key != nil && key.wrong && j.Err == nil {
 		r.judgeKey(j, key)
@@ -155,16 +162,19 @@ func (v *Validator) validateInFull(r *recordReader, key *recordKey, headers []He
 		}
 		if missing, ok := v.nextFetch(r, &found, demand, tried); ok {
 			tried = append(tried, missing)
+			if v.fetches.failing.Load() && r.passesInOutage(&found) {
+				deadline = time.Now().Add(min(time.Until(deadline), outageWait))
+			}
 			err := v.awaitFetch(missing, deadline)
 			if err == nil {
 				r.Checker = v.current.Load()
 				continue
 			}
-			found = r.notFetched(found, err)
+			found = r.inOutage(found, err)
 		}
 		subject := cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
 		if !found.fails() {
-			return Judgement{Subject: subject, Unchecked: found.unchecked, Warnings: warningsOf(found.findings)}
+			return Judgement{Subject: subject, Unchecked: found.unchecked, Exempt: found.exempt, Warnings: warningsOf(found.findings)}
 		}
 		invalid := &InvalidError{event: text[:min(len(text), r.options.MaxBytes)]}
 		invalid.found.Store(new(found.findings))
@@ -187,6 +197,7 @@ func (r *recordReader) read(ctx context.Context, key *recordKey, headers []Heade
 		}
 	}
 	found, err := r.check(ctx, "event", text, h)
+	r.exempt(&found, text, h)
 	if key != nil {
 		key.compareParsed(&found)
 	}

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/syntax/jsondoc"
 )
 
 // A Violation is a finding about one event, in structured form.
@@ -17,13 +19,33 @@ type Violation struct {
 	Found    string         `json:"found,omitempty"`    // the actual value, if the message states one
 	Message  string         `json:"message"`
 	Severity evctl.Severity `json:"severity"`
+	Missing  string         `json:"-"` // the required member that the object at Pointer lacks, if any
+}
+
+// Field returns the JSON pointer of the field at fault. For a missing field, Pointer is that of the object.
+func (v Violation) Field() string {
+	if v.Missing == "" {
+		return v.Pointer
+	}
+	return v.Pointer + "/" + jsondoc.EscapePointer(v.Missing)
+}
+
+// missingMember returns the name of a missing member, which a finding has in its key, or "".
+func missingMember(f evctl.Finding) (name string) {
+	switch {
+	case f.Rule == rules.PayloadValid.ID:
+		_, name, _ = strings.Cut(f.Key, " ") // after the keyword
+	case f.Rule == rules.FieldRequired.ID, f.Rule == rules.CloudeventAttribute.ID && f.Path == "":
+		name = f.Key
+	}
+	return name
 }
 
 // Violations returns all violations, in the order of Findings.
 func (e *InvalidError) Violations() []Violation {
 	var all []Violation
 	for _, f := range e.Findings() {
-		v := Violation{Rule: f.Rule, Pointer: f.Path, Message: f.Message, Severity: f.Severity}
+		v := Violation{Rule: f.Rule, Pointer: f.Path, Message: f.Message, Severity: f.Severity, Missing: missingMember(f)}
 		v.Found, v.Expected = contrast(f.Message)
 		v.Offset = e.offsetOf(f.Position.Line, f.Position.Column)
 		if f.Position.EndLine > 0 {

@@ -11,15 +11,15 @@ import (
 	"github.com/evctl/evctl/envelope/rules"
 )
 
-const watchedCount = 2
+const watchedCount = 3
 
 // watchedRules lists the rules whose warnings a Validator counts and logs.
 func watchedRules() [watchedCount]*evctl.Rule {
-	return [...]*evctl.Rule{&rules.RecordKey, &rules.PayloadLogicalValue}
+	return [...]*evctl.Rule{&rules.RecordKey, &rules.PayloadLogicalValue, &rules.HeaderKnown}
 }
 
 // Warnings is a set of rules that a record violates without being invalid. It can hold
-// envelope/record-key and envelope/payload-logical-value. The zero value is empty.
+// envelope/record-key, envelope/payload-logical-value and envelope/header-known. The zero value is empty.
 type Warnings struct{ has [watchedCount]bool }
 
 // Rules yields the ids of the rules.

@@ -1,0 +1,71 @@
+package envelope
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl/envelope/wire"
+)
+
+// isDeadLetter reports whether a writer sends a dead letter of Spring Kafka or Kafka Connect to a
+// topic without checks of its own. A refusal would make the consumer retry its record for ever.
+func (r *recordReader) isDeadLetter(headers []Header) bool {
+	if !r.hasTopic || r.role.reads || r.rule.listed && !r.rule.unchecked {
+		return false
+	}
+	return slices.ContainsFunc(headers, func(h Header) bool {
+		switch h.Key {
+		case "kafka_dlt-original-topic", "kafka_dlt-exception-fqcn", "kafka_original-topic", "__connect.errors.topic":
+			return true
+		}
+		return false
+	})
+}
+
+// isPlainlyNoEvent recognizes most records without the envelope, without parsing or allocating.
+func (r *recordReader) isPlainlyNoEvent(headers []Header, schemaID, value []byte) bool {
+	frame, err := splitRecord(schemaID, value, r.options.MaxBytes)
+	switch {
+	case err != nil, r.options.CloudEvents.Accept && (mayAnnounceCloudEvent(headers) || mayBeCloudEvent(frame.Payload, nil)):
+		return false
+	case isObject(frame.Payload) || isObject(value):
+		return !mayHaveEnvelope(frame.Payload)
+	}
+	c := r.loadedSchema(&frame.Name)
+	if c == nil || c.bytes == nil {
+		return frame.Format == wire.Bare || !r.store.asksRegistry
+	}
+	selected, _, err := c.bytes.behind(frame.Format, frame.Payload)
+	return err == nil && r.eventCodec(selected) == nil
+}
+
+// isMeantAsEvent reports whether a checked record has the envelope, or is an accepted CloudEvent
+// with a known schema.
+func (r *recordReader) isMeantAsEvent(found *result, text []byte, h *wireHeader) bool {
+	switch {
+	case found.cloud != nil:
+		return found.subject != ""
+	case found.batch != nil:
+		return slices.ContainsFunc(found.batch, func(one result) bool { return one.subject != "" })
+	case h != nil && h.hasEventSchema:
+		return true
+	case found.doc != nil:
+		return hasEnvelope(found.doc.Root)
+	}
+	_, hasID := r.fast.textOf(text, eventID) // the text is cut, too large, or no JSON
+	_, hasType := r.fast.textOf(text, eventType)
+	return hasID && hasType
+}
+
+const uncheckedHint = `; to leave unlisted topics alone, set "*": {unchecked: true} under envelope.topics, or the option unchecked`
+
+// exempt lets a record that is no event pass on an unchecked topic. On an unlisted topic, the
+// findings name that setting.
+func (r *recordReader) exempt(found *result, text []byte, h *wireHeader) {
+	switch {
+	case r.isMeantAsEvent(found, text, h):
+	case r.rule.unchecked:
+		*found = result{unchecked: true, exempt: true, missingSchema: found.missingSchema}
+	case r.hasTopic && !r.rule.listed && found.usedSchema == nil && len(found.findings) > 0:
+		found.findings[0].Message += uncheckedHint
+	}
+}

@@ -1,0 +1,108 @@
+package envelope
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
+)
+
+// joinedRegistry returns the registry of [Files.WithRegistry], or nil for any other source.
+func joinedRegistry(source evctl.Source) evctl.Source {
+	if files, ok := source.(*Files); ok && files != nil {
+		return files.registry
+	}
+	return nil
+}
+
+// A joinedResolver resolves a registry's ids to the subjects of a bundle, whose names often
+// differ: the registry's orders-value may be the bundle's OrderPlaced.
+type joinedResolver struct {
+	registry evctl.Source
+	bundle   *schemaStore
+	topics   *topicTable
+}
+
+// resolve implements idResolver. An id stands for the bundled versions with the same content.
+// Any other schema becomes a remote-only version of the bundled subjects that it belongs to.
+func (r joinedResolver) resolve(ctx context.Context, name wire.Name) (schemas []*evctl.Schema, _ error) {
+	remotes, err := idResolverOf(r.registry)(ctx, name)
+	if err != nil || len(remotes) == 0 {
+		return nil, err
+	}
+	bundled, err := r.bundle.versions(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, local := range withContent(ctx, bundled, remotes[0]) { // an id is one text
+		own := *local
+		own.HasRuleSet = remotes[0].HasRuleSet
+		schemas = append(schemas, &own)
+	}
+	if len(schemas) > 0 {
+		return schemas, nil
+	}
+	for _, remote := range remotes {
+		related, err := r.relatedVersions(ctx, bundled, remote)
+		if err != nil {
+			return nil, err
+		}
+		if len(related) == 0 {
+			related = []*evctl.Schema{remote}
+		}
+		for _, local := range slices.CompactFunc(related, func(a, b *evctl.Schema) bool { return a.Subject == b.Subject }) {
+			own := *remote
+			own.Registry, own.Subject, own.Message = bundlefile.RemoteOnly, local.Subject, local.Message
+			schemas = append(schemas, &own)
+		}
+	}
+	return schemas, nil
+}
+
+// relatedVersions returns bundled versions of the subjects that a registry's subject stands for,
+// by its name or else by a version that both have.
+func (r joinedResolver) relatedVersions(ctx context.Context, bundled []*evctl.Schema, remote *evctl.Schema) (related []*evctl.Schema, _ error) {
+	names := typeNames(remote)
+	for _, local := range slices.Backward(bundled) {
+		if local.Format == remote.Format && r.isNamedAfter(remote.Subject, names, local) {
+			related = append(related, local)
+		}
+	}
+	if len(related) > 0 {
+		return related, nil
+	}
+	history, err := r.registry.Versions(ctx, remote.Subject)
+	if err != nil && !errors.Is(err, evctl.ErrNotFound) {
+		return nil, err
+	}
+	for _, version := range history {
+		related = append(related, withContent(ctx, bundled, version)...)
+	}
+	return related, nil
+}
+
+// isNamedAfter reports whether a serializer's naming strategy gives the subject to a bundled schema.
+// The schema must also share one of the type names, since a serializer registers any record that it gets.
+func (r joinedResolver) isNamedAfter(subject string, names []string, local *evctl.Schema) bool {
+	topic := strings.TrimSuffix(subject, "-value") // Glue has no suffix
+	rule := r.topics.find(topic)
+	byTopic := topic == local.Subject || rule.listed && r.bundle.sameSubject(rule.subject.Subject, local.Subject)
+	if len(names) == 0 {
+		return byTopic
+	}
+	return slices.ContainsFunc(names, func(name string) bool {
+		byRecord := subject == name || strings.HasSuffix(subject, "-"+name)
+		return (byTopic || byRecord) && slices.Contains(typeNames(local), name)
+	})
+}
+
+// withContent returns the versions that equal a registry's schema.
+func withContent(ctx context.Context, versions []*evctl.Schema, remote *evctl.Schema) []*evctl.Schema {
+	return slices.DeleteFunc(slices.Clone(versions), func(v *evctl.Schema) bool {
+		return v.Format != remote.Format || !sameContent(ctx, v, remote)
+	})
+}
