@@ -177,3 +177,17 @@ func TestFindingASubjectTakesNoMemory(t *testing.T) {
 		}
 	}
 }
+
+func TestProducersAllocateNothing(t *testing.T) {
+	files := producerBundle(t)
+	joined, alone := newProducer(t, files.WithRegistry(producerRegistry()), nil), newProducer(t, files, nil)
+	for name, c := range producerCases() {
+		value := []byte(c.value)
+		for p, result := range map[*producer]string{joined: c.joined, alone: c.alone} {
+			got := testing.AllocsPerRun(20, func() { p.ValidateForTopic(envelope.Writer(), c.topic, nil, value) })
+			if got > 0 && (result == "valid" || result == "warned") {
+				t.Errorf("%s, %s: %v allocations, want none", name, result, got)
+			}
+		}
+	}
+}

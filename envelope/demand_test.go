@@ -147,7 +147,7 @@ func TestObservingStartWaitsOnlyWhileTheRegistryAnswers(t *testing.T) {
 			options.Observer = func(j envelope.Judgement) { rules = append(rules, j.Rule()) }
 			ctx, cancel := context.WithCancel(t.Context())
 			start := time.Now()
-			v, err := envelope.NewValidator(ctx, registry, options)
+			v, err := envelope.NewValidator(ctx, registry, options, "paid.json", "paid.avro", "paid.proto", "event.avro", "event.json")
 			cancel()
 			if waited := time.Since(start); err != nil || waited > 3*time.Second {
 				t.Fatalf("waited %s on the fake clock: %v", waited, err)

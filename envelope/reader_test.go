@@ -135,7 +135,7 @@ func TestReaderWithoutTheWritersSchema(t *testing.T) {
 		down, registered bool
 	}{{"unknown", false, false}, {"down", true, true}, {"fetched", false, true}} {
 		registry := readerRegistry()
-		v := newValidator(t, registry, envelope.Options{FetchTimeout: fetchOptions().FetchTimeout, Logger: fetchOptions().Logger})
+		v := newValidator(t, registry, envelope.Options{RequireAll: true, FetchTimeout: fetchOptions().FetchTimeout, Logger: fetchOptions().Logger})
 		if registry.down = test.down; test.registered {
 			registry.register("state.avro", evctl.Avro, avroState)
 		}

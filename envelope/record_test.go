@@ -167,6 +167,7 @@ func TestMalformedTopicOptions(t *testing.T) {
 func agreesWithStream(t testing.TB, role envelope.Role) func(t *testing.T, topic string, value []byte) {
 	options := recordOptions()
 	options.Role, options.Window, options.Aggregates = role, 1, 1
+	options.Rules = map[string]evctl.Severity{"envelope/header-known": evctl.Error} // only a Validator lowers the default
 	files := listed{recordRegistry()}
 	v, checker := newValidator(t, files, options), envelope.NewChecker(files, options)
 	return func(t *testing.T, topic string, value []byte) {

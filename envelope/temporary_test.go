@@ -13,7 +13,7 @@ import (
 func TestImpossibleNumbersAreNotTemporary(t *testing.T) {
 	registry := readerRegistry()
 	options := fetchOptions()
-	options.Topics = nil
+	options.Topics, options.RequireAll = nil, true
 	v := newValidator(t, registry, options)
 	registry.down = true
 	for event, want := range map[string]bool{

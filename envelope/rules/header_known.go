@@ -13,12 +13,15 @@ same schema. GUIDs and Avro fingerprints can be computed from local schema files
 ` + "`registry.url`" + ` or ` + "`registry.glue`" + ` so that evctl can look them up (` + "`evctl bundle`" + ` stores them in the bundle). If the ids
 belong to a different registry, set the rule to off.
 
-The finding is an error if the registry was asked and does not know the id, and for a record without an envelope on a
-topic that has options. A configured severity applies in every case.
+The finding is an error if the registry was asked and does not know the id. A configured severity applies in every case.
 
-A record with an unknown id passes in only one case: no registry can be asked, and the source has no id for the
-event's schema. The record must also be a JSON event or a CloudEvent. Such a JSON event is counted as unchecked. To refuse
-these records, set the rule to error.
+Two kinds of record pass with a warning if no registry can be asked, or if the registry of a producer with a bundle is down:
+
+- A JSON event or a CloudEvent, if the source has no id for its schema. Such a JSON event is counted as unchecked.
+- A producer's record on a topic that names a subject, if a bundled version of that subject accepts the record.
+
+For any other record without an envelope on a topic that has options, the finding is an error. To check every id, give
+the producer the registry option beside its bundle. To refuse all unknown ids, set the rule to error.
 
 A GUID is the MD5 hash of the text that the registry stores. evctl needs the registry for the GUID of a schema with
 references, metadata or rules, and for a Protobuf file that the registry has reformatted.
