@@ -24,7 +24,7 @@ func newBundle(a *app) *cobra.Command {
 		Short: "Write the registry's schemas to one file for go:embed",
 		Long: `Write every version that evctl registry ls lists, its references and the validation
 settings to one file, which a producer embeds and loads with envelope.FromBundle.
-Each version is compiled, and those that cannot validate events are named.
+If the latest version of a subject does not compile, nothing is written and the exit code is 1.
 
 If a remote registry is configured, the bundle includes its schema ids and GUIDs. The
 same schemas, ids and settings always give the same bytes. A bundle that was modified
@@ -39,7 +39,7 @@ or is listed under bundles in evctl.yaml.`,
 	}
 	c.Flags().StringVarP(&f.out, "output", "o", "contracts.zip", "`FILE` to write; - is standard output")
 	c.Flags().BoolVar(&f.check, "check", false, "write nothing; exit with 1 if the file is stale")
-	c.Flags().BoolVar(&f.requireAll, "require-all", false, "write nothing and exit with 1 if the latest version of a subject does not compile")
+	c.Flags().BoolVar(&f.requireAll, "require-all", false, "also fail for a schema that needs a file outside the repository")
 	c.Flags().StringVar(&f.base, "base", "", "count all edits of a file since the branch left `REF` as one version, as a merge does")
 	c.Flags().BoolVar(&f.offline, "offline", false, "do not contact the remote registry; schema ids are neither written nor checked")
 	a.registryFlag(c, "offline")
@@ -66,7 +66,8 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	}
 	f.warn(a, warnings)
 	f.warnOfOtherIDs(a)
-	if f.requireAll && validate.HasProblems(ctx, bundle) {
+	if validate.HasProblems(ctx, bundle, f.requireAll) {
+		fmt.Fprintln(a.stderr, "evctl: no bundle was written: correct the schemas that cannot validate events, or list their files under exclude in evctl.yaml")
 		return errFindings
 	}
 	if !f.check {

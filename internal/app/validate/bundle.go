@@ -66,6 +66,7 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	if bundle, err = envelope.BundleSchemas(versions, producerOptions(cfg, store.Local)); err != nil {
 		return nil, nil, err
 	}
+	warnings = append(warnings, sources.ShadowedLayouts(cfg)...)
 	warnings = append(warnings, logicalWarnings(ctx, cfg, versions)...)
 	if note := unenforced.Note(versions); note != "" {
 		warnings = append(warnings, note)
@@ -131,10 +132,14 @@ func compileBundle(ctx context.Context, bundle []byte) (failures []string, _ err
 	return failures, nil
 }
 
-// HasProblems reports whether a validator with envelope.Options.RequireAll refuses a bundle.
-func HasProblems(ctx context.Context, bundle []byte) bool {
-	_, loaded, err := loadBundle(ctx, bundle)
-	return err != nil || len(loaded.Problems) > 0
+// HasProblems reports whether the latest version of a subject does not compile. A schema with a
+// declared reference to outside the repository has no fault to repair, so it counts only with requireAll.
+func HasProblems(ctx context.Context, bundle []byte, requireAll bool) bool {
+	files, loaded, err := loadBundle(ctx, bundle)
+	return err != nil || slices.ContainsFunc(loaded.Problems, func(p envelope.LoadProblem) bool {
+		v, err := files.Get(ctx, p.Ref)
+		return requireAll || err != nil || len(v.Opaque) == 0
+	})
 }
 
 func loadBundle(ctx context.Context, bundle []byte) (files *envelope.Files, loaded envelope.LoadReport, err error) {

@@ -20,6 +20,9 @@ type BundleVerdict struct {
 func CheckBundle(ctx context.Context, cfg *config.Config, file, base string, fresh []byte) (BundleVerdict, error) {
 	stale, err := StaleParts(ctx, cfg, file, fresh)
 	verdict := BundleVerdict{Stale: stale, Base: base}
+	if err == nil && len(stale) == 0 {
+		verdict.Warnings = missingIDs(ctx, file, fresh)
+	}
 	if err != nil || len(stale) == 0 || base != "" {
 		return verdict, err
 	}

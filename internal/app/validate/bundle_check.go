@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -21,7 +22,7 @@ import (
 )
 
 // StaleParts says how the bundle in a file differs from a fresh result of [Bundle]. Compression,
-// spacing and line ends do not count, and registry ids count only with a remote registry.
+// spacing and line ends do not count, nor does an id that the file lacks: a push creates ids after the commit.
 func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []byte) ([]string, error) {
 	data, err := os.ReadFile(file)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -50,12 +51,6 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 	for _, v := range c.compare(ctx, got, bundledVersions(ctx, want)) {
 		stale = append(stale, v.Message)
 	}
-	stored := remoteOnlyNames(data)
-	for _, name := range remoteOnlyNames(fresh) {
-		if !slices.Contains(stored, name) {
-			stale = append(stale, "the remote registry's "+name+" is missing")
-		}
-	}
 	return stale, nil
 }
 
@@ -68,12 +63,37 @@ func sameSettings(cfg *config.Config, got, want envelope.Options) bool {
 	return reflect.DeepEqual(got, want)
 }
 
+// missingIDs warns of the ids that a fresh bundle has, and the bundle in a file lacks.
+func missingIDs(ctx context.Context, file string, fresh []byte) []string {
+	data, _ := os.ReadFile(file) // StaleParts has read the file
+	stored := namesWithIDs(ctx, data)
+	missing := slices.DeleteFunc(namesWithIDs(ctx, fresh), func(name string) bool { return slices.Contains(stored, name) })
+	if len(missing) == 0 {
+		return nil
+	}
+	return []string{"the bundle lacks the ids of " + strings.Join(missing, ", ") + "; write it again only if a validator reads it without the registry option"}
+}
+
+// namesWithIDs lists the versions of a readable bundle that have an id.
+func namesWithIDs(ctx context.Context, bundle []byte) (names []string) {
+	files, err := envelope.FromBundle(bundle)
+	if err != nil {
+		return nil
+	}
+	for _, v := range bundledVersions(ctx, files) {
+		if sources.HasID(v) {
+			names = append(names, versionName(v))
+		}
+	}
+	return append(names, remoteOnlyNames(bundle)...)
+}
+
 // remoteOnlyNames lists the versions of a readable bundle that only the remote registry has.
 func remoteOnlyNames(bundle []byte) (names []string) {
 	b, _ := bundlefile.Read(bundle)
 	for _, v := range b.Versions {
 		if v.Registry == bundlefile.RemoteOnly {
-			names = append(names, versionName(v))
+			names = append(names, "the remote registry's "+versionName(v))
 		}
 	}
 	return names
@@ -116,7 +136,7 @@ func (c bundleComparison) difference(ctx context.Context, got, want *evctl.Schem
 		return "is missing"
 	case !sameschema.SameText(got, want):
 		return "has changed"
-	case c.withIDs && !sources.SameIDs(got, want):
+	case c.withIDs && sources.HasID(got) && !sources.SameIDs(got, want):
 		return "has another id in the remote registry"
 	case c.isSuperseded(ctx, want):
 		// The commit of the next version changes which state of its references the registry shows.

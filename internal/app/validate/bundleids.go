@@ -28,7 +28,7 @@ func topicVersions(ctx context.Context, store *sources.Store, bundled []*evctl.S
 // idWarnings says where the remote registry's ids or numbers do not fit the bundled versions.
 func idWarnings(ctx context.Context, versions []*evctl.Schema, types *eventtype.Index) (warnings []string) {
 	if !slices.ContainsFunc(versions, sources.HasID) {
-		return []string{"the remote registry has no subject of this repository, so the bundle has no schema ids for them, and records with an id may fail; " +
+		return []string{"the remote registry has no subject of this repository, so the bundle has no schema ids for them, and records with an id need the validator's registry option; " +
 			`run evctl registry push, or set registry.subject-name, such as "{subject}-value"`}
 	}
 	seen := map[string]*evctl.Schema{}
