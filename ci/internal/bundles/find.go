@@ -22,7 +22,7 @@ import (
 func (c checker) globs() []string {
 	globs := c.Policy.Config.Bundles
 	if !c.isConfigured() {
-		globs = []string{path.Join(path.Dir(c.Policy.Config.File), "**/*.zip")}
+		globs = []string{path.Join(c.Policy.Config.Dir(), "**/*.zip")}
 	}
 	if c.Policy.Base != nil {
 		globs = change.Union(globs, c.Policy.Base.Bundles)

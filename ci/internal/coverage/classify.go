@@ -121,13 +121,13 @@ func (c *classifier) howToCover(file string, kind discover.Kind) string {
 
 // inScope reports whether a file is below the folder of the configuration.
 func (c *classifier) inScope(file string) bool {
-	folder := path.Dir(c.Policy.Config.File)
+	folder := c.Policy.Config.Dir()
 	return folder == "." || strings.HasPrefix(file, folder+"/")
 }
 
 // relative returns a file in scope as the configuration would name it.
 func (c *classifier) relative(file string) string {
-	return strings.TrimPrefix(file, path.Dir(c.Policy.Config.File)+"/")
+	return strings.TrimPrefix(file, c.Policy.Config.Dir()+"/")
 }
 
 func (c *classifier) isSample(file string) bool {
@@ -160,7 +160,7 @@ func (c *classifier) exclusion(file string) string {
 	if !isSearched {
 		return path.Base(foreign) + " folders are not searched"
 	}
-	for folder := path.Dir(file); folder != path.Dir(c.Policy.Config.File) && folder != "."; folder = path.Dir(folder) {
+	for folder := path.Dir(file); folder != c.Policy.Config.Dir() && folder != "."; folder = path.Dir(folder) {
 		for _, name := range discover.ConfigNames() {
 			if _, err := fs.Lstat(c.Change.Head.Files, path.Join(folder, name)); err == nil {
 				return folder + " has a configuration of its own"
@@ -176,7 +176,7 @@ func (c *classifier) classifyOwn(file, name string) (g check.Gap, isGap bool) {
 	switch name {
 	case "evctl.yaml":
 		g.Remedy = "keep one configuration, named evctl.yaml"
-		isGap = file != c.Policy.Config.File && (path.Dir(file) == path.Dir(c.Policy.Config.File) || !slices.Contains(discover.ConfigNames(), path.Base(file)))
+		isGap = file != c.Policy.Config.File && (path.Dir(file) == c.Policy.Config.Dir() || !slices.Contains(discover.ConfigNames(), path.Base(file)))
 		isGap = isGap && !c.isOtherConfig(file)
 	case "subject.yaml":
 		g.Remedy = "keep one subject.yaml, in the subject's folder below registry.dir, or for other layouts in " + c.Policy.Config.SubjectsDir() + "/SUBJECT"

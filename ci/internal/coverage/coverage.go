@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -64,7 +63,7 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 func (c *classifier) classifyFiles(ctx context.Context) {
 	files := maps.Clone(c.Change.Paths)
 	if c.Scope.All {
-		_ = fs.WalkDir(c.Change.Compared(), path.Dir(c.Policy.Config.File), func(file string, d fs.DirEntry, err error) error {
+		_ = fs.WalkDir(c.Change.Compared(), c.Policy.Config.Dir(), func(file string, d fs.DirEntry, err error) error {
 			switch {
 			case err != nil:
 			case d.IsDir() && (d.Name() == ".git" || d.Name() == "node_modules"):

@@ -51,7 +51,7 @@ func Former(ctx context.Context, c *change.Change, p *policy.Policy, search bool
 	}
 	oldest := edits[len(edits)-1]
 	successors := map[string]dir.FormerLayout{}                                                 // by path: what is known before its next older edit is read
-	if h.Policy.Base != nil && path.Dir(h.Policy.Base.File) != path.Dir(h.Policy.Config.File) { // the change moves the project
+	if h.Policy.Base != nil && h.Policy.Base.Dir() != h.Policy.Config.Dir() { // the change moves the project
 		successors[h.Policy.Base.File] = dir.FormerLayout{Last: h.Change.Base.Commit, ReplacedBy: h.Change.Base.Commit}
 	}
 	for _, e := range append(edits, git.Edit{Path: oldest.Path}) {
@@ -125,7 +125,7 @@ func (h history) layoutAfter(e git.Edit, file, last string, search bool) (_ dir.
 			return dir.Layout{}, err
 		}
 	}
-	return withPlacesOf(sources.Layout(c), sources.Layout(h.Policy.Config), path.Dir(h.Policy.Config.File), path.Dir(file)), nil
+	return withPlacesOf(sources.Layout(c), sources.Layout(h.Policy.Config), h.Policy.Config.Dir(), path.Dir(file)), nil
 }
 
 // inForce returns the configuration that a file gave: the defaults, if it was absent or not valid.

@@ -66,7 +66,7 @@ func (p *Policy) configIn(c *change.Change, files fs.FS) (*config.Config, error)
 // formerFolder returns the folder from which the change moves the configuration, or else its
 // own. Git may pair equal configurations wrongly, so the folder from which most other files came wins.
 func (p *Policy) formerFolder(c *change.Change) (former string) {
-	folder, files := path.Dir(p.Config.File)+"/", map[string]int{}
+	folder, files := p.Config.Dir()+"/", map[string]int{}
 	for from, to := range c.Moves {
 		if to == p.Config.File {
 			former = path.Dir(from)

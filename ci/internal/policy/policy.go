@@ -10,7 +10,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"path"
 	"reflect"
 	"slices"
 	"time"
@@ -173,7 +172,7 @@ func (p *Policy) PublishedLayout() dir.Layout {
 	layout.ImportRoots = change.Union(was.ImportRoots, layout.ImportRoots)
 	layout.External = change.Union(was.External, layout.External)
 	layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(was.Exclude, glob) })
-	if path.Dir(p.Base.File) != path.Dir(p.Config.File) { // the change moves the configuration
+	if p.Base.Dir() != p.Config.Dir() { // the change moves the configuration
 		layout.Exclude, layout.Settings = was.Exclude, was.Settings
 	}
 	return layout
