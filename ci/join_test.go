@@ -14,7 +14,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/adopt"
-	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // stored is a registry's versions by subject. "" is a deleted version, and
@@ -125,7 +124,9 @@ func TestConnectDetectsTheStrategy(t *testing.T) {
 		"shop.Order": "{record}", "orders-shop.Order": "{topic}-{record}", "sales-shop.Order": "sales-{record}",
 	} {
 		settings, _ := stored{name: {orderWith()}}.serve(t, "avsc", "")
-		text, _, err := sources.Connect(t.Context(), r.root, survey.Plan("main").Files[0].Text, strings.Split(settings, `"`)[1])
+		plan := survey.Plan("main")
+		_, err := survey.Connect(t.Context(), &plan, strings.Split(settings, `"`)[1])
+		text := plan.Files[0].Text
 		if err != nil || !strings.Contains(text, fmt.Sprintf("\n  subject-name: %q\n", want)) {
 			t.Errorf("%s: want %s, got %v\n%s", name, want, err, text)
 		}

@@ -60,7 +60,7 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	if err != nil {
 		return out, nil, err
 	}
-	if err := stricter.AddLoosenings(own, base); err != nil {
+	if err := stricter.AddLoosenings(ctx, own, base); err != nil {
 		return out, nil, err
 	}
 	bundles.Check(ctx, own)

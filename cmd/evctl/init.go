@@ -36,7 +36,7 @@ func newInit(a *app) *cobra.Command {
 a git hook and a CI workflow, and run evctl check --all. Findings that the base branch
 already has are recorded in a first baseline. On a terminal, init asks before it
 writes contracts. The hook is added to the file of pre-commit, husky or lefthook. Only
---git-url changes other existing files.
+--git-url and --registry change other existing files.
 
 Once the configuration is committed, a plain init writes only the hook of your clone.
 --contracts, --jobs and --hook write the other files that are missing.`,
@@ -105,7 +105,7 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	if plan.Pinned && version.Warning != "" {
 		fmt.Fprintln(a.stdout, "\nwarning:", version.Warning)
 	}
-	return a.tryOut(ctx, survey, plan, f.dryRun)
+	return a.tryOut(ctx, survey, plan, f)
 }
 
 // agrees asks a question on a terminal. Elsewhere, as for an empty line, the answer is yes.
@@ -122,7 +122,7 @@ func (a *app) agrees(question string) bool {
 // tryOut checks everything with the planned configuration, or the existing one. A
 // gate that cannot run yet, as before the first commit, is not an error. The check
 // uses no cache, because that lies outside the repository.
-func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan, dryRun bool) error {
+func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan, f initFlags) error {
 	fmt.Fprintln(a.stdout, "\nevctl check --all says:")
 	conf, err := a.load()
 	if len(plan.Files) > 0 && plan.Files[0].Path == "evctl.yaml" {
@@ -131,8 +131,9 @@ func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan,
 	var trial ci.Trial
 	if err == nil {
 		done := a.progress("checking")
-		writes := !dryRun && !survey.Committed
-		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: true, Tool: tool()})
+		writes := !f.dryRun && !survey.Committed
+		connects := f.url != "" && !f.dryRun && survey.Committed // only the registry can confirm a corrected name
+		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: !connects, Tool: tool()})
 		done()
 	}
 	if _, unwritten := errors.AsType[*atomicfile.Error](err); unwritten || ctx.Err() != nil {

@@ -18,7 +18,8 @@ const maxUnregistered = 10
 
 // unregistered notes the checked subjects that the remote registry does not know. If it
 // knows no published subject at all, the names or permissions are probably wrong, and
-// that is a finding.
+// that is a finding. The change that connects the registry gets a note instead, because the
+// first push can only follow the merge.
 func (r ruleChecker) unregistered(ctx context.Context, verdicts []subjectResult) ([]evctl.Finding, error) {
 	unknown := slices.DeleteFunc(slices.Clone(verdicts), func(v subjectResult) bool { return len(v.remote) > 0 || v.unreadable })
 	if len(unknown) == 0 || !r.Scope.Has(check.Coverage) {
@@ -49,14 +50,29 @@ func (r ruleChecker) unregistered(ctx context.Context, verdicts []subjectResult)
 	f := registryrules.NotChecked.At(r.Policy.Config.Position("registry"), "not checked: the registry %s knows no subject of this repository, such as %q",
 		sources.Host(r.Policy.Config.Registry), names.Theirs(published[0]))
 	f.Key = sources.NoSubjectKnown
-	f.Remedy = "run evctl registry push if nothing is registered yet, and use --offline until then; else check registry.subject-name, registry.context and the permissions of the credentials"
+	connect := r.connectAdvice()
+	f.Remedy = connect + "; if nothing is registered yet, run evctl registry push, and use --offline until then; else check registry.context and the permissions of the credentials"
 	if template := sources.DetectNaming(r.Registries.Published, listed); template != "" && sources.NamesOf(template, r.Registries.Published).Known(listed) > 0 {
 		f.Key = sources.OtherStrategy
-		f.Remedy = fmt.Sprintf("set registry.subject-name to %q in evctl.yaml", template)
+		f.Remedy = fmt.Sprintf("%s, or set registry.subject-name to %q in evctl.yaml", connect, template)
 	}
-	if f.Key == sources.NoSubjectKnown && r.Registries.Switched && !slices.ContainsFunc(verdicts, func(v subjectResult) bool { return v.fresh }) {
-		return nil, nil // the first push to this registry can only follow the merge
+	startsEmpty := len(listed) == 0 && r.Registries.FormerRemote == nil
+	addsVersion := slices.ContainsFunc(verdicts, func(v subjectResult) bool { return v.fresh })
+	if f.Key == sources.NoSubjectKnown && r.Registries.Switched && (startsEmpty || !addsVersion) {
+		r.out.Notef("the registry %s knows no subject of this repository: %s; if nothing is registered yet, run evctl registry push after the merge",
+			sources.Host(r.Policy.Config.Registry), connect)
+		return nil, nil
 	}
 	r.out.Introduced[f.ID()] = true
 	return []evctl.Finding{f}, nil
+}
+
+// connectAdvice names the command that finds the remote names. That command takes the
+// address in evctl.yaml, even if --registry replaces the address for this check.
+func (r ruleChecker) connectAdvice() string {
+	remote := r.Policy.Written.Registry
+	if !remote.Remote() {
+		remote = r.Policy.Config.Registry
+	}
+	return "run evctl init" + sources.AddressOf(remote).Flag() + " to find the subjects by their content"
 }

@@ -2,6 +2,7 @@ package stricter
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 
@@ -18,7 +19,7 @@ import (
 
 // AddLoosenings adds a finding for each setting and contract under which more passes than on the
 // base branch. base is the result of CheckUnderBase.
-func AddLoosenings(own, base *check.Result) error {
+func AddLoosenings(ctx context.Context, own, base *check.Result) error {
 	in := own.Input
 	if base != nil && in.Policy.Base != nil {
 		in.Policy.MarkUncovered(in.Change, own.Findings, base.Input.Registries.Has)
@@ -29,6 +30,7 @@ func AddLoosenings(own, base *check.Result) error {
 			settings = append(settings, policy.LoosenedSubject(in.Change, in.Registries.Published, in.Registries.Head, name)...)
 		}
 	}
+	settings = slices.DeleteFunc(settings, func(f evctl.Finding) bool { return correctsNames(ctx, in, f) })
 	if len(settings) > 0 && in.Scope.Rules.Family("exception") {
 		own.Families.Saw("exception", "settings", len(settings))
 	}

@@ -42,6 +42,8 @@ These changes are not reported:
   apply at once.
 - The first configuration applies at once, but changed schemas and code must pass the
   defaults too.
+- A subject's name in the remote registry may be corrected, if the base branch has no remote
+  registry, or if that registry lacks the former name.
 - The first approvers apply after the merge.
 - A looser list of the fields that a consumer reads, and shorter retention or replay
   windows, apply after the merge.

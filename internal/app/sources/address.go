@@ -3,7 +3,9 @@ package sources
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/ci/config"
@@ -25,7 +27,7 @@ func ParseAddress(text string) (Address, error) {
 		return Address{text, config.Registry{Glue: config.Glue{Region: parts[1], Registry: parts[2]}}}, nil
 	}
 	a := Address{text, config.Registry{URL: text}}
-	_, err := config.Parse("evctl.yaml", []byte("version: 1\nregistry:\n"+a.keys()))
+	_, err := config.Parse("evctl.yaml", fmt.Appendf(nil, "version: 1\nregistry:\n  url: %q\n", text))
 	if err != nil || len(a.remote.URLs()) == 0 {
 		return Address{}, usage.Errorf("want an http or https address without credentials, or glue:NAME or glue:REGION/NAME", "--registry names no valid address")
 	}
@@ -35,15 +37,28 @@ func ParseAddress(text string) (Address, error) {
 // String returns the address as the command line has it.
 func (a Address) String() string { return a.text }
 
-// keys returns the lines below registry in an evctl.yaml that name the address.
-func (a Address) keys() string {
-	switch glue := a.remote.Glue; {
-	case glue.Region != "":
-		return fmt.Sprintf("  glue: {registry: %q, region: %q}\n", glue.Registry, glue.Region)
-	case glue.Registry != "":
-		return fmt.Sprintf("  glue: {registry: %q}\n", glue.Registry)
+// AddressOf returns the address of a configured remote registry.
+func AddressOf(c config.Registry) Address {
+	if c.URL != "" {
+		return Address{text: c.URL, remote: config.Registry{URL: c.URL}}
 	}
-	return fmt.Sprintf("  url: %q\n", a.remote.URL)
+	glue := config.Glue{Registry: cmp.Or(c.Glue.Registry, c.Name), Region: c.Glue.Region}
+	return Address{text: "glue:" + path.Join(glue.Region, glue.Registry), remote: config.Registry{Glue: glue}}
+}
+
+// Registry returns the settings that name the address.
+func (a Address) Registry() config.Registry { return a.remote }
+
+// Matches reports whether two addresses share a URL, or name one Glue registry. A missing region matches any.
+func (a Address) Matches(b Address) bool {
+	if x, y := a.remote.Glue, b.remote.Glue; x.Registry != "" {
+		return x.Registry == y.Registry && (x.Region == y.Region || x.Region == "" || y.Region == "")
+	}
+	return slices.ContainsFunc(a.remote.URLs(), func(x string) bool {
+		return slices.ContainsFunc(b.remote.URLs(), func(y string) bool {
+			return strings.EqualFold(strings.TrimRight(x, "/"), strings.TrimRight(y, "/"))
+		})
+	})
 }
 
 // Replace puts the address in the place of the configured one, and returns a line that names

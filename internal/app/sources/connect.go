@@ -2,33 +2,15 @@ package sources
 
 import (
 	"context"
-	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// Connect adds the registry at an [Address] to a configuration that evctl init is
-// about to write, with the subject name strategy in use. It also returns what it found.
-func Connect(ctx context.Context, root, text, at string) (connected, found string, err error) {
-	address, err := ParseAddress(at)
-	if err != nil {
-		return "", "", err
-	}
-	with := func(keys string) string {
-		offer := regexp.MustCompile(`(?m)^(# registry: |  # url: ).*\n`).FindStringIndex(text)
-		if text[offer[0]] == '#' {
-			keys = "registry:\n  name: events\n  dir: " + pullFolder(root) + "   # evctl registry pull writes below this folder\n" + keys
-		}
-		return text[:offer[0]] + keys + text[offer[1]:]
-	}
-	keys := address.keys()
-	cfg, err := ParseConfig(ctx, root, "evctl.yaml", with(keys))
-	if err != nil {
-		return "", "", err
-	}
+// ChooseNaming returns the subject name template for the configured remote registry, and the
+// reason for that choice. A template in use stays, unless only another one finds subjects.
+// connected says that the empty template is in use too.
+func ChooseNaming(ctx context.Context, cfg *config.Config, connected bool) (template, reason string, _ error) {
 	remote, err := OpenRemote(cfg.Registry)
 	if err != nil {
 		return "", "", err
@@ -41,18 +23,13 @@ func Connect(ctx context.Context, root, text, at string) (connected, found strin
 	if err != nil {
 		return "", "", err
 	}
-	template, how := DetectNaming(local, listed), "detected"
-	if template == "" {
-		template, how = "{subject}"+topicSuffix(cfg.Registry), "the serializers' default"
+	finds := func(template string) bool { return NamesOf(template, local).Known(listed) > 0 }
+	configured, detected := cfg.Registry.SubjectName, DetectNaming(local, listed)
+	switch {
+	case configured != "" && (finds(configured) || !finds(detected)), connected && finds(configured):
+		return configured, "as configured", nil
+	case detected != "":
+		return detected, "detected", nil
 	}
-	found = fmt.Sprintf("registry %s: subject names %s (%s)", Host(cfg.Registry), template, how)
-	return with(keys + fmt.Sprintf("  subject-name: %q\n", template)), found, nil
-}
-
-// pullFolder returns a folder for the embedded layout that holds no files of another layout.
-func pullFolder(root string) string {
-	if _, err := os.Lstat(filepath.Join(root, "schemas")); err == nil {
-		return "registry-schemas"
-	}
-	return "schemas"
+	return "{subject}" + topicSuffix(cfg.Registry), "the serializers' default", nil
 }
