@@ -26,15 +26,17 @@ record and POST /v1/validate/batch takes several; /healthz and /metrics are for
 monitoring. The same address also takes one event per line, or frames with a 4-byte
 length prefix. docs/reference/serve.md specifies the protocols.
 
-With --registry, only a configuration that --config names is read, and any topic may hold
-plain records with a schema id. --fetch-timeout then defaults to 2s, and --refresh to 5m.
+With --bundle and --registry, the bundle gives the settings and the producer's versions,
+and the registry resolves schema ids. With --registry alone, only a configuration that
+--config names is read, any topic may hold plain records with a schema id, and --refresh
+defaults to 5m. In both cases, --fetch-timeout defaults to 2s.
 
 A Unix socket accepts the server's user and those of --allow-uid. TCP is limited to
 loopback unless --tls-client-ca is set. Slow clients are disconnected. On an interrupt,
 requests in progress are still answered.`,
-		Example: `  evctl serve --bundle contracts.zip
+		Example: `  evctl serve --bundle contracts.zip --unchecked '*' --require-all
   evctl serve --listen unix:/run/evctl.sock --refresh 1m
-  evctl serve --stdio --registry https://registry.example.com --topic orders=orders-value
+  evctl serve --stdio --bundle contracts.zip --registry https://registry.example.com
   evctl serve --health 127.0.0.1:8090`,
 		Args: takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -53,10 +55,11 @@ requests in progress are still answered.`,
 	c.Flags().StringVar(&f.Service.Address, "listen", "127.0.0.1:8090", "listen at this `ADDRESS`: HOST:PORT or unix:PATH")
 	c.Flags().BoolVar(&f.stdio, "stdio", false, "serve the parent process on standard input and output, instead of listening")
 	c.Flags().StringArrayVar(&f.Service.Topics, "topic", nil, "allow plain records of a subject on a topic, as `TOPIC=SUBJECT`; repeatable")
-	a.registryFlag(c, "bundle", "offline")
+	c.Flags().StringArrayVar(&f.Service.Unchecked, "unchecked", nil, "let records without the envelope pass on this `TOPIC`, which may end in *; repeatable")
+	a.registryFlag(c, "offline")
 	f.addRoleFlags(c, a)
 	f.addServerFlags(c)
-	help.GroupFlags(c, "Schemas:", "bundle", "registry", "topic", "refresh", "fetch-timeout", "require-all", "offline", "as", "reader")
+	help.GroupFlags(c, "Schemas:", "bundle", "registry", "topic", "unchecked", "refresh", "fetch-timeout", "require-all", "offline", "as", "reader")
 	help.GroupFlags(c, "Who may connect:", "allow-uid", "tls-cert", "tls-key", "tls-client-ca")
 	return c
 }
@@ -71,7 +74,7 @@ func (f *validateFlags) addServerFlags(c *cobra.Command) {
 	flags.DurationVar(&f.Service.Refresh, "refresh", 0, "reload the schemas every `DURATION`, such as 1m (default: load them once)")
 	flags.StringVar(&f.Service.Bundle, "bundle", "", "serve the schemas and settings in this `FILE` of evctl bundle, and read no configuration")
 	flags.DurationVar(&f.Service.FetchTimeout, "fetch-timeout", 0, "ask the remote registry for an unknown schema id or version, and wait at most `DURATION`, such as 2s")
-	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "fail at start-up if the latest version of a subject cannot be loaded")
+	flags.BoolVar(&f.Service.RequireAll, "require-all", false, "fail at start-up if a topic's subject, or the latest version of any subject, cannot be loaded")
 	flags.StringVar(&f.health, "health", "", "start no server: print the counters of the one at this local `ADDRESS`, and fail if it does not respond")
 }
 

@@ -98,7 +98,7 @@ dump. Two databases are also compared by their idempotency keys.`,
 	}
 	flags := c.Flags()
 	f.addRoleFlags(c, a)
-	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope, and the data of CloudEvents, against this `SUBJECT` or SUBJECT@VERSION (default: the schema that each record's id names)")
+	flags.StringVar(&f.Subject, "subject", "", "check records without an envelope, and the data of CloudEvents, against this `SUBJECT`, SUBJECT@VERSION or full name of a Protobuf message (default: the schema that each record's id names)")
 	flags.StringVar(&f.Source, "source", "topic", "where the events come from: `topic` (redeliveries are allowed) or outbox")
 	formatFlag(c, &f.formats)
 	flags.StringVar(&f.ForkOf, "fork-of", "", "compare with the `OLD` side of a failover, and report only forks and what the old side alone has")
@@ -198,11 +198,11 @@ func (a *app) prepareValidation(f *validateFlags) (*config.Config, error) {
 	if err := f.Parse(); err != nil {
 		return nil, err
 	}
-	if f.Service.Bundle != "" {
-		return nil, nil
-	}
 	if a.registry.String() != "" {
 		return a.servedRegistry()
+	}
+	if f.Service.Bundle != "" {
+		return nil, nil
 	}
 	names := f.Args
 	if info, err := os.Stat(a.path("schemas")); err == nil && info.IsDir() {

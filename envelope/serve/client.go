@@ -23,6 +23,17 @@ type Verdict struct {
 	Error  string               `json:"error,omitempty"`  // why the event was not validated
 }
 
+// A fieldVerdict is a Verdict whose faults also name their fields.
+type fieldVerdict struct {
+	Verdict
+	Faults []fault `json:"faults,omitempty"`
+}
+
+type fault struct {
+	envelope.Violation
+	Field string `json:"field,omitempty"`
+}
+
 // maxFaults bounds the faults of a verdict.
 const maxFaults = 20
 
@@ -74,7 +85,7 @@ func (s *server) judge(p protocol, event []byte, size int) error {
 }
 
 // check validates a record, and counts it.
-func (s *server) check(r record) Verdict {
+func (s *server) check(r record) fieldVerdict {
 	s.events.Add(1)
 	var err error
 	if r.keyed && s.options.Keyed != nil {
@@ -83,10 +94,14 @@ func (s *server) check(r record) Verdict {
 		err = s.validate(r.topic, r.headers, r.value)
 	}
 	if err == nil {
-		return Verdict{Valid: true}
+		return fieldVerdict{Verdict: Verdict{Valid: true}}
 	}
 	s.invalid.Add(1)
-	return verdict(err)
+	result := fieldVerdict{Verdict: verdict(err)}
+	for _, v := range result.Verdict.Faults {
+		result.Faults = append(result.Faults, fault{Violation: v, Field: v.Field()})
+	}
+	return result
 }
 
 func (s *server) health() Health {

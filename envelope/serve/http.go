@@ -21,8 +21,8 @@ func (o Options) bodyLimit() int64 { return max(minBodyLimit, 2*int64(o.MaxBytes
 
 // A batchVerdict is the response to a batch.
 type batchVerdict struct {
-	Valid    bool      `json:"valid"` // all records are valid
-	Verdicts []Verdict `json:"verdicts"`
+	Valid    bool           `json:"valid"` // all records are valid
+	Verdicts []fieldVerdict `json:"verdicts"`
 }
 
 func (s *server) routes() http.Handler {
@@ -89,7 +89,7 @@ func (s *server) postBatch(w http.ResponseWriter, query string, body []byte) {
 		respondError(w, http.StatusBadRequest, err)
 		return
 	}
-	result := batchVerdict{Valid: true, Verdicts: make([]Verdict, len(records))}
+	result := batchVerdict{Valid: true, Verdicts: make([]fieldVerdict, len(records))}
 	for i, r := range records {
 		result.Verdicts[i] = s.check(r)
 		result.Valid = result.Valid && result.Verdicts[i].Valid

@@ -219,3 +219,15 @@ func BenchmarkServe(b *testing.B) {
 		})
 	}
 }
+
+func TestVerdictNamesAMissingField(t *testing.T) {
+	conn, err := net.Dial("tcp", served(t, "127.0.0.1:0", 0).String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	io.WriteString(conn, request("POST /v1/validate", strings.Replace(event, `"producer":"parcel-service",`, "", 1)))
+	if got := response(bufio.NewReader(conn)); !strings.Contains(got, `"field":"/producer"`) {
+		t.Errorf("got %s, want the field /producer", got)
+	}
+}

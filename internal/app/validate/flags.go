@@ -21,7 +21,10 @@ func CheckFlags(isSet func(flag string) bool) error {
 	roles := []string{"as", "reader"}
 	server := ServerFlags()
 	inputs := []string{"proto", "message", "format", "fail-on", "fork-of", "header-converter", "inserted-headers", "sink-only-headers"}
-	registries := []string{"config", "offline", "fetch-timeout"}
+	registries := []string{"config", "offline"}
+	if !isSet("registry") {
+		registries = append(registries, "fetch-timeout")
+	}
 	mode, ignored := "", server
 	switch {
 	case isSet("health"):
@@ -49,7 +52,7 @@ func CheckServerFlags(isSet func(flag string) bool) error {
 		flag    string
 		ignored []string
 	}{
-		{"health", []string{"listen", "stdio", "registry", "topic"}},
+		{"health", []string{"listen", "stdio", "registry", "topic", "unchecked"}},
 		{"stdio", []string{"listen", "allow-uid", "tls-cert", "tls-key", "tls-client-ca"}},
 	} {
 		if i := slices.IndexFunc(mode.ignored, isSet); i >= 0 && isSet(mode.flag) {

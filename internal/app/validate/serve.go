@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -29,8 +30,9 @@ type Service struct {
 	Users        []int  // see serve.Options
 	TLS          tlsfiles.Files
 	Grace        time.Duration   // see serve.Options
-	Bundle       string          // if set, the file that replaces the configuration and its registries
+	Bundle       string          // if set, the file that gives the schemas and settings
 	Topics       []string        // TOPIC=SUBJECT, in addition to the topics of the bundle or the configuration
+	Unchecked    []string        // topics whose records without the envelope pass
 	AnyPlain     bool            // a topic that is not listed may hold plain records with a schema id
 	Refresh      time.Duration   // interval between reloads of the schemas; 0 loads them once
 	FetchTimeout time.Duration   // see envelope.Options
@@ -41,17 +43,20 @@ type Service struct {
 
 // UseRegistryDefaults sets the defaults of --registry. isSet reports whether a flag was given.
 func (s *Service) UseRegistryDefaults(isSet func(flag string) bool) {
-	s.AnyPlain = true
 	if !isSet("fetch-timeout") {
 		s.FetchTimeout = 2 * time.Second
 	}
+	if s.Bundle != "" { // the bundle has the settings, and the registry only resolves ids
+		return
+	}
+	s.AnyPlain = true
 	if !isSet("refresh") {
 		s.Refresh = 5 * time.Minute
 	}
 }
 
 // Serve validates the records that clients send, until ctx is done. With a bundle, cfg
-// may be nil.
+// only names the registry that resolves ids, and may be nil.
 func Serve(ctx context.Context, cfg *config.Config, s Service) (err error) {
 	schemas, err := s.openSchemas(ctx, cfg)
 	if err != nil {
@@ -142,10 +147,19 @@ func (s Service) topics(listed map[string]envelope.TopicOptions) (map[string]env
 		topics["*"] = envelope.TopicOptions{Plain: true}
 	}
 	maps.Copy(topics, listed)
+	for _, topic := range s.Unchecked {
+		if topic == "" || strings.ContainsAny(strings.TrimSuffix(topic, "*"), "*=, ") {
+			return nil, usage.Errorf("want one topic, a prefix that ends in *, or *", "invalid value %q for --unchecked", topic)
+		}
+		topics[topic] = envelope.TopicOptions{Unchecked: true}
+	}
 	for _, pair := range s.Topics {
 		topic, subject, _ := strings.Cut(pair, "=")
 		if topic == "" || subject == "" {
 			return nil, usage.Errorf("want TOPIC=SUBJECT, such as orders=order.paid", "invalid value %q for --topic", pair)
+		}
+		if slices.Contains(s.Unchecked, topic) {
+			return nil, usage.Errorf("remove one of the two", "the topic %q has a subject and is also unchecked", topic)
 		}
 		topics[topic] = envelope.TopicOptions{Subject: subject, Tombstones: topics[topic].Tombstones}
 	}

@@ -125,9 +125,9 @@ func refusal(err error) []string {
 		return []string{"error", err.Error()}
 	}
 	fields, listed := []string{"invalid"}, 0
-	for _, f := range invalid.Findings() {
-		if f.Severity >= evctl.Error && listed < maxViolations {
-			fields = append(fields, f.Rule, f.Path, f.Message)
+	for _, v := range invalid.Violations() {
+		if v.Severity >= evctl.Error && listed < maxViolations {
+			fields = append(fields, v.Rule, v.Field(), v.Message)
 			listed++
 		}
 	}
@@ -140,8 +140,11 @@ func warnings(j envelope.Judgement) []string {
 		return nil
 	}
 	fields := []string{"warning"}
-	if j.Unchecked {
+	switch {
+	case j.Exempt: // without a message, clients count the record and log nothing
 		fields = append(fields, rules.PayloadUnchecked.ID, "", "")
+	case j.Unchecked:
+		fields = append(fields, rules.PayloadUnchecked.ID, "", "the payload or its schema id could not be checked")
 	}
 	for rule := range j.Warnings.Rules() {
 		fields = append(fields, rule, "", "")

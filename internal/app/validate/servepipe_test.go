@@ -57,7 +57,7 @@ func pipeAnswer(t *testing.T, r *frames.Reader) (answer string) {
 }
 
 func pipeService(t testing.TB) Service {
-	schemas := fstest.MapFS{"shop/order.paid/1.json": {Data: []byte(`{"type":"object","properties":{"n":{"type":"array","items":{"type":"integer"}}}}`)}}
+	schemas := fstest.MapFS{"shop/order.paid/1.json": {Data: []byte(`{"type":"object","properties":{"o":{"type":"object","required":["id"]},"n":{"type":"array","items":{"type":"integer"}}}}`)}}
 	topics := map[string]envelope.TopicOptions{"listed": {Subject: "order.paid"}, "compacted": {Tombstones: true}}
 	data, err := envelope.WriteBundle(schemas, envelope.Options{Registry: "shop", Topics: topics})
 	if err != nil {
@@ -67,7 +67,7 @@ func pipeService(t testing.TB) Service {
 	if err := os.WriteFile(file, data, 0o644); err != nil {
 		t.Fatal(err)
 	}
-	return Service{Bundle: file, Topics: []string{"added=order.paid", "compacted=order.paid"}, Failed: func(error) {}}
+	return Service{Bundle: file, Topics: []string{"added=order.paid", "compacted=order.paid"}, Unchecked: []string{"a*"}, Failed: func(error) {}}
 }
 
 func TestPipeAnswersInOrder(t *testing.T) {
@@ -82,6 +82,12 @@ func TestPipeAnswersInOrder(t *testing.T) {
 		{[]any{"t", pipeEvent, "o", "__value_schema_id", "\x09"}, "invalid|envelope/header-"},
 		{[]any{"listed", "{}", nullField}, ""},
 		{[]any{"added", "{}", nullField}, ""},
+		{[]any{"audit", "text", nullField}, "warning|envelope/payload-unchecked|||"},
+		{[]any{"audit", nullField, "k"}, "warning|envelope/payload-unchecked|||"},
+		{[]any{"audit", strings.Replace(pipeEvent, "{}", `{"n":1}`, 1), "o"}, "invalid|envelope/payload-valid|/payload/n|"},
+		{[]any{"other", "text", nullField, "kafka_dlt-original-topic", "t"}, "warning|envelope/payload-unchecked|||"},
+		{[]any{"listed", "\x00\x00\x00\x00\x07{}", nullField}, "warning|envelope/header-known|||"},
+		{[]any{"listed", `{"o":{}}`, nullField}, "invalid|envelope/payload-valid|/o/id|"},
 		{[]any{"other", "{}", nullField}, "invalid|"},
 		{[]any{"added", `{"n":["x"]}`, nullField}, "invalid|envelope/payload-valid|/n/0|shop/order.paid@1: found"},
 		{[]any{"added", `{"n":[` + strings.Repeat(`"x",`, 30) + `1]}`, nullField}, "invalid|envelope/payload-valid|/n/0|"},
@@ -166,6 +172,44 @@ func TestPipeHasNoVerdictWithoutTheSchema(t *testing.T) {
 	registry.Close()
 	expect("\x00\x00\x00\x00\x09{}", "error")
 	expect("\x00\x00\x00\x00\x07{}", "")
+}
+
+func TestPipeWithARegistry(t *testing.T) {
+	const framed = "\x00\x00\x00\x00\x07"
+	for name, c := range map[string]struct {
+		isDown, noBundle bool
+		request          []any
+		want             string // the start of the answer, which ends in a full stop
+	}{
+		"known id":                {request: []any{"listed", framed + "{}", "k"}, want: "."},
+		"invalid record":          {request: []any{"listed", framed + "[]", "k"}, want: "invalid|"},
+		"unlisted topic":          {request: []any{"other", framed + "{}", "k"}, want: "invalid|"},
+		"outage":                  {isDown: true, request: []any{"listed", framed + "{}", "k"}, want: "warning|envelope/header-known|||."},
+		"cut record in an outage": {isDown: true, request: []any{"listed", framed + "{", "k"}, want: "invalid|"},
+		"dead letter":             {noBundle: true, request: []any{"other", "text", "k", "__connect.errors.topic", "t"}, want: "warning|envelope/payload-unchecked|||."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			_, registry := remoteWithIDs(t)
+			cfg, s := config.Default(), pipeService(t)
+			cfg.Registry.URL, s.RequireAll = registry.URL, !c.noBundle
+			if c.isDown {
+				registry.Close()
+			}
+			if c.noBundle {
+				s.Bundle = ""
+			}
+			s.UseRegistryDefaults(func(string) bool { return false })
+			var out bytes.Buffer
+			if err := ServePipe(t.Context(), cfg, s, bytes.NewReader(requestFrame(c.request...)), &out); err != nil {
+				t.Fatal(err)
+			}
+			answers := &frames.Reader{From: bufio.NewReader(&out), Limit: 1 << 20}
+			pipeAnswer(t, answers)
+			if got := pipeAnswer(t, answers) + "."; !strings.HasPrefix(got, c.want) {
+				t.Errorf("got %q, want %q", got, c.want)
+			}
+		})
+	}
 }
 
 // raceDetector reports whether the race detector is on, under which pools drop what they hold.

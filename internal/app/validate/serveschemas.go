@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,8 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/schema/bundlefile"
+	"github.com/evctl/evctl/registry/dir"
 )
 
 // servedSchemas are the schemas of the validation server, with their options.
@@ -28,7 +31,7 @@ type servedSchemas struct {
 // openSchemas opens the bundle, or else the local registry, or else the remote one.
 func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSchemas, error) {
 	if s.Bundle != "" {
-		return s.bundledSchemas()
+		return s.bundledSchemas(cfg)
 	}
 	if s.FetchTimeout > 0 && !cfg.Registry.Remote() {
 		return nil, usage.Errorf("set registry.url or registry.glue in evctl.yaml, and omit --offline", "--fetch-timeout requires a remote registry")
@@ -40,17 +43,24 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 	if err != nil {
 		return nil, err
 	}
+	for _, note := range sources.ShadowedLayouts(cfg) {
+		s.Failed(errors.New(note))
+	}
 	store, err := sources.OpenStore(ctx, cfg)
+	if sources.LacksGit(err) {
+		return s.schemasWithoutGit(ctx, cfg)
+	}
 	if err != nil {
 		return nil, err
 	}
 	schemas := &servedSchemas{options: envelopeOptions(cfg, store.Local), close: store.Close}
 	switch {
+	case remote != nil && (store.Local == nil || len(store.Local.Subjects()) == 0):
+		schemas.source = remote
+		return schemas, nil
 	case store.Source != nil:
 		schemas.source = store.Source
 		schemas.reopen = sources.Reopen(cfg)
-	case remote != nil:
-		schemas.source = remote
 	default:
 		return nil, usage.Wrap(errors.New("no registry is configured: payloads cannot be validated"), sources.ConfigureHint+"; or use --bundle FILE")
 	}
@@ -64,6 +74,30 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 			return s.prefetching(cfg, store), nil
 		}
 	}
+	return schemas, nil
+}
+
+// schemasWithoutGit serves a configuration whose files have no history, as in a container. A remote
+// registry then has the versions, and the files only give the names and settings of subjects.
+func (s Service) schemasWithoutGit(ctx context.Context, cfg *config.Config) (*servedSchemas, error) {
+	open := func(ctx context.Context) (*dir.Registry, error) {
+		return dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+	}
+	files, err := open(ctx)
+	if err != nil {
+		return nil, usage.Wrap(err, "evctl config verify")
+	}
+	schemas := &servedSchemas{options: envelopeOptions(cfg, files), close: func() error { return nil }}
+	if cfg.Registry.Remote() {
+		schemas.source, err = sources.OpenRemote(cfg.Registry, files)
+		return schemas, err
+	}
+	if len(files.Subjects()) == 0 {
+		return nil, usage.Errorf("use --bundle FILE or --registry ADDRESS", "%s has none of the configured schema files", cfg.Root)
+	}
+	s.Failed(errors.New("warning: without git, a file that is edited in place is version 1; use --bundle FILE for all versions"))
+	schemas.source = files
+	schemas.reopen = func(ctx context.Context) (evctl.Source, error) { return open(ctx) }
 	return schemas, nil
 }
 
@@ -118,10 +152,20 @@ func (s *failFastSource) Versions(ctx context.Context, subject string) ([]*evctl
 	return versions, err
 }
 
-func (s Service) bundledSchemas() (*servedSchemas, error) {
+func (s Service) bundledSchemas(cfg *config.Config) (*servedSchemas, error) {
 	first, err := openBundleFile(s.Bundle)
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl bundle writes a bundle")
+	}
+	join := func(files *envelope.Files) *envelope.Files { return files }
+	if cfg != nil && cfg.Registry.Remote() {
+		address := cfg.Registry
+		address.Name = cmp.Or(first.Options().Registry, bundlefile.DefaultRegistry)
+		remote, err := sources.OpenRemote(address)
+		if err != nil {
+			return nil, err
+		}
+		join = func(files *envelope.Files) *envelope.Files { return files.WithRegistry(remote) }
 	}
 	reopen := func(context.Context) (evctl.Source, error) {
 		files, err := openBundleFile(s.Bundle)
@@ -131,9 +175,9 @@ func (s Service) bundledSchemas() (*servedSchemas, error) {
 		if !reflect.DeepEqual(files.Options(), first.Options()) {
 			s.Failed(fmt.Errorf("%s has new settings, and a refresh loads only schemas: restart the server", s.Bundle))
 		}
-		return files, nil
+		return join(files), nil
 	}
-	return &servedSchemas{options: first.Options(), source: first, reopen: reopen, close: func() error { return nil }}, nil
+	return &servedSchemas{options: first.Options(), source: join(first), reopen: reopen, close: func() error { return nil }}, nil
 }
 
 func openBundleFile(name string) (*envelope.Files, error) {

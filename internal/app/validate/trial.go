@@ -28,14 +28,7 @@ type trier func(envelope.Stream) trial
 const maxTrial = 1000
 
 // prepareTrials lets the run's opener recognize a file with one binary record.
-func (r *run) prepareTrials(ctx context.Context, source evctl.Source, options envelope.Options, subject evctl.SchemaRef) error {
-	if subject.Subject != "" {
-		schema, err := source.Get(ctx, subject)
-		if err != nil {
-			return err
-		}
-		r.binarySubject = schema.Format != evctl.JSON
-	}
+func (r *run) prepareTrials(ctx context.Context, source evctl.Source, options envelope.Options) {
 	checker, configured := r.checker, len(options.Rules)
 	options.Rules = maps.Clone(options.Rules)
 	for _, rule := range []evctl.Rule{envelopeRules.PayloadValid, envelopeRules.EventJSON, envelopeRules.EventSize} {
@@ -50,7 +43,6 @@ func (r *run) prepareTrials(ctx context.Context, source evctl.Source, options en
 		checker = envelope.NewChecker(source, options)
 	}
 	r.tryAsWriter = r.newTrier(ctx, checker)
-	return nil
 }
 
 func (r *run) newTrier(ctx context.Context, checker *envelope.Checker) trier {

@@ -87,6 +87,7 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if err := resolveRules(cfg); err != nil {
 		return report.Report{}, err
 	}
+	notes = append(notes, sources.ShadowedLayouts(cfg)...)
 	store, err := sources.OpenStore(ctx, cfg)
 	if err != nil {
 		return report.Report{}, err
@@ -100,11 +101,10 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
 	}
 	types := sources.EventTypes(cfg, store.Local)
-	for _, ref := range []evctl.SchemaRef{o.Role.Schema(), o.Subject} {
-		ref.Subject = types.Subject(ref.Subject)
-		if err := requireSchema(ctx, source, ref); err != nil {
-			return report.Report{}, err
-		}
+	reader := o.Role.Schema()
+	reader.Subject = types.Subject(reader.Subject)
+	if err := requireSchema(ctx, source, reader); err != nil {
+		return report.Report{}, err
 	}
 	options := envelopeOptions(cfg, store.Local)
 	options.Rules = refuseLogicalValues(options.Rules)
@@ -118,9 +118,14 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	r.subject = o.Subject
 	subject := o.Subject
 	subject.Subject = types.Subject(subject.Subject)
-	if err := r.prepareTrials(ctx, source, options, subject); err != nil {
-		return report.Report{}, err
+	if subject.Subject != "" {
+		format, err := r.subjectFormat(ctx, cfg, source, subject)
+		if err != nil {
+			return report.Report{}, err
+		}
+		r.binarySubject = format != evctl.JSON
 	}
+	r.prepareTrials(ctx, source, options)
 	if err := r.loadQuarantine(cfg); err != nil {
 		return report.Report{}, err
 	}
@@ -244,6 +249,26 @@ func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Option
 		}
 	}
 	return options
+}
+
+// subjectFormat returns the format of the schema that --subject names, or a usage error if there is none.
+func (r *run) subjectFormat(ctx context.Context, cfg *config.Config, source evctl.Source, subject evctl.SchemaRef) (evctl.Format, error) {
+	schema, err := source.Get(ctx, subject)
+	if err == nil {
+		return schema.Format, nil
+	}
+	if !errors.Is(err, evctl.ErrNotFound) {
+		return "", err
+	}
+	// The checker also finds a Protobuf message by its full name, when a record needs it.
+	probe := envelope.Stream{Reader: strings.NewReader("{}"), Plain: true, Subject: subject}
+	if _, err := r.checker.Read(ctx, probe, func(evctl.Finding) {}); !errors.Is(err, evctl.ErrNotFound) {
+		return evctl.Protobuf, err
+	}
+	if shadowed := sources.ShadowedLayouts(cfg); len(shadowed) > 0 {
+		return "", usage.Wrap(err, strings.Join(shadowed, "; "))
+	}
+	return "", requireSchema(ctx, source, subject)
 }
 
 // requireSchema returns a usage error if ref is set and the source does not have it.

@@ -20,13 +20,13 @@ import (
 const (
 	eventTopic = "events"
 	plainTopic = "payloads"
-	settings   = "envelope:\n  cloudevents: {accept: true}\n  topics:\n    events*: {}\n    pay*: {subject: order.paid, tombstones: true}\n"
+	settings   = "envelope:\n  cloudevents: {accept: true}\n  topics:\n    events*: {}\n    pay*: {subject: order.paid, tombstones: true}\n    audit: {unchecked: true}\n"
 )
 
 func options() envelope.Options {
 	return envelope.Options{
 		CloudEvents: envelope.CloudEvents{Accept: true},
-		Topics:      map[string]envelope.TopicOptions{"pay*": {Subject: paid, Tombstones: true}},
+		Topics:      map[string]envelope.TopicOptions{"pay*": {Subject: paid, Tombstones: true}, "audit": {Unchecked: true}},
 	}
 }
 
@@ -37,6 +37,8 @@ type record struct {
 	value   []byte
 	valid   bool
 	needsID bool // only a source with the registry's ids can give the verdict
+	// passesOffline means that a producer without a registry sends the record, although its id is unknown.
+	passesOffline bool
 }
 
 // A wireForm puts a schema's name and the message indexes before a body.
@@ -87,6 +89,7 @@ func unframedRecords(t *testing.T, f format) []record {
 	good := f.encode(t, paid, goodPayload())
 	records := []record{
 		{name: "tombstone", topic: plainTopic, valid: true},
+		{name: "tombstone on an unchecked topic", topic: "audit", valid: true},
 		{name: "tombstone among events", topic: eventTopic},
 		{name: "payload among events", topic: eventTopic, value: good},
 	}
@@ -107,6 +110,7 @@ func unframedRecords(t *testing.T, f format) []record {
 		records = append(records,
 			record{name: "JSON envelope", topic: eventTopic, value: enveloped, valid: valid},
 			record{name: "JSON envelope among payloads", topic: plainTopic, value: enveloped, valid: valid},
+			record{name: "JSON envelope on an unchecked topic", topic: "audit", value: enveloped, valid: valid},
 			record{name: "structured CloudEvent", topic: eventTopic, value: must(json.Marshal(cloud)), valid: valid},
 			record{name: "binary CloudEvent", topic: eventTopic, headers: attributes, value: payload, valid: valid},
 			record{name: "bare payload", topic: plainTopic, value: payload, valid: valid},
@@ -128,10 +132,13 @@ func framedRecords(t *testing.T, f format, registry evctl.Source, formName strin
 	}
 	add := func(name, topic, subject string, body []byte, valid bool) {
 		headers, value := form(schemas[subject], indexes, body)
-		// Without ids, a JSON event is judged by its envelope alone, and other records fail.
+		// Without ids, a JSON event is judged by its envelope alone, a payload by its topic's subject, and other records fail.
 		isJSONEvent := f.name == evctl.JSON && strings.Contains(name, "event")
-		needsID := valid && !isJSONEvent || isJSONEvent && subject != whole
-		records = append(records, record{formName + ": " + name, topic, headers, value, valid, needsID})
+		needsID := valid && !isJSONEvent && subject == whole || isJSONEvent && subject != whole || topic == plainTopic && subject == money
+		records = append(records, record{
+			name: formName + ": " + name, topic: topic, headers: headers, value: value,
+			valid: valid, needsID: needsID, passesOffline: topic == plainTopic && subject == "unknown",
+		})
 	}
 	payload := f.encode(t, paid, goodPayload())
 	good := f.encode(t, whole, event(nil))

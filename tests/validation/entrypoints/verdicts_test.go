@@ -111,6 +111,7 @@ type source struct {
 	schemas evctl.Source
 	options envelope.Options
 	hasIDs  bool
+	offline bool // no registry resolves ids
 }
 
 // unlisted is a registry that was empty at start-up, so every schema must be fetched.
@@ -129,24 +130,30 @@ func (unlistedGlue) Subjects() []string { return nil }
 func (p project) sources(t *testing.T, registry evctl.Source) []source {
 	p.run(t, 0, p.evctl, "bundle", "-o", "contracts.zip")
 	bundle := must(envelope.FromBundle(must(os.ReadFile(filepath.Join(p.dir, "contracts.zip")))))
-	all := []source{{"bundle", bundle, bundle.Options(), true}, {"registry", registry, options(), true}}
+	joined := bundle.Options()
+	joined.FetchTimeout = time.Minute
+	all := []source{
+		{name: "bundle", schemas: bundle, options: bundle.Options(), hasIDs: true, offline: true},
+		{name: "bundle and registry", schemas: bundle.WithRegistry(registry), options: joined, hasIDs: true},
+		{name: "registry", schemas: registry, options: options(), hasIDs: true},
+	}
 
 	fetching := options()
 	fetching.FetchTimeout = time.Minute
 	fetching.Logger = slog.New(slog.DiscardHandler)
 	switch r := registry.(type) {
 	case *confluent.Registry:
-		all = append(all, source{"fetched", unlisted{r}, fetching, true})
+		all = append(all, source{name: "fetched", schemas: unlisted{r}, options: fetching, hasIDs: true})
 	case *glue.Registry:
-		all = append(all, source{"fetched", unlistedGlue{r}, fetching, true})
+		all = append(all, source{name: "fetched", schemas: unlistedGlue{r}, options: fetching, hasIDs: true})
 	}
 
 	folder := dir.Layout{Name: "events", Patterns: []dir.Pattern{{Path: p.pattern(), Root: p.layout.root}}}
 	if p.layout.name == embedded {
 		folder = dir.Layout{Name: "events", Dir: "schemas"}
-		all = append(all, source{"embedded files", must(envelope.FromFS(os.DirFS(filepath.Join(p.dir, "schemas")))), options(), false})
+		all = append(all, source{name: "embedded files", schemas: must(envelope.FromFS(os.DirFS(filepath.Join(p.dir, "schemas")))), options: options(), offline: true})
 	}
-	return append(all, source{"folder", must(dir.Open(os.DirFS(p.dir), folder)), options(), false})
+	return append(all, source{name: "folder", schemas: must(dir.Open(os.DirFS(p.dir), folder)), options: options(), offline: true})
 }
 
 func (p project) compare(t *testing.T, registry evctl.Source, remote string, forms map[string]wireForm) {
@@ -155,26 +162,26 @@ func (p project) compare(t *testing.T, registry evctl.Source, remote string, for
 		records = append(records, framedRecords(t, p.format, registry, name, form)...)
 	}
 	verdicts := 0
-	check := func(where string, hasIDs bool, entry entryPoint) {
+	check := func(s source, name string, entry entryPoint) {
 		for _, r := range records {
 			err := entry(r)
-			if errors.Is(err, errCannotCarry) || r.needsID && !hasIDs {
+			if errors.Is(err, errCannotCarry) || r.needsID && !s.hasIDs {
 				continue
 			}
 			verdicts++
-			if (err == nil) != r.valid {
-				t.Errorf("%s: %s: got %v, want valid = %t", where, r.name, err, r.valid)
+			if want := r.valid || s.offline && r.passesOffline; (err == nil) != want {
+				t.Errorf("%s, %s: %s: got %v, want valid = %t", s.name, name, r.name, err, want)
 			}
 		}
 	}
 	for _, s := range p.sources(t, registry) {
 		for name, entry := range entryPoints(t, must(envelope.NewValidator(t.Context(), s.schemas, s.options)), records) {
-			check(s.name+", "+name, s.hasIDs, entry)
+			check(s, name, entry)
 		}
 	}
-	check("folder and registry, command", true, command(t, p, records))
+	check(source{name: "folder and registry", hasIDs: true}, "command", command(t, p, records))
 	p.dir = t.TempDir()
 	p.write(t, "evctl.yaml", "version: 1\nregistry: {name: events, "+remote+"}\n"+settings)
-	check("registry, command", true, command(t, p, records))
+	check(source{name: "registry", hasIDs: true}, "command", command(t, p, records))
 	t.Logf("%d verdicts", verdicts)
 }
