@@ -50,7 +50,7 @@ func Former(ctx context.Context, c *change.Change, p *policy.Policy, search bool
 		return nil, err
 	}
 	oldest := edits[len(edits)-1]
-	successors := map[string]dir.FormerLayout{}                                                 // by path: what is known before its next older edit is read
+	successors := map[string]dir.FormerLayout{}                               // by path: what is known before its next older edit is read
 	if h.Policy.Base != nil && h.Policy.Base.Dir() != h.Policy.Config.Dir() { // the change moves the project
 		successors[h.Policy.Base.File] = dir.FormerLayout{Last: h.Change.Base.Commit, ReplacedBy: h.Change.Base.Commit}
 	}
