@@ -115,6 +115,7 @@ public final class Options {
             try {
                 supervisor.awaitReady();
             } catch (IOException e) {
+                supervisor.close();
                 throw new StartupException(e.getMessage());
             }
         }

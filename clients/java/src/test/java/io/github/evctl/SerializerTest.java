@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -37,6 +39,15 @@ public class SerializerTest extends Fixture {
             id[0] = 1;
             headers.add("__value_schema_id", id);
             return serialize(topic, data);
+        }
+    }
+
+    private static final class NeedsClusterId extends StringSerializer implements ClusterResourceListener {
+        private String clusterId;
+
+        @Override
+        public void onUpdate(ClusterResource cluster) {
+            clusterId = cluster.clusterId();
         }
     }
 
@@ -65,11 +76,46 @@ public class SerializerTest extends Fixture {
     @Test
     public void headersOfTheDelegateAreChecked() {
         properties.put("evctl.delegate", AddsSchemaId.class);
+        List<Outcome> outcomes = new CopyOnWriteArrayList<>();
+        properties.put("evctl.listener", (Listener) outcomes::add);
         try (serializer) {
             serializer.configure(properties, false);
-            Headers headers = new RecordHeaders();
-            InvalidRecordException error = assertThrows(InvalidRecordException.class, () -> serializer.serialize("orders", headers, VALID));
-            assertEquals("envelope/header-known", error.rule());
+            serializer.serialize("orders", new RecordHeaders(), VALID);
+        }
+        assertEquals(List.of("envelope/header-known"), outcomes.get(0).warnings());
+    }
+
+    @Test
+    public void theDelegateGetsTheClusterId() {
+        NeedsClusterId delegate = new NeedsClusterId();
+        properties.put("evctl.delegate", delegate);
+        try (serializer) {
+            serializer.configure(properties, false);
+            serializer.onUpdate(new ClusterResource("shop"));
+        }
+        assertEquals("shop", delegate.clusterId);
+    }
+
+    @Test
+    public void uncheckedTopicsPass() {
+        properties.put("evctl.unchecked", "cache, audit.*");
+        try (ValidatingSerializer<String> started = ValidatingSerializer.start(properties)) {
+            started.serialize("audit.jobs", "text");
+            started.serialize("cache", null);
+            assertThrows(InvalidRecordException.class, () -> started.serialize("other", "text"));
+        }
+    }
+
+    @Test
+    public void aMisspeltSubjectFailsAtStartUp() {
+        properties.put("evctl.topics", "orders=order.piad");
+        ValidatingSerializer.start(properties).close();
+        properties.put("evctl.require.all", "true");
+        assertThrows(StartupException.class, () -> serializer.configure(properties, false));
+        for (Mode mode : Mode.values()) {
+            properties.put("evctl.mode", mode);
+            StartupException error = assertThrows(StartupException.class, () -> ValidatingSerializer.start(properties));
+            assertTrue(error.getMessage(), error.getMessage().contains("order.piad"));
         }
     }
 
@@ -89,6 +135,7 @@ public class SerializerTest extends Fixture {
     @Test
     public void observingSendsAlthoughTheChildCannotStart() throws Exception {
         properties.put("evctl.mode", "observe");
+        properties.put("evctl.require.all", true);
         for (String name : List.of("missing.zip", "classpath:missing.zip")) {
             List<Outcome> outcomes = new CopyOnWriteArrayList<>();
             properties.put("evctl.bundle", name);
@@ -145,7 +192,7 @@ public class SerializerTest extends Fixture {
     @Test
     public void aBadPropertyIsNamed() {
         Map.of("evctl.mdoe", "observe", "evctl.mode", "watch", "evctl.topics", "orders", "evctl.timeout.ms", "0", "evctl.queue.size", "many",
-            "evctl.listener", "java.lang.String", "evctl.delegate", ValidatingSerializer.class.getName(), "evctl.registry", "beside a bundle"
+            "evctl.listener", "java.lang.String", "evctl.delegate", ValidatingSerializer.class.getName(), "evctl.require.all", "yes"
         ).forEach((name, value) -> {
             Map<String, Object> bad = new HashMap<>(properties);
             bad.put(name, value);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import org.junit.Test;
 
 /** Verdicts, modes and envelopes, with a child that works. */
@@ -82,6 +83,22 @@ public class ValidatorTest extends Fixture {
         validator.validate("orders", VALID);
         validator.close();
         assertEquals(1, (long) validator.counts().get(Result.UNCHECKED));
+    }
+
+    @Test
+    public void theLogHasNoValuesAndNoUncheckedTopics() {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Logger logger = Logger.getLogger("io.github.evctl");
+        logger.setFilter(entry -> lines.add(entry.getMessage()));
+        Validator validator = options().unchecked("*").mode(Mode.OBSERVE).start();
+        try (validator) {
+            validator.validate("audit", "text");
+            validator.validate("orders", INVALID);
+        } finally {
+            logger.setFilter(null);
+        }
+        assertEquals(List.of("evctl: a record of topic \"orders\" is invalid at \"/n\" [envelope/payload-valid]"), lines);
+        assertEquals("{VALID=0, REFUSED=0, OBSERVED=1, UNCHECKED=1, SKIPPED=0}", validator.counts().toString());
     }
 
     @Test
