@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
@@ -66,7 +65,7 @@ func post(t *testing.T, address string, records ...record) (status int, verdicts
 	var body struct {
 		Verdicts []struct {
 			Valid  bool
-			Faults []envelope.Violation
+			Faults []struct{ Rule, Field string }
 			Error  string
 		}
 	}
@@ -76,7 +75,7 @@ func post(t *testing.T, address string, records ...record) (status int, verdicts
 		case verdict.Valid:
 			verdicts = append(verdicts, "valid")
 		case len(verdict.Faults) > 0:
-			verdicts = append(verdicts, "invalid "+verdict.Faults[0].Rule+" "+verdict.Faults[0].Pointer)
+			verdicts = append(verdicts, "invalid "+verdict.Faults[0].Rule+" "+verdict.Faults[0].Field)
 		default:
 			verdicts = append(verdicts, verdict.Error)
 		}

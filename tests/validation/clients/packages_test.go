@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/sr"
+
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/tests/validation/clients/drivers"
 )
@@ -29,7 +31,8 @@ func TestPackages(t *testing.T) {
 		t.Run(language.Name, func(t *testing.T) {
 			t.Parallel()
 			driver := language.FromSource(t, evctl)
-			t.Run("verdicts", func(t *testing.T) { checkExamples(t, driver, bundle) })
+			t.Run("verdicts", func(t *testing.T) { checkExamples(t, driver, bundle, examples()) })
+			t.Run("registry", func(t *testing.T) { checkWithRegistry(t, driver, bundle) })
 			t.Run("envelopes", func(t *testing.T) { checkEnvelopes(t, driver, bundle, validator) })
 		})
 	}
@@ -72,11 +75,28 @@ func verdictOf(err error) string {
 		return err.Error()
 	}
 	first := invalid.Violations()[0]
-	return "invalid " + first.Rule + " " + first.Pointer
+	return "invalid " + first.Rule + " " + first.Field()
 }
 
-func checkExamples(t *testing.T, driver drivers.Driver, bundle string) {
-	all := examples()
+// checkWithRegistry uses a registry whose id 1 is the Avro schema. In the bundle, that id is the JSON schema.
+func checkWithRegistry(t *testing.T, driver drivers.Driver, bundle string) {
+	registry, stop := startServer(t, t.TempDir(), "registry", "serve", "--listen", "127.0.0.1:0")
+	client, err := sr.NewClient(sr.URLs(registry))
+	must(t, err)
+	avro := registered[1]
+	_, err = client.CreateSchema(t.Context(), avro.subject, avro.schema)
+	must(t, err)
+	driver.Env = append(driver.Env, "DRIVER_REGISTRY="+registry)
+	checkExamples(t, driver, bundle, []example{
+		{name: "the registry's id", record: on("wire.avro", prefix(1)+"\x0a"), want: "valid"},
+		{name: "a truncated record", record: on("wire.avro", prefix(1)+"\x80"), want: "invalid envelope/payload-valid /count"},
+		{name: "the bundle's settings", record: record{topic: "plain"}, want: "valid"},
+	})
+	stop()
+	checkExamples(t, driver, bundle, []example{{name: "an outage", record: on("plain", prefix(2)+payload), want: "valid"}})
+}
+
+func checkExamples(t *testing.T, driver drivers.Driver, bundle string, all []example) {
 	var input strings.Builder
 	for _, e := range all {
 		input.WriteString(e.record.line())

@@ -145,6 +145,8 @@ func examples() []example {
 
 		{"a plain record", on("plain", payload), "valid"},
 		{"a bad plain record", on("plain", edit(payload, "7", "-7")), badPayload + " /amount_minor"},
+		{"a missing field", on("plain", edit(payload, `"amount_minor":7,`, "")), badPayload + " /amount_minor"},
+		{"a dead letter", on("payments-dlt", "text").withHeaders("kafka_dlt-original-topic", "payments"), "valid"},
 		{"a field beyond ASCII", on("plain", edit(payload, "{", `{"größe":"😀",`)), "valid"},
 		{"a bad field beyond ASCII", on("plain", edit(payload, "{", `{"größe":"😀é",`)), badPayload + " /größe"},
 		{"no UTF-8", on("plain", edit(payload, "o_1", "\xff")), "invalid envelope/event-json"},
@@ -161,6 +163,7 @@ func examples() []example {
 		{"Protobuf", on("wire.protobuf", prefix(3)+"\x00\x0a\x02é"), "valid"},
 		{"Protobuf without UTF-8", on("wire.protobuf", prefix(3)+"\x00\x0a\x01\xff"), badPayload + " /name"},
 		{"an unknown id", on("wire.avro", prefix(99)+"\x0a"), "invalid envelope/event-json"},
+		{"an unknown id on a topic with a subject", on("plain", prefix(99)+payload), "valid"},
 		{"an id in a header", on("wire.avro", "\x0a").withHeaders(idHeader, prefix(2)), "valid"},
 		{"truncated, with an id in a header", on("wire.avro", "\x80").withHeaders(idHeader, prefix(2)), badPayload + " /count"},
 	}

@@ -8,6 +8,7 @@
 //
 // An input line has fields between tabs: topic, key, value, then the name and value of each header.
 // Keys and values are base64. "-" is null, and the key "?" is unknown.
+// For verdicts, the variable DRIVER_REGISTRY may name a registry beside the bundle.
 package drivers
 
 import (

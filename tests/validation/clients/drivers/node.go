@@ -1,7 +1,9 @@
 package drivers
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
 	"testing"
 )
 
@@ -17,6 +19,24 @@ func nodeFromSource(t testing.TB, evctl string) Driver {
 	p.run(t, "mkdir", "-p", "node_modules/@evctl")
 	p.run(t, "ln", "-s", inCheckout(t, "clients/node"), "node_modules/@evctl/validator")
 	return nodeDriver(t, p)
+}
+
+// NodeWith returns Node.js in a project that has the checkout's library, and these folders of the packages that .ci/run installs.
+func NodeWith(t testing.TB, evctl string, folders ...string) Driver {
+	t.Helper()
+	driver := nodeFromSource(t, evctl)
+	driver.Args = []string{"node"}
+	cache, _ := os.UserCacheDir()
+	for _, name := range folders {
+		installed := filepath.Join(cache, "evctl-ci", "node_modules", name)
+		if _, err := os.Stat(installed); err != nil {
+			t.Skipf("needs %s, which .ci/run installs", installed)
+		}
+		if err := os.Symlink(installed, filepath.Join(driver.Dir, "node_modules", name)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return driver
 }
 
 func nodeFromRelease(t testing.TB, dist string) Driver {

@@ -28,6 +28,14 @@ func pythonFromSource(t testing.TB, evctl string) Driver {
 	return p.driver("python3", "-B", inCheckout(t, pythonDriver))
 }
 
+// PythonWith returns an interpreter that has the checkout's library and the module.
+func PythonWith(t testing.TB, evctl, module string) Driver {
+	t.Helper()
+	driver := pythonFromSource(t, evctl)
+	driver.Args = []string{Python(t, module, module), "-B"}
+	return driver
+}
+
 func pythonFromRelease(t testing.TB, dist string) Driver {
 	withPip := Python(t, "pip", "pip")
 	p := withoutBinary(t)

@@ -50,7 +50,7 @@ public final class Drive {
             send(args[1], args[2]);
             return;
         }
-        try (Validator validator = Validator.options().bundle(args[1]).start()) {
+        try (Validator validator = Validator.options().bundle(args[1]).registry(System.getenv("DRIVER_REGISTRY")).start()) {
             switch (args[0]) {
                 case "verdicts" -> eachLine("valid", line -> validate(validator, line));
                 case "envelopes" -> envelopes(validator);

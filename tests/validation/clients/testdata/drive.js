@@ -80,7 +80,7 @@ const commands = {
 
 async function main() {
   const [command, bundle, ...args] = process.argv.slice(2);
-  const validator = await Validator.start({ bundle });
+  const validator = await Validator.start({ bundle, registry: process.env.DRIVER_REGISTRY });
   await commands[command](validator, ...args);
   await validator.close();
 }

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import base64
 import functools
+import os
 import sys
 from collections.abc import Callable
 from typing import Any
@@ -85,5 +86,5 @@ def repeat(validator: evctl.Validator, times: str) -> None:
 
 if __name__ == "__main__":
     commands: dict[str, Callable[..., None]] = {"verdicts": verdicts, "envelopes": envelopes, "send": send, "repeat": repeat}
-    with evctl.Validator(sys.argv[2]) as opened:
+    with evctl.Validator(sys.argv[2], registry=os.environ.get("DRIVER_REGISTRY")) as opened:
         commands[sys.argv[1]](opened, *sys.argv[3:])
