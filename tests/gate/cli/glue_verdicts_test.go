@@ -55,4 +55,8 @@ func TestGlueJSONSchema(t *testing.T) {
 	w.run(0, "git remote add origin https://github.com/acme/orders.git")
 	w.run(0, "evctl init --registry glue:eu-west-1/pushed", `registry glue:pushed: subject names`, `signs in to AWS`, `aws-region: eu-west-1`)
 	w.run(0, "evctl check --all -v", `registry glue:pushed`, `✓ registry`)
+
+	w.write("evctl.yaml", "{version: 1, registry: {name: events, dir: schemas}}\n")
+	w.run(0, "evctl init --registry glue:eu-west-1/pushed", `evctl.yaml +names the registry`)
+	w.run(0, "evctl check --all -v", `registry glue:pushed`, `✓ registry`)
 }
