@@ -31,7 +31,7 @@ func (s *stage) startRegistry(line int, name string) string {
 	if address == "" {
 		s.Fatalf("line %d: the registry did not start\n%s", line, out)
 	}
-	const schema = `{"type": "record", "name": "Order", "fields": [{"name": "amount", "type": "int"}]}`
+	const schema = `{"type": "record", "name": "Order", "namespace": "shop", "fields": [{"name": "amount", "type": "int"}]}`
 	response, err := http.Post(address+"/subjects/orders-value/versions", "application/json", strings.NewReader(fmt.Sprintf(`{"schema": %q}`, schema)))
 	check(s.T, err)
 	defer response.Body.Close()
