@@ -16,8 +16,12 @@
 //	propose BRANCH                            commit without the hook, push, and run the jobs that guard the merge
 //	merge                                     squash the branch into main, push, and run main's jobs
 //	night                                     run the scheduled jobs
+//	deploy BUILD                              start or restart the Python producer in the folder BUILD
+//	produce BUILD VERSION                     require that it sends a record of that version, and refuses cut ones
 //
 // With "!", follow and the commands that run jobs require exit code 1: a finding, and no other failure.
+//
+// The chapter in testdata/serializer stands alone, because it needs confluent-kafka and runs several times.
 package journey
 
 import (
@@ -25,6 +29,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,13 +40,19 @@ import (
 )
 
 func TestJourney(t *testing.T) {
+	play(t, joinChapters(t))
+}
+
+// play runs a script against a new server, with further environment variables.
+func play(t *testing.T, script string, settings ...string) {
 	if runtime.GOOS != "linux" {
 		t.Skip("the server's certificate is trusted through SSL_CERT_FILE, which needs Linux")
 	}
 	server := newServer(t)
-	variables := append(environment(t), server.environment()...)
+	running := deployments{}
+	variables := slices.Concat(environment(t), server.environment(), settings)
 	testscript.Run(t, testscript.Params{
-		Files: []string{joinChapters(t)},
+		Files: []string{script},
 		Setup: func(env *testscript.Env) error {
 			env.Vars = append(env.Vars, variables...)
 			return nil
@@ -49,6 +60,7 @@ func TestJourney(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"follow": follow, "paste": paste, "declare": declare, "keep": keep, "manual": manual, "edit": edit,
 			"host": server.host, "serve": serve, "propose": propose, "merge": merge, "night": night, "report": server.report,
+			"deploy": running.deploy, "produce": running.produce,
 		},
 	})
 }
