@@ -35,7 +35,7 @@ type sample struct {
 	eventType string
 }
 
-// samples returns the records for each topic. Only orders has options in evctl.yaml.
+// samples returns the records for each topic.
 func samples() map[string][]sample {
 	good, bad := []byte(`{"cents":5}`), []byte(`{"cents":0}`)
 	event := func(payload []byte) []byte {
@@ -53,6 +53,11 @@ func samples() map[string][]sample {
 			{record{"bad payload", bad, nil}, false, "order.paid"},
 			{record{"tombstone", nil, nil}, true, "order.paid"},
 			{record{"empty value", []byte{}, nil}, false, "order.paid"},
+		},
+		"audit": {
+			{record{"bad event", event(bad), nil}, false, "order.paid"},
+			{record{"no envelope", bad, nil}, true, ""},
+			{record{"tombstone", nil, nil}, true, ""},
 		},
 		"events": {
 			{record{"good event", event(good), nil}, true, "order.paid"},
@@ -123,6 +128,8 @@ func (r recipe) test(t *testing.T, bundle []byte, mode envelope.Mode, topic stri
 
 func (s sample) result(mode envelope.Mode) string {
 	switch {
+	case s.valid && s.eventType == "":
+		return "unchecked"
 	case s.valid:
 		return "valid"
 	case mode == envelope.Observe:

@@ -22,6 +22,7 @@ func newValidator(ctx context.Context, bundle []byte, mode envelope.Mode, regist
 	}
 	options := schemas.Options() // from evctl.yaml
 	options.Mode = mode
+	options.RequireAll = true // a misspelt subject fails here, and not at each send
 	options.Observer, options.LoadObserver = metrics.Observe, metrics.ObserveLoad
 	return envelope.NewValidator(ctx, schemas, options)
 }

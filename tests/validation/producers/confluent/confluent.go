@@ -5,7 +5,6 @@ package confluent
 import (
 	"context"
 	"os"
-	"time"
 
 	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
 	"github.com/prometheus/client_golang/prometheus"
@@ -15,7 +14,11 @@ import (
 	"github.com/evctl/evctl/registry/confluent"
 )
 
-func newRegistryValidator(ctx context.Context, url string, mode envelope.Mode, registerer prometheus.Registerer) (*envelope.Validator, error) {
+func newRegistryValidator(ctx context.Context, bundle []byte, url string, mode envelope.Mode, registerer prometheus.Registerer) (*envelope.Validator, error) {
+	files, err := envelope.FromBundle(bundle)
+	if err != nil {
+		return nil, err
+	}
 	registry, err := confluent.Open(confluent.Config{URLs: []string{url}, Name: "events"}.Environment(os.Getenv))
 	if err != nil {
 		return nil, err
@@ -24,11 +27,11 @@ func newRegistryValidator(ctx context.Context, url string, mode envelope.Mode, r
 	if err != nil {
 		return nil, err
 	}
-	return envelope.NewValidator(ctx, registry, envelope.Options{
-		Mode: mode, Observer: metrics.Observe, LoadObserver: metrics.ObserveLoad,
-		Topics:       map[string]envelope.TopicOptions{"orders": {Plain: true, Tombstones: true}},
-		FetchTimeout: 5 * time.Second,
-	})
+	schemas := files.WithRegistry(registry)
+	options := schemas.Options()
+	options.Mode, options.RequireAll = mode, true
+	options.Observer, options.LoadObserver = metrics.Observe, metrics.ObserveLoad
+	return envelope.NewValidator(ctx, schemas, options)
 }
 
 func produce(v *envelope.Validator, p *kafka.Producer, m *kafka.Message, deliveries chan kafka.Event) error {

@@ -8,6 +8,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/confluentinc/confluent-kafka-go/v2/kafka"
@@ -43,18 +44,12 @@ func TestRecipe(t *testing.T) {
 }
 
 func (s *service) testObserve() {
-	// No record waits for the new schema, so the first ones are sent unchecked.
-	deadline := time.Now().Add(time.Minute)
-	for s.count("valid") == 0 {
-		if time.Now().After(deadline) {
-			s.Fatal("the validator did not learn the schema")
-		}
-		s.wantSent(s.order(5))
-	}
-	before := s.count("observed")
+	// No record waits for the new id, so the bundled version validates the first one.
+	s.wantSent(s.order(5))
+	s.wantCount("valid", 1)
 	s.wantSent(s.order(0))
 	s.wantSent(tombstone())
-	s.wantCount("observed", before+1)
+	s.wantCount("observed", 1)
 	s.wantTopic()
 }
 
@@ -65,7 +60,7 @@ func (s *service) testEnforce() {
 		s.Errorf("got %v, want an InvalidError", err)
 	}
 	s.wantSent(tombstone())
-	s.wantCount("valid", 1)
+	s.wantCount("valid", 2)
 	s.wantCount("refused", 1)
 	s.wantTopic()
 }
@@ -91,11 +86,18 @@ func newService(t *testing.T, evctl string, mode envelope.Mode, form serde.Schem
 	t.Cleanup(s.producer.Close)
 
 	url := servertest.Start(t, evctl, "--data", t.TempDir())
-	s.validator = must(newRegistryValidator(t.Context(), url, mode, s.metrics))
+	s.validator = must(newRegistryValidator(t.Context(), bundle(), url, mode, s.metrics))
 	client := must(schemaregistry.NewClient(schemaregistry.NewConfig(url)))
 	s.serializer = must(jsonschema.NewSerializer(client, serde.ValueSerde, jsonschema.NewSerializerConfig()))
 	s.serializer.SchemaIDSerializer = form
 	return s
+}
+
+// bundle has no schema ids, since it is written before the serializer registers its schema.
+func bundle() []byte {
+	schemas := fstest.MapFS{"events/orders-value/1.json": {Data: []byte(`{"type":"object","properties":{"cents":{"type":"integer","minimum":1}}}`)}}
+	topics := map[string]envelope.TopicOptions{topic: {Subject: "orders-value", Tombstones: true}, "*": {Unchecked: true}}
+	return must(envelope.WriteBundle(schemas, envelope.Options{Topics: topics}))
 }
 
 func firstPartition() kafka.TopicPartition { return kafka.TopicPartition{Topic: new(topic)} }
