@@ -40,6 +40,10 @@ func (r joinedResolver) resolve(ctx context.Context, name wire.Name) (schemas []
 	}
 	for _, local := range withContent(ctx, bundled, remotes[0]) { // an id is one text
 		own := *local
+		if len(local.Opaque) > 0 { // only the registry has the imports
+			own = *remotes[0]
+			own.SchemaRef, own.Message = local.SchemaRef, local.Message
+		}
 		own.HasRuleSet = remotes[0].HasRuleSet
 		schemas = append(schemas, &own)
 	}

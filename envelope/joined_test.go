@@ -198,3 +198,20 @@ func TestViolationNamesAMissingField(t *testing.T) {
 		t.Errorf("got %v, want the field /event_id", err)
 	}
 }
+
+func TestJoinedRegistrySuppliesAnOutsideImport(t *testing.T) {
+	registry := &memoryRegistry{}
+	remote := registry.register("orders-value", evctl.Protobuf, `syntax = "proto3"; import "outside.proto"; message Paid { int32 n = 1; }`)
+	local := *remote
+	local.Subject, local.Opaque = "paid", []string{"outside.proto"}
+	remote.Refs = map[string]*evctl.Schema{"outside.proto": {Format: evctl.Protobuf, File: "outside.proto", Text: []byte(`syntax = "proto3";`)}}
+	data, err := envelope.BundleSchemas([]*evctl.Schema{&local}, envelope.Options{Topics: map[string]envelope.TopicOptions{"plain.a": {Subject: "paid"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	files, err := envelope.FromBundle(data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantRule(t, newValidator(t, files.WithRegistry(registry), files.Options()), prefix(1)+"\x00\x08\x01", "")
+}
