@@ -145,6 +145,7 @@ func (v *Validator) fetchSubject(ctx context.Context, name string) (learned bool
 		fresh.add(c.store, subject)
 	}
 	if len(fresh.asked) > 0 {
+		c.addMessages(fresh, c.store.loaded.versions)
 		v.replace(fresh)
 	}
 	return len(fresh.asked) > 0, err

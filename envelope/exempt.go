@@ -3,6 +3,7 @@ package envelope
 import (
 	"slices"
 
+	"github.com/evctl/evctl/envelope/program"
 	"github.com/evctl/evctl/envelope/wire"
 )
 
@@ -49,11 +50,37 @@ func (r *recordReader) isMeantAsEvent(found *result, text []byte, h *wireHeader)
 	case h != nil && h.hasEventSchema:
 		return true
 	case found.doc != nil:
-		return hasEnvelope(found.doc.Root)
+		return r.rule.isEvent(fieldsOf(found.doc.Root))
+	case len(text) > r.options.MaxBytes:
+		return r.rule.isEvent(r.fast.scanFields(text))
 	}
-	_, hasID := r.fast.textOf(text, eventID) // the text is cut, too large, or no JSON
+	_, hasID := r.fast.textOf(text, eventID) // the text is cut, or no JSON
 	_, hasType := r.fast.textOf(text, eventType)
 	return hasID && hasType
+}
+
+// scanFields is fieldsOf for a text that is too large to parse. It stops at a syntax error.
+func (p *fastValidator) scanFields(text []byte) (set fieldSet) {
+	m := program.Get(text)
+	defer m.Free()
+	i := m.Space(0)
+	if m.Byte(i) != '{' {
+		return 0
+	}
+	i = m.Space(i + 1)
+	for more := m.Byte(i) == '"'; more && i >= 0; i, more = m.Separator(i) {
+		field, value := m.Name(p.fields, i, eventID)
+		if value < 0 {
+			break
+		}
+		if eventID <= field && field <= payload {
+			set |= 1 << field
+		}
+		if i = m.PassOver(value, 1); i < 0 {
+			break
+		}
+	}
+	return set
 }
 
 const uncheckedHint = `; to leave unlisted topics alone, set "*": {unchecked: true} under envelope.topics, or the option unchecked`

@@ -60,7 +60,14 @@ func (r *recordReader) reportUnknownID(j *fullValidator, name wire.Name) {
 	if r.store.asksRegistry {
 		hint = "check that the registry option names the serializer's registry"
 	}
-	j.add(rule.At(j.start(), "the %s refers to unknown %s; %s", name.Format, name.Schema(), hint))
+	unknownID := rule.At(j.start(), "the %s refers to unknown %s", name.Format, name.Schema())
+	// The hint goes with the first error, since a caller may show no other.
+	if i := slices.IndexFunc(j.findings, func(f evctl.Finding) bool { return f.Severity >= evctl.Error }); i >= 0 {
+		j.findings[i].Message += "; " + name.Schema() + " is unknown, so " + hint
+	} else {
+		unknownID.Message += "; " + hint
+	}
+	j.add(unknownID)
 }
 
 // failsBeyondID reports whether a record has an error other than an unknown id.

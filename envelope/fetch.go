@@ -23,7 +23,7 @@ const (
 	fullLoadPeriod = 10 * time.Minute // likewise, if it is for all subjects
 )
 
-// outageWait is how long a record that can pass without the registry waits for the retry of a failed fetch.
+// outageWait is how long a record that can pass without the registry waits after a failure or a time-out.
 const outageWait = 100 * time.Millisecond
 
 // A schemaKey is what a record calls a schema: the name in a wire header, or a ref. With both,
@@ -80,6 +80,9 @@ func (v *Validator) awaitFetch(key schemaKey, deadline time.Time) error {
 		select {
 		case <-f.done:
 		default:
+			if waits {
+				v.fetches.stalled.Store(true)
+			}
 			return errors.New("the registry has not answered yet")
 		}
 		if isOwn {
@@ -102,9 +105,10 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 		learned, err = v.fetchVersions(ctx, key)
 	}
 	failedBefore := v.fetches.failing.Swap(err != nil)
+	v.fetches.stalled.Store(err != nil)
 	if err != nil {
 		if !failedBefore {
-			v.logger().Warn("evctl: cannot fetch a schema", "schema", key.String(), "error", err)
+			v.logger().Warn("evctl: cannot fetch a schema", "schema", key.String(), "error", err, "retry_after", refetchAfter)
 		}
 		v.observeLoad(LoadReport{Err: err})
 	}
@@ -156,6 +160,7 @@ func (r *recordReader) notFetched(found result, reason error) result {
 // A fetchLimiter runs one fetch for each key, and limits their rate. The zero value is ready.
 type fetchLimiter struct {
 	failing atomic.Bool // the last fetch failed, which was logged
+	stalled atomic.Bool // the last fetch failed, or a record has timed out since
 
 	mu      sync.Mutex
 	recent  map[schemaKey]*pendingFetch

@@ -56,7 +56,11 @@ func (r joinedResolver) resolve(ctx context.Context, name wire.Name) (schemas []
 			return nil, err
 		}
 		if len(related) == 0 {
-			related = []*evctl.Schema{remote}
+			other := *remote
+			if slices.ContainsFunc(bundled, func(v *evctl.Schema) bool { return r.bundle.sameSubject(v.Subject, remote.Subject) }) {
+				other.Subject += " (another type)" // the name alone must not make it a version
+			}
+			related = []*evctl.Schema{&other}
 		}
 		for _, local := range slices.CompactFunc(related, func(a, b *evctl.Schema) bool { return a.Subject == b.Subject }) {
 			own := *remote
@@ -68,11 +72,12 @@ func (r joinedResolver) resolve(ctx context.Context, name wire.Name) (schemas []
 }
 
 // relatedVersions returns bundled versions of the subjects that a registry's subject stands for,
-// by its name or else by a version that both have.
+// by its name or else by a version that both have. The type must agree too, since a serializer
+// registers any record that it gets.
 func (r joinedResolver) relatedVersions(ctx context.Context, bundled []*evctl.Schema, remote *evctl.Schema) (related []*evctl.Schema, _ error) {
 	names := typeNames(remote)
 	for _, local := range slices.Backward(bundled) {
-		if local.Format == remote.Format && r.isNamedAfter(remote.Subject, names, local) {
+		if r.isNamedAfter(remote.Subject, names, local) && sameType(local, remote) {
 			related = append(related, local)
 		}
 	}
@@ -86,21 +91,17 @@ func (r joinedResolver) relatedVersions(ctx context.Context, bundled []*evctl.Sc
 	for _, version := range history {
 		related = append(related, withContent(ctx, bundled, version)...)
 	}
-	return related, nil
+	return slices.DeleteFunc(related, func(local *evctl.Schema) bool { return !sameType(local, remote) }), nil
 }
 
 // isNamedAfter reports whether a serializer's naming strategy gives the subject to a bundled schema.
-// The schema must also share one of the type names, since a serializer registers any record that it gets.
 func (r joinedResolver) isNamedAfter(subject string, names []string, local *evctl.Schema) bool {
 	topic := strings.TrimSuffix(subject, "-value") // Glue has no suffix
 	rule := r.topics.find(topic)
 	byTopic := topic == local.Subject || rule.listed && r.bundle.sameSubject(rule.subject.Subject, local.Subject)
-	if len(names) == 0 {
-		return byTopic
-	}
-	return slices.ContainsFunc(names, func(name string) bool {
+	return byTopic || slices.ContainsFunc(names, func(name string) bool {
 		byRecord := subject == name || strings.HasSuffix(subject, "-"+name)
-		return (byTopic || byRecord) && slices.Contains(typeNames(local), name)
+		return byRecord && slices.Contains(typeNames(local), name)
 	})
 }
 

@@ -1,6 +1,7 @@
 package envelope_test
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"slices"
@@ -214,4 +215,78 @@ func TestJoinedRegistrySuppliesAnOutsideImport(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantRule(t, newValidator(t, files.WithRegistry(registry), files.Options()), prefix(1)+"\x00\x08\x01", "")
+}
+
+func TestUncheckedTopicTellsEnvelopesApart(t *testing.T) {
+	registry := &memoryRegistry{}
+	registry.register("other-value", evctl.Avro, `{"type":"record","name":"Own","fields":[{"name":"event_id","type":"string"},
+		{"name":"event_type","type":"string"},{"name":"payload","type":"string"}]}`)
+	p := newProducer(t, producerBundle(t).WithRegistry(registry), nil)
+	p.want(t, "unchecked", "other", prefix(1)+"\x02a\x02a\x02a")
+	for _, payload := range []string{"{}", `{"a":"` + strings.Repeat("x", envelope.DefaultMaxBytes) + `"}`} {
+		p.want(t, "unchecked", "other", `{"event_id":"1","event_type":"login","payload":`+payload+"}")
+		for _, field := range []string{"event_id", "event_type", "aggregate_version", "payload"} {
+			p.want(t, "refused", "other", strings.Replace(jsonEvent("ledger", payload), field, "x", 1))
+		}
+	}
+}
+
+func TestMessageOfARegistryLoadsOnDemand(t *testing.T) {
+	for subject, value := range map[string]string{"any": prefix(1) + "\x02\x02\x0a\x01a", "plain.a-value": "\x0a\x01a"} {
+		registry := &memoryRegistry{}
+		registry.register(subject, evctl.Protobuf, twoMessages)
+		options := envelope.Options{FetchTimeout: time.Minute, Topics: map[string]envelope.TopicOptions{"plain.a": {Subject: "shop.Cancelled"}}}
+		wantRule(t, newValidator(t, registry, options), value, "")
+	}
+}
+
+func TestJoinedRegistryComparesTypes(t *testing.T) {
+	for _, subject := range []string{"ledger", "ledger-value"} {
+		registry := &memoryRegistry{}
+		registry.register(subject, evctl.JSON, `{"title":"User","required":["u"],"properties":{"u":{},"payload":{}}}`)
+		registry.register(subject, evctl.JSON, `{"title":"Renamed","required":["event_id"],"properties":{"event_id":{},"n":{}}}`)
+		registry.register("legacy", evctl.Avro, avroPaid)
+		registry.register("legacy", evctl.Avro, strings.Replace(avroPaid, "Paid", "Refund", 1))
+		registry.register("legacy", evctl.Avro, strings.Replace(avroPaid, `"Paid"`, `"Settled","aliases":["Paid"]`, 1))
+		p := newProducer(t, producerBundle(t).WithRegistry(registry), nil)
+		p.want(t, "refused", "ledger", prefix(1)+`{"u":1}`)
+		p.want(t, "valid", "ledger", prefix(2)+`{"event_id":1,"n":1}`)
+		p.want(t, "refused", "orders", prefix(4)+"\x02a")
+		p.want(t, "valid", "orders", prefix(5)+"\x02a")
+	}
+}
+
+func TestPayloadFaultPrecedesAnUnknownID(t *testing.T) {
+	err := newProducer(t, producerBundle(t), nil).ValidateForTopic(envelope.Writer(), "ledger", nil, []byte(prefix(9)+`{"a":1,"b":1,"c":1}`))
+	invalid, ok := errors.AsType[*envelope.InvalidError](err)
+	if !ok || invalid.Violations()[0].Field() != "/event_id" || !strings.Contains(err.Error(), "--registry") {
+		t.Errorf("got %v, want the field /event_id first, and the registry option", err)
+	}
+}
+
+func TestHungRegistryDelaysAnUncheckedTopicOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newProducer(t, producerBundle(t).WithRegistry(&memoryRegistry{delay: 20 * time.Second}), nil)
+		p.want(t, "unchecked", "other", prefix(1)+"x")
+		p.want(t, "unchecked", "other", prefix(2)+"x")
+		if p.last.Elapsed > 100*time.Millisecond {
+			t.Errorf("the second id waited %s on the fake clock", p.last.Elapsed)
+		}
+		time.Sleep(time.Minute)
+	})
+}
+
+// A uuidRegistry takes the last byte of a UUID for the id.
+type uuidRegistry struct{ *memoryRegistry }
+
+func (r uuidRegistry) Called(ctx context.Context, name wire.Name) ([]*evctl.Schema, error) {
+	return r.memoryRegistry.Called(ctx, wire.Name{ID: uint32(name.UUID[15])})
+}
+
+func TestJoinedRegistryResolvesUUIDs(t *testing.T) {
+	p := newProducer(t, producerBundle(t).WithRegistry(uuidRegistry{producerRegistry()}), nil)
+	for uuid, want := range map[string]string{"0123456789abcde\x03": "valid", "0123456789abcde\x05": "refused"} {
+		p.want(t, want, "orders", "\x02a\x00", envelope.Header{Key: wire.Header, Value: []byte("\x01" + uuid)})
+		p.want(t, want, "orders", "\x03\x00"+uuid+"\x02a\x00")
+	}
 }

@@ -77,7 +77,7 @@ func (c *Checker) load(ctx context.Context, source evctl.Source, subjects []stri
 		loaded.add(c.store, subject)
 		heartbeat.Beat(ctx)
 	}
-	c.addMessages(loaded)
+	c.addMessages(loaded, nil)
 	for _, schema := range remoteOnlyVersions(source) {
 		loaded.versions = append(loaded.versions, c.store.recompile(schema))
 	}

@@ -43,11 +43,13 @@ func messageVersions(all []*evctl.Schema, name string) (versions []*evctl.Schema
 }
 
 // addMessages adds a subject for each message that a topic names instead of a subject.
-func (c *Checker) addMessages(loaded *loadedSchemas) {
+// The kept versions stay in use beside the loaded ones.
+func (c *Checker) addMessages(loaded *loadedSchemas, kept []*compiledSchema) {
 	types := loaded.types()
 	for _, ref := range c.topics.subjects {
 		subject := types.Subject(ref.Subject)
-		if slices.ContainsFunc(loaded.versions, func(v *compiledSchema) bool { return v.subject() == subject }) {
+		isOfSubject := func(v *compiledSchema) bool { return v.subject() == subject }
+		if slices.ContainsFunc(loaded.versions, isOfSubject) || slices.ContainsFunc(kept, isOfSubject) {
 			continue
 		}
 		if versions := messageVersions(loaded.schemas(), ref.Subject); versions != nil {

@@ -39,15 +39,21 @@ func (s fieldSet) count() int { return bits.OnesCount16(uint16(s)) }
 
 // isEnvelope reports whether a record with these fields is meant as an event. Plain records
 // often share some names with the envelope, and a faulty event may lack some.
-func (s fieldSet) isEnvelope() bool { return s.has(namingFields) || s.count() >= 8 }
+func (s fieldSet) isEnvelope() bool { return s.has(namingFields) || s.isNearlyComplete() }
+
+func (s fieldSet) isNearlyComplete() bool { return s.count() >= 8 }
 
 func hasEnvelope(value *jsondoc.Node) bool { return fieldsOf(value).isEnvelope() }
 
 // isEvent reports whether a record of the topic is meant as an event. On a topic that is
-// declared plain, a team's own envelope with event_id, event_type and payload is none.
+// declared plain or unchecked, a team's own envelope with event_id, event_type and payload is none.
 func (t *topicRule) isEvent(fields fieldSet) bool {
-	if t.declared && t.plain {
-		return !t.onlyPlain && fields.has(namingFields|1<<schemaVersion|1<<aggregateVersion)
+	isVersioned := fields.has(namingFields | 1<<schemaVersion | 1<<aggregateVersion)
+	switch {
+	case t.unchecked: // no schema would refuse an event that lacks a field
+		return isVersioned || fields.isNearlyComplete()
+	case t.declared && t.plain:
+		return isVersioned && !t.onlyPlain
 	}
 	return fields.isEnvelope()
 }
@@ -137,6 +143,9 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	case c.schema == nil && !r.rule.declared:
 		return fmt.Errorf("get schema %s: %w", r.expected(), evctl.ErrNotFound)
 	case c.schema == nil:
+		if name.Format == wire.Bare {
+			r.store.loaded.demandSubject(ctx, r.rule.valueSubject)
+		}
 		j.plain, j.unregistered = true, true
 		j.add(rules.SchemaKnown.At(j.start(), "the topic's schema %s is not registered", r.expected()))
 		return nil
@@ -150,9 +159,6 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	j.subject, j.result.ref = c.subject(), c.schema.SchemaRef
 	j.whole = j.doc != nil && isCloudEvent(j.doc.Root, h) && c.declares("data")
 	r.checkPlainValue(j, c, name, text)
-	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
-		r.reportUnknownID(j, name)
-	}
 	for i := range j.findings {
 		j.findings[i].Path = strings.TrimPrefix(j.findings[i].Path, "/payload")
 		if j.findings[i].Rule == rules.PayloadUnknownField.ID && r.rule.declared {
@@ -160,6 +166,9 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 		}
 	}
 	evctl.SortFindings(j.findings)
+	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
+		r.reportUnknownID(j, name)
+	}
 	return nil
 }
 
@@ -228,7 +237,12 @@ func (r *recordReader) plainSchema(ctx context.Context, j *fullValidator, named 
 	if r.expected().Subject == "" || r.store.empty() {
 		return nil, nil
 	}
-	return j.schemaFor(ctx, r.store, r.expected())
+	unknownID := j.missingSchema
+	c, err := j.schemaFor(ctx, r.store, r.expected())
+	if r.store.asksRegistry { // the id also finds a Protobuf message, which is no subject of the registry
+		j.missingSchema = cmp.Or(unknownID, j.missingSchema)
+	}
+	return c, err
 }
 
 // jsonRecord validates a JSON text, which j.doc holds if it has been parsed.

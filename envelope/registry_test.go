@@ -305,5 +305,5 @@ func TestUnknownIDIsNotReadAsAvro(t *testing.T) {
 	registry.register("six", evctl.Avro, `{"type":"fixed","name":"Six","size":6,"doc":"not pushed yet"}`).ID = 0
 	v := newValidator(t, registry, envelope.Options{Topics: map[string]envelope.TopicOptions{"*": {Subject: "six"}}})
 	wantRule(t, v, "123456", "")
-	wantRule(t, v, prefix(2)+"6", "header-known")
+	wantRule(t, v, prefix(2)+"6", "payload-valid")
 }

@@ -43,6 +43,8 @@ type topicRule struct {
 	listed     bool // that entry is not "*"
 	unchecked  bool
 	onlyPlain  bool // no record is read as an event; see checkOwnEnvelope
+
+	valueSubject string // TOPIC-value, whose .proto file may declare subject; empty for a prefix
 }
 
 // A topicTable finds the rule of a topic.
@@ -93,6 +95,7 @@ func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
 	case isPrefix:
 		t.prefixes = append(t.prefixes, topicPrefix{prefix, rule})
 	default:
+		rule.valueSubject = pattern + "-value"
 		t.exact[pattern] = rule
 	}
 	return nil

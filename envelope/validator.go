@@ -162,7 +162,7 @@ func (v *Validator) validateInFull(r *recordReader, key *recordKey, headers []He
 		}
 		if missing, ok := v.nextFetch(r, &found, demand, tried); ok {
 			tried = append(tried, missing)
-			if v.fetches.failing.Load() && r.passesInOutage(&found) {
+			if v.fetches.stalled.Load() && r.passesInOutage(&found) {
 				deadline = time.Now().Add(min(time.Until(deadline), outageWait))
 			}
 			err := v.awaitFetch(missing, deadline)

@@ -1,6 +1,7 @@
 package validate
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io/fs"
@@ -63,7 +64,7 @@ func sameSettings(cfg *config.Config, got, want envelope.Options) bool {
 	return reflect.DeepEqual(got, want)
 }
 
-// missingIDs warns of the ids that a fresh bundle has, and the bundle in a file lacks.
+// missingIDs warns of the needed ids that a fresh bundle has, and the bundle in a file lacks.
 func missingIDs(ctx context.Context, file string, fresh []byte) []string {
 	data, _ := os.ReadFile(file) // StaleParts has read the file
 	stored := namesWithIDs(ctx, data)
@@ -74,18 +75,30 @@ func missingIDs(ctx context.Context, file string, fresh []byte) []string {
 	return []string{"the bundle lacks the ids of " + strings.Join(missing, ", ") + "; write it again only if a validator reads it without the registry option"}
 }
 
-// namesWithIDs lists the versions of a readable bundle that have an id.
+// namesWithIDs lists the versions of a readable bundle that have an id and need it.
 func namesWithIDs(ctx context.Context, bundle []byte) (names []string) {
 	files, err := envelope.FromBundle(bundle)
 	if err != nil {
 		return nil
 	}
 	for _, v := range bundledVersions(ctx, files) {
-		if sources.HasID(v) {
+		if sources.HasID(v) && needsID(files.Options(), v) {
 			names = append(names, versionName(v))
 		}
 	}
 	return append(names, remoteOnlyNames(bundle)...)
+}
+
+// needsID reports whether a writer without a registry can refuse a record for the lack of a
+// version's id. Otherwise the topic's subject or the event's type finds the schema.
+func needsID(options envelope.Options, v *evctl.Schema) bool {
+	for _, topic := range options.Topics {
+		if topic.Plain && topic.Subject == "" {
+			return true
+		}
+	}
+	isBinaryEnvelope := v.Format != evctl.JSON && bytes.Contains(v.Text, []byte("aggregate_version"))
+	return isBinaryEnvelope || options.Rules[rules.HeaderKnown.ID] >= evctl.Error
 }
 
 // remoteOnlyNames lists the versions of a readable bundle that only the remote registry has.

@@ -166,7 +166,8 @@ func (s Service) topics(listed map[string]envelope.TopicOptions) (map[string]env
 	return topics, nil
 }
 
-// A warningHandler passes on the log entries about the warnings of records, which name a rule.
+// A warningHandler passes on the log entries about the warnings of records, which name a rule, and
+// the one entry of an outage, which names a retry.
 // It drops the others, since the problems of schemas come through the LoadObserver.
 type warningHandler struct {
 	slog.Handler
@@ -182,6 +183,9 @@ func (h warningHandler) Handle(_ context.Context, entry slog.Record) error {
 	}
 	if rule, ok := attrs["rule"]; ok {
 		h.failed(fmt.Errorf("warning: %s Records since the last warning: %s, the last of subject %q [%s]", attrs["problem"], attrs["records"], attrs["last_subject"], rule))
+	}
+	if _, ok := attrs["retry_after"]; ok {
+		h.failed(fmt.Errorf("warning: cannot fetch %s: %s", attrs["schema"], attrs["error"]))
 	}
 	return nil
 }

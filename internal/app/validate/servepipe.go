@@ -20,7 +20,8 @@ import (
 
 const (
 	pipeBuffer    = 64 << 10
-	requestRoom   = 1 << 20 // in a request beside the value: for the topic, the key and the headers
+	requestRoom   = 1 << 20   // in a request beside the value: for the topic, the key and the headers
+	maxRequest    = 100 << 20 // a broker's default limit; an unchecked record may exceed the validator's
 	maxViolations = 20
 	parentPoll    = time.Second
 )
@@ -81,7 +82,7 @@ func (p *pipe) serve(in io.Reader, out io.Writer, registry string) error {
 	answers := bufio.NewWriterSize(out, pipeBuffer)
 	requests := frames.Reader{
 		From:  bufio.NewReaderSize(frames.Answering{Requests: in, Answers: answers}, pipeBuffer),
-		Limit: p.validator.MaxBytes() + requestRoom,
+		Limit: max(p.validator.MaxBytes()+requestRoom, maxRequest),
 	}
 	for answer := []string{"ready", registry}; ; {
 		answers.Write(frames.Append(answers.AvailableBuffer(), answer...)) // the next read returns the error
@@ -92,10 +93,13 @@ func (p *pipe) serve(in io.Reader, out io.Writer, registry string) error {
 		case err != nil:
 			return err
 		case size > requests.Limit:
-			message := fmt.Sprintf("record size of %d bytes exceeds the limit of %d", size, p.validator.MaxBytes())
+			message := fmt.Sprintf("record size of %d bytes exceeds the limit of %d", size, requests.Limit)
 			answer = []string{"invalid", rules.EventSize.ID, "", message}
 		default:
 			answer = p.answer(frame)
+		}
+		if size > p.validator.MaxBytes()+requestRoom { // release the large buffer
+			requests, p.request = frames.Reader{From: requests.From, Limit: requests.Limit}, pipeRequest{}
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"bytes"
 	"encoding/binary"
 	"io"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"runtime/debug"
@@ -96,7 +98,9 @@ func TestPipeAnswersInOrder(t *testing.T) {
 		{[]any{"added", nullField, "k"}, "invalid|envelope/event-json|"},
 		{[]any{"added", "{}" + strings.Repeat(" ", envelope.DefaultMaxBytes-2), "k"}, ""},
 		{[]any{"added", "{}" + strings.Repeat(" ", envelope.DefaultMaxBytes-1), "k"}, "invalid|envelope/event-size||event size"},
-		{[]any{"added", strings.Repeat(" ", 3<<20), "k"}, "invalid|envelope/event-size||record size"},
+		{[]any{"added", strings.Repeat(" ", 3<<20), "k"}, "invalid|envelope/event-size||event size"},
+		{[]any{"audit", strings.Repeat("x", 3<<20), "k"}, "warning|envelope/payload-unchecked|||"},
+		{[]any{"other", strings.Repeat("x", 3<<20), "k", "__connect.errors.topic", "t"}, "warning|envelope/payload-unchecked|||"},
 		{nil, "error|malformed request: want a topic"},
 		{[]any{"t", pipeEvent, "o", "name"}, "error|malformed request: want a topic"},
 		{[]any{"t", unknownField, "o"}, "error|malformed request: only the key"},
@@ -209,6 +213,22 @@ func TestPipeWithARegistry(t *testing.T) {
 				t.Errorf("got %q, want %q", got, c.want)
 			}
 		})
+	}
+}
+
+func TestPipeLogsAnOutageOnce(t *testing.T) {
+	registry := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusUnauthorized) }))
+	defer registry.Close()
+	t.Setenv("EVCTL_REGISTRY_TOKEN", "s3cret")
+	cfg, s, log := config.Default(), pipeService(t), ""
+	cfg.Registry.URL, s.Failed = registry.URL, func(err error) { log += err.Error() }
+	s.UseRegistryDefaults(func(string) bool { return false })
+	requests := append(requestFrame("listed", "\x00\x00\x00\x00\x07{}", "k"), requestFrame("listed", "\x00\x00\x00\x00\x08{}", "k")...)
+	if err := ServePipe(t.Context(), cfg, s, bytes.NewReader(requests), io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Count(log, "cannot fetch") != 1 || !strings.Contains(log, "401") || strings.Contains(log, "s3cret") {
+		t.Errorf("got %q, want the cause once, without the token", log)
 	}
 }
 
