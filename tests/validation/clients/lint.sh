@@ -7,10 +7,10 @@ cd "$(dirname "$0")/../../.."
 PATH=$tools/venv/bin:$tools/node_modules/.bin:$PATH
 
 settings=clients/python/pyproject.toml
-set -- clients/python tests/validation/clients/testdata/*.py tests/validation/clients/testdata/peers/*.py
+set -- clients/python tests/validation/clients/testdata/*.py tests/validation/clients/testdata/peers/*.py tests/journey/testdata/serializer
 ruff check --no-cache --config "$settings" "$@"
 ruff format --no-cache --config "$settings" --check "$@"
-mypy --cache-dir "$tools/mypy" --config-file "$settings" clients/python tests/validation/clients/testdata/*.py
+mypy --cache-dir "$tools/mypy" --config-file "$settings" clients/python tests/validation/clients/testdata/*.py tests/journey/testdata/serializer
 
 tsc -p clients/node --typeRoots "$tools/node_modules/@types"
 biome check --error-on-warnings --indent-style=space --line-width=140 clients/node tests/validation/clients/testdata/*.js tests/validation/clients/testdata/peers/*.js

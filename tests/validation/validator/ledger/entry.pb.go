@@ -9,12 +9,11 @@
 package ledger
 
 import (
+	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
+	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
 	sync "sync"
 	unsafe "unsafe"
-
-	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
-	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 )
 
 const (
@@ -379,7 +378,7 @@ const file_entry_proto_rawDesc = "" +
 	"\x15DIRECTION_UNSPECIFIED\x10\x00\x12\t\n" +
 	"\x05DEBIT\x10\x01\x12\n" +
 	"\n" +
-	"\x06CREDIT\x10\x02B/Z-github.com/evctl/evctl/tests/validation/validator/ledgerb\x06proto3"
+	"\x06CREDIT\x10\x02B:Z8github.com/evctl/evctl/tests/validation/validator/ledgerb\x06proto3"
 
 var (
 	file_entry_proto_rawDescOnce sync.Once
