@@ -248,11 +248,21 @@ func TestJoinedRegistryComparesTypes(t *testing.T) {
 		registry.register("legacy", evctl.Avro, avroPaid)
 		registry.register("legacy", evctl.Avro, strings.Replace(avroPaid, "Paid", "Refund", 1))
 		registry.register("legacy", evctl.Avro, strings.Replace(avroPaid, `"Paid"`, `"Settled","aliases":["Paid"]`, 1))
+		registry.register(subject, evctl.JSON, `{"title":"User","required":["payload"],"properties":{"payload":{}}}`)
 		p := newProducer(t, producerBundle(t).WithRegistry(registry), nil)
 		p.want(t, "refused", "ledger", prefix(1)+`{"u":1}`)
 		p.want(t, "valid", "ledger", prefix(2)+`{"event_id":1,"n":1}`)
 		p.want(t, "refused", "orders", prefix(4)+"\x02a")
 		p.want(t, "valid", "orders", prefix(5)+"\x02a")
+		p.want(t, "refused", "ledger", prefix(6)+`{"payload":{}}`)
+	}
+}
+
+func TestUnknownSubjectListsTheBundledSubjects(t *testing.T) {
+	options := envelope.Options{RequireAll: true, Topics: map[string]envelope.TopicOptions{"books": {Subject: "books-value"}}}
+	_, err := envelope.NewValidator(t.Context(), producerBundle(t), options)
+	if !errors.Is(err, evctl.ErrNotFound) || !strings.Contains(err.Error(), "ledger") {
+		t.Errorf("got %v, want an error that names the subject ledger", err)
 	}
 }
 

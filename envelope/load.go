@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"golang.org/x/sync/errgroup"
 
@@ -195,8 +196,29 @@ func (t *topicTable) unregistered(loaded *loadedSchemas) (problems []LoadProblem
 			return hasVersion && c.subject() == ref.Subject && !c.isRemoteOnly()
 		}
 		if loaded.unread[ref.Subject] == nil && !slices.ContainsFunc(loaded.versions, matches) {
-			problems = append(problems, LoadProblem{ref, fmt.Errorf("a topic's options name this subject: %w", evctl.ErrNotFound)})
+			err := fmt.Errorf("a topic's options name this subject: %w%s", evctl.ErrNotFound, loaded.subjectsHint())
+			problems = append(problems, LoadProblem{Ref: ref, Err: err})
 		}
 	}
 	return problems
+}
+
+// subjectsHint lists the first subjects, since a bundle's names often differ from a registry's.
+// The hint is empty if the source may have subjects that are not loaded.
+func (s *loadedSchemas) subjectsHint() string {
+	const maxListed = 10
+	var names []string
+	for _, c := range s.versions {
+		if !c.isRemoteOnly() {
+			names = append(names, c.subject())
+		}
+	}
+	if len(names) == 0 || s.onDemand() {
+		return ""
+	}
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) > maxListed {
+		names = append(names[:maxListed], "…")
+	}
+	return "; the subjects are " + strings.Join(names, ", ")
 }

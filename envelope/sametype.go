@@ -22,9 +22,9 @@ func sameType(local, remote *evctl.Schema) bool {
 	if a.Title != "" && a.Title == b.Title {
 		return true
 	}
-	// A title may change. Of two compatible versions, one declares all that the other requires.
+	// A title may change, but a later version still declares all that the bundled one requires.
 	aFields, bFields := shapeOf(local, evctl.Semantics{}).top, shapeOf(remote, evctl.Semantics{}).top
-	return mayOverlap(aFields, bFields) && (containsAll(aFields, b.Required) || containsAll(bFields, a.Required))
+	return mayOverlap(aFields, bFields) && containsAll(bFields, a.Required)
 }
 
 // A schemaRoot holds the keywords that identify the type of a JSON Schema or an Avro schema.
