@@ -1,0 +1,66 @@
+package year
+
+import (
+	"fmt"
+	"strings"
+)
+
+// A format renders a schema with one field on each line, so that a diff shows which fields changed.
+type format struct {
+	extension string
+	render    func(p *project, name string, fields []field) string
+}
+
+var formats = []format{
+	{extension: ".avsc", render: renderAvro},
+	{extension: ".json", render: renderJSONSchema},
+	{extension: ".proto", render: renderProtobuf},
+}
+
+func (f field) typeName(number string) string {
+	switch {
+	case f.shared != nil:
+		return f.shared.name
+	case f.isNumber:
+		return number
+	}
+	return "string"
+}
+
+func renderAvro(_ *project, name string, fields []field) string {
+	var lines []string
+	for _, f := range fields {
+		lines = append(lines, fmt.Sprintf(`{"name": %q, "type": ["null", %q], "default": null}`, f.name, f.typeName("long")))
+	}
+	return fmt.Sprintf(`{"type": "record", "namespace": "shop", "name": %q, "fields": [%s]}`+"\n", name, joinJSON(lines))
+}
+
+func renderJSONSchema(p *project, name string, fields []field) string {
+	toRoot := strings.Repeat("../", strings.Count(p.layout.schema, "/"))
+	var lines []string
+	for _, f := range fields {
+		keyword, value := "type", f.typeName("integer")
+		if f.shared != nil {
+			keyword, value = "$ref", toRoot+p.file(f.shared, 1)
+		}
+		lines = append(lines, fmt.Sprintf(`%q: {%q: %q}`, f.name, keyword, value))
+	}
+	const text = `{"$schema": "https://json-schema.org/draft/2020-12/schema", "title": %q, "type": "object", "properties": {%s}}` + "\n"
+	return fmt.Sprintf(text, name, joinJSON(lines))
+}
+
+// joinJSON puts the commas first, so that a new field does not change the line above.
+func joinJSON(lines []string) string { return "\n  " + strings.Join(lines, "\n, ") + "\n" }
+
+func renderProtobuf(p *project, name string, fields []field) string {
+	var imports, body strings.Builder
+	imported := map[*schema]bool{}
+	for i, f := range fields {
+		if f.shared != nil && !imported[f.shared] {
+			imported[f.shared] = true
+			fmt.Fprintf(&imports, "import %q;\n", p.file(f.shared, 1))
+		}
+		fmt.Fprintf(&body, "  %s %s = %d;\n", f.typeName("int64"), f.name, i+1)
+	}
+	return fmt.Sprintf("syntax = \"proto3\";\npackage shop;\n%smessage %s {\n%s}\n", &imports, name, &body)
+}

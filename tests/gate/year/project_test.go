@@ -1,0 +1,148 @@
+package year
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A layout gives the paths of a schema's files below the project's root.
+type layout struct {
+	name    string
+	root    string // at the time of evctl init
+	schema  string // without the extension
+	example string // optional
+}
+
+// The numbers of layouts and formats are coprime, so that consecutive seeds reach every pair.
+var layouts = []layout{
+	{name: "folders", root: "contracts", schema: "FOLDER/NAME"},
+	{name: "catalogue", root: "contracts", schema: "FOLDER/NAME/schema", example: "FOLDER/NAME/examples/plain.json"},
+	{name: "versions", root: "contracts", schema: "FOLDER/NAME/vVERSION"},
+	{name: "flat", root: "contracts", schema: "NAME"},
+	{name: "registry", root: "schemas", schema: "events/NAME/VERSION"},
+}
+
+func (l layout) hasVersions() bool { return strings.Contains(l.schema, "VERSION") }
+func (l layout) hasFolders() bool  { return strings.Contains(l.schema, "FOLDER") }
+
+// A project is the model of the files that a team writes by hand.
+type project struct {
+	random        *rand.Rand
+	layout        layout
+	format        format
+	root, readme  string
+	events, types []*schema
+	lastID        int
+}
+
+type schema struct {
+	name, folder string
+	versions     [][]field
+	published    bool
+}
+
+// A field is optional. Its type is string by default.
+type field struct {
+	name     string
+	isNumber bool
+	shared   *schema
+}
+
+func (s *schema) add(f field) {
+	s.versions = append(s.versions, append(slices.Clone(last(s.versions)), f))
+}
+
+func (s *schema) retype(index int) {
+	fields := slices.Clone(last(s.versions))
+	fields[index].isNumber = !fields[index].isNumber
+	s.versions = append(s.versions, fields)
+}
+
+func newProject(seed int) *project {
+	p := &project{
+		random: rand.New(rand.NewPCG(uint64(seed), 0)),
+		layout: layouts[seed%len(layouts)],
+		format: formats[seed%len(formats)],
+	}
+	p.root = p.layout.root
+	p.types = []*schema{p.newSchema("type", "common")}
+	for _, folder := range []string{"orders", "orders", "billing"} {
+		event := p.newSchema("event", folder)
+		event.add(field{name: p.newName("field"), shared: p.types[0]})
+		p.events = append(p.events, event)
+	}
+	return p
+}
+
+// newName returns a unique name. The suffix keeps the number from looking like a version.
+func (p *project) newName(prefix string) string {
+	p.lastID++
+	return fmt.Sprintf("%s%03dx", prefix, p.lastID)
+}
+
+func (p *project) newSchema(prefix, folder string) *schema {
+	fields := []field{{name: p.newName("field")}, {name: p.newName("field")}}
+	return &schema{name: p.newName(prefix), folder: folder, versions: [][]field{fields}}
+}
+
+func (p *project) pickEvent() *schema { return pick(p.random, p.events) }
+
+func (p *project) publish() {
+	for _, event := range p.events {
+		event.published = true
+	}
+}
+
+func (s *schema) expand(pattern string, version int) string {
+	return strings.NewReplacer("FOLDER", s.folder, "NAME", s.name, "VERSION", strconv.Itoa(version)).Replace(pattern)
+}
+
+// file returns the path of a version, relative to the root.
+func (p *project) file(s *schema, version int) string {
+	return s.expand(p.layout.schema, version) + p.format.extension
+}
+
+// files returns the project's texts by path. In a layout without versions, the last version overwrites the others.
+func (p *project) files() map[string]string {
+	files := map[string]string{"README.md": p.readme}
+	for _, s := range slices.Concat(p.types, p.events) {
+		for i, fields := range s.versions {
+			files[path.Join(p.root, p.file(s, i+1))] = p.format.render(p, s.name, fields)
+		}
+		if p.layout.example != "" {
+			files[path.Join(p.root, s.expand(p.layout.example, 1))] = fmt.Sprintf("{%q: \"a\"}\n", s.versions[0][0].name)
+		}
+	}
+	return files
+}
+
+// filesWithBreak returns the texts with a break in a published event, and the path of the broken file. The model does not change.
+func (p *project) filesWithBreak() (files map[string]string, broken string) {
+	event := pick(p.random, slices.DeleteFunc(slices.Clone(p.events), func(s *schema) bool { return !s.published }))
+	original := *event
+	defer func() { *event = original }()
+	event.retype(0)
+	return p.files(), path.Join(p.root, p.file(event, len(event.versions)))
+}
+
+func last[T any](items []T) T { return items[len(items)-1] }
+
+func pick[T any](random *rand.Rand, items []T) T { return items[random.IntN(len(items))] }
+
+// shuffled returns a function that draws each item once before it repeats any.
+// So a short year has every step, and removals never exhaust the events.
+func shuffled[T any](random *rand.Rand, items []T) func() T {
+	var order []int
+	return func() T {
+		if len(order) == 0 {
+			order = random.Perm(len(items))
+		}
+		item := items[order[0]]
+		order = order[1:]
+		return item
+	}
+}

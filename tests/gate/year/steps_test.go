@@ -1,0 +1,81 @@
+package year
+
+import (
+	"path"
+	"slices"
+)
+
+// A step is the content of one pull request. A step must be possible in every state of a project.
+type step struct {
+	name     string
+	change   func(*project)
+	accepted bool // the author runs evctl accept
+}
+
+var steps = []step{
+	{name: "a new event", change: (*project).addEvent},
+	{name: "an optional field", change: (*project).addField},
+	{name: "a shared type", change: (*project).shareType},
+	{name: "a moved folder", change: (*project).moveFolder},
+	{name: "an accepted removal", change: (*project).removeEvent, accepted: true},
+	{name: "an accepted change of a type", change: (*project).retypeField, accepted: true},
+	{name: "a README", change: (*project).editReadme},
+}
+
+// A merge is a list of git commands that bring the branch "change" into main.
+type merge struct {
+	name     string
+	commands []string
+}
+
+const advanceMain = "commit -n --allow-empty -m Meanwhile"
+
+var merges = []merge{
+	{name: "merge commit", commands: []string{advanceMain, "merge --no-ff -m Merge change"}},
+	{name: "squash", commands: []string{advanceMain, "merge --squash change", "commit -n -m Squash"}},
+	{name: "rebase", commands: []string{advanceMain, "cherry-pick main..change"}},
+	{name: "fast-forward", commands: []string{"merge --ff-only change"}},
+}
+
+func (p *project) addEvent() {
+	folder := pick(p.random, []string{p.pickEvent().folder, p.newName("team")})
+	p.events = append(p.events, p.newSchema("event", folder))
+}
+
+func (p *project) addField() {
+	p.pickEvent().add(field{name: p.newName("field")})
+}
+
+// shareType uses a shared type in an event. The type is new, or gets a field if files are edited in place.
+func (p *project) shareType() {
+	if p.layout.hasVersions() || p.random.IntN(2) == 0 {
+		p.types = append(p.types, p.newSchema("type", "common"))
+	} else {
+		last(p.types).add(field{name: p.newName("field")})
+	}
+	p.pickEvent().add(field{name: p.newName("field"), shared: last(p.types)})
+}
+
+// moveFolder moves one team's events, or all schemas.
+func (p *project) moveFolder() {
+	if p.random.IntN(2) == 0 || !p.layout.hasFolders() {
+		p.root = path.Join(pick(p.random, []string{".", "api"}), p.newName("contracts"))
+		return
+	}
+	from, to := p.pickEvent().folder, p.newName("team")
+	for _, event := range p.events {
+		if event.folder == from {
+			event.folder = to
+		}
+	}
+}
+
+func (p *project) removeEvent() {
+	i := p.random.IntN(len(p.events))
+	p.events = slices.Delete(p.events, i, i+1)
+}
+
+// retypeField leaves the first field to the planted break, so that no acceptance covers that break.
+func (p *project) retypeField() { p.pickEvent().retype(1) }
+
+func (p *project) editReadme() { p.readme += p.newName("Note ") + "\n" }

@@ -1,0 +1,122 @@
+// Package year tests that harmless changes pass in silence long after evctl init, with no edit of evctl.yaml.
+// Each seed draws a series of pull requests from the table of steps. Fifteen seeds cover each layout with each format:
+//
+//	go -C tests test -count=1 -timeout 1h ./gate/year -seeds 15 -steps 52
+//
+// To repeat one seed and keep its repository, add -first-seed N -seeds 1 -artifacts.
+package year
+
+import (
+	"flag"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/tests/support/evctltest"
+)
+
+var (
+	seeds     = flag.Int("seeds", len(layouts), "the number of years")
+	firstSeed = flag.Int("first-seed", 0, "the seed of the first year")
+	stepCount = flag.Int("steps", len(steps), "the number of pull requests in a year")
+)
+
+func TestHarmlessYear(t *testing.T) {
+	binary := evctltest.Path(t)
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		p := newProject(seed)
+		t.Run(fmt.Sprintf("%d-%s%s", seed, p.layout.name, p.format.extension), func(t *testing.T) {
+			t.Parallel()
+			y := year{repository: newRepository(t, binary), project: p}
+			y.adopt()
+			nextStep, nextMerge := shuffled(p.random, steps), shuffled(p.random, merges)
+			for number := range *stepCount {
+				s, m := nextStep(), nextMerge()
+				t.Logf("step %d: %s, by %s", number+1, s.name, m.name)
+				y.propose(s)
+				y.checkPullRequest(s)
+				y.checkPlantedBreak()
+				y.merge(m)
+				y.evctl("check", "--all") // the nightly job
+			}
+		})
+	}
+}
+
+// A year applies the changes of a project to its repository.
+type year struct {
+	*repository
+	project *project
+}
+
+// adopt runs evctl init on a history that has a break, which no later pull request may report.
+func (y year) adopt() {
+	for _, change := range []func(*project){(*project).editReadme, (*project).addField, (*project).retypeField} {
+		change(y.project)
+		y.write(y.project.files())
+		y.commit("Before evctl")
+	}
+	y.project.publish()
+	y.evctl("init")
+	y.git("hook", "run", "pre-commit") // fails if init wrote no hook
+	y.commit("Adopt evctl")
+}
+
+func (y year) propose(s step) {
+	y.git("switch", "-qC", "change")
+	s.change(y.project)
+	y.write(y.project.files())
+	if s.accepted {
+		y.evctl("accept", "--reason", "intended")
+	}
+	y.commit(s.name)
+}
+
+// reportedField matches a field in a comment, but neither its parent in a path nor a key of an example.
+var reportedField = regexp.MustCompile(`(field\d+x)"? `)
+
+// checkPullRequest requires a pass that reports nothing but the step's own change.
+func (y year) checkPullRequest(s step) {
+	result := y.check()
+	if result.exitCode != 0 {
+		y.t.Fatalf("the pull request exits with %d:\n%s", result.exitCode, result.text)
+	}
+	diff := y.git("diff", "--unified=0", "main")
+	for _, f := range result.Findings {
+		if f.isOwn() && !(s.accepted && f.Accepted != nil && strings.Contains(diff, f.Location.File)) {
+			y.t.Errorf("unexpected finding: %s: %s: %s [%s]", f.Location.File, f.Severity, f.Message, f.Rule)
+		}
+	}
+	for _, match := range reportedField.FindAllStringSubmatch(result.comment, -1) {
+		if name := match[1]; !strings.Contains(diff, name) {
+			y.t.Fatalf("the comment names %s, which the pull request does not change:\n%s", name, result.comment)
+		}
+	}
+	if !s.accepted && strings.Count(result.text, "\n") > 3 {
+		y.t.Errorf("the passing check prints more than three lines:\n%s", result.text)
+	}
+}
+
+// checkPlantedBreak adds a break to the pull request, requires that the break is stopped, and removes the break.
+func (y year) checkPlantedBreak() {
+	files, broken := y.project.filesWithBreak()
+	y.write(files)
+	result := y.check()
+	found := slices.ContainsFunc(result.Findings, func(f finding) bool {
+		return f.isOwn() && f.Accepted == nil && f.Severity == "error" && strings.HasPrefix(f.Rule, "compat/") && f.Location.File == broken
+	})
+	if result.exitCode != 1 || !found {
+		y.t.Fatalf("the break in %s is not stopped as incompatible; exit code %d:\n%s", broken, result.exitCode, result.text)
+	}
+	y.write(y.project.files())
+}
+
+func (y year) merge(m merge) {
+	y.git("switch", "-q", "main")
+	for _, command := range m.commands {
+		y.git(strings.Fields(command)...)
+	}
+	y.project.publish()
+}
