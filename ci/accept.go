@@ -36,6 +36,7 @@ type Acceptance struct {
 	Refused  []evctl.Finding
 	Replaced []string // files of the change's outdated entries, which are deleted
 	Pending  bool     // the entry needs an approver's decision
+	Approval string   // if Pending: the approver's command, and how the decision takes effect
 }
 
 // Accept records the breaks of the current change as intended, in a new file. With All, with
@@ -116,6 +117,9 @@ func (a acceptor) accept(ctx context.Context, checked report.Report, intent Inte
 		return out, err
 	}
 	out.ID, out.File = entry.ID, entry.File
+	if out.Pending {
+		out.Approval = a.ApprovalSteps(entry)
+	}
 	out.Replaced, err = a.deleteOutdated(entry)
 	return out, err
 }
@@ -151,7 +155,7 @@ func (a acceptor) choose(found []evctl.Finding, fingerprints []string) (chosen [
 	}
 	for _, f := range found {
 		if e := a.Accepted.Waiting[f.ID()]; e != nil {
-			return nil, &UsageError{fmt.Errorf("nothing to accept: %s records the break, and waits for an approval on the base branch", e.ID), e.DecideCommand()}
+			return nil, &UsageError{fmt.Errorf("nothing to accept: %s records the break, and waits for an approval on the base branch", e.ID), a.ApprovalSteps(e)}
 		}
 	}
 	hint := "accept covers compat/ findings, and a removed or edited subject or version; evctl check shows other findings"

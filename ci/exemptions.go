@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
@@ -28,7 +29,7 @@ func (g *gate) listExceptions(ctx context.Context, scope check.Scope, out *repor
 		out.Exemptions = append(out.Exemptions, report.Exemption{
 			Kind: report.ByException, Title: exceptionTitle(e, g.options.Now),
 			Covers: cmp.Or(e.Waives.String(), "finding "+e.Match.Fingerprint),
-			Reason: e.Reason, Position: e.Position, InChange: true,
+			Reason: e.Reason, Position: e.Position, InChange: g.edits(e) || waivesNewFinding(e, out.Findings),
 		})
 	}
 }
@@ -45,12 +46,21 @@ func (g *gate) exceptionsInChange(out *report.Report) *exceptions.File {
 		}
 	}
 	for _, e := range g.policy.Exceptions.Exceptions {
-		was := g.policy.ExceptionRun.Base.Find(e.ID)
-		if reliedOn[e.ID] || was == nil || !reflect.DeepEqual(termsOf(*was), termsOf(e)) {
+		if reliedOn[e.ID] || g.edits(e) {
 			listed.Exceptions = append(listed.Exceptions, e)
 		}
 	}
 	return listed
+}
+
+// edits reports whether the change files an exception, or changes its terms.
+func (g *gate) edits(e exceptions.Exception) bool {
+	was := g.policy.ExceptionRun.Base.Find(e.ID)
+	return was == nil || !reflect.DeepEqual(termsOf(*was), termsOf(e))
+}
+
+func waivesNewFinding(e exceptions.Exception, found []evctl.Finding) bool {
+	return slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Exception != nil && f.Exception.ID == e.ID && f.Baseline == nil })
 }
 
 // termsOf returns the fields that decide what an exception waives, and for how long.

@@ -98,6 +98,8 @@ func (g *gate) policyFor(scope check.Scope) (*policy.Policy, error) {
 func (g *gate) report(result *check.Result, families []report.Family) report.Report {
 	out := report.New(g.options.Tool, comparedWith(result.Input), families, result.Findings)
 	out.Notes = append(result.Notes, result.GroupNotes()...)
+	out.Background = result.Background()
+	out.OfChange = !result.Input.Scope.All
 	out.Exemptions = result.Exemptions
 	out.UpgradeNotes = result.UpgradeNotes
 	out.Unstaged = unstagedEntries(result)

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/bundles"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/coverage"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/stricter"
 	"github.com/evctl/evctl/ci/internal/waive"
@@ -37,6 +38,7 @@ func (g *gate) run(ctx context.Context) (report.Report, error) {
 	}
 	out, waiver, err := g.judge(ctx, scope)
 	if err == nil {
+		out.Offers = waiver.Offers(ctx)
 		g.listExceptions(ctx, scope, &out)
 	}
 	if err == nil && g.options.ListChanges {
@@ -64,7 +66,9 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 		return out, nil, err
 	}
 	bundles.Check(ctx, own)
+	g.warnOfDrafts(ctx, own)
 	own.Grade()
+	coverage.SpareProvisional(own)
 	stricter.Join(own, base)
 	own.NameOwners(own.Findings)
 	base.NameOwners(own.Findings)

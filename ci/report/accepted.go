@@ -53,13 +53,3 @@ func reason(a *evctl.AcceptedBreak) string {
 	}
 	return strings.Join(strings.Fields(fmt.Sprintf(`"%s" (%s)`, cut(strings.TrimSpace(a.Reason)), entry)), " ")
 }
-
-const acceptCommand = "evctl accept --reason TEXT"
-
-// offersAccept reports whether the run fails on a problem that evctl accept would settle.
-func (s Style) offersAccept(problems ...problem) bool {
-	return s.Exceptions && slices.ContainsFunc(problems, func(p problem) bool {
-		f := p.lead()
-		return f.Digest != "" && len(f.Consumers) == 0 && !f.Waived() && s.fails(f.Severity)
-	})
-}

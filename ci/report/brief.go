@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 )
@@ -27,14 +28,31 @@ func (s Style) isSilent(r *Report) bool {
 	return s.Hook && !s.Verbose && !slices.ContainsFunc(r.Findings, needsAttention)
 }
 
-// families returns the families to list. A brief report lists those whose verdict leaves something out.
-func (s Style) families(r *Report) []Family {
+// view returns the part of a report that text and Markdown show.
+func (s Style) view(r *Report) *Report {
 	if !s.isBrief() {
-		return r.Families
+		return r
 	}
-	return slices.DeleteFunc(slices.Clone(r.Families), func(f Family) bool {
-		return !leavesDoubt(f) && f.Counts["unchecked-files"] == 0
-	})
+	brief := *r
+	brief.Notes = slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return slices.Contains(r.Background, note) })
+	if r.OfChange {
+		brief.Findings = slices.DeleteFunc(slices.Clone(r.Findings), isOfEarlierChange)
+		brief.Summarize()
+	}
+	return &brief
+}
+
+// isOfEarlierChange reports whether an earlier change answers for a finding.
+func isOfEarlierChange(f evctl.Finding) bool {
+	return settled(f) && (f.Accepted != nil || f.Baseline != nil)
+}
+
+// families returns the families to list.
+func (s Style) families(r *Report) []Family {
+	if s.isBrief() {
+		return nil
+	}
+	return r.Families
 }
 
 // notes returns the sentences that close a report.
@@ -43,12 +61,21 @@ func (s Style) notes(r *Report) []string {
 	if s.Verbose {
 		notes = append(notes, r.UpgradeNotes...)
 	}
-	notes = append(notes, strictly(r.Summary), exceptionsInUse(r.Findings))
-	if s.isBrief() && r.Summary.Error == 0 {
-		notes = append(notes, checked(r.Families))
+	basis := []string{against(r.Against)}
+	switch {
+	case !s.isBrief():
+		notes = append(notes, strictly(r.Summary), exceptionsInUse(r.Findings))
+	case r.Summary.Error == 0:
+		basis = nonEmpty([]string{checked(r.Families), against(r.Against)})
+		if notes = nonEmpty(notes); len(notes)+len(s.exemptions(r)) > 0 { // a pass with notes still has three lines
+			return nonEmpty([]string{strings.Join(notes, " · "), strings.Join(basis, ", ")})
+		}
 	}
-	notes = append(notes, against(r.Against))
-	return slices.DeleteFunc(notes, func(note string) bool { return note == "" })
+	return nonEmpty(append(notes, basis...))
+}
+
+func nonEmpty(texts []string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // checked says in one line what a pass rests on.
@@ -65,7 +92,7 @@ func checked(families []Family) string {
 		delete(counts, "subjects")
 	}
 	if len(counts) == 0 {
-		return "checked no schema, package or service; -v says why"
+		return "checked no schema, package or service"
 	}
 	return "checked " + counted(counts)
 }

@@ -27,15 +27,14 @@ func (t *text) closing(r *Report, problems []problem) {
 	for _, file := range r.Unstaged {
 		t.line(t.ink.dim("an accepted break is not staged: "), "git add ", escape.Line(t.path(file)))
 	}
-	if len(r.Unstaged) == 0 && t.style.offersAccept(problems...) {
+	if len(r.Unstaged) == 0 && t.style.offersAccept(problems) {
 		t.line(t.ink.dim("if the break is intended: "), acceptCommand)
 	}
 	switch id := firstRule(problems); {
 	case id == "":
 	case t.style.Details:
 		t.line(t.ink.dim("run "), "evctl explain ", id)
-	case t.style.Brief && r.Summary.Error > 0: // the errors have shown both
-	default:
+	case !t.style.Brief:
 		t.line("-v shows the event behind each finding, and how to fix it")
 	}
 }

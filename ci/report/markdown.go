@@ -40,6 +40,7 @@ func StepSummary(w io.Writer, r *Report, style Style) error {
 
 func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	var b strings.Builder
+	r, style.offers = style.view(r), r.Offers
 	problems, summary := problemsOf(r)
 	if !style.Verbose {
 		problems = byProperty(problems)
@@ -53,7 +54,7 @@ func markdown(w io.Writer, r *Report, style Style, limit int) error {
 		fmt.Fprintf(&b, "**%s**\n\n", r.Summary.Verdict)
 	}
 	foot := markdownExemptions(r, style, limit/4) + markdownFoot(r, style, limit/8)
-	if style.offersAccept(problems...) {
+	if style.offersAccept(problems) {
 		foot = "If the break is intended: `" + acceptCommand + "`\n" + foot
 	}
 	problems = slices.DeleteFunc(problems, func(p problem) bool { return settled(p.Finding) })
@@ -149,7 +150,7 @@ func markdownEssentials(p problem, style Style) string {
 		lines = append(lines, line{label: "causes", text: c.lead().Message})
 		lines = append(lines, essentials(evidence(c.lead()))...)
 	}
-	if commands, more := p.filings(style); commands != nil && !style.offersAccept(p) {
+	if commands, more := p.filings(style); commands != nil {
 		lines = append(lines, line{label: "except", text: strings.Join(append(commands, more), "\n")})
 	}
 	var b strings.Builder

@@ -28,6 +28,12 @@ type Report struct {
 	Subjects []SubjectChange `json:"-"`
 	// AffectsContracts is set with Subjects, if the change has a subject or a finding to review.
 	AffectsContracts bool `json:"-"`
+	// OfChange is set if the run judged a change, and not the whole repository.
+	OfChange bool `json:"-"`
+	// Background lists those of Notes that ask nothing of the change. Style.Brief leaves them out.
+	Background []string `json:"-"`
+	// Offers says, by fingerprint, how an open break can pass.
+	Offers map[string]Offer `json:"-"`
 	// UpgradeNotes say where earlier releases of evctl differ. Text and Markdown show them with
 	// Style.Verbose only, and JSON has them among the notes.
 	UpgradeNotes []string `json:"-"`

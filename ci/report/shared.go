@@ -147,7 +147,7 @@ func (p problem) importers(verbose bool) string {
 
 // filings returns the commands that file an exception for each finding of one change.
 func (p problem) filings(style Style) (commands []string, more string) {
-	if !style.Exceptions || !canBeFiled(p.Finding) {
+	if !canBeFiled(p.Finding) || !style.offersException(p) {
 		return nil, ""
 	}
 	commands = []string{filing(p.Finding)}

@@ -16,7 +16,8 @@ type Style struct {
 	Details bool // what stands below a finding's first line
 	Verbose bool // waived findings and those of severity info too
 	Quiet   bool // findings alone, without the closing lines
-	// Brief shows the event and the fix of each error, and leaves the table of families to Verbose.
+	// Brief shows the event and the fix of each error, and leaves to Verbose the table of
+	// families, the background notes, and the findings that a change does not answer for.
 	Brief bool
 	// Hook makes text silent unless a finding needs attention, or the report is incomplete.
 	Hook bool
@@ -24,7 +25,7 @@ type Style struct {
 	// the place alone says little. Without Verbose, text also shows the many
 	// findings of one rule at one field as one.
 	Pointers bool
-	// Exceptions offers to accept the breaks, and to file an exception for each finding.
+	// Exceptions offers to accept the breaks, and to file an exception for each other finding.
 	Exceptions bool
 
 	// Elapsed is shown by text, from one millisecond.
@@ -46,6 +47,8 @@ type Style struct {
 	// Blob is the address below which the files of this commit are shown,
 	// ending in a slash, for links in Markdown; may be empty.
 	Blob string
+
+	offers map[string]Offer // of the report that is being written
 }
 
 func (s Style) fails(severity evctl.Severity) bool {

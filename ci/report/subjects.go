@@ -41,7 +41,7 @@ func standingOf(findings []evctl.Finding) standing {
 		switch {
 		case announced(f):
 			gravest = min(gravest, acceptedBreak)
-		case f.Accepted != nil, f.Baseline != nil: // an earlier change answers for it
+		case isOfEarlierChange(f):
 		case f.Waived():
 			gravest = min(gravest, waivedBreak)
 		case isBreak:

@@ -29,6 +29,7 @@ func Text(w io.Writer, r *Report, style Style) error {
 	if style.isSilent(r) {
 		return writeIncomplete(w, r)
 	}
+	r, style.offers = style.view(r), r.Offers
 	t := text{style: style, ink: newInk(w, style), width: wrap.Width(w)}
 	t.excerpts = excerpts{source: style.Source, width: t.width}
 	t.old = excerpts{source: style.Old, width: t.width}
@@ -135,7 +136,7 @@ func (t *text) story(f evctl.Finding, lines []line) {
 func (t *text) details(p problem, lines []line) {
 	f := p.Finding
 	t.story(f, lines)
-	if t.style.Quiet && t.style.offersAccept(p) { // no closing line offers it
+	if (t.style.Quiet || t.style.Verbose) && t.style.canAccept(p) { // else the closing line is enough
 		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
 	if commands, more := p.filings(t.style); commands != nil {

@@ -72,7 +72,7 @@ func (a *app) accept(ctx context.Context, o ci.Options, intent ci.Intent) (err e
 	}
 	switch count := text.Count(len(out.Findings), "finding", "findings"); {
 	case out.Pending:
-		escape.Linef(a.stdout, "recorded %s in %s; an approver must decide: evctl exceptions decide %s --approve --approver NAME", count, out.File, out.ID)
+		escape.Linef(a.stdout, "recorded %s in %s; an approver must decide: %s", count, out.File, out.Approval)
 	case out.File != "":
 		escape.Linef(a.stdout, "accepted %s in %s; git add the file, and commit it with the change", count, out.File)
 	}

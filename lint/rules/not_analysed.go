@@ -21,8 +21,8 @@ Lint reads Go, and [the class files of Java and Kotlin](https://github.com/evctl
 ` + "`evctl lint`" + ` names each Java or Kotlin source without a fresh class. Where no classes are read, as in the hook, Java
 and Kotlin are treated like Python, TypeScript and JavaScript: a file is named if it uses a broker's client.
 
-A dual write in such a file is not found. The summary names the changed files, or all of them in a run over the whole
-repository, and lint shows no tick. Tests are left out. A client is recognized by its import. An AWS SDK or a Redis client
+A dual write in such a file is not found. The summary of ` + "`evctl lint` and `evctl check -v`" + ` names the changed files, or all
+of them in a run over the whole repository, and lint shows no tick. Tests are left out. A client is recognized by its import. An AWS SDK or a Redis client
 counts if the file also names a broker or a command such as ` + "`xadd`" + `.
 
 Other changed sources may publish through your own wrapper. They get no finding, but outside the hook the summary names

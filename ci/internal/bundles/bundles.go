@@ -9,16 +9,16 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
-	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/rules"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/validate"
 )
 
 // Check adds a finding for each bundle that the change leaves stale, and a note for any other stale bundle.
 func Check(ctx context.Context, out *check.Result) {
 	c := checker{Input: out.Input, out: out}
-	if !c.inScope() {
+	if !c.inScope() || !sources.HasLocal(ctx, c.Policy.Config) {
 		return
 	}
 	c.base = c.branchBase(ctx)
@@ -42,7 +42,7 @@ type checker struct {
 func (c checker) inScope() bool {
 	isWanted := c.Scope.Has(check.Schemas) && c.Scope.Rules.Rule(rules.BundleStale.ID)
 	isWorkTree := c.Change.Repo != nil && !c.Change.Repo.IsBare() && !c.Change.Staged && c.Change.Head.Commit == ""
-	if !isWanted || !isWorkTree || !policy.HasRegistry(c.Policy.Config) {
+	if !isWanted || !isWorkTree {
 		return false
 	}
 	return c.Scope.All || len(c.Registries.Touched) > 0 || c.editsTypes() || c.Change.Touches(c.isListed)
@@ -58,7 +58,7 @@ func (c checker) check(ctx context.Context, file string, bundle *envelope.Files)
 	}
 	rebased := stale
 	if c.base != "" {
-		if rebased, err = validate.StaleVersions(ctx, c.Policy.Config, c.branchTip(ctx), bundle); err != nil {
+		if rebased, err = validate.StaleVersions(ctx, c.Policy.Config, c.Change.BranchTip(ctx), bundle); err != nil {
 			return err
 		}
 	}
@@ -105,16 +105,6 @@ func (c checker) branchBase(ctx context.Context) string {
 	return c.Change.Ref
 }
 
-// branchTip returns the branch's last commit if CI checked out a merge into the base, and "" otherwise.
-func (c checker) branchTip(ctx context.Context) string {
-	parent, err := c.Change.Repo.Resolve(ctx, "HEAD^1")
-	if err != nil || parent != c.Change.Ancestor.Commit {
-		return ""
-	}
-	tip, _ := c.Change.Repo.Resolve(ctx, "HEAD^2") // empty unless HEAD is a merge
-	return tip
-}
-
 // fails reports whether a fault is a finding. Without the key bundles the base branch never
 // fails, since an upgrade of evctl must not turn it red.
 func (c checker) fails(byChange bool) bool {
@@ -136,7 +126,7 @@ func (c checker) reportStale(f evctl.Finding, byChange bool) {
 	if c.fails(byChange) {
 		c.report(f)
 	} else {
-		c.out.Notef("%s: %s; %s", f.Position.File, f.Message, f.Remedy)
+		c.note(f.Position.File+": "+f.Message+"; "+f.Remedy, byChange)
 	}
 }
 
@@ -149,6 +139,15 @@ func (c checker) reportUnchecked(file string, cause error) {
 		c.report(f)
 	} else {
 		c.out.Notef("%s: %s", file, f.Message)
+	}
+}
+
+// note leaves what an earlier change has caused to -v, and to the check of everything.
+func (c checker) note(text string, byChange bool) {
+	if byChange || c.Scope.All {
+		c.out.Notef("%s", text)
+	} else {
+		c.out.NoteBackground(text)
 	}
 }
 

@@ -13,12 +13,27 @@ func (r *Result) GroupNotes() (notes []string) {
 		return nil
 	}
 	for _, f := range r.Findings {
-		isIncompatible := evctl.Rule{ID: f.Rule}.Family() == "compat" && f.Severity > evctl.Info
-		isBreak := isIncompatible || f.Digest != ""
-		if isBreak && f.Baseline == nil {
+		if isBreak(f) && f.Baseline == nil {
 			notes = append(notes, r.consumers.Undeclared[f.Subject]...)
 		}
 	}
 	slices.Sort(notes)
 	return slices.Compact(notes)
+}
+
+// Background returns the notes that ask nothing of the change. The notes about consumers matter
+// only to a change with a break of its own.
+func (r *Result) Background() []string {
+	isOwnBreak := func(f evctl.Finding) bool {
+		return isBreak(f) && f.Baseline == nil && (f.Accepted == nil || f.Accepted.New)
+	}
+	if slices.ContainsFunc(r.Findings, isOwnBreak) {
+		return r.background
+	}
+	return slices.Concat(r.background, r.consumerNotes, r.GroupNotes())
+}
+
+func isBreak(f evctl.Finding) bool {
+	isIncompatible := evctl.Rule{ID: f.Rule}.Family() == "compat" && f.Severity > evctl.Info
+	return isIncompatible || f.Digest != ""
 }

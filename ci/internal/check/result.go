@@ -52,7 +52,9 @@ type Result struct {
 	// Renames finds the names that code has had.
 	Renames *renames.Tracer
 
-	consumers *consumers.Declared // nil until somebody asks
+	background    []string            // see NoteBackground
+	consumers     *consumers.Declared // nil until somebody asks
+	consumerNotes []string            // those of Notes that say how well the consumers are known
 }
 
 // Code is the outcome of an analysis of code.
@@ -101,6 +103,12 @@ func (r *Result) Notef(format string, args ...any) {
 	r.Notes = append(r.Notes, fmt.Sprintf(format, args...))
 }
 
+// NoteBackground adds notes that ask nothing of the change. A check shows them with -v and in JSON.
+func (r *Result) NoteBackground(notes ...string) {
+	r.Notes = append(r.Notes, notes...)
+	r.background = append(r.background, notes...)
+}
+
 // Consumers reads the policy's declared consumers once, and notes those that are unknown.
 func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	if r.consumers != nil {
@@ -115,10 +123,10 @@ func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	}
 	r.consumers = declared
 	if len(declared.Unasked) > 0 {
-		r.Notef("not all consumers are known: %s", declared.Unknown())
+		r.consumerNotes = []string{"not all consumers are known: " + declared.Unknown()}
 	}
-	r.Notes = append(r.Notes, decide.UnreadContracts(declared)...)
-	r.Notes = append(r.Notes, declared.Notes...)
+	r.consumerNotes = slices.Concat(r.consumerNotes, decide.UnreadContracts(declared), declared.Notes)
+	r.Notes = append(r.Notes, r.consumerNotes...)
 	return declared, nil
 }
 

@@ -39,7 +39,7 @@ func (c *classifier) noteOpaque(ctx context.Context) {
 		names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
 	}
 	if len(names) > 0 {
-		c.out.Notef("outside the repository, and compared by name only: %s", strings.Join(names, ", "))
+		c.out.NoteBackground("outside the repository, and compared by name only: " + strings.Join(names, ", "))
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/registries"
 	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/contracts"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/match"
@@ -57,7 +58,7 @@ func (b *baseBranch) services(ctx context.Context, open []evctl.Finding, added .
 func (b *baseBranch) ask(ctx context.Context, open []evctl.Finding, added []string) baseAnswer {
 	scope := b.scopeOf(open)
 	added = slices.Sorted(slices.Values(added))
-	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%q %#v %q %q %q", scope.Rules.Only, scope.Versions, scope.Code.Unread, scope.Folders, added)}
+	question := baseQuestion{scope.Code.Lint, fmt.Sprintf("%v %q %#v %q %q %q", scope.Parts, scope.Rules.Only, scope.Versions, scope.Code.Unread, scope.Folders, added)}
 	answer, known := b.answers[question]
 	if !known {
 		answer.found, answer.services, answer.err = b.check(ctx, scope, added)
@@ -78,6 +79,21 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 			versions[f.Subject] = append(versions[f.Subject], finding.BrokenVersions(f)...)
 		}
 	}
+	has := func(rule evctl.Rule) bool {
+		return slices.ContainsFunc(open, func(f evctl.Finding) bool { return f.Rule == rule.ID })
+	}
+	parts := check.GoCode | in.Scope.Parts&(check.Schemas|check.Services)
+	if in.Scope.All || has(lintrules.NotAnalysed) {
+		parts |= in.Scope.Parts & check.OtherCode
+	}
+	if has(contractrules.ConsumerMismatch) && !in.Scope.All && !in.Policy.IsEditedBy(in.Change) {
+		parts |= check.Consumers
+		for _, subject := range in.Subjects() {
+			if versions[subject] == nil && in.Registries.IsPublished(subject) {
+				versions[subject] = []int{}
+			}
+		}
+	}
 	subjects := []string{}
 	for _, subject := range slices.Sorted(maps.Keys(versions)) {
 		subjects = append(subjects, subject)
@@ -86,12 +102,6 @@ func (b *baseBranch) scopeOf(open []evctl.Finding) check.Scope {
 	}
 	if families["rfc"] && gocode.ForServices(b.own) != nil {
 		families["lint"] = true // some RFC rules report lint's findings
-	}
-
-	// Consumers are left out: an old mismatch is not inherited, since it may hide that a change hits the consumer.
-	parts := check.GoCode | in.Scope.Parts&(check.Schemas|check.Services)
-	if in.Scope.All { // else only changed files were looked at, and those inherit nothing
-		parts |= in.Scope.Parts & check.OtherCode
 	}
 	return check.Scope{
 		Parts:     parts,

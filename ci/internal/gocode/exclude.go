@@ -75,5 +75,5 @@ func (l linter) noteExcluded(files []string) {
 	if others := len(excluded) - 1; others > 0 {
 		names += " and " + text.Count(others, "more file", "more files")
 	}
-	l.out.Notef("excluded: %s (listed under lint.exclude)", names)
+	l.out.NoteBackground("excluded: " + names + " (listed under lint.exclude)")
 }

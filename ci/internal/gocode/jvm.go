@@ -182,7 +182,7 @@ func (l linter) countJVM(result jvm.Result) {
 		}
 		l.out.Families.Saw("lint", "source-files", len(result.Analysed))
 		family.Note = note
-		l.out.Notef("%s", jvmScope)
+		l.out.NoteBackground(jvmScope)
 	} else if family.State == report.NotConfigured {
 		family.State = report.NotLookedAt
 	}

@@ -37,7 +37,7 @@ func (l linter) takeJVM(ctx context.Context, given *published.JVM) []evctl.Findi
 		if family.State == report.NotConfigured {
 			family.State = report.NotLookedAt
 		}
-		l.out.Notef("Java and Kotlin have no evidence yet: %s", given.Outdated)
+		l.out.NoteBackground("Java and Kotlin have no evidence yet: " + given.Outdated)
 	}
 	return l.coverCode(&analysis{findings: l.out.Code.JVM.Findings, projectOf: l.projects(ctx)})
 }

@@ -36,13 +36,21 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 		case usesClient:
 			found = append(found, f)
 			clients = append(clients, file)
-			out.Introduced[f.ID()] = in.Change.Paths[file]
+			out.Introduced[f.ID()] = in.Change.Paths[file] && l.answersForClient(f)
 		case in.Change.Paths[file] && !in.Change.Staged:
 			others = append(others, file)
 		}
 	}
 	l.noteUnread(clients, others)
 	return found
+}
+
+// answersForClient reports whether a change answers for a changed file that lint cannot read: the
+// file starts to use a broker's client, or the configuration makes the finding more than a note.
+func (l linter) answersForClient(f evctl.Finding) bool {
+	file, severity := f.Position.File, l.Policy.Severity(f)
+	_, usedClient := lintrules.OtherLanguage(file, func() []byte { return discover.Read(l.Change.Ancestor.Files, file) })
+	return !usedClient || severity > evctl.Info || l.Policy.Config.FailOn.Fails(severity)
 }
 
 // filesInScope returns the repository's own files that the change leaves in place, or with --all every such file.
@@ -90,7 +98,7 @@ func (l linter) noteUnread(clients, others []string) {
 	}
 	if len(parts) > 0 {
 		family.Counts["unanalysed-files"] += len(clients) + len(others)
-		l.out.Notes = append(l.out.Notes, strings.Join(parts, "; "))
+		l.out.NoteBackground(strings.Join(parts, "; "))
 	}
 }
 

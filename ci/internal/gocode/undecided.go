@@ -1,7 +1,10 @@
 package gocode
 
 import (
+	"bytes"
 	"cmp"
+	"go/parser"
+	"go/token"
 	"path"
 	"slices"
 
@@ -9,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -29,7 +33,7 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 	})
 	for i, f := range found {
 		switch {
-		case f.Rule == lintrules.Undecided.ID && (l.Change.Paths[f.Position.File] || l.out.Introduced[f.ID()]):
+		case f.Rule == lintrules.Undecided.ID && (l.editsCodeOf(f) || l.out.Introduced[f.ID()]):
 			l.out.Introduced[f.ID()] = true
 		case f.Rule == lintrules.Undecided.ID && l.Scope.All && !l.Scope.New:
 			found[i].Severity = evctl.Info
@@ -43,6 +47,28 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 	return found
 }
 
+// editsCodeOf reports whether the change edits a finding's file, and a declaration that the finding names.
+func (l linter) editsCodeOf(f evctl.Finding) bool {
+	isEdited := func(r evctl.Related) bool { return l.Change.Paths[r.File] && l.editsDeclaration(r.Position) }
+	return l.Change.Paths[f.Position.File] && (l.editsDeclaration(f.Position) || slices.ContainsFunc(f.Related, isEdited))
+}
+
+// editsDeclaration reports whether the Go declaration at a place is new or edited. Other code counts as edited.
+func (l linter) editsDeclaration(at evctl.Position) bool {
+	source, positions := discover.Read(l.Change.Head.Files, at.File), token.NewFileSet()
+	file, err := parser.ParseFile(positions, at.File, string(source), parser.SkipObjectResolution)
+	if err != nil {
+		return true
+	}
+	for _, declaration := range file.Decls {
+		start, end := positions.Position(declaration.Pos()), positions.Position(declaration.End())
+		if start.Line <= at.Line && at.Line <= end.Line {
+			return !bytes.Contains(discover.Read(l.Change.Ancestor.Files, at.File), source[start.Offset:end.Offset])
+		}
+	}
+	return true
+}
+
 // noteUnfinished records and says that the budget did not suffice for all proofs. The findings
 // may not show it, because those far from the change are left out.
 func (l linter) noteUnfinished(a *analysis) {
@@ -52,10 +78,10 @@ func (l linter) noteUnfinished(a *analysis) {
 	}
 	l.out.Code.Unfinished = true
 	if l.out.Code.Quick {
-		l.out.Notef("the hook left some proofs of transactions unfinished; evctl check has a larger budget")
+		l.out.NoteBackground("the hook left some proofs of transactions unfinished; evctl check has a larger budget")
 		return
 	}
-	l.out.Notef("some proofs of transactions are unfinished, so their rules keep all baseline entries and exceptions; raise lint.proof-steps in evctl.yaml")
+	l.out.NoteBackground("some proofs of transactions are unfinished, so their rules keep all baseline entries and exceptions; raise lint.proof-steps in evctl.yaml")
 }
 
 // eventNotValidated is a note where there is no schema to validate against.

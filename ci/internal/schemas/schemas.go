@@ -89,7 +89,7 @@ func (c *comparer) record(result subjectResult) {
 		c.out.UpgradeNotes = append(c.out.UpgradeNotes, note)
 	}
 	if len(result.skipped) > 0 {
-		c.out.Notes = append(c.out.Notes, decide.SkippedNote(result.subject, result.skipped))
+		c.out.NoteBackground(decide.SkippedNote(result.subject, result.skipped))
 	}
 	c.out.Questions[result.subject] = result.asked
 	c.out.Gaps = append(c.out.Gaps, result.gaps...)

@@ -35,13 +35,19 @@ func (r ruleChecker) unregistered(ctx context.Context, verdicts []subjectResult)
 		if !r.Registries.IsPublished(v.subject) {
 			note = fmt.Sprintf("%s is new: the registry has no subject %q yet", v.subject, names.Theirs(v.subject))
 		}
-		if near := names.Near(v.subject, listed); len(near) > 0 {
+		near := names.Near(v.subject, listed)
+		if len(near) > 0 {
 			note += "; similar: " + strings.Join(near, ", ")
 		}
-		r.out.Notes = append(r.out.Notes, note)
+		mayBeMisnamed := len(near) > 0 || r.Registries.Switched && len(unknown) < len(verdicts)
+		if mayBeMisnamed {
+			r.out.Notes = append(r.out.Notes, note)
+		} else {
+			r.out.NoteBackground(note)
+		}
 	}
 	if more := len(unknown) - maxUnregistered; more > 0 {
-		r.out.Notes = append(r.out.Notes, "the registry lacks "+text.Count(more, "more subject", "more subjects"))
+		r.out.NoteBackground("the registry lacks " + text.Count(more, "more subject", "more subjects"))
 	}
 	published := r.Registries.Published.Subjects()
 	if len(published) == 0 || len(unknown) < len(verdicts) || names.Known(listed)+sources.NamesOf(r.Policy.Config.Registry.SubjectName, r.Registries.Published).Known(listed) > 0 {

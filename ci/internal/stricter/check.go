@@ -71,9 +71,7 @@ func checkUnderConfig(ctx context.Context, e *engine.Engine, own *check.Result) 
 		inBaseConfig := p.Base.File != "" && f.Position.File == p.Base.File // the change has its own file
 		return inBaseConfig || finding.IsLoosening(f)
 	})
-	waiver := waive.New(result)
-	waiver.InheritInfo = true
-	if err := waiver.Inherit(ctx); err != nil {
+	if err := waive.New(result).Inherit(ctx); err != nil {
 		return nil, err
 	}
 	result.Findings = slices.DeleteFunc(result.Findings, evctl.Finding.Waived)

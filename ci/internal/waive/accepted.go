@@ -61,7 +61,7 @@ func (w *Waiver) applyAccepted(ctx context.Context) error {
 	waiting := slices.Collect(maps.Values(w.Accepted.Waiting))
 	for _, e := range w.Policy.Accepted.Entries {
 		if e.State() == "pending" && slices.Contains(waiting, e) {
-			w.out.Notef("%s waits for an approver: %s", e.ID, e.DecideCommand())
+			w.out.Notef("%s waits for an approver: %s", e.ID, w.ApprovalSteps(e))
 		}
 	}
 	if !w.Scope.Rules.Family("exception") {

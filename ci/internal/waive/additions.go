@@ -38,7 +38,7 @@ func (w *Waiver) PassAdditions(ctx context.Context) error {
 
 // narrowedSince returns when the base branch narrowed the object to which an open break adds a property, or nil.
 func (w *Waiver) narrowedSince(ctx context.Context, f evctl.Finding) (*evctl.BaselineState, error) {
-	if f.Waived() || !w.inheritable(f) {
+	if !w.needsAttention(f) || !w.inheritable(f) {
 		return nil, nil
 	}
 	narrowing, ok := w.tracer.Continues(ctx, f)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/finding"
+	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/match"
@@ -29,7 +30,9 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	evctl.SortFindings(found)
 	isOpen := func(f evctl.Finding) bool { return w.inheritable(f) || w.mayBeBroken(f) }
 	open := finding.Filter(found, isOpen)
-	if len(open) == 0 {
+	isAboutSchema := func(f evctl.Finding) bool { return match.IsSchemaFamily(finding.Family(f)) }
+	isSilentHook := w.Change.Staged && !w.Scope.New && !slices.ContainsFunc(found, w.needsAttention) && !slices.ContainsFunc(open, w.mayBeBroken)
+	if len(open) == 0 || isSilentHook && !slices.ContainsFunc(open, isAboutSchema) { // a second analysis of code would only slow the hook
 		return nil
 	}
 	old, err := w.out.BaseFindings(ctx, open)
@@ -41,6 +44,7 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 		return nil
 	}
 	w.markWorsened(old)
+	w.markMismatches(old)
 
 	index := match.NewIndex(old).Beside(found)
 	var inherited []inheritance
@@ -78,8 +82,28 @@ func (w *Waiver) inheritable(f evctl.Finding) bool {
 	case finding.Family(f) == "exception", finding.IsLoosening(f), f.Rule == registryrules.InvalidSettings.ID:
 		return false
 	}
-	matters := f.Severity > evctl.Info || w.InheritInfo || w.Policy.Config.FailOn.Fails(f.Severity)
-	return w.Scope.New || matters && !f.Waived()
+	return w.Scope.New || !f.Waived() || f.Baseline == nil && f.Accepted == nil
+}
+
+// needsAttention reports whether a finding would make the hook speak.
+func (w *Waiver) needsAttention(f evctl.Finding) bool {
+	return !f.Waived() && (f.Severity > evctl.Info || w.Policy.Config.FailOn.Fails(f.Severity))
+}
+
+// inheritReminders marks as known the warnings about exceptions and accepted breaks in files that
+// the change leaves alone. Time brings these warnings, so the check of everything shows them.
+func (w *Waiver) inheritReminders(context.Context) error {
+	if w.Scope.All || !w.Change.HasBase() {
+		return nil
+	}
+	for i, f := range w.out.Findings {
+		isAboutEntry := finding.Family(f) == "exception" && !finding.IsLoosening(f)
+		passes := f.Severity < evctl.Error && !w.Policy.Config.FailOn.Fails(f.Severity)
+		if isAboutEntry && passes && !w.Change.Paths[f.Position.File] {
+			w.out.Findings[i].Baseline = &evctl.BaselineState{Since: w.Now.UTC().Format(time.DateOnly)}
+		}
+	}
+	return nil
 }
 
 // An inheritance is a finding of the change, and the base branch's that it matches.
@@ -108,6 +132,7 @@ func (w *Waiver) markInherited(ctx context.Context, inherited []inheritance) err
 	for i, in := range inherited {
 		since := cmp.Or(times[commits[i]], times[w.Change.Base.Commit])
 		in.finding.Baseline = &evctl.BaselineState{Since: since.Format(time.DateOnly), Commit: commits[i]}
+		w.inheritIgnore(in)
 		if id := fmt.Sprintf("%.7s", commits[i]); !slices.Contains(short, id) {
 			short = append(short, id)
 		}
@@ -117,8 +142,35 @@ func (w *Waiver) markInherited(ctx context.Context, inherited []inheritance) err
 	if len(short) > maxListed {
 		list += fmt.Sprintf(" and %d more", len(short)-maxListed)
 	}
-	w.out.Notef("inherited from the base branch: %s, from %s; -v lists them, and --all counts them", text.Count(len(inherited), "finding", "findings"), list)
+	w.out.NoteBackground(fmt.Sprintf("inherited from the base branch: %s, from %s; -v lists them, and --all counts them", text.Count(len(inherited), "finding", "findings"), list))
 	return nil
+}
+
+// inheritIgnore takes a reason in the code out of the review, if the base branch gives the same reason.
+func (w *Waiver) inheritIgnore(in inheritance) {
+	for i, e := range w.out.Exemptions {
+		if in.was.Ignore != nil && e.Position == in.finding.Position && e.Reason == in.was.Ignore.Reason {
+			w.out.Exemptions[i].InChange = false
+		}
+	}
+}
+
+// markMismatches marks the mismatches of consumers as introduced, if the change has a finding about
+// compatibility. An old mismatch may hide that this finding hits the consumer.
+func (w *Waiver) markMismatches(old []evctl.Finding) {
+	index := match.NewIndex(old).Beside(w.out.Findings)
+	isOwn := func(f evctl.Finding) bool {
+		_, onBase := index.Take(f)
+		return finding.Family(f) == "compat" && !onBase && f.Baseline == nil && (f.Accepted == nil || f.Accepted.New)
+	}
+	if !slices.ContainsFunc(w.out.Findings, isOwn) {
+		return
+	}
+	for _, f := range w.out.Findings {
+		if f.Rule == contractrules.ConsumerMismatch.ID {
+			w.out.Introduced[f.ID()] = true
+		}
+	}
 }
 
 // mayBeBroken reports whether a finding warns of a package that does not type-check. If the

@@ -38,7 +38,6 @@ type Waiver struct {
 	names    map[string]subjectNames // by subject
 
 	WriteBaseline bool // write or shrink the baseline
-	InheritInfo   bool // also inherit the findings of severity info that fail no check
 
 	Accepted accepted.Outcome // what the accepted breaks did
 	Hidden   []evctl.Finding  // inherited findings that --new has removed
@@ -91,6 +90,7 @@ func All() []Stage {
 		(*Waiver).Inherit,
 		(*Waiver).PassAdditions,
 		(*Waiver).excuseExpired,
+		(*Waiver).inheritReminders,
 	)
 }
 
