@@ -12,7 +12,6 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
-	"github.com/evctl/evctl/ci/internal/engine"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
@@ -149,6 +148,11 @@ func (g *gate) replay(ctx context.Context, current *dir.Registry) (commits, stop
 	for _, layout := range g.policy.Config.Schemas {
 		pathspecs = append(pathspecs, wildcard.ReplaceAllString(layout.Path, "*"))
 	}
+	for _, subject := range current.Subjects() { // the search finds further files
+		if folder := git.PlaceOf(current.SettingsPosition(subject, "").File); !slices.Contains(pathspecs, folder) {
+			pathspecs = append(pathspecs, folder)
+		}
+	}
 	if len(pathspecs) == 0 {
 		return 0, 0
 	}
@@ -180,9 +184,7 @@ func (g *gate) wouldStop(ctx context.Context, step git.Step, edits []git.Change)
 		return false, err
 	}
 	cfg := g.policy.Config
-	tools := g.engine.Tools
-	tools.Offline, tools.WholeEvents = true, false
-	past := &gate{options: Options{Config: cfg}, engine: engine.New(tools), change: c, policy: policy.Fixed(c, cfg)}
+	past := &gate{options: Options{Config: cfg}, engine: g.offlineEngine(), change: c, policy: policy.Fixed(c, cfg)}
 	selected := check.Selection{Only: []string{"parse", "schema", "compat", "registry"}}
 	out, _, err := past.judge(ctx, check.Scope{Parts: check.Everything, Rules: selected})
 	// A configured path that matches no file yet is no fault of the commit.

@@ -10,7 +10,7 @@ const exitCodes = `evctl exits with one of these codes:
 
   0    the check ran and has no findings at or above --fail-on
   1    there are findings, or the schemas are incompatible or undecided
-  2    usage error: an invalid flag or configuration, or nothing to check
+  2    usage error: an invalid flag or configuration, or no configuration and nothing to check
   3    the check could not run: a registry is unreachable, the git history is
        too shallow, --timeout expired, a probe proved nothing, or a file could
        not be written. This is never a pass

@@ -24,7 +24,9 @@ lists the versions and their events can no longer be delivered or replayed.
 Otherwise it requires an exception.
 
 Outside registry.dir, the file is evctl.subjects/SUBJECT/subject.yaml,
-beside evctl.yaml. evctl registry ls lists the version numbers.`,
+beside evctl.yaml. evctl registry ls lists the version numbers.
+Retiring all versions of a file that is edited in place ends the subject: if it has
+no sunset, the day from which nobody publishes it, the sunset becomes today.`,
 		Example: `  evctl registry retire order.paid 1 2 --reason "all consumers read 3" --evidence https://lag.example.com/order.paid
   evctl registry retire order.paid 1 --reason "partner moved" --exception EX-2026-014`,
 		Args:              takes(2, unlimited),

@@ -18,15 +18,29 @@ func LastSteps(ctx context.Context, r *Repo, limit int, pathspecs []string) ([]S
 	if err != nil {
 		return nil, failure("list the last commits", err)
 	}
+	return r.parseSteps(out), nil
+}
+
+// StepsBetween returns the commits on the first-parent history of tip that base lacks, oldest first and without merges.
+func StepsBetween(ctx context.Context, r *Repo, base, tip string) ([]Step, error) {
+	out, err := r.run(ctx, "rev-list", "--first-parent", "--no-merges", "--reverse", "--parents", base+".."+tip, "--")
+	if err != nil {
+		return nil, failure("list the branch's commits", err)
+	}
+	return r.parseSteps(out), nil
+}
+
+// parseSteps reads lines that hold a commit and its parents.
+func (r *Repo) parseSteps(out []byte) []Step {
 	var steps []Step
 	for line := range strings.Lines(string(out)) {
 		if ids := strings.Fields(line); len(ids) > 1 {
-			steps = append(steps, Step{ids[0], ids[1]})
+			steps = append(steps, Step{Commit: ids[0], Parent: ids[1]})
 			r.remember(ids[0], ids[0])
 			r.remember(ids[1], ids[1])
 		}
 	}
-	return steps, nil
+	return steps
 }
 
 // Changes returns the files that the commit changed.

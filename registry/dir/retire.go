@@ -10,7 +10,9 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/files/filelock"
@@ -19,7 +21,8 @@ import (
 // Retire adds an entry to the retired list of a subject's subject.yaml, and
 // returns the file's path. Comments and everything else in the file stay as
 // they are. root is the repository, r its work tree. Whether the versions may
-// be retired, it does not ask.
+// be retired, it does not ask. Retiring the last version of a file edited in place
+// ends the subject, so a missing sunset becomes today.
 func Retire(root string, r *Registry, name string, entry Retirement) (string, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -59,6 +62,9 @@ func Retire(root string, r *Registry, name string, entry Retirement) (string, er
 		}
 	}
 	changed := insertRetired(text, entry)
+	if before.Sunset == "" && slices.ContainsFunc(entry.Versions, s.isInForce) {
+		changed = appendLine(changed, "sunset: "+time.Now().UTC().Format(time.DateOnly))
+	}
 	settings, _, findings := readSettings(file, changed, s)
 	if len(findings) > 0 || len(settings.Retired) != len(before.Retired)+1 || !settings.IsRetired(entry.Versions[0]) {
 		return "", fmt.Errorf("%s: cannot edit the retired list: add the entry by hand: {%s}", file, strings.Join(entry.fields(), ", "))
@@ -72,14 +78,14 @@ func (r *Registry) completed(s *subject, entry Retirement) (Retirement, error) {
 		return entry, errors.New("want versions, a reason, and either an exception or evidence")
 	}
 	entry.Digests = nil
+	remains := func(v *evctl.Schema) bool { return !v.Retired && !slices.Contains(entry.Versions, v.Version) }
 	for _, number := range entry.Versions {
 		v := exactly(s.versions, number)
 		switch {
 		case v == nil:
 			return entry, fmt.Errorf("subject %s has no version %d", s.name, number)
-		case s.isInForce(number):
-			return entry, fmt.Errorf("version %d of %s is the present content of %s: merge a change of that file first (its description is enough), or set a sunset in %s",
-				number, s.name, v.File, r.settingsFile(s))
+		case s.isInForce(number) && slices.ContainsFunc(s.versions, remains):
+			return entry, fmt.Errorf("version %d of %s is the present content of %s: retire it together with all other versions, or leave it out", number, s.name, v.File)
 		case s.inPlace():
 			entry.Digests = append(entry.Digests, digest(v))
 		}
@@ -89,18 +95,11 @@ func (r *Registry) completed(s *subject, entry Retirement) (Retirement, error) {
 
 // insertRetired puts the entry first in the list, or the list last in the file.
 func insertRetired(text []byte, entry Retirement) []byte {
-	end := "\n"
-	if bytes.Contains(text, []byte("\r\n")) {
-		end = "\r\n"
-	}
+	end := lineEnd(text)
 	lines := strings.SplitAfter(string(text), "\n")
 	at := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(strings.TrimPrefix(line, "\ufeff"), "retired:") })
 	if at < 0 {
-		if len(text) > 0 && text[len(text)-1] != '\n' {
-			lines = append(lines, end)
-		}
-		lines = append(lines, "retired:"+end)
-		at = len(lines) - 1
+		return insertRetired(appendLine(text, "retired:"), entry)
 	}
 	indent := ""
 	for _, line := range lines[at+1:] {
@@ -113,6 +112,21 @@ func insertRetired(text []byte, entry Retirement) []byte {
 	}
 	added := indent + "- " + strings.Join(entry.fields(), end+indent+"  ") + end
 	return []byte(strings.Join(slices.Insert(lines, at+1, added), ""))
+}
+
+func appendLine(text []byte, line string) []byte {
+	end := lineEnd(text)
+	if len(text) > 0 && text[len(text)-1] != '\n' {
+		line = end + line
+	}
+	return slices.Concat(text, []byte(line+end))
+}
+
+func lineEnd(text []byte) string {
+	if bytes.Contains(text, []byte("\r\n")) {
+		return "\r\n"
+	}
+	return "\n"
 }
 
 // fields returns the entry as YAML keys with their values.

@@ -9,6 +9,8 @@ import (
 )
 
 var (
+	//go:embed testdata/breaking-draft.txtar
+	exampleBreakingDraft string
 	//go:embed testdata/content-type-changed.txtar
 	exampleContentTypeChanged string
 	//go:embed testdata/dependency-changed.txtar
@@ -64,6 +66,7 @@ var (
 // All returns the rules of the family registry/, in the order of their ids.
 func All() []evctl.Rule {
 	return []evctl.Rule{
+		with(BreakingDraft, exampleBreakingDraft),
 		with(ContentTypeChanged, exampleContentTypeChanged),
 		with(DependencyChanged, exampleDependencyChanged),
 		with(Drift, exampleDrift),

@@ -38,6 +38,9 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
 	err := c.findBase(ctx, o)
 	lacking, _ := errors.AsType[*git.Error](err)
+	if lacking != nil && (lacking.Missing == git.Ancestor || lacking.Missing == git.Commits) {
+		return c.useOwnHistory(ctx)
+	}
 	lacksBranch := lacking != nil && lacking.Missing == git.BaseBranch
 	lacksHistory := lacking != nil && lacking.Missing == git.FullHistory && c.Repo.IsShallow()
 	isCutOff := lacksBranch || lacksHistory
@@ -55,6 +58,16 @@ func (c *Change) findAvailableBase(ctx context.Context, o Options) error {
 		c.replaceBase("the merge-base", c.Ancestor.Commit)
 	}
 	return nil
+}
+
+// useOwnHistory makes a branch that shares no commit with the base branch its own base.
+func (c *Change) useOwnHistory(ctx context.Context) error {
+	head, err := c.Repo.Head(ctx)
+	c.Ref, c.Base.Commit, c.Ancestor.Commit = "HEAD", head, head
+	if lacking, ok := errors.AsType[*git.Error](err); ok && lacking.Missing == git.Commits {
+		return nil // nothing is published before the first commit
+	}
+	return err
 }
 
 func (c *Change) replaceBase(ref, commit string) {

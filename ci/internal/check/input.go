@@ -63,6 +63,9 @@ func (in *Input) Settings(subject string) dir.Settings {
 	}
 	published := in.Registries.Published.Settings(subject)
 	published.Retired = own.Retired
+	if published.Sunset == "" && own.Sunset != "" { // a first sunset counts, but cannot be backdated
+		published.Sunset = max(own.Sunset, in.Now.UTC().Format(time.DateOnly))
+	}
 	return published
 }
 

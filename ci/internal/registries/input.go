@@ -2,7 +2,6 @@ package registries
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/gocode"
@@ -11,21 +10,19 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/discover"
-	"github.com/evctl/evctl/registry/dir"
 )
 
-// ErrNothing says that a repository has no input for the check, and its configuration names none.
+// ErrNothing says that a repository has neither a configuration nor an input for the check.
 var ErrNothing = errors.New("nothing to check: found no schema, event, contract or Go code")
 
-// requireInput refuses a configuration that leads to no schema, event, contract or Go code, on
-// neither side: a run over nothing is not a pass. A hook is left alone, since
-// what is configured may not be staged yet.
+// requireInput refuses a repository that has no configuration, and on neither side a schema, event,
+// contract or Go code: the check may have been started in the wrong place. A hook is left alone.
 func (o *opener) requireInput() error {
-	if o.Change.Staged || !o.Scope.Has(check.Paths) {
+	if o.Policy.Config.File != "" || o.Change.Staged || !o.Scope.Has(check.Paths) {
 		return nil
 	}
 	hasSchemas := len(o.Registries.Head.Subjects())+len(o.Registries.Ancestor.Subjects())+len(o.Registries.Head.Unchecked(nil, nil)) > 0
-	if hasSchemas || o.Policy.ConfigChanged && o.hidesSchemas() {
+	if hasSchemas {
 		return nil
 	}
 	files, err := discover.Glob(o.Change.Head.Files, o.Policy.Config.Envelope.Events)
@@ -46,16 +43,5 @@ func (o *opener) requireInput() error {
 			return err
 		}
 	}
-	if !o.Policy.Config.HasPlaces() {
-		return usage.Wrap(ErrNothing, sources.ConfigureHint)
-	}
-	return usage.Wrap(fmt.Errorf("nothing to check: the paths in %s match no file", o.Policy.Config.File), "correct the paths under registry and schemas, or add a schema there")
-}
-
-// hidesSchemas reports whether the base branch has schemas that the change excludes.
-func (o *opener) hidesSchemas() bool {
-	layout := o.Policy.PublishedLayout()
-	layout.Exclude = nil
-	all, err := dir.Open(o.Change.Ancestor.Files, layout)
-	return err == nil && len(all.Subjects()) > 0
+	return usage.Wrap(ErrNothing, sources.ConfigureHint)
 }

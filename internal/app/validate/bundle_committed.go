@@ -48,9 +48,10 @@ func StaleFinding(cfg *config.Config, file, base string, stale []StaleVersion) e
 	return f
 }
 
-// numberingWarning includes the advice, since a report shows a warning's remedy only with -v.
-const numberingWarning = "the branch edits a schema in several commits, so a rebase merge gives other version numbers than a merge or a squash; " +
-	"if you merge by rebasing, squash those commits first"
+// SquashAdvice ends each warning about a rebase merge. It is part of the message, since a report shows a warning's remedy only with -v.
+const SquashAdvice = "if you merge by rebasing, squash those commits first"
+
+const numberingWarning = "the branch edits a schema in several commits, so a rebase merge gives other version numbers than a merge or a squash; " + SquashAdvice
 
 // NumberingFinding warns of a bundle that only some kinds of merge leave fresh.
 func NumberingFinding(cfg *config.Config, file, base string) evctl.Finding {
