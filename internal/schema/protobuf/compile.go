@@ -27,7 +27,7 @@ const (
 	maxErrors = 100
 )
 
-// A role says how thoroughly a file is compiled. A unit of one role serves the later ones too.
+// A role says how thoroughly a file is compiled.
 type role int
 
 const (

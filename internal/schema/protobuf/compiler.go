@@ -82,16 +82,11 @@ func (c *Compiler) scan(text []byte) (digest, []string) {
 	return d, paths
 }
 
-// unit returns the unit of that digest, or a good one of an earlier role. The
-// caller compiles and weighs it.
+// unit returns the unit of that digest and role. The caller compiles and weighs it.
+// Roles share no unit: the linker takes two instances of one file for duplicate declarations.
 func (c *Compiler) unit(d digest, as role) *unit {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for earlier := range as {
-		if u := c.find(unitKey{d, earlier}); u != nil && u.good.Load() {
-			return u
-		}
-	}
 	key := unitKey{d, as}
 	u := c.find(key)
 	if u == nil {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"sync/atomic"
 
 	"github.com/bufbuild/protocompile/ast"
 	"github.com/bufbuild/protocompile/linker"
@@ -22,9 +21,8 @@ import (
 // follows from its digest, so schemas share it.
 type unit struct {
 	digest
-	good     atomic.Bool // compiled, without problems
-	weight   int         // guarded by the Compiler
-	done     sync.Once   // guards the fields below
+	weight   int       // guarded by the Compiler
+	done     sync.Once // guards the fields below
 	name     string
 	source   *source
 	text     *tree
@@ -74,7 +72,6 @@ func (u *unit) compile(j job) {
 	if len(u.problems) > 0 {
 		u.file = nil
 	}
-	u.good.Store(u.file != nil)
 }
 
 func (u *unit) refuse(format string, args ...any) {
