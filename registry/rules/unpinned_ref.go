@@ -8,8 +8,9 @@ var UnpinnedRef = evctl.Rule{
 	Severity: evctl.Warning,
 	Doc: `A new schema refers by name to a type that has several versions.
 
-An ` + "`$id`" + ` or an Avro name always means the first version that declares it, so that
-a later version of the type cannot change a published schema. To choose a version,
+An ` + "`$id`" + ` or an Avro name means the nearest file that declares it. Of versions that are
+equally near, it means the first, so that a later version of the type cannot change
+a published schema. To choose a version,
 write the ` + "`$ref`" + ` as a schema ref, such as ` + "`events/common.money@2`" + `. For Avro, list the
 version under ` + "`references`" + ` in subject.yaml.
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -91,10 +92,12 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 	for _, file := range found {
 		c.Consulted[file] = true
 	}
+	near := func(file string) int { return nearness(file, from.File) }
+	found = slices.SortedStableFunc(slices.Values(found), func(a, b string) int { return near(b) - near(a) })
 	chosen, pinned := c.oneVersionEach(found, format)
 	chosen = best(chosen, func(file string) int {
 		const isImported, isTop = 1 << 20, 1 << 10
-		rank := sharedFolders(file, from.File)
+		rank := near(file)
 		if slices.Contains(imported, file) || file == pinned {
 			rank += isImported
 		}
@@ -111,13 +114,24 @@ func (c *closure) byName(format evctl.Format, name string, from *evctl.Schema, a
 	}
 	target, err := c.load(chosen[0])
 	if err == nil && pinned == "" && from == c.schema {
-		c.noteUnpinned(name, target, found, at)
+		asNear := slices.DeleteFunc(found, func(file string) bool { return near(file) < near(chosen[0]) })
+		c.noteUnpinned(name, target, asNear, at)
 	}
 	return target, err
 }
 
+// nearness ranks a file by the folders that it shares with the referrer. A file beside
+// the referrer is nearer than one in a subfolder.
+func nearness(file, referrer string) int {
+	rank := sharedFolders(file, referrer)
+	if path.Dir(file) == path.Dir(referrer) {
+		rank++
+	}
+	return rank
+}
+
 // oneVersionEach keeps one file of each subject: the version that subject.yaml pins,
-// or else the first, which no later version can change.
+// or else the first in the list, which has the nearest files first, and of those the oldest.
 func (c *closure) oneVersionEach(files []string, format evctl.Format) (kept []string, pinned string) {
 	r := c.resolver
 	for _, pin := range c.scope.Pins.of(c.schema.Version) {

@@ -96,6 +96,7 @@ func parsePublished(s *evctl.Schema) (*jsondoc.Document, error) {
 
 // jsonTarget finds what a reference means, and the key for it: a schema ref, an
 // absolute $id, a path from the document that holds it, a relative $id, or the URL of a file.
+// Of the files with one $id, the file at that path comes first.
 func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() evctl.Position) (string, *evctl.Schema, error) {
 	raw, _, _ := strings.Cut(ref.Raw, "#")
 	if target, err := c.bySchemaRef(raw); target != nil || err != nil {
@@ -107,12 +108,13 @@ func (c *closure) jsonTarget(from *evctl.Schema, ref jsonschema.Ref, at func() e
 	byID := func(id string, everywhere bool) (*evctl.Schema, error) {
 		return c.byName(evctl.JSON, id, from, at, everywhere)
 	}
-	if !strings.HasPrefix(ref.URI, "evctl:") {
+	target, missing := c.byPath(from, raw)
+	declaresID := func() bool { return missing == nil && slices.Contains(c.resolver.declared(target.File), ref.URI) }
+	if !strings.HasPrefix(ref.URI, "evctl:") && !declaresID() {
 		if target, err := byID(ref.URI, false); target != nil || err != nil {
 			return ref.URI, target, err
 		}
 	}
-	target, missing := c.byPath(from, raw)
 	if missing == nil {
 		return ref.URI, target, nil
 	}
