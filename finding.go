@@ -82,6 +82,9 @@ type Finding struct {
 	Exempt   string          `json:"-"` // id of the exception that the code itself names for it
 	Overdue  string          `json:"-"` // takes the place of Due once that day has passed
 
+	// Former has the rule, places, key and values under which earlier releases reported a break
+	// as another change. What is recorded for that change covers the break too.
+	Former *Finding `json:"-"`
 	// FormerIDs are other fingerprints that the same fact had, in an earlier release or version.
 	// Exceptions and baseline entries with one of them match too.
 	FormerIDs []string `json:"-"`

@@ -61,8 +61,8 @@ func worse(a, b evctl.Verdict) evctl.Verdict {
 }
 
 // Renames finds fields that vanish from a record while an equal one appears
-// beside them, unless an alias says that this is a rename. The error means that
-// ctx ended.
+// beside them, unless an alias says that this is a rename. It also finds the symbols that
+// now read as their enum's default. The error means that ctx ended.
 func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Finding, error) {
 	n, invalid := read(new)
 	o, invalidOld := read(old)
@@ -79,6 +79,13 @@ func (*Engine) Renames(ctx context.Context, old, new *evctl.Schema) ([]evctl.Fin
 		return nil, err
 	}
 	findings = append(findings, allRenames(r.records)...)
+	warned := map[*model.Type]bool{} // an old enum may meet many new ones, which would multiply its warnings
+	for _, p := range r.defaulted {
+		if !warned[p.writer] {
+			warnings := r.defaultedSymbols(p.writer, p.reader)
+			findings, warned[p.writer] = append(findings, warnings...), len(warnings) > 0
+		}
+	}
 	nameElements(findings, o)
 	evctl.SortFindings(findings)
 	return findings, nil

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"math/big"
+	"slices"
 	"strconv"
 	"time"
 
@@ -159,6 +160,27 @@ func (r *resolver) enumDefault(rt, wt *model.Type) {
 		Error: "an event with a symbol that neither schema has: readers of the old schema see the one value, of the new schema the other"}
 	f.Remedy = fmt.Sprintf("keep the default %s: symbols that a reader does not know read as it", wt.Default)
 	r.add(f, nil, nil)
+}
+
+// defaultedSymbols warns of the symbols that have left an enum with a default. A symbol
+// that came at the same time may be a new spelling, which old readers lose too.
+func (r *resolver) defaultedSymbols(old, new *model.Type) (findings []evctl.Finding) {
+	added := slices.DeleteFunc(slices.Clone(new.Symbols), func(symbol string) bool { return old.Symbol(symbol) >= 0 })
+	for _, symbol := range old.Symbols {
+		if new.Symbol(symbol) >= 0 {
+			continue
+		}
+		f := r.finding(rules.EnumValueRemoved, new.Place, old.Place,
+			"symbol %s was removed from %s: new readers see the default %s in its place", symbol, new, new.Default)
+		if len(added) == 1 && old.HasDefault {
+			f.Message += fmt.Sprintf(", and old readers see %s in place of %s", old.Default, added[0])
+		}
+		f.Severity, f.Key = evctl.Warning, symbol
+		f.Direction = "" // readers do read the event
+		f.Remedy = fmt.Sprintf("keep the symbol %s for as long as a stored event or a writer has it", symbol)
+		findings = append(findings, f)
+	}
+	return findings
 }
 
 // equalJSON compares two defaults; 1 and 1.0 are the same number.

@@ -44,6 +44,7 @@ type resolver struct {
 	seen      map[pair]bool
 	unmatched map[*model.Type]bool // writer's types that are reported as unreadable
 	records   []pair               // that were matched, in the order met
+	defaulted []pair               // matched enums whose reader has a default
 	verdict   evctl.Verdict
 	findings  []evctl.Finding
 }
@@ -234,6 +235,7 @@ func (r *resolver) enum(rt, wt *model.Type, at *frame) {
 	r.naming(rt, wt)
 	r.enumDefault(rt, wt)
 	if rt.HasDefault {
+		r.defaulted = append(r.defaulted, pair{reader: rt, writer: wt})
 		return
 	}
 	for i, symbol := range wt.Symbols {

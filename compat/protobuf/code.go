@@ -126,6 +126,9 @@ func (c *comparer) extensionName(p *place, o, n protoreflect.FieldDescriptor) {
 	is.key = fmt.Sprint(n.Number())
 	is.message = fmt.Sprintf("extension %s of %s was renamed to %s", o.FullName(), p.new.Name(), n.FullName())
 	is.value = string(n.FullName())
+	if c.renumberedExtension(o, p.new.FullName(), &is) {
+		return
+	}
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on an extension with a new number", o.FullName())
 	is.effects = effects{}
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {

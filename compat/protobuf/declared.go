@@ -89,23 +89,37 @@ func (c *comparer) nearest(o protoreflect.Descriptor) protoreflect.Descriptor {
 // extensions compares the extensions that both files declare.
 func (c *comparer) extensions(in declarer) {
 	for i := range in.Extensions().Len() {
-		o := in.Extensions().Get(i)
+		o := dynamicpb.NewExtensionType(in.Extensions().Get(i)).TypeDescriptor()
 		extended := c.newName(o.ContainingMessage().FullName())
 		if _, ok := c.new.Message(extended); !ok {
 			extended = o.ContainingMessage().FullName()
 		}
 		x, err := c.newTypes.FindExtensionByNumber(extended, o.Number())
 		if err != nil {
-			c.typeGone(o)
+			gone := issue{rule: rules.GeneratedCodeChanged, in: c.nearest(o), was: o, path: path(o)}
+			if !c.renumberedExtension(o, extended, &gone) {
+				c.typeGone(o)
+			}
 			continue
 		}
 		n := x.TypeDescriptor()
-		c.field(&place{old: o.ContainingMessage(), new: n.ContainingMessage()},
-			dynamicpb.NewExtensionType(o).TypeDescriptor(), n)
+		c.field(&place{old: o.ContainingMessage(), new: n.ContainingMessage()}, o, n)
 	}
 	for i := range in.Messages().Len() {
 		c.extensions(in.Messages().Get(i))
 	}
+}
+
+// renumberedExtension is given an extension that has lost its number. It reports a finding, and
+// returns true, if the extension still extends the message.
+func (c *comparer) renumberedExtension(o protoreflect.FieldDescriptor, extended protoreflect.FullName, former *issue) bool {
+	x, err := c.newTypes.FindExtensionByName(c.newName(o.FullName()))
+	if err != nil || x.TypeDescriptor().ContainingMessage().FullName() != extended {
+		return false
+	}
+	n := x.TypeDescriptor()
+	c.renumbered(&place{old: o.ContainingMessage(), new: n.ContainingMessage()}, o, n, former)
+	return true
 }
 
 // services compares the methods that both files declare.

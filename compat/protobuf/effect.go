@@ -111,6 +111,7 @@ type issue struct {
 	excerpt string // see newvalue.SetQuoted; empty if it is the value
 	remedy  string
 	effects effects
+	former  *issue // see evctl.Finding.Former
 }
 
 // report turns an issue into findings: one, if both directions are asked, weigh
@@ -150,10 +151,20 @@ func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
 	if !c.admit(e.breaks) {
 		return
 	}
-	f := is.rule.At(c.new.Position(is.in), "%s (breaks %s)", is.message, e.breaks)
+	f := c.finding(is)
+	f.Message = fmt.Sprintf("%s (breaks %s)", is.message, e.breaks)
 	f.Severity = e.breaks.severity(c.deciding)
 	f.Levels = e.breaks.names()
-	f.Path, f.Key, f.Direction, f.Witness, f.Remedy = is.path, is.key, dir, e.witness, is.remedy
+	f.Direction, f.Witness, f.Remedy = dir, e.witness, is.remedy
+	if is.former != nil {
+		f.Former = new(c.finding(*is.former))
+	}
+	c.findings = append(c.findings, f)
+}
+
+// finding returns what identifies an issue: its rule, places, key and value.
+func (c *comparer) finding(is issue) evctl.Finding {
+	f := evctl.Finding{Rule: is.rule.ID, Position: c.new.Position(is.in), Path: is.path, Key: is.key}
 	if is.value != "" {
 		newvalue.SetQuoted(&f, is.value, cmp.Or(is.excerpt, is.value))
 	}
@@ -164,7 +175,7 @@ func (c *comparer) find(is issue, dir evctl.Direction, e effect) {
 		}
 		f.Old.Element = strings.TrimPrefix(f.Old.Path, "/"+string(c.old.Package())+".")
 	}
-	c.findings = append(c.findings, f)
+	return f
 }
 
 // more says what is not listed.

@@ -40,7 +40,9 @@ func (c *comparer) enums(e enumPair) {
 		switch {
 		case len(is) == 0 || len(was) > 0 && was[0].Number() < is[0].Number():
 			o, was = was.cut()
-			c.removedValue(e, o)
+			if !c.renumberedValue(e, o[:1], nil) {
+				c.removedValue(e, o, nil)
+			}
 		case len(was) == 0 || is[0].Number() < was[0].Number():
 			n, is = is.cut()
 			c.additions = append(c.additions, addition{&e, n[0]})
@@ -86,13 +88,9 @@ func (v values) names() []protoreflect.Name {
 	return names
 }
 
-func (c *comparer) removedValue(e enumPair, gone values) {
+func (c *comparer) removedValue(e enumPair, gone values, former *issue) {
 	o, number := gone[0], gone[0].Number()
-	is := issue{rule: rules.EnumValueRemoved, in: e.new, was: o, path: path(e.new), oldPath: path(o), key: string(o.Name())}
-	if n := e.new.Values().ByName(o.Name()); n != nil {
-		c.renumberedValue(e, o, n)
-		return
-	}
+	is := issue{rule: rules.EnumValueRemoved, in: e.new, was: o, path: path(e.new), oldPath: path(o), key: string(o.Name()), former: former}
 	breaks := value | source
 	if !e.new.IsClosed() { // the reader keeps the number
 		breaks |= precaution
@@ -117,9 +115,23 @@ func (c *comparer) removedValue(e enumPair, gone values) {
 	c.report(is)
 }
 
-func (c *comparer) renumberedValue(e enumPair, o, n protoreflect.EnumValueDescriptor) {
-	is := issue{rule: rules.EnumValueRenumbered, in: n, was: o, path: path(e.new), key: string(n.Name())}
-	is.path, is.oldPath = path(n), path(o)
+// renumberedIn returns the first value whose name has another number in an enum, and that enum's value; or nil.
+func (v values) renumberedIn(other protoreflect.EnumDescriptor) (own, namesake protoreflect.EnumValueDescriptor) {
+	for _, own := range v {
+		if namesake := other.Values().ByName(own.Name()); namesake != nil && namesake.Number() != own.Number() {
+			return own, namesake
+		}
+	}
+	return nil, nil
+}
+
+// renumberedValue reports a finding, and returns true, if one of the old values has another number now.
+func (c *comparer) renumberedValue(e enumPair, old values, former *issue) bool {
+	o, n := old.renumberedIn(e.new)
+	if o == nil {
+		return false
+	}
+	is := issue{rule: rules.EnumValueRenumbered, in: n, was: o, path: path(n), oldPath: path(o), key: string(n.Name()), former: former}
 	is.message = fmt.Sprintf("the number of enum value %s changed from %d to %d", n.Name(), o.Number(), n.Number())
 	is.value = fmt.Sprint(n.Number())
 	is.remedy = fmt.Sprintf("keep %s = %d", o.Name(), o.Number())
@@ -128,6 +140,7 @@ func (c *comparer) renumberedValue(e enumPair, o, n protoreflect.EnumValueDescri
 		evctl.Forward:  {wire | json, c.valueWitness(e, evctl.Forward, n.Number(), wire)},
 	}
 	c.report(is)
+	return true
 }
 
 // An addition is a value that only the new enum has. Its weight depends on all
@@ -179,6 +192,13 @@ func (c *comparer) valueNames(e enumPair, old, new values) {
 	f := issue{rule: rules.EnumValueRenamed, in: n, was: o, path: path(e.new), oldPath: path(o), key: fmt.Sprint(n.Number())}
 	f.message = fmt.Sprintf("the name of value %d in enum %s changed from %s to %s", n.Number(), e.new.Name(), aliases(was), aliases(is))
 	f.value, f.excerpt = joinNames(is), aliases(is)
+	if c.renumberedValue(e, old, &f) {
+		return
+	}
+	if successor, _ := new.renumberedIn(e.old); successor != nil && !slices.Contains(is, o.Name()) {
+		c.removedValue(e, old, &f)
+		return
+	}
 	f.remedy = fmt.Sprintf("keep %s first and declare the new name after it, with allow_alias", was[0])
 	f.effects = effects{}
 	if slices.ContainsFunc(was, func(name protoreflect.Name) bool { return !slices.Contains(is, name) }) {
@@ -223,7 +243,8 @@ func (c *comparer) valueWitness(e enumPair, dir evctl.Direction, number protoref
 		set(m, fd, v)
 	}
 	for _, encoding := range []levels{wire, json} {
-		if t := c.try(e.p, dir, m, encoding); t.broken {
+		showsBreak := encoding == wire || breaks != wire // JSON carries the name, and hides a changed number
+		if t := c.try(e.p, dir, m, encoding); t.broken && showsBreak {
 			return t.witness()
 		}
 	}

@@ -76,15 +76,16 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	if o.IsExtension() || isEntry(p) || o.Name() == n.Name() && o.JSONName() == n.JSONName() {
 		return
 	}
-	// Where a rename passes, it must not hide that the values of one field are read as another's.
-	if moved := p.new.Fields().ByName(o.Name()); moved != nil && moved != n && c.deciding&precaution == 0 {
-		c.renumbered(p, o, moved)
-	}
 	is := fieldOf(rules.FieldRenamed, o, n)
 	is.key = fmt.Sprint(n.Number())
 	is.path, is.oldPath = jsonPath(p.new.FullName()), path(o)
 	is.message = fmt.Sprintf("field %q was renamed to %q", o.Name(), n.Name())
 	is.value = string(n.Name())
+	sharesName := p.new.Fields().ByName(o.Name()) != nil || p.old.Fields().ByName(n.Name()) != nil
+	if o.Name() != n.Name() && sharesName { // no rename: another field has taken the number
+		c.lostNumber(p, o, &is)
+		return
+	}
 	is.remedy = fmt.Sprintf("keep the name %s, or put the new name on a field with a new number", o.Name())
 	breaks := json | source
 	if o.Name() == n.Name() {

@@ -16,11 +16,16 @@ func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	if o.Cardinality() == protoreflect.Required {
 		c.requiredRemoved(p, o, p.new)
 	}
+	c.lostNumber(p, o, nil)
+}
+
+// lostNumber reports a field that has another number now, or is gone.
+func (c *comparer) lostNumber(p *place, o protoreflect.FieldDescriptor, former *issue) {
 	if n := p.new.Fields().ByName(o.Name()); n != nil {
-		c.renumbered(p, o, n)
+		c.renumbered(p, o, n, former)
 		return
 	}
-	is := issue{rule: rules.FieldRemoved, in: p.new, was: o, path: path(o), key: fmt.Sprint(o.Number())}
+	is := issue{rule: rules.FieldRemoved, in: p.new, was: o, path: path(o), key: fmt.Sprint(o.Number()), former: former}
 	number := p.new.ReservedRanges().Has(o.Number()) || p.new.ExtensionRanges().Has(o.Number())
 	name := p.new.ReservedNames().Has(o.Name())
 	breaks := source | precaution
@@ -39,7 +44,9 @@ func (c *comparer) removedField(p *place, o protoreflect.FieldDescriptor) {
 	}
 	is.remedy = fmt.Sprintf("add `reserved %d; reserved \"%s\";` to %s, so that no later field reuses them", o.Number(), o.Name(), p.new.Name())
 	is.effects = both(breaks, c.droppedWitness(p, o, breaks))
-	if breaks&(wire|json) != 0 { // the new writer cannot write the field
+	if successor := p.new.Fields().ByNumber(o.Number()); successor != nil {
+		is.effects[evctl.Forward] = effect{breaks: breaks, witness: c.numberWitness(p, evctl.Forward, successor)}
+	} else if breaks&(wire|json) != 0 { // the new writer cannot write the field
 		is.effects[evctl.Forward] = effect{breaks, &evctl.Witness{
 			Error: fmt.Sprintf("no event is affected yet: old readers would read a later field with the same number or name as %q", o.Name())}}
 	}
@@ -60,18 +67,24 @@ func (c *comparer) droppedWitness(p *place, o protoreflect.FieldDescriptor, brea
 	return codeWitness(o)
 }
 
-func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor) {
+func (c *comparer) renumbered(p *place, o, n protoreflect.FieldDescriptor, former *issue) {
 	is := fieldOf(rules.FieldRenumbered, o, n)
+	is.former = former
 	is.message = fmt.Sprintf("the number of field %q changed from %d to %d", n.Name(), o.Number(), n.Number())
 	is.value = fmt.Sprint(n.Number())
 	is.remedy = fmt.Sprintf("keep number %d", o.Number())
-	is.effects = effects{}
-	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
-		m := dynamicpb.NewMessage(p.end(dir, true))
-		setElement(m, writerField(dir, o, n), 0, maxSampleDepth)
-		is.effects[dir] = effect{wire, c.try(p, dir, m, wire).witness()}
+	is.effects = effects{
+		evctl.Backward: {breaks: wire, witness: c.numberWitness(p, evctl.Backward, o)},
+		evctl.Forward:  {breaks: wire, witness: c.numberWitness(p, evctl.Forward, n)},
 	}
 	c.report(is)
+}
+
+// numberWitness shows what the reader makes of the number of a writer's field.
+func (c *comparer) numberWitness(p *place, dir evctl.Direction, written protoreflect.FieldDescriptor) *evctl.Witness {
+	m := dynamicpb.NewMessage(p.end(dir, true))
+	setElement(m, written, 0, maxSampleDepth)
+	return c.try(p, dir, m, wire).witness()
 }
 
 // addedFields checks the fields whose numbers the old version does not have. Only

@@ -10,5 +10,8 @@ var EnumValueRemoved = evctl.Rule{
 
 New readers fail when they find the value in a topic, an archive or a replay. Keep
 the value in the schema and mark it as deprecated. In Protobuf, reserve the number
-and the name of a removed value; with both reserved, the finding is a warning.`,
+and the name of a removed value; with both reserved, the finding is a warning.
+
+If an Avro enum has a default, new readers do not fail: they see the default in place of
+the removed symbol. The change that removes or renames the symbol gets a warning.`,
 }

@@ -9,5 +9,7 @@ var FieldRenumbered = evctl.Rule{
 	Doc: `The number of a Protobuf field changed.
 
 The binary encoding identifies a field only by number, so every reader of the other
-version sees the field as absent. Keep the number.`,
+version sees the field as absent, or takes its value for that of another field.
+Shifted or swapped numbers therefore fail at every level. Keep the number, and give
+a new field a number that the message has never used.`,
 }

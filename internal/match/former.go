@@ -10,10 +10,29 @@ import (
 // This file has the forms in which earlier releases stored a finding. A finding that has
 // moved keeps its earlier names in the same fields.
 
+// Forms returns a finding, and then the other change as which earlier releases reported it, if
+// any. Releases up to 0.5 took a shifted Protobuf number for a rename.
+func Forms(f evctl.Finding) []evctl.Finding {
+	if f.Former == nil {
+		return []evctl.Finding{f}
+	}
+	was, former := f, f.Former
+	was.Rule, was.Path, was.Key = former.Rule, former.Path, former.Key
+	was.Values, was.Excerpts, was.Former = former.Values, former.Excerpts, nil
+	if f.Old != nil && former.Old != nil {
+		was.Old = new(*f.Old)
+		was.Old.Path, was.Old.Element = former.Old.Path, former.Old.Element
+	}
+	return []evctl.Finding{f, was}
+}
+
 // fingerprints includes those of a whole function, which releases up to 0.2 stored for all its
 // calls, and those from before a subject's name was made legal.
 func fingerprints(f evctl.Finding) []string {
 	all := append([]string{f.ID(), f.Site}, f.FormerIDs...)
+	for _, was := range Forms(f)[1:] {
+		all = append(all, was.ID())
+	}
 	if f.FormerRule != "" {
 		f.Rule = f.FormerRule
 		all = append(all, f.ID())

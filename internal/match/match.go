@@ -101,5 +101,8 @@ func Targets(f evctl.Finding, service string) (targets []Target) {
 			}
 		}
 	}
+	for _, was := range Forms(f)[1:] {
+		targets = append(targets, Targets(was, service)...)
+	}
 	return targets
 }

@@ -54,6 +54,9 @@ func (s Scope) Excess(f evctl.Finding) string {
 	if s.Breaks == nil && s.Values == nil && s.Digest == "" {
 		return ""
 	}
+	if slices.ContainsFunc(Forms(f)[1:], func(was evctl.Finding) bool { return s.Excess(was) == "" }) {
+		return ""
+	}
 	found := ScopeOf(f)
 	var parts []string
 	if more := slices.DeleteFunc(found.Breaks, func(v int) bool { return slices.Contains(s.Breaks, v) }); s.Breaks != nil && len(more) > 0 {

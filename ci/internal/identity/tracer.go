@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/delta"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -75,6 +76,11 @@ func (t *Tracer) Match(ctx context.Context, f evctl.Finding, recorded Identity) 
 		return found
 	}
 	for form := range t.Forms(ctx, f) {
+		for _, was := range match.Forms(form.Finding)[1:] {
+			if KeyOf(was).Element == recorded.Element {
+				form.Finding = was
+			}
+		}
 		if t.value(ctx, form, wasThere) == recorded.Value {
 			return true, t.turn(ctx, form) > recorded.Turn // a squash may leave turns out
 		}

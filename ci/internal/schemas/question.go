@@ -38,6 +38,9 @@ func digestBreaks(ctx context.Context, compiler *protobuf.Compiler, q decide.Que
 			content = contentdigest.Of(ctx, compiler, q.New)
 		}
 		found[i].Digest = content.At(PlaceOf(f))
+		if f.Former != nil {
+			found[i].FormerDigests = []string{content.At(PlaceOf(*f.Former))}
+		}
 	}
 }
 

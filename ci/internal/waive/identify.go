@@ -51,7 +51,7 @@ func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records r
 	if w.Scope.All { // a change inherits a merged break, and need not search for a record that names no subject
 		subjects = append(slices.Clip(names), "")
 	}
-	if records.needsEarlierForms(*f, subjects) {
+	if slices.ContainsFunc(match.Forms(*f), func(form evctl.Finding) bool { return records.needsEarlierForms(form, subjects) }) {
 		for form := range w.tracer.Forms(ctx, *f) {
 			addForm(f, form.Finding, names)
 		}
@@ -74,9 +74,13 @@ func (w *Waiver) matchIdentity(ctx context.Context, f *evctl.Finding, stored str
 func addForm(f *evctl.Finding, form evctl.Finding, names []string) {
 	own := f.ID()
 	for _, form.Subject = range names {
-		f.FormerIDs = appendNew(f.FormerIDs, form.ID(), own)
+		for _, reported := range match.Forms(form) {
+			f.FormerIDs = appendNew(f.FormerIDs, reported.ID(), own)
+		}
 	}
-	f.FormerDigests = appendNew(f.FormerDigests, form.Digest, f.Digest)
+	for _, digest := range append([]string{form.Digest}, form.FormerDigests...) {
+		f.FormerDigests = appendNew(f.FormerDigests, digest, f.Digest)
+	}
 }
 
 func appendNew(former []string, value, present string) []string {

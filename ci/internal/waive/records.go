@@ -71,9 +71,11 @@ func newRecordSet(records []match.Record) recordSet {
 
 // withKeyOf returns the records whose identity has the element of a break, in one of the subjects.
 func (s recordSet) withKeyOf(f evctl.Finding, subjects []string) (found []match.Record) {
-	key := identity.KeyOf(f)
-	for _, key.Subject = range subjects {
-		found = append(found, s.byKey[key]...)
+	for _, form := range match.Forms(f) {
+		key := identity.KeyOf(form)
+		for _, key.Subject = range subjects {
+			found = append(found, s.byKey[key]...)
+		}
 	}
 	return found
 }

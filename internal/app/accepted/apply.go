@@ -122,7 +122,8 @@ func (s *Set) Records(f evctl.Finding) bool {
 
 // excess describes what a break does beyond the record. It is empty if the record covers the break.
 func (r Record) excess(b Break, run Run) string {
-	if r.Rule != b.Rule || !slices.Contains(b.Subjects, r.Subject) {
+	hasRule := slices.ContainsFunc(match.Forms(*b.Finding), func(f evctl.Finding) bool { return f.Rule == r.Rule })
+	if !hasRule || !slices.Contains(b.Subjects, r.Subject) {
 		return fmt.Sprintf("it records %s in %s", r.Rule, r.Subject)
 	}
 	scope := r.Stored().Scope
