@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -51,7 +52,7 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		return result, publicError(err)
 	}
 	var registry *dir.Registry
-	if policy.HasRegistry(cfg) && len(files) > 0 {
+	if sources.HasLocal(ctx, cfg) && len(files) > 0 {
 		var close func() error
 		if registry, close, err = OpenRegistry(ctx, cfg); err != nil {
 			return result, err

@@ -117,7 +117,7 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 	if s.schemas != nil {
 		layout = s.schemas.layout
 	}
-	b.WriteString("# Other schema files; the first match wins. {version} matches 2, v2, 2.1.0 or 1-0-2.\n" +
+	b.WriteString("# Names of subjects; the first match wins. {version} matches 2, v2, 2.1.0 or 1-0-2.\n" +
 		"# Without it, a file is edited in place and its versions come from git's history.\n")
 	if len(layout.Patterns) == 0 {
 		b.WriteString("# schemas:\n#   - {path: \"events/{subject}.avsc\"}\n")
@@ -125,13 +125,9 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 		b.WriteString("schemas:\n")
 	}
 	for _, p := range layout.Patterns {
-		subject := ""
-		if p.Subject != "" { // a message has a name of its own
-			subject = fmt.Sprintf(", subject: %q", p.Subject)
-		}
-		fmt.Fprintf(b, "  - {path: %q%s}   # %s\n", p.Path, subject, text.Count(s.Loose[p.Path], "file", "files"))
+		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(s.Loose[p.Path], "file", "files"))
 	}
-	b.WriteString("\n# Files and folders that are not checked. Any other changed schema must be covered above.\n")
+	b.WriteString("\n# Files and folders that are not checked. Every other schema is checked.\n")
 	if len(layout.Exclude) == 0 {
 		b.WriteString("# exclude: [\"docs/examples\"]\n")
 	} else {
@@ -140,7 +136,7 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 	for _, glob := range layout.Exclude {
 		fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
 	}
-	b.WriteString("# strict: that holds for AsyncAPI documents too. lenient: they only get a warning.\ncoverage: strict\n\n")
+	b.WriteString("# full: a schema that no entry names is a subject like any other.\ncoverage: full\n\n")
 }
 
 // Lines describes the survey, one fact a line.
@@ -156,6 +152,9 @@ func (s *Survey) Lines() []string {
 	}
 	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
+		if n := s.schemas.unlisted; n > 0 {
+			lines = append(lines, text.Count(n, "schema file that needs", "schema files that need")+" no entry in evctl.yaml")
+		}
 		for _, glob := range s.schemas.layout.Exclude {
 			if reason := s.schemas.reasons[glob]; reason == fixtureReason {
 				fixtures = append(fixtures, glob)

@@ -81,7 +81,7 @@ func (s *Survey) addRegistry(ctx context.Context, f *File, cfg *config.Config, r
 	if isNew {
 		f.Text = registryOffer.ReplaceAllString(f.Text, "")
 	}
-	if !cfg.HasPlaces() || isNew && cfg.Registry.Dir == "" {
+	if !sources.HasLocal(ctx, cfg) || isNew && cfg.Registry.Dir == "" {
 		r.Name, r.Dir = cmp.Or(cfg.Registry.Name, "events"), "schemas"
 		if exists(s.absolute(r.Dir)) { // holds files of another layout
 			r.Dir = "registry-schemas"

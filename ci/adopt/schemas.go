@@ -28,7 +28,8 @@ type schemaPlan struct {
 	buf       bufPlan
 	reasons   map[string]string // for each entry of layout.Exclude
 	counts    map[string]int    // schema files by the path of their pattern
-	documents []string          // of messages; see addDocuments
+	documents []string          // of messages
+	unlisted  int               // files that need no entry
 	versions  int               // files of the embedded registry
 }
 
@@ -41,7 +42,7 @@ const (
 	withEndings // and folders
 )
 
-// planSchemas chooses paths that cover every schema of the repository and nothing else.
+// planSchemas chooses the paths that name versions and subjects, and the excludes.
 func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan, error) {
 	found, err := discover.ScanWithMain(files)
 	if err != nil {
@@ -189,8 +190,7 @@ func (p *schemaPlan) hasLegalFolders(root string) bool {
 }
 
 // choosePatterns covers the schemas with few patterns: one for the versions below each
-// top folder, one for each series and each schema ending, and one for the other files below each top
-// folder.
+// top folder, and one for each series and each schema ending. The search finds the other files.
 func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	p.layout.Patterns, p.counts = nil, map[string]int{}
 	for _, group := range p.inPlace {
@@ -198,20 +198,16 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	}
 	series, schemas := p.seriesPatterns(schemas, names)
 	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
-	type key struct{ top, ending string }
-	versions, others, endings := map[key][]string{}, map[key][]string{}, map[string]int{}
+	versions, endings := map[string][]string{}, map[string]int{}
 	for _, file := range schemas {
 		top, _, _ := strings.Cut(path.Dir(file), "/")
 		_, besideVersions := slices.BinarySearch(versionFolders, path.Dir(file))
 		switch ending := discover.SchemaEnding(file); {
 		case besideVersions && discover.IsAlias(discover.Stem(path.Base(file))):
 		case discover.NamesVersion(file):
-			versions[key{top: top}] = append(versions[key{top: top}], file)
+			versions[top] = append(versions[top], file)
 		case ending != "":
 			endings[strings.Replace(ending, ".yml", ".yaml", 1)]++
-		default:
-			k := key{top, strings.Replace(strings.ToLower(file[len(discover.Stem(file)):]), ".yml", ".yaml", 1)}
-			others[k] = append(others[k], file)
 		}
 	}
 	add := func(glob, subject string, files int) {
@@ -228,15 +224,14 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 		}
 		add(path.Join(config.Literal(folder), rest)+ending, subject, files)
 	}
-	byKey := func(a, b key) int { return strings.Compare(a.top+" "+a.ending, b.top+" "+b.ending) }
-	for _, k := range slices.SortedFunc(maps.Keys(versions), byKey) {
-		folders := discover.Folders(versions[k])
-		if folders[0] == k.top {
-			add(path.Join(config.Literal(k.top), "{version}"), discover.LegalName(cmp.Or(strings.TrimPrefix(k.top, "."), "schema")), len(versions[k]))
+	for _, top := range slices.Sorted(maps.Keys(versions)) {
+		folders := discover.Folders(versions[top])
+		if folders[0] == top {
+			add(path.Join(config.Literal(top), "{version}"), discover.LegalName(cmp.Or(strings.TrimPrefix(top, "."), "schema")), len(versions[top]))
 			folders = folders[1:]
 		}
 		if len(folders) > 0 {
-			below(discover.CommonFolder(folders), "{subject...}/{version}", "", len(versions[k]))
+			below(discover.CommonFolder(folders), "{subject...}/{version}", "", len(versions[top]))
 		}
 	}
 	p.layout.Patterns = append(p.layout.Patterns, series...)
@@ -247,32 +242,21 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 			below(".", "{subject...}", ending, endings[ending])
 		}
 	}
-	for _, k := range slices.SortedFunc(maps.Keys(others), byKey) {
-		if folder := discover.CommonFolder(others[k]); folder != "." && k.ending != "" && p.mostlySchemas(folder, k.ending, len(others[k])) {
-			below(folder, "{subject...}", k.ending, len(others[k]))
-			continue
-		}
-		for _, file := range others[k] {
-			subject := discover.Stem(file)
-			if names == withEndings {
-				subject = file
-			}
-			add(config.Literal(file), discover.LegalName(subject), 1)
-		}
-	}
 }
 
-// mostlySchemas reports whether a glob for a folder's files with an ending would need
-// fewer excludes than there are schemas.
-func (p *schemaPlan) mostlySchemas(folder, ending string, schemas int) bool {
-	others := 0
-	_ = fs.WalkDir(p.files, folder, func(file string, d fs.DirEntry, err error) error {
-		if err == nil && !d.IsDir() && strings.EqualFold(path.Ext(file), ending) && (discover.ContentOf(p.files, file) != discover.Schema || p.isAside(file)) {
-			others++
+// addSearch completes the layout, and counts the files that no pattern matches.
+func (p *schemaPlan) addSearch() error {
+	listed, err := dir.Open(p.files, p.layout)
+	if err != nil {
+		return err
+	}
+	p.layout.Search = "."
+	discover.Walk(p.files, ".", p.layout.Excludes, func(file string, _ fs.DirEntry) {
+		if role, _ := listed.Role(file); role == dir.Unclaimed && p.finder.Kind(file) != discover.None {
+			p.unlisted++
 		}
-		return nil
 	})
-	return others < schemas
+	return nil
 }
 
 // excludeOthers excludes what the patterns match besides the schemas: other people's

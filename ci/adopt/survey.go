@@ -104,7 +104,7 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err
 	}
-	if err := s.schemas.addDocuments(ctx); err != nil {
+	if err := s.schemas.addSearch(); err != nil {
 		return nil, err
 	}
 	if err := s.schemas.addOrigins(ctx); err != nil {

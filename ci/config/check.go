@@ -37,7 +37,7 @@ func (c *Config) check() error {
 		{cmp.Or(c.Semantics.Draft, "7"), "4 6 7 2019-09 2020-12", []any{"semantics", "draft"}},
 		{string(c.Semantics.Protobuf), "wire wire_json source", []any{"semantics", "protobuf"}},
 		{c.AsyncAPI.Messages, "sent all", []any{"asyncapi", "messages"}},
-		{cmp.Or(c.Coverage, "lenient"), "lenient strict", []any{"coverage"}},
+		{cmp.Or(c.Coverage, "lenient"), "lenient strict full", []any{"coverage"}},
 		{c.Lint.MinConfidence, "low medium high", []any{"lint", "min-confidence"}},
 		{c.Exceptions.SameChange, "deny allow", []any{"exceptions", "same-change"}},
 		{cmp.Or(c.Kafka.SASL.mechanism(), bearer), mechanisms, []any{"kafka", "sasl", "mechanism"}}, // or none

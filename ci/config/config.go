@@ -57,7 +57,7 @@ type Config struct {
 	// Bundles are globs of the committed bundles, which must hold the current schemas.
 	Bundles []string `yaml:"bundles"`
 
-	Coverage string `yaml:"coverage"` // lenient, strict; empty means lenient
+	Coverage string `yaml:"coverage"` // full; lenient, strict and empty make unlisted subjects provisional
 	GitURL   string `yaml:"git-url"`  // the copy of evctl that init names in jobs and hooks
 
 	Root string `yaml:"-"` // the repository's root, absolute

@@ -30,7 +30,9 @@ func Discover(root string, fsys fs.FS) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.HasPlaces() || found.GoModule {
+	finder := discover.NewFinder(fsys)
+	isRecognised := func(file string) bool { return finder.Kind(file) != discover.None }
+	if c.HasPlaces() || found.GoModule || slices.ContainsFunc(slices.Concat(found.Numbered, found.Others), isRecognised) {
 		return c, nil
 	}
 	services, err := contracts.Files(fsys, c.Contracts, true)
@@ -58,7 +60,12 @@ func (c *Config) fill(fsys fs.FS) (discover.Result, error) {
 	if err != nil {
 		return discover.Result{}, err
 	}
-	found, err := discover.Scan(below)
+	var found discover.Result
+	if c.Coverage == "full" { // the registry's search names all other files
+		found.Numbered, err = fs.Glob(below, "schemas/*/*/*")
+	} else {
+		found, err = discover.Scan(below)
+	}
 	if err != nil {
 		return found, err
 	}

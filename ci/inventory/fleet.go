@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -134,7 +135,7 @@ func (f *fleet) enrol(s *source) {
 			s.config.Consumers = append(s.config.Consumers, folder)
 		}
 	}
-	if s.config.HasPlaces() {
+	if s.config.HasPlaces() || !sources.Layout(s.config).Provisional {
 		f.producers[s.name] = s.config
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -18,7 +19,7 @@ import (
 func (s *source) subjects(ctx context.Context) (err error) {
 	//lint:ignore SA1019 deprecated only for programs outside evctl
 	layout := ci.Layout(s.config)
-	if layout.Dir == "" && len(layout.Patterns) == 0 {
+	if !sources.HasLocal(ctx, s.config) {
 		return nil
 	}
 	//lint:ignore SA1019 deprecated only for programs outside evctl

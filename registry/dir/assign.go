@@ -116,7 +116,8 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 	var clash []member
 	for _, m := range members {
 		other, seen := first[m.version.String()]
-		if !seen && len(first) > 0 && ((m.version.Parts == nil) != (members[0].version.Parts == nil) || m.spelled() != members[0].spelled()) {
+		isApart := m.pattern.isSearch() && m.origin() != members[0].origin()
+		if !seen && len(first) > 0 && ((m.version.Parts == nil) != (members[0].version.Parts == nil) || m.spelled() != members[0].spelled() || isApart) {
 			other, seen = members[0], true
 		}
 		if !seen {
@@ -127,7 +128,8 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 	}
 	isKeeper := func(m member) bool { return m.file == r.keeperOf(name) }
 	lostKeeper := r.keepers[name] != "" && !slices.ContainsFunc(members, isKeeper)
-	if clash == nil && !lostKeeper {
+	isHeld := r.subjects[name] != nil || r.catalog.reserved[name] // before the search came to the name
+	if clash == nil && !lostKeeper && !isHeld {
 		r.addSubject(name, members)
 		return
 	}
@@ -146,23 +148,29 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 			r.addSubject(name, byOrigin[origin])
 			continue
 		}
-		if !isEmbedded && slices.ContainsFunc(byOrigin[origin], isKeeper) {
+		if !isEmbedded && !isHeld && slices.ContainsFunc(byOrigin[origin], isKeeper) {
 			r.contested[name] = append(r.contested[name], r.addSubject(name, byOrigin[origin]))
 			continue
 		}
 		spelled := path.Join(path.Dir(m.file), m.spelled())
+		if m.pattern.search && path.Base(path.Dir(m.file)) == m.subject {
+			spelled = discover.LineName(path.Dir(m.file), m.version)
+		}
 		own := discover.LegalName(spelled)
 		isTaken := own != name && taken[own] != nil || r.subjects[own] != nil
-		isKept := own == name && r.keeperOf(name) != ""
+		isKept := own == name && (isHeld || r.keeperOf(name) != "")
 		if perFolder[path.Dir(m.file)] > 1 || isTaken || isKept {
 			spelled, own = m.file, discover.LegalName(m.file)
 		}
 		s := r.addSubject(own, byOrigin[origin])
 		s.spelled, s.renamed = spelled, true
-		if clash == nil {
+		if clash == nil || isHeld {
 			continue
 		}
 		r.contested[name] = append(r.contested[name], s)
+		if m.pattern.search {
+			continue
+		}
 		other := clash[0]
 		if other.origin() == origin {
 			other = clash[1]

@@ -77,7 +77,7 @@ func (r *Registry) addAbsentSubjects(current *Registry) {
 // or are both named after their path.
 func continues(before, after *subject) bool {
 	byPath := func(s *subject) bool {
-		return s.renamed || s.inPlace() && s.pattern != nil && s.pattern.captures == nil && strings.HasPrefix(s.files[0], s.spelled)
+		return s.renamed || s.inPlace() && s.pattern != nil && !s.pattern.search && s.pattern.captures == nil && strings.HasPrefix(s.files[0], s.spelled)
 	}
 	return path.Base(before.name) == path.Base(after.name) || byPath(before) && byPath(after) ||
 		(before.renamed || after.renamed) && before.anyFile() == after.anyFile()

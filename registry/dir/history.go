@@ -133,6 +133,9 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 	revisions, err := r.revisionsOf(ctx, s, 0)
 	if err != nil {
 		revisions = r.lock.revisions(s.lockName)
+		if isIncomplete(err) && len(revisions) == 0 && r.Provisional(s.name) { // the clone sufficed before the search
+			return r.loadTip(s), nil
+		}
 		if !isIncomplete(err) || len(revisions) == 0 {
 			return nil, fmt.Errorf("versions of %s: %w", s.name, err)
 		}
@@ -154,6 +157,18 @@ func (r *Registry) loadHistory(ctx context.Context, s *subject) ([]*evctl.Schema
 		s.revisions = append(s.revisions, state)
 	}
 	return versions, nil
+}
+
+// loadTip takes the published commit's content as a subject's only version.
+func (r *Registry) loadTip(s *subject) []*evctl.Schema {
+	d := r.content(s)
+	if s.absent || d == nil || d.Err != nil {
+		return []*evctl.Schema{}
+	}
+	version := r.schema(s, 0, d.Schema)
+	version.Version = 1
+	s.revisions = []State{{Schema: version, Commit: r.history.commit}}
+	return []*evctl.Schema{version}
 }
 
 // ReadHistories reads the histories of many subjects, and of the Protobuf files that they
@@ -260,6 +275,9 @@ func (r *Registry) at(key snapshot) *Registry {
 		layout := r.layout
 		if !key.subjects {
 			layout.Patterns = nil
+		}
+		if !key.subjects || layout.Provisional {
+			layout.Search = ""
 		}
 		if then, err = Open(files, layout); err != nil { // a lock that was damaged then hides no file
 			layout.ignoresLock = true

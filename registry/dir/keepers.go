@@ -72,6 +72,9 @@ func (r *Registry) firstPublished(ctx context.Context, commits git.History, riva
 	arrival := map[*subject]string{}
 	for _, s := range rivals {
 		revisions, err := commits.Revisions(ctx, s.firstFile())
+		if s.message != nil {
+			revisions, err = r.messageRevisions(ctx, s)
+		}
 		if err != nil || len(revisions) == 0 {
 			return nil
 		}
@@ -111,6 +114,13 @@ func (r *Registry) keepNames(published *Registry, moves map[string]string) {
 		s := published.subjects[name]
 		if s != nil && !s.absent && !s.renamed && published.isConfigured(published.fsys) {
 			kept[name] = s.firstFile()
+		}
+	}
+	for name, s := range published.subjects { // an edit must not hide a subject from the search
+		if s.isUnlisted() && s.message == nil && !s.absent && r.files[s.firstFile()] == "" {
+			if _, err := fs.Stat(r.fsys, s.firstFile()); err == nil {
+				kept[name] = s.firstFile()
+			}
 		}
 	}
 	for name, file := range kept {

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/bmatcuk/doublestar/v4"
 
@@ -19,6 +20,12 @@ type Layout struct {
 	Name     string    // the registry's name, the first part of a schema ref
 	Dir      string    // folder of the embedded layout, such as schemas; empty if there is none
 	Patterns []Pattern // files elsewhere; the first match wins
+	// Search is the folder below which every other schema and document of messages is a subject
+	// too, named after its file or message; empty for none.
+	Search string
+	// Provisional makes the subjects of Search provisional: they are compared, but change nothing
+	// for the other subjects, and a file that those refer to is no subject of its own.
+	Provisional bool
 	// Exclude lists globs of files and folders that are not subjects. References may
 	// still lead to them.
 	Exclude []string
@@ -39,6 +46,7 @@ type Layout struct {
 	Checkout string
 
 	remote      func() string // readRemote, once for a registry and its earlier commits
+	kinds       *sync.Map     // see kindOf; shared like remote
 	ignoresLock bool          // at an earlier commit, whose files count and whose numbers do not
 }
 
@@ -75,6 +83,9 @@ func (l Layout) Paths() []string {
 		}
 	}
 	paths = append(paths, l.ImportRoots...)
+	if l.Search != "" {
+		paths = append(paths, l.Search)
+	}
 	if l.Settings != "" {
 		paths = append(paths, l.Settings)
 	}
@@ -104,6 +115,7 @@ type matcher struct {
 	documents bool // the files hold messages
 	derives   bool // only a file's path can make the subject illegal
 	order     int  // in Layout.Patterns
+	search    bool // stands for Layout.Search, and has no Pattern
 	matched   bool // some file matches
 }
 

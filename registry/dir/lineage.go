@@ -113,7 +113,7 @@ func (r *Registry) editedPlaces() []string {
 			places = append(places, m.base())
 		}
 	}
-	return slices.Compact(places)
+	return slices.Compact(append(places, r.foundPlaces...))
 }
 
 // versionPlaces returns what to search for version files.

@@ -30,6 +30,9 @@ func (r *Registry) inPlaceRevisions(ctx context.Context, s *subject) ([]git.Revi
 		return nil, err
 	}
 	places := r.editedPlaces()
+	if s.absent && s.isUnlisted() {
+		places = append(places, git.PlaceOf(s.files[0]))
+	}
 	if err := commits.Preload(ctx, places); err != nil {
 		return nil, err
 	}
@@ -56,7 +59,7 @@ func (l *fileLineage) consider(ctx context.Context, gone removal) error {
 	if gone.version != "" {
 		return nil
 	}
-	if l.replaces(gone) {
+	if l.replaces(gone) || l.subject.isUnlisted() && gone.file == l.subject.files[0] {
 		return l.add(ctx, gone)
 	}
 	if gone.subject != l.subject.name {
@@ -110,7 +113,9 @@ func (l *fileLineage) replaces(gone removal) bool {
 	}
 	name := path.Base(s.files[0])
 	patternMoved := gone.subject == "" && s.pattern != nil && s.pattern.captures != nil
-	if patternMoved {
+	if s.isUnlisted() && path.Base(s.name) == path.Base(path.Dir(s.files[0])) {
+		name = path.Join(path.Base(s.name), name)
+	} else if patternMoved {
 		name = strings.TrimPrefix(s.files[0], s.pattern.base()+"/")
 	}
 	if !endsIn(gone.file, name) {

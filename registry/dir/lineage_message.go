@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/eventdoc"
 )
 
@@ -37,7 +38,7 @@ func (r *Registry) possibleSenders(ctx context.Context, s *subject) ([]sender, e
 		switch {
 		case namesake != nil && namesake.Definition == m.Definition: // a message file
 			l.add(sender{file: file, pattern: d.pattern, now: d.Document})
-		case namesake == nil && d.subject == l.template:
+		case namesake == nil && d.subject == l.template && (!d.pattern.search || s.isUnlisted()):
 			l.add(sender{file: file, pattern: d.pattern})
 		}
 	}
@@ -49,6 +50,9 @@ func (l *messageLineage) consider(_ context.Context, gone removal) error {
 	isRestored := l.registry.catalog.documents[gone.file] != nil
 	if gone.subject != "" || isRestored {
 		return nil
+	}
+	if pattern := l.senders[0].pattern; pattern.search && discover.KindOf(gone.file, discover.Read(gone.before().fsys, gone.file)).HasMessages() {
+		l.add(sender{file: gone.file, pattern: pattern, deleted: gone.Commit})
 	}
 	for _, pattern := range l.registry.matchersFor(gone.file) {
 		template, _, matches := pattern.match(gone.file)

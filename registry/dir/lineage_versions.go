@@ -48,7 +48,7 @@ func (l Layout) without(other Layout) Layout {
 		kept[[2]string{p.Path, p.Subject}] = true
 	}
 	l.Patterns, l.Tags = slices.DeleteFunc(slices.Clone(l.Patterns), func(p Pattern) bool { return kept[[2]string{p.Path, p.Subject}] }), ""
-	l.ignoresLock = true
+	l.Search, l.ignoresLock = "", true
 	return l
 }
 

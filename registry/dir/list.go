@@ -63,7 +63,8 @@ func (r *Registry) list() error {
 		return fmt.Errorf("read schemas: %w", err)
 	}
 	r.assign(claims)
-	r.assignMessages()
+	r.assignMessages(r.catalog.documents)
+	r.search()
 	r.listSettings()
 	return nil
 }
@@ -182,6 +183,9 @@ func (r *Registry) claim(file string, listing bool) (c claim, ok bool) {
 	if subject, name, embedded := r.layout.embedded(file); embedded {
 		c, ok = claim{file: file, subject: subject, name: discover.Stem(name)}, !strings.Contains(name, "/")
 		return c, ok && !r.layout.Excludes(file)
+	}
+	if c, ok := r.found[file]; ok {
+		return c, true
 	}
 	settled := false
 	for _, m := range r.matchersFor(file) {

@@ -64,7 +64,7 @@ func (l lock) revisions(subject string) []git.Revision {
 
 // readLock reads evctl.lock, if the layout has files edited in place.
 func (r *Registry) readLock() error {
-	if r.layout.ignoresLock || !slices.ContainsFunc(r.matchers, func(m *matcher) bool { return m.inPlace }) {
+	if r.layout.ignoresLock || r.layout.Search == "" && !slices.ContainsFunc(r.matchers, func(m *matcher) bool { return m.inPlace }) {
 		return nil
 	}
 	text, err := fs.ReadFile(r.fsys, lockFile)

@@ -27,6 +27,7 @@ type catalog struct {
 	parts     map[string]bool     // the documents, and the files that they refer to
 	others    map[*matcher]string // a file of another kind that a pattern matches
 	subjects  map[messageKey]*subject
+	reserved  map[string]bool // names of the messages that the search has found, which its files yield
 
 	revisions map[[2]string][]git.Revision     // by document and since
 	earlier   map[[2]string]*eventdoc.Document // by path and commit
@@ -35,6 +36,7 @@ type catalog struct {
 
 func newCatalog() catalog {
 	return catalog{
+		reserved:  map[string]bool{},
 		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[*matcher]string{}, subjects: map[messageKey]*subject{},
 		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{}, schemas: map[[3]string]*evctl.Schema{},
 	}
@@ -92,28 +94,36 @@ func (r *Registry) listDocument(file string, entry fs.DirEntry) bool {
 		if m.matched = true; r.layout.Excludes(file) || !entry.Type().IsRegular() && m.captures != nil {
 			return false
 		}
-		read := func(part string) ([]byte, error) {
-			if part == file && !entry.Type().IsRegular() {
-				return nil, resolve.ErrLink
-			}
-			return r.readPart(r.fsys, m, file, part)
-		}
-		needsIDs := false
-		doc := eventdoc.Read(file, r.layout.AllMessages, read, func(string) string { needsIDs = true; return "" })
-		if _, claimed := r.claim(file, false); claimed && (doc == nil || doc.Broken) {
+		d := r.readDocument(file, entry, m, subject)
+		if _, claimed := r.claim(file, false); claimed && (d.Document == nil || d.Broken) {
 			return false
 		}
-		if doc == nil {
+		if d.Document == nil {
 			r.catalog.others[m] = file
 			return false
 		}
-		d := &listed{Document: doc, pattern: m, subject: subject}
-		if r.catalog.documents[file] = d; needsIDs {
-			d.read = read
-		}
+		r.catalog.documents[file] = d
 		return true
 	}
 	return false
+}
+
+// readDocument reads a file. The result has no Document if the file is of another kind.
+func (r *Registry) readDocument(file string, entry fs.DirEntry, m *matcher, subject string) *listed {
+	read := func(part string) ([]byte, error) {
+		if part == file && !entry.Type().IsRegular() {
+			return nil, resolve.ErrLink
+		}
+		return r.readPart(r.fsys, m, file, part)
+	}
+	d := &listed{pattern: m, subject: subject}
+	d.Document = eventdoc.Read(file, r.layout.AllMessages, read, func(string) string { d.read = read; return "" })
+	return d
+}
+
+// nameOf returns the subject that a document claims for a message.
+func (d *listed) nameOf(m *eventdoc.Message) string {
+	return discover.LegalName(strings.ReplaceAll(d.subject, messageName, m.Name))
 }
 
 // readPart reads a document, or a file that the document may refer to. A commit takes the files
@@ -173,10 +183,11 @@ func (r *Registry) subjectFor(d *listed, m *eventdoc.Message) *subject {
 }
 
 // assignMessages makes subjects of the messages. Documents that send one definition share
-// its subject. If a name has several definitions, each is checked under its document's path.
-func (r *Registry) assignMessages() {
+// its subject. If a name has several definitions, each is checked under its document's path,
+// except that of the keeper.
+func (r *Registry) assignMessages(documents map[string]*listed) {
 	sent := map[evctl.Position]bool{} // definitions that an operation sends
-	for _, d := range r.catalog.documents {
+	for _, d := range documents {
 		if d.read != nil {
 			d.Document = eventdoc.Read(d.File, r.layout.AllMessages, d.read, r.fileOfID)
 		}
@@ -189,13 +200,16 @@ func (r *Registry) assignMessages() {
 		}
 	}
 	byName := map[string][]*message{}
-	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
-		d := r.catalog.documents[file]
+	for _, file := range slices.Sorted(maps.Keys(documents)) {
+		d := documents[file]
 		for _, m := range d.Messages {
 			if d.Library && sent[m.Definition] {
 				continue
 			}
-			name := discover.LegalName(strings.ReplaceAll(d.subject, messageName, m.Name))
+			name := d.nameOf(m)
+			if s := r.subjects[name]; s != nil && s.message != nil && s.message.Definition == m.Definition {
+				continue // a listed document has the message
+			}
 			at := slices.IndexFunc(byName[name], func(other *message) bool { return other.Definition == m.Definition })
 			if at < 0 {
 				at, byName[name] = len(byName[name]), append(byName[name], &message{Message: m, document: d.Document})
@@ -208,11 +222,15 @@ func (r *Registry) assignMessages() {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		taken := r.subjects[name] != nil || len(byName[name]) > 1
+		isHeld := r.subjects[name] != nil
+		taken := isHeld || len(byName[name]) > 1
 		for _, m := range byName[name] {
-			own := name
-			if taken {
+			own, isUnlisted := name, m.senders[0].pattern.search
+			isRival := taken && isUnlisted && !isHeld
+			if taken && (!isRival || m.document.File != r.keeperOf(name)) {
 				own = discover.LegalName(path.Join(m.document.File, m.Name))
+			}
+			if taken && !isUnlisted {
 				f := rules.SubjectClaimedTwice.At(m.Definition, "several schemas map to subject %s; this one is checked as %s", name, own)
 				f.Severity, f.Remedy = evctl.Warning, `refer to one definition, or give each document's entry in evctl.yaml a subject such as "orders.{message}"`
 				r.report(own, m.document.File, f)
@@ -222,7 +240,10 @@ func (r *Registry) assignMessages() {
 				f.Severity, f.Remedy = evctl.Warning, "give each message a name of its own"
 				r.report(own, m.document.File, f)
 			}
-			if r.addMessage(own, *m, false); m.HasHeaders {
+			if s := r.addMessage(own, *m, false); isRival {
+				r.contested[name] = append(r.contested[name], s)
+			}
+			if m.HasHeaders {
 				r.addMessage(own+eventdoc.HeadersSuffix, *m, true)
 			}
 		}

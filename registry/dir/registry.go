@@ -45,12 +45,16 @@ type Registry struct {
 	files    map[string]string // file to subject
 	settings map[string]string // embedded folder name to its subject.yaml
 	unused   map[string]unused // files at configured paths that are not versions
+	found    map[string]claim  // by file: the claims of the search
+	shared   map[string]bool   // see findShared
 	problems []evctl.Finding   // found while listing
 	resolver *resolve.Resolver
 
 	contested        map[string][]*subject // by the name that they all claim
 	keepers          keepers               // nil until they are known
 	publishedKeepers keepers               // those of the registry that r continues
+
+	foundPlaces []string // where the search has found files; sorted
 
 	catalog catalog
 }
@@ -107,7 +111,7 @@ func (s *subject) since() string {
 // a folder cannot be read; what is wrong with single files are Findings.
 func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 	if layout.remote == nil {
-		layout.remote = sync.OnceValue(layout.readRemote)
+		layout.remote, layout.kinds = sync.OnceValue(layout.readRemote), new(sync.Map)
 	}
 	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}}
 	r.resolver = r.newResolver()
@@ -127,7 +131,7 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 func (r *Registry) listAll() error {
 	r.subjects, r.contested = map[string]*subject{}, map[string][]*subject{}
 	r.files, r.settings = map[string]string{}, map[string]string{}
-	r.unused, r.problems = map[string]unused{}, nil
+	r.unused, r.found, r.problems = map[string]unused{}, map[string]claim{}, nil
 	r.catalog = newCatalog()
 	if err := r.list(); err != nil {
 		return err

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"context"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
@@ -24,10 +25,11 @@ func (r *Registry) newResolver() *resolve.Resolver {
 	})
 }
 
-// A resolverView is a locked registry as a resolve.Catalog.
+// A resolverView is a locked registry as a resolve.Catalog. The files of provisional subjects
+// count as other files, so that every reference keeps its meaning.
 type resolverView struct{ r *Registry }
 
-func (v resolverView) Subjects() []string { return v.r.Subjects() }
+func (v resolverView) Subjects() []string { return slices.DeleteFunc(v.r.Subjects(), v.r.Provisional) }
 
 func (v resolverView) Subject(name string) (resolve.Subject, bool) {
 	s := v.r.subjects[name]
@@ -37,7 +39,12 @@ func (v resolverView) Subject(name string) (resolve.Subject, bool) {
 	return resolve.Subject{Family: s.family, Files: s.files, Pins: s.pins}, true
 }
 
-func (v resolverView) SubjectOf(file string) string { return v.r.files[file] }
+func (v resolverView) SubjectOf(file string) string {
+	if name := v.r.files[file]; !v.r.Provisional(name) {
+		return name
+	}
+	return ""
+}
 
 func (v resolverView) IsCopy(file string) bool {
 	role, _ := v.r.Role(file)

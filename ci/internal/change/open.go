@@ -171,13 +171,10 @@ func (c *Change) hasUncommittedSchemas(ctx context.Context, head string, layout 
 	if err != nil {
 		return false, usage.Wrap(err, "evctl config verify")
 	}
-	nowhere := layout.Dir == "" && len(layout.Patterns) == 0
 	var others []string
 	for _, e := range changes {
-		// Whoever removes the last schema removes what tells where schemas are.
-		removesLast := nowhere && !Exists(files, e.Path)
-		_, inSubject := registry.SubjectOf(e.Path)
-		if removesLast || inSubject && !nowhere {
+		// Only the search may have known a removed file.
+		if _, inSubject := registry.SubjectOf(e.Path); inSubject || !Exists(files, e.Path) {
 			return true, nil
 		}
 		others = append(others, e.Path)

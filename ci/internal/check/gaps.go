@@ -21,7 +21,6 @@ type Gap struct {
 	Remedy    string         // besides excluding the file
 	At        evctl.Position // if more is known than the file
 	Unchanged bool           // the change does not touch the file: only a warning
-	Guessed   bool           // only its content tells that the file is a contract: only a warning
 	Dangling  bool           // a local reference leads nowhere: registry/ref-unresolved
 	// Unavoidable says that nothing published can be compared with the file: a warning of its own.
 	Unavoidable bool
@@ -81,7 +80,7 @@ func (g Gap) finding() evctl.Finding {
 	if g.Unavoidable {
 		f.Remedy = g.Remedy
 	}
-	if g.Unchanged || g.Guessed || g.Unavoidable {
+	if g.Unchanged || g.Unavoidable {
 		f.Severity = evctl.Warning
 	}
 	return f

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/policy"
@@ -36,7 +35,7 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 	files := c.Change.Head.Files
 	info, err := fs.Lstat(files, file)
 	if err != nil {
-		return c.classifyDeleted(ctx, file)
+		return g, false
 	}
 	if info.IsDir() || c.Scope.Rules.Family("compat") && c.isReferenced(ctx, file) {
 		return g, false
@@ -57,29 +56,17 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 	case role == dir.Skipped:
 		return missed("replace it with a regular file in one of these formats", "%s", reason)
 	case role == dir.Stray && discover.ContentOf(files, file) != discover.Other:
-		kind := discover.KindOf(file, discover.Read(files, file))
-		return check.Gap{Family: "compat", Cause: reason, Remedy: "rename the file", Guessed: kind != discover.None && kind != discover.JSONSchema && c.isGuess(kind)}, true
+		return missed("rename the file", "%s", reason)
 	case !c.inScope(file) || c.isSample(file) || discover.IsHelmSchema(files, file):
 		return g, false
 	}
 	if kind := c.head.Kind(file); kind != discover.None {
-		cause := fmt.Sprintf("it is %s, and no path in the configuration covers it", kind)
-		return check.Gap{Family: "compat", Cause: cause, Remedy: c.howToCover(file, kind), Guessed: c.isGuess(kind)}, true
+		return missed("list it under schemas", "it is %s in a place that is not searched", kind)
 	}
 	if c.isOtherLanguage(file) {
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}
 	return g, false
-}
-
-func (c *classifier) isStrict() bool { return c.Policy.Config.Coverage == "strict" }
-
-// isGuess reports whether an uncovered file of a kind gets only a warning.
-func (c *classifier) isGuess(kind discover.Kind) bool {
-	if kind == discover.AsyncAPI {
-		return !c.isStrict()
-	}
-	return kind != discover.Declared
 }
 
 // lacksGenerated reports whether the change edits a generator's source, and no version beside it.
@@ -88,35 +75,6 @@ func (c *classifier) lacksGenerated(file string) bool {
 		role, _ := c.Registries.Head.Role(other)
 		return role == dir.Member && path.Dir(other) == path.Dir(file)
 	})
-}
-
-// classifyDeleted finds a deleted schema that was neither a subject nor a part of one.
-func (c *classifier) classifyDeleted(ctx context.Context, file string) (g check.Gap, isGap bool) {
-	if c.Registries.Ancestor == nil || !c.inScope(file) || c.isSample(file) {
-		return g, false
-	}
-	if role, _ := c.Registries.Ancestor.Role(file); role != dir.Unclaimed || c.Change.Moves[file] != "" {
-		return g, false
-	}
-	kind := c.ancestor.Kind(file)
-	if kind == discover.None || kind == discover.Declared {
-		return g, false
-	}
-	dependents, _ := c.Registries.Ancestor.Dependents(ctx, file) // an error has ended the run already
-	cause := fmt.Sprintf("the deleted file was %s, and no path in the configuration covered it", kind)
-	return check.Gap{Family: "compat", Cause: cause, Remedy: "make sure that no consumer reads its events", Guessed: true}, len(dependents) == 0
-}
-
-// howToCover returns the remedy for a schema that no path covers.
-func (c *classifier) howToCover(file string, kind discover.Kind) string {
-	file = c.relative(file)
-	switch {
-	case kind != discover.Declared && c.Policy.Config.File == "":
-		return "run evctl init"
-	case kind == discover.Declared || kind == discover.JSONSchema || kind == discover.Avro:
-		return fmt.Sprintf("add {path: %q, subject: %q} to schemas", config.Literal(file), discover.LegalName(discover.SubjectName(file)))
-	}
-	return fmt.Sprintf("add {path: %q} to schemas", config.Literal(file))
 }
 
 // inScope reports whether a file is below the folder of the configuration.
@@ -156,7 +114,7 @@ func (c *classifier) exclusion(file string) string {
 		return ""
 	}
 	foreign := discover.ForeignFolder(c.relative(file))
-	isSearched := foreign == "" || c.isStrict() && discover.IsMainPackage(foreign)
+	isSearched := foreign == "" || discover.IsMainPackage(foreign)
 	if !isSearched {
 		return path.Base(foreign) + " folders are not searched"
 	}

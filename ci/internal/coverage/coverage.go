@@ -23,8 +23,8 @@ type classifier struct {
 	*check.Input
 	out *check.Result
 
-	head, ancestor *discover.Finder
-	referenced     map[string]bool // files that the checked subjects refer to; made when needed
+	head       *discover.Finder
+	referenced map[string]bool // files that the checked subjects refer to; made when needed
 }
 
 // Files completes the gaps with the files that no family has claimed. It drops the gaps and
@@ -36,8 +36,8 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 			out.Gaps = append(out.Gaps, check.Gap{File: f.Position.File, Family: finding.BlockedFamily(f), Cause: f.Message})
 		}
 	}
-	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files), ancestor: discover.NewFinder(in.Change.Ancestor.Files)}
-	c.head.SearchMain = c.isStrict()
+	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files)}
+	c.head.SearchMain = true
 	c.classifyFiles(ctx)
 	c.noteOpaque(ctx)
 	for _, file := range in.Change.Conflicts {

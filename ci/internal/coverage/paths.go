@@ -3,6 +3,7 @@ package coverage
 import (
 	"errors"
 	"io/fs"
+	"slices"
 
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
@@ -18,15 +19,18 @@ func (c *classifier) unmatchedPaths() []check.Gap {
 	var gaps []check.Gap
 	add := func(family, glob string, keys ...any) {
 		if at := c.Policy.Config.Position(keys...); at != c.Policy.Config.Position() && !c.Change.Staged {
-			cause := "the path matches no file"
+			cause, isWarning := "the path matches no file", family == "compat" // the search finds schemas anyway
 			if _, err := fs.Stat(c.Change.Head.Files, glob); confined.Refused(err) {
-				cause = err.Error()
+				cause, isWarning = err.Error(), false
 			}
-			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: cause, Remedy: "correct the path, or remove it"})
+			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: cause, Remedy: "correct the path, or remove it", Unchanged: isWarning})
 		}
 	}
 	for _, i := range c.Registries.Head.Unmatched() {
-		add("compat", c.Policy.Config.Schemas[i].Path, "schemas", i, "path")
+		isOld := c.Registries.Ancestor == nil || slices.Contains(c.Registries.Ancestor.Unmatched(), i)
+		if c.Scope.All || c.Policy.ConfigChanged || !isOld {
+			add("compat", c.Policy.Config.Schemas[i].Path, "schemas", i, "path")
+		}
 	}
 	for i, glob := range c.Policy.Config.Envelope.Events {
 		if files, err := discover.Glob(c.Change.Head.Files, []string{glob}); err == nil && len(files) == 0 {

@@ -99,6 +99,7 @@ func (p *Policy) defaultConfig(c *change.Change) *config.Config {
 		cfg = config.Default()
 	}
 	cfg.Root, cfg.Registry.Name = p.Config.Root, p.Config.Registry.Name
+	cfg.Coverage = p.Config.Coverage       // gives the subjects the same names
 	cfg.Org.Adopted = p.Config.Org.Adopted // hides no failure of the change: the rollout period is for old debt only
 	_ = cfg.Fill(c.Base.Files)             // where the search fails, the change's places remain
 	return cfg

@@ -74,7 +74,7 @@ func configDirections() map[string]configKey {
 		"asyncapi.messages": {inStandard, ordered("sent", "all")},
 
 		"coverage": {inStandard, typed(func(_ *change.Change, was, is string) []loosening {
-			return loosenedIf(was == "strict" && is != was, was, show(is))
+			return loosenedIf(was == "full" && is != was, was, show(is))
 		})},
 		"git-url": {perRepository, neutral}, // only init reads it
 		"bundles": {perRepository, dropped(losesFiles)},

@@ -173,7 +173,7 @@ func (p *Policy) PublishedLayout() dir.Layout {
 	layout.External = change.Union(was.External, layout.External)
 	layout.Exclude = slices.DeleteFunc(slices.Clone(layout.Exclude), func(glob string) bool { return !slices.Contains(was.Exclude, glob) })
 	if p.Base.Dir() != p.Config.Dir() { // the change moves the configuration
-		layout.Exclude, layout.Settings = was.Exclude, was.Settings
+		layout.Exclude, layout.Settings, layout.Search = was.Exclude, was.Settings, was.Search
 	}
 	return layout
 }
@@ -208,6 +208,3 @@ func (p *Policy) ApplySeverities(found []evctl.Finding) []evctl.Finding {
 	}
 	return slices.DeleteFunc(found, func(f evctl.Finding) bool { return f.Severity == evctl.Off })
 }
-
-// HasRegistry reports whether a configuration names a place for schemas.
-func HasRegistry(cfg *config.Config) bool { return cfg.Registry.Dir != "" || len(cfg.Schemas) > 0 }

@@ -158,6 +158,9 @@ func (l *Log) add(ctx context.Context, commits []string) ([]string, error) {
 
 // protobufFolders returns the folders in which a layout may have Protobuf files.
 func protobufFolders(layout dir.Layout) (folders []string) {
+	if !layout.Provisional && layout.Search != "" {
+		return []string{layout.Search}
+	}
 	for _, p := range layout.Patterns {
 		if format, known := schemafile.FormatOf(p.Path); !known || format == evctl.Protobuf {
 			fixed := p.Path[:strings.IndexAny(p.Path+"*", "{*?[")]

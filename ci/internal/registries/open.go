@@ -21,6 +21,7 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -51,10 +52,15 @@ func (o *opener) open(ctx context.Context) (err error) {
 			return err
 		}
 	}
+	isProse := o.Policy.Config.File != "" && !o.Scope.ReachesSchemas(o.Change, o.Policy) &&
+		!o.Change.Touches(func(file string) bool { return !discover.IsDocumentation(file) })
+	if isProse {
+		o.Registries.Layout.Search = "" // the search reads every JSON and YAML file
+	}
 	if o.Registries.Head, err = dir.Open(o.Change.Compared(), o.Registries.Layout); err != nil {
 		return usage.Wrap(err, "evctl config verify")
 	}
-	if len(o.Registries.Head.Subjects()) > 0 && !o.Scope.ReachesSchemas(o.Change, o.Policy) {
+	if isProse || len(o.Registries.Head.Subjects()) > 0 && !o.Scope.ReachesSchemas(o.Change, o.Policy) {
 		return nil
 	}
 	if err := o.checkReleases(ctx); err != nil {

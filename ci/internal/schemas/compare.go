@@ -79,6 +79,10 @@ func (c *comparer) compareUnderAllNames(ctx context.Context, subject string, nam
 		readers = append(readers, c.declared.Readers(other)...)
 	}
 	result := subjectResult{subject: subject}
+	if c.Registries.Head.Provisional(subject) { // its name may mean another subject in the remote registry
+		err := c.compareSubject(ctx, nil, subject, readers, &result)
+		return result, err
+	}
 	if err := c.compareSubject(ctx, c.Registries.Remote, subject, readers, &result); err != nil {
 		return result, err
 	}

@@ -52,6 +52,7 @@ func (r ruleChecker) check(ctx context.Context, verdicts []subjectResult) ([]evc
 	if r.Registries.Remote == nil {
 		return found, nil
 	}
+	verdicts = slices.DeleteFunc(slices.Clone(verdicts), func(v subjectResult) bool { return r.Registries.Head.Provisional(v.subject) })
 	said, err := r.askRemote(ctx, verdicts)
 	if err != nil {
 		return nil, err

@@ -12,11 +12,11 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/gocode"
-	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -42,7 +42,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 		o.Base = c.Change.Base.Files
 	}
 	var registry *dir.Registry
-	if policy.HasRegistry(c.Policy.Config) {
+	if sources.HasLocal(ctx, c.Policy.Config) {
 		registry = c.Registries.CheckedOut()
 	}
 	if !c.Scope.All {

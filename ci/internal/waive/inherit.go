@@ -20,15 +20,20 @@ import (
 )
 
 // Inherit finds the findings that the base branch has too, against the same versions. They are
-// marked as known, or with --new moved to Hidden. Without --new, a check of everything inherits nothing.
+// marked as known, or with --new moved to Hidden. Without --new, a check of everything inherits only for provisional subjects.
 func (w *Waiver) Inherit(ctx context.Context) error {
 	countsEverything := w.Scope.All && !w.Scope.New
-	if countsEverything || !w.Change.HasBase() {
+	if !w.Change.HasBase() {
 		return nil
 	}
 	found := w.out.Findings
 	evctl.SortFindings(found)
-	isOpen := func(f evctl.Finding) bool { return w.inheritable(f) || w.mayBeBroken(f) }
+	isOpen := func(f evctl.Finding) bool {
+		if countsEverything {
+			return f.Severity == evctl.Error && w.Registries.Head.Provisional(f.Subject) && w.inheritable(f)
+		}
+		return w.inheritable(f) || w.mayBeBroken(f)
+	}
 	open := finding.Filter(found, isOpen)
 	isAboutSchema := func(f evctl.Finding) bool { return match.IsSchemaFamily(finding.Family(f)) }
 	isSilentHook := w.Change.Staged && !w.Scope.New && !slices.ContainsFunc(found, w.needsAttention) && !slices.ContainsFunc(open, w.mayBeBroken)

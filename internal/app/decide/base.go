@@ -32,7 +32,7 @@ func branchPoint(ctx context.Context, cfg *config.Config) string {
 
 // baseFindings asks a question about the latest version that git has published, and keeps the breaks.
 func baseFindings(ctx context.Context, cfg *config.Config, q Question) ([]evctl.Finding, error) {
-	if !cfg.HasPlaces() {
+	if !sources.HasLocal(ctx, cfg) {
 		return nil, nil
 	}
 	base, close, err := sources.OpenPublished(ctx, cfg, branchPoint(ctx, cfg))

@@ -104,7 +104,7 @@ func versionsOf(ctx context.Context, cfg *config.Config, name string) (subject s
 // openLocal opens the work tree's registry, which is optional beside a remote one.
 // As in the gate, the commits of a branch publish nothing.
 func openLocal(ctx context.Context, cfg *config.Config) (*dir.Registry, func() error, error) {
-	if cfg.HasPlaces() || !cfg.Registry.Remote() {
+	if sources.HasLocal(ctx, cfg) || !cfg.Registry.Remote() {
 		return sources.OpenLocalOn(ctx, cfg, branchPoint(ctx, cfg))
 	}
 	empty, err := dir.Open(confined.Dir(cfg.Root), dir.Layout{})

@@ -43,7 +43,14 @@ func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Find
 	if err != nil {
 		return Result{}, err
 	}
-	plan, err := NewPlan(ctx, cfg, local, remote, local.Subjects(), nil, progress)
+	subjects := slices.DeleteFunc(local.Subjects(), local.Provisional)
+	failing = slices.DeleteFunc(slices.Clone(failing), func(f evctl.Finding) bool { return local.Provisional(f.Subject) })
+	for _, name := range local.Subjects() {
+		if local.Provisional(name) {
+			escape.Linef(out, "skipped %s: to register the subject, list its file under schemas in evctl.yaml, or set coverage: full", name)
+		}
+	}
+	plan, err := NewPlan(ctx, cfg, local, remote, subjects, nil, progress)
 	if err != nil {
 		return Result{}, err
 	}
@@ -63,7 +70,7 @@ func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Find
 	agrees := p.compareLatest(ctx, plan)
 	switch admitted := p.admit(failing); {
 	case len(p.steps) == 0 && agrees && !p.Gated:
-		p.sayf("nothing to register: %s is up to date with %s", sources.Host(cfg.Registry), text.Count(len(local.Subjects()), "subject", "subjects"))
+		p.sayf("nothing to register: %s is up to date with %s", sources.Host(cfg.Registry), text.Count(len(subjects), "subject", "subjects"))
 	case len(p.steps) == 0:
 		p.sayf("nothing to register at %s", sources.Host(cfg.Registry))
 	case dryRun:

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"path"
+	"slices"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/usage"
@@ -24,14 +25,14 @@ func OpenLocal(ctx context.Context, cfg *config.Config) (r *dir.Registry, close 
 
 // OpenLocalOn is OpenLocal with the history up to the merge-base with a git ref, if base names one.
 func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.Registry, close func() error, err error) {
-	if !hasLocal(cfg) {
-		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
-	}
 	layout := Layout(cfg)
 	if r, err = dir.Open(WorkTree(ctx, cfg), layout); err != nil {
 		return nil, nil, usage.Wrap(err, "evctl config verify")
 	}
-	if len(layout.Patterns) == 0 {
+	if !cfg.HasPlaces() && len(r.Subjects()) == 0 {
+		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
+	}
+	if len(layout.Patterns) == 0 && !slices.ContainsFunc(r.Subjects(), r.InPlace) {
 		return r, func() error { return nil }, nil
 	}
 	published, close, err := OpenPublished(ctx, cfg, base)
@@ -90,6 +91,7 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 func Layout(cfg *config.Config) dir.Layout {
 	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
 	l.Settings = cfg.SubjectsDir()
+	l.Search, l.Provisional = cfg.Dir(), cfg.Coverage != "full"
 	l.Checkout = cfg.Root
 	l.AllMessages = cfg.AsyncAPI.Messages == "all"
 	for _, s := range cfg.Schemas {
@@ -111,7 +113,7 @@ func Embedded(cfg *config.Config) (dir.Layout, error) {
 	layout := Layout(cfg)
 	switch {
 	case layout.Dir != "":
-	case hasLocal(cfg):
+	case cfg.HasPlaces():
 		return layout, usage.Errorf("create the file where a path under schemas matches it, or "+EmbedHint, "the configuration has no folder for numbered files")
 	default:
 		layout.Dir, layout.Name = path.Join(cfg.Dir(), "schemas"), cmp.Or(layout.Name, "events")
@@ -119,4 +121,13 @@ func Embedded(cfg *config.Config) (dir.Layout, error) {
 	return layout, nil
 }
 
-func hasLocal(cfg *config.Config) bool { return cfg.Registry.Dir != "" || len(cfg.Schemas) > 0 }
+// HasLocal reports whether the configuration names a place for schemas, or the work tree has a
+// subject that is not provisional.
+func HasLocal(ctx context.Context, cfg *config.Config) bool {
+	layout := Layout(cfg)
+	if cfg.HasPlaces() || layout.Provisional {
+		return cfg.HasPlaces()
+	}
+	r, err := dir.Open(WorkTree(ctx, cfg), layout)
+	return err != nil || len(r.Subjects()) > 0 // the caller meets the error again
+}

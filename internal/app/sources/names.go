@@ -37,7 +37,7 @@ func NamesOf(template string, locals ...*dir.Registry) *Names {
 	n.inverse = sync.OnceValue(func() map[string][]string {
 		ours := map[string][]string{}
 		for _, local := range slices.Backward(locals) {
-			for _, subject := range local.Subjects() {
+			for _, subject := range slices.DeleteFunc(local.Subjects(), local.Provisional) {
 				theirs := n.Theirs(subject)
 				ours[theirs] = append(ours[theirs], subject)
 			}

@@ -99,7 +99,7 @@ func ResolveRemote(ctx context.Context, cfg *config.Config, name string, ref evc
 		return nil, usage.Errorf("want "+cfg.Registry.Name+":"+ref.String(), "%s:%s: the configured registry is %s", name, ref, cfg.Registry.Name)
 	}
 	var locals []*dir.Registry
-	if hasLocal(cfg) && cfg.Root != "" {
+	if cfg.Root != "" && HasLocal(ctx, cfg) {
 		local, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
 		if err != nil {
 			return nil, usage.Wrap(err, "evctl config verify")

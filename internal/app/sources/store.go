@@ -37,7 +37,7 @@ func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
 // OpenStoreOn is [OpenStore] with the versions that a merge into the git ref base gives: all
 // edits of a file since the merge-base are one version. An empty base means HEAD.
 func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, error) {
-	if !hasLocal(cfg) {
+	if !HasLocal(ctx, cfg) {
 		return &Store{Close: func() error { return nil }}, nil
 	}
 	local, close, err := OpenLocalOn(ctx, cfg, base)

@@ -12,12 +12,8 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// WorkTree returns the repository's files without those that git ignores. The
-// embedded layout alone is read as it is, since it needs no git.
+// WorkTree returns the repository's files without those that git ignores.
 func WorkTree(ctx context.Context, cfg *config.Config) fs.FS {
-	if len(cfg.Schemas) == 0 {
-		return confined.Dir(cfg.Root)
-	}
 	return git.WithoutIgnored(ctx, cfg.Root, confined.Dir(cfg.Root))
 }
 

@@ -62,6 +62,7 @@ func placeFor(ctx context.Context, cfg *config.Config, files fs.FS, existing *di
 // subjectAt returns the subject that a JSON Schema in a file would have, or "".
 func subjectAt(layout dir.Layout, file string) string {
 	const schema = `{"$schema": "https://json-schema.org/draft/2020-12/schema", "type": "object"}`
+	layout.Search = ""
 	registry, err := dir.Open(fstest.MapFS{file: {Data: []byte(schema)}}, layout)
 	if err != nil {
 		return ""

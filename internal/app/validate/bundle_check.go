@@ -123,6 +123,9 @@ type StaleVersion struct{ Subject, Message string }
 func (c bundleComparison) compare(ctx context.Context, got *envelope.Files, want []*evctl.Schema) (stale []StaleVersion) {
 	wanted := map[string]bool{}
 	for _, v := range want {
+		if c.workTree.Provisional(c.subjectOf(v)) && !slices.Contains(got.Subjects(), v.Subject) {
+			continue
+		}
 		wanted[versionName(v)] = true
 		stored, _ := got.Get(ctx, evctl.SchemaRef{Subject: v.Subject, Version: v.Version})
 		if difference := c.difference(ctx, stored, v); difference != "" {

@@ -2,8 +2,6 @@
 // and contents. The default configuration, evctl init and the gate's coverage all
 // use it, so they agree. It parses no more than that needs, and knows no git.
 //
-// Only files that declare themselves as schemas are subjects without a configuration.
-//
 // These files are recognised by their content alone:
 //
 //   - JSON Schema without $schema has type with enum, or has schemas under a top-level properties,

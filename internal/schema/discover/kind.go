@@ -15,7 +15,7 @@ import (
 // A Kind is what a file holds that describes events.
 type Kind int
 
-// The kinds. Only Declared files are subjects without a configuration.
+// The kinds.
 const (
 	None            Kind = iota
 	Declared             // a schema by its ending or its $schema: see IsCandidate

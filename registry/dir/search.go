@@ -1,0 +1,169 @@
+package dir
+
+import (
+	"context"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/resolve"
+)
+
+// Provisional reports whether a subject is provisional; see [Layout.Provisional].
+func (r *Registry) Provisional(name string) bool {
+	return r != nil && r.layout.Provisional && r.subjects[name].isUnlisted()
+}
+
+// isUnlisted reports whether only the search has found a subject, which may be nil.
+func (s *subject) isUnlisted() bool { return s != nil && s.pattern.isSearch() }
+
+func (m *matcher) isSearch() bool { return m != nil && m.search }
+
+// search adds the recognised files that no pattern has taken. It runs after the patterns' subjects
+// have their names, so that no further file can change such a name.
+func (r *Registry) search() {
+	if r.layout.Search == "" {
+		return
+	}
+	finder := discover.NewFinder(r.fsys)
+	finder.SearchMain = true
+	unlisted := &matcher{search: true, inPlace: true, derives: true}
+	moved := r.movedPatterns()
+	kept := slices.Collect(maps.Values(r.keepers))
+	documents := map[string]*listed{}
+	var claims []claim
+	discover.Walk(r.fsys, r.layout.Search, r.isTaken, func(file string, entry fs.DirEntry) {
+		kind := r.kindOf(finder, file)
+		if kind == discover.None && !slices.Contains(kept, file) || discover.IsHelmSchema(r.fsys, file) {
+			return
+		}
+		c := claim{file: file, subject: messageName, pattern: unlisted}
+		if !kind.HasMessages() {
+			c.subject, c.name = discover.DefaultName(file)
+		}
+		for _, m := range moved {
+			if subject, name, ok := m.match(file); ok && m.documents == kind.HasMessages() && (m.inPlace || discover.NamesVersion(name)) {
+				c = claim{file: file, subject: subject, name: name, pattern: r.matchers[m.order]}
+				break
+			}
+		}
+		if !kind.HasMessages() {
+			claims = append(claims, c)
+		} else if d := r.readDocument(file, entry, c.pattern, c.subject); d.Document != nil && !r.catalog.parts[file] {
+			documents[file] = d
+		}
+	})
+	if r.layout.Provisional {
+		r.findShared(claims, documents)
+		claims = slices.DeleteFunc(claims, func(c claim) bool { return c.pattern.search && r.shared[c.file] && !slices.Contains(kept, c.file) })
+	}
+	places := map[string]bool{}
+	for _, c := range claims {
+		r.found[c.file] = c
+		places[git.PlaceOf(c.file)] = true
+		delete(r.unused, c.file)
+	}
+	for file, d := range documents {
+		r.catalog.documents[file] = d
+		places[git.PlaceOf(file)] = true
+		for _, m := range d.Messages {
+			r.catalog.reserved[d.nameOf(m)] = true
+		}
+	}
+	r.foundPlaces = slices.Sorted(maps.Keys(places))
+	r.assign(claims)
+	r.resolver = resolve.New(r.resolver.Config) // its indexes lack the new subjects
+	r.assignMessages(documents)
+}
+
+// isTaken reports whether the layout settles what a file is. A stray file beside versions is
+// probably a misnamed version if its name has a digit.
+func (r *Registry) isTaken(file string) bool {
+	if _, _, embedded := r.layout.embedded(file); embedded || r.files[file] != "" || r.layout.Excludes(file) {
+		return true
+	}
+	u, isUnused := r.unused[file]
+	if u.role != Stray {
+		return isUnused
+	}
+	entries, _ := fs.ReadDir(r.fsys, path.Dir(file))
+	isVersion := func(e fs.DirEntry) bool { return r.files[path.Join(path.Dir(file), e.Name())] != "" }
+	c, _ := r.claim(file, false)
+	return strings.ContainsAny(c.name, "0123456789") && (slices.ContainsFunc(entries, isVersion) || r.subjects[c.subject] != nil)
+}
+
+// kindOf reads a committed file once for all commits that have it.
+func (r *Registry) kindOf(finder *discover.Finder, file string) discover.Kind {
+	tree, isCommit := r.fsys.(git.Files)
+	if !isCommit {
+		return finder.Kind(file)
+	}
+	blob, _ := tree.Blob(file)
+	key := [2]string{file, blob}
+	kind, known := r.layout.kinds.Load(key)
+	if !known {
+		kind = finder.Kind(file)
+		r.layout.kinds.Store(key, kind)
+	}
+	return kind.(discover.Kind)
+}
+
+// movedPatterns returns the patterns without files, each widened to any folder, so that moved files keep
+// their subjects and versions. A glob that adds nothing to the default names is left out.
+func (r *Registry) movedPatterns() (moved []*matcher) {
+	for _, i := range r.Unmatched() {
+		m := r.matchers[i]
+		p, folder := m.Pattern, m.base()
+		if m.captures != nil && m.inPlace && (m.documents || m.Subject == "{subject}") {
+			continue
+		}
+		name, _ := discover.DefaultName(p.Path)
+		if namedByFolder := name != path.Base(discover.SubjectName(p.Path)) || m.captures != nil && !m.derives; namedByFolder {
+			folder = path.Dir(folder)
+		}
+		p.Path = "**/" + strings.ReplaceAll(strings.TrimPrefix(p.Path, folder+"/"), "...}", "}")
+		if wide, err := compile(p); err == nil {
+			wide.order = i
+			moved = append(moved, wide)
+		}
+	}
+	return moved
+}
+
+// findShared records the files that listed subjects and documents refer to. Those subjects check them.
+func (r *Registry) findShared(claims []claim, documents map[string]*listed) {
+	r.shared = maps.Clone(r.catalog.parts)
+	for _, d := range documents {
+		for _, part := range d.Files {
+			r.shared[part] = true
+		}
+	}
+	wanted := map[bool]bool{} // by whether the files are Protobuf, which refers to no other format
+	for _, c := range claims {
+		wanted[resolve.IsProto(c.file)] = true
+	}
+	if len(wanted) == 0 {
+		return
+	}
+	layout := r.layout
+	layout.Search = ""
+	referrers, err := Open(r.fsys, layout) // the subjects of r must stay unread until r has its history
+	if err != nil {
+		return
+	}
+	for name, s := range referrers.subjects {
+		if s.message == nil && !wanted[resolve.IsProto(s.anyFile())] {
+			continue
+		}
+		versions, _ := referrers.Versions(context.Background(), name) // only a history can fail
+		for _, v := range versions {
+			for _, ref := range v.Refs {
+				r.shared[ref.File] = true
+			}
+		}
+	}
+}
