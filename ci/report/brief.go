@@ -28,18 +28,27 @@ func (s Style) isSilent(r *Report) bool {
 	return s.Hook && !s.Verbose && !slices.ContainsFunc(r.Findings, needsAttention)
 }
 
-// view returns the part of a report that text and Markdown show.
+// view returns the part of a report that text, Markdown and GitHub's annotations show.
 func (s Style) view(r *Report) *Report {
 	if !s.isBrief() {
 		return r
 	}
 	brief := *r
 	brief.Notes = slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return slices.Contains(r.Background, note) })
+	isLeftOut := s.isStandingDoubt
 	if r.OfChange {
-		brief.Findings = slices.DeleteFunc(slices.Clone(r.Findings), isOfEarlierChange)
-		brief.Summarize()
+		isLeftOut = isOfEarlierChange
 	}
+	brief.Findings = slices.DeleteFunc(slices.Clone(r.Findings), isLeftOut)
+	brief.Summarize()
 	return &brief
+}
+
+// isStandingDoubt reports whether a finding fails nothing, and only names missing evidence or an
+// unread language. Only the change that brings such a finding hears of it.
+func (s Style) isStandingDoubt(f evctl.Finding) bool {
+	isUnread := f.Rule == "lint/not-analysed" && f.Severity == evctl.Info
+	return (isUnread || lacksEvidence(f)) && !s.fails(f.Severity)
 }
 
 // isOfEarlierChange reports whether an earlier change answers for a finding.

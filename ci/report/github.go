@@ -22,7 +22,7 @@ const maxAnnotations = 10
 func GitHub(w io.Writer, r *Report, style Style) error {
 	var b strings.Builder
 	ex := excerpts{source: style.Source}
-	problems := byEnum(byChange(r.Findings))
+	problems := byEnum(byChange(style.view(r).Findings))
 	for _, severity := range []evctl.Severity{evctl.Error, evctl.Warning, evctl.Info} {
 		all := slices.DeleteFunc(slices.Clone(problems), func(p problem) bool {
 			return level(p.Finding) != severity || settled(p.Finding)

@@ -131,8 +131,7 @@ func (p problem) title() string {
 		}
 	}
 	title := p.lead().Message
-	isProbeTest := strings.HasPrefix(p.Key, "P-") // which ran, and so is inconclusive
-	if p.Outcome == "inconclusive" && !isProbeTest {
+	if lacksEvidence(p.Finding) {
 		title = strings.Replace(title, p.Outcome, words.NoEvidence, 1)
 	}
 	switch {
@@ -144,6 +143,11 @@ func (p problem) title() string {
 		return title + ": old readers cannot read new events"
 	}
 	return title
+}
+
+func lacksEvidence(f evctl.Finding) bool {
+	isProbeTest := strings.HasPrefix(f.Key, "P-") // which ran, and so is inconclusive
+	return f.Outcome == "inconclusive" && !isProbeTest
 }
 
 // unreadable reports whether a finding is an error that shows an event which a
