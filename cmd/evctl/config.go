@@ -41,7 +41,11 @@ func newConfig(a *app) *cobra.Command {
 			if err := conf.Verify(ci.Rules(), root); err != nil {
 				return &usageError{err: err}
 			}
-			if err := sources.VerifyLayout(cmd.Context(), conf); err != nil {
+			warnings, err := sources.VerifyLayout(cmd.Context(), conf)
+			for _, warning := range warnings {
+				escape.Linef(a.stderr, "evctl: warning: %s", warning)
+			}
+			if err != nil {
 				return &usageError{err: err}
 			}
 			if err := sources.VerifyTags(cmd.Context(), conf); err != nil {

@@ -128,7 +128,7 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 	}
 	isKeeper := func(m member) bool { return m.file == r.keeperOf(name) }
 	lostKeeper := r.keepers[name] != "" && !slices.ContainsFunc(members, isKeeper)
-	isHeld := r.subjects[name] != nil || r.catalog.reserved[name] // before the search came to the name
+	isHeld := r.isHeld(name) || r.catalog.reserved[name]
 	if clash == nil && !lostKeeper && !isHeld {
 		r.addSubject(name, members)
 		return

@@ -26,6 +26,8 @@ type Layout struct {
 	// Provisional makes the subjects of Search provisional: they are compared, but change nothing
 	// for the other subjects, and a file that those refer to is no subject of its own.
 	Provisional bool
+	// Reserved lists further names that no provisional subject may take, such as event types.
+	Reserved []string
 	// Exclude lists globs of files and folders that are not subjects. References may
 	// still lead to them.
 	Exclude []string

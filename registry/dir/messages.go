@@ -222,7 +222,7 @@ func (r *Registry) assignMessages(documents map[string]*listed) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		isHeld := r.subjects[name] != nil
+		isHeld := r.isHeld(name)
 		taken := isHeld || len(byName[name]) > 1
 		for _, m := range byName[name] {
 			own, isUnlisted := name, m.senders[0].pattern.search

@@ -51,6 +51,10 @@ func (r *Registry) holdings(ctx context.Context, s *subject) ([]holding, error) 
 		if err != nil {
 			return nil, err
 		}
+		isRival := s.isUnlisted() && d.now == nil && slices.ContainsFunc(all, func(own holding) bool { return isHeldAt([][]holding{track}, own.position) })
+		if isRival { // the document had another message of this name
+			continue
+		}
 		for _, at := range track {
 			if at.state != nil && !isHeldAt(tracks, at.position) {
 				all = append(all, at)

@@ -54,7 +54,8 @@ type Registry struct {
 	keepers          keepers               // nil until they are known
 	publishedKeepers keepers               // those of the registry that r continues
 
-	foundPlaces []string // where the search has found files; sorted
+	held        map[string]bool // see isHeld
+	foundPlaces []string        // where the search has found files; sorted
 
 	catalog catalog
 }
@@ -132,7 +133,7 @@ func (r *Registry) listAll() error {
 	r.subjects, r.contested = map[string]*subject{}, map[string][]*subject{}
 	r.files, r.settings = map[string]string{}, map[string]string{}
 	r.unused, r.found, r.problems = map[string]unused{}, map[string]claim{}, nil
-	r.catalog = newCatalog()
+	r.catalog, r.held = newCatalog(), map[string]bool{}
 	if err := r.list(); err != nil {
 		return err
 	}

@@ -58,6 +58,12 @@ func (r *Registry) search() {
 		}
 	})
 	if r.layout.Provisional {
+		for _, name := range r.Subjects() {
+			r.held[letters(name)] = true
+		}
+		for _, name := range r.layout.Reserved {
+			r.held[name] = true
+		}
 		r.findShared(claims, documents)
 		claims = slices.DeleteFunc(claims, func(c claim) bool { return c.pattern.search && r.shared[c.file] && !slices.Contains(kept, c.file) })
 	}
@@ -78,6 +84,18 @@ func (r *Registry) search() {
 	r.assign(claims)
 	r.resolver = resolve.New(r.resolver.Config) // its indexes lack the new subjects
 	r.assignMessages(documents)
+}
+
+// isHeld reports whether a name is in use. A provisional subject also avoids the other spellings
+// of such a name, so that every event type keeps its subject.
+func (r *Registry) isHeld(name string) bool {
+	return r.subjects[name] != nil || r.held[name] || r.held[letters(name)]
+}
+
+// letters returns a name in lower case, without separators.
+func letters(name string) string {
+	isSeparator := func(c rune) bool { return strings.ContainsRune("._-/", c) }
+	return strings.Join(strings.FieldsFunc(strings.ToLower(name), isSeparator), "")
 }
 
 // isTaken reports whether the layout settles what a file is. A stray file beside versions is

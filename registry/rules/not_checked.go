@@ -9,13 +9,13 @@ var NotChecked = evctl.Rule{
 	Doc: `A file that may be a contract was not checked.
 
 A passing run must mean that every changed contract was checked. The message names
-the cause: no path in evctl.yaml covers the file, its ending is unknown, it is
-reached through a symbolic link or a submodule, or a configured path matches
-nothing. Fix the cause, or list the file under ` + "`exclude`" + ` in evctl.yaml.
+the cause: the file's ending is unknown, its name is no version, or it is reached through
+a symbolic link or a submodule. Fix the cause, or list the file under ` + "`exclude`" + ` in evctl.yaml.
 
 For a changed file this is an error that neither the baseline nor ` + "`--new`" + ` hides.
 With ` + "`--all`" + `, unchanged files are reported as warnings. A changed schema whose
 published versions are all invalid is a warning too: it is compared with nothing.
+So is a path under schemas that matches no file.
 
 These files count as schema files:
 
@@ -24,8 +24,8 @@ These files count as schema files:
 - files whose ` + "`$schema`" + ` names a metaschema of JSON Schema or Iglu;
 - files that are named like evctl's own files.
 
-A file that only its content shows to be a contract is a warning until a path covers
-it: JSON Schema without ` + "`$schema`" + `, Avro in a .json file, an AsyncAPI document or
+A file that only its content shows to be a contract counts
+too: JSON Schema without ` + "`$schema`" + `, Avro in a .json file, an AsyncAPI document or
 message, or an EventBridge schema.
 
 A file ending in ` + "`.schema`" + ` is read like a .json file. evctl does not recognise files by

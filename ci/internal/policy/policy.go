@@ -120,7 +120,9 @@ func (p *Policy) compareWithBase(c *change.Change) {
 		return
 	}
 	configured := p.Base.File != "" || p.Config.File != "" // places that nobody configured follow the files
-	p.PlacesChanged = configured && !reflect.DeepEqual(sources.Layout(p.Base), sources.Layout(p.Config))
+	was, is := sources.Layout(p.Base), sources.Layout(p.Config)
+	was.Reserved = is.Reserved // names, not places
+	p.PlacesChanged = configured && !reflect.DeepEqual(was, is)
 	p.LintChanged = !reflect.DeepEqual(p.Base.Lint, p.Config.Lint)
 }
 

@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"path"
 	"slices"
 
@@ -92,6 +93,7 @@ func Layout(cfg *config.Config) dir.Layout {
 	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
 	l.Settings = cfg.SubjectsDir()
 	l.Search, l.Provisional = cfg.Dir(), cfg.Coverage != "full"
+	l.Reserved = slices.Sorted(maps.Keys(cfg.EventTypes))
 	l.Checkout = cfg.Root
 	l.AllMessages = cfg.AsyncAPI.Messages == "all"
 	for _, s := range cfg.Schemas {

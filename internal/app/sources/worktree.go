@@ -17,20 +17,20 @@ func WorkTree(ctx context.Context, cfg *config.Config) fs.FS {
 	return git.WithoutIgnored(ctx, cfg.Root, confined.Dir(cfg.Root))
 }
 
-// VerifyLayout reports the schema paths that are invalid or match no file.
-func VerifyLayout(ctx context.Context, cfg *config.Config) error {
+// VerifyLayout reports the schema paths that are invalid, and warns of those that match no file.
+func VerifyLayout(ctx context.Context, cfg *config.Config) (warnings []string, _ error) {
 	r, err := dir.Open(WorkTree(ctx, cfg), Layout(cfg))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var errs []error
 	for _, note := range ShadowedLayouts(cfg) {
 		errs = append(errs, errors.New(note))
 	}
 	for _, i := range r.Unmatched() {
-		errs = append(errs, fmt.Errorf("%s: %s matches no file", cfg.Position("schemas", i, "path"), cfg.Schemas[i].Path))
+		warnings = append(warnings, fmt.Sprintf("%s: %s matches no file", cfg.Position("schemas", i, "path"), cfg.Schemas[i].Path))
 	}
-	return errors.Join(errs...)
+	return warnings, errors.Join(errs...)
 }
 
 // VerifyTags returns a *git.Error if only releases are published, and the clone lacks them.

@@ -55,6 +55,10 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 		named.Registry = cmp.Or(v.Registry, bundlefile.DefaultRegistry)
 		versions[i] = &named
 	}
+	for _, subject := range faultyProvisional(ctx, cfg, store.Local, versions) {
+		versions = slices.DeleteFunc(versions, func(v *evctl.Schema) bool { return v.Subject == subject })
+		warnings = append(warnings, fmt.Sprintf("not in the bundle: %s cannot validate events, and no entry of schemas names it", subject))
+	}
 	if cfg.Registry.Remote() {
 		warnings = append(warnings, idWarnings(ctx, versions, sources.EventTypes(cfg, store.Local))...)
 		ofTopics, err := topicVersions(ctx, store, versions)
@@ -73,6 +77,20 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	}
 	failures, err := compileBundle(ctx, bundle)
 	return bundle, append(warnings, failures...), err
+}
+
+// faultyProvisional returns the provisional subjects that do not compile, which must not stop a bundle.
+func faultyProvisional(ctx context.Context, cfg *config.Config, local *dir.Registry, versions []*evctl.Schema) (subjects []string) {
+	versions = slices.DeleteFunc(slices.Clone(versions), func(v *evctl.Schema) bool { return !local.Provisional(v.Subject) })
+	bundle, err := envelope.BundleSchemas(versions, envelope.Options{Semantics: cfg.Semantics.Evctl()})
+	if err != nil {
+		return nil // the whole bundle fails likewise
+	}
+	_, loaded, _ := loadBundle(ctx, bundle)
+	for _, p := range loaded.Problems {
+		subjects = append(subjects, p.Ref.Subject)
+	}
+	return subjects
 }
 
 func nothingToBundle(reasons []string) error {
