@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/finding"
+	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/git"
@@ -102,7 +103,7 @@ func (w *Waiver) inheritReminders(context.Context) error {
 		return nil
 	}
 	for i, f := range w.out.Findings {
-		isAboutEntry := finding.Family(f) == "exception" && !finding.IsLoosening(f)
+		isAboutEntry := finding.Family(f) == "exception" && !finding.IsLoosening(f) && f.Rule != exceptionrules.SameChange.ID
 		passes := f.Severity < evctl.Error && !w.Policy.Config.FailOn.Fails(f.Severity)
 		if isAboutEntry && passes && !w.Change.Paths[f.Position.File] {
 			w.out.Findings[i].Baseline = &evctl.BaselineState{Since: w.Now.UTC().Format(time.DateOnly)}
