@@ -18,6 +18,12 @@ func (r *Registry) Provisional(name string) bool {
 	return r != nil && r.layout.Provisional && r.subjects[name].isUnlisted()
 }
 
+// Unconfigured reports whether neither the layout nor a subject.yaml names a subject, whose
+// file may therefore be a draft of another subject.
+func (r *Registry) Unconfigured(name string) bool {
+	return r.subjects[name].isUnlisted() && r.subjects[name].settings == ""
+}
+
 // isUnlisted reports whether only the search has found a subject, which may be nil.
 func (s *subject) isUnlisted() bool { return s != nil && s.pattern.isSearch() }
 

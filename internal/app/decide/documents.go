@@ -60,7 +60,7 @@ func openDocuments(ctx context.Context, r Request) (*documents, error) {
 			continue
 		}
 		subject := subjectOfMessage(ctx, local, is)
-		if subject == "" {
+		if subject == "" || local.Unconfigured(subject) {
 			subject = name
 		}
 		q := NewQuestion(cfg, subject, local.Settings(subject))

@@ -128,11 +128,14 @@ func Pair(ctx context.Context, cfg *config.Config, workDir, oldName, newName str
 	if cfg == nil {
 		cfg = config.Default()
 	} else if local, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg)); err == nil {
+		isSettled := false
 		for _, s := range pair {
-			if owner, _ := local.SubjectOf(s.File); owner == s.Subject || s.Version > 0 {
-				subject, settings = s.Subject, local.Settings(s.Subject)
-			} else if name := subjectOfMessage(ctx, local, s); name != "" {
-				subject, settings = name, local.Settings(name)
+			name := s.Subject
+			if owner, _ := local.SubjectOf(s.File); owner != name && s.Version == 0 {
+				name = subjectOfMessage(ctx, local, s)
+			}
+			if name != "" && !(isSettled && local.Unconfigured(name)) {
+				subject, settings, isSettled = name, local.Settings(name), !local.Unconfigured(name)
 			}
 		}
 	}

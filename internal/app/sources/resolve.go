@@ -126,7 +126,11 @@ func readInRepository(ctx context.Context, cfg *config.Config, files fs.FS, file
 	if cfg == nil {
 		return readStandalone(ctx, files, dir.Layout{}, file, name)
 	}
-	registry, err := dir.Open(files, Layout(cfg))
+	layout := Layout(cfg)
+	if layout.Provisional {
+		layout.Search = "" // such a file stands alone
+	}
+	registry, err := dir.Open(files, layout)
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl config verify")
 	}
