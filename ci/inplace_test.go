@@ -25,7 +25,7 @@ func TestFilesEditedInPlace(t *testing.T) {
 	}
 	// only spacing: not a new version
 	out = r.commit(inPlaceFile, strings.ReplaceAll(wider, "\n", "\n\n")).must()
-	if c := family(t, out, "compat"); len(out.Findings) != 0 || c.State != report.LookedAt || c.Counts["schemas"] != 0 {
+	if c := family(t, out, "compat"); !slices.Equal(names(out), []string{"registry/breaking-draft"}) || c.State != report.LookedAt || c.Counts["schemas"] != 0 {
 		t.Errorf("compat is %+v, findings %v", c, out.Findings)
 	}
 	if f := find(t, r.commit(inPlaceFile, "").must(), "registry/subject-removed"); !strings.HasSuffix(f.Message, "removed with "+inPlaceFile) {

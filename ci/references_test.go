@@ -32,7 +32,7 @@ func TestTheTextOfChangedReferences(t *testing.T) {
 			r.branch("change")
 			out := r.commit("b.json", object(c.after)).must()
 			var b strings.Builder
-			if err := report.Text(&b, &out, report.Style{Brief: true}); err != nil {
+			if err := report.Text(&b, &out, report.Style{Brief: true, Verbose: c.entries == 0}); err != nil {
 				t.Fatal(err)
 			}
 			got := b.String()

@@ -2,6 +2,8 @@ package dir
 
 import (
 	"context"
+	"path"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -119,9 +121,25 @@ func (a State) Same(b *evctl.Schema) bool {
 		return false
 	}
 	for name, ref := range a.Refs {
-		if other := b.Refs[name]; other == nil || !registry.Same(ref, other) {
+		other := b.Refs[name]
+		if other == nil {
+			other = movedRef(a.Schema, ref, b)
+		}
+		if other == nil || !registry.Same(ref, other) {
 			return false
 		}
 	}
 	return true
+}
+
+// movedRef returns the reference of moved that lies where ref lies from referrer, or nil.
+// The name of a relative reference changes when both files move.
+func movedRef(referrer, ref, moved *evctl.Schema) *evctl.Schema {
+	way, err := filepath.Rel(path.Dir(referrer.File), ref.File)
+	for _, other := range moved.Refs {
+		if err == nil && other.File == path.Join(path.Dir(moved.File), filepath.ToSlash(way)) {
+			return other
+		}
+	}
+	return nil
 }

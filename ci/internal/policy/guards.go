@@ -107,6 +107,16 @@ func (p *Policy) LoosenedModes(published *dir.Registry) (found []evctl.Finding) 
 	return found
 }
 
+// Demoted returns a loosening if an edit of the configuration makes a published subject provisional.
+func (p *Policy) Demoted(published, head *dir.Registry, subject string) []evctl.Finding {
+	if !p.ConfigChanged || p.Base == nil || published.Provisional(subject) || !head.Provisional(subject) {
+		return nil
+	}
+	f := p.guardFinding("schemas", loosening{was: "covering " + subject, is: "not covering " + subject})
+	f.Message = fmt.Sprintf("%s is listed on the base branch, but only provisional under this configuration", subject)
+	return []evctl.Finding{f}
+}
+
 // MarkUncovered turns the removal of a subject or version that is still there, and that
 // only the change's paths and excludes miss, into a loosening.
 func (p *Policy) MarkUncovered(c *change.Change, found []evctl.Finding, coveredOnBase func(subject string) bool) {

@@ -27,6 +27,7 @@ func AddLoosenings(ctx context.Context, own, base *check.Result) error {
 	settings := in.Policy.LoosenedKeys(in.Change)
 	for _, name := range in.Registries.Touched {
 		if in.Registries.IsPublished(name) && in.Registries.Has(name) {
+			own.Findings = append(own.Findings, in.Policy.Demoted(in.Registries.Published, in.Registries.Head, name)...)
 			settings = append(settings, policy.LoosenedSubject(in.Change, in.Registries.Published, in.Registries.Head, name)...)
 		}
 	}
