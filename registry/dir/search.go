@@ -183,6 +183,9 @@ func (r *Registry) findShared(claims []claim, documents map[string]*listed) {
 		if s.message == nil && !wanted[resolve.IsProto(s.anyFile())] {
 			continue
 		}
+		for _, file := range referrers.AliasRefs(context.Background(), name) {
+			r.shared[file] = true
+		}
 		versions, _ := referrers.Versions(context.Background(), name) // only a history can fail
 		for _, v := range versions {
 			for _, ref := range v.Refs {
