@@ -11,13 +11,13 @@ import (
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
-// rest queues what the new file declares beside the subject's message, paired
-// with the old schema by name.
-func (c *comparer) rest(in declarer) {
+// rest pairs what the new file declares with the old schema by name. It queues
+// the messages, and returns the enums.
+func (c *comparer) rest(in declarer) (enums []enumPair) {
 	for i := range in.Enums().Len() {
 		n := in.Enums().Get(i)
 		if o, ok := c.old.Anywhere(c.oldName(n.FullName())).(protoreflect.EnumDescriptor); ok {
-			c.enums(enumPair{old: o, new: n})
+			enums = append(enums, enumPair{old: o, new: n})
 		}
 	}
 	for i := range in.Messages().Len() {
@@ -28,8 +28,9 @@ func (c *comparer) rest(in declarer) {
 		if o, ok := c.old.Anywhere(c.oldName(n.FullName())).(protoreflect.MessageDescriptor); ok {
 			c.visit(&place{old: o, new: n})
 		}
-		c.rest(n)
+		enums = append(enums, c.rest(n)...)
 	}
+	return enums
 }
 
 // gone notes what the old file declares and the new schema has under no such

@@ -14,7 +14,7 @@ import (
 )
 
 // An enumPair is an enum in both versions with the field that shows it; p is
-// nil if no message of the file uses the enum.
+// nil if no field uses the enum in both versions.
 type enumPair struct {
 	p        *place
 	o, n     protoreflect.FieldDescriptor
@@ -230,7 +230,7 @@ func (c *comparer) valueWitness(e enumPair, dir evctl.Direction, number protoref
 		if dir == evctl.Forward {
 			written = e.new
 		}
-		return &evctl.Witness{Error: fmt.Sprintf("no message of the file uses the enum; one that does writes %d or %q",
+		return &evctl.Witness{Error: fmt.Sprintf("no field of the file uses the enum in both versions; one that does writes %d or %q",
 			number, written.Values().ByNumber(number).Name())}
 	}
 	fd := writerField(dir, e.o, e.n)

@@ -62,11 +62,14 @@ func (c *comparer) run(ctx context.Context) error {
 	}
 	if !c.old.Named() && !c.new.Named() {
 		c.gone(c.old)
-		c.rest(c.new)
+		enums := c.rest(c.new)
 		c.extensions(c.old)
 		c.services()
 		if err := c.drain(ctx); err != nil {
 			return err
+		}
+		for _, e := range enums { // after the messages, because a field gives an enum its witness
+			c.enums(e)
 		}
 	}
 	for _, a := range c.additions {
