@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 
 	"github.com/spf13/cobra"
@@ -63,7 +64,10 @@ func (a *app) registryRetire(ctx context.Context, subject string, versions []str
 	}
 	file, err := dir.Retire(conf.Root, registry, subject, entry)
 	if err != nil {
-		return &usageError{err: fmt.Errorf("%w%s", err, suggest.Hint(subject, registry.Subjects()))}
+		if known := registry.Subjects(); !slices.Contains(known, subject) {
+			err = fmt.Errorf("%w%s", err, suggest.Hint(subject, known))
+		}
+		return &usageError{err: err}
 	}
 	escape.Linef(a.stdout, "%s", file)
 	return nil
