@@ -20,8 +20,8 @@ Each of these calls gets one of three answers: safe, with a reason that ` + "`-v
 another rule; or undecided. The message says what could not be followed. An error that is below
 ` + "`lint.min-confidence`" + ` is undecided too.
 
-In a changed file the finding is a warning, even if the base branch or the baseline has it. A run over the whole
-repository reports those in other files as notes. Lint shows no tick while a call is undecided.
+In a changed function the finding is a warning, even if the base branch or the baseline has it. A run over the whole
+repository reports those in other functions as notes. Lint shows no tick while a call is undecided.
 
 Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).
 Add a directive without other edits to its file: the change then inherits what the directive shows in old code.
@@ -34,7 +34,7 @@ A proof of transactions is also undecided if the [budget of steps](https://githu
 ## Payloads
 
 The rule also reports a payload that lint cannot [compare with its schema](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
-The finding is a warning if the call or the type is in a changed file. A call whose type is unknown is also a warning if the
+The finding is a warning if the call is in a changed function, or the type is in a changed file. A call whose type is unknown is also a warning if the
 change alters the JSON of any type: a field of a struct with JSON tags, a named type's definition, or a method such as ` + "`MarshalJSON`" + `.
 
 A directive such as ` + "`//evctl:event order.paid`" + ` on the payload's type decides these cases:
