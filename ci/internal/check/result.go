@@ -109,6 +109,16 @@ func (r *Result) NoteBackground(notes ...string) {
 	r.background = append(r.background, notes...)
 }
 
+// NoteUpkeep adds notes that ask something of the repository, but nothing of a change.
+// Only a check of everything shows them without -v.
+func (r *Result) NoteUpkeep(notes ...string) {
+	if r.Input.Scope.All {
+		r.Notes = append(r.Notes, notes...)
+	} else {
+		r.NoteBackground(notes...)
+	}
+}
+
 // Consumers reads the policy's declared consumers once, and notes those that are unknown.
 func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	if r.consumers != nil {

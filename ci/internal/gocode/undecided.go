@@ -81,7 +81,7 @@ func (l linter) noteUnfinished(a *analysis) {
 		l.out.NoteBackground("the hook left some proofs of transactions unfinished; evctl check has a larger budget")
 		return
 	}
-	l.out.NoteBackground("some proofs of transactions are unfinished, so their rules keep all baseline entries and exceptions; raise lint.proof-steps in evctl.yaml")
+	l.out.NoteUpkeep("some proofs of transactions are unfinished, so their rules keep all baseline entries and exceptions; raise lint.proof-steps in evctl.yaml")
 }
 
 // eventNotValidated is a note where there is no schema to validate against.

@@ -36,7 +36,7 @@ func (r ruleChecker) askRemote(ctx context.Context, verdicts []subjectResult) ([
 		return nil, err
 	}
 	found, notes := plan.Findings(ctx, r.Policy.Accepted.Entries)
-	r.out.NoteBackground(notes...)
+	r.out.NoteUpkeep(notes...)
 	if _, canAsk := r.Registries.Remote.(sources.DryRunner); !canAsk && plan.Pending() > 0 {
 		r.out.Families.Saw("registry", "unasked-versions", plan.Pending())
 	}
