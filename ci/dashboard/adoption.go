@@ -32,7 +32,14 @@ func (r Repository) lacksEvctl() (adoptionState, bool) {
 }
 
 func (r Repository) hasNothingToCheck() bool {
-	return r.Adoption != "" && r.Unjudged == "" && len(r.Families) == 0
+	for _, family := range r.Families {
+		for _, count := range family.Counts {
+			if count > 0 {
+				return false
+			}
+		}
+	}
+	return r.Adoption != "" && r.Unjudged == "" && r.Summary.Error+r.Summary.Warning == 0
 }
 
 // withAdoption puts the lack of evctl before the result of the check with the defaults.
