@@ -29,7 +29,8 @@ func TestGlueFailedVersionUsesUpItsNumber(t *testing.T) {
 	w.write("schemas/events/a/2.avsc", avroRecord("A", "x"))
 	w.run(1, "evctl check", `error: version 2 of a would be version 3`)
 	w.run(0, "mv schemas/events/a/2.avsc schemas/events/a/3.avsc && echo 'gaps: [2]' >schemas/events/a/subject.yaml")
-	w.accept(`• registry .*1 unasked version`)
+	w.run(1, "evctl check -v", `registry .*1 unasked version`)
+	w.accept(`the registry may refuse schemas/events/a/3.avsc`)
 	w.run(0, "evctl registry push", `3.avsc as version 3`)
 	w.run(0, "evctl check --all")
 }

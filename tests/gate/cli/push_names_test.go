@@ -196,7 +196,8 @@ func TestAnotherRegistryIsComparedInItsPullRequest(t *testing.T) {
 				w.run(0, "git switch -qC topic")
 			}
 			w.configure(setting)
-			w.run(0, "evctl check --only compat,registry", `the registry has no subject "z-value"`)
+			w.run(0, "evctl check --only compat,registry", `knows no subject of this repository`)
+			w.run(0, "evctl check --only compat,registry -v", `the registry has no subject "z-value"`)
 			other.register(subject, sr.TypeAvro, `{"type":"record","name":"Z","namespace":"acme","fields":[{"name":"needed","type":"int"}]}`)
 			w.run(1, "evctl check --only compat", `error: .*version 1 in the registry.*compat/`)
 		})

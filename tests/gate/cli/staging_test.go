@@ -13,7 +13,7 @@ func TestAnotherRegistryFromTheCommandLine(t *testing.T) {
 	staging.register("other-value", 0, avroRecord("Other")) // so that the ids differ
 	w.write("schemas/events/a/1.avsc", avroRecord("A"))
 	w.commit()
-	w.run(1, "git commit -q --allow-empty -m later && evctl check --all"+flag, `run evctl registry push`+flag+` if`)
+	w.run(1, "git commit -q --allow-empty -m later && evctl check --all"+flag, `if nothing is registered yet, run evctl registry push`+flag+`,`)
 	w.run(0, "evctl registry push"+flag, `using the registry \S+ with no credentials`, `as version 1 of a-value`)
 	staging.registered("a-value", 1)
 	w.clean("--all" + flag)
