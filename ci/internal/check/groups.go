@@ -22,13 +22,16 @@ func (r *Result) GroupNotes() (notes []string) {
 }
 
 // Background returns the notes that ask nothing of the change. The notes about consumers matter
-// only to a change with a break of its own.
+// only to a change with a break of its own, or with an edit of the configuration, which names their lists.
 func (r *Result) Background() []string {
 	isOwnBreak := func(f evctl.Finding) bool {
 		return isBreak(f) && f.Baseline == nil && (f.Accepted == nil || f.Accepted.New)
 	}
 	if slices.ContainsFunc(r.Findings, isOwnBreak) {
 		return r.background
+	}
+	if r.Input.Policy.IsEditedBy(r.Input.Change) {
+		return slices.Concat(r.background, r.GroupNotes())
 	}
 	return slices.Concat(r.background, r.consumerNotes, r.GroupNotes())
 }
