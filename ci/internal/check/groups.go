@@ -30,7 +30,7 @@ func (r *Result) Background() []string {
 	if slices.ContainsFunc(r.Findings, isOwnBreak) {
 		return r.background
 	}
-	if r.Input.Policy.IsEditedBy(r.Input.Change) {
+	if r.Input.Policy.ConfigChanged {
 		return slices.Concat(r.background, r.GroupNotes())
 	}
 	return slices.Concat(r.background, r.consumerNotes, r.GroupNotes())
