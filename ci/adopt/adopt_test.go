@@ -139,8 +139,8 @@ func TestInitNeverOverwrites(t *testing.T) {
 func TestTheOfferedConfigurationIsValidWhateverWasFound(t *testing.T) {
 	for _, files := range [][]string{nil, {"a.proto"}, {"x.schema.json", "y.avsc"}, {"a/b/c/1.json", "d/e/f/1.proto"}} {
 		s := look(t, repository(t, files...))
-		if _, err := config.Parse("evctl.yaml", []byte(s.config())); err != nil {
-			t.Errorf("%v: %v\n%s", files, err, s.config())
+		if _, err := config.Parse("evctl.yaml", []byte(s.config(""))); err != nil {
+			t.Errorf("%v: %v\n%s", files, err, s.config(""))
 		}
 	}
 }

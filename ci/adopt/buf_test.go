@@ -33,9 +33,9 @@ func TestSettingsComeFromBuf(t *testing.T) {
 		if got.String() != string(f.Data) {
 			t.Errorf("%s: got\n%swant\n%s", name, &got, f.Data)
 		}
-		c, err := config.Parse("evctl.yaml", []byte(s.config()))
+		c, err := config.Parse("evctl.yaml", []byte(s.config("")))
 		if err != nil || (c.Semantics.Protobuf == "wire") != strings.Contains(got.String(), "level wire (") || len(c.Exclude) != strings.Count(got.String(), "excluded: ") {
-			t.Errorf("%s: %v\n%s", name, err, s.config())
+			t.Errorf("%s: %v\n%s", name, err, s.config(""))
 		}
 		root = repository(t)
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/registry/dir"
@@ -15,13 +16,13 @@ import (
 
 // config writes a commented evctl.yaml for what was found. What is only an
 // offer is commented out.
-func (s *Survey) config() string {
+func (s *Survey) config(ref string) string {
 	var b strings.Builder
 	b.WriteString("# Configuration of evctl; evctl config verify checks it, and\n" +
 		"# evctl schema config prints its JSON Schema for editors.\nversion: 1\n\n")
 	s.writeGitURL(&b)
 	s.writeRegistry(&b)
-	s.writeLayouts(&b)
+	s.writeLayouts(&b, ref)
 	s.writeOrigins(&b)
 	s.writePublished(&b)
 	b.WriteString(`# Which published versions must read each other's events: NONE, BACKWARD,
@@ -109,13 +110,16 @@ func scalar(file string) string {
 	return strconv.Quote(file)
 }
 
-func (s *Survey) writeLayouts(b *strings.Builder) {
+func (s *Survey) writeLayouts(b *strings.Builder, ref string) {
 	var layout dir.Layout
 	for _, glob := range slices.Sorted(maps.Keys(s.Loose)) { // for a Survey that Look did not make
 		layout.Patterns = append(layout.Patterns, dir.Pattern{Path: glob, Subject: "{subject}"})
 	}
 	if s.schemas != nil {
 		layout = s.schemas.layout
+		if pin.NeedsEntries(ref) {
+			layout.Patterns = slices.Concat(layout.Patterns, s.schemas.unlisted)
+		}
 	}
 	b.WriteString("# Names of subjects; the first match wins. {version} matches 2, v2, 2.1.0 or 1-0-2.\n" +
 		"# Without it, a file is edited in place and its versions come from git's history.\n")
@@ -125,7 +129,7 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 		b.WriteString("schemas:\n")
 	}
 	for _, p := range layout.Patterns {
-		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(s.Loose[p.Path], "file", "files"))
+		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(max(s.Loose[p.Path], 1), "file", "files"))
 	}
 	b.WriteString("\n# Files and folders that are not checked. Every other schema is checked.\n")
 	if len(layout.Exclude) == 0 {
@@ -135,6 +139,10 @@ func (s *Survey) writeLayouts(b *strings.Builder) {
 	}
 	for _, glob := range layout.Exclude {
 		fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
+	}
+	if pin.NeedsEntries(ref) {
+		b.WriteString("# The pinned release needs an entry for each schema. With a release after 0.5, set full.\ncoverage: strict\n\n")
+		return
 	}
 	b.WriteString("# full: a schema that no entry names is a subject like any other.\ncoverage: full\n\n")
 }
@@ -152,7 +160,7 @@ func (s *Survey) Lines() []string {
 	}
 	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
-		if n := s.schemas.unlisted; n > 0 {
+		if n := len(s.schemas.unlisted); n > 0 {
 			lines = append(lines, text.Count(n, "schema file that needs", "schema files that need")+" no entry in evctl.yaml")
 		}
 		for _, glob := range s.schemas.layout.Exclude {

@@ -13,7 +13,7 @@ func TestOffersToCompileEachOutermostBuild(t *testing.T) {
 		s := &Survey{Root: t.TempDir(), Host: host, compile: compileCommand(files)}
 		var p Plan
 		s.planPipeline(&p, "v1")
-		text := s.config()
+		text := s.config("")
 		for _, f := range p.Files {
 			text += f.Text
 		}

@@ -28,7 +28,7 @@ func TestOddPathsGiveLegalSubjects(t *testing.T) {
 			if !later {
 				add(odd...)
 			}
-			text := look(t, root).config()
+			text := look(t, root).config("")
 			add(odd...)
 			c, err := config.Parse("evctl.yaml", []byte(text))
 			if err != nil {
@@ -46,14 +46,14 @@ func TestOddPathsGiveLegalSubjects(t *testing.T) {
 }
 
 func TestFilesThatDifferInTheirEndingKeepIt(t *testing.T) {
-	text := look(t, repository(t, "events/paid.avsc", "events/paid.proto")).config()
+	text := look(t, repository(t, "events/paid.avsc", "events/paid.proto")).config("")
 	if !strings.Contains(text, `{path: "{subject...}.proto", subject: "{subject}.proto"}`) {
 		t.Errorf("got\n%s", text)
 	}
 }
 
 func TestVersionsInSeveralPlacesKeepTheirFolders(t *testing.T) {
-	text := look(t, repository(t, "eu/paid/v1.avsc", "us/sent/v1.avsc")).config()
+	text := look(t, repository(t, "eu/paid/v1.avsc", "us/sent/v1.avsc")).config("")
 	if !strings.Contains(text, `subject: "eu/{subject}"`) || !strings.Contains(text, `subject: "us/{subject}"`) {
 		t.Errorf("got\n%s", text)
 	}

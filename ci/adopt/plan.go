@@ -45,7 +45,7 @@ func (s *Survey) Plan(ref string) Plan {
 	if s.ConfigFile != "" {
 		p.Notes = append(p.Notes, Note{Path: s.ConfigFile, Why: "is kept as it is"})
 	} else {
-		p.Files = append(p.Files, File{"evctl.yaml", pin.FitConfig(s.config(), ref), 0o644, "what to check, and how"})
+		p.Files = append(p.Files, File{"evctl.yaml", pin.FitConfig(s.config(ref), ref), 0o644, "what to check, and how"})
 	}
 	s.planPart(&p, "--contracts", s.options.Contracts, s.planContracts)
 	s.planPart(&p, "--hook", s.options.Hook, func(part *Plan) { s.planHook(part, ref) })

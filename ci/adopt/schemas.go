@@ -29,7 +29,7 @@ type schemaPlan struct {
 	reasons   map[string]string // for each entry of layout.Exclude
 	counts    map[string]int    // schema files by the path of their pattern
 	documents []string          // of messages
-	unlisted  int               // files that need no entry
+	unlisted  []dir.Pattern     // an entry for each file that only the search finds
 	versions  int               // files of the embedded registry
 }
 
@@ -244,16 +244,26 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	}
 }
 
-// addSearch completes the layout, and counts the files that no pattern matches.
+// addSearch completes the layout, and records the files that no pattern matches.
 func (p *schemaPlan) addSearch() error {
 	listed, err := dir.Open(p.files, p.layout)
 	if err != nil {
 		return err
 	}
 	p.layout.Search = "."
+	searched, err := dir.Open(p.files, p.layout)
+	if err != nil {
+		return err
+	}
 	discover.Walk(p.files, ".", p.layout.Excludes, func(file string, _ fs.DirEntry) {
 		if role, _ := listed.Role(file); role == dir.Unclaimed && p.finder.Kind(file) != discover.None {
-			p.unlisted++
+			subject, _ := searched.SubjectOf(file)
+			if p.finder.Kind(file).HasMessages() {
+				subject = "{message}"
+			}
+			if subject != "" {
+				p.unlisted = append(p.unlisted, dir.Pattern{Path: config.Literal(file), Subject: subject})
+			}
 		}
 	})
 	return nil

@@ -115,8 +115,7 @@ func (s *series) pattern(names naming) dir.Pattern {
 // namesNoEvent reports whether all version folders hold one file, whose name is the same for every event type.
 func namesNoEvent(owners, tails []string) bool {
 	differs := func(all []string) bool { return slices.ContainsFunc(all, func(s string) bool { return s != all[0] }) }
-	name := strings.ToLower(discover.SubjectName(path.Base(tails[0])))
-	return !differs(tails) && (differs(owners) || slices.Contains([]string{"schema", "index", "event", "payload", "value"}, name))
+	return !differs(tails) && (differs(owners) || discover.IsGenericName(path.Base(tails[0])))
 }
 
 // chooseSeries takes the series whose files are versions. A version with dots says so. A plain

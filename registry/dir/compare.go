@@ -38,10 +38,11 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 			case s.message != nil:
 				findings = append(findings, current.removedMessage(s)...)
 			default:
-				findings = append(findings, current.withHeirs(base.removed(name)))
+				findings = append(findings, current.withHeirs(base.removed(ctx, name)))
 			}
 			continue
 		}
+		findings = append(findings, changedName(base.subjects[name], current, inherited)...)
 		findings = append(findings, loosened(name, base, current, inherited)...)
 		if base.subjects[name].inPlace() {
 			if !isDraft(ctx, published, name, "") {
@@ -75,7 +76,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 	return slices.CompactFunc(findings, func(a, b evctl.Finding) bool { return a.Rule == rules.NotChecked.ID && a.ID() == b.ID() }), nil
 }
 
-func (r *Registry) removed(name string) evctl.Finding {
+func (r *Registry) removed(ctx context.Context, name string) evctl.Finding {
 	s := r.subjects[name]
 	file := s.anyFile()
 	gone := s.folder
@@ -85,11 +86,43 @@ func (r *Registry) removed(name string) evctl.Finding {
 	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "published subject %s was removed with %s", name, gone)
 	f.Subject = name
 	f.Remedy = fmt.Sprintf("restore %s, and set deprecated in %s%s", gone, cmp.Or(r.settingsFile(s), settingsName), orAccept)
+	isLive := func(v *evctl.Schema) bool { return !v.Retired }
+	if versions, _ := r.Versions(ctx, name); len(versions) > 0 && !slices.ContainsFunc(versions, isLive) {
+		f.Remedy = "all versions are retired; to record the removal, run evctl accept --reason TEXT"
+	}
 	if s.movedTo != "" && s.pattern != nil {
 		f.Message = fmt.Sprintf("published subject %s was removed: %s was renamed to %s, and the subject's name comes from the path", name, file, s.movedTo)
 		f.Remedy = fmt.Sprintf("to keep the subject, put %s first under schemas in evctl.yaml%s", s.entryAt(s.movedTo), orAccept)
 	}
 	return f
+}
+
+// changedName reports a subject that Follow has renamed, if the new name has a looser mode, or if
+// no entry chose that name.
+func changedName(before *subject, current *Registry, inherited Inherited) []evctl.Finding {
+	was, is := before.lockName, before.name
+	after := current.subjects[is]
+	if after == nil || after.pattern == nil || was == "" || was == after.lockName {
+		return nil
+	}
+	at := evctl.Position{File: after.anyFile()}
+	f := rules.SubjectClaimedTwice.At(at, "published subject %s is now named %s", was, is)
+	f.Subject, f.Key = is, was
+	f.Remedy = fmt.Sprintf("to keep the name, list the file with subject: %q first under schemas in evctl.yaml", was)
+	oldMode, _ := inherited(was)
+	mode, _ := inherited(is)
+	switch taker := current.subjects[was]; {
+	case taker != nil && before.isUnlisted() && after.isUnlisted() && !current.layout.Provisional:
+		f.Message += fmt.Sprintf(", because %s takes its name", taker.anyFile())
+		f.Remedy = fmt.Sprintf("rename %s, or first merge an entry under schemas in evctl.yaml that gives that file another subject", taker.anyFile())
+	case current.Settings(is).Mode == nil && registry.Looser(mode, oldMode):
+		f.Message += fmt.Sprintf(", which loosens its mode from %s to %s", oldMode, mode)
+	case after.isUnlisted():
+		f.Severity = evctl.Warning
+	default:
+		return nil
+	}
+	return []evctl.Finding{f}
 }
 
 // entryAt returns the entry of evctl.yaml under which a file is this subject.

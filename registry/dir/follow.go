@@ -19,6 +19,7 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	if r.history != nil {
 		current.keepNames(r, moves)
 	} else {
+		r.setFormerPaths(current.former)
 		r.adoptKeepers(current.publishedKeepers)
 	}
 	r.followMessages(current, moves)
@@ -51,6 +52,12 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 		}
 	}
 	r.addAbsentSubjects(current)
+}
+
+// Renamed reports whether [Registry.Follow] has given a subject its name.
+func (r *Registry) Renamed(name string) bool {
+	s := r.subjects[name]
+	return s != nil && s.lockName != "" && s.lockName != name
 }
 
 // addAbsentSubjects adds the subjects that current edits in place and r lacks, so that a restored

@@ -287,6 +287,7 @@ func (r *Registry) at(key snapshot) *Registry {
 			then.tip = r
 			then.blobs = r.blobs
 			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
+			then.setFormerPaths(r.former)
 			then.adoptKeepers(r.keepers)
 		}
 		h.earlier[key] = then

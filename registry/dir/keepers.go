@@ -107,6 +107,7 @@ func (r *Registry) keepNames(published *Registry, moves map[string]string) {
 	if r.keepers != nil {
 		return
 	}
+	r.setFormerPaths(r.formerPathsSince(published))
 	r.publishedKeepers = published.keepers
 	kept := keepers{}
 	maps.Copy(kept, published.keepers)

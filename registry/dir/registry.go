@@ -55,7 +55,9 @@ type Registry struct {
 	publishedKeepers keepers               // those of the registry that r continues
 
 	held        map[string]bool // see isHeld
-	foundPlaces []string        // where the search has found files; sorted
+	former      formerPaths
+	foundFiles  []string // what the search has recognised
+	foundPlaces []string // where the search has found files; sorted
 
 	catalog catalog
 }
@@ -157,6 +159,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 		return nil, err
 	}
 	r.history = newHistory(repo, commit)
+	r.setFormerPaths(r.findFormerPaths(ctx))
 	r.setKeepers(r.findKeepers(ctx))
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {

@@ -38,7 +38,8 @@ func (r *Registry) search() {
 	finder := discover.NewFinder(r.fsys)
 	finder.SearchMain = true
 	unlisted := &matcher{search: true, inPlace: true, derives: true}
-	moved := r.movedPatterns()
+	moved, keptClaims := r.movedPatterns(), r.keptClaims()
+	r.foundFiles = nil
 	kept := slices.Collect(maps.Values(r.keepers))
 	documents := map[string]*listed{}
 	var claims []claim
@@ -57,12 +58,29 @@ func (r *Registry) search() {
 				break
 			}
 		}
+		series, version := seriesOf(file)
+		if former, ok := keptClaims[file]; ok && former.pattern.documents == kind.HasMessages() {
+			c = claim{file: file, subject: former.subject, pattern: former.pattern}
+		} else if former, ok := keptClaims[series]; ok && !kind.HasMessages() {
+			c = claim{file: file, subject: former.subject, name: version, pattern: former.pattern}
+		}
+		r.foundFiles = append(r.foundFiles, file)
 		if !kind.HasMessages() {
 			claims = append(claims, c)
 		} else if d := r.readDocument(file, entry, c.pattern, c.subject); d.Document != nil && !r.catalog.parts[file] {
 			documents[file] = d
 		}
 	})
+	perPattern := map[*matcher]int{}
+	for _, c := range claims {
+		perPattern[c.pattern]++
+	}
+	for i, c := range claims { // an entry for one file cannot tell which namesake is that file
+		if _, isKept := keptClaims[c.file]; !isKept && r.literals[c.pattern.Path] != nil && perPattern[c.pattern] > 1 {
+			claims[i].subject, claims[i].name = discover.DefaultName(c.file)
+			claims[i].pattern = unlisted
+		}
+	}
 	if r.layout.Provisional {
 		for _, name := range r.Subjects() {
 			r.held[letters(name)] = true
@@ -137,7 +155,8 @@ func (r *Registry) kindOf(finder *discover.Finder, file string) discover.Kind {
 }
 
 // movedPatterns returns the patterns without files, each widened to any folder, so that moved files keep
-// their subjects and versions. A glob that adds nothing to the default names is left out.
+// their subjects and versions where no history tells their former paths.
+// A glob that adds nothing to the default names is left out.
 func (r *Registry) movedPatterns() (moved []*matcher) {
 	for _, i := range r.Unmatched() {
 		m := r.matchers[i]

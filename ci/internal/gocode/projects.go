@@ -114,7 +114,8 @@ func (l linter) numbered(ctx context.Context, cfg *config.Config) (*dir.Registry
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl config verify")
 	}
-	if l.Change.Repo == nil || !slices.ContainsFunc(registry.Subjects(), registry.InPlace) {
+	needsHistory := func(name string) bool { return registry.InPlace(name) || registry.Unconfigured(name) }
+	if l.Change.Repo == nil || !slices.ContainsFunc(registry.Subjects(), needsHistory) && len(registry.Unmatched()) == 0 {
 		return registry, nil
 	}
 	published, err := dir.Published(ctx, l.Change.Repo, l.Change.Base.Commit, before)

@@ -107,9 +107,9 @@ func (p *Policy) LoosenedModes(published *dir.Registry) (found []evctl.Finding) 
 	return found
 }
 
-// Demoted returns a loosening if an edit of the configuration makes a published subject provisional.
+// Demoted returns a loosening if a change makes a published subject provisional.
 func (p *Policy) Demoted(published, head *dir.Registry, subject string) []evctl.Finding {
-	if !p.ConfigChanged || p.Base == nil || published.Provisional(subject) || !head.Provisional(subject) {
+	if p.Base == nil || published.Provisional(subject) || !head.Provisional(subject) {
 		return nil
 	}
 	f := p.guardFinding("schemas", loosening{was: "covering " + subject, is: "not covering " + subject})

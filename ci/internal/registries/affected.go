@@ -24,6 +24,11 @@ func (o *opener) affected(ctx context.Context) ([]string, error) {
 			names[name] = true
 		}
 	}
+	for _, name := range o.Registries.Ancestor.Subjects() {
+		if o.Registries.Ancestor.Renamed(name) { // perhaps only by a namesake
+			names[name] = true
+		}
+	}
 	var shared []string
 	for file := range o.Change.Paths {
 		if !o.Change.CouldBeSchema(file) {
@@ -85,6 +90,7 @@ func (o *opener) addDependents(ctx context.Context, shared []string, names map[s
 	if err != nil {
 		return err
 	}
+	o.Registries.Pair().AddEarlier(current, nil)
 	byName := slices.DeleteFunc(slices.Clone(shared), func(file string) bool {
 		_, err := fs.Lstat(o.Change.Ancestor.Files, file)
 		return err != nil || strings.EqualFold(path.Ext(file), evctl.Protobuf.Ext())

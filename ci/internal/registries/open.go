@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"sync"
 
 	"github.com/evctl/evctl/ci/internal/change"
@@ -54,14 +55,19 @@ func (o *opener) open(ctx context.Context) (err error) {
 	}
 	isProse := o.Policy.Config.File != "" && !o.Scope.ReachesSchemas(o.Change, o.Policy) &&
 		!o.Change.Touches(func(file string) bool { return !discover.IsDocumentation(file) })
-	if isProse {
-		o.Registries.Layout.Search = "" // the search reads every JSON and YAML file
+	isIdle := isProse || o.Policy.Config.File != "" && !o.Scope.ReachesSchemas(o.Change, o.Policy) && !o.hasUsers()
+	layout := o.Registries.Layout
+	if isIdle {
+		layout.Search = "" // the search reads every JSON and YAML file
 	}
-	if o.Registries.Head, err = dir.Open(o.Change.Compared(), o.Registries.Layout); err != nil {
+	if o.Registries.Head, err = dir.Open(o.Change.Compared(), layout); err != nil {
 		return usage.Wrap(err, "evctl config verify")
 	}
-	if isProse || len(o.Registries.Head.Subjects()) > 0 && !o.Scope.ReachesSchemas(o.Change, o.Policy) {
+	if isIdle {
 		return nil
+	}
+	if len(o.Registries.Head.Subjects()) > 0 && !o.Scope.ReachesSchemas(o.Change, o.Policy) {
+		return o.keepNames(ctx)
 	}
 	if err := o.checkReleases(ctx); err != nil {
 		return err
@@ -80,6 +86,26 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return nil
 	}
 	o.Registries.Touched, err = o.affected(ctx)
+	return err
+}
+
+// hasUsers reports whether contracts or sample events may ask for subjects.
+func (o *opener) hasUsers() bool {
+	cfg := o.Policy.Config
+	files, err := discover.Glob(o.Change.Head.Files, slices.Concat(cfg.Contracts, cfg.Envelope.Events))
+	return err != nil || len(files) > 0 || o.Scope.Subjects != nil
+}
+
+// keepNames gives the subjects that the search has found their published names.
+func (o *opener) keepNames(ctx context.Context) error {
+	head := o.Registries.Head
+	if !o.Change.HasBase() || !slices.ContainsFunc(head.Subjects(), head.Unconfigured) && len(head.Unmatched()) == 0 {
+		return nil
+	}
+	published, err := dir.Published(ctx, o.Change.Repo, o.Change.Base.Commit, o.Policy.PublishedLayout())
+	if err == nil {
+		o.Registries.Pair().AddEarlier(published, nil)
+	}
 	return err
 }
 

@@ -88,6 +88,7 @@ func (w *Waiver) spentInFiles(ctx context.Context, since string, f evctl.Finding
 		if err != nil {
 			return false, err
 		}
+		w.Registries.Pair().AddEarlier(then, nil)
 		versions, err := then.Versions(ctx, f.Subject)
 		if err != nil {
 			return false, err

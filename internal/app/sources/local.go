@@ -33,7 +33,7 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	if !cfg.HasPlaces() && len(r.Subjects()) == 0 {
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}
-	if len(layout.Patterns) == 0 && !slices.ContainsFunc(r.Subjects(), r.InPlace) {
+	if len(layout.Patterns) == 0 && !slices.ContainsFunc(r.Subjects(), r.InPlace) && !slices.ContainsFunc(r.Subjects(), r.Provisional) {
 		return r, func() error { return nil }, nil
 	}
 	published, close, err := OpenPublished(ctx, cfg, base)

@@ -44,6 +44,12 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 	if err != nil {
 		return nil, err
 	}
+	if local, close, err := sources.OpenLocal(ctx, cfg); err == nil { // a bundle may come from a remote registry alone
+		workTree.Follow(local, nil)
+		if err := close(); err != nil {
+			return nil, err
+		}
+	}
 	c := bundleComparison{workTree: workTree, withIDs: cfg.Registry.Remote()}
 	var stale []string
 	if !sameSettings(cfg, got.Options(), want.Options()) {

@@ -35,6 +35,7 @@ func StaleVersions(ctx context.Context, cfg *config.Config, base string, bundle 
 	if err != nil {
 		return nil, err
 	}
+	workTree.Follow(local, nil)
 	return bundleComparison{workTree: workTree}.compare(ctx, bundle, current), nil
 }
 

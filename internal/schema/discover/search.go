@@ -1,6 +1,7 @@
 package discover
 
 import (
+	"cmp"
 	"io/fs"
 	"path"
 	"slices"
@@ -34,6 +35,8 @@ func DefaultName(file string) (subject, version string) {
 	subject = path.Base(SubjectName(file))
 	if _, isVersion := ParseVersion(subject); isVersion || IsAlias(subject) {
 		subject, version = "schema", subject
+	} else if place, ok := PlaceOf(file); ok && strings.ContainsAny(place.Name, ".-") { // a plain number may name a new event type
+		return place.subject(), place.Name
 	}
 	if folder := path.Dir(file); strings.EqualFold(subject, "schema") && folder != "." {
 		subject = path.Base(folder)
@@ -42,4 +45,22 @@ func DefaultName(file string) (subject, version string) {
 		}
 	}
 	return subject, version
+}
+
+// subject returns the name before the version, and then the path below a version's folder.
+func (p Place) subject() string {
+	owner := p.Before
+	if strings.HasSuffix(strings.ToLower(owner), "v") {
+		owner = owner[:len(owner)-1]
+	}
+	_, owner = path.Split(strings.TrimRight(owner, separators+"/"))
+	if below, isFolder := strings.CutPrefix(p.After, "/"); isFolder && !IsGenericName(below) {
+		return path.Join(owner, SubjectName(below))
+	}
+	return cmp.Or(owner, "schema")
+}
+
+// IsGenericName reports whether a file's name, such as schema.json, names no event type.
+func IsGenericName(name string) bool {
+	return slices.Contains([]string{"schema", "index", "event", "payload", "value"}, strings.ToLower(SubjectName(name)))
 }
