@@ -85,8 +85,10 @@ func (o *opener) open(ctx context.Context) (err error) {
 		o.Registries.Touched = o.Scope.Subjects
 		return nil
 	}
-	o.Registries.Touched, err = o.affected(ctx)
-	return err
+	if o.Registries.Touched, err = o.affected(ctx); err != nil {
+		return err
+	}
+	return o.requireMoves()
 }
 
 // hasUsers reports whether contracts or sample events may ask for subjects.
