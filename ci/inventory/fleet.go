@@ -121,7 +121,7 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 
 // enrol makes a repository's consumers those of the contracts in its clone, also in folders with a
 // configuration of their own. The other places are other members, or this fleet's last report.
-func (f *fleet) enrol(s *source) {
+func (f *fleet) enrol(ctx context.Context, s *source) {
 	configured := len(s.config.Consumers)
 	s.config.Consumers = slices.DeleteFunc(s.config.Consumers, func(place string) bool {
 		info, err := fs.Stat(s.files, place)
@@ -135,7 +135,7 @@ func (f *fleet) enrol(s *source) {
 			s.config.Consumers = append(s.config.Consumers, folder)
 		}
 	}
-	if s.config.HasPlaces() || !sources.Layout(s.config).Provisional {
+	if s.config.HasPlaces() || !sources.Layout(s.config).Provisional && sources.HasLocal(ctx, s.config) {
 		f.producers[s.name] = s.config
 	}
 }

@@ -122,7 +122,7 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 		return err
 	}
 	if s.fleet != nil {
-		s.fleet.enrol(s)
+		s.fleet.enrol(ctx, s)
 	}
 	if s.commit, err = s.repo.Head(ctx); err != nil {
 		return err
