@@ -45,9 +45,12 @@ func (g *gate) breaksOfDrafts(ctx context.Context) ([]evctl.Finding, error) {
 	if err != nil || len(commits) < 2 {
 		return nil, err
 	}
-	var edits, laterEdits []git.Change // of one commit, and of all commits after the first draft
+	var edits []git.Change      // of one commit
+	var draftEdits []git.Change // of all commits but the last
+	var laterEdits []git.Change // of all commits after the first draft
 	hasDraft := false
 	for _, commit := range commits {
+		draftEdits = change.Union(draftEdits, edits)
 		if edits, err = commit.Changes(ctx, c.Repo); err != nil {
 			return nil, err
 		}
@@ -64,6 +67,11 @@ func (g *gate) breaksOfDrafts(ctx context.Context) ([]evctl.Finding, error) {
 		return nil, err
 	}
 	subjects, err := g.affectedSubjects(ctx, c.LandedOn(parent, laterEdits))
+	if err != nil || len(subjects) == 0 {
+		return nil, err
+	}
+	drafted, err := g.affectedSubjects(ctx, c.LandedOn(parent, draftEdits))
+	subjects = slices.DeleteFunc(subjects, func(subject string) bool { return !slices.Contains(drafted, subject) })
 	if err != nil || len(subjects) == 0 {
 		return nil, err
 	}

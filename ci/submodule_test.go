@@ -78,7 +78,7 @@ func TestAPathIntoASubmoduleIsOpaque(t *testing.T) {
 			want("checked out")
 			r.git("submodule", "--quiet", "deinit", "-f", "lib")
 			want("not checked out")
-			r.commit(file, schema(c.local, ""))
+			r.commit(file, schema(c.local, c.extra))
 			want("another type", "compat/undecided")
 			absent := find(t, r.must(), "compat/undecided")
 			r.git("-c", "protocol.file.allow=always", "submodule", "--quiet", "update", "--init")
