@@ -47,6 +47,9 @@ type Options struct {
 	Cache *diskcache.Cache // of verdicts; nil means that all are worked out
 	Build string           // names the program to the cache: another build, another name
 
+	// Progress, if set, is told how many subjects a step has finished. Calls may be concurrent.
+	Progress func(step string, done, total int)
+
 	Now  time.Time // empty means now
 	Tool string    // evctl and its version, for the report
 }

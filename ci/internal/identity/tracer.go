@@ -54,6 +54,12 @@ type Form struct {
 // Err returns the first error of a comparison.
 func (t *Tracer) Err() error { return t.err }
 
+// Forget frees the comparisons and graphs, which serve only the breaks of one subject.
+func (t *Tracer) Forget() {
+	clear(t.comparisons)
+	clear(t.graphs)
+}
+
 // Identify returns the identity of a break, unless no single state has the break.
 func (t *Tracer) Identify(ctx context.Context, f evctl.Finding) (Identity, bool) {
 	form, found := t.locate(ctx, f)
