@@ -147,7 +147,7 @@ bench-replay: ## evctl replay beside kcat -P on a real Kafka broker, its rate li
 bench-packages: ## CPU time of the packages for Python, Node.js and Java beside HTTP and native validators; needs what test-packages needs
 	@sh tests/validation/clients/peers.sh go -C tests test -tags peers -count 1 -timeout 30m -v -run TestCost ./validation/clients $(ARGS)
 
-bench-proto: ## evctl check beside buf breaking on a public tree; fetches both
+bench-proto: ## evctl check beside buf breaking on real commits of two public repositories; fetches buf and both
 	@sh tests/schemas/protobuf/bench.sh
 
 bench-lint: ## evctl lint and the hook beside go vet, on repositories that tests/gate/lint/fetch.sh gets and on this one; EVCTL_LINT_PEERS=1 adds staticcheck, and EVCTL_LINT_OTHER=PATH another evctl; takes up to an hour
