@@ -1,0 +1,189 @@
+// Package narrowing tests, on seeded random Protobuf histories, that the new findings of a pull
+// request are those of the full comparison, less those of the base branch:
+//
+//	go -C tests test -count=1 -v ./gate/narrowing -seeds 100
+//
+// If EVCTL_OTHER is the absolute path of another evctl, that binary must give the same new findings
+// and exit codes too. With -artifacts, each repository is kept, at the pull request that failed.
+package narrowing
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl/tests/support/evctltest"
+	"github.com/evctl/evctl/tests/support/fastimport"
+)
+
+var (
+	seeds     = flag.Int("seeds", 5, "the number of histories")
+	firstSeed = flag.Int("first-seed", 0, "the seed of the first history")
+)
+
+// The length of a history, before and after evctl is adopted.
+const oldCommits, pullRequests = 8, 6
+
+const configuration = `version: 1
+schemas: [{path: "shop/{subject}.proto", subject: "{subject}"}]
+compatibility: %s
+semantics: {protobuf: %s}
+`
+
+func TestPullRequestEqualsFullComparison(t *testing.T) {
+	binary := evctltest.Path(t)
+	seen := map[string]int{}
+	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			a := newAuthor(seed)
+			r := repository{t: t, dir: t.ArtifactDir(), binary: binary}
+			r.importHistory(a)
+			if seed%2 == 1 {
+				r.run(binary, "check --baseline write")
+				r.merge()
+			}
+			for range pullRequests {
+				r.write(a.change())
+				got := r.compareChecks()
+				seen[fmt.Sprint("exit code ", got.exitCode)]++
+				for _, f := range got.Findings {
+					if f.isNew() {
+						seen[f["rule"].(string)]++
+					}
+				}
+				if got.exitCode == 1 && a.oneIn(2) {
+					r.run(binary, "accept --reason intended")
+				}
+				r.merge()
+			}
+		})
+	}
+	t.Log("compared:", seen)
+	if seen["exit code 1"] == 0 {
+		t.Error("no pull request had a break")
+	}
+}
+
+// A repository has the branch main, and a pull request in its work tree.
+type repository struct {
+	t           *testing.T
+	dir, binary string
+}
+
+func (r repository) importHistory(a *author) {
+	var stream fastimport.Stream
+	for range oldCommits {
+		stream.Commit(a.change())
+	}
+	mode := pick(a, "FULL_ALL", "FULL_ALL", "FULL_ALL", "FULL_ALL", "BACKWARD_ALL", "FORWARD_ALL")
+	level := pick(a, "wire", "wire_json", "wire_json", "source")
+	stream.Commit(map[string]string{"evctl.yaml": fmt.Sprintf(configuration, mode, level)})
+	stream.Import(r.t, r.dir)
+	fastimport.Git(r.t, r.dir, "checkout", "-q", "-b", "change")
+}
+
+func (r repository) write(files map[string]string) {
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(r.dir, name), []byte(text), 0o644); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+}
+
+func (r repository) merge() {
+	fastimport.Git(r.t, r.dir, "add", "-A")
+	fastimport.Git(r.t, r.dir, "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-q", "--allow-empty", "-m", "change")
+	fastimport.Git(r.t, r.dir, "branch", "-f", "main")
+}
+
+// compareChecks returns the report on the pull request, or ends the test.
+func (r repository) compareChecks() report {
+	got := r.check(r.binary, "")
+	if other := os.Getenv("EVCTL_OTHER"); other != "" {
+		r.requireEqual(got, r.check(other, ""), "the other binary")
+	}
+	full := r.check(r.binary, "--all --new --skip exception/unused") // only --all looks for unused entries
+	full.countRepeats(got)
+	r.requireEqual(got, full, "the full comparison")
+	return got
+}
+
+func (r repository) requireEqual(got, want report, oracle string) {
+	extra, missing := got.without(want), want.without(got)
+	if got.exitCode != want.exitCode || extra != "" || missing != "" {
+		r.t.Fatalf("the check exits with %d, and %s with %d\nextra findings:\n%s\nmissing findings:\n%s\n%s",
+			got.exitCode, oracle, want.exitCode, extra, missing, fastimport.Git(r.t, r.dir, "diff"))
+	}
+}
+
+func (r repository) check(binary, flags string) report {
+	stdout, exitCode := r.run(binary, "check -f json "+flags)
+	result := report{exitCode: exitCode}
+	if err := json.Unmarshal(stdout, &result); err != nil {
+		r.t.Fatal(err)
+	}
+	for _, f := range result.Findings {
+		if strings.HasPrefix(f["rule"].(string), "parse/") {
+			r.t.Fatal("the author wrote an invalid schema:", f)
+		}
+	}
+	return result
+}
+
+// run ends the test unless the command reaches a verdict.
+func (r repository) run(binary, args string) (stdout []byte, exitCode int) {
+	var stderr strings.Builder
+	cmd := exec.Command(binary, strings.Fields(args)...)
+	cmd.Dir, cmd.Env, cmd.Stderr = r.dir, fastimport.Environment(), &stderr
+	stdout, err := cmd.Output()
+	if exitCode = cmd.ProcessState.ExitCode(); exitCode != 0 && exitCode != 1 {
+		r.t.Fatalf("evctl %s: %v\n%s", args, err, &stderr)
+	}
+	return stdout, exitCode
+}
+
+type report struct {
+	Findings []finding
+	exitCode int
+}
+
+// countRepeats makes the breaks new that a pull request repeats after a revert. The baseline
+// covers such a break under --all, but not in the pull request.
+func (r *report) countRepeats(pullRequest report) {
+	for _, f := range r.Findings {
+		isRepeat := func(o finding) bool { return o["id"] == f["id"] && o.isNew() }
+		if f["baseline"] != nil && slices.ContainsFunc(pullRequest.Findings, isRepeat) {
+			delete(f, "baseline")
+			if f["severity"] == "error" {
+				r.exitCode = 1
+			}
+		}
+	}
+}
+
+// without returns a line for each new finding that the other report lacks.
+func (r report) without(other report) (lines string) {
+	for _, f := range r.Findings {
+		isSame := func(o finding) bool { return o["id"] == f["id"] && o.String() == f.String() }
+		if f.isNew() && !slices.ContainsFunc(other.Findings, isSame) {
+			lines += f.String() + "\n"
+		}
+	}
+	return lines
+}
+
+// A finding is compared whole: with its fingerprint, versions, witnesses and message.
+type finding map[string]any
+
+func (f finding) isNew() bool { return f["baseline"] == nil && f["accepted"] == nil }
+
+func (f finding) String() string {
+	text, _ := json.Marshal(map[string]any(f)) // decoded JSON can be encoded
+	return string(text)
+}
