@@ -31,10 +31,19 @@ func pick[T any](a *author, choices ...T) T { return choices[a.random.IntN(len(c
 
 func (a *author) oneIn(n int) bool { return a.random.IntN(n) == 0 }
 
+func (a *author) likelyType() int { return pick(a, a.busy[0], a.busy[1], a.random.IntN(len(a.tree))) }
+
 func (a *author) anyType() string { return pick(a, pick(a, scalars...), pick(a, typeNames[:]...)) }
 
 func (a *author) newMember() member {
-	return member{declared: true, name: pick(a, memberNames...), typ: a.anyType(), oneof: pick(a, "", "", "", "choice")}
+	return member{
+		declared: true,
+		name:     pick(a, memberNames...),
+		typ:      a.anyType(),
+		label:    pick(a, "", "", "", "optional", "repeated", "map"),
+		oneof:    pick(a, "", "", "", "choice"),
+		jsonName: pick(a, "", "", "", pick(a, memberNames...)),
+	}
 }
 
 // change makes the edits of one commit, and returns all files.
@@ -43,6 +52,18 @@ func (a *author) change() map[string]string {
 	for range pick(a, 1, 1, 2, 3) {
 		a.apply(a.edit)
 	}
+	return a.tree.files()
+}
+
+// smallChange edits one member, mostly by adding it. Such a change lets a check skip the most.
+func (a *author) smallChange() map[string]string {
+	a.past = append(a.past, a.tree)
+	a.apply(func(t *tree) {
+		m := &t[a.likelyType()].members[a.random.IntN(numbers)]
+		if !m.declared || a.oneIn(2) {
+			a.editMember(m)
+		}
+	})
 	return a.tree.files()
 }
 
@@ -59,7 +80,7 @@ func (a *author) apply(edit func(*tree)) {
 }
 
 func (a *author) edit(t *tree) {
-	i := pick(a, a.busy[0], a.busy[1], a.random.IntN(len(t)))
+	i := a.likelyType()
 	d := &t[i]
 	m, other := &d.members[a.random.IntN(numbers)], &d.members[a.random.IntN(numbers)]
 	switch a.random.IntN(22) {
@@ -76,7 +97,7 @@ func (a *author) edit(t *tree) {
 	case 5: // makes an equal type with another past
 		t[a.busy[0]].members = t[a.busy[1]].members
 	case 6, 7:
-		t.retype(i, pick(a, a.busy[0], a.busy[1], a.random.IntN(len(t))))
+		t.retype(i, a.likelyType())
 	case 8: // renames a type, perhaps to a name with a past
 		to := a.random.IntN(len(t))
 		t[to] = *d
@@ -101,6 +122,9 @@ func (t *tree) retype(from, to int) {
 func (a *author) editMember(m *member) {
 	if !m.declared && (m.name == "" || a.oneIn(2)) {
 		*m = a.newMember()
+		if a.oneIn(6) { // reserves what was never used
+			m.declared, m.reservesNumber, m.reservesName = false, true, true
+		}
 		return
 	}
 	switch a.random.IntN(9) {

@@ -23,12 +23,12 @@ import (
 )
 
 var (
-	seeds     = flag.Int("seeds", 5, "the number of histories")
+	seeds     = flag.Int("seeds", 4, "the number of histories")
 	firstSeed = flag.Int("first-seed", 0, "the seed of the first history")
 )
 
 // The length of a history, before and after evctl is adopted.
-const oldCommits, pullRequests = 8, 6
+const oldCommits, pullRequests = 10, 8
 
 const configuration = `version: 1
 schemas: [{path: "shop/{subject}.proto", subject: "{subject}"}]
@@ -49,7 +49,7 @@ func TestPullRequestEqualsFullComparison(t *testing.T) {
 				r.merge()
 			}
 			for range pullRequests {
-				r.write(a.change())
+				r.write(pick(a, a.change, a.smallChange, a.smallChange)())
 				got := r.compareChecks()
 				seen[fmt.Sprint("exit code ", got.exitCode)]++
 				for _, f := range got.Findings {
