@@ -113,11 +113,11 @@ func (a *app) check(ctx context.Context, f checkFlags) (err error) {
 	}
 	memory.TuneForCheck()
 	start := time.Now()
-	done := a.progress("checking")
+	tell, done := a.progressOfCheck()
 	r, err := ci.Run(ctx, ci.Options{
 		Config: conf, Against: f.against, Staged: f.staged, Offline: f.offline, All: f.all,
 		Only: f.only, Skip: f.skip, New: f.onlyNew, WriteBaseline: f.baseline == "write", WholeEvents: events, Tool: tool(),
-		Cache: cache(), Build: build(), ListChanges: f.comment || formats.ListsChanges(outputs),
+		Cache: cache(), Build: build(), ListChanges: f.comment || formats.ListsChanges(outputs), Progress: tell,
 	})
 	done()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/adopt"
+	"github.com/evctl/evctl/internal/app/memory"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/atomicfile"
@@ -68,7 +69,10 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	if err != nil {
 		return err
 	}
+	memory.TuneForHistory()
+	done := a.progress("searching the repository")
 	survey, err := adopt.LookWith(ctx, a.workDir(), f.Options)
+	done()
 	if err != nil {
 		return err
 	}
@@ -130,10 +134,10 @@ func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan,
 	}
 	var trial ci.Trial
 	if err == nil {
-		done := a.progress("checking")
+		tell, done := a.progressOfCheck()
 		writes := !f.dryRun && !survey.Committed
 		connects := f.url != "" && !f.dryRun && survey.Committed // only the registry can confirm a corrected name
-		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: !connects, Tool: tool()})
+		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: !connects, Tool: tool(), Progress: tell})
 		done()
 	}
 	if _, unwritten := errors.AsType[*atomicfile.Error](err); unwritten || ctx.Err() != nil {

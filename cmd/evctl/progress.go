@@ -8,6 +8,22 @@ import (
 	"github.com/evctl/evctl/internal/app/validate"
 )
 
+// progressOfCheck shows on a terminal how far a check came. Pass tell as ci.Options.Progress,
+// and call done at the end.
+func (a *app) progressOfCheck() (tell func(step string, done, total int), done func()) {
+	var status atomic.Value
+	status.Store("checking")
+	done = a.showing(func(time.Duration) string { return status.Load().(string) })
+	return func(step string, done, total int) { status.Store(stepText(step, done, total)) }, done
+}
+
+func stepText(step string, done, total int) string {
+	if done == total { // the work between the steps is not counted
+		return "checking"
+	}
+	return fmt.Sprintf("%s: subject %d of %d", step, done+1, total)
+}
+
 // progressOf shows on a terminal how far a validation came. Call tell with what
 // is known, and done at the end.
 func (a *app) progressOf(what string) (tell func(validate.Progress), done func()) {

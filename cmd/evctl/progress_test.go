@@ -22,3 +22,11 @@ func TestProgressText(t *testing.T) {
 		}
 	}
 }
+
+func TestStepText(t *testing.T) {
+	for done, want := range []string{"comparing versions: subject 1 of 2", "comparing versions: subject 2 of 2", "checking"} {
+		if got := stepText("comparing versions", done, 2); got != want {
+			t.Errorf("after %d subjects: got %q, want %q", done, got, want)
+		}
+	}
+}

@@ -68,8 +68,8 @@ func lintLimits(root string) []int64 {
 	return []int64{analysisLimit}
 }
 
-// TuneForCheck is LimitForAnalysis with no collection below 256 MiB. The check of a
-// change usually ends before that, and keeps much of what it allocates.
+// TuneForCheck is TuneForHistory and LimitForAnalysis, with no collection below 256 MiB.
+// The check of a change usually ends before that, and keeps much of what it allocates.
 func TuneForCheck() {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		LimitForAnalysis()
@@ -78,7 +78,7 @@ func TuneForCheck() {
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(256 << 20)
 	runtime.AddCleanup(new(*byte), func(struct{}) {
-		TuneForShortRun()
+		TuneForHistory()
 		LimitForAnalysis()
 	}, struct{}{})
 }
@@ -98,15 +98,26 @@ func limitWhileItFits(limits []int64) {
 	runtime.AddCleanup(new(*byte), limitWhileItFits, limits)
 }
 
-// TuneForServer is TuneForShortRun while the heap is small. A larger one grows by 256 MiB, or by
+// TuneForHistory bounds the garbage of a command that may compare every version of every subject.
+func TuneForHistory() { limitGrowth(historyHeadroom) }
+
+// TuneForServer bounds the garbage of a server.
+func TuneForServer() { limitGrowth(serverHeadroom) }
+
+// The bytes by which a large heap grows between collections.
+const (
+	historyHeadroom = 640 << 20
+	serverHeadroom  = 256 << 20
+)
+
+// limitGrowth is TuneForShortRun while the heap is small. A larger one grows by the headroom, or by
 // a quarter, between collections. It checks again after each collection.
-func TuneForServer() {
+func limitGrowth(headroom int64) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
-	const headroom = 256 << 20
 	debug.SetGCPercent(int(min(300, max(25, 100*headroom/(liveHeap()+1)))))
-	runtime.AddCleanup(new(*byte), func(struct{}) { TuneForServer() }, struct{}{})
+	runtime.AddCleanup(new(*byte), limitGrowth, headroom)
 }
 
 func liveHeap() int64 {

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"runtime/metrics"
 	"testing"
 	"time"
 )
@@ -21,6 +22,24 @@ func TestTuneForCheckEndsWithTheFirstCollection(t *testing.T) {
 	if percent := debug.SetGCPercent(100); percent != 300 {
 		t.Errorf("GOGC is %d, want 300", percent)
 	}
+}
+
+func TestALargeHeapGrowsByTheHeadroom(t *testing.T) {
+	t.Setenv("GOGC", "")
+	t.Setenv("GOMEMLIMIT", "")
+	TuneForHistory()
+	live := make([]byte, historyHeadroom) // never written, so it uses no physical memory
+	percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	for deadline := time.Now().Add(time.Minute); ; runtime.GC() {
+		if metrics.Read(percent); percent[0].Value.Uint64() <= 100 {
+			break
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("GOGC stays %d, want at most 100", percent[0].Value.Uint64())
+		}
+	}
+	runtime.KeepAlive(live)
+	runtime.GC()
 }
 
 func TestLimitForLintIsLowerForClassesAlone(t *testing.T) {
