@@ -56,6 +56,7 @@ func (o Options) tools() check.Tools {
 		Decider:          compat.New().Remember(o.Cache, o.Build),
 		Compiler:         &protobuf.Compiler{},
 		Cache:            o.Cache,
+		Progress:         o.Progress,
 		Now:              o.Now,
 		WorkDir:          o.Dir,
 		Offline:          o.Staged || o.Offline,

@@ -24,6 +24,7 @@ type Tools struct {
 	Decider  evctl.Decider
 	Compiler *protobuf.Compiler // for digests and moved messages
 	Cache    *diskcache.Cache   // may be nil
+	Progress Progress
 
 	Now         time.Time
 	WorkDir     string

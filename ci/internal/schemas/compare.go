@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/policy"
+	"github.com/evctl/evctl/ci/internal/protoedit"
 	"github.com/evctl/evctl/ci/internal/protomoves"
 	"github.com/evctl/evctl/compat/impact"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -27,6 +28,7 @@ type comparer struct {
 	*check.Input
 	out    *check.Result
 	finder protomoves.Finder
+	edits  protoedit.Reader
 
 	declared *consumers.Declared
 	moved    *movedTypes // nil if the change moves no Protobuf message
@@ -48,6 +50,7 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 	subjects, namesakes := c.Subjects(), c.Namesakes()
 	results := make([]subjectResult, len(subjects))
 	errs := make([]error, len(subjects))
+	advance := c.Progress.Start("comparing versions", len(subjects))
 	group, stopped := errgroup.WithContext(ctx)
 	group.SetLimit(max(runtime.GOMAXPROCS(0), parallelRequests)) // some wait for the remote registry
 	for i, subject := range subjects {
@@ -55,6 +58,7 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 			break
 		}
 		group.Go(func() error {
+			defer advance()
 			results[i], errs[i] = c.compareUnderAllNames(ctx, subject, namesakes(subject))
 			return errs[i]
 		})
@@ -186,6 +190,11 @@ func (c *comparer) compareVersion(ctx context.Context, q *decide.Question, remot
 	}
 	if q.JoinRemote(ctx, remote) && fresh {
 		j.known = append(j.known, q.New)
+	}
+	if fresh && c.needsOnlyEdit(*q, j.subject) {
+		if done, err := c.compareEdit(ctx, *q, j); done || err != nil {
+			return err
+		}
 	}
 	answer, err := c.compareWithLoaded(ctx, q)
 	if err == nil {

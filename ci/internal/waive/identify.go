@@ -2,6 +2,7 @@ package waive
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -10,14 +11,23 @@ import (
 )
 
 // Identify sets the identity of each break, for a caller that records breaks.
+// It goes subject by subject, so that only one history is in memory.
 func (w *Waiver) Identify(ctx context.Context, found []evctl.Finding) error {
+	breaks := map[string][]*evctl.Finding{}
 	for i, f := range found {
-		if f.Digest == "" {
-			continue
+		if f.Digest != "" {
+			breaks[f.Subject] = append(breaks[f.Subject], &found[i])
 		}
-		if id, ok := w.tracer.Identify(ctx, f); ok {
-			found[i].Identity = id.String()
+	}
+	advance := w.Progress.Start("recording breaks", len(breaks))
+	for _, subject := range slices.Sorted(maps.Keys(breaks)) {
+		for _, f := range breaks[subject] {
+			if id, ok := w.tracer.Identify(ctx, *f); ok {
+				f.Identity = id.String()
+			}
 		}
+		w.tracer.Forget()
+		advance()
 	}
 	return w.tracer.Err()
 }
