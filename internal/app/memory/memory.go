@@ -98,25 +98,28 @@ func limitWhileItFits(limits []int64) {
 	runtime.AddCleanup(new(*byte), limitWhileItFits, limits)
 }
 
-// TuneForHistory bounds the garbage of a command that may compare every version of every subject.
-func TuneForHistory() { limitGrowth(historyHeadroom) }
+// historyHeap keeps the whole process under 2 GB.
+const historyHeap = 1500 << 20
 
-// TuneForServer bounds the garbage of a server.
-func TuneForServer() { limitGrowth(serverHeadroom) }
+// TuneForHistory collects before the heap passes historyHeap, for as long as the live heap leaves
+// room. It is for commands that may compare every version of every subject.
+func TuneForHistory() {
+	limitGrowth(func(live int64) int64 { return historyHeap - live })
+}
 
-// The bytes by which a large heap grows between collections.
-const (
-	historyHeadroom = 640 << 20
-	serverHeadroom  = 256 << 20
-)
+// TuneForServer lets a large heap grow by 256 MiB between collections.
+func TuneForServer() {
+	limitGrowth(func(int64) int64 { return 256 << 20 })
+}
 
-// limitGrowth is TuneForShortRun while the heap is small. A larger one grows by the headroom, or by
-// a quarter, between collections. It checks again after each collection.
-func limitGrowth(headroom int64) {
+// limitGrowth is TuneForShortRun while the heap is small. A larger one grows by the headroom, and at
+// least by a quarter, between collections. It checks again after each collection.
+func limitGrowth(headroom func(live int64) int64) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
-	debug.SetGCPercent(int(min(300, max(25, 100*headroom/(liveHeap()+1)))))
+	live := liveHeap()
+	debug.SetGCPercent(int(min(300, max(25, 100*headroom(live)/(live+1)))))
 	runtime.AddCleanup(new(*byte), limitGrowth, headroom)
 }
 

@@ -24,11 +24,11 @@ func TestTuneForCheckEndsWithTheFirstCollection(t *testing.T) {
 	}
 }
 
-func TestALargeHeapGrowsByTheHeadroom(t *testing.T) {
+func TestTuneForHistoryCollectsALargeHeapSooner(t *testing.T) {
 	t.Setenv("GOGC", "")
 	t.Setenv("GOMEMLIMIT", "")
 	TuneForHistory()
-	live := make([]byte, historyHeadroom) // never written, so it uses no physical memory
+	live := make([]byte, historyHeap/2) // never written, so it uses no physical memory
 	percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
 	for deadline := time.Now().Add(time.Minute); ; runtime.GC() {
 		if metrics.Read(percent); percent[0].Value.Uint64() <= 100 {
