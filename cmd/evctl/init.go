@@ -69,7 +69,7 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	if err != nil {
 		return err
 	}
-	memory.TuneForHistory()
+	memory.LimitForHistory()
 	done := a.progress("searching the repository")
 	survey, err := adopt.LookWith(ctx, a.workDir(), f.Options)
 	done()

@@ -39,7 +39,15 @@ func TuneForChild() {
 const (
 	classesLimit  = 420 << 20
 	analysisLimit = 800 << 20
+	historyLimit  = 1700 << 20 // keeps the whole process under 2 GB
 )
+
+// LimitForHistory sets the soft memory limit of commands that compare every version of every subject.
+func LimitForHistory() {
+	if os.Getenv("GOMEMLIMIT") == "" {
+		limitWhileItFits([]int64{historyLimit})
+	}
+}
 
 // LimitForAnalysis sets the soft memory limit of commands that analyze Go code.
 func LimitForAnalysis() {
@@ -68,8 +76,9 @@ func lintLimits(root string) []int64 {
 	return []int64{analysisLimit}
 }
 
-// TuneForCheck is TuneForHistory and LimitForAnalysis, with no collection below 256 MiB.
-// The check of a change usually ends before that, and keeps much of what it allocates.
+// TuneForCheck is LimitForAnalysis with no collection below 256 MiB. The check of a
+// change usually ends before that, and keeps much of what it allocates.
+// A check that outgrows the first limit gets that of LimitForHistory.
 func TuneForCheck() {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		LimitForAnalysis()
@@ -78,8 +87,8 @@ func TuneForCheck() {
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(256 << 20)
 	runtime.AddCleanup(new(*byte), func(struct{}) {
-		TuneForHistory()
-		LimitForAnalysis()
+		TuneForShortRun()
+		limitWhileItFits([]int64{analysisLimit, historyLimit})
 	}, struct{}{})
 }
 
@@ -98,29 +107,15 @@ func limitWhileItFits(limits []int64) {
 	runtime.AddCleanup(new(*byte), limitWhileItFits, limits)
 }
 
-// historyHeap keeps the whole process under 2 GB.
-const historyHeap = 1500 << 20
-
-// TuneForHistory collects before the heap passes historyHeap, for as long as the live heap leaves
-// room. It is for commands that may compare every version of every subject.
-func TuneForHistory() {
-	limitGrowth(func(live int64) int64 { return historyHeap - live })
-}
-
-// TuneForServer lets a large heap grow by 256 MiB between collections.
+// TuneForServer is TuneForShortRun while the heap is small. A larger one grows by 256 MiB, or by
+// a quarter, between collections. It checks again after each collection.
 func TuneForServer() {
-	limitGrowth(func(int64) int64 { return 256 << 20 })
-}
-
-// limitGrowth is TuneForShortRun while the heap is small. A larger one grows by the headroom, and at
-// least by a quarter, between collections. It checks again after each collection.
-func limitGrowth(headroom func(live int64) int64) {
 	if os.Getenv("GOGC") != "" || os.Getenv("GOMEMLIMIT") != "" {
 		return
 	}
-	live := liveHeap()
-	debug.SetGCPercent(int(min(300, max(25, 100*headroom(live)/(live+1)))))
-	runtime.AddCleanup(new(*byte), limitGrowth, headroom)
+	const headroom = 256 << 20
+	debug.SetGCPercent(int(min(300, max(25, 100*headroom/(liveHeap()+1)))))
+	runtime.AddCleanup(new(*byte), func(struct{}) { TuneForServer() }, struct{}{})
 }
 
 func liveHeap() int64 {

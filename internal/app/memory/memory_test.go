@@ -5,7 +5,6 @@ import (
 	"path/filepath"
 	"runtime"
 	"runtime/debug"
-	"runtime/metrics"
 	"testing"
 	"time"
 )
@@ -22,24 +21,13 @@ func TestTuneForCheckEndsWithTheFirstCollection(t *testing.T) {
 	if percent := debug.SetGCPercent(100); percent != 300 {
 		t.Errorf("GOGC is %d, want 300", percent)
 	}
-}
-
-func TestTuneForHistoryCollectsALargeHeapSooner(t *testing.T) {
-	t.Setenv("GOGC", "")
-	t.Setenv("GOMEMLIMIT", "")
-	TuneForHistory()
-	live := make([]byte, historyHeap/2) // never written, so it uses no physical memory
-	percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
-	for deadline := time.Now().Add(time.Minute); ; runtime.GC() {
-		if metrics.Read(percent); percent[0].Value.Uint64() <= 100 {
-			break
-		}
+	live := make([]byte, analysisLimit) // never written, so it uses no physical memory
+	for deadline := time.Now().Add(time.Minute); debug.SetMemoryLimit(-1) != historyLimit; runtime.GC() {
 		if time.Now().After(deadline) {
-			t.Fatalf("GOGC stays %d, want at most 100", percent[0].Value.Uint64())
+			t.Fatal("a large heap does not get the next limit")
 		}
 	}
 	runtime.KeepAlive(live)
-	runtime.GC()
 }
 
 func TestLimitForLintIsLowerForClassesAlone(t *testing.T) {
