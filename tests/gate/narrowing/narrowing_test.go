@@ -90,7 +90,12 @@ func (r repository) importHistory(a *author) {
 
 func (r repository) write(files map[string]string) {
 	for name, text := range files {
-		if err := os.WriteFile(filepath.Join(r.dir, name), []byte(text), 0o644); err != nil {
+		file := filepath.Join(r.dir, name)
+		err := os.RemoveAll(file)
+		if text != "" {
+			err = os.WriteFile(file, []byte(text), 0o644)
+		}
+		if err != nil {
 			r.t.Fatal(err)
 		}
 	}

@@ -67,7 +67,7 @@ func (t tree) typeOf(m member) (declaration, bool) {
 
 func filePath(file int) string { return "shop/" + fileNames[file] + ".proto" }
 
-// files returns the texts by path.
+// files returns the texts by path. A file without types is deleted, and has an empty text.
 func (t tree) files() map[string]string {
 	files := map[string]string{}
 	for file := range fileNames {
@@ -92,6 +92,9 @@ func (t tree) fileText(file int) string {
 				}
 			}
 		}
+	}
+	if body == "" {
+		return ""
 	}
 	return "syntax = \"proto3\";\npackage shop;\n" + strings.Join(slices.Sorted(maps.Keys(imports)), "") + body
 }
