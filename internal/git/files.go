@@ -62,6 +62,9 @@ func (t Files) Lstat(name string) (fs.FileInfo, error) {
 // little more than what they change.
 func ReadFiles(r *Repo, commit string) (Files, error) {
 	t := &Tree{repo: r}
+	if last := r.lastTree.Load(); last != nil {
+		t.files = make([]listed, 0, len(last.files))
+	}
 	if err := t.addFolder("", commit+"^{tree}", len(commit)/2); err != nil {
 		return Files{}, err
 	}

@@ -31,13 +31,22 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 		if i < len(s.inherited) && s.inherited[i] == v {
 			continue
 		}
-		c := r.closure(ctx, s, v)
-		if commit := commits[v]; commit != "" && (i < len(s.versions)-1 || r.byTag()) && c.leadsOut() {
-			c = r.closureAt(ctx, commit, s, v)
+		var c *closure
+		isPast := commits[v] != "" && (i < len(s.versions)-1 || r.byTag())
+		if !isPast || !importsFile(v) {
+			c = r.closure(ctx, s, v)
+		}
+		if isPast && (c == nil || c.leadsOut()) {
+			c = r.closureAt(ctx, commits[v], s, v)
 		}
 		c.fill(v)
 		s.closures[v] = c
 	}
+}
+
+// importsFile reports whether a Protobuf schema has an import that does not come with the compiler.
+func importsFile(v *evctl.Schema) bool {
+	return v.Format == evctl.Protobuf && slices.ContainsFunc(protobuf.Imports(v.Text), func(name string) bool { return !protobuf.Resolves(name) })
 }
 
 // closure is what one schema refers to, with the resolver's problems as findings.

@@ -104,7 +104,7 @@ func (e *Edit) boundFile(was, is *protobuf.Sketch) bool {
 		first := repackaged(strings.Join(firstMessage(old), ""), old, is)
 		at := slices.Index(is.Messages, first)
 		if at < 0 && !keepsFirst {
-			return false
+			return false // a new first message succeeds an old one that is gone, such as a renamed event
 		}
 		if at != slices.Index(was.Messages, first) {
 			e.paths["/"+first] = true
@@ -116,7 +116,7 @@ func (e *Edit) boundFile(was, is *protobuf.Sketch) bool {
 			}
 			for _, t := range []*pastType{e.past.types[name], e.past.types[repackaged(name, is, old)]} {
 				if t != nil && t.wasOwn {
-					return false
+					return false // a removed message also changes what is reported of its nested types
 				}
 			}
 		}
@@ -130,7 +130,7 @@ func (e *Edit) boundType(old, t *protobuf.SketchedType) bool {
 	var kept []protobuf.Member
 	for _, m := range t.Members {
 		if m.Label == "required" && !slices.Contains(old.Members, m) {
-			return false
+			return false // a required field makes errors of the values that its enum gained earlier
 		}
 		if e.isUnprecedented(t, m) {
 			e.changed[t.Name] = true
@@ -149,7 +149,7 @@ func (e *Edit) boundType(old, t *protobuf.SketchedType) bool {
 		held := meanings(e.after, t.Name, m.Type)
 		keepsType := was.Type == m.Type && collection(was) == collection(m) || isScalar && held == nil
 		if !keepsType || !slices.Equal(held, meanings(e.before, t.Name, was.Type)) {
-			return false
+			return false // a field that goes from Address to Place pairs these types, and all below them
 		}
 	}
 	isSame := len(kept) == len(old.Members) && !slices.ContainsFunc(kept, func(m protobuf.Member) bool { return !slices.Contains(old.Members, m) })
@@ -189,7 +189,7 @@ func (e *Edit) boundHolder(t *protobuf.SketchedType) bool {
 			for _, former := range e.partners[t.Name] {
 				for _, was := range e.past.types[former].members[m.Number] {
 					if meanings(e.past.types, former, was.Type) == nil && strings.Contains(was.Type, ".") {
-						return false // a standard type, which has no sketch
+						return false // the field held a type without a sketch, such as google.protobuf.Timestamp
 					}
 					if was.Type != m.Type || collection(was) != collection(m) || e.open[held] && e.after[held].Kind == "enum" {
 						e.openType(t.Name)

@@ -59,6 +59,9 @@ func (l *Log) moveOf(t turn) (Move, bool) {
 		position = len(l.positions) + 1
 	}
 	for _, e := range l.edits {
+		if e.position > position {
+			continue
+		}
 		// A name without a package is local to its folder.
 		sameName := strings.Contains(t.Message, ".") || path.Dir(e.Path) == path.Dir(t.File)
 		returns := t.Gained && e.position < position && sameName
@@ -82,7 +85,7 @@ func (l *Log) isOpposite(e git.Edit, t turn) bool {
 func (l *Log) declares(blob, message string) bool {
 	if _, known := l.declared[blob]; !known {
 		text, _ := l.repo.Blob(blob) // without the text, the message has not moved
-		l.declared[blob] = protobuf.Read(text).Messages
+		l.declared[blob] = protobuf.TopMessages(text)
 	}
 	return slices.Contains(l.declared[blob], message)
 }

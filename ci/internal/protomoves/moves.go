@@ -81,7 +81,7 @@ func turnsOf(subject string, states []dir.State) (turns []turn) {
 		if state.Format != evctl.Protobuf || bytes.Equal(state.Text, text) {
 			continue
 		}
-		has := protobuf.Read(state.Text).Messages
+		has := protobuf.TopMessages(state.Text)
 		for _, name := range slices.Concat(had, has) {
 			if gained := slices.Contains(has, name); gained != slices.Contains(had, name) {
 				turns = slices.DeleteFunc(turns, func(t turn) bool { return t.Message == name })
@@ -107,7 +107,7 @@ func (f Finder) FormerStates(ctx context.Context, published *dir.Registry, tip, 
 	}
 	states, err := published.States(ctx, subject)
 	for _, state := range states {
-		if slices.Contains(protobuf.Read(state.Text).Messages, message) {
+		if slices.Contains(protobuf.TopMessages(state.Text), message) {
 			former = append(former, state.Schema)
 		}
 	}

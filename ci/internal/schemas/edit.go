@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/protomoves"
 	"github.com/evctl/evctl/internal/app/decide"
 )
@@ -17,9 +18,10 @@ func (c *comparer) needsOnlyEdit(q decide.Question, subject string) bool {
 		return false
 	}
 	owner, _ := c.Registries.Published.SubjectOf(q.New.File)
+	isOnBase := owner == subject && change.Exists(c.Change.Base.Files, q.New.File) // a restored file inherits nothing
 	gainedMessage := slices.ContainsFunc(c.past, func(m protomoves.Move) bool { return m.Subject == subject && m.Gained }) ||
 		c.moved != nil && len(c.moved.into[subject]) > 0
-	return owner == subject && !gainedMessage && len(q.Consumers) == 0 && !c.checksUnchanged(subject) && !c.Policy.IsEditedBy(c.Change)
+	return isOnBase && !gainedMessage && len(q.Consumers) == 0 && !c.checksUnchanged(subject) && !c.Policy.IsEditedBy(c.Change)
 }
 
 // compareEdit compares with the base branch, and then only with the states that the difference

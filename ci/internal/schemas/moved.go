@@ -63,6 +63,9 @@ func findMovedTypes(ctx context.Context, in *check.Input) (*movedTypes, error) {
 			after[name] = is[0].Schema
 		}
 	}
+	if !losesType(before, after) {
+		return nil, nil
+	}
 	declares := map[string]string{} // full name to subject, after the change
 	own := map[string]map[string]bool{}
 	for _, name := range slices.Sorted(maps.Keys(after)) {
@@ -86,6 +89,23 @@ func findMovedTypes(ctx context.Context, in *check.Input) (*movedTypes, error) {
 		m.emptied[name] = in.Registries.Published.InPlace(name) && len(types) > 0 && len(m.outOf[name]) == len(types)
 	}
 	return m, ctx.Err()
+}
+
+// losesType reports whether a subject may no longer declare one of its types. It compiles nothing.
+func losesType(before, after map[string]*evctl.Schema) bool {
+	for name, old := range before {
+		if after[name] == nil {
+			return true
+		}
+		was, is := protobuf.ReadSketch(old.Text), protobuf.ReadSketch(after[name].Text)
+		isLost := func(t *protobuf.SketchedType) bool {
+			return !slices.ContainsFunc(is.Types, func(kept *protobuf.SketchedType) bool { return kept.Name == t.Name })
+		}
+		if was.Irregular || slices.ContainsFunc(was.Types, isLost) {
+			return true
+		}
+	}
+	return false
 }
 
 // declaredTypes maps the full names of a file's messages to true, and those of its

@@ -1,6 +1,7 @@
 package protobuf
 
 import (
+	"bytes"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,6 +40,7 @@ type Member struct {
 
 // ReadSketch returns the sketch of a text.
 func ReadSketch(text []byte) *Sketch {
+	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	s := sketcher{text: text, source: string(text), file: &Sketch{Imports: scanImports(text)}}
 	s.block(&SketchedType{}, "", 0)
 	for _, t := range s.file.Types {
@@ -49,6 +51,27 @@ func ReadSketch(text []byte) *Sketch {
 		}
 	}
 	return s.file
+}
+
+// TopMessages returns the full names of a text's top-level messages, and passes over their bodies.
+func TopMessages(text []byte) []string {
+	outer := make([]byte, 0, len(text)/8)
+	for at, depth := 0, 0; at < len(text); at++ {
+		start := at
+		switch text[at] {
+		case '/', '"', '\'':
+			at = min(at+skipped(text[at:]), len(text)) - 1
+		case '}':
+			depth--
+		}
+		if depth <= 0 {
+			outer = append(outer, text[start:at+1]...)
+		}
+		if text[start] == '{' {
+			depth++
+		}
+	}
+	return Read(bytes.TrimPrefix(outer, []byte("\ufeff"))).Messages
 }
 
 type sketcher struct {
@@ -113,7 +136,7 @@ func (s *sketcher) block(t *SketchedType, oneof string, depth int) {
 		case words[0] == "option" && len(words) > 1 && (words[1] == "(" || words[1] == "deprecated"):
 		case depth == 0:
 			s.file.addHeader(words)
-		case words[0] == "option" || words[0] == "extensions" || !slices.Contains(words, "="):
+		case words[0] == "option" || words[0] == "extensions" && t.Kind == "message" || !slices.Contains(words, "="):
 			t.Rest += strings.Join(words, " ") + ";"
 			s.file.Irregular = s.file.Irregular || slices.ContainsFunc(words, isFeature) || slices.Contains(words, "map_entry")
 		default:
