@@ -70,6 +70,28 @@ func TestPullRequestEqualsFullComparison(t *testing.T) {
 	}
 }
 
+// The base branch has no findings about a deleted file, so all breaks of a restored file are new.
+func TestRestoredFileMeetsItsWholeHistory(t *testing.T) {
+	order := func(fields string) map[string]string {
+		return map[string]string{"shop/order.proto": `syntax = "proto3"; package shop; message Order { ` + fields + " }"}
+	}
+	var stream fastimport.Stream
+	stream.Commit(map[string]string{
+		"evctl.yaml":        fmt.Sprintf(configuration, "FULL_ALL", "wire_json"),
+		"shop/refund.proto": `syntax = "proto3"; package shop; message Refund {}`,
+	})
+	stream.Commit(order("string total = 1;"))
+	stream.Commit(order("int32 total = 1;"))
+	stream.Commit(map[string]string{"shop/order.proto": ""})
+	r := repository{t: t, dir: t.ArtifactDir(), binary: evctltest.Path(t)}
+	stream.Import(t, r.dir)
+	fastimport.Git(t, r.dir, "checkout", "-q", "-b", "change")
+	r.write(order("int32 total = 1; string note = 2;"))
+	if got := r.compareChecks(); got.exitCode != 1 {
+		t.Errorf("the check exits with %d, want 1", got.exitCode)
+	}
+}
+
 // A repository has the branch main, and a pull request in its work tree.
 type repository struct {
 	t           *testing.T
