@@ -30,6 +30,7 @@ func find(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, e
 	var files []string
 	for _, glob := range globs {
 		base, _ := doublestar.SplitPattern(glob)
+		var matched []string
 		err := fs.WalkDir(fsys, base, func(file string, d fs.DirEntry, err error) error {
 			switch {
 			case errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission):
@@ -37,20 +38,25 @@ func find(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, e
 			case err != nil:
 				return err
 			case d.IsDir():
-				if file != base && (skips(d.Name()) || slices.Contains(others, file) || guess && hasConfiguration(fsys, file)) {
+				if file != base && (skips(d.Name()) || slices.Contains(others, file)) {
 					return fs.SkipDir
 				}
 				return nil
+			case guess && slices.Contains(discover.ConfigNames(), d.Name()) && path.Dir(file) != path.Clean(base):
+				// The folder's own evctl.yaml checks the folder, also the files that the walk has passed.
+				matched = slices.DeleteFunc(matched, func(other string) bool { return strings.HasPrefix(other, path.Dir(file)+"/") })
+				return fs.SkipDir
 			}
 			matches, err := doublestar.Match(glob, file)
 			if matches && (d.Type().IsRegular() || d.Type() == fs.ModeSymlink) {
-				files = append(files, file)
+				matched = append(matched, file)
 			}
 			return err
 		})
 		if err != nil {
 			return nil, fmt.Errorf("find contracts %s: %w", glob, err)
 		}
+		files = append(files, matched...)
 	}
 	slices.Sort(files)
 	return slices.Compact(files), nil
@@ -67,14 +73,6 @@ func isLink(fsys fs.FS, file string) bool {
 
 func skips(folder string) bool {
 	return strings.HasPrefix(folder, ".") || slices.Contains(foreign, folder)
-}
-
-// hasConfiguration reports whether a folder has an evctl.yaml, which checks it instead.
-func hasConfiguration(fsys fs.FS, folder string) bool {
-	return slices.ContainsFunc(discover.ConfigNames(), func(name string) bool {
-		_, err := fs.Stat(fsys, path.Join(folder, name))
-		return err == nil
-	})
 }
 
 // Files lists the contracts that the globs find, except below folders that hold
