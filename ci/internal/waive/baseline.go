@@ -14,15 +14,12 @@ import (
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/internal/identity"
-	"github.com/evctl/evctl/ci/internal/schemas"
 	"github.com/evctl/evctl/ci/report"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/atomicfile"
 	"github.com/evctl/evctl/internal/files/filelock"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/match"
-	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/text"
 	registryrules "github.com/evctl/evctl/registry/rules"
 )
@@ -89,43 +86,6 @@ func (w *Waiver) isAsOnBase(name string) bool {
 	now, headErr := fs.ReadFile(w.Change.Head.Files, name)
 	before, baseErr := fs.ReadFile(w.Change.Base.Files, name)
 	return headErr == nil && baseErr == nil && bytes.Equal(now, before)
-}
-
-// isUnedited reports whether a break is only of earlier versions, at a place that the change leaves
-// as it is published. contents holds the published contents that have been read, by subject.
-func (w *Waiver) isUnedited(ctx context.Context, f evctl.Finding, contents map[string]*contentdigest.Schema) bool {
-	if finding.Family(f) != "compat" || len(f.Breaks) == 0 || w.Policy.ByTag() || !w.Registries.Head.InPlace(f.Subject) {
-		return false
-	}
-	states, _ := w.Registries.Published.States(ctx, f.Subject) // the comparison has reported the error
-	if len(states) == 0 || slices.Contains(f.Breaks, states[len(states)-1].Version) {
-		return false
-	}
-	if contents[f.Subject] == nil {
-		contents[f.Subject] = contentdigest.Of(ctx, w.Compiler, states[len(states)-1].Schema)
-	}
-	return contents[f.Subject].At(schemas.PlaceOf(f)) == f.Digest
-}
-
-// dropRepeats takes the baseline from the breaks that a pull request makes again after a revert.
-// A repeat that is merged stays known.
-func (w *Waiver) dropRepeats(ctx context.Context, known *baseline.File) error {
-	if w.Scope.All || w.Change.Landed {
-		return nil
-	}
-	identities, contents := map[string]string{}, map[string]*contentdigest.Schema{}
-	for _, e := range known.Entries {
-		identities[e.ID] = e.Identity
-	}
-	for i, f := range w.out.Findings {
-		if f.Digest == "" || f.Baseline == nil || identities[f.ID()] == "" || w.isUnedited(ctx, f, contents) {
-			continue
-		}
-		if _, isRepeat := w.tracer.Match(ctx, f, identity.Parse(identities[f.ID()])); isRepeat {
-			w.out.Findings[i].Baseline = nil
-		}
-	}
-	return w.tracer.Err()
 }
 
 // noteOverdue says why findings fail although the baseline lists them.
