@@ -79,7 +79,7 @@ spec:
 // fingerprint returns that of a compat finding whose message has the hostile text.
 func fingerprint(t *testing.T, dir string) string {
 	out, _ := evctlIn(t, dir, "check", "--only", "compat", "-v")
-	match := regexp.MustCompile(`(?s)someone.*?exceptions add ([0-9a-f]{12})`).FindStringSubmatch(out)
+	match := regexp.MustCompile(`(?s)someone.*?accept --reason TEXT ([0-9a-f]{12})`).FindStringSubmatch(out)
 	if match == nil {
 		t.Fatalf("no fingerprint in\n%s", out)
 	}
