@@ -60,6 +60,11 @@ func (c *comparer) compareEdit(ctx context.Context, q decide.Question, j *subjec
 	}
 	isOld := func(f evctl.Finding) bool { return !own[f.ID()] && !edit.Touches(f) }
 	answer.Findings = slices.DeleteFunc(answer.Findings, isOld)
+	// Inheritance tells a moved break from a new one by the old findings that stay, so it needs them all.
+	mayBeInherited := func(f evctl.Finding) bool { return !own[f.ID()] }
+	if slices.ContainsFunc(answer.Findings, mayBeInherited) {
+		return false, nil
+	}
 	answer.Strict = slices.DeleteFunc(answer.Strict, isOld)
 	j.add(q, answer, true)
 	isRevert := slices.ContainsFunc(states, func(s *evctl.Schema) bool { return s.Version > states[len(states)-1].Version })

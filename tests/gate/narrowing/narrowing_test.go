@@ -39,7 +39,11 @@ semantics: {protobuf: %s}
 func TestPullRequestEqualsFullComparison(t *testing.T) {
 	binary := evctltest.Path(t)
 	seen := map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
+	drawn := []int{57} // has a new break that looks like an old one of another type
+	for i := range *seeds {
+		drawn = append(drawn, *firstSeed+i)
+	}
+	for _, seed := range drawn {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a := newAuthor(seed)
 			r := repository{t: t, dir: t.ArtifactDir(), binary: binary}
