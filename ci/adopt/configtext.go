@@ -161,7 +161,7 @@ func (s *Survey) Lines() []string {
 	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
 		if n := len(s.schemas.unlisted); n > 0 {
-			lines = append(lines, text.Count(n, "schema file that needs", "schema files that need")+" no entry in evctl.yaml")
+			lines = append(lines, text.Count(n, "schema file", "schema files")+", recognised by content")
 		}
 		for _, glob := range s.schemas.layout.Exclude {
 			if reason := s.schemas.reasons[glob]; reason == fixtureReason {

@@ -53,9 +53,7 @@ func (o *opener) open(ctx context.Context) (err error) {
 			return err
 		}
 	}
-	isProse := o.Policy.Config.File != "" && !o.Scope.ReachesSchemas(o.Change, o.Policy) &&
-		!o.Change.Touches(func(file string) bool { return !discover.IsDocumentation(file) })
-	isIdle := isProse || o.Policy.Config.File != "" && !o.Scope.ReachesSchemas(o.Change, o.Policy) && !o.hasUsers()
+	isIdle := o.needsNoSubjects()
 	layout := o.Registries.Layout
 	if isIdle {
 		layout.Search = "" // the search reads every JSON and YAML file
@@ -89,6 +87,15 @@ func (o *opener) open(ctx context.Context) (err error) {
 		return err
 	}
 	return o.requireMoves()
+}
+
+// needsNoSubjects reports whether a configured check can do without the search for schemas.
+func (o *opener) needsNoSubjects() bool {
+	if o.Policy.Config.File == "" || o.Scope.ReachesSchemas(o.Change, o.Policy) {
+		return false
+	}
+	editsOnlyDocumentation := !o.Change.Touches(func(file string) bool { return !discover.IsDocumentation(file) })
+	return editsOnlyDocumentation || !o.hasUsers()
 }
 
 // hasUsers reports whether contracts or sample events may ask for subjects.
