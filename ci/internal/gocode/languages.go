@@ -41,7 +41,13 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 			others = append(others, file)
 		}
 	}
-	l.noteUnread(clients, others)
+	note := l.countUnread(clients, others)
+	bringsClient := slices.ContainsFunc(found, func(f evctl.Finding) bool { return out.Introduced[f.ID()] })
+	if bringsClient && !in.Scope.All && !in.Change.Staged { // the text only counts a finding of severity info
+		out.Notef("%s", note)
+	} else if note != "" {
+		out.NoteBackground(note)
+	}
 	return found
 }
 
@@ -79,8 +85,8 @@ func (l linter) unreadSources(files []string) (unread []string) {
 	return unread
 }
 
-// noteUnread counts the unread sources, and names them in one line. The clients use a broker's client.
-func (l linter) noteUnread(clients, others []string) {
+// countUnread counts the unread sources, and returns a line that names them, if any. The clients use a broker's client.
+func (l linter) countUnread(clients, others []string) string {
 	family := l.out.Families["lint"]
 	var parts []string
 	if len(others) > 0 {
@@ -98,8 +104,8 @@ func (l linter) noteUnread(clients, others []string) {
 	}
 	if len(parts) > 0 {
 		family.Counts["unanalysed-files"] += len(clients) + len(others)
-		l.out.NoteBackground(strings.Join(parts, "; "))
 	}
+	return strings.Join(parts, "; ")
 }
 
 // languagesOf names the languages of some sources: "C#, Python and Ruby".
