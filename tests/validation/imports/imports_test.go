@@ -154,7 +154,7 @@ func TestProducersCarryNeitherGitNorTheCommand(t *testing.T) {
 
 func TestProgramsForJSONCarryNoOtherParsers(t *testing.T) {
 	t.Parallel()
-	rejectImports(t, "./envelope", jsonOnly, "evctl/internal/schema/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
+	rejectImports(t, "./envelope", jsonOnly, "evctl/envelope/avro", "bufbuild/protocompile", "google.golang.org/protobuf")
 	event := `{"event_id":"01938c1f-5a20-7d11-8c3e-000000000000","event_type":"a.b","schema_version":1,"aggregate_type":"a","aggregate_id":"p",` +
 		`"aggregate_version":1,"occurred_at":"2026-03-01T09:30:00.125Z","producer":"p","correlation_id":"r","payload":`
 	schemas := filepath.Join(t.TempDir(), "events/a.b")
