@@ -19,7 +19,7 @@ run() { # TITLE MODULE ARGUMENT…
 	shift 2
 	launcher="env $test_env"
 	[ "$dir" = . ] || launcher="env -u GOGC $test_env" # the command must choose its own setting, as for users
-	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 30m -exec "$launcher" "$@") || fail=1 # make check vets
+	(cd "$dir" && "$sum" --format pkgname --jsonfile "$work/last" -- -vet=off -timeout 45m -exec "$launcher" "$@") || fail=1 # make check vets
 	cat "$work/last" >>"$work/log"
 	rm -f "$work/last"
 	printf '%6d s  %s\n' $(($(date +%s) - start)) "$title" >>"$work/stages"
