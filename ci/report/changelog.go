@@ -42,6 +42,9 @@ type Change struct {
 	// Causes are the findings behind Breaks. For JSON Schema they are those of a pair of
 	// schemas that differ in this change alone.
 	Causes []evctl.Finding `json:"-"`
+	// Origin is the changed element of a JSON Schema, as FILE#POINTER. Unlike Path, Origin is
+	// the same for all schemas that refer to the file.
+	Origin string `json:"-"`
 }
 
 // ChangeKind tells what happened to an element.

@@ -88,3 +88,22 @@ func TestAcceptIsNotOfferedWhereAnImporterHitsAConsumer(t *testing.T) {
 		}
 	}
 }
+
+func TestASharedChangeIsListedOnceForEachEffect(t *testing.T) {
+	subject := func(name string, imports []string, breaks ...evctl.Direction) SubjectChange {
+		c := Change{Kind: Added, Origin: "money.json#/properties/note", Summary: "note of " + name, Breaks: breaks}
+		return SubjectChange{Subject: name, Kind: Changed, Imports: imports, Versions: []*Changelog{{Changes: []Change{c}}}}
+	}
+	money := []string{"money.json"}
+	r := Report{Subjects: []SubjectChange{
+		subject("a", money), subject("b", money, evctl.Backward), subject("c", money, evctl.Backward), subject("money", nil),
+	}}
+	got := write(t, Markdown, &r, Style{})
+	for part, want := range map[string]int{
+		"note of ": 2, "note of money | compatible": 1, "note of b | breaks BACKWARD": 1, "are under `money`.": 1, "are under `b`.": 1,
+	} {
+		if strings.Count(got, part) != want {
+			t.Errorf("want %q %d times in\n%s", part, want, got)
+		}
+	}
+}

@@ -8,7 +8,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/output/escape"
-	textfmt "github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/alike"
 )
 
@@ -61,7 +60,8 @@ type section struct {
 	standing standing
 	problems []problem
 	stated   []evctl.Finding // the subject's findings that any section shows
-	listedIn []string        // the names of the other sections that show a problem of this subject
+	listedIn []*section      // the other sections that show a problem of this subject
+	table    changeTable
 }
 
 // sectionsOf sorts the problems under the changed subjects, gravest first. A problem that many
@@ -87,8 +87,8 @@ func sectionsOf(r *Report, problems []problem) []*section {
 			if importer != nil {
 				importer.stated = append(importer.stated, f)
 			}
-			if importer != nil && importer != s && !slices.Contains(importer.listedIn, s.name()) {
-				importer.listedIn = append(importer.listedIn, s.name())
+			if importer != nil && importer != s && !slices.Contains(importer.listedIn, s) {
+				importer.listedIn = append(importer.listedIn, s)
 			}
 		}
 	}
@@ -98,6 +98,12 @@ func sectionsOf(r *Report, problems []problem) []*section {
 	slices.SortStableFunc(sections, func(a, b *section) int {
 		return cmp.Or(cmp.Compare(a.standing, b.standing), cmp.Compare(len(b.problems), len(a.problems)))
 	})
+	for _, s := range sections {
+		if s.Kind == Changed {
+			s.table = s.unstatedChanges()
+		}
+	}
+	listSharedChangesOnce(sections)
 	return sections
 }
 
@@ -148,60 +154,11 @@ func (s *section) markdown(style Style, room int) string {
 	fmt.Fprintf(&b, "#### %s\n\n", s.heading())
 	var changes strings.Builder
 	if s.Kind == Changed {
-		s.writeChanges(&changes, room/2)
+		s.writeChanges(&changes, style, room/2)
 	}
 	if len(s.listedIn) > 0 {
-		fmt.Fprintf(&b, "The findings that it shares are under %s.\n\n", alike.Names(s.listedIn, func(name string) string { return name }, style.Verbose))
+		fmt.Fprintf(&b, "The findings that it shares are under %s.\n\n", alike.Names(s.listedIn, (*section).name, style.Verbose))
 	}
 	markdownFindings(&b, s.problems, style, room-b.Len()-changes.Len())
 	return b.String() + changes.String()
-}
-
-// maxChanges is how many changes of one subject Markdown lists.
-const maxChanges = 30
-
-// writeChanges writes a table of the changes that no finding states, the breaking ones first.
-func (s *section) writeChanges(b *strings.Builder, room int) {
-	all := Changelog{}
-	isInvalid := false
-	for _, log := range s.Versions {
-		all.Changes = append(all.Changes, log.Changes...)
-		all.Elsewhere = append(all.Elsewhere, log.Elsewhere...)
-		isInvalid = isInvalid || worse(log.Backward, log.Forward) == evctl.Invalid
-	}
-	if isInvalid {
-		b.WriteString("The changes cannot be listed, because a version does not load.\n\n")
-		return
-	}
-	if len(s.Imports) > 0 {
-		fmt.Fprintf(b, "Changed files that it refers to: %s\n\n", escape.Markdown(cut(strings.Join(s.Imports, ", "))))
-	} else if len(all.Changes) == 0 {
-		b.WriteString("Its fields are unchanged.\n\n")
-	}
-	total := len(all.Changes)
-	all.Changes = slices.DeleteFunc(all.Changes, func(c Change) bool { return slices.ContainsFunc(s.stated, c.isStatedBy) })
-	switch n := len(all.Changes); {
-	case n == 0:
-	case n == total:
-		writeChangeTable(b, &all, room)
-	default:
-		fmt.Fprintf(b, "<details><summary>%s</summary>\n\n", textfmt.Count(n, "other change", "other changes"))
-		writeChangeTable(b, &all, room)
-		b.WriteString("</details>\n\n")
-	}
-}
-
-func writeChangeTable(b *strings.Builder, all *Changelog, room int) {
-	b.WriteString("| change | against the previous version |\n|---|---|\n")
-	breaking, rest := all.parts()
-	for i, c := range append(breaking, rest...) {
-		effect := cmp.Or(c.effect(len(all.Elsewhere) == 0), "may be part of a break")
-		row := fmt.Sprintf("| %s | %s |\n", escape.Markdown(cut(c.Summary)), effect)
-		if i == maxChanges || b.Len()+len(row) > room {
-			fmt.Fprintf(b, "| … and %d more, which `evctl diff BRANCH` lists | |\n", len(all.Changes)-i)
-			break
-		}
-		b.WriteString(row)
-	}
-	b.WriteString("\n")
 }
