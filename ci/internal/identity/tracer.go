@@ -45,6 +45,12 @@ type comparison struct {
 	pair          *delta.Pair // nil until a value is needed
 }
 
+// formsOf returns the findings that have the element and the direction of a break.
+func (c *comparison) formsOf(f evctl.Finding) []evctl.Finding {
+	found := slices.Clone(c.byElement[KeyOf(f).Element])
+	return slices.DeleteFunc(found, func(was evctl.Finding) bool { return was.Direction != f.Direction && was.Direction != evctl.Both })
+}
+
 // A Form is a break as one version has it.
 type Form struct {
 	evctl.Finding
@@ -112,8 +118,7 @@ func (t *Tracer) Forms(ctx context.Context, f evctl.Finding) iter.Seq[Form] {
 			if c.verdict == evctl.Invalid {
 				continue
 			}
-			earlier := slices.Clone(c.byElement[KeyOf(form.Finding).Element])
-			earlier = slices.DeleteFunc(earlier, func(was evctl.Finding) bool { return was.Direction != form.Direction && was.Direction != evctl.Both })
+			earlier := c.formsOf(form.Finding)
 			if len(earlier) == 0 {
 				return
 			}

@@ -9,9 +9,10 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/identity"
 	"github.com/evctl/evctl/ci/internal/schemas"
+	"github.com/evctl/evctl/internal/app/decide"
 )
 
-// dropRepeats takes the baseline from the breaks that a pull request makes again after a revert.
+// dropRepeats takes the baseline from the breaks that a pull request makes again after a revert or a repair.
 // A repeat that is merged stays known.
 func (w *Waiver) dropRepeats(ctx context.Context, known *baseline.File) error {
 	if w.Scope.All || w.Change.Landed {
@@ -22,15 +23,34 @@ func (w *Waiver) dropRepeats(ctx context.Context, known *baseline.File) error {
 		identities[e.ID] = e.Identity
 	}
 	merged := mergedBreaks{}
+	predecessors := func(q decide.Question) []*evctl.Schema { return w.predecessors(ctx, q) }
 	for i, f := range w.out.Findings {
-		if f.Digest == "" || f.Baseline == nil || identities[f.ID()] == "" || w.isMergedBreak(ctx, f, merged) {
+		if f.Digest == "" || f.Baseline == nil || w.isMergedBreak(ctx, f, merged) {
 			continue
 		}
-		if _, isRepeat := w.tracer.Match(ctx, f, identity.Parse(identities[f.ID()])); isRepeat {
+		isRepeat := false
+		if stored := identities[f.ID()]; stored != "" {
+			_, isRepeat = w.tracer.Match(ctx, f, identity.Parse(stored))
+		}
+		if isRepeat || w.tracer.UndoesRepair(ctx, f, predecessors) {
 			w.out.Findings[i].Baseline = nil
 		}
 	}
 	return w.tracer.Err()
+}
+
+// predecessors returns the states that lead to the new version of a question, oldest first.
+// An edited version file follows its own former content, whatever later versions repair.
+func (w *Waiver) predecessors(ctx context.Context, q decide.Question) []*evctl.Schema {
+	states := slices.Clone(q.Old)
+	if draft := w.Registries.Draft(ctx, q.New); draft != nil {
+		states = append(states, draft)
+	}
+	if w.Registries.Head.InPlace(q.New.Subject) {
+		return states
+	}
+	slices.SortStableFunc(states, func(a, b *evctl.Schema) int { return a.Version - b.Version })
+	return slices.DeleteFunc(states, func(s *evctl.Schema) bool { return s.Version > q.New.Version })
 }
 
 // mergedBreaks holds the findings of a subject's last published state against an earlier version.
