@@ -97,13 +97,17 @@ func versionOf(file string) discover.Version {
 	return version
 }
 
-// addInPlace names each file's subject NAME.v1. One pattern covers later files too, if it cannot match a version.
+// addInPlace names each file's subject NAME.v1. One pattern covers all folders, if it cannot match
+// a version. Otherwise each folder has a pattern.
 func (p *schemaPlan) addInPlace(group editedGroup, names naming) {
 	base := discover.CommonFolder(discover.Folders(group.files))
 	for _, file := range group.files {
 		folder, name := path.Dir(file), path.Base(file)
-		subject := strings.TrimPrefix(folder, base+"/") + ".v" + versionOf(file).String()
-		pattern := dir.Pattern{Path: config.Literal(file), Subject: discover.LegalName(subject)}
+		prefix := name[:strings.IndexAny(name, "0123456789")]
+		pattern := dir.Pattern{
+			Path:    config.Literal(folder) + "/" + prefix + "{major}" + path.Ext(name),
+			Subject: discover.LegalName(strings.TrimPrefix(folder, base+"/")) + ".v{major}",
+		}
 		if !group.mixed && base != "." && strings.HasPrefix(name, "v") {
 			pattern.Path = config.Literal(base) + "/{subject...}/v{major}" + path.Ext(name)
 			pattern.Subject = "{subject}.v{major}"

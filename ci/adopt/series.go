@@ -182,7 +182,7 @@ func (p *schemaPlan) plainVersions(ctx context.Context, s *series) []*evctl.Sche
 }
 
 // seriesPatterns returns the entries of the series, and the schemas that they leave. A schema that is
-// no version although an entry matches it gets an entry of its own in front.
+// no version although an entry matches it gets another entry in front.
 func (p *schemaPlan) seriesPatterns(schemas []string, names naming) (patterns []dir.Pattern, rest []string) {
 	taken := map[string]bool{}
 	for _, s := range p.series {
@@ -200,13 +200,38 @@ func (p *schemaPlan) seriesPatterns(schemas []string, names naming) (patterns []
 	registry, err := dir.Open(p.files, dir.Layout{Patterns: patterns})
 	for _, file := range slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return taken[file] }) {
 		if err == nil && !discover.NamesVersion(file) && isMember(registry, file) {
-			patterns = slices.Insert(patterns, 0, dir.Pattern{Path: config.Literal(file), Subject: discover.LegalName(discover.SubjectName(file))})
-			p.counts[patterns[0].Path] = 1
+			pattern := p.inPlacePattern(file)
+			if p.counts[pattern.Path] == 0 {
+				patterns = slices.Insert(patterns, 0, pattern)
+			}
+			p.counts[pattern.Path]++
 		} else {
 			rest = append(rest, file)
 		}
 	}
 	return patterns, rest
+}
+
+// inPlacePattern returns the entry for a numbered file that is no version, and for its other numbers.
+// The entry names the file alone where a placeholder could also match versions, which would then not be
+// compared: in a file's name, as order-v{major} matches order-voided-1.0.0, and beside version folders.
+func (p *schemaPlan) inPlacePattern(file string) dir.Pattern {
+	place, ok := discover.PlaceOf(file)
+	if !ok || !strings.HasPrefix(place.After, "/") || p.hasVersionsAt(place) {
+		return dir.Pattern{Path: config.Literal(file), Subject: discover.LegalName(discover.SubjectName(file))}
+	}
+	subject := path.Join("{major}", discover.LegalName(discover.SubjectName(place.After[1:])))
+	if place.Before != "" {
+		subject = path.Join(discover.LegalName(path.Clean(place.Before)), subject)
+	}
+	return dir.Pattern{Path: config.Literal(place.Before) + "{major}" + config.Literal(place.After), Subject: subject}
+}
+
+// hasVersionsAt reports whether the path of some version starts like that of a place.
+func (p *schemaPlan) hasVersionsAt(place discover.Place) bool {
+	return slices.ContainsFunc(p.series, func(s *series) bool {
+		return slices.ContainsFunc(s.places, func(other discover.Place) bool { return other.Before == place.Before })
+	})
 }
 
 func isMember(registry *dir.Registry, file string) bool {
@@ -217,9 +242,7 @@ func isMember(registry *dir.Registry, file string) bool {
 // everyVersion returns the glob for a file in a version folder and its like in the other
 // versions, or else for the file alone.
 func (p *schemaPlan) everyVersion(file string) string {
-	if place, ok := discover.PlaceOf(file); ok && strings.HasPrefix(place.After, "/") && slices.ContainsFunc(p.series, func(s *series) bool {
-		return slices.ContainsFunc(s.places, func(other discover.Place) bool { return other.Before == place.Before })
-	}) {
+	if place, ok := discover.PlaceOf(file); ok && strings.HasPrefix(place.After, "/") && p.hasVersionsAt(place) {
 		return config.Literal(place.Before) + "*" + config.Literal(place.After)
 	}
 	return config.Literal(file)
