@@ -188,7 +188,7 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 // major version count from 1.
 func (r *Registry) addSubject(name string, members []member) *subject {
 	first := members[0]
-	s := &subject{name: name, lockName: name, spelled: first.spelled(), pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
+	s := &subject{name: name, lockName: name, claimed: first.legal(first.spelled()), spelled: first.spelled(), pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
 	r.subjects[name] = s
 	if first.pattern == nil {
 		s.folder, s.settings = path.Dir(first.file), r.settings[first.subject]

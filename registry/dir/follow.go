@@ -21,6 +21,7 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	} else {
 		r.setFormerPaths(current.former)
 		r.adoptKeepers(current.publishedKeepers)
+		r.setNames(current.names)
 	}
 	r.followMessages(current, moves)
 	renamed := map[*subject]string{}

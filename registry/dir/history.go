@@ -289,6 +289,7 @@ func (r *Registry) at(key snapshot) *Registry {
 			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
 			then.setFormerPaths(r.former)
 			then.adoptKeepers(r.keepers)
+			then.setNames(r.names)
 		}
 		h.earlier[key] = then
 	}

@@ -92,9 +92,18 @@ func (r *Registry) firstPublished(ctx context.Context, commits git.History, riva
 }
 
 // isConfigured reports whether the files have an evctl.yaml for this layout. Before that, no name was published.
-func (r *Registry) isConfigured(files fs.FS) bool {
-	entries, _ := fs.ReadDir(files, path.Dir(r.layout.Settings))
-	return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return discover.OwnName(e.Name()) == "evctl.yaml" })
+func (r *Registry) isConfigured(files fs.FS) bool { return r.configFile(files) != "" }
+
+// configFile returns the path of this layout's evctl.yaml among the files, or "".
+func (r *Registry) configFile(files fs.FS) string {
+	folder := path.Dir(r.layout.Settings)
+	entries, _ := fs.ReadDir(files, folder)
+	for _, entry := range entries {
+		if discover.OwnName(entry.Name()) == "evctl.yaml" {
+			return path.Join(folder, entry.Name())
+		}
+	}
+	return ""
 }
 
 // usesQualifiedName reports whether stored files know a subject by the name that has its folder.
@@ -128,6 +137,7 @@ func (r *Registry) keepNames(published *Registry, moves map[string]string) {
 		kept[name] = cmp.Or(moves[file], file)
 	}
 	r.setKeepers(kept)
+	r.setNames(published.publishedNames(moves))
 }
 
 // adoptKeepers gives an earlier state the keepers of those names that are contested in that state.
@@ -139,7 +149,7 @@ func (r *Registry) adoptKeepers(k keepers) {
 
 // withHeirs adds to the removal of a subject the files that can take its name once the keeper is gone.
 func (r *Registry) withHeirs(removal evctl.Finding) evctl.Finding {
-	if r.keepers[removal.Subject] == "" {
+	if r.keepers[removal.Subject] == "" || r.names != nil {
 		return removal
 	}
 	for _, name := range r.Subjects() {

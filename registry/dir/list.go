@@ -65,6 +65,7 @@ func (r *Registry) list() error {
 	r.assign(claims)
 	r.assignMessages(r.catalog.documents)
 	r.search()
+	r.restoreNames()
 	r.listSettings()
 	return nil
 }

@@ -240,7 +240,9 @@ func (r *Registry) assignMessages(documents map[string]*listed) {
 				f.Severity, f.Remedy = evctl.Warning, "give each message a name of its own"
 				r.report(own, m.document.File, f)
 			}
-			if s := r.addMessage(own, *m, false); isRival {
+			s := r.addMessage(own, *m, false)
+			s.claimed = name
+			if isRival {
 				r.contested[name] = append(r.contested[name], s)
 			}
 			if m.HasHeaders {

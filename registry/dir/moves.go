@@ -26,8 +26,7 @@ func (f formerPaths) add(deleted, added []string) {
 	for folders := range deepest + 1 {
 		nameOf := func(file string) string {
 			subject, version := discover.DefaultName(file)
-			elements := strings.Split(file, "/")
-			return path.Join(subject, version, path.Join(elements[max(0, len(elements)-1-folders):]...))
+			return path.Join(subject, version, tailOf(file, folders+1))
 		}
 		for from, to := range git.Namesakes(deleted, added, nameOf) {
 			if f[to] == "" {
@@ -35,6 +34,12 @@ func (f formerPaths) add(deleted, added []string) {
 			}
 		}
 	}
+}
+
+// tailOf returns the last elements of a path.
+func tailOf(file string, length int) string {
+	elements := strings.Split(file, "/")
+	return path.Join(elements[max(0, len(elements)-length):]...)
 }
 
 // findFormerPaths asks the history where the files of the search have been since the gate was

@@ -53,6 +53,7 @@ type Registry struct {
 	contested        map[string][]*subject // by the name that they all claim
 	keepers          keepers               // nil until they are known
 	publishedKeepers keepers               // those of the registry that r continues
+	names            *nameTable            // the published names that r keeps; may be nil
 
 	held        map[string]bool // see isHeld
 	former      formerPaths
@@ -68,6 +69,7 @@ var _ evctl.Source = (*Registry)(nil)
 type subject struct {
 	name     string
 	lockName string         // the name in evctl.lock: see Follow
+	claimed  string         // the name that it has without namesakes; empty for headers
 	spelled  string         // the name before it was made legal
 	family   string         // the name without the major version, if versions have one
 	folder   string         // of the embedded layout
@@ -161,6 +163,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 	r.history = newHistory(repo, commit)
 	r.setFormerPaths(r.findFormerPaths(ctx))
 	r.setKeepers(r.findKeepers(ctx))
+	r.setNames(r.findNames(ctx))
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
 			r.listReleased()

@@ -16,7 +16,8 @@ Give the files distinct subjects in evctl.yaml:
 files, and an error otherwise.
 
 The rule also warns if a change renames a subject that no entry names. Any rename that loosens
-a subject's mode is an error. With coverage: full, so is a listed file that takes a published name.
+a subject's mode is an error. With coverage: full, subjects keep their names beside namesakes,
+and a fixed subject or a folder of numbered files that takes a published name is an error.
 
 A new subject that takes an event type from a published subject, as order-paid does beside
 OrderPaid, is an error too. Rename the new subject, or add the setting that the finding shows.`,

@@ -105,10 +105,11 @@ func (o *opener) hasUsers() bool {
 	return err != nil || len(files) > 0 || o.Scope.Subjects != nil
 }
 
-// keepNames gives the subjects that the search has found their published names.
+// keepNames gives the subjects their published names.
 func (o *opener) keepNames(ctx context.Context) error {
 	head := o.Registries.Head
-	if !o.Change.HasBase() || !slices.ContainsFunc(head.Subjects(), head.Unconfigured) && len(head.Unmatched()) == 0 {
+	mayDiffer := !o.Registries.Layout.Provisional || slices.ContainsFunc(head.Subjects(), head.Unconfigured) || len(head.Unmatched()) > 0
+	if !o.Change.HasBase() || !mayDiffer {
 		return nil
 	}
 	published, err := dir.Published(ctx, o.Change.Repo, o.Change.Base.Commit, o.Policy.PublishedLayout())

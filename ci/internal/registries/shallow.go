@@ -9,13 +9,13 @@ import (
 )
 
 // requireMoves refuses a shallow clone in which a touched subject may have lost its override.
-// A file that has moved away from its entry keeps its subject, which only the history tells.
+// A file that has moved away from its entry, or has lost a namesake, keeps its subject, which only the history tells.
 // The hook leaves that question to the pull request's check.
 func (o *opener) requireMoves() error {
 	published, layout := o.Registries.Published, o.Policy.PublishedLayout()
 	isBoundToFolder := func(p dir.Pattern) bool { return !strings.HasPrefix(p.Path, "**/") }
-	namesByFolder := layout.Dir != "" || slices.ContainsFunc(layout.Patterns, isBoundToFolder)
-	if !namesByFolder || len(o.Policy.Config.Overrides) == 0 || o.Change.Staged || !o.Change.HasBase() || !o.Change.Repo.IsShallow() {
+	namesNeedHistory := !layout.Provisional || layout.Dir != "" || slices.ContainsFunc(layout.Patterns, isBoundToFolder)
+	if !namesNeedHistory || len(o.Policy.Config.Overrides) == 0 || o.Change.Staged || !o.Change.HasBase() || !o.Change.Repo.IsShallow() {
 		return nil
 	}
 	layout.Search = ""

@@ -33,12 +33,13 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	if !cfg.HasPlaces() && len(r.Subjects()) == 0 {
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}
-	if len(layout.Patterns) == 0 && !slices.ContainsFunc(r.Subjects(), r.InPlace) && !slices.ContainsFunc(r.Subjects(), r.Provisional) {
+	needsHistory := len(layout.Patterns) > 0 || slices.ContainsFunc(r.Subjects(), r.InPlace) || slices.ContainsFunc(r.Subjects(), r.Provisional)
+	if !needsHistory && layout.Provisional { // with coverage: full, the history also has the names
 		return r, func() error { return nil }, nil
 	}
 	published, close, err := OpenPublished(ctx, cfg, base)
-	if LacksGit(err) && layout.Dir != "" {
-		return r, func() error { return nil }, nil // the embedded layout needs no git
+	if LacksGit(err) && (layout.Dir != "" || !needsHistory) {
+		return r, func() error { return nil }, nil // version files need no git
 	}
 	if err != nil {
 		return nil, nil, err
