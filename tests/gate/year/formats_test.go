@@ -52,6 +52,35 @@ func renderJSONSchema(p *project, name string, fields []field) string {
 // joinJSON puts the commas first, so that a new field does not change the line above.
 func joinJSON(lines []string) string { return "\n  " + strings.Join(lines, "\n, ") + "\n" }
 
+// asyncAPIHeaders has the start of a document in each major version. The argument is the message's name.
+var asyncAPIHeaders = []string{`asyncapi: 2.6.0
+info: {title: %[1]s, version: 1.0.0}
+channels:
+  %[1]s: {subscribe: {message: {$ref: "#/components/messages/event"}}}
+`, `asyncapi: 3.0.0
+info: {title: %[1]s, version: 1.0.0}
+operations:
+  send: {action: send, channel: {$ref: "#/channels/events"}}
+channels:
+  events: {address: %[1]s, messages: {event: {$ref: "#/components/messages/event"}}}
+`}
+
+func renderAsyncAPI(d document) string {
+	const components = `components:
+  messages:
+    event:
+      name: %[1]s
+      payload:
+        type: object
+        properties:
+`
+	text := fmt.Sprintf(d.header+components, d.name)
+	for _, f := range last(d.versions) {
+		text += fmt.Sprintf("          %s: {type: %s}\n", f.name, f.typeName("integer"))
+	}
+	return text
+}
+
 func renderProtobuf(p *project, name string, fields []field) string {
 	var imports, body strings.Builder
 	imported := map[*schema]bool{}

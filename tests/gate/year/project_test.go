@@ -36,6 +36,7 @@ type project struct {
 	format        format
 	root, readme  string
 	events, types []*schema
+	documents     []document
 	lastID        int
 }
 
@@ -43,6 +44,13 @@ type schema struct {
 	name, folder string
 	versions     [][]field
 	published    bool
+}
+
+// A document is an AsyncAPI document with one message. A document is edited in place in every layout.
+type document struct {
+	*schema
+	header   string
+	isInRoot bool // the document lies among the schemas, and moves with the root
 }
 
 // A field is optional. Its type is string by default.
@@ -75,6 +83,9 @@ func newProject(seed int) *project {
 		event.add(field{name: p.newName("field"), shared: p.types[0]})
 		p.events = append(p.events, event)
 	}
+	if seed%2 == 1 { // in the other years, evctl init sees no document
+		p.addDocument()
+	}
 	return p
 }
 
@@ -95,6 +106,9 @@ func (p *project) publish() {
 	for _, event := range p.events {
 		event.published = true
 	}
+	for _, d := range p.documents {
+		d.published = true
+	}
 }
 
 func (s *schema) expand(pattern string, version int) string {
@@ -104,6 +118,14 @@ func (s *schema) expand(pattern string, version int) string {
 // file returns the path of a version, relative to the root.
 func (p *project) file(s *schema, version int) string {
 	return s.expand(p.layout.schema, version) + p.format.extension
+}
+
+// documentPath returns the path of a document in the repository.
+func (p *project) documentPath(d document) string {
+	if d.isInRoot {
+		return path.Join(p.root, d.name+".yaml")
+	}
+	return path.Join("services", d.name, "asyncapi.yaml")
 }
 
 // files returns the project's texts by path. In a layout without versions, the last version overwrites the others.
@@ -117,16 +139,31 @@ func (p *project) files() map[string]string {
 			files[path.Join(p.root, s.expand(p.layout.example, 1))] = fmt.Sprintf("{%q: \"a\"}\n", s.versions[0][0].name)
 		}
 	}
+	for _, d := range p.documents {
+		files[p.documentPath(d)] = renderAsyncAPI(d)
+	}
 	return files
 }
 
-// filesWithBreak returns the texts with a break in a published event, and the path of the broken file. The model does not change.
+// filesWithBreak returns the texts with a break in a published event or document, and the path of the broken file.
+// The model does not change.
 func (p *project) filesWithBreak() (files map[string]string, broken string) {
-	event := pick(p.random, slices.DeleteFunc(slices.Clone(p.events), func(s *schema) bool { return !s.published }))
-	original := *event
-	defer func() { *event = original }()
-	event.retype(0)
-	return p.files(), path.Join(p.root, p.file(event, len(event.versions)))
+	type target struct {
+		*schema
+		path string
+	}
+	var targets []target
+	for _, event := range p.events {
+		targets = append(targets, target{schema: event, path: path.Join(p.root, p.file(event, len(event.versions)+1))})
+	}
+	for _, d := range p.documents {
+		targets = append(targets, target{schema: d.schema, path: p.documentPath(d)})
+	}
+	chosen := pick(p.random, slices.DeleteFunc(targets, func(t target) bool { return !t.published }))
+	original := *chosen.schema
+	defer func() { *chosen.schema = original }()
+	chosen.retype(0)
+	return p.files(), chosen.path
 }
 
 func last[T any](items []T) T { return items[len(items)-1] }

@@ -106,6 +106,11 @@ type finding struct {
 // isOwn reports whether evctl attributes the finding to the pull request. The JSON report also keeps the base branch's findings.
 func (f finding) isOwn() bool { return f.Baseline == nil && (f.Accepted == nil || f.Accepted.New) }
 
+// isUnmatchedPath reports whether the finding is the warning for a configured path without files.
+func (f finding) isUnmatchedPath() bool {
+	return f.Rule == "registry/not-checked" && f.Severity == "warning" && f.Location.File == "evctl.yaml"
+}
+
 func (r *repository) check() report {
 	jsonFile, commentFile := filepath.Join(r.home, "report.json"), filepath.Join(r.home, "comment.md")
 	text, exitCode := r.run(r.binary, "check", "-f", "text", "-f", "json="+jsonFile, "-f", "markdown="+commentFile)

@@ -19,6 +19,8 @@ var steps = []step{
 	{name: "a moved folder", change: (*project).moveFolder},
 	{name: "an accepted removal", change: (*project).removeEvent, accepted: true},
 	{name: "an accepted change of a type", change: (*project).retypeField, accepted: true},
+	{name: "a new AsyncAPI document", change: (*project).addDocument},
+	{name: "an optional field in an AsyncAPI document", change: (*project).addDocumentField},
 	{name: "a README", change: (*project).editReadme},
 }
 
@@ -44,6 +46,18 @@ func (p *project) addEvent() {
 
 func (p *project) addField() {
 	p.pickEvent().add(field{name: p.newName("field")})
+}
+
+func (p *project) addDocument() {
+	d := document{schema: p.newSchema("message", ""), header: pick(p.random, asyncAPIHeaders), isInRoot: p.random.IntN(2) == 0}
+	p.documents = append(p.documents, d)
+}
+
+func (p *project) addDocumentField() {
+	if len(p.documents) == 0 {
+		p.addDocument()
+	}
+	pick(p.random, p.documents).add(field{name: p.newName("field")})
 }
 
 // shareType uses a shared type in an event. The type is new, or gets a field if files are edited in place.

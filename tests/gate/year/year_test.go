@@ -84,8 +84,15 @@ func (y year) checkPullRequest(s step) {
 		y.t.Fatalf("the pull request exits with %d:\n%s", result.exitCode, result.text)
 	}
 	diff := y.git("diff", "--unified=0", "main")
+	layout := y.project.layout
+	leavesFirstRoot := y.project.root != layout.root && strings.Contains(diff, "diff --git a/"+layout.root+"/")
+	isSilent := !s.accepted
 	for _, f := range result.Findings {
-		if f.isOwn() && !(s.accepted && f.Accepted != nil && strings.Contains(diff, f.Location.File)) {
+		switch {
+		case !f.isOwn(), s.accepted && f.Accepted != nil && strings.Contains(diff, f.Location.File):
+		case leavesFirstRoot && layout.hasVersions() && f.isUnmatchedPath():
+			isSilent = false // only the move that empties the pattern of evctl init gets the warning
+		default:
 			y.t.Errorf("unexpected finding: %s: %s: %s [%s]", f.Location.File, f.Severity, f.Message, f.Rule)
 		}
 	}
@@ -94,7 +101,7 @@ func (y year) checkPullRequest(s step) {
 			y.t.Fatalf("the comment names %s, which the pull request does not change:\n%s", name, result.comment)
 		}
 	}
-	if !s.accepted && strings.Count(result.text, "\n") > 3 {
+	if isSilent && strings.Count(result.text, "\n") > 3 {
 		y.t.Errorf("the passing check prints more than three lines:\n%s", result.text)
 	}
 }
@@ -102,6 +109,7 @@ func (y year) checkPullRequest(s step) {
 // checkPlantedBreak adds a break to the pull request, requires that the break is stopped, and removes the break.
 func (y year) checkPlantedBreak() {
 	files, broken := y.project.filesWithBreak()
+	y.t.Logf("planted break: %s", broken)
 	y.write(files)
 	result := y.check()
 	found := slices.ContainsFunc(result.Findings, func(f finding) bool {
