@@ -113,3 +113,18 @@ func FuzzJSON(f *testing.F) {
 		}
 	})
 }
+
+func TestAChangeHasOneOriginInAFileAndInItsImporter(t *testing.T) {
+	old, new := jsonSchema(`{"properties":{"a":{}}}`), jsonSchema(`{"properties":{"a":{},"b":{}}}`)
+	importer := func(shared *evctl.Schema) *evctl.Schema {
+		s := schema(txtar.File{Name: "list.json", Data: []byte(`{"items":{"$ref":"s.json"}}`)})
+		s.Refs = map[string]*evctl.Schema{"s.json": shared}
+		return s
+	}
+	for _, pair := range [][2]*evctl.Schema{{old, new}, {importer(old), importer(new)}} {
+		c, _, err := Compare(t.Context(), compat.New(), pair[0], pair[1], evctl.Semantics{})
+		if err != nil || len(c.Changes) != 1 || c.Changes[0].Origin != "s.json#/properties/b" {
+			t.Errorf("%s: got %+v, %v", pair[1].File, c, err)
+		}
+	}
+}

@@ -196,8 +196,10 @@ func (w *walk) enums(at place, was, is statement) {
 
 // note lists a change that breaks nobody; was or is may be absent.
 func (w *walk) note(at place, words string, was, is statement) *difference {
+	s := cmp.Or(is, was)
 	d := &difference{Change: report.Change{
-		Kind: kindOf(was, is), Path: w.path(at, cmp.Or(is, was)), Summary: words + at.condition(), Breaks: []evctl.Direction{},
+		Kind: kindOf(was, is), Path: w.path(at, s), Summary: words + at.condition(), Breaks: []evctl.Direction{},
+		Origin: s.doc.File + "#" + s.doc.PointerTo(s.Node),
 	}}
 	if was.Node != nil {
 		d.Old = was.shown().String()
