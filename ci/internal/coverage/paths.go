@@ -23,7 +23,7 @@ func (c *classifier) unmatchedPaths() []check.Gap {
 			if _, err := fs.Stat(c.Change.Head.Files, glob); confined.Refused(err) {
 				cause, isWarning = err.Error(), false
 			}
-			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: cause, Remedy: "correct the path, or remove it", Unchanged: isWarning})
+			gaps = append(gaps, check.Gap{File: glob, At: at, Family: family, Cause: cause, Remedy: "correct the path; remove the entry only if its files were deleted", Unchanged: isWarning})
 		}
 	}
 	for _, i := range c.Registries.Head.Unmatched() {
