@@ -38,7 +38,7 @@ func (o Options) brokenFinding(b load.Broken) evctl.Finding {
 	at, message := b.At()
 	p := evctl.Position{File: o.relative(at.Filename), Line: at.Line, Column: at.Column}
 	if at.Filename == "" {
-		p = evctl.Position{File: path.Join(o.relative(o.Dir), "go.mod")}
+		p = o.goModPosition()
 	}
 	how := "was only partly analysed"
 	if b.Whole {

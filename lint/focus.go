@@ -72,10 +72,13 @@ func (d demand) plan(p *link.Program) *transaction.Account {
 	return account
 }
 
-// unfinished returns the places of the proofs for which the budget did not suffice.
+// unfinished returns the places of the proofs that ran out of steps or panicked.
 func unfinished(account *transaction.Account) (places []Place) {
 	for _, f := range account.Unfinished {
 		places = append(places, Place{Unfinished, f.Pos, "the budget of steps ran out in a proof about " + f.Display()})
+	}
+	for f, reason := range account.Failed {
+		places = append(places, Place{Kind: Failed, Position: f.Pos, Text: reason})
 	}
 	return places
 }

@@ -129,16 +129,19 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	}
 	slices.Sort(j.Folders)
 
+	var failed failures
+	runPart := func(name string, work func()) { failed.run(name, o.goModPosition(), work) }
 	account := d.plan(program) // the proofs that run below record their progress in the account
 	j.HasFacts = d.needsFacts(j.Folders)
 	if j.HasFacts {
-		j.Facts = facts.Collect(program, library)
+		runPart("routes and consumers", func() { j.Facts = facts.Collect(program, library) })
 	}
-	payloads := payload.Collect(program, slices.Concat(packages, dependencies))
+	var payloads []codefacts.Payload
+	runPart("payloads", func() { payloads = payload.Collect(program, slices.Concat(packages, dependencies)) })
 	isInDependency := func(p codefacts.Payload) bool { return !slices.Contains(j.Folders, path.Dir(p.Position.File)) }
 	j.Facts.Payloads = slices.DeleteFunc(payloads, isInDependency) // the payloads of dependencies are not checked
 
-	j.Findings, j.Uncovered = runRules(program, o.Confidence)
+	j.Findings, j.Uncovered = runRules(program, o.Confidence, runPart)
 	for _, a := range program.Settled() {
 		if a.Safe {
 			j.Safe = append(j.Safe, a.Answer)
@@ -148,7 +151,8 @@ func (m module) judge(keys []string, missing []load.Missing, library fs.FS, d de
 	j.ProofSteps = account.Needed
 	j.Uncovered = slices.Concat(j.Uncovered, testCode, truncated(program), unfinished(account))
 	if j.HasFacts { // after the rules, which share the tracer's caches
-		j.Facts.KafkaTopics = payload.KafkaTopics(program)
+		runPart("Kafka topics", func() { j.Facts.KafkaTopics = payload.KafkaTopics(program) })
 	}
+	failed.addTo(&j)
 	return j, nil
 }

@@ -21,6 +21,7 @@ const (
 	Unbuilt     PlaceKind = "unbuilt-files"       // in no build that was analysed
 	Truncated   PlaceKind = "truncated-functions" // with more effects than the analysis keeps
 	Unfinished  PlaceKind = "unfinished-proofs"   // a function with a proof for which the budget did not suffice
+	Failed      PlaceKind = "internal-errors"     // a proof, package or rule whose analysis has panicked
 )
 
 // A Place is code that the analysis did not cover, so that the absence of findings there proves nothing.

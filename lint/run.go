@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/cover"
+	"github.com/evctl/evctl/lint/internal/defect"
 	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/load"
@@ -134,17 +135,32 @@ func (m module) loadConfig() load.Config {
 // analyse runs the rules on one build.
 func (m module) analyse(ctx context.Context, config load.Config) (Result, error) {
 	o, known := m.options, m.known
+	var failed failures
 	loaded, err := load.Load(ctx, config, func(p *load.Package) {
-		m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
+		at := o.goModPosition() // the files of a dependency are outside the repository
+		if p.Own(p.Path) {
+			clause := p.Fset.PositionFor(p.Files[0].Package, false)
+			at = evctl.Position{File: o.relative(clause.Filename), Line: clause.Line, Column: clause.Column}
+		}
+		failed.run(p.Path, at, func() {
+			m.cache.put(p.Key, p.Faults, effects.Summarize(p, effects.Config{Catalog: known, Own: p.Own, File: o.relative, Sinks: m.sinks}))
+		})
 	})
 	packageKeys := m.cache.takeBuild()
 	if err != nil {
 		return Result{}, fmt.Errorf("load Go code: %w", err)
 	}
-	j, err := m.judgement(packageKeys, loaded, config.Salt, o.demand())
+	var j judgement
+	if failure := defect.Catch(func() { j, err = m.judgement(packageKeys, loaded, config.Salt, o.demand()) }); failure != nil {
+		// All verdicts need the linked program, so a panic in linking leaves none.
+		f := rules.Incomplete.At(o.goModPosition(), "not analysed: %v", failure)
+		f.Subject, f.Remedy, f.Confidence = o.relative(o.Dir), defect.Remedy, link.High.String()
+		j = judgement{Findings: []evctl.Finding{f}, Uncovered: []Place{{Kind: Failed, Position: f.Position, Text: f.Message}}}
+	}
 	if err != nil {
 		return Result{}, err
 	}
+	failed.addTo(&j)
 	r := Result{
 		Findings: j.Findings, Packages: len(j.Folders), Funcs: j.Funcs, Folders: j.Folders, Directives: j.Directives, Skipped: j.Skipped,
 		UnresolvedPublishes: j.Publishes, UnresolvedWrites: j.Writes, Safe: j.Safe, Uncovered: j.Uncovered, Sinks: map[string]string{},
@@ -229,13 +245,13 @@ func mergeSinkStatus(packages []*effects.Package) map[string]string {
 
 // Judge asks all rules, and returns the sorted findings of at least that confidence.
 func Judge(p *link.Program, least link.Confidence) []evctl.Finding {
-	found, _ := runRules(p, least)
+	found, _ := runRules(p, least, func(_ string, work func()) { work() })
 	return found
 }
 
 // runRules is like Judge, and also returns the places of the warnings below the confidence least.
-// An error below that confidence becomes an undecided answer.
-func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held []Place) {
+// An error below that confidence becomes an undecided answer. Each rule runs through runPart, which may confine a panic.
+func runRules(p *link.Program, least link.Confidence, runPart func(name string, work func())) (out []evctl.Finding, held []Place) {
 	report := func(f evctl.Finding, confidence link.Confidence) {
 		p.ApplyIgnores(&f) // first, so that a directive counts as used even if its finding is held back
 		switch {
@@ -251,7 +267,7 @@ func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held
 			held = append(held, Place{HeldBack, f.Position, fmt.Sprintf("%s (%s confidence): %s", f.Rule, confidence, f.Message)})
 		}
 	}
-	cover.Pair(p) // tells the program which handlers run behind each middleware that publishes
+	runPart("middleware", func() { cover.Pair(p) }) // tells the program which handlers run behind each middleware that publishes
 
 	// Two rules read the results of all other rules, so their checks run last.
 	var checkUndecided, checkUnusedIgnore rules.Check
@@ -263,7 +279,7 @@ func runRules(p *link.Program, least link.Confidence) (out []evctl.Finding, held
 		case rules.UnusedIgnore.ID:
 			checkUnusedIgnore = check
 		default:
-			check(p, report)
+			runPart(all[i].ID, func() { check(p, report) })
 		}
 	}
 	p.Answers = append(p.Answers, unfollowed(p)...)
@@ -288,6 +304,11 @@ func (o Options) missingLibraries(known *catalog.Catalog, missing []load.Missing
 		}
 	}
 	return out
+}
+
+// goModPosition returns the position of a finding about the whole module.
+func (o Options) goModPosition() evctl.Position {
+	return evctl.Position{File: path.Join(o.relative(o.Dir), "go.mod")}
 }
 
 // relative names a file or folder below the root with slashes; others stay

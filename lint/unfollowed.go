@@ -24,7 +24,7 @@ func unfollowed(p *link.Program) (out []link.Answer) {
 				out = append(out, link.Answer{
 					Question: link.PublishQuestion, Position: s.Pos, Subject: f.Subject(),
 					Reason: fmt.Sprintf("%s in %s may publish and was not followed", name, f.Name),
-					Remedy: "declare what the call does in lint.sinks or with a directive (docs/reference/sinks.md)",
+					Remedy: "declare what the call does in lint.sinks or with a directive; see evctl explain lint/undecided",
 				})
 			}
 		}

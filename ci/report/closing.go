@@ -111,7 +111,7 @@ func (t *text) family(f Family, findings []evctl.Finding) {
 // leavesDoubt reports whether a family has counted something that its verdict does not cover.
 func leavesDoubt(f Family) bool {
 	doubts := []string{
-		"undecided-calls", "undecided-verdicts", "unfinished-proofs", "unread", "unanalysed-files", "unordered-files",
+		"undecided-calls", "undecided-verdicts", "unfinished-proofs", "internal-errors", "unread", "unanalysed-files", "unordered-files",
 		"open-ends", "merged-topics", "unasked-versions",
 	}
 	return slices.ContainsFunc(doubts, func(name string) bool { return f.Counts[name] > 0 })

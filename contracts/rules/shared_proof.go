@@ -110,7 +110,7 @@ func replayTests(s *target, v *verdict.Sheet, visit func(i int, test proof)) {
 func replayOf(s *target, consumer int) proof {
 	named, run := s.Spec.Consumes[consumer].FullReplayTest, "evctl probe kafka://BROKER"
 	if hasGoCode(s) {
-		run = "the consumer's replay test (pavedroad/inbox/inboxtest)"
+		run = "the consumer's replay test (see evctl explain rfc/con-011)"
 	}
 	return proof{evidence.FullReplay, named.Evidence, named.MaxAge, s.Position("spec", "consumes", consumer, "fullReplayTest", "evidence"), "fullReplayTest.evidence", run}
 }

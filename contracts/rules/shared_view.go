@@ -80,7 +80,8 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	code := s.read.Code
 	gap := slices.IndexFunc(code.Findings, isGap)
 	open := slices.DeleteFunc(slices.Clone(code.Findings), func(f evctl.Finding) bool {
-		return f.Rule != "lint/undecided" || !slices.Contains(w.proofs, f.Path)
+		concernsClause := slices.Contains(w.proofs, f.Path) || f.Path == "internal-errors" // a failed part may hide any finding
+		return f.Rule != "lint/undecided" || !concernsClause
 	})
 	report := bestReport(s, w.names()...)
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })

@@ -106,6 +106,7 @@ func (w callWalker) declaredCall(callee *types.Func, call *ast.CallExpr) Value {
 	w.nameGenericModels(c)
 	site, ok := w.siteOf(c)
 	if !ok {
+		w.noteBuiltStatement(c)
 		return w.foreign.call(c)
 	}
 	if w.paved.isDeadRun(site.Notes, call) {

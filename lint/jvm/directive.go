@@ -61,7 +61,7 @@ func (j *judge) directiveFaults() (found []evctl.Finding) {
 			continue
 		}
 		f := rules.BadDirective.At(d.Pos, "//evctl:%s has no effect in Java and Kotlin, which have only //evctl:ignore and //evctl:event", verb)
-		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks ("+guide+")", link.High.String()
+		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks", link.High.String()
 		found = append(found, f)
 	}
 	// The two checks of Go directives run on a program that holds only these directives.

@@ -30,10 +30,12 @@ import (
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/defect"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
 )
 
 // Options say what to analyse.
@@ -67,6 +69,7 @@ type Result struct {
 	Analysed   []string          // the sources whose classes are up to date
 	Unanalysed []string          // the other sources of the modules, and the files that could not be read
 	Uncompiled []string          // those of Unanalysed that a build would give a fresh class
+	Unbuilt    []string          // those of Unanalysed that the build leaves out and the change does not touch
 	Unused     []int             // the indexes of the sinks that no code calls
 }
 
@@ -76,13 +79,37 @@ func IsSource(file string) bool { return project.IsSource(file) }
 // IsBuildFile reports whether a file describes a Maven or Gradle build.
 func IsBuildFile(file string) bool { return project.IsBuildFile(file) }
 
+// SameCode reports whether two sources differ only in indentation, empty lines, and comments other than directives.
+func SameCode(a, b string) bool { return slices.Equal(project.CodeLines(a), project.CodeLines(b)) }
+
 // Run analyses the Maven and Gradle modules below the root. A file that it cannot read is a finding.
-func Run(ctx context.Context, o Options) (Result, error) {
+func Run(ctx context.Context, o Options) (r Result, err error) {
 	files := confined.Dir(o.Root)
 	p := project.Find(files, o.Skips)
 	if len(p.Modules) == 0 {
 		return Result{}, nil
 	}
+	if failure := defect.Catch(func() { r, err = analyse(ctx, files, p, o) }); failure != nil {
+		return failedResult(p, failure), nil
+	}
+	return r, err
+}
+
+// failedResult makes each source undecided after a panic, because all classes are analysed as one program.
+func failedResult(p *project.Project, failure error) (r Result) {
+	for _, m := range p.Modules {
+		r.Modules = append(r.Modules, m.Dir)
+	}
+	for _, s := range p.Sources {
+		r.Unanalysed = append(r.Unanalysed, s.File)
+		r.Findings = append(r.Findings, fileFinding(rules.Undecided, s.File, "undecided: the analysis of Java and Kotlin failed: "+failure.Error(), defect.Remedy))
+	}
+	evctl.SortFindings(r.Findings)
+	return r
+}
+
+// analyse reads the classes of a project, and runs the rules.
+func analyse(ctx context.Context, files fs.FS, p *project.Project, o Options) (Result, error) {
 	if err := p.Read(ctx, files, project.Layout{Root: o.Root, Classes: o.Classes, Jars: o.Jars}); err != nil {
 		return Result{}, err
 	}
@@ -101,7 +128,7 @@ func Run(ctx context.Context, o Options) (Result, error) {
 	findings, extended := j.run()
 	r := Result{Findings: findings, Facts: codefacts.Seal(facts), Extended: extended, Safe: j.safe(), Directives: j.Program.Directives}
 	hasExcluded := dropSources(p, o.Excludes)
-	r.addCoverage(p, program, o.Required)
+	r.addCoverage(p, program, o)
 	if hasExcluded {
 		r.exclude(o.Excludes)
 	}

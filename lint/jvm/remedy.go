@@ -13,8 +13,7 @@ import (
 )
 
 const (
-	guide       = "docs/reference/java-kotlin.md"
-	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks (" + guide + ")" + orException
+	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks" + orException
 	orException = "; if a review shows that the code is correct, file an exception"
 )
 
@@ -31,7 +30,7 @@ func (j *judge) declareRemedy(a link.Answer) string {
 		if c.Kind == flow.MayWrite {
 			effect = catalog.Write
 		}
-		return fmt.Sprintf("add {match: %s, effect: %s} to lint.sinks, or the effect run if the method has none (%s)", c.Method, effect, guide) + orException
+		return fmt.Sprintf("add {match: %s, effect: %s} to lint.sinks, or the effect run if the method has none", c.Method, effect) + orException
 	}
 	return declareCall
 }
@@ -73,7 +72,7 @@ func (f framework) outboxRemedy() string {
 		spring:    "in the @Transactional method, save the event to an outbox table that a relay publishes, or raise an @Externalized event with Spring Modulith's registry",
 		quarkus:   "in the @Transactional method, fire an ExportedEvent of Debezium's outbox extension, or persist the event to an outbox table that a relay publishes",
 		micronaut: "in the @Transactional method, save the event with an outbox repository, and call the client from a @Scheduled relay",
-	}[f] + " (" + guide + ")"
+	}[f]
 }
 
 // listenerRemedy returns the remedy for a publish in a listener that runs after the commit.
@@ -81,5 +80,5 @@ func (f framework) listenerRemedy() string {
 	if f != spring {
 		return f.outboxRemedy()
 	}
-	return "add Spring Modulith's registry (spring-modulith-starter-jdbc) and wait for the send, or save the event to an outbox table in a BEFORE_COMMIT listener (" + guide + ")"
+	return "add Spring Modulith's registry (spring-modulith-starter-jdbc) and wait for the send, or save the event to an outbox table in a BEFORE_COMMIT listener"
 }

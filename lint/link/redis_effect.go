@@ -66,7 +66,7 @@ func (r *redisKeys) classifyAccess(access redisAccess, in *Func, e *Effect) {
 		}
 	case evalScript:
 		script := access.key // EVAL has its script in the place of a key
-		scripts := textFinder{r.graph, valueflow.IsScript}.find(script, in)
+		scripts := textFinder{graph: r.graph, accepts: valueflow.IsScript}.find(script, in)
 		if isUnknown := len(scripts) == 0; isUnknown || slices.ContainsFunc(scripts, r.scriptMaySend) {
 			e.setMayPublish("the script may send or queue a message")
 		}

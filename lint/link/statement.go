@@ -1,6 +1,8 @@
 package link
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -39,8 +41,8 @@ type sqlQuery struct {
 // classify sets the kind, verb and table of the query's effect. If the SQL is unknown and the library's
 // function is meant for writing, the effect keeps its kind.
 //
-// The result is a second effect for a read that may also write, or nil. A read may write if its SQL is unknown,
-// or if it runs stored code and returns no rows of a table, as SELECT place_order($1) does.
+// The result is a second effect for a read that may also write, or nil. A read may write if a writing statement
+// may reach it, or if it runs stored code and returns no rows of a table, as SELECT place_order($1) does.
 func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 	var statement sqltext.Statement
 	switch q.text.Kind {
@@ -61,9 +63,9 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 		}
 	case q.returnsRows: // the SQL is unknown here, so the texts that may reach the query decide
 		e.Kind = catalog.Read
-		statements := textFinder{g, isSQL}.find(q.text, q.in)
-		if !every(statements, onlyReads) { // every is false if no text was found
-			possibleWrite = e.asPossibleWrite("its statement is not known to be a read")
+		statements := textFinder{graph: g, accepts: isSQL, partial: true}.find(q.text, q.in)
+		if slices.ContainsFunc(statements, mayChangeData) {
+			possibleWrite = e.asPossibleWrite("a statement that writes may reach it")
 			possibleWrite.unknownSQL = true
 		}
 	}
@@ -80,11 +82,11 @@ func (e *Effect) asPossibleWrite(reason string) *Effect {
 
 func isSQL(text string) bool { return sqltext.Read(text).Verb != sqltext.Unknown }
 
-// onlyReads reports whether a statement neither writes nor merely runs stored code.
-func onlyReads(text string) bool {
+// mayChangeData reports whether a statement writes, or merely runs stored code.
+func mayChangeData(text string) bool {
 	statement := sqltext.Read(text)
 	if statement.Verb.Writes() {
-		return false
+		return true
 	}
-	return statement.Table != "" || !sqltext.RunsCode(text)
+	return statement.Table == "" && sqltext.RunsCode(text)
 }

@@ -11,12 +11,14 @@ import (
 type textFinder struct {
 	graph   *callGraph
 	accepts func(text string) bool // selects the whole texts, such as statements; a rejected constant is a fragment
+	partial bool                   // a path with an unknown text does not discard the texts of the other paths
 }
 
 // maxTextDepth bounds the calls and variables that are followed to a text.
 const maxTextDepth = 6
 
-// find returns the texts of a value of the function in. It returns nil if the text is unknown on some path.
+// find returns the texts of a value of the function in. Unless the finder is partial,
+// it returns nil if the text is unknown on some path.
 func (f textFinder) find(v effects.Value, in *Func) []string { return f.findAtDepth(v, in, 0) }
 
 // findAtDepth is find for a search that has already followed depth calls and variables.
@@ -57,11 +59,11 @@ func (f textFinder) storedIn(slot string) []string {
 func (f textFinder) passedTo(callee *Func, index, depth int) []string {
 	var texts []string
 	for _, s := range f.graph.callers[callee] {
-		if index >= len(s.Args) {
-			return nil
+		var passed []string
+		if index < len(s.Args) {
+			passed = f.findAtDepth(s.Args[index], s.In, depth+1)
 		}
-		passed := f.findAtDepth(s.Args[index], s.In, depth+1)
-		if len(passed) == 0 {
+		if len(passed) == 0 && !f.partial {
 			return nil // one caller passes an unknown text
 		}
 		texts = append(texts, passed...)
@@ -80,7 +82,7 @@ func (f textFinder) returnedBy(call *Site, depth int) []string {
 		texts = append(texts, f.storedIn(valueflow.Result(t.Key))...)
 		for _, result := range t.Returns {
 			returned := f.findAtDepth(result, t.Func, depth+1)
-			if len(returned) == 0 {
+			if len(returned) == 0 && !f.partial {
 				return nil // one return has an unknown text
 			}
 			texts = append(texts, returned...)
@@ -94,7 +96,7 @@ func (f textFinder) inParts(v effects.Value, in *Func, depth int) []string {
 	var texts []string
 	for _, part := range v.Parts {
 		found := f.findAtDepth(part, in, depth+1)
-		if len(found) == 0 && isBranchMerge(v) {
+		if len(found) == 0 && isBranchMerge(v) && !f.partial {
 			return nil // one branch has an unknown text
 		}
 		texts = append(texts, found...)

@@ -25,9 +25,9 @@ const (
 const (
 	useOutbox = "insert the event into an outbox in the transaction of the write; " +
 		"if the two may disagree, file an exception"
-	declareCall   = "declare what the call does in lint.sinks or with a directive (docs/reference/sinks.md)"
+	declareCall   = "declare what the call does in lint.sinks or with a directive; see evctl explain lint/undecided"
 	declareOutbox = "if a relay elsewhere drains the table, " +
-		"declare the function that writes it with //evctl:outbox (docs/reference/sinks.md)"
+		"declare the function that writes it with //evctl:outbox; see evctl explain lint/undecided"
 	declareReadOnly = "begin the transaction as read-only, or publish through an outbox"
 )
 

@@ -15,6 +15,8 @@ import (
 	"sync"
 
 	"golang.org/x/sync/errgroup"
+
+	"github.com/evctl/evctl/lint/internal/defect"
 )
 
 // A checker provides the types of packages, each after its imports, and calls the visitor.
@@ -86,7 +88,9 @@ func (k *checker) provide(ctx context.Context, u *unit) error {
 	case u.ImportPath == "unsafe":
 		u.types = types.Unsafe
 	case u.origin == fromSource:
-		k.check(u, source)
+		if err := defect.Catch(func() { k.check(u, source) }); err != nil {
+			k.noteUnread(u, []error{err})
+		}
 	case len(u.files()) > 0: // restore fills the package later, from its own entry or from those of its importers
 		u.types = emptyPackage(u)
 	}
@@ -169,7 +173,7 @@ func isFollowUp(err error) bool {
 	return errors.As(err, &e) && strings.Contains(e.Msg, "invalid type)")
 }
 
-// noteUnread records an own package of which no file could be parsed. A missing
+// noteUnread records an own package that could not be parsed or checked at all. A missing
 // import and a folder with only test files are not broken.
 func (k *checker) noteUnread(u *unit, errs []error) {
 	failsToList := u.Error != nil && !u.DepOnly // go list reports an error for a package that matches a pattern

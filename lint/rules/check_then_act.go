@@ -43,7 +43,7 @@ func checkCheckThenAct(p *link.Program, report func(evctl.Finding, link.Confiden
 			f.Name, lookup.Sink, insert.Sink)
 		finding = f.About(finding, lookup, insert)
 		finding.Path = insert.Sink // the name of the library function that inserts, such as sql.DB.Exec
-		finding.Remedy = "add a unique constraint and insert with ON CONFLICT DO NOTHING; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
+		finding.Remedy = "make the key unique in the store, insert it first, and treat a conflict as a duplicate"
 		report(finding, raceConfidence(lookup, insert))
 	}
 }

@@ -18,10 +18,9 @@ event stream then disagree: an order is never shipped, or an order is shipped th
 only reverses the problem, and retrying both steps publishes twice. The failure appears under load and during deploys,
 and rarely in tests.
 
-Insert the event into an outbox table in the transaction that writes the state, and let a relay publish it.
+Insert the event into an outbox in the transaction that writes the state, and let a relay publish it.
 Validate the event before the insert, as ` + "`lint/event-not-validated`" + ` describes.
-For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
-provides the table, the insert and the relay.
+` + outboxByStore + `
 Alternatively, derive the events from the table with change data capture.
 
 Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
@@ -56,7 +55,7 @@ writes, the worst verdict counts. An undecided publish is reported as ` + "`lint
 | A helper takes one step only when it fails, and returns what another function makes of the error, as in ` + "`return h.reject(err)`" + `. | undecided |
 | One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |
 | SQL runs a ` + "`DO`" + ` block or a function that is not built in, except in a query that returns a table's rows. | undecided |
-| A query's text is not a constant, unless every text that lint finds for the query only reads. | undecided |
+| A query's text is not a constant, and one of the texts that may reach it writes. If lint finds no such text, a call that returns rows is a read. | undecided |
 | One step depends on a function that tests the other step's error, and lint cannot tell what the result means. Lint understands the package's own functions and a library's ` + "`Is…`" + ` functions. | undecided |
 | A loop, here or in a callee, calls a list of functions. One function writes and another publishes. | undecided |
 | The steps are under opposite tests of a field, a call's result or a variable that other code may change. | undecided |
@@ -72,6 +71,7 @@ or by its name together with a relay that drains it. Code that reaches a broker 
 
 The fingerprint of a finding depends on the callee, and on the constants and the repository's types among the arguments.
 A call that moves within its function keeps its fingerprint, and a call with another topic gets a new one.
+A known call stays known when it moves across the commit, or into a function that is called in its place.
 An exception that matches by subject covers every call in the function.
 
 ## Indirect publishes
@@ -81,6 +81,7 @@ An exception that matches by subject covers every call in the function.
 | stores a function in a field, variable, slice or map, directly or through a constructor or an option | It resolves a call to every function stored there. A field is tracked per type, not per instance. |
 | looks up a handler in a map | It compares constant keys. If the key is unknown and only some handlers publish, confidence is low. |
 | queues a closure without data parameters, such as an after-commit hook or a pool's job | It counts the publish where the closure is queued, outside the transaction. |
+| gives a helper a closure that publishes, such as one that a transaction's callback returns | It reports the publish in the closure, so each user of the helper has a finding. |
 | sends on a channel | It counts a publish if a receiver uses the value and then publishes. A wake-up signal, or a row id for an outbox relay, does not count. |
 | writes a GORM model | It follows the model's ` + "`Before…`" + ` and ` + "`After…`" + ` hooks in the statement's transaction, except with ` + "`UpdateColumn`" + ` and ` + "`SkipHooks`" + `. |
 
@@ -170,7 +171,7 @@ func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)
 		}
 		f := DualWrite.At(pair.Publish.Site.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 			pair.Name, pair.Write.Object(), pair.Write.Sink, pair.Publish.Sink)
-		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		f.Remedy = "insert the event into an outbox in the same transaction as the write, and let a relay publish it; see evctl explain lint/dual-write"
 		if onlyBroadcasts(pair) {
 			f.Severity = evctl.Warning
 		}

@@ -113,7 +113,7 @@ func (c *routeCheck) add(r registration, e *link.Effect, format string) {
 	finding := handler.About(HandlerIgnoresIdempotencyKey.At(e.Site.Pos, format, handler.Name, route, e.Sink), e)
 	finding.Severity, finding.Path, finding.Routes = r.severity(e), e.Sink, r.Patterns()
 	finding.Related = append(finding.Related, evctl.Related{Position: r.site.Pos, Message: "the route"})
-	finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
+	finding.Remedy = "read Idempotency-Key and insert it in the transaction that creates the record"
 	confidence := e.Confidence
 	if r.usesPavedRoad {
 		finding.Remedy = "pass the handler through the middleware's Handle"

@@ -23,7 +23,7 @@ This rule also reports each package that does not type-check, at its first error
 the package or imports it, or if the base branch's package type-checks; otherwise as a warning. Such a package is
 analysed as far as possible, and findings in the rest of it can be missed.
 
-With ` + "`lint.jvm.enabled`" + `, a Java or Kotlin source without a fresh class is an error of this rule: compile first. So is a
+With ` + "`lint.jvm.enabled`" + `, a Java or Kotlin source without a fresh class is an error of this rule (one that the build leaves out, only if it changes): compile first. So is a
 class file or a jar that cannot be read, which is a warning without that key.
 
 A function that exceeds a limit of the analysis is a warning too: more than 2,000 calls, more than 200 levels of
@@ -47,6 +47,7 @@ are always present. The other counts appear only if they are not zero.
 | ` + "`skipped-test-packages`" + ` | packages that no other code imports, under a folder such as ` + "`test`" + `, ` + "`e2e`" + `, ` + "`testutil`" + ` or ` + "`mocks`" + ` |
 | ` + "`truncated-functions`" + ` | functions that use more tables or database handles than lint tracks: 4 for one call, and 24 in all |
 | ` + "`unfinished-proofs`" + ` | functions whose transactions were not followed within ` + "`lint.proof-steps`" + ` |
+| ` + "`internal-errors`" + ` | proofs, packages and rules whose analysis failed through a defect of evctl; each is undecided |
 | ` + "`unbuilt-files`" + ` | files in none of the analysed builds, such as those tagged ` + "`ignore`" + ` |
 | ` + "`unanalysed-files`" + ` | files in other languages that import a broker's client and were not read |`,
 }

@@ -67,7 +67,7 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 	f := NotAnalysed.At(evctl.Position{File: file, Line: line}, "this %s file uses %s and was not analysed", language, client)
 	f.Subject, f.Remedy = file, "review its writes and publishes manually"
 	if language == "Java" || language == "Kotlin" {
-		f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check (docs/reference/java-kotlin.md)"
+		f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check"
 	}
 	return f, true
 }

@@ -27,7 +27,7 @@ func checkOutboxNeverEmptied(p *link.Program, report func(evctl.Finding, link.Co
 		f := e.Site.In
 		finding := f.About(OutboxNeverEmptied.At(e.Site.Pos, "%s reads %s for a relay, but nothing removes its rows", f.Name, e.Table), e)
 		finding.Path = e.Table
-		finding.Remedy = "delete rows after publishing them, or drop old partitions; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		finding.Remedy = "delete rows after publishing them, or drop old partitions"
 		report(finding, link.Medium) // a job outside the repository may remove them
 	}
 }

@@ -28,7 +28,7 @@ func checkOutboxSkipLocked(p *link.Program, report func(evctl.Finding, link.Conf
 		finding := f.About(outboxSkipLocked.At(e.Site.Pos, "%s takes rows of %s with SKIP LOCKED, so two relays can publish an aggregate's events out of order",
 			f.Name, e.Table), e)
 		finding.Path = e.Table
-		finding.Remedy = "claim a bucket with SKIP LOCKED, then read its rows in order; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		finding.Remedy = "claim a bucket with SKIP LOCKED, then read its rows in order"
 		report(finding, e.Confidence)
 	}
 }

@@ -18,9 +18,7 @@ responds, so a slow broker slows the database.
 Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
 the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
 Validate the event before the insert, as ` + "`lint/event-not-validated`" + ` describes.
-For Go and PostgreSQL, [pavedroad/outbox](https://github.com/evctl/evctl/blob/main/docs/library/outbox.md)
-provides the table, the insert and the relay.
-
+` + outboxByStore + `
 The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and
 through functions that begin or commit it elsewhere. The finding is reported in the innermost function that has both the
 transaction and the publish. This rule applies if that function begins the transaction, receives it, or is only called
@@ -35,10 +33,7 @@ func checkPublishInTx(p *link.Program, report func(evctl.Finding, link.Confidenc
 			continue
 		}
 		f := PublishInTx.At(pair.Publish.Site.Pos, "%s publishes (%s) before the transaction commits", pair.Name, pair.Publish.Sink)
-		if pair.Write != nil { // nil if lint knows only that a transaction is open
-			f.Message += "; the transaction writes " + pair.Write.Object() + " (" + pair.Write.Sink + ")"
-		}
-		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		f.Remedy = "insert the event into an outbox in the same transaction, and let a relay publish it after the commit; see evctl explain lint/publish-in-tx"
 		report(pair.About(f), pair.Confidence())
 	}
 }

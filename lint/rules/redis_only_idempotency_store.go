@@ -51,7 +51,7 @@ func checkKeyStore(f *link.Func, report func(evctl.Finding, link.Confidence)) {
 	}
 	finding := f.About(RedisOnlyIdempotencyStore.At(claim.Site.Pos, "%s stores idempotency keys only in a cache (%s)", f.Name, claim.Sink), claim)
 	finding.Path = claim.Sink
-	finding.Remedy = "insert the key into a table, in the transaction that does the work; see evctl's pavedroad/idempotency (docs/library/idempotency.md)"
+	finding.Remedy = "insert the key into a table, in the transaction that does the work"
 	report(finding, confidence)
 }
 

@@ -24,7 +24,7 @@ In a loop, the write of an earlier item counts. A status that is not known, such
 }
 
 func checkRefusalCommitsWrites(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back (docs/upgrading.md#move-from-wrap)`
+	const remedy = `replace Wrap with Handle("operation", handler), under which a refusal rolls back`
 	for _, h := range proofsOf(p).handlers {
 		refusal := h.writes.Refusal // a refusing response that follows a write
 		usesWrap := h.Deprecated

@@ -26,7 +26,7 @@ func checkRelayHighWaterMark(p *link.Program, report func(evctl.Finding, link.Co
 		finding := f.About(relayHighWaterMark.At(c.Read.Site.Pos, "%s reads %s above the last published %s, so the relay skips a row that commits late",
 			f.Name, c.Read.Table, c.Column), c.Read)
 		finding.Path = c.Read.Table
-		finding.Remedy = "select the pending rows, and delete or mark each one after publishing it; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		finding.Remedy = "select the pending rows, and delete or mark each one after publishing it"
 		report(finding, c.Read.Confidence)
 	}
 }

@@ -36,7 +36,7 @@ func checkRelayMarksUnsent(p *link.Program, report func(evctl.Finding, link.Conf
 		}
 		finding := f.About(RelayMarksUnsent.At(mark.Site.Pos, "%s marks an event as sent (%s) %s (%s)", f.Name, mark.Sink, why, publish.Sink), publish, mark)
 		finding.Path = mark.Sink
-		finding.Remedy = "mark the row once the broker has confirmed the event; see evctl's pavedroad/outbox (docs/library/outbox.md)"
+		finding.Remedy = "mark the row once the broker has confirmed the event"
 		confidence := min(mark.Confidence, publish.Confidence)
 		if relay.MayMissRow(mark, publish) {
 			confidence = link.Low

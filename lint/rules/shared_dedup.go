@@ -12,7 +12,7 @@ import (
 )
 
 // useInbox is the remedy for a consumer that does not deduplicate reliably.
-const useInbox = "insert the message's id into an inbox table, in the transaction that does the work; see evctl's pavedroad/inbox (docs/library/inbox.md)"
+const useInbox = "insert the message's id into an inbox table, in the transaction that does the work"
 
 // isDeduplicated reports whether the function that does the work remembers the messages that it has handled.
 // The function or a callee may use an inbox table, a cache, or an insert that detects a duplicate.

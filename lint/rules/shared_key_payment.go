@@ -41,7 +41,7 @@ func missingKey(request *link.Effect, severity evctl.Severity) keyVerdict {
 	case notes[note.Instead] != "":
 		v.remedy = "call " + notes[note.Instead] + " with " + stableKey
 	case notes[note.NoKey] != "":
-		v.remedy = "the SDK takes no key for this call: store the attempt under a unique id first, ask the vendor for the outcome before any repeat, and then file an exception (docs/reference/exceptions.md)"
+		v.remedy = "the SDK takes no key for this call: store the attempt under a unique id first, ask the vendor for the outcome before any repeat, and then file an exception"
 	case notes[note.KeyName] != "":
 		v.remedy += ", as " + notes[note.KeyName]
 	}

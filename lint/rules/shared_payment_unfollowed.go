@@ -55,7 +55,7 @@ func unfollowedCalls(p *link.Program, s *link.Site) (answers []link.Answer) {
 			"lint the module that implements it together with this one, or review its key and file an exception"))
 	} else if name := uncataloguedPayment(p.ForeignCallee(s)); name != "" && !leadsTo(s, catalog.Mutate) {
 		answers = append(answers, undecidedPayment(s, name+" is named like a payment, and its SDK is not in the catalogue, so its idempotency key was not checked",
-			"declare the call with a sink (docs/reference/sinks.md), or review its key and file an exception"))
+			"declare the call in lint.sinks, or review its key and file an exception"))
 	}
 	if paysForCallers(p, s) && p.Escapes(s.In.Key) {
 		answers = append(answers, undecidedPayment(s, s.In.Name+" is given the parameters of a payment, and is used as a value whose calls were not followed", callDirectly))

@@ -45,10 +45,11 @@ func proofsOf(p *link.Program) proofs {
 	})
 }
 
-// awaitsProof reports whether an unfinished proof may hide a finding of a rule in a file.
+// awaitsProof reports whether an unfinished or failed proof may hide a finding of a rule in a file.
 func awaitsProof(p *link.Program, rule, file string) bool {
 	isInFile := func(f *link.Func) bool { return f.Pos.File == file }
-	return codefacts.NeedsProofs(rule) && slices.ContainsFunc(transaction.AccountOf(p).Unfinished, isInFile)
+	account := transaction.AccountOf(p)
+	return codefacts.NeedsProofs(rule) && (len(account.Failed) > 0 || slices.ContainsFunc(account.Unfinished, isInFile))
 }
 
 // middlewareCover tells whether the idempotency middleware keeps a record of a route's requests,

@@ -20,10 +20,11 @@ Each of these calls gets one of three answers: safe, with a reason that ` + "`-v
 another rule; or undecided. The message says what could not be followed. An error that is below
 ` + "`lint.min-confidence`" + ` is undecided too.
 
-In a changed function the finding is a warning, even if the base branch or the baseline has it. A run over the whole
-repository reports those in other functions as notes. Lint shows no tick while a call is undecided.
+The finding is a warning for the change that brings it, and later changes inherit it. A run over the whole
+repository reports the old ones as notes. Lint shows no tick while a call is undecided.
 
 Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).
+Put ` + "`//evctl:publish`, `//evctl:outbox` or `//evctl:store`" + ` into the doc comment of your own function, or list a library's function under ` + "`lint.sinks`" + `.
 Add a directive without other edits to its file: the change then inherits what the directive shows in old code.
 As with any inherited finding, ` + "`evctl check --all`" + ` counts it until it is fixed.
 If a review shows that the code is correct, file an exception.
@@ -31,10 +32,13 @@ If a review shows that the code is correct, file an exception.
 The pages of ` + "`lint/dual-write`" + `, ` + "`lint/outbox-wrong-handle`" + ` and ` + "`lint/missing-idempotency-key`" + ` list their undecided cases.
 A proof of transactions is also undecided if the [budget of steps](https://github.com/evctl/evctl/blob/main/docs/reference/lint.md#the-budget-of-proofs) runs out.
 
+An internal error of evctl makes one proof, package or rule undecided, and the other verdicts stand. Every run names the
+failed part, and removes no baseline entry of lint. ` + "`GOTRACEBACK=system EVCTL_CACHE=off evctl lint`" + ` prints the stack trace for a bug report.
+
 ## Payloads
 
 The rule also reports a payload that lint cannot [compare with its schema](https://github.com/evctl/evctl/blob/main/docs/reference/go-types.md).
-The finding is a warning if the call is in a changed function, or the type is in a changed file. A call whose type is unknown is also a warning if the
+An old finding is a warning again if the change alters the JSON of a type in the file of the payload's type. A call whose type is unknown warns again if the
 change alters the JSON of any type: a field of a struct with JSON tags, a named type's definition, or a method such as ` + "`MarshalJSON`" + `.
 
 A directive such as ` + "`//evctl:event order.paid`" + ` on the payload's type decides these cases:

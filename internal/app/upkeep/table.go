@@ -43,7 +43,7 @@ func findTable(ctx context.Context, pool *pgxpool.Pool, schema string) (t table,
 	case !byTime:
 		return t, refuse("%s is not partitioned by RANGE (created_at), on a column of type timestamptz", t)
 	case !known:
-		return t, refuse("the columns of %s do not show whether a relay or a connector publishes it; see docs/operations/partitions.md", t)
+		return t, refuse("the columns of %s do not show whether a relay or a connector publishes it; see https://github.com/evctl/evctl/blob/main/docs/operations/partitions.md", t)
 	case standby:
 		return t, refuse("the server is a standby; connect to the primary")
 	case !owned:

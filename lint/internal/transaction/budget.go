@@ -28,13 +28,14 @@ type Budget struct {
 // An Account holds a program's budget, and the record of its use.
 type Account struct {
 	Budget
-	Unfinished []*link.Func // the functions that have an unfinished proof
-	Needed     int          // the steps of the finished runs
+	Unfinished []*link.Func          // the functions that have an unfinished proof
+	Failed     map[*link.Func]string // the functions whose proof has panicked, with the reason
+	Needed     int                   // the steps of the finished runs
 }
 
 // AccountOf returns the account of a program. A caller sets the budget before the rules run.
 func AccountOf(p *link.Program) *Account {
-	return link.Shared(p, func(*link.Program) *Account { return &Account{} })
+	return link.Shared(p, func(*link.Program) *Account { return &Account{Failed: map[*link.Func]string{}} })
 }
 
 func (b Budget) steps() int { return cmp.Or(b.Steps, codefacts.DefaultProofSteps) }

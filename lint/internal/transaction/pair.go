@@ -65,7 +65,7 @@ func (p Pair) limitToKnownWrite() Pair {
 	// The write goes to a table that is only guessed to be an outbox.
 	p.Verdict = undecided(
 		fmt.Sprintf("the outbox insert (%s) shares no transaction with the write of %s, which may be state or part of the outbox", p.Row.Sink, p.Write.Object()),
-		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)")
+		"write both through the same transaction, or declare the other function with //evctl:outbox or //evctl:store; see evctl explain lint/undecided")
 	return p
 }
 
@@ -83,6 +83,6 @@ func (x *codeIndex) limitToKnownOutbox(p Pair) Pair {
 	}
 	p.Verdict = undecided(
 		fmt.Sprintf("%s; it is not known to share a transaction with the write of %s", why, p.Write.Object()),
-		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store (docs/reference/sinks.md)")
+		"write both through the same transaction, or declare the function with //evctl:outbox or //evctl:store; see evctl explain lint/undecided")
 	return p
 }

@@ -1,10 +1,12 @@
 package transaction
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/defect"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -56,6 +58,13 @@ func Prove(p *link.Program, handlers []paved.Handler) ([]Pair, []Handling) {
 	}
 
 	x.scheduler.prove(proofs, account.total(len(p.Funcs)))
+	for _, proof := range proofs {
+		if proof.failure != nil {
+			reason := fmt.Sprintf("the proof of the transactions of %s failed: %v", proof.fn.Display(), proof.failure)
+			proof.giveUp(undecided(reason, defect.Remedy))
+			account.Failed[proof.fn] = reason
+		}
+	}
 	account.record(proofs, x.scheduler.needed())
 	return reportedPairs(results), handlings
 }
@@ -83,7 +92,10 @@ func (x *prover) pairProof(candidate Pair, result *pairResult) *proof {
 		pair, reported := x.settle(candidate, f, funcSet{})
 		pair = x.limitToKnownOutbox(pair.limitToKnownWrite())
 		pair.Verdict = x.unlessWaiting(pair.Verdict, p)
-		*result = pairResult{pair, reported}
+		*result = pairResult{pair: pair, reported: reported}
+	}
+	p.giveUp = func(v Verdict) {
+		*result = pairResult{pair: Pair{Write: candidate.Write, Row: candidate.Row, Verdict: v}, reported: true}
 	}
 	return p
 }
@@ -95,6 +107,7 @@ func (x *prover) handlerProof(h paved.Handler, result *Handling) *proof {
 		*result = x.handling(h)
 		result.Verdict = x.unlessWaiting(result.Verdict, p)
 	}
+	p.giveUp = func(v Verdict) { *result = Handling{Verdict: v, Effect: firstWriteOf(h)} }
 	return p
 }
 
@@ -130,11 +143,11 @@ func (x *prover) funcToBlame(unfinished []task) *link.Func {
 	return unfinished[0].fn
 }
 
-// record stores the number of steps that the proofs needed, and the functions whose proofs did not finish.
+// record stores the number of steps that the proofs needed, and the functions for whose proofs the budget did not suffice.
 func (a *Account) record(proofs []*proof, needed int) {
 	a.Needed = needed
 	for _, p := range proofs {
-		if !p.isFinished() && !slices.Contains(a.Unfinished, p.fn) {
+		if p.failure == nil && !p.isFinished() && !slices.Contains(a.Unfinished, p.fn) {
 			a.Unfinished = append(a.Unfinished, p.fn)
 		}
 	}

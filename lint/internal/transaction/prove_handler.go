@@ -36,8 +36,7 @@ func (x *prover) handling(h paved.Handler) Handling {
 	}
 	o, final := x.scheduler.outcomeOf(task{h.Func, purpose})
 	if !final { // the proof waits for the run, and unlessWaiting supplies the reason
-		firstWrite := h.Effects[slices.IndexFunc(h.Effects, isAnyWrite)]
-		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWrite}
+		return Handling{Verdict: Verdict{State: Undecided}, Effect: firstWriteOf(h)}
 	}
 
 	result := x.worstWrite(o)
@@ -61,6 +60,10 @@ func (x *prover) handling(h paved.Handler) Handling {
 			"name the method of the route, and pass a handler that needs a key through the middleware's Handle")
 	}
 	return result
+}
+
+func firstWriteOf(h paved.Handler) *link.Effect {
+	return h.Effects[slices.IndexFunc(h.Effects, isAnyWrite)]
 }
 
 // worstWrite returns the write of a handler that has the worst verdict. Among equal verdicts it prefers the first

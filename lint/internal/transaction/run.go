@@ -27,7 +27,8 @@ type run struct {
 // An outcome is the part of a run that proofs need. The whole run can take tens of megabytes.
 type outcome struct {
 	steps, limit int
-	finished     bool // a higher limit would change nothing
+	finished     bool  // a higher limit would change nothing
+	failure      error // the panic that ended the run
 
 	// pairs holds the judged pairs of a write and an outbox insert, by the call that leads to the insert.
 	pairs map[*link.Site][]Pair

@@ -125,12 +125,13 @@ func (r *run) write(c call, e *link.Effect, result valueSet) valueSet {
 }
 
 // hooksOf returns the methods of a model that an ORM calls in the transaction of a statement.
+// A hook that leads to no write, such as one that sets an id, changes no verdict and is left out.
 func hooksOf(s *link.Site) []link.Target {
 	if s.Notes[hooksNote] == "" {
 		return nil
 	}
-	runsOutsideTx := func(t link.Target) bool { return !t.Tx }
-	return slices.DeleteFunc(slices.Clone(s.Targets), runsOutsideTx)
+	isLeftOut := func(t link.Target) bool { return !t.Tx || !isRelevant(t.Func) }
+	return slices.DeleteFunc(slices.Clone(s.Targets), isLeftOut)
 }
 
 // statementHandle returns the handle that a statement runs on. If a transaction may reach the statement unseen, the

@@ -19,8 +19,9 @@ func (r *run) begin(c call, e *link.Effect) valueSet {
 		return r.allocate(abstractValue{kind: kindDerived, from: outer, savepoint: true})
 	}
 	assumePool(r.handle(c.beginsOn(e)))
-	u := &use{effect: e}
-	r.record(u, inTopFunction)
+	// The begin stays out of r.uses: it has no handle, and for a statement with hooks, e is the effect of the write.
+	u := &use{effect: e, goroutine: r.goroutine}
+	u.liftToStack(r.top, inTopFunction)
 	tx := r.allocate(abstractValue{kind: kindTx, begin: u})
 	r.open(tx[0])
 	return tx

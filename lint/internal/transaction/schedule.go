@@ -1,8 +1,10 @@
 package transaction
 
 import (
+	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/lint/internal/defect"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -28,10 +30,12 @@ type task struct {
 // A proof derives one verdict from the outcomes of tasks. The outcomes so far tell which further
 // tasks the proof needs, so the proof is evaluated again whenever one of its tasks ends.
 type proof struct {
-	fn       *link.Func // holds the call that the verdict is about
-	urgent   bool       // the proof goes first; see link.Program.Asks
-	evaluate func()     // computes and stores the verdict from the outcomes so far
-	waitsFor []task     // the unfinished tasks that the last evaluation needed
+	fn       *link.Func    // holds the call that the verdict is about
+	urgent   bool          // the proof goes first; see link.Program.Asks
+	evaluate func()        // computes and stores the verdict from the outcomes so far
+	waitsFor []task        // the unfinished tasks that the last evaluation needed
+	failure  error         // a panic in an evaluation or in a needed run; it voids the stored verdict
+	giveUp   func(Verdict) // replaces the stored verdict after a failure
 }
 
 // isFinished reports whether the last evaluation had all the outcomes that it needed.
@@ -51,6 +55,7 @@ type scheduler struct {
 func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
 	o := s.outcomes[t] // the zero outcome before the first attempt
 	final = s.isFinal(t)
+	s.current.failure = cmp.Or(s.current.failure, o.failure)
 	isGivenUp := final && t.purpose == forLookalike
 	if !o.finished && !isGivenUp {
 		s.current.waitsFor = append(s.current.waitsFor, t)
@@ -61,7 +66,7 @@ func (s *scheduler) outcomeOf(t task) (_ outcome, final bool) {
 // isFinal reports whether a further attempt at a task would give nothing new.
 func (s *scheduler) isFinal(t task) bool {
 	o := s.outcomes[t]
-	return o.finished || o.limit >= s.budget.ceiling(t)
+	return o.finished || o.failure != nil || o.limit >= s.budget.ceiling(t)
 }
 
 // prove spends at most total steps on the proofs. The urgent proofs go first, but leave a quarter
@@ -100,7 +105,9 @@ func (s *scheduler) advance(proofs []*proof, allowance int) (spent int) {
 			if limit <= lastLimit { // the steps that are left would take the run no further than its last attempt
 				return spent
 			}
-			s.outcomes[t] = s.execute(t, limit)
+			if err := defect.Catch(func() { s.outcomes[t] = s.execute(t, limit) }); err != nil {
+				s.outcomes[t] = outcome{failure: err}
+			}
 			spent += min(s.outcomes[t].steps, limit) // a run may overshoot its limit before it stops
 		}
 	}
@@ -151,7 +158,9 @@ func (s *scheduler) refresh(p *proof) {
 func (s *scheduler) evaluate(p *proof) {
 	s.current = p
 	p.waitsFor = nil
-	p.evaluate()
+	if err := defect.Catch(p.evaluate); err != nil {
+		p.failure = err
+	}
 }
 
 // needed returns the steps of the runs whose outcome is final.

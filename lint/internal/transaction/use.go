@@ -79,7 +79,7 @@ func goroutineOf(tx *abstractValue) int {
 	return tx.begin.goroutine
 }
 
-// isInLentTx reports whether a use surely runs in pavedroad's transaction. The use of a begin has no handle.
+// isInLentTx reports whether a use surely runs in pavedroad's transaction.
 func (u *use) isInLentTx() bool { return len(u.handle) > 0 && u.handle.every((*abstractValue).isLent) }
 
 // A useGroups joins the uses that one call of a function has on one table. Such uses may be

@@ -47,6 +47,7 @@ func use(run func(binary string)) error {
 // Install puts the binary into an existing folder, given by its absolute path, and returns the
 // binary's path. The working directory must be inside the module of the tests.
 func Install(dir string) (string, error) {
+	os.Setenv("GOTRACEBACK", "system") // lint then recovers from no panic; testscript sets the same
 	binary := filepath.Join(dir, "evctl")
 	os.Remove(binary) // an earlier link
 	if given := os.Getenv("EVCTL"); given != "" {
