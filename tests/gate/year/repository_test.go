@@ -39,6 +39,7 @@ func (r *repository) run(program string, args ...string) (output string, exitCod
 		"PATH=" + filepath.Dir(r.binary) + string(os.PathListSeparator) + os.Getenv("PATH"), // for the hook
 		"HOME=" + r.home,
 		"GIT_CONFIG_NOSYSTEM=1",
+		"GOTRACEBACK=system", // lint then recovers from no panic
 	}
 	text, err := command.CombinedOutput()
 	if command.ProcessState == nil {
@@ -89,6 +90,13 @@ func (r *repository) commit(message string) {
 	}
 }
 
+func (r *repository) merge(m merge) {
+	r.git("switch", "-q", "main")
+	for _, command := range m.commands {
+		r.git(strings.Fields(command)...)
+	}
+}
+
 // A report is the result of one evctl check, in three output formats.
 type report struct {
 	Findings      []finding
@@ -111,9 +119,10 @@ func (f finding) isUnmatchedPath() bool {
 	return f.Rule == "registry/not-checked" && f.Severity == "warning" && f.Location.File == "evctl.yaml"
 }
 
-func (r *repository) check() report {
+func (r *repository) check(flags ...string) report {
 	jsonFile, commentFile := filepath.Join(r.home, "report.json"), filepath.Join(r.home, "comment.md")
-	text, exitCode := r.run(r.binary, "check", "-f", "text", "-f", "json="+jsonFile, "-f", "markdown="+commentFile)
+	args := []string{"check", "-f", "text", "-f", "json=" + jsonFile, "-f", "markdown=" + commentFile}
+	text, exitCode := r.run(r.binary, append(args, flags...)...)
 	if exitCode > 1 {
 		r.t.Fatalf("evctl check exits with %d:\n%s", exitCode, text)
 	}

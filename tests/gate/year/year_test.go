@@ -3,6 +3,8 @@
 //
 //	go -C tests test -count=1 -timeout 1h ./gate/year -seeds 15 -steps 52
 //
+// A service in Go and one in Java have their own steps. The flags -code-seeds and -code-rounds give them more and longer years.
+//
 // To repeat one seed and keep its repository, add -first-seed N -seeds 1 -artifacts.
 package year
 
@@ -39,6 +41,7 @@ func TestHarmlessYear(t *testing.T) {
 				y.checkPullRequest(s)
 				y.checkPlantedBreak()
 				y.merge(m)
+				p.publish()
 				y.evctl("check", "--all") // the nightly job
 			}
 		})
@@ -119,12 +122,4 @@ func (y year) checkPlantedBreak() {
 		y.t.Fatalf("the break in %s is not stopped as incompatible; exit code %d:\n%s", broken, result.exitCode, result.text)
 	}
 	y.write(y.project.files())
-}
-
-func (y year) merge(m merge) {
-	y.git("switch", "-q", "main")
-	for _, command := range m.commands {
-		y.git(strings.Fields(command)...)
-	}
-	y.project.publish()
 }
