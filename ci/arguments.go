@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/compat"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
@@ -62,5 +63,6 @@ func (o Options) tools() check.Tools {
 		Offline:          o.Staged || o.Offline,
 		PartialConsumers: o.PartialConsumers,
 		WholeEvents:      o.WholeEvents,
+		Evidence:         *hidden.Of(&o),
 	}
 }

@@ -6,9 +6,11 @@ import (
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -52,7 +54,12 @@ type Options struct {
 
 	Now  time.Time // empty means now
 	Tool string    // evctl and its version, for the report
+
+	evidenceOptions
 }
+
+// evidenceOptions are set by the dashboard.
+type evidenceOptions = hidden.Field[published.Options]
 
 // A UsageError is a mistake of the caller, with the way out.
 type UsageError struct {

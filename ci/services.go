@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -36,8 +37,10 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 		return result, err
 	}
 	inputs := contracts.Options{Services: o.Services, Strict: o.Strict, Now: o.Now, Cache: o.Cache}
+	evidence := hidden.Of(&o)
+	hidden.Of(&inputs).CapAge = evidence.CapAge
 	if len(files) > 0 {
-		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys); err != nil {
+		if inputs.Lint, err = gocode.AnalyseAll(ctx, cfg, fsys, evidence.GivenJVM); err != nil {
 			return result, publicError(err)
 		}
 	}

@@ -64,7 +64,12 @@ type Options struct {
 	// is nil where the caller reports them itself.
 	Compat func() ([]evctl.Finding, error)
 	Cache  *diskcache.Cache // of parsed migrations; may be nil
+
+	fleetOptions
 }
+
+// fleetOptions are set by the dashboard of a fleet.
+type fleetOptions = hidden.Field[input.Fleet]
 
 // org loads what holds for all services.
 func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contract) (*service.Org, error) {
@@ -73,6 +78,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	*run = input.Run{
 		Now: o.Now, Files: fsys, Tree: evidence.TreeOf(ctx, o.Root, fsys), Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions, Types: eventtype.IndexOf(o.Source),
+		Fleet: *hidden.Of(&o),
 	}
 	if o.Lint != nil {
 		run.Code = codefacts.Open(o.Lint.Facts)

@@ -59,12 +59,12 @@ func (o Options) warn(format string, args ...any) {
 	}
 }
 
-// jvmLint takes JVM lint from the published report in a fleet, and records the result elsewhere.
-func (s *source) jvmLint() published.Lint {
+// evidenceOptions takes JVM lint from the published report in a fleet, and records the result elsewhere.
+func (s *source) evidenceOptions() published.Options {
 	if s.fleet != nil {
-		return published.Lint{Given: s.jvm}
+		return published.Options{GivenJVM: s.jvm, CapAge: true}
 	}
-	return published.Lint{Record: func(result published.JVM) { s.jvm = &result }}
+	return published.Options{RecordJVM: func(result published.JVM) { s.jvm = &result }}
 }
 
 // testFiles returns the evidence files that the contracts name, by their names in a published report.

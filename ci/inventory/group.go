@@ -23,6 +23,7 @@ import (
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/text/password"
 )
@@ -158,6 +159,7 @@ func (s *source) configure(dir string) (err error) {
 func (s *source) options() ci.Options {
 	o := ci.Options{Config: s.config, Now: s.Now, Offline: s.Offline, Cache: s.Cache, Build: s.Build}
 	o.PartialConsumers = s.lacksLists
+	*hidden.Of(&o) = s.evidenceOptions()
 	if s.group != nil {
 		o.Approvers, o.Calendar = s.group.Approvers, s.group.calendar
 	}

@@ -50,7 +50,7 @@ type source struct {
 	calendar func() (exceptions.Calendar, error)
 	unmerged func() ([]git.Branch, error)
 
-	jvm *published.JVM // see jvmLint
+	jvm *published.JVM // see evidenceOptions
 
 	settings map[string]dir.Settings // by subject
 
@@ -132,7 +132,7 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 	}
 	o := s.options()
 	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool
-	s.report, err = ci.Run(s.jvmLint().In(ctx), o)
+	s.report, err = ci.Run(ctx, o)
 	for i, f := range s.report.Families {
 		if f.State == report.Cached { // a dashboard is the same with and without the cache
 			s.report.Families[i].State = report.LookedAt

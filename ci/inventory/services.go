@@ -13,16 +13,12 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/sources"
-	"github.com/evctl/evctl/internal/rfc/evidence"
 	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // services judges every contract, and reads the numbers that its metrics tell.
 func (s *source) services(ctx context.Context) error {
-	if s.fleet != nil {
-		ctx = evidence.CapAge(ctx)
-	}
-	result, err := ci.Services(s.jvmLint().In(ctx), s.options())
+	result, err := ci.Services(ctx, s.options())
 	if err != nil {
 		return fmt.Errorf("check the contracts: %w", err)
 	}

@@ -16,20 +16,24 @@ import (
 const compileFirst = "compile first, with mvn compile or gradle classes"
 
 // addCoverage lists the analysed sources, and adds a finding for all code that was not analysed.
-// If required is set, code that could not be read is an error.
-func (r *Result) addCoverage(p *project.Project, program *flow.Program, required bool) {
+// If o.Required is set, code that could not be read is an error.
+func (r *Result) addCoverage(p *project.Project, program *flow.Program, o Options) {
 	rule := rules.NotAnalysed
-	if required {
+	if o.Required {
 		rule = rules.Incomplete
 	}
 	for _, m := range p.Modules {
 		r.Modules = append(r.Modules, m.Dir)
-		unread := r.addSources(m, p.Faults)
+		unread := r.addSources(m, p.Faults, o.Changed)
 		r.Findings = append(r.Findings, uncompiledFindings(rule, m, unread)...)
+	}
+	for _, file := range r.Unbuilt {
+		remedy := compileFirst + "; if the build leaves the file out, list the file under lint.exclude"
+		r.Findings = append(r.Findings, fileFinding(rules.NotAnalysed, file, "this file has no class and was not analysed", remedy))
 	}
 	for _, fault := range slices.Concat(p.Faults, program.Faults) {
 		f := fileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, faultRemedy(fault))
-		if !required {
+		if !o.Required {
 			f.Severity = evctl.Warning
 		}
 		r.Findings = append(r.Findings, f)
@@ -65,7 +69,7 @@ func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.So
 	}
 	for _, s := range unread {
 		message := "this file has no class and was not analysed: compile first"
-		remedy := compileFirst + "; name another folder of classes in lint.jvm.classes"
+		remedy := compileFirst + "; name another folder of classes in lint.jvm.classes, or a file outside the build in lint.exclude"
 		if s.State == project.Stale {
 			message = "this file is newer than its class and was not analysed: compile first"
 			remedy = compileFirst + "; if that leaves the class alone, clean the build"
@@ -90,7 +94,8 @@ func fileFinding(rule evctl.Rule, file, message, remedy string) evctl.Finding {
 
 // addSources lists the sources of a module, and returns those that need a class and have no fresh one.
 // A source whose class exceeds a limit is not returned, because the fault has a finding and compiling does not help.
-func (r *Result) addSources(m *project.Module, faults []project.Fault) (unread []*project.Source) {
+func (r *Result) addSources(m *project.Module, faults []project.Fault, changed []string) (unread []*project.Source) {
+	isBuilt := slices.ContainsFunc(m.Sources, func(s *project.Source) bool { return s.State == project.Fresh })
 	for _, s := range m.Sources {
 		switch {
 		case s.State == project.Fresh:
@@ -98,7 +103,12 @@ func (r *Result) addSources(m *project.Module, faults []project.Fault) (unread [
 		case s.State == project.Stale, s.State == project.Uncompiled && s.IsProduction():
 			r.Unanalysed = append(r.Unanalysed, s.File)
 			isPastLimit := slices.ContainsFunc(faults, func(f project.Fault) bool { return f.PastLimit && f.Concerns(s) })
-			if !isPastLimit {
+			switch {
+			case isPastLimit:
+			case isBuilt && s.State == project.Uncompiled && !slices.Contains(changed, s.File):
+				// The build has run and left the source out, so only a change to the source answers for the gap.
+				r.Unbuilt = append(r.Unbuilt, s.File)
+			default:
 				r.Uncompiled = append(r.Uncompiled, s.File)
 				unread = append(unread, s)
 			}

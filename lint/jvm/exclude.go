@@ -29,4 +29,5 @@ func (r *Result) exclude(excludes func(file string) bool) {
 	r.Directives = slices.DeleteFunc(r.Directives, func(d *link.Directive) bool { return excludes(d.Pos.File) })
 	r.Unanalysed = slices.DeleteFunc(r.Unanalysed, excludes)
 	r.Uncompiled = slices.DeleteFunc(r.Uncompiled, excludes)
+	r.Unbuilt = slices.DeleteFunc(r.Unbuilt, excludes)
 }

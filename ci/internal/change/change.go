@@ -118,6 +118,9 @@ func (c *Change) Undo(kept []string) *Change {
 // change gives them, so that findings with and without the change can be matched.
 func (c *Change) Proposed() *Change { return cmp.Or(c.undone, c) }
 
+// IsBaseCheck reports whether c comes from Undo, and so stands for the base branch.
+func (c *Change) IsBaseCheck() bool { return c.undone != nil }
+
 // OffDisk returns the files that a tool must not read from the work tree, and where to read them instead.
 func (c *Change) OffDisk(ctx context.Context) (map[string]bool, fs.FS) {
 	if c.undone != nil {

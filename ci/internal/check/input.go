@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/policy"
+	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/schema/protobuf"
@@ -33,6 +34,8 @@ type Tools struct {
 
 	PartialConsumers bool // the caller has left lists of consumers out
 	ListTypes        bool // Code.FirstSchemas is wanted
+
+	Evidence published.Options
 }
 
 // An Input holds the arguments of one check, and the registries that follow from them.

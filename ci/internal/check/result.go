@@ -62,6 +62,7 @@ type Code struct {
 	Lint   *service.Lint // nil if no code was analysed
 	Unread []string      // modules that the analysis leaves out
 	Broken []string      // packages that do not type-check
+	Failed bool          // a part of the analysis has panicked
 	JVM    JVM
 
 	Quick      bool     // the proofs of transactions have the small budget of the hook
@@ -73,12 +74,12 @@ type Code struct {
 
 // JVM is the outcome of an analysis of Java and Kotlin code.
 type JVM struct {
-	Findings  []evctl.Finding
-	Inherited []evctl.Finding // those that the base branch is taken to have
-	Files     []string        // that were analysed, or reported as not analysed
-	Outboxes  []string        // see codefacts.Facts.JVMOutboxes
-	Extended  map[string]bool // see jvm.Result.Extended
-	Partial   bool            // some were not analysed
+	Findings []evctl.Finding
+	Base     []evctl.Finding // the findings that the base branch is taken to have
+	Files    []string        // that were analysed, or reported as not analysed
+	Outboxes []string        // see codefacts.Facts.JVMOutboxes
+	Extended map[string]bool // see jvm.Result.Extended
+	Partial  bool            // some were not analysed
 }
 
 // NewResult returns the result of a check that has looked at nothing yet.
@@ -174,7 +175,7 @@ func (r *Result) IsComplete(rule string) bool {
 	if mayNameCode && r.Renames.Err() != nil { // a finding may lack the name that its waiver has
 		return false
 	}
-	if mayNameCode && r.Input.Policy.AddsLintExclusion() {
+	if mayNameCode && (r.Code.Failed || r.Input.Policy.AddsLintExclusion()) {
 		return false
 	}
 	looked := family.State == report.LookedAt || family.State == report.Cached

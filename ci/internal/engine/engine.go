@@ -89,7 +89,6 @@ func (e *Engine) runFamilies(ctx context.Context, out *check.Result) error {
 		{check.Schemas, e.checkSubjects},
 		{check.Schemas, checkSamples},
 		{check.GoCode, gocode.Lint},
-		{check.GoCode, gocode.LintJVM},
 		{check.OtherCode, checkOtherLanguages},
 		{check.Services, servicecheck.Check},
 		{check.Consumers, servicecheck.CheckConsumers},

@@ -53,31 +53,9 @@ func (l linter) causedElsewhere(ctx context.Context, a *analysis) ([]evctl.Findi
 		if err != nil {
 			return nil, err
 		}
-		caused = increased(caused, before.findings)
+		caused = notOnBase(caused, before.findings)
 	}
 	return caused, nil
-}
-
-// increased returns all occurrences of each fingerprint that has become more frequent at some severity.
-// Inheritance then tells the new occurrences from the old ones.
-func increased(now, before []evctl.Finding) []evctl.Finding {
-	type kind struct {
-		id       string
-		severity evctl.Severity
-	}
-	unmatched := map[kind]int{}
-	for _, f := range before {
-		unmatched[kind{f.ID(), f.Severity}]++
-	}
-	grew := map[string]bool{}
-	for _, f := range now {
-		k := kind{f.ID(), f.Severity}
-		unmatched[k]--
-		if unmatched[k] < 0 {
-			grew[k.id] = true
-		}
-	}
-	return finding.Filter(now, func(f evctl.Finding) bool { return grew[f.ID()] })
 }
 
 // countsElsewhere reports whether a finding far from the change is worth an analysis of the former code.

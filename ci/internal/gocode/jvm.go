@@ -1,7 +1,6 @@
 package gocode
 
 import (
-	"bytes"
 	"context"
 	"io/fs"
 	"maps"
@@ -14,28 +13,22 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/internal/published"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint/jvm"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// LintJVM analyses the class files of the work tree, and sets out.Code.JVM. It comes after Lint,
-// whose counts it completes. No other state has classes: the hook leaves the code to CI, and the
-// base branch is taken to have the findings that lead through no changed file.
-func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
-	l := linter{in, out}
+// lintJVM analyses the class files of the work tree, and sets out.Code.JVM. No other state
+// has classes: the hook leaves the code to CI, and jvmGuess stands in for the base branch.
+func (l linter) lintJVM(ctx context.Context) ([]evctl.Finding, error) {
+	in, out := l.Input, l.out
 	reports := in.Scope.Rules.Family("lint")
-	given := published.LintOf(ctx).Given
+	given := in.Evidence.GivenJVM
 	isWanted := l.asksForJVM() || given.HasFindings()
 	switch {
-	case in.Scope.FixedModules:
-		out.Code.JVM.Findings = out.Code.JVM.Inherited
-		return slices.Clone(out.Code.JVM.Inherited), nil
 	case !reports && !analysesWithoutLint(in) || !isWanted || in.Change.Head.Commit != "":
 		return nil, nil
 	case given != nil:
@@ -49,21 +42,22 @@ func LintJVM(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.F
 		return nil, err
 	}
 	a.checkExceptions(in.Policy.Exceptions)
+	guess := newJVMGuess(in.Change)
 	out.Code.JVM = check.JVM{
-		Findings:  slices.Clone(a.findings),
-		Inherited: finding.Filter(a.findings, func(f evctl.Finding) bool { return !l.leadsThroughChange(f) }),
-		Files:     slices.Concat(result.Analysed, result.Unanalysed),
-		Outboxes:  provedOutboxes(result),
-		Extended:  result.Extended,
-		Partial:   len(result.Unanalysed) > 0,
+		Findings: slices.Clone(a.findings),
+		Base:     finding.Filter(a.findings, guess.hasFinding),
+		Files:    slices.Concat(result.Analysed, result.Unanalysed),
+		Outboxes: provedOutboxes(result),
+		Extended: result.Extended,
+		Partial:  len(result.Unanalysed) > 0,
 	}
 	if !reports {
 		return nil, nil
 	}
-	if err := l.checkJVMPayloads(ctx, a, result); err != nil {
+	if err := l.checkJVMPayloads(ctx, a, result, guess); err != nil {
 		return nil, err
 	}
-	recordJVM(ctx, a, result)
+	l.recordJVM(a, result)
 	if l.isNarrowed() {
 		l.narrowJVM(a, &result)
 	}
@@ -134,18 +128,6 @@ func capExtended(cfg *config.Config, f evctl.Finding) evctl.Finding {
 	return f
 }
 
-// leadsThroughChange reports whether a changed file holds a place of a finding, or may have caused it.
-func (l linter) leadsThroughChange(f evctl.Finding) bool {
-	isChanged := func(r evctl.Related) bool { return l.Change.Paths[r.File] }
-	return l.Change.Paths[f.Position.File] || slices.ContainsFunc(f.Related, isChanged) || l.Change.Touches(l.losesModulith)
-}
-
-// losesModulith reports whether a changed build file may have lost Spring Modulith's registry.
-func (l linter) losesModulith(file string) bool {
-	mentions := func(side fs.FS) int { return bytes.Count(discover.Read(side, file), []byte("modulith")) }
-	return jvm.IsBuildFile(file) && mentions(l.Change.Head.Files) < mentions(l.Change.Ancestor.Files)
-}
-
 // narrowJVM keeps what the change answers for. What was not read counts if it is in a changed module, or in none.
 func (l linter) narrowJVM(a *analysis, result *jvm.Result) {
 	moduleOf := func(file string) string {
@@ -159,15 +141,21 @@ func (l linter) narrowJVM(a *analysis, result *jvm.Result) {
 	for file := range l.Change.Paths {
 		touched[moduleOf(file)] = touched[moduleOf(file)] || isJVMInput(file)
 	}
-	a.findings = finding.Filter(a.findings, func(f evctl.Finding) bool {
-		isGap := f.Rule == lintrules.Incomplete.ID || f.Rule == lintrules.NotAnalysed.ID
-		return l.leadsThroughChange(f) || isGap && touched[moduleOf(f.Position.File)]
-	})
+	isOwnGap := func(f evctl.Finding) bool {
+		return isGap(f) && touched[moduleOf(f.Position.File)] && !slices.Contains(result.Unbuilt, f.Position.File)
+	}
+	gaps := finding.Filter(a.findings, isOwnGap)
+	a.findings = append(gaps, notOnBase(slices.DeleteFunc(a.findings, isOwnGap), l.out.Code.JVM.Base)...)
 	a.safe = slices.DeleteFunc(a.safe, func(s link.Answer) bool { return !l.Change.Paths[s.Position.File] })
 	isElsewhere := func(file string) bool { return !touched[moduleOf(file)] }
 	result.Analysed = slices.DeleteFunc(result.Analysed, isElsewhere)
 	result.Unanalysed = slices.DeleteFunc(result.Unanalysed, isElsewhere)
 	result.Uncompiled = slices.DeleteFunc(result.Uncompiled, isElsewhere)
+}
+
+// isGap reports whether a finding says that code was not analysed.
+func isGap(f evctl.Finding) bool {
+	return f.Rule == lintrules.Incomplete.ID || f.Rule == lintrules.NotAnalysed.ID
 }
 
 // jvmScope names what lint finds in Go code only.
@@ -192,7 +180,12 @@ func (l linter) countJVM(result jvm.Result) {
 	if len(result.Uncompiled) > 0 {
 		l.out.Notef("has no fresh class and was not analysed; compile first: %s", listed(result.Uncompiled))
 	}
-	isUncompiled := func(file string) bool { return slices.Contains(result.Uncompiled, file) }
+	if len(result.Unbuilt) > 0 {
+		l.out.NoteUpkeep("has no class and was not analysed; compile first, or use lint.exclude: " + listed(result.Unbuilt))
+	}
+	isUncompiled := func(file string) bool {
+		return slices.Contains(result.Uncompiled, file) || slices.Contains(result.Unbuilt, file)
+	}
 	if unread := slices.DeleteFunc(slices.Clone(result.Unanalysed), isUncompiled); len(unread) > 0 {
 		l.out.Notef("could not be read and was not analysed: %s", listed(unread))
 	}
@@ -210,7 +203,6 @@ func (l linter) noteShortSinks() {
 
 // provedOutboxes returns the files that write an outbox in the transaction of their state, or nil if any code was not analysed.
 func provedOutboxes(result jvm.Result) (files []string) {
-	isGap := func(f evctl.Finding) bool { return f.Rule == lintrules.Incomplete.ID }
 	if len(result.Unanalysed) > 0 || slices.ContainsFunc(result.Findings, isGap) {
 		return nil
 	}
@@ -245,7 +237,7 @@ func withJVM(cfg *config.Config, code *service.Lint, jvmCode check.JVM) *service
 		jvmCode = withoutExtended(jvmCode)
 	}
 	outboxes := jvmCode.Outboxes
-	found := finding.Filter(jvmCode.Findings, func(f evctl.Finding) bool { return f.Rule != lintrules.Incomplete.ID })
+	found := finding.Filter(jvmCode.Findings, func(f evctl.Finding) bool { return !isGap(f) })
 	if len(found) == 0 && len(outboxes) == 0 {
 		return code
 	}

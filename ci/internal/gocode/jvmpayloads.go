@@ -1,16 +1,14 @@
 package gocode
 
 import (
-	"bytes"
 	"context"
 	"maps"
-	"reflect"
 	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/internal/codefacts"
-	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/lint/jvm"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -33,15 +31,22 @@ type jvmComparison struct {
 	linter
 	*analysis
 	subjects []string // whose schemas have changed
-	losses   []payloads.Loss
-	seen     map[string]bool // the IDs of the findings so far
+	guess    jvmGuess
+	found    map[string]payloadFinding // by fingerprint
 }
 
-// checkJVMPayloads sets a.payloads to the findings that the check reports, and marks those that the base branch has too.
-func (l linter) checkJVMPayloads(ctx context.Context, a *analysis, result jvm.Result) (err error) {
+// A payloadFinding is a finding with the event types of its payload.
+type payloadFinding struct {
+	evctl.Finding
+	events []string
+	onBase bool // as guessed
+}
+
+// checkJVMPayloads sets a.payloads to the findings that the check reports, and adds to the base findings.
+func (l linter) checkJVMPayloads(ctx context.Context, a *analysis, result jvm.Result, guess jvmGuess) (err error) {
 	facts := codefacts.Open(result.Facts)
 	a.projectOf = l.projects(ctx)
-	c := jvmComparison{linter: l, analysis: a, losses: payloads.Losses(facts.Former, facts.Payloads), seen: map[string]bool{}}
+	c := jvmComparison{linter: l, analysis: a, guess: guess, found: map[string]payloadFinding{}}
 	if c.subjects, err = l.changedSubjects(ctx); err != nil {
 		return err
 	}
@@ -56,21 +61,19 @@ func (l linter) checkJVMPayloads(ctx context.Context, a *analysis, result jvm.Re
 		}
 		results = append(results, r)
 	}
-	for _, r := range a.checkLosses(ctx, c.losses, results) {
+	for _, r := range a.checkLosses(ctx, payloads.Losses(facts.Former, facts.Payloads), results) {
 		for _, f := range r.Findings {
-			if err := c.report(ctx, f, r.Payload.Events, true); err != nil {
-				return err
-			}
+			c.collect(payloadFinding{Finding: f, events: r.Payload.Events})
 		}
 	}
 	a.dropUsedIgnores()
 	if l.isNarrowed() && !l.Change.Touches(isJVMInput) { // the code was read only for its payloads
 		a.findings = nil
 	}
-	return nil
+	return c.report(ctx)
 }
 
-// compare reports the findings of one payload, and returns its result.
+// compare collects the findings of one payload, and returns its result.
 func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payload) (r payloads.Result, err error) {
 	if r, err = c.checkPayload(ctx, now); err != nil {
 		return r, err
@@ -79,70 +82,59 @@ func (c jvmComparison) compare(ctx context.Context, now, before codefacts.Payloa
 	if err != nil {
 		return r, err
 	}
-	isRetyped := !reflect.DeepEqual(now, before)
-	losesName := isRetyped && len(payloads.Losses([]codefacts.Payload{before}, []codefacts.Payload{now})) > 0
+	losesName := len(payloads.Losses([]codefacts.Payload{before}, []codefacts.Payload{now})) > 0
 	hasNewSchema := slices.ContainsFunc(c.subjects, r.IsAbout)
-	isRebound := hasNewSchema || c.isNewLine(now.Position)
-	isInDoubt := now.Doubt != ""
-	isCallEdited := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return at.Line > 0 && c.Change.Paths[at.File] })
-	isAnyFileEdited := slices.ContainsFunc(now.Via, func(at evctl.Position) bool { return c.Change.Paths[at.File] })
+	formerFindings := match.NewIndex(former.Findings)
 	for _, f := range r.Findings {
-		wasThere := slices.ContainsFunc(former.Findings, func(old evctl.Finding) bool { return old.ID() == f.ID() })
-		var isNew bool
-		switch {
-		case f.Rule == lintrules.Undecided.ID: // a loss and a doubt have findings of their own
-			isNew = (isRebound || isRetyped) && !losesName && !isInDoubt
-		case payloads.IsAboutName(f): // the former payload tells the names, but not the types
-			isNew = isRebound || !wasThere || isCallEdited || isInDoubt
-		default:
-			isNew = isRebound || isRetyped || isAnyFileEdited || isInDoubt
+		wasThere := formerFindings.Mentions(f)
+		onBase := wasThere && !hasNewSchema && c.guess.hasPayloadFinding(f, now, before)
+		if f.Rule == lintrules.Undecided.ID && (losesName || now.Doubt != "") {
+			onBase = true // the change gets the more exact finding about lost names instead
 		}
 		if standsForLoss := losesName && !wasThere; !standsForLoss {
 			f = capExtended(c.config, f)
 		}
-		if err := c.report(ctx, f, r.Payload.Events, isNew); err != nil {
-			return r, err
-		}
+		c.collect(payloadFinding{Finding: f, events: r.Payload.Events, onBase: onBase})
 	}
-	if isInDoubt {
+	if now.Doubt != "" {
 		now.Unknown = ""
 		f := payloads.Unchecked(now, now.Doubt, "check that consumers still get each name that they read").Findings[0]
 		f.Key = "lost"
-		return r, c.report(ctx, f, r.Payload.Events, true)
-	}
-	if r.Proof != "" {
+		c.collect(payloadFinding{Finding: f, events: r.Payload.Events})
+	} else if r.Proof != "" {
 		c.safe = append(c.safe, link.Answer{Question: link.PayloadQuestion, Position: now.Position, Subject: now.Function, Safe: true, Reason: r.Proof})
 	}
 	return r, nil
 }
 
-// isNewLine reports whether the change has written a line of a source.
-func (l linter) isNewLine(at evctl.Position) bool {
-	if !l.Change.Paths[at.File] {
-		return false
+// collect keeps one finding for all calls that send a class. An old call must not hide a new call.
+func (c jvmComparison) collect(f payloadFinding) {
+	(&link.Program{Directives: c.directives}).ApplyIgnores(&f.Finding)
+	if first, seen := c.found[f.ID()]; !seen || first.onBase && !f.onBase {
+		c.found[f.ID()] = f
 	}
-	lines := bytes.Split(discover.Read(l.Change.Head.Files, at.File), []byte("\n"))
-	if at.Line < 1 || at.Line > len(lines) {
-		return true
-	}
-	return !bytes.Contains(discover.Read(l.Change.Ancestor.Files, at.File), bytes.TrimSpace(lines[at.Line-1]))
 }
 
-// report adds a finding once. The base branch is taken to have a finding that is not new.
-func (c jvmComparison) report(ctx context.Context, f evctl.Finding, events []string, isNew bool) error {
-	(&link.Program{Directives: c.directives}).ApplyIgnores(&f)
-	if c.seen[f.ID()] || !isNew && c.isNarrowed() {
-		return nil
+// report hands the collected findings to both sides of the change.
+func (c jvmComparison) report(ctx context.Context) error {
+	code := &c.out.Code.JVM
+	for _, id := range slices.Sorted(maps.Keys(c.found)) {
+		f := c.found[id]
+		c.payloads = append(c.payloads, f.Finding)
+		if f.onBase {
+			code.Base = append(code.Base, f.Finding)
+		}
 	}
-	c.seen[f.ID()] = true
-	if f.Ignore != nil {
-		if err := c.addConsumers(ctx, &f, events); err != nil {
+	if c.isNarrowed() {
+		c.payloads = notOnBase(c.payloads, code.Base)
+	}
+	for i, f := range c.payloads {
+		if f.Ignore == nil {
+			continue
+		}
+		if err := c.addConsumers(ctx, &c.payloads[i], c.found[f.ID()].events); err != nil {
 			return err
 		}
 	}
-	if !isNew {
-		c.out.Code.JVM.Inherited = append(c.out.Code.JVM.Inherited, f)
-	}
-	c.payloads = append(c.payloads, f)
 	return nil
 }

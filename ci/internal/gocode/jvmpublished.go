@@ -12,16 +12,15 @@ import (
 )
 
 // recordJVM hands the result of an analysis to the caller that publishes it.
-func recordJVM(ctx context.Context, a *analysis, result jvm.Result) {
-	lint := published.LintOf(ctx)
-	if lint.Record == nil {
+func (l linter) recordJVM(a *analysis, result jvm.Result) {
+	if l.Evidence.RecordJVM == nil {
 		return
 	}
 	record := published.JVM{Outboxes: provedOutboxes(result), Analysed: len(result.Analysed), Unanalysed: result.Unanalysed}
 	for _, f := range slices.Concat(a.findings, a.payloads) {
 		record.Findings = append(record.Findings, published.Pack(f, result.Extended[f.ID()]))
 	}
-	lint.Record(record)
+	l.Evidence.RecordJVM(record)
 }
 
 // takeJVM reports a published result in place of an analysis.
@@ -52,6 +51,6 @@ func codeOf(given *published.JVM) check.JVM {
 		code.Findings = append(code.Findings, f)
 		code.Extended[f.ID()] = packed.Extended
 	}
-	code.Inherited = code.Findings
+	code.Base = code.Findings
 	return code
 }

@@ -20,7 +20,7 @@ import (
 const maxListed = 5
 
 // OtherLanguages names the sources that lint has not read or has excluded. A source that uses a broker's
-// client also gets a finding. It comes after Lint and LintJVM, whose counts it completes.
+// client also gets a finding. It comes after Lint, whose counts it completes.
 func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) {
 	if !in.Scope.Rules.Family("lint") {
 		return nil
@@ -70,7 +70,7 @@ func (l linter) filesInScope() []string {
 	})
 }
 
-// unreadSources returns the sources that are not Go, not excluded, and not covered by LintJVM.
+// unreadSources returns the sources that are not Go, not excluded, and not covered by lintJVM.
 func (l linter) unreadSources(files []string) (unread []string) {
 	compiled := map[string]bool{}
 	for _, file := range l.out.Code.JVM.Files {

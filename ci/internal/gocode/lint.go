@@ -22,21 +22,17 @@ import (
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// A linter analyses the Go code of one check.
+// A linter analyses the code of one check.
 type linter struct {
 	*check.Input
 	out *check.Result
 }
 
-// Lint analyses the modules that are in scope, and sets out.Code.
-func Lint(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Finding, error) {
-	if !in.Scope.Rules.Family("lint") {
+// lintGo analyses the Go modules that are in scope.
+func (l linter) lintGo(ctx context.Context) ([]evctl.Finding, error) {
+	if !l.Scope.Rules.Family("lint") {
 		return nil, nil
 	}
-	return linter{in, out}.lint(ctx)
-}
-
-func (l linter) lint(ctx context.Context) ([]evctl.Finding, error) {
 	modules, err := l.modules()
 	if err != nil {
 		return nil, err
@@ -117,6 +113,7 @@ func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err
 	}
 	err = a.run(ctx, modules)
 	l.noteUnfinished(a)
+	l.noteFailures(a)
 	return err
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/internal/codefacts"
-	lintrules "github.com/evctl/evctl/lint/rules"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // mayLoseNames reports whether the text of the change shows that a type may have lost a field name.
@@ -36,7 +36,7 @@ func (l linter) mayLoseNames(a *analysis) bool {
 
 // proposesCode is like editsCode, but false in the check of the base branch.
 func (l linter) proposesCode(a *analysis) bool {
-	return l.editsCode(a) && l.Change.Proposed() == l.Change
+	return l.editsCode(a) && !l.Change.IsBaseCheck()
 }
 
 // editsPublishedType reports whether the former code is worth an analysis for lost names.
@@ -56,8 +56,7 @@ func (l linter) editsPublishedType(a *analysis) bool {
 type lostNames struct {
 	losses  []payloads.Loss
 	results []payloads.Result
-	// formerNotes are the fingerprints of the former code's undecided payloads. It is nil without a loss.
-	formerNotes map[string]bool
+	former  match.Index // of the findings about the former payloads; empty without a loss
 }
 
 // compareWithFormer finds the names that published types have lost. The results are those of the current code.
@@ -75,7 +74,11 @@ func (l linter) compareWithFormer(ctx context.Context, a *analysis, results []pa
 	}
 	lost.results = a.checkLosses(ctx, lost.losses, results)
 	formerResults, err := before.comparePayloads(ctx)
-	lost.formerNotes = undecidedIDs(formerResults)
+	var former []evctl.Finding
+	for _, r := range formerResults {
+		former = append(former, r.Findings...)
+	}
+	lost.former = match.NewIndex(former)
 	return lost, err
 }
 
@@ -99,22 +102,10 @@ func (a *analysis) checkLosses(ctx context.Context, losses []payloads.Loss, earl
 	return results
 }
 
-func undecidedIDs(results []payloads.Result) map[string]bool {
-	ids := map[string]bool{}
-	for _, r := range results {
-		for _, f := range r.Findings {
-			if f.Rule == lintrules.Undecided.ID {
-				ids[f.ID()] = true
-			}
-		}
-	}
-	return ids
-}
-
 // explains reports whether an undecided finding adds nothing to the lost names: the former code has
 // the finding too, and each retagged part that may reach the payload stands beside a lost field.
 func (n lostNames) explains(f evctl.Finding, p codefacts.Payload, retagged func() map[jsonPart]string) bool {
-	if !n.formerNotes[f.ID()] {
+	if !n.former.Mentions(f) {
 		return false
 	}
 	owners, files := map[string]bool{}, map[string]bool{}
@@ -123,11 +114,13 @@ func (n lostNames) explains(f evctl.Finding, p codefacts.Payload, retagged func(
 			owners[field.Owner], files[field.Former.File] = true, true
 		}
 	}
+	// A loss accounts for the edits of its own struct. An edit of another struct of the payload is still
+	// unchecked. Where the payload's types are not all known by name, so is an edit in any other file.
 	_, names, complete := p.Parts()
 	for part, file := range retagged() {
 		isOtherType := slices.Contains(names, part.owner) && !owners[part.owner]
 		mayBeHidden := (!complete || part.alias) && !files[file]
-		if isOtherType || mayBeHidden {
+		if !part.untagged && (isOtherType || mayBeHidden) {
 			return false
 		}
 	}

@@ -40,7 +40,6 @@ func (l linter) retagged() map[jsonPart]string {
 	}
 	// A new definition alters no payload until a field has the type.
 	maps.DeleteFunc(now, func(part jsonPart, _ string) bool { return before[part] == "" && strings.HasPrefix(part.text, "type ") })
-	maps.DeleteFunc(now, func(part jsonPart, _ string) bool { return part.untagged })
 	return now
 }
 
@@ -118,16 +117,21 @@ func encodedFields(s *ast.StructType, key string) (fields []string) {
 	return fields
 }
 
-// changedType returns where the change may have altered a payload's JSON: in a file that declares
-// a field or a named type of it or, if some type is not known, in any file with a changed part.
+// changedType returns a changed part that may alter a payload's JSON: a part in a file that declares a field
+// of the payload, a part of one of its named types or, if some type is not known, any part.
+// Nothing has checked such an edit, so the edit brings a new doubt under the fingerprint of the old doubt.
 func (l linter) changedType(p codefacts.Payload, retagged func() map[jsonPart]string) (at evctl.Related, ok bool) {
-	if field, edited := l.editedField(p); edited {
-		return evctl.Related{Position: field, Message: "the payload's type, in a changed file"}, true
+	fields, names, complete := p.Parts()
+	retaggedFiles := slices.Collect(maps.Values(retagged()))
+	for _, f := range fields {
+		if slices.Contains(retaggedFiles, f.Position.File) {
+			return evctl.Related{Position: f.Position, Message: "the payload's type, in a changed file"}, true
+		}
 	}
-	_, names, complete := p.Parts()
 	var files []string
 	for part, file := range retagged() {
-		if !complete || part.alias || slices.Contains(names, part.owner) {
+		mayBeInPayload := !complete || part.alias || slices.Contains(names, part.owner)
+		if mayBeInPayload && !part.untagged { // most structs without tags are never encoded
 			files = append(files, file)
 		}
 	}

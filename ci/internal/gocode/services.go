@@ -136,8 +136,7 @@ func (l linter) codeFolders(contractFiles []string, files fs.FS) map[string]stri
 
 // AnalyseAll analyses the code of the work tree for the RFC's rules; nil if there is none.
 // A published result takes the place of the analysis of JVM code.
-func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {
-	given := published.LintOf(ctx).Given
+func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS, given *published.JVM) (*service.Lint, error) {
 	code, err := analyseGo(ctx, cfg, files)
 	if err != nil || !cfg.Lint.JVM.Enabled && !given.HasFindings() {
 		return code, err

@@ -1,10 +1,7 @@
 package gocode
 
 import (
-	"bytes"
 	"cmp"
-	"go/parser"
-	"go/token"
 	"path"
 	"slices"
 
@@ -12,14 +9,13 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // coverCode returns the findings that the change answers for. It marks as introduced those that say
-// that changed code was not checked or not decided.
+// that changed code was not checked.
 func (l linter) coverCode(a *analysis) []evctl.Finding {
 	touched := map[string]bool{} // folders
 	for file := range l.Change.Paths {
@@ -33,10 +29,11 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 	})
 	for i, f := range found {
 		switch {
-		case f.Rule == lintrules.Undecided.ID && (l.editsCodeOf(f) || l.out.Introduced[f.ID()]):
-			l.out.Introduced[f.ID()] = true
 		case f.Rule == lintrules.Undecided.ID && l.Scope.All && !l.Scope.New:
-			found[i].Severity = evctl.Info
+			// A check of everything asks the base branch only about the doubts in changed files.
+			if !l.Change.Paths[f.Position.File] && !l.out.Introduced[f.ID()] {
+				found[i].Severity = evctl.Info
+			}
 		case f.Rule == eventNotValidated && a.lacksSchemas(f.Position.File):
 			found[i].Severity = evctl.Info
 		case f.Rule != lintrules.Incomplete.ID:
@@ -45,28 +42,6 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 		}
 	}
 	return found
-}
-
-// editsCodeOf reports whether the change edits a finding's file, and a declaration that the finding names.
-func (l linter) editsCodeOf(f evctl.Finding) bool {
-	isEdited := func(r evctl.Related) bool { return l.Change.Paths[r.File] && l.editsDeclaration(r.Position) }
-	return l.Change.Paths[f.Position.File] && (l.editsDeclaration(f.Position) || slices.ContainsFunc(f.Related, isEdited))
-}
-
-// editsDeclaration reports whether the Go declaration at a place is new or edited. Other code counts as edited.
-func (l linter) editsDeclaration(at evctl.Position) bool {
-	source, positions := discover.Read(l.Change.Head.Files, at.File), token.NewFileSet()
-	file, err := parser.ParseFile(positions, at.File, string(source), parser.SkipObjectResolution)
-	if err != nil {
-		return true
-	}
-	for _, declaration := range file.Decls {
-		start, end := positions.Position(declaration.Pos()), positions.Position(declaration.End())
-		if start.Line <= at.Line && at.Line <= end.Line {
-			return !bytes.Contains(discover.Read(l.Change.Ancestor.Files, at.File), source[start.Offset:end.Offset])
-		}
-	}
-	return true
 }
 
 // noteUnfinished records and says that the budget did not suffice for all proofs. The findings

@@ -1,7 +1,6 @@
 package published
 
 import (
-	"context"
 	"slices"
 	"time"
 
@@ -9,21 +8,11 @@ import (
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// A Lint connects a check with published results of JVM lint. The zero value does nothing.
-type Lint struct {
-	Record func(JVM) // gets the result of an analysis
-	Given  *JVM      // takes the place of the analysis
-}
-
-type lintKey struct{}
-
-// In returns a context that carries l. The options of package ci are for users, and cannot hold l.
-func (l Lint) In(ctx context.Context) context.Context { return context.WithValue(ctx, lintKey{}, l) }
-
-// LintOf returns the Lint that a context carries, or the zero value.
-func LintOf(ctx context.Context) Lint {
-	l, _ := ctx.Value(lintKey{}).(Lint)
-	return l
+// Options connect a check with published evidence. The zero value does nothing.
+type Options struct {
+	RecordJVM func(JVM) // gets the result of JVM lint
+	GivenJVM  *JVM      // takes the place of JVM lint
+	CapAge    bool      // no passed test counts for longer than the default age, whatever its contract allows
 }
 
 // JVM is the result of lint on the class files of one commit.
@@ -42,7 +31,7 @@ type JVM struct {
 // HasFindings reports whether a result, which may be nil, has findings other than gaps in the analysis.
 // Such findings stand although the configuration turns JVM lint off.
 func (j *JVM) HasFindings() bool {
-	return j != nil && slices.ContainsFunc(j.Findings, func(f Finding) bool { return f.Rule != lintrules.Incomplete.ID })
+	return j != nil && slices.ContainsFunc(j.Findings, func(f Finding) bool { return f.Rule != lintrules.Incomplete.ID && f.Rule != lintrules.NotAnalysed.ID })
 }
 
 // A Finding is one of lint, with the fields that exceptions and the baseline match and that other reports leave out.
@@ -51,6 +40,7 @@ type Finding struct {
 	Key            string   `json:"key,omitempty"`
 	Site           string   `json:"site,omitempty"`
 	Exempt         string   `json:"exempt,omitempty"`
+	FormerRule     string   `json:"formerRule,omitempty"`
 	FormerIDs      []string `json:"formerIds,omitempty"`
 	FormerPaths    []string `json:"formerPaths,omitempty"`
 	FormerSubjects []string `json:"formerSubjects,omitempty"`
@@ -59,13 +49,13 @@ type Finding struct {
 
 // Pack prepares a finding for a report.
 func Pack(f evctl.Finding, extended bool) Finding {
-	return Finding{f, f.Key, f.Site, f.Exempt, f.FormerIDs, f.FormerPaths, f.FormerSubjects, extended}
+	return Finding{f, f.Key, f.Site, f.Exempt, f.FormerRule, f.FormerIDs, f.FormerPaths, f.FormerSubjects, extended}
 }
 
 // Unpack reverses [Pack].
 func (p Finding) Unpack() evctl.Finding {
 	f := p.Finding
-	f.Key, f.Site, f.Exempt = p.Key, p.Site, p.Exempt
+	f.Key, f.Site, f.Exempt, f.FormerRule = p.Key, p.Site, p.Exempt, p.FormerRule
 	f.FormerIDs, f.FormerPaths, f.FormerSubjects = p.FormerIDs, p.FormerPaths, p.FormerSubjects
 	return f
 }

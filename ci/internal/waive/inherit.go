@@ -21,7 +21,8 @@ import (
 )
 
 // Inherit finds the findings that the base branch has too, against the same versions. They are
-// marked as known, or with --new moved to Hidden. Without --new, a check of everything inherits only for provisional subjects.
+// marked as known, or with --new moved to Hidden. Without --new, a check of everything inherits only for provisional subjects,
+// and shows an old undecided call as a note.
 func (w *Waiver) Inherit(ctx context.Context) error {
 	countsEverything := w.Scope.All && !w.Scope.New
 	if !w.Change.HasBase() {
@@ -31,6 +32,9 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	evctl.SortFindings(found)
 	isOpen := func(f evctl.Finding) bool {
 		if countsEverything {
+			if f.Rule == lintrules.Undecided.ID {
+				return w.Change.Paths[f.Position.File] && w.inheritable(f)
+			}
 			return f.Severity == evctl.Error && w.Registries.Head.Provisional(f.Subject) && w.inheritable(f)
 		}
 		return w.inheritable(f) || w.mayBeBroken(f)
@@ -66,6 +70,9 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 		}
 		switch {
 		case !onBase || !w.inheritable(f):
+			kept = append(kept, f)
+		case countsEverything && f.Rule == lintrules.Undecided.ID:
+			f.Severity = w.Policy.Config.Severity(f.Rule, evctl.Info)
 			kept = append(kept, f)
 		case w.Scope.New:
 			w.Hidden = append(w.Hidden, f)

@@ -41,4 +41,11 @@ type Run struct {
 
 	Replay, Quarantine string // the organisation's files, relative to the root
 	Regions            []string
+
+	Fleet Fleet
+}
+
+// Fleet holds the limits that a fleet sets on the evidence of its repositories.
+type Fleet struct {
+	CapAge bool // no pass counts for longer than [evidence.DefaultAge], whatever its contract allows
 }

@@ -28,6 +28,25 @@ func withoutComments(text string) (code string, comments []span) {
 	return string(blanked), comments
 }
 
+// CodeLines returns the trimmed lines of a source, without empty lines and without comments other than directives.
+func CodeLines(text string) (lines []string) {
+	var code strings.Builder
+	_, comments := withoutComments(text)
+	start := 0
+	for _, c := range comments {
+		if !strings.Contains(text[c.start:c.end], "evctl:") {
+			code.WriteString(text[start:c.start])
+			start = c.end
+		}
+	}
+	for line := range strings.Lines(code.String() + text[start:]) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
+
 // token returns the length of the comment or the literal that a text begins with, or 0.
 func token(text string) (length int, isComment bool) {
 	// through returns the length up to the end of a closing delimiter, which is searched after the opening bytes.
