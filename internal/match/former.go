@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/text/newvalue"
 )
 
@@ -33,15 +34,31 @@ func fingerprints(f evctl.Finding) []string {
 	for _, was := range Forms(f)[1:] {
 		all = append(all, was.ID())
 	}
-	if f.FormerRule != "" {
+	if f.FormerRule != "" && !isPublish(f) { // the key of a publish has another number under the other rule
 		f.Rule = f.FormerRule
 		all = append(all, f.ID())
 	}
 	return slices.DeleteFunc(all, func(id string) bool { return id == "" })
 }
 
-// rules includes the rule under which earlier releases reported a file that was not checked.
+func isPublish(f evctl.Finding) bool { return codefacts.OppositeRule(f.Rule) != "" }
+
+// formerSites returns the fingerprints that a publishing call may have had elsewhere in its function.
+func formerSites(f evctl.Finding) (sites []string) {
+	for _, form := range codefacts.Spelled(f) {
+		if isPublish(f) && form.Subject == f.Subject {
+			sites = append(sites, form.ID())
+		}
+	}
+	return sites
+}
+
+// rules includes the rule under which earlier releases reported a file that was not checked,
+// and the rule of a publish on the other side of the commit.
 func rules(f evctl.Finding) []string {
+	if isPublish(f) {
+		return []string{f.Rule, codefacts.OppositeRule(f.Rule)}
+	}
 	if f.FormerRule == "" {
 		return []string{f.Rule}
 	}

@@ -62,8 +62,10 @@ func (x Index) Beside(found []evctl.Finding) Index {
 func (x Index) Take(f evctl.Finding) (evctl.Finding, bool) {
 	keys := keysOf(f)
 	isUnchanged := func(was *evctl.Finding) bool { return was.Digest == f.Digest }
-	if was, has := x.takeAt(keys[0], f, isUnchanged); has {
-		return was, true
+	for _, site := range append([]string{Site(f)}, formerSites(f)...) {
+		if was, has := x.takeAt(site, f, isUnchanged); has {
+			return was, true
+		}
 	}
 	element := keys[len(keys)-1]
 	stays := func(was *evctl.Finding, form string) bool { return x.stays[stay{was.ID(), f.Position.File, form}] }

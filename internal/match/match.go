@@ -101,6 +101,11 @@ func Targets(f evctl.Finding, service string) (targets []Target) {
 			}
 		}
 	}
+	// Only a waiver of the call or of its function follows a publish across the commit.
+	targets = slices.DeleteFunc(targets, func(t Target) bool {
+		follows := t.Name != "" || t.Subject != "" && t.Rule == f.FormerRule
+		return isPublish(f) && t.Rule != f.Rule && !follows
+	})
 	for _, was := range Forms(f)[1:] {
 		targets = append(targets, Targets(was, service)...)
 	}

@@ -66,6 +66,7 @@ func (j *judge) run() (findings []evctl.Finding, isExtended map[string]bool) {
 		isExtended[f.ID()] = true
 	}
 	findings = slices.Concat(established, extended)
+	j.addMoves(findings)
 	for i := range findings {
 		j.ApplyIgnores(&findings[i])
 	}

@@ -58,6 +58,7 @@ func (c callEdge) inherit(inner *Effect) {
 	e.Site, e.Next, e.Arg = c.site, inner, c.target.Arg
 	e.Tx = c.site.toCaller(inner.Tx, c.target)
 	c.setContext(e)
+	c.setClosureCall(e)
 	c.bindSQL(e)
 	c.bindRow(e)
 	c.refineKind(e)
@@ -88,6 +89,18 @@ func (c callEdge) setContext(e *Effect) {
 	e.element = nil
 	if t.listed { // the target is one of a list of callbacks, whose effects must be told apart
 		e.element = t.Func
+	}
+}
+
+// setClosureCall records the publishing call of a target that is another function's closure.
+func (c callEdge) setClosureCall(e *Effect) {
+	t := c.target
+	isHandwrittenClosure := t.isClosure() && !t.Dependency && !t.Generated
+	switch {
+	case !e.isPublish() || e.isSettled(): // the callers need only one example of a settled publish
+		e.closureCall = nil
+	case isHandwrittenClosure && !inSameDeclaration(t.Key, c.site.In.Key):
+		e.closureCall = e.Next.Site
 	}
 }
 

@@ -1,9 +1,11 @@
 package link
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
@@ -37,14 +39,34 @@ func (p *Program) Exception(f evctl.Finding) string {
 
 // ApplyIgnores gives a finding the exception, or else the reason, that an //evctl:ignore
 // directive names for it. It marks each such directive as used.
+//
+// A publish also keeps a directive from the other side of the commit, or from the helper that runs its closure.
+// Finding.Former then has the reason too, so that the gate can refuse that reason to a new call.
 func (p *Program) ApplyIgnores(f *evctl.Finding) {
+	p.applyDirectives(f, func(d *Directive, rule string) bool { return rule == f.Rule && d.covers(f.Position) })
+	opposite := codefacts.OppositeRule(f.Rule)
+	if opposite == "" || f.Exempt != "" || f.Ignore != nil {
+		return
+	}
+	p.applyDirectives(f, func(d *Directive, rule string) bool {
+		if rule == opposite && d.covers(f.Position) {
+			standsAtCall := f.Position.Line <= d.Pos.Line+1
+			return standsAtCall || rule == f.FormerRule
+		}
+		return rule == f.Rule && f.Former != nil && d.covers(f.Former.Position)
+	})
+	if f.Ignore != nil {
+		f.Former = cmp.Or(f.Former, &evctl.Finding{Rule: f.Rule, Path: f.Path, Key: f.Key})
+		f.Former.Ignore = f.Ignore
+	}
+}
+
+// applyDirectives applies the directives that pass a test. The test gets the rule that the directive ignores.
+func (p *Program) applyDirectives(f *evctl.Finding, applies func(d *Directive, rule string) bool) {
 	f.Exempt, f.Ignore = "", nil
 	for _, d := range p.Directives {
-		if !d.covers(f.Position) {
-			continue
-		}
 		rule, exception := d.Ignores()
-		if rule != f.Rule {
+		if !applies(d, rule) {
 			continue
 		}
 		if exception != "" {

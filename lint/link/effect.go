@@ -65,6 +65,10 @@ type Effect struct {
 	element   *Func         // the callback with the effect, if the argument is a list
 	listed    bool          // the parameter in Callee is a list of functions, and its elements are called
 
+	// closureCall is the call on the chain of an unsettled publish that stands in another function's closure, or nil.
+	// It keeps the publishes of a helper's users apart; see closure_meet.go.
+	closureCall *Site
+
 	// Facts about a write.
 	row           effects.Value // the stored value, while the table is unknown
 	tableInferred bool          // a caller's argument or type argument names the table; fingerprints omit it

@@ -59,13 +59,23 @@ func (m Meet) About(finding evctl.Finding) evctl.Finding {
 	// Finding.Site is the fingerprint of the publishing call alone. It also counts as a former fingerprint,
 	// so that the records of the finding still match when the function's other meets are gone.
 	byCall := finding
-	byCall.Key = m.callID
+	byCall.Key = m.call.Key
 	finding.Site = byCall.ID()
 	finding.FormerIDs = append(finding.FormerIDs, codefacts.Spell(byCall))
 	if m.group.size > 1 { // only the call tells the meets of one function apart
-		finding.Key = m.callID
+		finding.Key = m.call.Key
 	}
+	finding.FormerIDs = append(finding.FormerIDs, m.call.FormerIDs...)
+	finding.FormerRule = m.call.FormerRule
 	m.group.addFormerIDs(&finding, finding.Subject)
+	if h := m.helper; h != nil { // earlier releases reported the pair in the helper
+		at := h.Publish.Site.Pos
+		finding.Related = append(finding.Related, evctl.Related{Position: at, Message: h.Display() + " runs the closure"})
+		finding.Former = &evctl.Finding{Rule: finding.Rule, Path: finding.Path, Key: finding.Key, Position: at}
+		finding.FormerIDs = append(finding.FormerIDs, h.call.ID(), codefacts.Spell(h.call))
+		finding.FormerSubjects = []string{h.Subject()}
+		h.group.addFormerIDs(&finding, h.Subject())
+	}
 	if m.original != nil { // earlier releases reported the pair in a callee
 		finding.FormerSubjects = []string{m.original.Subject()}
 		m.original.group.addFormerIDs(&finding, m.original.Subject())
@@ -82,17 +92,21 @@ type meetGroup struct {
 	formerKeys map[string]bool // the keys in former
 }
 
-// identify sorts meets by position, and gives each meet its group and the id of its call.
-func identify(meets []Meet) {
+// meetGroups holds the groups of a program.
+type meetGroups map[meetGroupID]*meetGroup
+
+type meetGroupID struct{ declaration, rule string }
+
+// identify sorts meets by position, and gives each meet its group and the identity of its call.
+func (groups meetGroups) identify(meets []Meet) {
 	slices.SortStableFunc(meets, func(a, b Meet) int { return a.Publish.Site.Pos.Compare(b.Publish.Site.Pos) })
-	type groupID struct {
-		declaration string
-		inTx        bool // selects the rule
-	}
-	groups := map[groupID]*meetGroup{}
 	for i := range meets {
 		m := &meets[i]
-		id := groupID{declaration: naming.Declaration(m.Func.Key), inTx: m.InTx}
+		m.call = evctl.Finding{Rule: codefacts.DualWriteRule, Subject: m.Subject(), Path: m.Publish.Sink}
+		if m.InTx {
+			m.call.Rule = codefacts.PublishInTxRule
+		}
+		id := meetGroupID{declaration: naming.Declaration(m.Func.Key), rule: m.call.Rule}
 		if groups[id] == nil {
 			groups[id] = &meetGroup{labels: map[string]int{}, formerKeys: map[string]bool{}}
 		}
@@ -100,23 +114,58 @@ func identify(meets []Meet) {
 	}
 }
 
-// add puts a meet into the group. The id of its call is the call's label, and a counter among equal labels.
+// addMoves lets the identified meets keep their records after a move across the commit.
+func addMoves(meets []Meet) {
+	calls := make([]codefacts.PublishingCall, len(meets))
+	for i, m := range meets {
+		calls[i] = codefacts.PublishingCall{Finding: &meets[i].call, Subjects: []string{m.Subject()}}
+		for e := m.Publish; e != nil; e = e.Next {
+			calls[i].Labels = append(calls[i].Labels, e.Site.label(e.Site.Args))
+		}
+		calls[i].Labels = append(calls[i].Labels, m.labelsWithTx()...)
+	}
+	codefacts.AddMoves(calls)
+}
+
+// labelsWithTx returns the labels that the publishing call has with the write's transaction in place of one argument.
+// A move behind the commit turns notify(tx, order) into notify(pool, order).
+func (m Meet) labelsWithTx() (labels []string) {
+	if m.Write == nil || m.InTx {
+		return nil
+	}
+	operands := append([]effects.Value{m.Write.Site.Recv}, m.Write.Site.Args...)
+	tx := slices.IndexFunc(operands, func(v effects.Value) bool { return v.Tx })
+	call := m.Publish.Site
+	for i, arg := range call.Args {
+		if tx >= 0 && arg.Kind != effects.Const && arg.Type != operands[tx].Type {
+			args := slices.Clone(call.Args)
+			args[i] = operands[tx]
+			labels = append(labels, call.label(args))
+		}
+	}
+	return labels
+}
+
+// add puts a meet into the group. The key of its call is the call's label, and a counter among equal labels.
 func (g *meetGroup) add(m *Meet) {
-	label := m.Publish.Site.label()
+	label := m.Publish.Site.label(m.Publish.Site.Args)
 	m.group = g
-	m.callID = fmt.Sprintf("%s %d", label, g.labels[label])
+	m.call.Key = fmt.Sprintf("%s %d", label, g.labels[label])
 	g.labels[label]++
 	g.size++
-	g.addFormerKeys(m.Publish)
-	for _, publish := range m.Others {
-		g.addFormerKeys(publish)
+	for _, publish := range append([]*Effect{m.Publish}, m.Others...) {
+		writer := publish.Site.In
+		if m.helper != nil && m.Write != nil { // the closure only publishes
+			writer = m.Write.Site.In
+		}
+		g.addFormerKeys(publish, writer)
 	}
 }
 
-// addFormerKeys records the keys that a finding about a publish had: alone, and with each write of its function.
-func (g *meetGroup) addFormerKeys(publish *Effect) {
+// addFormerKeys records the keys that a finding about a publish had: alone, and with each write of a function.
+func (g *meetGroup) addFormerKeys(publish *Effect, writer *Func) {
 	keys := []string{publish.findingKey()}
-	for _, write := range publish.Site.In.writes() {
+	for _, write := range writer.writes() {
 		keys = append(keys, write.findingKey()+keySeparator+publish.findingKey())
 	}
 	for _, key := range keys {
@@ -133,6 +182,10 @@ func (g *meetGroup) addFormerIDs(finding *evctl.Finding, subject string) {
 	for _, former := range g.former {
 		former.Rule, former.Subject = finding.Rule, subject
 		finding.FormerIDs = append(finding.FormerIDs, former.ID(), codefacts.Spell(former))
+		if finding.FormerRule != "" {
+			former.Rule = finding.FormerRule
+			finding.FormerIDs = append(finding.FormerIDs, former.ID(), codefacts.Spell(former))
+		}
 		if !slices.Contains(finding.FormerPaths, former.Path) {
 			finding.FormerPaths = append(finding.FormerPaths, former.Path)
 		}
@@ -141,10 +194,10 @@ func (g *meetGroup) addFormerIDs(finding *evctl.Finding, subject string) {
 
 // label names a call by the parts that survive an edit elsewhere: the callee, and the constants and
 // the repository's types among its arguments, such as the topic or the event.
-func (s *Site) label() string {
+func (s *Site) label(args []effects.Value) string {
 	callee := cmp.Or(s.Func, methodName(s.Method))
 	parts := []string{naming.Declaration(callee)} // the number of a closure changes with edits
-	for _, arg := range s.Args {
+	for _, arg := range args {
 		if arg.Kind == effects.Const {
 			parts = append(parts, arg.Text)
 		} else if arg.Type != "" && !startsWithTypeParam(arg.Type) {

@@ -24,8 +24,10 @@ type Meet struct {
 	fromGenerated bool  // both effects are in the generated code that the function calls
 	original      *Meet // the callee's meet that this one repeats, or nil; releases up to 0.2 reported only that meet
 
-	callID string     // tells the publishing call from the other calls of its group
-	group  *meetGroup // the meets of the same function and rule; see fingerprint.go
+	helper *Meet // the meet in the helper that runs this closure, or nil; releases up to 0.5 reported only that meet
+
+	call  evctl.Finding // the identity of the publishing call; its key tells the call from the others of its group
+	group *meetGroup    // the meets of the same function and rule; see fingerprint.go
 
 	middleware *Func          // the middleware that publishes around the function, or nil
 	route      evctl.Position // where the middleware and the function are registered, if known
@@ -53,19 +55,24 @@ func (pf *pairFinder) settle() []Answer {
 			meets[i].InTx = original.InTx
 		}
 	}
-	identify(meets)                               // sorts the meets
+	groups := meetGroups{}
+	groups.identify(meets)                        // sorts the meets
 	for i, original := range originalsOf(meets) { // again, because sorting has moved the meets
 		meets[i].original = original
 	}
 
-	reported := byPosition(meets) // the finding of a call replaces its other verdicts
+	kept, moved := splitByClosure(withoutReportedGenerated(meets, pf.meets))
+	groups.identify(moved) // last, so that the other calls keep the numbers under which they are recorded
+	pf.meets = slices.Concat(kept, moved)
+	addMoves(pf.meets)
+
+	reported := byPosition(slices.Concat(meets, moved)) // the finding of a call replaces its other verdicts
 	var answers []Answer
 	for _, v := range pf.verdicts {
 		if reported[v.publish.Site.Pos] == nil {
 			answers = append(answers, v.answer(pf.drained))
 		}
 	}
-	pf.meets = withoutReportedGenerated(meets, pf.meets)
 	return answers
 }
 

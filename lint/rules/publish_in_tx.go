@@ -16,7 +16,7 @@ an event for a change that never happened. The transaction also holds its locks 
 responds, so a slow broker slows the database.
 
 Insert the event into an outbox table in the same transaction, and let a relay publish it after the commit. Only moving
-the publish after the commit turns this finding into ` + "`lint/dual-write`" + `.
+the publish after the commit turns this finding into ` + "`lint/dual-write`" + `, and a known finding stays known.
 Validate the event before the insert, as ` + "`lint/event-not-validated`" + ` describes.
 ` + outboxByStore + `
 The analysis follows the transaction through parameters, through helpers that run a closure in a transaction, and

@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/match"
 )
 
@@ -44,5 +45,6 @@ func newWaivers(known *baseline.File, filed *exceptions.File) *waivers {
 func (w *waivers) mayKnowOtherwise(f evctl.Finding) bool {
 	covers := func(s match.Scope) bool { return s.Excess(f) == "" }
 	isNamed := func(t match.Target) bool { return slices.ContainsFunc(w.scopes[t], covers) }
-	return w.rules[f.Rule] && !slices.ContainsFunc(match.Targets(f, ""), isNamed)
+	hasWaivers := w.rules[f.Rule] || w.rules[codefacts.OppositeRule(f.Rule)]
+	return hasWaivers && !slices.ContainsFunc(match.Targets(f, ""), isNamed)
 }

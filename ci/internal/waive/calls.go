@@ -3,6 +3,7 @@ package waive
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -12,11 +13,12 @@ import (
 )
 
 // traceCalls takes the earlier forms from each call that the change adds to a function: what was
-// recorded for the whole function covers only the calls that the base branch has.
+// recorded for the whole function, or for a helper, covers only the calls that the base branch has.
 func (w *Waiver) traceCalls(ctx context.Context) error {
 	found := w.out.Findings
 	calls := finding.Filter(found, func(f evctl.Finding) bool { return f.Site != "" })
 	recorded := w.Policy.Exceptions != nil || change.Exists(w.Change.Head.Files, w.Policy.Config.BaselineFile())
+	recorded = recorded || slices.ContainsFunc(calls, hasFormerReason)
 	changed := w.Change.Touches(change.IsGo)
 	if len(calls) == 0 || !recorded || !changed || !w.Change.HasBase() {
 		return nil
@@ -27,16 +29,30 @@ func (w *Waiver) traceCalls(ctx context.Context) error {
 	}
 	index := match.NewIndex(old)
 	for i, f := range found {
-		if f.Site != "" && index.First(f.Site) == nil {
-			found[i].FormerIDs = nil
-			for _, form := range codefacts.Spelled(f) {
-				if form.ID() == f.Site { // the call itself may have had another name
-					found[i].FormerIDs = []string{codefacts.Spell(form)}
-				}
-			}
-			found[i].FormerPaths = nil
-			found[i].FormerSubjects = nil
+		if f.Site == "" {
+			continue
+		}
+		if _, onBase := index.Take(f); !onBase {
+			found[i] = withoutFormerForms(f)
 		}
 	}
 	return nil
+}
+
+// hasFormerReason reports whether the //evctl:ignore of a call was written for an earlier form of its finding.
+func hasFormerReason(f evctl.Finding) bool { return f.Former != nil && f.Former.Ignore != nil }
+
+func withoutFormerForms(f evctl.Finding) evctl.Finding {
+	if hasFormerReason(f) {
+		f.Ignore = nil
+	}
+	forms := codefacts.Spelled(f)
+	f.Former, f.FormerRule = nil, ""
+	f.FormerIDs, f.FormerPaths, f.FormerSubjects = nil, nil, nil
+	for _, form := range forms {
+		if form.ID() == f.Site { // the call itself may have had another name
+			f.FormerIDs = []string{codefacts.Spell(form)}
+		}
+	}
+	return f
 }

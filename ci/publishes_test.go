@@ -1,0 +1,118 @@
+package ci
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl"
+)
+
+// shopFile returns a Go file with some declarations.
+func shopFile(code string) string {
+	return "package shop\nimport (\"database/sql\"; \"github.com/nats-io/nats.go\")\nvar _ *nats.Conn\n" + code + "\n"
+}
+
+// newShop returns a module with a helper that runs a closure after its commit. The comment stands at that call.
+func newShop(t *testing.T, comment string) *repo {
+	return newRepo(t).write(
+		"evctl.yaml", "version: 1\n",
+		"go.mod", "module shop.example\ngo 1.24\nrequire github.com/nats-io/nats.go v1.0.0\nreplace github.com/nats-io/nats.go => ./third_party/nats\n",
+		"third_party/nats/go.mod", "module github.com/nats-io/nats.go\n",
+		"third_party/nats/nats.go", "package nats\ntype Conn struct{}\nfunc (*Conn) Publish(subject string, data []byte) error { return nil }\n",
+		"run.go", shopFile(`var db *sql.DB
+var nc *nats.Conn
+func announce() { nc.Publish("closed", nil) }
+type Work struct{ Do func(*sql.Tx) func() }
+func Run(w Work) {
+	tx, _ := db.Begin()
+	after := w.Do(tx)
+	tx.Commit()
+	after() `+comment+"\n}"))
+}
+
+const (
+	closeOrders = `tx.Exec("UPDATE orders SET closed = true")`
+	sendClosed  = `nc.Publish("closed", nil)`
+)
+
+func aroundCommit(before, after string) string {
+	return shopFile(fmt.Sprintf("func Close(db *sql.DB) {\ntx, _ := db.Begin()\n%s\n%s\ntx.Commit()\n%s\n}", closeOrders, before, after))
+}
+
+func userOfRun(name, write, publish string) string {
+	return shopFile(fmt.Sprintf("func %s() {\nRun(Work{Do: func(tx *sql.Tx) func() {\n%s\nreturn func() {\n%s\n}\n}})\n}", name, write, publish))
+}
+
+// publishWaivers returns the files of each kind of waiver for the only call of a function, as release 0.5 stored them.
+func publishWaivers(rule, subject, label string) map[string][]string {
+	id := func(key string) string {
+		return evctl.Finding{Rule: rule, Subject: subject, Path: "nats.go.Conn.Publish", Key: key}.ID()
+	}
+	exception := func(match string) []string {
+		return []string{"evctl.yaml", "version: 1\n" + approversConfig, exceptionsFile, exceptionWith(rule, match)}
+	}
+	return map[string][]string{
+		"baseline":    {"evctl.baseline.yaml", fmt.Sprintf("findings: [{id: %q, rule: %s, since: 2026-10-01}]\n", id(label+" 0"), rule)},
+		"fingerprint": exception(fmt.Sprintf("{fingerprint: %q}", id("sql.Tx.Exec orders|nats.go.Conn.Publish "))),
+		"subject":     exception("{subject: " + subject + "}"),
+		"comment":     nil,
+	}
+}
+
+func TestAPublishStaysKnownBehindTheCommit(t *testing.T) {
+	for waiver, files := range publishWaivers("lint/publish-in-tx", "shop.Close", "(*github.com/nats-io/nats.go.Conn).Publish closed") {
+		t.Run(waiver, func(t *testing.T) {
+			t.Parallel()
+			comment := ""
+			if waiver == "comment" {
+				comment = " //evctl:ignore lint/publish-in-tx a nightly job repeats it"
+			}
+			send := sendClosed + comment
+			r := newShop(t, "").write(files...).commit("close.go", aroundCommit(send, "")).branch("change")
+			r.wantOpen(0, "the base branch", all)
+			r.write("close.go", aroundCommit(send, send)).wantOpen(1, "a copy")
+			r.write("close.go", aroundCommit("", send+"\n"+send)).wantOpen(1, "a move and a copy")
+			r.write("close.go", aroundCommit("", strings.Replace(send, "closed", "archived", 1))).wantOpen(1, "another topic")
+			r.write("close.go", aroundCommit("", send)).wantOpen(0, "a move", all)
+			r.write("close.go", userOfRun("Close", closeOrders, "announce()"+comment)).wantOpen(0, "a move into a closure and a callee", all)
+		})
+	}
+}
+
+func TestOneOfTwoEqualPublishesMoves(t *testing.T) {
+	t.Parallel()
+	twice := sendClosed + "\n" + sendClosed
+	r := newShop(t, "").commit("close.go", aroundCommit(twice, sendClosed)).branch("change")
+	r.write("close.go", aroundCommit(sendClosed, twice)).wantOpen(0, "a move")
+	r.write("close.go", aroundCommit(twice, twice)).wantOpen(1, "a copy")
+}
+
+func TestAMovedPublishGetsThePoolInPlaceOfTheTransaction(t *testing.T) {
+	t.Parallel()
+	notify := shopFile("type Pool struct{ *sql.DB }\nfunc notify(handle any) { announce() }")
+	r := newShop(t, "").commit("notify.go", notify, "close.go", aroundCommit("notify(tx)", "")).branch("change")
+	r.write("close.go", aroundCommit("", "notify(Pool{db})")).wantOpen(0, "a move")
+}
+
+func TestAWaiverOfAHelperCoversNoNewUser(t *testing.T) {
+	for waiver, files := range publishWaivers("lint/dual-write", "shop.Run", "") {
+		t.Run(waiver, func(t *testing.T) {
+			t.Parallel()
+			comment := ""
+			if waiver == "comment" {
+				comment = "//evctl:ignore lint/dual-write a nightly job repeats it"
+			}
+			r := newShop(t, comment).write(files...)
+			for _, name := range []string{"A", "B", "C", "D", "E"} { // more users than a call site keeps equal effects
+				r.write(name+".go", userOfRun(name, closeOrders, sendClosed))
+			}
+			r.commit().branch("change").wantOpen(0, "the base branch", all)
+			r.commit("new.go", userOfRun("Show", "", sendClosed)).wantOpen(0, "a user without a write", all)
+			open := r.commit("new.go", userOfRun("NewOrder", closeOrders, sendClosed)).wantOpen(1, "a new user")
+			if open[0] != "lint/dual-write new.go" {
+				t.Errorf("got %s", open[0])
+			}
+		})
+	}
+}
