@@ -26,7 +26,7 @@ With --from-type, the first version is a JSON Schema of what encoding/json write
 a Go type, or Jackson for a compiled Java or Kotlin class. The type gets an
 //evctl:event comment, so that evctl check compares the two.
 Without registry.dir, the file follows a path under schemas in evctl.yaml, or a path
-is added there.`,
+is added there. After the type has changed, the same command writes the next version.`,
 		Example: "  evctl registry new invoice.sent --owner @billing\n  evctl registry new fee.charged --type protobuf\n  evctl registry new order.paid --from-type orders.Paid",
 		Args:    takes(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {

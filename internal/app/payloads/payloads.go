@@ -1,6 +1,6 @@
 // Package payloads compares the types that lint finds as the payloads of events with
 // the events' schemas, and the fields that consumers decode with their contracts. It finds the names
-// that a published type loses in a change, and writes the first schema of a type that has none.
+// that a published type loses in a change, and writes the schemas of a type.
 package payloads
 
 import (
@@ -115,6 +115,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	if p.Unknown != "" {
 		return unknown(p)
 	}
+	asWritten := p // with the event's name as the directive spells it
 	p.Events = c.Types.Subjects(p.Events)
 	r := Result{Payload: p, types: c.Types}
 	var views []view
@@ -149,6 +150,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 	}
 	followsNewest := p.Version == 0 && (p.Declared || isJVM(p))
 	for _, m := range w.remarks {
+		command := nextVersionCommand(asWritten, views[len(views)-1].schema)
 		switch {
 		case m.kind == undecided && isJVM(p):
 			r.undecided(m.place, m.message, "use a concrete class with Jackson's own serializers, or "+validateInstead)
@@ -156,6 +158,10 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or "+validateInstead)
 		case p.Consumer:
 			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
+		case command != "" && m.kind == "name":
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "give a renamed field its old JSON name; for a new field, write the next version: "+command)
+		case command != "":
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "restore the field, or write the next version, which may break consumers: "+command)
 		case followsNewest && m.kind == "name":
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, c.newNameRemedy(views[len(views)-1].schema))
 		case followsNewest:
@@ -176,6 +182,20 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		r.Proof = fmt.Sprintf("the names and JSON types that %s %s %s %s", root.Name, w.verb(), relation, w.against)
 	}
 	return r
+}
+
+// nextVersionCommand returns the command that writes the version after newest from a payload's type.
+// The result is "" unless a directive binds the type to that version, and the command can edit the file.
+func nextVersionCommand(p codefacts.Payload, newest *evctl.Schema) string {
+	if !p.Declared || p.Version > 0 || !isJSONFile(newest) {
+		return ""
+	}
+	name := p.Function
+	if strings.HasSuffix(name, "._") { // the directive of a generated type stands on a blank alias
+		root, _ := p.Resolve(p.Shape)
+		name = root.Type
+	}
+	return fmt.Sprintf("evctl registry new %s --from-type %s", p.Events[0], name)
 }
 
 // newNameRemedy is for a type that follows the newest schema, and writes a name that this schema lacks.

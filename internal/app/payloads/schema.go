@@ -19,12 +19,9 @@ type OpenPart struct {
 // Schema returns a JSON Schema that accepts all that a producer's type writes. It reads only
 // the shapes, so the language of the type does not matter. The draft is 7, the latest that AWS Glue has.
 func Schema(p codefacts.Payload, title string) (text []byte, open []OpenPart) {
-	w := schemaWriter{Payload: p, seen: map[int]bool{}, shared: map[int]bool{}, refs: map[int]string{}}
-	root := w.target(p.Shape)
-	w.findShared(root, nil)
-	w.refs[root] = "#"
+	w := newSchemaWriter(p)
 	schema := object{{"$schema", "http://json-schema.org/draft-07/schema#"}, {"title", title}}
-	schema = append(schema, w.inline(root, "")...)
+	schema = append(schema, w.inline(w.target(p.Shape), "")...)
 	if w.defs != nil {
 		schema = append(schema, member{"definitions", w.defs})
 	}
@@ -38,6 +35,14 @@ type schemaWriter struct {
 	refs         map[int]string
 	defs         object
 	open         []OpenPart
+}
+
+func newSchemaWriter(p codefacts.Payload) *schemaWriter {
+	w := &schemaWriter{Payload: p, seen: map[int]bool{}, shared: map[int]bool{}, refs: map[int]string{}}
+	root := w.target(p.Shape)
+	w.findShared(root, nil)
+	w.refs[root] = "#"
+	return w
 }
 
 // target returns the shape behind any pointers.
@@ -138,28 +143,36 @@ func (w *schemaWriter) properties(s codefacts.Shape, path string) object {
 }
 
 func typeKeyword(s codefacts.Shape) any {
-	name := jsonKind(s.Writes).String()
-	if s.Writes == codefacts.Number && s.Integer {
-		name = "integer"
-	}
 	if s.Nullable {
-		return []any{name, "null"}
+		return []any{typeName(s), "null"}
 	}
-	return name
+	return typeName(s)
 }
+
+func typeName(s codefacts.Shape) string {
+	if s.Writes == codefacts.Number && s.Integer {
+		return "integer"
+	}
+	return jsonKind(s.Writes).String()
+}
+
+// A literal is a value that is JSON text already.
+type literal string
 
 // An object is a JSON object that keeps the order of its members.
 type object []member
 
 type member struct {
 	name  string
-	value any // a string, an object or a []any
+	value any // a string, a literal, an object or a []any
 }
 
 // jsonText gives an object several lines only if a member is an object too.
 func jsonText(value any, indent string) string {
 	var parts []string
 	switch value := value.(type) {
+	case literal:
+		return string(value)
 	case []any:
 		for _, item := range value {
 			parts = append(parts, jsonText(item, indent))

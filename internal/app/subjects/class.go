@@ -23,7 +23,8 @@ func findClass(ctx context.Context, cfg *config.Config, disk fs.FS, name, subjec
 	if err != nil {
 		return t, err
 	}
-	matches := slices.DeleteFunc(codefacts.Open(result.Facts).Payloads, func(p codefacts.Payload) bool { return !p.Declared || p.Events != nil })
+	all := codefacts.Open(result.Facts).Payloads
+	matches := slices.DeleteFunc(slices.Clone(all), func(p codefacts.Payload) bool { return !p.Declared || p.Events != nil })
 	switch {
 	case len(matches) == 0 && (len(result.Modules) == 0 || exists(disk, "go.mod") && len(result.Uncompiled) == 0):
 		return t, otherwise
@@ -44,17 +45,22 @@ func findClass(ctx context.Context, cfg *config.Config, disk fs.FS, name, subjec
 			"%s: the JSON of %s is not known: %s", p.Position.File, root.Name, root.Unknown)
 	}
 	source, err := fs.ReadFile(disk, p.Position.File)
-	marked := edit{p.Position.File, withDirective(string(source), p.Position.Line, subject)}
-	return sourceType{name: root.Name, payload: p, marked: marked, next: "compile again, and commit these files together"}, err
+	t = sourceType{name: root.Name, payload: p, marked: edit{file: p.Position.File, text: string(source)}, next: "compile again, and commit these files together"}
+	isDirective := func(other codefacts.Payload) bool {
+		return other.Declared && !other.Consumer && other.Function == p.Function && slices.Contains(other.Events, subject)
+	}
+	if i := slices.IndexFunc(all, isDirective); i >= 0 {
+		t.payload, t.hasDirective = all[i], true
+	} else {
+		t.marked.text = withDirective(t.marked.text, p.Position.Line, subject)
+	}
+	return t, err
 }
 
-// withDirective returns a source with //evctl:event above a line, unless the directive is there.
+// withDirective returns a source with //evctl:event above a line.
 func withDirective(source string, line int, subject string) string {
 	lines := strings.SplitAfter(source, "\n")
 	i := min(line, len(lines)) - 1
-	if i > 0 && strings.HasSuffix(strings.TrimSpace(lines[i-1]), "evctl:event "+subject) {
-		return source
-	}
 	indent := lines[i][:len(lines[i])-len(strings.TrimLeft(lines[i], " \t"))]
 	newline := "\n"
 	if strings.Contains(source, "\r\n") {

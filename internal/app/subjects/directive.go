@@ -15,7 +15,10 @@ type edit struct{ file, text string }
 // no version, so that lint compares the type with the newest one.
 func (d declaration) marked(files fs.FS, subject string) edit {
 	directive := "//evctl:event " + subject
-	isDirective := func(c *ast.Comment) bool { return c.Text == directive || c.Text == directive+"@1" }
+	isDirective := func(c *ast.Comment) bool {
+		unversioned, _, _ := strings.Cut(strings.TrimSpace(c.Text), "@")
+		return unversioned == directive && !strings.HasSuffix(c.Text, " consumer")
+	}
 	if d.doc != nil && slices.ContainsFunc(d.doc.List, isDirective) {
 		return edit{d.file, d.source}
 	}
@@ -45,5 +48,9 @@ func (d declaration) aliased(files fs.FS, directive string) edit {
 	if err != nil {
 		source = []byte("package " + d.pkg + "\n")
 	}
-	return edit{file, string(source) + "\n" + directive + "\ntype _ = " + d.name + "\n"}
+	alias := "\n" + directive + "\ntype _ = " + d.name + "\n"
+	if strings.Contains(strings.ReplaceAll(string(source), "\r\n", "\n"), alias) {
+		return edit{file: file, text: string(source)}
+	}
+	return edit{file: file, text: string(source) + alias}
 }

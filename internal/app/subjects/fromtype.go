@@ -30,22 +30,30 @@ type Created struct {
 }
 
 // FromType creates a subject whose first version describes a Go type or a class, and marks the type with
-// the directive that makes lint compare the two. It refuses bad input before it writes a file.
+// the directive that makes lint compare the two. If the subject exists, FromType writes its next
+// version. It refuses bad input before it writes a file.
 func FromType(ctx context.Context, cfg *config.Config, subject, typeName, owner string) (c Created, err error) {
 	files := sources.WorkTree(ctx, cfg)
 	existing, err := dir.Open(files, sources.Layout(cfg))
 	if err != nil {
 		return c, usage.Wrap(err, "evctl config verify")
 	}
-	if err := checkName(cfg, subject, existing); err != nil {
+	if err := checkName(subject); err != nil {
 		return c, err
 	}
 	disk := confined.Dir(cfg.Root) // with the files that git ignores, which must not be overwritten either
-	at, err := placeFor(ctx, cfg, disk, existing, subject)
+	t, err := readType(ctx, cfg, files, disk, typeName, subject)
 	if err != nil {
 		return c, err
 	}
-	t, err := readType(ctx, cfg, files, disk, typeName, subject)
+	if named, isTaken := subjectOfEvent(cfg, existing, subject); isTaken {
+		c, err = writeNextVersion(ctx, cfg, existing, named, t)
+		if err == nil && owner != "" && owner != existing.Settings(named).Owner {
+			c.Notes = append(c.Notes, "--owner applies only to a new subject; set owner in the subject.yaml of "+named)
+		}
+		return c, err
+	}
+	at, err := placeFor(ctx, cfg, disk, existing, subject)
 	if err != nil {
 		return c, err
 	}
@@ -60,11 +68,15 @@ func FromType(ctx context.Context, cfg *config.Config, subject, typeName, owner 
 		}
 		c.Files = append(c.Files, e.file)
 	}
-	for _, part := range open {
-		c.Notes = append(c.Notes, fmt.Sprintf("left open: %s, because the JSON of %s is not known", part.Path, part.Type))
-	}
-	c.Notes = append(c.Notes, fmt.Sprintf("%s is marked with //evctl:event; %s", t.name, t.next))
+	c.Notes = append(openNotes(open), fmt.Sprintf("%s is marked with //evctl:event; %s", t.name, t.next))
 	return c, nil
+}
+
+func openNotes(open []payloads.OpenPart) (notes []string) {
+	for _, part := range open {
+		notes = append(notes, fmt.Sprintf("left open: %s, because the JSON of %s is not known", part.Path, part.Type))
+	}
+	return notes
 }
 
 // A sourceType is a Go type or a class that a schema is written from.
@@ -73,6 +85,8 @@ type sourceType struct {
 	payload codefacts.Payload
 	marked  edit   // its file with the directive
 	next    string // what the user does then
+
+	hasDirective bool // the file on the disk names the subject already
 }
 
 // readType looks for a Go type first, and then for a class.
@@ -86,16 +100,17 @@ func readType(ctx context.Context, cfg *config.Config, files, disk fs.FS, name, 
 		return t, classErr
 	}
 	t := sourceType{name: declared.name, marked: declared.marked(disk, subject), next: "commit these files together"}
+	t.hasDirective = t.marked.text == string(discover.Read(disk, t.marked.file))
 	t.payload, err = declared.payload(ctx, cfg, t.marked, subject)
 	return t, err
 }
 
-func checkName(cfg *config.Config, subject string, existing *dir.Registry) error {
+func checkName(subject string) error {
 	if !discover.IsLegal(subject) || strings.Contains(subject, "/") || len(subject) > discover.MaxName {
 		return usage.Errorf("name it like its event type, such as order.paid",
 			"subject %q: want letters, digits, '.', '_' and '-' only, a letter or digit first", subject)
 	}
-	return checkFree(cfg, subject, existing, "with //evctl:event "+subject+" above the Go type, evctl lint says what the schema's next version needs")
+	return nil
 }
 
 // CheckNamesake refuses a new subject that would take its event type from an existing subject.
@@ -107,14 +122,16 @@ func CheckNamesake(ctx context.Context, cfg *config.Config, subject string) erro
 	if err != nil {
 		return usage.Wrap(err, "evctl config verify")
 	}
-	return checkFree(cfg, subject, existing, "to change its schema, add a new version to that subject")
-}
-
-func checkFree(cfg *config.Config, subject string, existing *dir.Registry, hint string) error {
-	if named := sources.EventTypes(cfg, existing).Subject(subject); slices.Contains(existing.Subjects(), named) {
-		return usage.Errorf(hint, "subject %s already exists", named)
+	if named, isTaken := subjectOfEvent(cfg, existing, subject); isTaken {
+		return usage.Errorf("to change its schema, add a new version to that subject", "subject %s already exists", named)
 	}
 	return nil
+}
+
+// subjectOfEvent returns the subject that an event type names, and whether that subject exists.
+func subjectOfEvent(cfg *config.Config, existing *dir.Registry, event string) (string, bool) {
+	subject := sources.EventTypes(cfg, existing).Subject(event)
+	return subject, slices.Contains(existing.Subjects(), subject)
 }
 
 // payload returns the type as a later check will see it: lint reads the module with the marked file.

@@ -1,0 +1,72 @@
+package subjects
+
+import (
+	"context"
+	"fmt"
+	"io/fs"
+	"regexp"
+	"slices"
+	"strconv"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/registry/dir"
+)
+
+// writeNextVersion writes the next version of an existing subject, if the subject's type has changed.
+func writeNextVersion(ctx context.Context, cfg *config.Config, existing *dir.Registry, subject string, t sourceType) (c Created, err error) {
+	const byHand = "write the next version by hand; evctl lint says what that version needs"
+	if !t.hasDirective { // a mistyped name must not replace the schema of another event
+		return c, usage.Errorf("choose another name; or, to write that subject's next version, put //evctl:event "+subject+" above the type",
+			"subject %s already exists, and %s is not marked as its type", subject, t.name)
+	}
+	newest, err := existing.Get(ctx, evctl.SchemaRef{Subject: subject})
+	if err != nil {
+		return c, usage.Wrap(err, "evctl check --all shows what is wrong with the subject")
+	}
+	revision, err := payloads.New(existing, cfg.Semantics.Evctl()).NextSchema(t.payload, newest)
+	if err != nil {
+		return c, usage.Errorf(byHand, "%s cannot be updated: %v", newest.File, err)
+	}
+	if revision.Text == nil {
+		return Created{Notes: []string{fmt.Sprintf("nothing was written: %s already fits %s", newest.File, t.name)}}, nil
+	}
+	next := edit{file: newest.File, text: string(revision.Text)}
+	if !existing.InPlace(subject) {
+		if next.file = fileAfter(sources.Layout(cfg), confined.Dir(cfg.Root), newest.File); next.file == "" {
+			return c, usage.Errorf(byHand, "found no free file name for the version after %s", newest.File)
+		}
+	}
+	if err := next.write(cfg.Root); err != nil {
+		return c, err
+	}
+	c = Created{Files: []string{next.file}, Notes: openNotes(revision.Open)}
+	for _, path := range revision.Removed {
+		c.Notes = append(c.Notes, fmt.Sprintf("removed: %s, which %s does not write", path, t.name))
+	}
+	if t.payload.Version > 0 {
+		c.Notes = append(c.Notes, fmt.Sprintf("//evctl:event above %s names version %d; name the new version there", t.name, t.payload.Version))
+	}
+	c.Notes = append(c.Notes, "evctl check says whether the new version breaks anyone")
+	return c, nil
+}
+
+var digits = regexp.MustCompile(`[0-9]+`)
+
+// fileAfter returns the file of the next version, or "". It increments the last number in the path
+// that is no part of the subject's name: v1/s3.json becomes v2/s3.json.
+func fileAfter(layout dir.Layout, disk fs.FS, file string) string {
+	for _, span := range slices.Backward(digits.FindAllStringIndex(file, -1)) {
+		start, end := span[0], span[1]
+		number, err := strconv.Atoi(file[start:end])
+		next := fmt.Sprintf("%s%0*d%s", file[:start], end-start, number+1, file[end:])
+		if err == nil && !exists(disk, next) && subjectAt(layout, next) == subjectAt(layout, file) {
+			return next
+		}
+	}
+	return ""
+}
