@@ -1,12 +1,11 @@
 // Package baseline is internal to evctl: it reads and writes evctl.baseline.yaml, the
 // findings that a repository had when it adopted the gate. They are known debt, reported
-// as known and never as passed, and the file can only shrink.
+// as known and never as passed.
 //
 // [Parse] reads a file, [File.Honoured] leaves what counts in a change,
 // [File.Mark] marks findings; [First] makes the first file and [File.Shrink]
-// drops what is gone. Nothing adds to a file that exists: what the base branch's
-// copy does not list does not count, whoever writes it. The package runs no
-// check and knows no git.
+// drops what is gone. The gate adds to an existing file only in a change that
+// switches an analysis on. The package runs no check and knows no git.
 package baseline
 
 import (
@@ -17,6 +16,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
@@ -160,8 +160,13 @@ func First(findings []evctl.Finding, today time.Time, owner func(file string) st
 // finding is still there, or if the run did not look at everything that its
 // rule could find.
 func (f *File) Shrink(findings []evctl.Finding, complete func(rule string) bool) *File {
-	there := map[string]bool{}
+	there, listed := map[string]bool{}, f.byID()
 	for _, found := range findings {
+		// A publish with an entry of its own has not moved, so it keeps no entry of an equal call that is gone.
+		if site := match.Site(found); listed[site] != nil && codefacts.OppositeRule(found.Rule) != "" {
+			there[site] = true
+			continue
+		}
 		for _, id := range match.Names(found) {
 			there[id] = true
 		}

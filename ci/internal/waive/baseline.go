@@ -2,6 +2,7 @@ package waive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -53,16 +54,30 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 			return err
 		}
 	}
+	var recordable []evctl.Finding // nil unless the baseline may grow
+	mayAddEntries := w.WriteBaseline || before != nil && before != now
+	maySwitchOn := w.Policy.ConfigChanged || before == nil // after init, git may not track the configuration yet
+	if mayAddEntries && maySwitchOn {
+		if recordable, err = w.recordable(ctx, eligible); err != nil {
+			return err
+		}
+	}
 	if w.WriteBaseline {
-		if now, err = w.writeBaseline(ctx, name, found, eligible, now, before); err != nil {
+		old, additions := cmp.Or(now, before), recordable
+		if old == nil {
+			additions = eligible
+		}
+		if now, err = w.writeBaseline(ctx, old, additions); err != nil {
 			return err
 		}
 	}
 	counts := now.Honoured(before)
-	if n := len(now.Entries) - len(counts.Entries); n > 0 {
-		w.out.Notef("ignored %d entries of %s that the base branch does not have: a baseline can only shrink", n, name)
-	}
+	w.noteIgnored(now, counts, recordable)
 	counts.Mark(found)
+	now.Mark(recordable) // an added entry covers no other finding
+	for i, f := range recordable {
+		found[i].Baseline = cmp.Or(found[i].Baseline, f.Baseline)
+	}
 	if err := w.dropRepeats(ctx, counts); err != nil {
 		return err
 	}
@@ -79,6 +94,19 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// noteIgnored counts the entries that the change adds without effect.
+func (w *Waiver) noteIgnored(now, honoured *baseline.File, recordable []evctl.Finding) {
+	everyRule := func(string) bool { return true }
+	if recordable != nil && !w.Scope.All { // this check, such as the hook, may have skipped the new analysis
+		now = now.Shrink(w.out.Findings, everyRule)
+	}
+	valid := &baseline.File{Entries: slices.Concat(honoured.Entries, now.Shrink(recordable, everyRule).Entries)}
+	if n := len(now.Entries) - len(valid.Honoured(now).Entries); n > 0 {
+		w.out.Notef("ignored %d entries of %s that the base branch does not have: a baseline can only shrink, except in the change that switches an analysis on",
+			n, w.Policy.Config.BaselineFile())
+	}
 }
 
 // isAsOnBase reports whether the change and the base branch have the same text in a file.
@@ -100,7 +128,7 @@ func (w *Waiver) noteOverdue(known *baseline.File) {
 	}
 }
 
-// onBaseBranch returns the findings that a first baseline may hold: those of the base
+// onBaseBranch returns the findings that a baseline may hold: those of the base
 // branch's files under the policy that the change adds. The others are zero values.
 func (w *Waiver) onBaseBranch(ctx context.Context, found []evctl.Finding) ([]evctl.Finding, error) {
 	if !w.Change.HasBase() || len(found) == 0 {
@@ -120,7 +148,7 @@ func (w *Waiver) onBaseBranch(ctx context.Context, found []evctl.Finding) ([]evc
 	}
 	old, err := w.out.BaseFindings(ctx, found, added...)
 	if err != nil {
-		return nil, fmt.Errorf("check the base branch for the first baseline: %w", err)
+		return nil, fmt.Errorf("check the base branch for the baseline: %w", err)
 	}
 	index := match.NewIndex(old).Beside(found)
 	eligible := slices.Clone(found)
@@ -152,26 +180,25 @@ func readBaseline(fsys fs.FS, name string) (*baseline.File, error) {
 	return baseline.Parse(name, text)
 }
 
-// writeBaseline writes the first baseline or a smaller one.
-func (w *Waiver) writeBaseline(ctx context.Context, name string, found, eligible []evctl.Finding, now, before *baseline.File) (*baseline.File, error) {
+// writeBaseline writes the entries of old that are still needed, and entries for the additions,
+// whose zero values it skips. For the first baseline, old is nil.
+func (w *Waiver) writeBaseline(ctx context.Context, old *baseline.File, additions []evctl.Finding) (*baseline.File, error) {
 	owner, err := w.owners()
 	if err != nil {
 		return nil, err
 	}
-	old := now
-	if old == nil {
-		old = before
+	if err := w.Identify(ctx, additions); err != nil {
+		return nil, err
 	}
-	var next *baseline.File
-	if old == nil {
-		if err := w.Identify(ctx, eligible); err != nil {
-			return nil, err
-		}
-		next = baseline.First(slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool { return f.Rule == "" }), w.Now, owner)
-	} else {
-		next = old.Shrink(found, w.out.IsComplete)
+	additions = finding.Filter(additions, func(f evctl.Finding) bool { return f.Rule != "" })
+	next := &baseline.File{}
+	if old != nil {
+		next = old.Shrink(w.out.Findings, w.out.IsComplete)
+		next.Mark(additions) // a known finding needs no second entry
 	}
-	w.out.Notes = append(w.out.Notes, writtenNote(name, old, next))
+	added := baseline.First(additions, w.Now, owner).Entries
+	next.Entries = append(next.Entries, added...)
+	w.out.Notes = append(w.out.Notes, writtenNote(w.Policy.Config.BaselineFile(), old, next, len(added)))
 	return next, w.saveBaseline(ctx, next)
 }
 
@@ -182,20 +209,24 @@ func (w *Waiver) owners() (func(file string) string, error) {
 }
 
 func (w *Waiver) saveBaseline(ctx context.Context, file *baseline.File) error {
-	name, text := w.Policy.Config.BaselineFile(), file.Text()
-	if _, err := baseline.Parse(name, text); err != nil {
+	name := w.Policy.Config.BaselineFile()
+	sorted, err := baseline.Parse(name, file.Text())
+	if err != nil {
 		return fmt.Errorf("the baseline was not written, because it could not be read back: %v", err)
 	}
 	if err := ctx.Err(); err != nil { // an interrupted run may have missed findings
 		return err
 	}
-	return atomicfile.Write(w.Policy.Config.Path(name), text, 0o644)
+	return atomicfile.Write(w.Policy.Config.Path(name), sorted.Text(), 0o644)
 }
 
-func writtenNote(name string, old, next *baseline.File) string {
+func writtenNote(name string, old, next *baseline.File, added int) string {
 	wrote := "wrote " + name + ": " + text.Count(len(next.Entries), "known finding", "known findings")
 	if old == nil {
 		return wrote
+	}
+	if added > 0 {
+		return fmt.Sprintf("%s, %d from the analysis that this change switches on; commit the file together with the configuration", wrote, added)
 	}
 	return fmt.Sprintf("%s, %d fewer; new ones are not added", wrote, len(old.Entries)-len(next.Entries))
 }
