@@ -1,7 +1,9 @@
 package servicecheck
 
 import (
+	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
@@ -23,14 +25,15 @@ func prerequisites(clause string) []string {
 	return nil
 }
 
-// isRevealed reports whether the base branch misses the duty of a failure too, without reporting it.
+// isRevealed reports whether a failure comes with the repair of a known finding, and the base
+// branch misses the same duty without reporting it.
 // The cause is the lint finding that v restates, if any.
 func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, base, head contracts.Service) bool {
 	switch cause.Rule { // these duties of an outbox lose no event
 	case "lint/event-not-validated":
-		return !base.ValidatesEvents && !limitsEventsInSQL(base)
+		return !base.ValidatesEvents && !limitsEventsInSQL(base) && isPartOfRepair(v, base, head)
 	case "lint/outbox-never-emptied":
-		return !base.HasRelay
+		return !base.HasRelay && len(outboxRepairs(base, head)) > 0
 	}
 	for _, was := range base.Verdicts {
 		if was.Clause == "OBX-001" && isFixed(was, head) && c.repeatedPublish(cause, was) {
@@ -42,6 +45,59 @@ func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, base, head c
 		}
 	}
 	return false
+}
+
+// outboxRepairs returns the base branch's findings under the outbox clauses that the change removes,
+// such as a dual write, or a doubt about one.
+func outboxRepairs(base, head contracts.Service) []verdict.Verdict {
+	// A clause lists its doubts only once it has no failure, so failures are first counted alone.
+	isDoubt := func(v verdict.Verdict) bool { return v.Outcome == verdict.Inconclusive && v.Views == "lint/undecided" }
+	isDoubtOrFailure := func(v verdict.Verdict) bool { return isDoubt(v) || fails(v) }
+	if failures := removedFromOutboxClauses(base, head, fails); failures != nil {
+		return failures
+	}
+	return removedFromOutboxClauses(base, head, isDoubtOrFailure)
+}
+
+func removedFromOutboxClauses(base, head contracts.Service, counts func(verdict.Verdict) bool) []verdict.Verdict {
+	isOther := func(v verdict.Verdict) bool { return !counts(v) || !strings.HasPrefix(v.Clause, "OBX-") }
+	before := slices.DeleteFunc(slices.Clone(base.Verdicts), isOther)
+	after := slices.DeleteFunc(slices.Clone(head.Verdicts), isOther)
+	if len(after) >= len(before) { // a finding that moves to another function is not repaired
+		return nil
+	}
+	for _, now := range after {
+		isSame := func(was verdict.Verdict) bool { return was.Clause == now.Clause && was.Item == now.Item }
+		if i := slices.IndexFunc(before, isSame); i >= 0 {
+			before = slices.Delete(before, i, i+1)
+		}
+	}
+	return before
+}
+
+// isPartOfRepair reports whether the outbox insert of a failure belongs to a repair.
+// Verdicts have no call graph, so a repaired function without an insert is taken to call one function
+// that has one. If there are more such functions than repairs, none of them counts.
+func isPartOfRepair(insert verdict.Verdict, base, head contracts.Service) bool {
+	inserters := map[string]bool{}
+	for _, v := range head.Verdicts {
+		if fails(v) && v.Clause == insert.Clause && v.Repeats != "" {
+			inserters[v.Item] = true
+		}
+	}
+	for _, was := range base.Verdicts {
+		if fails(was) && was.Clause == insert.Clause && was.Item != insert.Item { // not new
+			delete(inserters, was.Item)
+		}
+	}
+	callees, callers := maps.Clone(inserters), 0
+	for _, repair := range outboxRepairs(base, head) {
+		delete(callees, repair.Item)
+		if !inserters[repair.Item] {
+			callers++
+		}
+	}
+	return !callees[insert.Item] || len(callees) <= callers
 }
 
 // isFixed reports whether a verdict of the base branch is a failure that the change removes.
