@@ -10,7 +10,7 @@ import (
 
 func TestAChangeCannotMoveTheRegistryAway(t *testing.T) {
 	// edited and moved in one change
-	r := published(t).branch("move")
+	r := publishedRepo(t).branch("move")
 	r.git("mv", "schemas", "contracts")
 	moved := strings.Replace(settings, "schemas", "contracts", 1)
 	if out := r.commit("evctl.yaml", moved).must(); len(out.Findings) != 0 {
@@ -23,7 +23,7 @@ func TestAChangeCannotMoveTheRegistryAway(t *testing.T) {
 		}
 	}
 	// the files stay, but nobody looks at them any more
-	r = published(t).branch("elsewhere").commit("evctl.yaml", moved)
+	r = publishedRepo(t).branch("elsewhere").commit("evctl.yaml", moved)
 	find(t, r.must(), "exception/guard-loosened")
 	// without a configuration the defaults find the folder
 	r = newRepo(t).commit("evctl.yaml", moved, "contracts/events/order.paid/1.avsc", paid).branch("delete").commit("evctl.yaml", "", "x.avsc", paid)
@@ -31,7 +31,7 @@ func TestAChangeCannotMoveTheRegistryAway(t *testing.T) {
 }
 
 func TestAChangeCannotLoosenItsOwnMode(t *testing.T) {
-	r := published(t).branch("loosen").commit("evctl.yaml", settings+"compatibility: NONE\n")
+	r := publishedRepo(t).branch("loosen").commit("evctl.yaml", settings+"compatibility: NONE\n")
 	f := find(t, r.must(), "registry/mode-drift")
 	if f.Severity != evctl.Warning || f.Position.Line != 3 || f.Message != "the mode was loosened from FULL_ALL to NONE" {
 		t.Errorf("got %+v", f)
@@ -41,14 +41,14 @@ func TestAChangeCannotLoosenItsOwnMode(t *testing.T) {
 		t.Errorf("got %+v", f)
 	}
 	// what only tightens is no loosening
-	r = published(t).commit("evctl.yaml", settings+"compatibility: BACKWARD\n").branch("tighten").commit("evctl.yaml", settings)
+	r = publishedRepo(t).commit("evctl.yaml", settings+"compatibility: BACKWARD\n").branch("tighten").commit("evctl.yaml", settings)
 	if out := r.must(); len(out.Findings) != 0 {
 		t.Errorf("got %v", out.Findings)
 	}
 }
 
 func TestABaseConfigurationThatCannotBeRead(t *testing.T) {
-	out := published(t).commit("evctl.yaml", "nonsense: 1\n").branch("mend").commit("evctl.yaml", settings, v3, wider).must()
+	out := publishedRepo(t).commit("evctl.yaml", "nonsense: 1\n").branch("mend").commit("evctl.yaml", settings, v3, wider).must()
 	if len(out.Notes) != 1 || !strings.Contains(out.Notes[0], "nonsense") || len(out.Findings) != 0 {
 		t.Errorf("got %v, %v", out.Notes, out.Findings)
 	}

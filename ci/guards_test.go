@@ -41,7 +41,7 @@ func TestAChangeCannotLoosenItsOwnGuards(t *testing.T) {
 			if change == guarded {
 				t.Fatal("nothing changed")
 			}
-			out := published(t).commit("evctl.yaml", guarded).branch("loosen").commit("evctl.yaml", change).must()
+			out := publishedRepo(t).commit("evctl.yaml", guarded).branch("loosen").commit("evctl.yaml", change).must()
 			if c.message == "" {
 				if len(out.Findings) != 0 {
 					t.Errorf("got %+v", out.Findings)
@@ -63,10 +63,10 @@ func TestGuardsOfTheBaseBranch(t *testing.T) {
 	// a later adoption, or none
 	dated := strings.Replace(guarded, "org: {", "org: {adopted: 2026-10-01, ", 1)
 	for _, change := range []string{guarded, strings.Replace(dated, "2026-10-01", "2027-01-01", 1)} {
-		find(t, published(t).commit("evctl.yaml", dated).branch("later").commit("evctl.yaml", change).must(), "exception/guard-loosened")
+		find(t, publishedRepo(t).commit("evctl.yaml", dated).branch("later").commit("evctl.yaml", change).must(), "exception/guard-loosened")
 	}
 	// no configuration at all is looser than a strict one
-	if out := published(t).commit("evctl.yaml", guarded).branch("delete").commit("evctl.yaml", "").must(); !strings.Contains(strings.Join(names(out), " "), "exception/guard-loosened") {
+	if out := publishedRepo(t).commit("evctl.yaml", guarded).branch("delete").commit("evctl.yaml", "").must(); !strings.Contains(strings.Join(names(out), " "), "exception/guard-loosened") {
 		t.Errorf("got %v", names(out))
 	}
 	// the first configuration of a repository loosens nothing
@@ -77,7 +77,7 @@ func TestGuardsOfTheBaseBranch(t *testing.T) {
 		}
 	}
 	// a flag is no configuration
-	r := published(t).commit("evctl.yaml", guarded).branch("flag").commit("README.md", "x")
+	r := publishedRepo(t).commit("evctl.yaml", guarded).branch("flag").commit("README.md", "x")
 	cfg, err := load(Options{Dir: r.root})
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +90,7 @@ func TestGuardsOfTheBaseBranch(t *testing.T) {
 
 func TestAnApprovedExceptionLoosensAGuard(t *testing.T) {
 	change := strings.Replace(guarded, "fail-on: warning", "fail-on: error", 1)
-	found := find(t, published(t).commit("evctl.yaml", guarded).branch("ask").commit("evctl.yaml", change).must(), "exception/guard-loosened")
+	found := find(t, publishedRepo(t).commit("evctl.yaml", guarded).branch("ask").commit("evctl.yaml", change).must(), "exception/guard-loosened")
 	exception := `exceptions:
   - id: EX-2026-001
     rules: [exception/guard-loosened]
@@ -99,13 +99,13 @@ func TestAnApprovedExceptionLoosensAGuard(t *testing.T) {
     owner: "@orders"
     filed_at: 2026-10-01
 ` + approved
-	out := published(t).commit("evctl.yaml", guarded, exceptionsFile, exception).branch("go").commit("evctl.yaml", change).must()
+	out := publishedRepo(t).commit("evctl.yaml", guarded, exceptionsFile, exception).branch("go").commit("evctl.yaml", change).must()
 	if f := find(t, out, "exception/guard-loosened"); !f.Waived() || code(out, nil) != ExitClean {
 		t.Errorf("got %+v", f)
 	}
 	// which does not cover a weaker value
 	never := strings.Replace(guarded, "fail-on: warning", "fail-on: never", 1)
-	out = published(t).commit("evctl.yaml", guarded, exceptionsFile, exception).branch("go").commit("evctl.yaml", never).must()
+	out = publishedRepo(t).commit("evctl.yaml", guarded, exceptionsFile, exception).branch("go").commit("evctl.yaml", never).must()
 	if f := find(t, out, "exception/guard-loosened"); f.Waived() {
 		t.Errorf("got %+v", f)
 	}
@@ -118,7 +118,7 @@ func TestTheCalendarIsRead(t *testing.T) {
 		"version: 1\n": "",
 		"version: 1\nworkdays: [monday, tuesday, wednesday, thursday, friday, saturday]\n": "the decision was due on 2026-11-28",
 	} {
-		out := published(t).commit("evctl.yaml", with, "days.yaml", text, exceptionsFile, late).must()
+		out := publishedRepo(t).commit("evctl.yaml", with, "days.yaml", text, exceptionsFile, late).must()
 		got := ""
 		for _, f := range out.Findings {
 			got += f.Message
@@ -128,7 +128,7 @@ func TestTheCalendarIsRead(t *testing.T) {
 		}
 	}
 	for _, files := range [][]string{{}, {"days.yaml", "holidays: [2026-02-30]\n"}, {"days.yaml", "workdays: [mon]\n"}} {
-		if _, err := published(t).commit(append([]string{"evctl.yaml", with, exceptionsFile, late}, files...)...).run(); code(report.Report{}, err) != ExitUsage {
+		if _, err := publishedRepo(t).commit(append([]string{"evctl.yaml", with, exceptionsFile, late}, files...)...).run(); code(report.Report{}, err) != ExitUsage {
 			t.Errorf("%v: %v", files, err)
 		}
 	}

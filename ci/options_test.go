@@ -14,7 +14,7 @@ import (
 
 func TestWhatGitLacksIsNotAPass(t *testing.T) {
 	shallow := func(t *testing.T) *repo {
-		origin := published(t).branch("change").commit(v3, wider)
+		origin := publishedRepo(t).branch("change").commit(v3, wider)
 		root := t.TempDir()
 		origin.git("clone", "-q", "--depth=1", "--branch=change", "file://"+origin.root, root)
 		return &repo{t, root}
@@ -109,7 +109,7 @@ func TestWithoutAConfigurationFilesMustNotGo(t *testing.T) {
 }
 
 func TestFamiliesSayWhatTheyLookedAt(t *testing.T) {
-	out := published(t).branch("change").commit(v3, wider).must()
+	out := publishedRepo(t).branch("change").commit(v3, wider).must()
 	for name, want := range map[string]report.State{
 		"parse": report.LookedAt, "schema": report.LookedAt, "compat": report.LookedAt, "registry": report.LookedAt,
 		"envelope": report.NotConfigured, "lint": report.NotConfigured, "rfc": report.NotConfigured, "contract": report.NotConfigured,
@@ -125,7 +125,7 @@ func TestFamiliesSayWhatTheyLookedAt(t *testing.T) {
 }
 
 func TestOnlyAndSkip(t *testing.T) {
-	r := published(t).branch("change").commit(v3, renamedRequired, v1, wider)
+	r := publishedRepo(t).branch("change").commit(v3, renamedRequired, v1, wider)
 	for _, c := range []struct {
 		set  func(*Options)
 		want func(rule string) bool
@@ -150,14 +150,14 @@ func TestOnlyAndSkip(t *testing.T) {
 }
 
 func TestNewHidesWhatTheOldSideHas(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired)
+	r := publishedRepo(t).commit(v3, renamedRequired)
 	r.branch("change").commit(v4, renamedRequired)
 	before, after := r.must(), r.must(newOnly)
 	if len(before.Findings) == 0 || after.Summary.Hidden == 0 || after.Summary.Error+after.Summary.Hidden != before.Summary.Error+before.Summary.Known || family(t, after, "compat").Hidden == 0 {
 		t.Errorf("%+v, with --new %+v", before.Summary, after.Summary)
 	}
 	// the same place, broken once more, is new
-	once := published(t).commit(v3, strings.Replace(wider, `"long"`, `"boolean"`, 1))
+	once := publishedRepo(t).commit(v3, strings.Replace(wider, `"long"`, `"boolean"`, 1))
 	if f := find(t, once.branch("again").commit(v4, strings.Replace(wider, `"long"`, `"string"`, 1)).must(newOnly), "compat/field-type-changed"); !slices.Contains(f.Breaks, 3) {
 		t.Errorf("got %+v", f)
 	}
@@ -166,11 +166,11 @@ func TestNewHidesWhatTheOldSideHas(t *testing.T) {
 }
 
 func TestSeveritiesOfTheConfiguration(t *testing.T) {
-	r := published(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: warning}\n").branch("change").commit(v3, renamedOptional)
+	r := publishedRepo(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: warning}\n").branch("change").commit(v3, renamedOptional)
 	if f := find(t, r.must(), "compat/probable-rename"); f.Severity != evctl.Warning {
 		t.Errorf("got %s", f.Severity)
 	}
-	r = published(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: off}\n").branch("change").commit(v3, renamedOptional)
+	r = publishedRepo(t).commit("evctl.yaml", settings+"rules: {compat/probable-rename: off}\n").branch("change").commit(v3, renamedOptional)
 	if out := r.must(); slices.Contains(names(out), "compat/probable-rename") {
 		t.Errorf("got %v", names(out))
 	}

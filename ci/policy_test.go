@@ -104,7 +104,7 @@ func TestThePolicyIsThatOfTheMergeResult(t *testing.T) {
 	const off = "rules: {compat/required-field-removed: off, compat/required-field-added: off, compat/probable-rename: off}\n"
 	const gap = "\n\n\n" // so that git merges the two edits
 	for name, edit := range map[string][]string{"only the base edits it": nil, "both edit it": {"evctl.yaml", "# ours\n" + approvers + gap + off}} {
-		r := published(t).commit("evctl.yaml", approvers+gap+off).branch("behind").commit(append(edit, v3, renamedRequired)...)
+		r := publishedRepo(t).commit("evctl.yaml", approvers+gap+off).branch("behind").commit(append(edit, v3, renamedRequired)...)
 		r.git("checkout", "-q", "main")
 		r.commit("evctl.yaml", approvers+gap).git("checkout", "-q", "behind")
 		if out := r.must(); code(out, nil) != ExitFindings || slices.Contains(names(out), "exception/guard-loosened") {
@@ -112,7 +112,7 @@ func TestThePolicyIsThatOfTheMergeResult(t *testing.T) {
 		}
 	}
 	// a loosening that was merged in the meantime counts
-	r := published(t).branch("behind").commit(v3, renamedRequired)
+	r := publishedRepo(t).branch("behind").commit(v3, renamedRequired)
 	r.git("checkout", "-q", "main")
 	r.commit("evctl.yaml", settings+"fail-on: never\n").git("checkout", "-q", "behind")
 	if out := r.must(); code(out, nil) != ExitClean || len(out.Findings) == 0 {
@@ -121,7 +121,7 @@ func TestThePolicyIsThatOfTheMergeResult(t *testing.T) {
 }
 
 func TestTheHookReadsThePolicyOfTheIndex(t *testing.T) {
-	for name, r := range map[string]*repo{"configured": published(t), "first": newRepo(t).commit(v1, paid, v2, wider)} {
+	for name, r := range map[string]*repo{"configured": publishedRepo(t), "first": newRepo(t).commit(v1, paid, v2, wider)} {
 		r.branch("change").write(v3, renamedRequired).git("add", "-A")
 		out, err := r.write("evctl.yaml", settings+"compatibility: NONE\n").run(staged)
 		if code(out, err) != ExitFindings || slices.Contains(names(out), "registry/mode-drift") {
@@ -131,7 +131,7 @@ func TestTheHookReadsThePolicyOfTheIndex(t *testing.T) {
 }
 
 func TestAFlagOverridesBothPolicies(t *testing.T) {
-	r := published(t).branch("report").commit(v3, renamedRequired, "evctl.yaml", settings+"compatibility: NONE\n")
+	r := publishedRepo(t).branch("report").commit(v3, renamedRequired, "evctl.yaml", settings+"compatibility: NONE\n")
 	cfg, err := load(Options{Dir: r.root})
 	if err != nil {
 		t.Fatal(err)
@@ -146,7 +146,7 @@ func TestAFlagOverridesBothPolicies(t *testing.T) {
 // An entry of the first release has a fingerprint, and no list of versions.
 func TestAFingerprintCoversOneBreak(t *testing.T) {
 	total := func(kind string) string { return strings.Replace(paid, `"long"`, kind, 1) }
-	id := find(t, published(t).branch("ask").commit(v3, total(`"string"`)).must(), "compat/field-type-changed").ID()
+	id := find(t, publishedRepo(t).branch("ask").commit(v3, total(`"string"`)).must(), "compat/field-type-changed").ID()
 	entry := strings.NewReplacer("subject: order.paid", `fingerprint: "`+id+`"`, "probable-rename", "field-type-changed").Replace(waiver(approved))
 	for name, c := range map[string]struct {
 		commits [][]string

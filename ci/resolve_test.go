@@ -11,7 +11,7 @@ import (
 )
 
 func TestResolve(t *testing.T) {
-	r := published(t)
+	r := publishedRepo(t)
 	r.commit("evctl.yaml", settings+"schemas: [{path: \"api/{subject}.avsc\"}]\n", "api/user.avsc", paid, "loose/x.avsc", paid).commit("api/user.avsc", wider)
 	cfg, err := config.Load(r.root, "")
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/evctl/evctl/ci/report"
 )
 
-// published is a repository with two versions of one subject on main.
-func published(t *testing.T) *repo {
+// publishedRepo is a repository with two versions of one subject on main.
+func publishedRepo(t *testing.T) *repo {
 	return newRepo(t).commit("evctl.yaml", settings, v1, paid, v2, wider)
 }
 
@@ -27,7 +27,7 @@ func find(t *testing.T, r report.Report, rule string) evctl.Finding {
 }
 
 func TestARenamedRequiredFieldFails(t *testing.T) {
-	r := published(t).branch("rename").commit(v3, renamedRequired)
+	r := publishedRepo(t).branch("rename").commit(v3, renamedRequired)
 	out := r.must()
 	if code(out, nil) != ExitFindings {
 		t.Fatalf("got %+v", out.Summary)
@@ -49,7 +49,7 @@ func TestARenamedRequiredFieldFails(t *testing.T) {
 }
 
 func TestARenamedOptionalFieldFails(t *testing.T) {
-	out := published(t).branch("rename").commit(v3, renamedOptional).must()
+	out := publishedRepo(t).branch("rename").commit(v3, renamedOptional).must()
 	if f := find(t, out, "compat/probable-rename"); f.Severity != evctl.Error || code(out, nil) != ExitFindings {
 		t.Errorf("got %+v", f)
 	}
@@ -151,19 +151,19 @@ func TestABranchBehindMainThatTouchesNothingPasses(t *testing.T) {
 }
 
 func TestAnEditedVersionFails(t *testing.T) {
-	out := published(t).branch("edit").commit(v1, strings.Replace(paid, "long", "double", 1)).must()
+	out := publishedRepo(t).branch("edit").commit(v1, strings.Replace(paid, "long", "double", 1)).must()
 	if f := find(t, out, "registry/version-immutable"); f.Position.File != v1 || code(out, nil) != ExitFindings {
 		t.Errorf("got %+v", f)
 	}
 }
 
 func TestARemovedVersionFails(t *testing.T) {
-	out := published(t).branch("remove").commit(v1, "").must()
+	out := publishedRepo(t).branch("remove").commit(v1, "").must()
 	find(t, out, "registry/version-removed")
 }
 
 func TestARemovedSubjectFails(t *testing.T) {
-	out := published(t).branch("remove").commit(v1, "", v2, "").must()
+	out := publishedRepo(t).branch("remove").commit(v1, "", v2, "").must()
 	find(t, out, "registry/subject-removed")
 }
 
@@ -188,7 +188,7 @@ func TestWithoutConfigurationRemovedSubjectsFailToo(t *testing.T) {
 }
 
 func TestTheBaseBranchIsComparedWithItsFirstParent(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired)
+	r := publishedRepo(t).commit(v3, renamedRequired)
 	out := r.must()
 	if code(out, nil) != ExitFindings || out.Against.Name != "HEAD^" {
 		t.Errorf("got %v against %+v", names(out), out.Against)
@@ -205,28 +205,28 @@ func TestTheBaseBranchIsComparedWithItsFirstParent(t *testing.T) {
 
 // A report that an earlier step left behind must not hide what main changed.
 func TestOnTheBaseBranchOtherFilesDoNotCountAsEdits(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired).write("report.json", "{}")
+	r := publishedRepo(t).commit(v3, renamedRequired).write("report.json", "{}")
 	if out := r.must(); code(out, nil) != ExitFindings || out.Against.Name != "HEAD^" {
 		t.Errorf("got %v against %+v", names(out), out.Against)
 	}
 }
 
 func TestAllLooksAtFoldersWithoutAVersion(t *testing.T) {
-	out := published(t).commit("schemas/events/order.lost/draft.json", "{}").commit("README.md", "hello").must(all)
+	out := publishedRepo(t).commit("schemas/events/order.lost/draft.json", "{}").commit("README.md", "hello").must(all)
 	if f := find(t, out, "registry/stray-file"); f.Subject != "order.lost" {
 		t.Errorf("got %+v", f)
 	}
 }
 
 func TestOnTheBaseBranchWhatIsNotCommittedComparesWithHead(t *testing.T) {
-	r := published(t).write(v3, renamedRequired)
+	r := publishedRepo(t).write(v3, renamedRequired)
 	if out := r.must(); code(out, nil) != ExitFindings || out.Against.Name != "HEAD" {
 		t.Errorf("got %v against %+v", names(out), out.Against)
 	}
 }
 
 func TestTheFirstCommitPublishesNothing(t *testing.T) {
-	out := published(t).must()
+	out := publishedRepo(t).must()
 	if code(out, nil) != ExitFindings && len(out.Findings) != 0 {
 		t.Errorf("got %v", out.Findings)
 	}
@@ -236,7 +236,7 @@ func TestTheFirstCommitPublishesNothing(t *testing.T) {
 }
 
 func TestStagedReadsTheIndex(t *testing.T) {
-	r := published(t).write(v3, renamedRequired)
+	r := publishedRepo(t).write(v3, renamedRequired)
 	r.git("add", v3)
 	r.write(v3, wider) // the work tree is mended, the index is not
 	if out := r.must(staged); code(out, nil) != ExitFindings {
@@ -258,7 +258,7 @@ func TestStagedJudgesTheFirstCommit(t *testing.T) {
 }
 
 func TestAgainst(t *testing.T) {
-	r := published(t)
+	r := publishedRepo(t)
 	r.git("tag", "v1")
 	r.commit(v3, renamedRequired)
 	r.branch("next").commit("README.md", "hello")
@@ -274,7 +274,7 @@ func TestAgainst(t *testing.T) {
 }
 
 func TestOverridesAndSettingsChooseTheMode(t *testing.T) {
-	r := published(t).commit("evctl.yaml", settings+"overrides: [{subject: \"order.*\", compatibility: NONE}]\n").branch("change").commit(v3, renamedRequired)
+	r := publishedRepo(t).commit("evctl.yaml", settings+"overrides: [{subject: \"order.*\", compatibility: NONE}]\n").branch("change").commit(v3, renamedRequired)
 	if out := r.must(); slices.ContainsFunc(out.Findings, func(f evctl.Finding) bool { return f.Direction != "" }) {
 		t.Errorf("got %v", names(out))
 	}
@@ -321,7 +321,7 @@ func TestSamplesOfEvents(t *testing.T) {
 }
 
 func TestInWorktreesAndSubmodules(t *testing.T) {
-	main := published(t)
+	main := publishedRepo(t)
 	main.git("worktree", "add", "-q", "-b", "change", filepath.Join(main.root, "../tree"))
 	tree := (&repo{t, filepath.Join(main.root, "../tree")}).commit(v3, renamedRequired)
 	if out := tree.must(); code(out, nil) != ExitFindings || !slices.Contains(names(out), "compat/required-field-removed") {

@@ -40,7 +40,7 @@ const exceptionsFile = "evctl.exceptions.yaml"
 
 // debt is a change whose findings the waiver speaks of.
 func debt(t *testing.T, main string, onMain ...string) *repo {
-	return published(t).commit(append([]string{"evctl.yaml", main}, onMain...)...).branch("debt").commit(v3, renamedRequired)
+	return publishedRepo(t).commit(append([]string{"evctl.yaml", main}, onMain...)...).branch("debt").commit(v3, renamedRequired)
 }
 
 func TestAnApprovedExceptionWaives(t *testing.T) {
@@ -120,7 +120,7 @@ func TestAnExceptionEndsWithItsLastDay(t *testing.T) {
 		t.Errorf("got %+v", f)
 	}
 	// elsewhere it is a warning, and an error in a run over everything
-	other := published(t).commit("evctl.yaml", approvers, exceptionsFile, waiver(approved)).branch("other").commit("README.md", "hello")
+	other := publishedRepo(t).commit("evctl.yaml", approvers, exceptionsFile, waiver(approved)).branch("other").commit("README.md", "hello")
 	after := at(lastSecond.Add(time.Second))
 	if f := find(t, other.must(after), "exception/expired"); f.Severity != evctl.Warning {
 		t.Errorf("got %+v", f)
@@ -131,7 +131,7 @@ func TestAnExceptionEndsWithItsLastDay(t *testing.T) {
 }
 
 func TestUnusedExceptionsAreFoundWhereEverythingIsLookedAt(t *testing.T) {
-	r := published(t).commit("evctl.yaml", approvers, exceptionsFile, waiver(approved)).branch("other").commit("README.md", "hello")
+	r := publishedRepo(t).commit("evctl.yaml", approvers, exceptionsFile, waiver(approved)).branch("other").commit("README.md", "hello")
 	if out := r.must(); len(out.Findings) != 0 {
 		t.Errorf("got %v", names(out))
 	}
@@ -175,7 +175,7 @@ func (r *repo) read(name string) string {
 }
 
 func TestTheBaselineMakesFindingsKnown(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired, ".github/CODEOWNERS", "schemas/ @orders\n")
+	r := publishedRepo(t).commit(v3, renamedRequired, ".github/CODEOWNERS", "schemas/ @orders\n")
 	before := r.must(all)
 	if code(before, nil) != ExitFindings {
 		t.Fatalf("got %v", names(before))
@@ -203,7 +203,7 @@ func distinct(r report.Report) map[string]bool {
 }
 
 func TestTheBaselineOnlyShrinks(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired)
+	r := publishedRepo(t).commit(v3, renamedRequired)
 	r.must(writeBaseline)
 	r.commit().branch("more").commit("schemas/events/other/1.avsc", paid, "schemas/events/other/2.avsc", renamedRequired)
 	text := r.read(baselineFile)
@@ -225,7 +225,7 @@ func TestTheBaselineOnlyShrinks(t *testing.T) {
 }
 
 func TestWhatIsMendedLeavesTheBaseline(t *testing.T) {
-	r := published(t).commit(v3, renamedRequired)
+	r := publishedRepo(t).commit(v3, renamedRequired)
 	r.must(writeBaseline)
 	r.commit().branch("mend").commit("schemas/events/order.paid/subject.yaml", "retired:\n  - {versions: [3], reason: never used, evidence: no event was written}\n")
 	out := r.must(writeBaseline)
