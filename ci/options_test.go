@@ -31,7 +31,7 @@ func TestWhatGitLacksIsNotAPass(t *testing.T) {
 			r.git("fetch", "-q", "--depth=1", "origin", "main:refs/remotes/origin/main")
 			return r
 		}, git.FullHistory, "git fetch --unshallow", nil},
-		"no such base":  {published, git.Ref, "git fetch", against("nowhere")},
+		"no such base":  {publishedRepo, git.Ref, "git fetch", against("nowhere")},
 		"no commits":    {func(t *testing.T) *repo { return newRepo(t).write("evctl.yaml", settings) }, git.Commits, "git commit", nil},
 		"no repository": {func(t *testing.T) *repo { newRepo(t); return (&repo{t, t.TempDir()}).write("evctl.yaml", settings) }, git.Repository, "git init", nil},
 	} {
