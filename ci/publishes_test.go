@@ -27,7 +27,7 @@ type Work struct{ Do func(*sql.Tx) func() }
 func Run(w Work) {
 	tx, _ := db.Begin()
 	after := w.Do(tx)
-	tx.Commit()
+	if err := tx.Commit(); err != nil { return }
 	after() `+comment+"\n}"))
 }
 
@@ -37,7 +37,7 @@ const (
 )
 
 func aroundCommit(before, after string) string {
-	return shopFile(fmt.Sprintf("func Close(db *sql.DB) {\ntx, _ := db.Begin()\n%s\n%s\ntx.Commit()\n%s\n}", closeOrders, before, after))
+	return shopFile(fmt.Sprintf("func Close(db *sql.DB) {\ntx, _ := db.Begin()\n%s\n%s\nif err := tx.Commit(); err != nil { return }\n%s\n}", closeOrders, before, after))
 }
 
 func userOfRun(name, write, publish string) string {
