@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 // prerequisites returns the clauses whose failure hides a failure of the given clause.
@@ -27,11 +28,12 @@ func prerequisites(clause string) []string {
 
 // isRevealed reports whether a failure comes with the repair of a known finding, and the base
 // branch misses the same duty without reporting it.
-// The cause is the lint finding that v restates, if any.
-func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, base, head contracts.Service) bool {
+// The cause is the lint finding that v restates, if any; old holds the base branch's findings.
+func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, old []evctl.Finding, base, head contracts.Service) bool {
 	switch cause.Rule { // these duties of an outbox lose no event
 	case "lint/event-not-validated":
-		return !base.ValidatesEvents && !limitsEventsInSQL(base) && isPartOfRepair(v, base, head)
+		isRepair := isPartOfRepair(v, base, head) || c.replacesUndecidedPublish(cause, old)
+		return isRepair && !base.ValidatesEvents && !limitsEventsInSQL(base)
 	case "lint/outbox-never-emptied":
 		return !base.HasRelay && len(outboxRepairs(base, head)) > 0
 	}
@@ -47,20 +49,9 @@ func (c checker) isRevealed(v verdict.Verdict, cause evctl.Finding, base, head c
 	return false
 }
 
-// outboxRepairs returns the base branch's findings under the outbox clauses that the change removes,
-// such as a dual write, or a doubt about one.
+// outboxRepairs returns the base branch's failures of the outbox clauses, such as dual writes, that the change removes.
 func outboxRepairs(base, head contracts.Service) []verdict.Verdict {
-	// A clause lists its doubts only once it has no failure, so failures are first counted alone.
-	isDoubt := func(v verdict.Verdict) bool { return v.Outcome == verdict.Inconclusive && v.Views == "lint/undecided" }
-	isDoubtOrFailure := func(v verdict.Verdict) bool { return isDoubt(v) || fails(v) }
-	if failures := removedFromOutboxClauses(base, head, fails); failures != nil {
-		return failures
-	}
-	return removedFromOutboxClauses(base, head, isDoubtOrFailure)
-}
-
-func removedFromOutboxClauses(base, head contracts.Service, counts func(verdict.Verdict) bool) []verdict.Verdict {
-	isOther := func(v verdict.Verdict) bool { return !counts(v) || !strings.HasPrefix(v.Clause, "OBX-") }
+	isOther := func(v verdict.Verdict) bool { return !fails(v) || !strings.HasPrefix(v.Clause, "OBX-") }
 	before := slices.DeleteFunc(slices.Clone(base.Verdicts), isOther)
 	after := slices.DeleteFunc(slices.Clone(head.Verdicts), isOther)
 	if len(after) >= len(before) { // a finding that moves to another function is not repaired
@@ -98,6 +89,16 @@ func isPartOfRepair(insert verdict.Verdict, base, head contracts.Service) bool {
 		}
 	}
 	return !callees[insert.Item] || len(callees) <= callers
+}
+
+// replacesUndecidedPublish reports whether the function of an outbox insert loses a call that may have been a dual write.
+func (c checker) replacesUndecidedPublish(insert evctl.Finding, old []evctl.Finding) bool {
+	current := c.codeFindings()
+	return slices.ContainsFunc(old, func(was evctl.Finding) bool {
+		_, remains := current[was.ID()]
+		isDoubt := was.Rule == "lint/undecided" && was.Path == codefacts.PublishQuestion
+		return isDoubt && was.Subject == insert.Subject && !remains
+	})
 }
 
 // isFixed reports whether a verdict of the base branch is a failure that the change removes.

@@ -53,7 +53,7 @@ func (c checker) limitRollout(ctx context.Context) error {
 		}
 		base, isJudged := serviceNamed(before, v.Service)
 		head, _ := serviceNamed(c.out.Services, v.Service)
-		if isJudged && c.isRevealed(*v, causes[v.Repeats], base, head) {
+		if isJudged && c.isRevealed(*v, causes[v.Repeats], old, base, head) {
 			v.Message += "; existing debt, because the base branch misses this duty too"
 			continue
 		}
