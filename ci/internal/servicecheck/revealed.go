@@ -93,10 +93,11 @@ func isPartOfRepair(insert verdict.Verdict, base, head contracts.Service) bool {
 
 // replacesUndecidedPublish reports whether the function of an outbox insert loses a call that may have been a dual write.
 func (c checker) replacesUndecidedPublish(insert evctl.Finding, old []evctl.Finding) bool {
+	paths := []string{codefacts.PublishQuestion, "lint/dual-write", "lint/publish-in-tx"} // an error of low confidence has its rule as the path
 	current := c.codeFindings()
 	return slices.ContainsFunc(old, func(was evctl.Finding) bool {
 		_, remains := current[was.ID()]
-		isDoubt := was.Rule == "lint/undecided" && was.Path == codefacts.PublishQuestion
+		isDoubt := was.Rule == "lint/undecided" && slices.Contains(paths, was.Path)
 		return isDoubt && was.Subject == insert.Subject && !remains
 	})
 }
