@@ -1,11 +1,14 @@
 package effects
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/internal/naming"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // A declaration is a function declaration or an initializer of package variables.
@@ -104,8 +107,15 @@ func (s *summarizer) addInitializers(decl *ast.GenDecl, generated bool) {
 	for _, spec := range varSpecs(decl) {
 		if len(spec.Values) > 0 {
 			s.addInitializer(spec, generated)
+		} else if variable := s.info().Defs[spec.Names[0]]; variable != nil && embedsFile(cmp.Or(spec.Doc, decl.Doc)) {
+			texts := Ref{Name: valueflow.Texts(qualified(variable)), Args: []string{valueflow.EmbeddedText}}
+			s.out.Flows = append(s.out.Flows, Flow{Into: texts})
 		}
 	}
+}
+
+func embedsFile(doc *ast.CommentGroup) bool {
+	return doc != nil && slices.ContainsFunc(doc.List, func(c *ast.Comment) bool { return strings.HasPrefix(c.Text, "//go:embed") })
 }
 
 func (s *summarizer) addInitializer(spec *ast.ValueSpec, generated bool) {

@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/valueflow"
 )
 
 // This file classifies a query by its SQL.
@@ -42,7 +43,7 @@ type sqlQuery struct {
 // function is meant for writing, the effect keeps its kind.
 //
 // The result is a second effect for a read that may also write, or nil. A read may write if a writing statement
-// may reach it, or if it runs stored code and returns no rows of a table, as SELECT place_order($1) does.
+// or an embedded file may reach it, or if it runs stored code and returns no rows of a table, as SELECT place_order($1) does.
 func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 	var statement sqltext.Statement
 	switch q.text.Kind {
@@ -67,6 +68,9 @@ func (q sqlQuery) classify(g *callGraph, e *Effect) (possibleWrite *Effect) {
 		if slices.ContainsFunc(statements, mayChangeData) {
 			possibleWrite = e.asPossibleWrite("a statement that writes may reach it")
 			possibleWrite.unknownSQL = true
+		} else if slices.Contains(statements, valueflow.EmbeddedText) {
+			possibleWrite = e.asPossibleWrite("its statement is in an embedded file")
+			possibleWrite.unknownSQL = true
 		}
 	}
 	return possibleWrite
@@ -80,7 +84,9 @@ func (e *Effect) asPossibleWrite(reason string) *Effect {
 	return &write
 }
 
-func isSQL(text string) bool { return sqltext.Read(text).Verb != sqltext.Unknown }
+func isSQL(text string) bool {
+	return text == valueflow.EmbeddedText || sqltext.Read(text).Verb != sqltext.Unknown
+}
 
 // mayChangeData reports whether a statement writes, or merely runs stored code.
 func mayChangeData(text string) bool {

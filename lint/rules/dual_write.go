@@ -55,7 +55,7 @@ writes, the worst verdict counts. An undecided publish is reported as ` + "`lint
 | A helper takes one step only when it fails, and returns what another function makes of the error, as in ` + "`return h.reject(err)`" + `. | undecided |
 | One step is in a loop that may end when its work is done: on a closed channel, an atomic flag or any error. | undecided |
 | SQL runs a ` + "`DO`" + ` block or a function that is not built in, except in a query that returns a table's rows. | undecided |
-| A query's text is not a constant, and one of the texts that may reach it writes. If lint finds no such text, a call that returns rows is a read. | undecided |
+| A query's text is not a constant, and one of the texts that may reach it writes or is an embedded file. If lint finds no such text, a call that returns rows is a read. | undecided |
 | One step depends on a function that tests the other step's error, and lint cannot tell what the result means. Lint understands the package's own functions and a library's ` + "`Is…`" + ` functions. | undecided |
 | A loop, here or in a callee, calls a list of functions. One function writes and another publishes. | undecided |
 | The steps are under opposite tests of a field, a call's result or a variable that other code may change. | undecided |

@@ -53,6 +53,9 @@ func IsParam(slot string) bool {
 // the same field, variable or result, as in `s.query = "INSERT …"`. A flow lists such a text in its Into.Args.
 func Texts(slot string) string { return textsPrefix + slot }
 
+// EmbeddedText stands for the text of an embedded file, which lint does not read.
+const EmbeddedText = "go:embed"
+
 // IsScript reports whether a text looks like a Lua script that calls Redis or Valkey, as in redis.call("SET", …).
 func IsScript(text string) bool {
 	return strings.Contains(text, ".call(") || strings.Contains(text, ".pcall(")
