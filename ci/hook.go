@@ -5,15 +5,19 @@ import (
 	"errors"
 	"io/fs"
 	"slices"
+	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/coverage"
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
+	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // runHook checks what the next commit touches, as far as the clone allows.
@@ -41,6 +45,7 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 	if err != nil {
 		return out, err
 	}
+	settleEarlierDoubts(ctx, o, sides, branch, out.Findings)
 	coverage.AllowForClone(ctx, branch, &out)
 	out.Summarize()
 	return out, nil
@@ -65,6 +70,37 @@ func checkNextCommit(ctx context.Context, o Options, branch *change.Change) (rep
 	}
 	whole.Findings = slices.DeleteFunc(whole.Findings, func(f evctl.Finding) bool { return !touched[f.ID()] })
 	return whole, err
+}
+
+// settleEarlierDoubts marks as known the warnings about undecided calls that an earlier commit of the branch
+// has brought. If the index cannot be compared with the last commit, the warnings stay.
+func settleEarlierDoubts(ctx context.Context, o Options, sides change.Options, branch *change.Change, found []evctl.Finding) {
+	isDoubt := func(f evctl.Finding) bool {
+		return f.Rule == lintrules.Undecided.ID && f.Severity == evctl.Warning && !f.Waived()
+	}
+	if !slices.ContainsFunc(found, isDoubt) || o.Config.FailOn.Fails(evctl.Warning) {
+		return
+	}
+	sides.Against = "HEAD"
+	commit, err := change.Open(ctx, o.Config.Root, sides)
+	if err != nil {
+		return
+	}
+	defer commit.Repo.Close()
+	isFirstOfBranch := commit.Ancestor.Commit == branch.Ancestor.Commit
+	if isFirstOfBranch || commit.Landed || len(commit.Edits) == 0 {
+		return
+	}
+	own, err := checkChange(ctx, o, commit)
+	if err != nil {
+		return
+	}
+	brought := match.NewIndex(finding.Filter(own.Findings, isDoubt))
+	for i, f := range found {
+		if isDoubt(f) && !brought.Mentions(f) {
+			found[i].Baseline = &evctl.BaselineState{Since: o.Now.UTC().Format(time.DateOnly)}
+		}
+	}
 }
 
 func checkChange(ctx context.Context, o Options, c *change.Change) (report.Report, error) {

@@ -34,7 +34,12 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 	byFile := map[string][]evctl.Finding{}
 	for _, f := range lint.Findings {
-		byFile[f.Position.File] = append(byFile[f.Position.File], f)
+		file := f.Position.File
+		if input.IsInternalError(f) { // any service of the module may call the failed package
+			_, module := contracts.CodeFolder(fsys, path.Dir(file))
+			file = path.Join(module, "go.mod")
+		}
+		byFile[file] = append(byFile[file], f)
 	}
 	index := map[string]*input.Code{}
 	for _, s := range org.Fleet {

@@ -65,11 +65,11 @@ type Options struct {
 	Compat func() ([]evctl.Finding, error)
 	Cache  *diskcache.Cache // of parsed migrations; may be nil
 
-	fleetOptions
+	callerOptions
 }
 
-// fleetOptions are set by the dashboard of a fleet.
-type fleetOptions = hidden.Field[input.Fleet]
+// callerOptions are set by the hook, and by the dashboard of a fleet.
+type callerOptions = hidden.Field[input.Caller]
 
 // org loads what holds for all services.
 func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contract) (*service.Org, error) {
@@ -78,7 +78,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	*run = input.Run{
 		Now: o.Now, Files: fsys, Tree: evidence.TreeOf(ctx, o.Root, fsys), Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions, Types: eventtype.IndexOf(o.Source),
-		Fleet: *hidden.Of(&o),
+		Caller: *hidden.Of(&o),
 	}
 	if o.Lint != nil {
 		run.Code = codefacts.Open(o.Lint.Facts)

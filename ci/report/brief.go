@@ -23,7 +23,7 @@ func essentials(lines []line) []line {
 // isSilent reports whether a hook has no finding to show.
 func (s Style) isSilent(r *Report) bool {
 	needsAttention := func(f evctl.Finding) bool {
-		return !f.Waived() && (f.Severity > evctl.Info || s.fails(f.Severity))
+		return !f.Waived() && !s.isStandingDoubt(f) && (f.Severity > evctl.Info || s.fails(f.Severity))
 	}
 	return s.Hook && !s.Verbose && !slices.ContainsFunc(r.Findings, needsAttention)
 }
@@ -37,7 +37,7 @@ func (s Style) view(r *Report) *Report {
 	brief.Notes = slices.DeleteFunc(slices.Clone(r.Notes), func(note string) bool { return slices.Contains(r.Background, note) })
 	isLeftOut := s.isStandingDoubt
 	if r.OfChange {
-		isLeftOut = isOfEarlierChange
+		isLeftOut = func(f evctl.Finding) bool { return isOfEarlierChange(f) || s.Hook && s.isStandingDoubt(f) }
 	}
 	brief.Findings = slices.DeleteFunc(slices.Clone(r.Findings), isLeftOut)
 	brief.Summarize()
@@ -45,7 +45,7 @@ func (s Style) view(r *Report) *Report {
 }
 
 // isStandingDoubt reports whether a finding fails nothing, and only names missing evidence or an
-// unread language. Only the change that brings such a finding hears of it.
+// unread language. Only the pull request that brings such a finding hears of it.
 func (s Style) isStandingDoubt(f evctl.Finding) bool {
 	isUnread := f.Rule == "lint/not-analysed" && f.Severity == evctl.Info
 	return (isUnread || lacksEvidence(f)) && !s.fails(f.Severity)

@@ -10,6 +10,7 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/rfc/evidence"
+	"github.com/evctl/evctl/internal/rfc/input"
 )
 
 // A codeView judges a clause by the findings of lint rules in a service's code.
@@ -80,8 +81,7 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	code := s.read.Code
 	gap := slices.IndexFunc(code.Findings, isGap)
 	open := slices.DeleteFunc(slices.Clone(code.Findings), func(f evctl.Finding) bool {
-		concernsClause := slices.Contains(w.proofs, f.Path) || f.Path == "internal-errors" // a failed part may hide any finding
-		return f.Rule != "lint/undecided" || !concernsClause
+		return f.Rule != "lint/undecided" || !slices.Contains(w.proofs, f.Path)
 	})
 	report := bestReport(s, w.names()...)
 	seen := slices.IndexFunc(code.Interactions, func(i codefacts.Interaction) bool { return i.Kind == w.undeclared })
@@ -121,7 +121,7 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 		v.NotConfigured(at, "%s", w.nextStep(s)).Awaits = string(w.test(s))
 	case !hasGoCode(s):
 		v.Inconclusive(at, "%s", w.nextStep(s)).Lacking().Awaits = string(w.test(s))
-	case !w.required:
+	case !w.required || s.run.Caller.DefersGo:
 		v.NotConfigured(at, "no Go code of the service was analysed, and spec.evidence does not cover the clause")
 	case s.Org.Lint == nil:
 		v.Inconclusive(at, "no Go code was analysed in this run")
@@ -175,11 +175,11 @@ func restate(v *verdict.Sheet, f evctl.Finding) *verdict.Verdict {
 	return one
 }
 
-func isGap(f evctl.Finding) bool { return f.Rule == "lint/incomplete" }
+func isGap(f evctl.Finding) bool { return f.Rule == "lint/incomplete" || input.IsInternalError(f) }
 
 // restateGap leaves the clause open, because lint did not see all of the code.
 func restateGap(v *verdict.Sheet, f evctl.Finding) {
-	one := v.Inconclusive(f.Position, "%s", f.Message).View(f.Rule)
+	one := v.Inconclusive(f.Position, "%s", strings.TrimPrefix(f.Message, "undecided: ")).View(f.Rule)
 	one.Repeats, one.Waiver = f.ID(), f.Exception
 }
 

@@ -31,7 +31,7 @@ func (s *Service) ageEvidence(ctx context.Context) {
 	for name, proof := range read.Proofs {
 		if proof.File != nil {
 			proof.Outdated = s.outdated(ctx, tree, s.resolve(name), proof.File)
-			if run.Fleet.CapAge {
+			if run.Caller.CapAge {
 				proof.Outdated = cmp.Or(proof.Outdated, lapsed(proof.File.Time, run.Now))
 			}
 			read.Proofs[name] = proof

@@ -20,7 +20,7 @@ Each of these calls gets one of three answers: safe, with a reason that ` + "`-v
 another rule; or undecided. The message says what could not be followed. An error that is below
 ` + "`lint.min-confidence`" + ` is undecided too.
 
-The finding is a warning for the change that brings it, and later changes inherit it. A run over the whole
+The finding is a warning for the change that brings it, and later changes inherit it. The hook warns only the commit that brings it. A run over the whole
 repository reports the old ones as notes. Lint shows no tick while a call is undecided.
 
 Follow the remedy, which is often to [declare the function's effect](https://github.com/evctl/evctl/blob/main/docs/reference/sinks.md).

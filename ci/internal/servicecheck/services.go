@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -38,6 +39,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	}
 	o := contracts.Options{Now: c.Now, Exceptions: c.Policy.Exceptions, Waivers: out.ExceptionRun(ctx), Lint: gocode.ForServices(out), Cache: c.Cache}
 	o.Moved, o.Compat = c.Scope.MovedInputs, c.Scope.Breaks
+	hidden.Of(&o).DefersGo = c.Change.Staged && !c.Scope.All && !gocode.ReachesServices(in, out)
 	if c.Change.HasBase() {
 		o.Base = c.Change.Base.Files
 	}

@@ -42,10 +42,16 @@ type Run struct {
 	Replay, Quarantine string // the organisation's files, relative to the root
 	Regions            []string
 
-	Fleet Fleet
+	Caller Caller
 }
 
-// Fleet holds the limits that a fleet sets on the evidence of its repositories.
-type Fleet struct {
-	CapAge bool // no pass counts for longer than [evidence.DefaultAge], whatever its contract allows
+// Caller holds the options that only evctl's own commands set.
+type Caller struct {
+	CapAge   bool // no pass counts for longer than [evidence.DefaultAge], whatever its contract allows
+	DefersGo bool // the hook leaves the Go code to the check of the pull request
+}
+
+// IsInternalError reports whether a finding says that a part of lint has panicked. That part may hide any finding.
+func IsInternalError(f evctl.Finding) bool {
+	return f.Rule == "lint/undecided" && f.Path == "internal-errors"
 }
