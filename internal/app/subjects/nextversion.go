@@ -51,6 +51,9 @@ func writeNextVersion(ctx context.Context, cfg *config.Config, existing *dir.Reg
 	if t.payload.Version > 0 {
 		c.Notes = append(c.Notes, fmt.Sprintf("//evctl:event above %s names version %d; name the new version there", t.name, t.payload.Version))
 	}
+	if next.file != newest.File {
+		c.Notes = append(c.Notes, fmt.Sprintf("if %s is not merged yet, move %s over it: both would count as versions", newest.File, next.file))
+	}
 	c.Notes = append(c.Notes, "evctl check says whether the new version breaks anyone")
 	return c, nil
 }
