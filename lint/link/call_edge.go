@@ -55,6 +55,9 @@ func (c callEdge) inherit(inner *Effect) {
 	if methodMayRun := c.narrower.bindDispatch(e, c.site, c.target); !methodMayRun {
 		return
 	}
+	if resultMayRun := c.bindReturned(e); !resultMayRun {
+		return
+	}
 	e.Site, e.Next, e.Arg = c.site, inner, c.target.Arg
 	e.Tx = c.site.toCaller(inner.Tx, c.target)
 	c.setContext(e)
@@ -92,14 +95,15 @@ func (c callEdge) setContext(e *Effect) {
 	}
 }
 
-// setClosureCall records the publishing call of a target that is another function's closure.
+// setClosureCall records the publishing call of a target that is another function's closure, or is called as a value.
 func (c callEdge) setClosureCall(e *Effect) {
 	t := c.target
-	isHandwrittenClosure := t.isClosure() && !t.Dependency && !t.Generated
+	isValue := t.isClosure() || t.isCallee() && c.site.Called.Kind != effects.Unknown
+	isHandwritten := !t.Dependency && !t.Generated
 	switch {
 	case !e.isPublish() || e.isSettled(): // the callers need only one example of a settled publish
 		e.closureCall = nil
-	case isHandwrittenClosure && !inSameDeclaration(t.Key, c.site.In.Key):
+	case isValue && isHandwritten && !inSameDeclaration(t.Key, c.site.In.Key):
 		e.closureCall = e.Next.Site
 	}
 }

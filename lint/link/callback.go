@@ -1,6 +1,8 @@
 package link
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 )
@@ -129,6 +131,35 @@ func (c callEdge) addCallbacks(call *Effect, arg int) {
 		t.loops = max(t.loops, call.lifetime())
 		t.listed = t.listed || call.listed || isElement(value)
 	}
+}
+
+// A returnedFunc is a function that runs only for the callers whose callback returns it:
+//
+//	func run(do func() func()) { after := do(); after() }
+type returnedFunc struct {
+	result *Func
+	of     string // Of and Index of the parameter that holds the callback
+	index  int
+}
+
+// bindReturned reports whether the site may have an effect, given what the site's callback returns.
+func (c callEdge) bindReturned(e *Effect) bool {
+	s, result := c.site, e.returned.result
+	var callback effects.Value
+	if result != nil {
+		callback = s.toCaller(effects.Value{Kind: effects.Param, Of: e.returned.of, Index: e.returned.index}, c.target)
+	} else if call := s.In.definingCall(s.Called); call != nil && call.Called.Kind == effects.Param {
+		if slices.Contains(c.graph.funcsReturnedBy(call), c.target.Func) {
+			callback, result = call.Called, c.target.Func
+		}
+	}
+	e.returned = returnedFunc{}
+	if callback.Kind == effects.Param { // the callers decide
+		e.returned = returnedFunc{result: result, of: callback.Of, index: callback.Index}
+		return true
+	}
+	passed := c.graph.funcsOf(callback, s.In)
+	return len(passed) == 0 || slices.Contains(c.graph.resultsOf(passed...), result)
 }
 
 // ensureTarget returns the site's target for a function and an argument, and adds it if it is new.

@@ -60,12 +60,14 @@ type Effect struct {
 	described *effects.Site // the sink, with the catalogue's notes and roles
 	dispatch  dispatch      // the implementation of an interface that the effect depends on
 	handler   *handlerKey   // the key of a handler map that the effect depends on
+	returned  returnedFunc  // the result of a callback that the effect depends on
 	outcome   outcome       // how the call at Site ends whenever it has the effect
 	loops     lifetime      // how long the callees' loops around the effect run
 	element   *Func         // the callback with the effect, if the argument is a list
 	listed    bool          // the parameter in Callee is a list of functions, and its elements are called
 
-	// closureCall is the call on the chain of an unsettled publish that stands in another function's closure, or nil.
+	// closureCall is the call on the chain of an unsettled publish that stands in another function's closure,
+	// or in a function that is called as a value, or nil.
 	// It keeps the publishes of a helper's users apart; see closure_meet.go.
 	closureCall *Site
 

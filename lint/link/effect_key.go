@@ -30,6 +30,7 @@ type effectKey struct {
 	handlerKeys                   string
 	dispatchMethod, dispatchField string
 	dispatchParam                 int
+	returned                      returnedFunc
 	closureCall                   *Site
 
 	loops                           lifetime
@@ -46,7 +47,7 @@ func (e *Effect) key() effectKey {
 	k := effectKey{
 		site: e.Site.Index, arg: e.Arg, kind: e.Kind, function: e.Func, verb: e.Verb, table: e.Table,
 		txKind: e.Tx.Kind, txIndex: e.Tx.Index, txOf: e.Tx.Of, txText: e.Tx.Text,
-		calleeOf: e.Callee.Of, callee: e.Callee.Index, sql: e.SQL.Index, row: rowIsNoParam, closureCall: e.closureCall,
+		calleeOf: e.Callee.Of, callee: e.Callee.Index, sql: e.SQL.Index, row: rowIsNoParam, closureCall: e.closureCall, returned: e.returned,
 		loops: e.loops, outcome: e.outcome, low: e.Confidence == Low, inTx: e.InTx, retried: e.Retried,
 		told: e.Told, paired: e.paired, pairedInGenerated: e.pairedInGenerated, afterPanic: e.followsPanic(),
 	}
@@ -80,6 +81,7 @@ type effectClass struct {
 	calleeOf         string
 	handlerKeys      string
 	dispatchMethod   *Func
+	returned         returnedFunc
 	closureCall      *Site
 
 	bookkeeping bool // the table records duplicates or limits
@@ -94,7 +96,7 @@ func (e *Effect) class() effectClass {
 	c := effectClass{
 		kind: e.Kind, verb: e.Verb, how: e.How, confidence: e.Confidence, loops: e.loops, outcome: e.outcome,
 		arg: e.Arg, callee: e.Callee.Index, sql: e.SQL.Index, calleeOf: e.Callee.Of, dispatchMethod: e.dispatch.method,
-		bookkeeping: isBookkeepingTable(e.Table), onTx: e.Tx.Tx, closureCall: e.closureCall,
+		bookkeeping: isBookkeepingTable(e.Table), onTx: e.Tx.Tx, closureCall: e.closureCall, returned: e.returned,
 		apart: e.Apart, inTx: e.InTx, retried: e.Retried, ignore: e.Ignore,
 		told: e.Told, paired: e.paired, byName: e.byName, unknownSQL: e.unknownSQL,
 	}

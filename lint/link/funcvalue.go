@@ -1,6 +1,8 @@
 package link
 
 import (
+	"cmp"
+
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/valueflow"
@@ -91,10 +93,22 @@ func (g *callGraph) funcsReturnedBy(call *Site) []*Func {
 	var funcs []*Func
 	for _, t := range call.Targets {
 		if t.isCallee() {
-			funcs = append(funcs, g.funcsStoredIn(valueflow.Result(t.Key), t.Func)...)
+			funcs = append(funcs, g.resultsOf(t.Func)...)
 		}
 	}
+	if param := call.Called; param.Kind == effects.Param { // the callbacks of all callers; see bindReturned
+		slot := valueflow.Param(cmp.Or(param.Of, call.In.Key), param.Index)
+		funcs = append(funcs, g.resultsOf(g.funcsStoredIn(slot, call.In)...)...)
+	}
 	return funcs
+}
+
+// resultsOf returns the functions that some functions return.
+func (g *callGraph) resultsOf(funcs ...*Func) (results []*Func) {
+	for _, f := range funcs {
+		results = append(results, g.funcsStoredIn(valueflow.Result(f.Key), f)...)
+	}
+	return results
 }
 
 // funcsBehindResult returns the functions that may run when the result of a call is called:

@@ -47,7 +47,7 @@ func (p *Program) Meets() []Meet { return p.pairs.meets }
 
 // settle gives the meets their final form: one for each publishing call, with its identity and its original.
 // It returns the answers for the calls without a meet. The calling contexts and the tables that relays drain must be known.
-func (pf *pairFinder) settle() []Answer {
+func (pf *pairFinder) settle(g *callGraph) []Answer {
 	meets := mergeByCall(pf.meets)
 	for i, original := range originalsOf(meets) {
 		if original != nil {
@@ -61,7 +61,7 @@ func (pf *pairFinder) settle() []Answer {
 		meets[i].original = original
 	}
 
-	kept, moved := splitByClosure(withoutReportedGenerated(meets, pf.meets))
+	kept, moved := splitByClosure(g, withoutReportedGenerated(meets, pf.meets))
 	groups.identify(moved) // last, so that the other calls keep the numbers under which they are recorded
 	pf.meets = slices.Concat(kept, moved)
 	addMoves(pf.meets)

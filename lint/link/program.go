@@ -79,7 +79,7 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 
 	// 5. Merge the unsafe pairs of each call, and turn the other pairs into answers.
 	// That needs the calling contexts and all drained tables.
-	p.Answers = p.pairs.settle()
+	p.Answers = p.pairs.settle(&p.graph)
 
 	// 6. Pair the writes of each handler with the publishes of the code around it.
 	// Both steps add to the settled pairs and to p.Answers, so they come last.
