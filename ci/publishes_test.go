@@ -80,6 +80,13 @@ func TestAPublishStaysKnownBehindTheCommit(t *testing.T) {
 	}
 }
 
+func TestTheEntryOfAMovedPublishCoversNoNewCallInItsPlace(t *testing.T) {
+	t.Parallel()
+	files := publishWaivers("lint/publish-in-tx", "shop.Close", "(*github.com/nats-io/nats.go.Conn).Publish closed")["baseline"]
+	r := newShop(t, "").write(files...).commit("close.go", aroundCommit("", sendClosed)).branch("change")
+	r.commit("close.go", aroundCommit(sendClosed, sendClosed)).wantOpen(1, "a second call")
+}
+
 func TestOneOfTwoEqualPublishesMoves(t *testing.T) {
 	t.Parallel()
 	twice := sendClosed + "\n" + sendClosed
@@ -115,4 +122,62 @@ func TestAWaiverOfAHelperCoversNoNewUser(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestEachUserOfAHelperHasItsOwnFinding(t *testing.T) {
+	helpers := shopFile(`type Bus struct{}
+func (Bus) Announce() { announce() }
+func quiet() {}
+func save(tx *sql.Tx) { ` + closeOrders + ` }
+func With(do func(*sql.Tx) (func(), error)) {
+	tx, _ := db.Begin()
+	after, _ := do(tx)
+	if err := tx.Commit(); err != nil { return }
+	after()
+}
+func Forward(do func(*sql.Tx) (func(), error)) { With(do) }
+type Steps struct{ Do func(*sql.Tx); After func() }
+func RunSteps(s *Steps) {
+	tx, _ := db.Begin()
+	s.Do(tx)
+	if err := tx.Commit(); err != nil { return }
+	s.After()
+}`)
+	for name, call := range map[string]string{
+		"result of a parameter": "With(func(tx *sql.Tx) (func(), error) { save(tx); return %s, nil })",
+		"forwarded parameter":   "Forward(func(tx *sql.Tx) (func(), error) { save(tx); return %s, nil })",
+		"result of a field":     "Run(Work{Do: func(tx *sql.Tx) func() { save(tx); return %s }})",
+		"field":                 "steps := Steps{Do: save, After: %s}; RunSteps(&steps)",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			user := func(name, after string) string {
+				return shopFile("var _ *sql.DB\nfunc " + name + "() { " + fmt.Sprintf(call, after) + " }")
+			}
+			r := newShop(t, "").commit("helpers.go", helpers, "first.go", user("First", "announce")).branch("change")
+			r.commit("second.go", user("Second", "quiet")).wantOpen(0, "a user without a publish")
+			for _, after := range []string{"announce", "Bus{}.Announce", "func() { announce() }"} {
+				if open := r.write("second.go", user("Second", after)).wantOpen(1, after); open[0] != "lint/dual-write second.go" {
+					t.Errorf("%s: got %s", after, open[0])
+				}
+			}
+		})
+	}
+}
+
+func TestAPublishStaysKnownWhenTheTypeOfItsArgumentMoves(t *testing.T) {
+	t.Parallel()
+	sender := func(calls string) string {
+		imports := `import ("shop.example/shared"; "shop.example/payloads"; `
+		return strings.Replace(aroundCommit("", calls), "import (", imports, 1) + "var _ = shared.V + payloads.V\n"
+	}
+	const types = "\nconst V = 1\ntype Event[T any] struct{}\ntype Other struct{}\n"
+	const old, moved = "e := &shared.Event[any]{}; emit(e)", "event := &payloads.Event[any]{}; emit(event)"
+	r := newShop(t, "").write(publishWaivers("lint/dual-write", "shop.Close", "shop.example.emit shared.Event")["baseline"]...)
+	r.write("shared/a.go", "package shared"+types, "payloads/a.go", "package payloads"+types)
+	r.commit("emit.go", "package shop\nfunc emit(any) { announce() }\n", "close.go", sender(old)).branch("change")
+	r.wantOpen(0, "the base branch", all)
+	r.write("close.go", sender(old+"\n"+moved)).wantOpen(1, "a copy")
+	r.write("close.go", sender("e := &shared.Other{}; emit(e)")).wantOpen(1, "another event")
+	r.commit("close.go", sender(moved)).wantOpen(0, "a move", all)
 }

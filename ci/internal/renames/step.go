@@ -16,13 +16,13 @@ import (
 
 // A Step holds the renames of one change.
 type Step struct {
-	forward, back               names
-	forwardMethods, backMethods methods
-	origins                     map[string][]string // by folder: the folders that its code came from
+	forward, back           names
+	forwardCalls, backCalls callNames
+	origins                 map[string][]string // by folder: the folders that its code came from
 }
 
 func newStep(before, after fs.FS, edits []git.Change) *Step {
-	s := &Step{names{}, names{}, methods{}, methods{}, map[string][]string{}}
+	s := &Step{forward: names{}, back: names{}, forwardCalls: callNames{}, backCalls: callNames{}, origins: map[string][]string{}}
 	var old, now []declaration
 	for _, e := range edits {
 		from := cmp.Or(e.Old, e.Path)
@@ -39,13 +39,17 @@ func newStep(before, after fs.FS, edits []git.Change) *Step {
 			s.addOrigin(from, to)
 		}
 	}
-	for _, p := range pairs(without(old, now), without(now, old), moves) {
+	gone, added := without(old, now), without(now, old)
+	for _, p := range replacedReferences(before, after, edits, gone, added) {
+		s.addInCalls(p.was.fullName(), p.is.fullName())
+		s.addInCalls(p.was.shortName(), p.is.shortName())
+	}
+	for _, p := range pairs(gone, added, moves) {
 		s.add(p.was.fullName(), p.is.fullName())
 		s.add(p.was.shortName(), p.is.shortName())
 		s.addOrigin(p.was.file, p.is.file)
 		if p.was.abstract && p.is.abstract {
-			was, is := p.was.lastName(), p.is.lastName()
-			s.forwardMethods[was], s.backMethods[is] = is, was
+			s.addInCalls(p.was.lastName(), p.is.lastName())
 		}
 	}
 	return s
@@ -56,6 +60,8 @@ func (s *Step) add(was, is string) {
 		s.forward[was], s.back[is] = is, was
 	}
 }
+
+func (s *Step) addInCalls(was, is string) { s.forwardCalls[was], s.backCalls[is] = is, was }
 
 func (s *Step) addOrigin(from, to string) {
 	s.origins[path.Dir(to)] = appendNew(s.origins[path.Dir(to)], path.Dir(from))
@@ -73,7 +79,7 @@ func (s *Step) WithOrigins(folders []string) []string {
 
 // Forward returns a finding from before the change under the names after it.
 func (s *Step) Forward(f evctl.Finding) evctl.Finding {
-	rename := func(form evctl.Finding) evctl.Finding { return s.forwardMethods.inCall(s.forward.inFinding(form)) }
+	rename := func(form evctl.Finding) evctl.Finding { return s.forwardCalls.inCall(s.forward.inFinding(form)) }
 	renamed := rename(f)
 	for _, form := range append(codefacts.Spelled(f), f) {
 		if form.ID() == f.Site {
@@ -83,15 +89,16 @@ func (s *Step) Forward(f evctl.Finding) evctl.Finding {
 	return renamed
 }
 
-// methods maps the methods of interfaces to others. The key of a call through an interface
-// starts with the method alone, so a method of another interface may have the same name.
-type methods map[string]string
+// callNames maps names that may have changed in the key of one call, and not in another: imported names,
+// and the methods of interfaces. The key of a call through an interface starts with the method alone.
+type callNames map[string]string
 
-func (m methods) inCall(f evctl.Finding) evctl.Finding {
+func (m callNames) inCall(f evctl.Finding) evctl.Finding {
 	callee, rest, isCall := strings.Cut(f.Key, " ")
 	if other, known := m[callee]; known && isCall {
 		f.Key = other + " " + rest
 	}
+	f.Key = names(m).inText(f.Key)
 	return f
 }
 

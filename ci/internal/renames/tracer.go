@@ -20,6 +20,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/schema/discover"
 )
 
@@ -37,6 +38,7 @@ type Tracer struct {
 	own     *Step
 	steps   map[string]*Step // by commit
 	start   string           // the last commit that is too old to matter
+	sites   map[string]bool  // of the findings that Trace was last given
 	waivers *waivers
 	err     error
 }
@@ -85,7 +87,9 @@ func (t *Tracer) Trace(ctx context.Context, found []evctl.Finding) {
 		t.waivers, t.Successors = newWaivers(known, t.Exceptions), map[string]string{}
 	}
 	var open []*trail
+	t.sites = map[string]bool{}
 	for i, f := range found {
+		t.sites[match.Site(f)] = true
 		if IsAboutCode(f) && t.waivers.mayKnowOtherwise(f) {
 			open = append(open, &trail{&found[i], append(codefacts.Spelled(f), f), slices.Clone(f.Values), foldersOf(f)})
 		}
@@ -117,7 +121,7 @@ func foldersOf(f evctl.Finding) []string {
 
 // stepBack takes trails to before a step, and returns those that no waiver names yet.
 func (t *Tracer) stepBack(open []*trail, s *Step) []*trail {
-	if len(s.back)+len(s.origins) == 0 {
+	if len(s.back)+len(s.backCalls)+len(s.origins) == 0 {
 		return open
 	}
 	for _, f := range open {
@@ -128,7 +132,8 @@ func (t *Tracer) stepBack(open []*trail, s *Step) []*trail {
 			if was.ID() != form.ID() {
 				t.addFormer(f, was)
 			}
-			if other := s.backMethods.inCall(was); other.Key != was.Key { // it may be another interface, so both forms stay
+			// This call may have kept its names, so both forms stay. A call that still has the other form keeps its waiver to itself.
+			if other := s.backCalls.inCall(was); other.Key != was.Key && !t.sites[other.ID()] {
 				f.forms = append(f.forms, other)
 				t.addFormer(f, other)
 			}

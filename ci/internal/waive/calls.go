@@ -34,6 +34,11 @@ func (w *Waiver) traceCalls(ctx context.Context) error {
 		}
 		if _, onBase := index.Take(f); !onBase {
 			found[i] = withoutFormerForms(f)
+			// The baseline entry under this fingerprint belongs to a call that has moved away.
+			hadSite := func(was evctl.Finding) bool { return slices.Contains(was.FormerIDs, f.Site) }
+			if codefacts.OppositeRule(f.Rule) != "" && slices.ContainsFunc(old, hadSite) {
+				w.out.Introduced[f.ID()] = true
+			}
 		}
 	}
 	return nil
