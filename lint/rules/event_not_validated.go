@@ -21,7 +21,8 @@ a helper, or in every caller. Validating the request that the event is built fro
 pavedroad/outbox validates by itself.
 
 Validating a plain string or number does not count either: pass the struct or its encoded bytes.
-In a repository without schemas the finding is a note, which ` + "`-v`" + ` lists.`,
+In a repository without schemas the finding is a note, which ` + "`-v`" + ` lists.
+A service contract still requires the validation, by rfc/reg-003: register a schema for the event first.`,
 }
 
 func checkEventNotValidated(p *link.Program, report func(evctl.Finding, link.Confidence)) {
