@@ -17,6 +17,7 @@ func (j *judge) addMoves(found []evctl.Finding) {
 		}
 	}
 	var calls []codefacts.PublishingCall
+	callsOf := map[string]int{} // by subject
 	for i, f := range found {
 		publish := publishes[f.Position]
 		if publish == nil || codefacts.OppositeRule(f.Rule) == "" {
@@ -32,6 +33,14 @@ func (j *judge) addMoves(found []evctl.Finding) {
 			}
 		}
 		calls = append(calls, call)
+		callsOf[f.Subject]++
 	}
 	codefacts.AddMoves(calls)
+	// The base branch has no classes, so the gate cannot tell a moved call from an added one.
+	// A waiver for a whole method therefore follows only the method's single call.
+	for _, call := range calls {
+		if callsOf[call.Subject] > 1 {
+			call.FormerRule = ""
+		}
+	}
 }

@@ -27,3 +27,19 @@ func TestTheRecordOfASendCoversOneCallOnEitherSideOfTheCommit(t *testing.T) {
 		}
 	}
 }
+
+func TestTheWaiverOfAMethodFollowsOnlyASingleSend(t *testing.T) {
+	t.Parallel()
+	var excepted, ignored []string
+	for _, f := range run(t, jvm.Options{Root: compileArchive(t, "moves/waivers.txtar")}).Findings {
+		if slices.Contains(match.Targets(f, ""), match.Target{Rule: "lint/publish-in-tx", Subject: f.Subject}) {
+			excepted = append(excepted, f.Subject)
+		}
+		if f.Ignore != nil {
+			ignored = append(ignored, f.Subject)
+		}
+	}
+	if want := []string{"shop.Shop.moved"}; !slices.Equal(excepted, want) || !slices.Equal(ignored, want) {
+		t.Errorf("an exception covers %v and a comment covers %v, want %v", excepted, ignored, want)
+	}
+}
