@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint"
@@ -208,7 +209,8 @@ func (a *analysis) nearChange() func(evctl.Finding) bool {
 	}
 	return func(f evctl.Finding) bool {
 		through := slices.ContainsFunc(f.Related, func(r evctl.Related) bool { return r.Depth > 0 && touched[path.Dir(r.File)] })
-		return a.changed == nil || through || finding.BlocksAnalysis(f) || slices.Contains(a.affected, path.Dir(f.Position.File))
+		mayHideAny := finding.BlocksAnalysis(f) || input.IsInternalError(f)
+		return a.changed == nil || through || mayHideAny || slices.Contains(a.affected, path.Dir(f.Position.File))
 	}
 }
 

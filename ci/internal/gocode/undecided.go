@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -29,6 +30,8 @@ func (l linter) coverCode(a *analysis) []evctl.Finding {
 	})
 	for i, f := range found {
 		switch {
+		case input.IsInternalError(f) && len(touched) > 0: // the failed part may hide a fault of this change
+			l.out.Introduced[f.ID()] = true
 		case f.Rule == lintrules.Undecided.ID && l.Scope.All && !l.Scope.New:
 			// A check of everything asks the base branch only about the doubts in changed files.
 			if !l.Change.Paths[f.Position.File] && !l.out.Introduced[f.ID()] {
