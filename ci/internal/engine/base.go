@@ -163,7 +163,13 @@ func (b *baseBranch) followCode(found []evctl.Finding) {
 	own := match.NewIndex(b.own.Findings)
 	for i, f := range found {
 		if renames.IsAboutCode(f) && !own.Mentions(f) {
-			found[i] = b.own.Renames.OfChange().Forward(f)
+			step := b.own.Renames.OfChange()
+			found[i] = step.Forward(f)
+			for _, site := range step.OtherSites(f) {
+				if !own.Mentions(found[i]) && own.First(site) != nil {
+					found[i].Site = site
+				}
+			}
 		}
 	}
 }

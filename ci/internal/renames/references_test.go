@@ -1,12 +1,23 @@
 package renames
 
 import (
+	"slices"
 	"testing"
 	"testing/fstest"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 )
+
+func TestAKeyMayLoseOrGainAMovedType(t *testing.T) {
+	moved := callNames{"shared.Event": "payloads.Event"}
+	for key, want := range map[string]string{"Emit shared.Event 0": "Emit 0", "Emit paid 0": "Emit payloads.Event paid 0"} {
+		forms := moved.variants(evctl.Finding{Rule: "lint/dual-write", Key: key})
+		if !slices.ContainsFunc(forms, func(f evctl.Finding) bool { return f.Key == want }) {
+			t.Errorf("%q has no variant %q", key, want)
+		}
+	}
+}
 
 func TestACallFollowsTheTypesOfAnUpgradedDependency(t *testing.T) {
 	files := func(header, event string) fstest.MapFS {

@@ -3,6 +3,7 @@ package renames
 import (
 	"cmp"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -100,6 +101,41 @@ func (m callNames) inCall(f evctl.Finding) evctl.Finding {
 	}
 	f.Key = names(m).inText(f.Key)
 	return f
+}
+
+// variants returns the forms of a publishing call whose key loses or gains one of the names.
+// A key has a type of a dependency only if lint reads the type's package, and a move may change that.
+func (m callNames) variants(f evctl.Finding) (forms []evctl.Finding) {
+	if codefacts.OppositeRule(f.Rule) == "" {
+		return nil
+	}
+	words := strings.Split(f.Key, " ")
+	add := func(parts ...[]string) {
+		f.Key = strings.Join(slices.Concat(parts...), " ")
+		forms = append(forms, f)
+	}
+	gained := slices.Sorted(maps.Values(m))
+	for i := 1; i < len(words); i++ { // the first word is the callee
+		if m[words[i]] != "" {
+			add(words[:i], words[i+1:])
+		}
+		for _, name := range gained {
+			add(words[:i], []string{name}, words[i:])
+		}
+	}
+	return forms
+}
+
+// OtherSites returns the sites that a call from before the change may have after it, besides that of Forward.
+func (s *Step) OtherSites(f evctl.Finding) (sites []string) {
+	for _, form := range codefacts.Spelled(f) {
+		if form.ID() == f.Site {
+			for _, variant := range s.forwardCalls.variants(s.forward.inFinding(form)) {
+				sites = append(sites, variant.ID())
+			}
+		}
+	}
+	return sites
 }
 
 // names maps qualified names, and the paths of modules, to others.

@@ -132,6 +132,11 @@ func (t *Tracer) stepBack(open []*trail, s *Step) []*trail {
 			if was.ID() != form.ID() {
 				t.addFormer(f, was)
 			}
+			for _, other := range s.backCalls.variants(was) {
+				if id := other.ID(); t.waivers.scopes[match.Target{Rule: other.Rule, Name: id}] != nil && !t.sites[id] {
+					t.addFormer(f, other)
+				}
+			}
 			// This call may have kept its names, so both forms stay. A call that still has the other form keeps its waiver to itself.
 			if other := s.backCalls.inCall(was); other.Key != was.Key && !t.sites[other.ID()] {
 				f.forms = append(f.forms, other)
