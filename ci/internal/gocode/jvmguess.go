@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"reflect"
+	"regexp"
 	"slices"
 
 	"github.com/evctl/evctl"
@@ -42,9 +43,24 @@ func newJVMGuess(c *change.Change) jvmGuess {
 }
 
 // hasFinding guesses for a finding about calls. Its inputs are the files of its call chains.
+// The inputs of a doubt are only the lines of its chains, and the annotations of their files.
 func (g jvmGuess) hasFinding(f evctl.Finding) bool {
 	isEdited := func(r evctl.Related) bool { return g.edited[r.File] }
-	return !g.edited[f.Position.File] && !slices.ContainsFunc(f.Related, isEdited) && !g.losesModulith
+	if f.Rule == lintrules.Undecided.ID && len(f.Related) > 0 {
+		isEdited = func(r evctl.Related) bool { return g.edited[r.File] && g.editsCall(r.Position) }
+	}
+	return !isEdited(evctl.Related{Position: f.Position}) && !slices.ContainsFunc(f.Related, isEdited) && !g.losesModulith
+}
+
+// annotated matches an annotation or a directive, with the head of the declaration that follows.
+var annotated = regexp.MustCompile(`(@([a-z]+\.)*[A-Z]|evctl:)[^{;]*`)
+
+// editsCall reports whether the change writes or copies the line of a call, or edits the annotations of its file.
+func (g jvmGuess) editsCall(at evctl.Position) bool {
+	now, before := discover.Read(g.change.Head.Files, at.File), discover.Read(g.change.Ancestor.Files, at.File)
+	line := trimmedLine(now, at.Line)
+	isWritten := line == nil || bytes.Count(now, line) > bytes.Count(before, line)
+	return isWritten || !slices.EqualFunc(annotated.FindAllString(string(now), -1), annotated.FindAllString(string(before), -1), jvm.SameCode)
 }
 
 // hasPayloadFinding guesses for a finding that a payload has in its present and its former shape, under an
@@ -68,11 +84,17 @@ func (g jvmGuess) isNewLine(at evctl.Position) bool {
 	if !g.edited[at.File] {
 		return false
 	}
-	lines := bytes.Split(discover.Read(g.change.Head.Files, at.File), []byte("\n"))
-	if at.Line < 1 || at.Line > len(lines) {
-		return true
+	line := trimmedLine(discover.Read(g.change.Head.Files, at.File), at.Line)
+	return line == nil || !bytes.Contains(discover.Read(g.change.Ancestor.Files, at.File), line)
+}
+
+// trimmedLine returns a line of a source, or nil if the line is missing or blank.
+func trimmedLine(source []byte, number int) []byte {
+	lines := bytes.Split(source, []byte("\n"))
+	if number < 1 || number > len(lines) {
+		return nil
 	}
-	return !bytes.Contains(discover.Read(g.change.Ancestor.Files, at.File), bytes.TrimSpace(lines[at.Line-1]))
+	return bytes.TrimSpace(lines[number-1])
 }
 
 // guessedJVM returns the base findings that lintJVM has guessed, and hands them to the check of services.
