@@ -81,10 +81,57 @@ func TestAPublishStaysKnownBehindTheCommit(t *testing.T) {
 }
 
 func TestTheEntryOfAMovedPublishCoversNoNewCallInItsPlace(t *testing.T) {
-	t.Parallel()
-	files := publishWaivers("lint/publish-in-tx", "shop.Close", "(*github.com/nats-io/nats.go.Conn).Publish closed")["baseline"]
-	r := newShop(t, "").write(files...).commit("close.go", aroundCommit("", sendClosed)).branch("change")
-	r.commit("close.go", aroundCommit(sendClosed, sendClosed)).wantOpen(1, "a second call")
+	for waiver, files := range publishWaivers("lint/publish-in-tx", "shop.Close", "(*github.com/nats-io/nats.go.Conn).Publish closed") {
+		t.Run(waiver, func(t *testing.T) {
+			t.Parallel()
+			r := newShop(t, "").write(files...).commit("close.go", aroundCommit("", sendClosed)).branch("change")
+			r.commit("close.go", aroundCommit(sendClosed, sendClosed)).wantOpen(1, "a second call")
+		})
+	}
+}
+
+func TestAUserWhoseCallbackIsSetElsewhereIsReported(t *testing.T) {
+	helpers := shopFile(`type Steps struct{ Do func(*sql.Tx); After func() }
+func save(tx *sql.Tx) { ` + closeOrders + ` }
+func RunSteps(s *Steps) {
+	tx, _ := db.Begin()
+	s.Do(tx)
+	if err := tx.Commit(); err != nil { return }
+	s.After()
+}
+func Forward(s *Steps) { RunSteps(s) }
+func firstSteps() *Steps { return &Steps{Do: save, After: announce} }
+func First() { RunSteps(firstSteps()) }
+type Service struct{ notify func() }
+func NewService() *Service { return &Service{notify: announce} }
+func (s *Service) Close() { db.Exec("DELETE FROM orders"); s.notify() }`)
+	for call, want := range map[string]int{
+		"RunSteps(build())":                                      1,
+		"RunSteps(&shared)":                                      1,
+		"Forward(build())":                                       1,
+		"Forward(&Steps{Do: save, After: announce})":             1,
+		"s := Steps{Do: save}; s.After = announce; RunSteps(&s)": 1,
+		"Forward(&Steps{Do: save, After: func() {}})":            0,
+		"NewService().Close()":                                   0,
+	} {
+		t.Run(call, func(t *testing.T) {
+			t.Parallel()
+			r := newShop(t, "").commit("helpers.go", helpers).branch("change")
+			r.commit("second.go", `package shop
+var shared = Steps{Do: save, After: announce}
+func build() *Steps { return &Steps{Do: save, After: announce} }
+func Second() { `+call+" }\n")
+			var open []string
+			for _, f := range r.must().Findings {
+				if f.Severity >= evctl.Warning && !f.Waived() {
+					open = append(open, f.Subject)
+				}
+			}
+			if len(open) != want || want > 0 && open[0] != "shop.Second" {
+				t.Errorf("got findings in %q, want %d in shop.Second", open, want)
+			}
+		})
+	}
 }
 
 func TestOneOfTwoEqualPublishesMoves(t *testing.T) {

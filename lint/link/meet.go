@@ -65,6 +65,9 @@ func (pf *pairFinder) settle(g *callGraph) []Answer {
 	groups.identify(moved) // last, so that the other calls keep the numbers under which they are recorded
 	pf.meets = slices.Concat(kept, moved)
 	addMoves(pf.meets)
+	for _, m := range meets {
+		pf.verdicts = append(pf.verdicts, m.doubtsOfUsers(g)...)
+	}
 
 	reported := byPosition(slices.Concat(meets, moved)) // the finding of a call replaces its other verdicts
 	var answers []Answer

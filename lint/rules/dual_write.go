@@ -81,7 +81,7 @@ An exception that matches by subject covers every call in the function.
 | stores a function in a field, variable, slice or map, directly or through a constructor or an option | It resolves a call to every function stored there. A field is tracked per type, not per instance. |
 | looks up a handler in a map | It compares constant keys. If the key is unknown and only some handlers publish, confidence is low. |
 | queues a closure without data parameters, such as an after-commit hook or a pool's job | It counts the publish where the closure is queued, outside the transaction. |
-| gives a helper a closure that publishes, such as one that a transaction's callback returns | It reports the publish in the closure, so each user of the helper has a finding. |
+| gives a helper a closure that publishes, such as one that a transaction's callback returns | It reports the publish in the closure, so each user of the helper has a finding. A call whose argument may hold a named callback from elsewhere is undecided. |
 | sends on a channel | It counts a publish if a receiver uses the value and then publishes. A wake-up signal, or a row id for an outbox relay, does not count. |
 | writes a GORM model | It follows the model's ` + "`Before…`" + ` and ` + "`After…`" + ` hooks in the statement's transaction, except with ` + "`UpdateColumn`" + ` and ` + "`SkipHooks`" + `. |
 

@@ -32,7 +32,12 @@ func (w *Waiver) traceCalls(ctx context.Context) error {
 		if f.Site == "" {
 			continue
 		}
-		if _, onBase := index.Take(f); !onBase {
+		was, onBase := index.Take(f)
+		if onBase && w.losesException(was, f) {
+			w.out.Introduced[f.ID()] = true
+			found[i].Message += "; its exception is for " + was.FormerRule + ", which another call of this function now has"
+		}
+		if !onBase {
 			found[i] = withoutFormerForms(f)
 			// The baseline entry under this fingerprint belongs to a call that has moved away.
 			hadSite := func(was evctl.Finding) bool { return slices.Contains(was.FormerIDs, f.Site) }
@@ -42,6 +47,16 @@ func (w *Waiver) traceCalls(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// losesException reports whether an exception has followed a call across the commit, and the change
+// puts another call on the former side. That call takes the exception, so one of the two must fail.
+func (w *Waiver) losesException(was, now evctl.Finding) bool {
+	if w.Policy.Exceptions == nil || was.Rule != now.Rule || was.FormerRule == "" || now.FormerRule != "" {
+		return false
+	}
+	marked := w.Policy.Exceptions.Apply([]evctl.Finding{was, now}, w.Policy.ExceptionRun)
+	return marked[0].Waived() && !marked[1].Waived()
 }
 
 // hasFormerReason reports whether the //evctl:ignore of a call was written for an earlier form of its finding.
