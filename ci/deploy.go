@@ -56,6 +56,9 @@ func CanDeploy(ctx context.Context, o Options, service string) (report.Report, e
 }
 
 func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Result, error) {
+	if err := g.policy.Group.Err; err != nil { // every deployment needs the list
+		return nil, err
+	}
 	p, err := g.policyFor(g.scope)
 	if err != nil {
 		return nil, err

@@ -53,6 +53,9 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	if err != nil {
 		return out, nil, err
 	}
+	if p.Group.Err != nil && g.options.WriteBaseline {
+		return out, nil, p.Group.Err
+	}
 	own, err := g.engine.Check(ctx, g.change, p, scope)
 	if err != nil {
 		return out, nil, err
@@ -77,6 +80,9 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	waiver.WriteBaseline = g.options.WriteBaseline
 	if err := waiver.Apply(ctx, waive.All()); err != nil {
 		return out, nil, err
+	}
+	if p.Group.Err != nil && (dependsOnGroup(own) || dependsOnGroup(base)) {
+		return out, nil, p.Group.Err
 	}
 	if g.options.Identify {
 		if err := waiver.Identify(ctx, own.Findings); err != nil {

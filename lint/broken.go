@@ -2,8 +2,10 @@ package lint
 
 import (
 	"fmt"
+	"go/version"
 	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -48,13 +50,33 @@ func (o Options) brokenFinding(b load.Broken) evctl.Finding {
 	f := rules.Incomplete.At(p, "%s does not type-check and %s: %s", b.Path, how, message)
 	f.Severity, f.Confidence = evctl.Warning, link.High.String()
 	f.Subject, f.Remedy = b.Path, "fix the compile error"
+	importPath, lacksImport := missingImport(message)
+	if needed, known := o.language(b.Dir), parserLanguage(); !lacksImport && known != "" && version.Compare(needed, known) > 0 {
+		f.Remedy = "upgrade evctl to a build with " + needed + " or later"
+		f.Message = fmt.Sprintf("%s %s: its module uses %s, and this evctl reads only up to %s; upgrade evctl (it stopped at: %s)", b.Path, how, needed, known, message)
+	}
 	if err := confined.Check(o.Root, at.Filename); err != nil { // a symbolic link leads out of the repository
 		f.Message, f.Remedy = fmt.Sprintf("%s %s: %v", b.Path, how, err), "keep the file in the repository"
 	}
-	if importPath, ok := missingImport(message); ok {
+	if lacksImport {
 		o.nameFetchCommand(&f, importPath)
 	}
 	return f
+}
+
+// language returns the Go version, such as go1.26, in the go.mod that governs a folder, or "".
+func (o Options) language(dir string) string {
+	words := o.goModWords(filepath.Dir(o.nearest(dir, "go.mod")))
+	if i := slices.Index(words, "go"); i >= 0 && i+1 < len(words) {
+		return version.Lang("go" + words[i+1])
+	}
+	return ""
+}
+
+// parserLanguage returns the newest Go version that the built-in parser and type checker know, or "".
+func parserLanguage() string {
+	release, _, _ := strings.Cut(runtime.Version(), " ") // experiments follow the release
+	return version.Lang(release)
 }
 
 // missingImport returns the path in a message such as "could not import a/b (…)". It reads the text, because

@@ -26,8 +26,8 @@ func (s *Survey) planPipeline(p *Plan, ref string) {
 			workflow.Text = strings.Replace(workflow.Text, "[main, master]", "["+word(s.branch)+"]", 1)
 			workflow.Why += ", and pushes to " + s.branch
 		}
-		s.offer(p, workflow, "")
-		s.offer(p, File{nightlyFile, s.offerCompileStep(templates.Nightly(ref), 2), 0o644, "checks everything once a night, with a dashboard"}, "")
+		s.offer(p, workflow)
+		s.offer(p, File{nightlyFile, s.offerCompileStep(templates.Nightly(ref), 2), 0o644, "checks everything once a night, with a dashboard"})
 	case "gitlab":
 		s.planGitLab(p, ref)
 	default:
@@ -48,7 +48,7 @@ func (s *Survey) planGitLab(p *Plan, ref string) {
 	jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
 	jobs, pipelines := placeJob(jobs, place)
 	jobs = s.offerCompileJob(stage, place.Requests || place.Branches) + jobs
-	s.offer(p, File{gitLabJobsFile, jobs, 0o644, "checks changes in " + pipelines + ", and everything once a night, in the stage " + stage}, "")
+	s.offer(p, File{gitLabJobsFile, jobs, 0o644, "checks changes in " + pipelines + ", and everything once a night, in the stage " + stage})
 
 	include := Note{gitLabFile, "include:\n  - local: " + gitLabJobsFile, "include the jobs"}
 	if s.hasStep(gitLabFile, "include:") {
@@ -57,7 +57,32 @@ func (s *Survey) planGitLab(p *Plan, ref string) {
 		include.Why = "include the jobs; if you use Auto DevOps, include its template too"
 	}
 	s.ask(p, include, uncommented+regexp.QuoteMeta(gitLabJobsFile))
-	p.Notes = append(p.Notes, s.notesOn(place)...)
+	p.Notes = slices.Concat(p.Notes, s.notesOnSchedule(team), s.notesOn(place))
+}
+
+// scheduleRule keeps a job out of scheduled pipelines. A job without rules takes except, because
+// a first rule that matches everything else would also start merge request pipelines.
+const scheduleRule = `rules:  # in a job with rules, as the first rule
+  - if: $CI_PIPELINE_SOURCE == "schedule"
+    when: never
+except: [schedules]  # instead, in a job without rules`
+
+// notesOnSchedule names the team's jobs that the schedule of the nightly check would start.
+func (s *Survey) notesOnSchedule(team *gitlab.Config) []Note {
+	branches := []string{"main", "master"}
+	if s.branch != "" {
+		branches = []string{s.branch}
+	}
+	jobs, more := team.Scheduled(branches...)
+	jobs = slices.DeleteFunc(jobs, func(job string) bool { return job == "evctl" || strings.HasPrefix(job, "evctl-") })
+	if more {
+		jobs = append(jobs, "any job of an include that was not read")
+	}
+	if len(jobs) == 0 {
+		return nil
+	}
+	why := "for the nightly check can also start your jobs: " + strings.Join(jobs, ", ") + "; before you add the schedule, keep each job out with"
+	return []Note{{Path: "a pipeline schedule", Add: scheduleRule, Why: why}}
 }
 
 // notesOn tells the team where the job evctl may fail to guard a merge.

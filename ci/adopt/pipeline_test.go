@@ -89,3 +89,32 @@ func TestInitSaysWhereTheGitLabJobGuardsNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestInitNamesTheJobsThatAScheduleStarts(t *testing.T) {
+	rules, except, _ := strings.Cut(scheduleRule, "\nexcept")
+	for pipeline, want := range map[string]string{
+		"b: {script: x}\na: {rules: [{if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH}]}": "a, b",
+		"a: {only: [main]}\nb: {only: [tags, pushes, develop]}":                       "a",
+		".a: {rules: [{if: $CI_COMMIT_REF_NAME == 'main'}]}\nb: {extends: .a}":        "b",
+		"a: {when: manual}\nb: {rules: [{when: manual}]}\nevctl: {tags: [x]}":         "",
+		"a: {when: manual, rules: [{when: always}]}":                                  "a",
+		"workflow: {rules: [{if: $CI_PIPELINE_SOURCE == 'push'}]}\na: {script: x}":    "",
+		"include: [{template: Auto-DevOps.gitlab-ci.yml}]":                            "any job of an include that was not read",
+		"a:\n  " + rules + "\n  - when: always\nb:\n  except" + except:                "",
+	} {
+		s := &Survey{Root: t.TempDir(), Host: "gitlab"}
+		write(t, s.Root, gitLabFile, pipeline)
+		var p Plan
+		s.planPipeline(&p, "v1.0.0")
+		got := ""
+		for _, n := range p.Notes {
+			if n.Add == scheduleRule {
+				_, got, _ = strings.Cut(n.Why, ": ")
+				got, _, _ = strings.Cut(got, ";")
+			}
+		}
+		if got != want || len(p.Files) == 0 {
+			t.Errorf("%s: got %q and %d files, want %q", pipeline, got, len(p.Files), want)
+		}
+	}
+}

@@ -60,12 +60,10 @@ func (s *Survey) Plan(ref string) Plan {
 const addLine = "exists: add this line before any exit or exec"
 
 // offer plans a file, or a note if it exists.
-func (s *Survey) offer(p *Plan, f File, add string) {
+func (s *Survey) offer(p *Plan, f File) {
 	switch _, err := os.Stat(s.absolute(f.Path)); {
 	case errors.Is(err, fs.ErrNotExist):
 		p.Files = append(p.Files, f)
-	case add != "":
-		s.ask(p, Note{f.Path, add, addLine}, runsEvctl)
 	default:
 		p.Notes = append(p.Notes, Note{Path: f.Path, Why: "exists and is kept as it is"})
 	}

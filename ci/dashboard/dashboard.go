@@ -49,7 +49,7 @@ type Repository struct {
 	Notes    []string        `json:"notes,omitempty"`
 	Policy   *Policy         `json:"policy,omitempty"`  // its own
 	Differs  []string        `json:"differs,omitempty"` // from the group's
-	// CodeOwners are the owners of each path that holds approvals or approvers, if the repository uses approvals. A folder ends in a slash.
+	// CodeOwners are the owners of each path that holds approvals, approvers or evctl's CI jobs, if the repository uses approvals. A folder ends in a slash.
 	CodeOwners map[string][]string `json:"codeOwners,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`

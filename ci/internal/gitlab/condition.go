@@ -23,10 +23,11 @@ func answerOf(holds bool) answer {
 
 func (a answer) not() answer { return yes - a }
 
-// An event is a push to a branch with an open merge request, as one kind of pipeline sees it.
+// An event is a push to a branch with an open merge request, as one kind of pipeline sees it, or a schedule.
 type event struct {
-	refs      string // the keyword for only and except
-	variables map[string]string
+	refs       []string // the names that match in only and except
+	unattended bool     // nobody starts a manual job
+	variables  map[string]string
 }
 
 // Values that are set, and whose text is not known. The two differ from each other.
@@ -36,13 +37,13 @@ const (
 )
 
 func request() event {
-	return newEvent("merge_requests", "merge_request_event", "", someText)
+	return newEvent("merge_request_event", "", someText, "merge_requests")
 }
 
-func branch() event { return newEvent("branches", "push", someText, "") }
+func branch() event { return newEvent("push", someText, "", "branches", "pushes") }
 
-func newEvent(refs, source, branch, request string) event {
-	return event{refs, map[string]string{
+func newEvent(source, branch, request string, refs ...string) event {
+	return event{refs: refs, variables: map[string]string{
 		"$CI_PIPELINE_SOURCE": source, "$CI_COMMIT_BRANCH": branch, "$CI_COMMIT_TAG": "", "null": "",
 		"$CI_COMMIT_REF_NAME": someText, "$CI_DEFAULT_BRANCH": baseBranch, "$CI_OPEN_MERGE_REQUESTS": someText,
 		"$CI_MERGE_REQUEST_ID": request, "$CI_MERGE_REQUEST_IID": request,

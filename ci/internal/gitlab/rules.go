@@ -1,6 +1,7 @@
 package gitlab
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -9,7 +10,7 @@ import (
 
 func (c *Config) workflowAllows(e event) answer {
 	if rules := c.get("workflow", "rules"); rules.Exists() {
-		return c.decide(rules, e)
+		return c.decide(rules, "", e)
 	}
 	if c.partial {
 		return maybe
@@ -51,10 +52,14 @@ func (c *Config) jobRuns(job string, e event) answer {
 	if !known {
 		return maybe
 	}
+	when, _ := c.inherited(job, "when")
 	if rules.Exists() {
-		return c.decide(rules, e)
+		return c.decide(rules, when.Text(), e)
 	}
-	runs := answerOf(e.refs == "branches" || c.get("workflow", "rules").Exists())
+	if e.skips(when.Text()) {
+		return no
+	}
+	runs := answerOf(slices.Contains(e.refs, "branches") || c.get("workflow", "rules").Exists())
 	if only, _ := c.inherited(job, "only"); only.Exists() {
 		runs = matchesRefs(only, e, runs)
 	}
@@ -82,18 +87,21 @@ func matchesRefs(filter yamldoc.Node, e event, withoutRefs answer) answer {
 	}
 	matches := no
 	for _, name := range textsOf(filter) {
-		if name == e.refs || name == "pushes" && e.refs == "branches" {
+		if slices.Contains(e.refs, name) {
 			return yes
 		}
-		if strings.HasPrefix(name, "/") || strings.HasPrefix(name, e.refs+"@") {
+		if ref, _, _ := strings.Cut(name, "@"); strings.HasPrefix(name, "/") || slices.Contains(e.refs, ref) {
 			matches = maybe
 		}
 	}
 	return matches
 }
 
-// decide evaluates a list of rules, of which the first match counts.
-func (c *Config) decide(rules yamldoc.Node, e event) answer {
+// skips reports whether a value of the key when keeps a job from running.
+func (e event) skips(when string) bool { return when == "never" || when == "manual" && e.unattended }
+
+// decide evaluates a list of rules, of which the first match counts. A rule without the key when takes jobWhen.
+func (c *Config) decide(rules yamldoc.Node, jobWhen string, e event) answer {
 	runs := no
 	for _, rule := range slices.Backward(c.flatten(rules)) {
 		matches := yes
@@ -106,7 +114,7 @@ func (c *Config) decide(rules yamldoc.Node, e event) answer {
 		switch {
 		case !rule.IsMapping():
 			runs = maybe
-		case rule.Get("when").Text() == "never":
+		case e.skips(cmp.Or(rule.Get("when").Text(), jobWhen)):
 			runs = min(runs, matches.not())
 		default:
 			runs = max(runs, matches)

@@ -83,7 +83,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		case err != nil && ctx.Err() != nil:
 			return err
 		case err != nil && !errors.Is(err, golang.ErrNoPackage):
-			a.findings = append(a.findings, failed(module, err))
+			a.findings = append(a.findings, failed(module, missingToolchain(ctx, o.Root, o.Dir), err))
 		case len(patterns) == 0 || len(result.Unmatched) < len(patterns):
 			a.add(module, a.withoutExcluded(ctx, o, result))
 		}
@@ -252,13 +252,17 @@ func (a *analysis) note() string {
 	return strings.Join(parts, "; ")
 }
 
-// failed says that a module could not be analysed at all.
-func failed(module string, err error) evctl.Finding {
+// failed says that a module could not be analysed at all. toolchain is the result of [missingToolchain].
+func failed(module, toolchain string, err error) evctl.Finding {
 	f := lintrules.Incomplete.At(evctl.Position{File: path.Join(module, "go.mod")}, "not analysed: %s", err)
 	f.Subject, f.Confidence = module, link.High.String()
 	f.Remedy = "run go mod download"
 	if module != "." {
 		f.Remedy = "run go -C " + module + " mod download"
+	}
+	if toolchain != "" {
+		f.Remedy = "put " + toolchain + " or later on the PATH"
+		f.Message += "; " + f.Remedy // CI logs omit remedies
 	}
 	if errors.Is(err, golang.ErrNoGo) {
 		f.Remedy = "install Go, or pass --skip lint"

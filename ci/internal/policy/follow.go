@@ -23,39 +23,39 @@ type Group struct {
 	Approvers []string
 	Adopted   string
 	Calendar  *exceptions.Calendar
+	Err       error // why the list could not be read; a verdict that depends on the group must fail with it
 }
 
 var errUnasked = errors.New("the hook and --offline skip the list")
 
 // readGroup sets p.Group: the caller's settings, and for the rest those of the list that the base branch follows.
-func (p *Policy) readGroup(ctx context.Context, c *change.Change, o Options) (err error) {
-	p.Group, err = p.followedGroup(ctx, c, o)
+func (p *Policy) readGroup(ctx context.Context, c *change.Change, o Options) {
+	p.Group = p.followedGroup(ctx, c, o)
 	if len(o.Approvers) > 0 {
 		p.Group.Approvers = o.Approvers
 	}
 	p.Group.Calendar = cmp.Or(o.Calendar, p.Group.Calendar)
-	return err
 }
 
-// followedGroup reads the list that org.follow names on the base branch. A list that cannot be read is an error,
+// followedGroup reads the list that org.follow names on the base branch. A list that cannot be read sets Err,
 // except for a change that stops following that list: such a change is a loosening, and the only way out.
-func (p *Policy) followedGroup(ctx context.Context, c *change.Change, o Options) (Group, error) {
+func (p *Policy) followedGroup(ctx context.Context, c *change.Change, o Options) Group {
 	_, approved := p.approvedState(c)
 	base := p.overrides.on(approved)
 	list := base.Org.Follow
 	if list == "" {
-		return Group{}, nil
+		return Group{}
 	}
 	group, err := fetchGroup(ctx, p.listSources(c, *base, list, o))
 	if err == nil {
-		return group, nil
+		return group
 	}
 	err = password.HideIn(err, list)
+	p.Notes = append(p.Notes, fmt.Sprintf("the group's approvers and dates were not read, so those in %s count: %v", base.File, err))
 	if errors.Is(err, errUnasked) || list != p.Config.Org.Follow {
-		p.Notes = append(p.Notes, fmt.Sprintf("the group's approvers and dates were not read, so those in %s count: %v", base.File, err))
-		return Group{}, nil
+		return Group{}
 	}
-	return Group{}, sources.WithOfflineHint(fmt.Errorf("read the group's approvers and dates for org.follow: %w", err))
+	return Group{Err: sources.WithOfflineHint(fmt.Errorf("read the group's approvers and dates for org.follow: %w", err))}
 }
 
 // readJoined sets p.joined if the change first sets org.follow, and to a list that the base branch has under consumers.

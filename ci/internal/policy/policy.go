@@ -87,9 +87,7 @@ func Read(ctx context.Context, c *change.Change, given *config.Config, o Options
 		return nil, err
 	}
 	p.Approval = new(*cmp.Or(p.Base, config.Default()))
-	if err := p.readGroup(ctx, c, o); err != nil {
-		return nil, err
-	}
+	p.readGroup(ctx, c, o)
 	p.readJoined(ctx, c, o)
 	o.Approvers, o.Calendar = p.Group.Approvers, p.Group.Calendar
 	if err := p.readExceptions(c, o); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/contracts/rules/contract"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/rfc/consumed"
@@ -28,6 +29,10 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 		return nil, nil
 	}
 	declared, err := out.Consumers(ctx)
+	if err != nil && !needsOtherRepositories(ctx, in) {
+		out.Notef("not all consumers are known: %v", err)
+		return nil, nil
+	}
 	if err != nil || len(declared.Consumers) == 0 {
 		return nil, err
 	}
@@ -43,6 +48,18 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 		}
 	}
 	return found, nil
+}
+
+// needsOtherRepositories reports whether the check covers a subject, an edited place under consumers,
+// or a changed contract that consumes events.
+func needsOtherRepositories(ctx context.Context, in *check.Input) bool {
+	if in.Scope.All || len(in.Subjects()) > 0 || !slices.Equal(in.Policy.Approval.Consumers, in.Policy.Config.Consumers) {
+		return true
+	}
+	places := in.Policy.Consumers(in.Change)
+	places.Offline, places.Tolerant = true, true
+	local, err := decide.ReadConsumers(ctx, places)
+	return err != nil || slices.ContainsFunc(local.Consumers, func(c consumers.Consumer) bool { return in.Change.Paths[c.Position.File] })
 }
 
 func mismatch(c consumers.Consumer, fault consumed.Fault, at evctl.Position) evctl.Finding {

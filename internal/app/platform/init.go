@@ -13,6 +13,7 @@ import (
 	"text/template"
 
 	"github.com/evctl/evctl/ci/config"
+	jobs "github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/confined"
@@ -60,6 +61,9 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 		if s.has(job.path) && !s.has(ListFile) {
 			job.path = ".gitlab/evctl-fleet.gitlab-ci.yml"
 			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n  (if the file has the key include, add only the entry)\n", job.path)
+			fmt.Fprintln(out, `a pipeline schedule also starts your other jobs; to keep one out, make this its first rule:
+  {if: $CI_PIPELINE_SOURCE == "schedule", when: never}
+  (in a job without rules, add except: [schedules])`)
 		}
 	}
 	for _, f := range []file{{ListFile, ListFile}, {PolicyFile, PolicyFile}, {scriptFile, scriptFile}, {".gitignore", "gitignore"}, job} {
@@ -140,7 +144,8 @@ func listAddress(host, name string, isGitLab bool) string {
 // render fills an embedded template. Its delimiters leave GitHub's expressions alone.
 func render(name string, data any) string {
 	var text strings.Builder
-	parsed := template.Must(template.New(name).Delims("<%", "%>").ParseFS(templates, "templates/"+name))
+	functions := template.FuncMap{"installer": jobs.Installer}
+	parsed := template.Must(template.New(name).Funcs(functions).Delims("<%", "%>").ParseFS(templates, "templates/"+name))
 	_ = parsed.Execute(&text, data) // a builder takes any text
 	return text.String()
 }
