@@ -22,7 +22,7 @@ maven=$root/META-INF/maven/io.github.evctl/evctl
 mkdir -p "$maven"
 sed "s|<version>0-SNAPSHOT<|<version>$version<|; /^<!--/d" "$source/pom.xml" >"$maven/pom.xml"
 printf 'groupId=io.github.evctl\nartifactId=evctl\nversion=%s\n' "$version" >"$maven/pom.properties"
-printf 'Automatic-Module-Name: io.github.evctl\nImplementation-Version: %s\n' "$version" >"$work/manifest"
+printf 'Main-Class: io.github.evctl.Main\nAutomatic-Module-Name: io.github.evctl\nImplementation-Version: %s\n' "$version" >"$work/manifest"
 cp "$license" "$root/META-INF/LICENSE"
 
 sha256() { if command -v sha256sum >/dev/null; then sha256sum; else shasum -a 256; fi; }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/app/pin"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
 )
 
@@ -31,16 +32,40 @@ const localPreCommitEntry = `- repo: local
 // keepExitCode follows a command whose exit code a later line of the hook would replace.
 const keepExitCode = " || exit"
 
+// Patterns of a hook's step, which runs either the binary or the jar.
+const (
+	runsJar   = `([^#"'\n]*[\s;&|(/])?java .*-jar .* check --staged\b`
+	runsCheck = "(" + runsEvctl + "|" + runsJar + ")"
+)
+
 // hook returns the command that checks a commit, and a git hook that runs it. The binary of the npm
 // package is named by its path, because only some hook managers put that folder on PATH.
 func (s *Survey) hook() (command, script string) {
-	command = "evctl check --staged"
+	const arguments = " check --staged"
 	manifest, _ := confined.ReadFile(s.Root, s.absolute("package.json"))
-	if !strings.Contains(string(manifest), `"@evctl/cli-`) {
-		return command, templates.Hook()
+	switch jar := s.jar(); {
+	case jar != "":
+		command = "java -jar " + sources.ShellWord(jar) + arguments
+	case strings.Contains(string(manifest), `"@evctl/cli-`):
+		command = "node_modules/.bin/evctl" + arguments
+	default:
+		return "evctl" + arguments, templates.Hook()
 	}
-	command = "node_modules/.bin/" + command
 	return command, "#!/bin/sh\nexec " + command + "\n"
+}
+
+// jar returns the path of the jar that started evctl, or "". A path outside the
+// repository holds on one machine only, so a hook that the team shares gets none.
+func (s *Survey) jar() string {
+	jar := os.Getenv("EVCTL_JAR")
+	if rel, err := filepath.Rel(realPath(s.Root), jar); err == nil && filepath.IsLocal(rel) {
+		return filepath.ToSlash(rel)
+	}
+	hook := s.hookIn(s.HooksDir)
+	if s.Framework != "" || s.liesIn(hook, s.Root) && !s.liesIn(hook, s.gitDir) {
+		return ""
+	}
+	return filepath.ToSlash(jar)
 }
 
 // hookManager names the tool that manages the hooks, or "". Of several, the installed one counts.
@@ -87,12 +112,15 @@ func (s *Survey) planHook(p *Plan, ref string) {
 
 func (s *Survey) planGitHook(p *Plan, command, script string) {
 	hook := s.hookIn(s.HooksDir)
-	if !s.isOutside(hook) {
-		s.offer(p, File{hook, script, 0o755, hookPurpose + "; skip once with git commit -n"}, command+keepExitCode)
-		return
+	switch {
+	case s.isOutside(hook):
+		line := fmt.Sprintf("[ ! -f %s ] || %s", cmp.Or(s.ConfigFile, "evctl.yaml"), command+keepExitCode)
+		s.ask(p, Note{Path: hook, Add: line, Why: "no hook is written outside the repository; for one, put this line in that executable shell script"}, runsCheck)
+	case exists(s.absolute(hook)):
+		s.ask(p, Note{Path: hook, Add: command + keepExitCode, Why: addLine}, runsCheck)
+	default:
+		p.Files = append(p.Files, File{Path: hook, Text: script, Mode: 0o755, Why: hookPurpose + "; skip once with git commit -n"})
 	}
-	line := fmt.Sprintf("[ ! -f %s ] || %s", cmp.Or(s.ConfigFile, "evctl.yaml"), command+keepExitCode)
-	s.ask(p, Note{hook, line, "no hook is written outside the repository; for one, put this line in that executable shell script"}, runsEvctl)
 }
 
 // hookIn returns the path of the hook in an absolute folder, from the root if possible.
@@ -107,18 +135,18 @@ func (s *Survey) hookIn(folder string) string {
 func (s *Survey) planPreCommit(p *Plan, command, ref string) {
 	entry := fmt.Sprintf("- repo: %s\n  rev: %q\n  hooks:\n    - id: evctl", cmp.Or(s.gitURL, pin.Upstream), ref)
 	// That entry compiles evctl, which suits only a team that has Go. A rev that does not exist would stop the team's other hooks too.
-	compiles := s.first("go.mod", "go.work") != "" && ref != pin.Unknown
+	compiles := s.first("go.mod", "go.work") != "" && ref != pin.Unknown && s.jar() == ""
 	if !compiles {
 		entry = fmt.Sprintf(localPreCommitEntry, command)
 	}
 	manual := Note{preCommitFile, indented(entry, "  "), "add the hook below repos:"}
-	s.editOrAsk(p, manual, "("+namesHook+"|"+runsEvctl+")", func(text string) (string, bool) {
+	s.editOrAsk(p, manual, "("+namesHook+"|"+runsCheck+")", func(text string) (string, bool) {
 		return insertYAML(text, entry, "repos")
 	})
 }
 
 func (s *Survey) planLefthook(p *Plan, command string) {
-	const step = uncommented + `\bevctl +check\b`
+	const step = uncommented + `\bevctl(\S*\.jar'?)? +check\b`
 	entry := "evctl:\n  run: " + command
 	manual := Note{Path: s.lefthookFile(), Why: "add the command to the hook pre-commit"}
 	switch filepath.Ext(manual.Path) {
@@ -146,7 +174,7 @@ func (s *Survey) planHusky(p *Plan, command string) {
 		p.Files = append(p.Files, File{hook, command + "\n", 0o755, hookPurpose + ", through husky"})
 		return
 	}
-	s.editOrAsk(p, Note{hook, command + keepExitCode, addLine}, runsEvctl, func(text string) (string, bool) {
+	s.editOrAsk(p, Note{hook, command + keepExitCode, addLine}, runsCheck, func(text string) (string, bool) {
 		preamble := regexp.MustCompile(`^(#!.*sh\b.*\n)?(\s*\. .*husky\.sh.*\n)?`).FindString(text)
 		rest := text[len(preamble):]
 		isShell := !strings.HasPrefix(rest, "#!")

@@ -12,6 +12,7 @@ import (
 func checkLibraries(t *testing.T, dist string) {
 	jars, _ := drivers.Jars()
 	t.Setenv("EVCTL_JARS", jars) // the shop has another home folder
+	t.Run("hook of the jar", func(t *testing.T) { checkJarHook(t, dist+"/evctl-1.2.3.jar") })
 	s := newShop(t)
 	s.Commit("shop", "schemas/events/paid/1.json", `{"type": "object", "properties": {"amount": {"type": "integer"}}}`,
 		"evctl.yaml", "version: 1\nregistry: {name: events, dir: schemas}\nenvelope: {topics: {orders: {subject: paid}}}\n")

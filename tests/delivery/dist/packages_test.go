@@ -47,6 +47,21 @@ func checkNPM(t *testing.T, archive string) {
 	s.hookStopsABreak(t)
 }
 
+// checkJarHook puts the jar where the Maven recipe of docs/reference/java-hook.md does.
+func checkJarHook(t *testing.T, jar string) {
+	need(t, "java", "javac")
+	if _, ok := drivers.Jars(); !ok {
+		t.Skip("the release has no jar; .ci/run installs the jar's dependencies")
+	}
+	s := newShop(t)
+	s.Commit("shop", ".gitignore", ".mvn/evctl.jar\n")
+	s.sh(t, 0, "mkdir .mvn && cp "+jar+" .mvn/evctl.jar")
+	s.sh(t, 2, "java -jar .mvn/evctl.jar --no-such-flag")
+	s.sh(t, 3, "java -Devctl.binary=missing -jar .mvn/evctl.jar check")
+	s.sh(t, 0, "java -jar .mvn/evctl.jar init && git add -A && git commit -qm adopt")
+	s.hookStopsABreak(t)
+}
+
 // A shop is a repository of a team that has neither Go nor evctl on its PATH.
 type shop struct {
 	gittest.Sandbox

@@ -130,8 +130,7 @@ public final class Options {
         if (requireAll) {
             words.add("--require-all");
         }
-        boolean ownBinary = binary == null || binary.isEmpty();
-        return new Command(ownBinary ? null : binary, folder, bundle, words);
+        return new Command(new Binary(binary, folder), folder, bundle, words);
     }
 
     private static void require(boolean condition, String message) {
