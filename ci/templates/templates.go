@@ -2,8 +2,8 @@
 // GitHub workflows with their composite action, and the GitLab job. `evctl init` writes
 // them through [Hook], [Workflow], [Nightly] and [GitLab].
 //
-// They are plain files, so that they can be read, linted and copied as they
-// are; the package fills in one thing, the ref that pins evctl.
+// They are plain files, so that they can be read and linted. The package fills in the ref
+// that pins evctl, and the shell functions that other jobs share with the action.
 package templates
 
 import (
@@ -20,6 +20,10 @@ var (
 	nightly string
 	//go:embed gitlab/evctl.gitlab-ci.yml
 	gitlab string
+	//go:embed action/install.sh
+	installer string
+	//go:embed action/modules.sh
+	modules string
 )
 
 // placeholder stands for the pinned ref in the files.
@@ -37,6 +41,22 @@ func Workflow(ref string) string { return pin(workflow, ref) }
 func Nightly(ref string) string { return pin(nightly, ref) }
 
 // GitLab returns the jobs to include in .gitlab-ci.yml.
-func GitLab(ref string) string { return pin(gitlab, ref) }
+func GitLab(ref string) string {
+	return strings.NewReplacer("@INSTALL@", yamlBlock(installer), "@MODULES@", yamlBlock(modules)).Replace(pin(gitlab, ref))
+}
+
+// Installer returns the shell function install_evctl, with which each job gets evctl.
+func Installer() string { return functions(installer) }
+
+// functions returns a file of shell functions without its directive for the linter.
+func functions(script string) string {
+	return strings.TrimSpace(strings.TrimPrefix(script, "# shellcheck shell=sh"))
+}
+
+// yamlBlock indents a file of shell functions as one command of a GitLab job.
+func yamlBlock(script string) string {
+	const newline = "\n      "
+	return strings.NewReplacer("\n\n", newline, "\n", newline, "\t", "  ").Replace(functions(script))
+}
 
 func pin(text, ref string) string { return strings.ReplaceAll(text, placeholder, ref) }

@@ -33,53 +33,79 @@ inputs:
 runs:
   using: composite
   steps:
-    - id: release
+    # The ref may be a branch, so the cache's key has a hash of the source. A cloned action has no ref.
+    - id: source
       shell: bash
       env:
         REF: ${{ github.action_ref }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases/download
-      run: sh "$GITHUB_ACTION_PATH/download.sh" "$RELEASES" "$REF" "$RUNNER_TEMP/evctl-action"
+      run: |
+        cd "$GITHUB_ACTION_PATH/../../.."
+        case $REF in v[0-9]*.[0-9]*.[0-9]*) echo "release=$RELEASES/$REF" >>"$GITHUB_OUTPUT" ;; esac
+        if [ -z "$REF" ] && [ -e .git ]; then REF=$(git describe --tags --exact-match 2>/dev/null || git rev-parse HEAD); fi
+        hash=$(find . -name .git -prune -o -type f -print0 | sort -z | xargs -0 cat | git hash-object --stdin)
+        printf '%s\n' "pin=$REF" "key=evctl-binary-$RUNNER_OS-$RUNNER_ARCH-$REF-$hash" >>"$GITHUB_OUTPUT"
+    # A job that may write to the registry runs no cached binary.
+    - if: inputs.push != 'true'
+      id: binary
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ runner.temp }}/evctl-binary
+        key: ${{ steps.source.outputs.key }}
+    - id: install
+      shell: bash
+      env:
+        EVCTL_PIN: ${{ steps.source.outputs.pin }}
+        RELEASE: ${{ steps.source.outputs.release }}
+        NO_SECRETS: ${{ github.actor == 'dependabot[bot]' || github.event_name == 'pull_request' && github.event.pull_request.head.repo.full_name != github.repository }}
+      run: |
+        if [ -z "${EVCTL_DOWNLOAD_URL:-}" ]; then
+          export EVCTL_DOWNLOAD_URL="$RELEASE" EVCTL_DOWNLOAD_TOKEN='' EVCTL_DOWNLOAD_OPTIONAL=true
+        elif [ -z "${EVCTL_DOWNLOAD_TOKEN:-}" ]; then
+          export EVCTL_DOWNLOAD_OPTIONAL="$NO_SECRETS"
+        fi
+        . "$GITHUB_ACTION_PATH/install.sh"
+        install_evctl "$RUNNER_TEMP/evctl-binary" "$RUNNER_TEMP/evctl-action" none
+        [ -x "$RUNNER_TEMP/evctl-action/evctl" ] || echo build=true >>"$GITHUB_OUTPUT"
+        [ -L "$RUNNER_TEMP/evctl-action/evctl" ] || echo save=true >>"$GITHUB_OUTPUT"
     - if: inputs.push != 'true'
       id: modules
       shell: bash
       working-directory: ${{ inputs.working-directory }}
       run: |
         if [ -n "$(git ls-files ':/go.mod' ':/*/go.mod')" ]; then echo found=true >>"$GITHUB_OUTPUT"; fi
-    - if: steps.release.outputs.installed != 'true' || steps.modules.outputs.found == 'true'
-      uses: actions/setup-go@v7
+    - if: steps.install.outputs.build == 'true' || steps.modules.outputs.found == 'true'
+      uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
       with:
-        go-version: "1.26"
+        go-version: "1.26" # a later step gets a newer Go if a go.mod asks for one
         cache: ${{ steps.modules.outputs.found == 'true' }}
         cache-dependency-path: "**/go.sum"
-    - if: steps.release.outputs.installed != 'true'
-      id: source
+    - if: steps.install.outputs.build == 'true'
       shell: bash
+      env:
+        EVCTL_PIN: ${{ steps.source.outputs.pin }}
       run: |
-        cd "$GITHUB_ACTION_PATH/../../.."
-        hash=$(find . -name .git -prune -o -type f -print0 | sort -z | xargs -0 cat | git hash-object --stdin)
-        echo "hash=$hash" >>"$GITHUB_OUTPUT"
-    - if: steps.release.outputs.installed != 'true'
-      id: binary
-      uses: actions/cache@v6
+        . "$GITHUB_ACTION_PATH/install.sh"
+        EVCTL_DOWNLOAD_URL='' install_evctl "$RUNNER_TEMP/evctl-binary" "$RUNNER_TEMP/evctl-action" "$GITHUB_ACTION_PATH/../../.."
+    # The binary is saved before the check, which may fail.
+    - if: inputs.push != 'true' && steps.install.outputs.save == 'true' && steps.binary.outputs.cache-hit != 'true'
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
-        path: ${{ runner.temp }}/evctl-action
-        key: evctl-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.hash }}
-    - if: steps.release.outputs.installed != 'true' && steps.binary.outputs.cache-hit != 'true'
-      shell: bash
-      run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH/../../.." -o "$RUNNER_TEMP/evctl-action/" ./cmd/evctl
+        path: ${{ runner.temp }}/evctl-binary
+        key: ${{ steps.source.outputs.key }}
     # Later steps of the job can call evctl.
     - shell: bash
       run: echo "$RUNNER_TEMP/evctl-action" >>"$GITHUB_PATH"
     # Analysed Go packages, verdicts and parsed migrations. A stored cache never changes,
     # so each commit stores its own, and starts from the latest one.
     - if: inputs.push != 'true' && env.EVCTL_CACHE != 'off'
-      uses: actions/cache@v6
+      uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: |
           ${{ env.EVCTL_CACHE || '~/.cache/evctl' }}
           ~/Library/Caches/evctl
-        key: evctl-cache-${{ runner.os }}-${{ github.action_ref }}-${{ github.job }}-${{ github.sha }}
-        restore-keys: evctl-cache-${{ runner.os }}-${{ github.action_ref }}-
+        key: evctl-cache-${{ runner.os }}-${{ steps.source.outputs.pin }}-${{ github.job }}-${{ github.sha }}
+        restore-keys: evctl-cache-${{ runner.os }}-${{ steps.source.outputs.pin }}-
     - shell: bash
       working-directory: ${{ inputs.working-directory }}
       env:
@@ -89,7 +115,12 @@ runs:
     - if: steps.modules.outputs.found == 'true'
       shell: bash
       working-directory: ${{ inputs.working-directory }}
-      run: sh "$GITHUB_ACTION_PATH/modules.sh"
+      run: |
+        cd "$(git rev-parse --show-toplevel)"
+        . "$GITHUB_ACTION_PATH/modules.sh"
+        newer=$(newer_go)
+        [ -z "$newer" ] || echo "$newer" >>"$GITHUB_PATH"
+        PATH="${newer:+$newer:}$PATH" download_modules
     - if: inputs.report != ''
       shell: bash
       working-directory: ${{ inputs.working-directory }}
@@ -116,7 +147,7 @@ runs:
         SARIF: ${{ runner.temp }}/evctl.sarif
       run: sh "$GITHUB_ACTION_PATH/check.sh" "$RUNNER_TEMP/evctl-action/evctl" ${{ inputs.args }}
     - if: always() && steps.check.outputs.sarif != ''
-      uses: github/codeql-action/upload-sarif@v4
+      uses: github/codeql-action/upload-sarif@8aad20d150bbac5944a9f9d289da16a4b0d87c1e # v4.36.2
       with:
         sarif_file: ${{ steps.check.outputs.sarif }}
         category: evctl

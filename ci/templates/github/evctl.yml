@@ -37,6 +37,9 @@ jobs:
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
           # Only for a private list of consumers, at an address that the base branch names.
           EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}
+          # Only for a folder with evctl's release files, which saves the build.
+          EVCTL_DOWNLOAD_URL: ${{ secrets.EVCTL_DOWNLOAD_URL || vars.EVCTL_DOWNLOAD_URL }}
+          EVCTL_DOWNLOAD_TOKEN: ${{ secrets.EVCTL_DOWNLOAD_TOKEN }}
 
   # Registers what was merged in the remote registry, once the repository variable
   # EVCTL_PUSH is true. Limit the environment, which holds credentials that may
@@ -61,3 +64,5 @@ jobs:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
           EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}
+          EVCTL_DOWNLOAD_URL: ${{ secrets.EVCTL_DOWNLOAD_URL || vars.EVCTL_DOWNLOAD_URL }}
+          EVCTL_DOWNLOAD_TOKEN: ${{ secrets.EVCTL_DOWNLOAD_TOKEN }}

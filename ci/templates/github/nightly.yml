@@ -29,6 +29,8 @@ jobs:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
           EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}
+          EVCTL_DOWNLOAD_URL: ${{ secrets.EVCTL_DOWNLOAD_URL || vars.EVCTL_DOWNLOAD_URL }}
+          EVCTL_DOWNLOAD_TOKEN: ${{ secrets.EVCTL_DOWNLOAD_TOKEN }}
 
   # The dashboard: an artifact of every run, a page if you publish it.
   report:
@@ -47,6 +49,8 @@ jobs:
           EVCTL_REGISTRY_USER: ${{ secrets.EVCTL_REGISTRY_USER }}
           EVCTL_REGISTRY_PASSWORD: ${{ secrets.EVCTL_REGISTRY_PASSWORD }}
           EVCTL_CONSUMERS_TOKEN: ${{ secrets.EVCTL_CONSUMERS_TOKEN }}
+          EVCTL_DOWNLOAD_URL: ${{ secrets.EVCTL_DOWNLOAD_URL || vars.EVCTL_DOWNLOAD_URL }}
+          EVCTL_DOWNLOAD_TOKEN: ${{ secrets.EVCTL_DOWNLOAD_TOKEN }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:

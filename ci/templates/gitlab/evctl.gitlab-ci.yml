@@ -5,12 +5,18 @@
 #   include:
 #     - local: .gitlab/evctl.gitlab-ci.yml
 #
+# A schedule also starts your other jobs, such as a deploy. This first rule keeps a job out:
+#
+#   - {if: $CI_PIPELINE_SOURCE == "schedule", when: never}
+#
 # EVCTL_REGISTRY_USER and EVCTL_REGISTRY_PASSWORD, if you have a remote
 # registry, are masked CI/CD variables. So is EVCTL_COMMENT_TOKEN, an access token
 # with the scope api, which writes the comment on a merge request, and
 # EVCTL_CONSUMERS_TOKEN, which reads the list of consumers that the target branch names.
 #
-# The jobs run the evctl of their image, or else build EVCTL_PIN from EVCTL_GIT_URL.
+# To save the build of evctl, set EVCTL_DOWNLOAD_URL to a folder with its release files, and
+# EVCTL_DOWNLOAD_TOKEN if that is private. Set the masked, protected variable EVCTL_CACHE_SECRET
+# to a random value: any pipeline that a Maintainer starts can write the protected cache.
 # To use evctl's image for CI jobs, name your copy in the CI/CD variable EVCTL_IMAGE.
 # That image has no Go, so a check of Go code fails there with lint/incomplete.
 .evctl:
@@ -23,30 +29,38 @@
     CGO_ENABLED: "0"
     GIT_DEPTH: "0" # versions are read from the base branch's history
   cache:
-    key: evctl-$EVCTL_PIN
+    key: evctl-$EVCTL_PIN-$CI_COMMIT_REF_PROTECTED
     paths: [.evctl-cache/]
     when: always
   before_script:
+    - |
+      @INSTALL@
+    - |
+      @MODULES@
     # GitLab restores caches into the checkout, where evctl would read them as
     # part of the change. The cache is kept outside while the job runs, under
     # one path for all jobs, because lint's entries name the files of Go modules.
     - |
       cache="$CI_PROJECT_DIR.evctl-cache"
       rm -rf "$cache" # of a job that was killed
+      if [ -n "$(git ls-files .evctl-cache)" ]; then
+        echo "evctl: .evctl-cache is committed, and could hold any program; run git rm -r .evctl-cache" >&2
+        exit 1
+      fi
+      # A default branch that is not protected shares its cache with merge requests.
+      [ "${CI_COMMIT_BRANCH:-} ${CI_COMMIT_REF_PROTECTED:-}" != "$CI_DEFAULT_BRANCH false" ] || rm -rf .evctl-cache
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
-      export GOPATH="$cache/go" GOCACHE="$cache/build" GOFLAGS="${GOFLAGS:-} -modcacherw"
-      export EVCTL_CACHE="${EVCTL_CACHE:-$cache/evctl}"
+    # Go uses the cache only after this step, so that no cached file becomes a part of evctl or Go.
     - |
-      if ! command -v evctl >/dev/null; then
-        clone=$(mktemp -d)
-        git clone --quiet --filter=blob:none --no-checkout "$EVCTL_GIT_URL" "$clone"
-        git -C "$clone" checkout --quiet "$EVCTL_PIN" --
-        go build -C "$clone" -trimpath -o bin/ ./cmd/evctl
-        export PATH="$clone/bin:$PATH"
-      fi
-    # For the tools that a probe installs. The folder comes last, so that no cached evctl is run.
-    - export PATH="$PATH:$GOPATH/bin"
+      bin=$(mktemp -d)
+      install_evctl "$cache/binary" "$bin"
+      newer=$(newer_go)
+    # GOPATH/bin is for the tools that a probe installs.
+    - |
+      export GOPATH="$cache/go" GOFLAGS="${GOFLAGS:-} -modcacherw" EVCTL_CACHE="${EVCTL_CACHE:-$cache/evctl}"
+      rm -rf "${GOPATH:?}/bin"
+      export PATH="$bin:${newer:+$newer:}$PATH:$GOPATH/bin"
     - evctl --version
     # Tags may say what is published, and a runner may reuse an older clone.
     - git fetch --quiet --prune origin "+refs/tags/*:refs/tags/*"
@@ -67,13 +81,7 @@
         *[!0]*) git cat-file -e "$commit" || git fetch --quiet origin "$commit" || true ;;
         esac
       done
-    # The dependencies of Go code. What is missing is reported as lint/incomplete.
-    - |
-      git -c core.quotepath=off ls-files go.mod '*/go.mod' | while IFS= read -r file; do
-        case /$file in */vendor/* | */third_party/* | */testdata/* | */node_modules/* | */[._]*) continue ;; esac
-        module=$(dirname "$file")
-        [ -d "$module/vendor" ] || go mod download -C "$module" || echo "evctl: could not download the dependencies of $file" >&2
-      done
+    - download_modules
   after_script:
     - mv "$CI_PROJECT_DIR.evctl-cache" .evctl-cache
 
@@ -105,6 +113,7 @@ evctl:
 evctl-push:
   extends: .evctl
   needs: []
+  cache: [] # a job that may write to the registry runs no cached binary
   environment: evctl-registry
   resource_group: evctl-push
   rules:

@@ -4,7 +4,6 @@ package dist
 
 import (
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -99,40 +98,11 @@ func TestRelease(t *testing.T) {
 
 	server := httptest.NewServer(http.FileServer(http.Dir(releases)))
 	defer server.Close()
-	// download runs the Action's script, and reports whether it installed evctl in dir.
-	download := func(t *testing.T, ref string, code int) (dir string, ok bool) {
-		dir = t.TempDir()
-		output := filepath.Join(dir, "output")
-		arch := map[string]string{"amd64": "X64", "arm64": "ARM64"}[runtime.GOARCH]
-		run(t, code, []string{"RUNNER_OS=Linux", "RUNNER_ARCH=" + arch, "GITHUB_OUTPUT=" + output, "no_proxy=*"},
-			"sh", "../../../ci/templates/action/download.sh", server.URL, ref, dir)
-		text, _ := os.ReadFile(output)
-		ok = string(text) == "installed=true\n"
-		if _, err := os.Stat(filepath.Join(dir, "evctl")); ok == errors.Is(err, os.ErrNotExist) {
-			t.Errorf("%s: the output is %q, and the binary: %v", ref, text, err)
-		}
-		return dir, ok
-	}
-	t.Run("action pinned to the tag", func(t *testing.T) {
-		dir, _ := download(t, tag, 0)
+	t.Run("installer of the CI jobs", func(t *testing.T) {
+		dir := t.TempDir()
+		run(t, 0, []string{"EVCTL_PIN=" + tag, "EVCTL_DOWNLOAD_URL=" + server.URL + "/{pin}", "no_proxy=*"},
+			"sh", "-c", `. ../../../ci/templates/action/install.sh; install_evctl "$1/cache" "$1" none`, "sh", dir)
 		installed(t, dir, "evctl")
-	})
-	t.Run("action without a release", func(t *testing.T) {
-		for _, ref := range []string{"", "main", "v1", "v9.9.9"} {
-			if _, ok := download(t, ref, 0); ok {
-				t.Errorf("%q installs a release", ref)
-			}
-		}
-	})
-	t.Run("action with a wrong checksum", func(t *testing.T) {
-		for _, list := range []string{strings.Repeat("0", 64) + "  " + name + ".tar.gz\n", ""} {
-			if err := os.WriteFile(path("checksums.txt"), []byte(list), 0o644); err != nil {
-				t.Fatal(err)
-			}
-			if _, ok := download(t, tag, 1); ok {
-				t.Errorf("installed with the checksums %q", list)
-			}
-		}
 	})
 }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -176,6 +175,7 @@ type githubJob struct {
 	log, sarif string
 	code       int
 	caches     []string // the paths that the job keeps, besides the binary's
+	actions    []string // the other actions that ran
 }
 
 // github runs a job of the workflow that the event triggers.
@@ -216,7 +216,7 @@ func (s *server) githubCheckout(e githubEvent, shallow bool) {
 	}
 }
 
-// action runs the steps of action.yml. The cache holds the binary under test.
+// action runs the steps of action.yml. The build of evctl gives a script that runs the binary under test.
 func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 	t, temp := s.t, s.Path("temp")
 	definition := parse[struct {
@@ -241,27 +241,32 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 	s.Write("temp", "event.json", e.payload)
 	// A copy of the action without evctl's source keeps the source's hash cheap.
 	folder := s.Path("action/ci/templates/action")
+	s.script(variables{"TEMP": temp, "ACTION": folder}, `rm -rf "$TEMP"/evctl-* "$ACTION"`)
 	if err := os.CopyFS(folder, os.DirFS(action)); err != nil {
 		t.Fatal(err)
 	}
 	runner := map[string]string{"GITHUB_ACTIONS": "true", "GITHUB_EVENT_NAME": e.name, "GITHUB_REF": e.ref, "GITHUB_SHA": e.sha,
 		"GITHUB_BASE_REF": e.baseRef, "GITHUB_EVENT_PATH": temp + "/event.json", "GITHUB_WORKSPACE": s.Path("work"), "RUNNER_TEMP": temp,
 		"GITHUB_ACTION_PATH": folder, "GITHUB_PATH": temp + "/path", "GITHUB_OUTPUT": temp + "/output", "GITHUB_STEP_SUMMARY": temp + "/summary"}
+	runner["PATH"] = s.compiler() + ":" + os.Getenv("PATH")
 
 	for _, step := range definition.Runs.Steps {
 		if job.code != 0 && !strings.Contains(step.If, "always()") || step.If != "" && !cijob.IsTrue(cijob.Evaluate(t, step.If, values)) {
 			continue
 		}
-		switch uses, _, _ := strings.Cut(step.Uses, "@"); uses {
+		uses, _, _ := strings.Cut(step.Uses, "@")
+		job.actions = append(job.actions, uses)
+		path := cijob.Interpolate(t, fmt.Sprint(step.With["path"]), values)
+		cache := variables{"FOLDER": path, "STORED": s.Path(cijob.Interpolate(t, fmt.Sprint(step.With["key"]), values))}
+		switch uses {
 		case "actions/setup-go":
-		case "actions/cache":
-			path := cijob.Interpolate(t, step.With["path"].(string), values)
-			if step.ID != "binary" { // any other cache is empty
-				job.caches = append(job.caches, strings.Fields(path)...)
-				continue
-			}
-			s.script(map[string]string{"FROM": evctl, "TO": filepath.Clean(path)}, `mkdir -p "$TO"; ln -s "$FROM" "$TO"`)
-			values["steps."+step.ID+".outputs.cache-hit"] = "true"
+		case "actions/cache": // is empty
+			job.caches = append(job.caches, strings.Fields(path)...)
+		case "actions/cache/restore":
+			_, code := s.script(cache, `cp -R "$STORED" "$FOLDER"`)
+			values["steps."+step.ID+".outputs.cache-hit"] = fmt.Sprint(code == 0)
+		case "actions/cache/save":
+			s.script(cache, `cp -R "$FOLDER" "$STORED"`)
 		case "github/codeql-action/upload-sarif":
 			text, _ := os.ReadFile(cijob.Interpolate(t, step.With["sarif_file"].(string), values))
 			job.sarif = string(text)

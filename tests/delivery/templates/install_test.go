@@ -88,10 +88,11 @@ func TestAVariableNamesTheImageOfEachGitLabJob(t *testing.T) {
 	}
 }
 
-// image returns a PATH with the given programs, git, a shell and some of coreutils.
+// image returns a PATH with the given programs, git, a shell and the usual tools.
 func (s *server) image(programs ...string) string {
 	folder := s.t.TempDir()
-	for _, name := range []string{"git", "sh", "date", "dirname", "mkdir", "mktemp", "mv", "rm"} {
+	for _, name := range []string{"git", "sh", "date", "dirname", "mkdir", "mktemp", "mv", "rm",
+		"awk", "cat", "chmod", "cp", "cut", "gzip", "ln", "sed", "sha256sum", "tar", "tr", "uname"} {
 		programs = append(programs, need(s.t, name))
 	}
 	for _, program := range programs {

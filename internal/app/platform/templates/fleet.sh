@@ -1,7 +1,7 @@
 #!/bin/sh
 # The nightly job: checks the fleet, and commits the reports to a branch of this
 # repository. Only its readers see them, and the branch's history keeps each one.
-# It runs the evctl on PATH, or else builds EVCTL_PIN from EVCTL_GIT_URL.
+# The folder .evctl-cache keeps evctl and lint's analysis for the next night.
 #
 #   fleet.sh SERVER_URL
 set -eu
@@ -22,13 +22,17 @@ with_token() (
 	"$@"
 )
 
-if ! command -v evctl >/dev/null; then
-	clone=$(mktemp -d)
-	with_token "${EVCTL_FLEET_TOKEN:-}" git clone --quiet --no-checkout "$EVCTL_GIT_URL" "$clone"
-	git -C "$clone" checkout --quiet "$EVCTL_PIN" --
-	CGO_ENABLED=0 go build -C "$clone" -trimpath -o bin/ ./cmd/evctl
-	export PATH="$clone/bin:$PATH"
+# shellcheck disable=SC2317,SC2329 # with_token calls the function
+<% installer %>
+
+if [ -n "$(git ls-files .evctl-cache)" ]; then
+	echo "evctl: .evctl-cache is committed, and could hold any program; run git rm -r .evctl-cache" >&2
+	exit 1
 fi
+: "${EVCTL_CACHE_SECRET:=${EVCTL_REPORTS_TOKEN:-${EVCTL_FLEET_TOKEN:-}}}"
+tools=$(mktemp -d)
+with_token "${EVCTL_FLEET_TOKEN:-}" install_evctl "$PWD/.evctl-cache/binary" "$tools"
+export PATH="$tools:$PATH" EVCTL_CACHE="${EVCTL_CACHE:-$PWD/.evctl-cache/evctl}"
 evctl --version
 
 # Runs git on the reports. Their index is apart from that of the checkout.

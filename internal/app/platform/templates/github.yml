@@ -19,12 +19,20 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
-          go-version: "1.26"
+          go-version: stable # no team's go.mod asks for a newer one
           cache: false
+      - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: .evctl-cache
+          key: evctl-fleet-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: evctl-fleet-
       - run: sh fleet.sh "$GITHUB_SERVER_URL"
         env:
           EVCTL_FLEET_TOKEN: ${{ secrets.EVCTL_FLEET_TOKEN }}
           EVCTL_GIT_URL: ${{ vars.EVCTL_GIT_URL }} # only for a mirror of evctl
+          # Only for a folder with evctl's release files, which saves the build.
+          EVCTL_DOWNLOAD_URL: ${{ secrets.EVCTL_DOWNLOAD_URL || vars.EVCTL_DOWNLOAD_URL }}
+          EVCTL_DOWNLOAD_TOKEN: ${{ secrets.EVCTL_DOWNLOAD_TOKEN }}
           # Only for brokers in fleet.yaml; kafka in platform.yaml has the other settings.
           EVCTL_KAFKA_USER: ${{ secrets.EVCTL_KAFKA_USER }}
           EVCTL_KAFKA_PASSWORD: ${{ secrets.EVCTL_KAFKA_PASSWORD }}
@@ -33,6 +41,11 @@ jobs:
           EVCTL_KAFKA_OAUTH_URL: ${{ vars.EVCTL_KAFKA_OAUTH_URL }}
           EVCTL_KAFKA_OAUTH_CLIENT_ID: ${{ vars.EVCTL_KAFKA_OAUTH_CLIENT_ID }}
           EVCTL_KAFKA_OAUTH_SCOPE: ${{ vars.EVCTL_KAFKA_OAUTH_SCOPE }}
+      - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        if: always()
+        with:
+          path: .evctl-cache
+          key: evctl-fleet-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v7
         if: always()
         with:

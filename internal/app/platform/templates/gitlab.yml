@@ -1,12 +1,17 @@
-# Checks the repositories in fleet.yaml; add a nightly pipeline schedule. It needs two masked
+# Checks the repositories in fleet.yaml; add a nightly pipeline schedule. It needs two masked, protected
 # CI/CD variables: EVCTL_FLEET_TOKEN with read_repository for those repositories, and
 # EVCTL_REPORTS_TOKEN with write_repository for this one. The CI/CD variable EVCTL_IMAGE
 # may name an image that has evctl. To check Go code, that image needs Go too.
+# EVCTL_DOWNLOAD_URL may name a folder with evctl's release files, and EVCTL_DOWNLOAD_TOKEN its token.
 # For brokers in fleet.yaml, add the masked variables EVCTL_KAFKA_USER and EVCTL_KAFKA_PASSWORD.
 evctl-fleet:
   image: $EVCTL_IMAGE
   variables:
-    EVCTL_IMAGE: golang:1.26
+    EVCTL_IMAGE: golang:1 # the latest Go: no team's go.mod asks for a newer one
+  cache:
+    key: evctl-fleet
+    paths: [.evctl-cache/]
+    when: always
   resource_group: evctl-fleet
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
@@ -24,7 +29,7 @@ evctl-fleet:
 evctl-fleet-pages:
   image: $EVCTL_IMAGE
   variables:
-    EVCTL_IMAGE: golang:1.26
+    EVCTL_IMAGE: golang:1
   needs: [evctl-fleet]
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $EVCTL_PAGES == "true"

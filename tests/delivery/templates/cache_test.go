@@ -1,0 +1,115 @@
+package templates
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// program writes a shell script, and returns its folder.
+func (s *server) program(folder, name, text string) string {
+	s.Write(folder, name, "#!/bin/sh\n"+text+"\n")
+	if err := os.Chmod(s.Path(folder, name), 0o755); err != nil {
+		s.Fatal(err)
+	}
+	return s.Path(folder)
+}
+
+// compiler returns the folder of a go command whose build is a script that runs the binary under test.
+func (s *server) compiler() string {
+	built := s.program("built", "evctl", fmt.Sprintf(`exec %q "$@"`, evctl))
+	return s.program("compiler", "go", fmt.Sprintf(`[ "$1" = build ] || exec %q "$@"
+while [ "$1" != -o ]; do shift; done
+cp %q/evctl "$2"`, need(s.t, "go"), built))
+}
+
+func TestTheActionCachesTheBuildOfAFailedCheck(t *testing.T) {
+	s := newServer(t)
+	event := pullRequest(s, "string", "shop/orders")
+	s.githubCheckout(event, false)
+	for _, builds := range []bool{true, false} {
+		job := s.action(event, nil)
+		verdict(t, "string", job.log, job.code)
+		if strings.Contains(job.log, "building") != builds || slices.Contains(job.actions, "actions/setup-go") != builds {
+			t.Errorf("want a build: %t, got %q\n%s", builds, job.actions, job.log)
+		}
+	}
+	if job := s.action(event, map[string]any{"push": true}); !strings.Contains(job.log, "building") {
+		t.Errorf("the job with write credentials uses the cache:\n%s", job.log)
+	}
+}
+
+func TestTheActionNamesOtherActionsByCommit(t *testing.T) {
+	byCommit := regexp.MustCompile(`@[0-9a-f]{40} # v`)
+	for line := range strings.Lines(read(t, action+"action.yml")) {
+		if strings.Contains(line, "uses:") && !byCommit.MatchString(line) {
+			t.Error(line)
+		}
+	}
+}
+
+func TestTheDefaultBranchRunsOnlyACacheThatItCanTrust(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, second variables
+		want          string
+	}{
+		"same secret":   {first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
+		"unsigned":      {second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "building"},
+		"not protected": {second: variables{"CI_COMMIT_REF_PROTECTED": "false"}, want: "building"},
+		"other pin":     {second: variables{"EVCTL_PIN": "HEAD"}, want: "building"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newServer(t)
+			s.change("main", "main", "long")
+			path := s.image(s.compiler() + "/go")
+			job := func(settings variables) (string, int) {
+				v := variables{"PATH": path, "EVCTL_GIT_URL": s.Path("origin"), "CI_COMMIT_REF_PROTECTED": "true"}
+				maps.Copy(v, settings)
+				return installingJobs["gitlab"](s, v)
+			}
+			job(c.first)
+			s.Git("work", "remote", "remove", "origin") // the next checkout adds it
+			if log, code := job(c.second); code != 0 || !strings.Contains(log, c.want) {
+				t.Errorf("exit code %d\n%s", code, log)
+			}
+		})
+	}
+}
+
+func TestACommittedCacheStopsTheJob(t *testing.T) {
+	for name, job := range installingJobs {
+		s := newServer(t)
+		s.tip = s.Commit("origin", ".evctl-cache/binary/evctl", "a program")
+		if log, code := job(s, variables{"PATH": s.image(evctl)}); code == 0 || !strings.Contains(log, ".evctl-cache is committed") {
+			t.Errorf("%s: exit code %d\n%s", name, code, log)
+		}
+	}
+}
+
+func TestTheFleetKeepsItsLintCache(t *testing.T) {
+	s := newServer(t)
+	s.addModule()
+	v := variables{"PATH": pathWithEvctl(), "EVCTL_CACHE": ""}
+	log, code := installingJobs["fleet"](s, v)
+	if code != 0 || len(lintEntries(s.Path("work/.evctl-cache/evctl"))) == 0 {
+		t.Errorf("exit code %d, and want entries of lint\n%s", code, log)
+	}
+}
+
+func TestGitLabTakesTheGoOfGoMod(t *testing.T) {
+	s := newServer(t)
+	s.Commit("origin", "a/go.mod", "module a\n\ngo 1.99.0\n", "b/go.mod", "module b\n\ngo 1.22\n")
+	// The go command looks for a toolchain on PATH before it downloads one.
+	root := "echo " + s.Path("newer")
+	toolchains := s.program("toolchains", "go1.99.0", root)
+	newer := s.program("newer/bin", "go", root)
+	v := onMain("schedule", zero, s.Git("origin", "rev-parse", "main"))
+	maps.Copy(v, variables{"PATH": toolchains + ":" + pathWithEvctl(), "GOTOOLCHAIN": "local", "GOPROXY": "off", "EVCTL_PROBE": "command -v go"})
+	if _, log, _ := s.gitlab(v, "evctl-report"); !strings.Contains(log, newer+"/go\n") {
+		t.Error(log)
+	}
+}
