@@ -1,6 +1,7 @@
 package ci
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -79,6 +80,9 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 	waiver := waive.New(own)
 	waiver.WriteBaseline = g.options.WriteBaseline
 	if err := waiver.Apply(ctx, waive.All()); err != nil {
+		return out, nil, err
+	}
+	if err := cmp.Or(own.SettleConsumers(own.Findings), base.SettleConsumers(own.Findings)); err != nil {
 		return out, nil, err
 	}
 	if p.Group.Err != nil && (dependsOnGroup(own) || dependsOnGroup(base)) {

@@ -54,6 +54,7 @@ type Result struct {
 
 	background    []string            // see NoteBackground
 	consumers     *consumers.Declared // nil until somebody asks
+	unfetched     error               // see AssumeConsumers
 	consumerNotes []string            // those of Notes that say how well the consumers are known
 }
 
@@ -122,8 +123,8 @@ func (r *Result) NoteUpkeep(notes ...string) {
 
 // Consumers reads the policy's declared consumers once, and notes those that are unknown.
 func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
-	if r.consumers != nil {
-		return r.consumers, nil
+	if r.consumers != nil || r.unfetched != nil {
+		return r.consumers, r.unfetched
 	}
 	places := r.Input.Policy.Consumers(r.Input.Change)
 	places.Offline = r.Input.Offline

@@ -30,14 +30,17 @@ type comparer struct {
 	finder protomoves.Finder
 	edits  protoedit.Reader
 
-	declared *consumers.Declared
-	moved    *movedTypes // nil if the change moves no Protobuf message
-	past     []protomoves.Move
+	moved *movedTypes // nil if the change moves no Protobuf message
+	past  []protomoves.Move
 }
 
 // compareAll compares the subjects in parallel, and returns their results by name.
 func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error) {
-	if c.declared, err = c.out.Consumers(ctx); err != nil {
+	declared, err := c.out.Consumers(ctx)
+	if err != nil {
+		declared, err = &consumers.Declared{}, c.out.AssumeConsumers(ctx, err)
+	}
+	if err != nil {
 		return nil, err
 	}
 	if c.moved, err = findMovedTypes(ctx, c.Input); err != nil {
@@ -68,7 +71,7 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 	slices.SortFunc(results, func(a, b subjectResult) int { return strings.Compare(a.subject, b.subject) })
 	for _, result := range results {
 		c.out.Notes = append(c.out.Notes, result.notes...)
-		if note := c.declared.Unjoined[result.subject]; note != "" && decide.ForgetMisses(result.findings) {
+		if note := declared.Unjoined[result.subject]; note != "" && decide.ForgetMisses(result.findings) {
 			c.out.Notes = append(c.out.Notes, note)
 		}
 	}
@@ -78,9 +81,9 @@ func (c *comparer) compareAll(ctx context.Context) (_ []subjectResult, err error
 // compareUnderAllNames also compares a subject under its former name in the remote registry,
 // and under the settings of the subjects that share its name there.
 func (c *comparer) compareUnderAllNames(ctx context.Context, subject string, namesakes []string) (subjectResult, error) {
-	readers := c.declared.Readers(subject)
+	readers := c.out.Readers(subject)
 	for _, other := range namesakes {
-		readers = append(readers, c.declared.Readers(other)...)
+		readers = append(readers, c.out.Readers(other)...)
 	}
 	result := subjectResult{subject: subject}
 	if c.Registries.Head.Provisional(subject) { // its name may mean another subject in the remote registry

@@ -197,7 +197,7 @@ func (c *comparer) compareMoved(ctx context.Context, name string, former []*evct
 	}
 	last := former[len(former)-1]
 	q := decide.NewQuestion(c.Policy.Config, last.Subject, c.Registries.Published.Settings(last.Subject))
-	q.Consumers, q.History = c.declared.Readers(last.Subject), true
+	q.Consumers, q.History = c.out.Readers(last.Subject), true
 	has := declaredTypes(ctx, c.Compiler, now)
 	for _, typ := range slices.Sorted(maps.Keys(declaredTypes(ctx, c.Compiler, last))) {
 		if !has[typ] || typ != name && !strings.HasPrefix(typ, name+".") {

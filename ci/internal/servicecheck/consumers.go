@@ -30,8 +30,7 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 	}
 	declared, err := out.Consumers(ctx)
 	if err != nil && !needsOtherRepositories(ctx, in) {
-		out.Notef("not all consumers are known: %v", err)
-		return nil, nil
+		return nil, out.AssumeConsumers(ctx, err)
 	}
 	if err != nil || len(declared.Consumers) == 0 {
 		return nil, err
@@ -50,10 +49,12 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 	return found, nil
 }
 
-// needsOtherRepositories reports whether the check covers a subject, an edited place under consumers,
-// or a changed contract that consumes events.
+// needsOtherRepositories reports whether the check covers a subject that a mismatch would fail,
+// an edited place under consumers, or a changed contract that consumes events.
 func needsOtherRepositories(ctx context.Context, in *check.Input) bool {
-	if in.Scope.All || len(in.Subjects()) > 0 || !slices.Equal(in.Policy.Approval.Consumers, in.Policy.Config.Consumers) {
+	graded := in.Policy.ApplySeverities([]evctl.Finding{mismatch(consumers.Consumer{}, consumed.Fault{}, evctl.Position{})})
+	mismatchFails := len(graded) > 0 && in.Policy.Config.FailOn.Fails(graded[0].Severity)
+	if in.Scope.All || mismatchFails && len(in.Subjects()) > 0 || !slices.Equal(in.Policy.Approval.Consumers, in.Policy.Config.Consumers) {
 		return true
 	}
 	places := in.Policy.Consumers(in.Change)
