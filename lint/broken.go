@@ -52,8 +52,8 @@ func (o Options) brokenFinding(b load.Broken) evctl.Finding {
 	f.Subject, f.Remedy = b.Path, "fix the compile error"
 	importPath, lacksImport := missingImport(message)
 	if needed, known := o.language(b.Dir), parserLanguage(); !lacksImport && known != "" && version.Compare(needed, known) > 0 {
-		f.Remedy = "upgrade evctl to a build with " + needed + " or later"
-		f.Message = fmt.Sprintf("%s %s: its module uses %s, and this evctl reads only up to %s; upgrade evctl (it stopped at: %s)", b.Path, how, needed, known, message)
+		f.Remedy = "if go build passes, upgrade evctl to a build with " + needed + " or later"
+		f.Message = fmt.Sprintf("%s %s: its module uses %s, and this evctl reads only up to %s; if go build passes, upgrade evctl (it stopped at: %s)", b.Path, how, needed, known, message)
 	}
 	if err := confined.Check(o.Root, at.Filename); err != nil { // a symbolic link leads out of the repository
 		f.Message, f.Remedy = fmt.Sprintf("%s %s: %v", b.Path, how, err), "keep the file in the repository"

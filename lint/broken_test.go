@@ -12,7 +12,7 @@ import (
 
 func TestNewerLanguageAsksForANewerEvctl(t *testing.T) {
 	for _, c := range []struct{ version, fault, remedy string }{
-		{version: "1.999.1", fault: "method must have no type parameters", remedy: "upgrade evctl"},
+		{version: "1.999.1", fault: "method must have no type parameters", remedy: "if go build passes, upgrade evctl"},
 		{version: "1.999", fault: "could not import a.example/b (missing)", remedy: "run go mod tidy"},
 		{version: parserLanguage()[2:] + ".99", fault: "undefined: x", remedy: "fix the compile error"},
 	} {

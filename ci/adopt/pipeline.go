@@ -81,7 +81,8 @@ func (s *Survey) notesOnSchedule(team *gitlab.Config) []Note {
 	if len(jobs) == 0 {
 		return nil
 	}
-	why := "for the nightly check can also start your jobs: " + strings.Join(jobs, ", ") + "; before you add the schedule, keep each job out with"
+	why := "for the nightly check can also start your jobs: " + strings.Join(jobs, ", ") +
+		"; if the default branch has a schedule, the check runs in it, so change nothing; before you add one, keep each job out with"
 	return []Note{{Path: "a pipeline schedule", Add: scheduleRule, Why: why}}
 }
 

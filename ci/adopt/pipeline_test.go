@@ -96,7 +96,7 @@ func TestInitNamesTheJobsThatAScheduleStarts(t *testing.T) {
 		"b: {script: x}\na: {rules: [{if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH}]}": "a, b",
 		"a: {only: [main]}\nb: {only: [tags, pushes, develop]}":                       "a",
 		".a: {rules: [{if: $CI_COMMIT_REF_NAME == 'main'}]}\nb: {extends: .a}":        "b",
-		"a: {when: manual}\nb: {rules: [{when: manual}]}\nevctl: {tags: [x]}":         "",
+		"a: {when: manual}\nb: {rules: [{when: manual}]}\nevctl: {tags: [x]}":         "a, b",
 		"a: {when: manual, rules: [{when: always}]}":                                  "a",
 		"workflow: {rules: [{if: $CI_PIPELINE_SOURCE == 'push'}]}\na: {script: x}":    "",
 		"include: [{template: Auto-DevOps.gitlab-ci.yml}]":                            "any job of an include that was not read",
@@ -110,7 +110,7 @@ func TestInitNamesTheJobsThatAScheduleStarts(t *testing.T) {
 		for _, n := range p.Notes {
 			if n.Add == scheduleRule {
 				_, got, _ = strings.Cut(n.Why, ": ")
-				got, _, _ = strings.Cut(got, ";")
+				got, _, _ = strings.Cut(got, "; if the default branch has a schedule")
 			}
 		}
 		if got != want || len(p.Files) == 0 {

@@ -25,9 +25,8 @@ func (a answer) not() answer { return yes - a }
 
 // An event is a push to a branch with an open merge request, as one kind of pipeline sees it, or a schedule.
 type event struct {
-	refs       []string // the names that match in only and except
-	unattended bool     // nobody starts a manual job
-	variables  map[string]string
+	refs      []string // the names that match in only and except
+	variables map[string]string
 }
 
 // Values that are set, and whose text is not known. The two differ from each other.

@@ -1,7 +1,6 @@
 package gitlab
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,7 +9,7 @@ import (
 
 func (c *Config) workflowAllows(e event) answer {
 	if rules := c.get("workflow", "rules"); rules.Exists() {
-		return c.decide(rules, "", e)
+		return c.decide(rules, e)
 	}
 	if c.partial {
 		return maybe
@@ -52,12 +51,8 @@ func (c *Config) jobRuns(job string, e event) answer {
 	if !known {
 		return maybe
 	}
-	when, _ := c.inherited(job, "when")
 	if rules.Exists() {
-		return c.decide(rules, when.Text(), e)
-	}
-	if e.skips(when.Text()) {
-		return no
+		return c.decide(rules, e)
 	}
 	runs := answerOf(slices.Contains(e.refs, "branches") || c.get("workflow", "rules").Exists())
 	if only, _ := c.inherited(job, "only"); only.Exists() {
@@ -97,11 +92,8 @@ func matchesRefs(filter yamldoc.Node, e event, withoutRefs answer) answer {
 	return matches
 }
 
-// skips reports whether a value of the key when keeps a job from running.
-func (e event) skips(when string) bool { return when == "never" || when == "manual" && e.unattended }
-
-// decide evaluates a list of rules, of which the first match counts. A rule without the key when takes jobWhen.
-func (c *Config) decide(rules yamldoc.Node, jobWhen string, e event) answer {
+// decide evaluates a list of rules, of which the first match counts.
+func (c *Config) decide(rules yamldoc.Node, e event) answer {
 	runs := no
 	for _, rule := range slices.Backward(c.flatten(rules)) {
 		matches := yes
@@ -114,7 +106,7 @@ func (c *Config) decide(rules yamldoc.Node, jobWhen string, e event) answer {
 		switch {
 		case !rule.IsMapping():
 			runs = maybe
-		case e.skips(cmp.Or(rule.Get("when").Text(), jobWhen)):
+		case rule.Get("when").Text() == "never":
 			runs = min(runs, matches.not())
 		default:
 			runs = max(runs, matches)

@@ -8,7 +8,6 @@ import (
 // schedule is a scheduled pipeline of the default branch.
 func schedule(branch string) event {
 	e := newEvent("schedule", branch, "", "branches", "schedules", branch)
-	e.unattended = true
 	e.variables["$CI_COMMIT_REF_NAME"] = branch
 	e.variables["$CI_DEFAULT_BRANCH"] = branch
 	delete(e.variables, "$CI_OPEN_MERGE_REQUESTS")
@@ -16,7 +15,8 @@ func schedule(branch string) event {
 }
 
 // Scheduled returns the sorted jobs that a schedule may start, given the possible names of the default branch.
-// It also reports whether an include may hold more such jobs.
+// Manual jobs count: such a job can block the pipeline, or need a job that is kept out.
+// Scheduled also reports whether an include may hold more such jobs.
 func (c *Config) Scheduled(branches ...string) (jobs []string, more bool) {
 	started := map[string]bool{}
 	for _, branch := range branches {

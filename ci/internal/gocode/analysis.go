@@ -247,7 +247,7 @@ func (a *analysis) note() string {
 		parts = append(parts, fmt.Sprintf("%d functions are too long to analyse completely, such as %s", n, a.skipped[0]))
 	}
 	if len(a.broken) > 0 {
-		parts = append(parts, text.Count(len(a.broken), "package does", "packages do")+" not type-check")
+		parts = append(parts, text.Count(len(a.broken), "package was", "packages were")+" not fully analysed")
 	}
 	return strings.Join(parts, "; ")
 }
