@@ -36,18 +36,19 @@ runs:
     # The ref may be a branch, so the cache's key has a hash of the source. A cloned action has no ref.
     - id: source
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         REF: ${{ github.action_ref }}
         RELEASES: ${{ github.server_url }}/${{ github.action_repository }}/releases/download
       run: |
+        go=$({ git grep -hoE '^(go |toolchain go)1\.[0-9]+' -- ':/go.mod' ':/*/go.mod' || true; } | cut -d . -f 2 | sort -n | tail -n 1)
         cd "$GITHUB_ACTION_PATH/../../.."
         case $REF in v[0-9]*.[0-9]*.[0-9]*) echo "release=$RELEASES/$REF" >>"$GITHUB_OUTPUT" ;; esac
         if [ -z "$REF" ] && [ -e .git ]; then REF=$(git describe --tags --exact-match 2>/dev/null || git rev-parse HEAD); fi
         hash=$(find . -name .git -prune -o -type f -print0 | sort -z | xargs -0 cat | git hash-object --stdin)
-        printf '%s\n' "pin=$REF" "key=evctl-binary-$RUNNER_OS-$RUNNER_ARCH-$REF-$hash" >>"$GITHUB_OUTPUT"
-    # A job that may write to the registry runs no cached binary.
-    - if: inputs.push != 'true'
-      id: binary
+        printf '%s\n' "pin=$REF" "key=evctl-binary-$RUNNER_OS-$RUNNER_ARCH-$REF-go$go-$hash" >>"$GITHUB_OUTPUT"
+    # GitHub gives the cache of a pull request to no branch.
+    - id: binary
       uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ runner.temp }}/evctl-binary
@@ -82,13 +83,17 @@ runs:
         cache-dependency-path: "**/go.sum"
     - if: steps.install.outputs.build == 'true'
       shell: bash
+      working-directory: ${{ inputs.working-directory }}
       env:
         EVCTL_PIN: ${{ steps.source.outputs.pin }}
       run: |
         . "$GITHUB_ACTION_PATH/install.sh"
-        EVCTL_DOWNLOAD_URL='' install_evctl "$RUNNER_TEMP/evctl-binary" "$RUNNER_TEMP/evctl-action" "$GITHUB_ACTION_PATH/../../.."
+        . "$GITHUB_ACTION_PATH/modules.sh"
+        newer=$(cd "$(git rev-parse --show-toplevel)" && newer_go)
+        export PATH="${newer:+$newer:}$PATH" EVCTL_DOWNLOAD_URL=''
+        install_evctl "$RUNNER_TEMP/evctl-binary" "$RUNNER_TEMP/evctl-action" "$GITHUB_ACTION_PATH/../../.."
     # The binary is saved before the check, which may fail.
-    - if: inputs.push != 'true' && steps.install.outputs.save == 'true' && steps.binary.outputs.cache-hit != 'true'
+    - if: steps.install.outputs.save == 'true' && steps.binary.outputs.cache-hit != 'true'
       uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: ${{ runner.temp }}/evctl-binary

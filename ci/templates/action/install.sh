@@ -26,6 +26,9 @@ install_evctl() (
 	}
 	# Ties a cached binary to the pin. Only a job that has EVCTL_CACHE_SECRET gets the same value.
 	signature() { echo "$(sha256 <"$1") $pin $platform $(echo "${EVCTL_GIT_URL:-}" | redact) ${EVCTL_CACHE_SECRET:-}" | sha256; }
+	go_minor() { GOTOOLCHAIN=local go env GOVERSION 2>/dev/null | sed -n 's/^go1\.\([0-9]*\).*/\1/p' || true; }
+	# evctl parses only the Go that built it. The action has the team's Go in its cache's key instead.
+	is_outdated() { [ -z "$source" ] && [ -f "$cache/go" ] && [ "$(go_minor)" -gt "$(cat "$cache/go")" ] 2>/dev/null; }
 
 	# Gets one file. The token is on stdin, where no list of processes shows it.
 	fetch() {
@@ -48,7 +51,7 @@ install_evctl() (
 		if [ -n "$commit" ]; then
 			archive=$(awk -v name="^evctl_[^/]*_$platform.$ending\$" -v own="g$commit" \
 				'$2 ~ name && found !~ own { found = $2 } END { print found }' "$work/list")
-			[ -n "$archive" ] || fail "$folder/checksums.txt lists no archive for $platform"
+			[ -n "$archive" ] || fail "$folder/checksums.txt lists no archive for $platform; check EVCTL_DOWNLOAD_URL and EVCTL_DOWNLOAD_TOKEN"
 		fi
 		fetch "$archive" || return 0
 		want=$(awk -v file="$archive" '$2 == file { print tolower($1); exit }' "$work/list")
@@ -70,6 +73,7 @@ install_evctl() (
 		fi
 		say "building $pin; with EVCTL_DOWNLOAD_URL, a job needs no build"
 		CGO_ENABLED=0 GOTOOLCHAIN=auto GOWORK=off go build -C "$source" -trimpath -ldflags '-s -w' -o "$bin/" ./cmd/evctl
+		go_minor >"$cache/go"
 	}
 
 	mkdir -p "$bin"
@@ -80,13 +84,14 @@ install_evctl() (
 		ln -s "$found" "$bin/$binary"
 		exit
 	fi
-	if [ -f "$cache/$binary" ] && [ "$(signature "$cache/$binary")" = "$(cat "$cache/signature" 2>/dev/null)" ]; then
+	if [ -f "$cache/$binary" ] && [ "$(signature "$cache/$binary")" = "$(cat "$cache/signature" 2>/dev/null)" ] && ! is_outdated; then
 		cp "$cache/$binary" "$bin/"
 		chmod +x "$bin/$binary"
 		say "took $pin from the cache"
 		exit
 	fi
 	rm -rf "$cache"
+	mkdir -p "$cache"
 	work=$(mktemp -d)
 	trap 'rm -rf "$work"' EXIT
 	[ -z "${EVCTL_DOWNLOAD_URL:-}" ] || download
@@ -94,7 +99,6 @@ install_evctl() (
 		[ "$source" != none ] || exit 0
 		build
 	fi
-	mkdir -p "$cache"
 	cp "$bin/$binary" "$cache/"
 	signature "$cache/$binary" >"$cache/signature"
 )

@@ -15,8 +15,9 @@
 # EVCTL_CONSUMERS_TOKEN, which reads the list of consumers that the target branch names.
 #
 # To save the build of evctl, set EVCTL_DOWNLOAD_URL to a folder with its release files, and
-# EVCTL_DOWNLOAD_TOKEN if that is private. Set the masked, protected variable EVCTL_CACHE_SECRET
-# to a random value: any pipeline that a Maintainer starts can write the protected cache.
+# EVCTL_DOWNLOAD_TOKEN (masked, not protected) if that is private.
+# Set the masked, protected variable EVCTL_CACHE_SECRET to a random value:
+# any pipeline that a Maintainer starts can write the protected cache.
 # To use evctl's image for CI jobs, name your copy in the CI/CD variable EVCTL_IMAGE.
 # That image has no Go, so a check of Go code fails there with lint/incomplete.
 .evctl:
@@ -49,18 +50,20 @@
       fi
       # A default branch that is not protected shares its cache with merge requests.
       [ "${CI_COMMIT_BRANCH:-} ${CI_COMMIT_REF_PROTECTED:-}" != "$CI_DEFAULT_BRANCH false" ] || rm -rf .evctl-cache
+      [ -z "${EVCTL_SIGNED_ONLY:-}" ] || [ -n "${EVCTL_CACHE_SECRET:-}" ] || rm -rf .evctl-cache
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
     # Go uses the cache only after this step, so that no cached file becomes a part of evctl or Go.
     - |
       bin=$(mktemp -d)
-      install_evctl "$cache/binary" "$bin"
       newer=$(newer_go)
+      export PATH="${newer:+$newer:}$PATH"
+      install_evctl "$cache/binary" "$bin"
     # GOPATH/bin is for the tools that a probe installs.
     - |
       export GOPATH="$cache/go" GOFLAGS="${GOFLAGS:-} -modcacherw" EVCTL_CACHE="${EVCTL_CACHE:-$cache/evctl}"
       rm -rf "${GOPATH:?}/bin"
-      export PATH="$bin:${newer:+$newer:}$PATH:$GOPATH/bin"
+      export PATH="$bin:$PATH:$GOPATH/bin"
     - evctl --version
     # Tags may say what is published, and a runner may reuse an older clone.
     - git fetch --quiet --prune origin "+refs/tags/*:refs/tags/*"
@@ -113,7 +116,12 @@ evctl:
 evctl-push:
   extends: .evctl
   needs: []
-  cache: [] # a job that may write to the registry runs no cached binary
+  # A job that may write to the registry trusts nothing of the cache but a signed binary.
+  variables:
+    EVCTL_SIGNED_ONLY: "true"
+    EVCTL_CACHE: "off"
+  cache:
+    policy: pull
   environment: evctl-registry
   resource_group: evctl-push
   rules:

@@ -1,6 +1,7 @@
 package templates
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -22,7 +23,8 @@ func (s *server) program(folder, name, text string) string {
 // compiler returns the folder of a go command whose build is a script that runs the binary under test.
 func (s *server) compiler() string {
 	built := s.program("built", "evctl", fmt.Sprintf(`exec %q "$@"`, evctl))
-	return s.program("compiler", "go", fmt.Sprintf(`[ "$1" = build ] || exec %q "$@"
+	return s.program("compiler", "go", fmt.Sprintf(`[ "$2" != GOVERSION ] || { echo "${GO_RELEASE:-go1.26.1}"; exit; }
+[ "$1" = build ] || exec %q "$@"
 while [ "$1" != -o ]; do shift; done
 cp %q/evctl "$2"`, need(s.t, "go"), built))
 }
@@ -38,8 +40,9 @@ func TestTheActionCachesTheBuildOfAFailedCheck(t *testing.T) {
 			t.Errorf("want a build: %t, got %q\n%s", builds, job.actions, job.log)
 		}
 	}
-	if job := s.action(event, map[string]any{"push": true}); !strings.Contains(job.log, "building") {
-		t.Errorf("the job with write credentials uses the cache:\n%s", job.log)
+	s.Commit("work", "go.mod", "module shop\n\ngo 1.22\n")
+	if job := s.action(event, nil); !strings.Contains(job.log, "building") {
+		t.Errorf("the cache ignores the team's Go:\n%s", job.log)
 	}
 }
 
@@ -55,25 +58,32 @@ func TestTheActionNamesOtherActionsByCommit(t *testing.T) {
 func TestTheDefaultBranchRunsOnlyACacheThatItCanTrust(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, second variables
-		want          string
+		job, want     string
 	}{
 		"same secret":   {first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
 		"unsigned":      {second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "building"},
 		"not protected": {second: variables{"CI_COMMIT_REF_PROTECTED": "false"}, want: "building"},
+		"newer Go":      {second: variables{"GO_RELEASE": "go1.27.0"}, want: "building"},
+		"older Go":      {first: variables{"GO_RELEASE": "go1.27.0"}, want: "from the cache"},
+		"push":          {job: "evctl-push", want: "building"},
+		"signed push":   {job: "evctl-push", first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
 		"other pin":     {second: variables{"EVCTL_PIN": "HEAD"}, want: "building"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(t)
-			s.change("main", "main", "long")
+			_, tip := s.mergeRegistry()
 			path := s.image(s.compiler() + "/go")
-			job := func(settings variables) (string, int) {
-				v := variables{"PATH": path, "EVCTL_GIT_URL": s.Path("origin"), "CI_COMMIT_REF_PROTECTED": "true"}
+			job := func(name string, settings variables) (string, int) {
+				v := variables{"PATH": path, "EVCTL_GIT_URL": s.Path("origin"), "CI_COMMIT_REF_PROTECTED": "true", "EVCTL_PUSH": "true"}
 				maps.Copy(v, settings)
-				return installingJobs["gitlab"](s, v)
+				maps.Copy(v, onMain("push", tip, tip))
+				_, log, code := s.gitlab(v, name)
+				return log, code
 			}
-			job(c.first)
+			job("evctl", c.first)
+			s.Git("work", "clean", "-qf", "evctl-*")
 			s.Git("work", "remote", "remove", "origin") // the next checkout adds it
-			if log, code := job(c.second); code != 0 || !strings.Contains(log, c.want) {
+			if log, code := job(cmp.Or(c.job, "evctl"), c.second); code != 0 || !strings.Contains(log, c.want) {
 				t.Errorf("exit code %d\n%s", code, log)
 			}
 		})
