@@ -1,11 +1,12 @@
 # Checks event contracts in merge requests and pushes to the default branch, and
-# everything once a night, with a dashboard (add a pipeline schedule). Include
+# everything once a night, with a dashboard, in a pipeline schedule. Include
 # this file from .gitlab-ci.yml:
 #
 #   include:
 #     - local: .gitlab/evctl.gitlab-ci.yml
 #
-# A schedule also starts your other jobs, such as a deploy. This first rule keeps a job out:
+# If the default branch has a schedule, the nightly jobs run in it: add no schedule and no rule.
+# A new schedule also starts your other jobs, such as a deploy. This first rule keeps a job out:
 #
 #   - {if: $CI_PIPELINE_SOURCE == "schedule", when: never}
 #
@@ -50,7 +51,6 @@
       fi
       # A default branch that is not protected shares its cache with merge requests.
       [ "${CI_COMMIT_BRANCH:-} ${CI_COMMIT_REF_PROTECTED:-}" != "$CI_DEFAULT_BRANCH false" ] || rm -rf .evctl-cache
-      [ -z "${EVCTL_SIGNED_ONLY:-}" ] || [ -n "${EVCTL_CACHE_SECRET:-}" ] || rm -rf .evctl-cache
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
     # Go uses the cache only after this step, so that no cached file becomes a part of evctl or Go.
@@ -116,12 +116,8 @@ evctl:
 evctl-push:
   extends: .evctl
   needs: []
-  # A job that may write to the registry trusts nothing of the cache but a signed binary.
-  variables:
-    EVCTL_SIGNED_ONLY: "true"
-    EVCTL_CACHE: "off"
-  cache:
-    policy: pull
+  # This job has write credentials, and a restored cache can replace any file of the checkout.
+  cache: []
   environment: evctl-registry
   resource_group: evctl-push
   rules:

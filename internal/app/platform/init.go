@@ -61,7 +61,8 @@ func Init(ctx context.Context, s Setup, out io.Writer) error {
 		if s.has(job.path) && !s.has(ListFile) {
 			job.path = ".gitlab/evctl-fleet.gitlab-ci.yml"
 			fmt.Fprintf(out, "add to .gitlab-ci.yml: include: [{local: %s}]\n  (if the file has the key include, add only the entry)\n", job.path)
-			fmt.Fprintln(out, `a pipeline schedule also starts your other jobs; to keep one out, make this its first rule:
+			fmt.Fprintln(out, `if the default branch has a pipeline schedule, the fleet's job runs in it: add no schedule and no rule
+a new schedule also starts your other jobs; to keep one out, make this its first rule:
   {if: $CI_PIPELINE_SOURCE == "schedule", when: never}
   (in a job without rules, add except: [schedules])`)
 		}

@@ -1,7 +1,6 @@
 package templates
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"os"
@@ -9,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/ci/templates"
 )
 
 // program writes a shell script, and returns its folder.
@@ -58,35 +59,39 @@ func TestTheActionNamesOtherActionsByCommit(t *testing.T) {
 func TestTheDefaultBranchRunsOnlyACacheThatItCanTrust(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, second variables
-		job, want     string
+		want          string
 	}{
 		"same secret":   {first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
 		"unsigned":      {second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "building"},
 		"not protected": {second: variables{"CI_COMMIT_REF_PROTECTED": "false"}, want: "building"},
 		"newer Go":      {second: variables{"GO_RELEASE": "go1.27.0"}, want: "building"},
 		"older Go":      {first: variables{"GO_RELEASE": "go1.27.0"}, want: "from the cache"},
-		"push":          {job: "evctl-push", want: "building"},
-		"signed push":   {job: "evctl-push", first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
 		"other pin":     {second: variables{"EVCTL_PIN": "HEAD"}, want: "building"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newServer(t)
 			_, tip := s.mergeRegistry()
 			path := s.image(s.compiler() + "/go")
-			job := func(name string, settings variables) (string, int) {
-				v := variables{"PATH": path, "EVCTL_GIT_URL": s.Path("origin"), "CI_COMMIT_REF_PROTECTED": "true", "EVCTL_PUSH": "true"}
+			job := func(settings variables) (string, int) {
+				v := variables{"PATH": path, "EVCTL_GIT_URL": s.Path("origin"), "CI_COMMIT_REF_PROTECTED": "true"}
 				maps.Copy(v, settings)
 				maps.Copy(v, onMain("push", tip, tip))
-				_, log, code := s.gitlab(v, name)
+				_, log, code := s.gitlab(v, "evctl")
 				return log, code
 			}
-			job("evctl", c.first)
+			job(c.first)
 			s.Git("work", "clean", "-qf", "evctl-*")
 			s.Git("work", "remote", "remove", "origin") // the next checkout adds it
-			if log, code := job(cmp.Or(c.job, "evctl"), c.second); code != 0 || !strings.Contains(log, c.want) {
+			if log, code := job(c.second); code != 0 || !strings.Contains(log, c.want) {
 				t.Errorf("exit code %d\n%s", code, log)
 			}
 		})
+	}
+}
+
+func TestGitLabRestoresNoCacheForTheJobThatRegistersSchemas(t *testing.T) {
+	if !regexp.MustCompile(`\nevctl-push:\n(  .*\n)*  cache: \[\]\n`).MatchString(templates.GitLab("main")) {
+		t.Error("evctl-push lacks cache: []")
 	}
 }
 

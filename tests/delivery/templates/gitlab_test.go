@@ -162,7 +162,7 @@ func (s *server) gitlab(v variables, name string) (jobs []string, log string, co
 
 	log, code = s.script(v, chosen.Script)
 	s.script(v, chosen.After)
-	discards := v["CI_COMMIT_REF_PROTECTED"] == "false" || name == "evctl-push"
+	discards := v["CI_COMMIT_REF_PROTECTED"] == "false"
 	if _, err := os.Stat(s.Path("work", ".evctl-cache/go/pkg/mod/other")); err != nil && !discards {
 		s.Errorf("the cache is not put back: %v", err)
 	}

@@ -1,4 +1,5 @@
-# Checks the repositories in fleet.yaml; add a nightly pipeline schedule. It needs two masked, protected
+# Checks the repositories in fleet.yaml; add a nightly pipeline schedule if there is none.
+# The job needs two masked, protected
 # CI/CD variables: EVCTL_FLEET_TOKEN with read_repository for those repositories, and
 # EVCTL_REPORTS_TOKEN with write_repository for this one. The CI/CD variable EVCTL_IMAGE
 # may name an image that has evctl. To check Go code, that image needs Go too.
