@@ -24,7 +24,7 @@ func newExceptionsAdd(a *app) *cobra.Command {
 waiting until an approver decides on it (evctl exceptions decide). It records
 the published versions that the finding breaks and the new value, and covers
 no others. If other operations of the service fail for the same cause, the one
-exception lists them all.
+exception lists them too. A request for a new failure covers no inherited ones.
 
 The expiry date of an approved exception cannot be changed. To get more time,
 use --renews, which requests a new exception with the same rules and match.`,

@@ -14,13 +14,12 @@ import (
 // forCause completes a filing for the finding with a fingerprint, and for the other operations with
 // its cause. The match lists operations, versions and values, so that it covers no later ones.
 func forCause(filing exceptions.Filing, fingerprint string, checked *report.Report) exceptions.Filing {
-	all := checked.Findings
-	named := slices.DeleteFunc(slices.Clone(all), func(f evctl.Finding) bool { return f.ID() != fingerprint })
+	named := requested(fingerprint, checked)
 	// Several new versions may have the fingerprint, each with other content. Each needs its own exception.
 	next := named[max(slices.IndexFunc(named, func(f evctl.Finding) bool { return f.Exception == nil }), 0)]
 	covered := slices.DeleteFunc(named, func(f evctl.Finding) bool { return f.Digest != next.Digest })
-	for _, f := range all {
-		if haveOneCause(f, next) && !isFiled(f) {
+	for _, f := range checked.Findings {
+		if haveOneCause(f, next) && mayJoin(f, next) {
 			covered = append(covered, f)
 		}
 	}
@@ -41,12 +40,18 @@ func forCause(filing exceptions.Filing, fingerprint string, checked *report.Repo
 	return filing
 }
 
-// pendingFor returns the id of a pending exception if every finding with the fingerprint has one, and otherwise "".
+// requested returns the findings with a fingerprint. If one of them is new and open, the known ones are left out.
+func requested(fingerprint string, checked *report.Report) []evctl.Finding {
+	named := slices.DeleteFunc(slices.Clone(checked.Findings), func(f evctl.Finding) bool { return f.ID() != fingerprint })
+	if slices.ContainsFunc(named, func(f evctl.Finding) bool { return !f.Waived() && !isKnown(f) }) {
+		return slices.DeleteFunc(named, isKnown)
+	}
+	return named
+}
+
+// pendingFor returns the id of a pending exception if every requested finding has one, and otherwise "".
 func pendingFor(fingerprint string, checked *report.Report) (id string) {
-	for _, f := range checked.Findings {
-		if f.ID() != fingerprint {
-			continue
-		}
+	for _, f := range requested(fingerprint, checked) {
 		if f.Accepted != nil || f.Exception == nil || exceptions.Decision(f.Exception.State) != exceptions.Pending {
 			return ""
 		}
@@ -61,7 +66,7 @@ func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl
 	identities, words := []string{named.Identity}, []string{filing.Waives.Finding}
 	consumers := slices.Clone(filing.Waives.Consumers)
 	for _, f := range sameCause {
-		if f.Identity == "" || isFiled(f) || slices.Contains(identities, f.Identity) {
+		if f.Identity == "" || !mayJoin(f, named) || slices.Contains(identities, f.Identity) {
 			continue
 		}
 		identities = append(identities, f.Identity)
@@ -84,6 +89,15 @@ func addBreaks(filing *exceptions.Filing, named evctl.Finding, sameCause []evctl
 func haveOneCause(a, b evctl.Finding) bool {
 	sameClause := a.Rule == b.Rule && a.Subject == b.Subject && a.Key == b.Key
 	return sameClause && a.Cause != "" && a.Cause == b.Cause && a.Outcome == b.Outcome
+}
+
+// mayJoin reports whether the request for the named finding may cover f too. New and known findings
+// never share a request, because the known ones would hide the new ones from the approver.
+func mayJoin(f, named evctl.Finding) bool { return !isFiled(f) && isKnown(f) == isKnown(named) }
+
+// isKnown reports whether a finding is inherited from the base branch, is in the baseline, or has outlived an exception.
+func isKnown(f evctl.Finding) bool {
+	return f.Baseline != nil || f.Exception != nil && f.Exception.State == exceptions.Expired
 }
 
 // isFiled reports whether a finding has a pending or approved exception.
