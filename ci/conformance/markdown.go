@@ -3,6 +3,7 @@ package conformance
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/ci/report"
@@ -48,6 +49,7 @@ func clauseOutcome(c Clause) string {
 	for _, weakest := range []verdict.Basis{verdict.Declared, verdict.Read, verdict.Proven} {
 		for _, v := range c.Verdicts {
 			if v.Outcome == c.Outcome && v.Basis == weakest {
+				v.Analyzer = slices.ContainsFunc(c.Verdicts, func(other verdict.Verdict) bool { return other.Analyzer })
 				return outcome(v)
 			}
 		}

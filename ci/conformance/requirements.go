@@ -56,7 +56,7 @@ func heading(r requirement.Requirement) string { return fmt.Sprintf("%d. %s", r.
 func state(s requirement.Status) string {
 	switch {
 	case s.State == standard.Holds:
-		return "holds, " + requirement.Basis(string(s.Evidence), s.Proven)
+		return "holds, " + requirement.Basis(string(s.Evidence), s.Proven) + requirement.AnalyzerNote(s.Analyzer)
 	case s.Waived:
 		return "fails, waived"
 	}
@@ -74,7 +74,7 @@ func next(s requirement.Status) string {
 // outcome names the outcome of a verdict, with the basis of a pass.
 func outcome(v verdict.Verdict) string {
 	if v.Outcome == verdict.Pass {
-		return "pass, " + string(cmp.Or(v.Basis, verdict.Declared))
+		return "pass, " + string(cmp.Or(v.Basis, verdict.Declared)) + requirement.AnalyzerNote(v.Analyzer)
 	}
 	return words.State(v.Outcome)
 }

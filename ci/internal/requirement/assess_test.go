@@ -54,6 +54,17 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+func TestAWeakerBasisKeepsTheMarkOfAnAnalyzer(t *testing.T) {
+	byAnalyzer := one("CON-002", "", verdict.Pass, verdict.Read)
+	byAnalyzer.Analyzer = true
+	for outcome, want := range map[verdict.Outcome]bool{verdict.Pass: true, verdict.Fail: false} {
+		a := requirement.Assess(proven(byAnalyzer, one("CON-003", "", outcome, verdict.Declared)))
+		if a.Analyzer != want || a.Requirements[5].Analyzer != want || a.Operations[0].Analyzer != want || a.Requirements[0].Analyzer {
+			t.Errorf("CON-003 %s: got %+v, want Analyzer %t, and only from requirement 6", outcome, a, want)
+		}
+	}
+}
+
 func TestAContractAloneCompliesWithNothing(t *testing.T) {
 	const head = "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: shop, owner: me}\n"
 	for _, spec := range []string{"", `spec:
@@ -70,8 +81,8 @@ func TestAContractAloneCompliesWithNothing(t *testing.T) {
 			t.Fatal(err, result.Invalid)
 		}
 		a := requirement.Assess(result.Services[0].Verdicts)
-		if a.State != standard.NotKnown || a.Next == "" {
-			t.Errorf("the service is %+v, want not known with a next step", a.Status)
+		if a.State != standard.Fails || a.Clause != "OBS-001" {
+			t.Errorf("the service is %+v, want a failure for its missing metrics", a.Status)
 		}
 		for i, r := range a.Requirements {
 			if r.State == standard.Holds {
