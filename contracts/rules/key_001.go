@@ -93,8 +93,36 @@ func checkKey001(s *target, v *verdict.Sheet) {
 	forgetTakenItems(v.Verdicts[start:])
 	if s.API.State != service.Present {
 		checkListed(s, v, blame.unassigned)
-		return
+	} else {
+		checkUnresolved(s, v)
 	}
+	if isKeyless(s, v.Verdicts) {
+		for i := range v.Verdicts {
+			v.Verdicts[i].Keyless = v.Verdicts[i].Outcome == verdict.Fail
+		}
+	}
+}
+
+// isKeyless reports whether all operations are known, and none takes a key of any kind.
+// An optional or misnamed header counts as a key, because the service may keep its records.
+func isKeyless(s *target, verdicts []verdict.Verdict) bool {
+	mayPass := func(v verdict.Verdict) bool { return v.Outcome != verdict.Fail && v.Outcome != verdict.NotApplicable }
+	hasHeader := func(o openapi.Operation) bool {
+		_, isExact := service.Endpoint{Operation: o}.Key()
+		_, isNear := openapi.NearMiss(o)
+		return isExact || isNear
+	}
+	hasOtherKey := func(e service.Endpoint) bool { return e.Idempotency.Mode != "key" && e.Idempotency.Mode != "none" }
+	readsKey := func(r codefacts.Route) bool { return r.Key == codefacts.ReadsKey }
+	return !slices.Contains(s.Spec.Incomplete, "operations") &&
+		!slices.ContainsFunc(verdicts, mayPass) &&
+		!slices.ContainsFunc(s.Operations(), hasHeader) &&
+		!slices.ContainsFunc(s.Endpoints(), hasOtherKey) &&
+		!slices.ContainsFunc(s.read.Code.Routes, readsKey)
+}
+
+// checkUnresolved leaves the clause open for each path whose reference was not followed.
+func checkUnresolved(s *target, v *verdict.Sheet) {
 	for _, o := range s.API.Value.Operations {
 		if o.Method == "" {
 			v.On(o.Path, false).Inconclusive(o.Open[0].Position, "operations are unknown: reference %s %s", o.Open[0].Ref, o.Open[0].Why)

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
@@ -71,6 +72,9 @@ func checkObs001(s *target, v *verdict.Sheet) {
 		return
 	}
 	if !verdict.Need(v, s.Metrics, at) {
+		if s.Spec.Metrics.File == "" {
+			v.Verdicts[len(v.Verdicts)-1].Absence = sync.OnceValue(func() string { return absentMetrics(s) })
+		}
 		return
 	}
 	v.On("", s.MoneyMoving())

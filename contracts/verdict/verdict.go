@@ -59,6 +59,8 @@ type Verdict struct {
 	Basis    Basis                 `json:"basis,omitempty"`  // of Pass and Warn
 	Until    string                `json:"until,omitempty"`  // YYYY-MM-DD: the last day of a pass that rests on evidence
 	Values   []string              `json:"values,omitempty"` // see evctl.Finding
+	// Analyzer says that a pass rests on the team's own analyzer, whose rules evctl cannot verify.
+	Analyzer bool `json:"analyzer,omitempty"`
 	// Key tells the fingerprint of the verdict from that of another about the same item.
 	Key string `json:"-"`
 	// Repeats is the fingerprint of the finding that the verdict restates.
@@ -75,6 +77,11 @@ type Verdict struct {
 	Awaits string `json:"-"`
 	// Handler says that the item is the code of an operation that has a verdict of its own.
 	Handler bool `json:"-"`
+	// Keyless marks a failure of KEY-001 in a service in which no operation takes a key.
+	Keyless bool `json:"-"`
+	// Absence, if set on an open verdict, searches the service's files and says what they lack, or returns "".
+	// A lack fails the requirement but is no finding, so only reports pay for the search.
+	Absence func() string `json:"-"`
 
 	Money bool `json:"-"` // it is about something that moves money
 
@@ -152,6 +159,13 @@ func (s *Sheet) Pass(at evctl.Position, message string, args ...any) *Verdict {
 // PassRead says that what runs keeps the clause.
 func (s *Sheet) PassRead(at evctl.Position, message string, args ...any) *Verdict {
 	return s.Pass(at, message, args...).RestsOn(Read)
+}
+
+// PassByAnalyzer says that the team's own analyzer found no violation of the clause.
+func (s *Sheet) PassByAnalyzer(at evctl.Position, message string, args ...any) *Verdict {
+	v := s.PassRead(at, message, args...)
+	v.Analyzer = true
+	return v
 }
 
 // Fail says that the clause is broken: what was found and what is wanted.

@@ -1,14 +1,14 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="evctl rfc" tests="69" failures="5" errors="2">
-  <testsuite name="shop" tests="69" failures="5" errors="2" skipped="56">
+<testsuites name="evctl rfc" tests="69" failures="7" errors="2">
+  <testsuite name="shop" tests="69" failures="7" errors="2" skipped="54">
     <testcase classname="requirements" name="1. Idempotency keys">
       <failure message="fails: KEY-001: POST /pay has no Idempotency-Key header; declare it as a required parameter"></failure>
     </testcase>
     <testcase classname="requirements" name="2. Idempotency records">
-      <skipped message="no evidence yet: REC-005: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks REC-005"></skipped>
+      <failure message="fails: KEY-001: no operation takes a key; meet requirement 1 first"></failure>
     </testcase>
     <testcase classname="requirements" name="3. Calls to other systems">
-      <skipped message="no evidence yet: DRV-001: no code was analysed; run evctl probe and name its file in probe.evidence, or list in spec.evidence the SARIF of an analyzer that checks DRV-001"></skipped>
+      <failure message="fails: KEY-001: no operation takes a key; meet requirement 1 first"></failure>
     </testcase>
     <testcase classname="requirements" name="4. Retries">
       <skipped message="no evidence yet: RTY-001: only declared: only the layers that create an idempotency key retry; give evctl the code or configuration that shows it"></skipped>

@@ -13,6 +13,7 @@ type Status struct {
 	State    standard.State `json:"state"`
 	Evidence verdict.Basis  `json:"basis,omitempty"`    // Holds: the weakest
 	Proven   bool           `json:"proven,omitempty"`   // Holds: tests of the running service proved the clauses that need them
+	Analyzer bool           `json:"analyzer,omitempty"` // Holds: a clause rests on the team's own analyzer
 	Clause   string         `json:"clause,omitempty"`   // Fails, NotKnown: the clause that decides
 	Next     string         `json:"next,omitempty"`     // Fails: what is wrong; NotKnown: the next step
 	Waived   bool           `json:"waived,omitempty"`   // Fails: exceptions cover every failure
@@ -120,10 +121,23 @@ func assess(byClause map[string][]*verdict.Verdict, counted func(clause string) 
 	overall = Status{State: standard.NotApplicable}
 	for _, r := range All() {
 		status := r.status(clause, byClause[r.Rules[0]])
+		if r.needsKey() && status.State != standard.NotApplicable {
+			status = worse(status, missingKey(clause("KEY-001")))
+		}
 		overall, each = worse(overall, status), append(each, status)
 	}
 	overall.Proven = overall.State == standard.Holds && slices.ContainsFunc(each, func(s Status) bool { return s.Proven })
 	return overall, each
+}
+
+// missingKey returns the failure that the status of KEY-001 passes on to the requirements that need a key.
+// It is not applicable if the service may take a key.
+func missingKey(key Status) Status {
+	if key.Verdict == nil || !key.Verdict.Keyless {
+		return Status{State: standard.NotApplicable}
+	}
+	key.Next = "no operation takes a key; meet requirement 1 first"
+	return key
 }
 
 // status combines the requirement's clauses. lead are the verdicts of the first.
@@ -179,9 +193,13 @@ func statusOf(v *verdict.Verdict) Status {
 		s.State, s.Waived = standard.Fails, v.Outcome == verdict.Waived
 	case verdict.Pass, verdict.Warn:
 		if evidence == verdict.Proven || Declarative(v.Clause) || evidence == verdict.Read && Proof(v.Clause) == "" {
-			return Status{State: standard.Holds, Evidence: evidence}
+			return Status{State: standard.Holds, Evidence: evidence, Analyzer: v.Analyzer}
 		}
 		s.Next = "only declared: " + v.Message + "; give evctl the code or configuration that shows it"
+	default:
+		if v.Absence != nil && v.Absence() != "" {
+			s.State, s.Next = standard.Fails, v.Absence()
+		}
 	}
 	return s
 }
@@ -191,14 +209,15 @@ func (s Status) Rank() int {
 	return slices.Index([]bool{
 		s.State == standard.Fails && !s.Waived, s.State == standard.Fails,
 		s.State == standard.NotKnown && !s.Unproven, s.State == standard.NotKnown,
-		s.Evidence == verdict.Declared, s.Evidence == verdict.Read, s.State == standard.Holds, true,
+		s.Evidence == verdict.Declared, s.Analyzer, s.Evidence == verdict.Read, s.State == standard.Holds, true,
 	}, true)
 }
 
-// worse returns the worse status; of equals, the first.
+// worse returns the worse status; of equals, the first. If both hold, the result rests on an analyzer if either does.
 func worse(a, b Status) Status {
 	if b.Rank() < a.Rank() {
-		return b
+		a, b = b, a
 	}
+	a.Analyzer = a.State == standard.Holds && (a.Analyzer || b.Analyzer)
 	return a
 }

@@ -32,6 +32,9 @@ func (r Requirement) Has(clause string) bool {
 	return slices.Contains(r.Rules, clause) || slices.Contains(r.Related, clause)
 }
 
+// needsKey reports whether the requirement is about the key of a request: the key itself, its record, or a key derived from it.
+func (r Requirement) needsKey() bool { return r.Number <= 3 }
+
 // Proof returns the test against the running service that a clause needs, or "" for
 // a clause that files can settle.
 func Proof(clause string) string {

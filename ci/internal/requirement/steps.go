@@ -30,7 +30,7 @@ func Action(state standard.State, clause, test string) string {
 
 // Steps returns what the operations of an assessment wait for. One test of the running
 // service, or one missing input, is one step however many clauses need it.
-// A probe is no step for an operation that takes no key yet.
+// A probe is no step for an operation that takes no key yet. While no operation takes one, no step asks for evidence about keys.
 func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 	type need struct{ step, requirement int }
 	isOperation := map[string]bool{}
@@ -38,6 +38,7 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 		isOperation[o.Name] = true
 	}
 	needs, index, all := map[string][]need{}, map[string]int{}, All() // needs of the whole service are under ""
+	isKeyless := slices.ContainsFunc(verdicts, func(v verdict.Verdict) bool { return v.Keyless })
 	for i := range verdicts {
 		v, s := &verdicts[i], statusOf(&verdicts[i])
 		n := slices.IndexFunc(all, func(r Requirement) bool { return r.Has(v.Clause) })
@@ -45,6 +46,9 @@ func Steps(verdicts []verdict.Verdict, a Assessment) (steps []Step) {
 			continue
 		}
 		if n < 0 || s.State != standard.Fails && (s.State != standard.NotKnown || !slices.Contains(all[n].Rules, v.Clause)) {
+			continue
+		}
+		if isKeyless && all[n].needsKey() && s.State == standard.NotKnown {
 			continue
 		}
 		names := []string{"fix " + v.Clause}

@@ -73,7 +73,10 @@ func (d *draft) addBuild() {
 	}
 	d.addChannels()
 	d.addClasses()
-	client := cmp.Or(d.build.uses(brokerClients), d.build.uses(generalClients))
+	client := d.build.uses(brokerClients)
+	if d.hasOperationsOrTopics() { // a general client alone is no sign of a topic
+		client = cmp.Or(client, d.build.uses(generalClients))
+	}
 	for _, list := range []*[]contracttext.Entry{&d.Publishes, &d.Consumes} {
 		if client != "" && len(*list) == 0 {
 			*list = []contracttext.Entry{{Text: "- {topic: TOPIC}", Comment: "the service depends on " + client + "; name its topics, if any", Open: true}}

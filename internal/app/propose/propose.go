@@ -7,6 +7,7 @@
 // broker's client or migrations. Manifests are read as text, and no build tool runs. A project that
 // another project depends on is a library, and its files count for the services that use it.
 // Generated clients, vendored code, tests, fixtures, mocks and examples are skipped.
+// Only a service with operations or topics gets a contract.
 //
 // Outside Go, routes are found by patterns, which miss computed routes. A prefix that another file
 // adds is found only in FastAPI, Flask, Express and NestJS, and only if the router is imported and
@@ -120,6 +121,10 @@ func (p *proposer) propose(ctx context.Context, root, target, owner string) {
 	d.addRecord()
 	d.addCode(code)
 	d.addBuild()
+	if !d.hasOperationsOrTopics() {
+		p.note(target, "is not proposed, because no operation or topic was found; if the service has any, add its OpenAPI document or write the contract")
+		return
+	}
 	d.addMesh()
 	contract := d.Text()
 	if err := p.verify(ctx, target, contract); err != nil {
@@ -202,6 +207,11 @@ type draft struct {
 	tables  []table
 	library []codefacts.Use
 	decoded []decoded
+}
+
+// hasOperationsOrTopics also counts a topic that the owner has yet to name.
+func (d *draft) hasOperationsOrTopics() bool {
+	return d.API != nil && len(d.API.Operations) > 0 || len(d.Routes)+len(d.Publishes)+len(d.Consumes) > 0
 }
 
 // own returns those of the files that belong to the service.

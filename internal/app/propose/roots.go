@@ -40,6 +40,9 @@ func (v *inventory) roots() []string {
 		for folder != "." && isDocumentation(folder) {
 			folder = path.Dir(folder)
 		}
+		if len(programs) > 0 && hasSegment(folder, "doc docs documentation") { // the folder describes the programs
+			continue
+		}
 		holdsProgram := slices.ContainsFunc(programs, func(root string) bool { return within(folder, root) })
 		if v.moduleOf(document) == "" && !holdsProgram && named(programs, document) == "" && !v.isClient(".", document) && v.builtBy(document) == nil {
 			roots = append(roots, folder)
