@@ -62,14 +62,18 @@ func (row sourceRow) withAdoption() sourceRow {
 	return row
 }
 
-// An adoptionRow counts the repositories in one state.
-type adoptionRow struct {
-	Count, Fix string
-	Tone       tone
+// HasAssumed reports whether any repository was judged under an assumed configuration.
+func (p page) HasAssumed() bool {
+	return slices.ContainsFunc(p.Repositories, func(r Repository) bool { return r.Assumed })
 }
 
-// Adoption returns a row for each state that a repository without evctl is in.
-func (p page) Adoption() (rows []adoptionRow) {
+// IsAssumed reports whether a repository was judged under an assumed configuration.
+func (p page) IsAssumed(name string) bool {
+	return slices.ContainsFunc(p.Repositories, func(r Repository) bool { return r.Assumed && r.Name == name })
+}
+
+// adoptionNotices counts the repositories without evctl, by state.
+func (p page) adoptionNotices() (notices []notice) {
 	for _, state := range adoptionStates() {
 		var names []string
 		for _, r := range p.Repositories {
@@ -80,8 +84,8 @@ func (p page) Adoption() (rows []adoptionRow) {
 		if len(names) > 0 {
 			all := textfmt.Count(len(p.Repositories), "repository", "repositories")
 			count := fmt.Sprintf("%d of %s %s: %s.", len(names), all, state.label, firstOf(names, 4))
-			rows = append(rows, adoptionRow{count, state.fix, state.tone})
+			notices = append(notices, notice{Text: count, Fix: state.fix, Tone: state.tone})
 		}
 	}
-	return rows
+	return notices
 }

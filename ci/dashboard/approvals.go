@@ -8,11 +8,6 @@ import (
 	"github.com/evctl/evctl/internal/text/person"
 )
 
-// TypedApprovals says what an approval proves.
-func (page) TypedApprovals() string {
-	return "An approval is a name that somebody typed into the exceptions file. evctl cannot tell who typed it, so the approvers should be the only code owners of that file."
-}
-
 // An unguardedRow is a repository in which somebody who is no approver can merge an approval.
 type unguardedRow struct{ Name, Problem, Fix string }
 

@@ -21,6 +21,8 @@ type Requirement struct {
 	Proven bool           `json:"proven,omitempty"` // of Holds: the clauses that need the running service
 	Waived bool           `json:"waived,omitempty"`
 	Until  Day            `json:"until,omitempty"` // of Holds: the last day of the evidence that ends first
+	// Analyzer says that the pass rests on the report of a team's own analyzer.
+	Analyzer bool `json:"analyzer,omitempty"`
 }
 
 // An Operation is a mutating operation and its state over all requirements.

@@ -24,6 +24,7 @@ type Dashboard struct {
 	Tool         string          `json:"tool"` // evctl and its version
 	Day          Day             `json:"day"`  // ages and states are as of this day
 	Repositories []Repository    `json:"repositories"`
+	Findings     []FindingGroup  `json:"findingGroups,omitempty"`
 	Exceptions   []Exception     `json:"exceptions"`
 	Debt         []Debt          `json:"debt"`
 	Accepted     []AcceptedBreak `json:"accepted,omitempty"`
@@ -53,6 +54,8 @@ type Repository struct {
 	CodeOwners map[string][]string `json:"codeOwners,omitempty"`
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
+	// Authors has the authorship of each exemption's line, by file:line:column.
+	Authors map[string]Authorship `json:"authors,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
 	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
@@ -60,6 +63,12 @@ type Repository struct {
 	ConsumersUnread bool `json:"consumersUnread,omitempty"`
 	// Adoption is "adopted", "not adopted" or "lost" for a repository that a fleet has cloned, and empty otherwise.
 	Adoption string `json:"adoption,omitempty"`
+	// Assumed says that the repository was judged under the configuration and the contracts that evctl init would write.
+	Assumed bool   `json:"assumed,omitempty"`
+	Owner   string `json:"owner,omitempty"`
+	// Gate is "on" if a CI file runs evctl, "off" if the configuration is missing or fails no check, and otherwise "no job".
+	// It is empty if the source does not tell.
+	Gate string `json:"gate,omitempty"`
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,
@@ -236,6 +245,8 @@ type Consumer struct {
 	ReplayWindow string `json:"replayWindow,omitempty"`
 	// Derived marks an entry that follows from another entry or list. Producers do not read it.
 	Derived bool `json:"derived,omitempty"`
+	// Assumed marks an entry of a contract that evctl init would write. Such an entry is also Derived.
+	Assumed bool `json:"assumed,omitempty"`
 	// Mismatches say where the declaration does not fit its producer; nil if it was not compared.
 	Mismatches []string `json:"mismatches,omitzero"`
 	// EventType is the declared name, if the subject has another.
@@ -253,6 +264,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	for _, p := range parts {
 		d.Repositories = append(d.Repositories, p.Repositories...)
 		d.Exceptions = append(d.Exceptions, p.Exceptions...)
+		d.Findings = append(d.Findings, p.Findings...)
 		d.Debt = append(d.Debt, p.Debt...)
 		d.Accepted = append(d.Accepted, p.Accepted...)
 		d.Services = append(d.Services, p.Services...)
@@ -266,6 +278,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	}
 	sortBy(d.Repositories, func(r Repository) []string { return []string{r.Name, r.From} })
 	sortBy(d.Exceptions, func(e Exception) []string { return []string{e.Repository, e.ID} })
+	sortBy(d.Findings, func(g FindingGroup) []string { return []string{g.Repository, g.Rule, g.Waiver, g.WaivedBy} })
 	sortBy(d.Debt, func(e Debt) []string { return []string{e.Repository, e.Rule, e.Subject, e.Path, e.ID} })
 	sortBy(d.Accepted, func(b AcceptedBreak) []string { return []string{b.Repository, b.ID} })
 	sortBy(d.Services, func(s Service) []string { return []string{s.Name, s.Repository} })

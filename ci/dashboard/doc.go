@@ -1,6 +1,6 @@
 // Package dashboard is internal to evctl: it holds the dashboard's data, and writes the
-// data as a web page, JSON, Markdown or OpenMetrics. A dashboard shows the exceptions,
-// known debt, conformance, success metrics and schemas of one repository or of many.
+// data as a web page, JSON, Markdown or OpenMetrics. A dashboard shows the open findings,
+// waivers, topics, conformance, success metrics and schemas of one repository or of many.
 //
 // Gather a [Dashboard] for each repository (ci/inventory does), [Join] them and
 // hand the result to a writer; [Lookup] finds one by the name a user types. A

@@ -1,12 +1,6 @@
 package dashboard
 
-import (
-	"maps"
-	"slices"
-
-	"github.com/evctl/evctl/internal/consumergroups"
-	"github.com/evctl/evctl/internal/output/escape"
-)
+import "github.com/evctl/evctl/internal/consumergroups"
 
 // undeclaredGroups returns, by topic, the consumer groups that no declared consumer accounts for.
 func (d *Dashboard) undeclaredGroups() map[string][]consumergroups.Group {
@@ -27,22 +21,4 @@ func (p page) GroupsWarning() string {
 		return "Incomplete: " + warning + ". The job's log has the cause."
 	}
 	return "Incomplete: " + warning + ". Grant the job's user Describe on all groups and topics."
-}
-
-func (b *markdown) consumerGroups(p *page) {
-	if consumergroups.IsZero(p.ConsumerGroups) {
-		return
-	}
-	groups := p.undeclaredGroups()
-	topics := slices.Sorted(maps.Keys(groups))
-	warning := p.GroupsWarning()
-	b.line("\n## Consumer groups that no contract declares\n")
-	if warning != "" {
-		b.line("**%s**\n", escape.Markdown(warning))
-	} else if len(topics) == 0 {
-		b.line("The brokers list none.")
-	}
-	b.table([]string{"topic", "read by"}, len(topics), func(i int) []string {
-		return []string{escape.Markdown(topics[i]), escape.Markdown(consumergroups.Describe(groups[topics[i]]))}
-	})
 }

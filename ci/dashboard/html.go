@@ -26,8 +26,9 @@ var pageJS string
 // escaped.
 func HTML(w io.Writer, d *Dashboard) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
-		"left": left, "minus": func(n int) int { return -n }, "link": link, "plural": textfmt.Count, "debts": newDebtTable, "short": short, "pieces": pieces,
-		"name": func(state any) string { return words.State(fmt.Sprint(state)) },
+		"link": link, "plural": textfmt.Count, "short": short, "join": strings.Join,
+		"leftOut": func(g FindingGroup) int { return max(0, g.Count-len(g.Listed)) },
+		"name":    func(state any) string { return words.State(fmt.Sprint(state)) },
 	}).Parse(pageHTML)
 	if err != nil {
 		return err
@@ -38,37 +39,10 @@ func HTML(w io.Writer, d *Dashboard) error {
 	}{newPage(d), webpage.New(pageCSS, pageJS)})
 }
 
-// pieces cuts a text after the dots and slashes of its long words, where a narrow box may end a line.
-func pieces(text string) (list []string) {
-	const longWord = 28
-	start, end := 0, 0
-	for _, word := range strings.SplitAfter(text, " ") {
-		for i, r := range word {
-			isInside := i < len(word)-2
-			if len(word) > longWord && isInside && (r == '.' || r == '/') {
-				list, start = append(list, text[start:end+i+1]), end+i+1
-			}
-		}
-		end += len(word)
-	}
-	return append(list, text[start:])
-}
-
 // link lets through only addresses that a browser may follow from the page.
 func link(url string) string {
 	if strings.HasPrefix(url, "https://") || strings.HasPrefix(url, "http://") {
 		return url
 	}
 	return ""
-}
-
-// A debtTable is known debt by a name, under the head of that name's column.
-type debtTable struct {
-	By, Head string
-	Rows     []debtRow
-	Buckets  []column
-}
-
-func newDebtTable(by, head string, rows []debtRow, buckets []column) debtTable {
-	return debtTable{by, head, rows, buckets}
 }

@@ -54,6 +54,7 @@ func TestHostileTextIsEscaped(t *testing.T) {
 		two := 2
 		d := dashboard.Join("evctl "+evil, "2026-11-30", dashboard.Dashboard{
 			Repositories: []dashboard.Repository{{Name: evil, Commit: evil, From: evil, Notes: []string{evil}, Unjudged: evil, Differs: []string{evil}}},
+			Findings:     []dashboard.FindingGroup{{Repository: evil, Rule: evil, Count: 1, Consumers: []string{evil}, Fix: evil, Listed: []dashboard.ListedFinding{{Message: evil, Location: evil, URL: evil}}}},
 			Group:        &dashboard.Policy{Approvers: []string{evil}},
 			Trend:        []dashboard.Point{{Day: dashboard.Day(evil)}},
 			Exceptions:   []dashboard.Exception{{Repository: evil, ID: evil, Rules: []string{evil}, Covers: evil, Reason: evil, Owner: evil, Approver: evil, URL: evil, Decision: evil, Filed: "2026-11-01", Expires: "2026-12-01", Took: &two, Unapproved: true}},
@@ -84,18 +85,13 @@ func TestHostileTextIsEscaped(t *testing.T) {
 }
 
 // What a screen reader needs: every table has a caption and headings with a
-// scope, every picture a name or no say, every region that scrolls a name and a
-// place in the order of the keyboard.
+// scope, and every reference a target.
 func TestThePageCanBeHeard(t *testing.T) {
 	page := pageOf(t, sample.Fleet(3, 20))
 	count := func(pattern string) int { return len(regexp.MustCompile(pattern).FindAllString(page, -1)) }
 	for what, numbers := range map[string][2]int{
 		"tables with captions":     {count(`<table`), count(`<caption`)},
 		"headings with a scope":    {count(`<th[ >]`), count(`<th scope="(row|col)"`)},
-		"pictures with a part":     {count(`<svg`), count(`<svg[^>]*(role="img" aria-labelledby|aria-hidden="true")`)},
-		"pictures with a name":     {count(`role="img"`), count(`<title id=`)},
-		"pictures with words":      {count(`role="img"`), count(`<desc id=`)},
-		"regions with a name":      {count(`class="scroll"`), count(`class="scroll" role="region" aria-label="[^"]+" tabindex="0"`)},
 		"sections with a headline": {count(`<section`), count(`<h2`)},
 		"one of each landmark":     {3, count(`<main`) + count(`<header`) + count(`<nav`)},
 		"a live region":            {1, count(`aria-live="polite"`)},
@@ -121,12 +117,12 @@ func TestThePageCanBeHeard(t *testing.T) {
 	}
 }
 
-func TestThePictureHasEachConsumerOnce(t *testing.T) {
+func TestATopicHasEachConsumerOnce(t *testing.T) {
 	page := pageOf(t, dashboard.Dashboard{
 		Services:  []dashboard.Service{{Name: "shop", Publishes: []string{"orders"}}, {Name: "mail", Consumes: []string{"orders"}}},
 		Consumers: []dashboard.Consumer{{Service: "mail", Topic: "orders"}, {Service: "unread", Topic: "orders"}},
 	})
-	if want := "Producers: shop. Consumers: mail, unread."; !strings.Contains(page, want) {
+	if want := `<td><span class="box">mail</span> <span class="box">unread</span> </td>`; !strings.Contains(page, want) {
 		t.Errorf("the page lacks %q", want)
 	}
 }

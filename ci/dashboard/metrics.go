@@ -29,8 +29,11 @@ func met(g goal, ok bool) goal {
 	return g
 }
 
+// noData is the value of a goal that nothing measures.
+const noData = "no data"
+
 func unknown(g goal, missing string) goal {
-	g.State, g.Tone, g.Value, g.Detail = "not known", mute, "no data", missing
+	g.State, g.Tone, g.Value, g.Detail = "not known", mute, noData, missing
 	return g
 }
 

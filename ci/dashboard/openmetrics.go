@@ -12,17 +12,18 @@ import (
 // gauges as of the dashboard's day; what is not known has no sample.
 func OpenMetrics(w io.Writer, d *Dashboard) error {
 	p := newPage(d)
+	owners, debts := byOwner(p.Exceptions), sumDebt(d.Debt, d.Day, func(e Debt) string { return or(e.Owner, noOwner) })
 	var m metrics
 	m.family("evctl_dashboard_day_timestamp_seconds", "The date that the report describes.")
 	m.sample(float64(d.Day.Time().Unix()))
 	m.family("evctl_exceptions", "Exceptions by owner and state.")
-	for _, o := range p.Owners {
-		for _, s := range p.States {
+	for _, o := range owners {
+		for _, s := range d.states() {
 			m.sample(float64(o.Counts[s]), "owner", o.Owner, "state", strings.ReplaceAll(s, " ", "_"))
 		}
 	}
 	m.family("evctl_exception_oldest_days", "Age of the oldest open exception by owner.")
-	for _, o := range p.Owners {
+	for _, o := range owners {
 		m.sample(float64(o.Oldest), "owner", o.Owner)
 	}
 	inTime, decided := decidedInTime(p.Exceptions)
@@ -30,11 +31,11 @@ func OpenMetrics(w io.Writer, d *Dashboard) error {
 	m.sample(float64(inTime), "decided", "in_time")
 	m.sample(float64(decided-inTime), "decided", "late")
 	m.family("evctl_known_debt_findings", "Findings in the baselines by owner.")
-	for _, row := range p.DebtOwners {
+	for _, row := range debts {
 		m.sample(float64(row.Total), "owner", row.Name)
 	}
 	m.family("evctl_known_debt_oldest_days", "Age of the oldest known finding by owner.")
-	for _, row := range p.DebtOwners {
+	for _, row := range debts {
 		m.sample(float64(row.Oldest), "owner", row.Name)
 	}
 	m.accepted(d)
@@ -91,15 +92,19 @@ func escapeLabel(value string) string {
 
 func (m *metrics) conformance(p *page) {
 	m.family("evctl_conformance_clauses", "Clauses by service and outcome.")
-	for _, s := range p.Conformance.Services {
-		for _, o := range p.Outcomes {
-			m.sample(float64(s.Counts[o]), "repository", s.Repository, "service", s.Name, "outcome", strings.ReplaceAll(string(o), " ", "_"))
+	for _, s := range p.Services {
+		counts := map[Outcome]int{}
+		for _, v := range s.Verdicts {
+			counts[v.Outcome]++
+		}
+		for _, o := range shownOutcomes() {
+			m.sample(float64(counts[o]), "repository", s.Repository, "service", s.Name, "outcome", strings.ReplaceAll(string(o), " ", "_"))
 		}
 	}
 	m.family("evctl_requirement_state", "1 for the state of each requirement in each service. A repository without services has an empty service label.")
 	for _, row := range p.Rows {
 		name := row.Name
-		if row.Absent != "" {
+		if row.Absent {
 			name = ""
 		}
 		for _, c := range row.Cells {

@@ -20,22 +20,28 @@ byId("theme").addEventListener("click", () => {
 setTheme(theme);
 
 // The filter: a row stays if it holds every word, in any case.
-const rows = Array.from(document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li"), (row) => ({ row, text: row.textContent.toLowerCase() }));
+const rows = Array.from(document.querySelectorAll("tbody > tr, .rows > li:not(td li)"), (row) => ({ row, text: row.textContent.toLowerCase() }));
 function filter() {
   const words = byId("filter").value.toLowerCase().split(/\s+/).filter(Boolean);
   let shown = 0;
+  for (const details of document.querySelectorAll("section > details")) details.open = false;
   for (const r of rows) {
     const stays = words.every((word) => r.text.includes(word));
     r.row.hidden = !stays;
     if (stays) shown++;
+    if (stays && words.length) r.row.closest("details")?.setAttribute("open", "");
   }
   byId("matches").textContent = words.length ? shown + " of " + rows.length + " rows" : "";
 }
 byId("filter").addEventListener("input", filter);
-// A link to a row that the filter hides clears the filter.
-byId("services").addEventListener("click", (event) => {
-  const link = event.target.closest("a");
-  if (link && byId(link.hash.slice(1)).hidden) { byId("filter").value = ""; filter(); }
+// A link clears the filter, which may hide the link's target, and unfolds that target.
+byId("main").addEventListener("click", (event) => {
+  const link = event.target.closest("a[href^='#']");
+  if (!link) return;
+  if (byId("filter").value) { byId("filter").value = ""; filter(); }
+  const target = byId(link.hash.slice(1));
+  target.closest("details")?.setAttribute("open", "");
+  for (const details of target.querySelectorAll("details")) details.open = true;
 });
 byId("tools").addEventListener("submit", (event) => event.preventDefault());
 byId("tools").hidden = false;

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl/ci/internal/requirement"
-	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/standard"
 )
 
@@ -37,19 +36,19 @@ func (s Service) card() Card {
 // A serviceRow is a service by the seven requirements, or a repository without services.
 type serviceRow struct {
 	Name, Owner, Repository string
-	Absent                  string // of a repository: why it has no services
+	Absent                  bool // the row is a repository without services
 	Cells                   []requirementCell
-	Operations, Money       operationCounts
+	Operations              operationCounts
 	Findings                []findingRow
 	More                    int // findings that the row leaves out
-	requirementCounts
+	Fails, Waived, Unknown  int // requirements
 }
 
 type requirementCell struct {
 	Requirement
-	Text   string
-	Tone   tone
-	Anchor string // of the finding that explains the state
+	Title, Text string
+	Tone        tone
+	Anchor      string // of the finding that explains the state
 }
 
 type findingRow struct {
@@ -88,14 +87,12 @@ func (d *Dashboard) serviceRows() []serviceRow {
 		}
 		row.fill(len(rows), card)
 		row.Operations = countOperations(card, s.Mutating, false)
-		row.Money = countOperations(card, s.Money, true)
 		rows = append(rows, row)
 	}
 	for _, r := range d.Repositories {
 		if !hasServices[r.Name] {
-			absent, finding := r.absence()
-			row := serviceRow{Name: r.Name, Repository: r.Name, Absent: absent}
-			row.fill(len(rows), Card{Requirements: UnknownRequirements(), Findings: []Finding{finding}})
+			row := serviceRow{Name: r.Name, Repository: r.Name, Absent: true}
+			row.fill(len(rows), Card{Requirements: UnknownRequirements()})
 			rows = append(rows, row)
 		}
 	}
@@ -103,23 +100,6 @@ func (d *Dashboard) serviceRows() []serviceRow {
 		return cmp.Or(cmp.Compare(b.Fails, a.Fails), cmp.Compare(b.Waived, a.Waived), cmp.Compare(b.Unknown, a.Unknown))
 	})
 	return rows
-}
-
-// absence says why a repository has no services.
-func (r Repository) absence() (string, Finding) {
-	label, f := "no contract", Finding{State: standard.NotKnown, Cause: NotActed,
-		Message: "the repository has no service contract", Fix: "Run evctl init --contracts, or write a contract.yaml for each service."}
-	switch state, lacksEvctl := r.lacksEvctl(); {
-	case lacksEvctl:
-		label, f.Message, f.Fix = state.label, "the repository has no evctl.yaml", state.fix
-	case r.Unjudged != "":
-		label, f.Message, f.Fix = "not checked", r.Unjudged, "Correct the error and run evctl report again."
-		f.Cause = cmp.Or(r.Cause, Unreadable)
-	case r.From != "" && slices.ContainsFunc(r.Families, func(f report.Family) bool { return f.Name == "rfc" && f.State != report.NotConfigured }):
-		label, f.Message, f.Fix = "no verdicts", "the stored report lists no service", "Run evctl report on the repository."
-		f.Cause = ""
-	}
-	return label, f
 }
 
 // fill adds the findings and the cells that link to them. id is unique to the row.
@@ -145,7 +125,7 @@ func (row *serviceRow) fill(id int, card Card) {
 		row.Findings = append(row.Findings, shown)
 	}
 	for _, r := range card.Requirements {
-		c := requirementCell{Requirement: r, Text: string(r.State), Tone: toneOf(r.State), Anchor: anchors[r.Number]}
+		c := requirementCell{Requirement: r, Title: titles[r.Number], Text: string(r.State), Tone: toneOf(r.State), Anchor: anchors[r.Number]}
 		switch {
 		case r.State == standard.Fails && r.Waived:
 			c.Text, c.Tone = "fails, waived", note
@@ -156,15 +136,12 @@ func (row *serviceRow) fill(id int, card Card) {
 			c.Anchor = or(c.Anchor, anchors[0])
 			cause := cmp.Or(causes[r.Number], causes[0])
 			c.Text, c.Tone = label(r.State, cause)
-			switch row.Unknown++; cause {
-			case NotActed:
-				row.NotActed++
-			case Unreadable:
-				row.Unreadable++
+			row.Unknown++
+			if cause == Unreadable {
 				c.Tone += " unread"
 			}
 		case r.Basis != "":
-			c.Text += ", " + requirement.Basis(r.Basis, r.Proven)
+			c.Text += ", " + requirement.Basis(r.Basis, r.Proven) + requirement.AnalyzerNote(r.Analyzer)
 		}
 		row.Cells = append(row.Cells, c)
 	}
@@ -187,11 +164,6 @@ type operationCounts struct{ Total, Comply, Fail, Unclassified int }
 
 func (c operationCounts) plus(o operationCounts) operationCounts {
 	return operationCounts{c.Total + o.Total, c.Comply + o.Comply, c.Fail + o.Fail, c.Unclassified + o.Unclassified}
-}
-
-// Bars returns the shares that comply, fail and are not known.
-func (c operationCounts) Bars() []span {
-	return stack(c.Total, column{Count: c.Comply, Tone: good}, column{Count: c.Fail, Tone: bad}, column{Count: c.Unknown(), Tone: mute})
 }
 
 // Unknown returns how many operations neither comply nor fail.

@@ -1,8 +1,6 @@
 package dashboard
 
 import (
-	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -70,56 +68,6 @@ func TestTheMostUrgentStandsFirst(t *testing.T) {
 	}
 }
 
-func counts(c chart) (out []int) {
-	for _, col := range c.Columns {
-		out = append(out, col.Count)
-	}
-	return out
-}
-
-func TestCharts(t *testing.T) {
-	day := Day("2026-12-31")
-	var rows []exceptionRow
-	for _, e := range []Exception{
-		{Decision: "approved", Expires: "2026-12-30", Filed: "2026-12-01", Took: took(0)}, {Decision: "approved", Expires: "2026-12-31", Filed: "2026-11-30", Took: took(5)},
-		{Decision: "approved", Expires: "2027-01-01", Filed: "2026-10-02", Took: took(6)}, {Decision: "approved", Expires: "2027-08-31", Filed: "2026-07-04", Took: took(10)},
-		{Decision: "approved", Expires: "2027-09-01", Filed: "2026-07-03", Took: took(11)}, {Decision: "pending", Filed: "2026-12-31", Took: took(40)}, {Decision: "denied", Filed: "2020-01-01"},
-	} {
-		rows = append(rows, e.row(day))
-	}
-	for _, c := range []struct {
-		chart chart
-		want  []int
-	}{
-		{expiryChart(rows, day), []int{1, 1, 1, 0, 0, 0, 0, 0, 0, 1, 1}}, // over, December to August, later
-		{decisionChart(rows), []int{1, 0, 0, 0, 0, 1, 2, 1}},
-		{ageChart(rows), []int{2, 2, 1, 1}},
-	} {
-		if got := counts(c.chart); !slices.Equal(got, c.want) {
-			t.Errorf("%s: got %v, want %v", c.chart.Title, got, c.want)
-		}
-	}
-	for i, b := range expiryChart(rows, day).Bars() {
-		if drawn := b.Height > 0; drawn != (counts(expiryChart(rows, day))[i] > 0) || b.Y+b.Height != chartHeight {
-			t.Errorf("bar %d is %+v", i, b)
-		}
-	}
-	tall := chart{Columns: []column{{Count: 1}, {Count: 1_000_000}}}.Bars()
-	if tall[0].Height != 1 || tall[1].Height != chartHeight {
-		t.Errorf("got %+v, want nothing to vanish and nothing to overflow", tall)
-	}
-}
-
-func TestStacksFillTheirWidth(t *testing.T) {
-	spans := stack(7, column{"", 3, good}, column{"", 0, bad}, column{"", 4, warn})
-	if len(spans) != 2 || spans[0].X != 0 || spans[1].X != spans[0].Width || spans[1].X+spans[1].Width != 1000 {
-		t.Errorf("got %+v", spans)
-	}
-	if stack(0, column{"", 0, good}) != nil {
-		t.Error("want nothing for nothing")
-	}
-}
-
 func goalOf(t *testing.T, d Dashboard, id string) goal {
 	t.Helper()
 	joined := Join("evctl", "2026-11-30", d)
@@ -176,18 +124,6 @@ func TestGoals(t *testing.T) {
 		if g := goalOf(t, c.d, c.id); g.State != c.state || !strings.Contains(g.Detail, c.detail) {
 			t.Errorf("%s of %+v: got %s (%s), want %s (…%s…)", c.id, c.d, g.State, g.Detail, c.state, c.detail)
 		}
-	}
-}
-
-func TestTheOldestDebtIsListed(t *testing.T) {
-	var d Dashboard
-	for i := range maxDebt + 3 {
-		d.Debt = append(d.Debt, Debt{ID: fmt.Sprintf("%012x", i), Since: DayOf(Day("2026-11-30").Time().AddDate(0, 0, -i))})
-	}
-	d = Join("evctl", "2026-11-30", d)
-	entries, more := d.oldestDebt()
-	if len(entries) != maxDebt || more != 3 || entries[0].Age != maxDebt+2 || entries[maxDebt-1].Age != 3 {
-		t.Errorf("got %d, %d more, from %+v to %+v", len(entries), more, entries[0], entries[len(entries)-1])
 	}
 }
 

@@ -63,25 +63,17 @@ func (d *Dashboard) point() Point {
 	return Point{d.Day, len(d.Services), sum.Total, sum.Comply, sum.Fail, len(d.unchecked()) > 0}
 }
 
-type trendRow struct {
-	Day        Day
-	Services   int
-	Incomplete bool
-	operationCounts
-}
-
 const maxTrendRows = 6
 
 // trendRows returns evenly chosen points, from the first to the dashboard's own.
-func (d *Dashboard) trendRows() (rows []trendRow) {
+func (d *Dashboard) trendRows() (rows []Point) {
 	if len(d.Trend) == 0 {
 		return nil
 	}
 	points := append(slices.Clip(d.Trend), d.point())
 	n := min(len(points), maxTrendRows)
 	for i := range n {
-		p := points[i*(len(points)-1)/(n-1)]
-		rows = append(rows, trendRow{p.Day, p.Services, p.Incomplete, operationCounts{Total: p.Operations, Comply: p.Comply, Fail: p.Fail}})
+		rows = append(rows, points[i*(len(points)-1)/(n-1)])
 	}
 	return rows
 }

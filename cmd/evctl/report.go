@@ -27,9 +27,9 @@ func newReport(a *app) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "report [REPO|RUN.json]…",
 		Short: "Write a dashboard of exceptions, known debt, conformance and schemas",
-		Long: `Write a dashboard for one or more repositories: the standard's success metrics;
-services by the seven requirements, with findings and fixes; exceptions; baseline
-findings; and schemas. The HTML output is one self-contained file.
+		Long: `Write a dashboard for one or more repositories: open findings, waivers, topics with
+their consumers, and services by the standard's seven requirements. The HTML output
+is one self-contained file. The Markdown output is a summary for a chat message.
 
 Each argument is a repository directory, which is checked in full, or a file
 written by evctl check -f json or evctl report -f json. The default is the current

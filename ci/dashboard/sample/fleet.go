@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/adoption"
 	"github.com/evctl/evctl/ci/internal/requirement"
@@ -25,9 +26,12 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 	var d dashboard.Dashboard
 	for i := range services {
 		name := fmt.Sprintf("acme/service-%02d", i)
-		d.Repositories = append(d.Repositories, dashboard.Repository{Name: name, Commit: strings.Repeat(fmt.Sprintf("%02x", i), 20),
+		d.Repositories = append(d.Repositories, dashboard.Repository{Name: name, Owner: owner(i), Gate: "on", Commit: strings.Repeat(fmt.Sprintf("%02x", i), 20),
 			Families: []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "rfc", State: report.LookedAt}, {Name: "lint", State: report.NotConfigured}},
-			Summary:  report.Summary{Error: i % 3, Warning: i % 5}})
+			Summary:  report.Summary{Error: 1 + i%3}})
+		d.Findings = append(d.Findings, dashboard.FindingGroup{Repository: name, Rule: "compat/field-removed", Kind: dashboard.BreakFinding,
+			Severity: evctl.Error, Count: 1 + i%3, Consumers: []string{"billing"}, Fix: "Restore the field.",
+			Listed: []dashboard.ListedFinding{{Message: "currency was removed", Location: "schemas/paid.json:4:3"}}})
 		s := dashboard.Service{Repository: name, Name: fmt.Sprintf("service-%02d", i), Owner: owner(i), Money: &dashboard.Coverage{Total: 1}, Mutating: &dashboard.Coverage{Total: 2, Due: "2027-09-30"}}
 		for c := range 24 {
 			state := outcomes[(i*7+c*c)%len(outcomes)]

@@ -1,0 +1,43 @@
+package dashboard
+
+import "github.com/evctl/evctl"
+
+// A FindingGroup holds a repository's errors or warnings with one rule, severity and waiver.
+type FindingGroup struct {
+	Repository string         `json:"repository"`
+	Rule       string         `json:"rule"`
+	Kind       FindingKind    `json:"kind"`
+	Severity   evctl.Severity `json:"severity"`
+	Waiver     string         `json:"waiver,omitempty"`   // exception, accepted, ignore or baseline; empty for open findings
+	WaivedBy   string         `json:"waivedBy,omitempty"` // the id of the exception or the accepted break
+	Count      int            `json:"count"`
+	Consumers  []string       `json:"consumers,omitempty"` // the services that the findings break
+	Fix        string         `json:"fix,omitempty"`
+	// Listed has the first findings. Count also includes those that were left out.
+	Listed []ListedFinding `json:"listed"`
+}
+
+// A FindingKind classifies rules by the harm that they report.
+type FindingKind string
+
+// The kinds of findings.
+const (
+	BreakFinding     FindingKind = "break"      // an incompatible schema
+	DualWriteFinding FindingKind = "dual-write" // state and its event are not written atomically
+	StandardFinding  FindingKind = "standard"   // a clause of the standard
+	OtherFinding     FindingKind = "other"
+)
+
+// A ListedFinding is one finding of a [FindingGroup].
+type ListedFinding struct {
+	Subject  string `json:"subject,omitempty"`
+	Message  string `json:"message"`
+	Location string `json:"location,omitempty"` // file:line:column
+	URL      string `json:"url,omitempty"`      // of the location
+}
+
+// An Authorship says who last changed a line, and when.
+type Authorship struct {
+	Author string `json:"author"`
+	Day    Day    `json:"day"`
+}

@@ -1,0 +1,88 @@
+package dashboard_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/dashboard/sample"
+	"github.com/evctl/evctl/ci/report"
+)
+
+func summaryOf(t *testing.T, d dashboard.Dashboard) string {
+	t.Helper()
+	var b strings.Builder
+	if err := dashboard.Markdown(&b, &d); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func wantMatches(t *testing.T, text string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		if !regexp.MustCompile(pattern).MatchString(text) {
+			t.Errorf("no match for %s", pattern)
+		}
+	}
+}
+
+func TestTheWorstRepositoryIsFirst(t *testing.T) {
+	checked := []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "lint", State: report.Cached}}
+	got := summaryOf(t, dashboard.Dashboard{
+		Repositories: []dashboard.Repository{
+			{Name: "waived", Gate: "on", Families: checked},
+			{Name: "stored", Families: checked, Summary: report.Summary{Error: 90}},
+			{Name: "shop", Owner: "sales", Gate: "off", Assumed: true, Families: checked[:1]},
+		},
+		Findings: []dashboard.FindingGroup{
+			{Repository: "waived", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 5, Waiver: "accepted"},
+			{Repository: "shop", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 2, Rule: "compat/field-removed", Consumers: []string{"mail"}},
+		},
+	})
+	want := `
+| shop (assumed) | sales | off | 2 | not checked | 0 | – | mail | Revert or accept compat/field-removed |
+| stored | – | – | not known | not known | 90 | – | – | Run evctl check --all |
+| waived | – | on | 0 | 0 | 0 | – | – | – |
+`
+	if !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant the rows%s", got, want)
+	}
+}
+
+func TestTheSummaryFitsAChatMessage(t *testing.T) {
+	summary := summaryOf(t, sample.Fleet(40, 500))
+	if len(summary) > 4000 {
+		t.Errorf("%d bytes, want at most 4,000", len(summary))
+	}
+	wantMatches(t, summary, `exception EX-\S+ \| expired`, `\d+ more rows are on the HTML page`)
+}
+
+func TestThePageSaysWhatItLeavesOut(t *testing.T) {
+	d := sample.Fleet(2, 0)
+	d.Findings[0].Count = 10_000
+	d.Repositories[0].Exemptions = slices.Repeat([]report.Exemption{{Kind: report.ByIgnore}}, 10_000)
+	page := pageOf(t, d)
+	wantMatches(t, page, "9999 more findings are left out", "10000 ignore comments", "9950 more are left out")
+	if len(page) > 100_000 {
+		t.Errorf("%d bytes, want at most 100,000", len(page))
+	}
+}
+
+func TestOnlySectionsWithContentAreShown(t *testing.T) {
+	for want, d := range map[string]dashboard.Dashboard{
+		"repositories topics standard exceptions findings sources": sample.Fleet(3, 20),
+		"repositories sources": {Repositories: []dashboard.Repository{{Name: "shop"}}},
+	} {
+		var sections []string
+		for _, match := range regexp.MustCompile(`<section id="(\w+)"`).FindAllStringSubmatch(pageOf(t, d), -1) {
+			sections = append(sections, match[1])
+		}
+		if got := strings.Join(sections, " "); got != want {
+			t.Errorf("got the sections %s, want %s", got, want)
+		}
+	}
+}
