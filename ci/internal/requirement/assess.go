@@ -207,6 +207,7 @@ func statusOf(v *verdict.Verdict) Status {
 // Rank orders statuses: the worse one has the lower rank.
 func (s Status) Rank() int {
 	return slices.Index([]bool{
+		s.Verdict != nil && s.Verdict.Outcome == verdict.Fail, // before an absence, which fails no check
 		s.State == standard.Fails && !s.Waived, s.State == standard.Fails,
 		s.State == standard.NotKnown && !s.Unproven, s.State == standard.NotKnown,
 		s.Evidence == verdict.Declared, s.Analyzer, s.Evidence == verdict.Read, s.State == standard.Holds, true,
