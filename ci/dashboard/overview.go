@@ -8,7 +8,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/report"
-	textfmt "github.com/evctl/evctl/internal/text"
 )
 
 // A repositoryRow says what is broken in a repository, what was let through, and whom both hit.
@@ -153,8 +152,8 @@ func (f figure) step(verb string) nextStep {
 	g := slices.MaxFunc(f.Groups, func(a, b FindingGroup) int { return cmp.Compare(a.Count, b.Count) })
 	step := nextStep{Action: verb + " " + g.Rule, Anchor: f.Anchor}
 	if len(g.Listed) > 0 {
-		location := g.Listed[0].Location
-		step.Location = location[strings.LastIndex(location, "/")+1:]
+		parts := strings.Split(g.Listed[0].Location, "/")
+		step.Location = strings.Join(parts[max(0, len(parts)-2):], "/") // the file and its folder fit the cell
 	}
 	return step
 }
@@ -178,7 +177,10 @@ func (p page) Headline() string {
 		noun = "other error"
 	}
 	counts := commaList(gap(breaks, "break", "breaks"), gap(dualWrites, "dual write", "dual writes"), gap(others, noun, noun+"s"))
-	return fmt.Sprintf("%s in %d of %s", counts, failing, textfmt.Count(len(p.Overview), "repository", "repositories"))
+	if len(p.Overview) == 1 {
+		return counts
+	}
+	return fmt.Sprintf("%s in %d of %d repositories", counts, failing, len(p.Overview))
 }
 
 // A notice is a limit of the first screen's figures, with its remedy.

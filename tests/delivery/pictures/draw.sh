@@ -82,7 +82,8 @@ add_service() { # NAME RULE EXCEPTION-ID REASON FILED DECISION
 		exceptions:
 		  - {id: $3, rules: [rfc/$2], match: {service: $1}, owner: "@$1", reason: "$4", filed_at: $5, $6}
 	YAML
-	printf '/%s @platform\n' evctl.exceptions.yaml evctl.accepted/ evctl.yaml >CODEOWNERS
+	printf '/%s @platform\n' evctl.exceptions.yaml evctl.accepted/ evctl.yaml .gitlab-ci.yml >CODEOWNERS
+	echo 'evctl: {script: [evctl check]}' >.gitlab-ci.yml
 	commit_all
 }
 
@@ -96,9 +97,16 @@ draw_dashboard() {
 		"$approved, decided_at: 2026-10-20, expires_at: 2026-11-30"
 	add_service shipping con-002 EX-2026-004 "the consumer is being rewritten" 2026-12-01 "decision: pending"
 
+	# The shop has no CI job, and has merged the pull request of the other picture.
+	cd "$work/shop"
+	echo '* @shop' >CODEOWNERS
+	git switch -q main
+	git add -A
+	git commit -q -m "Remove the currency"
+
 	cd "$work"
-	"$evctl" report --as-of 2026-12-14 -o dashboard.html orders billing payouts shipping
-	screenshot dashboard 1100,634
+	"$evctl" report --as-of 2026-12-14 -o dashboard.html orders billing payouts shipping shop
+	screenshot dashboard 1200,570
 }
 
 draw_pull_request

@@ -60,6 +60,7 @@ func scriptParams() testscript.Params {
 			"call":      call,
 			"escapes":   escapes,
 			"keep":      keep,
+			"page":      pageText,
 			"container": container,
 		},
 	}

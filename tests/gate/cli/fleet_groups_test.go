@@ -190,8 +190,7 @@ func TestFleetKnowsConsumerGroups(t *testing.T) {
 	comment := w.run(1, check, `break of OrderPaid may also hit readers of orders.events that .*img.*"live", "modern", "stopped" \(as of 2`)
 	w.lacks(comment, "billing-v2|elsewhere|[^\\\\`]<img|(?m:^::error)|\x1b")
 	w.lacks(w.run(1, "evctl -C change check --only compat", `"stopped"`), "(?m:^::error)|\x1b")
-	w.lacks(w.run(0, page, `orders.events</title><desc[^>]*>[^<]*Not declared: [^<]*stopped`, `other.events</title><desc[^>]*>[^<]*elsewhere`), "<img src=x|\x1b")
-	w.run(0, "cat platform/reports/README.md", `read by \|\n.*\n\| orders.events \| .*"stopped"`)
+	w.lacks(w.run(0, page, `orders.events</code>.*stopped \(not declared`, `other.events</code>.*elsewhere`), "<img src=x|\x1b")
 	w.run(0, "evctl report platform/reports/fleet.json -f json", `"name": "stopped"`)
 	w.lacks(w.run(0, "evctl -C orders check --all --only compat"), "stopped")
 

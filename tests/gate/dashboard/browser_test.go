@@ -146,12 +146,12 @@ func click(t *testing.T, ctx context.Context, selector string) {
 	}
 }
 
-const shown = `Array.from(document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li")).filter((row) => row.checkVisibility()).length`
+const shown = `Array.from(document.querySelectorAll("tbody > tr, .rows > li:not(td li)")).filter((row) => row.checkVisibility()).length`
 
 func TestFilter(t *testing.T) {
 	ctx, _ := open(t, render(t, sample.Fleet(40, 500)))
 	all := ask[int](t, ctx, shown)
-	if all < 700 {
+	if all < 600 {
 		t.Fatalf("%d rows are visible, want those of 40 services and 500 exceptions", all)
 	}
 	write(t, ctx, "TEAM-LEDGER expired")
@@ -160,7 +160,7 @@ func TestFilter(t *testing.T) {
 	if some == 0 || some >= all || wrong > 0 {
 		t.Errorf("%d of %d rows stay, %d of them without the word", some, all, wrong)
 	}
-	rows := ask[int](t, ctx, `document.querySelectorAll("table[data-rows] > tbody > tr, .flows > li").length`)
+	rows := ask[int](t, ctx, `document.querySelectorAll("tbody > tr, .rows > li:not(td li)").length`)
 	announced := ask[string](t, ctx, `document.querySelector("[aria-live]").textContent`)
 	if want := fmt.Sprintf("%d of %d rows", some, rows); announced != want {
 		t.Errorf("announced %q, want %q", announced, want)
@@ -213,6 +213,7 @@ func TestThemes(t *testing.T) {
 // themes, on whatever lies behind.
 func TestContrast(t *testing.T) {
 	ctx, _ := open(t, render(t, sample.Fleet(8, 60)))
+	ask[bool](t, ctx, unfold)
 	for _, scheme := range []string{"light", "dark"} {
 		if err := chromedp.Run(ctx, emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}})); err != nil {
 			t.Fatal(err)
@@ -239,18 +240,21 @@ const contrast = `(() => {
   return Array.from(faint);
 })()`
 
-// A narrow window scrolls regions, not the page.
+const unfold = `document.querySelectorAll("section > details").forEach((details) => { details.open = true }), true`
+
+// Nothing scrolls sideways, and the worst repository is on the first screen.
 func TestNarrowWindow(t *testing.T) {
 	ctx, _ := open(t, render(t, sample.Fleet(40, 100)))
-	for _, width := range []int64{400, 1280} {
+	ask[bool](t, ctx, unfold)
+	for _, width := range []int64{400, 800, 1080, 1280} {
 		if err := chromedp.Run(ctx, chromedp.EmulateViewport(width, 800)); err != nil {
 			t.Fatal(err)
 		}
 		if got := ask[int64](t, ctx, `document.documentElement.scrollWidth`); got > width {
 			t.Errorf("%d pixels are needed of %d", got, width)
 		}
-		if end := ask[float64](t, ctx, `document.querySelector(".panels").getBoundingClientRect().bottom`); end > 800 {
-			t.Errorf("at a width of %d, the panels end below the first screen, at %.0f", width, end)
+		if end := ask[float64](t, ctx, `document.querySelector(".overview tbody tr").getBoundingClientRect().bottom`); end > 800 {
+			t.Errorf("at a width of %d, the first row ends below the first screen, at %.0f", width, end)
 		}
 	}
 }
@@ -269,7 +273,7 @@ func TestHostileTextStaysText(t *testing.T) {
 	if n := ask[int](t, ctx, `document.querySelectorAll("img, body script ~ script, a[href^=javascript]").length`); n > 0 {
 		t.Errorf("%d elements came from text", n)
 	}
-	if text := ask[string](t, ctx, `document.querySelector("#repositories tbody th").textContent`); text != evil {
+	if text := ask[string](t, ctx, `document.querySelector("#repositories tbody th").firstChild.textContent.trim()`); text != evil {
 		t.Errorf("the name is shown as %q", text)
 	}
 }
@@ -333,8 +337,8 @@ func TestAccessibilityTree(t *testing.T) {
 			t.Errorf("%d of role %s, want %d", roles[role], role, want)
 		}
 	}
-	if roles["table"] < 12 || roles["image"] != 8 || roles["rowheader"] < 30 {
-		t.Errorf("got %v, want a table beside each of four charts, pictures of four topics, and rows with headings", roles)
+	if roles["table"] != 4 || roles["rowheader"] < 30 {
+		t.Errorf("got %v, want four unfolded tables, and rows with headings", roles)
 	}
 	if n := ask[int](t, ctx, `(() => { let last = 0, bad = 0; for (const h of document.querySelectorAll("h1, h2, h3")) { const level = Number(h.tagName[1]); if (level > last + 1) bad++; last = level; } return bad })()`); n > 0 {
 		t.Errorf("%d headings skip a level", n)
