@@ -6,10 +6,12 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/adoption"
 	"github.com/evctl/evctl/ci/internal/registries"
+	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/platform"
 )
 
@@ -35,10 +37,33 @@ func (s *source) adoption(ctx context.Context) string {
 	return adoption.Lost
 }
 
-// configureOrDefault is configure, except that a repository without evctl needs nothing to check.
-func (s *source) configureOrDefault(dir string) error {
+// assume writes the configuration and the contracts of evctl init into the fleet's temporary clone.
+func (s *source) assume(ctx context.Context) error {
+	survey, err := adopt.Look(ctx, s.repo.Root())
+	if err != nil {
+		return err
+	}
+	survey.Today = s.Now
+	plan := survey.Plan("main")
+	isJobOrHook := func(f adopt.File) bool {
+		_, err := service.Parse(f.Path, []byte(f.Text))
+		return err != nil && f.Path != "evctl.yaml"
+	}
+	s.assumed, err = survey.Write(adopt.Plan{Files: slices.DeleteFunc(plan.Files, isJobOrHook)})
+	return err
+}
+
+// configureOrAssume is configure, except that a repository without evctl gets assumed files, and needs nothing to check.
+func (s *source) configureOrAssume(ctx context.Context, dir string) error {
+	if !s.lacksEvctl() {
+		return s.configure(dir)
+	}
+	if err := s.assume(ctx); err != nil {
+		s.notes = append(s.notes, fmt.Sprintf("cannot assume the files of evctl init: %v", err))
+	}
 	err := s.configure(dir)
-	if s.lacksEvctl() && errors.Is(err, config.ErrNothing) {
+	s.policy = &dashboard.Policy{} // the team has chosen none
+	if errors.Is(err, config.ErrNothing) {
 		return nil
 	}
 	return err

@@ -38,6 +38,7 @@ func (s *source) consumers(ctx context.Context) error {
 		entry := dashboard.Consumer{
 			Repository: s.name, Service: c.Service, Owner: c.Owner, Topic: c.Topic, Group: c.Group,
 			Subject: c.Subject, EventType: c.EventType, Versions: c.Versions, Reads: c.Reads, Replays: c.Replays, Derived: c.Listed || joined,
+			Assumed: slices.Contains(s.assumed, c.Position.File),
 		}
 		if c.Window.Set {
 			entry.ReplayWindow = c.Window.String()
@@ -99,7 +100,11 @@ func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error
 		}
 	}
 	for i, c := range d.Consumers {
-		d.Consumers[i].Mismatches = noteMismatches(d, c, matches[i])
+		if c.Assumed {
+			d.Consumers[i].Derived = true // no team has declared the entry, so it must stop no producer
+		} else {
+			d.Consumers[i].Mismatches = noteMismatches(d, c, matches[i])
+		}
 		if c.Subject != "" {
 			nameSubject(&d.Consumers[i], matches[i])
 			continue

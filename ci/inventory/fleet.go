@@ -101,7 +101,7 @@ func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, f
 	for i, m := range members {
 		clone := filepath.Join(folder, strconv.Itoa(i), path.Base(m.Name))
 		if err := git.Clone(ctx, o.path("."), m.Address, clone); err != nil {
-			unread = append(unread, dashboard.Repository{Name: m.Name, Families: []report.Family{}, Unjudged: err.Error(), ConsumersUnread: true})
+			unread = append(unread, dashboard.Repository{Name: m.Name, Owner: m.Owner, Families: []report.Family{}, Unjudged: err.Error(), ConsumersUnread: true})
 			failure = errors.Join(failure, fmt.Errorf("%s: %w", m.Name, err))
 			continue
 		}

@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"context"
+	"path"
 	"strings"
 
 	"github.com/evctl/evctl/ci/codeowners"
@@ -16,6 +17,19 @@ func (s *source) serviceOwner(declared, file string) string {
 	}
 	owners, _ := codeowners.Load(s.files) // subjects reports the error
 	return cmp.Or(strings.Join(owners.Of(file), " "), s.project.Owner, declared)
+}
+
+// repositoryOwner returns the owner in fleet.yaml, or else the owners of the services, or else the code owners of the project's folder.
+func (s *source) repositoryOwner() string {
+	var ofServices []string
+	for _, service := range s.out.Services {
+		if isOwner(service.Owner) {
+			ofServices = append(ofServices, service.Owner)
+		}
+	}
+	owners, _ := codeowners.Load(s.files) // subjects reports the error
+	ofFolder := owners.Of(path.Join(s.project.Folder, "any-file"))
+	return cmp.Or(s.project.Owner, strings.Join(distinct(ofServices), " "), strings.Join(ofFolder, " "))
 }
 
 // owners gives the owner in fleet.yaml to the subjects and the debt that have none, and each consumer that of its service.

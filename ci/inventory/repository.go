@@ -40,6 +40,7 @@ type source struct {
 	commit     string            // HEAD; empty before the first commit
 	origin     string            // the address of the remote
 	fixes      map[string]string // by rule id
+	assumed    []string          // the files that assume has written
 	report     report.Report
 	notes      []string
 	out        dashboard.Dashboard
@@ -64,7 +65,8 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		return unjudged(dir, err), err, nil
 	}
 	defer repo.Close()
-	s := &source{Options: o, group: g, repo: repo, name: nameOf(repo.Origin(ctx), repo.Root()), files: confined.Dir(repo.Root())}
+	s := &source{Options: o, group: g, repo: repo, origin: repo.Origin(ctx), files: confined.Dir(repo.Root()), fixes: map[string]string{}}
+	s.name = nameOf(s.origin, repo.Root())
 	if o.fleet != nil {
 		s.project = o.fleet.projects[dir]
 		s.name = s.project.Name
@@ -84,9 +86,10 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	}
 	adoption := s.adoption(ctx)
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
-	entry.Adoption = adoption
+	entry.Adoption, entry.Assumed = adoption, len(s.assumed) > 0
+	entry.Owner, entry.Gate = s.repositoryOwner(), s.gate()
 	entry.Differs = s.looserSettings(ctx)
-	entry.Exemptions = s.report.Exemptions
+	entry.Exemptions, entry.Authors = s.report.Exemptions, s.exemptionAuthors(ctx)
 	s.addCodeOwners(&entry)
 	entry.ConsumersUnread = !s.knowsConsumers
 	if failure != nil {
@@ -96,6 +99,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 		}
 	}
 	s.out.Repositories = []dashboard.Repository{entry}
+	s.out.Findings = s.findingGroups()
 	if failure != nil && s.lacksEvctl() { // no team has asked for this check, so it fails no job
 		delete(s.fleet.producers, s.name)
 		failure = nil
@@ -118,7 +122,7 @@ func unjudged(dir string, err error) dashboard.Dashboard {
 // judge runs the gate on everything. HEAD counts as published: a dashboard
 // shows a state, not a change.
 func (s *source) judge(ctx context.Context, dir string) (err error) {
-	if err = s.configureOrDefault(dir); err != nil {
+	if err = s.configureOrAssume(ctx, dir); err != nil {
 		return err
 	}
 	if s.fleet != nil {

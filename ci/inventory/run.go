@@ -141,6 +141,9 @@ func checkDashboard(doc *jsondoc.Document, d *dashboard.Dashboard) error {
 			found = &jsondoc.Error{Position: doc.PositionOf(pointer + "/decision"), Message: fmt.Sprintf("unknown decision %q, want pending, approved or denied", e.Decision)}
 		}
 	}
+	for i, g := range d.Findings {
+		check(fmt.Sprintf("/findingGroups/%d", i), g.Repository)
+	}
 	for i, e := range d.Debt {
 		check(fmt.Sprintf("/debt/%d", i), e.Repository, e.Since)
 	}
@@ -225,6 +228,8 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 		d.Exceptions = append(d.Exceptions, *known[id])
 	}
 	d.Services = fromFindings(name, r.Findings)
+	stored := source{name: name, report: r, fixes: map[string]string{}}
+	d.Findings = stored.findingGroups()
 	return d, nil
 }
 

@@ -28,8 +28,10 @@ func (s *source) card(of contracts.Service) (card dashboard.Card) {
 		}
 	}
 	for i, status := range assessment.Requirements {
-		card.Requirements = append(card.Requirements, dashboard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Proven: status.Proven, Waived: status.Waived})
-		if status.State != standard.NotKnown {
+		card.Requirements = append(card.Requirements, dashboard.Requirement{Number: i + 1, State: status.State, Basis: string(status.Evidence), Proven: status.Proven, Waived: status.Waived, Analyzer: status.Analyzer})
+		hasFinding := slices.ContainsFunc(card.Findings, func(f dashboard.Finding) bool { return f.Requirement == i+1 })
+		failsByAbsence := status.State == standard.Fails && !hasFinding
+		if status.State != standard.NotKnown && !failsByAbsence {
 			continue
 		}
 		f, at := dashboard.Finding{Requirement: i + 1, State: status.State, Clause: status.Clause, Message: status.Next}, evctl.Position{}
@@ -101,8 +103,16 @@ func (s *source) locate(f dashboard.Finding, at evctl.Position, fallback string)
 	if at.File == "" {
 		at = evctl.Position{File: fallback}
 	}
-	f.Location, f.URL = at.String(), fileURL(s.origin, s.commit, at)
+	f.Location, f.URL = at.String(), s.link(at)
 	return f
+}
+
+// link returns the address of a position. An assumed file has none.
+func (s *source) link(at evctl.Position) string {
+	if slices.Contains(s.assumed, at.File) {
+		return ""
+	}
+	return fileURL(s.origin, s.commit, at)
 }
 
 // fileURL returns the address of a position on GitHub or GitLab, without the origin's

@@ -25,7 +25,6 @@ func (s *source) services(ctx context.Context) error {
 	if n := len(result.Invalid); n > 0 {
 		s.notes = append(s.notes, textfmt.Count(n, "error", "errors")+" in contracts or the files that they share")
 	}
-	s.origin, s.fixes = s.repo.Origin(ctx), map[string]string{}
 	s.unreadable(result)
 	adopted, _ := time.Parse(time.DateOnly, s.config.Org.Adopted)
 	for _, of := range result.Services {

@@ -90,6 +90,11 @@ func endWaivers(d *dashboard.Dashboard) {
 				unwaive(&d.Services[j], e)
 			}
 		}
+		for j, g := range d.Findings {
+			if g.Repository == e.Repository && g.WaivedBy == e.ID {
+				d.Findings[j].Waiver, d.Findings[j].WaivedBy = "", ""
+			}
+		}
 		d.Exceptions[i].Unwaived += e.Findings
 		d.Exceptions[i].Findings = 0
 	}
@@ -107,6 +112,11 @@ func unwaive(s *dashboard.Service, e dashboard.Exception) {
 		s.Verdicts[i].Outcome, s.Verdicts[i].WaivedBy = dashboard.Fail, ""
 		if n := requirement.NumberOf(v.Clause); n > 0 && n <= len(s.Requirements) {
 			s.Requirements[n-1] = dashboard.Requirement{Number: n, State: standard.Fails}
+		}
+		for _, f := range s.Findings { // a missing key fails further requirements
+			if n := f.Requirement; f.Clause == v.Clause && f.State == standard.Fails && n > 0 && n <= len(s.Requirements) {
+				s.Requirements[n-1].Waived = false
+			}
 		}
 	}
 }

@@ -70,6 +70,7 @@ func newFleetRun(a *app) *cobra.Command {
 and write the dashboard with its JSON. That JSON is also the list of consumers that
 producers read. The trend continues from the report that is in the directory.
 
+A repository without evctl is checked under the files that evctl init would write.
 A repository that cannot be read is shown as such, and keeps its last known consumers.
 If the brokers in fleet.yaml do not answer, the last known consumer groups stay.
 evctl then writes the reports, and exits with that error's exit code.`,

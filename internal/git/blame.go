@@ -2,6 +2,7 @@ package git
 
 import (
 	"context"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -38,4 +39,29 @@ func Times(ctx context.Context, r *Repo, commits []string) (map[string]time.Time
 		}
 	}
 	return times, nil
+}
+
+// A LineAuthor says who last changed a line, and when.
+type LineAuthor struct {
+	Name string
+	Time time.Time
+}
+
+// LineAuthors returns the authors of a file of the work tree, by line number. A line is left out
+// if it is not committed, or if a shallow clone lacks its history.
+func LineAuthors(ctx context.Context, r *Repo, file string) (map[int]LineAuthor, error) {
+	out, err := r.run(ctx, "blame", "--line-porcelain", "--no-textconv", "--ignore-revs-file=", "--", file)
+	if err != nil {
+		return nil, failure("blame "+file, err)
+	}
+	authors := map[int]LineAuthor{}
+	entry := regexp.MustCompile(`(?m)^([0-9a-f]+) \d+ .*\nauthor (.*)\n.*\nauthor-time (.*)$`)
+	for i, fields := range entry.FindAllStringSubmatch(string(out), -1) {
+		commit, name := fields[1], fields[2]
+		seconds, err := strconv.ParseInt(fields[3], 10, 64)
+		if err == nil && strings.Trim(commit, "0") != "" && !r.cutAt(commit) {
+			authors[i+1] = LineAuthor{Name: name, Time: time.Unix(seconds, 0).UTC()}
+		}
+	}
+	return authors, nil
 }

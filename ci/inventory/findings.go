@@ -1,0 +1,85 @@
+package inventory
+
+import (
+	"context"
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/internal/git"
+)
+
+// maxListed limits the findings that a group lists, so that the page and the JSON stay small.
+const maxListed = 50
+
+// findingGroups groups the errors and warnings of the check.
+func (s *source) findingGroups() (groups []dashboard.FindingGroup) {
+	type key struct {
+		rule, waiver, waivedBy string
+		severity               evctl.Severity
+	}
+	indexes := map[key]int{}
+	for _, f := range s.report.Findings {
+		if f.Severity < evctl.Warning {
+			continue
+		}
+		k := key{rule: f.Rule, severity: f.Severity}
+		k.waiver, k.waivedBy = waiverOf(f)
+		if _, seen := indexes[k]; !seen {
+			indexes[k] = len(groups)
+			groups = append(groups, dashboard.FindingGroup{
+				Repository: s.name, Rule: f.Rule, Kind: findingKind(f), Severity: f.Severity, Waiver: k.waiver, WaivedBy: k.waivedBy, Fix: s.fix(f.Rule),
+			})
+		}
+		g := &groups[indexes[k]]
+		g.Count++
+		g.Consumers = distinct(append(g.Consumers, f.Consumers...))
+		if len(g.Listed) < maxListed {
+			g.Listed = append(g.Listed, dashboard.ListedFinding{Subject: f.Subject, Message: f.Message, Location: f.Position.String(), URL: s.link(f.Position)})
+		}
+	}
+	return groups
+}
+
+func findingKind(f evctl.Finding) dashboard.FindingKind {
+	switch {
+	case finding.Family(f) == "compat" && f.Severity == evctl.Error:
+		return dashboard.BreakFinding
+	case slices.Contains([]string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}, f.Rule):
+		return dashboard.DualWriteFinding
+	case finding.Family(f) == "rfc":
+		return dashboard.StandardFinding
+	}
+	return dashboard.OtherFinding
+}
+
+func waiverOf(f evctl.Finding) (kind, id string) {
+	switch {
+	case f.Accepted != nil:
+		return "accepted", f.Accepted.ID
+	case f.Exception != nil && f.Exception.Waives:
+		return "exception", f.Exception.ID
+	case f.Ignored():
+		return "ignore", ""
+	case f.Baseline != nil:
+		return "baseline", ""
+	}
+	return "", ""
+}
+
+// exemptionAuthors returns the authorship of the exemptions by location, as far as git knows it.
+func (s *source) exemptionAuthors(ctx context.Context) map[string]dashboard.Authorship {
+	authors := map[string]dashboard.Authorship{}
+	byFile := map[string]map[int]git.LineAuthor{}
+	for _, e := range s.report.Exemptions {
+		at := e.Position
+		if _, isRead := byFile[at.File]; !isRead {
+			byFile[at.File], _ = git.LineAuthors(ctx, s.repo, at.File) // an untracked file has no authors
+		}
+		if author, ok := byFile[at.File][at.Line]; ok {
+			authors[at.String()] = dashboard.Authorship{Author: author.Name, Day: dashboard.DayOf(author.Time)}
+		}
+	}
+	return authors
+}

@@ -1,0 +1,31 @@
+package inventory
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/dashboard"
+)
+
+func TestFindingGroups(t *testing.T) {
+	open := evctl.Finding{Rule: "lint/dual-write", Severity: evctl.Error, Position: evctl.Position{File: "pay.go", Line: 4, Column: 2}}
+	waived := open
+	waived.Exception = &evctl.ExceptionState{ID: "EX-1", Waives: true}
+	s := source{name: "orders", fixes: map[string]string{}}
+	s.report.Findings = append(slices.Repeat([]evctl.Finding{open}, 10_000), waived, evctl.Finding{Rule: "lint/not-analysed", Severity: evctl.Info})
+
+	groups := s.findingGroups()
+	if len(groups) != 2 || groups[1].WaivedBy != "EX-1" {
+		t.Fatalf("got %+v, want an open and a waived group", groups)
+	}
+	if g := groups[0]; g.Kind != dashboard.DualWriteFinding || g.Count != 10_000 || len(g.Listed) != maxListed || g.Listed[0].Location != "pay.go:4:2" {
+		t.Errorf("got %+v", g)
+	}
+
+	expired := dashboard.Exception{Repository: "orders", ID: "EX-1", Expires: "2026-06-30", Findings: 1}
+	endWaivers(&dashboard.Dashboard{Day: "2026-07-01", Findings: groups, Exceptions: []dashboard.Exception{expired}})
+	if groups[1].Waiver != "" {
+		t.Errorf("an expired exception waives %+v", groups[1])
+	}
+}
