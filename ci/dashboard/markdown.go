@@ -80,7 +80,7 @@ func (p page) repositoryTable() markdownTable {
 			name += " (assumed)"
 		}
 		t.rows = append(t.rows, []string{name, r.Owner, r.Gate, count(r.Breaks), count(r.DualWrites), count(r.Errors),
-			r.WaiverCounts(), r.Hits, commaList(step.Action, step.Location)})
+			r.WaiverCounts(), commaList(r.Hits, r.MayHit()), commaList(step.Action, step.Location)})
 	}
 	return t
 }

@@ -17,7 +17,7 @@ type repositoryRow struct {
 	Breaks, DualWrites, Errors, Warnings figure
 	Waivers                              []waiverRow
 	Hits                                 string // the consumers that open or waived findings break
-	Readers                              string // the consumers of the repository's topics
+	Readers                              string // the other consumers that those findings may hit
 }
 
 // A figure counts a repository's open findings of one kind.
@@ -32,7 +32,7 @@ type figure struct {
 // repositoryRows lists the repositories, the worst first.
 func (p page) repositoryRows() (rows []repositoryRow) {
 	for i, r := range p.Repositories {
-		row := repositoryRow{Repository: r, Anchor: fmt.Sprintf("repository-%d", i), Readers: nameList(p.topicReaders(r.Name))}
+		row := repositoryRow{Repository: r, Anchor: fmt.Sprintf("repository-%d", i)}
 		groups := where(p.Findings, func(g FindingGroup) bool { return g.Repository == r.Name })
 		row.count(groups)
 		row.Waivers = p.waiverRows(r, groups)
@@ -47,10 +47,39 @@ func (p page) repositoryRows() (rows []repositoryRow) {
 			}
 		}
 		row.Hits = nameList(hits)
+		readers := p.brokenSubjectReaders(groups)
+		if row.Breaks.Count+row.DualWrites.Count > 0 {
+			readers = append(readers, p.topicReaders(r.Name)...)
+		}
+		row.Readers = nameList(where(readers, func(name string) bool { return !slices.Contains(hits, name) }))
 		rows = append(rows, row)
 	}
 	slices.SortStableFunc(rows, func(a, b repositoryRow) int { return slices.Compare(b.rank(), a.rank()) })
 	return rows
+}
+
+// brokenSubjectReaders returns the services, of any repository, that read a subject with a listed break.
+func (p page) brokenSubjectReaders(groups []FindingGroup) (names []string) {
+	broken := map[string]bool{}
+	for _, g := range where(groups, func(g FindingGroup) bool { return g.Kind == BreakFinding }) {
+		for _, f := range g.Listed {
+			broken[f.Subject] = true
+		}
+	}
+	for _, c := range p.Consumers {
+		if c.Subject != "" && broken[c.Subject] {
+			names = append(names, c.Service)
+		}
+	}
+	return names
+}
+
+// MayHit labels the readers, or returns "".
+func (r repositoryRow) MayHit() string {
+	if r.Readers == "" {
+		return ""
+	}
+	return "may hit " + r.Readers
 }
 
 // rank puts a failed check first, because that repository can hide anything.

@@ -38,15 +38,16 @@ func TestTheWorstRepositoryIsFirst(t *testing.T) {
 			{Name: "stored", Families: checked, Summary: report.Summary{Error: 90}},
 			{Name: "shop", Owner: "sales", Gate: "off", Assumed: true, Families: checked[:1]},
 		},
+		Consumers: []dashboard.Consumer{{Repository: "shop", Service: "cart", Subject: "paid"}},
 		Findings: []dashboard.FindingGroup{
-			{Repository: "waived", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 5, Waiver: "accepted"},
+			{Repository: "waived", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 5, Waiver: "accepted", Listed: []dashboard.ListedFinding{{Subject: "paid"}}},
 			{Repository: "shop", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 2, Rule: "compat/field-removed", Consumers: []string{"mail"}},
 		},
 	})
 	want := `
 | shop (assumed) | sales | off | 2 | not checked | 0 | – | mail | Revert or accept compat/field-removed |
 | stored | – | – | not known | not known | 90 | – | – | Run evctl check --all |
-| waived | – | on | 0 | 0 | 0 | – | – | – |
+| waived | – | on | 0 | 0 | 0 | – | may hit cart | – |
 `
 	if !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant the rows%s", got, want)
