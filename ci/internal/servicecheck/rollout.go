@@ -45,7 +45,7 @@ func (c checker) limitRollout(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	debt := match.NewIndex(byOperation(finding.Filter(old, match.IsFailure)))
+	debt := match.NewIndex(finding.ByOperation(finding.Filter(old, match.IsFailure)))
 	causes := c.codeFindings()
 	for i, v := range verdicts {
 		if _, has := debt.Take(open[i]); has {
@@ -70,21 +70,6 @@ func serviceNamed(services []contracts.Service, name string) (contracts.Service,
 		}
 	}
 	return contracts.Service{}, false
-}
-
-// byOperation repeats a finding that several operations share for each of them, as the verdicts do.
-func byOperation(found []evctl.Finding) (all []evctl.Finding) {
-	for _, f := range found {
-		all = append(all, f)
-		for _, operation := range f.SharedBy {
-			if operation != f.Path {
-				other := f
-				other.Path = operation
-				all = append(all, other)
-			}
-		}
-	}
-	return all
 }
 
 // addedContracts returns the first contracts of services and the organization's files that the change adds.

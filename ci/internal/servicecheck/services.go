@@ -66,6 +66,9 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 		return nil, err
 	}
 	out.Services = result.Services
+	if err := c.separateNewSharers(ctx, result); err != nil {
+		return nil, err
+	}
 	if err := c.limitRollout(ctx); err != nil {
 		return nil, err
 	}

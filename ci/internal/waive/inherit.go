@@ -56,7 +56,7 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	w.markWorsened(old)
 	w.markMismatches(old)
 
-	index := match.NewIndex(old).Beside(found)
+	index := match.NewIndex(finding.ByOperation(old)).Beside(found)
 	var inherited []inheritance
 	kept := make([]evctl.Finding, 0, len(found)) // never reallocated: inherited points into it
 	for _, f := range found {
@@ -70,7 +70,6 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 		}
 		switch {
 		case !onBase || !w.inheritable(f):
-			f.SharedBy = newSharers(f, old)
 			kept = append(kept, f)
 		case countsEverything && f.Rule == lintrules.Undecided.ID:
 			f.Severity = w.Policy.Config.Severity(f.Rule, evctl.Info)
@@ -84,21 +83,6 @@ func (w *Waiver) Inherit(ctx context.Context) error {
 	}
 	w.out.Findings = kept
 	return w.markInherited(ctx, inherited)
-}
-
-// newSharers returns the operations that share a finding, without those that fail on the base branch
-// too. A request for a new operation then covers no inherited ones.
-func newSharers(f evctl.Finding, old []evctl.Finding) []string {
-	isInherited := func(operation string) bool {
-		return slices.ContainsFunc(old, func(was evctl.Finding) bool {
-			sameFailure := was.Rule == f.Rule && was.Subject == f.Subject && was.Key == f.Key && was.Outcome == f.Outcome
-			return sameFailure && (was.Path == operation || slices.Contains(was.SharedBy, operation))
-		})
-	}
-	if len(f.SharedBy) == 0 || isInherited(f.Path) {
-		return f.SharedBy
-	}
-	return slices.DeleteFunc(slices.Clone(f.SharedBy), isInherited)
 }
 
 // inheritable reports whether a finding would pass if the base branch had it too.
