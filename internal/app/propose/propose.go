@@ -179,7 +179,8 @@ func (p *proposer) name(root string) string {
 func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 	module := p.moduleOf(root)
 	if _, done := p.code[module]; !done && module != "" {
-		r, err := lint.Run(ctx, lint.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module)), Messages: true})
+		// No fact depends on the costly proofs of transactions, so the proofs get the smallest budget.
+		r, err := lint.Run(ctx, lint.Options{Root: p.dir, Dir: filepath.Join(p.dir, filepath.FromSlash(module)), Messages: true, ProofSteps: 1})
 		p.code[module] = codefacts.Open(r.Facts)
 		switch file := path.Join(module, "go.mod"); {
 		case err != nil:
