@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path"
@@ -21,6 +22,7 @@ import (
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/output/escape"
 )
 
 // FleetOptions configure [RunFleet]. Dir is the platform group's repository.
@@ -30,6 +32,7 @@ type FleetOptions struct {
 	DownloadModules bool   // of Go code; without them, lint is incomplete
 
 	BrokerTimeout time.Duration // for reading all consumer groups; two minutes if zero
+	Progress      io.Writer     // gets a line before each clone and each check; may be nil
 }
 
 // A fleet is the state of one run over the clones.
@@ -37,6 +40,14 @@ type fleet struct {
 	projects  map[string]platform.Project // by their folder on disk
 	producers map[string]*config.Config   // of the repositories with schemas, by name
 	evidence  map[string]kept             // by project; see keptFile
+	progress  io.Writer                   // may be nil
+}
+
+// announce writes the line of progress for the repository at an index.
+func (f *fleet) announce(step, name string, index, total int) {
+	if f.progress != nil {
+		escape.Linef(f.progress, "%s %s (%d of %d)", step, name, index+1, total)
+	}
 }
 
 // RunFleet clones and checks the repositories in fleet.yaml, and writes the reports. A repository
@@ -53,7 +64,7 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 	}
 	o.ConfigFile = cmp.Or(o.ConfigFile, platform.PolicyFile)
 	o.Offline = true // a repository must not choose where the job's credentials go
-	o.fleet = &fleet{projects: map[string]platform.Project{}, producers: map[string]*config.Config{}}
+	o.fleet = &fleet{projects: map[string]platform.Project{}, producers: map[string]*config.Config{}, progress: o.Progress}
 	if o.fleet.evidence, err = readKept(o.path(o.Reports)); err != nil {
 		return nil, err
 	}
@@ -99,6 +110,7 @@ func RunFleet(ctx context.Context, o FleetOptions) (*dashboard.Dashboard, error)
 
 func (o FleetOptions) cloneAll(ctx context.Context, members []platform.Member, folder string) (clones []string, unread []dashboard.Repository, failure error) {
 	for i, m := range members {
+		o.fleet.announce("cloning", m.Name, i, len(members))
 		clone := filepath.Join(folder, strconv.Itoa(i), path.Base(m.Name))
 		if err := git.Clone(ctx, o.path("."), m.Address, clone); err != nil {
 			unread = append(unread, dashboard.Repository{Name: m.Name, Owner: m.Owner, Families: []report.Family{}, Unjudged: err.Error(), ConsumersUnread: true})

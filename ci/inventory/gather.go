@@ -58,22 +58,24 @@ func Gather(ctx context.Context, sources []string, o Options) (dashboard.Dashboa
 	var parts []dashboard.Dashboard
 	var failures []error
 	names := map[string]string{}
-	for _, source := range sources {
+	for i, source := range sources {
+		name := source
+		if o.fleet != nil {
+			name = o.fleet.projects[source].Name // the clone's folder is temporary
+			o.fleet.announce("checking", name, i, len(sources))
+		}
 		part, failure, err := gather(ctx, source, o, g)
 		if err != nil {
 			return dashboard.Dashboard{}, err
 		}
-		if o.fleet != nil {
-			source = o.fleet.projects[source].Name // the clone's folder is temporary
-		}
 		if failure != nil {
-			failures = append(failures, fmt.Errorf("%s: %w", source, failure))
+			failures = append(failures, fmt.Errorf("%s: %w", name, failure))
 		}
 		for _, r := range part.Repositories {
 			if before, twice := names[r.Name]; twice {
-				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s describe repository %s", before, source, r.Name), Hint: "name each repository once, and earlier reports with --earlier"}
+				return dashboard.Dashboard{}, &ci.UsageError{Err: fmt.Errorf("both %s and %s describe repository %s", before, name, r.Name), Hint: "name each repository once, and earlier reports with --earlier"}
 			}
-			names[r.Name] = source
+			names[r.Name] = name
 		}
 		parts = append(parts, part)
 	}

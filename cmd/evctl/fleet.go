@@ -78,9 +78,10 @@ evctl then writes the reports, and exits with that error's exit code.`,
 		Args:    takes(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.Options = inventory.Options{Dir: a.dir, ConfigFile: a.config, Now: time.Now(), Tool: tool(), Cache: cache(), Build: build()}
-			done := a.progress("checking the fleet")
+			if !a.quiet {
+				o.Progress = a.stderr
+			}
 			d, err := inventory.RunFleet(cmd.Context(), o)
-			done()
 			if d != nil {
 				escape.Linef(a.stdout, "wrote the reports of %s to %s", text.Count(len(d.Repositories), "repository", "repositories"), o.Reports)
 				for _, warning := range d.Group.Warnings {
