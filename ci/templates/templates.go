@@ -9,6 +9,8 @@ package templates
 import (
 	_ "embed"
 	"strings"
+
+	"github.com/evctl/evctl/internal/app/pin"
 )
 
 var (
@@ -20,8 +22,6 @@ var (
 	nightly string
 	//go:embed gitlab/evctl.gitlab-ci.yml
 	gitlab string
-	//go:embed action/install.sh
-	installer string
 	//go:embed action/modules.sh
 	modules string
 )
@@ -34,29 +34,22 @@ func Hook() string { return hook }
 
 // Workflow returns the GitHub workflow for pull requests; ref is the tag or
 // commit of evctl that it runs.
-func Workflow(ref string) string { return pin(workflow, ref) }
+func Workflow(ref string) string { return withRef(workflow, ref) }
 
 // Nightly returns the GitHub workflow that checks everything every night and
 // publishes the dashboard.
-func Nightly(ref string) string { return pin(nightly, ref) }
+func Nightly(ref string) string { return withRef(nightly, ref) }
 
 // GitLab returns the jobs to include in .gitlab-ci.yml.
 func GitLab(ref string) string {
-	return strings.NewReplacer("@INSTALL@", yamlBlock(installer), "@MODULES@", yamlBlock(modules)).Replace(pin(gitlab, ref))
-}
-
-// Installer returns the shell function install_evctl, with which each job gets evctl.
-func Installer() string { return functions(installer) }
-
-// functions returns a file of shell functions without its directive for the linter.
-func functions(script string) string {
-	return strings.TrimSpace(strings.TrimPrefix(script, "# shellcheck shell=sh"))
+	return strings.NewReplacer("@INSTALL@", yamlBlock(pin.Installer()), "@MODULES@", yamlBlock(modules)).Replace(withRef(gitlab, ref))
 }
 
 // yamlBlock indents a file of shell functions as one command of a GitLab job.
 func yamlBlock(script string) string {
 	const newline = "\n      "
-	return strings.NewReplacer("\n\n", newline, "\n", newline, "\t", "  ").Replace(functions(script))
+	script = strings.TrimSpace(strings.TrimPrefix(script, "# shellcheck shell=sh"))
+	return strings.NewReplacer("\n\n", newline, "\n", newline, "\t", "  ").Replace(script)
 }
 
-func pin(text, ref string) string { return strings.ReplaceAll(text, placeholder, ref) }
+func withRef(text, ref string) string { return strings.ReplaceAll(text, placeholder, ref) }

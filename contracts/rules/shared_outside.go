@@ -22,7 +22,9 @@ func analyzerPasses(s *target, v *verdict.Sheet, clause string) bool {
 	names := codeView{clause: clause}.names()
 	found, looked := s.Reported(names...)
 	if looked && len(found) == 0 {
-		v.PassByAnalyzer(s.Position("spec", "evidence"), "the analyzer in spec.evidence checked %s and found nothing", clause).Lasts(bestReport(s, names...).Time, evidence.DefaultAge)
+		pass := v.PassRead(s.Position("spec", "evidence"), "the analyzer in spec.evidence checked %s and found nothing", clause)
+		pass.Analyzer = true
+		pass.Lasts(bestReport(s, names...).Time, evidence.DefaultAge)
 	}
 	return looked
 }

@@ -106,7 +106,9 @@ func (w codeView) judge(s *target, v *verdict.Sheet, at evctl.Position) {
 	case w.jvmOutbox && !hasGoCode(s):
 		v.PassRead(at, "the analysis of Java and Kotlin code found an outbox, and no %s", w.defect)
 	case looked:
-		v.PassByAnalyzer(at, "the analyzer in spec.evidence found no %s", w.defect).Lasts(report.Time, evidence.DefaultAge)
+		pass := v.PassRead(at, "the analyzer in spec.evidence found no %s", w.defect)
+		pass.Analyzer = true
+		pass.Lasts(report.Time, evidence.DefaultAge)
 	case report.Outdated != "":
 		unsettled := v.NotProven
 		if w.required {

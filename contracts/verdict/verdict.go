@@ -161,13 +161,6 @@ func (s *Sheet) PassRead(at evctl.Position, message string, args ...any) *Verdic
 	return s.Pass(at, message, args...).RestsOn(Read)
 }
 
-// PassByAnalyzer says that the team's own analyzer found no violation of the clause.
-func (s *Sheet) PassByAnalyzer(at evctl.Position, message string, args ...any) *Verdict {
-	v := s.PassRead(at, message, args...)
-	v.Analyzer = true
-	return v
-}
-
 // Fail says that the clause is broken: what was found and what is wanted.
 func (s *Sheet) Fail(at evctl.Position, message string, args ...any) *Verdict {
 	return s.add(Fail, at, message, args)

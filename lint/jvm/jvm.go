@@ -79,9 +79,6 @@ func IsSource(file string) bool { return project.IsSource(file) }
 // IsBuildFile reports whether a file describes a Maven or Gradle build.
 func IsBuildFile(file string) bool { return project.IsBuildFile(file) }
 
-// SameCode reports whether two sources differ only in indentation, empty lines, and comments other than directives.
-func SameCode(a, b string) bool { return slices.Equal(project.CodeLines(a), project.CodeLines(b)) }
-
 // Run analyses the Maven and Gradle modules below the root. A file that it cannot read is a finding.
 func Run(ctx context.Context, o Options) (r Result, err error) {
 	files := confined.Dir(o.Root)

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/internal/app/payloads"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/jvmtext"
 	"github.com/evctl/evctl/lint/jvm"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
@@ -34,7 +35,7 @@ func newJVMGuess(c *change.Change) jvmGuess {
 		}
 		now, before := discover.Read(c.Head.Files, file), discover.Read(c.Ancestor.Files, file)
 		if !jvm.IsBuildFile(file) {
-			g.edited[file] = len(before) == 0 || !jvm.SameCode(string(now), string(before))
+			g.edited[file] = len(before) == 0 || !jvmtext.SameCode(string(now), string(before))
 		} else if name := []byte("modulith"); bytes.Count(now, name) < bytes.Count(before, name) {
 			g.losesModulith = true
 		}
@@ -60,7 +61,7 @@ func (g jvmGuess) editsCall(at evctl.Position) bool {
 	now, before := discover.Read(g.change.Head.Files, at.File), discover.Read(g.change.Ancestor.Files, at.File)
 	line := trimmedLine(now, at.Line)
 	isWritten := line == nil || bytes.Count(now, line) > bytes.Count(before, line)
-	return isWritten || !slices.EqualFunc(annotated.FindAllString(string(now), -1), annotated.FindAllString(string(before), -1), jvm.SameCode)
+	return isWritten || !slices.EqualFunc(annotated.FindAllString(string(now), -1), annotated.FindAllString(string(before), -1), jvmtext.SameCode)
 }
 
 // hasPayloadFinding guesses for a finding that a payload has in its present and its former shape, under an

@@ -13,7 +13,6 @@ import (
 	"text/template"
 
 	"github.com/evctl/evctl/ci/config"
-	jobs "github.com/evctl/evctl/ci/templates"
 	"github.com/evctl/evctl/internal/app/pin"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/confined"
@@ -145,7 +144,7 @@ func listAddress(host, name string, isGitLab bool) string {
 // render fills an embedded template. Its delimiters leave GitHub's expressions alone.
 func render(name string, data any) string {
 	var text strings.Builder
-	functions := template.FuncMap{"installer": jobs.Installer}
+	functions := template.FuncMap{"installer": pin.Installer}
 	parsed := template.Must(template.New(name).Funcs(functions).Delims("<%", "%>").ParseFS(templates, "templates/"+name))
 	_ = parsed.Execute(&text, data) // a builder takes any text
 	return text.String()

@@ -5,6 +5,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/evctl/evctl/internal/syntax/jvmtext"
 )
 
 // A State says whether the classes of a source can be trusted.
@@ -59,9 +61,9 @@ func (s *Source) read(files fs.FS) error {
 
 // scan finds the package and the directive comments, and whether anything is declared.
 func (s *Source) scan(text string) {
-	code, comments := withoutComments(text)
+	code, comments := jvmtext.WithoutComments(text)
 	for _, c := range comments {
-		if strings.Contains(text[c.start:c.end], "evctl:") && len(s.Comments) < maxComments {
+		if strings.Contains(text[c.Start:c.End], "evctl:") && len(s.Comments) < maxComments {
 			s.Comments = append(s.Comments, commentAt(c, text, code))
 		}
 	}
@@ -84,16 +86,16 @@ func (s *Source) attachComments(classes []*Declaration) {
 
 // commentAt describes a comment of a text; code is the text without comments.
 // A comment after code covers its own line, and any other comment covers the next statement.
-func commentAt(c span, text, code string) Comment {
-	line := 1 + strings.Count(text[:c.start], "\n")
-	lineStart := strings.LastIndexByte(text[:c.start], '\n') + 1
+func commentAt(c jvmtext.Span, text, code string) Comment {
+	line := 1 + strings.Count(text[:c.Start], "\n")
+	lineStart := strings.LastIndexByte(text[:c.Start], '\n') + 1
 	last := line
-	startsLine := strings.TrimSpace(code[lineStart:c.start]) == ""
+	startsLine := strings.TrimSpace(code[lineStart:c.Start]) == ""
 	if startsLine {
-		end := c.end + statementEnd(code[c.end:])
-		last += strings.Count(text[c.start:end], "\n")
+		end := c.End + jvmtext.StatementEnd(code[c.End:])
+		last += strings.Count(text[c.Start:end], "\n")
 	}
-	return Comment{Line: line, Column: c.start - lineStart + 1, Text: strings.TrimSpace(text[c.start:c.end]), Last: last}
+	return Comment{Line: line, Column: c.Start - lineStart + 1, Text: strings.TrimSpace(text[c.Start:c.End]), Last: last}
 }
 
 // scanHeader reads up to the first declaration. It sets the package, and the state Empty or Uncompiled.

@@ -3,6 +3,8 @@ package project
 import (
 	"strings"
 	"unicode"
+
+	"github.com/evctl/evctl/internal/syntax/jvmtext"
 )
 
 // A term is a word, a literal, a punctuation mark, or a pair of brackets with the terms between them.
@@ -25,7 +27,7 @@ const maxBrackets = 200
 func termsOf(text string) []term {
 	open := []term{{}} // the file, and the brackets around the current place
 	for line := 1; text != "" && len(open) <= maxBrackets; {
-		length, isComment := token(text)
+		length, isComment := jvmtext.Token(text)
 		if length == 0 {
 			length = max(len(text)-len(strings.TrimLeftFunc(text, isWordRune)), 1)
 		}

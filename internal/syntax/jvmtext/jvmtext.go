@@ -1,25 +1,27 @@
-package project
+// Package jvmtext finds comments, literals and the ends of statements in Java and Kotlin text, without parsing it.
+package jvmtext
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
-// This file finds comments, literals and the ends of statements in Java and Kotlin text, without parsing it.
+// A Span is a range of bytes.
+type Span struct{ Start, End int }
 
-// A span is a range of bytes.
-type span struct{ start, end int }
-
-// withoutComments returns the text with spaces in the place of comments and of string and character literals.
+// WithoutComments returns the text with spaces in the place of comments and of string and character literals.
 // It also returns the ranges of the comments.
-func withoutComments(text string) (code string, comments []span) {
+func WithoutComments(text string) (code string, comments []Span) {
 	blanked := []byte(text)
 	for i := 0; i < len(text); {
-		length, isComment := token(text[i:])
+		length, isComment := Token(text[i:])
 		if length == 0 {
 			i++
 			continue
 		}
 		end := i + length
 		if isComment {
-			comments = append(comments, span{i, end})
+			comments = append(comments, Span{Start: i, End: end})
 		}
 		for ; i < end; i++ {
 			blanked[i] = ' '
@@ -28,15 +30,18 @@ func withoutComments(text string) (code string, comments []span) {
 	return string(blanked), comments
 }
 
-// CodeLines returns the trimmed lines of a source, without empty lines and without comments other than directives.
-func CodeLines(text string) (lines []string) {
+// SameCode reports whether two sources differ only in indentation, empty lines, and comments other than directives.
+func SameCode(a, b string) bool { return slices.Equal(codeLines(a), codeLines(b)) }
+
+// codeLines returns the trimmed lines of a source, without empty lines and without comments other than directives.
+func codeLines(text string) (lines []string) {
 	var code strings.Builder
-	_, comments := withoutComments(text)
+	_, comments := WithoutComments(text)
 	start := 0
 	for _, c := range comments {
-		if !strings.Contains(text[c.start:c.end], "evctl:") {
-			code.WriteString(text[start:c.start])
-			start = c.end
+		if !strings.Contains(text[c.Start:c.End], "evctl:") {
+			code.WriteString(text[start:c.Start])
+			start = c.End
 		}
 	}
 	for line := range strings.Lines(code.String() + text[start:]) {
@@ -47,8 +52,8 @@ func CodeLines(text string) (lines []string) {
 	return lines
 }
 
-// token returns the length of the comment or the literal that a text begins with, or 0.
-func token(text string) (length int, isComment bool) {
+// Token returns the length of the comment or the literal that a text begins with, or 0.
+func Token(text string) (length int, isComment bool) {
 	// through returns the length up to the end of a closing delimiter, which is searched after the opening bytes.
 	through := func(opening int, closing string) int {
 		if i := strings.Index(text[opening:], closing); i >= 0 {
@@ -81,9 +86,9 @@ func quotedLength(text string) int {
 	return min(i+1, len(text))
 }
 
-// statementEnd returns the offset of the end of the first statement or declaration: the first
+// StatementEnd returns the offset of the end of the first statement or declaration: the first
 // end of a line at which all brackets are closed and nothing continues.
-func statementEnd(code string) int {
+func StatementEnd(code string) int {
 	depth, end := 0, 0    // the number of open brackets, and the offset after the current line
 	inAnnotation := false // the line belongs to an annotation, so the annotated declaration is still to come
 	for line := range strings.Lines(code) {
