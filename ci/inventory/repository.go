@@ -142,6 +142,9 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 			s.report.Families[i].State = report.LookedAt
 		}
 	}
+	if err == nil && len(s.assumed) > 0 {
+		s.assumeDebt(ctx)
+	}
 	return err
 }
 
