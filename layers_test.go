@@ -55,7 +55,7 @@ var layers = []layer{
 	{"examples", "examples", "envelope"},
 	{"gate", "ci", "app results compat envelope registry lint contracts rfc match codefacts schema syntax output files git text"},
 	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc match server kafka bucket codefacts schema syntax output files git text pullrequest sleep"},
-	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/adoption ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage internal/consumergroups",
+	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/adoption ci/internal/listing ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage internal/consumergroups",
 		"compat envelope registry lint contracts match server codefacts rulepage schema syntax output files git text"},
 	{"pavedroad", "pavedroad", "envelope rfc schema syntax sleep"},
 

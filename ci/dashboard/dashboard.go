@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/consumergroups"
@@ -20,21 +21,21 @@ const DecisionLimit = exceptions.DecisionDays
 // flat: each entry names its repository. dashboard.schema.json describes its
 // JSON form.
 type Dashboard struct {
-	Version      int             `json:"version"`
-	Tool         string          `json:"tool"` // evctl and its version
-	Day          Day             `json:"day"`  // ages and states are as of this day
-	Repositories []Repository    `json:"repositories"`
-	Findings     []FindingGroup  `json:"findingGroups,omitempty"`
-	Exceptions   []Exception     `json:"exceptions"`
-	Debt         []Debt          `json:"debt"`
-	Accepted     []AcceptedBreak `json:"accepted,omitempty"`
-	Services     []Service       `json:"services"`
-	Measures     []Measure       `json:"measures"`
-	Subjects     []Subject       `json:"subjects"`
-	Consumers    []Consumer      `json:"consumers,omitempty"`
-	Events       []Event         `json:"events"`
-	Group        *Policy         `json:"group,omitempty"` // the platform group's, if it judged the repositories
-	Trend        []Point         `json:"trend,omitempty"` // of earlier days
+	Version      int                    `json:"version"`
+	Tool         string                 `json:"tool"` // evctl and its version
+	Day          Day                    `json:"day"`  // ages and states are as of this day
+	Repositories []Repository           `json:"repositories"`
+	Findings     []listing.FindingGroup `json:"findingGroups,omitempty"`
+	Exceptions   []Exception            `json:"exceptions"`
+	Debt         []Debt                 `json:"debt"`
+	Accepted     []AcceptedBreak        `json:"accepted,omitempty"`
+	Services     []Service              `json:"services"`
+	Measures     []Measure              `json:"measures"`
+	Subjects     []Subject              `json:"subjects"`
+	Consumers    []Consumer             `json:"consumers,omitempty"`
+	Events       []Event                `json:"events"`
+	Group        *Policy                `json:"group,omitempty"` // the platform group's, if it judged the repositories
+	Trend        []Point                `json:"trend,omitempty"` // of earlier days
 
 	ConsumerGroups consumergroups.List `json:"consumerGroups,omitzero"` // of a fleet with brokers
 }
@@ -55,7 +56,7 @@ type Repository struct {
 	// Exemptions are the ignored lint findings and the operations with the mode none.
 	Exemptions []report.Exemption `json:"exemptions,omitempty"`
 	// Authors has the authorship of each exemption's line, by file:line:column.
-	Authors map[string]Authorship `json:"authors,omitempty"`
+	Authors map[string]listing.Authorship `json:"authors,omitempty"`
 	// Unjudged says why there is no verdict; empty if there is one.
 	Unjudged string `json:"unjudged,omitempty"`
 	Cause    Cause  `json:"cause,omitempty"` // of Unjudged; empty counts as Unreadable
@@ -278,7 +279,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 	}
 	sortBy(d.Repositories, func(r Repository) []string { return []string{r.Name, r.From} })
 	sortBy(d.Exceptions, func(e Exception) []string { return []string{e.Repository, e.ID} })
-	sortBy(d.Findings, func(g FindingGroup) []string { return []string{g.Repository, g.Rule, g.Waiver, g.WaivedBy} })
+	sortBy(d.Findings, func(g listing.FindingGroup) []string { return []string{g.Repository, g.Rule, g.Waiver, g.WaivedBy} })
 	sortBy(d.Debt, func(e Debt) []string { return []string{e.Repository, e.Rule, e.Subject, e.Path, e.ID} })
 	sortBy(d.Accepted, func(b AcceptedBreak) []string { return []string{b.Repository, b.ID} })
 	sortBy(d.Services, func(s Service) []string { return []string{s.Name, s.Repository} })

@@ -7,6 +7,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/webpage"
 	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
@@ -27,7 +28,7 @@ var pageJS string
 func HTML(w io.Writer, d *Dashboard) error {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"link": link, "plural": textfmt.Count, "short": short, "join": strings.Join,
-		"leftOut": func(g FindingGroup) int { return max(0, g.Count-len(g.Listed)) },
+		"leftOut": func(g listing.FindingGroup) int { return max(0, g.Count-len(g.Listed)) },
 		"name":    func(state any) string { return words.State(fmt.Sprint(state)) },
 	}).Parse(pageHTML)
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/dashboard/sample"
+	"github.com/evctl/evctl/ci/internal/listing"
 )
 
 func pageOf(t *testing.T, d dashboard.Dashboard) string {
@@ -54,7 +55,7 @@ func TestHostileTextIsEscaped(t *testing.T) {
 		two := 2
 		d := dashboard.Join("evctl "+evil, "2026-11-30", dashboard.Dashboard{
 			Repositories: []dashboard.Repository{{Name: evil, Commit: evil, From: evil, Notes: []string{evil}, Unjudged: evil, Differs: []string{evil}}},
-			Findings:     []dashboard.FindingGroup{{Repository: evil, Rule: evil, Count: 1, Consumers: []string{evil}, Fix: evil, Listed: []dashboard.ListedFinding{{Message: evil, Location: evil, URL: evil}}}},
+			Findings:     []listing.FindingGroup{{Repository: evil, Rule: evil, Count: 1, Consumers: []string{evil}, Fix: evil, Listed: []listing.Finding{{Message: evil, Location: evil, URL: evil}}}},
 			Group:        &dashboard.Policy{Approvers: []string{evil}},
 			Trend:        []dashboard.Point{{Day: dashboard.Day(evil)}},
 			Exceptions:   []dashboard.Exception{{Repository: evil, ID: evil, Rules: []string{evil}, Covers: evil, Reason: evil, Owner: evil, Approver: evil, URL: evil, Decision: evil, Filed: "2026-11-01", Expires: "2026-12-01", Took: &two, Unapproved: true}},

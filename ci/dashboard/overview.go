@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/report"
 )
 
@@ -25,7 +26,7 @@ type figure struct {
 	Label, Anchor string
 	Tone          tone
 	Count         int
-	Groups        []FindingGroup
+	Groups        []listing.FindingGroup
 	Unknown       string // why a count of zero is no pass
 }
 
@@ -33,7 +34,7 @@ type figure struct {
 func (p page) repositoryRows() (rows []repositoryRow) {
 	for i, r := range p.Repositories {
 		row := repositoryRow{Repository: r, Anchor: fmt.Sprintf("repository-%d", i)}
-		groups := where(p.Findings, func(g FindingGroup) bool { return g.Repository == r.Name })
+		groups := where(p.Findings, func(g listing.FindingGroup) bool { return g.Repository == r.Name })
 		row.count(groups)
 		row.Waivers = p.waiverRows(r, groups)
 		var hits []string
@@ -59,9 +60,9 @@ func (p page) repositoryRows() (rows []repositoryRow) {
 }
 
 // brokenSubjectReaders returns the services, of any repository, that read a subject with a listed break.
-func (p page) brokenSubjectReaders(groups []FindingGroup) (names []string) {
+func (p page) brokenSubjectReaders(groups []listing.FindingGroup) (names []string) {
 	broken := map[string]bool{}
-	for _, g := range where(groups, func(g FindingGroup) bool { return g.Kind == BreakFinding }) {
+	for _, g := range where(groups, func(g listing.FindingGroup) bool { return g.Kind == listing.BreakFinding }) {
 		for _, f := range g.Listed {
 			broken[f.Subject] = true
 		}
@@ -92,7 +93,7 @@ func (r repositoryRow) rank() []int {
 }
 
 // count sorts the open findings into the row's figures.
-func (r *repositoryRow) count(groups []FindingGroup) {
+func (r *repositoryRow) count(groups []listing.FindingGroup) {
 	r.Breaks = figure{Label: "Breaks", Anchor: r.Anchor + "-breaks", Tone: bad, Unknown: r.whyUnknown("compat")}
 	r.DualWrites = figure{Label: "Dual writes", Anchor: r.Anchor + "-dual-writes", Tone: bad, Unknown: r.whyUnknown("lint")}
 	r.Errors = figure{Label: "Other errors", Anchor: r.Anchor + "-errors", Tone: warn}
@@ -111,11 +112,11 @@ func (r *repositoryRow) count(groups []FindingGroup) {
 		switch {
 		case g.Waiver != "":
 			continue
-		case g.Kind == DualWriteFinding:
+		case g.Kind == listing.DualWriteFinding:
 			f = &r.DualWrites
 		case g.Severity != evctl.Error:
 			f = &r.Warnings
-		case g.Kind == BreakFinding:
+		case g.Kind == listing.BreakFinding:
 			f = &r.Breaks
 		}
 		f.Count += g.Count
@@ -155,10 +156,12 @@ func (r repositoryRow) NextStep() nextStep {
 	switch {
 	case r.Unjudged != "":
 		return nextStep{Action: "Correct the error that stops the check", Anchor: r.Anchor}
-	case r.Breaks.Count > 0:
+	case r.Breaks.Count > 0 && !lacksEvctl:
 		return r.Breaks.step("Revert or accept")
 	case r.DualWrites.Count > 0:
 		return r.DualWrites.step("Use an outbox to fix")
+	case r.Breaks.Count > 0: // without a baseline, a break can be years old, and its revert is a new break
+		return nextStep{Action: "Revert recent breaks, and run evctl init to record old ones", Anchor: r.Breaks.Anchor}
 	case len(due) > 0 && due[0].State == stateOverdue:
 		return nextStep{Action: "Decide " + due[0].Name, Anchor: due[0].Anchor}
 	case len(due) > 0:
@@ -178,11 +181,13 @@ func (f figure) step(verb string) nextStep {
 	if len(f.Groups) == 0 {
 		return nextStep{Action: "Run evctl check --all", Anchor: f.Anchor}
 	}
-	g := slices.MaxFunc(f.Groups, func(a, b FindingGroup) int { return cmp.Compare(a.Count, b.Count) })
+	g := slices.MaxFunc(f.Groups, func(a, b listing.FindingGroup) int { return cmp.Compare(a.Count, b.Count) })
 	step := nextStep{Action: verb + " " + g.Rule, Anchor: f.Anchor}
 	if len(g.Listed) > 0 {
-		parts := strings.Split(g.Listed[0].Location, "/")
-		step.Location = strings.Join(parts[max(0, len(parts)-2):], "/") // the file and its folder fit the cell
+		step.Location = g.Listed[0].Location
+	}
+	if parts := strings.Split(step.Location, "/"); len(parts) > 3 {
+		step.Location = "…/" + strings.Join(parts[len(parts)-2:], "/") // the file and its folder fit the cell
 	}
 	return step
 }

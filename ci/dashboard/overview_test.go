@@ -9,7 +9,9 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/dashboard/sample"
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/contracts/standard"
 )
 
 func summaryOf(t *testing.T, d dashboard.Dashboard) string {
@@ -36,22 +38,38 @@ func TestTheWorstRepositoryIsFirst(t *testing.T) {
 		Repositories: []dashboard.Repository{
 			{Name: "waived", Gate: "on", Families: checked},
 			{Name: "stored", Families: checked, Summary: report.Summary{Error: 90}},
-			{Name: "shop", Owner: "sales", Gate: "off", Assumed: true, Families: checked[:1]},
+			{Name: "shop", Owner: "sales", Gate: "off", Families: checked[:1]},
+			{Name: "archive", Adoption: "not adopted", Assumed: true, Families: checked},
+			{Name: "ledger", Adoption: "not adopted", Assumed: true, Families: checked},
 		},
 		Consumers: []dashboard.Consumer{{Repository: "shop", Service: "cart", Subject: "paid"}},
-		Findings: []dashboard.FindingGroup{
-			{Repository: "waived", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 5, Waiver: "accepted", Listed: []dashboard.ListedFinding{{Subject: "paid"}}},
-			{Repository: "shop", Kind: dashboard.BreakFinding, Severity: evctl.Error, Count: 2, Rule: "compat/field-removed", Consumers: []string{"mail"}},
+		Findings: []listing.FindingGroup{
+			{Repository: "waived", Kind: listing.BreakFinding, Severity: evctl.Error, Count: 5, Waiver: "accepted", Listed: []listing.Finding{{Subject: "paid"}}},
+			{Repository: "shop", Kind: listing.BreakFinding, Severity: evctl.Error, Count: 2, Rule: "compat/field-removed", Consumers: []string{"mail"}},
+			{Repository: "archive", Kind: listing.BreakFinding, Severity: evctl.Error, Count: 1},
+			{Repository: "ledger", Kind: listing.BreakFinding, Severity: evctl.Error, Count: 1},
+			{Repository: "ledger", Kind: listing.DualWriteFinding, Severity: evctl.Error, Count: 1, Rule: "lint/dual-write"},
 		},
 	})
 	want := `
-| shop (assumed) | sales | off | 2 | not checked | 0 | – | mail | Revert or accept compat/field-removed |
+| shop | sales | off | 2 | not checked | 0 | – | mail | Revert or accept compat/field-removed |
+| ledger (assumed) | – | – | 1 | 1 | 0 | – | – | Use an outbox to fix lint/dual-write |
+| archive (assumed) | – | – | 1 | 0 | 0 | – | – | Revert recent breaks, and run evctl init to record old ones |
 | stored | – | – | not known | not known | 90 | – | – | Run evctl check --all |
 | waived | – | on | 0 | 0 | 0 | – | may hit cart | – |
 `
 	if !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant the rows%s", got, want)
 	}
+}
+
+func TestFailuresComeBeforeMissingEvidence(t *testing.T) {
+	d := sample.Fleet(1, 0)
+	d.Services[0].Steps = []dashboard.Step{
+		{Clause: "RTY-001", State: standard.NotKnown, Operations: 9},
+		{Clause: "KEY-001", State: standard.Fails, Operations: 2},
+	}
+	wantMatches(t, pageOf(t, d), `(?s)<b>Fix KEY-001.*<b>Settle RTY-001`)
 }
 
 func TestTheSummaryFitsAChatMessage(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/output/words"
 	textfmt "github.com/evctl/evctl/internal/text"
@@ -24,7 +25,7 @@ type waiverRow struct {
 	Who, Decision     string
 	Day               Day
 	Deadline, Reason  string
-	Groups            []FindingGroup
+	Groups            []listing.FindingGroup
 }
 
 func (w waiverRow) isRequest() bool { return w.State == stateWaiting || w.State == stateOverdue }
@@ -34,7 +35,7 @@ func (w waiverRow) isDue() bool {
 }
 
 // waiverRows lists a repository's waivers. groups are that repository's findings.
-func (p page) waiverRows(r Repository, groups []FindingGroup) (rows []waiverRow) {
+func (p page) waiverRows(r Repository, groups []listing.FindingGroup) (rows []waiverRow) {
 	for _, e := range p.Exceptions {
 		if e.Repository == r.Name {
 			rows = append(rows, e.waiver())
@@ -47,7 +48,7 @@ func (p page) waiverRows(r Repository, groups []FindingGroup) (rows []waiverRow)
 	}
 	for i, w := range rows {
 		if !w.isRequest() { // a request on a branch may repeat an id
-			rows[i].Groups = where(groups, func(g FindingGroup) bool { return g.Waiver != "" && g.WaivedBy == w.Name })
+			rows[i].Groups = where(groups, func(g listing.FindingGroup) bool { return g.Waiver != "" && g.WaivedBy == w.Name })
 		}
 	}
 	return slices.Concat(rows, r.exemptionRows(report.ByIgnore, "ignore comment"), r.exemptionRows(report.ByModeNone, "exempt operation"), p.baselineRows(r, groups))
@@ -95,14 +96,14 @@ func (r Repository) exemptionRows(kind report.ExemptionKind, noun string) (rows 
 			return append(rows, w)
 		}
 		w.Name, w.Covers, w.Reason = e.Position.String(), e.Title+": "+e.Covers, e.Reason
-		w.Who, w.Day = r.Authors[w.Name].Author, r.Authors[w.Name].Day
+		w.Who, w.Day = r.Authors[w.Name].Author, Day(r.Authors[w.Name].Day)
 		rows = append(rows, w)
 	}
 	return rows
 }
 
 // baselineRows returns one row with the baseline's counts by rule, or none.
-func (p page) baselineRows(r Repository, groups []FindingGroup) []waiverRow {
+func (p page) baselineRows(r Repository, groups []listing.FindingGroup) []waiverRow {
 	debt := where(p.Debt, func(e Debt) bool { return e.Repository == r.Name })
 	if len(debt) == 0 {
 		return nil
@@ -115,10 +116,14 @@ func (p page) baselineRows(r Repository, groups []FindingGroup) []waiverRow {
 	for _, e := range debt {
 		owners, oldest = append(owners, e.Owner), min(oldest, e.Since)
 	}
+	state := "known debt"
+	if r.Assumed {
+		state = "assumed debt"
+	}
 	return []waiverRow{{
-		Kind: "baseline finding", Count: len(debt), Origin: r.Name, State: "known debt", Tone: note,
+		Kind: "baseline finding", Count: len(debt), Origin: r.Name, State: state, Tone: note,
 		Covers: commaList(counts...), Who: nameList(owners), Day: oldest,
-		Groups: where(groups, func(g FindingGroup) bool { return g.Waiver == "baseline" }),
+		Groups: where(groups, func(g listing.FindingGroup) bool { return g.Waiver == "baseline" }),
 	}}
 }
 

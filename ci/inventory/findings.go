@@ -3,10 +3,13 @@ package inventory
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/internal/git"
 )
 
@@ -14,7 +17,7 @@ import (
 const maxListed = 50
 
 // findingGroups groups the errors and warnings of the check.
-func (s *source) findingGroups() (groups []dashboard.FindingGroup) {
+func (s *source) findingGroups() (groups []listing.FindingGroup) {
 	type key struct {
 		rule, waiver, waivedBy string
 		severity               evctl.Severity
@@ -28,30 +31,47 @@ func (s *source) findingGroups() (groups []dashboard.FindingGroup) {
 		k.waiver, k.waivedBy = waiverOf(f)
 		if _, seen := indexes[k]; !seen {
 			indexes[k] = len(groups)
-			groups = append(groups, dashboard.FindingGroup{
-				Repository: s.name, Rule: f.Rule, Kind: findingKind(f), Severity: f.Severity, Waiver: k.waiver, WaivedBy: k.waivedBy, Fix: s.fix(f.Rule),
+			groups = append(groups, listing.FindingGroup{
+				Repository: s.name, Rule: f.Rule, Kind: findingKind(f), Severity: f.Severity, Waiver: k.waiver, WaivedBy: k.waivedBy, Fix: s.advice(f),
 			})
 		}
 		g := &groups[indexes[k]]
 		g.Count++
 		g.Consumers = distinct(append(g.Consumers, f.Consumers...))
 		if len(g.Listed) < maxListed {
-			g.Listed = append(g.Listed, dashboard.ListedFinding{Subject: f.Subject, Message: f.Message, Location: f.Position.String(), URL: s.link(f.Position)})
+			g.Listed = append(g.Listed, listing.Finding{Subject: f.Subject, Message: f.Message, Location: s.location(f.Position), URL: s.link(f.Position)})
 		}
 	}
 	return groups
 }
 
-func findingKind(f evctl.Finding) dashboard.FindingKind {
+// location formats a position. An assumed file is not in the repository, so its lines mean nothing to the team.
+func (s *source) location(at evctl.Position) string {
+	if slices.Contains(s.assumed, at.File) {
+		return at.File + " (assumed)"
+	}
+	return at.String()
+}
+
+// advice returns the remedy of a finding's rule. The page of a compat rule has the reason and the remedy in one paragraph.
+func (s *source) advice(f evctl.Finding) string {
+	rule, _ := ci.FindRule(f.Rule)
+	if paragraphs := strings.Split(rule.Doc, "\n\n"); strings.HasPrefix(f.Rule, "compat/") && len(paragraphs) > 1 {
+		return plainText(paragraphs[1]) + " See evctl explain " + f.Rule + "."
+	}
+	return s.fix(f.Rule)
+}
+
+func findingKind(f evctl.Finding) string {
 	switch {
 	case finding.Family(f) == "compat" && f.Severity == evctl.Error:
-		return dashboard.BreakFinding
+		return listing.BreakFinding
 	case slices.Contains([]string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}, f.Rule):
-		return dashboard.DualWriteFinding
+		return listing.DualWriteFinding
 	case finding.Family(f) == "rfc":
-		return dashboard.StandardFinding
+		return listing.StandardFinding
 	}
-	return dashboard.OtherFinding
+	return listing.OtherFinding
 }
 
 func waiverOf(f evctl.Finding) (kind, id string) {
@@ -69,8 +89,8 @@ func waiverOf(f evctl.Finding) (kind, id string) {
 }
 
 // exemptionAuthors returns the authorship of the exemptions by location, as far as git knows it.
-func (s *source) exemptionAuthors(ctx context.Context) map[string]dashboard.Authorship {
-	authors := map[string]dashboard.Authorship{}
+func (s *source) exemptionAuthors(ctx context.Context) map[string]listing.Authorship {
+	authors := map[string]listing.Authorship{}
 	byFile := map[string]map[int]git.LineAuthor{}
 	for _, e := range s.report.Exemptions {
 		at := e.Position
@@ -78,7 +98,7 @@ func (s *source) exemptionAuthors(ctx context.Context) map[string]dashboard.Auth
 			byFile[at.File], _ = git.LineAuthors(ctx, s.repo, at.File) // an untracked file has no authors
 		}
 		if author, ok := byFile[at.File][at.Line]; ok {
-			authors[at.String()] = dashboard.Authorship{Author: author.Name, Day: dashboard.DayOf(author.Time)}
+			authors[at.String()] = listing.Authorship{Author: author.Name, Day: string(dashboard.DayOf(author.Time))}
 		}
 	}
 	return authors

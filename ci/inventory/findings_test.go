@@ -2,11 +2,21 @@ package inventory
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
+	"github.com/evctl/evctl/ci/internal/listing"
 )
+
+func TestFindingAdviceAndAssumedLocation(t *testing.T) {
+	s := source{assumed: []string{"contract.yaml"}}
+	s.report.Findings = []evctl.Finding{{Rule: "compat/field-type-changed", Severity: evctl.Error, Position: evctl.Position{File: "contract.yaml", Line: 6}}}
+	if g := s.findingGroups()[0]; !strings.Contains(g.Fix, "Keep the old field") || g.Listed[0].Location != "contract.yaml (assumed)" {
+		t.Errorf("got %+v", g)
+	}
+}
 
 func TestFindingGroups(t *testing.T) {
 	open := evctl.Finding{Rule: "lint/dual-write", Severity: evctl.Error, Position: evctl.Position{File: "pay.go", Line: 4, Column: 2}}
@@ -19,7 +29,7 @@ func TestFindingGroups(t *testing.T) {
 	if len(groups) != 2 || groups[1].WaivedBy != "EX-1" {
 		t.Fatalf("got %+v, want an open and a waived group", groups)
 	}
-	if g := groups[0]; g.Kind != dashboard.DualWriteFinding || g.Count != 10_000 || len(g.Listed) != maxListed || g.Listed[0].Location != "pay.go:4:2" {
+	if g := groups[0]; g.Kind != listing.DualWriteFinding || g.Count != 10_000 || len(g.Listed) != maxListed || g.Listed[0].Location != "pay.go:4:2" {
 		t.Errorf("got %+v", g)
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/adoption"
+	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/ci/internal/requirement"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/standard"
@@ -29,9 +30,9 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 		d.Repositories = append(d.Repositories, dashboard.Repository{Name: name, Owner: owner(i), Gate: "on", Commit: strings.Repeat(fmt.Sprintf("%02x", i), 20),
 			Families: []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "rfc", State: report.LookedAt}, {Name: "lint", State: report.NotConfigured}},
 			Summary:  report.Summary{Error: 1 + i%3}})
-		d.Findings = append(d.Findings, dashboard.FindingGroup{Repository: name, Rule: "compat/field-removed", Kind: dashboard.BreakFinding,
+		d.Findings = append(d.Findings, listing.FindingGroup{Repository: name, Rule: "compat/field-removed", Kind: listing.BreakFinding,
 			Severity: evctl.Error, Count: 1 + i%3, Consumers: []string{"billing"}, Fix: "Restore the field.",
-			Listed: []dashboard.ListedFinding{{Message: "currency was removed", Location: "schemas/paid.json:4:3"}}})
+			Listed: []listing.Finding{{Message: "currency was removed", Location: "schemas/paid.json:4:3"}}})
 		s := dashboard.Service{Repository: name, Name: fmt.Sprintf("service-%02d", i), Owner: owner(i), Money: &dashboard.Coverage{Total: 1}, Mutating: &dashboard.Coverage{Total: 2, Due: "2027-09-30"}}
 		for c := range 24 {
 			state := outcomes[(i*7+c*c)%len(outcomes)]

@@ -1,12 +1,15 @@
-package dashboard
+// Package listing defines how a dashboard lists findings and the authors of exemptions.
+// The types are aliases because exported fields have these types, and an exported field
+// must expose no internal type.
+package listing
 
 import "github.com/evctl/evctl"
 
 // A FindingGroup holds a repository's errors or warnings with one rule, severity and waiver.
-type FindingGroup struct {
+type FindingGroup = struct {
 	Repository string         `json:"repository"`
 	Rule       string         `json:"rule"`
-	Kind       FindingKind    `json:"kind"`
+	Kind       string         `json:"kind"`
 	Severity   evctl.Severity `json:"severity"`
 	Waiver     string         `json:"waiver,omitempty"`   // exception, accepted, ignore or baseline; empty for open findings
 	WaivedBy   string         `json:"waivedBy,omitempty"` // the id of the exception or the accepted break
@@ -14,22 +17,19 @@ type FindingGroup struct {
 	Consumers  []string       `json:"consumers,omitempty"` // the services that the findings break
 	Fix        string         `json:"fix,omitempty"`
 	// Listed has the first findings. Count also includes those that were left out.
-	Listed []ListedFinding `json:"listed"`
+	Listed []Finding `json:"listed"`
 }
 
-// A FindingKind classifies rules by the harm that they report.
-type FindingKind string
-
-// The kinds of findings.
+// The kinds of findings classify rules by the harm that they report.
 const (
-	BreakFinding     FindingKind = "break"      // an incompatible schema
-	DualWriteFinding FindingKind = "dual-write" // state and its event are not written atomically
-	StandardFinding  FindingKind = "standard"   // a clause of the standard
-	OtherFinding     FindingKind = "other"
+	BreakFinding     = "break"      // an incompatible schema
+	DualWriteFinding = "dual-write" // state and its event are not written atomically
+	StandardFinding  = "standard"   // a clause of the standard
+	OtherFinding     = "other"
 )
 
-// A ListedFinding is one finding of a [FindingGroup].
-type ListedFinding struct {
+// A Finding is one finding of a [FindingGroup].
+type Finding = struct {
 	Subject  string `json:"subject,omitempty"`
 	Message  string `json:"message"`
 	Location string `json:"location,omitempty"` // file:line:column
@@ -37,7 +37,7 @@ type ListedFinding struct {
 }
 
 // An Authorship says who last changed a line, and when.
-type Authorship struct {
+type Authorship = struct {
 	Author string `json:"author"`
-	Day    Day    `json:"day"`
+	Day    string `json:"day"` // YYYY-MM-DD
 }
