@@ -103,7 +103,7 @@ func (s *source) locate(f dashboard.Finding, at evctl.Position, fallback string)
 	if at.File == "" {
 		at = evctl.Position{File: fallback}
 	}
-	f.Location, f.URL = at.String(), s.link(at)
+	f.Location, f.URL = s.location(at), s.link(at)
 	return f
 }
 
