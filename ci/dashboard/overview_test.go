@@ -63,7 +63,7 @@ func TestTheWorstRepositoryIsFirst(t *testing.T) {
 	}
 }
 
-func TestFailuresComeBeforeMissingEvidence(t *testing.T) {
+func TestAMissingKeyIsTheFirstStep(t *testing.T) {
 	d := sample.Fleet(1, 0)
 	d.Services[0].Steps = []dashboard.Step{
 		{Clause: "RTY-001", State: standard.NotKnown, Operations: 9},

@@ -96,14 +96,14 @@ type stepRow struct {
 	Tone              tone
 	Operations, Alone int
 	services          []string
-	fails             bool
+	addsKey           bool
 	most              int // operations of the service in Example
 	rank              int // among equals: a test, which settles several clauses, then a fix, then by requirement
 }
 
 const maxSteps = 3
 
-// nextSteps returns the steps that the most operations wait for. Failures come first, because a fix can change what evidence is needed.
+// nextSteps returns the steps that the most operations wait for. A missing key comes first, because other steps need the key.
 func (d *Dashboard) nextSteps() (rows []stepRow) {
 	titles, index := map[string]string{}, map[[2]string]int{}
 	for _, c := range standard.Clauses() {
@@ -111,9 +111,9 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 	}
 	for _, s := range d.Services {
 		for _, step := range distinctSteps(s.steps()) {
-			row := stepRow{Title: step.action(), fails: step.State == standard.Fails}
+			row := stepRow{Title: step.action(), addsKey: step.State == standard.Fails && step.Clause == "KEY-001"}
 			switch {
-			case row.fails:
+			case step.State == standard.Fails:
 				row.Title += titles[step.Clause]
 			case step.Clause == "":
 				row.Title = "Renew the evidence and the report"
@@ -139,7 +139,7 @@ func (d *Dashboard) nextSteps() (rows []stepRow) {
 	slices.SortStableFunc(rows, func(a, b stepRow) int {
 		return cmp.Or(cmp.Compare(b.Operations, a.Operations), cmp.Compare(b.Alone, a.Alone), cmp.Compare(a.rank, b.rank))
 	})
-	rows = slices.Concat(where(rows, func(r stepRow) bool { return r.fails }), where(rows, func(r stepRow) bool { return !r.fails }))
+	rows = slices.Concat(where(rows, func(r stepRow) bool { return r.addsKey }), where(rows, func(r stepRow) bool { return !r.addsKey }))
 	return rows[:min(len(rows), maxSteps)]
 }
 
