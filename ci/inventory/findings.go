@@ -3,10 +3,8 @@ package inventory
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/listing"
@@ -32,11 +30,14 @@ func (s *source) findingGroups() (groups []listing.FindingGroup) {
 		if _, seen := indexes[k]; !seen {
 			indexes[k] = len(groups)
 			groups = append(groups, listing.FindingGroup{
-				Repository: s.name, Rule: f.Rule, Kind: findingKind(f), Severity: f.Severity, Waiver: k.waiver, WaivedBy: k.waivedBy, Fix: s.advice(f),
+				Repository: s.name, Rule: f.Rule, Kind: findingKind(f), Severity: f.Severity, Waiver: k.waiver, WaivedBy: k.waivedBy, Fix: advice(f.Rule, f.Remedy),
 			})
 		}
 		g := &groups[indexes[k]]
 		g.Count++
+		if g.Fix != advice(f.Rule, f.Remedy) { // the remedy of one finding can be wrong for another
+			g.Fix = advice(f.Rule, "")
+		}
 		g.Consumers = distinct(append(g.Consumers, f.Consumers...))
 		if len(g.Listed) < maxListed {
 			g.Listed = append(g.Listed, listing.Finding{Subject: f.Subject, Message: f.Message, Location: s.location(f.Position), URL: s.link(f.Position)})
@@ -53,13 +54,13 @@ func (s *source) location(at evctl.Position) string {
 	return at.String()
 }
 
-// advice returns the remedy of a finding's rule. The page of a compat rule has the reason and the remedy in one paragraph.
-func (s *source) advice(f evctl.Finding) string {
-	rule, _ := ci.FindRule(f.Rule)
-	if paragraphs := strings.Split(rule.Doc, "\n\n"); strings.HasPrefix(f.Rule, "compat/") && len(paragraphs) > 1 {
-		return plainText(paragraphs[1]) + " See evctl explain " + f.Rule + "."
+// advice returns a remedy, which may be empty, and the command that explains its rule.
+func advice(rule, remedy string) string {
+	pointer := "See evctl explain " + rule + "."
+	if remedy == "" {
+		return pointer
 	}
-	return s.fix(f.Rule)
+	return "Fix: " + remedy + ". " + pointer
 }
 
 func findingKind(f evctl.Finding) string {

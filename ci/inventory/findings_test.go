@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/evctl/evctl"
@@ -10,11 +9,31 @@ import (
 	"github.com/evctl/evctl/ci/internal/listing"
 )
 
-func TestFindingAdviceAndAssumedLocation(t *testing.T) {
+func TestAssumedLocation(t *testing.T) {
 	s := source{assumed: []string{"contract.yaml"}}
 	s.report.Findings = []evctl.Finding{{Rule: "compat/field-type-changed", Severity: evctl.Error, Position: evctl.Position{File: "contract.yaml", Line: 6}}}
-	if g := s.findingGroups()[0]; !strings.Contains(g.Fix, "Keep the old field") || g.Listed[0].Location != "contract.yaml (assumed)" {
+	if g := s.findingGroups()[0]; g.Listed[0].Location != "contract.yaml (assumed)" {
 		t.Errorf("got %+v", g)
+	}
+}
+
+func TestGroupHasOnlyASharedRemedy(t *testing.T) {
+	const pointer = "See evctl explain lint/commit-before-effect."
+	for _, c := range []struct {
+		remedies []string
+		want     string
+	}{
+		{remedies: []string{"acknowledge later", "acknowledge later"}, want: "Fix: acknowledge later. " + pointer},
+		{remedies: []string{"acknowledge later", "wait", "acknowledge later"}, want: pointer},
+		{remedies: []string{""}, want: pointer},
+	} {
+		var s source
+		for _, remedy := range c.remedies {
+			s.report.Findings = append(s.report.Findings, evctl.Finding{Rule: "lint/commit-before-effect", Severity: evctl.Error, Remedy: remedy})
+		}
+		if got := s.findingGroups()[0].Fix; got != c.want {
+			t.Errorf("%q: got %q, want %q", c.remedies, got, c.want)
+		}
 	}
 }
 
@@ -22,7 +41,7 @@ func TestFindingGroups(t *testing.T) {
 	open := evctl.Finding{Rule: "lint/dual-write", Severity: evctl.Error, Position: evctl.Position{File: "pay.go", Line: 4, Column: 2}}
 	waived := open
 	waived.Exception = &evctl.ExceptionState{ID: "EX-1", Waives: true}
-	s := source{name: "orders", fixes: map[string]string{}}
+	s := source{name: "orders"}
 	s.report.Findings = append(slices.Repeat([]evctl.Finding{open}, 10_000), waived, evctl.Finding{Rule: "lint/not-analysed", Severity: evctl.Info})
 
 	groups := s.findingGroups()

@@ -37,7 +37,9 @@ func gateOfJobs(files fs.FS) string {
 			if skipsChanges || !strings.Contains(text, "evctl") {
 				continue
 			}
-			if !disarmed.MatchString(text) {
+			// In any other workflow, the key may belong to another tool's step.
+			ignoresFailure := name == ".github/workflows/evctl.yml" && strings.Contains(text, "continue-on-error: true")
+			if !disarmed.MatchString(text) && !ignoresFailure {
 				return "on"
 			}
 			state = "off"

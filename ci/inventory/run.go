@@ -228,7 +228,7 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 		d.Exceptions = append(d.Exceptions, *known[id])
 	}
 	d.Services = fromFindings(name, r.Findings)
-	stored := source{name: name, report: r, fixes: map[string]string{}}
+	stored := source{name: name, report: r}
 	d.Findings = stored.findingGroups()
 	return d, nil
 }

@@ -78,16 +78,16 @@ func (s *source) unreadable(result contracts.Result) {
 	}
 }
 
-// fix returns the remedy on a rule's page: the paragraph after the summary and the reason.
+// fix returns the two paragraphs after the summary on a rule's page, because either can have the remedy.
 func (s *source) fix(id string) string {
 	if fix, ok := s.fixes[id]; ok {
 		return fix
 	}
 	rule, _ := ci.FindRule(id)
-	fix := "See evctl explain " + id + "."
-	if paragraphs := strings.Split(rule.Doc, "\n\n"); len(paragraphs) > 2 && !strings.HasPrefix(paragraphs[2], "- ") {
-		fix = plainText(paragraphs[2]) + " " + fix
-	}
+	paragraphs := strings.Split(rule.Doc, "\n\n")
+	isListOrTable := func(p string) bool { return strings.HasPrefix(p, "- ") || strings.HasPrefix(p, "|") }
+	prose := slices.DeleteFunc(paragraphs[1:min(3, len(paragraphs))], isListOrTable)
+	fix := plainText(strings.Join(append(prose, advice(id, "")), " "))
 	s.fixes[id] = fix
 	return fix
 }

@@ -27,3 +27,12 @@ func TestScorecard(t *testing.T) {
 		t.Errorf("got %+v, want a fix and %s", f, want)
 	}
 }
+
+func TestFixOfClause(t *testing.T) {
+	s := source{fixes: map[string]string{}}
+	for rule, want := range map[string]string{"rfc/rty-008": "Pass the context on", "rfc/key-005": "Declare the Retry-After header", "rfc/rec-004": "evctl explain"} {
+		if got := s.fix(rule); !strings.Contains(got, want) || strings.Contains(got, "|") {
+			t.Errorf("%s: got %q, want %q and no table", rule, got, want)
+		}
+	}
+}
