@@ -53,10 +53,10 @@ type layer struct {
 var layers = []layer{
 	{"cmd", "cmd", "gate app results pavedroad compat registry lint contracts rfc schema output files git text"},
 	{"examples", "examples", "envelope"},
-	{"gate", "ci", "app results compat envelope registry lint contracts rfc match codefacts schema syntax output files git text"},
-	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc match server kafka bucket codefacts schema syntax output files git text pullrequest sleep"},
+	{"gate", "ci", "app results compat envelope registry lint contracts rfc match codefacts schema syntax output files git hidden text"},
+	{"app", "internal/app", "results pavedroad compat envelope registry lint contracts rfc match server kafka bucket codefacts schema syntax output files git text pullrequest sleep installer"},
 	{"results", "ci/baseline ci/changelog ci/codeowners ci/config ci/conformance ci/consumers ci/dashboard ci/internal/adoption ci/internal/listing ci/internal/requirement ci/registrypage ci/report ci/tally ci/templates ci/webpage internal/consumergroups",
-		"compat envelope registry lint contracts match server codefacts rulepage schema syntax output files git text"},
+		"compat envelope registry lint contracts match server codefacts rulepage schema syntax output files git text installer"},
 	{"pavedroad", "pavedroad", "envelope rfc schema syntax sleep"},
 
 	{"compat", "compat", "schema syntax output files text"},
@@ -66,7 +66,7 @@ var layers = []layer{
 	{"contracts", "contracts", "rfc match codefacts schema syntax output files git hidden text"},
 
 	{"rfc", "internal/rfc", "match codefacts schema syntax output files git text sleep"},
-	{"match", "internal/match", "text"},
+	{"match", "internal/match", "codefacts text"},
 	{"server", "internal/server", "syntax files text sleep"},
 	{"kafka", "internal/kafka", "oauth files"},
 	{"bucket", "internal/bucket", "files text"},
@@ -80,6 +80,7 @@ var layers = []layer{
 	{"git", "internal/git", "files"},
 	{"files", "internal/files", ""},
 	{"hidden", "internal/hidden", ""},
+	{"installer", "internal/installer", ""},
 	{"sleep", "internal/sleep", ""},
 	{"heartbeat", "internal/heartbeat", ""},
 	{"text", "internal/text", ""},

@@ -10,7 +10,7 @@ import (
 	_ "embed"
 	"strings"
 
-	"github.com/evctl/evctl/internal/app/pin"
+	"github.com/evctl/evctl/internal/installer"
 )
 
 var (
@@ -42,7 +42,7 @@ func Nightly(ref string) string { return withRef(nightly, ref) }
 
 // GitLab returns the jobs to include in .gitlab-ci.yml.
 func GitLab(ref string) string {
-	return strings.NewReplacer("@INSTALL@", yamlBlock(pin.Installer()), "@MODULES@", yamlBlock(modules)).Replace(withRef(gitlab, ref))
+	return strings.NewReplacer("@INSTALL@", yamlBlock(installer.Function()), "@MODULES@", yamlBlock(modules)).Replace(withRef(gitlab, ref))
 }
 
 // yamlBlock indents a file of shell functions as one command of a GitLab job.

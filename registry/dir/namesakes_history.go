@@ -7,13 +7,12 @@ import (
 	"path"
 	"slices"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/eventdoc"
 	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
 // coversAll reports whether the subjects of the search are subjects like any other.
@@ -25,9 +24,9 @@ func (r *Registry) hasFullCoverage(files fs.FS) bool {
 	if !r.layout.coversAll() {
 		return false
 	}
-	var config struct{ Coverage string }
-	text, err := fs.ReadFile(files, r.configFile(files))
-	return err == nil && yaml.Unmarshal(text, &config) == nil && config.Coverage == "full"
+	file := r.configFile(files)
+	config, err := yamldoc.ParseLarge(file, discover.Read(files, file))
+	return err == nil && config.Root().Get("coverage").Text() == "full"
 }
 
 // findNames replays the commits in which namesakes came, moved or went, as far as the clone has them.

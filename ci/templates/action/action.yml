@@ -65,7 +65,7 @@ runs:
         elif [ -z "${EVCTL_DOWNLOAD_TOKEN:-}" ]; then
           export EVCTL_DOWNLOAD_OPTIONAL="$NO_SECRETS"
         fi
-        . "$GITHUB_ACTION_PATH/../../../internal/app/pin/install.sh"
+        . "$GITHUB_ACTION_PATH/../../../internal/installer/install.sh"
         install_evctl "$RUNNER_TEMP/evctl-binary" "$RUNNER_TEMP/evctl-action" none
         [ -x "$RUNNER_TEMP/evctl-action/evctl" ] || echo build=true >>"$GITHUB_OUTPUT"
         [ -L "$RUNNER_TEMP/evctl-action/evctl" ] || echo save=true >>"$GITHUB_OUTPUT"
@@ -87,7 +87,7 @@ runs:
       env:
         EVCTL_PIN: ${{ steps.source.outputs.pin }}
       run: |
-        . "$GITHUB_ACTION_PATH/../../../internal/app/pin/install.sh"
+        . "$GITHUB_ACTION_PATH/../../../internal/installer/install.sh"
         . "$GITHUB_ACTION_PATH/modules.sh"
         newer=$(cd "$(git rev-parse --show-toplevel)" && newer_go)
         export PATH="${newer:+$newer:}$PATH" EVCTL_DOWNLOAD_URL=''

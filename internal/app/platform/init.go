@@ -17,6 +17,7 @@ import (
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/installer"
 	"github.com/evctl/evctl/internal/output/escape"
 )
 
@@ -144,7 +145,7 @@ func listAddress(host, name string, isGitLab bool) string {
 // render fills an embedded template. Its delimiters leave GitHub's expressions alone.
 func render(name string, data any) string {
 	var text strings.Builder
-	functions := template.FuncMap{"installer": pin.Installer}
+	functions := template.FuncMap{"installer": installer.Function}
 	parsed := template.Must(template.New(name).Funcs(functions).Delims("<%", "%>").ParseFS(templates, "templates/"+name))
 	_ = parsed.Execute(&text, data) // a builder takes any text
 	return text.String()

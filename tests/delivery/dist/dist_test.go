@@ -101,7 +101,7 @@ func TestRelease(t *testing.T) {
 	t.Run("installer of the CI jobs", func(t *testing.T) {
 		dir := t.TempDir()
 		run(t, 0, []string{"EVCTL_PIN=" + tag, "EVCTL_DOWNLOAD_URL=" + server.URL + "/{pin}", "no_proxy=*"},
-			"sh", "-c", `. ../../../internal/app/pin/install.sh; install_evctl "$1/cache" "$1" none`, "sh", dir)
+			"sh", "-c", `. ../../../internal/installer/install.sh; install_evctl "$1/cache" "$1" none`, "sh", dir)
 		installed(t, dir, "evctl")
 	})
 }

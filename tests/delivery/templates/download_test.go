@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/app/pin"
+	"github.com/evctl/evctl/internal/installer"
 	"github.com/evctl/evctl/internal/devtools/gittest"
 )
 
@@ -46,7 +46,7 @@ func TestTheInstallerTakesOnlyAVerifiedDownload(t *testing.T) {
 				"EVCTL_PIN": "v1.2.3", "EVCTL_DOWNLOAD_URL": host.URL, "EVCTL_DOWNLOAD_TOKEN": "secret"}
 			s.script(v, "tar -czf $NAME.tar.gz $NAME; sha256sum $NAME.tar.gz >checksums.txt")
 
-			log, code := s.script(v, pin.Installer()+"\n"+c.change+"\ninstall_evctl cache bin none")
+			log, code := s.script(v, installer.Function()+"\n"+c.change+"\ninstall_evctl cache bin none")
 			if (code != 0) != c.stops || !strings.Contains(log, c.want) || strings.Contains(log, "secret") || c.stops && !strings.Contains(log, host.URL) {
 				t.Errorf("exit code %d\n%s", code, log)
 			}

@@ -245,7 +245,7 @@ func (s *server) action(e githubEvent, with map[string]any) (job githubJob) {
 	if err := os.CopyFS(folder, os.DirFS(action)); err != nil {
 		t.Fatal(err)
 	}
-	s.Write("action", "internal/app/pin/install.sh", read(t, source+"/internal/app/pin/install.sh"))
+	s.Write("action", "internal/installer/install.sh", read(t, source+"/internal/installer/install.sh"))
 	runner := map[string]string{"GITHUB_ACTIONS": "true", "GITHUB_EVENT_NAME": e.name, "GITHUB_REF": e.ref, "GITHUB_SHA": e.sha,
 		"GITHUB_BASE_REF": e.baseRef, "GITHUB_EVENT_PATH": temp + "/event.json", "GITHUB_WORKSPACE": s.Path("work"), "RUNNER_TEMP": temp,
 		"GITHUB_ACTION_PATH": folder, "GITHUB_PATH": temp + "/path", "GITHUB_OUTPUT": temp + "/output", "GITHUB_STEP_SUMMARY": temp + "/summary"}
