@@ -55,6 +55,7 @@ type Options struct {
 	Now  time.Time // empty means now
 	Tool string    // evctl and its version, for the report
 
+	//lint:ignore U1000 read through package hidden
 	evidenceOptions
 }
 

@@ -65,6 +65,7 @@ type Options struct {
 	Compat func() ([]evctl.Finding, error)
 	Cache  *diskcache.Cache // of parsed migrations; may be nil
 
+	//lint:ignore U1000 read through package hidden
 	callerOptions
 }
 
