@@ -16,6 +16,7 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 	type cause struct {
 		rule, key, message string
 		at                 evctl.Position
+		isNew              bool
 	}
 	var found []evctl.Finding
 	index, sharers := map[cause]int{}, map[int][]string{}
@@ -24,7 +25,7 @@ func verdictFindings(verdicts []verdict.Verdict) []evctl.Finding {
 		if !ok {
 			continue
 		}
-		c := cause{v.Rule, v.Key, v.Message, v.Position}
+		c := cause{rule: v.Rule, key: v.Key, message: v.Message, at: v.Position, isNew: v.New}
 		switch i, seen := index[c]; {
 		case v.Waiver != nil || !strings.HasPrefix(v.Rule, "rfc/key-00"):
 			found = append(found, f)

@@ -79,6 +79,8 @@ type Verdict struct {
 	Handler bool `json:"-"`
 	// Keyless marks a failure of KEY-001 in a service in which no operation takes a key.
 	Keyless bool `json:"-"`
+	// New keeps the failure of an operation apart from equal failures that the base branch has.
+	New bool `json:"-"`
 	// Absence, if set on an open verdict, searches the service's files and says what they lack, or returns "".
 	// A lack fails the requirement but is no finding, so only reports pay for the search.
 	Absence func() string `json:"-"`

@@ -57,7 +57,7 @@ func (c checker) limitRollout(ctx context.Context) error {
 			v.Message += "; existing debt, because the base branch misses this duty too"
 			continue
 		}
-		v.Severity, v.Due = evctl.Error, ""
+		v.Severity, v.Due, v.New = evctl.Error, "", true
 		v.Message += "; the rollout period does not cover a new failure"
 	}
 	return nil

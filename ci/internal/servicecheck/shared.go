@@ -34,6 +34,7 @@ func (c checker) separateNewSharers(ctx context.Context, result contracts.Result
 				continue
 			}
 			if _, onBase := debt.Take(f); !onBase {
+				service.Verdicts[i].New = true
 				service.Verdicts[i].Message += "; new in this change"
 			}
 		}
