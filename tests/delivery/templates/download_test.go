@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/evctl/evctl/internal/installer"
 	"github.com/evctl/evctl/internal/devtools/gittest"
+	"github.com/evctl/evctl/internal/installer"
 )
 
 func TestTheInstallerTakesOnlyAVerifiedDownload(t *testing.T) {
