@@ -66,7 +66,7 @@ jobs:
   # variable EVCTL_EVIDENCE is true. Only this job may write, and it runs none of your code.
   evidence:
     needs: report
-    if: always() && vars.EVCTL_EVIDENCE == 'true' && github.ref_type == 'branch' && github.ref_name == github.event.repository.default_branch
+    if: always() && vars.EVCTL_EVIDENCE == 'true' && (github.event_name == 'schedule' || github.ref_type == 'branch' && github.ref_name == github.event.repository.default_branch)
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:

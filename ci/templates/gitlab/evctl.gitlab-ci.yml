@@ -17,8 +17,8 @@
 #
 # To save the build of evctl, set EVCTL_DOWNLOAD_URL to a folder with its release files, and
 # EVCTL_DOWNLOAD_TOKEN (masked, not protected) if that is private.
-# Set the masked, protected variable EVCTL_CACHE_SECRET to a random value:
-# any pipeline that a Maintainer starts can write the protected cache.
+# Set the masked, protected variable EVCTL_CACHE_SECRET to 32 random hexadecimal digits:
+# without it, any pipeline that a Maintainer starts can write the protected cache.
 # To use evctl's image for CI jobs, name your copy in the CI/CD variable EVCTL_IMAGE.
 # That image has no Go, so a check of Go code fails there with lint/incomplete.
 .evctl:
@@ -31,7 +31,8 @@
     CGO_ENABLED: "0"
     GIT_DEPTH: "0" # versions are read from the base branch's history
   cache:
-    key: evctl-$EVCTL_PIN-$CI_COMMIT_REF_PROTECTED
+    # A merge request lacks the secret, and so cannot name the cache of a protected branch.
+    key: evctl-$EVCTL_PIN-$CI_COMMIT_REF_PROTECTED-$EVCTL_CACHE_SECRET
     paths: [.evctl-cache/]
     when: always
   before_script:
@@ -51,6 +52,9 @@
       fi
       # A default branch that is not protected shares its cache with merge requests.
       [ "${CI_COMMIT_BRANCH:-} ${CI_COMMIT_REF_PROTECTED:-}" != "$CI_DEFAULT_BRANCH false" ] || rm -rf .evctl-cache
+      if [ "${CI_COMMIT_REF_PROTECTED:-}" = true ] && [ -z "${EVCTL_CACHE_SECRET:-}" ]; then
+        echo "evctl: a merge request can write this branch's cache; set the masked, protected variable EVCTL_CACHE_SECRET" >&2
+      fi
       mkdir -p .evctl-cache
       mv .evctl-cache "$cache"
     # Go uses the cache only after this step, so that no cached file becomes a part of evctl or Go.

@@ -63,6 +63,7 @@ func TestTheDefaultBranchRunsOnlyACacheThatItCanTrust(t *testing.T) {
 	}{
 		"same secret":   {first: variables{"EVCTL_CACHE_SECRET": "a"}, second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "from the cache"},
 		"unsigned":      {second: variables{"EVCTL_CACHE_SECRET": "a"}, want: "building"},
+		"no secret":     {want: "set the masked, protected variable EVCTL_CACHE_SECRET"},
 		"not protected": {second: variables{"CI_COMMIT_REF_PROTECTED": "false"}, want: "building"},
 		"newer Go":      {second: variables{"GO_RELEASE": "go1.27.0"}, want: "building"},
 		"older Go":      {first: variables{"GO_RELEASE": "go1.27.0"}, want: "from the cache"},
@@ -92,6 +93,47 @@ func TestTheDefaultBranchRunsOnlyACacheThatItCanTrust(t *testing.T) {
 func TestGitLabRestoresNoCacheForTheJobThatRegistersSchemas(t *testing.T) {
 	if !regexp.MustCompile(`\nevctl-push:\n(  .*\n)*  cache: \[\]\n`).MatchString(templates.GitLab("main")) {
 		t.Error("evctl-push lacks cache: []")
+	}
+}
+
+func TestOnlyAJobWithTheSecretCanNameItsGitLabCache(t *testing.T) {
+	if !regexp.MustCompile(`\n    key: .*\$EVCTL_CACHE_SECRET\n`).MatchString(templates.GitLab("main")) {
+		t.Error("the cache's key lacks the secret")
+	}
+}
+
+func TestTheFleetOnGitLabRestoresOnlyWhatItSigned(t *testing.T) {
+	s := newServer(t)
+	s.Repo("platform")
+	if out, err := run(t, s.Path("platform"), nil, evctl, "fleet", "init", "--ci", "gitlab", s.Path("origin")); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	s.Git("platform", "add", "-A")
+	v := variables{"CI_COMMIT_SHA": s.Commit("platform", "README", "fleet"), "CI_REPOSITORY_URL": s.Path("platform"),
+		"CI_PROJECT_URL": s.Path("platform") + "/", "CI_SERVER_URL": "http://localhost", "EVCTL_REPORTS_TOKEN": "a", "EVCTL_CACHE_SECRET": "a",
+		"PATH": s.image(s.compiler() + "/go"), "EVCTL_GIT_URL": s.Path("origin"), "EVCTL_PIN": "main"}
+	s.Git("platform", "clone", "-q", ".", s.Path("work"))
+	job := parse[map[string]struct {
+		Before []string `yaml:"before_script"`
+		Script []string
+	}](t, read(t, s.Path("work/.gitlab-ci.yml")))["evctl-fleet"]
+	for _, night := range []struct {
+		before, want string
+		fails        bool
+	}{
+		{want: "building"},
+		{want: "from the cache"},
+		{before: "tar -rf .evctl-cache.tar README", want: "building"},
+		{before: "EVCTL_REPORTS_TOKEN=b CI_PROJECT_URL=missing", want: "building", fails: true},
+		{before: "EVCTL_REPORTS_TOKEN=b", want: "from the cache"},
+	} {
+		for _, file := range []string{"fleet.sh", ".git/hooks/pre-push", ".evctl-cache/binary/evctl"} {
+			s.program("work", file, "echo planted")
+		}
+		log, code := s.script(v, night.before+"\n"+strings.Join(slices.Concat(job.Before, job.Script), "\n"))
+		if (code != 0) != night.fails || !strings.Contains(log, night.want) || strings.Contains(log, "planted") {
+			t.Errorf("%+v: exit code %d\n%s", night, code, log)
+		}
 	}
 }
 

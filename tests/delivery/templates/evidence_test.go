@@ -33,6 +33,9 @@ func TestGitHubPublishesEvidenceOfTheDefaultBranch(t *testing.T) {
 	} {
 		values := map[string]string{"vars.EVCTL_EVIDENCE": run[0], "github.event_name": run[1], "github.ref_name": run[2],
 			"github.ref_type": "branch", "github.event.repository.default_branch": "main"}
+		if run[1] == "schedule" { // GitHub documents no payload for a schedule
+			delete(values, "github.event.repository.default_branch")
+		}
 		if got := cijob.IsTrue(cijob.Evaluate(t, job.If, values)); got != want {
 			t.Errorf("%v: the job runs: %t", run, got)
 		}

@@ -30,6 +30,8 @@ func Evaluate(t Failer, text string, values map[string]string) string {
 			return strings.Trim(e.Value, `"`)
 		case *ast.Ident, *ast.SelectorExpr:
 			return values[strings.ReplaceAll(types.ExprString(e), "ǂ", "-")]
+		case *ast.ParenExpr:
+			return value(e.X)
 		case *ast.CallExpr:
 			if types.ExprString(e.Fun) == "always" {
 				return "true"
