@@ -2,6 +2,7 @@ package ci
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -101,7 +102,16 @@ func RunSteps(s *Steps) {
 }
 func Forward(s *Steps) { RunSteps(s) }
 func firstSteps() *Steps { return &Steps{Do: save, After: announce} }
+func (s *Steps) Run() { tx, _ := db.Begin(); s.Do(tx); tx.Commit(); s.After() }
+func (s *Steps) Start() { s.Run() }
+func (s *Steps) finish() { s.After() }
+func finish(_ int, s *Steps) { s.finish() }
+func Deep(s *Steps) { db.Exec("DELETE FROM orders"); finish(0, s) }
+func Async(s *Steps) { db.Exec("DELETE FROM orders"); go func() { s.After() }() }
 func First() { RunSteps(firstSteps()) }
+func FirstMethod() { firstSteps().Start() }
+func FirstDeep() { Deep(firstSteps()) }
+func FirstAsync() { Async(firstSteps()) }
 type Service struct{ notify func() }
 func NewService() *Service { return &Service{notify: announce} }
 func (s *Service) Close() { db.Exec("DELETE FROM orders"); s.notify() }`)
@@ -112,6 +122,14 @@ func (s *Service) Close() { db.Exec("DELETE FROM orders"); s.notify() }`)
 		"Forward(&Steps{Do: save, After: announce})":             1,
 		"s := Steps{Do: save}; s.After = announce; RunSteps(&s)": 1,
 		"Forward(&Steps{Do: save, After: func() {}})":            0,
+		"steps := build(); steps.Run()":                          1,
+		"shared.Run()":                                           1,
+		"build().Start()":                                        1,
+		"Deep(build())":                                          1,
+		"Async(build())":                                         1,
+		"s := Steps{Do: save, After: func() {}}; s.Start()":      0,
+		"Deep(&Steps{After: func() {}})":                         0,
+		"build().finish()":                                       0,
 		"NewService().Close()":                                   0,
 	} {
 		t.Run(call, func(t *testing.T) {
@@ -129,6 +147,43 @@ func Second() { `+call+" }\n")
 			}
 			if len(open) != want || want > 0 && open[0] != "shop.Second" {
 				t.Errorf("got findings in %q, want %d in shop.Second", open, want)
+			}
+		})
+	}
+}
+
+func TestANewDoubtIsReportedAtTheNewCall(t *testing.T) {
+	archive := func(calls ...string) string { // the calls start in line 6
+		return shopFile("func Archive(db *sql.DB) {\ndb.Exec(`SELECT archive_orders()`)\n" + strings.Join(calls, "\n") + "\n}")
+	}
+	const rule, sendOther = "lint/undecided", `nc.Publish("other", nil)`
+	stored := evctl.Finding{Rule: rule, Subject: "shop.Archive", Path: "publish", Key: "(*github.com/nats-io/nats.go.Conn).Publish 0"}.ID()
+	for waiver, files := range map[string][]string{
+		"none":      nil,
+		"baseline":  {"evctl.baseline.yaml", fmt.Sprintf("findings: [{id: %q, rule: %s, since: 2026-10-01}]\n", stored, rule)},
+		"exception": {"evctl.yaml", "version: 1\n" + approversConfig, exceptionsFile, exceptionWith(rule, fmt.Sprintf("{fingerprint: %q}", stored))},
+	} {
+		t.Run(waiver, func(t *testing.T) {
+			t.Parallel()
+			r := newShop(t, "").write(files...).commit("archive.go", archive(sendClosed, "println()")).branch("change")
+			for code, want := range map[string][]int{
+				archive(sendOther, sendClosed):               {6},
+				archive(sendClosed, sendOther):               {7},
+				archive(sendOther, sendClosed, sendOther):    {6, 8},
+				archive(sendClosed, sendClosed, "println()"): {6},
+				archive("// a comment", sendOther):           nil,
+			} {
+				var lines []int
+				for _, f := range r.write("archive.go", code).must().Findings {
+					if f.Rule == rule && !f.Waived() {
+						lines = append(lines, f.Position.Line)
+					} else if f.Rule == rule && f.ID() != stored {
+						t.Errorf("the old call has the fingerprint %s, want %s", f.ID(), stored)
+					}
+				}
+				if !slices.Equal(lines, want) {
+					t.Errorf("got doubts in lines %v, want %v:\n%s", lines, want, code)
+				}
 			}
 		})
 	}

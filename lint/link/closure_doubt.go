@@ -16,9 +16,13 @@ func (m Meet) doubtsOfUsers(g *callGraph) (doubts []verdict) {
 		if publish.closureCall == nil || publish.closureCall.In.isClosure() {
 			continue
 		}
-		for _, s := range suppliersOf(publish.Site.Called, m.Func) {
+		call, holder := publish.callback()
+		if _, ofWrite := m.Write.callback(); holder.Kind == effects.Recv && ofWrite.Kind != effects.Recv {
+			continue // a receiver that supplies only the publish is a service, whose dependency all callers share
+		}
+		for _, s := range suppliersOf(holder, m.Func) {
 			passed := g.funcsWithin([]effects.Value{s.arg}, s.call.In)
-			if mayHoldPublisher(append(passed, g.resultsOf(passed...)...), publish) {
+			if mayHoldPublisher(append(passed, g.resultsOf(passed...)...), publish.closureCall.In, call) {
 				outer := *publish
 				outer.Site, outer.Next = s.call, publish
 				doubts = append(doubts, verdict{
@@ -31,14 +35,45 @@ func (m Meet) doubtsOfUsers(g *callGraph) (doubts []verdict) {
 	return doubts
 }
 
-// mayHoldPublisher reports whether an argument that shows some functions may supply the callback of a publish.
-func mayHoldPublisher(shown []*Func, publish *Effect) bool {
-	if len(shown) == 0 || slices.Contains(shown, publish.closureCall.In) {
+// callback returns the first call of a function value on the effect's chain, if any,
+// and the value of the effect's own function that holds the called function.
+func (e *Effect) callback() (call *Site, holder effects.Value) {
+	if e == nil {
+		return nil, holder
+	}
+	call, holder = e.Site, e.Site.Called
+	if holder.Kind == effects.Unknown {
+		call, holder = e.Next.callback()
+		holder, _ = e.Site.operandFor(holder)
+	}
+	if maker := e.Site.In.definingCall(holder); maker != nil { // as in after := w.Do(tx)
+		holder = maker.Called
+	}
+	for holder.Base != nil {
+		holder = *holder.Base
+	}
+	return call, holder
+}
+
+// operandFor returns what a call passes for a value of its callee, if that value is the receiver or a parameter.
+func (s *Site) operandFor(v effects.Value) (operand effects.Value, isPassed bool) {
+	switch {
+	case v.Of == "" && v.Kind == effects.Recv:
+		return s.Recv, true
+	case v.Of == "" && v.Kind == effects.Param && v.Index < len(s.Args):
+		return s.Args[v.Index], true
+	}
+	return operand, false
+}
+
+// mayHoldPublisher reports whether an argument that shows some functions may supply the publisher that a call runs.
+func mayHoldPublisher(shown []*Func, publisher *Func, call *Site) bool {
+	if len(shown) == 0 || slices.Contains(shown, publisher) {
 		return true
 	}
 	// A field that the literal omits may be assigned later.
-	isCalled := func(f *Func) bool { return hasTarget(publish.Site.Targets, f) }
-	return publish.Site.Called.Kind == effects.Field && !slices.ContainsFunc(shown, isCalled)
+	isCalled := func(f *Func) bool { return hasTarget(call.Targets, f) }
+	return call.Called.Kind == effects.Field && !slices.ContainsFunc(shown, isCalled)
 }
 
 // A supplier is a call, and the argument from which a value comes.
@@ -48,31 +83,24 @@ type supplier struct {
 }
 
 // suppliersOf returns the calls from which a function gets a value.
-// A caller that forwards its own parameter is replaced by its callers.
+// A caller that forwards its own parameter or receiver is replaced by its callers.
 func suppliersOf(v effects.Value, in *Func) (suppliers []supplier) {
 	seen := map[*Site]bool{}
 	var visit func(effects.Value, *Func)
 	visit = func(param effects.Value, f *Func) {
 		for _, call := range f.Callers {
-			if seen[call] || param.Index >= len(call.Args) {
+			arg, isPassed := call.operandFor(param)
+			if seen[call] || !isPassed {
 				continue
 			}
 			seen[call] = true
-			if arg := call.Args[param.Index]; arg.Kind == effects.Param && arg.Of == "" {
+			if (arg.Kind == effects.Param || arg.Kind == effects.Recv) && arg.Of == "" {
 				visit(arg, call.In)
 			} else {
 				suppliers = append(suppliers, supplier{call: call, arg: arg})
 			}
 		}
 	}
-	if call := in.definingCall(v); call != nil { // as in after := w.Do(tx)
-		v = call.Called
-	}
-	for v.Base != nil {
-		v = *v.Base
-	}
-	if v.Kind == effects.Param && v.Of == "" { // a field of the receiver is a dependency, which all callers share
-		visit(v, in)
-	}
+	visit(v, in)
 	return suppliers
 }

@@ -73,6 +73,7 @@ func Recorded() []Stage {
 	return []Stage{
 		(*Waiver).recognize,
 		(*Waiver).traceCalls,
+		(*Waiver).traceDoubts,
 		(*Waiver).traceRenames,
 		(*Waiver).applyExceptions,
 		(*Waiver).dropReused,
