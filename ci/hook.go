@@ -16,7 +16,6 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
-	"github.com/evctl/evctl/internal/match"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
@@ -95,9 +94,11 @@ func settleEarlierDoubts(ctx context.Context, o Options, sides change.Options, b
 	if err != nil {
 		return
 	}
-	brought := match.NewIndex(finding.Filter(own.Findings, isDoubt))
+	brought := finding.Filter(own.Findings, isDoubt)
 	for i, f := range found {
-		if isDoubt(f) && !brought.Mentions(f) {
+		// Both checks read the same code, but may number equal calls differently.
+		isSameCall := func(other evctl.Finding) bool { return other.Position == f.Position && other.Path == f.Path }
+		if isDoubt(f) && !slices.ContainsFunc(brought, isSameCall) {
 			found[i].Baseline = &evctl.BaselineState{Since: o.Now.UTC().Format(time.DateOnly)}
 		}
 	}

@@ -283,3 +283,31 @@ func TestAPublishStaysKnownWhenTheTypeOfItsArgumentMoves(t *testing.T) {
 	r.write("close.go", sender("e := &shared.Other{}; emit(e)")).wantOpen(1, "another event")
 	r.commit("close.go", sender(moved)).wantOpen(0, "a move", all)
 }
+
+func TestTheHookNamesTheDoubtOfItsOwnCommit(t *testing.T) {
+	t.Parallel()
+	const start = "func Archive(db *sql.DB) {\ndb.Exec(`SELECT archive_orders()`)\n"
+	r := newShop(t, "").commit("archive.go", shopFile(start+"}")).branch("change")
+	r.commit("archive.go", shopFile(start+sendClosed+"\n}"))
+	r.write("archive.go", shopFile(start+"nc.Publish(`other`, nil)\n"+sendClosed+"\n}")).git("add", "archive.go")
+	var lines []int
+	for _, f := range r.must(func(o *Options) { o.Staged = true }).Findings {
+		if !f.Waived() {
+			lines = append(lines, f.Position.Line)
+		}
+	}
+	if !slices.Equal(lines, []int{6}) {
+		t.Errorf("got findings in lines %v, want one in line 6", lines)
+	}
+}
+
+func TestARenameInAPackageWithADotKeepsItsDoubtKnown(t *testing.T) {
+	t.Parallel()
+	const rest = "(db *sql.DB) {\ndb.Exec(`SELECT archive_orders()`)\n" + sendClosed + "\n}"
+	r := newShop(t, "").commit("archive.go", shopFile("func Archive"+rest)).branch("change")
+	for _, f := range r.write("archive.go", shopFile("func Retire"+rest)).must().Findings {
+		if !f.Waived() {
+			t.Errorf("the rename is reported: %s", f.Message)
+		}
+	}
+}

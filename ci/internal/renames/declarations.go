@@ -26,6 +26,16 @@ type declaration struct {
 func (d declaration) fullName() string { return d.pkg + "." + d.name }
 func (d declaration) lastName() string { return d.name[strings.LastIndexByte(d.name, '.')+1:] }
 
+// subject is the name in the subject of a finding, where a Go import path ends at the first dot of its last element.
+func (d declaration) subject() string {
+	if path.Ext(d.file) != ".go" {
+		return d.fullName()
+	}
+	parent, last := path.Split(d.pkg)
+	last, _, _ = strings.Cut(last, ".")
+	return parent + last + "." + d.name
+}
+
 // shortName is the name of a sink or an argument's type.
 func (d declaration) shortName() string {
 	if path.Ext(d.file) != ".go" {

@@ -47,6 +47,7 @@ func newStep(before, after fs.FS, edits []git.Change) *Step {
 	}
 	for _, p := range pairs(gone, added, moves) {
 		s.add(p.was.fullName(), p.is.fullName())
+		s.add(p.was.subject(), p.is.subject())
 		s.add(p.was.shortName(), p.is.shortName())
 		s.addOrigin(p.was.file, p.is.file)
 		if p.was.abstract && p.is.abstract {
