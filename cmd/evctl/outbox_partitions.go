@@ -24,8 +24,10 @@ func newOutboxPartitions(a *app) *cobra.Command {
 
 This is for a service's own table that is partitioned by created_at: hourly with a
 relay, daily with a connector. After its retention, a partition is dropped unless
-it has a row for the relay, the slot is behind, inactive or lost, or an open
-transaction may write to it. What cannot be checked keeps the partition too.
+it has a row for the relay, a logical slot of the database is behind, the named
+slot is inactive, or an open transaction may write to it. What cannot be checked
+keeps the partition too. Once a run has seen the named slot missing or lost, no
+partition is dropped until evctl outbox recover has finished.
 
 The exit code is 1 if a partition stays beyond its retention, 2 if the table is
 refused, and 3 if the run fails. Several hosts may run the command at once.`,
@@ -35,7 +37,7 @@ refused, and 3 if the run fails. Several hosts may run the command at once.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.noCheck = true
 			if len(slots) > 1 {
-				return usage("name the slot of the connector that publishes the outbox", "only one slot can be checked, but --slot is given %d times", len(slots))
+				return usage("name the slot of the connector that publishes the outbox; a drop waits for the other slots too", "only one slot can be named, but --slot is given %d times", len(slots))
 			}
 			options.Slot = cmp.Or(slots...)
 			if cmd.Flags().Changed("ahead") {
@@ -67,7 +69,7 @@ refused, and 3 if the run fails. Several hosts may run the command at once.`,
 	flags.DurationVar(&ahead, "ahead", 0, "create partitions for this `DURATION` from now (default: 24h with a relay, 168h with a slot)")
 	flags.DurationVar(&retention, "retention", 0, "keep a partition for this `DURATION` after its end (default: 1h with a relay, 72h with a slot)")
 	flags.DurationVar(&options.LockTimeout, "lock-timeout", 3*time.Second, "hold up writers for at most this `DURATION`")
-	flags.DurationVar(&options.SlotTimeout, "slot-timeout", 2*time.Minute, "wait at most this `DURATION` for the slot to confirm the rows")
+	flags.DurationVar(&options.SlotTimeout, "slot-timeout", 2*time.Minute, "wait at most this `DURATION` for the slots to confirm the rows")
 	flags.BoolVar(&options.DryRun, "dry-run", false, "print what would be done, and change nothing")
 	return c
 }

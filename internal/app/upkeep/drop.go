@@ -104,7 +104,7 @@ func (j job) checkAndDrop(ctx context.Context, tx pgx.Tx, all verdicts) error {
 	if droppable := all.droppable(); len(droppable) > maxDrops {
 		droppable[maxDrops:].keep(fmt.Sprintf("a run drops at most %d partitions", maxDrops))
 	}
-	position, err := j.awaitSlot(ctx, tx, all.droppable())
+	position, err := j.awaitSlots(ctx, tx, all.droppable())
 	if err != nil || j.DryRun {
 		return err
 	}

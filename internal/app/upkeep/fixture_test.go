@@ -15,6 +15,7 @@ import (
 
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/internal/sleep"
+	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
 const (
@@ -31,7 +32,7 @@ const (
 
 	oldTime     = `'2020-01-01 12:00+00'`
 	relayRow    = `INSERT INTO outbox VALUES (DEFAULT, %s, 1, gen_random_uuid(), 1, 1, 'entry_posted', 1, '{}')`
-	capturedRow = `INSERT INTO outbox VALUES (gen_random_uuid(), %s, 'ledger', '1', 'entry_posted', '{}')`
+	capturedRow = `INSERT INTO outbox VALUES (gen_random_uuid(), %s, 'ledger', '1', 'entry_posted', '{"aggregate_version": 1}')`
 
 	patient = time.Minute // a time-out that a test does not reach
 )
@@ -153,6 +154,10 @@ func (f *fixture) createSlot() {
 
 func (f *fixture) startConnector() connector {
 	f.createSlot()
+	return f.resumeConnector()
+}
+
+func (f *fixture) resumeConnector() connector {
 	conn, err := pgconn.Connect(f.Context(), f.url+"&replication=database")
 	f.must(err)
 	f.Cleanup(func() { conn.Conn().Close() })
@@ -183,6 +188,14 @@ func (c connector) follow() {
 		for c.confirm() == nil && sleep.For(c.Context(), 20*time.Millisecond) {
 		}
 	}()
+}
+
+// A sink acknowledges every message.
+type sink struct{ messages int }
+
+func (s *sink) Publish(_ context.Context, messages []outbox.Message) []error {
+	s.messages += len(messages)
+	return make([]error, len(messages))
 }
 
 func at(row, time string) string { return fmt.Sprintf(row, time) }

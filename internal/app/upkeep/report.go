@@ -14,22 +14,23 @@ type Report struct {
 	dryRun   bool
 	created  []partition
 	verdicts verdicts
+	lostSlot string // for which the run has recorded a pending recovery
 }
 
 // Overdue reports whether a partition stays beyond its retention.
 func (r Report) Overdue() bool { return slices.ContainsFunc(r.verdicts, (*verdict).isOverdue) }
 
-// Findings returns the report of only the overdue partitions.
+// Findings returns the report of only the overdue partitions and the recorded recovery.
 func (r Report) Findings() Report {
 	isInOrder := func(v *verdict) bool { return !v.isOverdue() }
-	return Report{verdicts: slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder)}
+	return Report{verdicts: slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder), lostSlot: r.lostSlot, dryRun: r.dryRun}
 }
 
-// Write writes a line for each partition.
+// Write writes a line for each partition, and one for a recorded recovery.
 func (r Report) Write(w io.Writer) error {
-	created, dropped := "created", "dropped"
+	created, dropped, recorded := "created", "dropped", "recorded"
 	if r.dryRun {
-		created, dropped = "would create", "would drop"
+		created, dropped, recorded = "would create", "would drop", "would record"
 	}
 	table := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0)
 	for _, v := range r.verdicts {
@@ -46,6 +47,9 @@ func (r Report) Write(w io.Writer) error {
 	}
 	for _, p := range r.created {
 		escape.Row(table, created, p.name, p.span())
+	}
+	if r.lostSlot != "" {
+		escape.Row(table, recorded, "recovery", "slot "+r.lostSlot+" is missing or lost; no partition is dropped until evctl outbox recover has finished")
 	}
 	return table.Flush()
 }

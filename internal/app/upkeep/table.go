@@ -16,12 +16,13 @@ type table struct {
 	layout
 	oid           uint32
 	schema, owner string
+	hadPartitions bool // before this run
 }
 
 func (t table) String() string { return t.schema + ".outbox" }
 
 // selectTable finds the table that the other outbox commands find.
-const selectTable = `SELECT oid, relnamespace::regnamespace::text, relowner::regrole::text, pg_has_role(relowner, 'USAGE'), pg_is_in_recovery(),
+const selectTable = `SELECT oid, relnamespace::regnamespace::text, relowner::regrole::text, pg_has_role(relowner, 'USAGE'), pg_is_in_recovery(), relhassubclass,
 		ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0),
 		EXISTS (SELECT FROM pg_partitioned_table JOIN pg_attribute ON attrelid = partrelid AND attnum = partattrs[0]
 			WHERE partrelid = c.oid AND partstrat = 'r' AND partnatts = 1 AND attname = 'created_at' AND atttypid = 'timestamptz'::regtype)
@@ -31,7 +32,7 @@ const selectTable = `SELECT oid, relnamespace::regnamespace::text, relowner::reg
 func findTable(ctx context.Context, pool *pgxpool.Pool, schema string) (t table, err error) {
 	var owned, standby, byTime, known bool
 	var columns []string
-	err = pool.QueryRow(ctx, selectTable, schema).Scan(&t.oid, &t.schema, &t.owner, &owned, &standby, &columns, &byTime)
+	err = pool.QueryRow(ctx, selectTable, schema).Scan(&t.oid, &t.schema, &t.owner, &owned, &standby, &t.hadPartitions, &columns, &byTime)
 	t.layout, known = layoutOf(columns)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):

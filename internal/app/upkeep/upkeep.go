@@ -19,7 +19,7 @@ type Options struct {
 	Ahead       *time.Duration // how far partitions reach into the future; nil means the layout's default
 	Retention   *time.Duration // how long a partition stays after its end; nil means the layout's default
 	LockTimeout time.Duration  // how long writers may wait for a run
-	SlotTimeout time.Duration  // how long a run waits for the slot
+	SlotTimeout time.Duration  // how long a run waits for the slots
 	DryRun      bool
 }
 
@@ -51,7 +51,13 @@ func Run(ctx context.Context, pool *pgxpool.Pool, schema string, options Options
 	if report.created, err = j.create(ctx); err != nil {
 		return report, err
 	}
-	report.verdicts, err = j.drop(ctx)
+	if err := j.recordLoss(ctx, &report); err != nil {
+		return report, err
+	}
+	if report.verdicts, err = j.drop(ctx); err != nil {
+		return report, err
+	}
+	err = j.recordLoss(ctx, &report) // the slot may have gone while the drop waited
 	return report, err
 }
 

@@ -160,6 +160,7 @@ func (f *fixture) becomeOwner(role, options string) {
 }
 
 func captureTests() map[string]func(*fixture) {
+	const comment = `obj_description('outbox'::regclass, 'pg_class')`
 	// despite returns a test in which only the effect of a statement holds the partition.
 	despite := func(sql, reason string) func(*fixture) {
 		return func(f *fixture) {
@@ -219,6 +220,81 @@ func captureTests() map[string]func(*fixture) {
 			f.Slot = "other"
 			f.expect(f.run, "overdue", "slot other: missing")
 		},
+		"slot that is created again": func(f *fixture) {
+			f.exec(`COMMENT ON TABLE outbox IS 'Ledger''s 100% pavedroad:recovery:1 {"epoch": 2, "pending": false}'`)
+			f.Slot = f.text(`current_database()`)
+			f.expect(f.run, "overdue", "recorded recovery")
+			c := f.startConnector()
+			f.expect(f.run, "overdue", "recovery: not finished")
+			f.must(c.conn.Conn().Close())
+			f.await(`SELECT NOT active FROM pg_replication_slots WHERE slot_name = current_database()`)
+
+			var broker sink
+			options := outbox.RecoverOptions{Slot: f.Slot, Confirm: func(outbox.Plan) error { return nil }}
+			options.Since, options.Topic = time.Date(2020, 1, 1, 12, 0, 0, 0, time.UTC), strings.ToLower
+			f.must(outbox.Recover(f.Context(), pavedroad.FromPGX(f.pool), &broker, options))
+			if got := f.text(comment); broker.messages != 1 || !strings.HasPrefix(got, "Ledger's 100%\n") {
+				f.Errorf("%d messages, and the comment %s", broker.messages, got)
+			}
+			f.resumeConnector().follow()
+			f.expect(f.run, "dropped", "")
+		},
+		"slot that goes while the lock is awaited": func(f *fixture) {
+			c := f.startConnector()
+			late := f.open(at(capturedRow, oldTime))
+			run := f.start()
+			f.awaitLock("NOT granted")
+			f.must(c.conn.Conn().Close())
+			f.await(`SELECT NOT active FROM pg_replication_slots WHERE slot_name = current_database()`)
+			f.exec(`SELECT pg_drop_replication_slot(current_database())`)
+			f.must(late.Commit(f.Context()))
+			f.expect(run, "overdue", "recorded recovery")
+		},
+		"missing slot in a dry run": func(f *fixture) {
+			f.Slot, f.DryRun = "other", true
+			f.expect(f.run, "overdue", "would record recovery")
+			if got := f.text(comment); got != "" {
+				f.Errorf("comment: %s", got)
+			}
+		},
+		"missing slot of a new table": func(f *fixture) {
+			f.exec(`DROP TABLE outbox; DROP PUBLICATION outbox_pub;` + capturedTable)
+			f.Slot = "other"
+			f.output(f.run())
+			if got := f.text(comment); got != "" {
+				f.Errorf("comment: %s", got)
+			}
+		},
+		"missing slot while a recovery begins": func(f *fixture) {
+			const record = `pavedroad:recovery:1 {"slot": "other", "epoch": 2, "pending": true}`
+			f.createSlot()
+			f.output(f.run())
+			f.Slot = "other"
+			recovery := f.open(`COMMENT ON TABLE outbox IS '` + record + `'`)
+			run := f.start()
+			f.awaitLock("NOT granted")
+			f.must(recovery.Commit(f.Context()))
+			f.expect(run, "overdue", "recovery: not finished")
+			if got := f.text(comment); got != record {
+				f.Errorf("comment: %s", got)
+			}
+		},
+		"second slot": func(f *fixture) {
+			f.exec(`SELECT pg_create_logical_replication_slot('second', 'pgoutput'), pg_create_physical_replication_slot('standby', true)`)
+			f.startConnector().follow()
+			f.SlotTimeout = pollInterval
+			output := f.output(f.run())
+			for strings.Contains(output, f.Slot+" is behind") {
+				output = f.output(f.run())
+			}
+			if !strings.HasPrefix(output, "overdue Old one slot second may carry the outbox too, and is behind") {
+				f.Fatal(output)
+			}
+			f.SlotTimeout = patient
+			run := f.start()
+			f.await(`SELECT to_regclass('"Old one"') IS NULL FROM pg_logical_emit_message(true, '', ''), pg_replication_slot_advance('second', pg_current_wal_lsn())`)
+			f.expect(run, "dropped", "")
+		},
 		"inactive slot": func(f *fixture) {
 			f.createSlot()
 			f.expect(f.run, "overdue", "inactive")
@@ -234,12 +310,18 @@ func captureTests() map[string]func(*fixture) {
 func TestLostSlotKeepsPartitions(t *testing.T) {
 	server := pgtest.New(t, "wal_level=logical", "max_slot_wal_keep_size=0")
 	f := newFixture(t, &server.Cluster, capturedTable+oldPartition)
-	f.createSlot()
+	f.Slot = "first"
+	f.exec(`SELECT pg_create_logical_replication_slot('first', 'pgoutput')`)
 	for f.text(`SELECT wal_status FROM pg_replication_slots`) != "lost" {
 		f.exec(`SELECT pg_switch_wal()`)
 		f.exec(`CHECKPOINT`)
 	}
+	f.expect(f.run, "overdue", "recorded recovery")
 	f.expect(f.run, "overdue", "lost")
+
+	f.exec(`COMMENT ON TABLE outbox IS NULL`)
+	f.startConnector().follow()
+	f.expect(f.run, "overdue", "slot first may carry the outbox too, and is lost")
 }
 
 func refusalTests() map[string]func(*fixture) {
