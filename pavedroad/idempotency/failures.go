@@ -37,7 +37,7 @@ const (
 func hasQueue() string { return `SELECT ` + retry.Usable("idempotency_failures") }
 
 // noteAttempt counts an attempt of the resolver before it runs, so one that ends the process counts too.
-// A client's retries do not count: they would use up the attempts in seconds.
+// A client's retries and early attempts do not count: they would use up the attempts in seconds.
 func (op *operation[Tx]) noteAttempt(ctx context.Context) { op.note(ctx, "", 1, 0) }
 
 // noteError keeps the error of an attempt that may have had an effect.

@@ -64,6 +64,7 @@ func suite[Tx any](t *testing.T, server *pgtest.Server, open opener[Tx]) {
 		"renamed route": testRenamedRoute[Tx], "two names at once": testTwoNamesAtOnce[Tx], "forms": testForms[Tx], "gzip": testGzip[Tx],
 		"route hosts": testRouteHosts[Tx], "older form": testOlderForm[Tx], "two schemas": testTwoSchemas[Tx],
 		"unmigrated": testUnmigrated[Tx], "serializable": testSerializable[Tx], "session": testSession[Tx], "own schema": testOwnSchema[Tx],
+		"back-off": testBackoff[Tx], "early without a route": testEarlyWithoutRoute[Tx], "early in Run": testEarlyInRun[Tx],
 		"queue": testQueue[Tx], "queue by default": testQueueByDefault[Tx], "settle": testSettle[Tx], "no queue": testNoQueue[Tx],
 		"steps": testSteps[Tx], "step model": testStepModel[Tx], "guards": testGuards[Tx], "last error of a misuse": testLastErrorOfMisuse[Tx],
 		"observe": testObserve[Tx], "lookup": testLookup[Tx], "tenants": testTenants[Tx], "duplicates": testDuplicates[Tx], "model": testModel[Tx],

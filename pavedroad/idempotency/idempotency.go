@@ -66,13 +66,16 @@ type Options struct {
 	// its context ends, and a retry may take over. The default is 30 seconds.
 	Lease time.Duration
 
-	// StuckAfter is the age at which an unfinished operation counts as stuck, and how long
-	// the resolver waits after each attempt. The default is 5 minutes.
+	// StuckAfter is the age at which an unfinished operation counts as stuck. The default is 5 minutes.
+	//
+	// By default the resolver tries again after 2 seconds, and then backs off as a [pavedroad.RetryPolicy]
+	// does, up to 5 minutes. If StuckAfter is set, the resolver waits that long after each attempt.
 	StuckAfter time.Duration
 
 	// MaxAttempts is how often the resolver tries an operation before it leaves it to people: see
 	// [Stuck]. With 0, an operation is queued after 12 attempts, and the resolver goes on until the
-	// TTL ends. A client's retry resumes an operation either way.
+	// TTL ends. A client's retry resumes an operation either way. Only an attempt after a wait of
+	// StuckAfter counts, so 12 attempts take over an hour by default.
 	MaxAttempts int
 
 	// MaxRequestBytes limits a request's body, and MaxResponseBytes a response's.
@@ -96,6 +99,8 @@ type Options struct {
 type Middleware[Tx any] struct {
 	db      driver.DB[Tx]
 	options Options
+
+	retriesEarly bool // the program has not set Options.StuckAfter
 
 	// uncommitted maps a scope to the fingerprint of a record that this process has inserted
 	// and not committed. A copy is then answered without a connection. Safety does not depend on it.
@@ -122,11 +127,12 @@ func New[Tx any](db pavedroad.DB[Tx], options Options) *Middleware[Tx] {
 	}
 	options.TTL = cmp.Or(options.TTL, defaultTTL)
 	options.Lease = cmp.Or(options.Lease, 30*time.Second)
+	retriesEarly := options.StuckAfter == 0
 	options.StuckAfter = cmp.Or(options.StuckAfter, 5*time.Minute)
 	options.MaxRequestBytes = cmp.Or(options.MaxRequestBytes, 1<<20)
 	options.MaxResponseBytes = cmp.Or(options.MaxResponseBytes, 1<<20)
 	options.Logger = cmp.Or(options.Logger, slog.Default())
-	m := &Middleware[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options, cache: newCache(options.CacheBytes)}
+	m := &Middleware[Tx]{db: driver.DB[Tx](db).Watched(driver.StatementLimit), options: options, retriesEarly: retriesEarly, cache: newCache(options.CacheBytes)}
 	m.upgrade.Name, m.upgrade.Probe, m.upgrade.Log = contentMigration, hasContent, options.Logger
 	m.upgrade.Missing = "Handle and Lookup answer 503, and Wrap finds a key only under the same route, a form only in the same bytes"
 	m.queue.Name, m.queue.Probe, m.queue.Log = queueMigration, hasQueue(), options.Logger

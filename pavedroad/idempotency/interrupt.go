@@ -23,6 +23,14 @@ func (op *operation[Tx]) reach(place, name string) error {
 	return interrupt.ErrInterrupted
 }
 
+// reachEndOf is reach for the place after a step's commit.
+func (op *operation[Tx]) reachEndOf(s step) error {
+	if plan := interrupt.From(op.request.Context()); plan != nil {
+		plan.Steps = append(plan.Steps, interrupt.Step{Operation: op.name, Version: max(op.steps.version, 1), Name: s.Name, IsCall: s.IsCall})
+	}
+	return op.reach("after step", s.Name)
+}
+
 // resumeNow makes one attempt as the resolver, and returns an error unless the operation finishes.
 func (m *Middleware[Tx]) resumeNow(ctx context.Context, s scope) error {
 	if m.options.Routes == nil {

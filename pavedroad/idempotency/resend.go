@@ -83,7 +83,9 @@ func (op *operation[Tx]) resume(stuck *resolution) {
 		err = op.takeOver(ctx, stuck.idle)
 	}
 	if err == nil {
-		op.noteAttempt(ctx)
+		if stuck.idle >= op.m.options.StuckAfter {
+			op.noteAttempt(ctx)
+		}
 		op.run()
 	} else if !errors.Is(err, ErrTakenOver) && ctx.Err() == nil {
 		op.log("a stuck operation cannot be resumed", err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"sync"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -14,16 +15,18 @@ import (
 
 const (
 	pruneBatch = 1000
-	// resolvers is the number of operations that one process resumes at once.
+	// resolvers is the number of operations that one sweep resumes at once.
 	resolvers = 4
+	// maxInterval is the longest time between two runs of a background task.
+	maxInterval = 30 * time.Second
 
 	countStuck = `SELECT count(*) FILTER (WHERE age < interval '1 hour'), count(*) FILTER (WHERE age >= interval '1 hour' AND age < interval '1 day'),
 		count(*) FILTER (WHERE age >= interval '1 day') FROM (SELECT now() - created_at AS age FROM idempotency_keys
 			WHERE status = 'in_progress' AND created_at <= now() - make_interval(secs => $1)) AS stuck`
-	// The order keeps operations that always fail from starving the others.
-	selectStuck = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys k
-		WHERE status = 'in_progress' AND locked_until <= now() - make_interval(secs => $1) AND expires_at > now()%s
-		ORDER BY locked_until LIMIT 1000`
+	// The order keeps operations that always fail from starving the others. $1 is StuckAfter.
+	selectDue = `SELECT tenant_id, endpoint, idem_key FROM idempotency_keys k
+		WHERE status = 'in_progress' AND expires_at > now() AND %s ORDER BY locked_until LIMIT 1000`
+	isStuck       = `locked_until <= now() - make_interval(secs => $1)`
 	hasAttempts   = ` AND NOT EXISTS (SELECT FROM idempotency_failures f WHERE ` + sameScope + ` AND attempts >= $2)`
 	selectRequest = `SELECT request FROM idempotency_keys` + byScope
 
@@ -55,23 +58,30 @@ const (
 // Pruning erases the response of a key that is no UUIDv7, but keeps the row: deleting that row would let
 // the key run again.
 func (m *Middleware[Tx]) Run(ctx context.Context) error {
-	interval := min(max(m.options.StuckAfter/2, time.Millisecond), 30*time.Second)
-	var loops errgroup.Group
+	interval := min(max(m.options.StuckAfter/2, time.Millisecond), maxInterval)
+	var loops sync.WaitGroup
 	for _, task := range []func(context.Context) error{m.resolve, m.enqueue, m.count, m.prune, m.pruneRecent} {
-		loops.Go(func() error {
-			for wait := interval; ctx.Err() == nil; {
-				if err := task(ctx); err != nil && ctx.Err() == nil {
-					m.options.Logger.Error("idempotency: a background task failed", "error", err)
-					wait = min(2*wait, 30*time.Second)
-				} else {
-					wait = interval
-				}
-				sleep.For(ctx, wait)
-			}
-			return nil
-		})
+		loops.Go(func() { m.repeat(ctx, interval, task) })
 	}
-	return loops.Wait()
+	if m.retriesEarly {
+		early := newEarlyResolver(m)
+		m.repeat(ctx, earlyInterval, early.sweep)
+		early.attempts.Wait()
+	}
+	loops.Wait()
+	return nil
+}
+
+// repeat runs a task until ctx ends, and backs off while the task fails.
+func (m *Middleware[Tx]) repeat(ctx context.Context, interval time.Duration, task func(context.Context) error) {
+	for wait := interval; ctx.Err() == nil; sleep.For(ctx, wait) {
+		if err := task(ctx); err != nil && ctx.Err() == nil {
+			m.options.Logger.Error("idempotency: a background task failed", "error", err)
+			wait = min(2*wait, maxInterval)
+		} else {
+			wait = interval
+		}
+	}
 }
 
 func (m *Middleware[Tx]) count(ctx context.Context) error {
@@ -93,30 +103,41 @@ func (m *Middleware[Tx]) prune(ctx context.Context) error {
 	return nil
 }
 
-// maintain runs the library's own writes at a level at which they make no request fail.
+// maintain runs the library's own statements at a level at which they make no request fail.
 func (m *Middleware[Tx]) maintain(ctx context.Context, do func(driver.Querier) error) error {
 	return m.db.At(sql.LevelReadCommitted).Transact(ctx, func(_ Tx, q driver.Querier) error { return do(q) })
 }
 
-func (m *Middleware[Tx]) resolve(ctx context.Context) error {
+// due returns the operations that meet an SQL condition, and that the resolver may resume.
+func (m *Middleware[Tx]) due(ctx context.Context, condition string) (found []scope, err error) {
 	if m.options.Routes == nil {
-		return nil
+		return nil, nil
 	}
-	condition, args := "", []any{m.options.StuckAfter.Seconds()}
+	args := []any{m.options.StuckAfter.Seconds()}
 	if applied, err := m.queue.Applied(ctx, m.db.Pool()); err != nil {
-		return err
+		return nil, err
 	} else if applied && m.options.MaxAttempts > 0 {
-		condition, args = hasAttempts, append(args, m.options.MaxAttempts)
+		condition, args = condition+hasAttempts, append(args, m.options.MaxAttempts)
 	}
-	var stuck []scope
-	err := m.db.Pool().Query(ctx, func(row driver.Row) error {
-		var s scope
-		err := row.Scan(&s.tenant, &s.endpoint, &s.key)
-		stuck = append(stuck, s)
-		return err
-	}, fmt.Sprintf(selectStuck, condition), args...)
+	err = m.maintain(ctx, func(q driver.Querier) error {
+		return q.Query(ctx, func(row driver.Row) error {
+			var s scope
+			err := row.Scan(&s.tenant, &s.endpoint, &s.key)
+			found = append(found, s)
+			return err
+		}, fmt.Sprintf(selectDue, condition), args...)
+	})
 	if err != nil {
-		return fmt.Errorf("finding stuck operations: %w", err)
+		return nil, fmt.Errorf("finding stuck operations: %w", err)
+	}
+	return found, nil
+}
+
+// resolve resumes the operations that have had no attempt for StuckAfter.
+func (m *Middleware[Tx]) resolve(ctx context.Context) error {
+	stuck, err := m.due(ctx, isStuck)
+	if err != nil {
+		return err
 	}
 	var group errgroup.Group
 	group.SetLimit(resolvers)

@@ -112,7 +112,7 @@ func perform[Tx, Result any](ctx context.Context, op *operation[Tx], s step, do 
 	}
 	s.Omitted = omittedFields(reflect.TypeFor[Result](), s.Result)
 	if op.err = op.commitStep(ctx, s); op.err == nil {
-		op.err = op.reach("after step", s.Name)
+		op.err = op.reachEndOf(s)
 	}
 	return s, op.err
 }

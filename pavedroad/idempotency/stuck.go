@@ -31,7 +31,7 @@ type StuckOperation struct {
 	// Queued means that the operation waits for a person: the resolver has used up its attempts, or
 	// cannot resume it.
 	Queued        bool            `json:"queued"`
-	Attempts      int             `json:"attempts"`   // by the resolver, since the last Retry
+	Attempts      int             `json:"attempts"`   // that count towards Options.MaxAttempts, since the last Retry
 	LastError     string          `json:"last_error"` // empty if no attempt has lived to report one
 	RecoveryPoint string          `json:"recovery_point"`
 	RecoveryState json.RawMessage `json:"recovery_state,omitzero"` // until the record is pruned

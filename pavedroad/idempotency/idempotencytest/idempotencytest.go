@@ -38,6 +38,9 @@ type Test struct {
 // interrupted operation, so the handler gets only the stored request. Run fails the test unless each
 // operation finishes with the effects, the status and the body of the uninterrupted run.
 //
+// Run records the steps of each test and [idempotency.Middleware.Version] in testdata/idempotencytest, and fails
+// if they change under the same version. Commit that folder. A test without a record passes, also in a read-only folder.
+//
 // The middleware logs each interruption as an error. Run does not change data between two attempts, so it finds
 // a read outside the steps only if the operation itself changes that data; evctl lint finds the others.
 func Run(t testing.TB, test Test) {
@@ -45,12 +48,13 @@ func Run(t testing.TB, test Test) {
 	if test.Handler == nil || test.Prepare == nil || test.Effects == nil {
 		t.Fatal("idempotencytest: the Test needs a Handler, Prepare and Effects")
 	}
-	for _, fault := range test.faults(t.Context()) {
+	for _, fault := range test.faults(t) {
 		t.Errorf("idempotencytest: %v", fault)
 	}
 }
 
-func (test Test) faults(ctx context.Context) (faults []error) {
+func (test Test) faults(t testing.TB) (faults []error) {
+	ctx := t.Context()
 	want, err := test.reference(ctx)
 	if err != nil {
 		return []error{err}
@@ -69,7 +73,7 @@ func (test Test) faults(ctx context.Context) (faults []error) {
 	if !showsEffect && len(faults) == 0 {
 		return []error{fmt.Errorf("the effects are %q at every step, which proves nothing; let Effects describe what the steps change, or count the keys that a mock has seen", want.effects)}
 	}
-	return faults
+	return append(faults, checkSteps(t, want.steps)...)
 }
 
 // reference returns the outcome of an uninterrupted run, if a second run repeats it.
@@ -88,6 +92,7 @@ func (test Test) reference(ctx context.Context) (outcome, error) {
 	if err := second.compare(first); err != nil {
 		return first, fmt.Errorf("two uninterrupted runs differ: %w; reset all data in Prepare, keep ids and times out of Effects, and list those of the answer in VolatileFields", err)
 	}
+	maskIDs(first.steps, second.steps)
 	return first, nil
 }
 
@@ -110,7 +115,7 @@ func (test Test) run(ctx context.Context, stopAt int) (o outcome, err error) {
 
 	plan := &interrupt.Plan{StopAt: stopAt}
 	response := c.send(plan)
-	o.places = plan.Places
+	o.places, o.steps = plan.Places, plan.Steps
 	if plan.Resume != nil {
 		if err := observe(); err != nil {
 			return o, err

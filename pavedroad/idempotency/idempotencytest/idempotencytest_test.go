@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"os"
 	"strings"
 	"testing"
 
@@ -91,6 +92,7 @@ func openShop(t *testing.T) *pgxpool.Pool {
 	if err := errors.Join(err, pavedroad.Migrate(t.Context(), pavedroad.FromPGX(pool), pavedroad.Idempotency)); err != nil {
 		t.Fatal(err)
 	}
+	t.Chdir(t.TempDir()) // for the recorded steps
 	return pool
 }
 
@@ -123,7 +125,7 @@ func (s *shop) start(handler, routes http.Handler, path string) Test {
 
 func wantFaults(t *testing.T, test Test, count int, first string) {
 	t.Helper()
-	faults := test.faults(t.Context())
+	faults := test.faults(t)
 	if len(faults) != count || count > 0 && !strings.Contains(faults[0].Error(), first) {
 		t.Errorf("got %q, want %d faults, the first with %q", faults, count, first)
 	}
@@ -202,4 +204,63 @@ func TestTheResolverReachesMountedRoutes(t *testing.T) {
 		mux.Handle("/payouts/", http.StripPrefix("/payouts/", s.keys.Handle("payout", s.payOut)))
 		Run(t, test)
 	})
+}
+
+// A rerun is a subtest that stands for one more run of the same test.
+type rerun struct{ *testing.T }
+
+func (rerun) Name() string { return "TestPayout/declined" }
+
+func TestChangedSteps(t *testing.T) {
+	s, mux := &shop{pool: openShop(t)}, http.NewServeMux()
+	test := s.start(mux, mux, "/payouts")
+	var version int
+	var calls []string
+	mux.Handle("POST /payouts", s.keys.Handle("payout", func(w http.ResponseWriter, r *http.Request) error {
+		_, err := s.keys.Version(r.Context(), 1, version)
+		for _, name := range calls {
+			name = strings.ReplaceAll(name, "KEY", r.Header.Get("Idempotency-Key"))
+			_, err = idempotency.Call(r.Context(), s.keys, name, func(_ context.Context, key string) (bool, error) {
+				s.sent[key] = true
+				return true, nil
+			})
+		}
+		w.WriteHeader(http.StatusCreated)
+		return err
+	}))
+	run := func(name string, latest, wantFaults int, paths ...string) {
+		t.Run(name, func(t *testing.T) {
+			for _, path := range paths {
+				version, calls = latest, strings.Fields(path)
+				if faults := test.faults(rerun{t}); len(faults) != wantFaults {
+					t.Errorf("%s: got %q, want %d faults", path, faults, wantFaults)
+				}
+			}
+		})
+	}
+	if err := os.Symlink("missing", "testdata"); err != nil { // stops root too
+		t.Fatal(err)
+	}
+	run("cannot write", 1, 0, "x")
+	if err := os.Remove("testdata"); err != nil {
+		t.Fatal(err)
+	}
+	run("first", 1, 0, "a b", "a c")
+	run("unchanged", 1, 0, "a c", "a b")
+	run("changed", 1, 1, "a x b", "a", "b a", "a x", "a b x")
+	run("new version", 2, 0, "a x b")
+	run("new version changed", 2, 1, "a b")
+	run("old version changed", 1, 1, "a x b")
+	for range 2 {
+		run("generated ids", 3, 0, "a-KEY b-"+rand.Text()+" c-"+idempotency.NewKey())
+	}
+
+	const edited = "\uFEFF" + `TestPayout/declined "payout" version 1: call "a"` + "\r\n# no line end"
+	if err := os.WriteFile("testdata/idempotencytest/TestPayout.txt", []byte(edited), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	for _, latest := range []int{1, 2} {
+		run("edited file", latest, 0, "a")
+		run("edited file, changed", latest, 1, "b")
+	}
 }

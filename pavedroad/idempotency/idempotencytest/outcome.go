@@ -6,11 +6,14 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"slices"
+
+	"github.com/evctl/evctl/pavedroad/internal/interrupt"
 )
 
 // An outcome is what one run leaves.
 type outcome struct {
-	places      []string // that the first attempt has reached
+	places      []string         // that the first attempt has reached
+	steps       []interrupt.Step // that the first attempt has committed
 	answer      string
 	effects     string
 	showsEffect bool // the effects have changed at some time of the run
