@@ -96,6 +96,9 @@ server-trials: ## the registry server under races on 1,000 subjects and 100 cras
 test-broker: ## evctl validate on a real Kafka broker, with TLS and SASL; Maven brings it, Java runs it
 	@sh tests/validation/kafka/broker.sh
 
+test-relay: ## the order of a busy aggregate on two real Kafka brokers, with refused records and changes of the leader
+	@BROKER_NODES=2 sh tests/validation/kafka/broker.sh -run RelayBusy ./services/pavedroad/outbox
+
 test-packages: ## the installed packages for Python, Node.js and Java on a real Kafka broker, with 20 kills of each child; see tests/validation/clients/peers.sh
 	@sh tests/validation/clients/peers.sh sh tests/validation/kafka/broker.sh -timeout 30m -run BrokerKills ./validation/clients
 

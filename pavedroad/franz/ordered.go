@@ -42,17 +42,23 @@ type orderedCall struct {
 	stopped  map[sequence]bool
 }
 
-// produceInOrder ends a round at each record that the client may fail without those behind it:
-// the first of a topic, which waits for the topic's partitions, and one that may exceed a batch.
+// produceInOrder sends rounds that fit one batch. Of two batches in flight, a broker that has forgotten
+// an idle producer may refuse the first and store the second. A round also ends at the first record of
+// a topic, which waits for the topic's partitions and may fail without the records behind it.
 func produceInOrder(ctx context.Context, client *kgo.Client, messages []outbox.Message, indexes []int, results []error) {
-	const framing = 1024 // bytes of a batch besides key and value, at most
-	batchBytes := int(client.OptValue(kgo.ProducerBatchMaxBytes).(int32))
-	c := orderedCall{client, messages, results, map[sequence]bool{}}
-	start, topics := 0, map[string]bool{}
+	const batchFraming, recordFraming = 1024, 256 // bytes besides keys, ids and values, at most
+	room := int(client.OptValue(kgo.ProducerBatchMaxBytes).(int32)) - batchFraming
+	c := orderedCall{client: client, messages: messages, results: results, stopped: map[sequence]bool{}}
+	start, used, topics := 0, 0, map[string]bool{}
 	for i, m := range messages {
-		if !topics[m.Topic] || len(m.Key)+len(m.Value)+framing > batchBytes {
+		size := len(m.Key) + len(m.ID) + len(m.Value) + recordFraming
+		if used += size; used > room {
+			c.round(ctx, indexes[start:i])
+			start, used = i, size
+		}
+		if !topics[m.Topic] {
 			c.round(ctx, indexes[start:i+1])
-			start, topics[m.Topic] = i+1, true
+			start, used, topics[m.Topic] = i+1, 0, true
 		}
 	}
 	c.round(ctx, indexes[start:])
@@ -72,6 +78,9 @@ func (c orderedCall) round(ctx context.Context, indexes []int) {
 			c.results[i] = err
 			answers <- struct{}{}
 		})
+	}
+	if len(sent) == 0 { // an idle flush may still be running when the next round fills the buffer
+		return
 	}
 	c.client.Flush(ctx) // the end of ctx closes the client, which fails each record
 	for range sent {

@@ -24,8 +24,8 @@ type Publisher struct {
 	idempotent bool
 	// Each holds its producer while that is idle. The spare lets a relay publish its outbox
 	// while a retry hangs, and connects only then.
-	main, spare chan *producer
-	ordered     chan *producer // for calls in which a key repeats
+	main, spare           chan *producer
+	ordered, orderedSpare chan *producer // for calls in which a key repeats
 }
 
 // A producer serves one call at a time, so that a record can be sent alone.
@@ -49,17 +49,18 @@ func NewPublisher(options ...kgo.Opt) (*Publisher, error) {
 	if err != nil {
 		return nil, fmt.Errorf("franz: %w", err)
 	}
-	p := &Publisher{main: make(chan *producer, 1), spare: make(chan *producer, 1), ordered: make(chan *producer, 1)}
+	p := &Publisher{main: make(chan *producer, 1), spare: make(chan *producer, 1), ordered: make(chan *producer, 1), orderedSpare: make(chan *producer, 1)}
 	p.idempotent = client.OptValue(kgo.DisableIdempotentWrite) == false
 	p.main <- &producer{client: client, options: options, produce: produce}
 	p.spare <- &producer{options: options, produce: produce}
 	p.ordered <- &producer{options: slices.Concat(options, orderedOptions()), produce: produceInOrder}
+	p.orderedSpare <- &producer{options: slices.Concat(options, orderedOptions()), produce: produceInOrder}
 	return p, nil
 }
 
 // Close waits for the running calls of Publish, and closes the clients.
 func (p *Publisher) Close() {
-	for _, place := range []chan *producer{p.main, p.spare, p.ordered} {
+	for _, place := range []chan *producer{p.main, p.spare, p.ordered, p.orderedSpare} {
 		if idle := <-place; idle.client != nil {
 			idle.client.Close()
 		}
@@ -73,7 +74,7 @@ func (p *Publisher) Publish(ctx context.Context, messages []outbox.Message) []er
 	var idle *producer
 	place, spare := p.main, p.spare
 	if repeatsKey(messages) {
-		place, spare = p.ordered, nil
+		place, spare = p.ordered, p.orderedSpare
 	}
 	select {
 	case idle = <-place:

@@ -17,6 +17,7 @@ type health struct {
 
 	mu           sync.Mutex
 	acknowledged time.Time         // when the broker last stored a message
+	runFailed    time.Time         // when a call with runs last failed
 	suspects     map[int64]suspect // by seq
 	topics       map[int64]*sickTopic
 }
@@ -33,6 +34,19 @@ type sickTopic struct {
 }
 
 func (h *health) recent(t time.Time) bool { return time.Since(t) < 6*h.timeout }
+
+// suspendRuns keeps the relay to rounds while the failure of a call with runs is recent.
+func (h *health) suspendRuns() {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.runFailed = time.Now()
+}
+
+func (h *health) allowsRuns() bool {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return !h.recent(h.runFailed)
+}
 
 // A call is one call of Publish.
 type call struct {

@@ -15,7 +15,7 @@ import (
 const (
 	batchEvents = 1000
 	batchBytes  = 8 << 20
-	batchRounds = 32 // events of one aggregate
+	batchRounds = 32 // events of one aggregate, or its runs
 )
 
 // An entry is what a pass knows of a row before it reads the row.
@@ -58,9 +58,13 @@ func (r *Relay) pass(ctx context.Context, from source) (progress, error) {
 	r.health.prioritise(entries)
 	p := pass{progress: progress{incomplete: len(entries) == listLength}, rest: entries, failed: map[int64]bool{}, parked: map[int64]bool{}}
 	var first error
-	for batch := p.next(); len(batch) > 0; batch = p.next() {
+	for {
+		batch, useRuns := p.next(keepsOrder(r.publisher) && r.health.allowsRuns())
+		if len(batch) == 0 {
+			break
+		}
 		group, suspects := batch[0].group, slices.ContainsFunc(batch, func(e entry) bool { return e.suspect })
-		out, err := r.relayBatch(ctx, from, &p, batch)
+		out, err := r.relayBatch(ctx, from, &p, batch, useRuns)
 		if err != nil {
 			return p.progress, err
 		}
@@ -117,10 +121,11 @@ func (r *Relay) note(ctx context.Context, from source, p *pass, out outcome) {
 	}
 }
 
-// next takes a batch from the list.
-func (p *pass) next() []entry {
+// next takes a batch from the list, and reports whether to send the batch in runs. A sick topic gets no runs.
+func (p *pass) next(allowRuns bool) (batch []entry, useRuns bool) {
+	type tally struct{ rounds, lastTopic int64 }
 	most := min(len(p.rest), batchEvents)
-	batch, size, rounds := make([]entry, 0, most), 0, make(map[int64]int, most)
+	batch, size, tallies := make([]entry, 0, most), 0, make(map[int64]tally, most)
 	for ; len(p.rest) > 0 && len(batch) < batchEvents && size < batchBytes; p.rest = p.rest[1:] {
 		e := p.rest[0]
 		if p.lost[e.bucket()] || p.failed[e.hash] {
@@ -129,16 +134,22 @@ func (p *pass) next() []entry {
 		if len(batch) > 0 && e.group != batch[0].group {
 			break
 		}
-		if rounds[e.hash]++; rounds[e.hash] > batchRounds && !p.parked[e.hash] {
+		useRuns = allowRuns && e.group == 0
+		t := tallies[e.hash]
+		if !useRuns || e.topic != t.lastTopic {
+			t = tally{rounds: t.rounds + 1, lastTopic: e.topic}
+			tallies[e.hash] = t
+		}
+		if t.rounds > batchRounds && !p.parked[e.hash] {
 			break
 		}
 		batch, size = append(batch, e), size+e.size
 	}
-	return batch
+	return batch, useRuns
 }
 
 // relayBatch claims, reads, publishes and removes a batch. The claim ends with the transaction.
-func (r *Relay) relayBatch(ctx context.Context, from source, p *pass, batch []entry) (out outcome, err error) {
+func (r *Relay) relayBatch(ctx context.Context, from source, p *pass, batch []entry, useRuns bool) (out outcome, err error) {
 	err = r.db.transact(ctx, func(statements context.Context, q session) error {
 		patience := r.options.PublishTimeout
 		if from.parks && q.migrated {
@@ -159,7 +170,7 @@ func (r *Relay) relayBatch(ctx context.Context, from source, p *pass, batch []en
 			return err
 		}
 		// An event leaves the outbox only if the broker works. One that has left always gets a next attempt.
-		out = r.publish(ctx, events, patience, func(f failure) bool { return q.migrated && !f.dead && (f.proven || !from.parks) })
+		out = r.publish(ctx, events, patience, useRuns, func(f failure) bool { return q.migrated && !f.dead && (f.proven || !from.parks) })
 		if err := from.record(statements, q, out); err != nil {
 			return err
 		}

@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -26,12 +27,17 @@ type Publisher interface {
 	Publish(ctx context.Context, messages []Message) []error
 }
 
-// An OrderedPublisher may get several events of an aggregate in one call from [Republish] and [Recover].
+// An OrderedPublisher may get several events of an aggregate in one call, from a [Relay], [Republish] and [Recover].
 type OrderedPublisher interface {
 	Publisher
 	// KeepsOrder reports whether Publish stores the messages of one topic and key in their order,
 	// and none of them behind one that it has not stored.
 	KeepsOrder() bool
+}
+
+func keepsOrder(p Publisher) bool {
+	ordered, declares := p.(OrderedPublisher)
+	return declares && ordered.KeepsOrder()
 }
 
 // ErrRejected is wrapped by a Publisher's result if the broker works but refuses that
@@ -72,7 +78,10 @@ type failure struct {
 // publish sends events in rounds of one event per aggregate. An event is sent only after the
 // acknowledgement of its predecessor, so no failure of a broker or relay lets it overtake.
 // Each round may take up to patience.
-func (r *Relay) publish(caller context.Context, events []event, patience time.Duration, setAside func(failure) bool) (out outcome) {
+//
+// With useRuns, publishRuns follows each round until anything fails. The round comes first, so that
+// a sick topic or partition shows in a call whose events fail independently.
+func (r *Relay) publish(caller context.Context, events []event, patience time.Duration, useRuns bool, setAside func(failure) bool) (out outcome) {
 	ctx, cancel := context.WithTimeout(caller, r.options.PublishTimeout)
 	defer cancel()
 	queues, index := make([][]event, 0, len(events)), make(map[aggregate]int, len(events))
@@ -89,7 +98,11 @@ func (r *Relay) publish(caller context.Context, events []event, patience time.Du
 		}
 	}
 	for first := true; len(queues) > 0; first = false {
-		c := r.publishHeads(ctx, queues, patience)
+		heads := make([]event, len(queues))
+		for i, queue := range queues {
+			heads[i] = queue[0]
+		}
+		c := r.send(ctx, heads, patience)
 		c.cut = caller.Err() != nil || !first && ctx.Err() != nil
 		proven := r.health.record(c)
 		var next [][]event
@@ -123,18 +136,55 @@ func (r *Relay) publish(caller context.Context, events []event, patience time.Du
 			}
 		}
 		queues = next
+		if useRuns = useRuns && cmp.Or(c.results...) == nil; useRuns && len(queues) > 0 {
+			var err error
+			if queues, err = r.publishRuns(ctx, queues, patience, &out); err != nil {
+				r.warn(caller, "outbox: sending an aggregate's events together failed; sending one at a time", err)
+				r.health.suspendRuns()
+				useRuns = false
+			}
+		}
 	}
 	r.published.Add(int64(len(out.acknowledged)))
 	return out
 }
 
-// publishHeads has one result for each queue, whatever the publisher returns.
-func (r *Relay) publishHeads(ctx context.Context, queues [][]event, patience time.Duration) call {
+// publishRuns sends the first run of each queue in one call, and returns what is left of the queues.
+// An event that fails stays in its queue for a round to judge, because the cause may be another event.
+func (r *Relay) publishRuns(ctx context.Context, queues [][]event, patience time.Duration, out *outcome) (rest [][]event, err error) {
+	var events []event
+	for _, queue := range queues {
+		events = append(events, firstRun(queue)...)
+	}
+	results, start := r.send(ctx, events, patience).results, 0
+	for _, queue := range queues {
+		end := start + len(firstRun(queue))
+		for i := start; i < end && results[i] == nil; i++ {
+			out.acknowledged, queue = append(out.acknowledged, queue[0].seq), queue[1:]
+		}
+		if start = end; len(queue) > 0 {
+			rest = append(rest, queue)
+		}
+	}
+	return rest, cmp.Or(results...)
+}
+
+// firstRun returns the first run of a queue. A run is consecutive events of an aggregate for one
+// topic: an OrderedPublisher keeps no order between topics.
+func firstRun(queue []event) []event {
+	if end := slices.IndexFunc(queue, func(e event) bool { return e.Topic != queue[0].Topic }); end >= 0 {
+		return queue[:end]
+	}
+	return queue
+}
+
+// send has one result for each event, whatever the publisher returns.
+func (r *Relay) send(ctx context.Context, events []event, patience time.Duration) call {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	c, messages := call{events: make([]event, len(queues)), start: time.Now()}, make([]Message, len(queues))
-	for i, queue := range queues {
-		c.events[i], messages[i] = queue[0], queue[0].Message
+	c, messages := call{events: events, start: time.Now()}, make([]Message, len(events))
+	for i, e := range events {
+		messages[i] = e.Message
 	}
 	err := ctx.Err()
 	if err == nil {

@@ -36,10 +36,13 @@ type RelayOptions struct {
 //
 // Aggregates hash to 16 buckets. A relay claims the buckets of a batch with SKIP LOCKED, so one relay at
 // a time publishes an aggregate. The claim ends with the relay's connection, and the batch is then
-// published again. A relay keeps no position, so it finds a row that commits late. It sends an
-// aggregate's next event only after the previous one is acknowledged, so throughput comes from many
-// aggregates. After a failure a copy of an event can follow newer events, but the first copies are in
-// order.
+// published again. A relay keeps no position, so it finds a row that commits late. After a failure a copy
+// of an event can follow newer events, but the first copies are in order.
+//
+// A relay sends an aggregate's next event only after the previous one is acknowledged, unless the publisher
+// is an [OrderedPublisher]. That publisher gets an aggregate's first event of a batch, and then the rest
+// together. The relay falls back to one event at a time for a batch or topic with a failure, and for six
+// times RelayOptions.PublishTimeout after events that were sent together have failed.
 //
 // A commit wakes the relay with NOTIFY. PostgreSQL commits notifying transactions one at a time, so only
 // one of several concurrent writers notifies. The relay finds the other rows by polling: 5 ms after any

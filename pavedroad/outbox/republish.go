@@ -143,8 +143,6 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, s sta
 			return 0, err
 		}
 	}
-	ordered, declares := publisher.(OrderedPublisher)
-	keepsOrder := declares && ordered.KeepsOrder()
 	var batch []Message
 	size, keys := 0, map[string]bool{}
 	flush := func() error {
@@ -162,7 +160,7 @@ func (o RepublishOptions) republish(ctx context.Context, q driver.Querier, s sta
 		var m Message
 		err := row.Scan(&m.ID, &m.Topic, &m.Key, &m.Value)
 		m.Topic = o.topicOf(m.Topic)
-		mayOvertake := keys[m.Key] && !keepsOrder
+		mayOvertake := keys[m.Key] && !keepsOrder(publisher)
 		if err == nil && (mayOvertake || len(batch) == batchEvents || size >= batchBytes) {
 			err = flush()
 		}

@@ -68,10 +68,15 @@ func (t trappedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 // Random places an order and mostly pays it, or makes a transfer. Some cards and transfers are refused.
-func (c *Client) Random(ctx context.Context, random *rand.Rand) error {
+// With busyAccount, the SYSTEM account pays half of all transfers.
+func (c *Client) Random(ctx context.Context, random *rand.Rand, busyAccount bool) error {
 	amount := 1 + random.Int64N(5000)
 	if random.IntN(2) == 0 {
-		from := max(0, random.IntN(accounts+4)-4) // favours the SYSTEM account, which funds the others
+		favour := 4 // extra chances of the SYSTEM account, which funds the others
+		if busyAccount {
+			favour = accounts - 2
+		}
+		from := max(0, random.IntN(accounts+favour)-favour)
 		return c.Transfer(ctx, from, (from+1+random.IntN(accounts-1))%accounts, amount)
 	}
 	sku := "mug"

@@ -55,7 +55,7 @@ func TestLive(t *testing.T) {
 		strict := options
 		strict.Strict = true
 		s, client := start(t, strict)
-		report, err := s.Soak(t.Context(), client, Plan{Duration: 8 * time.Second, Kills: 4, Rate: 20, Seed: 1, Progress: t.Output()})
+		report, err := s.Soak(t.Context(), client, Plan{Duration: 8 * time.Second, Kills: 4, Rate: 20, Seed: 1, BusyAccount: true, Progress: t.Output()})
 		must(t, err)
 		if report.Err() != nil {
 			t.Error(report)

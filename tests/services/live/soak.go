@@ -22,6 +22,8 @@ type Plan struct {
 	Rate     int // orders and transfers per second, at most
 	Seed     uint64
 	Progress io.Writer // gets a line for each kill
+
+	BusyAccount bool // one account pays half of all transfers
 }
 
 const (
@@ -87,7 +89,7 @@ func (s *System) Soak(ctx context.Context, client *Client, plan Plan) (*Report, 
 					return nil
 				case <-ticks.C:
 				}
-				if err := client.Random(running, random); err != nil {
+				if err := client.Random(running, random, plan.BusyAccount); err != nil {
 					return err
 				}
 			}

@@ -36,20 +36,20 @@ func (s system) sample() []byte {
 
 // A counter is a publisher that closes done after a number of acknowledgements.
 type counter struct {
-	outbox.Publisher
+	outbox.OrderedPublisher
 	left atomic.Int64
 	done chan struct{}
 }
 
 func (s system) counter(events int) *counter {
-	c := &counter{Publisher: s.publisher(), done: make(chan struct{})}
-	must(s, c.Publisher.Publish(s.Context(), []outbox.Message{{Topic: topic}})[0]) // connects
+	c := &counter{OrderedPublisher: s.publisher(), done: make(chan struct{})}
+	must(s, c.OrderedPublisher.Publish(s.Context(), []outbox.Message{{Topic: topic}})[0]) // connects
 	c.left.Store(int64(events))
 	return c
 }
 
 func (c *counter) Publish(ctx context.Context, messages []outbox.Message) []error {
-	results := c.Publisher.Publish(ctx, messages)
+	results := c.OrderedPublisher.Publish(ctx, messages)
 	for _, err := range results {
 		if err == nil && c.left.Add(-1) == 0 {
 			close(c.done)

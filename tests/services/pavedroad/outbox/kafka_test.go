@@ -43,6 +43,7 @@ type system struct {
 	testing.TB
 	pool      *pgxpool.Pool
 	cluster   *kfake.Cluster
+	brokers   []string
 	validator *envelope.Validator
 	box       *outbox.Outbox[pgx.Tx]
 }
@@ -59,12 +60,19 @@ func newSystem(t testing.TB, server *pgtest.Cluster, options ...kfake.Opt) syste
 	must(t, err)
 	validator, err := envelope.NewValidator(t.Context(), source, envelope.Options{})
 	must(t, err)
-	return system{t, pool, cluster, validator, outbox.New(pavedroad.FromPGX(pool), validator)}
+	return system{TB: t, pool: pool, cluster: cluster, brokers: cluster.ListenAddrs(), validator: validator, box: outbox.New(pavedroad.FromPGX(pool), validator)}
 }
 
 func paid(order, version int, note string) *envelope.Envelope {
 	return &envelope.Envelope{EventType: "order.paid", SchemaVersion: 1, AggregateType: "order", AggregateID: strconv.Itoa(order),
 		AggregateVersion: int64(version), Producer: "orders", CorrelationID: "r", Payload: json.RawMessage(`{"note":"` + note + `"}`)}
+}
+
+func incompressible(n int) (text string) {
+	for len(text) < n {
+		text += rand.Text()
+	}
+	return text
 }
 
 func (s system) commit(topic string, events ...*envelope.Envelope) {
@@ -76,7 +84,7 @@ func (s system) commit(topic string, events ...*envelope.Envelope) {
 	}))
 }
 
-func (s system) seeds() kgo.Opt { return kgo.SeedBrokers(s.cluster.ListenAddrs()...) }
+func (s system) seeds() kgo.Opt { return kgo.SeedBrokers(s.brokers...) }
 
 func (s system) client(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options, s.seeds())...)
@@ -85,8 +93,8 @@ func (s system) client(options ...kgo.Opt) *kgo.Client {
 	return client
 }
 
-func (s system) publisher() *franz.Publisher {
-	p, err := franz.NewPublisher(s.seeds())
+func (s system) publisher(options ...kgo.Opt) *franz.Publisher {
+	p, err := franz.NewPublisher(append(options, s.seeds())...)
 	must(s, err)
 	s.Cleanup(p.Close)
 	return p
@@ -160,12 +168,6 @@ func TestRelay(t *testing.T) {
 	// Order 0 fails its whole batch, order 1 is too large for the client, and the others are too large only together.
 	t.Run("only the oversized record of a batch is rejected", func(t *testing.T) {
 		s := newSystem(t, server, kfake.BrokerConfigs(map[string]string{"message.max.bytes": "2000"}))
-		incompressible := func(n int) (text string) {
-			for len(text) < n {
-				text += rand.Text()
-			}
-			return text
-		}
 		var events []*envelope.Envelope
 		for version := 1; version <= 3; version++ {
 			for order := range 20 {
@@ -177,10 +179,7 @@ func TestRelay(t *testing.T) {
 			}
 		}
 		s.commit(topic, events...)
-		p, err := franz.NewPublisher(s.seeds(), kgo.ProducerBatchMaxBytes(100_000))
-		must(t, err)
-		t.Cleanup(p.Close)
-		s.relay(p, outbox.RelayOptions{})
+		s.relay(s.publisher(kgo.ProducerBatchMaxBytes(100_000)), outbox.RelayOptions{})
 		s.await(drained)
 		s.await(`string_agg(concat(aggregateid, 'v', aggregate_version, substring(reason from 'MESSAGE_TOO_LARGE')), ' ' ORDER BY seq)
 			IS NOT DISTINCT FROM '0v2MESSAGE_TOO_LARGE 1v2MESSAGE_TOO_LARGE 0v3 1v3' FROM outbox_dead_letters`)

@@ -1,7 +1,7 @@
 // Command live is `make demo-live` and `make soak`:
 //
 //	live demo [-root DIR] [-bin DIR] [-no-dedup]
-//	live soak [-root DIR] [-bin DIR] [-no-dedup] [-duration 10m] [-kills 100] [-seed 1] [-rate 20]
+//	live soak [-root DIR] [-bin DIR] [-no-dedup] [-duration 10m] [-kills 100] [-seed 1] [-rate 20] [-busy-account]
 //
 // The soak starts its broker as `live broker ADDR ADVERTISED DIR`.
 package main
@@ -56,6 +56,7 @@ func run(ctx context.Context, args []string) (err error) {
 		flags.IntVar(&plan.Kills, "kills", 100, "how many kills are spread over that time")
 		flags.Uint64Var(&plan.Seed, "seed", 1, "chooses the requests and the order of the kills")
 		flags.IntVar(&plan.Rate, "rate", 20, "orders and transfers per second, at most")
+		flags.BoolVar(&plan.BusyAccount, "busy-account", false, "let one account pay half of all transfers")
 		self, err := os.Executable()
 		if err != nil {
 			return err
