@@ -28,7 +28,7 @@ type service struct {
 func newService(pool *pgxpool.Pool, box *outbox.Outbox[pgx.Tx], metrics prometheus.Registerer, c config) *service {
 	mux := http.NewServeMux()
 	keys := idempotency.New(pavedroad.FromPGX(pool), idempotency.Options{
-		Tenant: c.tenants.of, Routes: mux, Lease: c.lease, StuckAfter: 10 * c.lease, MaxAttempts: 12,
+		Tenant: c.tenants.of, Routes: mux, Lease: c.lease, MaxAttempts: 12,
 	})
 	metrics.MustRegister(pavedroadprom.NewCollector(keys))
 

@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -79,4 +80,6 @@ func TestThePavedRoadLeadsToAConsumedEvent(t *testing.T) {
 			t.Fatalf("got %q, want %q", got, step.want)
 		}
 	}
+	check(t, shop.Process.Signal(syscall.SIGTERM))
+	check(t, shop.Wait())
 }
