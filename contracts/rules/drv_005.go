@@ -6,6 +6,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/contracts/verdict"
+	"github.com/evctl/evctl/internal/codefacts"
 )
 
 var drv005 = evctl.Rule{
@@ -15,14 +16,15 @@ var drv005 = evctl.Rule{
 	Doc: `A callee forgets a key while a retry can still come, or does not accept its length.
 
 The retry then acts twice. Shorten the TTL or the key, or name a lookup that finds the first result.
+If the code uses Call of pavedroad/idempotency and the contract declares no call, the clause has no evidence yet.
 
 - Clause: DRV-005, INFERRED ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#calls-to-other-systems))
-- Inputs: contract
+- Inputs: contract, Go code
 - Confidence: exact for what is declared`,
 }
 
 func checkDrv005(s *target, v *verdict.Sheet) {
-	if effectCalls(s, v, func(c service.Call, at evctl.Position, horizon service.Duration) {
+	declared := effectCalls(s, v, func(c service.Call, at evctl.Position, horizon service.Duration) {
 		length := len(strings.ReplaceAll(c.DerivedKey, "{root}", strings.Repeat("0", 36))) // a UUID
 		switch {
 		case c.MaxKeyLength > 0 && length > c.MaxKeyLength:
@@ -38,7 +40,14 @@ func checkDrv005(s *target, v *verdict.Sheet) {
 		default:
 			v.Pass(at, "%s keeps keys for %s, and retries end after %s", c.To, c.KeyRetention, horizon)
 		}
-	}) == 0 {
-		v.On("", false).NotApplicable(s.Position("spec", "operations"), "the contract declares no call with a side effect")
+	})
+	if declared > 0 {
+		return
 	}
+	at := s.Position("spec", "operations")
+	if calls := libraryUses(s, codefacts.Calls, ""); len(calls) > 0 {
+		v.On("", false).NotConfigured(at, "%s uses idempotency.Call; list the callee in the operation's calls, with its derivedKey and keyRetention", calls[0].Position.File)
+		return
+	}
+	v.On("", false).NotApplicable(at, "the contract declares no call with a side effect")
 }

@@ -34,6 +34,7 @@ const (
 	Inserts    UseKind = "inserts" // into the outbox
 	Exposes    UseKind = "exposes" // the standard's metrics
 	Migrates   UseKind = "migrates"
+	Calls      UseKind = "calls" // another system, with idempotency.Call
 )
 
 // A Migration is a file of the version of the library that the code imports.

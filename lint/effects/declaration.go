@@ -133,10 +133,9 @@ func (s *summarizer) addInitializer(spec *ast.ValueSpec, generated bool) {
 	f.Body = w.body.steps
 	f.Wiring = w.wirer().wireInitial(spec)
 
-	// An initializer without sites and wiring matters only by its lineage, which an event may take a value from.
+	// An initializer without sites and wiring matters only by its lineage, which an event or a step may take a value from.
 	isEmpty := len(f.Sites) == 0 && len(f.Wiring) == 0
-	mayHoldEvents := s.pkg.Events && !generated
-	if isEmpty && !mayHoldEvents {
+	if isEmpty && generated {
 		return
 	}
 	f.Lineage = s.lineage.BuildVariables(f.Key, spec).Encode()

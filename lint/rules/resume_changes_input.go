@@ -27,11 +27,14 @@ any ` + "`Call`" + `, or a statement through ` + "`Tx`" + ` after the steps:
 - A value of the request's context, or of the context of gin or echo.
 - A read outside any step, from a database, a cache or another service. A call that lint cannot follow counts as a read if it takes a context.
 - The order of a loop over a map.
+- A number or a time that does not come from a constant, the stored request or a step's result. Examples are a fee in a field of the
+  service or in the environment, and the clock. A package variable counts as a constant if only its declaration sets it, from constants.
 
 The method, the URL, the body, ` + "`Tenant`, `DerivedKey`, `Version`" + ` and the results of steps are safe. So are logging, metrics and tracing.
+A step may read a database or a service, create a time or an id, and return a configured number in its result.
 A handler with a finding is not counted as safe.
 
-The rule does not follow package variables, the clock, or a library that is given the whole request.
+The rule does not follow strings and timeouts from the configuration, or a library that is given the whole request or configuration.
 It also reports a value that your middleware puts into the context of the resolver's request. Ignore that finding with a reason.`,
 }
 

@@ -38,6 +38,11 @@ func libraryFacts(p *link.Program, files fs.FS) codefacts.Facts {
 	for _, s := range l.index.Sites(note.RoleInsert) {
 		l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Inserts})
 	}
+	for _, s := range l.index.Sites(note.RoleTx) {
+		if s.Func == note.LibraryPackage+"/idempotency.Call" {
+			l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Calls})
+		}
+	}
 	for _, s := range l.index.Sites(note.RoleMetrics) {
 		if exposesMetrics(s) {
 			l.add(codefacts.Use{Position: s.Pos, Kind: codefacts.Exposes})

@@ -54,7 +54,7 @@ func (g Graph) Encode() []byte {
 }
 
 func (n *Node) write(w *varint.Writer) {
-	w.Number(int(n.Op), n.Index, n.At.Line, n.At.Column, n.Start.Line, n.Start.Column, n.Depth, n.Guard)
+	w.Number(int(n.Op), int(n.Quantity), n.Index, n.At.Line, n.At.Column, n.Start.Line, n.Start.Column, n.Depth, n.Guard)
 	for _, nodes := range [][]int{n.In, n.With} {
 		w.Number(len(nodes))
 		w.Number(nodes...)
@@ -90,6 +90,7 @@ func Decode(data []byte) Graph {
 
 func (n *Node) read(r *varint.Reader) {
 	n.Op = Op(r.Number(varint.Max))
+	n.Quantity = Quantity(r.Number(varint.Max))
 	for _, number := range []*int{&n.Index, &n.At.Line, &n.At.Column, &n.Start.Line, &n.Start.Column, &n.Depth, &n.Guard} {
 		*number = r.Number(varint.Max)
 	}

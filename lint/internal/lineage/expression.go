@@ -14,8 +14,17 @@ import (
 const maxText = 80
 
 // value adds the nodes of an expression, which may be nil, and returns the node of the result.
-// A reslice, a type assertion and a unary operation other than a receive (&x, *p, -x, !x) have the node of their operand.
 func (b *builder) value(e ast.Expr) int {
+	node := b.expression(e)
+	if node != zero && b.graph[node].Quantity == NoQuantity {
+		b.graph[node].Quantity = quantityOf(b.Info.TypeOf(e))
+	}
+	return node
+}
+
+// expression is [builder.value] without the Quantity.
+// A reslice, a type assertion and a unary operation other than a receive (&x, *p, -x, !x) have the node of their operand.
+func (b *builder) expression(e ast.Expr) int {
 	if e == nil || b.Info.Types[e].IsNil() {
 		return zero
 	}

@@ -74,6 +74,8 @@ type Node struct {
 	Key   string // the declaration that the node refers to
 	Holds string
 
+	Quantity Quantity // by the type of an expression that has this value
+
 	Role  string // of a Call, a Field or a Part: the role that [Types] gives
 	At    Place  // of a Call: the position of its call site
 	Start Place  // the start of the expression or the loop, if a report may need that position
@@ -149,6 +151,16 @@ const (
 	Pure                  // follows from the operands: strings.ToLower(s), id.String()
 	Random                // differs in each call or process: rand.Int()
 	Clock                 // depends on the current time: time.Now()
+)
+
+// A Quantity says whether a value is a number or a time.
+type Quantity int
+
+// The quantities.
+const (
+	NoQuantity Quantity = iota // any other value, and a time.Duration, which is usually a timeout
+	Number                     // of a basic type, or of a package for decimals or money
+	Time                       // a time.Time
 )
 
 // Values of Node.Holds other than the name of a field. They are punctuation, so that no field has such a name.

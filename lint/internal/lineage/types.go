@@ -61,6 +61,25 @@ func isString(t types.Type) bool {
 	return ok && basic.Info()&types.IsString != 0
 }
 
+func quantityOf(t types.Type) Quantity {
+	if isNamed(t, "time", "Time") {
+		return Time
+	}
+	if basic, ok := underlying(t).(*types.Basic); ok {
+		if basic.Info()&types.IsNumeric != 0 && !isNamed(t, "time", "Duration") {
+			return Number
+		}
+	} else if n := named(t); n != nil && n.Obj().Pkg() != nil && IsNumberPackage(n.Obj().Pkg().Name()) {
+		return Number
+	}
+	return NoQuantity
+}
+
+// IsNumberPackage reports whether a package's name is that of a library for decimals or money.
+func IsNumberPackage(name string) bool {
+	return slices.Contains([]string{"big", "decimal", "apd", "money"}, name)
+}
+
 // isReference reports whether a callee can change data through a value of a type.
 func isReference(t types.Type) bool {
 	if t == nil || isError(t) || isNamed(t, "context", "Context") {

@@ -21,7 +21,9 @@ type step struct {
 // An attempt is one run of a handler.
 type attempt struct {
 	trace.Walk
+	handler string // its key
 	steps   []*step
+	made    map[*lineage.Node]bool // all calls
 	outside map[*lineage.Node]bool // the calls that are made outside any step
 	visited int                    // the number of calls, for maxCalls
 }
@@ -52,6 +54,7 @@ func (a *attempt) visitCalls(calls []trace.Ref, inside *step, afterCommit bool) 
 
 // visitCall records a call as a step, as a call of a step or as a call outside, and visits its callees.
 func (a *attempt) visitCall(call trace.Ref, inside *step, afterCommit bool) {
+	a.made[call.Def()] = true
 	callees := a.Callees(call)
 	// A loop alone can set afterCommit, so a step must also have been found.
 	afterSteps := inside == nil && afterCommit && len(a.steps) > 0

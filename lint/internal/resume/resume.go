@@ -58,7 +58,7 @@ func Check(p *link.Program, handler *link.Func) (report Report) {
 		return report
 	}
 	walk := trace.Walk{Tracer: trace.Of(p), Unbox: true, Stop: isSettled}
-	a := &attempt{Walk: walk, outside: map[*lineage.Node]bool{}}
+	a := &attempt{Walk: walk, handler: handler.Key, made: map[*lineage.Node]bool{}, outside: map[*lineage.Node]bool{}}
 	var inside *step // the handler starts outside any step, and before any commit
 	const afterCommit = false
 	a.visitCalls(a.Root(handler).CallsOf(handler.Key), inside, afterCommit)

@@ -22,15 +22,22 @@ type search struct {
 	found []Input
 }
 
-// A question asks for the sources of a value. The flag onlyFailure is set if the value matters only for a test such as
-// err != nil. A read from a database then does not count as a source, because a failed read is retried.
+// A question asks for the sources of a value.
 type question struct {
 	trace.Key
-	onlyFailure bool
+	use usage
 }
 
-// wholeValue is the value of onlyFailure if all of a value matters.
-const wholeValue = false
+// A usage says how a step depends on a value. Each usage counts more origins as sources than the one before.
+type usage int
+
+const (
+	asFailure  usage = iota // only in a test such as err != nil; a read is no source, because a failed read is retried
+	asValue                 // the sources of source.go count
+	asInput                 // also, each number or time in the value is an amount
+	asAmount                // an amount is computed from the value, so each unknown origin counts (amount.go)
+	asSelector              // the value chooses among amounts, so the clock counts even within a step
+)
 
 // followStep follows the conditions of a step and, if a resumed attempt may run the step, its arguments and results.
 func (s *search) followStep(st *step) {
@@ -41,7 +48,7 @@ func (s *search) followStep(st *step) {
 		Decides: true, // the sources of the conditions decide whether the step runs
 	}
 	for _, call := range stack {
-		s.followConditions(call)
+		s.followConditions(call, asInput)
 		if inLoopOverMap(call) {
 			s.add(Source{Kind: MapOrder, Text: "the order of a map"})
 		}
@@ -60,7 +67,7 @@ func (s *search) followStep(st *step) {
 	for _, f := range st.funcs {
 		const firstResult = 0
 		result := trace.Ref{Frame: f, Node: f.Find(lineage.Return, f.Key, firstResult)}
-		s.follow(trace.Value{Ref: result}, wholeValue)
+		s.follow(trace.Value{Ref: result}, asValue) // an amount in the result is stored
 	}
 }
 
@@ -68,45 +75,64 @@ func (s *search) followStep(st *step) {
 // It skips the receiver, which is a client or a pool, and the same on each attempt.
 func (s *search) followArguments(call trace.Ref) {
 	for i := firstArgument; i < len(call.Def().In); i++ {
-		s.follow(trace.Value{Ref: call.In(i)}, wholeValue)
+		s.follow(trace.Value{Ref: call.In(i)}, asInput)
 	}
 	for caller := range call.Stack() {
-		s.followConditions(caller)
+		s.followConditions(caller, asValue) // a limit on retries is no amount
 	}
 }
 
 // followConditions follows the conditions that decide whether a node is reached.
-func (s *search) followConditions(r trace.Ref) {
+func (s *search) followConditions(r trace.Ref, use usage) {
 	for _, choice := range r.Frame.Choices(r.Node) {
 		conditions := r.To(choice).Def().With
-		s.followAll(r, conditions, wholeValue)
+		s.followAll(r, conditions, use)
 	}
 }
 
 // followAll follows some nodes of the frame of r.
-func (s *search) followAll(r trace.Ref, nodes []int, onlyFailure bool) {
+func (s *search) followAll(r trace.Ref, nodes []int, use usage) {
 	for _, node := range nodes {
-		s.follow(trace.Value{Ref: r.To(node)}, onlyFailure)
+		s.follow(trace.Value{Ref: r.To(node)}, use)
 	}
 }
 
 // follow finds the sources of a value, of its index, and of the conditions that choose among its alternatives.
-func (s *search) follow(v trace.Value, onlyFailure bool) {
-	q := question{v.Key(), onlyFailure}
+func (s *search) follow(v trace.Value, use usage) {
+	if use == asInput && isAmount(v) {
+		use = asAmount
+	}
+	q := question{Key: v.Key(), use: use}
 	if v.Frame == nil || s.seen[q] || len(s.seen) > maxValues {
 		return
 	}
 	s.seen[q] = true
 	if v.Def().Op == lineage.Element {
 		index := v.Def().With // i in list[i]
-		s.followAll(v.Ref, index, onlyFailure)
+		s.followAll(v.Ref, index, use)
 	}
 	if s.isChosen(v) {
-		s.followConditions(v.Ref)
+		switch {
+		case use >= asAmount:
+			s.followConditions(v.Ref, asSelector)
+		case s.input.Decides:
+			s.followConditions(v.Ref, asInput)
+		default:
+			s.followConditions(v.Ref, asValue)
+		}
 	}
-	origin, ends := s.Sources(v, func(from trace.Source) { s.follow(from.Value, onlyFailure) })
+	origin, ends := s.Sources(v, func(from trace.Source) { s.follow(from.Value, use) })
+	if ends && use >= asAmount {
+		if origin.Open && v.Def().Op == lineage.Result { // the callee is not known
+			origin = v
+		}
+		if source := s.unknownOrigin(origin); source.exists() {
+			s.add(source)
+			use = asValue
+		}
+	}
 	if ends && !isSettled(origin) {
-		s.followOrigin(origin, onlyFailure)
+		s.followOrigin(origin, use)
 	}
 }
 
@@ -135,18 +161,20 @@ func (s *search) originsOf(v trace.Value, input int) []trace.Value {
 }
 
 // followOrigin handles a value at which package trace stops. It records the value as a source, or follows the value's inputs.
-func (s *search) followOrigin(v trace.Value, onlyFailure bool) {
+func (s *search) followOrigin(v trace.Value, use usage) {
 	switch n := v.Def(); n.Op {
 	case lineage.Param:
 		s.add(inRequest(v))
 	case lineage.Mix, lineage.Part, lineage.Update, lineage.Element:
-		testsError := n.Text == lineage.Failure // err != nil
-		s.followAll(v.Ref, n.In, onlyFailure || testsError)
+		if n.Text == lineage.Failure { // err != nil
+			use = asFailure
+		}
+		s.followAll(v.Ref, n.In, use)
 	case lineage.Result:
-		s.followResult(v, onlyFailure)
+		s.followResult(v, use)
 	case lineage.After:
 		if s.isFilled(v) {
-			s.followResult(v, onlyFailure)
+			s.followResult(v, use)
 		}
 	}
 }
@@ -172,10 +200,10 @@ func (s *search) isFilled(after trace.Value) bool {
 }
 
 // followResult follows a value that a call without a body returns or fills.
-func (s *search) followResult(v trace.Value, onlyFailure bool) {
+func (s *search) followResult(v trace.Value, use usage) {
 	call := v.Maker()
 	if part, ok := s.requestPart(call, v.Path); ok {
-		s.follow(part, onlyFailure)
+		s.follow(part, use)
 		return
 	}
 	if isTelemetry(call) { // a logger or a span is no input of a step
@@ -185,14 +213,18 @@ func (s *search) followResult(v trace.Value, onlyFailure bool) {
 		s.add(source)
 		return
 	}
-	if !readsOutsideState(call) { // the result follows from the operands
-		s.followAll(call, call.Def().In, onlyFailure)
+	if !readsOutsideState(call) {
+		if use >= asInput {
+			use = s.checkResult(v, use)
+		}
+		s.followAll(call, call.Def().In, use)
 		return
 	}
-	if onlyFailure { // a failed read is retried
+	if use == asFailure { // a failed read is retried
 		return
 	}
-	if s.isOutside(call) { // inside a step, the arguments of a read are followed with that step
+	isReadAtStart := use >= asAmount && !s.made[call.Def()]
+	if s.isOutside(call) || isReadAtStart { // inside a step, the arguments of a read are followed with that step
 		s.add(Source{Read, "a read outside any step (" + call.Def().Name() + ")", position(call)})
 	}
 }

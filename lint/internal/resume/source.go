@@ -22,7 +22,7 @@ type Kind int
 // The kinds.
 const (
 	Dropped  Kind = iota // the stored copy of the request lacks it
-	Read                 // it is read from a database or a service, whose state may have changed
+	Read                 // it is read from a database, a service, the configuration or the clock, which may have changed
 	MapOrder             // each loop over a map has another order
 )
 
@@ -109,6 +109,7 @@ func dropped(call trace.Ref) Source {
 
 // isSettled reports whether a value counts as the same on each attempt, so that its sources need not be followed.
 // Such values are package variables, contexts, and the results of pavedroad's package idempotency, such as a step's.
+// For an amount, unknownOrigin also checks the package variable.
 func isSettled(v trace.Value) bool {
 	n := v.Def()
 	ofLibrary := n.Op == lineage.Result && strings.HasPrefix(v.Maker().Def().Key, library)
@@ -141,8 +142,7 @@ func hasEffect(call trace.Ref) bool {
 	if isTelemetry(call) {
 		return false
 	}
-	class := lineage.Class(call.Def().Index) // a Call node keeps its class in Index
-	onlyComputes := class == lineage.Pure || readsNoState.MatchString(call.Def().Key)
+	onlyComputes := classOf(call) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
 	return readsOutsideState(call) || !onlyComputes
 }
 
