@@ -71,7 +71,7 @@ func TestLibrary(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	clauses := strings.Fields("KEY-001 REC-001 REC-002 REC-005 REC-013 CON-002 CON-003 CON-004 DRV-001 OBS-001 OBX-001 REG-003 RLY-001 RLY-002 RLY-003 RTY-001")
+	clauses := strings.Fields("KEY-001 REC-001 REC-002 REC-005 REC-013 CON-002 CON-003 CON-004 DRV-001 DRV-005 OBS-001 OBX-001 REG-003 RLY-001 RLY-002 RLY-003 RTY-001")
 	for _, s := range result.Services {
 		for _, v := range s.Verdicts {
 			if outcome := string(v.Outcome); slices.Contains(clauses, v.Clause) {
