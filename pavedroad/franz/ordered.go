@@ -26,10 +26,9 @@ func repeatsKey(messages []outbox.Message) bool {
 	return len(seen) < len(messages)
 }
 
-// orderedOptions make a client send nothing until all records of a round are in its buffer. When a
-// batch fails, the client fails the buffered records behind it; a record that came later would overtake.
+// orderedOptions make a client collect a whole round in its buffer, behind the round's gate.
 func orderedOptions() []kgo.Opt {
-	return []kgo.Opt{kgo.ManualFlushing(), kgo.MaxBufferedRecords(math.MaxInt32), kgo.MaxBufferedBytes(0)}
+	return []kgo.Opt{kgo.ManualFlushing(), kgo.MaxBufferedRecords(math.MaxInt32), kgo.MaxBufferedBytes(0), kgo.RecordPartitioner(gatedPartitioner{})}
 }
 
 var errHeldBack = errors.New("an earlier message with the same key has failed")
@@ -64,31 +63,30 @@ func produceInOrder(ctx context.Context, client *kgo.Client, messages []outbox.M
 	c.round(ctx, indexes[start:])
 }
 
-// round sends messages together, and those of a refused batch again in halves.
+// round sends messages together, and again in halves those that the gate refuses or whose batch is refused.
 func (c orderedCall) round(ctx context.Context, indexes []int) {
 	answers := make(chan struct{}, len(indexes))
+	g, tickets := &gate{hasBatch: map[batchKey]bool{}}, make([]ticket, len(indexes))
 	var sent []int
 	for _, i := range indexes {
 		if c.stopped[sequenceOf(c.messages[i])] {
 			c.results[i] = errHeldBack
 			continue
 		}
-		sent = append(sent, i)
-		c.client.Produce(ctx, recordOf(c.messages[i]), func(_ *kgo.Record, err error) {
+		n := len(sent)
+		sent, tickets[n] = append(sent, i), ticket{gate: g, position: n}
+		c.client.Produce(tickets[n].attach(ctx), recordOf(c.messages[i]), func(_ *kgo.Record, err error) {
 			c.results[i] = err
 			answers <- struct{}{}
 		})
-	}
-	if len(sent) == 0 { // an idle flush may still be running when the next round fills the buffer
-		return
 	}
 	c.client.Flush(ctx) // the end of ctx closes the client, which fails each record
 	for range sent {
 		<-answers
 	}
 	var suspects []int
-	for _, i := range sent {
-		if isOfRecord(c.results[i]) && len(sent) > 1 {
+	for n, i := range sent {
+		if (tickets[n].refused || isOfRecord(c.results[i])) && len(sent) > 1 {
 			suspects = append(suspects, i)
 		} else if c.results[i] != nil {
 			c.results[i] = resultOf(ctx, c.results[i])

@@ -1,12 +1,16 @@
 package outbox
 
 import (
+	"context"
 	"crypto/rand"
+	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -80,4 +84,72 @@ func TestRelayBusyAggregates(t *testing.T) {
 			}
 		})
 	}
+}
+
+type onClient func(*kgo.Client)
+
+func (f onClient) OnNewClient(client *kgo.Client) { f(client) }
+
+// Each disturbance comes when the client has the second of four records in its buffer.
+func TestPublishWhileARoundFills(t *testing.T) {
+	server := pgtest.Shared(t)
+	run := func(key string) []outbox.Message { return slices.Repeat([]outbox.Message{{Topic: "one", Key: key}}, 4) }
+	var p outbox.Publisher
+	for name, c := range map[string]struct {
+		disturb              func(*kgo.Client, context.Context) error
+		acknowledged, stored int
+	}{
+		"the buffer fails":         {disturb: (*kgo.Client).AbortBufferedRecords, acknowledged: 1, stored: 1},
+		"the buffer is sent early": {disturb: (*kgo.Client).Flush, acknowledged: 4, stored: 4},
+		"another call takes the spare client": {acknowledged: 4, stored: 8,
+			disturb: func(_ *kgo.Client, ctx context.Context) error { return errors.Join(p.Publish(ctx, run("b"))...) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+			defer cancel()
+			var client *kgo.Client
+			s, records := newSystem(t, server, kfake.SeedTopics(1, "one")), 0
+			p = s.publisher(kgo.WithHooks(onClient(func(latest *kgo.Client) { client = latest }), onRecord(func() {
+				if records++; records == 3 {
+					must(t, c.disturb(client, ctx))
+				}
+			})))
+			for i, err := range p.Publish(ctx, run("a")) {
+				if (err == nil) != (i < c.acknowledged) {
+					t.Errorf("message %d: got %v", i, err)
+				}
+			}
+			if got := s.cluster.PartitionInfo("one", 0).HighWatermark; got != int64(c.stored) {
+				t.Errorf("the topic has %d records, want %d", got, c.stored)
+			}
+		})
+	}
+}
+
+// A runRefuser fails each call with several messages.
+type runRefuser struct {
+	outbox.OrderedPublisher
+	refused int
+}
+
+func (p *runRefuser) Publish(ctx context.Context, messages []outbox.Message) []error {
+	if len(messages) == 1 {
+		return p.OrderedPublisher.Publish(ctx, messages)
+	}
+	p.refused++
+	return slices.Repeat([]error{outbox.ErrRejected}, len(messages))
+}
+
+func TestRelayKeepsToRoundsAfterAFailedRun(t *testing.T) {
+	s := newSystem(t, pgtest.Shared(t))
+	p := &runRefuser{OrderedPublisher: s.publisher()}
+	stop := s.relay(p, outbox.RelayOptions{PublishTimeout: time.Minute})
+	for _, version := range []int{1, 4} {
+		s.commit(topic, paid(1, version, ""), paid(1, version+1, ""), paid(1, version+2, ""))
+		s.await(drained + " AND " + noDeadLetters)
+	}
+	if stop(); p.refused != 1 {
+		t.Errorf("%d calls with a run, want 1", p.refused)
+	}
+	s.consume(topic, 6)
 }
