@@ -136,7 +136,7 @@ func (f *fixture) expect(run func() (Report, error), action, detail string) {
 	if gone := f.text(`to_regclass('"Old one"')`) == ""; gone != (action == "dropped") {
 		f.Errorf("the partition is gone: %t, after: %s", gone, output)
 	}
-	if report.Overdue() != strings.Contains(output, "overdue") {
+	if report.Overdue() != (strings.Contains(output, "overdue") || strings.Contains(output, "recorded")) {
 		f.Errorf("overdue: %t, after: %s", report.Overdue(), output)
 	}
 }

@@ -17,8 +17,10 @@ type Report struct {
 	lostSlot string // for which the run has recorded a pending recovery
 }
 
-// Overdue reports whether a partition stays beyond its retention.
-func (r Report) Overdue() bool { return slices.ContainsFunc(r.verdicts, (*verdict).isOverdue) }
+// Overdue reports whether a partition stays beyond its retention, or will because the run has recorded a recovery.
+func (r Report) Overdue() bool {
+	return r.lostSlot != "" || slices.ContainsFunc(r.verdicts, (*verdict).isOverdue)
+}
 
 // Findings returns the report of only the overdue partitions and the recorded recovery.
 func (r Report) Findings() Report {
@@ -49,7 +51,8 @@ func (r Report) Write(w io.Writer) error {
 		escape.Row(table, created, p.name, p.span())
 	}
 	if r.lostSlot != "" {
-		escape.Row(table, recorded, "recovery", "slot "+r.lostSlot+" is missing or lost; no partition is dropped until evctl outbox recover has finished")
+		escape.Row(table, recorded, "recovery", "slot "+r.lostSlot+" is missing or lost; no partition is dropped until evctl outbox recover has finished; "+
+			"if --slot is only mistyped, remove the table's comment from "+recordPrefix+"on")
 	}
 	return table.Flush()
 }

@@ -257,6 +257,10 @@ func captureTests() map[string]func(*fixture) {
 				f.Errorf("comment: %s", got)
 			}
 		},
+		"missing slot with no expired partition": func(f *fixture) {
+			f.Slot, f.Retention = "other", new(100*365*24*time.Hour)
+			f.expect(f.run, "kept", "recorded recovery")
+		},
 		"missing slot of a new table": func(f *fixture) {
 			f.exec(`DROP TABLE outbox; DROP PUBLICATION outbox_pub;` + capturedTable)
 			f.Slot = "other"
