@@ -16,6 +16,7 @@ const (
 
 	// isDueEarly is the rule of pavedroad.RetryPolicy: wait as long as the operation has been failing.
 	// After the first attempt, which may have used up a whole lease, the wait is minBackoff.
+	// The rule is in SQL because a killed attempt cannot store the time of the next attempt.
 	isDueEarly = `NOT ` + isStuck + ` AND now() - locked_until >=
 		greatest(make_interval(secs => %g), CASE WHEN version > 1 THEN locked_until - created_at END)`
 )
