@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/ci/conformance"
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/devtools/ruletest"
 )
 
@@ -44,6 +45,17 @@ exceptions:
 		t.Fatal(err)
 	}
 	return out
+}
+
+func TestClauseAppliesIfOneServiceLacksEvidence(t *testing.T) {
+	r := conformance.New("evctl test", contracts.Result{Services: []contracts.Service{
+		{Verdicts: []verdict.Verdict{{Clause: "DRV-005", Outcome: verdict.NotApplicable}}},
+		{Verdicts: []verdict.Verdict{{Clause: "DRV-005", Outcome: verdict.NotConfigured}}},
+	}})
+	i := slices.IndexFunc(r.Clauses, func(c conformance.Clause) bool { return c.ID == "DRV-005" })
+	if got := r.Clauses[i].Outcome; got != verdict.NotConfigured {
+		t.Errorf("got %q, want %q", got, verdict.NotConfigured)
+	}
 }
 
 func TestFormats(t *testing.T) {

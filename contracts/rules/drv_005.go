@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -16,7 +17,7 @@ var drv005 = evctl.Rule{
 	Doc: `A callee forgets a key while a retry can still come, or does not accept its length.
 
 The retry then acts twice. Shorten the TTL or the key, or name a lookup that finds the first result.
-If the code uses Call of pavedroad/idempotency and the contract declares no call, the clause has no evidence yet.
+The clause has no evidence yet until the operations list a call for each idempotency.Call in the Go code.
 
 - Clause: DRV-005, INFERRED ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#calls-to-other-systems))
 - Inputs: contract, Go code
@@ -41,13 +42,17 @@ func checkDrv005(s *target, v *verdict.Sheet) {
 			v.Pass(at, "%s keeps keys for %s, and retries end after %s", c.To, c.KeyRetention, horizon)
 		}
 	})
-	if declared > 0 {
-		return
+	listed := 0 // also the calls without a side effect, because a Call may only read
+	for _, o := range s.Spec.Operations {
+		listed += len(o.Calls)
 	}
 	at := s.Position("spec", "operations")
-	if calls := libraryUses(s, codefacts.Calls, ""); len(calls) > 0 {
-		v.On("", false).NotConfigured(at, "%s uses idempotency.Call; list the callee in the operation's calls, with its derivedKey and keyRetention", calls[0].Position.File)
-		return
+	switch uses := len(libraryUses(s, codefacts.Calls, "")); {
+	case uses > listed, uses > 0 && declared == 0:
+		// In a summary of the clause, a pass would hide the missing call.
+		v.Verdicts = slices.DeleteFunc(v.Verdicts, func(x verdict.Verdict) bool { return x.Outcome == verdict.Pass })
+		v.On("", false).NotConfigured(at, "list each idempotency.Call in its operation's calls, with derivedKey and keyRetention; the Go code has %d", uses)
+	case declared == 0:
+		v.On("", false).NotApplicable(at, "the contract declares no call with a side effect")
 	}
-	v.On("", false).NotApplicable(at, "the contract declares no call with a side effect")
 }

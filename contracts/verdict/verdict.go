@@ -29,7 +29,7 @@ const (
 
 // Outcomes returns all outcomes, the worst first.
 func Outcomes() []Outcome {
-	return []Outcome{Error, Fail, Inconclusive, Warn, Waived, NotProven, Pass, NotApplicable, NotConfigured}
+	return []Outcome{Error, Fail, Inconclusive, Warn, Waived, NotProven, Pass, NotConfigured, NotApplicable}
 }
 
 // A Basis is what a pass rests on.
