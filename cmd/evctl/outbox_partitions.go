@@ -29,8 +29,9 @@ slot is inactive, or an open transaction may write to it. What cannot be checked
 keeps the partition too. Once a run has seen the named slot missing or lost, no
 partition is dropped until evctl outbox recover has finished.
 
-The exit code is 1 if a partition stays beyond its retention, 2 if the table is
-refused, and 3 if the run fails. Several hosts may run the command at once.`,
+The exit code is 1 if a partition stays beyond its retention or the run records a
+recovery, 2 if the table is refused, and 3 if the run fails. Several hosts may run
+the command at once.`,
 		Example: `  evctl outbox partitions --database postgres://orders@localhost/orders --dry-run
   evctl outbox partitions --database postgres://ledger@localhost/ledger --slot ledger_outbox`,
 		Args: takes(0, 0),
