@@ -59,6 +59,8 @@ func (s *search) checkResult(v trace.Value, use usage) usage {
 	isCreatedByStep := isFresh && use != asSelector && s.made[n] && !s.isOutside(call)
 	if !isCreatedByStep {
 		s.add(Source{Kind: Read, Text: "the result of " + cmp.Or(n.Text, "a function"), Position: position(call)})
+	} else if class == lineage.Clock { // time.Since(start) also depends on start
+		return use
 	}
 	return asValue
 }

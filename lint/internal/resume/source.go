@@ -142,7 +142,7 @@ func hasEffect(call trace.Ref) bool {
 	if isTelemetry(call) {
 		return false
 	}
-	onlyComputes := classOf(call) == lineage.Pure || readsNoState.MatchString(call.Def().Key)
+	onlyComputes := classOf(call) == lineage.Pure || classOf(call) == lineage.Clock || readsNoState.MatchString(call.Def().Key)
 	return readsOutsideState(call) || !onlyComputes
 }
 
