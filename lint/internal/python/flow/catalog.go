@@ -1,0 +1,109 @@
+package flow
+
+import (
+	_ "embed"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl/lint/internal/python/syntax"
+)
+
+//go:embed catalog.txt
+var catalogText string
+
+// An effect is what a call does. The verbs insert, update, delete and merge are effects too.
+type effect string
+
+const (
+	unknown    effect = ""
+	none       effect = "none"
+	read       effect = "read"
+	save       effect = "save"    // inserts or updates the receiver
+	add        effect = "add"     // inserts or updates the first argument
+	execute    effect = "execute" // runs the statement in an argument
+	commit     effect = "commit"  // writes the changed objects of a session
+	outbox     effect = "outbox"
+	publish    effect = "publish"
+	job        effect = "job"
+	mayPublish effect = "may-publish"
+	mayWrite   effect = "may-write"
+	pay        effect = "pay"
+	run        effect = "run"       // calls a function among the arguments
+	onCommit   effect = "on-commit" // like run, but after the commit
+	connect    effect = "connect"   // connects a function to a signal
+	signal     effect = "signal"    // calls the functions that are connected to the receiver
+	exit       effect = "exit"      // does not return
+)
+
+// An entry gives effects to the methods of some receivers. The file catalog.txt describes the fields.
+type entry struct {
+	library, named []*regexp.Regexp
+	unless         []string
+	effects        map[string]effect
+	delegates      map[string][]string
+}
+
+// A catalog holds the entries in the order of precedence.
+type catalog []*entry
+
+func loadCatalog() (entries catalog) {
+	var e *entry
+	for line := range strings.Lines(catalogText) {
+		words := strings.Fields(line)
+		if len(words) == 0 || words[0] == "#" {
+			continue
+		}
+		if e == nil || line[0] != '\t' && len(e.effects) > 0 {
+			e = &entry{effects: map[string]effect{}, delegates: map[string][]string{}}
+			entries = append(entries, e)
+		}
+		for _, word := range words[1:] {
+			switch words[0] {
+			case "library":
+				e.library = append(e.library, regexp.MustCompile("^(?:"+word+")"))
+			case "named":
+				e.named = append(e.named, regexp.MustCompile("(?i)"+word))
+			case "unless":
+				e.unless = append(e.unless, word)
+			case "delegate":
+				from, to, _ := strings.Cut(word, ":")
+				e.delegates[from] = append(e.delegates[from], to)
+			default:
+				e.effects[word] = effect(words[0])
+			}
+		}
+	}
+	return entries
+}
+
+// lookup returns the effect of a call, and the methods to which the call delegates.
+func (entries catalog) lookup(c *call) (effect, []string) {
+	firstWord, _, hasWords := strings.Cut(c.name, "_")
+	names := []string{c.name, "*"}
+	if hasWords {
+		names = append(names, firstWord+"_*")
+	}
+	for _, e := range entries {
+		for _, name := range names {
+			if e.effects[name] != unknown && e.matches(c) {
+				return e.effects[name], e.delegates[name]
+			}
+		}
+	}
+	return unknown, nil
+}
+
+func (e *entry) matches(c *call) bool {
+	matchesPath := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(c.paths, pattern.MatchString) }
+	matchesName := func(pattern *regexp.Regexp) bool {
+		return c.receiver != nil && pattern.MatchString(sourceText(c.receiver)) || matchesPath(pattern)
+	}
+	isExcluded := func(arg *syntax.Node) bool {
+		if !arg.Is(syntax.Keyword) {
+			return slices.Contains(e.unless, "*")
+		}
+		return slices.Contains(e.unless, arg.Text) || slices.Contains(e.unless, arg.Text+"="+arg.Value.Text)
+	}
+	return (slices.ContainsFunc(e.library, matchesPath) || slices.ContainsFunc(e.named, matchesName)) && !slices.ContainsFunc(c.args, isExcluded)
+}

@@ -1,0 +1,150 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/judge"
+	"github.com/evctl/evctl/lint/internal/python/resolve"
+	"github.com/evctl/evctl/lint/internal/python/syntax"
+)
+
+// A graph builds the control-flow graph of one routine.
+type graph struct {
+	*reader
+	routine *judge.Routine
+	scope   *resolve.Scope        // the routine's scope, or that of a lambda in the routine
+	ends    []int                 // the blocks that lead to the next block
+	jumps   map[syntax.Kind][]int // the blocks that wait for the target of a Break, Continue or Return
+	changed map[string]bool       // the objects, by their source text, of which the routine has assigned an attribute
+}
+
+// block appends a block, whose call may be nil, and returns the block's index.
+func (g *graph) block(c *judge.Call) int {
+	index := len(g.routine.Blocks)
+	for _, end := range g.ends {
+		g.routine.Blocks[end].Next = append(g.routine.Blocks[end].Next, index)
+	}
+	g.routine.Blocks = append(g.routine.Blocks, judge.Block{Call: c})
+	g.ends = []int{index}
+	return index
+}
+
+// join adds paths that lead to the next block.
+func (g *graph) join(ends []int) {
+	g.ends = slices.Concat(g.ends, ends)
+	slices.Sort(g.ends)
+	g.ends = slices.Compact(g.ends)
+}
+
+// mark changes the calls from the block first on.
+func (g *graph) mark(first int, change func(*judge.Call)) {
+	for _, b := range g.routine.Blocks[first:] {
+		if b.Call != nil {
+			change(b.Call)
+		}
+	}
+}
+
+func (g *graph) position(n *syntax.Node) evctl.Position {
+	return evctl.Position{File: g.routine.Pos.File, Line: n.Line, Column: n.Column}
+}
+
+// walk adds the statements or expressions that can be reached.
+func (g *graph) walk(nodes ...*syntax.Node) {
+	for _, n := range nodes {
+		if n == nil || len(g.ends) == 0 {
+			continue
+		}
+		switch n.Kind {
+		case syntax.Class, syntax.Lambda: // each has its own routine
+		case syntax.Function:
+			g.decorate(n)
+		case syntax.If, syntax.Conditional:
+			g.walk(n.Value)
+			g.branch(n.Body, n.Else)
+		case syntax.Match:
+			g.walk(n.Value)
+			g.branch(append(slices.Collect(slices.Chunk(n.Args, 1)), nil)...)
+		case syntax.For, syntax.While:
+			g.loop(n)
+		case syntax.Try:
+			g.try(n)
+		case syntax.Break, syntax.Continue, syntax.Return, syntax.Raise:
+			g.walk(n.Value)
+			g.jumps[n.Kind], g.ends = append(g.jumps[n.Kind], g.ends...), nil
+		case syntax.Assign:
+			g.walk(n.Value)
+			g.assign(n.Args)
+		case syntax.Call:
+			g.walk(n.Value)
+			g.walk(n.Args...)
+			g.call(n.Value, n.Args)
+		default:
+			for child := range n.Children() {
+				g.walk(child)
+			}
+		}
+	}
+}
+
+// branch adds alternatives, of which one runs.
+func (g *graph) branch(arms ...[]*syntax.Node) {
+	start, ends := g.ends, []int(nil)
+	for _, arm := range arms {
+		g.ends = start
+		g.walk(arm...)
+		ends = append(ends, g.ends...)
+	}
+	g.join(ends)
+}
+
+func (g *graph) loop(n *syntax.Node) {
+	breaks, continues := g.jumps[syntax.Break], g.jumps[syntax.Continue]
+	g.jumps[syntax.Break], g.jumps[syntax.Continue] = nil, nil
+	g.walk(n.Value)
+	head := g.block(nil)
+	g.walk(n.Body...)
+	g.mark(head, func(c *judge.Call) { c.InLoop = true })
+	g.join(g.jumps[syntax.Continue])
+	last := g.block(nil)
+	g.routine.Blocks[last].Next = []int{head}
+	g.join([]int{head})
+	g.block(nil) // link takes the block after the back edge for the exit
+	exits := g.jumps[syntax.Break]
+	g.jumps[syntax.Break], g.jumps[syntax.Continue] = breaks, continues
+	g.walk(n.Else...)
+	g.join(exits)
+}
+
+// try adds a try statement. A handler starts from the state before the body, since a handler reacts to the
+// failure of the body as a whole: a report of a failed write, or a record of a failed send, is no second step.
+func (g *graph) try(n *syntax.Node) {
+	raises := func(handler *syntax.Node) bool {
+		return len(handler.Body) > 0 && handler.Body[len(handler.Body)-1].Is(syntax.Raise)
+	}
+	start, earlierReturns := g.block(nil), len(g.jumps[syntax.Return])
+	g.walk(n.Body...)
+	if slices.ContainsFunc(n.Args, func(handler *syntax.Node) bool { return !raises(handler) }) {
+		g.mark(start, func(c *judge.Call) { c.Swallowed = true })
+	}
+	g.walk(n.Else...)
+	for _, handler := range n.Args {
+		ends := g.ends
+		g.ends = nil
+		first := g.block(nil)
+		g.routine.Blocks[start].Catch = append(g.routine.Blocks[start].Catch, first)
+		g.walk(handler.Body...)
+		if raises(handler) {
+			g.mark(first, func(c *judge.Call) { c.EndsInThrow = true })
+		}
+		g.join(ends)
+	}
+	// The final block runs after the returns too, but a path that has returned must not go on after the statement.
+	ends := g.ends
+	g.join(g.jumps[syntax.Return][earlierReturns:])
+	g.walk(n.Finally...)
+	if len(g.jumps[syntax.Return]) > earlierReturns {
+		g.ends = ends
+	}
+}
