@@ -12,6 +12,8 @@ func annotation(s *Scope, n *syntax.Node) binding {
 	return binding{Expression: Expression{Scope: s, Node: n}, convert: instantiate}
 }
 
+var dataTypes = []string{"bool", "bytes", "dict", "float", "int", "list", "set", "str", "tuple"}
+
 // instantiate returns an object of the type.
 func instantiate(v Value) []Value {
 	switch {
@@ -20,7 +22,7 @@ func instantiate(v Value) []Value {
 	case v.Kind == Class:
 		v.Kind, v.mayBeSub = Instance, true
 	case v.Kind != Library || v.Path == collectionPath:
-	case typingName(v) != "" && (!v.isBuiltin() || v.Path == "builtins.object"): // such as Any
+	case typingName(v) != "" && !slices.Contains(dataTypes, typingName(v)): // Any, object or a type parameter
 		return nil
 	default:
 		v.Path += "()"
@@ -38,7 +40,10 @@ func typingName(v Value) string {
 
 // subscript returns the values of v[arguments], which is a generic type or an element.
 func (p *Program) subscript(s *Scope, v Value, arguments []*syntax.Node) []Value {
-	if v.nesting > 0 || len(arguments) == 0 {
+	if len(arguments) == 0 || arguments[0].Is(syntax.Other) { // a slice
+		return []Value{v}
+	}
+	if v.nesting > 0 {
 		return element(v)
 	}
 	first, last := arguments[0], arguments[len(arguments)-1]

@@ -75,8 +75,6 @@ func (p *Program) bindingValues(b *binding) []Value {
 		return p.Attribute(b.fixed, b.imported)
 	case b.fixed.Kind != 0:
 		return []Value{b.fixed}
-	case b.Node == nil:
-		return nil
 	}
 	return p.memo.get(b, func() []Value {
 		if b.convert == nil {

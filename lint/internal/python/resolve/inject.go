@@ -31,8 +31,16 @@ func (p *Program) remoteAssignments(assignments []remoteAssignment) []injection 
 
 // arguments binds the arguments of the calls to the parameters whose type is not declared.
 func (p *Program) arguments(calls []Expression) []injection {
+	defined := map[string]bool{}
+	for _, s := range p.Scopes {
+		defined[s.Node.Text] = true
+	}
 	var found []injection
 	for _, call := range calls {
+		// Most calls go to libraries, and their receivers need no evaluation.
+		if f := call.Node.Value; len(call.Node.Args) == 0 || f.Is(syntax.Attribute) && !defined[f.Text] {
+			continue
+		}
 		for _, callee := range p.Callees(call.Scope, call.Node.Value) {
 			for i, argument := range call.Node.Args {
 				parameter := parameterFor(callee, i, argument)
@@ -73,7 +81,7 @@ func parameterFor(callee *Scope, position int, argument *syntax.Node) *syntax.No
 	return nil
 }
 
-// isAppState reports whether the expression is named like an object on which web frameworks keep shared clients.
+// isAppState reports whether the expression is named like an object on which applications keep shared clients.
 func isAppState(n *syntax.Node) bool {
-	return strings.HasSuffix(n.Text, "_app") || slices.Contains([]string{"app", "application", "state", "ctx", "g"}, n.Text)
+	return strings.HasSuffix(n.Text, "_app") || slices.Contains([]string{"app", "application", "state", "ctx", "g", "_local", "thread_local"}, n.Text)
 }

@@ -87,6 +87,9 @@ func (l layout) find(file, name, member string) *module {
 func (l layout) candidates(file, suffix string) []*module {
 	var found []*module
 	nearest := l.bySuffix.nearest(path.Dir(file), suffix)
+	if nearest == nil {
+		return nil
+	}
 	for folder := range upwards(path.Dir(file)) {
 		if m := l.byPath[path.Join(folder, suffix)]; m != nil {
 			found = append(found, m)

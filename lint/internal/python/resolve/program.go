@@ -35,8 +35,8 @@ func New(files []*syntax.File) *Program {
 	// Each step adds facts, which outdate the values that the step computed.
 	p.linkClasses()
 	p.memo = memo{}
-	for _, addition := range slices.Concat(p.remoteAssignments(d.remote), p.arguments(d.calls)) {
-		addition.variable.add(addition.binding)
+	for _, injected := range slices.Concat(p.remoteAssignments(d.remote), p.arguments(d.calls)) {
+		injected.variable.add(injected.binding)
 	}
 	p.memo = memo{}
 	return p

@@ -94,7 +94,12 @@ func (b binding) then(next func(Value) []Value) binding {
 
 type variable struct{ bindings []*binding }
 
-func (v *variable) add(b binding) { v.bindings = append(v.bindings, &b) }
+// add ignores the binding of an omitted annotation or value.
+func (v *variable) add(b binding) {
+	if b.Node != nil || b.fixed.Kind != 0 {
+		v.bindings = append(v.bindings, new(b))
+	}
+}
 
 // reaching returns the bindings that precede the use. If none does, as in a loop, reaching returns all bindings.
 func (v *variable) reaching(use Expression) []*binding {
