@@ -85,21 +85,19 @@ func (l layout) find(file, name, member string) *module {
 
 // candidates returns the modules whose path has the suffix: first those whose root holds the file, and then the nearest.
 func (l layout) candidates(file, suffix string) []*module {
-	var found []*module
-	nearest := l.bySuffix.nearest(path.Dir(file), suffix)
-	if nearest == nil {
-		return nil
-	}
+	var above, elsewhere []*module
+	isHidden := false // the file's own package hides the packages of that name in other services
 	for folder := range upwards(path.Dir(file)) {
-		if m := l.byPath[path.Join(folder, suffix)]; m != nil {
-			found = append(found, m)
+		own, below := l.byPath[folder], l.bySuffix[folderKey{folder: folder, name: suffix}]
+		if below != nil && l.child(own, suffix) != nil {
+			above = append(above, l.child(own, suffix))
 		}
-		// The file's own package hides the packages of that name in other services.
-		if own := l.byPath[folder]; own.scope != nil && strings.HasPrefix(suffix, path.Base(folder)+"/") && l.isRoot(l.parent(own)) {
-			nearest = l.bySuffix[folderKey{folder: folder, name: suffix}]
+		if !isHidden {
+			elsewhere = append(elsewhere, below...)
 		}
+		isHidden = isHidden || own.scope != nil && strings.HasPrefix(suffix, path.Base(folder)+"/") && l.isRoot(l.parent(own))
 	}
-	return append(found, nearest...)
+	return append(above, elsewhere...)
 }
 
 // mayBeTopLevel reports whether the file can import the module by a name without dots.
