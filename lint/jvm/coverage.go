@@ -7,9 +7,9 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
-	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
 )
 
@@ -29,10 +29,10 @@ func (r *Result) addCoverage(p *project.Project, program *flow.Program, o Option
 	}
 	for _, file := range r.Unbuilt {
 		remedy := compileFirst + "; if the build leaves the file out, list the file under lint.exclude"
-		r.Findings = append(r.Findings, fileFinding(rules.NotAnalysed, file, "this file has no class and was not analysed", remedy))
+		r.Findings = append(r.Findings, judge.FileFinding(rules.NotAnalysed, file, "this file has no class and was not analysed", remedy))
 	}
 	for _, fault := range slices.Concat(p.Faults, program.Faults) {
-		f := fileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, faultRemedy(fault))
+		f := judge.FileFinding(rules.Incomplete, fault.File, fault.File+" was not analysed: "+fault.Cause, faultRemedy(fault))
 		if !o.Required {
 			f.Severity = evctl.Warning
 		}
@@ -61,7 +61,7 @@ func faultRemedy(fault project.Fault) string {
 func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.Source) (found []evctl.Finding) {
 	if m.Classes == 0 && len(unread) > 1 {
 		message := fmt.Sprintf("this file and %s of its module have no classes and were not analysed: compile first", text.Count(len(unread)-1, "other", "others"))
-		f := fileFinding(rule, unread[0].File, message, compileFirst)
+		f := judge.FileFinding(rule, unread[0].File, message, compileFirst)
 		for _, s := range unread[1:] {
 			f.Related = append(f.Related, evctl.Related{Position: evctl.Position{File: s.File}, Message: "not compiled"})
 		}
@@ -74,21 +74,15 @@ func uncompiledFindings(rule evctl.Rule, m *project.Module, unread []*project.So
 			message = "this file is newer than its class and was not analysed: compile first"
 			remedy = compileFirst + "; if that leaves the class alone, clean the build"
 		}
-		found = append(found, fileFinding(rule, s.File, message, remedy))
+		found = append(found, judge.FileFinding(rule, s.File, message, remedy))
 	}
 	return found
 }
 
 func tooLongFinding(r *flow.Routine) evctl.Finding {
 	message := display(r) + " exceeds a limit of the analysis and was only partly analysed"
-	f := fileFinding(rules.Incomplete, r.Class.Source.File, message, "split the method, or review it manually")
+	f := judge.FileFinding(rules.Incomplete, r.Class.Source.File, message, "split the method, or review it manually")
 	f.Position.Line, f.Subject, f.Severity = r.Line, subject(r), evctl.Warning
-	return f
-}
-
-func fileFinding(rule evctl.Rule, file, message, remedy string) evctl.Finding {
-	f := rule.At(evctl.Position{File: file}, "%s", message)
-	f.Subject, f.Remedy, f.Confidence = file, remedy, link.High.String()
 	return f
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
@@ -45,9 +46,9 @@ func directiveText(c project.Comment) string {
 	return ""
 }
 
-// directiveFaults reports the directives that are wrong or unused. It must follow ApplyIgnores.
-func (j *judge) directiveFaults() (found []evctl.Finding) {
-	var ignores link.Program
+// directiveFaults reports the directives that are wrong or unused. It must follow Conclude.
+func (j *jvmJudge) directiveFaults() (found []evctl.Finding) {
+	var supported []*link.Directive
 	for _, d := range j.Program.Directives {
 		verb, words := d.Verb()
 		if verb == "event" && slices.Contains(words, "consumer") {
@@ -57,22 +58,12 @@ func (j *judge) directiveFaults() (found []evctl.Finding) {
 			continue
 		}
 		if verb == "ignore" || verb == "event" {
-			ignores.Directives = append(ignores.Directives, d)
+			supported = append(supported, d)
 			continue
 		}
 		f := rules.BadDirective.At(d.Pos, "//evctl:%s has no effect in Java and Kotlin, which have only //evctl:ignore and //evctl:event", verb)
 		f.Key, f.Remedy, f.Confidence = verb, "declare what a method does in lint.sinks", link.High.String()
 		found = append(found, f)
 	}
-	// The two checks of Go directives run on a program that holds only these directives.
-	checks := rules.Checks() // in the order of rules.All
-	for i, rule := range rules.All() {
-		if rule.ID == rules.BadDirective.ID || rule.ID == rules.UnusedIgnore.ID {
-			checks[i](&ignores, func(f evctl.Finding, confidence link.Confidence) {
-				f.Confidence = confidence.String()
-				found = append(found, f)
-			})
-		}
-	}
-	return found
+	return append(found, judge.CheckDirectives(supported)...)
 }

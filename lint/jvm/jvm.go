@@ -4,16 +4,16 @@
 //
 // It finds the modules and their classes (internal/project, internal/classfile), and reads each
 // method into a graph of calls (internal/flow) by a catalogue of frameworks (internal/frameworks).
-// The graphs become summaries for lint/link, which pairs writes with publishes as it does for Go.
+// The graphs go to lint/internal/judge (translation.go), which pairs writes with publishes.
 // A transaction belongs to the thread and has no handle, so internal/flow passes it down the
 // calls. This package compares the transactions of a write and a publish, to find the rule that the pair breaks.
 //
-// The rules on dual writes are in listener.go, pair.go and outbox.go; judge.go runs them in that order, and
-// then lost.go and payment.go. repeat.go joins the findings of one publish.
+// judge.go runs the rules on dual writes: listener.go, the common rule on pairs, and outbox.go.
+// It then runs lost.go and payment.go.
 // payload.go only describes what is sent (internal/message, internal/jackson).
 //
 // An extended finding is one that must not fail a check unless lint.jvm.strict is set: it needs an
-// extended call (extended.go), or comes from doubt.go, lost.go or payment.go. The gate caps its severity.
+// extended call (extended.go), or comes from the rule on sweeps, lost.go or payment.go. The gate caps its severity.
 //
 // A routine is a method together with its lambdas. An effect (link.Effect) is a write or a publish as one
 // function sees it, and Effect.Next is the same effect one call deeper. A pair is a write and a publish
@@ -31,6 +31,7 @@ import (
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/defect"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/jvm/internal/frameworks"
 	"github.com/evctl/evctl/lint/jvm/internal/project"
@@ -99,7 +100,7 @@ func failedResult(p *project.Project, failure error) (r Result) {
 	}
 	for _, s := range p.Sources {
 		r.Unanalysed = append(r.Unanalysed, s.File)
-		r.Findings = append(r.Findings, fileFinding(rules.Undecided, s.File, "undecided: the analysis of Java and Kotlin failed: "+failure.Error(), defect.Remedy))
+		r.Findings = append(r.Findings, judge.FileFinding(rules.Undecided, s.File, "undecided: the analysis of Java and Kotlin failed: "+failure.Error(), defect.Remedy))
 	}
 	evctl.SortFindings(r.Findings)
 	return r
@@ -121,9 +122,9 @@ func analyse(ctx context.Context, files fs.FS, p *project.Project, o Options) (R
 	for _, class := range p.Classes {
 		class.DropCode()
 	}
-	j := newJudge(summarize(program), p.Sources, o.Confidence)
+	j := newJudge(translate(program, func(*flow.Call) bool { return true }), p.Sources, o.Confidence)
 	findings, extended := j.run()
-	r := Result{Findings: findings, Facts: codefacts.Seal(facts), Extended: extended, Safe: j.safe(), Directives: j.Program.Directives}
+	r := Result{Findings: findings, Facts: codefacts.Seal(facts), Extended: extended, Safe: j.Safe(), Directives: j.Program.Directives}
 	hasExcluded := dropSources(p, o.Excludes)
 	r.addCoverage(p, program, o)
 	if hasExcluded {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
@@ -12,8 +13,6 @@ import (
 
 // This file judges the publishes of listeners that run after a commit, such as a @TransactionalEventListener.
 // To raise an event is to hand it to listeners in the same process. To publish is to send it to a broker.
-
-const notStored = "nothing stores the event, so a crash or a failed send loses it"
 
 // A cause describes the transactions that raise the events of a listener.
 type cause struct {
@@ -25,72 +24,72 @@ type cause struct {
 }
 
 // judgeListeners judges each publish of a listener that runs after the commit, once, at the listener.
-func (j *judge) judgeListeners() {
-	paired := map[evctl.Position]bool{} // publishes beside a write of the same function, which judgePairs judges
+func (j *jvmJudge) judgeListeners() {
+	paired := map[evctl.Position]bool{} // publishes beside a write of the same function, which JudgePairs judges
 	for _, m := range j.Meets() {
 		paired[m.Publish.Site.Pos] = true
 	}
-	for _, f := range j.Program.Funcs {
+	for _, f := range j.Funcs {
 		r := j.routine(f)
-		if !r.AfterCommit || !j.sends[r] {
+		if !r.AfterCommit || !j.sends[j.Routine(f)] {
 			continue
 		}
 		origin := j.causeOf(r)
-		for _, publish := range effectsOf(f, isPublish) {
-			if at := publish.Site.Pos; !j.judged[at] && !paired[at] {
-				j.judged[at] = true
+		for _, publish := range judge.EffectsOf(f, judge.IsPublish) {
+			if at := publish.Site.Pos; !j.Judged[at] && !paired[at] {
+				j.Judged[at] = true
 				j.judgeListener(r, publish, origin)
 			}
 		}
-		for _, e := range effectsOf(f, j.mayPublish) {
-			if origin.write != nil && !j.judged[e.Site.Pos] {
+		for _, e := range judge.EffectsOf(f, j.mayPublish) {
+			if origin.write != nil && !j.Judged[e.Site.Pos] {
 				reason := fmt.Sprintf("%s runs after the write of %s commits, and may publish (%s); it was not followed", display(r), origin.write.Object(), e.Sink)
-				j.answerUndecided(link.PublishQuestion, e.Site, reason, declareCall, e.Chain()...)
+				j.AnswerUndecided(link.PublishQuestion, e.Site, reason, declareCall, e.Chain()...)
 			}
 		}
 	}
 }
 
 // mayPublish reports whether an effect is a call that was not followed, and may publish.
-func (j *judge) mayPublish(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayPublish }
+func (j *jvmJudge) mayPublish(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayPublish }
 
 // mayWrite reports whether an effect is a call that was not followed, and may write.
-func (j *judge) mayWrite(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }
+func (j *jvmJudge) mayWrite(e *link.Effect) bool { return j.call(e.At()).Kind == flow.MayWrite }
 
 // judgeListener gives one publish of a listener its verdict.
-func (j *judge) judgeListener(r *flow.Routine, publish *link.Effect, origin cause) {
+func (j *jvmJudge) judgeListener(r *flow.Routine, publish *link.Effect, origin cause) {
 	at := publish.Site
 	action := fmt.Sprintf("%s publishes (%s) after the commit", display(r), publish.Sink)
 	hasRegistry := r.Class.Module.HasEventRegistry()
 	flaw := j.flawOfSend(publish)
 	switch {
 	case hasRegistry && flaw == "":
-		j.answerSafe(link.PublishQuestion, at, action+" and waits for the broker; Spring Modulith's registry keeps the event until then")
+		j.AnswerSafe(link.PublishQuestion, at, action+" and waits for the broker; Spring Modulith's registry keeps the event until then")
 	case hasRegistry:
 		f := rules.DualWrite.At(at.Pos, "%s and %s: Spring Modulith's registry marks the event as completed even if the send fails", action, flaw)
 		f.Remedy = "wait for the result of the send, with join() or get(), and let its exception leave the listener"
-		j.report(f, publish, publish)
+		j.Report(f, publish, publish)
 	case origin.write != nil:
-		f := rules.DualWrite.At(at.Pos, "%s of the write of %s (%s): %s", action, origin.write.Object(), origin.write.Sink, notStored)
+		f := rules.DualWrite.At(at.Pos, "%s of the write of %s (%s): %s", action, origin.write.Object(), origin.write.Sink, judge.NotStored)
 		f.Related = []evctl.Related{
 			{Position: origin.write.Site.Pos, Message: "the write, in " + display(j.routine(origin.write.Site.In))},
 			{Position: origin.raise.Pos, Message: "raises the event"},
 		}
 		f.Remedy = frameworkOf(r).listenerRemedy()
-		j.lowerForBroadcast(&f, at)
-		j.report(f, publish, publish)
+		j.LowerIfLossAccepted(&f, at)
+		j.Report(f, publish, publish)
 	case origin.row != nil:
-		j.answerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", action, origin.row.Sink))
+		j.AnswerSafe(link.PublishQuestion, at, fmt.Sprintf("%s of an outbox row (%s), from which a relay delivers the event", action, origin.row.Sink))
 	case origin.uncertain || !origin.raised:
-		j.answerUndecided(link.PublishQuestion, at, action+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
+		j.AnswerUndecided(link.PublishQuestion, at, action+", and the write that raises its event was not found", frameworkOf(r).listenerRemedy(), publish.Chain()...)
 	default:
-		j.answerSafe(link.PublishQuestion, at, action+" of transactions that write nothing")
+		j.AnswerSafe(link.PublishQuestion, at, action+" of transactions that write nothing")
 	}
 }
 
 // flawOfSend says why a listener may return normally although its publish has failed, or returns "".
 // Spring Modulith's registry keeps an event only if the listener throws.
-func (j *judge) flawOfSend(publish *link.Effect) string {
+func (j *jvmJudge) flawOfSend(publish *link.Effect) string {
 	isAwaited := func(c *flow.Call, _ *flow.Routine) bool { return c.Awaited }
 	isSwallowed := func(c *flow.Call, _ *flow.Routine) bool { return c.Swallowed }
 	waits := j.anyCall(publish, isAwaited) && !j.anyCall(publish, isAsynchronous)
@@ -108,7 +107,7 @@ func isAsynchronous(c *flow.Call, target *flow.Routine) bool { return c.Detaches
 
 // causeOf looks for writes beside each call that raises a listener's event.
 // If no such call is known, it uses the calls that construct the event instead.
-func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
+func (j *jvmJudge) causeOf(listener *flow.Routine) (origin cause) {
 	hasKnownRaise := slices.ContainsFunc(listener.Callers, func(c *flow.Call) bool { return c.Kind == flow.Defer })
 	searched := flow.Create // the calls that construct the event
 	if hasKnownRaise {
@@ -117,7 +116,7 @@ func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
 	for _, c := range listener.Callers {
 		raiseIsUncertain := c.Kind == flow.Guess || !hasKnownRaise
 		origin.uncertain = origin.uncertain || raiseIsUncertain
-		if raise := j.siteOf(c); c.Kind == searched && raise != nil {
+		if raise := j.sites[c]; c.Kind == searched && raise != nil {
 			origin.raised = true
 			j.findWrite(&origin, raise)
 		}
@@ -127,7 +126,7 @@ func (j *judge) causeOf(listener *flow.Routine) (origin cause) {
 
 // findWrite searches the routine of a call that raises an event, and then its callers.
 // It records in origin the nearest outbox row or write that may run on one path with the call.
-func (j *judge) findWrite(origin *cause, raise *link.Site) {
+func (j *jvmJudge) findWrite(origin *cause, raise *link.Site) {
 	seen := map[*link.Site]bool{}
 	for work := []*link.Site{raise}; len(work) > 0 && origin.write == nil; work = work[1:] {
 		s := work[0]
@@ -136,11 +135,11 @@ func (j *judge) findWrite(origin *cause, raise *link.Site) {
 		}
 		seen[s] = true
 		beside := func(passes func(*link.Effect) bool) []*link.Effect {
-			return effectsOf(s.In, func(e *link.Effect) bool {
+			return judge.EffectsOf(s.In, func(e *link.Effect) bool {
 				return passes(e) && onOnePath(e.Site, s)
 			})
 		}
-		rows, writes := beside(j.addsOutboxRow), beside((*link.Effect).IsWrite)
+		rows, writes := beside(j.AddsOutboxRow), beside((*link.Effect).IsWrite)
 		origin.uncertain = origin.uncertain || beside(j.mayWrite) != nil
 		switch {
 		case rows != nil:
@@ -155,11 +154,3 @@ func (j *judge) findWrite(origin *cause, raise *link.Site) {
 
 // onOnePath reports whether one execution of a function may pass both sites.
 func onOnePath(a, b *link.Site) bool { return a == b || a.Before.Has(b.Index) || b.Before.Has(a.Index) }
-
-// siteOf returns the site of a call, or nil for a call without an effect.
-func (j *judge) siteOf(c *flow.Call) *link.Site {
-	if i := slices.Index(j.calls[c.In], c); i >= 0 && j.funcs[c.In] != nil {
-		return j.funcs[c.In].Sites[i]
-	}
-	return nil
-}

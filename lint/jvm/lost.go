@@ -12,13 +12,13 @@ import (
 // judgeLostMessages reports each of a broker's listeners that returns normally after a failed write:
 //
 //	try { orders.save(order); } catch (Exception e) { log.error("not saved", e); }
-func (j *judge) judgeLostMessages() {
+func (j *jvmJudge) judgeLostMessages() {
 	for _, failure := range j.flow.SwallowedWrites() {
 		confidence := link.High
 		if slices.ContainsFunc(failure.Chain, func(c *flow.Call) bool { return c.Several }) {
 			confidence = link.Medium
 		}
-		if confidence < j.minConfidence {
+		if confidence < j.MinConfidence {
 			continue
 		}
 		first, write := failure.Chain[0], failure.Chain[len(failure.Chain)-1]
@@ -27,7 +27,7 @@ func (j *judge) judgeLostMessages() {
 		f.Subject, f.Path, f.Confidence = subject(first.In), write.Label, confidence.String()
 		f.Remedy = "let the exception leave the listener, or store the message as a dead letter before returning"
 		f.Related = failureChain(failure)
-		j.findings = append(j.findings, f)
+		j.Findings = append(j.Findings, f)
 	}
 }
 

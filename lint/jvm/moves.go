@@ -3,14 +3,15 @@ package jvm
 import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/link"
 )
 
 // addMoves lets the numbered findings about publishes keep their records after a move across the commit.
-func (j *judge) addMoves(found []evctl.Finding) {
+func (j *jvmJudge) addMoves(found []evctl.Finding) {
 	publishes := map[evctl.Position]*link.Effect{}
-	for _, f := range j.Program.Funcs {
-		for _, e := range effectsOf(f, isPublish) {
+	for _, f := range j.Funcs {
+		for _, e := range judge.EffectsOf(f, judge.IsPublish) {
 			if publishes[e.Site.Pos] == nil {
 				publishes[e.Site.Pos] = e
 			}
@@ -25,7 +26,7 @@ func (j *judge) addMoves(found []evctl.Finding) {
 		}
 		call := codefacts.PublishingCall{Finding: &found[i], Subjects: []string{f.Subject}}
 		for e := publish; e != nil; e = e.Next {
-			call.Labels = append(call.Labels, j.callName(e.Site))
+			call.Labels = append(call.Labels, j.CallName(e.Site))
 		}
 		if r := j.routine(publish.Site.In); r.AfterCommit { // a listener takes the send over from the method that raises its event
 			if raise := j.causeOf(r).raise; raise != nil {

@@ -19,7 +19,7 @@ func keyedOptions(sdk string) string {
 
 // judgePayments reports each payment that has no key. A payment whose options come from other code
 // is undecided if no analysed code sets a key for its SDK, and is not reported otherwise.
-func (j *judge) judgePayments() {
+func (j *jvmJudge) judgePayments() {
 	seen := map[flow.Payment]bool{} // the compiler repeats the code of a finally block
 	for _, p := range j.flow.Payments {
 		if seen[p] || !hasSource(p.In) {
@@ -40,6 +40,6 @@ func (j *judge) judgePayments() {
 		}
 		f.Subject, f.Key, f.Confidence = subject(p.In), p.Label, link.High.String()
 		f.Remedy = "pass " + keyedOptions(p.SDK) + " as the last argument, with a key that identifies the operation and is the same on every attempt"
-		j.findings = append(j.findings, f)
+		j.Findings = append(j.Findings, f)
 	}
 }

@@ -1,38 +1,23 @@
 package jvm
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/classfile"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/link"
 )
 
-const (
-	declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks" + orException
-	orException = "; if a review shows that the code is correct, file an exception"
-)
+const declareCall = "name the jar that holds the method in lint.jvm.jars, or declare what it does in lint.sinks" + judge.OrException
 
-// declareRemedy returns the remedy for an answer that link has left undecided.
-// If a call of a client is the cause, it gives the entry of lint.sinks, because the client's jar would not decide the call.
-func (j *judge) declareRemedy(a link.Answer) string {
-	for _, c := range j.flow.ClientCalls {
-		at := position(c.In, c.Line)
-		isShown := slices.ContainsFunc(a.Chains(), func(r evctl.Related) bool { return r.Position == at })
-		if !isShown || !strings.Contains(a.Reason, c.Label) {
-			continue
-		}
-		effect := catalog.Publish
-		if c.Kind == flow.MayWrite {
-			effect = catalog.Write
-		}
-		return fmt.Sprintf("add {match: %s, effect: %s} to lint.sinks, or the effect run if the method has none", c.Method, effect) + orException
-	}
-	return declareCall
+// UndecidedRemedy implements [judge.Language].
+func (*jvmJudge) UndecidedRemedy(link.Answer) string { return declareCall }
+
+// OutboxRemedy implements [judge.Language].
+func (j *jvmJudge) OutboxRemedy(publish *link.Site) string {
+	return frameworkOf(j.routine(publish.In)).outboxRemedy()
 }
 
 // A framework decides the terms of a remedy.

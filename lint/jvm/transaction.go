@@ -1,6 +1,7 @@
 package jvm
 
 import (
+	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/jvm/internal/flow"
 	"github.com/evctl/evctl/lint/link"
 )
@@ -10,10 +11,10 @@ import (
 
 // txOf returns the transaction of an effect when its function runs in a state. A transaction that
 // a callee begins is identified by the function's call site, so that two calls of one callee give two transactions.
-func (j *judge) txOf(e *link.Effect, state flow.TxState) flow.Tx {
+func (j *jvmJudge) txOf(e *link.Effect, state flow.TxState) flow.Tx {
 	site, tx := e.Site, flow.Tx{State: state}
 	atSite := j.call(site).Within(tx)
-	for ; isInCallee(e); e = e.Next {
+	for ; judge.IsInCallee(e); e = e.Next {
 		tx = j.call(e.Site).Enter(tx, j.callee(e))
 	}
 	tx = j.call(e.Site).Within(tx)
@@ -23,10 +24,10 @@ func (j *judge) txOf(e *link.Effect, state flow.TxState) flow.Tx {
 	return tx
 }
 
-// isInTransaction reports whether a publish always happens while the transaction of a write is open.
+// IsInTransaction reports whether a publish always happens while the transaction of a write is open.
 // The write is followed down its chain, because a callee may begin and commit a transaction of its own around it.
 // The publish is not: the transaction at its call stays open until the call returns, whatever a callee begins.
-func (j *judge) isInTransaction(write, publish *link.Effect) bool {
+func (j *jvmJudge) IsInTransaction(write, publish *link.Effect) bool {
 	if j.anyCall(publish, (*flow.Call).Detaches) {
 		return false
 	}
@@ -40,10 +41,10 @@ func (j *judge) isInTransaction(write, publish *link.Effect) bool {
 	return true
 }
 
-// alwaysShare reports whether two effects of a function are in one transaction in every calling context.
-func (j *judge) alwaysShare(a, b *link.Effect) bool {
-	for state := range j.routine(a.Site.In).Contexts {
-		if !j.share(a, b, state) {
+// Protects reports whether a row and a write are in one transaction in every calling context.
+func (j *jvmJudge) Protects(row, write, _ *link.Effect) bool {
+	for state := range j.routine(write.Site.In).Contexts {
+		if !j.share(write, row, state) {
 			return false
 		}
 	}
@@ -53,7 +54,7 @@ func (j *judge) alwaysShare(a, b *link.Effect) bool {
 // share reports whether two effects are in one transaction, given the transaction state at the entry of their function.
 // It first descends the calls that both effects have in common, because txOf
 // would take all transactions that begin below one call for the same one.
-func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
+func (j *jvmJudge) share(a, b *link.Effect, state flow.TxState) bool {
 	tx := flow.Tx{State: state}
 	for inSameCallee(a, b) {
 		tx = j.call(a.Site).Enter(tx, j.callee(a))
@@ -65,5 +66,5 @@ func (j *judge) share(a, b *link.Effect, state flow.TxState) bool {
 
 // inSameCallee reports whether the call chains of two effects continue through one call into one callee.
 func inSameCallee(a, b *link.Effect) bool {
-	return a.Site == b.Site && isInCallee(a) && isInCallee(b) && a.Next.Site.In == b.Next.Site.In
+	return a.Site == b.Site && judge.IsInCallee(a) && judge.IsInCallee(b) && a.Next.Site.In == b.Next.Site.In
 }

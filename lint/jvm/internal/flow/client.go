@@ -29,7 +29,6 @@ func (r *reader) addPossible(in invocation, kind Kind, at place) {
 	call := r.add(in.call(kind), at)
 	if r.clients.has(in.Owner) {
 		call.Method = strings.NewReplacer("/", ".", "$", ".").Replace(in.Owner) + "." + in.Name
-		r.ClientCalls = append(r.ClientCalls, call)
 	}
 }
 

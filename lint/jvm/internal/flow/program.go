@@ -19,13 +19,12 @@ import (
 
 // A Program is the routines of a project's sources, and those that they reach.
 type Program struct {
-	Routines    []*Routine
-	Faults      []project.Fault
-	ClientCalls []*Call         // the calls of clients that may publish or write
-	Outboxes    []string        // the tables of the entities that are named for an outbox
-	Called      map[string]bool // the configured methods that the code calls, as owner.name
-	Payments    []Payment
-	KeyedSDKs   map[string]bool // the SDKs for which some code sets an idempotency key; see Payment.SDK
+	Routines  []*Routine
+	Faults    []project.Fault
+	Outboxes  []string        // the tables of the entities that are named for an outbox
+	Called    map[string]bool // the configured methods that the code calls, as owner.name
+	Payments  []Payment
+	KeyedSDKs map[string]bool // the SDKs for which some code sets an idempotency key; see Payment.SDK
 
 	*hierarchy
 	routines  map[*classfile.Method]*Routine
@@ -117,7 +116,7 @@ type Call struct {
 	In          *Routine // the routine that makes the call
 	Line        int
 	Label       string // Class.method
-	Method      string // of a call in Program.ClientCalls: the full name, as lint.sinks takes it
+	Method      string // of a call of a client that may publish or write: the full name, as lint.sinks takes it
 	Topic       string // the first constant among the arguments
 	Targets     []*Routine
 	Several     bool // the method has several implementations; Targets omits those that have no calls

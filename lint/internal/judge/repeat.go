@@ -1,4 +1,4 @@
-package jvm
+package judge
 
 import (
 	"slices"
@@ -13,10 +13,10 @@ import (
 
 // joinRepeats drops each finding that repeats those of callees, and adds its places to them.
 // It must follow ApplyIgnores, because an ignored finding neither joins another nor is joined.
-func (j *judge) joinRepeats(found []evctl.Finding) []evctl.Finding {
+func (j *Judge) joinRepeats(found []evctl.Finding) []evctl.Finding {
 	publishes := map[evctl.Position][]*link.Effect{}
-	for _, f := range j.Program.Funcs {
-		for _, e := range effectsOf(f, func(e *link.Effect) bool { return isPublish(e) || e.MayPublish() }) {
+	for _, f := range j.Funcs {
+		for _, e := range EffectsOf(f, func(e *link.Effect) bool { return IsPublish(e) || e.MayPublish() }) {
 			publishes[e.Site.Pos] = append(publishes[e.Site.Pos], e)
 		}
 	}
@@ -43,9 +43,9 @@ func (j *judge) joinRepeats(found []evctl.Finding) []evctl.Finding {
 }
 
 // isAboutPair reports whether a finding says that a publish is or may be unsafe beside a write of its function.
-func (j *judge) isAboutPair(f evctl.Finding) bool {
+func (j *Judge) isAboutPair(f evctl.Finding) bool {
 	pairRules := []string{rules.DualWrite.ID, rules.PublishInTx.ID}
-	if isDecided(f) {
+	if IsDecided(f) {
 		return j.paired[f.Position] && slices.Contains(pairRules, f.Rule)
 	}
 	question := f.Path
@@ -60,16 +60,16 @@ func repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[evctl.Posit
 		if inner == nil || isIgnored(pairs[inner.Site.Pos]) {
 			return nil
 		}
-		if original := pairs[inner.Site.Pos]; isDecided(*original) {
+		if original := pairs[inner.Site.Pos]; IsDecided(*original) {
 			originals = append(originals, original)
-			for _, write := range effectsOf(inner.Site.In, (*link.Effect).IsWrite) {
+			for _, write := range EffectsOf(inner.Site.In, (*link.Effect).IsWrite) {
 				reportedTables[write.Table] = write.Table != ""
 			}
 		}
 	}
 	isFurther := func(write *link.Effect) bool { return !reportedTables[write.Table] }
-	addsTable := func(publish *link.Effect) bool { return slices.ContainsFunc(writesBeside(publish), isFurther) }
-	if isDecided(f) && slices.ContainsFunc(publishes, addsTable) {
+	addsTable := func(publish *link.Effect) bool { return slices.ContainsFunc(WritesBeside(publish), isFurther) }
+	if IsDecided(f) && slices.ContainsFunc(publishes, addsTable) {
 		return nil
 	}
 	return originals
@@ -100,3 +100,6 @@ func addPlaces(f *evctl.Finding, repeat evctl.Finding) {
 		}
 	}
 }
+
+// IsDecided reports whether a finding states a fault, and not a doubt.
+func IsDecided(f evctl.Finding) bool { return f.Rule != rules.Undecided.ID }
