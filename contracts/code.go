@@ -60,11 +60,16 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	for _, f := range lint.Findings {
 		add(path.Dir(f.Position.File), func(c *input.Code) { c.Findings = append(c.Findings, f) })
 	}
-	for folder, code := range index { // a contract may stand beside its Java or Kotlin code
+	for folder, code := range index { // a contract may stand beside its Java, Kotlin or Python code
 		build := contracts.BuildFolder(fsys, folder)
 		code.JVMOutbox = slices.ContainsFunc(facts.JVMOutboxes, func(file string) bool { return isBelow(file, build) })
 		if build != folder {
-			code.Findings = append(code.Findings, jvmFindingsBeside(folder, build, lint.Findings)...)
+			code.Findings = append(code.Findings, findingsBeside(folder, build, lint.Findings, ".java", ".kt")...)
+		}
+		project := contracts.PythonFolder(fsys, folder)
+		code.Unenforced = slices.DeleteFunc(slices.Clone(facts.Unenforced), func(at evctl.Position) bool { return !isBelow(at.File, project) })
+		if project != folder {
+			code.Findings = append(code.Findings, findingsBeside(folder, project, lint.Findings, ".py")...)
 		}
 	}
 	for _, p := range facts.Prunes {
@@ -101,12 +106,11 @@ func assignCode(fsys fs.FS, org *service.Org, o Options) {
 	}
 }
 
-// jvmFindingsBeside returns the findings about Java and Kotlin that are in a build and outside a folder.
-func jvmFindingsBeside(folder, build string, all []evctl.Finding) []evctl.Finding {
+// findingsBeside returns the findings in files with one of the extensions that are in a build and outside a folder.
+func findingsBeside(folder, build string, all []evctl.Finding, extensions ...string) []evctl.Finding {
 	return slices.DeleteFunc(slices.Clone(all), func(f evctl.Finding) bool {
 		file := f.Position.File
-		isJVM := path.Ext(file) == ".java" || path.Ext(file) == ".kt"
-		return !isJVM || !isBelow(file, build) || isBelow(file, folder)
+		return !slices.Contains(extensions, path.Ext(file)) || !isBelow(file, build) || isBelow(file, folder)
 	})
 }
 

@@ -50,7 +50,7 @@ bundles: ["**/*.zip"]
 # envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
 
 `)
-	s.writeJVM(&b)
+	s.writeLint(&b, ref)
 	s.writeOrg(&b)
 	b.WriteString(`# exceptions: {file: evctl.exceptions.yaml, same-change: deny}
 
@@ -58,6 +58,21 @@ bundles: ["**/*.zip"]
 fail-on: error
 `)
 	return b.String()
+}
+
+// writeLint switches on the lint of Python, and offers that of Java and Kotlin.
+func (s *Survey) writeLint(b *strings.Builder, ref string) {
+	jvmOffer := "# lint: {jvm: {enabled: true, strict: true}}"
+	switch {
+	case s.python && pin.NeedsEntries(ref):
+		b.WriteString("# Python (preview) needs a release after 0.5 in CI. Then set lint.python.enabled.\n\n")
+	case s.python:
+		b.WriteString("# Python (preview). Lint needs a python3 that can parse the code.\nlint:\n  python: {enabled: true}\n\n")
+		jvmOffer = "  # jvm: {enabled: true, strict: true}"
+	}
+	if s.compile != "" {
+		fmt.Fprintf(b, "# Java and Kotlin (preview). Lint reads class files, so CI must first run\n#   %s\n%s\n\n", s.compile, jvmOffer)
+	}
 }
 
 func (s *Survey) writeSemantics(b *strings.Builder) {

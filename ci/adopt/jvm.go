@@ -47,16 +47,6 @@ func (s *Survey) jvmLines() []string {
 	return []string{"a Maven or Gradle build: to check its dual writes and payloads, set lint.jvm.enabled and lint.jvm.strict in evctl.yaml, and compile in CI before evctl runs"}
 }
 
-func (s *Survey) writeJVM(b *strings.Builder) {
-	if s.compile != "" {
-		fmt.Fprintf(b, `# Java and Kotlin (preview). Lint reads class files, so CI must first run
-#   %s
-# lint: {jvm: {enabled: true, strict: true}}
-
-`, s.compile)
-	}
-}
-
 // offerCompileStep puts commented steps before evctl's action in the first jobs of a GitHub workflow.
 func (s *Survey) offerCompileStep(workflow string, jobs int) string {
 	if s.compile == "" {

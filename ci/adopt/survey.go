@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/app/propose"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -50,6 +51,7 @@ type Survey struct {
 	branch   string // the default branch; empty if it is not known
 	releases string // a glob of the tags that look like releases; empty if there are none
 	compile  string // the command that compiles the Java and Kotlin code; empty if there is none
+	python   bool   // there is a service in Python
 	schemas  *schemaPlan
 	services *propose.Result
 }
@@ -101,6 +103,7 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	s.branch = git.DefaultBranch(ctx, repo)
 	files := git.WithoutIgnored(ctx, s.Root, confined.Dir(s.Root))
 	s.compile = compileCommand(files)
+	s.python = codefacts.HasPythonService(files)
 	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
 		return nil, err
 	}

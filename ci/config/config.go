@@ -162,6 +162,12 @@ type Lint struct {
 	ProofSteps    int            `yaml:"proof-steps"`    // sets the budget of the proofs of transactions
 	Sinks         []catalog.Sink `yaml:"sinks"`          // what functions do that evctl does not know
 	JVM           JVM            `yaml:"jvm"`
+	Python        Python         `yaml:"python"`
+}
+
+// Python says how lint reads Python.
+type Python struct {
+	Enabled bool `yaml:"enabled"` // evctl check and the hook analyse Python too
 }
 
 // Org is what holds for the whole organisation. Topics, Calendar, Quarantine

@@ -29,7 +29,10 @@ analysis follows calls through interfaces, closures and packages, and reports ho
 many calls it could not follow. It compiles nothing and downloads nothing.
 
 Java and Kotlin are checked for dual writes in the class files of Maven and Gradle
-builds (preview): compile first.`,
+builds (preview): compile first.
+
+Python is checked for dual writes too (preview), which needs python3. In a
+repository that also has Go or Java, set lint.python.enabled in evctl.yaml.`,
 		Example: `  evctl lint                           # ./... of each module
   evctl lint ./internal/orders/...
   evctl lint --staged --changed        # in a hook: packages that the commit changes

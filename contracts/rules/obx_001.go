@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/verdict"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -32,6 +34,9 @@ provides the table, the insert and the relay.
 In Java and Kotlin, a lint finding fails the clause for the service whose build holds the code. The clause passes if lint
 has analysed all the code, the service writes an outbox in its transaction, and nothing is reported or undecided.
 
+In Python, a lint finding fails the clause, whatever another analyzer reports. A run without findings does not pass it.
+Without ` + "`lint.python.enabled`" + `, a dual write fails nothing, but the clause does not pass.
+
 For P-25, an outbox row must hold the name of its event type. The row must still exist after its transaction commits.
 
 - Clause: OBX-001, MUST ([standard](https://github.com/evctl/evctl/blob/main/docs/standard.md#publishing-events))
@@ -50,6 +55,11 @@ func checkObx001(s *target, v *verdict.Sheet) {
 		outside: storedEvents(s), jvmOutbox: s.read.Code.JVMOutbox,
 		proofs: []string{codefacts.PublishQuestion, codefacts.OutboxQuestion},
 		rules:  []string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}}.judge(s, v, s.Position("spec", "publishes"))
+	passes := func(x verdict.Verdict) bool { return x.Outcome == verdict.Pass }
+	if found := s.read.Code.Unenforced; len(found) > 0 && slices.ContainsFunc(v.Verdicts, passes) {
+		v.Verdicts = slices.DeleteFunc(v.Verdicts, passes)
+		v.NotConfigured(found[0], "lint finds a dual write in Python code; set lint.python.enabled in evctl.yaml, and run evctl lint")
+	}
 }
 
 // storedEvents returns the verdict of the tests on each published event type. An operation or a

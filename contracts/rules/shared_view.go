@@ -60,9 +60,10 @@ func (w codeView) fail(s *target, v *verdict.Sheet) (found []service.Result, loo
 			continue
 		}
 		one := restate(v.On(f.Subject, s.MoneyMoving()), f)
+		isPython := strings.HasSuffix(f.Position.File, ".py") // the warning about a job must not return as an error
 		if f.Exception != nil && f.Exception.Waives {
 			one.View(f.Rule).Outcome, one.Waiver = verdict.Waived, f.Exception
-		} else if f.Severity == evctl.Error || w.asWarning { // lint's finding is as severe
+		} else if f.Severity == evctl.Error || w.asWarning || isPython { // lint's finding stands for the failure
 			one.View(f.Rule)
 		}
 	}

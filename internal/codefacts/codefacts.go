@@ -29,6 +29,8 @@ type Facts struct {
 	// JVMOutboxes are the files of Java and Kotlin code that write an outbox in the
 	// transaction of their state. There are none unless all such code was analysed.
 	JVMOutboxes []string
+	// Unenforced are the dual writes in Python code whose lint is not enabled. They fail nothing, and only prevent a pass.
+	Unenforced []evctl.Position
 }
 
 // ConsumerKey begins the key of a lint finding about a consumer, where the same rule

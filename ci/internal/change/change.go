@@ -146,6 +146,16 @@ func (c *Change) OffDisk(ctx context.Context) (map[string]bool, fs.FS) {
 	return files, c.Head.Files
 }
 
+// Unmerged returns the code as lint reads it: not merged with the base branch.
+func (c *Change) Unmerged() fs.FS {
+	if c.Repo != nil && !c.Staged && c.Head.Commit == "" {
+		if files, err := c.Repo.Worktree(); err == nil {
+			return files
+		}
+	}
+	return c.Head.Files
+}
+
 // HasBase reports whether anything was published before the change.
 func (c *Change) HasBase() bool { return c.Base.Commit != "" }
 

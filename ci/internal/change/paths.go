@@ -57,6 +57,9 @@ func IsModuleFile(file string) bool {
 // IsGo reports whether a file is Go source or a module file.
 func IsGo(file string) bool { return IsModuleFile(file) || path.Ext(file) == ".go" }
 
+// IsPython reports whether a file is Python source.
+func IsPython(file string) bool { return path.Ext(file) == ".py" }
+
 // IsCode reports whether a file is Go source other than a test.
 func IsCode(file string) bool { return path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go") }
 

@@ -64,7 +64,8 @@ type Code struct {
 	Unread []string      // modules that the analysis leaves out
 	Broken []string      // packages that do not type-check
 	Failed bool          // a part of the analysis has panicked
-	JVM    JVM
+	JVM    Sources
+	Python Sources
 
 	Quick      bool     // the proofs of transactions have the small budget of the hook
 	Unfinished bool     // the budget did not suffice for all of them
@@ -73,8 +74,8 @@ type Code struct {
 	FirstSchemas []string // the lines in which init lists the published types without a schema
 }
 
-// JVM is the outcome of an analysis of Java and Kotlin code.
-type JVM struct {
+// Sources is the outcome of an analysis of JVM or Python code. Only JVM code has Base, Outboxes and Extended.
+type Sources struct {
 	Findings []evctl.Finding
 	Base     []evctl.Finding // the findings that the base branch is taken to have
 	Files    []string        // that were analysed, or reported as not analysed
@@ -166,7 +167,8 @@ func (r *Result) NameOwners(findings []evctl.Finding) {
 func (r *Result) IsComplete(rule string) bool {
 	name, _, _ := strings.Cut(rule, "/")
 	family := r.Families[name]
-	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && r.Code.JVM.Partial {
+	lacksSources := r.Code.JVM.Partial || r.Code.Python.Partial
+	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && lacksSources {
 		return false
 	}
 	if r.Code.Unfinished && codefacts.NeedsProofs(rule) {

@@ -24,6 +24,7 @@ func (l linter) analysers() []analyser {
 	return []analyser{
 		{head: l.lintGo, base: l.lintGo},
 		{head: l.lintJVM, base: l.guessedJVM},
+		{head: l.lintPython, base: l.basePython},
 	}
 }
 

@@ -185,7 +185,7 @@ func (a *analysis) checkSinks(modules []string) {
 	for i, sink := range a.config.Lint.Sinks {
 		fault, there := a.sinks[sink.Match]
 		elsewhere := !there && a.options(".").MayDeclare(sink.Match, a.skippedModules(), modules)
-		if there && fault == "" || elsewhere || jvm.IsSink(sink) {
+		if there && fault == "" || elsewhere || jvm.IsSink(sink) || !there && isPythonSink(a.config, sink.Match) {
 			continue
 		}
 		if !there {

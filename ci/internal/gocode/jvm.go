@@ -2,7 +2,6 @@ package gocode
 
 import (
 	"context"
-	"io/fs"
 	"maps"
 	"regexp"
 	"slices"
@@ -13,86 +12,78 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/report"
-	"github.com/evctl/evctl/contracts/service"
-	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/jvm"
 	"github.com/evctl/evctl/lint/link"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// lintJVM analyses the class files of the work tree, and sets out.Code.JVM. No other state
-// has classes: the hook leaves the code to CI, and jvmGuess stands in for the base branch.
+// jvmCode is the class files of the work tree. No other state has classes: the hook leaves
+// the code to CI, and jvmGuess stands in for the base branch.
+type jvmCode struct {
+	linter
+	result jvm.Result
+	guess  jvmGuess
+}
+
+// lintJVM sets out.Code.JVM.
 func (l linter) lintJVM(ctx context.Context) ([]evctl.Finding, error) {
-	in, out := l.Input, l.out
-	reports := in.Scope.Rules.Family("lint")
-	given := in.Evidence.GivenJVM
-	isWanted := l.asksForJVM() || given.HasFindings()
+	given := l.Evidence.GivenJVM
+	isWanted := l.Policy.Config.Lint.JVM.Enabled || l.isPlainLint() || given.HasFindings()
 	switch {
-	case !reports && !analysesWithoutLint(in) || !isWanted || in.Change.Head.Commit != "":
+	case !isWanted || !l.needsCode():
 		return nil, nil
 	case given != nil:
 		return l.takeJVM(ctx, given), nil
-	case in.Change.Staged || l.isNarrowed() && !in.Change.Touches(isJVMInput) && !l.changesPayloads(ctx):
-		l.skipJVM()
-		return nil, nil
 	}
-	a, result, err := analyseJVM(ctx, in.Policy.Config, in.Change)
+	return l.lintPlatform(ctx, &jvmCode{linter: l})
+}
+
+func (c *jvmCode) isPresent() bool {
+	return slices.ContainsFunc(ownFiles(c.Change.Unignored), jvm.IsBuildFile)
+}
+
+func (c *jvmCode) whySkipped(ctx context.Context) string {
+	switch {
+	case c.Change.Staged:
+		return "Java and Kotlin are left to CI"
+	case c.isNarrowed() && !c.Change.Touches(isJVMInput) && !c.changesPayloads(ctx):
+		return "no Java or Kotlin code changed"
+	}
+	return ""
+}
+
+func (c *jvmCode) read(ctx context.Context) (*analysis, error) {
+	a, result, err := analyseJVM(ctx, c.Policy.Config, c.Change)
 	if err != nil || len(result.Modules) == 0 {
 		return nil, err
 	}
-	a.checkExceptions(in.Policy.Exceptions)
-	guess := newJVMGuess(in.Change)
-	out.Code.JVM = check.JVM{
+	a.checkExceptions(c.Policy.Exceptions)
+	c.result, c.guess = result, newJVMGuess(c.Change)
+	c.out.Code.JVM = check.Sources{
 		Findings: slices.Clone(a.findings),
-		Base:     finding.Filter(a.findings, guess.hasFinding),
+		Base:     finding.Filter(a.findings, c.guess.hasFinding),
 		Files:    slices.Concat(result.Analysed, result.Unanalysed),
 		Outboxes: provedOutboxes(result),
 		Extended: result.Extended,
 		Partial:  len(result.Unanalysed) > 0,
 	}
-	if !reports {
-		return nil, nil
-	}
-	if err := l.checkJVMPayloads(ctx, a, result, guess); err != nil {
-		return nil, err
-	}
-	l.recordJVM(a, result)
-	if l.isNarrowed() {
-		l.narrowJVM(a, &result)
-	}
-	found := l.coverCode(a)
-	l.countJVM(result)
-	l.noteShortSinks()
-	a.answers(out.Families["lint"], found)
-	return found, nil
+	return a, nil
 }
 
-// asksForJVM reports whether the configuration asks for JVM code, or the command is lint without patterns of Go packages.
-func (l linter) asksForJVM() bool {
-	settings := l.Policy.Config.Lint
-	return settings.JVM.Enabled || !l.Scope.Has(check.Schemas) && slices.Equal(settings.Packages, []string{"./..."})
+func (c *jvmCode) prepareReport(ctx context.Context, a *analysis) error {
+	if err := c.checkJVMPayloads(ctx, a, c.result, c.guess); err != nil {
+		return err
+	}
+	c.recordJVM(a, c.result)
+	if c.isNarrowed() {
+		c.narrowJVM(a, &c.result)
+	}
+	c.countJVM(c.result)
+	c.noteShortSinks()
+	return nil
 }
-
-// isNarrowed reports whether only what the change affects is reported.
-func (l linter) isNarrowed() bool { return !l.Scope.All && !l.Policy.LintChanged }
 
 func isJVMInput(file string) bool { return jvm.IsSource(file) || jvm.IsBuildFile(file) }
-
-// skipJVM says why a repository's JVM code is not analysed, unless Go code has a state of its own.
-func (l linter) skipJVM() {
-	if l.out.Families["lint"].State != report.NotConfigured || !HasJVM(l.Change.Unignored) {
-		return
-	}
-	why := "no Java or Kotlin code changed"
-	if l.Change.Staged {
-		why = "Java and Kotlin are left to CI"
-	}
-	l.out.Families.Skipped("lint", report.NotLookedAt, why)
-}
-
-// HasJVM reports whether there is a Maven or Gradle build.
-func HasJVM(files fs.FS) bool { return slices.ContainsFunc(ownFiles(files), jvm.IsBuildFile) }
 
 func analyseJVM(ctx context.Context, cfg *config.Config, c *change.Change) (*analysis, jvm.Result, error) {
 	a, settings := &analysis{config: cfg}, cfg.Lint.JVM
@@ -109,6 +100,9 @@ func analyseJVM(ctx context.Context, cfg *config.Config, c *change.Change) (*ana
 	}
 	for _, i := range result.Unused {
 		match := cfg.Lint.Sinks[i].Match
+		if isPythonSink(cfg, match) {
+			continue
+		}
 		f := lintrules.Incomplete.At(cfg.Position("lint", "sinks", i), "no Java or Kotlin code calls %s", match)
 		f.Subject, f.Confidence = match, link.High.String()
 		f.Remedy = "write the package, the class or interface that the code calls, and the method"
@@ -153,30 +147,11 @@ func (l linter) narrowJVM(a *analysis, result *jvm.Result) {
 	result.Uncompiled = slices.DeleteFunc(result.Uncompiled, isElsewhere)
 }
 
-// isGap reports whether a finding says that code was not analysed.
-func isGap(f evctl.Finding) bool {
-	return f.Rule == lintrules.Incomplete.ID || f.Rule == lintrules.NotAnalysed.ID
-}
-
 // jvmScope names what lint finds in Go code only.
 const jvmScope = "in Java and Kotlin, lint does not check deduplication, consumers' payloads, the origin of keys, retries or locks"
 
 func (l linter) countJVM(result jvm.Result) {
-	family := l.out.Families["lint"]
-	if len(result.Analysed) > 0 {
-		note := family.Note
-		if family.State != report.LookedAt {
-			note = ""
-		}
-		l.out.Families.Saw("lint", "source-files", len(result.Analysed))
-		family.Note = note
-		l.out.NoteBackground(jvmScope)
-	} else if family.State == report.NotConfigured {
-		family.State = report.NotLookedAt
-	}
-	if len(result.Unanalysed) > 0 {
-		family.Counts["unanalysed-files"] += len(result.Unanalysed)
-	}
+	l.countSources(len(result.Analysed), len(result.Unanalysed), jvmScope)
 	if len(result.Uncompiled) > 0 {
 		l.out.Notef("has no fresh class and was not analysed; compile first: %s", listed(result.Uncompiled))
 	}
@@ -216,7 +191,7 @@ func provedOutboxes(result jvm.Result) (files []string) {
 
 // withoutExtended drops the extended findings, which fail a service's clauses only with lint.jvm.strict.
 // If one of them is or may be a dual write, the outboxes prove nothing, and are dropped too.
-func withoutExtended(code check.JVM) check.JVM {
+func withoutExtended(code check.Sources) check.Sources {
 	atomicityRules := []string{lintrules.DualWrite.ID, lintrules.PublishInTx.ID, lintrules.OutboxWrongHandle.ID, lintrules.Undecided.ID}
 	var kept []evctl.Finding
 	for _, f := range code.Findings {
@@ -228,31 +203,4 @@ func withoutExtended(code check.JVM) check.JVM {
 	}
 	code.Findings = kept
 	return code
-}
-
-// withJVM adds the findings and the outboxes of JVM code to an analysis of Go code, which may be nil.
-// The folders stay those of Go: the absence of findings alone passes no clause.
-func withJVM(cfg *config.Config, code *service.Lint, jvmCode check.JVM) *service.Lint {
-	if !cfg.Lint.JVM.Strict {
-		jvmCode = withoutExtended(jvmCode)
-	}
-	outboxes := jvmCode.Outboxes
-	found := finding.Filter(jvmCode.Findings, func(f evctl.Finding) bool { return !isGap(f) })
-	if len(found) == 0 && len(outboxes) == 0 {
-		return code
-	}
-	var both service.Lint
-	if code != nil {
-		both = *code
-	}
-	both.Findings = slices.Concat(both.Findings, found)
-	facts := codefacts.Open(both.Facts)
-	facts.JVMOutboxes = outboxes
-	both.Facts = codefacts.Seal(facts)
-	return &both
-}
-
-// ForServices returns what a check has found in code of any language, or nil.
-func ForServices(out *check.Result) *service.Lint {
-	return withJVM(out.Input.Policy.Config, out.Code.Lint, out.Code.JVM)
 }

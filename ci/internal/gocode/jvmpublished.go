@@ -41,8 +41,8 @@ func (l linter) takeJVM(ctx context.Context, given *published.JVM) []evctl.Findi
 	return l.coverCode(&analysis{findings: l.out.Code.JVM.Findings, projectOf: l.projects(ctx)})
 }
 
-func codeOf(given *published.JVM) check.JVM {
-	code := check.JVM{Extended: map[string]bool{}, Partial: given.Outdated != "" || len(given.Unanalysed) > 0}
+func codeOf(given *published.JVM) check.Sources {
+	code := check.Sources{Extended: map[string]bool{}, Partial: given.Outdated != "" || len(given.Unanalysed) > 0}
 	if !code.Partial {
 		code.Outboxes = given.Outboxes
 	}

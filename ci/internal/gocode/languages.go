@@ -70,14 +70,15 @@ func (l linter) filesInScope() []string {
 	})
 }
 
-// unreadSources returns the sources that are not Go, not excluded, and not covered by lintJVM.
+// unreadSources returns the sources that are not Go, not excluded, and not covered by a platform.
 func (l linter) unreadSources(files []string) (unread []string) {
-	compiled := map[string]bool{}
+	read := map[string]bool{}
 	for _, file := range l.out.Code.JVM.Files {
-		compiled[file] = true
+		read[file] = true
 	}
+	readsPython := l.Policy.Config.Lint.Python.Enabled || l.out.Code.Python.Files != nil
 	for _, file := range files {
-		isCovered := compiled[file] || l.Policy.Config.Lint.Excludes(file)
+		isCovered := read[file] || readsPython && change.IsPython(file) || l.Policy.Config.Lint.Excludes(file)
 		if !isCovered && codefacts.OtherLanguage(file) != "" {
 			unread = append(unread, file)
 		}

@@ -1,6 +1,6 @@
 // Package gocode runs lint on the Go modules that a change affects, and compares the types of
 // their payloads with schemas. Lint runs once for each module, and the check of services gets
-// the result as an input. It also runs lint on the class files of Java and Kotlin code.
+// the result as an input. It also runs lint on Java, Kotlin and Python code.
 package gocode
 
 import (
@@ -171,7 +171,7 @@ func RequireCode(result *check.Result) error {
 	}
 	analysed := result.Code.Lint
 	aboutGo := finding.Filter(result.Findings, func(f evctl.Finding) bool { return f.Rule != lintrules.NotAnalysed.ID })
-	if analysed != nil && analysed.Folders == nil && len(aboutGo) > 0 && result.Code.JVM.Files == nil {
+	if analysed != nil && analysed.Folders == nil && len(aboutGo) > 0 && result.Code.JVM.Files == nil && result.Code.Python.Files == nil {
 		cause := aboutGo[0]
 		return errors.New(cause.Position.File + ": " + cause.Message)
 	}
@@ -180,7 +180,7 @@ func RequireCode(result *check.Result) error {
 
 // noModule says that there is nothing for lint to read.
 func (l linter) noModule() error {
-	hint := "lint reads Go modules, and the Java and Kotlin of Maven and Gradle builds; evctl check covers schemas and contracts in any language"
+	hint := "lint reads Go modules, Python, and the Java and Kotlin of Maven and Gradle builds; evctl check covers schemas and contracts in any language"
 	if slices.ContainsFunc(ownFiles(l.Change.Unignored), func(file string) bool { return path.Ext(file) == ".go" }) {
 		hint = "create one with go mod init"
 	}

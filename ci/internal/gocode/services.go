@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
@@ -15,6 +16,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/rfc/input"
 	"github.com/evctl/evctl/lint"
 )
@@ -137,16 +139,59 @@ func (l linter) codeFolders(contractFiles []string, files fs.FS) map[string]stri
 // AnalyseAll analyses the code of the work tree for the RFC's rules; nil if there is none.
 // A published result takes the place of the analysis of JVM code.
 func AnalyseAll(ctx context.Context, cfg *config.Config, files fs.FS, given *published.JVM) (*service.Lint, error) {
-	code, err := analyseGo(ctx, cfg, files)
-	if err != nil || !cfg.Lint.JVM.Enabled && !given.HasFindings() {
-		return code, err
+	goCode, err := analyseGo(ctx, cfg, files)
+	if err != nil {
+		return nil, err
 	}
-	if given != nil {
-		return withJVM(cfg, code, codeOf(given)), nil
+	code := check.Code{Lint: goCode}
+	switch {
+	case given.HasFindings(), given != nil && cfg.Lint.JVM.Enabled:
+		code.JVM = codeOf(given)
+	case cfg.Lint.JVM.Enabled:
+		a, result, err := analyseJVM(ctx, cfg, &change.Change{})
+		if err != nil {
+			return nil, err
+		}
+		code.JVM = check.Sources{Findings: a.findings, Extended: result.Extended, Outboxes: provedOutboxes(result)}
 	}
-	a, result, err := analyseJVM(ctx, cfg, &change.Change{})
-	jvmCode := check.JVM{Findings: a.findings, Extended: result.Extended, Outboxes: provedOutboxes(result)}
-	return withJVM(cfg, code, jvmCode), err
+	if files = git.WithoutIgnored(ctx, cfg.Root, files); cfg.Lint.Python.Enabled || codefacts.HasPythonService(files) {
+		a, _, err := analysePython(ctx, cfg, files)
+		if err != nil {
+			return nil, err
+		}
+		code.Python.Findings = a.findings
+	}
+	return joinLanguages(cfg, code), nil
+}
+
+// ForServices returns what a check has found in code of any language, or nil.
+func ForServices(out *check.Result) *service.Lint {
+	return joinLanguages(out.Input.Policy.Config, out.Code)
+}
+
+// joinLanguages adds the results of the other languages to the analysis of Go code, which may be nil.
+// The folders stay those of Go: the absence of findings alone passes no clause.
+func joinLanguages(cfg *config.Config, code check.Code) *service.Lint {
+	if !cfg.Lint.JVM.Strict {
+		code.JVM = withoutExtended(code.JVM)
+	}
+	var unenforced []evctl.Position
+	if !cfg.Lint.Python.Enabled {
+		unenforced, code.Python.Findings = dualWrites(code.Python.Findings), nil
+	}
+	found := slices.DeleteFunc(slices.Concat(code.JVM.Findings, code.Python.Findings), isGap)
+	if len(found)+len(code.JVM.Outboxes)+len(unenforced) == 0 {
+		return code.Lint
+	}
+	var all service.Lint
+	if code.Lint != nil {
+		all = *code.Lint
+	}
+	all.Findings = slices.Concat(all.Findings, found)
+	facts := codefacts.Open(all.Facts)
+	facts.JVMOutboxes, facts.Unenforced = code.JVM.Outboxes, unenforced
+	all.Facts = codefacts.Seal(facts)
+	return &all
 }
 
 func analyseGo(ctx context.Context, cfg *config.Config, files fs.FS) (*service.Lint, error) {

@@ -108,6 +108,8 @@ func configDirections() map[string]configKey {
 		"lint.jvm.jars":    {perRepository, dropped(func(*change.Change, string, []string) bool { return true })},
 		"lint.jvm.exclude": {inStandard, typed(jvmExcludeDirection)},
 
+		"lint.python.enabled": {inStandard, ordered("false", "true")},
+
 		"contracts": {perRepository, dropped(losesFiles)},
 		"consumers": {perRepository, dropped(func(c *change.Change, place string, kept []string) bool { return !c.MovedInto(place, kept) })},
 

@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	allrules "github.com/evctl/evctl/internal/app/rules"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry"
@@ -90,7 +91,7 @@ func (s *Standard) Compare(own *config.Config, files fs.FS, subjects map[string]
 	directions, state := configDirections(), change.None(files)
 	for _, key := range keysOf(inStandard) {
 		for _, l := range directions[key].direction(state, valueOf(s.config, key).Interface(), valueOf(own, key).Interface()) {
-			if strings.HasPrefix(key, "lint.jvm.") && !hasJVMSources(files) {
+			if strings.HasPrefix(key, "lint.jvm.") && !hasJVMSources(files) || key == "lint.python.enabled" && !codefacts.HasPythonService(files) {
 				continue
 			}
 			d := Deviation{Setting: key, Is: l.is, Want: l.was}

@@ -39,7 +39,8 @@ func (o *opener) requireInput() error {
 		}
 	}
 	if o.Scope.Rules.Family("lint") {
-		if modules, err := gocode.Modules(o.Change.Head.Files); err != nil || len(modules) > 0 || o.Policy.Config.Lint.JVM.Enabled {
+		settings := o.Policy.Config.Lint
+		if modules, err := gocode.Modules(o.Change.Head.Files); err != nil || len(modules) > 0 || settings.JVM.Enabled || settings.Python.Enabled {
 			return err
 		}
 	}

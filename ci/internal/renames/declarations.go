@@ -38,10 +38,14 @@ func (d declaration) subject() string {
 
 // shortName is the name of a sink or an argument's type.
 func (d declaration) shortName() string {
-	if path.Ext(d.file) != ".go" {
-		return d.name
+	switch path.Ext(d.file) {
+	case ".go":
+		return path.Base(d.fullName())
+	case ".py": // module.function, or Class.method
+		parts := strings.Split(d.fullName(), ".")
+		return strings.Join(parts[len(parts)-2:], ".")
 	}
-	return path.Base(d.fullName())
+	return d.name
 }
 
 var (
@@ -52,13 +56,16 @@ var (
 )
 
 func isCode(file string) bool {
-	return slices.Contains([]string{".go", ".java", ".kt"}, path.Ext(file)) && !strings.HasSuffix(file, "_test.go")
+	return slices.Contains([]string{".go", ".java", ".kt", ".py"}, path.Ext(file)) && !strings.HasSuffix(file, "_test.go")
 }
 
 // declarationsIn returns those of a file; none if the file is missing.
 func declarationsIn(files fs.FS, file string) (all []declaration) {
 	text := string(discover.Read(files, file))
-	if path.Ext(file) != ".go" {
+	switch path.Ext(file) {
+	case ".py":
+		return pythonDeclarations(file, text)
+	case ".java", ".kt":
 		return jvmDeclarations(file, text)
 	}
 	parsed, err := parser.ParseFile(token.NewFileSet(), file, text, parser.SkipObjectResolution)

@@ -59,19 +59,9 @@ func IsAboutCode(f evctl.Finding) bool {
 // OfChange returns the renames of the change itself.
 func (t *Tracer) OfChange() *Step {
 	if t.own == nil {
-		t.own = newStep(t.Change.Ancestor.Files, analysedFiles(t.Change), t.Change.Edits)
+		t.own = newStep(t.Change.Ancestor.Files, t.Change.Unmerged(), t.Change.Edits)
 	}
 	return t.own
-}
-
-// analysedFiles returns the code as lint reads it: not merged with the base branch.
-func analysedFiles(c *change.Change) fs.FS {
-	if c.Repo != nil && !c.Staged && c.Head.Commit == "" {
-		if files, err := c.Repo.Worktree(); err == nil {
-			return files
-		}
-	}
-	return c.Head.Files
 }
 
 // Trace gives former names to each finding about code that a waiver may know by such a name.

@@ -39,10 +39,7 @@ func (w *Waiver) traceDoubts(ctx context.Context) error {
 
 // restoreKeys swaps keys among calls, so that each old key goes to the most similar call.
 func (w *Waiver) restoreKeys(old []evctl.Finding, calls []*evctl.Finding) {
-	analysed := w.Change.Head.Files
-	if files, err := w.Change.Repo.Worktree(); err == nil && !w.Change.Staged && w.Change.Head.Commit == "" {
-		analysed = files // lint reads the code before its merge with the base branch
-	}
+	analysed := w.Change.Unmerged()
 	for _, was := range old {
 		holder := slices.IndexFunc(calls, func(f *evctl.Finding) bool { return f.Key == was.Key })
 		if holder < 0 {

@@ -40,6 +40,8 @@ func (w *Waiver) isSwitchedOn(f evctl.Finding) bool {
 		return true
 	case isAboutCode && path.Ext(file) == ".go":
 		return !slices.Equal(base.Lint.Packages, head.Lint.Packages) && !w.mayMatch(base.Lint.Packages, file)
+	case isAboutCode && change.IsPython(file):
+		return head.Lint.Python.Enabled && !base.Lint.Python.Enabled
 	case !isAboutCode || !jvm.IsSource(file) || !head.Lint.JVM.Enabled:
 		return false
 	case !base.Lint.JVM.Enabled || base.Lint.JVM.Excludes(file):

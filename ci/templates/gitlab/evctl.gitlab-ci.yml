@@ -21,6 +21,7 @@
 # without it, any pipeline that a Maintainer starts can write the protected cache.
 # To use evctl's image for CI jobs, name your copy in the CI/CD variable EVCTL_IMAGE.
 # That image has no Go, so a check of Go code fails there with lint/incomplete.
+# For Python code, the image needs a python3 that is as new as the code. Lint warns otherwise.
 .evctl:
   stage: test
   image: $EVCTL_IMAGE

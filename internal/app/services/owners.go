@@ -13,11 +13,11 @@ import (
 // OfCode returns a function that names the innermost service whose code a file is, or "".
 // The function reads the contracts at its first call.
 func OfCode(cfg *config.Config, fsys fs.FS) func(file string) string {
-	read := sync.OnceValues(func() (goCode, jvmCode map[string]string) { return codeFolders(cfg, fsys) })
+	read := sync.OnceValue(func() map[string]map[string]string { return codeFolders(cfg, fsys) })
 	return func(file string) string {
-		names, jvmCode := read()
-		if path.Ext(file) == ".java" || path.Ext(file) == ".kt" {
-			names = jvmCode
+		names, known := read()[path.Ext(file)]
+		if !known {
+			names = read()[".go"]
 		}
 		for folder := path.Dir(file); ; folder = path.Dir(folder) {
 			name, found := names[folder]
@@ -30,9 +30,9 @@ func OfCode(cfg *config.Config, fsys fs.FS) func(file string) string {
 	}
 }
 
-// codeFolders maps folders to services. The code of an invalid contract belongs to no service.
+// codeFolders maps folders to services, for each extension of code. The code of an invalid contract belongs to no service.
 // Errors are left to the check of services.
-func codeFolders(cfg *config.Config, fsys fs.FS) (goCode, jvmCode map[string]string) {
+func codeFolders(cfg *config.Config, fsys fs.FS) map[string]map[string]string {
 	files, _ := Files(cfg, fsys)
 	declared, _, _ := contracts.Declared(fsys, files)
 	names := map[string]string{}
@@ -43,11 +43,12 @@ func codeFolders(cfg *config.Config, fsys fs.FS) (goCode, jvmCode map[string]str
 	for _, file := range files {
 		layout.Add(path.Dir(file))
 	}
-	goCode, jvmCode = map[string]string{}, map[string]string{}
+	goCode, jvmCode, pythonCode := map[string]string{}, map[string]string{}, map[string]string{}
 	for _, file := range files {
 		folder, _ := layout.CodeFolder(fsys, path.Dir(file))
 		goCode[folder] = names[file]
 		jvmCode[layout.BuildFolder(fsys, folder)] = names[file]
+		pythonCode[layout.PythonFolder(fsys, folder)] = names[file]
 	}
-	return goCode, jvmCode
+	return map[string]map[string]string{".go": goCode, ".java": jvmCode, ".kt": jvmCode, ".py": pythonCode}
 }

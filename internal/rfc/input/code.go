@@ -15,6 +15,8 @@ type Code struct {
 	Findings  []evctl.Finding
 	Prunes    []codefacts.Prune
 
+	Unenforced []evctl.Position // see codefacts.Facts
+
 	Interactions []codefacts.Interaction
 	Library      []codefacts.Use
 	Routes       []codefacts.Route

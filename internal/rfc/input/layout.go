@@ -37,8 +37,17 @@ func (l Layout) CodeFolder(fsys fs.FS, folder string) (code, module string) {
 // BuildFolder returns the nearest Maven or Gradle build that holds a contract's folder
 // and no other contract, or else the folder.
 func (l Layout) BuildFolder(fsys fs.FS, folder string) string {
+	return l.nearestWith(fsys, folder, "pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts")
+}
+
+// PythonFolder is [Layout.BuildFolder] for a Python project.
+func (l Layout) PythonFolder(fsys fs.FS, folder string) string {
+	return l.nearestWith(fsys, folder, "pyproject.toml", "setup.py", "requirements.txt", "Pipfile", "manage.py")
+}
+
+func (l Layout) nearestWith(fsys fs.FS, folder string, names ...string) string {
 	for dir := folder; l[dir] == 1; dir = path.Dir(dir) {
-		for _, name := range []string{"pom.xml", "build.gradle", "build.gradle.kts", "settings.gradle", "settings.gradle.kts"} {
+		for _, name := range names {
 			if _, err := fs.Stat(fsys, path.Join(dir, name)); err == nil {
 				return dir
 			}

@@ -28,11 +28,13 @@ type language struct {
 	program  string            // the test skips without this program
 	compile  func(*repository) // nil if lint reads the source
 	settings string            // for evctl.yaml; empty if lint is on by default
+	isBasic  bool              // lint knows neither payload types nor transactions
 }
 
 var languages = []language{
 	{name: "go", program: "go"},
 	{name: "java", program: "javac", compile: compileJava, settings: "lint: {jvm: {enabled: true, strict: true}}\n"},
+	{name: "python", program: "python3", isBasic: true},
 }
 
 func compileJava(r *repository) {
@@ -97,6 +99,9 @@ func (y codeYear) build(s *service) {
 }
 
 func (y codeYear) writeSchema() {
+	if y.language.isBasic {
+		return
+	}
 	y.evctl("registry", "new", "order.placed", "--from-type", "shop.Placed")
 }
 
@@ -116,9 +121,13 @@ func (y codeYear) adopt() {
 	y.writeSchema()
 	y.service.HasSchema = true
 	y.build(y.service)
-	y.commit("The first schema")
+	rules := []string{"lint/dual-write", "lint/undecided"}
+	if !y.language.isBasic {
+		y.commit("The first schema")
+		rules = append(rules, "lint/publish-in-tx")
+	}
 	all := y.check("--all")
-	for _, rule := range []string{"lint/dual-write", "lint/publish-in-tx", "lint/undecided"} {
+	for _, rule := range rules {
 		if !slices.ContainsFunc(all.Findings, func(f finding) bool { return f.Rule == rule }) {
 			y.t.Fatalf("the service starts without a finding of %s:\n%s", rule, all.text)
 		}

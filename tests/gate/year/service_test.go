@@ -15,7 +15,7 @@ type service struct {
 	random    *rand.Rand
 }
 
-// A source is a file in Go, and a class in Java.
+// A source is a file in Go and Python, and a class in Java.
 type source struct {
 	Name     string
 	Handlers []*handler

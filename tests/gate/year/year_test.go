@@ -3,7 +3,7 @@
 //
 //	go -C tests test -count=1 -timeout 1h ./gate/year -seeds 15 -steps 52
 //
-// A service in Go and one in Java have their own steps. The flags -code-seeds and -code-rounds give them more and longer years.
+// Services in Go, Java and Python have their own steps. The flags -code-seeds and -code-rounds give them more and longer years.
 //
 // To repeat one seed and keep its repository, add -first-seed N -seeds 1 -artifacts.
 package year

@@ -1,0 +1,42 @@
+package codefacts
+
+import (
+	"io/fs"
+	"path"
+	"regexp"
+	"strings"
+)
+
+// servicePackages matches the Python packages of stores, brokers, task queues and payments.
+const servicePackages = `django|(flask_)?sqlalchemy|sqlmodel|psycopg\w*|asyncpg|pymongo|motor|(aio)?boto3|` +
+	`(confluent_|aio)?kafka|(aio_)?pika|google\.cloud|azure\.servicebus|celery|rq|stripe`
+
+// noServiceFolder matches the folders of other people's code, and of a repository's tools.
+var noServiceFolder = regexp.MustCompile(`^(\..+|site-packages|node_modules|vendor|third_party|testdata|scripts?|tools|hack|bin|examples?|docs?)$`)
+
+// HasPythonService reports whether Python code other than tests and tools imports a store or a broker. It needs no interpreter.
+func HasPythonService(files fs.FS) bool { return importsAny(files, servicePackages) }
+
+// IsPythonName reports whether a dotted name starts with a package that a Python service imports.
+func IsPythonName(files fs.FS, name string) bool {
+	first, _, _ := strings.Cut(strings.TrimPrefix(name, "src."), ".")
+	return !strings.Contains(name, "/") && importsAny(files, regexp.QuoteMeta(first))
+}
+
+func importsAny(files fs.FS, packages string) (found bool) {
+	statement := regexp.MustCompile(`(?m)^[\x{feff} \t]*(from|import( [\w. ]+,)*) (` + packages + `)\b`)
+	_ = fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {
+		switch {
+		case found:
+			return fs.SkipAll
+		case err != nil: // what cannot be read imports nothing
+		case d.IsDir() && noServiceFolder.MatchString(path.Base(file)):
+			return fs.SkipDir
+		case d.Type().IsRegular() && OtherLanguage(file) == "Python":
+			source, _ := fs.ReadFile(files, file)
+			found = statement.Match(source)
+		}
+		return nil
+	})
+	return found
+}
