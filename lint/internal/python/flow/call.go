@@ -2,6 +2,7 @@ package flow
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -23,17 +24,20 @@ type call struct {
 
 func (g *graph) resolveCall(callee *syntax.Node, args []*syntax.Node) *call {
 	c := &call{callee: callee, args: args, name: callee.Text, targets: g.names.Callees(g.scope, callee)}
-	for _, target := range c.targets {
-		c.fullNames = append(c.fullNames, target.Name)
-	}
 	for _, v := range g.names.Values(g.scope, callee) {
 		if dot := strings.LastIndexByte(v.Path, '.'); v.Kind == resolve.Library && dot > 0 {
 			c.name, c.class = v.Path[dot+1:], cmp.Or(c.class, v.Scope)
 			c.paths, c.fullNames = append(c.paths, v.Path[:dot]), append(c.fullNames, dottedName(v.Path))
 		}
 	}
+	for _, target := range c.targets {
+		c.fullNames = append(c.fullNames, target.Name)
+	}
 	if callee.Is(syntax.Attribute) {
 		c.receiver = callee.Value
+	}
+	if c.receiver.Is(syntax.Attribute) && g.relations[c.receiver.Text] && g.scopesOf(c.receiver.Value, resolve.Instance) == nil {
+		c.paths = append(c.paths, "django.db.models.ManyToManyField()")
 	}
 	if c.fullNames == nil {
 		c.fullNames = []string{dottedName(sourceText(callee))}
@@ -48,9 +52,10 @@ func (g *graph) resolveCall(callee *syntax.Node, args []*syntax.Node) *call {
 // call adds the blocks of a call.
 func (g *graph) call(callee *syntax.Node, args []*syntax.Node) {
 	c := g.resolveCall(callee, args)
+	e := g.classify(c)
 	parts := strings.Split(c.fullNames[0], ".")
 	site := &judge.Call{Pos: g.position(callee), Match: c.fullNames[0], Label: strings.Join(parts[max(0, len(parts)-2):], ".")}
-	switch e := g.classify(c); e {
+	switch e {
 	case unknown:
 		g.invoke(callee, c.targets)
 		if slices.ContainsFunc(c.targets, g.callsParameter) {
@@ -88,10 +93,16 @@ func (g *graph) classify(c *call) effect {
 	if e := g.declaredEffect(c); e != unknown {
 		return e
 	}
-	if len(c.targets) > 0 {
+	if len(c.targets) > 0 && (c.paths == nil || c.class != nil) {
 		return g.wrappedEffect(c)
 	}
 	e, delegates := g.catalog.lookup(c)
+	if e == publish { // a broker's client counts even if a fake of the repository may replace the client
+		if i := slices.IndexFunc(c.fullNames, func(name string) bool { return strings.Contains(name, "Producer") }); i > 0 {
+			c.fullNames = c.fullNames[i:] // a wrapper may keep a consumer or a producer in one field
+		}
+		return e
+	}
 	for _, name := range delegates {
 		if c.class == nil {
 			break
@@ -103,7 +114,7 @@ func (g *graph) classify(c *call) effect {
 		}
 	}
 	isOpen := e == unknown || e == mayPublish || e == mayWrite
-	if isOpen && c.receiver != nil && (c.paths == nil || c.class != nil) {
+	if isOpen && len(c.targets) == 0 && c.receiver != nil && (c.paths == nil || c.class != nil || slices.ContainsFunc(c.paths, ownObjectSource.MatchString)) {
 		c.targets = g.namesakes(c)
 	}
 	if len(c.targets) > 0 {
@@ -124,6 +135,9 @@ func (g *graph) declaredEffect(c *call) effect {
 	}
 	return unknown
 }
+
+// ownObjectSource matches the frameworks that hand out the repository's objects, as in request.user or self.get_object().
+var ownObjectSource = regexp.MustCompile(`^(django|rest_framework|\w*sqlalchemy|sqlmodel|flask|fastapi|starlette|dependency_injector)\.`)
 
 // maxNamesakes bounds the methods that a call is taken to run because of their name alone.
 const maxNamesakes = 3

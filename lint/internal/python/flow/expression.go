@@ -20,9 +20,11 @@ func (g *graph) origin(n *syntax.Node) resolve.Expression {
 func (r *reader) follow(e resolve.Expression) resolve.Expression {
 	for range maxSteps {
 		assigned := r.names.Assigned(e.Scope, e.Node)
-		if i := slices.IndexFunc(assigned, func(a resolve.Expression) bool { return !a.Node.Is(syntax.Constant) }); i >= 0 {
-			e = assigned[i]
+		i := slices.IndexFunc(assigned, func(a resolve.Expression) bool { return !a.Node.Is(syntax.Constant) })
+		if i < 0 {
+			break
 		}
+		e = assigned[i]
 	}
 	return e
 }
@@ -66,8 +68,8 @@ func dottedName(path string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(path, "()", ""), "[]", "")
 }
 
-var wordBoundary = regexp.MustCompile(`([a-zA-Z0-9])([A-Z][a-z])`)
+var wordBoundary = regexp.MustCompile(`([a-z0-9])([A-Z])|([A-Z])([A-Z][a-z])`)
 
 func snakeCase(name string) string {
-	return strings.ToLower(wordBoundary.ReplaceAllString(name, "${1}_$2"))
+	return strings.ToLower(wordBoundary.ReplaceAllString(name, "$1${3}_$2$4"))
 }

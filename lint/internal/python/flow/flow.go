@@ -29,6 +29,7 @@ type reader struct {
 	sinks     []config.Sink
 	routines  map[*resolve.Scope]*judge.Routine
 	inlined   map[*resolve.Scope]bool           // the lambdas that are part of another routine
+	relations map[string]bool                   // the names of the many-to-many fields
 	runners   map[*resolve.Scope]bool           // the results of callsParameter
 	commits   map[*judge.Call]bool              // the calls with the effect commit
 	receivers map[*syntax.Node][]*judge.Routine // by the expression that creates their signal
@@ -41,8 +42,10 @@ func Read(names *resolve.Program, sinks []config.Sink) *Program {
 		Program: Program{Called: map[string]bool{}}, names: names, catalog: loadCatalog(), sinks: sinks,
 		routines: map[*resolve.Scope]*judge.Routine{}, inlined: map[*resolve.Scope]bool{}, commits: map[*judge.Call]bool{},
 		runners: map[*resolve.Scope]bool{}, receivers: map[*syntax.Node][]*judge.Routine{}, signals: map[*judge.Call]*syntax.Node{},
+		relations: map[string]bool{},
 	}
 	for _, s := range names.Scopes {
+		r.addRelations(s)
 		r.routines[s] = newRoutine(s)
 		r.Routines = append(r.Routines, r.routines[s])
 	}

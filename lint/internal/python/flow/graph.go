@@ -99,6 +99,7 @@ func (g *graph) branch(arms ...[]*syntax.Node) {
 	g.join(ends)
 }
 
+// loop adds a loop without its back edge: a write for one item and a publish for the next are no pair.
 func (g *graph) loop(n *syntax.Node) {
 	breaks, continues := g.jumps[syntax.Break], g.jumps[syntax.Continue]
 	g.jumps[syntax.Break], g.jumps[syntax.Continue] = nil, nil
@@ -107,10 +108,7 @@ func (g *graph) loop(n *syntax.Node) {
 	g.walk(n.Body...)
 	g.mark(head, func(c *judge.Call) { c.InLoop = true })
 	g.join(g.jumps[syntax.Continue])
-	last := g.block(nil)
-	g.routine.Blocks[last].Next = []int{head}
 	g.join([]int{head})
-	g.block(nil) // link takes the block after the back edge for the exit
 	exits := g.jumps[syntax.Break]
 	g.jumps[syntax.Break], g.jumps[syntax.Continue] = breaks, continues
 	g.walk(n.Else...)

@@ -15,7 +15,7 @@ import (
 // This file gives a call of a database its verb.
 
 var (
-	statementBuilder = regexp.MustCompile(`\.(select|insert|update|delete)\(\)`)
+	statementBuilder = regexp.MustCompile(`\.(?:(insert|update|delete)|select|query|union|union_all)\b`)
 	statementClauses = regexp.MustCompile(`(?s)\b(set|where|on conflict)\b.*`)
 	statementRunner  = regexp.MustCompile(`exec|fetch|query|sql`)
 )
@@ -25,12 +25,15 @@ func (g *graph) store(c *call, e effect, site *judge.Call) {
 	site.Kind, site.Verb = judge.Store, sqltext.Verb(e)
 	switch e {
 	case execute:
-		if site.Verb, site.Table, site.Clauses = g.statement(c); site.Verb == sqltext.Unknown {
+		if site.Verb, site.Table, site.Clauses = g.statement(c); site.Verb == sqltext.Unknown && len(c.args) > 0 {
 			site.Kind = judge.MayWrite
 		} else if site.Verb != sqltext.Select && !site.Verb.Writes() {
 			return
 		}
 	case commit:
+		if contains(g.scope.Node, func(n *syntax.Node) bool { return n.Is(syntax.Yield) }) {
+			return // a context manager commits after reads too
+		}
 		site.Verb, g.commits[site] = sqltext.Update, true
 	case read:
 		site.Verb, site.Table = sqltext.Select, g.table(c)
@@ -49,11 +52,14 @@ func (g *graph) store(c *call, e effect, site *judge.Call) {
 	g.block(site)
 }
 
-// wrappedEffect returns the effect of a call of a general helper, whose own code shows neither the statement nor
-// the table: db.run_query("INSERT …"), or a method that an outbox inherits. Other calls give the result unknown.
+// wrappedEffect returns the effect of a call that says more than the callee's own code, such as
+// db.run_query("INSERT …") or a method that an outbox inherits. Other calls give the result unknown.
 func (g *graph) wrappedEffect(c *call) effect {
+	if slices.ContainsFunc(g.scopesOf(c.callee, resolve.Class), g.isMapped) {
+		return none // a constructor sets the columns of an object that no session has yet
+	}
 	if statementRunner.MatchString(c.name) {
-		if verb, table, _ := g.statement(c); table != "" && (verb == sqltext.Select || verb.Writes()) {
+		if _, table, _ := g.statement(c); table != "" {
 			return execute
 		}
 	}
@@ -68,19 +74,24 @@ func (g *graph) wrappedEffect(c *call) effect {
 }
 
 // statement reads the SQL text or the SQLAlchemy statement among the first two arguments of a call.
+// Of the statements that a variable has held, the last counts.
 func (g *graph) statement(c *call) (verb sqltext.Verb, table, clauses string) {
 	for _, arg := range c.args[:min(2, len(c.args))] {
-		for _, v := range g.names.Values(g.scope, arg) {
-			if builder := statementBuilder.FindStringSubmatch(v.Path); builder != nil {
-				return sqltext.Verb(builder[1]), cmp.Or(g.modelTable(arg), g.outboxTable(arg)), ""
+		for _, v := range slices.Backward(g.names.Values(g.scope, arg)) {
+			if builder := statementBuilder.FindStringSubmatch(v.Path); builder != nil && strings.Contains(v.Path, "sql") {
+				return cmp.Or(sqltext.Verb(builder[1]), sqltext.Select), cmp.Or(g.classTable(v.Scope), g.outboxTable(arg)), ""
 			}
 		}
-		text := g.text(resolve.Expression{Scope: g.scope, Node: arg}, maxSteps)
-		if s := sqltext.Read(text); s.Verb != sqltext.Unknown {
-			return s.Verb, s.Table, statementClauses.FindString(sqltext.Normalize(text))
+		for _, e := range slices.Backward(append([]resolve.Expression{{Scope: g.scope, Node: arg}}, g.names.Assigned(g.scope, arg)...)) {
+			text := g.text(e, maxSteps)
+			s := sqltext.Read(text)
+			if s.Verb == sqltext.Select || s.Verb.Writes() {
+				return s.Verb, s.Table, statementClauses.FindString(sqltext.Normalize(text))
+			}
+			verb = cmp.Or(verb, s.Verb)
 		}
 	}
-	return sqltext.Unknown, "", ""
+	return verb, "", ""
 }
 
 // text returns the string that an expression gives, with holes for the unknown parts.

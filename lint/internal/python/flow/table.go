@@ -12,12 +12,17 @@ import (
 // table returns the table or collection of a call, or "".
 func (g *graph) table(c *call) string {
 	operands := []*syntax.Node{c.receiver}
+	for n := c.receiver; n != nil; n = n.Value {
+		if n.Text == "objects" { // the manager in Order.objects.filter() may be shared among models
+			operands[0] = n.Value
+		}
+	}
 	for i, arg := range c.args {
 		if i == 0 && !arg.Is(syntax.Keyword) || arg.Text == "TableName" {
 			operands = append(operands, arg)
 		}
 	}
-	return cmp.Or(g.modelTable(operands...), g.collection(c), g.outboxTable(operands...))
+	return cmp.Or(g.collection(c), g.modelTable(operands...), g.outboxTable(operands...))
 }
 
 // modelTable returns the table of the first expression that stands for exactly one class, or "".
@@ -32,6 +37,9 @@ func (g *graph) modelTable(expressions ...*syntax.Node) string {
 
 // classTable returns the table of a model, or of the model that a class such as OrderSerializer is named after.
 func (r *reader) classTable(class *resolve.Scope) string {
+	if class == nil {
+		return ""
+	}
 	table := snakeCase(class.Node.Text)
 	for _, role := range []string{"_serializer", "_view_set", "_view", "_admin", "_manager", "_query_set", "_repository"} {
 		table = strings.TrimSuffix(table, role)
@@ -56,6 +64,15 @@ func (r *reader) isMapped(class *resolve.Scope) bool {
 	return slices.ContainsFunc(class.Node.Args, isTableOption) || slices.ContainsFunc(r.names.Ancestors(class), func(base resolve.Value) bool {
 		return strings.Contains(base.Path, "sqlalchemy") && (strings.HasSuffix(base.Path, ".Model") || strings.Contains(strings.ToLower(base.Path), "declarative"))
 	})
+}
+
+// addRelations records the many-to-many fields of a Django model.
+func (r *reader) addRelations(class *resolve.Scope) {
+	for _, n := range class.Node.Body {
+		if n.Is(syntax.Assign) && n.Value.Is(syntax.Call) && n.Value.Value.Text == "ManyToManyField" {
+			r.relations[n.Args[0].Text] = true
+		}
+	}
 }
 
 // collection returns the name in a receiver such as db["orders"], db.orders or dynamodb.Table("orders"), or "".
