@@ -3,6 +3,7 @@ package lint
 import (
 	"context"
 	"fmt"
+	"io/fs"
 	"maps"
 	"path"
 	"path/filepath"
@@ -41,6 +42,12 @@ type Options struct {
 	// The files are relative to Root. Nil asks for all builds.
 	BuildsFor []string
 	Focus     *Focus // nil: all findings and all facts
+
+	// Python holds the files of a repository. If it is set, Run analyses their Python code instead of Go code.
+	// Of the options above, only Confidence, Sinks and NoCache then apply.
+	Python   fs.FS
+	Skips    func(file string) bool // the Python files to leave out; may be nil
+	Excludes func(file string) bool // the Python files whose code is followed, but not reported on; may be nil
 }
 
 // A Result is what was found, and what the analysis did not cover.
@@ -65,6 +72,9 @@ type Result struct {
 	// Facts hold the data about the code that the RFC rules need. They are opaque: pass them on in service.Lint.
 	Facts codefacts.Sealed
 
+	Analysed   []string // the Python files that were analysed in full, sorted
+	Unanalysed []string // the Python files with a gap, which a finding names, sorted
+
 	facts codefacts.Facts
 	paths map[string]string // import paths by absolute folder
 }
@@ -73,6 +83,9 @@ type Result struct {
 // or says why the go command could not list them. If it wraps [load.ErrNoPackage], the
 // result is that of the other patterns.
 func Run(ctx context.Context, o Options) (Result, error) {
+	if o.Python != nil {
+		return runPython(ctx, o)
+	}
 	known, err := catalog.Default()
 	if err != nil {
 		return Result{}, err

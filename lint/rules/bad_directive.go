@@ -23,7 +23,8 @@ in the doc comment of a function or an interface method and declare what a call 
 goes in the doc comment of a type, and must name a schema of the repository. An invalid directive looks
 as if it works: an unrecognized publisher hides every dual write that uses it.
 
-Correct the directive as the message says. Like all Go directives, it has no space after the slashes.`,
+Correct the directive as the message says. Like all Go directives, it has no space after the slashes.
+Python has only ` + "`# evctl:ignore`" + `.`,
 }
 
 func checkBadDirective(p *link.Program, report func(evctl.Finding, link.Confidence)) {

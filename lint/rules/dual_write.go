@@ -25,7 +25,7 @@ Alternatively, derive the events from the table with change data capture.
 
 Each call that publishes has a finding, in the innermost function that reaches both steps, with the call chain to each,
 through interfaces and closures. A caller that adds a write of its own to such a function has a finding too,
-except in Java and Kotlin.
+but in Java, Kotlin and Python only if it writes a further table.
 
 A broadcast over Redis Pub/Sub is a warning: Redis stores no such message, so its loss is often accepted.
 A pair in generated code, such as an ent mutation with a hook, is reported at the calls of that code.
@@ -161,7 +161,21 @@ to the interface. If the program assigns no type, lint uses every implementation
 | a Kafka transaction together with a database transaction | Still a finding, because the two transactions commit separately. |
 
 The result of a ` + "`Function`" + ` or ` + "`Supplier`" + ` bean is a publish if the build declares Spring Cloud Stream. Otherwise such a result
-is undecided beside a write.`,
+is undecided beside a write.
+
+## Python
+
+[Lint for Python](https://github.com/evctl/evctl/blob/main/docs/reference/python-lint.md) lists the libraries. Lint does not follow Python's transactions,
+so it reports a publish before the commit under this rule too.
+
+| The code | Verdict |
+|---|---|
+| It publishes in ` + "`transaction.on_commit`" + `, or in the receiver of a model's signal. | error, because a crash or a rollback separates the event from the write |
+| It queues a job for Celery or RQ beside a write. | warning |
+| It saves an outbox row, and may queue the job that relays such rows. | safe |
+| It saves an outbox row that a relay in the repository sends, and also publishes directly. | undecided, because the two events may differ |
+| It publishes, and then only updates rows, as a sweep does. | undecided |
+| It calls a likely publisher of an unknown package beside a write. | undecided; the finding prints the entry for ` + "`lint.sinks`" + ` |`,
 }
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {

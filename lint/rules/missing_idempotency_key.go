@@ -98,6 +98,11 @@ and no other request. It does not follow a key's origin, so a random key is not 
 | get a key in the method or that helper | not reported |
 | come from other code, or pass through it | undecided if no analysed code sets a key for that SDK; otherwise not reported |
 
+## Python
+
+Pass ` + "`idempotency_key=key`" + ` to Stripe's call, or put that key into the ` + "`options`" + ` of a ` + "`StripeClient`" + ` call.
+Lint checks only Stripe's payments, and does not follow a key's origin.
+
 ## With pavedroad
 
 The key of a ` + "`Call`" + `, the result of a step and ` + "`DerivedKey`" + ` count as the same in every retry. ` + "`idempotency.Transport`" + ` counts

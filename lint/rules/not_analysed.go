@@ -15,11 +15,14 @@ import (
 var NotAnalysed = evctl.Rule{
 	ID:       "lint/not-analysed",
 	Severity: evctl.Info,
-	Doc: `A source file was not analysed: lint does not read its language, or it is not compiled.
+	Doc: `A source file was not analysed: lint does not read its language, or it is not compiled or cannot be parsed.
 
-Lint reads Go, and [the class files of Java and Kotlin](https://github.com/evctl/evctl/blob/main/docs/reference/java-kotlin.md).
+Lint reads Go, [Python](https://github.com/evctl/evctl/blob/main/docs/reference/python-lint.md), and [the class files of Java and Kotlin](https://github.com/evctl/evctl/blob/main/docs/reference/java-kotlin.md).
 ` + "`evctl lint`" + ` names each Java or Kotlin source without a fresh class. Where no classes are read, as in the hook, Java
-and Kotlin are treated like Python, TypeScript and JavaScript: a file is named if it uses a broker's client.
+and Kotlin are treated like TypeScript and JavaScript: a file is named if it uses a broker's client. So is Python in a check without ` + "`lint.python.enabled`" + `.
+
+Where Python is read, the finding is a warning. It names a missing interpreter, a file that cannot be parsed or exceeds a limit,
+or an import of the repository's own code that does not resolve.
 
 A dual write in such a file is not found. The summary of ` + "`evctl lint` and `evctl check -v`" + ` names the changed files, or all
 of them in a run over the whole repository, and lint shows no tick. Tests are left out. A client is recognized by its import. An AWS SDK or a Redis client
@@ -66,7 +69,10 @@ func OtherLanguage(file string, read func() []byte) (evctl.Finding, bool) {
 	}
 	f := NotAnalysed.At(evctl.Position{File: file, Line: line}, "this %s file uses %s and was not analysed", language, client)
 	f.Subject, f.Remedy = file, "review its writes and publishes manually"
-	if language == "Java" || language == "Kotlin" {
+	switch language {
+	case "Python":
+		f.Remedy = "run evctl lint; set lint.python.enabled for evctl check"
+	case "Java", "Kotlin":
 		f.Remedy = "compile it with Maven or Gradle and run evctl lint; set lint.jvm.enabled for evctl check"
 	}
 	return f, true

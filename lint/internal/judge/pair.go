@@ -73,7 +73,7 @@ func (j *Judge) judgePair(p pair) {
 	case j.language.IsInTransaction(write, publish):
 		f = rules.PublishInTx.At(at.Pos, "%s publishes (%s) before the transaction commits; the transaction writes %s (%s)",
 			r.Display(), publish.Sink, write.Object(), write.Sink)
-	case j.isAfterCommit(publish):
+	case j.IsAfterCommit(publish):
 		f = rules.DualWrite.At(at.Pos, "%s writes %s (%s) and publishes (%s) after the commit: %s",
 			r.Display(), write.Object(), write.Sink, publish.Sink, NotStored)
 	}
@@ -99,9 +99,9 @@ func (j *Judge) committedRow(p pair, isRow func(*link.Effect) bool) *link.Effect
 	return nil
 }
 
-// isAfterCommit reports whether a call on the chain of an effect is in a callback that runs after the commit.
-func (j *Judge) isAfterCommit(e *link.Effect) bool {
-	return e != nil && (j.Call(e.Site).AfterCommit || j.isAfterCommit(e.Next))
+// IsAfterCommit reports whether a call on the chain of an effect is in a callback that runs after the commit.
+func (j *Judge) IsAfterCommit(e *link.Effect) bool {
+	return e != nil && (j.Call(e.Site).AfterCommit || j.IsAfterCommit(e.Next))
 }
 
 // LowerIfLossAccepted makes a finding a warning if a call sends only broadcasts and jobs, whose loss is often accepted.

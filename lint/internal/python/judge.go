@@ -1,0 +1,127 @@
+package python
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/sqltext"
+	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/judge"
+	"github.com/evctl/evctl/lint/internal/python/flow"
+	"github.com/evctl/evctl/lint/link"
+	"github.com/evctl/evctl/lint/rules"
+)
+
+// A pythonJudge adds Python's doubts and remedies to the common judge. It implements [judge.Language].
+type pythonJudge struct {
+	*judge.Judge
+	relays map[string][]*link.Func // for each table, the functions that read the table and then publish
+}
+
+func newJudge(code judge.Code, minConfidence link.Confidence) *pythonJudge {
+	j := &pythonJudge{relays: map[string][]*link.Func{}}
+	j.Judge = judge.New(code, j, minConfidence)
+	for _, f := range j.Funcs {
+		publishes := judge.EffectsOf(f, judge.IsPublish)
+		for _, read := range judge.EffectsOf(f, func(e *link.Effect) bool { return e.Kind == catalog.Read }) {
+			follows := func(publish *link.Effect) bool { return read.Site == publish.Site || judge.Precedes(read, publish) }
+			if read.Table != "" && slices.ContainsFunc(publishes, follows) {
+				j.relays[read.Table] = append(j.relays[read.Table], f)
+			}
+		}
+	}
+	return j
+}
+
+// run returns the findings. It must be called once, before Safe.
+func (j *pythonJudge) run(withoutKey []flow.Payment) []evctl.Finding {
+	j.JudgePairs()
+	j.JudgeRest()
+	j.JudgeSweeps()
+	for _, p := range withoutKey {
+		j.Findings = append(j.Findings, paymentFinding(p))
+	}
+	judge.NumberCalls(j.Findings)
+	return append(j.Conclude(j.Findings), j.directiveFaults()...)
+}
+
+func paymentFinding(p flow.Payment) evctl.Finding {
+	f := rules.MissingIdempotencyKey.At(p.Pos, "%s changes state in another system (%s) without an idempotency key", p.In.Display(), p.Label)
+	f.Severity, f.Path = evctl.Error, p.Label
+	if p.IsUndecided {
+		f = rules.Undecided.At(p.Pos, "undecided: the options of %s are not followed, and no analysed code sets an idempotency key", p.Label)
+		f.Path = string(link.PaymentQuestion)
+	}
+	f.Subject, f.Key, f.Confidence = p.In.Subject(), p.Label, link.High.String()
+	f.Remedy = `pass idempotency_key=key, or options={"idempotency_key": key} to a StripeClient, with a key that identifies the operation and is the same on every attempt`
+	return f
+}
+
+// IsInTransaction is false, because Python's transactions are not followed.
+func (*pythonJudge) IsInTransaction(_, _ *link.Effect) bool { return false }
+
+// Protects reports whether a publish only queues the job that relays the row. Any other message may differ from the row.
+func (j *pythonJudge) Protects(row, _, publish *link.Effect) bool {
+	return !slices.ContainsFunc(publish.Site.Effects, func(e *link.Effect) bool {
+		isQueued := func(relay *link.Func) bool { return slices.Contains(j.Call(e.At()).Targets, j.Routine(relay)) }
+		return judge.IsPublish(e) && !slices.ContainsFunc(j.relays[row.Table], isQueued)
+	})
+}
+
+// Doubt recognises the shapes of relays and sweeps, which link cannot prove without the columns of an ORM's calls.
+func (j *pythonJudge) Doubt(write, publish *link.Effect) string {
+	for _, row := range judge.EffectsOf(publish.Site.In, j.AddsOutboxRow) {
+		if len(j.relays[row.Table]) > 0 && (row.Site == publish.Site || judge.Precedes(row, publish) || j.IsAfterCommit(publish)) {
+			return fmt.Sprintf("that is safe only if the row of %s, which a relay sends, carries the same event", row.Table)
+		}
+	}
+	changesState := func(e *link.Effect) bool {
+		marksRow := e.Verb == sqltext.Update || e.Verb != sqltext.Insert && publish.Site.InLoop && slices.Contains(j.relays[e.Table], e.Site.In)
+		return !marksRow || !judge.Precedes(publish, e)
+	}
+	if !j.IsAfterCommit(publish) && !slices.ContainsFunc(append(judge.WritesBeside(publish), write), changesState) {
+		return fmt.Sprintf("only a change of %s (%s) follows, which is safe if a later run repeats both after a failure", write.Object(), write.Sink)
+	}
+	return ""
+}
+
+const outboxRemedy = "save the event as a row of an outbox table in the transaction of the write " +
+	"(in one transaction.atomic() block, or before session.commit()), and let a relay publish it"
+
+// OutboxRemedy returns the remedy for a call that publishes an event or queues a job.
+func (j *pythonJudge) OutboxRemedy(call *link.Site) string {
+	isEvent := func(e *link.Effect) bool { return judge.IsPublish(e) && !j.Call(e.At()).Job }
+	if slices.ContainsFunc(call.Effects, isEvent) {
+		return outboxRemedy
+	}
+	return "save the job as a row in the transaction of the write, and let a periodic task queue such rows; " +
+		"if a lost job is harmless or a sweep repeats it, say so in an # evctl:ignore comment"
+}
+
+// UndecidedRemedy returns the remedy for a doubt of link.
+func (*pythonJudge) UndecidedRemedy(link.Answer) string {
+	return outboxRemedy + "; if a review shows that the code is correct, add # evctl:ignore lint/undecided and the reason"
+}
+
+// directiveFaults reports the directives that are wrong or unused. It must follow Conclude.
+func (j *pythonJudge) directiveFaults() (found []evctl.Finding) {
+	var ignores []*link.Directive
+	for _, d := range j.Directives {
+		verb, _ := d.Verb()
+		if verb == "ignore" {
+			ignores = append(ignores, d)
+			continue
+		}
+		f := rules.BadDirective.At(d.Pos, "# evctl:%s has no effect in Python, which has only # evctl:ignore", verb)
+		f.Key, f.Remedy, f.Confidence = verb, "declare what a function does in lint.sinks", link.High.String()
+		found = append(found, f)
+	}
+	inPython := strings.NewReplacer("//evctl:", "# evctl:")
+	for _, f := range judge.CheckDirectives(ignores) {
+		f.Message, f.Remedy = inPython.Replace(f.Message), inPython.Replace(f.Remedy)
+		found = append(found, f)
+	}
+	return found
+}
