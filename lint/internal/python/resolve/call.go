@@ -123,6 +123,9 @@ func (p *Program) libraryResult(s *Scope, f Value, arguments []*syntax.Node) []V
 
 // classOf returns the class that an expression names or queries, or nil.
 func (p *Program) classOf(s *Scope, n *syntax.Node) *Scope {
+	if n.Is(syntax.Keyword) && n.Text != "to" { // an option, as in SQLAlchemy(model_class=Base)
+		return nil
+	}
 	for _, v := range p.Values(s, n) {
 		if v.Kind == Class || v.Kind == Library && v.isQuery() {
 			return v.Scope

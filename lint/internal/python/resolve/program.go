@@ -66,16 +66,6 @@ func (p *Program) Callees(s *Scope, n *syntax.Node) []*Scope {
 	return callees
 }
 
-// Assigned returns the expressions that are assigned to a name or an attribute, in whichever module.
-func (p *Program) Assigned(s *Scope, n *syntax.Node) []Expression {
-	return assigned(p.variablesOf(s, n), Expression{Scope: s, Node: n})
-}
-
-// Field returns the expressions that are assigned to an attribute of the class, which may be inherited.
-func (p *Program) Field(class *Scope, name string) []Expression {
-	return assigned(p.members(Value{Kind: Class, Scope: class}, name), Expression{})
-}
-
 // MethodsNamed returns the methods of the name in the source root of s, or else in the nearest folder that has any.
 func (p *Program) MethodsNamed(s *Scope, name string) []*Scope {
 	return p.methods.nearest(p.layout.sourceRoot(s.File.Path), name)

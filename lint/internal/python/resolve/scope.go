@@ -124,11 +124,12 @@ func (all variables) declare(name string) *variable {
 	return all[name]
 }
 
-// assigned returns the right-hand sides of the plain assignments to the variables, and follows imports.
-func assigned(queue []*variable, use Expression) []Expression {
+// Assigned returns the expressions that are assigned to a name or an attribute, in whichever module.
+func (p *Program) Assigned(s *Scope, n *syntax.Node) []Expression {
+	queue := p.variablesOf(s, n)
 	var found []Expression
 	for i := 0; i < len(queue); i++ {
-		for _, b := range queue[i].reaching(use) {
+		for _, b := range queue[i].reaching(Expression{Scope: s, Node: n}) {
 			if b.Node != nil && b.convert == nil {
 				found = append(found, b.Expression)
 			} else if origin := b.fixed.Scope.global(b.imported, map[*Scope]bool{}); origin != nil && !slices.Contains(queue, origin) {
