@@ -38,10 +38,24 @@ const (
 
 // An entry gives effects to the methods of some receivers. The file catalog.txt describes the fields.
 type entry struct {
-	library, named []*regexp.Regexp
+	library, named []pattern
 	unless         []string
 	effects        map[string]effect
 	delegates      map[string][]string
+}
+
+// A pattern reports whether a text matches.
+type pattern func(text string) bool
+
+// newPattern returns a pattern that remembers its answers, since a program has few distinct receivers.
+func newPattern(expression string) pattern {
+	compiled, answers := regexp.MustCompile(expression), map[string]bool{}
+	return func(text string) bool {
+		if _, isKnown := answers[text]; !isKnown {
+			answers[text] = compiled.MatchString(text)
+		}
+		return answers[text]
+	}
 }
 
 // A catalog holds the entries in the order of precedence.
@@ -61,9 +75,9 @@ func loadCatalog() (entries catalog) {
 		for _, word := range words[1:] {
 			switch words[0] {
 			case "library":
-				e.library = append(e.library, regexp.MustCompile("^(?:"+word+")"))
+				e.library = append(e.library, newPattern("^(?:"+word+")"))
 			case "named":
-				e.named = append(e.named, regexp.MustCompile("(?i)"+word))
+				e.named = append(e.named, newPattern("(?i)"+word))
 			case "unless":
 				e.unless = append(e.unless, word)
 			case "delegate":
@@ -95,9 +109,9 @@ func (entries catalog) lookup(c *call) (effect, []string) {
 }
 
 func (e *entry) matches(c *call) bool {
-	matchesPath := func(pattern *regexp.Regexp) bool { return slices.ContainsFunc(c.paths, pattern.MatchString) }
-	matchesName := func(pattern *regexp.Regexp) bool {
-		return c.receiver != nil && pattern.MatchString(sourceText(c.receiver)) || matchesPath(pattern)
+	matchesPath := func(matches pattern) bool { return slices.ContainsFunc(c.paths, matches) }
+	matchesName := func(matches pattern) bool {
+		return c.receiver != nil && matches(sourceText(c.receiver)) || matchesPath(matches)
 	}
 	isExcluded := func(arg *syntax.Node) bool {
 		if !arg.Is(syntax.Keyword) {

@@ -2,10 +2,12 @@ package flow
 
 import "github.com/evctl/evctl/lint/internal/judge"
 
-// dropExplainedCommits removes each commit, direct or in a helper, that follows a known write. The commit of
-// a session stands for changes that were not seen. After an outbox row or a relay's mark it would count as a change of state.
+// dropExplainedCommits removes each commit, direct or in a helper, that follows a known write or any use of an outbox.
+// The commit of a session stands for changes that were not seen, and would make a relay seem to change state.
 func (r *reader) dropExplainedCommits() {
-	writes := r.leadsTo(func(c *judge.Call) bool { return c.Kind == judge.Outbox || c.Verb.Writes() && !r.commits[c] })
+	writes := r.leadsTo(func(c *judge.Call) bool {
+		return c.Kind == judge.Outbox || isOutboxName(c.Table) || c.Verb.Writes() && !r.commits[c]
+	})
 	commits := r.leadsTo(func(c *judge.Call) bool { return r.commits[c] })
 	publishes := r.leadsTo(func(c *judge.Call) bool { return c.Kind == judge.Publish || c.Kind == judge.MayPublish })
 	for _, routine := range r.Routines {

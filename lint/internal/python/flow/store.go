@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,11 +13,8 @@ import (
 
 // This file gives a call of a database its verb.
 
-var (
-	statementBuilder = regexp.MustCompile(`\.(?:(insert|update|delete)|select|query|union|union_all)\b`)
-	statementClauses = regexp.MustCompile(`(?s)\b(set|where|on conflict)\b.*`)
-	statementRunner  = regexp.MustCompile(`exec|fetch|query|sql`)
-)
+// statementRunner matches the names of the helpers that run the statement in an argument.
+var statementRunner = regexp.MustCompile(`exec|fetch|query|sql`)
 
 // store adds a call of a database.
 func (g *graph) store(c *call, e effect, site *judge.Call) {
@@ -58,6 +54,9 @@ func (g *graph) wrappedEffect(c *call) effect {
 	if slices.ContainsFunc(g.scopesOf(c.callee, resolve.Class), g.isMapped) {
 		return none // a constructor sets the columns of an object that no session has yet
 	}
+	if slices.ContainsFunc(c.targets[0].Node.Decorators, func(n *syntax.Node) bool { return isOutboxName(n.Text) }) {
+		return outbox // a decorator such as @save_to_outbox stores the call for a relay
+	}
 	if statementRunner.MatchString(c.name) {
 		if _, table, _ := g.statement(c); table != "" {
 			return execute
@@ -72,58 +71,6 @@ func (g *graph) wrappedEffect(c *call) effect {
 	}
 	return unknown
 }
-
-// statement reads the SQL text or the SQLAlchemy statement among the first two arguments of a call.
-// Of the statements that a variable has held, the last counts.
-func (g *graph) statement(c *call) (verb sqltext.Verb, table, clauses string) {
-	for _, arg := range c.args[:min(2, len(c.args))] {
-		for _, v := range slices.Backward(g.names.Values(g.scope, arg)) {
-			if builder := statementBuilder.FindStringSubmatch(v.Path); builder != nil && strings.Contains(v.Path, "sql") {
-				return cmp.Or(sqltext.Verb(builder[1]), sqltext.Select), cmp.Or(g.classTable(v.Scope), g.outboxTable(arg)), ""
-			}
-		}
-		for _, e := range slices.Backward(append([]resolve.Expression{{Scope: g.scope, Node: arg}}, g.names.Assigned(g.scope, arg)...)) {
-			text := g.text(e, maxSteps)
-			s := sqltext.Read(text)
-			if s.Verb == sqltext.Select || s.Verb.Writes() {
-				return s.Verb, s.Table, statementClauses.FindString(sqltext.Normalize(text))
-			}
-			verb = cmp.Or(verb, s.Verb)
-		}
-	}
-	return verb, "", ""
-}
-
-// text returns the string that an expression gives, with holes for the unknown parts.
-func (r *reader) text(e resolve.Expression, depth int) string {
-	e = r.follow(e)
-	n, parts := e.Node, e.Node.Args
-	switch {
-	case n.Is(syntax.String):
-		return n.Text
-	case depth == 0:
-		return sqltext.Hole
-	case n.Is(syntax.Format), n.Is(syntax.Operator) && n.Text == "+":
-	case n.Is(syntax.Keyword):
-		parts = []*syntax.Node{n.Value}
-	case n.Is(syntax.Call) && n.Value.Is(syntax.Attribute) && slices.Contains([]string{"format", "bindparams", "strip"}, n.Value.Text):
-		parts = []*syntax.Node{n.Value.Value}
-	case len(parts) > 0 && (n.Is(syntax.Call) || n.Is(syntax.Operator)): // text("…") or "…" % values
-		parts = parts[:1]
-	default:
-		return sqltext.Hole
-	}
-	var text strings.Builder
-	for _, part := range parts {
-		if text.Len() < maxText {
-			text.WriteString(r.text(resolve.Expression{Scope: e.Scope, Node: part}, depth-1))
-		}
-	}
-	return text.String()
-}
-
-// maxText is the length from which no further part is added to a string.
-const maxText = 4096
 
 // assign adds an update for each assigned column of a loaded SQLAlchemy object, which the session writes without a call.
 func (g *graph) assign(targets []*syntax.Node) {
