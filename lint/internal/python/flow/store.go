@@ -72,10 +72,13 @@ func (g *graph) wrappedEffect(c *call) effect {
 	return unknown
 }
 
+// preparesObject matches the functions whose assignments only prepare an object for the caller. A commit there still counts.
+var preparesObject = regexp.MustCompile(`^_*(init|get|find|fetch|load|list|build|to|from|serialize|deserialize)(_|$)`)
+
 // assign adds an update for each assigned column of a loaded SQLAlchemy object, which the session writes without a call.
 func (g *graph) assign(targets []*syntax.Node) {
 	for _, target := range targets {
-		if !target.Is(syntax.Attribute) || g.routine.Name == "__init__" {
+		if !target.Is(syntax.Attribute) || preparesObject.MatchString(g.routine.Name) {
 			continue
 		}
 		g.changed[sourceText(target.Value)] = true
