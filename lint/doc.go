@@ -1,7 +1,7 @@
 // Package lint is internal to evctl: it checks Go code that writes state and publishes
 // events. The package finds dual writes, publishes inside transactions, and mutating calls
 // without an idempotency key. Call [Run]. A clean result is no proof: [Result] counts
-// the code that could not be followed.
+// the code that could not be followed. With Options.Python, Run checks Python code instead (lint/internal/python).
 //
 // # Phases
 //

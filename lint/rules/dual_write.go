@@ -175,7 +175,7 @@ so it reports a publish before the commit under this rule too.
 | It saves an outbox row, and may queue the job that relays such rows. | safe |
 | It saves an outbox row that a relay in the repository sends, and also publishes directly. | undecided, because the two events may differ |
 | It publishes, and then only updates rows, as a sweep does. | undecided |
-| It calls a likely publisher of an unknown package beside a write. | undecided; the finding prints the entry for ` + "`lint.sinks`" + ` |`,
+| It calls a likely publisher of an unknown package beside a write. | undecided, once in each function; the finding prints the entry for ` + "`lint.sinks`" + ` |`,
 }
 
 func checkDualWrite(p *link.Program, report func(evctl.Finding, link.Confidence)) {

@@ -73,6 +73,9 @@ func (j *Judge) judgePair(p pair) {
 	case j.language.IsInTransaction(write, publish):
 		f = rules.PublishInTx.At(at.Pos, "%s publishes (%s) before the transaction commits; the transaction writes %s (%s)",
 			r.Display(), publish.Sink, write.Object(), write.Sink)
+	case j.Call(publish.At()).Job:
+		f = rules.DualWrite.At(at.Pos, "%s writes %s (%s) and queues a job (%s) non-atomically: one can succeed without the other",
+			r.Display(), write.Object(), write.Sink, publish.Sink)
 	case j.IsAfterCommit(publish):
 		f = rules.DualWrite.At(at.Pos, "%s writes %s (%s) and publishes (%s) after the commit: %s",
 			r.Display(), write.Object(), write.Sink, publish.Sink, NotStored)

@@ -33,6 +33,20 @@ func (r *Routine) Subject() string { return strings.ReplaceAll(r.Owner, "/", "."
 // Display names a routine in messages: Checkout.place.
 func (r *Routine) Display() string { return path.Base(r.Owner) + "." + r.Name }
 
+// Callees yields the targets of each call that is followed.
+func (r *Routine) Callees(yield func(*Routine) bool) {
+	for _, b := range r.Blocks {
+		if b.Call == nil || b.Call.Kind != Invoke {
+			continue
+		}
+		for _, target := range b.Call.Targets {
+			if !yield(target) {
+				return
+			}
+		}
+	}
+}
+
 // A Block is a node of a routine's control-flow graph. Only a loop leads to an earlier block.
 type Block struct {
 	Call        *Call // nil where paths only meet or part

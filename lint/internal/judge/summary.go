@@ -57,12 +57,8 @@ func (r *Routine) has(kinds ...Kind) bool {
 func leadingTo(routines []*Routine, passes func(*Routine) bool) map[*Routine]bool {
 	callers := map[*Routine][]*Routine{}
 	for _, r := range routines {
-		for _, b := range r.Blocks {
-			if b.Call != nil && b.Call.Kind == Invoke {
-				for _, target := range b.Call.Targets {
-					callers[target] = append(callers[target], r)
-				}
-			}
+		for callee := range r.Callees {
+			callers[callee] = append(callers[callee], r)
 		}
 	}
 	found := map[*Routine]bool{}

@@ -2,6 +2,7 @@ package python
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,6 +23,7 @@ type pythonJudge struct {
 
 func newJudge(code judge.Code, minConfidence link.Confidence) *pythonJudge {
 	j := &pythonJudge{relays: map[string][]*link.Func{}}
+	code.Routines = reachedFromSenders(code.Routines)
 	j.Judge = judge.New(code, j, minConfidence)
 	for _, f := range j.Funcs {
 		publishes := judge.EffectsOf(f, judge.IsPublish)
@@ -35,16 +37,51 @@ func newJudge(code judge.Code, minConfidence link.Confidence) *pythonJudge {
 	return j
 }
 
+// reachedFromSenders returns the routines that may publish, and their callees. No other routine is part of a pair.
+func reachedFromSenders(routines []*judge.Routine) []*judge.Routine {
+	reached := judge.Senders(routines)
+	for work := slices.Collect(maps.Keys(reached)); len(work) > 0; work = work[1:] {
+		for callee := range work[0].Callees {
+			if !reached[callee] {
+				reached[callee] = true
+				work = append(work, callee)
+			}
+		}
+	}
+	return slices.DeleteFunc(routines, func(r *judge.Routine) bool { return !reached[r] })
+}
+
 // run returns the findings. It must be called once, before Safe.
 func (j *pythonJudge) run(withoutKey []flow.Payment) []evctl.Finding {
 	j.JudgePairs()
 	j.JudgeRest()
+	j.dropRepeatedGuesses()
 	j.JudgeSweeps()
 	for _, p := range withoutKey {
 		j.Findings = append(j.Findings, paymentFinding(p))
 	}
 	judge.NumberCalls(j.Findings)
 	return append(j.Conclude(j.Findings), j.directiveFaults()...)
+}
+
+// dropRepeatedGuesses keeps one finding for the calls by which a function reaches the same unknown publishers.
+func (j *pythonJudge) dropRepeatedGuesses() {
+	guesses := map[evctl.Position][]string{}
+	for _, f := range j.Funcs {
+		for _, e := range judge.EffectsOf(f, (*link.Effect).MayPublish) {
+			if !slices.ContainsFunc(e.Site.Effects, judge.IsPublish) {
+				guesses[e.Site.Pos] = append(guesses[e.Site.Pos], f.Key+" "+e.Sink)
+			}
+		}
+	}
+	reported := map[string]bool{}
+	j.Findings = slices.DeleteFunc(j.Findings, func(f evctl.Finding) bool {
+		isRepeat := len(guesses[f.Position]) > 0
+		for _, guess := range guesses[f.Position] {
+			isRepeat, reported[guess] = isRepeat && reported[guess], true
+		}
+		return isRepeat
+	})
 }
 
 func paymentFinding(p flow.Payment) evctl.Finding {
@@ -77,14 +114,24 @@ func (j *pythonJudge) Doubt(write, publish *link.Effect) string {
 			return fmt.Sprintf("that is safe only if the row of %s, which a relay sends, carries the same event", row.Table)
 		}
 	}
-	changesState := func(e *link.Effect) bool {
-		marksRow := e.Verb == sqltext.Update || e.Verb != sqltext.Insert && publish.Site.InLoop && slices.Contains(j.relays[e.Table], e.Site.In)
-		return !marksRow || !judge.Precedes(publish, e)
-	}
-	if !j.IsAfterCommit(publish) && !slices.ContainsFunc(append(judge.WritesBeside(publish), write), changesState) {
-		return fmt.Sprintf("only a change of %s (%s) follows, which is safe if a later run repeats both after a failure", write.Object(), write.Sink)
+	if !j.IsAfterCommit(publish) && j.mayRecordSend(append(judge.WritesBeside(publish), write), publish) {
+		return fmt.Sprintf("the write of %s (%s) may only record the send, which is safe if a later run repeats both after a failure", write.Object(), write.Sink)
 	}
 	return ""
+}
+
+// mayRecordSend reports whether each write marks rows after a publish, or claims the rows that are marked later.
+// A mark is an update, or any write of a table that the function reads before it publishes in a loop.
+func (j *pythonJudge) mayRecordSend(writes []*link.Effect, publish *link.Effect) bool {
+	isSwept := func(e *link.Effect) bool { return publish.Site.InLoop && slices.Contains(j.relays[e.Table], e.Site.In) }
+	marks := func(e *link.Effect) bool {
+		return judge.Precedes(publish, e) && (e.Verb == sqltext.Update || isSwept(e))
+	}
+	return !slices.ContainsFunc(writes, func(e *link.Effect) bool {
+		marksSameTable := func(later *link.Effect) bool { return later.Table == e.Table && marks(later) }
+		claims := e.Verb == sqltext.Update && isSwept(e) && slices.ContainsFunc(writes, marksSameTable)
+		return !marks(e) && !claims
+	})
 }
 
 const outboxRemedy = "save the event as a row of an outbox table in the transaction of the write " +
