@@ -156,6 +156,9 @@ bench-proto: ## evctl check beside buf breaking on real commits of two public re
 bench-lint: ## evctl lint and the hook beside go vet, on repositories that tests/gate/lint/fetch.sh gets and on this one; EVCTL_LINT_PEERS=1 adds staticcheck, and EVCTL_LINT_OTHER=PATH another evctl; takes up to an hour
 	cd tests && go test -tags corpus -count 1 -timeout 3h -v -run CorpusBench ./gate/lint
 
+bench-lint-python: ## evctl lint and the hook beside compileall and mypy, on a labelled Python service that tests/gate/lint/fetch.sh gets
+	cd tests && go test -tags corpus -count 1 -v -run CorpusPythonCost ./gate/lint
+
 bench-scale: ## time and memory of the commands on exceptions and the baseline at ten times the size; takes minutes
 	cd tests && go test -run '^$$' -bench . -benchtime 1x -timeout 60m ./gate/scale
 
