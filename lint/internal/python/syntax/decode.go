@@ -29,7 +29,7 @@ func (d *decoder) node(depth int) *Node {
 	if len(d.data) < headerSize {
 		return nil
 	}
-	number := func(i int) int { return int(binary.LittleEndian.Uint32(d.data[1+4*i:])) }
+	number := func(i int) int { return int(int32(binary.LittleEndian.Uint32(d.data[1+4*i:]))) }
 	n := &Node{Kind: Kind(d.data[0]), Line: number(0), Column: number(1), Last: number(2)}
 	if depth > maxDepth {
 		n.Kind, d.tooDeep = tooDeep, n

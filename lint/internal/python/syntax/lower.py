@@ -22,7 +22,7 @@ NAME, ATTRIBUTE, SUBSCRIPT, CALL, KEYWORD, STARRED, STRING, FORMAT, CONSTANT, LI
 OPERATOR, CONDITIONAL, COMPREHENSION, YIELD, COMMENT, INVALID, TOO_DEEP = range(35, 42)
 
 FIELDS = {name: bytes([i]) for i, name in enumerate(["target", "value", "type", "decorators", "args", "body", "orelse", "final"], 1)}
-HEADER = struct.Struct("<BIIII")
+HEADER = struct.Struct("<BiiiI")
 OPERATORS = {ast.And: "and", ast.Or: "or", ast.Not: "not", ast.Add: "+", ast.Mod: "%", ast.BitOr: "|"}
 
 # A node of the module ast, whose classes differ between versions of Python.
@@ -31,8 +31,8 @@ Syntax = Any
 
 def node(kind: int, at: Syntax, text: str = "", **parts: object) -> bytes:
     """Encodes a node at the position of `at`."""
-    data = text.encode(errors="replace")
-    out = [HEADER.pack(kind, at.lineno, max(at.col_offset, 0) + 1, at.end_lineno, len(data)), data]
+    data = text.encode("utf-8", "replace")
+    out = [HEADER.pack(kind, at.lineno, at.col_offset + 1, at.end_lineno, len(data)), data]
     for field, part in parts.items():
         append(out, FIELDS[field], part)
     out.append(b"\0")
@@ -51,7 +51,7 @@ def append(out: list[bytes], field: bytes, part: object) -> None:
 
 
 def position(line: int = 1, offset: int = 0, last: int = 1) -> Syntax:
-    return ast.Pass(lineno=line, col_offset=offset, end_lineno=last)
+    return ast.Pass(lineno=line, col_offset=max(offset, 0), end_lineno=last)
 
 
 def other(n: Syntax) -> bytes:

@@ -25,6 +25,7 @@ const (
 // A File is a parsed source file.
 type File struct {
 	Path       string              // in the file system, with slashes
+	Key        diskcache.Key       // stands for the content and the parser
 	Tree       *Node               // a Module; empty if the file has a Gap
 	Directives []effects.Directive // the "# evctl:" comments, in Go's form: "//evctl:ignore …"
 	Gap        *Gap                // nil if the file was parsed
@@ -98,7 +99,8 @@ func (p *parser) parse(ctx context.Context, path string) (*File, error) {
 	if len(source) > maxFileBytes {
 		return skip(f.Tree, fmt.Sprintf("the file is larger than %d MiB", maxFileBytes>>20), "split the file")
 	}
-	tree, err := p.tree(ctx, source)
+	f.Key = diskcache.KeyOf(p.setup[:], source)
+	tree, err := p.tree(ctx, f.Key, source)
 	switch {
 	case err != nil:
 		return nil, err
@@ -126,8 +128,7 @@ func (p *parser) read(path string) ([]byte, error) {
 }
 
 // tree returns a Module, or a node of the kind invalid or tooDeep.
-func (p *parser) tree(ctx context.Context, source []byte) (*Node, error) {
-	key := diskcache.KeyOf(p.setup[:], source)
+func (p *parser) tree(ctx context.Context, key diskcache.Key, source []byte) (*Node, error) {
 	cached, _ := p.cache.Get(key)
 	if tree := decode(cached); tree != nil {
 		return tree, nil

@@ -74,7 +74,7 @@ func TestEncodingChangesNothing(t *testing.T) {
 			if len(f.Directives) != 1 {
 				t.Fatalf("%q: directives %v, gap %v", variants[i], f.Directives, f.Gap)
 			}
-			f.Path, f.Directives[0].Pos.File = "", ""
+			f.Path, f.Directives[0].Pos.File, f.Key = "", "", files[0].Key
 			if !reflect.DeepEqual(f, files[0]) || f.Tree.Body[0].Args[1].Column != 12 {
 				t.Errorf("%q gives another tree", variants[i])
 			}
