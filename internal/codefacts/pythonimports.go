@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -15,16 +16,24 @@ const servicePackages = `django|(flask_)?sqlalchemy|sqlmodel|psycopg\w*|asyncpg|
 var noServiceFolder = regexp.MustCompile(`^(\..+|site-packages|node_modules|vendor|third_party|testdata|scripts?|tools|hack|bin|examples?|docs?)$`)
 
 // HasPythonService reports whether Python code other than tests and tools imports a store or a broker. It needs no interpreter.
-func HasPythonService(files fs.FS) bool { return importsAny(files, servicePackages) }
-
-// IsPythonName reports whether a dotted name starts with a package that a Python service imports.
-func IsPythonName(files fs.FS, name string) bool {
-	first, _, _ := strings.Cut(strings.TrimPrefix(name, "src."), ".")
-	return !strings.Contains(name, "/") && importsAny(files, regexp.QuoteMeta(first))
+func HasPythonService(files fs.FS) bool {
+	statement := regexp.MustCompile(`(?m)^[\x{feff} \t]*(from|import( [\w. ]+,)*) (` + servicePackages + `)\b`)
+	return anyPythonSource(files, func(_ string, source []byte) bool { return statement.Match(source) })
 }
 
-func importsAny(files fs.FS, packages string) (found bool) {
-	statement := regexp.MustCompile(`(?m)^[\x{feff} \t]*(from|import( [\w. ]+,)*) (` + packages + `)\b`)
+// IsPythonName reports whether a dotted name starts with a folder or a module of Python code, or with a name that the code imports.
+func IsPythonName(files fs.FS, name string) bool {
+	first, _, _ := strings.Cut(name, ".")
+	statement, err := regexp.Compile(`\b(from|import) ([\w., ]*\b)?` + regexp.QuoteMeta(first) + `\b`)
+	if err != nil || strings.Contains(name, "/") {
+		return false
+	}
+	return anyPythonSource(files, func(file string, source []byte) bool {
+		return slices.Contains(strings.Split(strings.TrimSuffix(file, ".py"), "/"), first) || statement.Match(source)
+	})
+}
+
+func anyPythonSource(files fs.FS, matches func(file string, source []byte) bool) (found bool) {
 	_ = fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {
 		switch {
 		case found:
@@ -34,7 +43,7 @@ func importsAny(files fs.FS, packages string) (found bool) {
 			return fs.SkipDir
 		case d.Type().IsRegular() && OtherLanguage(file) == "Python":
 			source, _ := fs.ReadFile(files, file)
-			found = statement.Match(source)
+			found = matches(file, source)
 		}
 		return nil
 	})
