@@ -47,3 +47,11 @@ func isJudgedByLink(publish *link.Effect) bool { return publish.Told }
 func WritesBeside(e *link.Effect) []*link.Effect {
 	return EffectsOf(e.Site.In, func(write *link.Effect) bool { return write.IsWrite() && link.Together(write, e) })
 }
+
+// distance returns the number of calls between the function of an effect and the function that calls the library.
+func distance(e *link.Effect) int {
+	if !IsInCallee(e) {
+		return 0
+	}
+	return 1 + distance(e.Next)
+}

@@ -42,16 +42,18 @@ type Judge struct {
 	linkAnswers []link.Answer           // an answer of link is kept only if no rule decides its call
 	paired      map[evctl.Position]bool // those of Judged that have their verdict from a pair
 	resent      map[string]bool         // see resentTables
+
+	noTransactions bool // see Code
 }
 
 // New links the code. It does not call the language yet.
 func New(code Code, language Language, minConfidence link.Confidence) *Judge {
 	j := &Judge{
-		summary: summarize(code), language: language, MinConfidence: minConfidence,
+		summary: summarize(code), language: language, MinConfidence: minConfidence, noTransactions: code.NoTransactions,
 		Judged: map[evctl.Position]bool{}, paired: map[evctl.Position]bool{},
 	}
 	j.Program = link.Join([]*effects.Package{&j.pkg})
-	if tables := relayedTables(j.Program); len(tables) > 0 { // link again, with these tables as outboxes
+	if tables := j.relayedTables(); len(tables) > 0 { // link again, with these tables as outboxes
 		j.pkg.Outboxes = slices.Concat(code.Outboxes, tables)
 		j.Program = link.Join([]*effects.Package{&j.pkg})
 	}

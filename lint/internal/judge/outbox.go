@@ -18,12 +18,18 @@ const messageTable = `event|message|msg|notification|publication|outgoing|outbou
 // relayedTables returns the tables that the code uses as outboxes. Such a table has a name like "events",
 // and a relay function reads its rows, publishes in a loop, and updates or deletes rows of that table only.
 // The relay may leave each step to a callee.
-func relayedTables(p *link.Program) (tables []string) {
+func (j *Judge) relayedTables() (tables []string) {
 	holdsMessages := regexp.MustCompile(messageTable)
-	for _, f := range p.Funcs {
+	for _, f := range j.Funcs {
 		writes := EffectsOf(f, (*link.Effect).IsWrite)
 		if len(writes) == 0 || !holdsMessages.MatchString(writes[0].Table) {
 			continue
+		}
+		marksSent := func(write *link.Effect) bool {
+			return EffectsOf(f, func(e *link.Effect) bool { return IsPublish(e) && !Precedes(write, e) }) != nil
+		}
+		if j.noTransactions && !slices.ContainsFunc(writes, marksSent) {
+			continue // a change before the send may be committed already
 		}
 		table := writes[0].Table
 		// A relay only marks or deletes the rows of its table. Any other write changes state.

@@ -67,6 +67,11 @@ func (j *Judge) judgePair(p pair) {
 		j.AnswerUndecided(link.PublishQuestion, at, reason, j.language.OutboxRemedy(at)+OrException, slices.Concat(write.Chain(), publish.Chain())...)
 		return
 	}
+	for _, other := range WritesBeside(publish) { // the nearest write is the likely cause of the event
+		if j.noTransactions && Precedes(other, publish) && distance(other) < distance(write) && other.Confidence >= write.Confidence {
+			write = other
+		}
+	}
 	f := rules.DualWrite.At(at.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 		r.Display(), write.Object(), write.Sink, publish.Sink)
 	switch {

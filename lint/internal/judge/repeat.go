@@ -31,7 +31,7 @@ func (j *Judge) joinRepeats(found []evctl.Finding) []evctl.Finding {
 		if pairs[f.Position] != &found[i] || isIgnored(&f) {
 			continue
 		}
-		for _, original := range repeatedBy(f, publishes[f.Position], pairs) {
+		for _, original := range j.repeatedBy(f, publishes[f.Position], pairs) {
 			addPlaces(original, f)
 			joined[f.ID()] = true
 		}
@@ -52,8 +52,12 @@ func (j *Judge) isAboutPair(f evctl.Finding) bool {
 	return question == string(link.PublishQuestion) || slices.Contains(pairRules, question)
 }
 
+// maxOwnDistance is the distance of a write through a service and its repository.
+// A more distant write, such as one in an access check, is no reason for a further finding.
+const maxOwnDistance = 2
+
 // repeatedBy returns the decided findings in callees that a finding repeats, or nil if it says more than they do.
-func repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[evctl.Position]*evctl.Finding) (originals []*evctl.Finding) {
+func (j *Judge) repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[evctl.Position]*evctl.Finding) (originals []*evctl.Finding) {
 	reportedTables := map[string]bool{}
 	for _, publish := range publishes {
 		inner := nextReported(publish, pairs)
@@ -67,8 +71,12 @@ func repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[evctl.Posit
 			}
 		}
 	}
-	isFurther := func(write *link.Effect) bool { return !reportedTables[write.Table] }
-	addsTable := func(publish *link.Effect) bool { return slices.ContainsFunc(WritesBeside(publish), isFurther) }
+	addsTable := func(publish *link.Effect) bool {
+		return slices.ContainsFunc(WritesBeside(publish), func(write *link.Effect) bool {
+			mayCause := !j.noTransactions || Precedes(write, publish) && distance(write) <= maxOwnDistance
+			return mayCause && !reportedTables[write.Table]
+		})
+	}
 	if IsDecided(f) && slices.ContainsFunc(publishes, addsTable) {
 		return nil
 	}

@@ -14,6 +14,8 @@ type Code struct {
 	Routines   []*Routine // in the same order in every run
 	Outboxes   []string   // the tables that are outboxes, whatever their names
 	Directives []effects.Directive
+	// NoTransactions says that the front end does not follow transactions. Order and distance then tell which writes belong to a publish.
+	NoTransactions bool
 }
 
 // A Routine is a function together with its callbacks.

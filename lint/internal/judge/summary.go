@@ -26,7 +26,7 @@ func summarize(code Code) *summary {
 	s := &summary{keys: map[*Routine]string{}, routines: map[string]*Routine{}, calls: map[*Routine][]*Call{}, sends: Senders(code.Routines)}
 	s.pkg = effects.Package{Outboxes: code.Outboxes, Directives: code.Directives}
 	hasEffect := leadingTo(code.Routines, func(r *Routine) bool {
-		return r.Keep || r.has(Store, Publish, Outbox, MayPublish, MayWrite, Cache, Marker)
+		return r.Keep || slices.ContainsFunc(r.Blocks, func(b Block) bool { return b.Call != nil && b.Call.Kind != Invoke })
 	})
 	for i, r := range code.Routines {
 		if hasEffect[r] {
@@ -43,14 +43,12 @@ func summarize(code Code) *summary {
 	return s
 }
 
-// Senders returns the routines that may lead to a publish.
+// Senders returns the routines that may lead to a publish. A guess among the listeners of an event does not count.
 func Senders(routines []*Routine) map[*Routine]bool {
-	return leadingTo(routines, func(r *Routine) bool { return r.has(Publish, MayPublish) })
-}
-
-// has reports whether a routine itself makes a call of one of the kinds.
-func (r *Routine) has(kinds ...Kind) bool {
-	return slices.ContainsFunc(r.Blocks, func(b Block) bool { return b.Call != nil && slices.Contains(kinds, b.Call.Kind) })
+	sends := func(b Block) bool {
+		return b.Call != nil && (b.Call.Kind == Publish || b.Call.Kind == MayPublish && len(b.Call.Targets) == 0)
+	}
+	return leadingTo(routines, func(r *Routine) bool { return slices.ContainsFunc(r.Blocks, sends) })
 }
 
 // leadingTo returns the routines that pass a test, and their callers at any depth.

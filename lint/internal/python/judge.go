@@ -117,7 +117,24 @@ func (j *pythonJudge) Doubt(write, publish *link.Effect) string {
 	if !j.IsAfterCommit(publish) && j.mayRecordSend(append(judge.WritesBeside(publish), write), publish) {
 		return fmt.Sprintf("the write of %s (%s) may only record the send, which is safe if a later run repeats both after a failure", write.Object(), write.Sink)
 	}
+	if strings.HasSuffix(j.Call(publish.Site).Label, "exit__") {
+		return "the end of the with statement publishes, which is safe if the message only reports progress"
+	}
+	if judge.IsInCallee(publish) && onlyReportsFailure(publish.Site, map[*link.Site]bool{}) {
+		return "the callee publishes only in an except block, which is safe if the message only reports the failure"
+	}
 	return ""
+}
+
+// onlyReportsFailure reports whether the callees of a site make all their publishes in except blocks.
+func onlyReportsFailure(site *link.Site, seen map[*link.Site]bool) bool {
+	seen[site] = true
+	isRegular := func(e *link.Effect) bool {
+		return judge.IsPublish(e) && len(e.Site.Arms) == 0 && !seen[e.Site] && !onlyReportsFailure(e.Site, seen)
+	}
+	return !slices.ContainsFunc(site.Effects, func(e *link.Effect) bool {
+		return judge.IsPublish(e) && (!judge.IsInCallee(e) || judge.EffectsOf(e.Next.Site.In, isRegular) != nil)
+	})
 }
 
 // mayRecordSend reports whether each write marks rows after a publish, or claims the rows that are marked later.
@@ -149,7 +166,7 @@ func (j *pythonJudge) OutboxRemedy(call *link.Site) string {
 
 // UndecidedRemedy returns the remedy for a doubt of link.
 func (*pythonJudge) UndecidedRemedy(link.Answer) string {
-	return outboxRemedy + "; if a review shows that the code is correct, add # evctl:ignore lint/undecided and the reason"
+	return outboxRemedy + "; if a review shows that the code is correct, file an exception"
 }
 
 // directiveFaults reports the directives that are wrong or unused. It must follow Conclude.

@@ -76,12 +76,15 @@ func failedResult(files []string, cause error, remedy string) (r Result) {
 func analyse(files []*syntax.File, o Options) Result {
 	program := resolve.New(files)
 	built := flow.Read(program, o.Sinks)
-	code := judge.Code{Routines: built.Routines, Outboxes: built.Outboxes}
+	code := judge.Code{Routines: built.Routines, Outboxes: built.Outboxes, NoTransactions: true}
 	for _, f := range files {
 		code.Directives = append(code.Directives, f.Directives...)
 	}
 	j := newJudge(code, o.Confidence)
 	r := Result{Findings: j.run(built.Payments), Safe: j.Safe(), Directives: j.Directives, UsedSinks: built.Called}
+	for _, c := range built.BadSinks {
+		r.addGap(c.Pos, c.Match, "the effect of "+c.Match+" in lint.sinks has no meaning in Python", "use publish, write, read, query, outbox, run or run-tx")
+	}
 	r.addCoverage(files, program.Unresolved, j.TooLong)
 	return r
 }

@@ -2,7 +2,6 @@ package flow
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -36,7 +35,7 @@ func (g *graph) resolveCall(callee *syntax.Node, args []*syntax.Node) *call {
 	if callee.Is(syntax.Attribute) {
 		c.receiver = callee.Value
 	}
-	if c.receiver.Is(syntax.Attribute) && g.relations[c.receiver.Text] && g.scopesOf(c.receiver.Value, resolve.Instance) == nil {
+	if c.receiver.Is(syntax.Attribute) && g.relations[c.receiver.Text] && g.scopesOf(c.receiver.Value, resolve.Instance) == nil && g.mayBeOwnObject(c) {
 		c.paths = append(c.paths, "django.db.models.ManyToManyField()")
 	}
 	if c.fullNames == nil {
@@ -114,30 +113,50 @@ func (g *graph) classify(c *call) effect {
 		}
 	}
 	isOpen := e == unknown || e == mayPublish || e == mayWrite
-	if isOpen && len(c.targets) == 0 && c.receiver != nil && (c.paths == nil || c.class != nil || slices.ContainsFunc(c.paths, ownObjectSource.MatchString)) {
+	if isOpen && len(c.targets) == 0 && c.receiver != nil && g.mayBeOwnObject(c) {
 		c.targets = g.namesakes(c)
 	}
 	if len(c.targets) > 0 {
 		return unknown
+	}
+	if g.catalog.customs["bus"](g.routine.Class) && g.catalog.customs["handler"](sourceText(c.callee)) {
+		c.fullNames = []string{g.scope.Name} // the handlers are registered at run time, so a sink must name the bus
+		return mayPublish
 	}
 	return e
 }
 
 // declaredEffect returns the effect that lint.sinks gives a call. A sink may omit the first parts of a name, such as a source root.
 func (g *graph) declaredEffect(c *call) effect {
+	names := slices.Clip(c.fullNames)
+	for _, target := range c.targets { // the sink of a method covers the overrides
+		if len(g.sinks) > 0 && target.Parent.Node.Is(syntax.Class) {
+			for _, base := range g.names.Ancestors(target.Parent) {
+				if base.Kind == resolve.Class {
+					names = append(names, base.Scope.Name+"."+c.name)
+				}
+			}
+		}
+	}
 	for _, sink := range g.sinks {
-		if slices.ContainsFunc(c.fullNames, func(name string) bool { return strings.HasSuffix("."+name, "."+sink.Match) }) {
-			g.Called[sink.Match] = true
-			return map[string]effect{
+		if slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix("."+name, "."+sink.Match) }) {
+			e := map[string]effect{
 				"": publish, "publish": publish, "write": "merge", "read": read, "query": execute, "outbox": outbox, "run": run, "run-tx": run,
 			}[sink.Effect]
+			if e == unknown && !g.Called[sink.Match] {
+				g.BadSinks = append(g.BadSinks, judge.Call{Pos: g.position(c.callee), Match: sink.Match})
+			}
+			g.Called[sink.Match] = true
+			return e
 		}
 	}
 	return unknown
 }
 
-// ownObjectSource matches the frameworks that hand out the repository's objects, as in request.user or self.get_object().
-var ownObjectSource = regexp.MustCompile(`^(django|rest_framework|\w*sqlalchemy|sqlmodel|flask|fastapi|starlette|dependency_injector)\.`)
+// mayBeOwnObject reports whether the receiver of a call may come from the repository, and not from a library's client.
+func (g *graph) mayBeOwnObject(c *call) bool {
+	return c.paths == nil || c.class != nil || slices.ContainsFunc(c.paths, g.catalog.customs["framework"])
+}
 
 // maxNamesakes bounds the methods that a call is taken to run because of their name alone.
 const maxNamesakes = 3
@@ -163,6 +182,7 @@ func (g *graph) namesakes(c *call) []*resolve.Scope {
 // invoke adds a call of one of the targets.
 func (g *graph) invoke(at *syntax.Node, targets []*resolve.Scope) {
 	if routines := g.routinesOf(targets); routines != nil {
+		g.mayChange = true
 		g.block(&judge.Call{Kind: judge.Invoke, Pos: g.position(at), Label: routines[0].Display(), Targets: routines, Several: len(routines) > 1})
 	}
 }

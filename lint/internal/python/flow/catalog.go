@@ -39,7 +39,7 @@ const (
 // An entry gives effects to the methods of some receivers. The file catalog.txt describes the fields.
 type entry struct {
 	library, named []pattern
-	unless         []string
+	given, unless  []string
 	effects        map[string]effect
 	delegates      map[string][]string
 }
@@ -58,14 +58,22 @@ func newPattern(expression string) pattern {
 	}
 }
 
-// A catalog holds the entries in the order of precedence.
-type catalog []*entry
+type catalog struct {
+	entries []*entry           // in the order of precedence
+	customs map[string]pattern // the naming customs
+}
 
-func loadCatalog() (entries catalog) {
+func loadCatalog() catalog {
+	var entries []*entry
+	customs := map[string]pattern{}
 	var e *entry
 	for line := range strings.Lines(catalogText) {
 		words := strings.Fields(line)
 		if len(words) == 0 || words[0] == "#" {
+			continue
+		}
+		if words[0] == "custom" {
+			customs[words[1]] = newPattern(words[2])
 			continue
 		}
 		if e == nil || line[0] != '\t' && len(e.effects) > 0 {
@@ -78,6 +86,8 @@ func loadCatalog() (entries catalog) {
 				e.library = append(e.library, newPattern("^(?:"+word+")"))
 			case "named":
 				e.named = append(e.named, newPattern("(?i)"+word))
+			case "given":
+				e.given = append(e.given, word)
 			case "unless":
 				e.unless = append(e.unless, word)
 			case "delegate":
@@ -88,17 +98,17 @@ func loadCatalog() (entries catalog) {
 			}
 		}
 	}
-	return entries
+	return catalog{entries: entries, customs: customs}
 }
 
 // lookup returns the effect of a call, and the methods to which the call delegates.
-func (entries catalog) lookup(c *call) (effect, []string) {
+func (known catalog) lookup(c *call) (effect, []string) {
 	firstWord, _, hasWords := strings.Cut(c.name, "_")
 	names := []string{c.name, "*"}
 	if hasWords {
 		names = append(names, firstWord+"_*")
 	}
-	for _, e := range entries {
+	for _, e := range known.entries {
 		for _, name := range names {
 			if e.effects[name] != unknown && e.matches(c) {
 				return e.effects[name], e.delegates[name]
@@ -119,5 +129,7 @@ func (e *entry) matches(c *call) bool {
 		}
 		return slices.Contains(e.unless, arg.Text) || slices.Contains(e.unless, arg.Text+"="+arg.Value.Text)
 	}
-	return (slices.ContainsFunc(e.library, matchesPath) || slices.ContainsFunc(e.named, matchesName)) && !slices.ContainsFunc(c.args, isExcluded)
+	isGiven := func(arg *syntax.Node) bool { return arg.Is(syntax.Keyword) && slices.Contains(e.given, arg.Text) }
+	isKnown := slices.ContainsFunc(e.library, matchesPath) || slices.ContainsFunc(e.named, matchesName) || slices.ContainsFunc(c.args, isGiven)
+	return isKnown && !slices.ContainsFunc(c.args, isExcluded)
 }

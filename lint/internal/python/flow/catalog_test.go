@@ -10,8 +10,8 @@ func TestCatalogEntriesAreComplete(t *testing.T) {
 		"insert", "update", "delete", "merge", none, read, save, add, execute, commit,
 		publish, job, mayPublish, mayWrite, pay, run, onCommit, connect, signal, exit,
 	}
-	for i, e := range loadCatalog() {
-		if len(e.library)+len(e.named) == 0 || len(e.effects) == 0 {
+	for i, e := range loadCatalog().entries {
+		if len(e.library)+len(e.named)+len(e.given) == 0 || len(e.effects) == 0 {
 			t.Errorf("entry %d lacks a receiver or an effect", i)
 		}
 		for name, given := range e.effects {

@@ -4,6 +4,7 @@ import "github.com/evctl/evctl/lint/internal/judge"
 
 // dropExplainedCommits removes each commit, direct or in a helper, that follows a known write or any use of an outbox.
 // The commit of a session stands for changes that were not seen, and would make a relay seem to change state.
+// A wrapper counts only if it publishes, or commits an assignment: its own writes, such as an access log, are no cause of an event.
 func (r *reader) dropExplainedCommits() {
 	writes := r.leadsTo(func(c *judge.Call) bool {
 		return c.Kind == judge.Outbox || isOutboxName(c.Table) || c.Verb.Writes() && !r.commits[c]
@@ -13,7 +14,10 @@ func (r *reader) dropExplainedCommits() {
 	for _, routine := range r.Routines {
 		followsWrite := make([]bool, len(routine.Blocks))
 		for i, b := range routine.Blocks {
-			if followsWrite[i] && commits[b.Call] && !writes[b.Call] && !publishes[b.Call] {
+			onlyCommits := commits[b.Call] && !writes[b.Call]
+			followsChange, isWrapper := r.wrappers[b.Call]
+			isIdleWrapper := isWrapper && !(onlyCommits && followsChange)
+			if (followsWrite[i] && onlyCommits || isIdleWrapper) && !publishes[b.Call] {
 				routine.Blocks[i].Call = nil
 			}
 			for _, next := range b.Next {

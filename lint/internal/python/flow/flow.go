@@ -4,6 +4,7 @@ package flow
 
 import (
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
@@ -19,6 +20,7 @@ type Program struct {
 	Outboxes []string        // the tables whose classes are named for an outbox
 	Payments []Payment       // the payments that show no idempotency key
 	Called   map[string]bool // the sinks that the code calls, by their Match
+	BadSinks []judge.Call    // the first call of each sink whose effect has no meaning in Python
 }
 
 // A reader holds what the graphs of a program share.
@@ -29,9 +31,10 @@ type reader struct {
 	sinks     []config.Sink
 	routines  map[*resolve.Scope]*judge.Routine
 	inlined   map[*resolve.Scope]bool           // the lambdas that are part of another routine
-	relations map[string]bool                   // the names of the many-to-many fields
+	relations map[string]bool                   // the names of the managers of related rows
 	runners   map[*resolve.Scope]bool           // the results of callsParameter
 	commits   map[*judge.Call]bool              // the calls with the effect commit
+	wrappers  map[*judge.Call]bool              // for each call of a wrapper, whether an attribute was assigned before it
 	receivers map[*syntax.Node][]*judge.Routine // by the expression that creates their signal
 	signals   map[*judge.Call]*syntax.Node      // the signal that each call sends
 }
@@ -42,7 +45,7 @@ func Read(names *resolve.Program, sinks []config.Sink) *Program {
 		Program: Program{Called: map[string]bool{}}, names: names, catalog: loadCatalog(), sinks: sinks,
 		routines: map[*resolve.Scope]*judge.Routine{}, inlined: map[*resolve.Scope]bool{}, commits: map[*judge.Call]bool{},
 		runners: map[*resolve.Scope]bool{}, receivers: map[*syntax.Node][]*judge.Routine{}, signals: map[*judge.Call]*syntax.Node{},
-		relations: map[string]bool{},
+		relations: map[string]bool{}, wrappers: map[*judge.Call]bool{},
 	}
 	for _, s := range names.Scopes {
 		r.addRelations(s)
@@ -53,6 +56,9 @@ func Read(names *resolve.Program, sinks []config.Sink) *Program {
 		if !r.inlined[s] {
 			g := &graph{reader: r, routine: r.routines[s], scope: s, ends: []int{0}, jumps: map[syntax.Kind][]int{}, changed: map[string]bool{}}
 			g.walk(s.Node.Body...)
+			for _, decorator := range slices.Backward(s.Node.Decorators) {
+				g.leaveWrapper(decorator, names.Callees(s.Parent, &syntax.Node{Kind: syntax.Call, Value: decorator}), 0)
+			}
 		}
 	}
 	for c, signal := range r.signals {

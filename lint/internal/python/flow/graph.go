@@ -17,6 +17,8 @@ type graph struct {
 	ends    []int                 // the blocks that lead to the next block
 	jumps   map[syntax.Kind][]int // the blocks that wait for the target of a Break, Continue or Return
 	changed map[string]bool       // the objects, by their source text, of which the routine has assigned an attribute
+
+	mayChange bool // the code so far does more than query
 }
 
 // block appends a block, whose call may be nil, and returns the block's index.
@@ -77,14 +79,44 @@ func (g *graph) walk(nodes ...*syntax.Node) {
 			g.walk(n.Value)
 			g.assign(n.Args)
 		case syntax.Call:
+			g.callExpression(n)
+		case syntax.With:
+			earlierReturns := len(g.jumps[syntax.Return])
 			g.walk(n.Value)
-			g.walk(n.Args...)
-			g.call(n.Value, n.Args)
+			g.walk(n.Body...)
+			for _, method := range []string{"__exit__", "__aexit__"} {
+				g.leaveWrapper(n, g.names.Callees(g.scope, &syntax.Node{Kind: syntax.Attribute, Value: n.Value, Text: method}), earlierReturns)
+			}
 		default:
 			for child := range n.Children() {
 				g.walk(child)
 			}
 		}
+	}
+}
+
+// callExpression adds a call and its operands. The workers that a service starts are independent of each other.
+func (g *graph) callExpression(n *syntax.Node) {
+	switch name, isStartup := n.Value.Text, g.catalog.customs["startup"](g.routine.Name); {
+	case isStartup && g.catalog.customs["spawn"](name):
+	case isStartup && name == "gather":
+		g.branch(slices.Collect(slices.Chunk(n.Args, 1))...)
+	case name == "setattr" && len(n.Args) > 0:
+		g.walk(n.Args...)
+		g.assign([]*syntax.Node{{Kind: syntax.Attribute, Line: n.Line, Column: n.Column, Value: n.Args[0], Text: name}})
+	default:
+		g.walk(n.Value)
+		g.walk(n.Args...)
+		g.call(n.Value, n.Args)
+		g.mayChange = g.mayChange || g.scopesOf(n, resolve.Library, resolve.Instance) == nil // a query gives rows of a class
+	}
+}
+
+// leaveWrapper adds what a decorator's wrapper or an __exit__ method does after the wrapped code.
+func (g *graph) leaveWrapper(at *syntax.Node, wrappers []*resolve.Scope, earlierReturns int) {
+	if wrappers != nil {
+		g.finally(earlierReturns, func() { g.invoke(at, wrappers) })
+		g.wrappers[g.routine.Blocks[len(g.routine.Blocks)-1].Call] = len(g.changed) > 0
 	}
 }
 
@@ -138,10 +170,14 @@ func (g *graph) try(n *syntax.Node) {
 		}
 		g.join(ends)
 	}
-	// The final block runs after the returns too, but a path that has returned must not go on after the statement.
+	g.finally(earlierReturns, func() { g.walk(n.Finally...) })
+}
+
+// finally adds blocks that run after the returns of a statement too. A path that has returned must not go on after the statement.
+func (g *graph) finally(earlierReturns int, add func()) {
 	ends := g.ends
 	g.join(g.jumps[syntax.Return][earlierReturns:])
-	g.walk(n.Finally...)
+	add()
 	if len(g.jumps[syntax.Return]) > earlierReturns {
 		g.ends = ends
 	}

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -12,9 +11,6 @@ import (
 )
 
 // This file gives a call of a database its verb.
-
-// statementRunner matches the names of the helpers that run the statement in an argument.
-var statementRunner = regexp.MustCompile(`exec|fetch|query|sql`)
 
 // store adds a call of a database.
 func (g *graph) store(c *call, e effect, site *judge.Call) {
@@ -29,6 +25,9 @@ func (g *graph) store(c *call, e effect, site *judge.Call) {
 	case commit:
 		if contains(g.scope.Node, func(n *syntax.Node) bool { return n.Is(syntax.Yield) }) {
 			return // a context manager commits after reads too
+		}
+		if !g.mayChange && slices.ContainsFunc(g.routine.Blocks, func(b judge.Block) bool { return b.Call != nil && b.Call.Verb == sqltext.Select }) {
+			return // the commit only ends a read
 		}
 		site.Verb, g.commits[site] = sqltext.Update, true
 	case read:
@@ -57,7 +56,7 @@ func (g *graph) wrappedEffect(c *call) effect {
 	if slices.ContainsFunc(c.targets[0].Node.Decorators, func(n *syntax.Node) bool { return isOutboxName(n.Text) }) {
 		return outbox // a decorator such as @save_to_outbox stores the call for a relay
 	}
-	if statementRunner.MatchString(c.name) {
+	if g.catalog.customs["statement-runner"](c.name) {
 		if _, table, _ := g.statement(c); table != "" {
 			return execute
 		}
@@ -72,13 +71,11 @@ func (g *graph) wrappedEffect(c *call) effect {
 	return unknown
 }
 
-// preparesObject matches the functions whose assignments only prepare an object for the caller. A commit there still counts.
-var preparesObject = regexp.MustCompile(`^_*(init|get|find|fetch|load|list|build|to|from|serialize|deserialize)(_|$)`)
-
 // assign adds an update for each assigned column of a loaded SQLAlchemy object, which the session writes without a call.
 func (g *graph) assign(targets []*syntax.Node) {
 	for _, target := range targets {
-		if !target.Is(syntax.Attribute) || preparesObject.MatchString(g.routine.Name) {
+		g.mayChange = g.mayChange || !target.Is(syntax.Name)
+		if !target.Is(syntax.Attribute) || g.catalog.customs["getter"](g.routine.Name) {
 			continue
 		}
 		g.changed[sourceText(target.Value)] = true

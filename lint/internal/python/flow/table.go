@@ -66,11 +66,19 @@ func (r *reader) isMapped(class *resolve.Scope) bool {
 	})
 }
 
-// addRelations records the many-to-many fields of a Django model.
+// addRelations records the many-to-many fields of a Django model, and the reverse side of its foreign keys.
 func (r *reader) addRelations(class *resolve.Scope) {
 	for _, n := range class.Node.Body {
-		if n.Is(syntax.Assign) && n.Value.Is(syntax.Call) && n.Value.Value.Text == "ManyToManyField" {
+		if !n.Is(syntax.Assign) || !n.Value.Is(syntax.Call) {
+			continue
+		}
+		if n.Value.Value.Text == "ManyToManyField" {
 			r.relations[n.Args[0].Text] = true
+		}
+		for _, option := range n.Value.Args {
+			if option.Is(syntax.Keyword) && option.Text == "related_name" {
+				r.relations[option.Value.Text] = true
+			}
 		}
 	}
 }

@@ -39,6 +39,9 @@ func (i importStatement) member() string {
 func (p *Program) linkImport(i importStatement) {
 	name := i.Node.Text
 	m := p.layout.find(i.Scope.File.Path, name, i.member())
+	if m == nil {
+		m = p.layout.findRenamed(i.Scope.File.Path, name, i.member())
+	}
 	p.checkImport(i, m)
 	if i.Node.Is(syntax.Import) && i.Node.Target == nil { // "import a.b" binds a
 		for depth := strings.Count(name, "."); m != nil && depth > 0; depth-- {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"iter"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl/lint/internal/python/syntax"
@@ -81,6 +82,24 @@ func (l layout) find(file, name, member string) *module {
 		first = cmp.Or(first, m)
 	}
 	return first
+}
+
+// findRenamed is like find, for a package around the file that is installed under another name, as by package-dir.
+// No import may use the folder's own name, and the module must itself define the member.
+func (l layout) findRenamed(file, name, member string) *module {
+	_, rest, _ := strings.Cut(name, ".")
+	defines := func(b *binding) bool { return b.Scope != nil }
+	for folder := range upwards(path.Dir(file)) {
+		root := l.byPath[folder]
+		m := l.child(root, strings.ReplaceAll(rest, ".", "/"))
+		if rest == "" || root.scope == nil || root.isPackage || m == nil || m.scope == nil || m.scope.File.Path == file {
+			continue
+		}
+		if v := m.scope.variables[member]; v != nil && slices.ContainsFunc(v.bindings, defines) {
+			return m
+		}
+	}
+	return nil
 }
 
 // candidates returns the modules whose path has the suffix: first those whose root holds the file, and then the nearest.
