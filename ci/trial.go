@@ -18,6 +18,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/text"
 	"github.com/evctl/evctl/internal/text/alike"
+	lintrules "github.com/evctl/evctl/lint/rules"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -76,6 +77,13 @@ func (t Trial) Lines() []string {
 			verb = "would record"
 		}
 		lines = append(lines, fmt.Sprintf("%s %s of the base branch as known in %s", verb, text.Count(t.Known, "finding", "findings"), t.baseline))
+	}
+	isUnread := func(f evctl.Finding) bool { // a gap with a key is only one import or function
+		return f.Rule == lintrules.NotAnalysed.ID && f.Severity == evctl.Warning && f.Key == ""
+	}
+	if i := slices.IndexFunc(t.Report.Findings, isUnread); i >= 0 { // CI may read that code, and find what the baseline lacks
+		f := t.Report.Findings[i]
+		lines = append(lines, fmt.Sprintf("%s: warning: %s", f.Position, f.Message), "  "+f.Remedy+"; then run evctl check --baseline write")
 	}
 	if t.Commits > 0 && t.Subjects > 0 {
 		last := fmt.Sprintf("of the last %s, the check would have stopped %d", text.Count(t.Commits, "schema commit", "schema commits"), t.Stopped)

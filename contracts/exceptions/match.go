@@ -126,7 +126,7 @@ func (m matcher) waivesUntil(i int) string {
 // mark sets a finding's exception. If none covers the finding, it says why an
 // exception with its target, or the one that the code names, does not.
 func (m matcher) mark(f *evctl.Finding, service string) {
-	best, miss, why := -1, m.file.Find(f.Exempt), "its rules and match do not name it, and //evctl:ignore cannot widen them"
+	best, miss, why := -1, m.file.Find(f.Exempt), "its rules and match do not name it, and evctl:ignore cannot widen them"
 	if miss != nil && !miss.ClosedAt.IsZero() {
 		why = "it is closed"
 	}

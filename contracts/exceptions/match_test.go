@@ -44,9 +44,9 @@ func TestMatch(t *testing.T) {
 		{match: "service: s, operations: [/q, '']"},
 		{match: "service: s, operations: [/q, /p], path: /q"},
 		{match: "subject: s", exempt: "EX-2026-001", want: "waived"},
-		{match: "subject: other", exempt: "EX-2026-001", want: "//evctl:ignore cannot widen"},
-		{match: "fingerprint: 0123456789ab", exempt: "EX-2026-001", want: "//evctl:ignore cannot widen"},
-		{match: "subject: s", rule: "a/c", exempt: "EX-2026-001", want: "//evctl:ignore cannot widen"},
+		{match: "subject: other", exempt: "EX-2026-001", want: "evctl:ignore cannot widen"},
+		{match: "fingerprint: 0123456789ab", exempt: "EX-2026-001", want: "evctl:ignore cannot widen"},
+		{match: "subject: s", rule: "a/c", exempt: "EX-2026-001", want: "evctl:ignore cannot widen"},
 	} {
 		file, run := approvedFile(t, "{"+c.match+"}", "o", "2026-10-01")
 		f := finding

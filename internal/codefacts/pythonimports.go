@@ -9,8 +9,8 @@ import (
 )
 
 // servicePackages matches the Python packages of stores, brokers, task queues and payments.
-const servicePackages = `django|(flask_)?sqlalchemy|sqlmodel|psycopg\w*|asyncpg|pymongo|motor|(aio)?boto3|` +
-	`(confluent_|aio)?kafka|(aio_)?pika|google\.cloud|azure\.servicebus|celery|rq|stripe`
+const servicePackages = `django|(flask_)?sqlalchemy|sqlmodel|psycopg\w*|asyncpg|pymongo|motor|beanie|(aio)?boto3|` +
+	`(confluent_|aio)?kafka|(aio_)?pika|google\.cloud|azure\.(servicebus|eventhub)|kombu|nats|faststream|celery|a?rq|dramatiq|stripe`
 
 // noServiceFolder matches the folders of other people's code, and of a repository's tools.
 var noServiceFolder = regexp.MustCompile(`^(\..+|site-packages|node_modules|vendor|third_party|testdata|scripts?|tools|hack|bin|examples?|docs?)$`)

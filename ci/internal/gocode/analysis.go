@@ -170,7 +170,7 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 		if id == "" || file.Find(id) != nil {
 			continue
 		}
-		f := lintrules.BadDirective.At(d.Pos, "//evctl:ignore names %s, but %s has no such exception%s", id, a.config.Exceptions.File, suggest.Hint(id, filed))
+		f := lintrules.BadDirective.At(d.Pos, "evctl:ignore names %s, but %s has no such exception%s", id, a.config.Exceptions.File, suggest.Hint(id, filed))
 		f.Key = id
 		f.Confidence = link.High.String()
 		f.Remedy = "file one with evctl exceptions add"

@@ -99,6 +99,9 @@ func (l linter) countUnread(clients, others []string) string {
 	}
 	if len(clients) > 0 {
 		parts = append(parts, "uses a broker's client and was not analysed: "+listed(clients))
+		if slices.ContainsFunc(clients, change.IsPython) {
+			parts = append(parts, "to lint Python, set lint.python.enabled in evctl.yaml")
+		}
 		if family.State == report.NotConfigured {
 			family.State = report.NotLookedAt
 		}

@@ -56,9 +56,10 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 	}
 	var recordable []evctl.Finding // nil unless the baseline may grow
 	mayAddEntries := w.WriteBaseline || before != nil && before != now
-	maySwitchOn := w.Policy.ConfigChanged || before == nil // after init, git may not track the configuration yet
+	closesGap := w.closesGap(cmp.Or(before, now))
+	maySwitchOn := w.Policy.ConfigChanged || closesGap || before == nil // after init, git may not track the configuration yet
 	if mayAddEntries && maySwitchOn {
-		if recordable, err = w.recordable(ctx, eligible); err != nil {
+		if recordable, err = w.recordable(ctx, eligible, closesGap); err != nil {
 			return err
 		}
 	}

@@ -21,7 +21,7 @@ func (w *Waiver) applyIgnores(context.Context) error {
 		w.out.Findings[i].Ignore = &evctl.IgnoreState{Reason: f.Ignore.Reason, Waives: refusal == "", Refusal: refusal}
 		title := f.Rule + " is ignored"
 		if refusal != "" {
-			title = "//evctl:ignore " + f.Rule + " has no effect"
+			title = "evctl:ignore " + f.Rule + " has no effect"
 		}
 		w.out.Exemptions = append(w.out.Exemptions, report.Exemption{
 			Kind: report.ByIgnore, Title: title, Covers: exceptions.Describe([]evctl.Finding{f}).String(),

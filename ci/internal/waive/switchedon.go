@@ -3,10 +3,12 @@ package waive
 import (
 	"context"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/lint/jvm"
@@ -15,22 +17,34 @@ import (
 
 // recordable returns the findings that an existing baseline may gain: those of the base branch's
 // files, from an analysis that the change switches on. The others are zero values.
-func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding) ([]evctl.Finding, error) {
-	onBase, err := w.onBaseBranch(ctx, finding.Filter(found, w.isSwitchedOn))
+func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, closesGap bool) ([]evctl.Finding, error) {
+	isSwitchedOn := func(f evctl.Finding) bool { return w.isSwitchedOn(f, closesGap) }
+	onBase, err := w.onBaseBranch(ctx, finding.Filter(found, isSwitchedOn))
 	if err != nil {
 		return nil, err
 	}
 	recordable := make([]evctl.Finding, len(found))
 	for i, f := range found {
-		if w.isSwitchedOn(f) {
+		if isSwitchedOn(f) {
 			recordable[i], onBase = onBase[0], onBase[1:]
 		}
 	}
 	return recordable, nil
 }
 
-// isSwitchedOn reports whether the base branch's configuration turns off the analysis that gives a finding.
-func (w *Waiver) isSwitchedOn(f evctl.Finding) bool {
+// closesGap reports whether the check has read Python code that a baseline lists as not analysed,
+// as when the baseline was written with an older interpreter.
+func (w *Waiver) closesGap(known *baseline.File) bool {
+	python := w.out.Code.Python
+	return known != nil && python.Files != nil && slices.ContainsFunc(known.Entries, func(e baseline.Entry) bool {
+		remains := func(f evctl.Finding) bool { return f.Rule == e.Rule && f.Subject == e.Subject }
+		isPython := change.IsPython(e.Subject) || e.Subject == "python3" // a file, or the missing interpreter
+		return e.Rule == lintrules.NotAnalysed.ID && isPython && !slices.ContainsFunc(python.Findings, remains)
+	})
+}
+
+// isSwitchedOn reports whether the base branch lacks the analysis that gives a finding.
+func (w *Waiver) isSwitchedOn(f evctl.Finding, closesGap bool) bool {
 	base, head, file := w.Policy.Approval, w.Policy.Config, f.Position.File
 	isAboutCode := finding.Family(f) == "lint" || finding.Family(f) == "rfc"
 	switch {
@@ -41,7 +55,7 @@ func (w *Waiver) isSwitchedOn(f evctl.Finding) bool {
 	case isAboutCode && path.Ext(file) == ".go":
 		return !slices.Equal(base.Lint.Packages, head.Lint.Packages) && !w.mayMatch(base.Lint.Packages, file)
 	case isAboutCode && change.IsPython(file):
-		return head.Lint.Python.Enabled && !base.Lint.Python.Enabled
+		return head.Lint.Python.Enabled && (!base.Lint.Python.Enabled || closesGap || !reflect.DeepEqual(base.Lint.Sinks, head.Lint.Sinks))
 	case !isAboutCode || !jvm.IsSource(file) || !head.Lint.JVM.Enabled:
 		return false
 	case !base.Lint.JVM.Enabled || base.Lint.JVM.Excludes(file):
