@@ -3,6 +3,7 @@ package python
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -121,18 +122,20 @@ func (j *pythonJudge) Doubt(write, publish *link.Effect) string {
 		return "the end of the with statement publishes, which is safe if the message only reports progress"
 	}
 	if judge.IsInCallee(publish) && onlyReportsFailure(publish.Site, map[*link.Site]bool{}) {
-		return "the callee publishes only in an except block, which is safe if the message only reports the failure"
+		return "the callee publishes only in an except block or to a dead-letter queue, which is safe if the message only reports the failure"
 	}
 	return ""
 }
 
-// onlyReportsFailure reports whether the callees of a site make all their publishes in except blocks.
+var deadLetterName = regexp.MustCompile(`(?i)\._*(send|publish|produce|move|route)\w*(dlq|dead_?letter)`)
+
+// onlyReportsFailure reports whether the callees of a site make all their publishes in except blocks, or to a dead-letter queue.
 func onlyReportsFailure(site *link.Site, seen map[*link.Site]bool) bool {
 	seen[site] = true
 	isRegular := func(e *link.Effect) bool {
 		return judge.IsPublish(e) && len(e.Site.Arms) == 0 && !seen[e.Site] && !onlyReportsFailure(e.Site, seen)
 	}
-	return !slices.ContainsFunc(site.Effects, func(e *link.Effect) bool {
+	return deadLetterName.MatchString(site.Func) || !slices.ContainsFunc(site.Effects, func(e *link.Effect) bool {
 		return judge.IsPublish(e) && (!judge.IsInCallee(e) || judge.EffectsOf(e.Next.Site.In, isRegular) != nil)
 	})
 }

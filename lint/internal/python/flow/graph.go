@@ -88,6 +88,7 @@ func (g *graph) walk(nodes ...*syntax.Node) {
 				g.leaveWrapper(n, g.names.Callees(g.scope, &syntax.Node{Kind: syntax.Attribute, Value: n.Value, Text: method}), earlierReturns)
 			}
 		default:
+			g.mayChange = g.mayChange || n.Is(syntax.Other) // such as "del"
 			for child := range n.Children() {
 				g.walk(child)
 			}
