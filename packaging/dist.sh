@@ -40,7 +40,7 @@ package() {
 }
 image() { "$work/host/image" -binary "$binary" -license LICENSE -notices "$work/image-notices" -arch "$arch" -version "$version" -time "$SOURCE_DATE_EPOCH" "$@"; }
 # Packages are only unpacked, which needs neither root nor an emulator for another processor.
-debian_with_git() { mmdebstrap --quiet --mode=chrootless --variant=extract --architectures="$arch" --include=git,dash,coreutils,grep,sed bookworm "$1"; }
+debian_with_git() { mmdebstrap --quiet --mode=chrootless --variant=extract --architectures="$arch" --include=git,dash,coreutils,grep,sed,python3 bookworm "$1"; }
 
 # The files that are the same on every platform are written by the host's binary.
 build "$work/host"

@@ -9,8 +9,6 @@
 # and SARIF the file to write. PUBLIC=true: code scanning needs no licence.
 # COMMENT is the action's input `comment`.
 set -eu
-# Lint takes the newest Python of the PATH, and a GitHub runner keeps newer ones in its tool cache.
-for python in "${RUNNER_TOOL_CACHE:-}"/Python/3.*/*/bin; do [ ! -d "$python" ] || PATH=$PATH:$python; done
 evctl=$1
 shift
 if [ "${FORK:-}" = true ]; then

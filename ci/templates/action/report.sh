@@ -8,8 +8,6 @@
 # The command in EVCTL_PROBE runs first. If it fails, the page is still written.
 # EVCTL_EVIDENCE=true adds the evidence for the fleet.
 set -eu
-# Lint takes the newest Python of the PATH, and a GitHub runner keeps newer ones in its tool cache.
-for python in "${RUNNER_TOOL_CACHE:-}"/Python/3.*/*/bin; do [ ! -d "$python" ] || PATH=$PATH:$python; done
 evctl=$1
 folder=$2
 shift 2

@@ -26,7 +26,8 @@ func TestCIImage(t *testing.T) {
 	checkImageNotices(t, root)
 
 	const script = `git init -q -b main /tmp/shop && cd /tmp/shop && echo "$0" >paid.avsc && git add -A &&
-		git -c user.name=a -c user.email=a@example.com commit -qm first && sed -i s/long/string/ paid.avsc && evctl check`
+		git -c user.name=a -c user.email=a@example.com commit -qm first && sed -i s/long/string/ paid.avsc &&
+		echo "x = 1" >shop.py && evctl lint --fail-on warning && evctl check`
 	job := exec.Command("/bin/sh", "-c", script, paid)
 	job.Dir, job.Env = "/", []string{"PATH=/usr/bin:/bin", "HOME=/root"}
 	job.SysProcAttr = &syscall.SysProcAttr{Chroot: root}

@@ -5,8 +5,6 @@
 #
 #   fleet.sh SERVER_URL
 set -eu
-# Lint takes the newest Python of the PATH, and a GitHub runner keeps newer ones in its tool cache.
-for python in "${RUNNER_TOOL_CACHE:-}"/Python/3.*/*/bin; do [ ! -d "$python" ] || PATH=$PATH:$python; done
 server=$1
 branch=evctl-reports
 : "${EVCTL_GIT_URL:=https://github.com/evctl/evctl}"

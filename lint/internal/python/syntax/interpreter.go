@@ -48,7 +48,9 @@ func findPrograms() (programs []program, err error) {
 		name, err = filepath.Abs(name)
 		return []program{{path: name, minor: unknownMinor}}, err
 	}
-	for _, dir := range filepath.SplitList(os.Getenv("PATH")) {
+	// A GitHub runner has newer versions in its tool cache. Without the variable, the folders are relative.
+	cached, _ := filepath.Glob(filepath.Join(os.Getenv("RUNNER_TOOL_CACHE"), "Python", "3.*", "*", "bin"))
+	for _, dir := range append(filepath.SplitList(os.Getenv("PATH")), cached...) {
 		entries, _ := os.ReadDir(dir)
 		for _, entry := range entries {
 			if !filepath.IsAbs(dir) || !programName.MatchString(entry.Name()) { // a relative folder is in the repository

@@ -18,6 +18,9 @@ import (
 
 func write(t *testing.T, file, text string) {
 	t.Helper()
+	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
+		t.Fatal(err)
+	}
 	if err := os.WriteFile(file, []byte(text), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -38,6 +41,7 @@ func TestChoiceAndFailureOfTheInterpreter(t *testing.T) {
 		"EVCTL_PYTHON names no program": {programs: programs{"python3": reports(12)}, variable: "missing"},
 		"own ended":                     {programs: programs{"python3": reports(12), "own": reports(9)}, variable: "own"},
 		"python3.12 ended":              {programs: programs{"python3": reports(10), "python3.9": reports(9), "python3.12": reports(12), "python3.13": "exit 127"}},
+		"x64/bin/python3 ended":         {programs: programs{"python3.12": reports(12), "Python/3.14.0/x64/bin/python3": reports(14)}},
 		"python3 ended":                 {programs: programs{"python3": reports(13), "python3.12": reports(12)}},
 		"python3 gave no answer":        {programs: programs{"python3": "exec /bin/sleep 600", "python3.12": reports(12)}, timeout: time.Millisecond},
 		"unexpected answer":             {programs: programs{"python3": "echo Welcome"}},
@@ -51,6 +55,7 @@ func TestChoiceAndFailureOfTheInterpreter(t *testing.T) {
 				write(t, filepath.Join(bin, name), "#!/bin/sh\n"+text)
 			}
 			t.Setenv("PATH", ".::"+bin)
+			t.Setenv("RUNNER_TOOL_CACHE", bin)
 			t.Setenv("EVCTL_PYTHON", c.variable)
 			fillsPipe := strings.Repeat("x\n", 100_000)
 			_, err := syntax.Parse(t.Context(), numbered(fillsPipe, "y"), []string{"m000.py", "m001.py"}, syntax.Options{Timeout: c.timeout})
