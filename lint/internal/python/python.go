@@ -57,7 +57,7 @@ func Run(ctx context.Context, fsys fs.FS, o Options) (r Result, err error) {
 	if err != nil {
 		return failedResult(reported, err, "install Python 3.9 or later, or name its interpreter in EVCTL_PYTHON"), ctx.Err()
 	}
-	if failure := defect.Catch(func() { r = analyse(files, o) }); failure != nil {
+	if failure := defect.Catch(func() { r = analyseCached(files, o) }); failure != nil {
 		return failedResult(reported, failure, defect.Remedy), nil
 	}
 	r.exclude(o.hides)
