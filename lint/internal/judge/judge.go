@@ -53,8 +53,13 @@ func New(code Code, language Language, minConfidence link.Confidence) *Judge {
 		Judged: map[evctl.Position]bool{}, paired: map[evctl.Position]bool{},
 	}
 	j.Program = link.Join([]*effects.Package{&j.pkg})
-	if tables := j.relayedTables(); len(tables) > 0 { // link again, with these tables as outboxes
-		j.pkg.Outboxes = slices.Concat(code.Outboxes, tables)
+	relayed, state := j.relayedTables(), []string(nil)
+	if code.NoTransactions {
+		state = j.stateTables(relayed)
+	}
+	if len(relayed)+len(state) > 0 { // link again, now that the outboxes are known
+		j.hideReads(state)
+		j.pkg.Outboxes = slices.Concat(code.Outboxes, slices.DeleteFunc(relayed, func(table string) bool { return slices.Contains(state, table) }))
 		j.Program = link.Join([]*effects.Package{&j.pkg})
 	}
 	j.resent = resentTables(j.Program)

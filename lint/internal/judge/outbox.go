@@ -25,12 +25,6 @@ func (j *Judge) relayedTables() (tables []string) {
 		if len(writes) == 0 || !holdsMessages.MatchString(writes[0].Table) {
 			continue
 		}
-		marksSent := func(write *link.Effect) bool {
-			return EffectsOf(f, func(e *link.Effect) bool { return IsPublish(e) && !Precedes(write, e) }) != nil
-		}
-		if j.noTransactions && !slices.ContainsFunc(writes, marksSent) {
-			continue // a change before the send may be committed already
-		}
 		table := writes[0].Table
 		// A relay only marks or deletes the rows of its table. Any other write changes state.
 		changesState := func(e *link.Effect) bool { return e.Table != table || e.Verb == sqltext.Insert }
@@ -39,6 +33,44 @@ func (j *Judge) relayedTables() (tables []string) {
 		}
 	}
 	return tables
+}
+
+// stateTables returns the tables that hold state, although a relay here or in link makes them look like outboxes.
+func (j *Judge) stateTables(relayed []string) []string {
+	tables := slices.Clone(relayed)
+	for _, f := range j.Funcs {
+		for _, row := range EffectsOf(f, func(e *link.Effect) bool { return e.Kind == catalog.Outbox && e.Table != "" }) {
+			tables = append(tables, row.Table)
+		}
+	}
+	slices.Sort(tables)
+	return slices.DeleteFunc(slices.Compact(tables), func(table string) bool {
+		isDeclared := strings.Contains(table, "outbox") || slices.Contains(j.pkg.Outboxes, table)
+		return isDeclared || !j.holdsState(table)
+	})
+}
+
+// holdsState reports whether some function writes only a table beside a publish, and nothing marks a row as sent.
+// Such a function uses the table for state, and its dual write would pass if the table counted as an outbox.
+func (j *Judge) holdsState(table string) bool {
+	isWrite := func(e *link.Effect) bool { return e.IsWrite() || e.Kind == catalog.Outbox }
+	changesRow := func(e *link.Effect) bool { return isWrite(e) && e.Table == table && e.Verb != sqltext.Insert }
+	relays := map[*Routine]bool{}
+	for _, f := range j.Funcs {
+		relays[j.Routine(f)] = EffectsOf(f, changesRow) != nil && EffectsOf(f, IsPublish) != nil
+	}
+	for _, f := range j.Funcs {
+		for _, publish := range EffectsOf(f, IsPublish) {
+			writes := EffectsOf(f, func(e *link.Effect) bool { return isWrite(e) && link.Together(e, publish) })
+			writesOnlyTable := writes != nil && !slices.ContainsFunc(writes, func(e *link.Effect) bool { return e.Table != table })
+			marks := EffectsOf(f, func(e *link.Effect) bool { return changesRow(e) && !Precedes(e, publish) })
+			wakesRelay := slices.ContainsFunc(j.Call(publish.At()).Targets, func(job *Routine) bool { return relays[job] })
+			if writesOnlyTable && marks == nil && !wakesRelay {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // sentTables returns the tables that a function scans before it publishes in a loop.

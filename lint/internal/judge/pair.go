@@ -72,6 +72,11 @@ func (j *Judge) judgePair(p pair) {
 			write = other
 		}
 	}
+	for _, other := range at.Effects { // a lost event matters more than a lost job
+		if j.Call(publish.At()).Job && IsPublish(other) && !j.Call(other.At()).Job && other.Confidence >= j.MinConfidence {
+			publish = other
+		}
+	}
 	f := rules.DualWrite.At(at.Pos, "%s writes %s (%s) and publishes (%s) non-atomically: one can succeed without the other",
 		r.Display(), write.Object(), write.Sink, publish.Sink)
 	switch {

@@ -10,6 +10,7 @@ import (
 
 // This file makes one finding of a publish that a callee and its callers all pair with a write.
 // A caller keeps its own finding if it writes a further table, so that a waiver of the callee's finding cannot hide that write.
+// Where transactions are not followed, any write of its own keeps the finding, at least as a warning.
 
 // joinRepeats drops each finding that repeats those of callees, and adds its places to them.
 // It must follow ApplyIgnores, because an ignored finding neither joins another nor is joined.
@@ -31,7 +32,14 @@ func (j *Judge) joinRepeats(found []evctl.Finding) []evctl.Finding {
 		if pairs[f.Position] != &found[i] || isIgnored(&f) {
 			continue
 		}
-		for _, original := range j.repeatedBy(f, publishes[f.Position], pairs) {
+		originals, further := repeatedBy(publishes[f.Position], pairs)
+		if j.addsWrite(f, publishes[f.Position], further) {
+			if j.noTransactions && IsDecided(f) && originals != nil && !slices.ContainsFunc(further, pair.isLikelyCause) {
+				found[i].Severity = evctl.Warning
+			}
+			continue
+		}
+		for _, original := range originals {
 			addPlaces(original, f)
 			joined[f.ID()] = true
 		}
@@ -52,17 +60,38 @@ func (j *Judge) isAboutPair(f evctl.Finding) bool {
 	return question == string(link.PublishQuestion) || slices.Contains(pairRules, question)
 }
 
-// maxOwnDistance is the distance of a write through a service and its repository.
-// A more distant write, such as one in an access check, is no reason for a further finding.
-const maxOwnDistance = 2
+// addsWrite reports whether a caller's finding is about a write that the findings of its callees do not cover.
+func (j *Judge) addsWrite(f evctl.Finding, publishes []*link.Effect, further []pair) bool {
+	usesOutbox := func(publish *link.Effect) bool { return EffectsOf(publish.Site.In, j.AddsOutboxRow) != nil }
+	switch {
+	case !j.noTransactions:
+		return IsDecided(f) && further != nil
+	case !IsDecided(f) && slices.ContainsFunc(publishes, usesOutbox):
+		return false // the caller stores its own event, so only the callee is at fault
+	}
+	return further != nil || slices.ContainsFunc(publishes, hasOwnWrite)
+}
 
-// repeatedBy returns the decided findings in callees that a finding repeats, or nil if it says more than they do.
-func (j *Judge) repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[evctl.Position]*evctl.Finding) (originals []*evctl.Finding) {
+// hasOwnWrite reports whether a write beside a publish comes from a call that publishes nothing itself.
+func hasOwnWrite(publish *link.Effect) bool {
+	return slices.ContainsFunc(WritesBeside(publish), func(write *link.Effect) bool { return !slices.ContainsFunc(write.Site.Effects, IsPublish) })
+}
+
+// isLikelyCause reports whether the write precedes the publish, and is no further away than a service's repository.
+// A later or more distant write, such as one in an access check, is seldom what the event announces.
+func (p pair) isLikelyCause() bool {
+	const maxDistance = 2
+	return Precedes(p.write, p.publish) && distance(p.write) <= maxDistance
+}
+
+// repeatedBy returns the decided findings in callees about the publishes of a call, and the caller's writes of further tables.
+// Both results are nil if one of the publishes has no finding in a callee.
+func repeatedBy(publishes []*link.Effect, pairs map[evctl.Position]*evctl.Finding) (originals []*evctl.Finding, further []pair) {
 	reportedTables := map[string]bool{}
 	for _, publish := range publishes {
 		inner := nextReported(publish, pairs)
 		if inner == nil || isIgnored(pairs[inner.Site.Pos]) {
-			return nil
+			return nil, nil
 		}
 		if original := pairs[inner.Site.Pos]; IsDecided(*original) {
 			originals = append(originals, original)
@@ -71,16 +100,14 @@ func (j *Judge) repeatedBy(f evctl.Finding, publishes []*link.Effect, pairs map[
 			}
 		}
 	}
-	addsTable := func(publish *link.Effect) bool {
-		return slices.ContainsFunc(WritesBeside(publish), func(write *link.Effect) bool {
-			mayCause := !j.noTransactions || Precedes(write, publish) && distance(write) <= maxOwnDistance
-			return mayCause && !reportedTables[write.Table]
-		})
+	for _, publish := range publishes {
+		for _, write := range WritesBeside(publish) {
+			if !reportedTables[write.Table] {
+				further = append(further, pair{write: write, publish: publish})
+			}
+		}
 	}
-	if IsDecided(f) && slices.ContainsFunc(publishes, addsTable) {
-		return nil
-	}
-	return originals
+	return originals, further
 }
 
 // nextReported returns a publish as the nearest callee with a finding sees it, or nil.

@@ -119,6 +119,19 @@ func (s *summary) site(c *Call) (site effects.Site, ok bool) {
 	return site, true
 }
 
+// hideReads removes the names of some tables from their reads, so that link infers no relay of those tables.
+func (s *summary) hideReads(tables []string) {
+	for _, f := range s.pkg.Funcs {
+		for i, c := range s.calls[s.routines[f.Key]] {
+			if c.Verb == sqltext.Select && slices.Contains(tables, c.Table) {
+				unnamed := *c
+				unnamed.Table = ""
+				f.Sites[i], _ = s.site(&unnamed)
+			}
+		}
+	}
+}
+
 // maxTargets bounds the implementations with effects that one call leads to. A call with more is not followed.
 const maxTargets = 16
 

@@ -1,36 +1,42 @@
 package python_test
 
 import (
-	"encoding/json"
-	"path/filepath"
+	"reflect"
 	"testing"
 
 	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/lint/internal/python"
 	"github.com/evctl/evctl/lint/internal/python/syntax/syntaxtest"
+	"github.com/evctl/evctl/lint/link"
 )
 
-func TestTheCacheChangesNoFinding(t *testing.T) {
+func TestTheCacheChangesNoResult(t *testing.T) {
 	syntaxtest.NeedPython(t)
 	cache := diskcache.Open(t.TempDir(), 1<<30)
-	names, _ := filepath.Glob("testdata/*.txtar")
-	for _, name := range names {
-		files, o := readArchive(t, name)
-		findings := func(cache *diskcache.Cache) string {
+	for _, name := range []string{"gaps", "indirect", "renamed", "state", "verdicts"} {
+		files, o := readArchive(t, "testdata/"+name+".txtar")
+		result := func(cache *diskcache.Cache) python.Result {
 			o.Cache = cache
-			text, err := json.Marshal(run(t, files, o).Findings)
-			if err != nil {
-				t.Fatal(err)
+			return run(t, files, o)
+		}
+		compare := func(change string) {
+			if cached, fresh := result(cache), result(nil); !reflect.DeepEqual(cached, fresh) {
+				t.Errorf("%s, after %s:\ncached %+v\nfresh  %+v", name, change, cached, fresh)
 			}
-			return string(text)
 		}
-		if cold, warm := findings(cache), findings(cache); cold != warm {
-			t.Errorf("%s:\ncold %s\nwarm %s", name, cold, warm)
-		}
+		result(cache)
+		compare("no change")
+		o.Excludes = nil
+		compare("a change of the exclusions")
+		o.Sinks = nil
+		compare("a change of the sinks")
+		o.Confidence = link.High
+		compare("a change of the confidence")
+		delete(files, "a/pyproject.toml")
+		compare("a change of the packaging")
 		for _, f := range files {
 			f.Data = append([]byte("\n"), f.Data...)
 		}
-		if findings(cache) != findings(nil) {
-			t.Errorf("%s: the cache hides an edit", name)
-		}
+		compare("an edit")
 	}
 }

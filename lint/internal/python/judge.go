@@ -30,8 +30,8 @@ func newJudge(code judge.Code, minConfidence link.Confidence) *pythonJudge {
 		publishes := judge.EffectsOf(f, judge.IsPublish)
 		for _, read := range judge.EffectsOf(f, func(e *link.Effect) bool { return e.Kind == catalog.Read }) {
 			follows := func(publish *link.Effect) bool { return read.Site == publish.Site || judge.Precedes(read, publish) }
-			if read.Table != "" && slices.ContainsFunc(publishes, follows) {
-				j.relays[read.Table] = append(j.relays[read.Table], f)
+			if table := j.Call(read.At()).Table; table != "" && slices.ContainsFunc(publishes, follows) {
+				j.relays[table] = append(j.relays[table], f)
 			}
 		}
 	}
@@ -55,6 +55,7 @@ func reachedFromSenders(routines []*judge.Routine) []*judge.Routine {
 // run returns the findings. It must be called once, before Safe.
 func (j *pythonJudge) run(withoutKey []flow.Payment) []evctl.Finding {
 	j.JudgePairs()
+	j.judgeBroadcasts()
 	j.JudgeRest()
 	j.dropRepeatedGuesses()
 	j.JudgeSweeps()
@@ -63,6 +64,22 @@ func (j *pythonJudge) run(withoutKey []flow.Payment) []evctl.Finding {
 	}
 	judge.NumberCalls(j.Findings)
 	return append(j.Conclude(j.Findings), j.directiveFaults()...)
+}
+
+// judgeBroadcasts accepts a broadcast, such as a hint to open browsers, if its function stores the event in an outbox.
+func (j *pythonJudge) judgeBroadcasts() {
+	mayBeDurable := func(e *link.Effect) bool { return (judge.IsPublish(e) || e.MayPublish()) && !j.Call(e.At()).Transient }
+	for _, f := range j.Funcs {
+		for _, send := range judge.EffectsOf(f, (*link.Effect).MayPublish) {
+			storesEvent := func(row *link.Effect) bool {
+				return j.AddsOutboxRow(row) && (row.Site == send.Site || link.Together(row, send))
+			}
+			if !slices.ContainsFunc(send.Site.Effects, mayBeDurable) && judge.EffectsOf(f, storesEvent) != nil {
+				j.Judged[send.Site.Pos] = true
+				j.AnswerSafe(link.PublishQuestion, send.Site, send.Sink+" is a broadcast beside an outbox row, from which a relay delivers the event")
+			}
+		}
+	}
 }
 
 // dropRepeatedGuesses keeps one finding for the calls by which a function reaches the same unknown publishers.
@@ -121,22 +138,28 @@ func (j *pythonJudge) Doubt(write, publish *link.Effect) string {
 	if strings.HasSuffix(j.Call(publish.Site).Label, "exit__") {
 		return "the end of the with statement publishes, which is safe if the message only reports progress"
 	}
-	if judge.IsInCallee(publish) && onlyReportsFailure(publish.Site, map[*link.Site]bool{}) {
+	if judge.IsInCallee(publish) && onlyOnFailure(publish.Site, judge.IsPublish, map[*link.Site]bool{}) {
 		return "the callee publishes only in an except block or to a dead-letter queue, which is safe if the message only reports the failure"
+	}
+	// A read counts too, because a handler may create the row that the read has not found.
+	usesStore := func(e *link.Effect) bool { return e.IsWrite() || e.Kind == catalog.Read }
+	isRegular := func(e *link.Effect) bool { return !onlyOnFailure(e.Site, usesStore, map[*link.Site]bool{}) }
+	if !slices.ContainsFunc(append(judge.WritesBeside(publish), write), isRegular) {
+		return "a callee writes only in an except block, which is safe if the row only records a failure"
 	}
 	return ""
 }
 
 var deadLetterName = regexp.MustCompile(`(?i)\._*(send|publish|produce|move|route)\w*(dlq|dead_?letter)`)
 
-// onlyReportsFailure reports whether the callees of a site make all their publishes in except blocks, or to a dead-letter queue.
-func onlyReportsFailure(site *link.Site, seen map[*link.Site]bool) bool {
+// onlyOnFailure reports whether the callees of a site have all their effects of a kind in except blocks, or for a dead-letter queue.
+func onlyOnFailure(site *link.Site, isKind func(*link.Effect) bool, seen map[*link.Site]bool) bool {
 	seen[site] = true
 	isRegular := func(e *link.Effect) bool {
-		return judge.IsPublish(e) && len(e.Site.Arms) == 0 && !seen[e.Site] && !onlyReportsFailure(e.Site, seen)
+		return isKind(e) && len(e.Site.Arms) == 0 && !seen[e.Site] && !onlyOnFailure(e.Site, isKind, seen)
 	}
 	return deadLetterName.MatchString(site.Func) || !slices.ContainsFunc(site.Effects, func(e *link.Effect) bool {
-		return judge.IsPublish(e) && (!judge.IsInCallee(e) || judge.EffectsOf(e.Next.Site.In, isRegular) != nil)
+		return isKind(e) && (!judge.IsInCallee(e) || judge.EffectsOf(e.Next.Site.In, isRegular) != nil)
 	})
 }
 

@@ -57,7 +57,7 @@ func Run(ctx context.Context, fsys fs.FS, o Options) (r Result, err error) {
 	if err != nil {
 		return failedResult(reported, err, "install Python 3.9 or later, or name its interpreter in EVCTL_PYTHON"), ctx.Err()
 	}
-	if failure := defect.Catch(func() { r = analyseCached(files, o) }); failure != nil {
+	if failure := defect.Catch(func() { r = analyseCached(files, resolve.ReadRenames(fsys, files), o) }); failure != nil {
 		return failedResult(reported, failure, defect.Remedy), nil
 	}
 	r.exclude(o.hides)
@@ -73,8 +73,8 @@ func failedResult(files []string, cause error, remedy string) (r Result) {
 	return r
 }
 
-func analyse(files []*syntax.File, o Options) Result {
-	program := resolve.New(files)
+func analyse(files []*syntax.File, renames []resolve.Rename, o Options) Result {
+	program := resolve.New(files, renames...)
 	built := flow.Read(program, o.Sinks)
 	code := judge.Code{Routines: built.Routines, Outboxes: built.Outboxes, NoTransactions: true}
 	for _, f := range files {

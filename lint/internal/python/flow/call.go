@@ -38,6 +38,9 @@ func (g *graph) resolveCall(callee *syntax.Node, args []*syntax.Node) *call {
 	if c.receiver.Is(syntax.Attribute) && g.relations[c.receiver.Text] && g.scopesOf(c.receiver.Value, resolve.Instance) == nil && g.mayBeOwnObject(c) {
 		c.paths = append(c.paths, "django.db.models.ManyToManyField()")
 	}
+	if c.fullNames == nil && g.isWorkflow(g.origin(callee).Node) {
+		c.name, c.paths, c.fullNames = "chain()", []string{"celery"}, []string{"celery.chain"}
+	}
 	if c.fullNames == nil {
 		c.fullNames = []string{dottedName(sourceText(callee))}
 	}
@@ -46,6 +49,14 @@ func (g *graph) resolveCall(callee *syntax.Node, args []*syntax.Node) *call {
 	}
 	c.targets = slices.DeleteFunc(slices.Clone(c.targets), isAbstract)
 	return c
+}
+
+// isWorkflow reports whether an expression combines Celery's tasks without naming the library, as a.s() | b.s() does.
+func (g *graph) isWorkflow(n *syntax.Node) bool {
+	isSignature := func(part *syntax.Node) bool {
+		return part.Is(syntax.Call) && g.catalog.customs["signature"](part.Value.Text)
+	}
+	return n.Is(syntax.Operator) && n.Text == "|" && contains(n, isSignature) || n.Is(syntax.Call) && n.Value.Text == "chunks"
 }
 
 // call adds the blocks of a call.
@@ -79,6 +90,9 @@ func (g *graph) call(callee *syntax.Node, args []*syntax.Node) {
 	case job:
 		site.Kind, site.Job, site.Targets = judge.Publish, true, g.routinesOf(g.scopesOf(c.receiver, resolve.Function))
 		g.block(site)
+	case broadcast:
+		site.Kind, site.Transient = judge.MayPublish, true
+		g.block(site)
 	case publish, mayPublish, mayWrite, outbox:
 		site.Kind = map[effect]judge.Kind{publish: judge.Publish, mayPublish: judge.MayPublish, mayWrite: judge.MayWrite, outbox: judge.Outbox}[e]
 		g.block(site)
@@ -96,7 +110,7 @@ func (g *graph) classify(c *call) effect {
 		return g.wrappedEffect(c)
 	}
 	e, delegates := g.catalog.lookup(c)
-	if e == publish { // a broker's client counts even if a fake of the repository may replace the client
+	if e == publish || e == job { // a broker's client counts even if a fake of the repository may replace the client
 		if i := slices.IndexFunc(c.fullNames, func(name string) bool { return strings.Contains(name, "Producer") }); i > 0 {
 			c.fullNames = c.fullNames[i:] // a wrapper may keep a consumer or a producer in one field
 		}

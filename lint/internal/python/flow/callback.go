@@ -28,6 +28,10 @@ func (g *graph) callbacks(args []*syntax.Node) {
 			g.call(arg.Args[0], arg.Args[1:])
 		case arg.Is(syntax.Attribute) || g.scopesOf(arg, resolve.Function) != nil:
 			g.call(arg, nil)
+		default:
+			if e, _ := g.catalog.lookup(g.resolveCall(arg, nil)); e == job { // a workflow of Celery is callable
+				g.call(arg, nil)
+			}
 		}
 	}
 }

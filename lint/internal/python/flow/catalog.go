@@ -27,6 +27,7 @@ const (
 	publish    effect = "publish"
 	job        effect = "job"
 	mayPublish effect = "may-publish"
+	broadcast  effect = "broadcast" // like may-publish, but nothing stores the message
 	mayWrite   effect = "may-write"
 	pay        effect = "pay"
 	run        effect = "run"       // calls a function among the arguments

@@ -8,7 +8,7 @@ import (
 func TestCatalogEntriesAreComplete(t *testing.T) {
 	known := []effect{
 		"insert", "update", "delete", "merge", none, read, save, add, execute, commit,
-		publish, job, mayPublish, mayWrite, pay, run, onCommit, connect, signal, exit,
+		publish, job, broadcast, mayPublish, mayWrite, pay, run, onCommit, connect, signal, exit,
 	}
 	for i, e := range loadCatalog().entries {
 		if len(e.library)+len(e.named)+len(e.given) == 0 || len(e.effects) == 0 {

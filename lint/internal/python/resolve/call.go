@@ -23,6 +23,10 @@ func (p *Program) call(s *Scope, n *syntax.Node) []Value {
 	if !n.Value.Is(syntax.Attribute) {
 		return results
 	}
+	isSession := slices.Contains([]string{"session", "_session", "db_session", "db"}, n.Value.Value.Text)
+	if results == nil && isSession && len(n.Args) > 0 && p.classOf(s, n.Args[0]) != nil { // an untyped session.query(Order)
+		return p.libraryResult(s, Value{Kind: Library, Path: "sqlalchemy.orm.Session()." + n.Value.Text}, n.Args)
+	}
 	return union(results, flatMap(p.evaluate(s, n.Value.Value), func(receiver Value) []Value {
 		switch method := n.Value.Text; {
 		case method == "__new__" && s.Class() != nil:

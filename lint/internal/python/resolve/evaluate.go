@@ -2,6 +2,7 @@ package resolve
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl/lint/internal/python/syntax"
 )
@@ -15,10 +16,15 @@ func (p *Program) evaluate(s *Scope, n *syntax.Node) []Value {
 	case syntax.Name:
 		return p.name(s, n)
 	case syntax.Attribute:
+		var shared []Value
 		if v := p.appState[n.Text]; v != nil && isAppState(n.Value) {
-			return p.variableValues(v)
+			shared = p.variableValues(v)
 		}
-		return flatMap(p.evaluate(s, n.Value), func(v Value) []Value { return p.Attribute(v, n.Text) })
+		// A function or a mock may only patch the application's own method for tests.
+		if slices.ContainsFunc(shared, func(v Value) bool { return v.Kind != Function && !strings.Contains(v.Path, "mock.") }) {
+			return shared
+		}
+		return union(shared, flatMap(p.evaluate(s, n.Value), func(v Value) []Value { return p.Attribute(v, n.Text) }))
 	case syntax.Call:
 		return p.memo.get(n, func() []Value { return p.call(s, n) })
 	case syntax.Subscript:

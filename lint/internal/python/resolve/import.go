@@ -38,16 +38,22 @@ func (i importStatement) member() string {
 
 func (p *Program) linkImport(i importStatement) {
 	name := i.Node.Text
-	m := p.layout.find(i.Scope.File.Path, name, i.member())
+	m, installed := p.layout.find(i.Scope.File.Path, name, i.member()), p.layout.findInstalled(i.Scope.File.Path, name)
+	isRenamed := installed != nil && installed != m && (m == nil || p.layout.provides(installed, i.member()))
+	if isRenamed {
+		m = installed
+	}
 	if m == nil {
-		m = p.layout.findRenamed(i.Scope.File.Path, name, i.member())
+		m = p.layout.guessRenamed(i.Scope.File.Path, name, i.member())
 	}
 	p.checkImport(i, m)
 	if i.Node.Is(syntax.Import) && i.Node.Target == nil { // "import a.b" binds a
 		for depth := strings.Count(name, "."); m != nil && depth > 0; depth-- {
 			m = p.layout.parent(m)
 		}
-		name = firstName(name)
+		if name = firstName(name); isRenamed {
+			m = p.layout.findInstalled(i.Scope.File.Path, name)
+		}
 	}
 	if i.Node.Is(syntax.ImportFrom) && i.member() == "" {
 		i.Scope.starImports = append(i.Scope.starImports, moduleValue(m, name))
@@ -68,7 +74,7 @@ func (p *Program) checkImport(i importStatement, m *module) {
 
 // isOwn reports whether an imported name starts in the repository. A folder that is merely named like a library does not count.
 func (p *Program) isOwn(file, name string) bool {
-	if strings.HasPrefix(name, ".") {
+	if top := p.layout.findInstalled(file, firstName(name)); strings.HasPrefix(name, ".") || top != nil && top.scope != nil {
 		return true
 	}
 	top := p.layout.find(file, firstName(name), "")

@@ -21,12 +21,13 @@ type module struct {
 // A layout finds modules by their imported names. sys.path is set in too many ways to read (pyproject.toml, a Dockerfile,
 // a Lambda layer), so the layout infers the source roots from the imports that match the end of a file's path.
 type layout struct {
-	byPath   map[string]*module
-	bySuffix folderIndex[*module]
+	byPath    map[string]*module
+	bySuffix  folderIndex[*module]
+	installed folderIndex[string] // the virtual source roots, by the first name of a renamed package
 }
 
 func newLayout(scopes []*Scope, imports []importStatement) layout {
-	l := layout{byPath: map[string]*module{".": {path: "."}}, bySuffix: folderIndex[*module]{}}
+	l := layout{byPath: map[string]*module{".": {path: "."}}, bySuffix: folderIndex[*module]{}, installed: folderIndex[string]{}}
 	for _, s := range scopes {
 		if s.Node.Is(syntax.Module) {
 			l.add(modulePath(s.File.Path)).scope = s
@@ -84,9 +85,9 @@ func (l layout) find(file, name, member string) *module {
 	return first
 }
 
-// findRenamed is like find, for a package around the file that is installed under another name, as by package-dir.
+// guessRenamed is like find, for a package around the file that is renamed without package-dir, as by a Dockerfile.
 // No import may use the folder's own name, and the module must itself define the member.
-func (l layout) findRenamed(file, name, member string) *module {
+func (l layout) guessRenamed(file, name, member string) *module {
 	_, rest, _ := strings.Cut(name, ".")
 	defines := func(b *binding) bool { return b.Scope != nil }
 	for folder := range upwards(path.Dir(file)) {

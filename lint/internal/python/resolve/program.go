@@ -22,13 +22,16 @@ type Program struct {
 }
 
 // New resolves the files.
-func New(files []*syntax.File) *Program {
+func New(files []*syntax.File, renames ...Rename) *Program {
 	p := &Program{scopes: map[*syntax.Node]*Scope{}, methods: folderIndex[*Scope]{}, appState: variables{}}
 	d := declarer{Program: p}
 	for _, file := range files {
 		d.module(file)
 	}
 	p.layout = newLayout(p.Scopes, d.imports)
+	for _, r := range renames {
+		p.layout.install(r)
+	}
 	for _, statement := range d.imports {
 		p.linkImport(statement)
 	}
