@@ -134,5 +134,8 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 	}
 	defer g.close()
 	out, _, err := g.judge(ctx, g.scope)
+	if o.All {
+		out.Notes = append(out.Notes, pythonRemedies(out.Findings)...)
+	}
 	return out, withHints(err)
 }

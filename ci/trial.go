@@ -85,6 +85,7 @@ func (t Trial) Lines() []string {
 		f := t.Report.Findings[i]
 		lines = append(lines, fmt.Sprintf("%s: warning: %s", f.Position, f.Message), "  "+f.Remedy+"; then run evctl check --baseline write")
 	}
+	lines = append(lines, pythonRemedies(t.Report.Findings)...)
 	if t.Commits > 0 && t.Subjects > 0 {
 		last := fmt.Sprintf("of the last %s, the check would have stopped %d", text.Count(t.Commits, "schema commit", "schema commits"), t.Stopped)
 		if t.Stopped > 0 {

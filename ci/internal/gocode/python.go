@@ -4,9 +4,11 @@ import (
 	"context"
 	"io/fs"
 	"path"
+	"reflect"
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
@@ -59,12 +61,16 @@ func (c *pythonCode) whySkipped(context.Context) string {
 	return ""
 }
 
-func (c *pythonCode) read(ctx context.Context) (*analysis, error) {
-	files := c.Change.Unmerged()
-	if !c.Change.Staged {
-		files = git.WithoutIgnored(ctx, c.Policy.Config.Root, files)
+// pythonFiles returns the files of the index, or those of the work tree that git does not ignore.
+func pythonFiles(ctx context.Context, in *check.Input) fs.FS {
+	if in.Change.Staged {
+		return in.Change.Unmerged()
 	}
-	a, result, err := analysePython(ctx, c.Policy.Config, files)
+	return git.WithoutIgnored(ctx, in.Policy.Config.Root, in.Change.Unmerged())
+}
+
+func (c *pythonCode) read(ctx context.Context) (*analysis, error) {
+	a, result, err := analysePython(ctx, c.Policy.Config, pythonFiles(ctx, c.Input))
 	sources := slices.Concat(result.Analysed, result.Unanalysed)
 	if err != nil || len(sources) == 0 {
 		return nil, err
@@ -111,6 +117,36 @@ func (c *pythonCode) narrow(ctx context.Context, a *analysis) error {
 	base, _, err := analysePython(ctx, c.Policy.Config, c.Change.Ancestor.Files)
 	a.findings = append(a.findings, notOnBase(far, base.findings)...)
 	return err
+}
+
+// RevealedInPython returns the fingerprints of the findings that need the change's sinks, or a file
+// that the baseline lists as not analysed. It repeats the analysis without both.
+func RevealedInPython(ctx context.Context, out *check.Result, known *baseline.File) (map[string]bool, error) {
+	unread := map[string]bool{}
+	for _, e := range known.Entries {
+		wholeFile := evctl.Finding{Rule: lintrules.NotAnalysed.ID, Subject: e.Subject} // a smaller gap has a key
+		if e.ID == wholeFile.ID() {
+			unread[e.Subject] = true
+		}
+	}
+	policy, found := out.Input.Policy, out.Code.Python.Findings
+	if len(found) == 0 || len(unread) == 0 && reflect.DeepEqual(policy.Config.Lint.Sinks, policy.Approval.Lint.Sinks) {
+		return nil, nil
+	}
+	former := *policy.Config
+	former.Lint.Sinks = policy.Approval.Lint.Sinks
+	a := &analysis{config: &former}
+	o := a.options(".")
+	o.Python = pythonFiles(ctx, out.Input)
+	o.Skips = func(file string) bool { return unread[file] || unread["python3"] } // the subject of a missing interpreter
+	result, err := lint.Run(ctx, o)
+	a.findings, a.directives = result.Findings, result.Directives
+	a.checkExceptions(policy.Exceptions)
+	revealed := map[string]bool{}
+	for _, f := range notOnBase(found, a.findings) {
+		revealed[f.ID()] = true
+	}
+	return revealed, err
 }
 
 func analysePython(ctx context.Context, cfg *config.Config, files fs.FS) (*analysis, lint.Result, error) {

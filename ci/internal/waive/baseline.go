@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/report"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/atomicfile"
@@ -56,10 +57,13 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 	}
 	var recordable []evctl.Finding // nil unless the baseline may grow
 	mayAddEntries := w.WriteBaseline || before != nil && before != now
-	closesGap := w.closesGap(cmp.Or(before, now))
-	maySwitchOn := w.Policy.ConfigChanged || closesGap || before == nil // after init, git may not track the configuration yet
-	if mayAddEntries && maySwitchOn {
-		if recordable, err = w.recordable(ctx, eligible, closesGap); err != nil {
+	if mayAddEntries {
+		revealed, err := gocode.RevealedInPython(ctx, w.out, cmp.Or(before, now, &baseline.File{}))
+		maySwitchOn := w.Policy.ConfigChanged || len(revealed) > 0 || before == nil // after init, git may not track the configuration yet
+		if err == nil && maySwitchOn {
+			recordable, err = w.recordable(ctx, eligible, revealed)
+		}
+		if err != nil {
 			return err
 		}
 	}

@@ -3,12 +3,10 @@ package waive
 import (
 	"context"
 	"path"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/lint/jvm"
@@ -17,8 +15,8 @@ import (
 
 // recordable returns the findings that an existing baseline may gain: those of the base branch's
 // files, from an analysis that the change switches on. The others are zero values.
-func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, closesGap bool) ([]evctl.Finding, error) {
-	isSwitchedOn := func(f evctl.Finding) bool { return w.isSwitchedOn(f, closesGap) }
+func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, revealed map[string]bool) ([]evctl.Finding, error) {
+	isSwitchedOn := func(f evctl.Finding) bool { return w.isSwitchedOn(f, revealed) }
 	onBase, err := w.onBaseBranch(ctx, finding.Filter(found, isSwitchedOn))
 	if err != nil {
 		return nil, err
@@ -32,19 +30,8 @@ func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, closesGa
 	return recordable, nil
 }
 
-// closesGap reports whether the check has read Python code that a baseline lists as not analysed,
-// as when the baseline was written with an older interpreter.
-func (w *Waiver) closesGap(known *baseline.File) bool {
-	python := w.out.Code.Python
-	return known != nil && python.Files != nil && slices.ContainsFunc(known.Entries, func(e baseline.Entry) bool {
-		remains := func(f evctl.Finding) bool { return f.Rule == e.Rule && f.Subject == e.Subject }
-		isPython := change.IsPython(e.Subject) || e.Subject == "python3" // a file, or the missing interpreter
-		return e.Rule == lintrules.NotAnalysed.ID && isPython && !slices.ContainsFunc(python.Findings, remains)
-	})
-}
-
 // isSwitchedOn reports whether the base branch lacks the analysis that gives a finding.
-func (w *Waiver) isSwitchedOn(f evctl.Finding, closesGap bool) bool {
+func (w *Waiver) isSwitchedOn(f evctl.Finding, revealed map[string]bool) bool {
 	base, head, file := w.Policy.Approval, w.Policy.Config, f.Position.File
 	isAboutCode := finding.Family(f) == "lint" || finding.Family(f) == "rfc"
 	switch {
@@ -55,7 +42,7 @@ func (w *Waiver) isSwitchedOn(f evctl.Finding, closesGap bool) bool {
 	case isAboutCode && path.Ext(file) == ".go":
 		return !slices.Equal(base.Lint.Packages, head.Lint.Packages) && !w.mayMatch(base.Lint.Packages, file)
 	case isAboutCode && change.IsPython(file):
-		return head.Lint.Python.Enabled && (!base.Lint.Python.Enabled || closesGap || !reflect.DeepEqual(base.Lint.Sinks, head.Lint.Sinks))
+		return head.Lint.Python.Enabled && (!base.Lint.Python.Enabled || revealed[f.ID()] || revealed[f.Repeats])
 	case !isAboutCode || !jvm.IsSource(file) || !head.Lint.JVM.Enabled:
 		return false
 	case !base.Lint.JVM.Enabled || base.Lint.JVM.Excludes(file):
