@@ -54,7 +54,9 @@ func (c *pythonCode) isPresent() bool {
 }
 
 func (c *pythonCode) whySkipped(context.Context) string {
-	isInput := func(file string) bool { return change.IsPython(file) || path.Base(file) == "pyproject.toml" }
+	isInput := func(file string) bool {
+		return change.IsPython(file) || slices.Contains([]string{"pyproject.toml", "setup.cfg"}, path.Base(file))
+	}
 	if c.isNarrowed() && !c.Change.Touches(isInput) {
 		return "no Python code changed"
 	}
