@@ -63,7 +63,7 @@ print_left_out() {
 		== left out
 		- four in five of the gate's scenarios, most scripts of the command, and tests of size
 		- the library on PostgreSQL, the servers, the probe, archive and replay
-		- remote registries, lint for Java and Kotlin, and most internal packages' own tests
+		- remote registries, lint for Java, Kotlin and Python, and most internal packages' own tests
 		- the tests of earlier releases, guides and packages, and those beside other programs
 		To run everything: make test-all
 	END
