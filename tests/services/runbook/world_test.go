@@ -3,7 +3,6 @@ package runbook
 import (
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad/idempotency"
 )
@@ -91,10 +91,8 @@ func (w *world) sql(statements string) string {
 // start runs a command that ends in "&" on a port of its own, and makes it the SERVICE.
 func (w *world) start(script string) (stop func()) {
 	w.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	check(w.T, err)
-	w.env["LISTEN"], w.env["SERVICE"] = listener.Addr().String(), "http://"+listener.Addr().String()
-	check(w.T, listener.Close())
+	addr := loopback.Addr(w.T)
+	w.env["LISTEN"], w.env["SERVICE"] = addr, "http://"+addr
 	lines := strings.Split(script, "\n")
 	cmd := w.shell("exec " + strings.TrimSuffix(lines[len(lines)-1], "&"))
 	cmd.Stderr = w.Output()
