@@ -145,3 +145,13 @@ func recordVersions(t *testing.T) {
 	dump(t, url, filepath.Join(dir, "versions.sql"))
 	check(t, pack("versions.txtar", dir, "The tables of the library, with the unfinished operations of versions_test.go."))
 }
+
+func recordStepLists(t *testing.T) {
+	dir := t.TempDir()
+	t.Run("shipment", func(t *testing.T) { // the list is written when the subtest ends
+		if faults := testShipment(t, dir, "book"); len(faults) > 0 {
+			t.Fatal(faults)
+		}
+	})
+	check(t, pack("steplists.txtar", dir, "The steps that idempotencytest recorded for the handler of steplists_test.go."))
+}

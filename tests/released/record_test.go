@@ -33,7 +33,7 @@ import (
 var release = flag.String("release", "", "the name of the release that this checkout is")
 
 // TestRecord writes the folder of a release with the binary and the library of this checkout.
-// It needs PostgreSQL with pg_dump, and javac. At the commit of a release, run:
+// It needs PostgreSQL with pg_dump, javac and python3. At the commit of a release, run:
 //
 //	go -C tests test -tags record -run TestRecord ./released -release NAME
 //
@@ -49,7 +49,7 @@ func TestRecord(t *testing.T) {
 	for name, record := range map[string]func(*testing.T){
 		"commands": recordCommands, "rules": recordRules, "repository": recordRepository,
 		"registry": recordRegistry, "tables": recordTables, "examples": recordExamples, "archive": recordArchive,
-		"steps": recordSteps, "versions": recordVersions, "producer": recordProducer,
+		"steps": recordSteps, "versions": recordVersions, "producer": recordProducer, "steplists": recordStepLists,
 	} {
 		t.Run(name, record)
 	}

@@ -8,6 +8,7 @@
 //	tables.txtar             the library's tables, with a row in each state
 //	steps.txtar              the library's tables, with unfinished operations of named steps
 //	versions.txtar           the library's tables, with unfinished operations of a handler with versions
+//	steplists.txtar          the steps of a handler, as idempotencytest recorded them
 //	producer.txtar           a producer's bundle, and the answers of evctl serve --stdio
 //	programs/                a producer for each of the packages for Python, Node.js and Java, and their common output
 //	archive.txtar            the archive of a topic, and the checkpoints of a replay
