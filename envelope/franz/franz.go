@@ -47,8 +47,11 @@ func (h *Hook) OnProduceRecordBuffered(r *kgo.Record) {
 		return
 	}
 	if err := Validate(h.Validator, envelope.Writer(), r); err != nil {
-		r.Context = &refusal{r.Context, r.Topic, err}
-		r.Topic = ""
+		// The copy lacks the topic. The copy also lacks kgo's private mark that lets the next
+		// Produce replace the context, which holds the topic until then.
+		*r = kgo.Record{Context: &refusal{r.Context, r.Topic, err}, Key: r.Key, Value: r.Value, Headers: r.Headers,
+			Timestamp: r.Timestamp, Partition: r.Partition, Attrs: r.Attrs, ProducerEpoch: r.ProducerEpoch,
+			ProducerID: r.ProducerID, LeaderEpoch: r.LeaderEpoch, Offset: r.Offset}
 	}
 }
 

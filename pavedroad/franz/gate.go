@@ -52,6 +52,7 @@ func (t *ticket) admit(batch batchKey) bool {
 
 // A gatedPartitioner partitions by key, and fails the records that their gate refuses.
 // Only a partitioner hears of a new batch before the record is in that batch.
+// TestClientCallsThatTheGateReliesOn fails if a new franz-go calls the partitioner differently.
 type gatedPartitioner struct{ kgo.TopicPartitioner }
 
 func (gatedPartitioner) ForTopic(topic string) kgo.TopicPartitioner {

@@ -89,7 +89,7 @@ func (c orderedCall) round(ctx context.Context, indexes []int) {
 		if (tickets[n].refused || isOfRecord(c.results[i])) && len(sent) > 1 {
 			suspects = append(suspects, i)
 		} else if c.results[i] != nil {
-			c.results[i] = resultOf(ctx, c.results[i])
+			c.results[i] = resultOf(ctx, c.messages[i].Topic, c.results[i])
 			c.stopped[sequenceOf(c.messages[i])] = true
 		}
 	}

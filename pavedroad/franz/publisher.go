@@ -136,7 +136,7 @@ func produce(ctx context.Context, client *kgo.Client, messages []outbox.Message,
 		if isOfRecord(result.Err) && len(indexes) > 1 {
 			suspects = append(suspects, i)
 		} else {
-			results[i] = resultOf(ctx, result.Err)
+			results[i] = resultOf(ctx, messages[i].Topic, result.Err)
 		}
 	}
 	for half := range halves(suspects) {
@@ -151,11 +151,16 @@ func isOfRecord(err error) bool {
 	return isAny(err, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.InvalidRecord)
 }
 
-func resultOf(ctx context.Context, err error) error {
+// maxTopic is the length of the longest topic name. The client refuses a longer name without an error code.
+const maxTopic = 249
+
+func resultOf(ctx context.Context, topic string, err error) error {
 	switch {
-	case isOfRecord(err) || isAny(err, kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.TopicAuthorizationFailed):
+	case err == nil:
+		return nil
+	case isOfRecord(err) || len(topic) > maxTopic || isAny(err, kerr.UnknownTopicOrPartition, kerr.InvalidTopicException, kerr.TopicAuthorizationFailed):
 		return fmt.Errorf("%w: %w", outbox.ErrRejected, err)
-	case err != nil && ctx.Err() != nil:
+	case ctx.Err() != nil:
 		return fmt.Errorf("no acknowledgement from Kafka: %w", ctx.Err())
 	}
 	return err

@@ -30,6 +30,9 @@ func workspace(t *testing.T, dir string) (services []string) {
 	run(t, dir, "go", "work", "edit", "-replace", "github.com/evctl/evctl="+root)
 	sums := slices.Concat(must(os.ReadFile(filepath.Join(dir, "go.sum"))), must(os.ReadFile(filepath.Join(root, "go.sum"))))
 	check(t, os.WriteFile(filepath.Join(dir, "go.work.sum"), sums, 0o644))
+	for _, service := range services { // evctl downloads nothing, and the release names older versions than this checkout
+		run(t, service, "go", "list", "-deps", "./...")
+	}
 	return services
 }
 

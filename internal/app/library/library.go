@@ -40,7 +40,7 @@ func (d Database) SQL(ctx context.Context, names []string) (string, error) {
 }
 
 func (d Database) open(ctx context.Context) (*pgxpool.Pool, error) {
-	config, err := pgxpool.ParseConfig(d.URL)
+	config, err := pgxpool.ParseConfig(password.EscapeAt(d.URL))
 	if err != nil || password.Misread(d.URL) { // its text may hold the password
 		return nil, usage.Wrap(errors.New("--database is not the URL of a PostgreSQL database"), "--database postgres://USER@HOST:5432/DATABASE")
 	}

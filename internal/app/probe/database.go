@@ -21,7 +21,7 @@ func (d *database) configure(optional bool) (err error) {
 	case address == "":
 		return errors.New("counting by SQL needs a connection string in " + DatabaseEnv)
 	}
-	if d.config, err = pgx.ParseConfig(address); err != nil || password.Misread(address) {
+	if d.config, err = pgx.ParseConfig(password.EscapeAt(address)); err != nil || password.Misread(address) {
 		return errors.New(DatabaseEnv + " is not a PostgreSQL connection string") // the parser's error may quote the password
 	}
 	// The extended protocol takes a single statement, so a query cannot leave its read-only transaction.

@@ -14,9 +14,9 @@ import (
 )
 
 // grammar is part of each cache key. Change it with the version of the parser.
-const grammar = "go-pgquery 155ebad2880e"
+const grammar = "go-pgquery 4301e51f8dbf"
 
-// maxDepth bounds a syntax tree. The parser overruns its stack at about 600, and may then never return.
+// maxDepth bounds a syntax tree. A parser that overruns its stack may never return.
 const (
 	maxDepth = 250
 	tooDeep  = "the statement is too deeply nested for the parser"

@@ -54,6 +54,21 @@ func Misread(address string) bool {
 	return In(address) && (end >= 0 && strings.Contains(rest[end:], "@") || strings.Contains(key, "@"))
 }
 
+// EscapeAt percent-encodes each @ of a PostgreSQL URL, except the last one before the host. pgx ends the
+// password at the first @, and would look up and print the rest as a host name. Any other text stays as it is.
+func EscapeAt(address string) string {
+	scheme, rest, isURL := strings.Cut(address, "://")
+	if !isURL || scheme != "postgres" && scheme != "postgresql" {
+		return address
+	}
+	escape := strings.NewReplacer("@", "%40").Replace
+	end := strings.LastIndexByte(rest[:strings.IndexAny(rest+"/", "/?")], '@')
+	if end < 0 {
+		return escape(address)
+	}
+	return scheme + "://" + escape(rest[:end]) + "@" + escape(rest[end+1:])
+}
+
 // Hide masks in a message the passwords of those inputs that are URLs, also where the
 // message quotes an input or has cleaned it as a path.
 func Hide(message string, inputs []string) string {

@@ -26,6 +26,19 @@ func TestMisread(t *testing.T) {
 	}
 }
 
+func TestEscapeAt(t *testing.T) {
+	for address, want := range map[string]string{
+		"postgres://ci:pass@host/db":     "postgres://ci:pass@host/db",
+		"postgresql://ci@corp:p@ss@host": "postgresql://ci%40corp:p%40ss@host",
+		"postgres://host?password=p@ss":  "postgres://host?password=p%40ss",
+		"user=ci@corp password=a://p@ss": "user=ci@corp password=a://p@ss",
+	} {
+		if got := EscapeAt(address); got != want {
+			t.Errorf("EscapeAt(%s) is %s, want %s", address, got, want)
+		}
+	}
+}
+
 func FuzzHide(f *testing.F) {
 	for _, middle := range []string{"", "#", "//", " ", "@", `"`, "%z", ":/", "\n"} {
 		f.Add(middle)

@@ -90,7 +90,7 @@ func DatabaseDown(err error) bool {
 // Disconnected reports whether a connection failed, be it to the database or to another system.
 func Disconnected(err error) bool {
 	return errors.As(err, new(*net.OpError)) || errors.As(err, new(*pgconn.ConnectError)) || pgconn.SafeToRetry(err) ||
-		slices.ContainsFunc([]error{io.EOF, io.ErrUnexpectedEOF, sqldriver.ErrBadConn}, func(cause error) bool { return errors.Is(err, cause) })
+		slices.ContainsFunc([]error{io.EOF, io.ErrUnexpectedEOF, sqldriver.ErrBadConn, pgconn.ErrConnClosed}, func(cause error) bool { return errors.Is(err, cause) })
 }
 
 // Usable returns the SQL condition that some tables exist, and that the role may read and write them.

@@ -85,6 +85,8 @@ func examples() []example {
 		{"JSON", Source{evctl.JSON, "{\"type\": \"object\",\r\n \"properties\": {\"id\": {\"$ref\": \"schema.json#/$defs/id\"}}}", to("schema.json")},
 			`{"type":"object","properties":{"id":{"$ref":"schema.json#/$defs/id"}}}`,
 			`{"properties":{"id":{"$ref":"schema.json#/$defs/id"}},"type":"object"}`},
+		{"Protobuf float", Source{evctl.Protobuf, `syntax="proto2"; message M { optional double d = 1 [default = 1.5]; }`, nil},
+			"syntax = \"proto2\";\nmessage M {\n  optional double d = 1 [default = 1.500000];\n}\n", ""},
 		{"Protobuf", Source{evctl.Protobuf, `syntax="proto3"; package b; import "money.proto"; import "confluent/meta.proto"; // comment
 			message Z { message First {} map<string, .a.Money> m = 3; message Last {} oneof o { string y = 4; int32 x = 1; }
 			optional string s = 2 [(confluent.field_meta).tags = "PII"]; } message A {}`, to("money.proto")},

@@ -61,7 +61,7 @@ SELECT set_config('idle_in_transaction_session_timeout', '10s', true), set_confi
 	CASE current_setting('synchronous_commit') WHEN 'off' THEN 'on' ELSE current_setting('synchronous_commit') END, true)`
 
 func connectPostgres(location string) (*Store, error) {
-	config, err := pgx.ParseConfig(location)
+	config, err := pgx.ParseConfig(password.EscapeAt(location))
 	if err != nil || password.Misread(location) { // its text may hold the password
 		return nil, errors.New("the store's URL, or a file that it names, cannot be read: write postgres://USER@HOST:PORT/DATABASE, and percent-encode special characters")
 	}

@@ -41,6 +41,7 @@ func TestCommands(t *testing.T) {
 	}
 
 	run(0, "status", `ok +publisher +a relay`)
+	run(0, "status --database "+strings.Replace(url, password, "p@"+password, 1), `ok +publisher`)
 	for _, command := range []string{"status", "fence --epoch 2", "republish --since 1h BROKER", "recover --relay --epoch 2 --yes"} {
 		run(2, command+" --database OTHER", "has no outbox")
 		run(2, command+" --database=", "not named")
