@@ -25,6 +25,9 @@ check: ## formatting, vet, staticcheck, tidy modules, the exported API, fresh ge
 test: ## the four uses and every rule, in about five minutes; needs only Go and git
 	@sh tests/test.sh short
 
+test-rest: ## the tests that make test does not start; with make test SAMPLE=0, that is all tests
+	@$(WITH_POSTGRES) sh tests/test.sh rest
+
 test-all: ## all tests; one that needs a missing program is listed as skipped
 	@$(WITH_POSTGRES) sh tests/test.sh all
 

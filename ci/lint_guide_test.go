@@ -14,7 +14,7 @@ import (
 // The sinks of the guides are valid as written, and each has its documented effect.
 func TestSinksOfTheGuides(t *testing.T) {
 	t.Setenv("GOWORK", "off")
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("EVCTL_CACHE", t.TempDir())
 	example := func(guide, pattern string) string {
 		text, err := os.ReadFile("../docs/reference/" + guide)
 		if err != nil {

@@ -42,7 +42,6 @@ func level%d(tx *sql.Tx) {
 func TestProofsShareOneBudget(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("EVCTL_CACHE", t.TempDir())
 	dir := t.TempDir()
 	write := func(name, text string) {
@@ -116,7 +115,6 @@ func TestProofsShareOneBudget(t *testing.T) {
 func TestFocusGetsTheFactsBelowItsFolders(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("EVCTL_CACHE", t.TempDir())
 	dir := t.TempDir()
 	extractArchive(t, "testdata/transactions.txtar", dir)

@@ -47,7 +47,7 @@ func TestTooLargeDependencyIsUndecided(t *testing.T) {
 func readArchive(t *testing.T, name string) *txtar.Archive {
 	t.Setenv("GOFLAGS", "")
 	t.Setenv("GOWORK", "off")
-	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	t.Setenv("EVCTL_CACHE", t.TempDir())
 	archive, err := txtar.ParseFile(name)
 	if err != nil {
 		t.Fatal(err)

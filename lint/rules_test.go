@@ -26,8 +26,10 @@ import (
 func TestRules(t *testing.T) {
 	t.Setenv("GOFLAGS", "-mod=mod")
 	t.Setenv("GOWORK", "off")
+	t.Setenv("EVCTL_CACHE", t.TempDir()) // the archives share the standard library's entries
 	alone, _ := ruletest.Split(rules.All())
 	ruletest.Run(t, "rules/testdata", alone, func(t *testing.T, files map[string][]byte) []evctl.Finding {
+		t.Parallel()
 		dir := t.TempDir()
 		for name, text := range files {
 			name = filepath.Join(dir, name)
@@ -38,7 +40,7 @@ func TestRules(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		r, err := lint.Run(context.Background(), lint.Options{Root: dir, Confidence: link.Low, NoCache: true})
+		r, err := lint.Run(context.Background(), lint.Options{Root: dir, Confidence: link.Low})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -35,7 +35,7 @@ files() {
 	for module in $modules tests/validation/producers/confluent; do
 		(cd "$module" && go mod tidy -diff >/dev/null) || complain "run go mod tidy in $module"
 	done
-	grep -q '^go 1\.26$' go.mod || complain "go.mod must say go 1.26"
+	grep -qE '^go 1\.26(\.0)?$' go.mod || complain "go.mod must say go 1.26 or go 1.26.0"
 	! grep -q '^toolchain' go.mod || complain "go.mod must not name a toolchain"
 
 	# Generated files are fresh: generate, and see whether anything changed.
@@ -44,7 +44,7 @@ files() {
 	make -s docs >/dev/null
 	[ "$before" = "$(digest)" ] || complain "generated files were stale: run make docs and commit"
 
-	go run ./cmd/evctl check --all --color never || complain "evctl check on this repository"
+	go run ./cmd/evctl check --all --timeout 30m --color never || complain "evctl check on this repository"
 }
 
 case ${1:-all} in

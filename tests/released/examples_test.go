@@ -2,6 +2,7 @@ package released
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -128,7 +129,8 @@ func provenClauses(t *testing.T, dir string) (ids []string) {
 			Verdicts []struct{ Basis string }
 		}
 	}
-	check(t, json.Unmarshal(run(t, dir, "env", "EVCTL_CACHE="+dir+".cache", binary, "rfc", "--fail-on", "never", "-f", "json"), &report))
+	cache := cmp.Or(os.Getenv("EVCTL_CACHE"), dir+".cache") // the services of all releases share the library's entries
+	check(t, json.Unmarshal(run(t, dir, "env", "EVCTL_CACHE="+cache, binary, "rfc", "--fail-on", "never", "-f", "json"), &report))
 	for _, c := range report.Clauses {
 		for _, v := range c.Verdicts {
 			if v.Basis == "proven" {

@@ -86,7 +86,7 @@ func TestShellcheck(t *testing.T) {
 	}
 	scripts = append(scripts, action+"../hook/pre-commit", source+"/packaging/dist.sh", source+"/packaging/npm.sh", source+"/packaging/notes.sh",
 		source+"/packaging/npm-library.sh", source+"/packaging/jar.sh", source+"/tests/validation/clients/peers.sh",
-		source+"/.ci/run", source+"/tests/smoke.sh", source+"/internal/installer/install.sh",
+		source+"/.ci/run", source+"/.ci/install", source+"/.ci/lint", source+"/tests/smoke.sh", source+"/internal/installer/install.sh",
 		source+"/tests/check.sh", source+"/tests/quick.sh", source+"/tests/test.sh", source+"/tests/released/verdicts.sh", source+"/tests/delivery/pictures/draw.sh")
 	if out, err := run(t, ".", nil, need(t, "shellcheck"), scripts...); err != nil {
 		t.Errorf("%v\n%s", err, out)

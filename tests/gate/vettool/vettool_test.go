@@ -111,7 +111,7 @@ func TestVetDoesNotSeeWhoImports(t *testing.T) {
 	}
 	lint := exec.Command(bin, "lint", "./wired/...")
 	lint.Dir = dir
-	lint.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "XDG_CACHE_HOME="+t.TempDir())
+	lint.Env = append(os.Environ(), "GOFLAGS=-mod=mod", "GOWORK=off", "EVCTL_CACHE="+t.TempDir())
 	if out, _ := lint.CombinedOutput(); !bytes.Contains(out, []byte("wired/wired.go:21:16")) {
 		t.Errorf("evctl lint does not see it either:\n%s", out)
 	}
