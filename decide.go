@@ -18,8 +18,10 @@ const (
 
 // A Change is a new version of a subject beside the versions it must get along with.
 type Change struct {
-	Old       []*Schema // ascending; retired ones are passed over
-	New       *Schema
+	Old []*Schema // ascending; retired ones are passed over
+	New *Schema
+	// Mode selects the comparisons. The zero value is NONE: nothing is compared, and every
+	// valid New is compatible. For the default of the command, set [FullAll].
 	Mode      Mode
 	Semantics Semantics
 	// Published says that Old holds versions of a registry, which the caller cannot correct.

@@ -55,14 +55,16 @@ const (
 	SourceLevel Level = "source"
 )
 
-// Mode says which versions must read each other's events.
+// Mode says which versions must read each other's events. The zero value is NONE, which
+// compares nothing.
 type Mode struct {
 	Backward bool // new readers read old events
 	Forward  bool // old readers read new events
 	All      bool // every published version that is not retired, not only the newest
 }
 
-// FullAll is the default mode.
+// FullAll is the strictest mode, and the default of the command and of evctl.yaml.
+// A [Change] has no such default: set its Mode.
 var FullAll = Mode{Backward: true, Forward: true, All: true}
 
 // ParseMode reads NONE, BACKWARD, FORWARD or FULL, with _ALL or its synonym

@@ -55,8 +55,8 @@ func New() *Decider {
 // Decide compares change.New with the versions that its mode names: all that
 // are not retired, or the newest of them. What several versions say alike is
 // one finding whose Breaks lists them, with the words and the witness of the
-// newest. A change without versions or questions is compatible unless New itself
-// is invalid.
+// newest. A change without old versions, or without a Mode, is compared with nothing:
+// the verdict is compatible unless New itself is invalid.
 //
 // The verdict answers the question of reading alone. Findings of severity
 // Error may stand beside a compatible verdict: a probable rename, say, or a

@@ -18,7 +18,8 @@ import (
 
 // decideLoaded compares with the published versions that loaded, and skips the others.
 // Finding out takes a parse of each, so a long history is searched only if the newest
-// version or a finding gives a cause.
+// version or a finding gives a cause. A version with a fault that common libraries accept,
+// such as a duplicate key, counts as loaded.
 func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err error) {
 	c := &r.Change
 	published := make([]*evctl.Schema, len(c.Old))

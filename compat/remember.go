@@ -14,7 +14,7 @@ import (
 // Remember has the Decider keep its answers in the cache: the same question
 // about the same texts is not worked out again, and another one does not compile
 // the published versions of a JSON Schema again. The tool's name must change
-// whenever its answers may. It returns the Decider.
+// whenever its answers may. An undecided verdict is never kept. It returns the Decider.
 func (d *Decider) Remember(cache *diskcache.Cache, tool string) *Decider {
 	d.cache, d.tool = cache, tool
 	d.json.Remember(cache, tool)
