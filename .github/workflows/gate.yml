@@ -61,8 +61,6 @@ jobs:
     env:
       CGO_ENABLED: "0"
     steps:
-      - name: Keep the line endings of scripts and embedded files
-        run: git config --global core.autocrlf false
       - uses: actions/checkout@v7
         with:
           persist-credentials: false

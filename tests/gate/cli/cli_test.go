@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	gojq "github.com/itchyny/gojq/cli"
 	"github.com/rogpeppe/go-internal/testscript"
@@ -60,6 +61,7 @@ func scriptParams() testscript.Params {
 			"call":      call,
 			"escapes":   escapes,
 			"keep":      keep,
+			"day":       setDay,
 			"page":      pageText,
 			"container": container,
 		},
@@ -110,6 +112,16 @@ func keep(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: keep NAME FILE")
 	}
 	ts.Setenv(args[0], strings.TrimSpace(ts.ReadFile(args[1])))
+}
+
+// day NAME OFFSET sets a variable to the date in UTC that is OFFSET days from today.
+func setDay(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: day NAME OFFSET")
+	}
+	offset, err := strconv.Atoi(args[1])
+	ts.Check(err)
+	ts.Setenv(args[0], time.Now().UTC().AddDate(0, 0, offset).Format(time.DateOnly))
 }
 
 // escapes FILE… fails if a file, or stdout or stderr, holds no escape
