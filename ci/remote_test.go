@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/report"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // registryServer is a remote registry with the versions of order.paid-value.
@@ -55,7 +56,7 @@ func newRegistryServer(t *testing.T, mode string, refuses string, versions ...st
 		w.WriteHeader(http.StatusNotFound)
 		answer(w, map[string]any{"error_code": 40402, "message": "Version not found."})
 	})
-	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+	s.Server = loopback.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		s.asked.Add(1)
 		mux.ServeHTTP(w, req)
 	}))

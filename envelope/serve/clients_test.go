@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/envelope/serve"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 func frame(event string) string {
@@ -151,7 +152,7 @@ func TestClientsWaitForASlot(t *testing.T) {
 
 // What clients have sent is answered before the server ends.
 func TestEndingIsGraceful(t *testing.T) {
-	at, end := started(t, "127.0.0.1:0", serve.Options{})
+	at, end := started(t, loopback.Addr(t), serve.Options{})
 	conn, r := dial(t, at)
 	idle, _ := dial(t, at)
 	io.WriteString(conn, event+"\n")

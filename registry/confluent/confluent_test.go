@@ -22,6 +22,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // fake is a registry of answers by "METHOD path" with the path as it was sent,
@@ -37,7 +38,7 @@ type fake struct {
 
 func newFake(t *testing.T, answers map[string]string) *fake {
 	f := &fake{answers: answers}
-	f.Server = httptest.NewServer(f)
+	f.Server = loopback.NewServer(t, f)
 	t.Cleanup(f.Close)
 	return f
 }
@@ -341,8 +342,7 @@ func TestHangingServer(t *testing.T) {
 
 func TestFailOver(t *testing.T) {
 	t.Parallel()
-	down := httptest.NewServer(http.NotFoundHandler())
-	down.Close()
+	down := "http://" + loopback.Addr(t)
 	var busy atomic.Int64
 	second := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		busy.Add(1)
@@ -350,7 +350,7 @@ func TestFailOver(t *testing.T) {
 	}))
 	defer second.Close()
 	third := newFake(t, map[string]string{"GET /subjects": `["a"]`})
-	r := open(t, Config{URLs: []string{down.URL, second.URL, third.URL}})
+	r := open(t, Config{URLs: []string{down, second.URL, third.URL}})
 	for range 2 {
 		if subjects, err := r.Subjects(t.Context()); err != nil || len(subjects) != 1 {
 			t.Errorf("got %v, %v", subjects, err)
@@ -359,7 +359,7 @@ func TestFailOver(t *testing.T) {
 	if busy.Load() != 1 || len(third.asked) != 2 {
 		t.Errorf("the second server was asked %d times, the third %d, want once and twice", busy.Load(), len(third.asked))
 	}
-	_, err := open(t, Config{URLs: []string{down.URL}}).Subjects(t.Context())
+	_, err := open(t, Config{URLs: []string{down}}).Subjects(t.Context())
 	wantError(t, "down", err, "connection refused")
 }
 

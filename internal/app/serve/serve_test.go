@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/internal/app/tlsfiles"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/registry/server"
 )
 
@@ -46,7 +47,7 @@ func TestOnlyLoopbackIsOpenByDefault(t *testing.T) {
 func start(t *testing.T, o Options) (url string, stop func() error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	ready, done := make(chan string, 1), make(chan error, 1)
-	o.Listen, o.Server.Store, o.Stderr, o.Ready = "127.0.0.1:0", t.TempDir(), io.Discard, func(url string) { ready <- url }
+	o.Listen, o.Server.Store, o.Stderr, o.Ready = loopback.Addr(t), t.TempDir(), io.Discard, func(url string) { ready <- url }
 	go func() { done <- Run(ctx, o) }()
 	stop = sync.OnceValue(func() error { cancel(); return <-done })
 	select {

@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // remoteWithIDs serves a registry with two versions of order.paid. Its version 2 has
@@ -28,7 +29,7 @@ func remoteWithIDs(t *testing.T) (*config.Config, *httptest.Server) {
 		"/schemas/ids/6/versions":                                 `[{"subject":"order.paid","version":1}]`,
 		"/schemas/guids/0f1e2d3c-4b5a-6978-8796-a5b4c3d2e1f0/ids": `[{"context":".","id":7}]`,
 	}
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	server := loopback.NewServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		answer, ok := answers[r.URL.Path]
 		if !ok {
 			w.WriteHeader(http.StatusNotFound)

@@ -1,12 +1,16 @@
 // Package loopback reserves TCP addresses for servers that a test must name before they listen,
-// or that it restarts. A port from listening at port 0 will not do: once that listener is closed,
-// the system may give the port to any other socket.
+// or calls after they have stopped. A port from listening at port 0 will not do: once that listener
+// is closed, the system may give the port to any other socket.
 package loopback
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"net/http"
+	"net/http/httptest"
+	"runtime"
+	"syscall"
 	"testing"
 )
 
@@ -26,6 +30,12 @@ func Reserve() (addr string, release func(), err error) {
 }
 
 func reserve(addr string) (release func(), err error) {
+	// A child that is forked now would keep the trial listener open until its exec.
+	// On macOS, package net takes this lock itself, and taking it twice could deadlock.
+	if runtime.GOOS == "linux" {
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	lock, err := net.ListenPacket("udp", addr)
 	if err != nil {
 		return nil, err
@@ -48,4 +58,22 @@ func Addr(t testing.TB) string {
 	}
 	t.Cleanup(release)
 	return addr
+}
+
+// Listen listens at an address that stays reserved until the test ends. The caller closes the listener.
+func Listen(t testing.TB) net.Listener {
+	t.Helper()
+	listener, err := net.Listen("tcp", Addr(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return listener
+}
+
+// NewServer is httptest.NewServer for a test that calls the server after closing it.
+func NewServer(t testing.TB, handler http.Handler) *httptest.Server {
+	t.Helper()
+	server := &httptest.Server{Listener: Listen(t), Config: &http.Server{Handler: handler}}
+	server.Start()
+	return server
 }

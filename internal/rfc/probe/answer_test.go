@@ -2,10 +2,11 @@ package probe
 
 import (
 	"fmt"
-	"net"
 	"net/http"
 	"strings"
 	"testing"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // Frameworks such as Express render a middleware's refusal as an HTML page.
@@ -44,12 +45,7 @@ func TestAMissingCredentialIsNamed(t *testing.T) {
 }
 
 func TestADeclineThatBecomesA503IsNotCalledThrottling(t *testing.T) {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	vendor, next := listener.Addr().String(), replaying()
-	listener.Close()
+	vendor, next := loopback.Addr(t), replaying()
 	config := quick(serve(t, func(w http.ResponseWriter, r *http.Request) {
 		response, err := http.Post("http://"+vendor, "", nil)
 		if err != nil {

@@ -2,21 +2,17 @@ package probe
 
 import (
 	"fmt"
-	"net"
 	"net/http"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 func TestAnUnmarked503IsStoredOnlyIfNewKeysWork(t *testing.T) {
 	for outage, want := range map[bool]Outcome{false: Fail, true: Inconclusive} {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		vendor := listener.Addr().String()
-		listener.Close()
+		vendor := loopback.Addr(t)
 		var mu sync.Mutex
 		statuses, down := map[string]int{}, false
 		config := quick(serve(t, func(w http.ResponseWriter, r *http.Request) {

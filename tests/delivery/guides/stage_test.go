@@ -3,7 +3,6 @@ package guides
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // A stage is the terminal of a guide's reader.
@@ -51,10 +52,7 @@ func gitEnvironment(day time.Time) []string {
 // those of the block before. The year in an exception's id becomes the current one, and
 // the registry server's port a free one. What needs the network gets a local stand-in.
 func (s *stage) play(p page) {
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	check(s.T, err)
-	check(s.T, free.Close())
-	local := strings.NewReplacer("EX-2026-", fmt.Sprintf("EX-%d-", time.Now().UTC().Year()), "127.0.0.1:8081", free.Addr().String())
+	local := strings.NewReplacer("EX-2026-", fmt.Sprintf("EX-%d-", time.Now().UTC().Year()), "127.0.0.1:8081", loopback.Addr(s.T))
 	for i, b := range p.blocks {
 		s.day, b.text = firstDay().AddDate(0, 0, i), local.Replace(b.text)
 		switch {

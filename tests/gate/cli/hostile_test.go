@@ -11,6 +11,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/twmb/franz-go/pkg/sr"
 	"github.com/twmb/franz-go/pkg/sr/srfake"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // repeat FILE N BEFORE MIDDLE AFTER writes N times BEFORE, then MIDDLE, then N
@@ -54,6 +56,13 @@ func registry(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: registry html|empty|hang|down|STATUS")
 	}
+	if args[0] == "down" {
+		address, release, err := loopback.Reserve()
+		ts.Check(err)
+		ts.Defer(release)
+		ts.Setenv("REGISTRY", "http://"+address)
+		return
+	}
 	stop := make(chan struct{})
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch args[0] {
@@ -71,9 +80,6 @@ func registry(ts *testscript.TestScript, neg bool, args []string) {
 			http.Error(w, `{"error_code":`+args[0]+`,"message":"no"}`, status)
 		}
 	}))
-	if args[0] == "down" {
-		server.Close()
-	}
 	ts.Defer(func() {
 		close(stop)
 		server.CloseClientConnections()

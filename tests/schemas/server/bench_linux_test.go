@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 )
 
@@ -152,20 +153,17 @@ func peer(b *testing.B, postgres *pgtest.Cluster) *node {
 	if command == "" {
 		return nil
 	}
-	free, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		b.Fatal(err)
-	}
-	free.Close()
+	address := loopback.Addr(b)
+	_, port, _ := net.SplitHostPort(address)
 	database, _ := url.Parse(postgres.Database(b))
 	n := launch(b, func() *exec.Cmd {
 		cmd := exec.Command("sh", "-c", "exec "+command)
 		cmd.Dir = b.TempDir()
-		cmd.Env = append(os.Environ(), fmt.Sprint("PORT=", free.Addr().(*net.TCPAddr).Port), "PGHOST="+database.Hostname(),
+		cmd.Env = append(os.Environ(), "PORT="+port, "PGHOST="+database.Hostname(),
 			"PGPORT="+database.Port(), "PGUSER="+database.User.Username(), "PGDATABASE="+database.Path[1:])
 		return cmd
 	})
-	n.setAddress("http://" + free.Addr().String())
+	n.setAddress("http://" + address)
 	eventually(b, "the peer answers", func() bool {
 		select {
 		case <-n.exited:

@@ -58,7 +58,7 @@ func embedded(t testing.TB) *node { return serve(t, "--data", t.TempDir()) }
 func onPostgreSQL(t testing.TB, url string, nodes int) cluster {
 	c := make(cluster, nodes)
 	for i := range c {
-		c[i] = launch(t, serveCommand("--store", url)) // at the same time, so that migrations race too
+		c[i] = launch(t, serveCommand(t, "--store", url)) // at the same time, so that migrations race too
 	}
 	for _, n := range c {
 		n.awaitAddress()

@@ -7,6 +7,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/devtools/loopback"
 )
 
 // patience bounds every wait. No test passes or fails by a shorter time.
@@ -25,13 +27,15 @@ type node struct {
 	url       string // empty while the process is down
 }
 
-func serveCommand(flags ...string) func() *exec.Cmd {
-	args := append([]string{"registry", "serve", "--listen", "127.0.0.1:0", "--rate-limit", "10000000"}, flags...)
-	return func() *exec.Cmd { return exec.Command(binary, args...) }
+// serveCommand reserves an address for each start, since clients may still call a killed server.
+func serveCommand(t testing.TB, flags ...string) func() *exec.Cmd {
+	return func() *exec.Cmd {
+		return exec.Command(binary, append([]string{"registry", "serve", "--listen", loopback.Addr(t), "--rate-limit", "10000000"}, flags...)...)
+	}
 }
 
 func serve(t testing.TB, flags ...string) *node {
-	n := launch(t, serveCommand(flags...))
+	n := launch(t, serveCommand(t, flags...))
 	n.awaitAddress()
 	return n
 }

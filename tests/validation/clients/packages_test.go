@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sr"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/tests/validation/clients/drivers"
 )
 
@@ -80,7 +81,7 @@ func verdictOf(err error) string {
 
 // checkWithRegistry uses a registry whose id 1 is the Avro schema. In the bundle, that id is the JSON schema.
 func checkWithRegistry(t *testing.T, driver drivers.Driver, bundle string) {
-	registry, stop := startServer(t, t.TempDir(), "registry", "serve", "--listen", "127.0.0.1:0")
+	registry, stop := startServer(t, t.TempDir(), "registry", "serve", "--listen", loopback.Addr(t))
 	client, err := sr.NewClient(sr.URLs(registry))
 	must(t, err)
 	avro := registered[1]

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -23,6 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/evctl/evctl/envelope"
+	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/internal/devtools/pgtest"
 	"github.com/evctl/evctl/pavedroad"
 	"github.com/evctl/evctl/pavedroad/franz"
@@ -259,7 +261,7 @@ func TestRelay(t *testing.T) {
 	})
 
 	t.Run("a broker that is down rejects nothing", func(t *testing.T) {
-		s := newSystem(t, server)
+		s := newSystem(t, server, kfake.ListenFn(func(_, _ string) (net.Listener, error) { return loopback.Listen(t), nil }))
 		p, messages := s.publisher(), []outbox.Message{{Topic: topic, Key: "1"}}
 		must(t, p.Publish(t.Context(), messages)[0])
 		s.cluster.Close()
