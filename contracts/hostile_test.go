@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl/contracts"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 // Files as large as they may be, made to multiply, are judged in a time that
@@ -27,12 +28,12 @@ func TestHostileSizes(t *testing.T) {
 		"a/mesh.yaml":     file("kind: VirtualService\nmetadata: {name: m}\nspec:\n  http:\n" + many(4_000, "  - {route: [{destination: {host: bank}}]} # %d\n")),
 		"b/contract.yaml": contract("b", "  clients:\n"+many(1001, "  - {name: c%d}\n")),
 	}
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	result, err := contracts.Check(t.Context(), fsys, contracts.Options{Globs: []string{"*/contract.yaml"}, Now: today})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if took := time.Since(start); took > 30*time.Second {
+	if took := elapsed(); took > 30*time.Second {
 		t.Errorf("took %v", took)
 	}
 	if len(result.Services) != 1 || len(result.Services[0].Faults) != 0 || len(result.Findings()) < 5_000 {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 func compare(t *testing.T, old, new string, dirs ...evctl.Direction) evctl.Judgement {
@@ -136,12 +137,12 @@ func TestComparisonIsBounded(t *testing.T) {
 		"a scale of 2^31":              {huge("1"), huge("2147483647"), evctl.Incompatible},
 		"2000 reasons":                 {fields(2000, `"int"`), fields(2000, `"string"`), evctl.Incompatible},
 	} {
-		start := time.Now()
+		elapsed := stopwatch.Start()
 		j := compare(t, test.old, test.new, evctl.Backward)
 		if j.Verdict != test.want || len(j.Findings) > 2*maxFindings+1 {
 			t.Errorf("%s: %s with %d findings, want %s", name, j.Verdict, len(j.Findings), test.want)
 		}
-		if d := time.Since(start); d > 30*time.Second {
+		if d := elapsed(); d > 30*time.Second {
 			t.Errorf("%s took %s", name, d)
 		}
 	}

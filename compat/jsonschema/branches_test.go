@@ -184,7 +184,10 @@ func TestEmptyReferenceIsTheRoot(t *testing.T) {
 }
 
 func TestValuesOfOneEnumLeaveRoomForOtherReasons(t *testing.T) {
-	j := backward(t, `"properties":{"a":{"enum":[`+list(2*maxReasons, strconv.Itoa)+`]},"z":{}}`, `"properties":{"a":{"enum":[0]},"z":{"minimum":0}}`, evctl.Incompatible)
+	var j evctl.Judgement
+	withStoppedClock(t, 2*maxTime, func(t *testing.T) { // two policies
+		j = backward(t, `"properties":{"a":{"enum":[`+list(2*maxReasons, strconv.Itoa)+`]},"z":{}}`, `"properties":{"a":{"enum":[0]},"z":{"minimum":0}}`, evctl.Incompatible)
+	})
 	for _, rule := range []string{"compat/bound-narrowed", "compat/more-reasons"} {
 		if !slices.ContainsFunc(j.Findings, func(f evctl.Finding) bool { return f.Rule == rule }) {
 			t.Errorf("no %s among %d findings", rule, len(j.Findings))

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 // TestContextEndsWideComparisons holds the engine to its context where a schema
@@ -22,12 +23,12 @@ func TestContextEndsWideComparisons(t *testing.T) {
 	new := strings.Replace(old, `"string"`, `"integer"`, 1)
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	_, err := New().Compare(ctx, schemaOf(old), schemaOf(new), both, evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict})
 	if err != nil && !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got %v, want a deadline that is over", err)
 	}
-	if d := time.Since(start); d > 30*time.Second {
+	if d := elapsed(); d > 30*time.Second {
 		t.Errorf("took %v, want an end with the context", d)
 	}
 }

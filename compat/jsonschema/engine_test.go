@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 var both = []evctl.Direction{evctl.Backward, evctl.Forward}
@@ -116,10 +117,10 @@ func TestHostileSchemas(t *testing.T) {
 		"many items":                 `{"type":"array","minItems":100000,"uniqueItems":true,"items":{"type":"integer"}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			start := time.Now()
+			elapsed := stopwatch.Start()
 			compare(t, schemaOf(s), schemaOf(`{"type":"object","minProperties":1}`), evctl.Semantics{})
 			compare(t, schemaOf(`{"type":"array"}`), schemaOf(s), evctl.Semantics{Policy: evctl.Strict})
-			if d := time.Since(start); d > 20*time.Second {
+			if d := elapsed(); d > 20*time.Second {
 				t.Errorf("took %v", d)
 			}
 		})

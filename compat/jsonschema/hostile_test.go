@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 // list joins what f writes for each number below n.
@@ -22,8 +23,7 @@ func list(n int, f func(i int) string) string {
 
 // TestBudget asks about pairs that are made to be hard. Each must be answered
 // within the engine's own time, without anybody cancelling, and in bounded
-// memory; what is not decided names the limit. The load of the machine may
-// stretch what does not look at the clock.
+// memory; what is not decided names the limit.
 func TestBudget(t *testing.T) {
 	wide := func(of string) string {
 		return `{"type":"object","properties":{` + list(4_000, func(i int) string { return fmt.Sprintf(`"p%d":{"type":"%s"}`, i, of) }) + `}}`
@@ -87,13 +87,13 @@ func budget(t *testing.T, pair [2]string, sem evctl.Semantics) {
 	const megabytes = 6_000 // allocated in all, not held
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	j, err := New().Compare(context.Background(), schemaOf(pair[0]), schemaOf(pair[1]), both, sem)
 	if err != nil {
 		t.Fatal(err)
 	}
 	runtime.ReadMemStats(&after)
-	if d := time.Since(start); d > 2*maxTime {
+	if d := elapsed(); d > 2*maxTime {
 		t.Errorf("took %v, want %v at most", d, maxTime)
 	}
 	if got := (after.TotalAlloc - before.TotalAlloc) >> 20; got > megabytes {
@@ -107,7 +107,7 @@ func budget(t *testing.T, pair [2]string, sem evctl.Semantics) {
 			t.Errorf("an undecided answer that says neither why nor what to do: %+v", f)
 		}
 	}
-	t.Logf("%s in %v", j.Verdict, time.Since(start).Round(time.Millisecond))
+	t.Logf("%s in %v", j.Verdict, elapsed().Round(time.Millisecond))
 }
 
 // TestBudgetNamesTheChoice wants a search that runs out of steps to say where
@@ -123,12 +123,14 @@ func TestBudgetNamesTheChoice(t *testing.T) {
 		}
 		return `{"type":"object","allOf":[` + strings.Join(all, ",") + `]}`
 	}
-	j, err := New().Compare(context.Background(), schemaOf(pigeons(11, 10)), schemaOf(`{"type":"string"}`),
-		[]evctl.Direction{evctl.Backward}, evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(j.Findings) != 1 || j.Verdict != evctl.Undecided || !strings.HasPrefix(j.Findings[0].Key, "budget") || j.Findings[0].Path == "" {
-		t.Errorf("got %v %+v, want a budget and a path", j.Verdict, j.Findings)
-	}
+	withStoppedClock(t, time.Minute, func(t *testing.T) {
+		j, err := New().Compare(context.Background(), schemaOf(pigeons(11, 10)), schemaOf(`{"type":"string"}`),
+			[]evctl.Direction{evctl.Backward}, evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(j.Findings) != 1 || j.Verdict != evctl.Undecided || !strings.HasPrefix(j.Findings[0].Key, "budget") || j.Findings[0].Path == "" {
+			t.Errorf("got %v %+v, want a budget and a path", j.Verdict, j.Findings)
+		}
+	})
 }

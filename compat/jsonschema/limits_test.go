@@ -1,31 +1,44 @@
 package jsonschema
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
-// within compares two texts, and looks for renames, within the limit.
-func within(t *testing.T, limit time.Duration, old, new string, sem evctl.Semantics) evctl.Judgement {
+// withStoppedClock runs a test whose verdict the load of the machine must not change. The engine's
+// deadline never comes, so limit bounds the work instead. The schemas must have no pattern that
+// needs backtracking: package regexp2 has one clock for the whole process.
+func withStoppedClock(t *testing.T, limit time.Duration, test func(*testing.T)) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	e, start := New(), time.Now()
-	j, err := e.Compare(ctx, schemaOf(old), schemaOf(new), both, sem)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := e.Renames(ctx, schemaOf(old), schemaOf(new)); err != nil {
-		t.Fatal(err)
-	}
-	if d := time.Since(start); d > limit {
+	elapsed := stopwatch.Start()
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(2 * workerIdleTime) // the workers must end first
+		test(t)
+	})
+	if d := elapsed(); d > limit {
 		t.Errorf("took %v, want %v at most", d, limit)
 	}
+}
+
+// withinBudget compares two texts, and looks for renames, within the engine's time.
+func withinBudget(t *testing.T, old, new string, sem evctl.Semantics) (j evctl.Judgement) {
+	t.Helper()
+	withStoppedClock(t, maxTime, func(t *testing.T) {
+		e := New()
+		var err error
+		if j, err = e.Compare(t.Context(), schemaOf(old), schemaOf(new), both, sem); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := e.Renames(t.Context(), schemaOf(old), schemaOf(new)); err != nil {
+			t.Fatal(err)
+		}
+	})
 	return j
 }
 
@@ -54,7 +67,7 @@ func TestPathsThatDouble(t *testing.T) {
 				if name == "in place" {
 					old = `{"type":"integer"}`
 				}
-				j := within(t, 20*time.Second, old, chain(60, form), evctl.Semantics{Draft: "2020-12", Policy: policy})
+				j := withinBudget(t, old, chain(60, form), evctl.Semantics{Draft: "2020-12", Policy: policy})
 				told := false
 				for _, f := range j.Findings {
 					told = told || f.Rule == "compat/field-type-changed" && f.Path == "/$defs/a60/type"
@@ -84,7 +97,7 @@ func TestEvaluatedPathsThatDouble(t *testing.T) {
 			}
 			old := `{"unevaluatedProperties":false,` + text[1:]
 			wider := strings.Replace(old, `"x":{"type":"string"}`, `"x":{"type":"string"},"y":{}`, 1)
-			j := within(t, 20*time.Second, old, wider, evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict})
+			j := withinBudget(t, old, wider, evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict})
 			if j.Verdict != test.want {
 				t.Errorf("got %v %v, want %v", j.Verdict, j.Findings, test.want)
 			}
@@ -103,10 +116,10 @@ func TestWhatIsTooMuchDoesNotCancel(t *testing.T) {
 		return `{"$id":"https://example.com/s","type":"object","anyOf":[` + strings.Join(all, ",") + `],"unevaluatedProperties":false}`
 	}
 	sem := evctl.Semantics{Draft: "2020-12", Policy: evctl.Strict}
-	if j := within(t, 20*time.Second, branches(""), branches(`,"y":{}`), sem); j.Verdict != evctl.Undecided {
+	if j := withinBudget(t, branches(""), branches(`,"y":{}`), sem); j.Verdict != evctl.Undecided {
 		t.Errorf("got %v %v, want undecided", j.Verdict, j.Findings)
 	}
-	if j := within(t, 20*time.Second, branches(""), branches("")+" ", sem); j.Verdict == evctl.Incompatible {
+	if j := withinBudget(t, branches(""), branches("")+" ", sem); j.Verdict == evctl.Incompatible {
 		t.Errorf("a schema does not read itself: %v", j.Findings)
 	}
 }

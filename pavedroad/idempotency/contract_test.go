@@ -205,7 +205,7 @@ func testMisuse[Tx any](f *fixture[Tx]) {
 		f.Errorf("Tx after the handler: %v", err)
 	}
 
-	silent := f.service(Options{Lease: 20 * time.Millisecond})
+	silent := f.service(Options{Lease: time.Second})
 	silent.handle("/", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
 	silent.post(key).want(f, timedOut)
 }

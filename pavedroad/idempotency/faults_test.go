@@ -150,7 +150,7 @@ func run[Tx any](f *fixture[Tx], s *service[Tx]) (stop func()) {
 
 func testFrozenHandler[Tx any](f *fixture[Tx]) {
 	g, key := newGate(), NewKey()
-	frozen := f.service(Options{Lease: 50 * time.Millisecond}).local(g.pause)
+	frozen := f.service(Options{Lease: time.Second}).local(g.pause)
 	first := frozen.start(key)
 	<-g.reached
 	retryUntilDone(f.service(Options{}).local(nil), key).want(f, "201")

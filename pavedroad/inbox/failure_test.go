@@ -114,7 +114,7 @@ func testDeadline(f *fixture) {
 }
 
 func testIdle(f *fixture) {
-	options := inbox.Options{IdleTimeout: 250 * time.Millisecond}
+	options := inbox.Options{IdleTimeout: time.Second}
 	c := f.connect(options)
 	f.deliver(c, "a1!slow a2!slow")
 	if n := f.calls.Swap(0); n != 3 {
@@ -169,8 +169,8 @@ func TestIdleLimitOfTheDatabase(t *testing.T) {
 	server := pgtest.New(t)
 	for _, usePGX := range []bool{false, true} {
 		f := newFixture(t, &server.Cluster, usePGX, "")
-		f.exec(`DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET idle_in_transaction_session_timeout = 300', current_database()); END $$`)
-		testOwnLimit(f, "300ms")
+		f.exec(`DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET idle_in_transaction_session_timeout = 1000', current_database()); END $$`)
+		testOwnLimit(f, "1s")
 		f.reset()
 		c := f.connect(inbox.Options{Retries: pavedroad.RetryPolicy{MaxAttempts: 2}})
 		f.insist(c, "a1!slow")

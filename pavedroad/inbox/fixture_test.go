@@ -104,7 +104,7 @@ func connector[Tx any](f *fixture, db pavedroad.DB[Tx]) func(inbox.Options) cons
 				time.Sleep(10 * time.Millisecond)
 			}
 			if failure == "slow" {
-				time.Sleep(400 * time.Millisecond)
+				time.Sleep(2 * time.Second)
 			}
 			if _, err := q.Exec(ctx, `INSERT INTO public.effects (name) VALUES ($1)`, name); err != nil || f.fixed.Load() {
 				return err

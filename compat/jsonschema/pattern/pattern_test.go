@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 	"github.com/evctl/evctl/internal/text"
 )
 
@@ -169,18 +170,18 @@ func TestShortestKeepsToBudget(t *testing.T) {
 		t.Errorf("got %v with a short budget", answer)
 	}
 	q.Steps = nil
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	Shortest(q)
-	if took := time.Since(start); took > time.Minute {
+	if took := elapsed(); took > time.Minute {
 		t.Errorf("took %v on the default budget", took)
 	}
 }
 
 func TestMatchIsLinear(t *testing.T) {
 	p := compile(t, `^(a+)+(a|a)*(.*.*)*$`)
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	p.Match(strings.Repeat("a", 100_000) + "\n")
-	if took := time.Since(start); took > time.Minute {
+	if took := elapsed(); took > time.Minute {
 		t.Errorf("took %v", took)
 	}
 }
@@ -213,11 +214,11 @@ func TestThreadsAreBounded(t *testing.T) {
 		fmt.Fprintf(&many, "(?:(?=.*%c.{9}x)|y?)", 'A'+i)
 	}
 	p := compile(t, "^"+many.String()+"z.*$")
-	start := time.Now()
+	elapsed := stopwatch.Start()
 	if got, answer := Shortest(Query{All: []*Pattern{p}, MaxLen: -1}); answer == Empty || answer == Found && !p.Match(got) {
 		t.Errorf("got %q, %v", got, answer)
 	}
-	if took := time.Since(start); took > time.Minute {
+	if took := elapsed(); took > time.Minute {
 		t.Errorf("took %v", took)
 	}
 }
@@ -226,13 +227,13 @@ func TestThreadsAreBounded(t *testing.T) {
 func TestLookAheadsAreLinear(t *testing.T) {
 	p := compile(t, "^((?=.*x$)(?!.*y.*y)(?=(?:.(?!z))*$).)*$")
 	perByte := func(size int) time.Duration {
-		text, start := strings.Repeat("a", size)+"x", time.Now()
+		text, elapsed := strings.Repeat("a", size)+"x", stopwatch.Start()
 		for range 100_000 / size {
 			if !p.Match(text) || p.Match(text+"a") {
 				t.Fatal("the verdict is wrong")
 			}
 		}
-		return time.Since(start) / 100_000
+		return elapsed() / 100_000
 	}
 	if short, long := perByte(200), perByte(100_000); long > 100*short { // 500 times if it were quadratic
 		t.Errorf("a byte takes %v in a short text, %v in a long one", short, long)

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 const shop = `openapi: 3.1.0
@@ -145,9 +147,9 @@ func TestParseSharesWork(t *testing.T) {
 		"long reference":   "openapi: 3.0.0\npaths: {/a: {$ref: 'http://a/" + strings.Repeat("x", 100_000) + "'}}\n",
 		"mapping of a ref": "openapi: 3.0.0\npaths: {/a: {get: {parameters: [" + many("{$ref: '#/x'}, ") + "]}}}\nx: {" + many("k%d: 1, ") + "}\n",
 	} {
-		start := time.Now()
+		elapsed := stopwatch.Start()
 		doc, err := Parse("api.yaml", []byte(text))
-		if took := time.Since(start); took > 20*time.Second {
+		if took := elapsed(); took > 20*time.Second {
 			t.Errorf("%s: %v", name, took)
 		}
 		if err == nil {

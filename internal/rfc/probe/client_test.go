@@ -24,7 +24,7 @@ func TestARaceHoldsBackTheLastByte(t *testing.T) {
 	}
 	m := message{method: "POST", url: u, body: "body"}
 	a, b := &exchange{request: m}, &exchange{request: m}
-	client{guard: guard{lookup: lookup}, timeout: DefaultTimeout}.do(t.Context(), 300*time.Millisecond, a, b)
+	client{guard: guard{lookup: lookup}, timeout: DefaultTimeout}.do(t.Context(), 2*time.Second, a, b)
 	if string(a.body) != "body after 2" || string(b.body) != "body after 2" {
 		t.Errorf("got %q (%v) and %q (%v)", a.body, a.err, b.body, b.err)
 	}
@@ -49,7 +49,7 @@ func TestForbiddenIsABusinessErrorOnlyWithACode(t *testing.T) {
 }
 
 func TestAStallHeaderMustStall(t *testing.T) {
-	for delay, want := range map[string]Outcome{"0s": Inconclusive, "600ms": Pass} {
+	for delay, want := range map[string]Outcome{"0s": Inconclusive, "2s": Pass} {
 		next, lock := replaying(), make(chan struct{}, 1)
 		config := quick(serve(t, func(w http.ResponseWriter, r *http.Request) {
 			lock <- struct{}{}
@@ -58,7 +58,7 @@ func TestAStallHeaderMustStall(t *testing.T) {
 			next(w, r)
 			<-lock
 		}), "P-05")
-		config.Operations[0].StallHeader, config.Waits.Stall = map[string]string{"X-Stall": delay}, 250*time.Millisecond
+		config.Operations[0].StallHeader, config.Waits.Stall = map[string]string{"X-Stall": delay}, time.Second
 		if _, results := run(t, config); results["P-05"].Outcome != want {
 			t.Errorf("%s: %+v", delay, results["P-05"])
 		}

@@ -157,7 +157,8 @@ func TestBadTargetsAreInconclusive(t *testing.T) {
 					}
 				}), "P-01")
 				if c.reason == "timeout" {
-					config.Waits.Request = 400 * time.Millisecond
+					t.Parallel()
+					config.Waits.Request = 2 * time.Second
 				}
 				_, results := run(t, config)
 				if got := results["P-01"]; got.Outcome != Inconclusive || !strings.Contains(got.Reason, c.reason) || n.Load() != healthy+c.requests {

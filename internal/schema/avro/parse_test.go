@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/devtools/stopwatch"
 )
 
 func parse(text string, refs map[string]string) (*Schema, error) {
@@ -137,11 +138,11 @@ func TestParseIsBounded(t *testing.T) {
 		"many declarations in a chain":               chain(5_000),
 		"decimal of absurd precision":                record(`{"name": "f", "type": {"type": "bytes", "logicalType": "decimal", "precision": 2147483647, "scale": 2147483647}}`),
 	} {
-		start := time.Now()
+		elapsed := stopwatch.Start()
 		if _, err := parse(text, nil); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
-		if d := time.Since(start); d > 30*time.Second {
+		if d := elapsed(); d > 30*time.Second {
 			t.Errorf("%s took %s", name, d)
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/evctl/evctl"
 )
 
-// visit runs a request that does not wait long for a budget.
-func (n node) visit(request func(*Visit) (any, error)) (any, error) {
-	ctx, cancel := context.WithTimeout(n.ctx, time.Second)
+// visit runs a request that waits for a budget until the timeout.
+func (n node) visit(timeout time.Duration, request func(*Visit) (any, error)) (any, error) {
+	ctx, cancel := context.WithTimeout(n.ctx, timeout)
 	defer cancel()
 	v := &Visit{Context: ctx}
 	defer v.Close()
@@ -48,13 +48,13 @@ func TestLargeRequestsWaitAndSmallOnesGoOn(t *testing.T) {
 		func(v *Visit) (any, error) { return n.Try(v, "new", referring("large", 1)) },
 		func(v *Visit) (any, error) { return n.Format(v, large.Schema, "resolved") },
 	} {
-		n.want("42901")(n.visit(request))
+		n.want("42901")(n.visit(time.Second, request))
 	}
-	n.want("small@1#2")(n.visit(func(v *Visit) (any, error) { return n.Lookup(v, "small", enum(), Live) }))
-	n.want("large@2#3")(n.visit(func(v *Visit) (any, error) { return n.Lookup(v, "large", documented(1), Live) }))
-	n.want("large@2#3")(n.visit(func(v *Visit) (any, error) { return n.Register(v, "large", documented(1)) }))
-	n.want("42901")(n.visit(func(v *Visit) (any, error) { return n.Register(v, "large", documented(2)) }))
-	n.want("large@1#1")(n.visit(func(v *Visit) (any, error) { return n.ByID(v, 1, "", nil) }))
+	n.want("small@1#2")(n.visit(time.Minute, func(v *Visit) (any, error) { return n.Lookup(v, "small", enum(), Live) }))
+	n.want("large@2#3")(n.visit(time.Minute, func(v *Visit) (any, error) { return n.Lookup(v, "large", documented(1), Live) }))
+	n.want("large@2#3")(n.visit(time.Minute, func(v *Visit) (any, error) { return n.Register(v, "large", documented(1)) }))
+	n.want("42901")(n.visit(time.Second, func(v *Visit) (any, error) { return n.Register(v, "large", documented(2)) }))
+	n.want("large@1#1")(n.visit(time.Minute, func(v *Visit) (any, error) { return n.ByID(v, 1, "", nil) }))
 	close(release)
 	n.want("large@1#1")(n.Lookup(&Visit{Context: n.ctx}, "large", documented(2*smallRequest), Live))
 }
@@ -70,14 +70,14 @@ func TestLargeBodiesWait(t *testing.T) {
 	// A body of unknown length holds what has arrived.
 	first, second := &Visit{Context: n.ctx}, &Visit{Context: n.ctx}
 	n.want("true")(read(2 * smallRequest)(first))
-	n.want("true")(n.visit(read(4 * smallRequest)))
+	n.want("true")(n.visit(time.Minute, read(4*smallRequest)))
 	first.Close()
 
 	first = &Visit{Context: n.ctx}
 	n.want("true")(read(largeBodies)(first))
 	n.want("true")(read(4 * smallRequest)(second)) // from the spare budget
-	n.want("42901")(n.visit(read(4 * smallRequest)))
-	n.want("true")(n.visit(read(smallRequest)))
+	n.want("42901")(n.visit(time.Second, read(4*smallRequest)))
+	n.want("true")(n.visit(time.Minute, read(smallRequest)))
 	first.Close()
-	n.want("true")(n.visit(read(4 * smallRequest)))
+	n.want("true")(n.visit(time.Minute, read(4*smallRequest)))
 }

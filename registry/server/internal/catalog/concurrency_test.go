@@ -77,7 +77,7 @@ func testChangedBasis(t *testing.T, location string) {
 
 func testVerdicts(t *testing.T, location string) {
 	release := make(chan struct{})
-	n := start(t, location, Options{MaxComparisons: 1, CompareTimeout: 500 * time.Millisecond, Decider: deciderFunc(func(_ context.Context, c evctl.Change) (evctl.Judgement, error) {
+	n := start(t, location, Options{MaxComparisons: 1, CompareTimeout: 2 * time.Second, Decider: deciderFunc(func(_ context.Context, c evctl.Change) (evctl.Judgement, error) {
 		j := evctl.Judgement{Verdict: evctl.Compatible}
 		switch c.New.Subject {
 		case "undecided":

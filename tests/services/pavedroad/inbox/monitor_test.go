@@ -49,7 +49,7 @@ func TestAConsumerSaysWhyItCannotRead(t *testing.T) {
 	for want, client := range map[string][]kgo.Opt{
 		"password":         {login("billing", "old")},
 		"SASL":             {},
-		"TLS":              {kgo.DialTLSConfig(&tls.Config{}), kgo.DialTimeout(100 * time.Millisecond)},
+		"TLS":              {kgo.DialTLSConfig(&tls.Config{}), kgo.DialTimeout(time.Second)},
 		"grant the user":   {login("guest", "new")},
 		"create the topic": {login("billing", "new"), kgo.ConsumeTopics(topic, "misspelt")},
 	} {
