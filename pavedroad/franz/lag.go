@@ -22,28 +22,15 @@ func groupOf(client *kgo.Client) string {
 	return group
 }
 
-// answerGrace lets a request that has timed out report its last error.
-const answerGrace = 100 * time.Millisecond
-
-// lagWithin is lagOf with a time limit. A client that is connecting does not heed a request's context.
+// lagWithin is lagOf with a time limit.
 func lagWithin(ctx context.Context, client *kgo.Client, limit time.Duration) (map[string]int64, error) {
-	limited, cancel := context.WithTimeout(ctx, limit)
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	var lag map[string]int64
-	answered := make(chan error, 1)
-	go func() {
-		var err error
-		lag, err = lagOf(limited, client)
-		answered <- err
-	}()
-	select {
-	case err := <-answered:
-		return lag, err
-	case <-ctx.Done():
-		return nil, ctx.Err()
-	case <-time.After(limit + answerGrace):
-		return nil, fmt.Errorf("the brokers did not answer within %s", limit)
+	lag, err := lagOf(ctx, client)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("the brokers did not answer within %s: %w", limit, err)
 	}
+	return lag, err
 }
 
 // lagOf returns, by topic, how many offsets the client's group has yet to commit. It needs what

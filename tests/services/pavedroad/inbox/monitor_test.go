@@ -69,7 +69,6 @@ func TestAConsumerSaysWhyItCannotRead(t *testing.T) {
 	cases.Wait()
 }
 
-// A client that is connecting does not heed a request's context.
 func TestAConsumerSaysThatTheBrokersAreMute(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
