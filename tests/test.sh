@@ -62,8 +62,8 @@ print_times() {
 	cat "$work/stages"
 }
 
-# Neither `make test` nor `make race` runs these tests. The first ones spend the engine's whole budget, which has
-# a clock. The others take long, and start no goroutine that other tests do not.
+# Neither `make test` nor `make race` runs these tests. The first ones spend the engine's whole budget.
+# The others take long, and start no goroutine that other tests do not.
 clocked='Budget|HostileSchemas|ValuesOfOneEnumLeaveRoomForOtherReasons|.*PathsThatDouble'
 long='Incidents|KeyOfRoutes|ReadsBack100000Entries|HugeLinesAreNotHeld|ValidatorAgreesWithChecker|DecimalsAgreeWithFractions|SIMDScanChangesNoVerdict'
 
@@ -101,7 +101,11 @@ print_left_out() {
 }
 
 # rest runs each test that short does not start.
-rest() { side_by_side rest_of_packages rest_of_command; }
+rest() {
+	side_by_side rest_of_packages rest_of_command
+	# These tests race real leases of half a second, so no other package runs beside them.
+	run "the probe" tests ./services/probe
+}
 
 # shellcheck disable=SC2086 # a list of packages
 rest_of_packages() {
@@ -121,7 +125,7 @@ rest_of_packages() {
 }
 
 rest_of_command() {
-	run "the command, beside peers and servers" tests "$(go -C tests list -e ./... | grep -v '/tests/gate/cli$')"
+	run "the command, beside peers and servers" tests "$(go -C tests list -e ./... | grep -vE '/tests/(gate/cli|services/probe)$')"
 }
 
 # The detector's reports need no debug information. Inlining stays, since tests count allocations.
@@ -134,7 +138,7 @@ race_flags='-race -gcflags=all=-dwarf=false'
 select_for_race() {
 	whole=$(go list ./pavedroad/... ./envelope/serve ./envelope/httpguard ./registry/server/... ./internal/app/serve \
 		./internal/rfc/probe ./internal/app/probe ./ci ./ci/internal/... ./ci/registrypage)
-	peers='./services/pavedroad/... ./validation/franz ./validation/clients ./schemas/server/... ./services/probe'
+	peers='./services/pavedroad/... ./validation/franz ./validation/clients ./schemas/server/...'
 	partly='' names=''
 	module=$(go list -m)
 	for package in $(go list ./... | grep -vxF "$whole"); do
@@ -154,7 +158,7 @@ build_race() {
 	export CGO_ENABLED=1
 	select_for_race
 	go list $race_flags -export -test ./cmd/evctl $whole $partly >/dev/null
-	go -C tests list $race_flags -export -test $peers >/dev/null
+	go -C tests list $race_flags -export -test $peers ./services/probe >/dev/null
 }
 
 # Only the command reaches the goroutines of archive and replay. The tests themselves need no
@@ -183,6 +187,7 @@ race() {
 	run "concurrent packages, under the race detector" . "$whole" $race_flags -skip "$skip"
 	run "concurrent tests of other packages, under the race detector" . "$partly" $race_flags -skip "$skip" -run "^($names)\$"
 	run "beside peers and servers, under the race detector" tests "$peers" $race_flags -p $(($(getconf _NPROCESSORS_ONLN) + 1))
+	run "the probe, under the race detector" tests ./services/probe $race_flags
 	race_topic_commands
 
 	if has_race_reports; then
