@@ -166,8 +166,9 @@ build_race() {
 race_topic_commands() {
 	export CGO_ENABLED=0
 	set -- CopiesWhatIsNew GroupSharesPartitions ArchiveThenTopic StatusOfPartitionsWithoutRecords
+	sources=$(go -C tests list -f '{{range .TestGoFiles}}{{$.Dir}}/{{println .}}{{end}}{{range .XTestGoFiles}}{{$.Dir}}/{{println .}}{{end}}' ./services/archive ./services/replay)
 	for name; do
-		grep -q "^func Test$name(" tests/services/archive/*_test.go tests/services/replay/*_test.go || echo "FAILED: there is no Test$name" >>"$work/stages"
+		echo "$sources" | tr '\n' '\0' | xargs -0 grep -q "^func Test$name(" || echo "FAILED: there is no Test$name" >>"$work/stages"
 	done
 	run "archive and replay, under the race detector" tests './services/archive ./services/replay' -run "^Test($(echo "$*" | tr ' ' '|'))\$"
 }
