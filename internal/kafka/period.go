@@ -10,13 +10,8 @@ func (p Period) Holds(t time.Time) bool {
 	return (p.From.IsZero() || t.UnixMilli() >= p.From.UnixMilli()) && (p.To.IsZero() || t.UnixMilli() < p.To.UnixMilli())
 }
 
-// storedTime undoes an overflow in the client, which keeps nanoseconds and so wraps around after the year 2262, as
-// for a producer that gives microseconds. A million is 15625 << 6, so all but the 6 highest bits come back.
+// storedTime drops the 6 highest bits of a time, which a producer sets only by giving nanoseconds.
+// Released archives hold such times without those bits, and must still equal their topic.
 func storedTime(fetched time.Time) time.Time {
-	const inverse = 0x790fb65668c26139 // of 15625, modulo 1<<64
-	millis := int64(uint64(fetched.UnixNano())*inverse) >> 6
-	if millis < fetched.UnixMilli() {
-		millis += 1 << 58
-	}
-	return time.UnixMilli(millis)
+	return time.UnixMilli(fetched.UnixMilli() % (1 << 58))
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/evctl/evctl/internal/kafka"
 )
 
-// produceAt writes the batch itself: the client cannot send a time after the year 2262.
+// produceAt writes the batch itself, so that no conversion in the client changes the time.
 func (s *site) produceAt(millis int64) {
 	record := kmsg.Record{Value: []byte("{}")}
 	record.Length = int32(len(record.AppendTo(nil)) - 1)
