@@ -27,7 +27,9 @@ relay, daily with a connector. After its retention, a partition is dropped unles
 it has a row for the relay, a logical slot of the database is behind, the named
 slot is inactive, or an open transaction may write to it. What cannot be checked
 keeps the partition too. Once a run has seen the named slot missing or lost, no
-partition is dropped until evctl outbox recover has finished.
+partition is dropped until evctl outbox recover has finished. If the slot may be
+new since the last run, as after a failover or a crash, recover too, or confirm
+with --confirm-slot that no event was skipped.
 
 The exit code is 1 if a partition stays beyond its retention or the run records a
 recovery, 2 if the table is refused, and 3 if the run fails. Several hosts may run
@@ -57,6 +59,9 @@ the command at once.`,
 			if a.quiet {
 				report = report.Findings()
 			}
+			for _, note := range report.Notes() {
+				fmt.Fprintln(a.stderr, "evctl:", note)
+			}
 			err = cmp.Or(err, report.Write(a.stdout))
 			if err == nil && report.Overdue() {
 				return errFindings
@@ -71,6 +76,7 @@ the command at once.`,
 	flags.DurationVar(&retention, "retention", 0, "keep a partition for this `DURATION` after its end (default: 1h with a relay, 72h with a slot)")
 	flags.DurationVar(&options.LockTimeout, "lock-timeout", 3*time.Second, "hold up writers for at most this `DURATION`")
 	flags.DurationVar(&options.SlotTimeout, "slot-timeout", 2*time.Minute, "wait at most this `DURATION` for the slots to confirm the rows")
+	flags.StringVar(&options.ConfirmSlot, "confirm-slot", "", "confirm that the slot has skipped no event, with the `ID` that a run has printed")
 	flags.BoolVar(&options.DryRun, "dry-run", false, "print what would be done, and change nothing")
 	return c
 }

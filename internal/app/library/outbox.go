@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -71,6 +72,7 @@ func (d Database) Recover(ctx context.Context, to Broker, options outbox.Recover
 		return run(nil)
 	}
 	return to.use(ctx, func(client *kafka.Client, publisher outbox.Publisher) error {
+		var slot string // a repeated recovery takes the slot from its record
 		confirm := options.Confirm
 		options.Confirm = func(plan outbox.Plan) error {
 			for _, topic := range plan.Topics {
@@ -78,9 +80,16 @@ func (d Database) Recover(ctx context.Context, to Broker, options outbox.Recover
 					return err
 				}
 			}
+			slot = plan.Slot
 			return confirm(plan)
 		}
-		return run(publisher)
+		if err := run(publisher); err != nil || slot == "" {
+			return err
+		}
+		if err := d.onPool(ctx, func(pool *pgxpool.Pool) error { return upkeep.RememberSlot(ctx, pool, d.Schema, slot) }); err != nil {
+			return fmt.Errorf("the recovery has finished, but its slot is not recorded; run evctl outbox partitions, and start the connector: %w", err)
+		}
+		return nil
 	})
 }
 

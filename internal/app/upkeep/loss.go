@@ -2,60 +2,117 @@ package upkeep
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/evctl/evctl/pavedroad/outbox"
 )
 
-const (
-	// recordPrefix begins the record that outbox.Recover keeps at the end of the table's comment.
-	recordPrefix = "pavedroad:recovery:1 "
-	// The record has no slot and no time, so the recovery asks for both: a run cannot tell when the connector first failed.
-	pendingRecord = recordPrefix + `{"pending":true}`
-
-	unlessPending = ` FROM string_to_array(obj_description($1::oid, 'pg_class'), '` + recordPrefix + `') AS parts
-		WHERE (parts[2]::jsonb @> '{"pending": true}') IS NOT TRUE`
-	selectNewLoss = `SELECT EXISTS (SELECT` + unlessPending + `) AND NOT EXISTS (SELECT FROM pg_replication_slots
-		WHERE slot_name = $2::text AND database = current_database() AND wal_status IS DISTINCT FROM 'lost')`
-	// selectCommentSQL keeps the service's own part of the comment.
-	selectCommentSQL = `SELECT coalesce((SELECT format('COMMENT ON TABLE %s IS %L', $1::oid::regclass,
-		concat_ws(E'\n', nullif(rtrim(parts[1], E'\n'), ''), '` + pendingRecord + `'))` + unlessPending + `), '')`
-)
-
-// recordLoss records a pending recovery if the slot is missing or lost, since a slot that is created
-// again does not show the gap. A table without partitions is being set up, and has no event to lose.
-func (j job) recordLoss(ctx context.Context, report *Report) error {
-	if !j.table.captured || !j.table.hadPartitions {
-		return nil
-	}
-	var lost bool
-	err := j.pool.QueryRow(ctx, selectNewLoss, j.table.oid, j.Slot).Scan(&lost)
-	if err == nil && lost && !j.DryRun {
-		err = j.storePendingRecovery(ctx)
-	}
-	if err != nil {
-		return fmt.Errorf("recording in the comment of %s whether slot %s needs a recovery: %w", j.table, j.Slot, err)
-	}
-	if lost {
-		report.lostSlot = j.Slot
-	}
-	return nil
+// A slotStatus is what a run has learnt by comparing the slot with the table's record.
+type slotStatus struct {
+	recovery    string // why the run has recorded a recovery, or why a doubt stands; with the way out
+	advice      string // how the slot can get a mark
+	reader      int    // the process that read the slot at the comparison
+	isFirst     bool   // there was no sighting to compare with
+	isInDoubt   bool   // the slot may be new
+	isConfirmed bool   // the run has ended a doubt
 }
 
-// storePendingRecovery reads the comment under the lock of COMMENT, so a recovery that has just begun keeps its record.
-func (j job) storePendingRecovery(ctx context.Context) error {
+// RememberSlot records the slot that a recovery has left, so that the next run notices a further new one.
+// It does nothing for a table that [Run] refuses, or beside a run, which records the slot itself.
+func RememberSlot(ctx context.Context, pool *pgxpool.Pool, schema, slot string) error {
+	table, err := findTable(ctx, pool, schema)
+	if err == nil {
+		err = job{Options: Options{Slot: slot, LockTimeout: 3 * time.Second}, pool: pool, table: table}.watchSlot(ctx, &slotStatus{})
+	}
+	if errors.Is(err, outbox.ErrRefused) || errors.Is(err, ErrBusy) {
+		return nil
+	}
+	return err
+}
+
+// watchSlot records a pending recovery unless the slot is the one that the last run saw: a new slot skips the events before it.
+func (j job) watchSlot(ctx context.Context, status *slotStatus) error {
+	if !j.table.captured {
+		return nil
+	}
+	for {
+		updated := *status
+		switch err := j.updateRecord(ctx, &updated); {
+		case err == nil:
+			*status = updated
+			return nil
+		case errors.Is(err, ErrBusy):
+			return err
+		case !errors.Is(err, errRecordChanged):
+			return fmt.Errorf("recording slot %s in the comment of %s: %w", j.Slot, j.table, err)
+		}
+	}
+}
+
+func (j job) updateRecord(ctx context.Context, status *slotStatus) error {
 	tx, err := j.begin(ctx)
 	if err != nil {
 		return err
 	}
 	defer tx.Rollback(ctx)
-	if _, err := tx.Exec(ctx, fmt.Sprintf(`LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE`, j.table)); err != nil {
+	old, _, err := j.table.readRecord(ctx, tx)
+	if err != nil || old.Pending && old.Doubt == (doubt{}) { // only a recovery ends that state
 		return err
 	}
-	var statement string
-	if err := tx.QueryRow(ctx, selectCommentSQL, j.table.oid).Scan(&statement); err != nil || statement == "" {
+	next, err := j.nextRecord(ctx, tx, old, status)
+	if err != nil || next == old || j.DryRun {
 		return err
 	}
-	if _, err := tx.Exec(ctx, statement); err != nil {
+	err = j.table.replaceRecord(ctx, tx, old, next)
+	if isRefresh := !old.Pending && !next.Pending && !status.isFirst; isRefresh && gaveWay(err) {
+		return ctx.Err() // the earlier sighting still serves
+	}
+	if err != nil {
 		return err
 	}
 	return tx.Commit(ctx)
+}
+
+func (j job) nextRecord(ctx context.Context, tx pgx.Tx, r record, status *slotStatus) (record, error) {
+	isBeingSetUp := !j.table.hadPartitions // so the table has no event to lose
+	now, err := j.sight(ctx, tx)
+	if err != nil || now == nil && isBeingSetUp {
+		return r, err
+	}
+	if now == nil {
+		status.recovery = "slot " + j.Slot + " is missing or lost; no partition is dropped until evctl outbox recover has finished; " +
+			"if --slot is only mistyped, remove the table's comment from " + recordPrefix + "on"
+		return record{Pending: true}, nil
+	}
+	switch cause := now.difference(r.Seen); {
+	case r.Seen == (sighting{}), isBeingSetUp:
+		status.isFirst = true
+	case cause != "":
+		r = record{Pending: true, Doubt: doubt{ID: time.Now().UTC().Format("20060102T150405.000Z"), Cause: cause}}
+	case r.Pending && r.Doubt.ID == j.ConfirmSlot:
+		r = record{}
+		status.isConfirmed = true
+	}
+	if r.Pending {
+		status.isInDoubt = true
+		status.recovery = j.describe(r.Doubt)
+	}
+	status.reader = now.Reader
+	status.advice, err = j.mark(ctx, tx, now)
+	r.Seen = *now
+	return r, err
+}
+
+// describe gives the flag instead of a whole command, which would lack the job's --retention, and so might drop more.
+func (j job) describe(d doubt) string {
+	text := fmt.Sprintf("slot %s may be new, and may have skipped events: %s; no partition is dropped until evctl outbox recover has finished", j.Slot, d.Cause)
+	if j.DryRun { // the id may not be stored
+		return text
+	}
+	return text + "; if the connector's log shows that it created no slot, confirm instead that nothing was skipped: repeat this evctl outbox partitions command with --confirm-slot " + d.ID
 }

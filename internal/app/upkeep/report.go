@@ -14,18 +14,34 @@ type Report struct {
 	dryRun   bool
 	created  []partition
 	verdicts verdicts
-	lostSlot string // for which the run has recorded a pending recovery
+	slot     slotStatus
 }
 
 // Overdue reports whether a partition stays beyond its retention, or will because the run has recorded a recovery.
 func (r Report) Overdue() bool {
-	return r.lostSlot != "" || slices.ContainsFunc(r.verdicts, (*verdict).isOverdue)
+	return r.slot.recovery != "" || slices.ContainsFunc(r.verdicts, (*verdict).isOverdue)
 }
 
 // Findings returns the report of only the overdue partitions and the recorded recovery.
+// Only the first run keeps its notes, so that cron does not mail them every time.
 func (r Report) Findings() Report {
 	isInOrder := func(v *verdict) bool { return !v.isOverdue() }
-	return Report{verdicts: slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder), lostSlot: r.lostSlot, dryRun: r.dryRun}
+	r.created, r.verdicts = nil, slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder)
+	if !r.slot.isFirst {
+		r.slot.advice = ""
+	}
+	return r
+}
+
+// Notes say what the run could not check about the slot.
+func (r Report) Notes() (notes []string) {
+	if r.slot.isFirst {
+		notes = append(notes, "the table's comment had no record of the slot, so this run trusts the slot")
+	}
+	if r.slot.advice != "" {
+		notes = append(notes, r.slot.advice)
+	}
+	return notes
 }
 
 // Write writes a line for each partition, and one for a recorded recovery.
@@ -50,9 +66,8 @@ func (r Report) Write(w io.Writer) error {
 	for _, p := range r.created {
 		escape.Row(table, created, p.name, p.span())
 	}
-	if r.lostSlot != "" {
-		escape.Row(table, recorded, "recovery", "slot "+r.lostSlot+" is missing or lost; no partition is dropped until evctl outbox recover has finished; "+
-			"if --slot is only mistyped, remove the table's comment from "+recordPrefix+"on")
+	if r.slot.recovery != "" {
+		escape.Row(table, recorded, "recovery", r.slot.recovery)
 	}
 	return table.Flush()
 }

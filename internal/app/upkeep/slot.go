@@ -21,6 +21,9 @@ func (j job) captureFault(ctx context.Context) (string, error) {
 	if !j.table.captured {
 		return "", nil
 	}
+	if j.slot.isInDoubt {
+		return "slot " + j.Slot + " may be new", nil
+	}
 	db := pavedroad.FromPGX(j.pool).InSchema(j.table.schema)
 	checks, err := outbox.Inspect(ctx, db, outbox.InspectOptions{Slot: j.Slot})
 	var faults []string
@@ -29,7 +32,7 @@ func (j job) captureFault(ctx context.Context) (string, error) {
 		case c.Severity != evctl.Error:
 		case c.Name == "slot" && c.Slot == j.Slot:
 			faults = append(faults, "slot "+j.Slot+": "+c.Text)
-		case c.Name == "publisher", c.Name == "epoch", c.Name == "recovery":
+		case c.Name == "publisher", c.Name == "epoch", c.Name == "recovery" && !(j.DryRun && j.slot.isConfirmed): // a dry run leaves the record pending
 			faults = append(faults, c.Name+": "+c.Text)
 		}
 	}
@@ -85,18 +88,18 @@ func (j job) pollSlots(ctx context.Context, tx pgx.Tx, position string) (fault s
 }
 
 // The server does not record which publication a slot reads, so none may filter the outbox.
-// Only PostgreSQL 15 and later have rowfilter.
+// Only PostgreSQL 15 and later have rowfilter. With another reader, the slot may be new since the run has compared it.
 const selectSlot = `SELECT ($2::text::pg_lsn - confirmed_flush_lsn)::bigint,
 		(SELECT coalesce(bool_or(pubinsert) AND count(to_jsonb(t) ->> 'rowfilter') = 0, false)
 			FROM pg_publication_tables t JOIN pg_publication USING (pubname) WHERE tablename = 'outbox' AND quote_ident(schemaname) = $3::text)
 	FROM pg_replication_slots WHERE slot_name = $1::text AND database = current_database()
-		AND active AND wal_status IN ('reserved', 'extended') AND confirmed_flush_lsn IS NOT NULL`
+		AND active_pid = $4::int AND wal_status IN ('reserved', 'extended') AND confirmed_flush_lsn IS NOT NULL`
 
 // slotFault is empty if every slot has confirmed a WAL position. Only a slot that is behind is worth waiting for.
 func (j job) slotFault(ctx context.Context, tx pgx.Tx, position string) (fault string, behind bool, err error) {
 	var lag int64
 	var complete bool
-	err = tx.QueryRow(ctx, selectSlot, j.Slot, position, j.table.schema).Scan(&lag, &complete)
+	err = tx.QueryRow(ctx, selectSlot, j.Slot, position, j.table.schema, j.slot.reader).Scan(&lag, &complete)
 	switch {
 	case errors.Is(err, pgx.ErrNoRows):
 		return fmt.Sprintf("slot %s has stopped or is lost; see evctl outbox status", j.Slot), false, nil

@@ -20,6 +20,7 @@ type Options struct {
 	Retention   *time.Duration // how long a partition stays after its end; nil means the layout's default
 	LockTimeout time.Duration  // how long writers may wait for a run
 	SlotTimeout time.Duration  // how long a run waits for the slots
+	ConfirmSlot string         // the id of a doubt about the slot, which the operator has found to be groundless
 	DryRun      bool
 }
 
@@ -31,6 +32,7 @@ type job struct {
 	Options
 	pool  *pgxpool.Pool
 	table table
+	slot  slotStatus // as it was before the drop
 }
 
 // Run creates the missing partitions, and then drops the expired ones that nothing holds.
@@ -44,20 +46,21 @@ func Run(ctx context.Context, pool *pgxpool.Pool, schema string, options Options
 	if err != nil {
 		return report, err
 	}
-	j := job{options, pool, table}
+	j := job{Options: options, pool: pool, table: table}
 	if err := j.checkPublisher(); err != nil {
 		return report, err
 	}
 	if report.created, err = j.create(ctx); err != nil {
 		return report, err
 	}
-	if err := j.recordLoss(ctx, &report); err != nil {
+	if err := j.watchSlot(ctx, &report.slot); err != nil {
 		return report, err
 	}
+	j.slot = report.slot
 	if report.verdicts, err = j.drop(ctx); err != nil {
 		return report, err
 	}
-	err = j.recordLoss(ctx, &report) // the slot may have gone while the drop waited
+	err = j.watchSlot(ctx, &report.slot) // the slot may have gone while the drop waited
 	return report, err
 }
 

@@ -132,9 +132,14 @@ func (s *Server) Restart() error {
 
 // Crash ends all processes of the server at once and without a checkpoint, so the next start
 // recovers from the write-ahead log.
-func (s *Server) Crash() {
+func (s *Server) Crash() { s.end(syscall.SIGQUIT) }
+
+// Stop shuts the server down cleanly.
+func (s *Server) Stop() { s.end(syscall.SIGINT) }
+
+func (s *Server) end(signal os.Signal) {
 	if s.process != nil {
-		s.process.Process.Signal(syscall.SIGQUIT)
+		s.process.Process.Signal(signal)
 		<-s.exited
 		s.process = nil
 	}
