@@ -1,6 +1,7 @@
 package upkeep
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,12 +15,13 @@ import (
 
 // A slotStatus is what a run has learnt by comparing the slot with the table's record.
 type slotStatus struct {
-	recovery    string // why the run has recorded a recovery, or why a doubt stands; with the way out
-	advice      string // how the slot can get a mark
-	reader      int    // the process that read the slot at the comparison
-	isFirst     bool   // there was no sighting to compare with
-	isInDoubt   bool   // the slot may be new
-	isConfirmed bool   // the run has ended a doubt
+	recovery     string // why the run has recorded a recovery, or why a doubt stands; with the way out
+	advice       string // how the slot can get a mark
+	reader       int    // the process that read the slot at the comparison
+	isFirst      bool   // there was no sighting to compare with
+	hasNewReader bool   // the connector has restarted since the last run
+	isInDoubt    bool   // the slot may be new
+	isConfirmed  bool   // the run has ended a doubt
 }
 
 // RememberSlot records the slot that a recovery has left, so that the next run notices a further new one.
@@ -60,15 +62,20 @@ func (j job) updateRecord(ctx context.Context, status *slotStatus) error {
 		return err
 	}
 	defer tx.Rollback(ctx)
-	old, _, err := j.table.readRecord(ctx, tx)
+	old, _, err := readRecord(ctx, tx, j.table.oid)
 	if err != nil || old.Pending && old.Doubt == (doubt{}) { // only a recovery ends that state
 		return err
 	}
 	next, err := j.nextRecord(ctx, tx, old, status)
-	if err != nil || next == old || j.DryRun {
+	if err != nil || j.DryRun {
 		return err
 	}
-	err = j.table.replaceRecord(ctx, tx, old, next)
+	if next != old {
+		err = j.table.replaceRecord(ctx, tx, old, next)
+	}
+	if err == nil && !next.Pending {
+		err = j.table.keepTrusted(ctx, tx, next.Seen)
+	}
 	if isRefresh := !old.Pending && !next.Pending && !status.isFirst; isRefresh && gaveWay(err) {
 		return ctx.Err() // the earlier sighting still serves
 	}
@@ -89,11 +96,19 @@ func (j job) nextRecord(ctx context.Context, tx pgx.Tx, r record, status *slotSt
 			"if --slot is only mistyped, remove the table's comment from " + recordPrefix + "on"
 		return record{Pending: true}, nil
 	}
+	if r == (record{}) {
+		if r.Seen, err = j.table.lastTrusted(ctx, tx); err != nil {
+			return r, err
+		}
+	}
+	status.hasNewReader = status.hasNewReader || now.Reader != r.Seen.Reader
 	switch cause := now.difference(r.Seen); {
 	case r.Seen == (sighting{}), isBeingSetUp:
 		status.isFirst = true
 	case cause != "":
-		r = record{Pending: true, Doubt: doubt{ID: time.Now().UTC().Format("20060102T150405.000Z"), Cause: cause}}
+		at := time.Now().UTC()
+		r = record{Pending: true, Doubt: cmp.Or(r.Doubt, doubt{Cause: cause, Since: stamp(at)})}
+		r.Doubt.ID = at.Format("20060102T150405.000Z")
 	case r.Pending && r.Doubt.ID == j.ConfirmSlot:
 		r = record{}
 		status.isConfirmed = true
@@ -114,5 +129,6 @@ func (j job) describe(d doubt) string {
 	if j.DryRun { // the id may not be stored
 		return text
 	}
-	return text + "; if the connector's log shows that it created no slot, confirm instead that nothing was skipped: repeat this evctl outbox partitions command with --confirm-slot " + d.ID
+	return text + "; if the connector's log shows no new slot since the last run before " + d.Since + ", confirm instead that nothing was skipped: " +
+		"repeat this evctl outbox partitions command with --confirm-slot " + d.ID
 }

@@ -89,20 +89,22 @@ func (w *watched) doubtID() string {
 }
 
 func TestSlotBetweenTwoRuns(t *testing.T) {
-	reset := func(w *watched) {
-		w.exec(`SELECT pg_stat_reset_replication_slot(NULL)`)
-		time.Sleep(3 * pollInterval) // PostgreSQL 14 shows statistics with a delay
-	}
+	reset := func(w *watched) { w.exec(`SELECT pg_stat_reset_replication_slot(NULL)`) }
+	migrate := func(w *watched) { w.exec(`COMMENT ON TABLE outbox IS 'Ledger''s 100%'`) }
 	for name, test := range map[string]struct {
 		between func(*watched)
 		cause   string
 	}{
-		"new slot":             {(*watched).replaceSlot, "those of a new slot"},
-		"promoted standby":     {(*watched).promote, "promoted"},
-		"crash":                {(*watched).crash, "as by a crash"},
-		"new slot and a reset": {func(w *watched) { w.replaceSlot(); reset(w) }, "were reset"},
-		"clean restart":        {(*watched).restart, ""},
-		"reset":                {reset, ""},
+		"new slot":                {(*watched).replaceSlot, "those of a new slot"},
+		"promoted standby":        {(*watched).promote, "promoted"},
+		"crash":                   {(*watched).crash, "as by a crash"},
+		"new slot and a reset":    {func(w *watched) { w.replaceSlot(); reset(w) }, "were reset"},
+		"doubt and a crash":       {func(w *watched) { w.replaceSlot(); w.doubtID(); w.crash() }, "those of a new slot"},
+		"doubt and a new comment": {func(w *watched) { w.replaceSlot(); w.doubtID(); migrate(w) }, "may have skipped events"},
+		"new comment":             {migrate, ""},
+		"hidden statistics":       {func(w *watched) { w.exec(`REVOKE ALL ON pg_stat_replication_slots FROM PUBLIC`); w.replaceSlot() }, "no statistics"},
+		"clean restart":           {(*watched).restart, ""},
+		"reset":                   {reset, ""},
 	} {
 		for role, mayMark := range map[string]bool{"with the right to mark": true, "without": false} {
 			t.Run(name+"/"+role, func(t *testing.T) {

@@ -30,14 +30,15 @@ type record struct {
 
 // A doubt is the cause of a pending recovery that an operator may end by a confirmation.
 type doubt struct {
-	ID    string `json:"id"` // new for each doubt, so that a confirmation that stays in a cron job ends no later one
-	Cause string `json:"cause"`
+	ID    string `json:"id"`    // new for each doubt, so that a confirmation that stays in a cron job ends no later one
+	Cause string `json:"cause"` // of the first change that nobody has confirmed
+	Since string `json:"since"` // when a run saw that change
 }
 
 // readRecord also returns the service's own part of the comment.
-func (t table) readRecord(ctx context.Context, tx pgx.Tx) (r record, remark string, err error) {
+func readRecord(ctx context.Context, tx pgx.Tx, oid uint32) (r record, remark string, err error) {
 	var comment string
-	err = tx.QueryRow(ctx, `SELECT coalesce(obj_description($1::oid, 'pg_class'), '')`, t.oid).Scan(&comment)
+	err = tx.QueryRow(ctx, `SELECT coalesce(obj_description($1::oid, 'pg_class'), '')`, oid).Scan(&comment)
 	remark, text, isRecorded := strings.Cut(comment, recordPrefix)
 	if isRecorded && json.Unmarshal([]byte(text), &r) != nil {
 		return r, "", fmt.Errorf("the record is damaged; the comment must end with the JSON after %q: %s", recordPrefix, comment)
@@ -52,20 +53,49 @@ func (t table) replaceRecord(ctx context.Context, tx pgx.Tx, old, next record) e
 	if _, err := tx.Exec(ctx, fmt.Sprintf(`LOCK TABLE ONLY %s IN SHARE UPDATE EXCLUSIVE MODE`, t)); err != nil {
 		return err
 	}
-	current, remark, err := t.readRecord(ctx, tx)
+	current, remark, err := readRecord(ctx, tx, t.oid)
 	if err != nil {
 		return err
 	}
 	if current != old {
 		return errRecordChanged
 	}
-	text, err := json.Marshal(next)
+	return writeRecord(ctx, tx, t.oid, remark, next)
+}
+
+// lastTrusted returns the sighting that keepTrusted has stored, if any.
+func (t table) lastTrusted(ctx context.Context, tx pgx.Tx) (sighting, error) {
+	var oid uint32
+	if err := tx.QueryRow(ctx, selectNewest+` AND strpos(obj_description(inhrelid, 'pg_class'), $2::text) > 0`, t.oid, recordPrefix).Scan(&oid); err != nil {
+		return sighting{}, err
+	}
+	r, _, err := readRecord(ctx, tx, oid)
+	return r.Seen, err
+}
+
+const selectNewest = `SELECT coalesce(max(inhrelid), 0) FROM pg_inherits WHERE inhparent = $1::oid`
+
+// keepTrusted copies a sighting to the comment of the newest partition, since a service's migration may replace the table's comment.
+func (t table) keepTrusted(ctx context.Context, tx pgx.Tx, s sighting) error {
+	var oid uint32
+	if err := tx.QueryRow(ctx, selectNewest, t.oid).Scan(&oid); err != nil || oid == 0 {
+		return err
+	}
+	r, remark, err := readRecord(ctx, tx, oid)
+	if err != nil || r.Seen == s {
+		return err
+	}
+	return writeRecord(ctx, tx, oid, remark, record{Seen: s})
+}
+
+func writeRecord(ctx context.Context, tx pgx.Tx, oid uint32, remark string, r record) error {
+	text, err := json.Marshal(r)
 	if err != nil {
 		return err
 	}
 	var statement string
 	err = tx.QueryRow(ctx, `SELECT format('COMMENT ON TABLE %s IS %L', $1::oid::regclass, concat_ws(E'\n', nullif($2::text, ''), $3::text))`,
-		t.oid, remark, recordPrefix+string(text)).Scan(&statement)
+		oid, remark, recordPrefix+string(text)).Scan(&statement)
 	if err == nil {
 		_, err = tx.Exec(ctx, statement)
 	}

@@ -23,11 +23,11 @@ func (r Report) Overdue() bool {
 }
 
 // Findings returns the report of only the overdue partitions and the recorded recovery.
-// Only the first run keeps its notes, so that cron does not mail them every time.
+// The advice stays only if the slot could be new, so that cron does not mail it every time.
 func (r Report) Findings() Report {
 	isInOrder := func(v *verdict) bool { return !v.isOverdue() }
 	r.created, r.verdicts = nil, slices.DeleteFunc(slices.Clone(r.verdicts), isInOrder)
-	if !r.slot.isFirst {
+	if !r.slot.isFirst && !r.slot.hasNewReader {
 		r.slot.advice = ""
 	}
 	return r
@@ -36,7 +36,7 @@ func (r Report) Findings() Report {
 // Notes say what the run could not check about the slot.
 func (r Report) Notes() (notes []string) {
 	if r.slot.isFirst {
-		notes = append(notes, "the table's comment had no record of the slot, so this run trusts the slot")
+		notes = append(notes, "no earlier run has recorded the slot, so this run trusts the slot")
 	}
 	if r.slot.advice != "" {
 		notes = append(notes, r.slot.advice)

@@ -7,8 +7,6 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
-
-	"github.com/evctl/evctl/internal/sleep"
 )
 
 // A sighting is the evidence by which the next run recognises a slot, since PostgreSQL gives a slot no id.
@@ -21,9 +19,10 @@ type sighting struct {
 	Reader      int    `json:"reader,omitempty"`
 	ReaderStart string `json:"reader_start,omitempty"`
 
-	System      string `json:"system,omitempty"`
-	Timeline    string `json:"timeline,omitempty"`
-	ServerReset string `json:"server_reset,omitempty"` // of the server's statistics, which a crash clears
+	System        string `json:"system,omitempty"`
+	Timeline      string `json:"timeline,omitempty"`
+	ServerReset   string `json:"server_reset,omitempty"` // of the server's statistics, which a crash clears
+	HasStatistics bool   `json:"statistics,omitempty"`
 	// A slot's counters only grow. They are left out beside a mark, so that the record seldom changes.
 	Transactions int64 `json:"transactions,omitempty"`
 	Bytes        int64 `json:"bytes,omitempty"`
@@ -45,6 +44,8 @@ func (s sighting) difference(last sighting) string {
 		return "the server was promoted or restored"
 	case changed(last.ServerReset, s.ServerReset):
 		return "the server's statistics were cleared, as by a crash"
+	case !s.HasStatistics && last.Reader != 0:
+		return "its reader has changed, and the server shows no statistics of slots"
 	case s.Mark != "":
 		return "the slot's statistics were reset, and its reader has changed"
 	case last.Mark != "", s.Transactions < last.Transactions, s.Bytes < last.Bytes:
@@ -57,7 +58,7 @@ const (
 	selectReader = `SELECT coalesce(active_pid, 0), coalesce((SELECT backend_start::text FROM pg_stat_activity WHERE pid = active_pid), '')
 		FROM pg_replication_slots WHERE slot_name = $1::text AND database = current_database() AND wal_status IS DISTINCT FROM 'lost'`
 	// Only PostgreSQL 14 and later have this view.
-	selectStatistics = `SELECT coalesce(stats_reset::text, ''), total_txns, total_bytes FROM pg_stat_replication_slots WHERE slot_name = $1::text`
+	selectStatistics = `SELECT true, coalesce(stats_reset::text, ''), total_txns, total_bytes FROM pg_stat_replication_slots WHERE slot_name = $1::text`
 
 	markFunction = "pg_stat_reset_replication_slot"
 )
@@ -85,10 +86,12 @@ func (j job) sight(ctx context.Context, tx pgx.Tx) (*sighting, error) {
 }
 
 func (s *sighting) readStatistics(ctx context.Context, tx pgx.Tx) error {
-	if _, err := tx.Exec(ctx, `SELECT pg_stat_clear_snapshot()`); err != nil {
+	// The statistics of PostgreSQL 14 may be half a second old, and so describe the slot before this one.
+	const refresh = `SELECT pg_stat_clear_snapshot(), pg_sleep(CASE current_setting('server_version_num')::int / 10000 WHEN 14 THEN 0.6 ELSE 0 END)`
+	if _, err := tx.Exec(ctx, refresh); err != nil {
 		return err
 	}
-	err := queryIfOffered(ctx, tx, []any{&s.Mark, &s.Transactions, &s.Bytes}, selectStatistics, s.Slot)
+	err := queryIfOffered(ctx, tx, []any{&s.HasStatistics, &s.Mark, &s.Transactions, &s.Bytes}, selectStatistics, s.Slot)
 	if s.Mark != "" {
 		s.Transactions, s.Bytes = 0, 0
 	}
@@ -107,8 +110,8 @@ func (j job) mark(ctx context.Context, tx pgx.Tx, s *sighting) (advice string, e
 	switch {
 	case err != nil:
 		return "", err
-	case allowed == nil:
-		return risk + "upgrade to PostgreSQL 14 or later", nil
+	case allowed == nil, !s.HasStatistics:
+		return "each restart of the connector needs a confirmation, unless the role can read pg_stat_replication_slots of PostgreSQL 14 or later", nil
 	case !*allowed:
 		return risk + "run as a superuser in this database: GRANT EXECUTE ON FUNCTION " + markFunction + "(text) TO " + role + ";", nil
 	case j.DryRun:
@@ -117,11 +120,8 @@ func (j job) mark(ctx context.Context, tx pgx.Tx, s *sighting) (advice string, e
 	if _, err := tx.Exec(ctx, `SELECT `+markFunction+`($1::text)`, s.Slot); err != nil {
 		return "", err
 	}
-	for range 10 { // PostgreSQL 14 shows the reset with a delay
-		if err := s.readStatistics(ctx, tx); err != nil || s.Mark != "" {
-			return "", err
-		}
-		sleep.For(ctx, pollInterval)
+	if err := s.readStatistics(ctx, tx); err != nil || s.Mark != "" {
+		return "", err
 	}
 	return risk + "the slot has no statistics to mark until its connector runs", nil
 }
