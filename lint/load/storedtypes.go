@@ -38,7 +38,7 @@ func (k *checker) store(u *unit) {
 	}
 	defer func() { _ = recover() }() // the exporter may panic on invalid code, which then is not stored
 	var data bytes.Buffer
-	if err := gcexportdata.WriteBundle(&data, nil, []*types.Package{u.types, exportedCopies(u.types)}); err == nil {
+	if err := gcexportdata.Write(&data, nil, exportedCopies(u.types)); err == nil {
 		k.config.Store.Put(u.storeKey(), data.Bytes())
 	}
 }
@@ -64,37 +64,35 @@ func (k *checker) restore(u *unit) error {
 	defer k.scopes.Unlock()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	bundle, err := gcexportdata.ReadBundle(bytes.NewReader(u.stored), token.NewFileSet(), k.packages)
+	copies, err := gcexportdata.Read(bytes.NewReader(u.stored), token.NewFileSet(), k.packages, copiesPath)
 	delete(k.packages, copiesPath) // all entries use this path, and the next one needs an empty package
 	if err != nil {
 		return fmt.Errorf("%w of %s: %w", errStoredTypes, u.ImportPath, err)
 	}
-	copies := bundle[1] // store writes the package itself, and then its exportedCopies
-	restoreUnexported(copies, u.types)
+	restoreOriginals(copies, u.types)
+	u.types.MarkComplete()
 	return nil
 }
 
 // Export data omits unexported declarations, but compile errors and configured sinks can name them.
-// So an entry has a second, synthetic package, which declares an exported copy of each: func send becomes Xsend.
+// So an entry is a synthetic package with an exported copy of every declaration: func send becomes X-send.
 const (
 	copiesPath = "<carrier>"
-	copyPrefix = "X"
+	copyPrefix = "X-" // no identifier has a hyphen, so the type parameters of a copy clash with no others
 )
 
-// exportedCopies returns the synthetic package with the copies of a package's unexported declarations.
+// exportedCopies returns the synthetic package with the copies of a package's declarations.
 func exportedCopies(p *types.Package) *types.Package {
 	copies := types.NewPackage(copiesPath, "carrier")
 	for _, name := range p.Scope().Names() {
-		if !token.IsExported(name) {
-			copies.Scope().Insert(redeclare(p.Scope().Lookup(name), copies, copyPrefix+name))
-		}
+		copies.Scope().Insert(redeclare(p.Scope().Lookup(name), copies, copyPrefix+name))
 	}
 	return copies
 }
 
-// restoreUnexported declares the copies in the package p again, under their original names. For a type,
+// restoreOriginals declares the copies in the package p again, under their original names. For a type,
 // Insert does nothing: reading the export data has already declared the type, because its copy refers to it.
-func restoreUnexported(copies, p *types.Package) {
+func restoreOriginals(copies, p *types.Package) {
 	for _, name := range copies.Scope().Names() {
 		p.Scope().Insert(redeclare(copies.Scope().Lookup(name), p, strings.TrimPrefix(name, copyPrefix)))
 	}
