@@ -48,5 +48,6 @@ func checkDrv001(s *target, v *verdict.Sheet) {
 	}
 	codeView{clause: "DRV-001", defect: "call without a stable key", applies: n > 0 || takesRequests(s), outside: outside,
 		proofs: []string{codefacts.PaymentQuestion},
+		only:   func(f evctl.Finding) bool { return f.Path != "event id" }, // the clause is about calls
 		rules:  []string{"lint/missing-idempotency-key", "lint/key-minted-per-attempt", "lint/retry-without-key"}}.judge(s, v, s.Position("spec", "operations"))
 }
