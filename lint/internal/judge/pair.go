@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
 )
@@ -92,6 +93,9 @@ func (j *Judge) judgePair(p pair) {
 	}
 	f.Remedy = j.language.OutboxRemedy(at)
 	j.LowerIfLossAccepted(&f, at)
+	if !slices.ContainsFunc(append(WritesBeside(publish), write), func(e *link.Effect) bool { return !j.Call(e.At()).Extended }) {
+		f = codefacts.Extended(f)
+	}
 	j.Report(f, publish, write, publish)
 }
 

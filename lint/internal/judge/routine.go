@@ -90,4 +90,6 @@ type Call struct {
 	Verb    sqltext.Verb // of Store
 	Table   string       // in lower case; empty if it is unknown
 	Clauses string       // the statement from SET or WHERE on
+
+	Extended bool // release 0.6 did not know this store; see codefacts.Extended
 }

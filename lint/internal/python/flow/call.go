@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/internal/judge"
 	"github.com/evctl/evctl/lint/internal/python/resolve"
 	"github.com/evctl/evctl/lint/internal/python/syntax"
@@ -136,6 +137,11 @@ func (g *graph) classify(c *call) effect {
 	if g.catalog.customs["bus"](g.routine.Class) && g.catalog.customs["handler"](sourceText(c.callee)) {
 		c.fullNames = []string{g.scope.Name} // the handlers are registered at run time, so a sink must name the bus
 		return mayPublish
+	}
+	if e == mayWrite && g.catalog.customs["statement-runner"](c.name) {
+		if verb, _, _ := g.statement(c); verb == sqltext.Select {
+			return none
+		}
 	}
 	return e
 }

@@ -40,6 +40,7 @@ const (
 // An entry gives effects to the methods of some receivers. The file catalog.txt describes the fields.
 type entry struct {
 	library, named []pattern
+	except         []pattern
 	given, unless  []string
 	effects        map[string]effect
 	delegates      map[string][]string
@@ -85,6 +86,8 @@ func loadCatalog() catalog {
 			switch words[0] {
 			case "library":
 				e.library = append(e.library, newPattern("^(?:"+word+")"))
+			case "except":
+				e.except = append(e.except, newPattern("^(?:"+word+")"))
 			case "named":
 				e.named = append(e.named, newPattern("(?i)"+word))
 			case "given":
@@ -132,5 +135,5 @@ func (e *entry) matches(c *call) bool {
 	}
 	isGiven := func(arg *syntax.Node) bool { return arg.Is(syntax.Keyword) && slices.Contains(e.given, arg.Text) }
 	isKnown := slices.ContainsFunc(e.library, matchesPath) || slices.ContainsFunc(e.named, matchesName) || slices.ContainsFunc(c.args, isGiven)
-	return isKnown && !slices.ContainsFunc(c.args, isExcluded)
+	return isKnown && !slices.ContainsFunc(e.except, matchesPath) && !slices.ContainsFunc(c.args, isExcluded)
 }

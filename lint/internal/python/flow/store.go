@@ -15,6 +15,7 @@ import (
 // store adds a call of a database.
 func (g *graph) store(c *call, e effect, site *judge.Call) {
 	site.Kind, site.Verb = judge.Store, sqltext.Verb(e)
+	site.Extended = g.catalog.customs["extended"](site.Match)
 	switch e {
 	case execute:
 		if site.Verb, site.Table, site.Clauses = g.statement(c); site.Verb == sqltext.Unknown && len(c.args) > 0 {

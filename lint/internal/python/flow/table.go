@@ -86,10 +86,13 @@ func (r *reader) addRelations(class *resolve.Scope) {
 // collection returns the name in a receiver such as db["orders"], db.orders or dynamodb.Table("orders"), or "".
 func (g *graph) collection(c *call) string {
 	e := g.origin(c.receiver)
+	if e.Node.Is(syntax.Call) && e.Node.Value.Is(syntax.Attribute) && e.Node.Value.Text == "document" { // of a collection in Firestore
+		e = g.follow(resolve.Expression{Scope: e.Scope, Node: e.Node.Value.Value})
+	}
 	switch n := e.Node; {
-	case n.Is(syntax.Attribute) && slices.ContainsFunc(c.paths, func(path string) bool { return strings.Contains(path, "Client()") }):
+	case n.Is(syntax.Attribute) && n.Text != "reference" && slices.ContainsFunc(c.paths, func(path string) bool { return strings.Contains(path, "Client()") }):
 		return strings.ToLower(n.Text)
-	case (n.Is(syntax.Subscript) || n.Is(syntax.Call) && slices.Contains([]string{"Table", "get_collection"}, n.Value.Text)) && len(n.Args) > 0:
+	case (n.Is(syntax.Subscript) || n.Is(syntax.Call) && slices.Contains([]string{"Table", "get_collection", "collection"}, n.Value.Text)) && len(n.Args) > 0:
 		if name := g.follow(resolve.Expression{Scope: e.Scope, Node: n.Args[0]}).Node; name.Is(syntax.String) {
 			return strings.ToLower(name.Text)
 		}
