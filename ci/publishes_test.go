@@ -54,7 +54,7 @@ func publishWaivers(rule, subject, label string) map[string][]string {
 		return []string{"evctl.yaml", "version: 1\n" + approversConfig, exceptionsFile, exceptionWith(rule, match)}
 	}
 	return map[string][]string{
-		"baseline":    {"evctl.baseline.yaml", fmt.Sprintf("findings: [{id: %q, rule: %s, since: 2026-10-01}]\n", id(label+" 0"), rule)},
+		"baseline":    {"evctl.baseline.yaml", fmt.Sprintf("findings: [{id: %q, rule: %s, subject: %s, since: 2026-10-01}]\n", id(label+" 0"), rule, subject)},
 		"fingerprint": exception(fmt.Sprintf("{fingerprint: %q}", id("sql.Tx.Exec orders|nats.go.Conn.Publish "))),
 		"subject":     exception("{subject: " + subject + "}"),
 		"comment":     nil,
@@ -74,7 +74,13 @@ func TestAPublishStaysKnownBehindTheCommit(t *testing.T) {
 			r.wantOpen(0, "the base branch", all)
 			r.write("close.go", aroundCommit(send, send)).wantOpen(1, "a copy")
 			r.write("close.go", aroundCommit("", send+"\n"+send)).wantOpen(1, "a move and a copy")
-			r.write("close.go", aroundCommit("", strings.Replace(send, "closed", "archived", 1))).wantOpen(1, "another topic")
+			other := strings.Replace(send, "closed", "archived", 1)
+			r.write("close.go", aroundCommit(send, other)).wantOpen(1, "a further topic")
+			if r.write("close.go", aroundCommit("", other)); waiver == "baseline" {
+				r.wantOpen(0, "another topic", all)
+			} else {
+				r.wantOpen(1, "another topic")
+			}
 			r.write("close.go", aroundCommit("", send)).wantOpen(0, "a move", all)
 			r.write("close.go", userOfRun("Close", closeOrders, "announce()"+comment)).wantOpen(0, "a move into a closure and a callee", all)
 		})
@@ -280,7 +286,7 @@ func TestAPublishStaysKnownWhenTheTypeOfItsArgumentMoves(t *testing.T) {
 	r.commit("emit.go", "package shop\nfunc emit(any) { announce() }\n", "close.go", sender(old)).branch("change")
 	r.wantOpen(0, "the base branch", all)
 	r.write("close.go", sender(old+"\n"+moved)).wantOpen(1, "a copy")
-	r.write("close.go", sender("e := &shared.Other{}; emit(e)")).wantOpen(1, "another event")
+	r.write("close.go", sender("e := &shared.Other{}; emit(e)")).wantOpen(0, "another event", all)
 	r.commit("close.go", sender(moved)).wantOpen(0, "a move", all)
 }
 

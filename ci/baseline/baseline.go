@@ -5,7 +5,7 @@
 // [Parse] reads a file, [File.Honoured] leaves what counts in a change,
 // [File.Mark] marks findings; [First] makes the first file and [File.Shrink]
 // drops what is gone. The gate adds to an existing file only in a change that
-// switches an analysis on. The package runs no check and knows no git.
+// switches an analysis on, or after an upgrade. The package runs no check and knows no git.
 package baseline
 
 import (

@@ -71,7 +71,7 @@ or by its name together with a relay that drains it. Code that reaches a broker 
 
 The fingerprint of a finding depends on the callee, and on the constants and the repository's types among the arguments.
 A call that moves within its function keeps its fingerprint, and a call with another topic gets a new one.
-A known call stays known when it moves across the commit, or into a function that is called in its place.
+In every language, a function's dual writes stay known while their number does not grow, whatever their fingerprints.
 An exception that matches by subject covers every call in the function.
 
 ## Indirect publishes

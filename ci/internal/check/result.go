@@ -1,6 +1,7 @@
 package check
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -72,6 +73,11 @@ type Code struct {
 	BuildsFor  []string // in the hook, the files whose builds are analysed
 
 	FirstSchemas []string // the lines in which init lists the published types without a schema
+}
+
+// Findings returns a copy of the findings of all analysers, including those far from the change.
+func (c Code) Findings() []evctl.Finding {
+	return slices.Concat(c.Python.Findings, c.JVM.Findings, cmp.Or(c.Lint, &service.Lint{}).Findings)
 }
 
 // Sources is the outcome of an analysis of JVM or Python code. Only JVM code has Base, Outboxes and Extended.

@@ -154,8 +154,28 @@ func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []strin
 	}
 	found := slices.DeleteFunc(result.Findings, declared.isFaultOf)
 	b.followCode(found)
+	b.followReplaced(found)
 	found, err = own.Policy.FollowOperations(own.Change, found)
 	return found, result.Services, err
+}
+
+// followReplaced gives each dual write of the base branch the site of the one that replaces it.
+func (b *baseBranch) followReplaced(found []evctl.Finding) {
+	dualWrites := func(all []evctl.Finding) []evctl.Finding {
+		calls := finding.Filter(all, finding.IsDualWrite)
+		if p := b.own.Input.Policy; p.Exceptions != nil {
+			return p.Exceptions.Apply(calls, p.ExceptionRun)[:len(calls)]
+		}
+		return calls
+	}
+	index, stays := match.NewIndex(found), map[string]bool{}
+	added := slices.DeleteFunc(dualWrites(b.own.Code.Findings()), func(f evctl.Finding) bool {
+		was, onBase := index.Take(f)
+		stays[match.Site(was)] = onBase
+		return onBase
+	})
+	gone := slices.DeleteFunc(dualWrites(found), func(was evctl.Finding) bool { return stays[match.Site(was)] })
+	finding.PairDualWrites(gone, added, func(was, now evctl.Finding) { index.First(match.Site(was)).Site = match.Site(now) })
 }
 
 // followCode gives the base branch's findings the names that their code has after the change.

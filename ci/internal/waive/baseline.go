@@ -15,7 +15,6 @@ import (
 	"github.com/evctl/evctl/ci/codeowners"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
-	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/report"
 	compatrules "github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/atomicfile"
@@ -49,6 +48,9 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 		w.out.Notef("the base branch's baseline is ignored: %v", err)
 		before = &baseline.File{}
 	}
+	if err := w.traceReplaced(ctx, cmp.Or(now, before, &baseline.File{}).Honoured(before)); err != nil {
+		return err
+	}
 	eligible := found
 	if before == nil {
 		if eligible, err = w.onBaseBranch(ctx, found); err != nil {
@@ -58,12 +60,7 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 	var recordable []evctl.Finding // nil unless the baseline may grow
 	mayAddEntries := w.WriteBaseline || before != nil && before != now
 	if mayAddEntries {
-		revealed, err := gocode.RevealedInPython(ctx, w.out, cmp.Or(before, now, &baseline.File{}))
-		maySwitchOn := w.Policy.ConfigChanged || len(revealed) > 0 || before == nil // after init, git may not track the configuration yet
-		if err == nil && maySwitchOn {
-			recordable, err = w.recordable(ctx, eligible, revealed)
-		}
-		if err != nil {
+		if recordable, err = w.recordable(ctx, eligible, cmp.Or(before, now, &baseline.File{}), before == nil); err != nil {
 			return err
 		}
 	}
@@ -104,7 +101,7 @@ func (w *Waiver) applyBaseline(ctx context.Context) error {
 // noteIgnored counts the entries that the change adds without effect.
 func (w *Waiver) noteIgnored(now, honoured *baseline.File, recordable []evctl.Finding) {
 	everyRule := func(string) bool { return true }
-	if recordable != nil && !w.Scope.All { // this check, such as the hook, may have skipped the new analysis
+	if !w.Scope.All { // this check, such as the hook, may have skipped the new analysis
 		now = now.Shrink(w.out.Findings, everyRule)
 	}
 	valid := &baseline.File{Entries: slices.Concat(honoured.Entries, now.Shrink(recordable, everyRule).Entries)}
@@ -231,7 +228,7 @@ func writtenNote(name string, old, next *baseline.File, added int) string {
 		return wrote
 	}
 	if added > 0 {
-		return fmt.Sprintf("%s, %d from the analysis that this change switches on; commit the file together with the configuration", wrote, added)
+		return fmt.Sprintf("%s, %d from the analysis that this change switches on, or that an upgrade extends; commit the file together with any edit of the configuration", wrote, added)
 	}
 	return fmt.Sprintf("%s, %d fewer; new ones are not added", wrote, len(old.Entries)-len(next.Entries))
 }

@@ -77,7 +77,7 @@ func (w *Waiver) excuseExpired(context.Context) error {
 	return nil
 }
 
-// excuse makes a finding about an entry a warning that fails no run.
+// excuse makes a finding a warning that fails no run.
 func (w *Waiver) excuse(f *evctl.Finding, since time.Time) {
 	f.Severity = min(f.Severity, evctl.Warning)
 	if w.Policy.Config.FailOn.Fails(f.Severity) {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
-	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/renames"
 	"github.com/evctl/evctl/internal/match"
@@ -26,15 +25,10 @@ func (w *Waiver) traceRenames(ctx context.Context) error {
 // refuseCopies keeps new code from the waiver of a function that once had its name.
 func (w *Waiver) refuseCopies(ctx context.Context) error {
 	tracer, found := w.out.Renames, w.out.Findings
-	all := slices.Clone(w.out.Code.Python.Findings) // also those far from the change
-	if w.out.Code.Lint != nil {
-		all = append(all, w.out.Code.Lint.Findings...)
-	}
-	changesCode := w.Change.Touches(change.IsGo) || w.Change.Touches(change.IsPython)
-	if !changesCode || !slices.ContainsFunc(found, renames.IsAboutCode) {
+	if !w.editsCode() || !slices.ContainsFunc(found, renames.IsAboutCode) {
 		return nil
 	}
-	tracer.Trace(ctx, all)
+	tracer.Trace(ctx, w.out.Code.Findings())
 	isSuspect := func(f evctl.Finding) bool { return cmp.Or(tracer.Successors[match.Site(f)], f.Subject) != f.Subject }
 	suspects := finding.Filter(found, isSuspect)
 	if len(suspects) == 0 {

@@ -1,22 +1,34 @@
 package waive
 
 import (
+	"cmp"
 	"context"
 	"path"
 	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/lint/jvm"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
 // recordable returns the findings that an existing baseline may gain: those of the base branch's
-// files, from an analysis that the change switches on. The others are zero values.
-func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, revealed map[string]bool) ([]evctl.Finding, error) {
-	isSwitchedOn := func(f evctl.Finding) bool { return w.isSwitchedOn(f, revealed) }
+// files, from an analysis that the change switches on or an upgrade extends. The others are zero values.
+// The result is nil if the baseline cannot grow.
+func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, known *baseline.File, isFirst bool) ([]evctl.Finding, error) {
+	revealed, pythonErr := gocode.RevealedInPython(ctx, w.out, known)
+	extended, err := w.revealedByUpgrade(ctx)
+	maySwitchOn := w.Policy.ConfigChanged || len(revealed) > 0 || isFirst // after init, git may not track the configuration yet
+	if err := cmp.Or(pythonErr, err); err != nil || !maySwitchOn && len(extended) == 0 {
+		return nil, err
+	}
+	isSwitchedOn := func(f evctl.Finding) bool {
+		return extended[f.ID()] || extended[f.Repeats] || maySwitchOn && w.isSwitchedOn(f, revealed)
+	}
 	onBase, err := w.onBaseBranch(ctx, finding.Filter(found, isSwitchedOn))
 	if err != nil {
 		return nil, err

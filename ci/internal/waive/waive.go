@@ -81,6 +81,7 @@ func Recorded() []Stage {
 		(*Waiver).applyAccepted,
 		(*Waiver).applyIgnores,
 		(*Waiver).applyBaseline,
+		(*Waiver).excuseExtended,
 	}
 }
 
