@@ -32,7 +32,7 @@ type Payload struct {
 	Settings []string   // what a producer's topic is called in its configuration, if it is no constant
 	Member   string
 	Inner    *Payload
-	// EnvelopeOnly is set if //evctl:event stands for Inner. The payload then only tells the envelope's field names.
+	// EnvelopeOnly is set if //evctl:event or an outbox insert stands for Inner. The payload then only tells the envelope's field names.
 	EnvelopeOnly bool
 }
 

@@ -47,7 +47,7 @@ If a producer sets the field ` + "`schema_version`" + ` to a constant, lint comp
 the newest version, and the result is undecided if only an older version fits.
 
 Lint treats an insert into an outbox table like a publish, whether you use SQL, a query builder or an ORM. A constant in the
-row names the event.
+row names the event. A relay that sends the stored bytes has no payload of its own.
 
 ## How lint finds the payload
 

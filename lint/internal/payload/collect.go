@@ -38,6 +38,8 @@ type collector struct {
 
 	// overridesVersion is set if a function sets the version of an envelope that another function has built.
 	overridesVersion bool
+	// outboxTables holds the tables whose inserts are recorded as payloads.
+	outboxTables map[string]bool
 	// publishedBodies holds the bodies that reach a publish call.
 	publishedBodies map[bodyKey]bool
 	// reachesDecoder marks the nodes whose bytes are known to be decoded. Such a node either reads
@@ -69,6 +71,7 @@ func Collect(p *link.Program, packages []*effects.Package) []codefacts.Payload {
 	c := &collector{
 		Walk:            trace.Walk{Tracer: trace.Of(p)},
 		shapeTables:     newShapeTables(packages),
+		outboxTables:    outboxTables(p),
 		publishedBodies: map[bodyKey]bool{},
 		reachesDecoder:  map[nodeKey]bool{},
 		rawEnvelopes:    map[nodeKey][]codefacts.Payload{},

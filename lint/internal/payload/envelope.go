@@ -110,7 +110,7 @@ func (q query) recordEnvelope(state trace.Ref) (pending trace.Value) {
 	envelope := valueOf(state)
 	bytes := q.content(fieldWithRole(envelope, gotype.Payload))
 	lacksPayload := bytes.Def().Op == lineage.Zero && !isInSource(bytes.Last()) // Payload was never set
-	if lacksPayload || q.isIntermediate(state) {
+	if lacksPayload || q.isIntermediate(state) || q.isRelayed(fieldWithRole(envelope, gotype.Payload)) {
 		return resolved()
 	}
 	value, isJSON := marshalledValue(bytes)

@@ -43,7 +43,7 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	if isBodyOfParameter(b.bytes) {
 		return b.bytes
 	}
-	if isRecordedElsewhere(site, b) {
+	if isRecordedElsewhere(site, b) || !b.isJSON && q.isRelayed(site.body) {
 		return resolved()
 	}
 	if boxes, canSplit := q.possibleTypes(b.value); b.isJSON && canSplit { // each type gets its own payload
@@ -64,6 +64,10 @@ func (q query) recordMessage(site messageSite) (pending trace.Value) {
 	}
 	if pending = q.nameEvent(&p, site, b); pending.Open {
 		return pending
+	}
+	if p.Inner != nil && !isKnown(*p.Inner) && p.Names == nil { // a relay may wrap the stored bytes of any event
+		f, _ := payloadField(p)
+		p.EnvelopeOnly = q.isRelayed(b.value.Field(f.Go))
 	}
 	p.Unknown = cmp.Or(site.unknown, p.Unknown)
 	if !site.onlyBuilds {

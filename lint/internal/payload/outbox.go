@@ -34,6 +34,19 @@ func (c *collector) collectOutboxInserts(p *link.Program) {
 	}
 }
 
+// outboxTables returns the tables into which a program inserts events.
+func outboxTables(p *link.Program) map[string]bool {
+	tables := map[string]bool{}
+	for _, f := range p.Funcs {
+		for _, e := range f.Effects {
+			if e.Table != "" && provenance.InsertsEvent(e) {
+				tables[e.Table] = true
+			}
+		}
+	}
+	return tables
+}
+
 // outboxInsertAt returns the call of a site that inserts into an outbox. It skips a call
 // that also publishes, because collectPublishCalls records that call.
 func (c *collector) outboxInsertAt(site *link.Site) (call trace.Ref, ok bool) {

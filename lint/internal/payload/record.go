@@ -24,7 +24,7 @@ func (q query) record(p codefacts.Payload, node trace.Ref) {
 // add adds a located payload, unless the directive //evctl:event has declared its type already.
 // An envelope around a declared type is still added, because the envelope tells its own field names.
 func (c *collector) add(p codefacts.Payload) {
-	p.EnvelopeOnly = c.publishesDeclaredInner(p)
+	p.EnvelopeOnly = p.EnvelopeOnly || c.publishesDeclaredInner(p)
 	if p.EnvelopeOnly || !c.isCoveredByDirective(p) {
 		c.found = append(c.found, p)
 	}
