@@ -86,7 +86,7 @@ func checkMarks(t *testing.T, archive *txtar.Archive, dir string) {
 		got := fmt.Sprintf("%s:%d %s", f.Position.File, f.Position.Line, f.Rule)
 		if i := slices.Index(want, got); i >= 0 {
 			want = slices.Delete(want, i, i+1)
-		} else if f.Rule != "lint/handler-ignores-idempotency-key" {
+		} else if !bytes.Contains(archive.Comment, []byte("Unmarked: "+f.Rule)) {
 			t.Errorf("unexpected %s: %s", got, f.Message)
 		}
 		for _, related := range f.Related {

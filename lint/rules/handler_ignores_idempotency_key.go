@@ -6,11 +6,13 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/paved"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -28,29 +30,39 @@ a retry with the stored response. A middleware that does this for a group of rou
 For Go and PostgreSQL, the middleware of
 [pavedroad/idempotency](https://github.com/evctl/evctl/blob/main/docs/library/idempotency.md) does this.
 
+A middleware covers the routes of its own router or group, and the handler or router that it wraps. A route without a
+method is checked if its handler tests the method itself, as with ` + "`r.Method == http.MethodPost`" + `.
+
 The finding is a warning if the route, the handler or the table names an order, a booking, a payment or the like. Otherwise
 it is a note, which ` + "`-v`" + ` lists: a unique name often stops a second user or group. Set the rule's severity in
 ` + "`evctl.yaml`" + ` to get a warning for every endpoint. A handler that first locks a row, reads its state and changes that
 state has low confidence: the new state probably refuses the retry. So has a handler that inserts into a table of
 processed messages.
 
-A handler under that middleware's Handle or Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
+A handler under pavedroad's Handle or Wrap reads its key. In a program that uses the middleware, a POST or PATCH route that
 is not wrapped is a warning for any write, and for any use of the middleware's transaction.`,
 }
 
 func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	if hasKeyMiddleware(p) { // such a middleware may cover any route, so prefer a missed finding to a false one
-		return
-	}
 	c := &routeCheck{Program: p, pavedRoad: paved.New(p), byHandler: map[*link.Func]*unkeyedHandler{}}
+	allExtended := false // release 0.6 reported no route of a program with a key middleware
 	for _, f := range p.Funcs {
 		for _, s := range f.Sites {
 			if isCataloguedAs(s, catalog.Route) {
 				c.checkRoute(s)
+			} else if isCataloguedAs(s, catalog.Middleware) {
+				allExtended = allExtended || slices.ContainsFunc(p.Registered(s), c.usesKeys)
 			}
 		}
 	}
-	for _, handler := range c.found {
+	firstMixed := len(c.found)
+	for _, f := range p.Funcs { // last, so that a handler's finding is about its POST route if it has one
+		facts.MixedRoutes(p, f, c.checkMixedRoute)
+	}
+	for i, handler := range c.found {
+		if allExtended || i >= firstMixed {
+			handler.finding = codefacts.Extended(handler.finding)
+		}
 		report(handler.finding, handler.confidence)
 	}
 }
@@ -87,8 +99,8 @@ func (c *routeCheck) checkRoute(s *link.Site) {
 		return
 	}
 	for _, handler := range r.Handlers {
-		if e := c.unkeyedCreation(handler); e != nil {
-			c.add(r, e, "%s handles %s and creates a record on every request (%s), but reads no idempotency key")
+		if e := c.unkeyedCreation(handler, func(*link.Effect) bool { return true }); e != nil {
+			c.add(r, e, createsWithoutKey)
 			continue
 		}
 		if !r.usesPavedRoad {
@@ -100,9 +112,38 @@ func (c *routeCheck) checkRoute(s *link.Site) {
 	}
 }
 
+const createsWithoutKey = "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
+
+// checkMixedRoute judges what the handlers of a route with several methods do for POST.
+func (c *routeCheck) checkMixedRoute(s *link.Site, r facts.Route) {
+	if isReadingPath(r.Path) || c.pavedRoad.Wraps(s) {
+		return
+	}
+	for _, handler := range r.Handlers {
+		if e := c.unkeyedCreation(handler, c.followsTestForPost); e != nil && c.byHandler[handler] == nil {
+			c.add(registration{Route: r, site: s, usesPavedRoad: c.pavedRoad.Used(s)}, e, createsWithoutKey)
+		}
+	}
+}
+
+// followsTestForPost reports whether a call on an effect's path runs under a condition such as r.Method == "POST".
+func (c *routeCheck) followsTestForPost(e *link.Effect) bool {
+	for _, hop := range trace.Of(c.Program).Hops(e) {
+		for at := hop.Call; hop.Found && at.Def().Guard != 0; {
+			if at = at.To(at.Def().Guard); slices.Contains(at.Def().Values(), http.MethodPost) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // add records a finding about a handler's effect, or adds the route to the handler's earlier finding.
-// The format takes the names of the handler, the route and the effect.
+// The format takes the names of the handler, the route and the effect. A route behind a key middleware is left out.
 func (c *routeCheck) add(r registration, e *link.Effect, format string) {
+	if r.IsCovered(c.Program, r.site) {
+		return
+	}
 	handler := e.Site.In
 	if known := c.byHandler[handler]; known != nil {
 		known.finding.Severity = max(known.finding.Severity, r.severity(e))
@@ -134,20 +175,20 @@ func (r registration) severity(e *link.Effect) evctl.Severity {
 }
 
 // unkeyedCreation returns the insert, outgoing request or publish that a handler repeats when a client retries.
-// It returns nil if there is none, or if the handler uses an idempotency key.
-func (c *routeCheck) unkeyedCreation(handler *link.Func) *link.Effect {
+// It returns nil if none matches, or if the handler uses an idempotency key.
+func (c *routeCheck) unkeyedCreation(handler *link.Func, matches func(*link.Effect) bool) *link.Effect {
 	if c.usesKeys(handler) {
 		return nil
 	}
 	for e := range effectsAt(handler.Sites) {
-		if e.Kind == catalog.Publish {
+		if e.Kind == catalog.Publish && matches(e) {
 			return e
 		}
 		if !addsDuplicate(e) {
 			continue
 		}
 		isHarmless := e.Kind == catalog.Mutate && needsNoKey(c.Program, e)
-		if !isHarmless {
+		if !isHarmless && matches(e) {
 			return e
 		}
 	}
@@ -174,17 +215,4 @@ func (c *routeCheck) unwrappedChange(handler *link.Func) *link.Effect {
 // usesKeys reports whether a handler reads or passes on an idempotency key, or has a parameter with a field for one.
 func (c *routeCheck) usesKeys(handler *link.Func) bool {
 	return keys.Handles(c.Program, handler) || c.CarriesKey(handler)
-}
-
-// hasKeyMiddleware reports whether some middleware of the program reads a key.
-func hasKeyMiddleware(p *link.Program) bool {
-	readsKey := func(middleware *link.Func) bool { return keys.Handles(p, middleware) }
-	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
-			if isCataloguedAs(s, catalog.Middleware) && slices.ContainsFunc(p.Registered(s), readsKey) {
-				return true
-			}
-		}
-	}
-	return false
 }

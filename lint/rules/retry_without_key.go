@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/keys"
@@ -25,6 +26,10 @@ insert the row again, or fail permanently on the duplicate.
 Retry only the step that failed. Send the same idempotency key on every attempt. Make writes idempotent
 (` + "`ON CONFLICT DO NOTHING`" + `), or put them in one transaction with the step that can fail.
 
+A client that retries counts as a retry: resty or req with a retry count, and retryablehttp, also through its
+` + "`StandardClient`" + `. Resty 3 retries a POST only after ` + "`SetRetryAllowNonIdempotent(true)`" + `. Lint does not read a
+client's retry conditions.
+
 The automatic retries of net/http are also reported, with low confidence. It resends a request that has an
 ` + "`Idempotency-Key`" + ` header and a replayable body when a reused connection breaks. If only one layer may retry, set
 ` + "`req.GetBody = nil`" + `.`,
@@ -33,6 +38,7 @@ The automatic retries of net/http are also reported, with low confidence. It res
 func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	reusesConnections := !slices.ContainsFunc(p.Funcs, disablesKeepAlives)
 	origins := newKeyOrigins(p)
+	clients := keys.FindRetryingClients(p)
 	emit := func(finding evctl.Finding, e *link.Effect, remedy string, confidence link.Confidence) {
 		finding.Path, finding.Remedy = e.Sink, remedy
 		report(finding, confidence)
@@ -41,9 +47,12 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 		if f.Library {
 			continue
 		}
+		resent := resentByClient(origins, clients, f)
 		for _, s := range f.Sites {
 			if e, laterStep := harmfulRetry(origins, s); e != nil {
 				emit(retryFinding(e, laterStep), e, "send the same idempotency key on each attempt, or retry only the step that failed", e.Confidence)
+			} else if e := resent[s]; e != nil {
+				emit(codefacts.Extended(retryFinding(e, nil)), e, "send an idempotency key, or use a client that does not retry", e.Confidence)
 			}
 		}
 		if send := resentByTransport(p, f); send != nil && reusesConnections {
@@ -51,6 +60,23 @@ func checkRetryWithoutKey(p *link.Program, report func(evctl.Finding, link.Confi
 			emit(f.About(finding, send), send, "set req.GetBody = nil if only one layer may retry", link.Low)
 		}
 	}
+}
+
+// resentByClient returns the calls by which a function sends a request without a key through a client that retries.
+func resentByClient(origins keyOrigins, clients *keys.RetryingClients, f *link.Func) map[*link.Site]*link.Effect {
+	if clients == nil || f.Generated {
+		return nil
+	}
+	calls := map[*link.Site]*link.Effect{}
+	for _, e := range requestsOf(origins.Program, f) {
+		if slices.ContainsFunc(sendsOf(e), clients.Sends) && lacksKey(origins.originsOf(e)) {
+			if e.Kind == catalog.Request {
+				e = sendOf(f, e)
+			}
+			calls[e.Site] = e
+		}
+	}
+	return calls
 }
 
 // retryFinding reports a retried request or, with a later step, a retried insert.

@@ -3,7 +3,8 @@ package facts
 import (
 	"cmp"
 	"iter"
-	"sync"
+	"net/http"
+	"slices"
 
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
@@ -15,20 +16,41 @@ import (
 
 // routes returns all routes of a program, each with its use of an idempotency key.
 func routes(p *link.Program) (out []codefacts.Route) {
-	index := sync.OnceValue(func() *keys.Index { // a program without routes needs none
-		return keys.New(p, func(s *link.Site) bool { return RouteOf(p, s).onlyReads() })
-	})
 	for _, f := range p.Funcs {
 		if f.Library {
 			continue
 		}
 		for s, r := range registrations(p, f) {
 			if s.Notes["kind"] != "mount" { // Mount attaches a router, and is no route
-				out = append(out, r.fact(index(), s))
+				out = append(out, r.fact(keyIndex(p), s))
 			}
 		}
 	}
 	return out
+}
+
+func keyIndex(p *link.Program) *keys.Index {
+	return link.Shared(p, func(p *link.Program) *keys.Index {
+		return keys.New(p, func(s *link.Site) bool { return RouteOf(p, s).onlyReads() })
+	})
+}
+
+// IsCovered reports whether a key middleware stands before the route, whose registration ends at a site.
+func (r Route) IsCovered(p *link.Program, s *link.Site) bool {
+	return keyIndex(p).Covers(cmp.Or(r.handlerSite, s), r.Methods)
+}
+
+// MixedRoutes visits the routes of a function that take every method, or POST after another method.
+// Each route is narrowed to POST.
+func MixedRoutes(p *link.Program, f *link.Func, visit func(*link.Site, Route)) {
+	for s, r := range registrations(p, f) {
+		_, namesMethod := s.Roles[catalog.Method]
+		takesAll := r.Methods == nil && !namesMethod && r.hasKnownPath() && s.Notes["kind"] == ""
+		if takesAll || slices.Index(r.Methods, http.MethodPost) > 0 {
+			r.Methods = []string{http.MethodPost}
+			visit(s, r)
+		}
+	}
 }
 
 // fact returns the fact for a route whose registration ends at a site.

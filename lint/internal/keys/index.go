@@ -2,6 +2,7 @@ package keys
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
@@ -30,7 +31,7 @@ type Index struct {
 
 	wrappers   funcSet                 // the functions that call a handler which they are given, or contain a literal that does
 	groups     map[string][]*link.Site // maps a function's key to the calls, such as router.Group(f), that give it a router
-	proofs     cover.Proofs            // tells which routes surely read the key; nil if the program is too large
+	proofs     func() cover.Proofs     // tells which routes surely read the key; nil if the program is too large
 	middleware []middleware            // the middleware that may deal with keys
 
 	hasUnattachedMiddleware bool // some middleware reads a key, and its routes are not known
@@ -52,11 +53,13 @@ func New(p *link.Program, safe func(*link.Site) bool) *Index {
 	}
 	x.wrappers.addReachable(graph.enclosing)
 
-	x.proofs = cover.Prove(p, cover.Facts{
-		Reads:   x.readsItself,
-		MayRead: func(f *link.Func) bool { return x.reads[f] || x.mayRead[f] },
-		Changes: hasLasting,
-		Safe:    safe,
+	x.proofs = sync.OnceValue(func() cover.Proofs {
+		return cover.Prove(p, cover.Facts{
+			Reads:   x.readsItself,
+			MayRead: func(f *link.Func) bool { return x.reads[f] || x.mayRead[f] },
+			Changes: hasLasting,
+			Safe:    safe,
+		})
 	})
 	attached := x.findMiddleware()
 	attached.addReachable(graph.callees)

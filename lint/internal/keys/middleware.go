@@ -5,6 +5,7 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/cover"
 	"github.com/evctl/evctl/lint/internal/paved"
 	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
@@ -14,9 +15,10 @@ import (
 
 // A middleware is a call, such as router.Use(withKeys), that installs code which may deal with idempotency keys.
 type middleware struct {
-	site    *link.Site
-	routers []router // the routers that it may be installed on; empty if they are not known
-	parents []router // those routers, and the routers that they are subrouters of
+	site     *link.Site
+	routers  []router // the routers that it may be installed on; empty if they are not known
+	parents  []router // those routers, and the routers that they are subrouters of
+	namesKey bool     // it surely deals with keys
 }
 
 // findMiddleware records the middleware that deals with keys, and returns the functions of all
@@ -34,15 +36,15 @@ func (x *Index) findMiddleware() funcSet {
 			}
 			dealsWithKeys := x.takesLibraryMiddleware(s) || x.library.Takes(s) || x.mayUse(funcs)
 			if dealsWithKeys {
-				x.addMiddleware(s, routers)
+				x.addMiddleware(s, funcs, routers)
 			}
 		}
 	}
 	return attached
 }
 
-func (x *Index) addMiddleware(s *link.Site, routers []effects.Value) {
-	m := middleware{site: s}
+func (x *Index) addMiddleware(s *link.Site, funcs []*link.Func, routers []effects.Value) {
+	m := middleware{site: s, namesKey: x.takesLibraryMiddleware(s) || slices.ContainsFunc(funcs, x.namesKey)}
 	for _, o := range trace.Operands(s.In, routers...) {
 		m.routers = append(m.routers, routerSearch{Index: x, skipsFactories: true}.find(o)...)
 		m.parents = append(m.parents, routerSearch{Index: x, skipsFactories: true, withParents: true}.find(o)...)
@@ -96,6 +98,39 @@ func (x *Index) takesLibraryMiddleware(s *link.Site) bool {
 	})
 }
 
+// namesKey reports whether a function reads the key, or is named for keys.
+func (x *Index) namesKey(f *link.Func) bool { return x.reads[f] || About(f) }
+
+// routersOf returns the routers that a site's receiver may be, and their parents.
+func (x *Index) routersOf(s *link.Site) []router {
+	return routerSearch{Index: x, withParents: true}.find(trace.Operand{Value: s.Recv, In: s.In})
+}
+
+// standsBefore is a stricter mayCover for one middleware. A library's root routers cannot be told apart here,
+// so their middleware counts for every route, unless package cover has found the routes behind a key middleware.
+func (x *Index) standsBefore(m middleware, route *link.Site) bool {
+	routers := x.routersOf(route)
+	if overlap(m.routers, routers) {
+		return !paved.AddedTooLate(m.site, route)
+	}
+	isGroup := func(r router) bool {
+		return r.kind == effects.Param && x.groups[r.owner] != nil || r.kind == effects.Result && x.funcs[r.owner].Sites[r.index].Site.Has(catalog.Group)
+	}
+	if !m.site.Site.Has(catalog.Middleware) || overlap(m.parents, routers) || slices.ContainsFunc(m.routers, isGroup) {
+		return false
+	}
+	for _, proof := range x.proofs() {
+		if proof == cover.ByMiddleware || proof == cover.Doubtful {
+			return false
+		}
+	}
+	return true
+}
+
+func overlap(a, b []router) bool {
+	return slices.ContainsFunc(a, func(r router) bool { return slices.Contains(b, r) })
+}
+
 // mayCover reports whether a middleware that deals with keys may stand before a route:
 //
 //   - A middleware of the route's router, or of a parent of that router, may unless it is added too late.
@@ -105,13 +140,12 @@ func (x *Index) mayCover(route *link.Site) bool {
 	if x.hasUnattachedMiddleware {
 		return true
 	}
-	routers := routerSearch{Index: x, withParents: true}.find(trace.Operand{Value: route.Recv, In: route.In})
-	holdsRoute := func(r router) bool { return slices.Contains(routers, r) }
+	routers := x.routersOf(route)
 	return slices.ContainsFunc(x.middleware, func(m middleware) bool {
-		if slices.ContainsFunc(m.routers, holdsRoute) {
+		if overlap(m.routers, routers) {
 			return !paved.AddedTooLate(m.site, route)
 		}
-		inOtherGroup := slices.ContainsFunc(m.parents, holdsRoute)
+		inOtherGroup := overlap(m.parents, routers)
 		return !inOtherGroup
 	})
 }

@@ -31,10 +31,23 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 	return r
 }
 
+// Covers reports whether a key middleware probably stands before a route. The answer MayReadKey is too weak for that:
+// any header with an unknown name gives it. The proof is costly, and runs only if there is a key middleware.
+func (x *Index) Covers(s *link.Site, methods []string) bool {
+	needsProof := x.hasUnattachedMiddleware || slices.ContainsFunc(x.chainOf(s).funcs, x.namesKey)
+	for _, m := range x.middleware {
+		if m.namesKey && x.standsBefore(m, s) {
+			return true
+		}
+		needsProof = needsProof || m.namesKey
+	}
+	return needsProof && x.Route(s, methods).Guarded
+}
+
 // judgeKey sets the fields Key, Guarded and TooLarge of the route that a site registers.
 // A route that is in doubt gets MayReadKey, and not IgnoresKey.
 func (x *Index) judgeKey(r *codefacts.Route, s *link.Site, c chain, methods []string) {
-	proof := x.proofs.Of(s, methods)
+	proof := x.proofs().Of(s, methods)
 	wrapped := x.library.Wraps(s) // pavedroad's middleware may stand before the route
 	// Wrap is the method that installs pavedroad's middleware. A handler that uses the middleware's transaction
 	// needs Wrap, even if the handler reads the key itself.
@@ -52,7 +65,7 @@ func (x *Index) judgeKey(r *codefacts.Route, s *link.Site, c chain, methods []st
 		r.Key, r.Guarded = codefacts.MayReadKey, true
 	case wrapped || lacksWrap || x.mayCover(s) || x.chainMayRead(c):
 		r.Key = codefacts.MayReadKey
-		r.TooLarge = x.proofs == nil
+		r.TooLarge = x.proofs() == nil
 	default:
 		r.Key = codefacts.IgnoresKey
 	}

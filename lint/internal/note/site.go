@@ -28,6 +28,10 @@ const (
 	Ordered = "ordered" // flag: the middleware applies only to the routes that are added later
 )
 
+// Resends marks a call after which an HTTP client sends a failed POST again, unless its limit is 0 or false.
+// The value names the receiver's field with the limit, or is "true" if the limit is the first argument.
+const Resends = "resends"
+
 // Durable is "no" if the broker forgets a message that nobody listens for.
 const Durable = "durable"
 
