@@ -51,6 +51,8 @@
 //	retry=true      sends again by itself when sending fails
 //	minted=sdk      the library makes up a key if it gets none
 //	key-name=…      the header or field that the function sets, or takes for its key
+//	sets=…          the part of a message that gets argument value; header: argument key names it
+//	id-field=…      the field of the input by which the receiver recognises a repeat
 //	pairs=true      names and values alternate, from argument key on
 //	context=true    the call also takes its key from the context
 //	keyed=true      the call takes its key in argument value or in the context, and nowhere else

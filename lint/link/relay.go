@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 )
 
 // This file recognises relays. A relay reads stored messages, publishes them and records its
@@ -18,15 +19,46 @@ import (
 // One of three signs suffices: a name that the behaviour supports, an outbox as the source
 // of every publish, or a loop that publishes and marks the rows of any table.
 func (f *Func) isRelay() bool {
-	name := strings.ToLower(trimImportPath(f.Key))
-	named := strings.Contains(name, "outbox") || strings.Contains(name, "relay")
-	if named && f.actsAsRelay() {
+	if f.isNamedAsRelay() && f.actsAsRelay() {
 		return true
 	}
 	if every(f.siteEffects(catalog.Publish), f.publishesFromOutbox) {
 		return true
 	}
 	return f.tableRelayedInLoop() != ""
+}
+
+func (f *Func) isNamedAsRelay() bool {
+	name := strings.ToLower(trimImportPath(f.Key))
+	return strings.Contains(name, "outbox") || strings.Contains(name, "relay")
+}
+
+// Relays reports whether a publishing site sends stored rows, which a crash makes it send again. The site's function
+// adds no row first, and takes rows from an outbox or marks them. A function that only starts a relay does not count.
+func (s *Site) Relays() bool {
+	f := s.In
+	named := f.isNamedAsRelay()
+	handlesRows := false
+	for _, other := range f.Sites {
+		if other.isUnresolved() && other != s && (named && isStoreName(other.Iface.Name) || isOutboxCode(other.Iface.Name)) {
+			handlesRows = handlesRows || s.InLoop
+		}
+		publishesItself := slices.ContainsFunc(other.Effects, func(e *Effect) bool { return e.isPublish() && !e.inCallback() })
+		for _, e := range other.Effects {
+			if e.Kind == catalog.Outbox && e.Verb == sqltext.Insert && other.Index < s.Index {
+				return false
+			}
+			if !publishesItself && (e.How != effects.Go || s.How == effects.Go) && (e.loops <= finite || other == s) {
+				handlesRows = handlesRows || e.takesOutboxRows() || named && e.writesDatabase() && e.Verb != sqltext.Insert && f.isRelay()
+			}
+		}
+	}
+	return handlesRows || s.InLoop && (f.tableRelayedInLoop() != "" || slices.ContainsFunc(s.Effects, f.recordsProgress))
+}
+
+// recordsProgress reports whether an effect is a publish after which the function marks the rows or saves a cursor.
+func (f *Func) recordsProgress(e *Effect) bool {
+	return e.isPublish() && e.relayLike && slices.ContainsFunc(f.writes(), func(write *Effect) bool { return f.proveProgress(write, e) != "" })
 }
 
 // actsAsRelay reports whether a function that is named like a relay also behaves like one:

@@ -15,7 +15,7 @@ import (
 var KeyMintedPerAttempt = evctl.Rule{
 	ID:       "lint/key-minted-per-attempt",
 	Severity: evctl.Error,
-	Doc: `A random idempotency key is generated inside code that is retried: a message handler, a request handler or a retry loop.
+	Doc: `A random idempotency key or event id is generated inside code that is retried: a relay, a message handler, a request handler or a retry loop.
 
 Each attempt then sends a different key, so the receiver treats each one as a new operation. The code looks idempotent
 but is not. A retry is a library's retry function, a loop that success ends, or a function of yours with such a loop; the
@@ -23,11 +23,26 @@ key may be generated in a function that the attempt calls. A key for each item o
 nor is a key that a handler stores before it sends it, or that a retry generates after a lookup and then stores.
 
 Derive the key from something that identifies the operation, such as the message id, the order id or the caller's key.
-Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.`,
+Alternatively, generate the key once, store it with the operation, and reuse it on every attempt.
+
+## An event's id
+
+An event id that is random or read from the clock is a warning if a relay, a retry or a message handler generates it, itself
+or through helpers. The event then goes out again under another id, and no consumer can recognise the repeat.
+
+| Code that publishes | Id to send |
+|---|---|
+| a relay | the id that was stored with the outbox row |
+| a retry | an id that is generated once, before the first attempt |
+| a message handler | an id that is derived from the consumed event's id; or insert the new event into an outbox |
+
+An id that is generated only when the stored one is empty is not reported.
+The reference lists [where an id travels](https://github.com/evctl/evctl/blob/main/docs/reference/lint.md#event-ids).`,
 }
 
 func checkKeyMintedPerAttempt(p *link.Program, report func(evctl.Finding, link.Confidence)) {
-	for _, m := range generatedPerAttempt(p, keys.NewTracer(p)) {
+	reportEventIDs(p, KeyMintedPerAttempt, report)
+	for _, m := range link.Shared(p, generatedPerAttempt) {
 		f, key := m.generator.In, keyName(p, m.set)
 		finding := KeyMintedPerAttempt.At(m.set.Site.Pos, "%s generates a random %s in %s, so each attempt has a different key", f.Name, key, m.attempt)
 		finding.Subject, finding.Path, finding.Key = f.Subject(), key, key
@@ -48,8 +63,8 @@ type generatedKey struct {
 
 // generatedPerAttempt returns the random keys that differ between the attempts of one operation.
 // A key that is stored for later attempts is left out.
-func generatedPerAttempt(p *link.Program, tracer *keys.Tracer) (generated []generatedKey) {
-	calledByRetry := attemptFuncs(p)
+func generatedPerAttempt(p *link.Program) (generated []generatedKey) {
+	tracer, calledByRetry := keys.NewTracer(p), attemptFuncs(p)
 	for _, f := range p.Funcs {
 		for set := range effectsAt(f.Sites) {
 			if !catalog.IsKeyName(keyName(p, set)) {

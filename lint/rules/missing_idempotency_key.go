@@ -3,7 +3,6 @@ package rules
 import (
 	"slices"
 	"strconv"
-	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/lint/catalog"
@@ -82,6 +81,17 @@ such a call with the effect ` + "`mutate`" + `.
 | gRPC | a metadata pair, or a request field such as ` + "`idempotency_key`" + ` or ` + "`request_id`" + ` |
 | HTTP | a header, form value or body field such as ` + "`Idempotency-Key`" + ` |
 
+## An event's id
+
+In Go, two faults of [an event's id](https://github.com/evctl/evctl/blob/main/docs/reference/lint.md#event-ids) are warnings:
+
+- **The id is constant.** A FIFO queue or a consumer then discards different events as repeats. Build the id from what identifies the event.
+- **A relay sends no id.** Send the outbox row's id in a header. Lint reports this only if it sees the whole message and
+  the payload of every insert into the outbox. Silence does not show that an id is sent.
+
+Kafka's idempotent producer is not enough, so lint does not check that setting. The broker drops only the client's own resends
+within one producer session. A row that a relay sends again, after a restart or a failed delete, is a new record.
+
 ## Java and Kotlin
 
 ` + "```java" + `
@@ -111,7 +121,7 @@ as a retrying layer that adds a key to every HTTP request of the module. A payme
 
 func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link.Confidence)) {
 	c := requestCheck{keyOrigins: newKeyOrigins(p), report: report}
-	c.generatedKeys = sync.OnceValue(func() []generatedKey { return generatedPerAttempt(p, c.tracer) })
+	reportEventIDs(p, MissingIdempotencyKey, report)
 	p.Answers = append(p.Answers, unfollowedPayments(p)...)
 	for _, f := range p.Funcs {
 		if !f.Generated && !f.Library {
@@ -123,8 +133,7 @@ func checkMissingIdempotencyKey(p *link.Program, report func(evctl.Finding, link
 // A requestCheck judges the keys of a program's outgoing requests.
 type requestCheck struct {
 	keyOrigins
-	generatedKeys func() []generatedKey // returns the keys that KeyMintedPerAttempt reports
-	report        func(evctl.Finding, link.Confidence)
+	report func(evctl.Finding, link.Confidence)
 }
 
 // checkFunc judges the requests of a function. An unsafe payment gets a finding, unless [KeyMintedPerAttempt]
@@ -178,7 +187,7 @@ func isCoveredBy(reported []*link.Effect, request *link.Effect) bool {
 // and [KeyMintedPerAttempt] already reports every place that generates the key.
 func (c requestCheck) isGeneratedPerAttempt(v keyVerdict) bool {
 	for _, origin := range v.fresh {
-		isReported := slices.ContainsFunc(c.generatedKeys(), func(m generatedKey) bool { return origin.MadeAt(m.generator.Pos) })
+		isReported := slices.ContainsFunc(link.Shared(c.Program, generatedPerAttempt), func(m generatedKey) bool { return origin.MadeAt(m.generator.Pos) })
 		if !isReported {
 			return false
 		}

@@ -17,7 +17,7 @@ func (q *query) result(v trace.Value) origins {
 	callee := call.Def().Text
 	switch { // a call may fit several cases, so the more specific ones come first
 	case generates(call):
-		return origins{{Kind: Fresh, Text: callee, Position: call.Frame.Position(call.Def().At), generator: call}}
+		return generatedBy(call)
 	case runsStep(call):
 		return only(Stable, "the stored result of a step")
 	case namesAttempt(callee):
@@ -39,6 +39,10 @@ func (q *query) result(v trace.Value) origins {
 		return q.operands(whole(call)).mix(only(Stable, callee))
 	}
 	return only(Unknown, "the result of "+callee)
+}
+
+func generatedBy(call trace.Ref) origins {
+	return origins{{Kind: Fresh, Text: call.Def().Text, Position: call.Frame.Position(call.Def().At), generator: call}}
 }
 
 // computed returns the origins of a result that depends only on the call's operands. A pure function keeps

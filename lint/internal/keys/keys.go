@@ -1,5 +1,5 @@
 // Package keys finds how the functions and routes of a program use idempotency keys.
-// A [Tracer] classifies the key of an outgoing request, and an [Index] tells whether a route reads the key
+// A [Tracer] classifies the key of an outgoing request or the id of an event, and an [Index] tells whether a route reads the key
 // of an incoming one. Both leave the traversal of values to package trace.
 //
 // Terms:

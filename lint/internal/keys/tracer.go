@@ -14,7 +14,8 @@ import (
 // and [valueAnalysis] and [keySearch] classify them.
 type Tracer struct {
 	trace.Walk
-	program *link.Program
+	program  *link.Program
+	starters funcSet // the functions that start a named execution; built on first use
 }
 
 // NewTracer returns the tracer of a program's keys.

@@ -1,6 +1,7 @@
 package lineage
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
 	"strings"
@@ -48,7 +49,7 @@ func (b *builder) applySetter(c *callSite, inputs []int) (onlySets bool) {
 // ok is false if neither the catalogue nor the name says that the callee sets a key or a header.
 func (b *builder) replaceByParts(c *callSite, entry catalog.Entry, inputs []int) (parts []int, ok bool) {
 	switch {
-	case entry.Has(catalog.SetKey):
+	case entry.Has(catalog.SetKey), entry.Notes[note.Sets] != "":
 		return b.cataloguedParts(c, entry, inputs), true
 	case isNamedLikeKeySetter(c.expr): // the key is the last argument
 		last := len(inputs) - 1
@@ -89,7 +90,7 @@ func (b *builder) cataloguedParts(c *callSite, entry catalog.Entry, inputs []int
 	case hasName && (hasValue || takesPairs): // Set(name, value), or Pairs(name, value, name, value)
 		return b.pairParts(c, inputs, nameArg+1)
 	case passesValue: // SetKey(value)
-		part := b.namedPart(entry.Notes[note.KeyName], inputs[valueInput])
+		part := b.namedPart(cmp.Or(entry.Notes[note.KeyName], entry.Notes[note.Sets]), inputs[valueInput])
 		inputs[valueInput] = part
 		return []int{part}
 	}

@@ -8,6 +8,8 @@ import (
 // Notes that the rules about idempotency keys read. A flag has the value "true".
 const (
 	KeyName    = "key-name"   // the name of the header or field that the function sets, if no argument gives that name
+	Sets       = "sets"       // the part of a message that the function sets, or "header" if the argument with the role key names it
+	IDField    = "id-field"   // the field of the call's input by which the receiver recognises a repeat
 	Pairs      = "pairs"      // flag: the arguments alternate between names and values, starting at the one with the role key
 	Context    = "context"    // flag: the call also takes its key from a context.Context
 	Payment    = "payment"    // the call moves money: "true", or Maybe
