@@ -36,7 +36,7 @@ type run struct {
 	Loops      map[string]int              `yaml:"loops"`    // attempts of a retry loop, by the HTTP method that it repeats
 	Prunes     map[string]int              `yaml:"prunes"`   // hours by table; 0: not a constant
 	Code       []codefacts.InteractionKind `yaml:"code"`     // what shop.go does
-	Warnings   []string                    `yaml:"warnings"` // lint rules that report shop.go
+	Warnings   []string                    `yaml:"warnings"` // lint rules that report shop.go, each with an optional path after a space
 	Judged     []string                    `yaml:"judged"`
 }
 
@@ -120,7 +120,8 @@ func (r run) options(t *testing.T, files map[string][]byte) contracts.Options {
 		code.Prunes = append(code.Prunes, codefacts.Prune{Position: evctl.Position{File: "prune.go", Line: 3, Column: 2}, Table: table, Interval: time.Duration(hours) * time.Hour, Constant: hours > 0})
 	}
 	for _, rule := range r.Warnings {
-		o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: rule, Severity: evctl.Warning, Message: "a finding of " + rule, Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}})
+		rule, about, _ := strings.Cut(rule, " ")
+		o.Lint.Findings = append(o.Lint.Findings, evctl.Finding{Rule: rule, Path: about, Severity: evctl.Warning, Message: "a finding of " + rule, Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}})
 	}
 	for _, kind := range r.Code {
 		code.Interactions = append(code.Interactions, codefacts.Interaction{Position: evctl.Position{File: "shop.go", Line: 7, Column: 2}, Kind: kind})

@@ -4,6 +4,7 @@ package rules
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
@@ -11,6 +12,7 @@ import (
 	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/provenance"
+	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -19,30 +21,42 @@ type eventIDCheck struct {
 	*link.Program
 	tracer   *keys.Tracer
 	handlers map[*link.Func]bool
+	reported map[trace.Ref]bool // the generators that have a finding
 	findings []evctl.Finding
 }
 
 // reportEventIDs reports the findings of one rule.
 func reportEventIDs(p *link.Program, rule evctl.Rule, report func(evctl.Finding, link.Confidence)) {
+	count := map[string]int{} // numbers a function's findings, so that a recorded one hides no other
 	for _, finding := range link.Shared(p, checkEventIDs).findings {
 		if finding.Rule == rule.ID {
+			count[finding.ID()]++
+			finding.Key += " " + strconv.Itoa(count[finding.ID()])
 			report(finding, link.Medium)
 		}
 	}
 }
 
 func checkEventIDs(p *link.Program) *eventIDCheck {
-	c := &eventIDCheck{Program: p, tracer: keys.NewTracer(p), handlers: loopHandlers(p)}
+	c := &eventIDCheck{Program: p, tracer: keys.NewTracer(p), handlers: loopHandlers(p), reported: map[trace.Ref]bool{}}
 	for _, f := range p.Funcs {
-		for _, s := range f.Sites {
+		// Error branches come last, so that an id which a dead letter shares is reported at the main publish.
+		for _, s := range slices.SortedStableFunc(slices.Values(f.Sites), func(a, b *link.Site) int { return len(a.Arms) - len(b.Arms) }) {
+			if s.Notes["publishes"] != "" {
+				for _, handler := range p.Registered(s) {
+					m := c.tracer.Returned(handler)
+					c.checkRepeated(s, keys.InConsumer, m)
+					c.checkConstant(s, m)
+				}
+			}
 			if f.Generated || f.Library || !c.tracer.LeadsToPublish(s) {
 				continue
 			}
 			if repeat := c.repeatOf(s); repeat != keys.Once {
-				c.checkRepeated(s, repeat)
+				c.checkRepeated(s, repeat, c.tracer.Messages(s, repeat)...)
 			}
 			if keys.Publishes(s) {
-				c.checkConstant(s)
+				c.checkConstant(s, c.tracer.Messages(s, keys.Once)...)
 			}
 		}
 	}
@@ -75,14 +89,19 @@ func handlesFetched(s *link.Site) bool {
 	})
 }
 
-func (c *eventIDCheck) checkRepeated(s *link.Site, repeat keys.Repeat) {
-	messages := c.tracer.Messages(s, repeat)
+func (c *eventIDCheck) checkRepeated(s *link.Site, repeat keys.Repeat, messages ...*keys.Message) {
+	for i, a := range c.Answers {
+		if repeat == keys.InRelay && a.Safe && a.Question == link.PublishQuestion && a.Position == s.Pos {
+			c.Answers[i].Reason += "; this verdict does not cover the event's id"
+		}
+	}
 	for _, m := range messages {
 		for _, id := range m.FreshIDs(repeat) {
 			isReportedAsKey := func(key generatedKey) bool { return id.MadeAt(key.generator.Pos) }
-			if slices.ContainsFunc(link.Shared(c.Program, generatedPerAttempt), isReportedAsKey) {
+			if c.reported[id.Call] || slices.ContainsFunc(link.Shared(c.Program, generatedPerAttempt), isReportedAsKey) {
 				continue
 			}
+			c.reported[id.Call] = true
 			finding := KeyMintedPerAttempt.At(id.Site.Pos, "%s generates the event's %s in %s, so each attempt has a different id", id.Site.In.Name, id.Name, repeat)
 			finding.Related = []evctl.Related{{Position: id.Position, Message: "generated here"}}
 			if id.Site != s {
@@ -124,8 +143,8 @@ func (c *eventIDCheck) payloadsLackID() (inserts bool) {
 	return inserts
 }
 
-func (c *eventIDCheck) checkConstant(s *link.Site) {
-	for _, m := range c.tracer.Messages(s, keys.Once) {
+func (c *eventIDCheck) checkConstant(s *link.Site, messages ...*keys.Message) {
+	for _, m := range messages {
 		for _, id := range m.ConstantIDs() {
 			name, text := id[0], id[1]
 			finding := MissingIdempotencyKey.At(s.Pos, "%s sends the constant %q as %s, so different events count as repeats", s.In.Name, text, name)
@@ -134,11 +153,14 @@ func (c *eventIDCheck) checkConstant(s *link.Site) {
 	}
 }
 
-// add keeps one finding for each function and key.
+// add keeps one finding for each call and key, which lists every place that generates the id.
 func (c *eventIDCheck) add(f evctl.Finding, at *link.Site, key, remedy string) {
 	f.Severity, f.Remedy = evctl.Warning, remedy
 	f.Subject, f.Path, f.Key = at.In.Subject(), "event id", "event id "+key
-	if !slices.ContainsFunc(c.findings, func(other evctl.Finding) bool { return other.Subject == f.Subject && other.Key == f.Key }) {
+	i := slices.IndexFunc(c.findings, func(other evctl.Finding) bool { return other.Position == f.Position && other.Key == f.Key })
+	if i < 0 {
 		c.findings = append(c.findings, codefacts.Extended(f))
+	} else if len(f.Related) > 0 && !slices.Contains(c.findings[i].Related, f.Related[0]) {
+		c.findings[i].Related = append(c.findings[i].Related, f.Related[0])
 	}
 }

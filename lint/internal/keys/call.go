@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
+	"github.com/evctl/evctl/lint/internal/note"
 	"github.com/evctl/evctl/lint/internal/trace"
 )
 
@@ -16,7 +17,7 @@ func (q *query) result(v trace.Value) origins {
 	call := v.Ref
 	callee := call.Def().Text
 	switch { // a call may fit several cases, so the more specific ones come first
-	case generates(call):
+	case generates(call), q.ofEvent && call.Def().Key == note.EnvelopePackage+".NewEventID":
 		return generatedBy(call)
 	case runsStep(call):
 		return only(Stable, "the stored result of a step")
@@ -45,10 +46,14 @@ func generatedBy(call trace.Ref) origins {
 	return origins{{Kind: Fresh, Text: call.Def().Text, Position: call.Frame.Position(call.Def().At), generator: call}}
 }
 
+func (q *query) isPure(call trace.Ref) bool {
+	return classOf(call) == lineage.Pure || q.ofEvent && classOf(call) == lineage.Computed && strings.HasSuffix(call.Def().Text, "Ptr")
+}
+
 // computed returns the origins of a result that depends only on the call's operands. A pure function keeps
 // a fresh or constant operand fresh or constant. With any other function, such an operand becomes Unknown.
 func (q *query) computed(call trace.Value) origins {
-	isPure := classOf(call.Ref) == lineage.Pure || hasEffect(call.Ref, catalog.DeriveID)
+	isPure := q.isPure(call.Ref) || hasEffect(call.Ref, catalog.DeriveID)
 	return q.operands(call).update(func(o *Origin) {
 		isClock := o.Kind == Fresh && classOf(o.generator) == lineage.Clock
 		needsPurity := o.Kind < Stable || o.Kind == Fresh // constant, empty or fresh

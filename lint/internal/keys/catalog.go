@@ -49,8 +49,7 @@ func hasEffect(call trace.Ref, kinds ...catalog.Effect) bool {
 // generates reports whether a call returns a random value or the time.
 func generates(call trace.Ref) bool {
 	class := classOf(call)
-	return class == lineage.Random || class == lineage.Clock || hasEffect(call, catalog.NewID, catalog.NewOrderedID) ||
-		call.Def().Key == note.EnvelopePackage+".NewEventID"
+	return class == lineage.Random || class == lineage.Clock || hasEffect(call, catalog.NewID, catalog.NewOrderedID)
 }
 
 // returnsState reports whether the result of a call is stored state, here or in another system.

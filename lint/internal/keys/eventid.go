@@ -27,6 +27,7 @@ func (r Repeat) retries() bool { return r == InRetry || r == InRetryLoop }
 // A FreshID is an id that each attempt generates anew.
 type FreshID struct {
 	Origin
+	Call trace.Ref  // the generator, which several messages may share
 	Name string     // the field or header
 	Site *link.Site // the publishing call of the innermost function that both obtains and sends the id
 }
@@ -51,7 +52,7 @@ func (m *Message) FreshIDs(repeat Repeat) (fresh []FreshID) {
 		}
 		for _, o := range found {
 			if s := m.senderOf(o.generator, repeat); s != nil {
-				fresh = append(fresh, FreshID{o, id.name, s})
+				fresh = append(fresh, FreshID{o, o.generator, id.name, s})
 			}
 		}
 	}
@@ -107,7 +108,7 @@ func (m *Message) literal(v trace.Value, calls int) (text string) {
 		switch call := o.Maker(); {
 		case o.Is(lineage.Const) && o.Def().Quantity == lineage.NoQuantity:
 			text = max(text, o.Def().Text)
-		case o.Is(lineage.Result) && classOf(call) == lineage.Pure && argumentCount(call.Def()) == 1 && calls < maxNameCalls:
+		case o.Is(lineage.Result) && m.q.isPure(call) && argumentCount(call.Def()) == 1 && calls < maxNameCalls:
 			text = max(text, m.literal(whole(firstArgument(call)), calls+1))
 		}
 	}

@@ -47,7 +47,9 @@ const (
 )
 
 func (t *Tracer) newMessage(path []hop) *Message {
-	return &Message{q: t.rowQuery(), path: path, seen: map[[2]trace.Key]bool{}}
+	q := t.rowQuery()
+	q.ofEvent = true
+	return &Message{q: q, path: path, seen: map[[2]trace.Key]bool{}}
 }
 
 func (m *Message) search(v trace.Value, in section) { m.follow(v, v, in) }
@@ -147,7 +149,7 @@ func (m *Message) inCall(v trace.Value, in section) {
 	default:
 		if encodes {
 			m.encodesBody, in = true, inBody
-		} else if classOf(call) != lineage.Pure || call.Def().Text == "fmt.Sprintf" { // a format may spell an id
+		} else if !m.q.isPure(call) || call.Def().Text == "fmt.Sprintf" { // a format may spell an id
 			m.missesPart(in)
 		}
 		if call.Def().Key == note.EnvelopePackage+".Validator.Marshal" {

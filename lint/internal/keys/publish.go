@@ -84,6 +84,14 @@ func (t *Tracer) Messages(from *link.Site, repeat Repeat) (messages []*Message) 
 	return messages
 }
 
+// Returned returns the messages that a handler returns for its router to publish. The handler stands in for the site.
+func (t *Tracer) Returned(handler *link.Func) *Message {
+	end := returnOf(t.Root(handler))
+	m := t.newMessage([]hop{{&link.Site{Site: &effects.Site{Pos: handler.Pos}, In: handler}, end}})
+	m.search(whole(end.To(end.Frame.Find(lineage.Return, handler.Key, 0))), inBody)
+	return m
+}
+
 // A hop is a call on the path to a publish. The call has node 0 if the graph lacks it.
 type hop struct {
 	site *link.Site

@@ -28,6 +28,7 @@ type query struct {
 	topLevelOnly      bool                   // a key in a nested field does not count
 
 	ignoresStores bool // skip the costly search for calls that store a fresh value
+	ofEvent       bool // also follow NewEventID and Ptr; for a payment, these would add errors on an upgrade
 
 	callsToRequest []trace.Ref // the calls that lead to the request, or pass the key to it
 	side           *query      // see sideQuery

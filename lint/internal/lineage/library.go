@@ -100,7 +100,7 @@ func (b *builder) classify(c *callSite) Class {
 	root, _, _ := strings.Cut(path, "/")
 	isStandard := !strings.Contains(root, ".") // any other import path starts with a domain
 	isContext := func(e ast.Expr) bool { return b.holdsOf(b.Info.TypeOf(e)) == Context }
-	onlyConverts := slices.Contains([]string{"String", "Hex", "Bytes", "Must", "Ptr", "ToPtr"}, name) // such as id.String()
+	onlyConverts := slices.Contains([]string{"String", "Hex", "Bytes", "Must"}, name) // such as id.String()
 	readsClock := path == "time" && slices.Contains([]string{"Now", "Since", "Until"}, name)
 	switch { // the first three cases are the exceptions to the rule that the standard library is pure
 	case pkg == "rand", path == "os" && name == "Getpid":

@@ -5,6 +5,8 @@ import (
 	"go/token"
 	"go/types"
 	"strings"
+
+	"github.com/evctl/evctl/lint/catalog"
 )
 
 // This file adds composite literals, and the Part nodes for their fields and entries.
@@ -61,7 +63,7 @@ func (b *builder) namedPart(name string, value int) int {
 // fieldPart adds the Part for a field of a struct, and returns its node.
 //
 // The Part's Holds gets an alias of the field, which is the name in the json tag. A field
-// called ID gets the alias "Order.ID" instead, where Order is the name of the struct.
+// called ID gets the alias "Order.ID" instead, where Order is the name of the struct, unless the tag names an event's id.
 //
 // For an embedded field, the result is a Mix of the form Embedded around the Part. The Mix lists the promoted fields.
 func (b *builder) fieldPart(owner types.Type, name string, value int, at token.Pos) int {
@@ -78,7 +80,8 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promoted, In: []int{part, value}})
 	}
 	n.Holds = jsonName(tag)
-	if t := named(owner); t != nil && strings.EqualFold(name, "id") {
+	namesMessage := catalog.IdentifiesMessage(n.Holds) && !catalog.IsKeyName(n.Holds)
+	if t := named(owner); t != nil && strings.EqualFold(name, "id") && !namesMessage {
 		n.Holds = t.Obj().Name() + "." + name
 	}
 	return b.add(n)
