@@ -8,6 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/effects"
 	"github.com/evctl/evctl/lint/internal/facts"
 	"github.com/evctl/evctl/lint/internal/keys"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -55,12 +56,12 @@ func checkHandlerIgnoresIdempotencyKey(p *link.Program, report func(evctl.Findin
 			}
 		}
 	}
-	firstMixed := len(c.found)
+	firstExtended := len(c.found)
 	for _, f := range p.Funcs { // last, so that a handler's finding is about its POST route if it has one
-		facts.MixedRoutes(p, f, c.checkMixedRoute)
+		facts.PostRoutes(p, f, c.checkIndirectRoute)
 	}
 	for i, handler := range c.found {
-		if allExtended || i >= firstMixed {
+		if allExtended || i >= firstExtended {
 			handler.finding = codefacts.Extended(handler.finding)
 		}
 		report(handler.finding, handler.confidence)
@@ -114,13 +115,14 @@ func (c *routeCheck) checkRoute(s *link.Site) {
 
 const createsWithoutKey = "%s handles %s and creates a record on every request (%s), but reads no idempotency key"
 
-// checkMixedRoute judges what the handlers of a route with several methods do for POST.
-func (c *routeCheck) checkMixedRoute(s *link.Site, r facts.Route) {
+// checkIndirectRoute judges what wrapped handlers, and the handlers of a route with several methods, do for POST.
+func (c *routeCheck) checkIndirectRoute(s *link.Site, r facts.Route, isMixed bool) {
 	if isReadingPath(r.Path) || c.pavedRoad.Wraps(s) {
 		return
 	}
+	runsForPost := func(e *link.Effect) bool { return !isMixed || c.followsTestForPost(e) }
 	for _, handler := range r.Handlers {
-		if e := c.unkeyedCreation(handler, c.followsTestForPost); e != nil && c.byHandler[handler] == nil {
+		if e := c.unkeyedCreation(handler, runsForPost); e != nil && c.byHandler[handler] == nil {
 			c.add(registration{Route: r, site: s, usesPavedRoad: c.pavedRoad.Used(s)}, e, createsWithoutKey)
 		}
 	}
@@ -135,7 +137,17 @@ func (c *routeCheck) followsTestForPost(e *link.Effect) bool {
 			}
 		}
 	}
-	return false
+	for e != nil && !slices.ContainsFunc(e.Site.In.Sites[:e.Site.Index], requiresPost) {
+		e = e.Next
+	}
+	return e != nil
+}
+
+// requiresPost recognises a test of the method in a helper, such as allow(w, r, http.MethodPost).
+func requiresPost(s *link.Site) bool {
+	isPost := func(v effects.Value) bool { return v.Text == http.MethodPost }
+	isRequest := func(p effects.Parameter) bool { return strings.HasSuffix(p.Type, "net/http.Request") }
+	return len(s.Targets) > 0 && slices.ContainsFunc(s.Args, isPost) && slices.ContainsFunc(s.Targets[0].Params, isRequest)
 }
 
 // add records a finding about a handler's effect, or adds the route to the handler's earlier finding.

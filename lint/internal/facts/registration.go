@@ -40,15 +40,16 @@ func (r Route) IsCovered(p *link.Program, s *link.Site) bool {
 	return keyIndex(p).Covers(cmp.Or(r.handlerSite, s), r.Methods)
 }
 
-// MixedRoutes visits the routes of a function that take every method, or POST after another method.
-// Each route is narrowed to POST.
-func MixedRoutes(p *link.Program, f *link.Func, visit func(*link.Site, Route)) {
+// PostRoutes visits the routes of a function that take POST. Each route is narrowed to POST, and
+// includes the handlers inside its wrappers. A mixed route takes every method, or POST after another method.
+func PostRoutes(p *link.Program, f *link.Func, visit func(s *link.Site, r Route, isMixed bool)) {
 	for s, r := range registrations(p, f) {
 		_, namesMethod := s.Roles[catalog.Method]
 		takesAll := r.Methods == nil && !namesMethod && r.hasKnownPath() && s.Notes["kind"] == ""
-		if takesAll || slices.Index(r.Methods, http.MethodPost) > 0 {
+		if i := slices.Index(r.Methods, http.MethodPost); takesAll || i >= 0 {
 			r.Methods = []string{http.MethodPost}
-			visit(s, r)
+			r.Handlers = slices.Concat(r.Handlers, keyIndex(p).Wrapped(cmp.Or(r.handlerSite, s)))
+			visit(s, r, i != 0)
 		}
 	}
 }

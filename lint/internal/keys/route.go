@@ -44,6 +44,14 @@ func (x *Index) Covers(s *link.Site, methods []string) bool {
 	return needsProof && x.Route(s, methods).Guarded
 }
 
+// Wrapped returns a route's handlers inside the repository's wrappers, unless a wrapper may deal with keys.
+func (x *Index) Wrapped(s *link.Site) []*link.Func {
+	if c := x.chainOf(s); x.wrappers.hasAny(c.funcs) && !x.mayUse(c.funcs) && !s.In.Request.KeyLibrary {
+		return c.handlers
+	}
+	return nil
+}
+
 // judgeKey sets the fields Key, Guarded and TooLarge of the route that a site registers.
 // A route that is in doubt gets MayReadKey, and not IgnoresKey.
 func (x *Index) judgeKey(r *codefacts.Route, s *link.Site, c chain, methods []string) {
