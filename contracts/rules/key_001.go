@@ -157,6 +157,9 @@ func failHandler(v *verdict.Sheet, h *keylessHandler) *verdict.Verdict {
 	} else {
 		one.FormerItems = []string{h.formerItem}
 	}
+	if codefacts.IsExtended(h.Finding) { // in release 0.6, checkKeyRead reported this handler
+		one.FormerKey = keylessCode
+	}
 	return one
 }
 

@@ -67,6 +67,8 @@ type Verdict struct {
 	Repeats string `json:"-"`
 	// FormerItems are the items under which an earlier release may have reported the same fact.
 	FormerItems []string `json:"-"`
+	// FormerKey is the Key under which an earlier release may have reported the same fact.
+	FormerKey string `json:"-"`
 	// SharedID is the operationId that the item shares with another operation. What names the id covers the verdict too.
 	SharedID string `json:"-"`
 	// Cause is set if the item is an operation; see evctl.Finding.
@@ -127,6 +129,9 @@ func (v Verdict) Finding() (evctl.Finding, bool) {
 		if item != v.Item {
 			f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: item}.ID())
 		}
+	}
+	if v.FormerKey != "" {
+		f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.Item, Key: v.FormerKey}.ID())
 	}
 	if v.SharedID != "" {
 		f.FormerIDs = append(f.FormerIDs, evctl.Finding{Rule: v.Rule, Subject: v.Service, Path: v.SharedID, Key: v.Key}.ID())

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint/link"
 )
 
@@ -33,6 +34,9 @@ func checkUnusedIgnore(p *link.Program, report func(evctl.Finding, link.Confiden
 		f := UnusedIgnore.At(d.Pos, "//evctl:ignore %s matches no finding", rule)
 		f.Path, f.Key = rule, exception
 		f.Remedy = "delete the directive"
+		if rule == HandlerIgnoresIdempotencyKey.ID { // release 0.6 needed the directive behind a wrapped router
+			f = codefacts.Extended(f)
+		}
 		report(f, link.High)
 	}
 }
