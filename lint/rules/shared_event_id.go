@@ -107,7 +107,7 @@ func (c *eventIDCheck) checkRepeated(s *link.Site, repeat keys.Repeat, messages 
 			if id.Site != s {
 				finding.Related = append(finding.Related, evctl.Related{Position: s.Pos, Message: "repeated by " + s.In.Name})
 			}
-			c.add(finding, id.Site, id.Name, stableIDRemedy(repeat))
+			c.add(finding, id.Site, "fresh", stableIDRemedy(repeat))
 		}
 	}
 	mayHaveID := func(m *keys.Message) bool { return !m.ForwardsWithoutID() }
