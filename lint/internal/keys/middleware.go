@@ -19,6 +19,7 @@ type middleware struct {
 	routers  []router // the routers that it may be installed on; empty if they are not known
 	parents  []router // those routers, and the routers that they are subrouters of
 	namesKey bool     // it surely deals with keys
+	trusted  bool     // it is a library's key middleware, or is named for keys; any other may only log the key
 }
 
 // findMiddleware records the middleware that deals with keys, and returns the functions of all
@@ -44,7 +45,8 @@ func (x *Index) findMiddleware() funcSet {
 }
 
 func (x *Index) addMiddleware(s *link.Site, funcs []*link.Func, routers []effects.Value) {
-	m := middleware{site: s, namesKey: x.takesLibraryMiddleware(s) || slices.ContainsFunc(funcs, x.namesKey)}
+	trusted := x.takesLibraryMiddleware(s) || slices.ContainsFunc(funcs, func(f *link.Func) bool { return catalog.IsKeyName(f.Key) })
+	m := middleware{site: s, trusted: trusted, namesKey: trusted || slices.ContainsFunc(funcs, x.namesKey)}
 	for _, o := range trace.Operands(s.In, routers...) {
 		m.routers = append(m.routers, routerSearch{Index: x, skipsFactories: true}.find(o)...)
 		m.parents = append(m.parents, routerSearch{Index: x, skipsFactories: true, withParents: true}.find(o)...)

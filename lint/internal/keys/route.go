@@ -36,7 +36,7 @@ func (x *Index) Route(s *link.Site, methods []string) (r codefacts.Route) {
 func (x *Index) Covers(s *link.Site, methods []string) bool {
 	needsProof := x.hasUnattachedMiddleware || slices.ContainsFunc(x.chainOf(s).funcs, x.namesKey)
 	for _, m := range x.middleware {
-		if m.namesKey && x.standsBefore(m, s) {
+		if (m.trusted || m.namesKey && x.proofs() == nil) && x.standsBefore(m, s) {
 			return true
 		}
 		needsProof = needsProof || m.namesKey
