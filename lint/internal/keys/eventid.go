@@ -3,6 +3,7 @@ package keys
 import (
 	"slices"
 
+	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/trace"
 	"github.com/evctl/evctl/lint/link"
@@ -47,7 +48,7 @@ func (m *Message) FreshIDs(repeat Repeat) (fresh []FreshID) {
 				found = m.q.newQuery().atCall(h.call, found)
 			}
 		}
-		if !found.isAlways(Fresh) {
+		if !found.isAlways(Fresh) || m.hasKeyInPlaceOf(id) {
 			continue
 		}
 		for _, o := range found {
@@ -57,6 +58,15 @@ func (m *Message) FreshIDs(repeat Repeat) (fresh []FreshID) {
 		}
 	}
 	return fresh
+}
+
+// hasKeyInPlaceOf reports whether consumers can recognise a repeat by an IdempotencyKey field that is neither fresh
+// nor constant. The field does not replace an id whose own name promises that, such as event_id or Nats-Msg-Id.
+func (m *Message) hasKeyInPlaceOf(id messageID) bool {
+	return !catalog.IsEventID(id.name) && !catalog.IsKeyName(id.name) && slices.ContainsFunc(m.ids, func(key messageID) bool {
+		found := m.q.values.Of(key.value)
+		return catalog.IsKeyField(key.name) && !found.atMostConstant() && !found.has(Fresh)
+	})
 }
 
 // senderOf returns the Site of a [FreshID], or nil if the generator runs before the attempt.
