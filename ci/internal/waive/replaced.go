@@ -33,6 +33,11 @@ func (w *Waiver) traceReplaced(ctx context.Context, known *baseline.File) error 
 	}
 	added := finding.Filter(calls, func(f evctl.Finding) bool { return !f.Waived() && !w.out.Introduced[f.ID()] })
 	finding.PairDualWrites(gone, added, func(was, now evctl.Finding) {
+		// Without the base branch's classes, a refactored call looks like a new call that takes a stale entry.
+		if jvm.IsSource(now.Position.File) && !match.NewIndex(w.out.Code.JVM.Base).Mentions(now) {
+			w.out.Notef("%s:%d: this dual write passes under the baseline entry %s of another call in %s; if the dual write is new, fix it and run evctl check --baseline write",
+				now.Position.File, now.Position.Line, was.Site, now.Subject)
+		}
 		for i, f := range found {
 			if f.ID() == now.ID() || f.Repeats == now.ID() {
 				found[i].FormerIDs = append(slices.Clip(f.FormerIDs), was.Site)
