@@ -71,8 +71,9 @@ func (d Database) Recover(ctx context.Context, to Broker, options outbox.Recover
 	if to.Address == "" {
 		return run(nil)
 	}
-	return to.use(ctx, func(client *kafka.Client, publisher outbox.Publisher) error {
-		var slot string // a repeated recovery takes the slot from its record
+	var slot string // a repeated recovery takes the slot from its record
+	//evctl:ignore lint/dual-write no event announces the slot's record, and the next run of outbox partitions writes a missing one
+	err := to.use(ctx, func(client *kafka.Client, publisher outbox.Publisher) error {
 		confirm := options.Confirm
 		options.Confirm = func(plan outbox.Plan) error {
 			for _, topic := range plan.Topics {
@@ -83,14 +84,15 @@ func (d Database) Recover(ctx context.Context, to Broker, options outbox.Recover
 			slot = plan.Slot
 			return confirm(plan)
 		}
-		if err := run(publisher); err != nil || slot == "" {
-			return err
-		}
-		if err := d.onPool(ctx, func(pool *pgxpool.Pool) error { return upkeep.RememberSlot(ctx, pool, d.Schema, slot) }); err != nil {
-			return fmt.Errorf("the recovery has finished, but its slot is not recorded; run evctl outbox partitions, and start the connector: %w", err)
-		}
-		return nil
+		return run(publisher)
 	})
+	if err != nil || slot == "" {
+		return err
+	}
+	if err := d.onPool(ctx, func(pool *pgxpool.Pool) error { return upkeep.RememberSlot(ctx, pool, d.Schema, slot) }); err != nil {
+		return fmt.Errorf("the recovery has finished, but its slot is not recorded; run evctl outbox partitions, and start the connector: %w", err)
+	}
+	return nil
 }
 
 // ParseRoutes reads the values of --topic. A topic without an aggregate type is that of all other types.
