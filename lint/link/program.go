@@ -82,9 +82,12 @@ func join(packages []*effects.Package, outboxes map[string]bool) *Program {
 	p.Answers = p.pairs.settle(&p.graph)
 
 	// 6. Pair the writes of each handler with the publishes of the code around it.
-	// Both steps add to the settled pairs and to p.Answers, so they come last.
+	// Both steps add to the settled pairs and to p.Answers, so they follow step 5.
 	p.wrapHandlers()  // a middleware, as in audit(saveOrder)
 	p.wrapConsumers() // a consumer framework that calls the handler and then publishes
+
+	// 7. Mark the sites that send events.
+	markSenders(graph.funcs)
 	return p
 }
 

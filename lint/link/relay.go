@@ -7,6 +7,7 @@ import (
 	"github.com/evctl/evctl/internal/syntax/sqltext"
 	"github.com/evctl/evctl/lint/catalog"
 	"github.com/evctl/evctl/lint/effects"
+	"github.com/evctl/evctl/lint/internal/note"
 )
 
 // This file recognises relays. A relay reads stored messages, publishes them and records its
@@ -33,9 +34,37 @@ func (f *Func) isNamedAsRelay() bool {
 	return strings.Contains(name, "outbox") || strings.Contains(name, "relay")
 }
 
-// Relays reports whether a publishing site sends stored rows, which a crash makes it send again. The site's function
+// markSenders sets [Site.Sends] and [Site.Relays].
+func markSenders(funcs []*Func) {
+	publishes := func(e *Effect) bool {
+		return e.Kind == catalog.Publish && e.Described().Notes["reply"] == "" || e.MayPublish()
+	}
+	starters := map[*Func]bool{}
+	for _, f := range funcs {
+		for _, s := range f.Sites {
+			if s.Notes[note.IDField] != "" {
+				s.markStart(starters)
+			} else if slices.ContainsFunc(s.Effects, publishes) {
+				s.Sends, s.Relays = true, s.relays()
+			}
+		}
+	}
+}
+
+// markStart also marks the callers, since the start of a named execution has no effect that would reach them.
+func (s *Site) markStart(starters map[*Func]bool) {
+	s.Sends, s.Relays = true, s.relays()
+	if !starters[s.In] {
+		starters[s.In] = true
+		for _, call := range s.In.Callers {
+			call.markStart(starters)
+		}
+	}
+}
+
+// relays reports whether a publishing site sends stored rows, which a crash makes it send again. The site's function
 // adds no row first, and takes rows from an outbox or marks them. A function that only starts a relay does not count.
-func (s *Site) Relays() bool {
+func (s *Site) relays() bool {
 	f := s.In
 	named := f.isNamedAsRelay()
 	handlesRows := false

@@ -24,6 +24,10 @@ type Site struct {
 	Arms []int
 	// InTx means that the site runs in a transaction that its own function began, or will commit.
 	InTx bool
+	// Sends means that the site may publish an event or start a named execution, itself or through its callees.
+	Sends bool
+	// Relays means that the site publishes stored rows, which a crash makes it publish again.
+	Relays bool
 
 	failed     Set                // the sites whose failure leads into the error branches around this site
 	unproved   Set                // the sites that may have failed: an unknown test such as isGone(err) leads here

@@ -49,7 +49,7 @@ func checkEventIDs(p *link.Program) *eventIDCheck {
 					c.checkConstant(s, m)
 				}
 			}
-			if f.Generated || f.Library || !c.tracer.LeadsToPublish(s) {
+			if f.Generated || f.Library || !s.Sends {
 				continue
 			}
 			if repeat := c.repeatOf(s); repeat != keys.Once {
@@ -68,7 +68,7 @@ func (c *eventIDCheck) repeatOf(s *link.Site) keys.Repeat {
 	f := s.In
 	deliversOnce := slices.ContainsFunc(f.Callers, func(call *link.Site) bool { return isCataloguedAs(call, catalog.Consume) && !mayRedeliver(call) })
 	switch {
-	case s.Relays():
+	case s.Relays:
 		return keys.InRelay
 	case c.handlers[f], f.Consumer && !deliversOnce, f.Has(catalog.Ack), handlesFetched(s):
 		return keys.InConsumer
@@ -112,7 +112,7 @@ func (c *eventIDCheck) checkRepeated(s *link.Site, repeat keys.Repeat, messages 
 	}
 	mayHaveID := func(m *keys.Message) bool { return !m.ForwardsWithoutID() }
 	if repeat == keys.InRelay && len(messages) > 0 && !slices.ContainsFunc(messages, mayHaveID) && c.payloadsLackID() {
-		at := messages[0].Innermost((*link.Site).Relays)
+		at := messages[0].Innermost(func(s *link.Site) bool { return s.Relays })
 		finding := MissingIdempotencyKey.At(at.Pos, "%s relays events without an id, so a consumer cannot recognise a repeat", at.In.Name)
 		c.add(finding, at, "missing", "send the outbox row's id in a header such as event_id, or store an event id in the payload")
 	}

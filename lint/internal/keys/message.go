@@ -3,7 +3,7 @@ package keys
 import (
 	"slices"
 
-	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/eventid"
 	"github.com/evctl/evctl/lint/internal/gotype"
 	"github.com/evctl/evctl/lint/internal/lineage"
 	"github.com/evctl/evctl/lint/internal/note"
@@ -61,7 +61,7 @@ func (m *Message) follow(v, final trace.Value, in section) {
 		return
 	}
 	m.seen[key] = true
-	sendsRowID := !m.isRow && n.Op == lineage.Field && (catalog.MayIdentifyMessage(n.Text) || catalog.IdentifiesMessage(n.Text))
+	sendsRowID := !m.isRow && n.Op == lineage.Field && (eventid.MayIdentifyMessage(n.Text) || eventid.IdentifiesMessage(n.Text))
 	switch {
 	case sendsRowID || len(m.seen) > maxMessageValues:
 		m.mayHaveID = true
@@ -117,13 +117,13 @@ func (m *Message) inMember(name string, part *lineage.Node, value trace.Value, i
 	switch {
 	case in == inColumn:
 		m.search(value, in)
-	case catalog.IdentifiesMessage(name), catalog.IdentifiesMessage(alias):
+	case eventid.IdentifiesMessage(name), eventid.IdentifiesMessage(alias):
 		m.ids = append(m.ids, messageID{name: name, value: value})
-	case !ofLibrary && (catalog.MayIdentifyMessage(name) || catalog.MayIdentifyMessage(alias)):
+	case !ofLibrary && (eventid.MayIdentifyMessage(name) || eventid.MayIdentifyMessage(alias)):
 		m.ids = append(m.ids, messageID{name: name, value: value, ambiguous: true})
-	case catalog.HoldsHeaders(name):
+	case eventid.HoldsHeaders(name):
 		m.search(value, inHeaders)
-	case catalog.HoldsBody(name), name == "":
+	case eventid.HoldsBody(name), name == "":
 		m.search(value, in)
 	default:
 		m.search(value, inDetail)

@@ -19,34 +19,8 @@ const maxPublishCalls = 200
 
 // Publishes reports whether a site itself hands a message to a broker, or starts a named execution.
 func Publishes(s *link.Site) bool {
-	return s.Notes[note.IDField] != "" || slices.ContainsFunc(s.Effects, func(e *link.Effect) bool { return e.Next == nil && sendsEvent(e) })
-}
-
-func sendsEvent(e *link.Effect) bool {
-	return e.Kind == catalog.Publish && e.Described().Notes["reply"] == "" || e.MayPublish()
-}
-
-// LeadsToPublish reports whether [Publishes] holds for a site, or for a site of its callees.
-func (t *Tracer) LeadsToPublish(s *link.Site) bool {
-	if t.starters == nil {
-		t.starters = funcSet{}
-		for _, f := range t.program.Funcs {
-			if slices.ContainsFunc(f.Sites, func(s *link.Site) bool { return s.Notes[note.IDField] != "" }) {
-				t.starters.addWithCallers(f)
-			}
-		}
-	}
-	return s.Notes[note.IDField] != "" || slices.ContainsFunc(s.Effects, sendsEvent) ||
-		slices.ContainsFunc(s.Targets, func(callee link.Target) bool { return t.starters[callee.Func] })
-}
-
-func (s funcSet) addWithCallers(f *link.Func) {
-	if !s[f] {
-		s[f] = true
-		for _, call := range f.Callers {
-			s.addWithCallers(call.In)
-		}
-	}
+	isOwnPublish := func(e *link.Effect) bool { return e.Next == nil && (e.Kind == catalog.Publish || e.MayPublish()) }
+	return s.Sends && (s.Notes[note.IDField] != "" || slices.ContainsFunc(s.Effects, isOwnPublish))
 }
 
 // Messages returns a message for each path from a site to a publish.
@@ -57,7 +31,7 @@ func (t *Tracer) Messages(from *link.Site, repeat Repeat) (messages []*Message) 
 		// A retry around a loop or a goroutine restarts a worker, and repeats no event.
 		startsWorker := repeat.retries() && s != from && (s.How == effects.Go || s.InLoop && s.Notes[note.RetryLoop] == "")
 		recurses := slices.ContainsFunc(path, func(h hop) bool { return h.site == s })
-		if !t.LeadsToPublish(s) || startsWorker || recurses || calls > maxPublishCalls {
+		if !s.Sends || startsWorker || recurses || calls > maxPublishCalls {
 			return
 		}
 		calls++

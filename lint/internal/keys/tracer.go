@@ -14,8 +14,7 @@ import (
 // and [valueAnalysis] and [keySearch] classify them.
 type Tracer struct {
 	trace.Walk
-	program  *link.Program
-	starters funcSet // the functions that start a named execution; built on first use
+	program *link.Program
 }
 
 // NewTracer returns the tracer of a program's keys.

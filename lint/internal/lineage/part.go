@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/lint/catalog"
+	"github.com/evctl/evctl/lint/internal/eventid"
 )
 
 // This file adds composite literals, and the Part nodes for their fields and entries.
@@ -80,7 +81,7 @@ func (b *builder) fieldPart(owner types.Type, name string, value int, at token.P
 		return b.add(Node{Op: Mix, Index: int(Embedded), Text: promoted, In: []int{part, value}})
 	}
 	n.Holds = jsonName(tag)
-	namesMessage := catalog.IdentifiesMessage(n.Holds) && !catalog.IsKeyName(n.Holds)
+	namesMessage := eventid.IdentifiesMessage(n.Holds) && !catalog.IsKeyName(n.Holds)
 	if t := named(owner); t != nil && strings.EqualFold(name, "id") && !namesMessage {
 		n.Holds = t.Obj().Name() + "." + name
 	}

@@ -1,12 +1,13 @@
-package catalog
+// Package eventid lists the fields and headers in which an event's id travels.
+// The catalogue's data files list the functions that set an id, with the notes sets and id-field.
+package eventid
 
 import (
 	"slices"
 	"strings"
-)
 
-// This file lists the fields and headers in which an event's id travels.
-// The data files list the functions that set an id, with the notes sets and id-field.
+	"github.com/evctl/evctl/lint/catalog"
+)
 
 // IdentifiesMessage reports whether a broker or a consumer recognises a repeated message by a field or header.
 // A field called ID has its struct's name in front, as in Envelope.ID.
@@ -20,7 +21,7 @@ func IdentifiesMessage(name string) bool {
 		"idempotencykey", "envelopeid", "outboxid", "eventbaseid", "eventmetaid",
 	}
 	plain := normalize(name)
-	return IsEventID(name) || slices.ContainsFunc(ends, func(end string) bool { return strings.HasSuffix(plain, end) })
+	return catalog.IsEventID(name) || slices.ContainsFunc(ends, func(end string) bool { return strings.HasSuffix(plain, end) })
 }
 
 // MayIdentifyMessage reports whether a field or header may identify either the event or an entity.
@@ -37,6 +38,12 @@ func HoldsHeaders(name string) bool {
 func HoldsBody(name string) bool {
 	names := []string{"value", "values", "body", "messagebody", "message", "data", "payload", "detail", "event", "envelope", "base", "content", "entries"}
 	return slices.Contains(names, normalize(name))
+}
+
+// normalize gives Message-Id, message_id and Message.ID one spelling.
+func normalize(name string) string {
+	isSeparator := func(r rune) bool { return strings.ContainsRune("-_. ", r) }
+	return strings.ToLower(strings.Join(strings.FieldsFunc(name, isSeparator), ""))
 }
 
 func containsAny(name string, words ...string) bool {
