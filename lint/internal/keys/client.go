@@ -26,12 +26,15 @@ func FindRetryingClients(p *link.Program) *RetryingClients {
 				continue
 			}
 			call, ok := c.walk.CallAt(s)
+			if !ok {
+				continue
+			}
 			receiver := trace.Value{Ref: call.In(0)}
 			limit := trace.Value{Ref: call.Argument(0)}
 			if field := s.Notes[note.Resends]; field != "true" {
 				limit = receiver.Field(field)
 			}
-			if ok && slices.ContainsFunc(c.walk.Origins(limit), allowsRetry) {
+			if slices.ContainsFunc(c.walk.Origins(limit), allowsRetry) {
 				// A setter returns its receiver, but the request of client.R() has settings of its own.
 				isSetter := func(earlier trace.Ref) bool { return strings.HasPrefix(earlier.Def().Name(), "Set") }
 				c.values = append(c.values, c.sources(nil, receiver, isSetter)...)

@@ -38,6 +38,10 @@ func (t *Tracer) Messages(from *link.Site, repeat Repeat) (messages []*Message) 
 		node, found := frame.Calls[s]
 		call := trace.Ref{Frame: frame, Node: node}
 		path = append(slices.Clip(path), hop{s, call})
+		if len(frame.Graph) == 0 { // the function exceeds a limit, which lint/incomplete reports
+			messages = append(messages, &Message{path: path, mayHaveID: true})
+			return
+		}
 		if Publishes(s) {
 			messages = append(messages, t.published(path))
 			return
@@ -62,7 +66,9 @@ func (t *Tracer) Messages(from *link.Site, repeat Repeat) (messages []*Message) 
 func (t *Tracer) Returned(handler *link.Func) *Message {
 	end := returnOf(t.Root(handler))
 	m := t.newMessage([]hop{{&link.Site{Site: &effects.Site{Pos: handler.Pos}, In: handler}, end}})
-	m.search(whole(end.To(end.Frame.Find(lineage.Return, handler.Key, 0))), inBody)
+	if len(end.Frame.Graph) > 0 {
+		m.search(whole(end.To(end.Frame.Find(lineage.Return, handler.Key, 0))), inBody)
+	}
 	return m
 }
 
