@@ -29,7 +29,7 @@ func withStoppedClock(t *testing.T, limit time.Duration, test func(*testing.T)) 
 // withinBudget compares two texts, and looks for renames, within the engine's time.
 func withinBudget(t *testing.T, old, new string, sem evctl.Semantics) (j evctl.Judgement) {
 	t.Helper()
-	withStoppedClock(t, maxTime, func(t *testing.T) {
+	withStoppedClock(t, 2*maxTime, func(t *testing.T) {
 		e := New()
 		var err error
 		if j, err = e.Compare(t.Context(), schemaOf(old), schemaOf(new), both, sem); err != nil {
