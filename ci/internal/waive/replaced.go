@@ -3,13 +3,18 @@ package waive
 import (
 	"context"
 	"fmt"
+	"maps"
+	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/baseline"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/match"
+	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/syntax/jvmtext"
 	"github.com/evctl/evctl/lint/jvm"
 )
 
@@ -33,10 +38,11 @@ func (w *Waiver) traceReplaced(ctx context.Context, known *baseline.File) error 
 	}
 	added := finding.Filter(calls, func(f evctl.Finding) bool { return !f.Waived() && !w.out.Introduced[f.ID()] })
 	finding.PairDualWrites(gone, added, func(was, now evctl.Finding) {
-		// Without the base branch's classes, a refactored call looks like a new call that takes a stale entry.
 		if jvm.IsSource(now.Position.File) && !match.NewIndex(w.out.Code.JVM.Base).Mentions(now) {
-			w.out.Notef("%s:%d: this dual write passes under the baseline entry %s of another call in %s; if the dual write is new, fix it and run evctl check --baseline write",
-				now.Position.File, now.Position.Line, was.Site, now.Subject)
+			before, after := w.sinkCalls(w.Change.Ancestor, was.Subject, now), w.sinkCalls(w.Change.Head, now.Subject, now)
+			if len(after) == 0 || len(after) > len(before) || slices.ContainsFunc(after, func(c string) bool { return !slices.Contains(before, c) }) {
+				return // the base branch has no classes, and its sources do not show that the entry was in use
+			}
 		}
 		for i, f := range found {
 			if f.ID() == now.ID() || f.Repeats == now.ID() {
@@ -45,6 +51,35 @@ func (w *Waiver) traceReplaced(ctx context.Context, known *baseline.File) error 
 		}
 	})
 	return nil
+}
+
+// sinkCalls lists as receiver.name each call of a finding's sink that a JVM method reaches, going by names in the source.
+func (w *Waiver) sinkCalls(state change.Snapshot, method string, f evctl.Finding) []string {
+	declaration, call := regexp.MustCompile(`[\w>\]] +(\w+)\([^{};]*?\)[^(){};=]*[{=]`), regexp.MustCompile(`(?:(\w+)\s*(?:[?!]*\.|::))?(\w+)\s*[()]`)
+	bodies, reached := map[string]string{}, map[string][]string{}
+	paths := slices.DeleteFunc(slices.Collect(maps.Keys(w.Change.Paths)), func(file string) bool { return !jvm.IsSource(file) })
+	for _, step := range f.Related {
+		paths = append(paths, step.File)
+	}
+	for _, file := range slices.Compact(slices.Sorted(slices.Values(paths))) {
+		code, _ := jvmtext.WithoutComments(string(discover.Read(state.Files, file)))
+		for _, at := range declaration.FindAllStringSubmatchIndex(code, -1) {
+			bodies[code[at[2]:at[3]]] += code[at[3]:][:jvmtext.StatementEnd(code[at[3]:])]
+		}
+	}
+	var follow func(name string) []string
+	follow = func(name string) (calls []string) {
+		body := bodies[name]
+		delete(bodies, name) // ends a recursion
+		for _, c := range call.FindAllStringSubmatch(body, -1) {
+			if calls = append(calls, follow(c[2])...); len(reached[c[2]]) == 0 && strings.HasSuffix(f.Path, "."+c[2]) {
+				calls = append(calls, c[1]+"."+c[2])
+			}
+		}
+		reached[name] = append(reached[name], calls...)
+		return reached[name]
+	}
+	return follow(method[strings.LastIndex(method, ".")+1:])
 }
 
 // editsCode reports whether an analysis of the base branch's code may give other findings.
