@@ -191,3 +191,16 @@ func TestProducersAllocateNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestVersionsTakeNoMemory(t *testing.T) {
+	topics := map[string]envelope.TopicOptions{"json": {Subject: "closed,refund"}, "avro": {Subject: "paid"}, "*": {Unchecked: true}}
+	files, registry := reviewedSources(t, envelope.Options{Topics: topics})
+	p := newProducer(t, files.WithRegistry(registry), nil)
+	for _, c := range append(versionRecords(), [3]string{"other", "unchecked", "text"}) {
+		var err error
+		value, hasFault := []byte(c[2]), c[0] == "avro" && c[1] == "earlier" // that of the latest version
+		if n := testing.AllocsPerRun(100, func() { err = p.ValidateForTopic(envelope.Writer(), c[0], nil, value) }); n > 0 && !hasFault || err != nil {
+			t.Errorf("%s, %s: %v allocations, %v", c[0], c[1], n, err)
+		}
+	}
+}

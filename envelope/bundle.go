@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
@@ -30,6 +31,9 @@ type bundled struct {
 
 	EventTypes      map[string]string `json:"eventTypes,omitempty"`
 	MatchEventTypes bool              `json:"matchEventTypes,omitempty"`
+
+	Modes   map[string]evctl.Mode `json:"modes,omitempty"`
+	Context string                `json:"context,omitempty"`
 }
 
 // called is what a registry calls a version.
@@ -48,7 +52,7 @@ func bundle(o Options, named []*evctl.Schema) bundled {
 	}
 	return bundled{
 		s.Policy, o.Policies, s.AssertFormats, s.Draft, s.Level, o.Registry, o.Version, o.MaxBytes, o.Rules, names, o.CloudEvents.Accept, o.Topics,
-		o.EventTypes, o.MatchEventTypes,
+		o.EventTypes, o.MatchEventTypes, o.Modes, o.RegistryContext,
 	}
 }
 
@@ -57,13 +61,14 @@ func (b bundled) options() Options {
 		Semantics: evctl.Semantics{Policy: b.Policy, AssertFormats: b.AssertFormats, Draft: b.Draft, Level: b.Level},
 		Policies:  b.Policies, Registry: b.Registry, Version: b.Version, MaxBytes: b.MaxBytes, Rules: b.Rules,
 		CloudEvents: CloudEvents{Accept: b.CloudEvents}, Topics: b.Topics, EventTypes: b.EventTypes, MatchEventTypes: b.MatchEventTypes,
+		Modes: b.Modes, RegistryContext: b.Context,
 	}
 }
 
 // BundleSchemas writes versions from any source, with their references and registry ids, to
-// one file that a program can embed. The bundle includes the options Semantics, Policies,
-// Registry, Version, MaxBytes, Rules, Topics, EventTypes, MatchEventTypes and CloudEvents.Accept,
-// and a checksum. The same input always gives the same bytes.
+// one file that a program can embed. The bundle includes the options Semantics, Policies, Modes,
+// Registry, RegistryContext, Version, MaxBytes, Rules, Topics, EventTypes, MatchEventTypes and
+// CloudEvents.Accept, and a checksum. The same input always gives the same bytes.
 func BundleSchemas(versions []*evctl.Schema, o Options) ([]byte, error) {
 	return writeBundle(bundlefile.Bundle{Versions: versions}, bundle(o, versions))
 }
@@ -86,6 +91,9 @@ func WriteBundle(fsys fs.FS, o Options, named ...*evctl.Schema) ([]byte, error) 
 func writeBundle(b bundlefile.Bundle, options bundled) (data []byte, err error) {
 	if b.Options, err = json.Marshal(options); err != nil {
 		return nil, fmt.Errorf("write bundle: options: %w", err)
+	}
+	for _, topic := range options.Topics {
+		b.HasSubjectLists = b.HasSubjectLists || strings.Contains(topic.Subject, ",")
 	}
 	if data, err = bundlefile.Write(b, len(options.Topics) > 0); err != nil {
 		return nil, fmt.Errorf("write bundle: %w", err)

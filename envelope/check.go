@@ -3,6 +3,7 @@ package envelope
 import (
 	"context"
 	"errors"
+	"maps"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
@@ -21,6 +22,7 @@ type Checker struct {
 
 	hasLocalSource bool // the schemas are the user's own files
 	isJoined       bool // the source is a result of Files.WithRegistry
+	ignoresIDs     bool // likewise, but without a registry
 }
 
 // NewChecker returns a Checker. If source is nil, only the envelope is validated, and
@@ -32,6 +34,11 @@ func NewChecker(source evctl.Source, options Options) *Checker {
 	c := &Checker{
 		options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics),
 		hasLocalSource: isLocal(source), isJoined: idResolverOf(joinedRegistry(source)) != nil,
+	}
+	if files, ok := source.(*Files); ok && files != nil && files.ignoresIDs {
+		c.ignoresIDs, c.options.Rules = true, map[string]evctl.Severity{}
+		maps.Copy(c.options.Rules, options.Rules)
+		c.options.Rules[rules.HeaderKnown.ID] = evctl.Off
 	}
 	c.store.directory.ask = c.idResolver(source)
 	c.store.asksRegistry = c.store.directory.ask != nil
@@ -77,7 +84,10 @@ type result struct {
 	plain        bool            // the record has no envelope
 	exempt       bool            // see Judgement.Exempt
 
-	missingSchema schemaKey // the last schema that was looked for in vain
+	missingSchema schemaKey       // the last schema that was looked for in vain
+	unbundled     *compiledSchema // the record's schema, if the bundle lacks it
+	breach        string          // see checkReviewed; it holds no values
+	faultOffset   int             // in a plain Avro or Protobuf record
 }
 
 // invalid reports whether a finding is an error, but for the one that says that

@@ -27,6 +27,9 @@ func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
 		d.text = j.doc.Text[e.data.Start:e.data.End]
 	}
 	for _, c := range schemas {
+		if c.unbundled {
+			j.unbundled = c
+		}
 		whole, alone := d.readings(c)
 		if whole {
 			d.wholeEvent(c)

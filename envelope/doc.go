@@ -22,7 +22,7 @@
 //			log.Fatal(err)
 //		}
 //		options := schemas.Options()
-//		options.Topics = map[string]envelope.TopicOptions{"orders": {Subject: "order.paid"}}
+//		options.Topics["orders"] = envelope.TopicOptions{Subject: "order.paid"}
 //		validator, err := envelope.NewValidator(context.Background(), schemas, options)
 //		if err != nil {
 //			log.Fatal(err)

@@ -9,17 +9,21 @@ import (
 
 // isDeadLetter reports whether a writer sends a dead letter of Spring Kafka or Kafka Connect to a
 // topic without checks of its own. A refusal would make the consumer retry its record for ever.
-func (r *recordReader) isDeadLetter(headers []Header) bool {
+// A record that returns to its original topic is no dead letter.
+func (r *recordReader) isDeadLetter(topic string, headers []Header) (found bool) {
 	if !r.hasTopic || r.role.reads || r.rule.listed && !r.rule.unchecked {
 		return false
 	}
-	return slices.ContainsFunc(headers, func(h Header) bool {
+	for _, h := range headers {
 		switch h.Key {
 		case "kafka_dlt-original-topic", "kafka_dlt-exception-fqcn", "kafka_original-topic", "__connect.errors.topic":
-			return true
+			if string(h.Value) == topic {
+				return false
+			}
+			found = true
 		}
-		return false
-	})
+	}
+	return found
 }
 
 // isPlainlyNoEvent recognizes most records without the envelope, without parsing or allocating.
@@ -33,7 +37,7 @@ func (r *recordReader) isPlainlyNoEvent(headers []Header, schemaID, value []byte
 	}
 	c := r.loadedSchema(&frame.Name)
 	if c == nil || c.bytes == nil {
-		return frame.Format == wire.Bare || !r.store.asksRegistry
+		return frame.Format == wire.Bare || !r.store.asksRegistry && !r.ignoresIDs
 	}
 	selected, _, err := c.bytes.behind(frame.Format, frame.Payload)
 	return err == nil && r.eventCodec(selected) == nil

@@ -9,14 +9,14 @@ import (
 )
 
 // triesVersions reports whether a Validator accepts a plain record without a known id by any version
-// of the topic's subject. A bundle is older than the ids of its latest versions, and a registry's
-// latest version may be another producer's.
+// of the topic's subject. A bundle is older than the ids of its latest versions, and a producer
+// may still write an earlier version.
 func (r *recordReader) triesVersions(format wire.Format) bool {
 	switch {
 	case r.store.loaded == nil || r.rule.subject.Subject == "":
 		return false
 	case format == wire.Bare:
-		return !r.hasLocalSource && !r.role.names() && r.rule.subject.Version == 0
+		return !(r.hasLocalSource && r.role.reads) && !r.role.names() && r.rule.subject.Version == 0
 	}
 	return r.hasLocalSource && !r.role.reads
 }
@@ -33,7 +33,23 @@ func (r *recordReader) acceptingVersion(format wire.Format, text []byte) *compil
 		ofSubject = versions[r.store.resolve(r.rule.subject).Subject]
 	}
 	for _, c := range slices.Backward(ofSubject) {
-		if c.err == nil && !c.deleted && !c.schema.Retired && r.isWellFormed(c, format, text) {
+		fits := c != r.rejecting && !c.deleted && !c.schema.Retired && r.isWellFormed(c, format, text)
+		if fits && (r.isReadable(c, format, text) || format != wire.Bare && !r.mustBeReadable(c)) {
+			return c
+		}
+	}
+	return nil
+}
+
+// guessWriter stands in for the id that a Validator ignores. It returns a bundled schema that
+// accepts the value and may be on the topic, or nil.
+func (r *recordReader) guessWriter(format wire.Format, text []byte) *compiledSchema {
+	if !r.ignoresIDs || format == wire.Bare || r.store.loaded == nil {
+		return nil
+	}
+	for _, c := range slices.Backward(r.store.loaded.versions) {
+		mayBeSent := r.rule.plain && r.expects(c.schema) && !c.isRemoteOnly() || c.bytes != nil && r.eventCodec(c.bytes) != nil
+		if mayBeSent && r.isWellFormed(c, format, text) {
 			return c
 		}
 	}
@@ -43,7 +59,7 @@ func (r *recordReader) acceptingVersion(format wire.Format, text []byte) *compil
 // isWellFormed reports whether a schema accepts a plain record, apart from logical values.
 func (r *recordReader) isWellFormed(c *compiledSchema, format wire.Format, text []byte) bool {
 	if c.bytes == nil {
-		return c.accepts(r.role, text)
+		return c.err == nil && c.accepts(r.role, text)
 	}
 	selected, data, err := c.bytes.behind(format, text)
 	return err == nil && r.allowsMessage(c, selected) && !malformed(selected.check(data, r.role.reads))

@@ -56,10 +56,22 @@ func (r *recordReader) fastValue(key *recordKey, headers []Header, name *wire.Na
 		return nil, nil
 	}
 	used := r.fastBySchema(key, c, name.Format, text)
-	if used == nil && name.Format == wire.Bare {
-		used = r.fastBySchema(key, r.acceptingVersion(wire.Bare, text), wire.Bare, text)
+	switch {
+	case used == nil && name.Format == wire.Bare:
+		return r.fastByVersions(key, wire.Bare, text), nil
+	case used == c && c.unbundled && !r.isReadable(c, name.Format, text):
+		return nil, nil
 	}
 	return used, nil
+}
+
+// fastByVersions is fastBySchema for the result of acceptingVersion.
+func (r *recordReader) fastByVersions(key *recordKey, format wire.Format, text []byte) *compiledSchema {
+	c := r.acceptingVersion(format, text)
+	if c != nil && c.bytes == nil && !mayBeCloudEvent(text, nil) { // JSON has no logical values left to check
+		return c
+	}
+	return r.fastBySchema(key, c, format, text)
 }
 
 // fastUnknownID accepts a record whose id no registry can resolve, and notes the warning.
@@ -68,7 +80,7 @@ func (r *recordReader) fastUnknownID(key *recordKey, format wire.Format, text []
 	if format == wire.Bare || r.store.asksRegistry || severity >= evctl.Error {
 		return nil
 	}
-	used := r.fastBySchema(key, r.acceptingVersion(format, text), format, text)
+	used := r.fastByVersions(key, format, text)
 	r.warnsOfID = used != nil && (!isSet || severity == evctl.Warning)
 	return used
 }
@@ -82,8 +94,11 @@ func (r *recordReader) fastBySchema(key *recordKey, c *compiledSchema, format wi
 		return r.fastBinary(key, c, format, text)
 	}
 	isPlain := r.rule.plain && r.expects(c.schema) && !r.role.names() && !mayBeCloudEvent(text, nil)
-	if isPlain && c.accepts(r.role, text) {
-		return c
+	if isPlain {
+		if c.accepts(r.role, text) {
+			return c
+		}
+		r.rejecting = c
 	}
 	return nil
 }
@@ -163,7 +178,13 @@ func (r *recordReader) fastBinary(key *recordKey, c *compiledSchema, format wire
 	if !isPlain {
 		return nil
 	}
-	if selected = r.forRole(c, selected); selected == nil || selected.read(data, r.role.reads) != nil {
+	if selected = r.forRole(c, selected); selected == nil {
+		return nil
+	}
+	if found := selected.read(data, r.role.reads); found != nil {
+		if malformed(found) {
+			r.rejecting = c
+		}
 		return nil
 	}
 	return c

@@ -25,19 +25,20 @@ type Files struct {
 
 	remoteOnly []*evctl.Schema // see bundlefile.RemoteOnly
 	registry   evctl.Source    // see WithRegistry; may be nil
+	ignoresIDs bool            // WithRegistry got no real registry
 }
 
 var _ evctl.Source = (*Files)(nil)
 
 // FromFS reads all schemas below fsys, which holds REGISTRY/SUBJECT/1.json and so on:
 // os.DirFS of the schemas folder, or fs.Sub of an embed.FS. It reads the same file types as
-// evctl check, resolves references in the same way, and applies the keys message and
+// evctl check, resolves references in the same way, and applies the keys message, retired and
 // references of subject.yaml. [Files.Options] has the key policy.
 //
 // A subject that cannot be read is an error of [Files.Versions] only. A folder in another
 // layout is an error of FromFS: use evctl bundle and [FromBundle] for it.
 //
-// FromFS does not read evctl.yaml, so import-roots, exclude and registry ids also need a bundle.
+// FromFS does not read evctl.yaml, so import-roots, exclude, modes and registry ids also need a bundle.
 func FromFS(fsys fs.FS) (*Files, error) {
 	contents, err := embedded.Read(fsys)
 	if err != nil {
@@ -65,8 +66,13 @@ func groupBySubject(all []*evctl.Schema) map[string][]*evctl.Schema {
 }
 
 // Options returns the options that a bundle was written with, so that a producer validates
-// as evctl validate does. After [FromFS], only Policies is set.
-func (s *Files) Options() Options { return s.options }
+// as evctl validate does. After [FromFS], only Policies is set. Topics is a copy that callers may add to.
+func (s *Files) Options() Options {
+	options := s.options
+	options.Topics = map[string]TopicOptions{}
+	maps.Copy(options.Topics, s.options.Topics)
+	return options
+}
 
 // registryTimeout is the FetchTimeout of [Files.WithRegistry].
 const registryTimeout = 2 * time.Second
@@ -77,18 +83,31 @@ const registryTimeout = 2 * time.Second
 //
 // A Validator asks the registry when a record first has an id, and never at start-up. While
 // the registry is down, a writer's record must match a bundled version of its topic's subject.
+//
+// A Confluent registry without a context gets the bundle's. With nil, or with a registry whose
+// address is mock://, the bundled versions judge each record whatever its id, as tests need.
 func (s *Files) WithRegistry(registry evctl.Source) *Files {
+	if r, ok := registry.(interface{ ForBundle(string) evctl.Source }); ok {
+		registry = r.ForBundle(s.options.RegistryContext)
+	}
 	joined := &Files{subjects: map[string][]*evctl.Schema{}, broken: s.broken, skipped: s.skipped, options: s.options, registry: registry}
 	joined.options.FetchTimeout = registryTimeout
 	for subject, versions := range s.subjects {
-		joined.subjects[subject] = nil
-		for _, v := range versions {
-			own := *v
-			own.ID, own.GUID, own.GlueID = 0, "", ""
-			joined.subjects[subject] = append(joined.subjects[subject], &own)
-		}
+		joined.subjects[subject] = withoutIDs(versions)
+	}
+	if registry == nil {
+		joined.ignoresIDs, joined.remoteOnly = true, withoutIDs(s.remoteOnly)
 	}
 	return joined
+}
+
+func withoutIDs(versions []*evctl.Schema) (copies []*evctl.Schema) {
+	for _, v := range versions {
+		own := *v
+		own.ID, own.GUID, own.GlueID = 0, "", ""
+		copies = append(copies, &own)
+	}
+	return copies
 }
 
 // Subjects lists all subjects, sorted.

@@ -81,6 +81,10 @@ func (r joinedResolver) relatedVersions(ctx context.Context, bundled []*evctl.Sc
 			related = append(related, local)
 		}
 	}
+	title := rootOf(remote).Title
+	if titled := slices.DeleteFunc(slices.Clone(related), func(v *evctl.Schema) bool { return title == "" || rootOf(v).Title != title }); len(titled) > 0 {
+		return titled, nil // or a similar, looser subject of the topic would accept this subject's faults
+	}
 	if len(related) > 0 {
 		return related, nil
 	}
@@ -98,7 +102,8 @@ func (r joinedResolver) relatedVersions(ctx context.Context, bundled []*evctl.Sc
 func (r joinedResolver) isNamedAfter(subject string, names []string, local *evctl.Schema) bool {
 	topic := strings.TrimSuffix(subject, "-value") // Glue has no suffix
 	rule := r.topics.find(topic)
-	byTopic := topic == local.Subject || rule.listed && r.bundle.sameSubject(rule.subject.Subject, local.Subject)
+	namesLocal := func(t *topicRule) bool { return r.bundle.sameSubject(t.subject.Subject, local.Subject) }
+	byTopic := topic == local.Subject || rule.listed && (namesLocal(rule) || slices.ContainsFunc(rule.others, namesLocal))
 	return byTopic || slices.ContainsFunc(names, func(name string) bool {
 		byRecord := subject == name || strings.HasSuffix(subject, "-"+name)
 		return byRecord && slices.Contains(typeNames(local), name)

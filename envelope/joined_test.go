@@ -190,7 +190,7 @@ func TestAnyUnretiredVersionOfARegistryAcceptsARecord(t *testing.T) {
 	options := envelope.Options{Topics: map[string]envelope.TopicOptions{"plain.a": {Subject: "a"}}}
 	wantRule(t, newValidator(t, registry, options), `{"mine":1}`, "")
 	wantRule(t, newValidator(t, registry, options), `{"retired":1}`, "payload-unknown-field")
-	wantRule(t, newValidator(t, listed{registry}, options), `{"mine":1}`, "payload-unknown-field")
+	wantRule(t, newValidator(t, listed{registry}, options), `{"mine":1}`, "")
 }
 
 func TestViolationNamesAMissingField(t *testing.T) {

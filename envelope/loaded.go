@@ -177,6 +177,10 @@ func (l *schemaStore) addName(name wire.Name, c *compiledSchema) {
 	if slices.ContainsFunc(known, func(s *evctl.Schema) bool { return s.SchemaRef == c.schema.SchemaRef }) {
 		return
 	}
+	if c.fetched || c.isRemoteOnly() {
+		c = new(*c)
+		c.unbundled = !slices.ContainsFunc(l.loaded.versions, c.isCopyOf)
+	}
 	l.directory.known[name] = append(known, c.schema)
 	l.named.Store(c.schema, c)
 	l.byHeader.add(name, c)

@@ -81,7 +81,8 @@ func (r *recordReader) asTopicMessage(file *compiledSchema) *compiledSchema {
 	cached, ok := file.bytes.messages.Load(name)
 	if !ok {
 		if version := messageVersion(file.schema, name); version != nil {
-			cached = compile(version, evctl.Semantics{})
+			message := compile(version, evctl.Semantics{})
+			message.unbundled, cached = file.unbundled, message
 		}
 		file.bytes.messages.Store(strings.Clone(name), cached) // the copy keeps r on the stack
 	}

@@ -19,6 +19,13 @@ type Options struct {
 	Semantics evctl.Semantics // must match those of the compatibility check
 	// Policies overrides the policy for individual subjects.
 	Policies map[string]evctl.Policy
+	// Modes holds the compatibility modes by subject; no entry means FULL. A writer's record under
+	// an id that the bundle lacks must be readable with the latest bundled version. If the mode
+	// does not promise that, an unreadable record passes with a warning.
+	Modes map[string]evctl.Mode
+	// RegistryContext is the Confluent context that a bundle stores for [Files.WithRegistry].
+	RegistryContext string
+
 	Registry string // first part of each schema_ref; empty accepts any
 	Version  int    // 2: every event must use envelope version 2
 	// MaxBytes is the largest event, in bytes as written. A larger one is
@@ -54,8 +61,8 @@ type Options struct {
 	LoadObserver func(LoadReport)
 	// Logger receives a warning for each schema that a Validator cannot load. It also receives
 	// the [Warnings] of records, at most once a minute for each rule, without keys or
-	// values, and names once each subject with protovalidate rules or Confluent rule sets. nil
-	// means slog.Default().
+	// values, and names once each subject with protovalidate rules or Confluent rule sets, and
+	// the first 100 topics that only "*" leaves unchecked. nil means slog.Default().
 	Logger *slog.Logger
 	// RequireAll makes NewValidator fail on any [LoadProblem]. Nothing is then left to be
 	// loaded on demand.

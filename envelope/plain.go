@@ -136,6 +136,9 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	if err != nil {
 		return err
 	}
+	if guess := r.guessWriter(name.Format, text); guess != nil && len(named) == 0 && !r.triesVersions(name.Format) {
+		named = []*evctl.Schema{guess.schema}
+	}
 	c, err := r.plainSchema(ctx, j, named)
 	switch {
 	case c == nil || err != nil:
@@ -154,6 +157,8 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	}
 	if len(named) == 0 {
 		c = cmp.Or(r.acceptingVersion(name.Format, text), c)
+	} else if c.unbundled {
+		j.unbundled = c
 	}
 	j.plain, j.usedSchema = true, c
 	j.subject, j.result.ref = c.subject(), c.schema.SchemaRef
@@ -166,7 +171,7 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 		}
 	}
 	evctl.SortFindings(j.findings)
-	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared {
+	if name.Format != wire.Bare && len(named) == 0 && r.rule.declared && !r.ignoresIDs {
 		r.reportUnknownID(j, name)
 	}
 	return nil
@@ -176,7 +181,7 @@ func (r *recordReader) checkPlainValue(j *fullValidator, c *compiledSchema, name
 	switch {
 	case !r.expects(c.schema):
 		j.missingSchema = schemaKey{name, r.expected()} // the serializer may have just registered it there too
-		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), r.expected().Subject))
+		j.add(rules.HeaderAgrees.At(j.start(), "the schema in the %s is %s, want a version of %s", name.Format, spell(name, c.schema), cmp.Or(r.role.with.Subject, r.rule.choice, r.expected().Subject)))
 	case c.err != nil:
 		j.recordNotChecked(c.schema.SchemaRef, c.err)
 	case c.bytes == nil:
@@ -266,7 +271,7 @@ func (j *fullValidator) binaryRecord(c *compiledSchema, format wire.Format, data
 		j.recordNotChecked(ref, errors.New("the record is JSON, but the schema is "+string(c.schema.Format)+"; validate the serialized records"))
 	case found != nil:
 		f := ruleOf(found).At(j.start(), "%s: %v%s", ref, found, c.messageHint(format))
-		f.Path, f.Key = "/payload"+found.Path(), "bytes"
+		f.Path, f.Key, j.faultOffset = "/payload"+found.Path(), "bytes", found.Offset
 		j.add(f)
 	}
 }

@@ -60,6 +60,7 @@ func TestBundle(t *testing.T) {
 	options := envelope.Options{
 		Semantics: evctl.Semantics{Policy: evctl.Strict, AssertFormats: true, Draft: "2020-12", Level: evctl.Wire}, Registry: "events", Version: 2, MaxBytes: 1000,
 		Policies: map[string]evctl.Policy{"order.paid": evctl.Lenient}, Rules: map[string]evctl.Severity{"envelope/event-id-v7": evctl.Off},
+		Modes: map[string]evctl.Mode{"order.paid": {Backward: true}}, RegistryContext: "shop", Topics: map[string]envelope.TopicOptions{},
 	}
 	bundle, err := envelope.WriteBundle(files, options)
 	if err != nil {

@@ -1,6 +1,7 @@
 package envelope
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,8 @@ type recordReader struct {
 	rule      *topicRule
 	hasTopic  bool
 	warnsOfID bool            // a result of validateFast; a Validator has a reader for each record
+	rejecting *compiledSchema // a version that validateFast has tried in vain
+	breach    string          // a result of validateInFull
 	custom    *customDecoders // nil without Stream.Decode
 }
 
@@ -32,6 +35,11 @@ func (c *Checker) topicReader(role Role, topic string) recordReader {
 	return recordReader{Checker: c, role: role, rule: c.topics.find(topic), hasTopic: topic != ""}
 }
 
+func (r recordReader) withRule(rule *topicRule) *recordReader {
+	r.rule = rule
+	return &r
+}
+
 // open removes a record's wire header, and converts an Avro or Protobuf event to JSON.
 // schemaID is the record header [wire.Header]. The returned header is nil for a bare value.
 // An error means that the source failed.
@@ -42,6 +50,11 @@ func (r *recordReader) open(ctx context.Context, headers []Header, schemaID, val
 		return value, &wireHeader{binding: b, tombstone: value == nil && r.rule.tombstones}, nil
 	case value == nil:
 		return nil, &wireHeader{tombstone: true}, nil
+	}
+	for _, rule := range r.rule.others { // a value without an id is opened with the subject that fits
+		if other := r.withRule(rule); other.fitsBare(ctx, value) {
+			return other.open(ctx, headers, schemaID, value)
+		}
 	}
 	text, h, err := r.unframe(ctx, headers, schemaID, value)
 	h.binding = b
@@ -79,6 +92,7 @@ func (r *recordReader) unframe(ctx context.Context, headers []Header, schemaID, 
 	if err != nil {
 		return nil, h, err
 	}
+	c = cmp.Or(c, r.guessWriter(frame.Format, frame.Payload))
 	event, decoded, err := r.decode(c, frame)
 	h.hasEventSchema = decoded != nil
 	isPlain := r.rule.plain && (c != nil || r.rule.subject.Subject != "")
@@ -139,19 +153,22 @@ func (r *recordReader) isBareDatum(ctx context.Context, headers []Header, value 
 	if _, err := wire.Parse(value); err != nil || slices.ContainsFunc(headers, isApicurioID) {
 		return true
 	}
-	hasIDs := r.store.asksRegistry || len(r.store.byHeader.ids) > 0 || c.schema.ID != 0 || c.schema.GlueID != ""
-	if hasIDs && r.rule.declared {
-		return false
-	}
-	return !malformed(c.bytes.check(value, false))
+	hasIDs := r.store.asksRegistry || r.ignoresIDs || len(r.store.byHeader.ids) > 0 || c.schema.ID != 0 || c.schema.GlueID != ""
+	return !(hasIDs && r.rule.declared) && r.fitsBare(ctx, value)
+}
+
+// fitsBare reports whether a whole value is a well-formed Avro or Protobuf record of the topic's subject.
+func (r *recordReader) fitsBare(ctx context.Context, value []byte) bool {
+	c, _ := r.expectedSchema(ctx) // checkPlain meets the error again
+	return c != nil && c.bytes != nil && (!malformed(c.bytes.check(value, false)) || r.hasLocalSource && r.acceptingVersion(wire.Bare, value) != nil)
 }
 
 func isApicurioID(h Header) bool {
 	return h.Key == "apicurio.value.globalId" || h.Key == "apicurio.value.contentId"
 }
 
-// check validates what open has returned, and finds all faults.
-func (r *recordReader) check(ctx context.Context, file string, text []byte, h *wireHeader) (result, error) {
+// checkSubject is check for the rule's own subject.
+func (r *recordReader) checkSubject(ctx context.Context, file string, text []byte, h *wireHeader) (result, error) {
 	j := &fullValidator{options: r.options, role: r.role, file: file, given: r.rule.subject}
 	isDecoded := h != nil && h.decoded != nil // open has checked the size as written
 	if len(text) > r.options.MaxBytes && !isDecoded {
@@ -189,10 +206,10 @@ func (r *recordReader) checkOwnEnvelope(ctx context.Context, asEvent *fullValida
 	if h != nil {
 		h = &wireHeader{name: h.name, err: h.err}
 	}
-	plain, rule := *r, *r.rule
-	plain.rule, rule.onlyPlain = &rule, true
+	rule := *r.rule
+	rule.onlyPlain = true
 	j := &fullValidator{options: r.options, role: r.role, file: asEvent.file}
-	if err := plain.checkPlain(ctx, j, text, h); err != nil || j.usedSchema == nil || j.unchecked {
+	if err := r.withRule(&rule).checkPlain(ctx, j, text, h); err != nil || j.usedSchema == nil || j.unchecked {
 		return asEvent.result, err
 	}
 	isValid := !j.failsBeyondID() && r.mayBeOwnEnvelope(j.usedSchema)

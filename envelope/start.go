@@ -48,7 +48,7 @@ func NewValidator(ctx context.Context, source evctl.Source, options Options, sub
 		none.asked = map[string]bool{}
 	}
 	c.store = none.seal(c.options, fetches && c.store.asksRegistry)
-	v := &Validator{initial: &initialSource{source: source, subjects: slices.Clone(subjects)}, fetches: &fetchLimiter{}}
+	v := &Validator{initial: &initialSource{source: source, subjects: slices.Clone(subjects)}, fetches: &fetchLimiter{}, unchecked: newTopicLog(options.Topics)}
 	v.current.Store(c)
 
 	_, isRemote := source.(remoteLister)

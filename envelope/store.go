@@ -29,9 +29,10 @@ type compiledSchema struct {
 	reads  *program.Program
 	known  *jsonschema.Projection // nil under the strict policy
 
-	unread  bool // the source failed to return the subject, so schema has only a ref
-	deleted bool // the source no longer has the version
-	fetched bool // a record asked for the version, which a refresh need not list
+	unread    bool // the source failed to return the subject, so schema has only a ref
+	deleted   bool // the source no longer has the version
+	fetched   bool // a record asked for the version, which a refresh need not list
+	unbundled bool // only an id finds the schema, and no loaded version has its text
 
 	vacuous error // why the schema accepts every payload: a stream warns of it
 
@@ -56,10 +57,13 @@ func (c *compiledSchema) subject() string {
 
 // accepts reports whether a JSON Schema plainly accepts a text in the role.
 func (c *compiledSchema) accepts(role Role, text []byte) bool {
+	p, m := c.writes, program.Get(text) // Program.Validate would allocate a fault
+	defer m.Free()
 	if role.reads {
-		return c.reads.Validate(text) == nil
+		p = c.reads
 	}
-	return c.writes.Validate(text) == nil
+	end := m.Run(p, m.Space(0), 0)
+	return end >= 0 && m.End(end) >= 0
 }
 
 func newCompiledSchema(schema *evctl.Schema, semantics evctl.Semantics) *compiledSchema {

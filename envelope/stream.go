@@ -194,6 +194,9 @@ func (c *Checker) newStream(in Stream) *stream {
 		}
 	}
 	c.store.streamSubjects.Store(reader.rule.subject.Subject, true)
+	for _, rule := range reader.rule.others {
+		c.store.streamSubjects.Store(rule.subject.Subject, true)
+	}
 	if in.Decode != nil {
 		reader.custom = &customDecoders{create: in.Decode, bySchema: map[*evctl.Schema]decoder{}}
 	}

@@ -22,15 +22,16 @@ type TopicOptions struct {
 	// Plain allows records without the envelope. Such a record is validated against the
 	// schema that its wire header names, or else against Subject.
 	Plain bool `json:"plain,omitempty"`
-	// Subject is the schema of the topic's plain records: "order.paid" for the latest
+	// Subject is the schema of the topic's plain records: "order.paid" for any unretired
 	// version, or "order.paid@2". A wire header must name a version of this subject.
-	// If the schemas come only from a registry, "order.paid" means any version. The full name
-	// of a Protobuf message is a subject too. Subject implies Plain.
+	// The full name of a Protobuf message is a subject too. Commas separate several
+	// subjects, of which one must accept the record. Subject implies Plain.
 	Subject string `json:"subject,omitempty"`
 	// Tombstones allows records whose value is nil. An empty value is no tombstone.
 	Tombstones bool `json:"tombstones,omitempty"`
 	// Unchecked lets a Validator pass records without the envelope, and count them as unchecked.
-	// It excludes Plain and Subject. A [Stream] ignores such an entry.
+	// Under a topic's full name, events pass too. It excludes Plain and Subject.
+	// A [Stream] ignores such an entry.
 	Unchecked bool `json:"unchecked,omitempty"`
 }
 
@@ -42,9 +43,12 @@ type topicRule struct {
 	declared   bool // the rule is an entry of Options.Topics
 	listed     bool // that entry is not "*"
 	unchecked  bool
+	takesAll   bool // unchecked by its full name
 	onlyPlain  bool // no record is read as an event; see checkOwnEnvelope
 
-	valueSubject string // TOPIC-value, whose .proto file may declare subject; empty for a prefix
+	valueSubject string       // TOPIC-value, whose .proto file may declare subject; empty for a prefix
+	others       []*topicRule // one for each further subject
+	choice       string       // all subjects, if there are several
 }
 
 // A topicTable finds the rule of a topic.
@@ -72,22 +76,11 @@ func newTopicTable(topics map[string]TopicOptions) *topicTable {
 	return t
 }
 
-func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
+func (t *topicTable) add(pattern string, o TopicOptions) error {
 	rule := &topicRule{plain: o.Plain || o.Subject != "", tombstones: o.Tombstones, declared: true, listed: pattern != "*", unchecked: o.Unchecked}
 	if rule.unchecked && rule.plain {
 		return errors.New("unchecked excludes plain and subject; remove one")
 	}
-	name, _, hasVersion := strings.Cut(o.Subject, "@")
-	if hasVersion {
-		if rule.subject, err = evctl.ParseSchemaRef(o.Subject); err != nil {
-			return err
-		}
-	}
-	rule.subject = evctl.SchemaRef{Subject: name, Version: rule.subject.Version} // a slash is part of the name
-	if name != "" && !slices.Contains(t.subjects, rule.subject) {
-		t.subjects = append(t.subjects, rule.subject)
-	}
-
 	prefix, isPrefix := strings.CutSuffix(pattern, "*")
 	switch {
 	case strings.Contains(prefix, "*"):
@@ -95,9 +88,33 @@ func (t *topicTable) add(pattern string, o TopicOptions) (err error) {
 	case isPrefix:
 		t.prefixes = append(t.prefixes, topicPrefix{prefix, rule})
 	default:
-		rule.valueSubject = pattern + "-value"
+		rule.valueSubject, rule.takesAll = pattern+"-value", o.Unchecked
 		t.exact[pattern] = rule
 	}
+	if o.Subject == "" {
+		return nil
+	}
+	return t.addSubjects(rule, strings.Split(o.Subject, ","))
+}
+
+func (t *topicTable) addSubjects(first *topicRule, subjects []string) error {
+	if len(subjects) > 1 {
+		first.choice = strings.Join(subjects, " or ")
+	}
+	var each []*topicRule
+	for _, subject := range subjects {
+		name, _, hasVersion := strings.Cut(strings.TrimSpace(subject), "@")
+		ref, err := evctl.ParseSchemaRef(strings.TrimSpace(subject))
+		if err != nil && (hasVersion || name == "") {
+			return err
+		}
+		first.subject = evctl.SchemaRef{Subject: name, Version: ref.Version} // a slash is part of the name
+		if !slices.Contains(t.subjects, first.subject) {
+			t.subjects = append(t.subjects, first.subject)
+		}
+		each = append(each, new(*first))
+	}
+	first.subject, first.others = each[0].subject, each[1:]
 	return nil
 }
 

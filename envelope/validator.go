@@ -36,6 +36,7 @@ type Validator struct {
 	fetches *fetchLimiter
 
 	warningLogs [watchedCount]warningLog
+	unchecked   *topicLog
 }
 
 // MaxBytes returns the size limit in bytes. A larger event is invalid and is not
@@ -51,14 +52,14 @@ func (v *Validator) AcceptsCloudEvents() bool { return v.current.Load().options.
 func (v *Validator) Validate(event []byte) error {
 	c := v.current.Load()
 	r := recordReader{Checker: c, rule: &c.topics.unlisted} // eventReader would copy a Role, which costs 5% of a small event
-	return v.validateAndObserve(&r, nil, nil, nil, event)
+	return v.validateAndObserve(&r, "", nil, nil, nil, event)
 }
 
 // ValidateAs validates an event in the given role. It returns an error only if a
 // finding has severity Error and Options.Mode is Enforce.
 func (v *Validator) ValidateAs(role Role, event []byte) error {
 	r := v.current.Load().eventReader(role)
-	return v.validateAndObserve(&r, nil, nil, nil, event)
+	return v.validateAndObserve(&r, "", nil, nil, nil, event)
 }
 
 // ValidateKafkaRecord validates a Kafka record as its serializers wrote it: an event in JSON,
@@ -70,14 +71,14 @@ func (v *Validator) ValidateAs(role Role, event []byte) error {
 // only if Options.Rules makes the rule an error.
 func (v *Validator) ValidateKafkaRecord(role Role, topic string, key []byte, headers []Header, value []byte) error {
 	r := v.current.Load().topicReader(role, topic)
-	return v.validateAndObserve(&r, &recordKey{value: key}, headers, schemaIDOf(headers), value)
+	return v.validateAndObserve(&r, topic, &recordKey{value: key}, headers, schemaIDOf(headers), value)
 }
 
 // ValidateForTopic is ValidateKafkaRecord for an input that has no place for a key, such as
 // the body of an HTTP request.
 func (v *Validator) ValidateForTopic(role Role, topic string, headers []Header, value []byte) error {
 	r := v.current.Load().topicReader(role, topic)
-	return v.validateAndObserve(&r, nil, headers, schemaIDOf(headers), value)
+	return v.validateAndObserve(&r, topic, nil, headers, schemaIDOf(headers), value)
 }
 
 // schemaIDOf returns the last record header [wire.Header], or nil.
@@ -99,20 +100,20 @@ func (v *Validator) ValidateMessage(role Role, headers []Header, value []byte) e
 // header [wire.Header], or nil.
 func (v *Validator) ValidateRecord(role Role, header, value []byte) error {
 	r := v.current.Load().topicReader(role, "")
-	return v.validateAndObserve(&r, nil, nil, header, value)
+	return v.validateAndObserve(&r, "", nil, nil, header, value)
 }
 
-func (v *Validator) validateAndObserve(r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) error {
+func (v *Validator) validateAndObserve(r *recordReader, topic string, key *recordKey, headers []Header, schemaID, value []byte) error {
 	var j Judgement
 	if r.options.Observer == nil {
-		v.validate(&j, r, key, headers, schemaID, value)
+		v.validate(&j, r, topic, key, headers, schemaID, value)
 		return j.Err
 	}
 	if r.skips(schemaID, value) {
 		return nil
 	}
 	start := time.Now()
-	v.validate(&j, r, key, headers, schemaID, value)
+	v.validate(&j, r, topic, key, headers, schemaID, value)
 	if j.Subject == "" && !j.Exempt {
 		j.Subject = r.typeOf(schemaID, value)
 	}
@@ -126,18 +127,30 @@ func (v *Validator) validateAndObserve(r *recordReader, key *recordKey, headers 
 }
 
 // validate sets the verdict in j, and the subject if validation finds it. It logs the warnings.
-func (v *Validator) validate(j *Judgement, r *recordReader, key *recordKey, headers []Header, schemaID, value []byte) {
-	if len(headers) > 0 && r.isDeadLetter(headers) || r.rule.unchecked && r.isPlainlyNoEvent(headers, schemaID, value) {
+func (v *Validator) validate(j *Judgement, r *recordReader, topic string, key *recordKey, headers []Header, schemaID, value []byte) {
+	if r.rule.takesAll || len(headers) > 0 && r.isDeadLetter(topic, headers) {
 		j.Unchecked, j.Exempt = true, true
 		return
 	}
+	if r.rule.unchecked && r.isPlainlyNoEvent(headers, schemaID, value) {
+		j.Unchecked, j.Exempt = true, true
+		v.logUnchecked(r, topic)
+		return
+	}
 	c, invalid := r.validateFast(key, headers, schemaID, value)
+	for i, first := 0, r.rule; c == nil && i < len(first.others); i++ {
+		r.rule = first.others[i]
+		c, invalid = r.validateFast(key, headers, schemaID, value)
+		r.rule = first
+	}
 	j.Subject = c.subject()
 	switch {
 	case invalid != nil:
 		j.Err = invalid
 	case c == nil:
-		*j = v.validateInFull(r, key, headers, schemaID, value)
+		if *j = v.validateInFull(r, key, headers, schemaID, value); j.Exempt {
+			v.logUnchecked(r, topic)
+		}
 	case r.warnsOfID:
 		j.Warnings.add(rules.HeaderKnown.ID)
 	}
@@ -145,7 +158,7 @@ func (v *Validator) validate(j *Judgement, r *recordReader, key *recordKey, head
 		r.judgeKey(j, key)
 	}
 	if j.Warnings != (Warnings{}) {
-		v.logWarnings(j)
+		v.logWarnings(j, r.breach)
 	}
 }
 
@@ -165,7 +178,7 @@ func (v *Validator) validateInFull(r *recordReader, key *recordKey, headers []He
 			if v.fetches.stalled.Load() && r.passesInOutage(&found) {
 				deadline = time.Now().Add(min(time.Until(deadline), outageWait))
 			}
-			err := v.awaitFetch(missing, deadline)
+			err := v.awaitFetch(missing, deadline, found.fails())
 			if err == nil {
 				r.Checker = v.current.Load()
 				continue
@@ -174,6 +187,7 @@ func (v *Validator) validateInFull(r *recordReader, key *recordKey, headers []He
 		}
 		subject := cmp.Or(found.usedSchema.subject(), r.store.registered(found.ref.Subject))
 		if !found.fails() {
+			r.breach = found.breach
 			return Judgement{Subject: subject, Unchecked: found.unchecked, Exempt: found.exempt, Warnings: warningsOf(found.findings)}
 		}
 		invalid := &InvalidError{event: text[:min(len(text), r.options.MaxBytes)]}

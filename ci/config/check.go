@@ -289,13 +289,13 @@ func (c *Config) checkTopics() error {
 			return c.errorAt([]any{"envelope", "topics", name}, "%q is not a valid topic: * may stand only at the end", name)
 		}
 		topic := c.Envelope.Topics[name]
-		subject := topic.Subject
-		if topic.Unchecked && (topic.Plain || subject != "") {
+		if topic.Unchecked && (topic.Plain || topic.Subject != "") {
 			return c.errorAt([]any{"envelope", "topics", name, "unchecked"}, "unchecked cannot be used with plain or subject: keep one")
 		}
-		_, err := evctl.ParseSchemaRef(subject)
-		if err != nil && strings.Contains(subject, "@") {
-			return c.errorAt([]any{"envelope", "topics", name, "subject"}, "%q is not a valid subject: want a name such as order.paid or order.paid@2", subject)
+		for _, subject := range topic.Subjects() {
+			if _, err := evctl.ParseSchemaRef(subject); subject == "" || err != nil && strings.Contains(subject, "@") {
+				return c.errorAt([]any{"envelope", "topics", name, "subject"}, "%q is not a valid subject: want a name such as order.paid or order.paid@2", subject)
+			}
 		}
 	}
 	return nil

@@ -140,9 +140,19 @@ type Envelope struct {
 // TopicOptions say which records a topic may hold besides events; see envelope.TopicOptions.
 type TopicOptions struct {
 	Plain      bool   `yaml:"plain"`
-	Subject    string `yaml:"subject"`
+	Subject    string `yaml:"subject" join:","` // commas separate several
 	Tombstones bool   `yaml:"tombstones"`
 	Unchecked  bool   `yaml:"unchecked"`
+}
+
+// Subjects returns the entries of Subject.
+func (t TopicOptions) Subjects() (subjects []string) {
+	for subject := range strings.SplitSeq(t.Subject, ",") {
+		if t.Subject != "" {
+			subjects = append(subjects, strings.TrimSpace(subject))
+		}
+	}
+	return subjects
 }
 
 // CloudEvents says where CloudEvents are valid, and how they are ordered.

@@ -82,6 +82,9 @@ func agreeOnKeys(t *testing.T, at string, schema object, typ reflect.Type, defin
 			continue
 		}
 		left = slices.DeleteFunc(left, func(key string) bool { return key == name })
+		if field.Tag.Get("join") != "" {
+			field.Type = reflect.SliceOf(field.Type)
+		}
 		agree(t, at+"/"+name, property, field.Type, definitions)
 	}
 	if len(left) > 0 {
@@ -132,6 +135,8 @@ func TestSchemaJudgesLikeParse(t *testing.T) {
 		full, "version: 1", "version: 2", "version: 1\nregisty: {}", "version: 1\nregistry: {name: a/b}", "version: 1\nschemas: [{subject: x}]",
 		"version: 1\noverrides: [{subject: x}]", "version: 1\noverrides: [{subject: x, compatibility: FULL}]", "version: 1\ncompatibility: FULLL",
 		"version: 1\nsemantics: {policy: lenien}", "version: 1\nenvelope: {version: 3}", "version: 1\nenvelope: {max-bytes: 0}",
+		"version: 1\nenvelope: {topics: {t: {subject: [a, b@2]}}}", "version: 1\nenvelope: {topics: {t: {subject: []}}}",
+		"version: 1\nenvelope: {topics: {t: {subject: [a, '']}}}", "version: 1\nenvelope: {topics: {t: {subject: {a: b}}}}",
 		"version: 1\npublished: {tags: v*}", "version: 1\npublished: {}", "version: 1\npublished: {tags: ''}", "version: 1\npublished: {tags: [v*]}",
 		"version: 1\nrules: {a/b: off}", "version: 1\nrules: {a/b: fatal}", "version: 1\nfail-on: sometimes", "version: 1\nlint: {min-confidence: none}",
 		"version: 1\nlint: {sinks: [{match: acme.F, effect: write, args: {tx: recv, value: 1}}]}", "version: 1\nlint: {sinks: [{match: Emit}]}", "version: 1\nlint: {sinks: [{effect: publish}]}",

@@ -21,7 +21,7 @@ func CheckBundle(ctx context.Context, cfg *config.Config, file, base string, fre
 	stale, err := StaleParts(ctx, cfg, file, fresh)
 	verdict := BundleVerdict{Stale: stale, Base: base}
 	if err == nil && len(stale) == 0 {
-		verdict.Warnings = missingIDs(ctx, file, fresh)
+		verdict.Warnings = append(missingIDs(ctx, file, fresh), missingSettings(ctx, file, fresh)...)
 	}
 	if err != nil || len(stale) == 0 || base != "" {
 		return verdict, err

@@ -61,13 +61,33 @@ func StaleParts(ctx context.Context, cfg *config.Config, file string, fresh []by
 	return stale, nil
 }
 
-// sameSettings accepts a bundle that lacks a severity which evctl bundle adds by itself, so
+// sameSettings accepts a bundle that lacks what earlier releases did not store, so
 // that an upgrade of evctl makes no bundle stale.
 func sameSettings(cfg *config.Config, got, want envelope.Options) bool {
 	if _, isSet := cfg.Rules[rules.PayloadLogicalValue.ID]; !isSet {
 		got.Rules = refuseLogicalValues(got.Rules)
 	}
+	if got.Modes == nil && got.RegistryContext == "" { // see missingSettings
+		got.Modes, got.RegistryContext = want.Modes, want.RegistryContext
+	}
 	return reflect.DeepEqual(got, want)
+}
+
+// missingSettings warns of the differences that leave the bundle in a file fresh.
+func missingSettings(ctx context.Context, file string, fresh []byte) []string {
+	settings := func(bundle []byte) (all []any) {
+		if files, err := envelope.FromBundle(bundle); err == nil {
+			all = []any{files.Options().Modes, files.Options().RegistryContext}
+			for _, v := range slices.DeleteFunc(bundledVersions(ctx, files), func(v *evctl.Schema) bool { return !v.Retired }) {
+				all = append(all, versionName(v))
+			}
+		}
+		return all
+	}
+	if data, _ := os.ReadFile(file); reflect.DeepEqual(settings(data), settings(fresh)) { // StaleParts has read the file
+		return nil
+	}
+	return []string{"the bundle lacks the current compatibility modes, retired versions or registry context; write it again so that validators apply them"}
 }
 
 // missingIDs warns of the needed ids that a fresh bundle has, and the bundle in a file lacks.

@@ -9,6 +9,7 @@
 package validate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -229,7 +230,7 @@ func resolveRules(cfg *config.Config) error {
 func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Options {
 	cloud := cfg.Envelope.CloudEvents
 	options := envelope.Options{
-		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, Version: cfg.Envelope.Version,
+		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, RegistryContext: cfg.Registry.Context, Version: cfg.Envelope.Version,
 		MaxBytes: cfg.Envelope.MaxBytes, Rules: cfg.Rules, EventTypes: cfg.EventTypes, MatchEventTypes: cfg.MatchEventTypes,
 		CloudEvents: envelope.CloudEvents{
 			Accept: cloud.Accept == nil || *cloud.Accept, VersionAttribute: cloud.VersionAttribute, AggregateAttribute: cloud.AggregateAttribute,
@@ -242,10 +243,13 @@ func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Option
 	if registry == nil {
 		return options
 	}
-	options.Policies = map[string]evctl.Policy{}
+	options.Policies, options.Modes = map[string]evctl.Policy{}, map[string]evctl.Mode{}
 	for _, subject := range registry.Subjects() {
 		if policy := registry.Settings(subject).Policy; policy != "" {
 			options.Policies[subject] = policy
+		}
+		if mode := *cmp.Or(registry.Settings(subject).Mode, new(cfg.Mode(subject))); !mode.Backward || !mode.Forward {
+			options.Modes[subject] = mode
 		}
 	}
 	return options

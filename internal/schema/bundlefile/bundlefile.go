@@ -41,6 +41,8 @@ type Bundle struct {
 	Options  []byte
 	Versions []*evctl.Schema  // with their references, without registry ids
 	Skipped  map[string]error // see embedded.Contents
+
+	HasSubjectLists bool // a topic of the options names several subjects; only Write uses it
 }
 
 // Write returns the file of a bundle. newOptions says that the options have a key which

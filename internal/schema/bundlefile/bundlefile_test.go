@@ -65,7 +65,7 @@ func TestReadersOfTheFirstFormatFailWhereTheyWouldMisread(t *testing.T) {
 }
 
 func TestALaterFormatIsRefused(t *testing.T) {
-	if _, err := readManifest([]byte(`{"format":3,"versions":{}}`), nil); err == nil || !strings.Contains(err.Error(), "upgrade") {
+	if _, err := readManifest([]byte(`{"format":4,"versions":{}}`), nil); err == nil || !strings.Contains(err.Error(), "upgrade") {
 		t.Error(err)
 	}
 }
@@ -111,5 +111,13 @@ func TestABundleThatCannotBeReadIsNotWritten(t *testing.T) {
 	}
 	if _, err := pack(files); !errors.Is(err, errTooLarge) {
 		t.Error(err)
+	}
+}
+
+func TestOnlySubjectListsNeedFormat3(t *testing.T) {
+	for hasLists, want := range map[bool]int{false: 2, true: 3} {
+		if m, err := newManifest(Bundle{HasSubjectLists: hasLists}, nil); err != nil || m.Format != want {
+			t.Errorf("got format %d, %v; want %d", m.Format, err, want)
+		}
 	}
 }

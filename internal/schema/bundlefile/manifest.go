@@ -14,7 +14,8 @@ import (
 )
 
 // format increases with each change that an earlier reader must not ignore.
-const format = 2
+// A bundle has the lowest format that can hold it.
+const format, formatWithoutSubjectLists = 3, 2
 
 type manifest struct {
 	Format    int               `json:"format"`
@@ -29,6 +30,7 @@ type version struct {
 	Refs    map[string]int `json:"refs,omitempty"` // indexes of manifest.Documents
 	Opaque  []string       `json:"opaque,omitempty"`
 	RuleSet bool           `json:"ruleSet,omitempty"`
+	Retired bool           `json:"retired,omitempty"`
 }
 
 // A document is an evctl.Schema without its references.
@@ -71,7 +73,10 @@ type manifestBuilder struct {
 // newManifest describes a bundle, and adds its texts to files.
 func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 	b := manifestBuilder{files: files, textFiles: map[string]string{}, indexes: map[document]int{}}
-	b.Format, b.Skipped = format, map[string]string{}
+	b.Format, b.Skipped = formatWithoutSubjectLists, map[string]string{}
+	if bundle.HasSubjectLists {
+		b.Format = format
+	}
 	versions := map[string]*evctl.Schema{} // by file
 	for _, v := range bundle.Versions {
 		if v.Subject == "" || v.Version < 1 || versions[versionFile(v)] != nil {
@@ -90,7 +95,7 @@ func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 		for _, key := range slices.Sorted(maps.Keys(v.Refs)) {
 			refs[key] = b.addTarget(v.Refs[key])
 		}
-		b.Versions = append(b.Versions, version{newDocument(v, name), refs, v.Opaque, v.HasRuleSet})
+		b.Versions = append(b.Versions, version{newDocument(v, name), refs, v.Opaque, v.HasRuleSet, v.Retired})
 	}
 	for file, err := range bundle.Skipped {
 		b.Skipped[file] = err.Error()
@@ -146,7 +151,7 @@ func (v version) resolved(files map[string][]byte, targets []*evctl.Schema) (*ev
 	if err != nil {
 		return nil, err
 	}
-	s.Opaque, s.HasRuleSet = v.Opaque, v.RuleSet
+	s.Opaque, s.HasRuleSet, s.Retired = v.Opaque, v.RuleSet, v.Retired
 	if len(v.Refs) == 0 {
 		return s, nil
 	}

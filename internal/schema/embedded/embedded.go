@@ -93,7 +93,7 @@ func (r *reader) load(s *subject) error {
 		}
 		version := *d.Schema
 		version.SchemaRef = evctl.SchemaRef{Registry: s.registry, Subject: s.name, Version: number}
-		version.Message = settings.message
+		version.Message, version.Retired = settings.message, slices.Contains(settings.retired, number)
 		s.versions = append(s.versions, &version)
 	}
 	return nil

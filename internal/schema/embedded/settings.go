@@ -19,6 +19,7 @@ type settings struct {
 	message string
 	policy  evctl.Policy
 	pins    resolve.Pins
+	retired []int
 }
 
 func readSettings(fsys fs.FS, file string) (s settings, err error) {
@@ -42,6 +43,11 @@ func readSettings(fsys fs.FS, file string) (s settings, err error) {
 		root.Get("policy").Decode(&s.policy),
 		root.Get("references").Decode(&s.pins),
 	)
+	for _, entry := range root.Get("retired").Items() {
+		var versions []int
+		err = errors.Join(err, entry.Get("versions").Decode(&versions))
+		s.retired = append(s.retired, versions...)
+	}
 	if err == nil && !slices.Contains([]evctl.Policy{"", evctl.Lenient, evctl.Strict}, s.policy) {
 		err = fmt.Errorf("%s: unknown policy %q: want lenient or strict", doc.Position("policy"), s.policy)
 	}

@@ -17,6 +17,7 @@ import (
 // Decode fills the value that into points to; see the function of that name.
 // A null leaves a value as it is, but clears a pointer. A list or mapping
 // replaces a slice or map. A slice that unmarshals text takes a scalar too.
+// A string field with the tag join takes a list too, and joins the items with the tag's value.
 func (d *Document) Decode(into any) error {
 	if d.root == nil {
 		return nil
@@ -162,6 +163,10 @@ func (d decoder) structure(node *yaml.Node, into reflect.Value) (err error) {
 	yamltree.Entries(node, func(key, value *yaml.Node) {
 		switch index, known := fields[key.Value]; {
 		case err != nil:
+		case known && len(yamltree.Resolve(value).Content) > 0 && into.Type().FieldByIndex(index).Tag.Get("join") != "":
+			var items []string
+			err = d.value(value, reflect.ValueOf(&items).Elem())
+			into.FieldByIndex(index).SetString(strings.Join(items, into.Type().FieldByIndex(index).Tag.Get("join")))
 		case known:
 			err = d.value(value, into.FieldByIndex(index))
 		case !d.Extensions || !strings.HasPrefix(key.Value, "x-"):
