@@ -26,6 +26,9 @@ const (
 // outageWait is how long a record that can pass without the registry waits after a failure or a time-out.
 const outageWait = 100 * time.Millisecond
 
+// replicaLag is the pause before the second request for a schema that a lagging replica may lack.
+const replicaLag = 100 * time.Millisecond
+
 // A schemaKey is what a record calls a schema: the name in a wire header, or a ref. With both,
 // the name is known, but not yet for the ref's subject.
 type schemaKey struct {
@@ -64,10 +67,11 @@ func (v *Validator) mayFetch(key schemaKey) bool {
 
 // awaitFetch starts or joins the fetch of a schema. It returns nil once the source has
 // answered, even if the source lacks the schema. Only mode Enforce waits.
-func (v *Validator) awaitFetch(key schemaKey, deadline time.Time) error {
+// isNeeded says that the record fails without the schema.
+func (v *Validator) awaitFetch(key schemaKey, deadline time.Time, isNeeded bool) error {
 	waits := v.current.Load().options.Mode == Enforce
 	for {
-		f, isOwn := v.fetches.start(key, deadline, v.fetch)
+		f, isOwn := v.fetches.start(key, deadline, func() (bool, error) { return v.fetch(key, isNeeded) })
 		if f == nil {
 			return errors.New("too many recent records had an unknown schema")
 		}
@@ -92,7 +96,7 @@ func (v *Validator) awaitFetch(key schemaKey, deadline time.Time) error {
 }
 
 // fetch adds the schemas of a key to the validator, and reports whether they are new.
-func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
+func (v *Validator) fetch(key schemaKey, isNeeded bool) (learned bool, err error) {
 	period := max(v.current.Load().options.FetchTimeout, minFetchPeriod)
 	if key == subjectKey("") {
 		period = max(period, fullLoadPeriod)
@@ -102,7 +106,7 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 	if key.ref.Version == allVersions {
 		learned, err = v.fetchSubject(ctx, key.ref.Subject)
 	} else {
-		learned, err = v.fetchVersions(ctx, key)
+		learned, err = v.fetchVersions(ctx, key, isNeeded)
 	}
 	failedBefore := v.fetches.failing.Swap(err != nil)
 	v.fetches.stalled.Store(err != nil)
@@ -115,9 +119,15 @@ func (v *Validator) fetch(key schemaKey) (learned bool, err error) {
 	return learned, err
 }
 
-// fetchVersions fetches one version, or the versions that have an id.
-func (v *Validator) fetchVersions(ctx context.Context, key schemaKey) (learned bool, err error) {
-	schemas, err := v.current.Load().askSource(ctx, v.initial.source, key)
+// fetchVersions fetches one version, or the versions that have an id. It asks twice for a needed schema.
+func (v *Validator) fetchVersions(ctx context.Context, key schemaKey, isNeeded bool) (learned bool, err error) {
+	c := v.current.Load()
+	schemas, err := c.askSource(ctx, v.initial.source, key)
+	isAbsent := err == nil && len(schemas) == 0 || errors.Is(err, evctl.ErrNotFound)
+	if isAbsent && isNeeded && v.fetches.allowsRepeat() {
+		time.Sleep(min(replicaLag, c.options.FetchTimeout/4))
+		schemas, err = c.askSource(ctx, v.initial.source, key)
+	}
 	if err != nil || len(schemas) == 0 {
 		return false, err
 	}
@@ -182,7 +192,7 @@ func (f *pendingFetch) expired(now time.Time) bool {
 
 // start returns the running or recent fetch of a key, or starts one. At the limit it returns
 // the running fetch of another key, whose end may make room, or else nil.
-func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schemaKey) (bool, error)) (_ *pendingFetch, isOwn bool) {
+func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func() (bool, error)) (_ *pendingFetch, isOwn bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := time.Now()
@@ -203,10 +213,21 @@ func (l *fetchLimiter) start(key schemaKey, deadline time.Time, fetch func(schem
 	f := &pendingFetch{deadline: deadline, done: make(chan struct{})}
 	l.recent[key] = f
 	go func() {
-		learned, err := fetch(key)
+		learned, err := fetch()
 		l.finish(key, f, learned, err)
 	}()
 	return f, true
+}
+
+// allowsRepeat counts a second request of a running fetch, unless the limit is reached.
+func (l *fetchLimiter) allowsRepeat() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.spent+1 > fetchBurst {
+		return false
+	}
+	l.spent++
+	return true
 }
 
 func (l *fetchLimiter) anyRunning() *pendingFetch {

@@ -14,9 +14,9 @@ export interface Options {
   bundle?: string;
   /** The address of a schema registry, as for `evctl check --registry`. With a bundle, the registry resolves schema ids. */
   registry?: string;
-  /** The subject of each topic whose records have no envelope. */
-  topics?: Readonly<Record<string, string>>;
-  /** The topics on which records without an envelope pass: names, prefixes that end in `*`, or `*` alone. A more specific entry wins. */
+  /** The subject, or the subjects, of each topic whose records have no envelope. */
+  topics?: Readonly<Record<string, string | readonly string[]>>;
+  /** The topics whose records pass. With a prefix that ends in `*`, or `*` alone, envelopes are still checked. A more specific entry wins. */
   unchecked?: readonly string[];
   /** Fails at start-up if a subject is missing or cannot be loaded. */
   requireAll?: boolean;

@@ -11,6 +11,11 @@ import (
 // registryFlag adds --registry, which [app.useRegistry] applies. An empty value is an error:
 // an unset variable of a job must not lead to the configured registry.
 func (a *app) registryFlag(c *cobra.Command, excluded ...string) {
+	a.registryFlagWith(c, sources.ParseAddress, excluded...)
+}
+
+// registryFlagWith is registryFlag for a command that takes further forms of an address.
+func (a *app) registryFlagWith(c *cobra.Command, parse func(string) (sources.Address, error), excluded ...string) {
 	flags := c.Flags()
 	address := flags.String("registry", "", "use the remote registry at this `ADDRESS` instead of the configured one: a URL, glue:NAME or glue:REGION/NAME")
 	c.PreRunE = func(*cobra.Command, []string) (err error) {
@@ -22,7 +27,7 @@ func (a *app) registryFlag(c *cobra.Command, excluded ...string) {
 				return usage("remove one of the two flags", "--registry cannot be used with --%s", name)
 			}
 		}
-		a.registry, err = sources.ParseAddress(*address)
+		a.registry, err = parse(*address)
 		return err
 	}
 }

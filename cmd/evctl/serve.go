@@ -46,7 +46,7 @@ requests in progress are still answered.`,
 			if cmd.Flags().Changed("health") {
 				return validate.Health(cmd.Context(), f.health, a.data())
 			}
-			if cmd.Flags().Changed("registry") {
+			if a.registry.String() != "" {
 				f.Service.UseRegistryDefaults(cmd.Flags().Changed)
 			}
 			return a.serve(cmd.Context(), f)
@@ -54,9 +54,9 @@ requests in progress are still answered.`,
 	}
 	c.Flags().StringVar(&f.Service.Address, "listen", "127.0.0.1:8090", "listen at this `ADDRESS`: HOST:PORT or unix:PATH")
 	c.Flags().BoolVar(&f.stdio, "stdio", false, "serve the parent process on standard input and output, instead of listening")
-	c.Flags().StringArrayVar(&f.Service.Topics, "topic", nil, "allow plain records of a subject on a topic, as `TOPIC=SUBJECT`; repeatable")
-	c.Flags().StringArrayVar(&f.Service.Unchecked, "unchecked", nil, "let records without the envelope pass on this `TOPIC`, which may end in *; repeatable")
-	a.registryFlag(c, "offline")
+	c.Flags().StringArrayVar(&f.Service.Topics, "topic", nil, "allow plain records of a subject on a topic, as `TOPIC=SUBJECT`; repeatable, also for one topic")
+	c.Flags().StringArrayVar(&f.Service.Unchecked, "unchecked", nil, "let all records pass on this `TOPIC`, or those without the envelope if it ends in *; repeatable")
+	a.registryFlagWith(c, f.Service.ParseRegistry, "offline")
 	f.addRoleFlags(c, a)
 	f.addServerFlags(c)
 	help.GroupFlags(c, "Schemas:", "bundle", "registry", "topic", "unchecked", "refresh", "fetch-timeout", "require-all", "offline", "as", "reader")

@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"regexp"
 	"strings"
 	"sync"
 	"time"
@@ -31,7 +32,7 @@ import (
 type Config struct {
 	URLs    []string // addresses of one registry, tried in turn
 	Name    string   // the registry's name in schema refs
-	Context string   // of the registry; empty means the default one
+	Context string   // of the registry; empty means the default one. An address that ends in /contexts/NAME overrides it.
 	// SubjectTemplate makes the registry's subject of ours: "{subject}-value".
 	// Empty means that both have one name.
 	SubjectTemplate string
@@ -85,7 +86,8 @@ func (r *Registry) Transport() http.RoundTripper { return r.transport }
 const placeholder = "http://registry.invalid"
 
 // Open makes a client. It connects to nothing yet. The error is the caller's:
-// an address or a file that cannot be used.
+// an address or a file that cannot be used. An address that starts with mock://
+// serves only [Registry.ForBundle].
 func Open(c Config) (*Registry, error) { return openWith(c, sleepWithinDeadline) }
 
 func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Registry, error) {
@@ -94,6 +96,10 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	}
 	if c.SubjectTemplate != "" && strings.Count(c.SubjectTemplate, subjectPart) != 1 {
 		return nil, fmt.Errorf("subject template %q must contain {subject} exactly once", c.SubjectTemplate)
+	}
+	if len(c.URLs) > 0 && strings.HasPrefix(c.URLs[0], mockScheme) {
+		c.URLs = []string{mockScheme}
+		return newRegistry(c, mockTransport{})
 	}
 	bases, err := addresses(c.URLs)
 	if err != nil {
@@ -107,18 +113,27 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if err != nil {
 		return nil, err
 	}
-	retried := &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep}
+	return newRegistry(c, &retrying{inner: authenticated, bases: bases, timeout: c.Timeout, sleep: sleep})
+}
+
+var contextAddress = regexp.MustCompile(`//.+/contexts/:?([^/:]+):?/?$`)
+
+func newRegistry(c Config, transport http.RoundTripper) (*Registry, error) {
+	addedContext := c.Context // to the path of each request
+	if parts := contextAddress.FindStringSubmatch(c.URLs[0]); parts != nil {
+		c.Context, addedContext = parts[1], ""
+	}
 	client, err := sr.NewClient(
-		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(c.Context),
+		sr.URLs(placeholder), sr.UserAgent("evctl"), sr.DefaultSchemaContext(addedContext),
 		sr.HTTPClient(&http.Client{
-			Transport:     retried,
+			Transport:     transport,
 			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		}),
 	)
 	if err != nil {
 		return nil, err
 	}
-	return &Registry{transport: retried, config: c, client: client, cache: map[cacheKey]*answer{}}, nil
+	return &Registry{transport: transport, config: c, client: client, cache: map[cacheKey]*answer{}}, nil
 }
 
 func addresses(urls []string) ([]*url.URL, error) {

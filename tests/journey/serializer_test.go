@@ -34,6 +34,14 @@ func TestVersionsWithConfluentSerializer(t *testing.T) {
 	}
 }
 
+func TestSerializerRegistersALooserSchema(t *testing.T) {
+	t.Parallel()
+	python := drivers.Python(t, "confluent_kafka.schema_registry.avro, confluent_kafka.schema_registry.json_schema", "confluent-kafka[avro,json]")
+	evctl := evctltest.Path(t)
+	registry := servertest.Start(t, evctl, "--data", t.TempDir(), "--compatibility", "BACKWARD")
+	play(t, "testdata/serializer/looser.txtar", "REGISTRY="+registry, "PYTHON="+python, "EVCTL_BINARY="+evctl)
+}
+
 // A deployment is a running testdata/serializer/producer.py.
 type deployment struct {
 	requests io.Writer

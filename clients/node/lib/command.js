@@ -11,7 +11,7 @@ function commandOf({ binary, bundle, registry, topics = {}, unchecked = [], requ
   if (bundle) flags.push(`--bundle=${resolve(bundle)}`);
   if (registry) flags.push(`--registry=${registry}`);
   if (requireAll) flags.push("--require-all");
-  for (const [topic, subject] of Object.entries(topics)) flags.push(`--topic=${topic}=${subject}`);
+  for (const [topic, subjects] of Object.entries(topics)) flags.push(`--topic=${topic}=${[subjects].flat().join(",")}`);
   for (const topic of unchecked) flags.push(`--unchecked=${topic}`);
   return { binary: chosen && resolve(chosen), args: ["serve", "--stdio", ...flags, ...args] };
 }

@@ -1,4 +1,4 @@
-// A bundle with the subject order.paid, and validators whose child processes a test can signal. EVCTL_BINARY names evctl.
+// A bundle with two subjects, and validators whose child processes a test can signal. EVCTL_BINARY names evctl.
 
 /** @import { TestContext } from "node:test" */
 /** @import { Options } from "@evctl/validator" */
@@ -18,6 +18,11 @@ process.on("exit", () => fs.rmSync(folder, { recursive: true }));
 const schema = { type: "object", properties: { amount: { type: "integer" }, note: { type: "string" } }, required: ["amount"] };
 fs.mkdirSync(join(folder, "schemas/shop/order.paid"), { recursive: true });
 fs.writeFileSync(join(folder, "schemas/shop/order.paid/1.json"), JSON.stringify(schema));
+fs.mkdirSync(join(folder, "schemas/shop/order.lost"));
+fs.writeFileSync(
+  join(folder, "schemas/shop/order.lost/1.json"),
+  '{"type": "object", "properties": {"reason": {}}, "required": ["reason"]}',
+);
 fs.writeFileSync(join(folder, "evctl.yaml"), "version: 1\nregistry: {name: shop, dir: schemas}\n");
 execFileSync(evctl, ["bundle", "-o", "contracts.zip"], { cwd: folder, stdio: "pipe" });
 

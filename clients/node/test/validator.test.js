@@ -35,6 +35,15 @@ test("an invalid record has a rule and a field, whatever the callback does", asy
   assert.equal(warn.mock.callCount(), 1);
 });
 
+test("a topic has several subjects, without a real registry", async (t) => {
+  for (const registry of ["", "mock://tests"]) {
+    const { validator } = await start(t, { registry, topics: { orders: ["order.paid", "order.lost"] } });
+    await validator.validate("orders", VALID);
+    await validator.validate("orders", '{"reason": "late"}');
+    await assert.rejects(validator.validate("orders", INVALID), { field: "/amount" });
+  }
+});
+
 test("records of unchecked topics pass, and are counted", async (t) => {
   const { validator } = await start(t, { unchecked: ["*"], requireAll: true });
   await validator.validate("audit", "text");

@@ -25,8 +25,8 @@ class Validator:
     Args:
         bundle: The file that `evctl bundle` wrote. Give this, `registry` or both.
         registry: The address of a schema registry. With a bundle, the registry resolves schema ids.
-        topics: The subject of each topic whose records have no envelope.
-        unchecked: The topics on which records without an envelope pass: names, prefixes that end in *, or "*".
+        topics: The subject, or the subjects, of each topic whose records have no envelope.
+        unchecked: The topics whose records pass. With a prefix that ends in *, or "*", envelopes are still checked.
         require_all: Fails at start-up if a subject is missing or cannot be loaded.
         mode: "enforce" raises errors. "observe" validates in the background, and only reports.
         timeout: The seconds to wait for a verdict, a restart included.
@@ -44,7 +44,7 @@ class Validator:
         bundle: str | os.PathLike[str] | None = None,
         *,
         registry: str | None = None,
-        topics: Mapping[str, str] | None = None,
+        topics: Mapping[str, str | Sequence[str]] | None = None,
         unchecked: Sequence[str] = (),
         require_all: bool = False,
         mode: Literal["enforce", "observe"] = "enforce",
@@ -73,7 +73,8 @@ class Validator:
             command.append(f"--registry={registry}")
         if require_all:
             command.append("--require-all")
-        command += [f"--topic={topic}={subject}" for topic, subject in (topics or {}).items()]
+        for topic, subjects in (topics or {}).items():
+            command.append(f"--topic={topic}={subjects if isinstance(subjects, str) else ','.join(subjects)}")
         command += [f"--unchecked={topic}" for topic in unchecked]
         command += args
 

@@ -38,6 +38,7 @@ registry: {name: shop, dir: schemas}
 envelope: {topics: {orders: {subject: order.paid, tombstones: true}}}
 rules: {envelope/record-key: error}
 """,
+    "schemas/shop/order.lost/1.json": """{"type": "object", "properties": {"reason": {"type": "string"}}}""",
     "schemas/shop/order.paid/1.json": """{"type": "object", "required": ["order_id"],
 "properties": {"order_id": {"type": "string"}, "amount_minor": {"type": "integer", "minimum": 0}}}""",
 }

@@ -44,6 +44,12 @@ class Enforcing(Case):
     def test_topics(self) -> None:
         self.open(topics={"paid": "order.paid"}).validate("paid", VALID)
 
+    def test_several_subjects_without_a_real_registry(self) -> None:
+        for registry in "", "mock://tests":
+            validator = self.open(registry=registry, topics={"orders": ["order.paid", "order.lost"]})
+            validator.validate("orders", '{"reason": "late"}')
+            self.assert_works(validator)
+
     def test_unchecked_topics_pass_and_are_counted(self) -> None:
         validator = self.open(unchecked=["*"], require_all=True)
         validator.validate("audit", "text")

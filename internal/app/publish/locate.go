@@ -62,7 +62,7 @@ func Locate(ctx context.Context, cfg *config.Config) (_ Located, err error) {
 	l.pairBy(func(s *evctl.Schema) string { return fmt.Sprint(l.key(ctx, s)) })
 	l.pairBy(func(s *evctl.Schema) string { return qualifiedName(ctx, s) })
 	l.describePairs(len(listed))
-	err = l.describeModes(ctx)
+	err = errors.Join(l.describeModes(ctx), l.describeJavaHints(ctx))
 	return l.Located, err
 }
 

@@ -78,6 +78,7 @@ func Push(ctx context.Context, cfg *config.Config, checked, failing []evctl.Find
 	default:
 		err = p.register(ctx, admitted, progress)
 	}
+	p.sayJavaHints()
 	return p.Result, err
 }
 

@@ -57,7 +57,7 @@ func (confluentBackend) admin(c config.Registry, name string) Admin {
 	if u, err := url.Parse(c.URLs()[0]); err == nil {
 		base = u.Scheme + "://" + u.Host + strings.TrimSuffix(u.EscapedPath(), "/")
 	}
-	if c.Context != "" {
+	if c.Context != "" && !strings.Contains(base, "/contexts/") {
 		base += "/contexts/" + url.PathEscape(c.Context)
 	}
 	return confluentAdmin{curl, base, strings.ReplaceAll(url.PathEscape(name), "+", "%2B")} // Karapace reads a plain + as a space

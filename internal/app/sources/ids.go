@@ -144,7 +144,7 @@ func (p idPrefetcher) Versions(ctx context.Context, subject string) ([]*evctl.Sc
 // addTopicIDs adds the ids that a subject's versions have under the names of its topics.
 // A schema holds one id, so each further id gets a copy that only this id finds.
 func (p idPrefetcher) addTopicIDs(ctx context.Context, subject string, versions []*evctl.Schema) ([]*evctl.Schema, error) {
-	registered, err := p.topics.versions(ctx, func(s string) bool { return s == subject })
+	registered, err := p.topics.versions(ctx, func(subjects []string) bool { return slices.Contains(subjects, subject) })
 	if err != nil {
 		return nil, err
 	}

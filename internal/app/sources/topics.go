@@ -16,9 +16,9 @@ import (
 // a topic. It covers the topics that envelope.topics lists by their full names.
 type topicRegistry struct {
 	remote Remote // takes the registry's own names
-	// subjects maps each topic's name in the registry to the local subject of the topic's
-	// plain records, which may be empty.
-	subjects map[string]string
+	// subjects maps each topic's name in the registry to the local subjects of the topic's
+	// plain records.
+	subjects map[string][]string
 }
 
 // topicSuffix returns what a registry's serializers add to a topic to name its schema. Glue's add nothing.
@@ -29,21 +29,30 @@ func topicSuffix(c config.Registry) string {
 	return "-value"
 }
 
+// TopicSubjects returns the subjects of a topic's plain records, without their versions.
+func TopicSubjects(topic config.TopicOptions) []string {
+	names := topic.Subjects()
+	for i, name := range names {
+		names[i], _, _ = strings.Cut(name, "@")
+	}
+	return slices.Compact(names)
+}
+
 // openTopics requires a remote registry.
 func openTopics(cfg *config.Config) (topicRegistry, error) {
 	suffix := topicSuffix(cfg.Registry)
-	subjects := map[string]string{}
+	subjects := map[string][]string{}
 	for topic, options := range cfg.Envelope.Topics {
 		if !strings.HasSuffix(topic, "*") {
-			subjects[topic+suffix], _, _ = strings.Cut(options.Subject, "@")
+			subjects[topic+suffix] = TopicSubjects(options)
 		}
 	}
 	remote, err := OpenVerbatim(cfg.Registry)
 	return topicRegistry{remote, subjects}, err
 }
 
-// versions returns the schemas of the topics whose local subject passes the filter.
-func (t topicRegistry) versions(ctx context.Context, filter func(subject string) bool) (all []*evctl.Schema, _ error) {
+// versions returns the schemas of the topics whose local subjects pass the filter.
+func (t topicRegistry) versions(ctx context.Context, filter func(subjects []string) bool) (all []*evctl.Schema, _ error) {
 	for _, name := range slices.Sorted(maps.Keys(t.subjects)) {
 		if !filter(t.subjects[name]) {
 			continue
@@ -58,16 +67,18 @@ func (t topicRegistry) versions(ctx context.Context, filter func(subject string)
 }
 
 // byHeader returns the schemas that a wire header identifies among the topics that have a
-// local subject. Each has that subject's name.
+// local subject. Each schema is returned under the name of each subject.
 func (t topicRegistry) byHeader(ctx context.Context, header wire.Name) (found []*evctl.Schema, _ error) {
-	hasSubject := slices.ContainsFunc(slices.Collect(maps.Values(t.subjects)), func(subject string) bool { return subject != "" })
+	hasSubject := slices.ContainsFunc(slices.Collect(maps.Values(t.subjects)), func(subjects []string) bool { return len(subjects) > 0 })
 	if !hasSubject {
 		return nil, nil
 	}
 	versions, err := t.remote.byHeader(ctx, header)
 	for _, v := range versions {
-		if v.Subject = t.subjects[v.Subject]; v.Subject != "" {
-			found = append(found, v)
+		for _, subject := range t.subjects[v.Subject] {
+			own := *v
+			own.Subject = subject
+			found = append(found, &own)
 		}
 	}
 	return found, WithOfflineHint(err)
@@ -76,5 +87,5 @@ func (t topicRegistry) byHeader(ctx context.Context, header wire.Name) (found []
 // TopicVersions returns what serializers have registered for the listed topics, such as the
 // schema of a whole event. A remote registry must be configured.
 func (s *Store) TopicVersions(ctx context.Context) ([]*evctl.Schema, error) {
-	return s.topics.versions(ctx, func(string) bool { return true })
+	return s.topics.versions(ctx, func([]string) bool { return true })
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/envelope/prommetrics"
 	"github.com/evctl/evctl/envelope/serve"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/tlsfiles"
 	"github.com/evctl/evctl/internal/app/usage"
 )
@@ -32,13 +33,28 @@ type Service struct {
 	Grace        time.Duration   // see serve.Options
 	Bundle       string          // if set, the file that gives the schemas and settings
 	Topics       []string        // TOPIC=SUBJECT, in addition to the topics of the bundle or the configuration
-	Unchecked    []string        // topics whose records without the envelope pass
+	Unchecked    []string        // topics with envelope.TopicOptions.Unchecked
 	AnyPlain     bool            // a topic that is not listed may hold plain records with a schema id
 	Refresh      time.Duration   // interval between reloads of the schemas; 0 loads them once
 	FetchTimeout time.Duration   // see envelope.Options
 	RequireAll   bool            // see envelope.Options
 	Ready        func(at string) // called when clients can connect
 	Failed       func(error)     // called for a schema that cannot be loaded, a failed reload, and the warnings of records
+
+	ignoresIDs bool // the serializer's registry is a mock
+}
+
+// ParseRegistry reads the value of --registry. Beside a bundle, an empty address and Confluent's
+// mock:// name no registry, and give the zero value.
+func (s *Service) ParseRegistry(address string) (sources.Address, error) {
+	s.ignoresIDs = strings.HasPrefix(address, "mock://")
+	switch {
+	case s.Bundle != "" && (s.ignoresIDs || strings.TrimSpace(address) == ""):
+		return sources.Address{}, nil
+	case s.ignoresIDs:
+		return sources.Address{}, usage.Errorf("add a bundle, which evctl bundle writes", "a mock:// registry has no schemas")
+	}
+	return sources.ParseAddress(address)
 }
 
 // UseRegistryDefaults sets the defaults of --registry. isSet reports whether a flag was given.
@@ -153,6 +169,7 @@ func (s Service) topics(listed map[string]envelope.TopicOptions) (map[string]env
 		}
 		topics[topic] = envelope.TopicOptions{Unchecked: true}
 	}
+	subjects := map[string][]string{}
 	for _, pair := range s.Topics {
 		topic, subject, _ := strings.Cut(pair, "=")
 		if topic == "" || subject == "" {
@@ -161,13 +178,16 @@ func (s Service) topics(listed map[string]envelope.TopicOptions) (map[string]env
 		if slices.Contains(s.Unchecked, topic) {
 			return nil, usage.Errorf("remove one of the two", "the topic %q has a subject and is also unchecked", topic)
 		}
-		topics[topic] = envelope.TopicOptions{Subject: subject, Tombstones: topics[topic].Tombstones}
+		if !slices.Contains(subjects[topic], subject) {
+			subjects[topic] = append(subjects[topic], subject)
+		}
+		topics[topic] = envelope.TopicOptions{Subject: strings.Join(subjects[topic], ","), Tombstones: topics[topic].Tombstones}
 	}
 	return topics, nil
 }
 
-// A warningHandler passes on the log entries about the warnings of records, which name a rule, and
-// the one entry of an outage, which names a retry.
+// A warningHandler passes on the log entries about the warnings of records, which name a rule, those
+// about unchecked topics, and the one entry of an outage, which names a retry.
 // It drops the others, since the problems of schemas come through the LoadObserver.
 type warningHandler struct {
 	slog.Handler
@@ -183,6 +203,9 @@ func (h warningHandler) Handle(_ context.Context, entry slog.Record) error {
 	}
 	if rule, ok := attrs["rule"]; ok {
 		h.failed(fmt.Errorf("warning: %s Records since the last warning: %s, the last of subject %q [%s]", attrs["problem"], attrs["records"], attrs["last_subject"], rule))
+	}
+	if configured, ok := attrs["configured_topics"]; ok {
+		h.failed(fmt.Errorf("warning: topic %q: %s; configured topics: %s", attrs["topic"], strings.TrimPrefix(entry.Message, "evctl: "), configured))
 	}
 	if _, ok := attrs["retry_after"]; ok {
 		h.failed(fmt.Errorf("warning: cannot fetch %s: %s", attrs["schema"], attrs["error"]))

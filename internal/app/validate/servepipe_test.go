@@ -237,3 +237,19 @@ func raceDetector() bool {
 	info, _ := debug.ReadBuildInfo()
 	return slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }
+
+func TestPipeWithAMockLogsOnlyTheUncheckedTopic(t *testing.T) {
+	var log []string
+	s := pipeService(t)
+	s.Unchecked, s.Failed = []string{"*"}, func(err error) { log = append(log, err.Error()) }
+	if _, err := s.ParseRegistry("mock://tests"); err != nil {
+		t.Fatal(err)
+	}
+	requests := append(requestFrame("prod.listed", "text", nullField), requestFrame("listed", "\x00\x00\x00\x00\x07{}", nullField)...)
+	if err := ServePipe(t.Context(), nil, s, bytes.NewReader(bytes.Repeat(requests, 3)), io.Discard); err != nil {
+		t.Fatal(err)
+	}
+	if len(log) != 1 || !strings.Contains(log[0], `"prod.listed"`) || !strings.HasSuffix(log[0], "added, compacted, listed") {
+		t.Errorf("got %q", log)
+	}
+}

@@ -8,7 +8,6 @@ import (
 	"os"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
@@ -116,7 +115,7 @@ func (s Service) prefetching(cfg *config.Config, store *sources.Store) prefetchi
 	}
 	types := sources.EventTypes(cfg, store.Local)
 	for _, topic := range cfg.Envelope.Topics {
-		if name, _, _ := strings.Cut(topic.Subject, "@"); name != "" {
+		for _, name := range sources.TopicSubjects(topic) {
 			source.subjects = append(source.subjects, types.Subject(name))
 		}
 	}
@@ -158,7 +157,9 @@ func (s Service) bundledSchemas(cfg *config.Config) (*servedSchemas, error) {
 		return nil, usage.Wrap(err, "evctl bundle writes a bundle")
 	}
 	join := func(files *envelope.Files) *envelope.Files { return files }
-	if cfg != nil && cfg.Registry.Remote() {
+	if s.ignoresIDs {
+		join = func(files *envelope.Files) *envelope.Files { return files.WithRegistry(nil) }
+	} else if cfg != nil && cfg.Registry.Remote() {
 		address := cfg.Registry
 		address.Name = cmp.Or(first.Options().Registry, bundlefile.DefaultRegistry)
 		remote, err := sources.OpenRemote(address)

@@ -28,18 +28,18 @@ public final class Options {
         return this;
     }
 
-    /** Sets the address of a registry, as for {@code evctl check --registry}. With a bundle, the registry resolves schema ids. */
+    /** Sets the address of a registry; an empty address means none. With a bundle, the registry resolves schema ids. */
     public Options registry(String address) {
-        registry = address;
+        registry = address == null || address.isBlank() ? null : address;
         return this;
     }
 
-    /** Lets a topic hold payloads of a subject, without an envelope. */
+    /** Lets a topic hold payloads of a subject, without an envelope. Repeat the call for each subject of the topic. */
     public Options topic(String topic, String subject) {
         return args("--topic=" + topic + "=" + subject);
     }
 
-    /** Lets records without an envelope pass on these topics: names, prefixes that end in *, or * alone. A more specific entry wins. */
+    /** Lets the records of these topics pass. With a prefix that ends in *, or * alone, envelopes are still checked. */
     public Options unchecked(String... topics) {
         for (String topic : topics) {
             args("--unchecked=" + topic);

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -34,7 +35,7 @@ final class SerializerConfig {
                 throw new ConfigException(name, properties.get(name), e.getMessage());
             }
         }
-        if (properties.get("evctl.bundle") == null && properties.get("evctl.registry") == null) {
+        if (properties.get("evctl.bundle") == null && Objects.toString(properties.get("evctl.registry"), "").isBlank()) {
             throw new ConfigException("Set evctl.bundle, evctl.registry or both");
         }
         return options;
@@ -87,7 +88,7 @@ final class SerializerConfig {
     private static void addTopic(Options options, String pair) {
         String[] parts = pair.split("=", 2);
         if (parts.length != 2) {
-            throw new IllegalArgumentException("write TOPIC=SUBJECT, with commas between topics");
+            throw new IllegalArgumentException("write TOPIC=SUBJECT, with commas between pairs; repeat a topic for each of its subjects");
         }
         options.topic(parts[0].strip(), parts[1].strip());
     }

@@ -32,6 +32,8 @@ public abstract class Fixture {
         Files.writeString(root.resolve("evctl.yaml"), "version: 1\nregistry: {name: shop, dir: schemas}\n");
         Files.writeString(subject.resolve("1.json"), """
             {"type": "object", "properties": {"n": {"type": "integer"}}, "additionalProperties": {"type": "integer"}}""");
+        Files.writeString(Files.createDirectories(root.resolve("schemas/shop/order.lost")).resolve("1.json"), """
+            {"type": "object", "properties": {"reason": {"type": "string"}}}""");
         run(new ProcessBuilder(System.getenv("EVCTL_BINARY"), "bundle", "-o", "contracts.zip").directory(root.toFile()));
         bundle = root.resolve("contracts.zip");
     }

@@ -35,6 +35,17 @@ public class ValidatorTest extends Fixture {
     }
 
     @Test
+    public void severalSubjectsWithoutARealRegistry() {
+        for (String registry : List.of("", "mock://tests")) {
+            try (Validator validator = options().registry(registry).topic("orders", "order.lost").start()) {
+                validator.validate("orders", VALID);
+                validator.validate("orders", "{\"reason\": \"late\"}");
+                assertThrows(InvalidRecordException.class, () -> validator.validate("orders", INVALID));
+            }
+        }
+    }
+
+    @Test
     public void onlyAKnownKeyIsChecked() {
         try (Validator validator = options().listener(outcomes::add).start()) {
             byte[] event = event(validator).build();
