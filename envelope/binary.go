@@ -36,6 +36,7 @@ type codec struct {
 	readers sync.Map                       // the reader's *codec to the pair's
 	reader  evctl.SchemaRef                // of a pair
 	resolve func(data []byte) *fault.Fault // of a pair, for data that check accepts; may be nil
+	logical func(data []byte) *fault.Fault // likewise, with the reader's logical types
 }
 
 // malformed reports whether a result of codec.check means that the bytes cannot be read.

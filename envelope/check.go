@@ -22,7 +22,7 @@ type Checker struct {
 
 	hasLocalSource bool // the schemas are the user's own files
 	isJoined       bool // the source is a result of Files.WithRegistry
-	ignoresIDs     bool // likewise, but without a registry
+	ignoresIDs     bool // likewise, with a mock
 }
 
 // NewChecker returns a Checker. If source is nil, only the envelope is validated, and

@@ -196,6 +196,9 @@ func (j *fullValidator) binaryCloudEvent(ctx context.Context, store *schemaStore
 func (j *fullValidator) structuredCloudEvent(ctx context.Context, store *schemaStore, event *jsondoc.Node, h *wireHeader) error {
 	j.event, j.cloud = event, &cloudEvent{}
 	j.readData()
+	if e := j.cloud; e.data != nil && !e.encoded {
+		e.bytes = j.doc.Text[e.data.Start:e.data.End]
+	}
 	return j.cloudEvent(ctx, store, h)
 }
 

@@ -15,16 +15,11 @@ import (
 )
 
 // checkData validates a CloudEvent against each schema as a plain record is validated,
-// and moves the findings to the event. The frame holds data that are bytes.
+// and moves the findings to the event. The frame holds the data.
 func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
-	d := dataCheck{fullValidator: j, frame: frame, contentType: j.event.TextOf("datacontenttype")}
+	d := dataCheck{fullValidator: j, frame: frame, text: frame.Payload, contentType: j.event.TextOf("datacontenttype")}
 	if frame.Format != wire.Bare { // the wire header tells the format
 		d.contentType = ""
-	}
-	if e := j.cloud; e.encoded {
-		d.text = frame.Payload
-	} else if e.data != nil {
-		d.text = j.doc.Text[e.data.Start:e.data.End]
 	}
 	for _, c := range schemas {
 		if c.unbundled {

@@ -99,9 +99,6 @@ func (r *result) cloudContent(o CloudEvents) ordering.Content {
 		}
 	}
 	data := r.cloud.bytes
-	if at := r.cloud.data; at != nil && !r.cloud.encoded {
-		data = r.doc.Text[at.Start:at.End]
-	}
 	if isJSON(data) {
 		return hashed(sum + uint64(contentOf(data)))
 	}

@@ -25,7 +25,7 @@ type Files struct {
 
 	remoteOnly []*evctl.Schema // see bundlefile.RemoteOnly
 	registry   evctl.Source    // see WithRegistry; may be nil
-	ignoresIDs bool            // WithRegistry got no real registry
+	ignoresIDs bool            // WithRegistry got a mock
 }
 
 var _ evctl.Source = (*Files)(nil)
@@ -84,18 +84,23 @@ const registryTimeout = 2 * time.Second
 // A Validator asks the registry when a record first has an id, and never at start-up. While
 // the registry is down, a writer's record must match a bundled version of its topic's subject.
 //
-// A Confluent registry without a context gets the bundle's. With nil, or with a registry whose
-// address is mock://, the bundled versions judge each record whatever its id, as tests need.
+// A Confluent registry without a context gets the bundle's. If its address is empty, the result
+// is s. With mock://, the bundled versions judge each record whatever its id, as tests need.
 func (s *Files) WithRegistry(registry evctl.Source) *Files {
-	if r, ok := registry.(interface{ ForBundle(string) evctl.Source }); ok {
-		registry = r.ForBundle(s.options.RegistryContext)
+	isMock := false
+	if r, ok := registry.(interface {
+		ForBundle(string) (evctl.Source, bool)
+	}); ok {
+		if registry, isMock = r.ForBundle(s.options.RegistryContext); registry == nil && !isMock {
+			return s
+		}
 	}
 	joined := &Files{subjects: map[string][]*evctl.Schema{}, broken: s.broken, skipped: s.skipped, options: s.options, registry: registry}
 	joined.options.FetchTimeout = registryTimeout
 	for subject, versions := range s.subjects {
 		joined.subjects[subject] = withoutIDs(versions)
 	}
-	if registry == nil {
+	if isMock {
 		joined.ignoresIDs, joined.remoteOnly = true, withoutIDs(s.remoteOnly)
 	}
 	return joined

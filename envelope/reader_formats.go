@@ -15,7 +15,8 @@ import (
 // adaptAvro implements codec.adapt.
 func (c *codec) adaptAvro(pair *codec) {
 	writer, reader := pair.described().model.(*avro.Type), c.described().model.(*avro.Type)
-	pair.resolve = resolution.New(writer, reader).Check
+	pair.resolve = resolution.New(writer, reader, false).Check
+	pair.logical = resolution.New(writer, reader, true).Check
 }
 
 // adapt implements codec.adapt. Protobuf bytes carry their own structure, so the writer's

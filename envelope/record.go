@@ -186,6 +186,14 @@ func (r *recordReader) checkSubject(ctx context.Context, file string, text []byt
 		}
 	}
 	err := j.check(ctx, r.store, text, h)
+	if err == nil && j.cloud != nil && j.fails() && r.hasLocalSource && j.event.TextOf("dataschema") == "" && (h == nil || h.name.Format == wire.Bare) {
+		pinned := *r.rule // a CloudEvent that names no version may have an earlier one, as a plain record may
+		pinned.subject.Subject = cmp.Or(pinned.subject.Subject, j.event.TextOf("type"))
+		if c := r.withRule(&pinned).acceptingVersion(wire.Bare, j.cloud.bytes); c != nil && c.schema.Version < j.result.ref.Version {
+			pinned.subject.Version = c.schema.Version
+			return r.withRule(&pinned).checkSubject(ctx, file, text, h)
+		}
+	}
 	mayBeForeign := r.rule.plain || r.hasTopic
 	if mayBeForeign && j.cloud == nil && j.event != nil && isForeign(j.event) {
 		r.foreign(j, h)

@@ -40,7 +40,7 @@ func (r *recordReader) isReadable(c *compiledSchema, format wire.Format, text []
 		return reviewed.bytes == nil && reviewed.accepts(Role{reads: true}, text)
 	default:
 		pair, data, err := c.bytes.readBy(reviewed).behind(format, text)
-		return err == nil && pair.read(data, true) == nil
+		return err == nil && pair.read(data, true) == nil && (!c.unbundled || pair.logical == nil || pair.logical(data) == nil)
 	}
 }
 
@@ -70,6 +70,11 @@ func (r *recordReader) checkReviewed(ctx context.Context, file string, text []by
 	reader.role = Reader(reviewed.schema.SchemaRef)
 	read, err := reader.checkSubject(ctx, file, text, h)
 	read.findings = slices.DeleteFunc(read.findings, func(f evctl.Finding) bool { return f.Severity < evctl.Error && f.Rule != rules.PayloadValid.ID })
+	if pair := found.unbundled.readBy(reviewed).bytes; found.plain && pair != nil && pair.logical != nil && pair.read(text, true) == nil {
+		j := fullValidator{options: r.options, file: file} // a reader ignores logical types, but they bind a writer
+		j.binaryRecord(&compiledSchema{schema: reviewed.schema, bytes: &codec{check: pair.check, resolve: pair.logical}}, wire.Confluent, text)
+		read.findings = append(read.findings, j.findings...)
+	}
 	if len(read.findings) == 0 {
 		return found, err
 	}

@@ -21,13 +21,64 @@ func reviewedOptions(mode evctl.Mode) envelope.Options {
 	}
 }
 
+// A noRegistry is a Confluent registry whose address is empty or mock://.
+type noRegistry struct {
+	evctl.Source
+	isMock bool
+}
+
+func (r noRegistry) ForBundle(string) (evctl.Source, bool) { return nil, r.isMock }
+
+func TestStreamTakesSeveralSubjects(t *testing.T) {
+	files, _ := reviewedSources(t, reviewedOptions(evctl.Mode{}))
+	checker := envelope.NewChecker(files, files.Options())
+	for value, want := range map[string]string{`{"reason":"a"}`: "", goodRefund: "", prefix(3) + goodRefund: "", badRefund: "envelope/payload-valid"} {
+		if got := streamRules(t, checker, "both", envelope.Record{Text: []byte(value)}); strings.Join(got, " ") != want {
+			t.Errorf("%q: got %v, want %s", value, got, want)
+		}
+	}
+}
+
+func TestOnlyAMockIgnoresIDs(t *testing.T) {
+	files, _ := reviewedSources(t, envelope.Options{})
+	strict := map[string]evctl.Severity{"envelope/header-known": evctl.Error}
+	newProducer(t, files.WithRegistry(nil), strict).want(t, "refused", "json", prefix(9)+goodRefund)
+	empty := newProducer(t, files.WithRegistry(noRegistry{}), strict)
+	empty.want(t, "refused", "json", prefix(9)+goodRefund)
+	empty.want(t, "valid", "json", prefix(3)+goodRefund)
+}
+
+func TestReviewedLogicalTypesApply(t *testing.T) {
+	for _, c := range []struct{ base, logical, good, bad string }{
+		{`"string"`, `"uuid"`, avroText(someID), avroText("a")},
+		{`"int"`, `"time-millis"`, "\x02", "\x01"},
+		{`"fixed","name":"D","size":1`, `"decimal","precision":1`, "\x09", "\x0a"},
+	} {
+		const record = `{"type":"record","name":"A","fields":[%s{"name":"a","type":["null",{"type":%s}]}]}`
+		r := &memoryRegistry{}
+		r.register("a", evctl.Avro, fmt.Sprintf(record, "", c.base+`,"logicalType":`+c.logical))
+		data, _ := envelope.BundleSchemas(r.schemas, envelope.Options{Topics: map[string]envelope.TopicOptions{"a": {Subject: "a"}}})
+		files, err := envelope.FromBundle(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		r.register("a-value", evctl.Avro, fmt.Sprintf(record, "", c.base))
+		r.register("a-value", evctl.Avro, fmt.Sprintf(record, `{"name":"new","type":"int"},`, c.base))
+		p := newProducer(t, files.WithRegistry(r), map[string]evctl.Severity{"envelope/payload-logical-value": evctl.Error})
+		for _, start := range []string{prefix(2) + "\x02", prefix(3) + "\x00\x02"} {
+			p.want(t, "valid", "a", start+c.good)
+			p.want(t, "refused", "a", start+c.bad)
+		}
+	}
+}
+
 const goodRefund, badRefund = `{"id":"a","amount":5}`, `{"id":"a","amount":-5}`
 
 func TestReviewedVersionApplies(t *testing.T) {
 	full, registry := reviewedSources(t, reviewedOptions(evctl.Mode{Backward: true, Forward: true}))
 	backward, _ := reviewedSources(t, reviewedOptions(evctl.Mode{Backward: true}))
 	forward, _ := reviewedSources(t, reviewedOptions(evctl.Mode{Forward: true}))
-	sources := []*envelope.Files{full.WithRegistry(registry), backward.WithRegistry(registry), forward, full.WithRegistry(nil)}
+	sources := []*envelope.Files{full.WithRegistry(registry), backward.WithRegistry(registry), forward, full.WithRegistry(noRegistry{isMock: true})}
 	cloud := `{"specversion":"1.0","id":"1","source":"s","type":"refund","data":`
 	for name, c := range map[string]struct{ topic, value, want string }{ // a result for each source
 		"looser JSON":          {"json", prefix(9) + goodRefund, "valid valid warned valid"},
@@ -36,6 +87,11 @@ func TestReviewedVersionApplies(t *testing.T) {
 		"any subject":          {"any", prefix(9) + goodRefund, "valid valid refused valid"},
 		"looser CloudEvent":    {"json", prefix(9) + cloud + goodRefund + "}", "valid valid warned valid"},
 		"CloudEvent, breach":   {"json", prefix(9) + cloud + badRefund + "}", "refused warned refused refused"},
+		"earlier CloudEvent":   {"json", cloud + `{"id":"a","note":1}}`, "valid valid valid valid"},
+		"earlier, by type":     {"other", cloud + `{"id":"a","note":1}}`, "valid valid valid valid"},
+		"earlier, breach":      {"other", cloud + badRefund + "}", "refused refused refused refused"},
+		"retired CloudEvent":   {"json", cloud + `{"id":"a","retired":1}}`, "refused refused refused refused"},
+		"names the latest":     {"json", cloud + `{"id":"a","note":1},"dataschema":"events/refund@3"}`, "refused refused refused refused"},
 		"looser Avro":          {"avro", prefix(10) + "\x02\x04ab", "valid valid refused refused"},
 		"looser Protobuf":      {"proto", prefix(12) + "\x02\x02\x0a\x01a", "valid valid warned valid"},
 		"Protobuf, breach":     {"proto", prefix(12) + "\x02\x02\x0a\x01\xff", "refused warned refused refused"},
@@ -101,7 +157,7 @@ func TestIgnoredIDsServeEventsAndReaders(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := newProducer(t, files.WithRegistry(nil), map[string]evctl.Severity{"envelope/header-known": evctl.Error})
+	p := newProducer(t, files.WithRegistry(noRegistry{isMock: true}), map[string]evctl.Severity{"envelope/header-known": evctl.Error})
 	p.want(t, "valid", "events", prefix(2)+jsonEvent("paid.json", `{"id":"a"}`))
 	p.want(t, "valid", "events", prefix(1)+avroEvent("paid.json", "\x00\x02a")[5:])
 	p.want(t, "refused", "events", avroEvent("paid.json", "\x00\x00"))

@@ -193,8 +193,7 @@ func (c *Checker) newStream(in Stream) *stream {
 			reader.rule.subject = in.Subject
 		}
 	}
-	c.store.streamSubjects.Store(reader.rule.subject.Subject, true)
-	for _, rule := range reader.rule.others {
+	for _, rule := range append([]*topicRule{reader.rule}, reader.rule.others...) {
 		c.store.streamSubjects.Store(rule.subject.Subject, true)
 	}
 	if in.Decode != nil {

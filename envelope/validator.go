@@ -128,13 +128,11 @@ func (v *Validator) validateAndObserve(r *recordReader, topic string, key *recor
 
 // validate sets the verdict in j, and the subject if validation finds it. It logs the warnings.
 func (v *Validator) validate(j *Judgement, r *recordReader, topic string, key *recordKey, headers []Header, schemaID, value []byte) {
-	if r.rule.takesAll || len(headers) > 0 && r.isDeadLetter(topic, headers) {
-		j.Unchecked, j.Exempt = true, true
-		return
-	}
-	if r.rule.unchecked && r.isPlainlyNoEvent(headers, schemaID, value) {
-		j.Unchecked, j.Exempt = true, true
-		v.logUnchecked(r, topic)
+	isDeadLetter := len(headers) > 0 && r.isDeadLetter(topic, headers)
+	if isDeadLetter || r.rule.takesAll || r.rule.unchecked && r.isPlainlyNoEvent(headers, schemaID, value) {
+		if j.Unchecked, j.Exempt = true, true; !isDeadLetter {
+			v.logUnchecked(r, topic)
+		}
 		return
 	}
 	c, invalid := r.validateFast(key, headers, schemaID, value)

@@ -9,27 +9,24 @@ import (
 
 // ForBundle returns the registry that resolves the schema ids of a bundle's producer; the method
 // WithRegistry of package envelope calls it. The bundle's context applies unless the address or the
-// configuration names a context. The result is nil for a mock:// address, whose ids mean nothing.
-func (r *Registry) ForBundle(context string) evctl.Source {
+// configuration names a context. The result is nil for an empty address, and for mock://.
+func (r *Registry) ForBundle(context string) (_ evctl.Source, isMock bool) {
 	c := r.config
 	switch {
-	case c.URLs[0] == mockScheme:
-		return nil
+	case r.transport == noTransport{}:
+		return nil, c.URLs[0] != ""
 	case c.Context != "" || context == "":
-		return r
+		return r, false
 	}
 	c.Context = context
 	inContext, _ := newRegistry(c, r.transport) // Open has made the same client
-	return inContext
+	return inContext, false
 }
 
-// mockScheme starts the address of a registry in the memory of Confluent's serializers.
-const mockScheme = "mock://"
-
-// A mockTransport fails each request.
-type mockTransport struct{}
+// A noTransport fails each request.
+type noTransport struct{}
 
 // RoundTrip implements http.RoundTripper.
-func (mockTransport) RoundTrip(*http.Request) (*http.Response, error) {
-	return nil, errors.New("a mock:// address has no schemas: use the address together with a bundle")
+func (noTransport) RoundTrip(*http.Request) (*http.Response, error) {
+	return nil, errors.New("the address is empty or mock://: set a registry URL, or use the address together with a bundle")
 }

@@ -17,20 +17,22 @@ func TestContextOfABundle(t *testing.T) {
 		{path: "/contexts/.us", bundled: ".eu", want: "us"},
 		{path: "/contexts/.us/", configured: ".eu", want: "us"},
 	} {
-		r := open(t, Config{URLs: []string{f.URL + c.path}, Context: c.configured}).ForBundle(c.bundled)
+		r, _ := open(t, Config{URLs: []string{f.URL + c.path}, Context: c.configured}).ForBundle(c.bundled)
 		if got, err := r.(*Registry).Subjects(t.Context()); err != nil || strings.Join(got, " ") != c.want {
 			t.Errorf("%+v: got %v, %v", c, got, err)
 		}
 	}
 }
 
-func TestMockAddressNeedsABundle(t *testing.T) {
+func TestMockOrEmptyAddressNeedsABundle(t *testing.T) {
 	t.Parallel()
-	r := open(t, Config{URLs: []string{"mock://my tests"}})
-	if r.ForBundle(".eu") != nil {
-		t.Error("the mock resolves ids")
-	}
-	if _, err := r.Subjects(t.Context()); err == nil || !strings.Contains(err.Error(), "with a bundle") {
-		t.Errorf("got %v", err)
+	for address, wantMock := range map[string]bool{"mock://my tests": true, "": false} {
+		r := open(t, Config{URLs: []string{address}})
+		if source, isMock := r.ForBundle(".eu"); source != nil || isMock != wantMock {
+			t.Errorf("%q: got %v, %v", address, source, isMock)
+		}
+		if _, err := r.Subjects(t.Context()); err == nil || !strings.Contains(err.Error(), "with a bundle") {
+			t.Errorf("%q: got %v", address, err)
+		}
 	}
 }

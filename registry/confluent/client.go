@@ -86,7 +86,7 @@ func (r *Registry) Transport() http.RoundTripper { return r.transport }
 const placeholder = "http://registry.invalid"
 
 // Open makes a client. It connects to nothing yet. The error is the caller's:
-// an address or a file that cannot be used. An address that starts with mock://
+// an address or a file that cannot be used. An address that is empty or starts with mock://
 // serves only [Registry.ForBundle].
 func Open(c Config) (*Registry, error) { return openWith(c, sleepWithinDeadline) }
 
@@ -97,9 +97,9 @@ func openWith(c Config, sleep func(context.Context, time.Duration) bool) (*Regis
 	if c.SubjectTemplate != "" && strings.Count(c.SubjectTemplate, subjectPart) != 1 {
 		return nil, fmt.Errorf("subject template %q must contain {subject} exactly once", c.SubjectTemplate)
 	}
-	if len(c.URLs) > 0 && strings.HasPrefix(c.URLs[0], mockScheme) {
-		c.URLs = []string{mockScheme}
-		return newRegistry(c, mockTransport{})
+	if len(c.URLs) == 1 && c.URLs[0] == "" || len(c.URLs) > 0 && strings.HasPrefix(c.URLs[0], "mock://") {
+		c.URLs = []string{c.URLs[0][:min(len(c.URLs[0]), len("mock://"))]} // a mock's name need not be a valid host
+		return newRegistry(c, noTransport{})
 	}
 	bases, err := addresses(c.URLs)
 	if err != nil {

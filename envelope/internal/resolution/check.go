@@ -35,13 +35,14 @@ func (c *cursor) sized() []byte {
 	return c.data[c.at-size : c.at]
 }
 
-func (c *cursor) value(s *step) *fault.Fault {
+func (c *cursor) value(s *step) (found *fault.Fault) {
 	if s.idle {
 		return nil
 	}
 	if s.refusal != "" {
 		return fault.New(c.at, "%s", s.refusal)
 	}
+	start := c.at
 	switch s.written.Kind {
 	case avro.Boolean:
 		c.at++
@@ -62,7 +63,12 @@ func (c *cursor) value(s *step) *fault.Fault {
 	default:
 		return c.blocks(s)
 	}
-	return nil
+	if s.logical != nil {
+		if found = s.logical.ForWriter.Check(c.data[start:c.at]); found != nil {
+			found.Offset += start
+		}
+	}
+	return found
 }
 
 func (c *cursor) record(s *step) *fault.Fault {

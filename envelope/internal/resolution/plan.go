@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/evctl/evctl"
+	datum "github.com/evctl/evctl/envelope/avro"
 	"github.com/evctl/evctl/internal/schema/avro"
 )
 
@@ -23,6 +25,7 @@ type step struct {
 	parts   []*step // for the branches of a union, the symbols of an enum, or the items
 	fields  []field // of a record, except for those that need no reading
 	idle    bool    // the value has no bytes, and the reader accepts it
+	logical *datum.Program
 }
 
 type field struct {
@@ -30,9 +33,9 @@ type field struct {
 	*step
 }
 
-// New prepares a pair of types.
-func New(writer, reader *avro.Type) *Plan {
-	p := planner{steps: map[[2]*avro.Type]*step{}}
+// New prepares a pair of types. With logical, the plan also checks the logical types that only the reader has.
+func New(writer, reader *avro.Type, logical bool) *Plan {
+	p := planner{logical: logical, steps: map[[2]*avro.Type]*step{}}
 	root := p.step(writer, reader)
 	if !p.refuses {
 		return &Plan{}
@@ -43,7 +46,8 @@ func New(writer, reader *avro.Type) *Plan {
 // A planner keeps one step for each pair of types, because recursive schemas are cyclic.
 type planner struct {
 	steps   map[[2]*avro.Type]*step
-	refuses bool // some step has a refusal
+	refuses bool // some step has a refusal or a logical type
+	logical bool
 }
 
 func (p *planner) step(w, r *avro.Type) *step {
@@ -71,6 +75,10 @@ func (p *planner) step(w, r *avro.Type) *step {
 		p.enum(s, r)
 	case w.Items != nil:
 		s.parts = []*step{p.step(w.Items, r.Items)}
+	case p.logical && r.Logical.Name != "" && r.Logical != w.Logical:
+		text := fmt.Appendf(nil, `{"type":%q,"name":"F","size":%d,"logicalType":%q,"precision":%d}`, r.Kind, r.Size, r.Logical.Name, r.Logical.Precision)
+		s.logical, _ = datum.Compile(&evctl.Schema{Format: evctl.Avro, Text: text}) // the type has compiled in its schema
+		p.refuses = true
 	default:
 		s.idle = w.Kind == avro.Null || w.Kind == avro.Fixed && w.Size == 0
 	}

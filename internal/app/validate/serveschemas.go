@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
+	"github.com/evctl/evctl/registry/confluent"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -158,7 +159,8 @@ func (s Service) bundledSchemas(cfg *config.Config) (*servedSchemas, error) {
 	}
 	join := func(files *envelope.Files) *envelope.Files { return files }
 	if s.ignoresIDs {
-		join = func(files *envelope.Files) *envelope.Files { return files.WithRegistry(nil) }
+		mock, _ := confluent.Open(confluent.Config{URLs: []string{"mock://"}}) // the address is valid
+		join = func(files *envelope.Files) *envelope.Files { return files.WithRegistry(mock) }
 	} else if cfg != nil && cfg.Registry.Remote() {
 		address := cfg.Registry
 		address.Name = cmp.Or(first.Options().Registry, bundlefile.DefaultRegistry)

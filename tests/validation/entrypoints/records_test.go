@@ -20,13 +20,13 @@ import (
 const (
 	eventTopic = "events"
 	plainTopic = "payloads"
-	settings   = "envelope:\n  cloudevents: {accept: true}\n  topics:\n    events*: {}\n    pay*: {subject: order.paid, tombstones: true}\n    audit: {unchecked: true}\n"
+	settings   = "envelope:\n  cloudevents: {accept: true}\n  topics:\n    events*: {}\n    pay*: {subject: order.paid, tombstones: true}\n    audit*: {unchecked: true}\n"
 )
 
 func options() envelope.Options {
 	return envelope.Options{
 		CloudEvents: envelope.CloudEvents{Accept: true},
-		Topics:      map[string]envelope.TopicOptions{"pay*": {Subject: paid, Tombstones: true}, "audit": {Unchecked: true}},
+		Topics:      map[string]envelope.TopicOptions{"pay*": {Subject: paid, Tombstones: true}, "audit*": {Unchecked: true}},
 	}
 }
 
