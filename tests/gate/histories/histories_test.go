@@ -1,11 +1,13 @@
 //go:build trials
 
 // Package histories compares this checkout's evctl with another binary on seeded random histories
-// of edits, moves, deletions, restores, tags, locks and accepted breaks:
+// of edits, moves, namesakes, deletions, restores, tags, locks and accepted breaks:
 //
-//	EVCTL_OTHER=/path/to/evctl go -C tests test -tags trials -count=1 -timeout 1h -v ./gate/histories -seeds 40
+//	EVCTL_OTHER=/path/to/evctl go -C tests test -tags trials -count=1 -timeout 1h -v ./gate/histories
 //
-// Forty seeds cover each layout with each format. With -artifacts, the repositories are kept.
+// The test compares names, version numbers, fingerprints, verdicts and written files. After a refactoring, add -exact.
+// The default seeds cover each layout with each format. -short leaves out the rarer commands and the shallow clone.
+// With -artifacts, a copy of the repository is kept for each difference.
 package histories
 
 import (
@@ -13,9 +15,8 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -24,8 +25,9 @@ import (
 )
 
 var (
-	seeds     = flag.Int("seeds", 40, "the number of histories")
+	seeds     = flag.Int("seeds", len(layouts)*len(schemaFormats), "the number of histories")
 	firstSeed = flag.Int("first-seed", 0, "the seed of the first history")
+	exact     = flag.Bool("exact", false, "also compare the wording of all output, and evctl init")
 )
 
 // The length of a history: before each pull request, some commits are merged unchecked.
@@ -40,13 +42,15 @@ func TestTwoBinariesAgree(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		p := newProject(seed)
 		t.Run(fmt.Sprintf("%d-%s%s", seed, p.layout.name, p.format.ending), func(t *testing.T) {
-			h := &history{t: t, binaries: binaries, project: p, dir: t.ArtifactDir()}
+			h := &history{t: t, binaries: binaries, project: p, dir: t.TempDir(), reported: map[string]bool{}}
 			for range pullRequests {
 				h.mergeUnchecked()
 				h.mergePullRequest()
 			}
 			h.compareMain()
-			h.compareShallowClone()
+			if !testing.Short() {
+				h.compareShallowClone()
+			}
 		})
 	}
 	t.Log("exit codes and rules:", binaries.seen)
@@ -64,6 +68,7 @@ type history struct {
 	stream   fastimport.Stream
 	files    map[string]string // of the project, after the last change
 	tags     int
+	reported map[string]bool // the differences so far
 }
 
 // change changes the project, and returns its files. A deleted file has an empty text.
@@ -94,23 +99,35 @@ func (h *history) mergeUnchecked() {
 func (h *history) mergePullRequest() {
 	files := h.change()
 	h.startBranch(h.dir, files)
+	proposed := h.compareNames(h.dir)
 	h.compareChecks(h.dir)
-	written := h.binaries.compare(h.t, h.dir, "accept --reason intended")
+	written := h.compareWritten("accept --reason intended")
 	if h.project.oneIn(3) {
-		maps.Copy(written, h.binaries.compare(h.t, h.dir, "registry freeze"))
+		maps.Copy(written, h.compareWritten("registry freeze"))
 	}
 	if len(written) > 0 {
 		stage(h.t, h.dir, written)
-		h.binaries.compare(h.t, h.dir, "check -f json")
+		h.compare(h.dir, "check -f json")
 	}
 	maps.Copy(files, written)
 	h.stream.Commit(files)
+	h.stream.Import(h.t, h.dir)
+	merged := h.compareNames(h.dir)
+	if !slices.Equal(proposed, merged) {
+		h.t.Errorf("the merge changes the names from %v to %v in %s", proposed, merged, h.keep(h.dir))
+	}
 }
 
 func (h *history) compareMain() {
-	h.stream.Import(h.t, h.dir)
-	for _, args := range []string{"check -f json", "registry ls", "registry freeze", "check --baseline write -f json", "accept --all --reason merged", "init --pin v1.0.0"} {
-		h.binaries.compare(h.t, h.dir, args)
+	commands := []string{"check -f json", "registry freeze"}
+	if !testing.Short() {
+		commands = append(commands, "check --baseline write -f json", "accept --all --reason merged")
+	}
+	if *exact {
+		commands = append(commands, "init --pin v1.0.0")
+	}
+	for _, args := range commands {
+		h.compare(h.dir, args)
 	}
 }
 
@@ -118,6 +135,7 @@ func (h *history) compareShallowClone() {
 	clone := h.t.TempDir()
 	fastimport.Git(h.t, clone, "clone", "-q", "--depth", pick(h.project, "1", "2", "9"), "file://"+h.dir, ".")
 	h.startBranch(clone, h.change())
+	h.compareNames(clone)
 	h.compareChecks(clone)
 }
 
@@ -127,9 +145,28 @@ func (h *history) startBranch(dir string, files map[string]string) {
 }
 
 func (h *history) compareChecks(dir string) {
-	for _, mode := range []string{"", "--all", "--new", "--staged"} {
-		h.binaries.compare(h.t, dir, "check -f json "+mode)
+	modes := []string{"", "--all", "--new", "--staged"}
+	if testing.Short() {
+		modes = modes[:1]
 	}
+	for _, mode := range modes {
+		h.compare(dir, "check -f json "+mode)
+	}
+}
+
+// compareNames returns the names that this checkout's binary gives.
+func (h *history) compareNames(dir string) (names []string) {
+	ours, _ := h.compare(dir, "registry ls -f json")
+	for _, s := range ours.report(h.t).Subjects {
+		names = append(names, s.Subject)
+	}
+	return names
+}
+
+// compareWritten returns the files that the other binary writes, which must keep working after an upgrade.
+func (h *history) compareWritten(args string) map[string]string {
+	_, other := h.compare(h.dir, args)
+	return other.written
 }
 
 func stage(t *testing.T, dir string, files map[string]string) {
@@ -158,73 +195,32 @@ type pair struct {
 	seen        map[string]int // how often each exit code and rule was compared
 }
 
-var (
-	// varying matches the build's version, and the first error of subjects that are checked in parallel.
-	varying = regexp.MustCompile(`"tool": ".*"|evctl: versions of .*`)
-	ruleID  = regexp.MustCompile(`"rule": "([^"]+)"`)
-)
-
-// compare ends the test unless both binaries do the same. It returns the files that they write.
-func (p *pair) compare(t *testing.T, dir, args string) map[string]string {
-	t.Helper()
-	want := run(t, dir, p.other, args)
-	got := run(t, dir, p.ours, args)
-	if got.String() != want.String() {
-		t.Fatalf("evctl %s differs\n%s", args, firstDifference(got.String(), want.String()))
+// compare runs both binaries. The history continues after a difference, so that an intended difference hides no later one.
+func (h *history) compare(dir, args string) (ours, other outcome) {
+	ours, other = run(h.t, dir, h.binaries.ours, args), run(h.t, dir, h.binaries.other, args)
+	h.binaries.seen[fmt.Sprint(strings.Fields(args)[0], "=", ours.exitCode)]++
+	for _, f := range ours.report(h.t).Findings {
+		h.binaries.seen[f.Rule]++
 	}
-	p.seen[fmt.Sprint(strings.Fields(args)[0], "=", got.exitCode)]++
-	for _, match := range ruleID.FindAllStringSubmatch(got.stdout, -1) {
-		p.seen[match[1]]++
+	got, want := ours.facts(h.t), other.facts(h.t)
+	lines := slices.Concat(surplus("ours:  ", got, want), surplus("other: ", want, got))
+	if ours.exitCode != other.exitCode || slices.ContainsFunc(lines, func(line string) bool { return !h.reported[line] }) {
+		h.t.Errorf("evctl %s differs in %s\n%s", args, h.keep(dir), strings.Join(lines, "\n"))
 	}
-	return got.written
+	for _, line := range lines {
+		h.reported[line] = true
+	}
+	return ours, other
 }
 
-func firstDifference(got, want string) string {
-	at := 0
-	for at < min(len(got), len(want)) && got[at] == want[at] {
-		at++
+// keep copies a repository to the test's artifacts, and returns the path of the copy.
+func (h *history) keep(dir string) string {
+	kept, err := os.MkdirTemp(h.t.ArtifactDir(), "")
+	if err == nil {
+		err = os.CopyFS(kept, os.DirFS(dir))
 	}
-	start := max(0, at-300)
-	return fmt.Sprintf("this binary:\n%.900s\n\nthe other:\n%.900s", got[start:], want[start:])
-}
-
-type outcome struct {
-	exitCode       int
-	stdout, stderr string
-	written        map[string]string
-}
-
-func (o outcome) String() string {
-	text := fmt.Sprintf("exit code %d\nstderr: %s\nstdout: %s\nfiles: %v", o.exitCode, o.stderr, o.stdout, o.written)
-	return varying.ReplaceAllString(text, "")
-}
-
-// run runs a binary in a work tree that equals the index, and then undoes what the binary wrote.
-func run(t *testing.T, dir, binary, args string) outcome {
-	var stdout, stderr strings.Builder
-	cmd := exec.Command(binary, strings.Fields(args)...)
-	cmd.Dir = dir
-	cmd.Env = fastimport.Environment()
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	if err := cmd.Run(); cmd.ProcessState == nil {
-		t.Fatal(err)
+	if err != nil {
+		h.t.Fatal(err)
 	}
-	return outcome{cmd.ProcessState.ExitCode(), stdout.String(), stderr.String(), takeWritten(t, dir)}
-}
-
-func takeWritten(t *testing.T, dir string) map[string]string {
-	names := strings.Split(fastimport.Git(t, dir, "ls-files", "-z", "--others", "--modified"), "\x00")
-	written := map[string]string{}
-	for _, name := range names[:len(names)-1] {
-		text, _ := os.ReadFile(filepath.Join(dir, name)) // a deleted file has no text
-		written[name] = string(text)
-	}
-	if len(written) > 0 {
-		fastimport.Git(t, dir, "clean", "-qfd")
-		fastimport.Git(t, dir, "checkout-index", "--all", "--force")
-	}
-	if err := os.RemoveAll(filepath.Join(dir, ".git", "hooks", "pre-commit")); err != nil {
-		t.Fatal(err)
-	}
-	return written
+	return kept
 }

@@ -13,14 +13,18 @@ import (
 
 // A project is a set of subjects that changes at random.
 type project struct {
-	random   *rand.Rand
-	layout   layout
-	format   format
-	byTag    bool
-	root     string
-	subjects []*subject
-	shared   message
-	lastID   int
+	random       *rand.Rand
+	layout       layout
+	format       format
+	byTag        bool
+	root         string
+	coverage     string // a line of evctl.yaml
+	keepsPaths   bool   // evctl.yaml is not edited when the root moves
+	hasNamesakes bool
+	indent       int // of each line of each schema
+	subjects     []*subject
+	shared       message
+	lastID       int
 }
 
 type subject struct {
@@ -31,15 +35,24 @@ type subject struct {
 	deleted      bool
 }
 
+const firstRoot = "schemas"
+
 // newProject takes each layout with each format in turn.
 func newProject(seed int) *project {
-	p := &project{random: rand.New(rand.NewPCG(uint64(seed), 0)), root: "schemas"}
+	p := &project{random: rand.New(rand.NewPCG(uint64(seed), 0)), root: firstRoot}
 	p.layout = layouts[seed%len(layouts)]
-	p.format = p.layout.formats[seed/len(layouts)%len(p.layout.formats)]
+	p.format = p.layout.formats[seed%len(p.layout.formats)]
 	p.byTag = p.oneIn(4)
+	p.coverage = pick(p, "", "coverage: strict", fullCoverage, fullCoverage) // as evctl init wrote until 0.4, in 0.5, and later
+	p.keepsPaths = p.oneIn(2)
+	// Under a path with a wildcard, namesakes are a fault that would decide most verdicts.
+	p.hasNamesakes = strings.Contains(p.layout.path, "FOLDER") && (!strings.Contains(p.layout.config, "*") || p.oneIn(2))
 	p.shared = message{"Shared", p.newFields(3)}
 	for range 3 {
 		p.addSubject()
+	}
+	if p.oneIn(2) {
+		p.addNamesake(p.subjects[0])
 	}
 	return p
 }
@@ -63,14 +76,42 @@ func (p *project) newFields(count int) (fields []field) {
 
 func (p *project) newMessage() message { return message{"M" + p.newName(), p.newFields(4)} }
 
-func (p *project) addSubject() {
+func (p *project) addSubject() *subject {
 	first := []message{p.newMessage()}
 	if p.format.holdsAll {
 		first = append(first, p.newMessage())
 	}
 	added := &subject{name: p.newName(), folder: "orders", versions: [][]message{first}, refers: p.oneIn(2), hasLatest: p.oneIn(3)}
 	p.subjects = append(p.subjects, added)
+	return added
 }
+
+// addNamesake adds an unrelated subject, which has the name of s if the project allows that.
+func (p *project) addNamesake(s *subject) {
+	added, folder := p.addSubject(), pick(p, "bank", "shop", "users")
+	if !p.hasNamesakes || p.isTaken(folder, s.name) {
+		return
+	}
+	added.folder, added.name = folder, s.name
+	if p.hasDocuments() {
+		added.versions[0][0].name = s.versions[0][0].name
+	}
+}
+
+func (p *project) hasDocuments() bool { return strings.HasSuffix(p.layout.name, "documents") }
+
+func (p *project) isTaken(folder, name string) bool {
+	return slices.ContainsFunc(p.subjects, func(s *subject) bool { return s.folder == folder && s.name == name })
+}
+
+// move puts a subject into one of the folders, unless a namesake is there.
+func (p *project) move(s *subject, folders ...string) {
+	if folder := pick(p, folders...); !p.isTaken(folder, s.name) {
+		s.folder = folder
+	}
+}
+
+func (p *project) moveRoot() { p.root = pick(p, firstRoot, "contracts", "api/events") }
 
 // nextVersion adds a copy of the last version, and returns the copy.
 func (s *subject) nextVersion() *[]message {
@@ -81,7 +122,7 @@ func (s *subject) nextVersion() *[]message {
 // change makes one random change.
 func (p *project) change() {
 	s := pick(p, p.subjects...)
-	switch p.random.IntN(16) {
+	switch p.random.IntN(21) {
 	case 0:
 		p.addSubject()
 	case 1:
@@ -89,14 +130,14 @@ func (p *project) change() {
 	case 2, 3:
 		p.restore()
 	case 4:
-		s.folder = pick(p, "orders", "billing", "größe")
+		p.move(s, "orders", "billing", "größe")
 	case 5: // git sees no rename
-		s.folder = pick(p, "orders", "billing")
+		p.move(s, "orders", "billing")
 		(*s.nextVersion())[0].fields = p.newFields(12)
 	case 6:
 		s.name = p.newName()
 	case 7:
-		p.root = pick(p, "schemas", "contracts", "api/events")
+		p.moveRoot()
 	case 8:
 		p.edit(&p.shared)
 	case 9:
@@ -105,6 +146,21 @@ func (p *project) change() {
 		p.edit(&pick(p, s.versions...)[0])
 	case 11, 12:
 		moveMessage(s, pick(p, p.subjects...))
+	case 13, 14:
+		p.addNamesake(s)
+	case 15: // git sees no rename, although the schemas are the same
+		p.moveRoot()
+		p.indent = (p.indent + 2) % 6
+	case 16: // git sees renames, but no file is the same
+		p.moveRoot()
+		for _, moved := range p.subjects {
+			m := &(*moved.nextVersion())[0]
+			m.fields = slices.Concat(m.fields, p.newFields(1))
+		}
+	case 17:
+		if p.oneIn(4) {
+			p.coverage = fullCoverage
+		}
 	default:
 		p.edit(&(*s.nextVersion())[0])
 	}
@@ -127,7 +183,7 @@ func (p *project) edit(m *message) {
 func (p *project) restore() {
 	for _, s := range p.subjects {
 		if s.deleted && p.oneIn(2) {
-			s.folder = pick(p, "orders", "billing")
+			p.move(s, "orders", "billing")
 			p.edit(&s.versions[len(s.versions)-1][0])
 		}
 		s.deleted = false
@@ -148,26 +204,42 @@ func moveMessage(from, to *subject) {
 func (p *project) files() map[string]string {
 	files := map[string]string{}
 	if p.layout.config != "" {
-		files["evctl.yaml"] = "version: 1\n" + p.expand(p.layout.config, &subject{}, 0) + "\n"
-		if p.byTag {
-			files["evctl.yaml"] += "published: {tags: \"v*\"}\n"
-		}
+		files["evctl.yaml"] = p.config()
 	}
 	sharedFormat := p.format
-	if p.layout.name == "documents" {
+	if p.hasDocuments() {
 		sharedFormat = jsonSchema
 	}
 	sharedFile := path.Join(p.root, "shared"+sharedFormat.ending)
 	if p.format.ending == avro.ending { // a record is found by its name, among the subjects
 		sharedFile = p.expand(p.layout.path, &subject{name: "shared", folder: "orders"}, 1)
 	}
-	files[sharedFile] = sharedFormat.write([]message{p.shared}, "")
+	files[sharedFile] = p.indented(sharedFormat.write([]message{p.shared}, ""))
 	for _, s := range p.subjects {
 		if !s.deleted {
 			p.writeSubject(files, s, path.Base(sharedFile))
 		}
 	}
 	return files
+}
+
+func (p *project) config() string {
+	text := "version: 1\n" + p.layout.config + "\n"
+	if p.keepsPaths {
+		text = strings.ReplaceAll(text, "ROOT", firstRoot)
+	}
+	if p.layout.config != fullCoverage {
+		text += p.coverage + "\n"
+	}
+	if p.byTag {
+		text += "published: {tags: \"v*\"}\n"
+	}
+	return p.expand(text, &subject{}, 0)
+}
+
+func (p *project) indented(text string) string {
+	margin := strings.Repeat(" ", p.indent)
+	return margin + strings.ReplaceAll(text, "\n", "\n"+margin)
 }
 
 func (p *project) writeSubject(files map[string]string, s *subject, sharedName string) {
@@ -177,7 +249,7 @@ func (p *project) writeSubject(files map[string]string, s *subject, sharedName s
 	}
 	for i, messages := range s.versions {
 		file := p.expand(p.layout.path, s, i+1)
-		files[file] = p.format.write(messages, reference)
+		files[file] = p.indented(p.format.write(messages, reference))
 		if s.hasLatest && strings.Contains(p.layout.path, "VERSION") {
 			files[path.Join(path.Dir(file), "latest"+p.format.ending)] = files[file]
 		}

@@ -28,6 +28,7 @@ type format struct {
 
 var (
 	jsonSchema = format{".json", false, writeJSONSchema}
+	namedJSON  = format{".schema.json", false, writeJSONSchema}
 	yamlSchema = format{".yaml", false, writeJSONSchema}
 	avro       = format{".avsc", false, writeAvro}
 	avroIDL    = format{".avdl", false, writeAvroIDL}
@@ -98,12 +99,18 @@ func writeAsyncAPI(messages []message, shared string) string {
 type layout struct {
 	name    string
 	path    string
-	config  string // empty: evctl searches for the schemas
+	config  string // empty: there is no evctl.yaml
 	formats []format
 }
 
+const fullCoverage = "coverage: full"
+
 var schemaFormats = []format{jsonSchema, avro, protobuf, yamlSchema, avroIDL}
 
+// endingFormats have an ending that only schemas have.
+var endingFormats = []format{namedJSON, avro, protobuf, avroIDL}
+
+// The number of layouts is prime, so that consecutive seeds reach each layout with each of its formats.
 var layouts = []layout{
 	{"in-place", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "ROOT/*/{subject}.EXT"}]`, schemaFormats},
 	{"folders", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "ROOT/{subject...}.EXT"}]`, schemaFormats},
@@ -113,4 +120,16 @@ var layouts = []layout{
 	{"versions", "ROOT/FOLDER/NAME/VERSION.EXT", `schemas: [{path: "ROOT/*/{subject}/{version}.EXT"}]`, schemaFormats},
 	{"semver", "ROOT/FOLDER/NAME/1.VERSION.0.EXT", `schemas: [{path: "ROOT/*/{subject}/{version}.EXT"}]`, schemaFormats},
 	{"documents", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "ROOT/*/*.EXT"}]`, []format{asyncAPI}},
+	{"partly-listed", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "ROOT/orders/{subject}.EXT"}]`, schemaFormats},
+
+	// Releases up to 0.6 wrote these paths.
+	{"init-ending", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "**/{subject}.EXT", subject: "{subject}"}]`, endingFormats},
+	{"init-whole-path", "ROOT/FOLDER/NAME.EXT", `schemas: [{path: "{subject...}.EXT", subject: "{subject}"}]`, endingFormats},
+	{"init-versions", "ROOT/FOLDER/NAME/vVERSION.EXT", `schemas: [{path: "ROOT/{subject...}/{version}", subject: "{subject}"}]`, schemaFormats},
+
+	{"full", "ROOT/FOLDER/NAME.EXT", fullCoverage, schemaFormats},
+	{"full-services", "ROOT/FOLDER/events/NAME.EXT", fullCoverage, schemaFormats},
+	{"full-catalogue", "ROOT/FOLDER/NAME/schema.EXT", fullCoverage, schemaFormats},
+	{"full-versions", "ROOT/FOLDER/NAME/vVERSION.EXT", fullCoverage, schemaFormats},
+	{"full-documents", "ROOT/FOLDER/NAME.EXT", fullCoverage, []format{asyncAPI}},
 }
