@@ -32,7 +32,7 @@ type Checker struct {
 func NewChecker(source evctl.Source, options Options) *Checker {
 	options = options.withDefaults()
 	c := &Checker{
-		options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics),
+		options: options, store: newSchemaStore(source, options), fast: newFastValidator(options), topics: newTopicTable(options.Topics, source),
 		hasLocalSource: isLocal(source), isJoined: idResolverOf(joinedRegistry(source)) != nil,
 	}
 	if files, ok := source.(*Files); ok && files != nil && files.ignoresIDs {
@@ -86,6 +86,7 @@ type result struct {
 
 	missingSchema schemaKey       // the last schema that was looked for in vain
 	unbundled     *compiledSchema // the record's schema, if the bundle lacks it
+	unbundledData []byte          // what that schema describes, without a wire header
 	breach        string          // see checkReviewed; it holds no values
 	faultOffset   int             // in a plain Avro or Protobuf record
 }

@@ -23,7 +23,7 @@ func (j *fullValidator) checkData(schemas []*compiledSchema, frame wire.Frame) {
 	}
 	for _, c := range schemas {
 		if c.unbundled {
-			j.unbundled = c
+			j.unbundled, j.unbundledData = c, frame.Payload
 		}
 		whole, alone := d.readings(c)
 		if whole {

@@ -16,10 +16,9 @@ func (r *recordReader) isDeadLetter(topic string, headers []Header) (found bool)
 	}
 	for _, h := range headers {
 		switch h.Key {
-		case "kafka_dlt-original-topic", "kafka_dlt-exception-fqcn", "kafka_original-topic", "__connect.errors.topic":
-			if string(h.Value) == topic {
-				return false
-			}
+		case "kafka_dlt-original-topic", "kafka_original-topic", "__connect.errors.topic":
+			return string(h.Value) != topic // later headers name retry topics, which Spring may reuse
+		case "kafka_dlt-exception-fqcn":
 			found = true
 		}
 	}

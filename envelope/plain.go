@@ -158,7 +158,7 @@ func (r *recordReader) checkPlain(ctx context.Context, j *fullValidator, text []
 	if len(named) == 0 {
 		c = cmp.Or(r.acceptingVersion(name.Format, text), c)
 	} else if c.unbundled {
-		j.unbundled = c
+		j.unbundled, j.unbundledData = c, text
 	}
 	j.plain, j.usedSchema = true, c
 	j.subject, j.result.ref = c.subject(), c.schema.SchemaRef

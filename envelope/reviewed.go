@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
@@ -70,10 +71,15 @@ func (r *recordReader) checkReviewed(ctx context.Context, file string, text []by
 	reader.role = Reader(reviewed.schema.SchemaRef)
 	read, err := reader.checkSubject(ctx, file, text, h)
 	read.findings = slices.DeleteFunc(read.findings, func(f evctl.Finding) bool { return f.Severity < evctl.Error && f.Rule != rules.PayloadValid.ID })
-	if pair := found.unbundled.readBy(reviewed).bytes; found.plain && pair != nil && pair.logical != nil && pair.read(text, true) == nil {
+	if pair := found.unbundled.readBy(reviewed).bytes; pair != nil && pair.logical != nil && pair.read(found.unbundledData, true) == nil {
 		j := fullValidator{options: r.options, file: file} // a reader ignores logical types, but they bind a writer
-		j.binaryRecord(&compiledSchema{schema: reviewed.schema, bytes: &codec{check: pair.check, resolve: pair.logical}}, wire.Confluent, text)
-		read.findings = append(read.findings, j.findings...)
+		j.binaryRecord(&compiledSchema{schema: reviewed.schema, bytes: &codec{check: pair.check, resolve: pair.logical}}, wire.Confluent, found.unbundledData)
+		for _, f := range j.findings {
+			if f.Path = strings.TrimPrefix(f.Path, "/payload"); !found.plain {
+				f.Path = "/data" + f.Path
+			}
+			read.findings = append(read.findings, f)
+		}
 	}
 	if len(read.findings) == 0 {
 		return found, err

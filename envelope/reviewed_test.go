@@ -1,6 +1,7 @@
 package envelope_test
 
 import (
+	"encoding/base64"
 	"fmt"
 	"strings"
 	"testing"
@@ -57,7 +58,9 @@ func TestReviewedLogicalTypesApply(t *testing.T) {
 		const record = `{"type":"record","name":"A","fields":[%s{"name":"a","type":["null",{"type":%s}]}]}`
 		r := &memoryRegistry{}
 		r.register("a", evctl.Avro, fmt.Sprintf(record, "", c.base+`,"logicalType":`+c.logical))
-		data, _ := envelope.BundleSchemas(r.schemas, envelope.Options{Topics: map[string]envelope.TopicOptions{"a": {Subject: "a"}}})
+		data, _ := envelope.BundleSchemas(r.schemas, envelope.Options{
+			Topics: map[string]envelope.TopicOptions{"a": {Subject: "a"}}, CloudEvents: envelope.CloudEvents{Accept: true},
+		})
 		files, err := envelope.FromBundle(data)
 		if err != nil {
 			t.Fatal(err)
@@ -66,8 +69,59 @@ func TestReviewedLogicalTypesApply(t *testing.T) {
 		r.register("a-value", evctl.Avro, fmt.Sprintf(record, `{"name":"new","type":"int"},`, c.base))
 		p := newProducer(t, files.WithRegistry(r), map[string]evctl.Severity{"envelope/payload-logical-value": evctl.Error})
 		for _, start := range []string{prefix(2) + "\x02", prefix(3) + "\x00\x02"} {
-			p.want(t, "valid", "a", start+c.good)
-			p.want(t, "refused", "a", start+c.bad)
+			for want, value := range map[string]string{"valid": start + c.good, "refused": start + c.bad} {
+				p.want(t, want, "a", value)
+				p.want(t, want, "a", `{"specversion":"1.0","id":"1","source":"s","type":"a","data_base64":"`+base64.StdEncoding.EncodeToString([]byte(value))+`"}`)
+				p.want(t, want, "a", value, []envelope.Header{
+					{Key: "ce_specversion", Value: []byte("1.0")}, {Key: "ce_id", Value: []byte("1")}, {Key: "ce_source", Value: []byte("s")}, {Key: "ce_type", Value: []byte("a")},
+				}...)
+			}
+		}
+	}
+}
+
+func TestReviewedLogicalTypesApplyInTheEnvelope(t *testing.T) {
+	registry := recordRegistry()
+	strict := strings.Replace(avroPaid, `"string"`, `{"type":"string","logicalType":"uuid"}`, 1)
+	for subject, text := range map[string]string{
+		"paid.avro":  strict,
+		"event.avro": strings.Replace(string(registry.schemas[3].Text), avroPaid, strict, 1),
+	} {
+		t.Run(subject, func(t *testing.T) {
+			reviewed := &memoryRegistry{}
+			reviewed.register(subject, evctl.Avro, text)
+			data, _ := envelope.BundleSchemas(reviewed.schemas, envelope.Options{Topics: map[string]envelope.TopicOptions{"a": {Subject: subject}}})
+			files, err := envelope.FromBundle(data)
+			if err != nil {
+				t.Fatal(err)
+			}
+			p := newProducer(t, files.WithRegistry(registry), map[string]evctl.Severity{"envelope/payload-logical-value": evctl.Error})
+			if subject == "event.avro" { // a nested payload without the logical type has another type, whatever its value
+				p.want(t, "valid", "a", avroEvent(subject, "\x00"+avroText(someID)))
+			}
+			p.want(t, "refused", "a", avroEvent(subject, "\x00\x02a"))
+		})
+	}
+}
+
+func TestSubjectMayContainAComma(t *testing.T) {
+	r := &memoryRegistry{}
+	r.register("a,b", evctl.JSON, `{"properties":{"whole":{}}}`)
+	r.register("a", evctl.JSON, `{"properties":{"part":{}}}`)
+	for _, subject := range []string{"a,b", "a,b@1"} {
+		options := envelope.Options{Topics: map[string]envelope.TopicOptions{"t": {Subject: subject}}, RequireAll: true}
+		data, _ := envelope.BundleSchemas(r.schemas, options)
+		files, err := envelope.FromBundle(data)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, source := range []evctl.Source{files, r} {
+			v := newValidator(t, source, options)
+			for value, isValid := range map[string]bool{`{"whole":1}`: true, `{"part":1}`: false} {
+				if err := v.ValidateForTopic(envelope.Writer(), "t", nil, []byte(value)); (err == nil) != isValid {
+					t.Errorf("%s from %T, %s: got %v", subject, source, value, err)
+				}
+			}
 		}
 	}
 }
@@ -186,6 +240,8 @@ func TestOnlyAFullNameOrADeadLetterExemptsAnEvent(t *testing.T) {
 	p.want(t, "refused", "logs.a", event)
 	headers := []envelope.Header{{Key: "kafka_dlt-exception-fqcn"}, {Key: "kafka_dlt-original-topic", Value: []byte("main")}}
 	p.want(t, "unchecked", "main-dlt", event, headers...)
+	headers = append(headers, envelope.Header{Key: "kafka_dlt-original-topic", Value: []byte("main-retry")})
+	p.want(t, "unchecked", "main-retry", event, headers...)
 	p.want(t, "refused", "main", event, headers...)
 }
 

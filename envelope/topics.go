@@ -2,6 +2,7 @@ package envelope
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -25,7 +26,8 @@ type TopicOptions struct {
 	// Subject is the schema of the topic's plain records: "order.paid" for any unretired
 	// version, or "order.paid@2". A wire header must name a version of this subject.
 	// The full name of a Protobuf message is a subject too. Commas separate several
-	// subjects, of which one must accept the record. Subject implies Plain.
+	// subjects, of which one must accept the record, unless the source has the whole name
+	// at start-up. Subject implies Plain.
 	Subject string `json:"subject,omitempty"`
 	// Tombstones allows records whose value is nil. An empty value is no tombstone.
 	Tombstones bool `json:"tombstones,omitempty"`
@@ -65,10 +67,12 @@ type topicPrefix struct {
 	rule   *topicRule
 }
 
-func newTopicTable(topics map[string]TopicOptions) *topicTable {
+func newTopicTable(topics map[string]TopicOptions, source evctl.Source) *topicTable {
+	ctx, cancel := context.WithTimeout(context.Background(), registryTimeout)
+	defer cancel()
 	t := &topicTable{exact: map[string]*topicRule{}}
 	for _, pattern := range slices.Sorted(maps.Keys(topics)) {
-		if err := t.add(pattern, topics[pattern]); err != nil && t.err == nil {
+		if err := t.add(ctx, source, pattern, topics[pattern]); err != nil && t.err == nil {
 			t.err = fmt.Errorf("options of topic %q: %w", pattern, err)
 		}
 	}
@@ -76,7 +80,7 @@ func newTopicTable(topics map[string]TopicOptions) *topicTable {
 	return t
 }
 
-func (t *topicTable) add(pattern string, o TopicOptions) error {
+func (t *topicTable) add(ctx context.Context, source evctl.Source, pattern string, o TopicOptions) error {
 	rule := &topicRule{plain: o.Plain || o.Subject != "", tombstones: o.Tombstones, declared: true, listed: pattern != "*", unchecked: o.Unchecked}
 	if rule.unchecked && rule.plain {
 		return errors.New("unchecked excludes plain and subject; remove one")
@@ -94,7 +98,18 @@ func (t *topicTable) add(pattern string, o TopicOptions) error {
 	if o.Subject == "" {
 		return nil
 	}
+	if name, _, _ := strings.Cut(o.Subject, "@"); source != nil && strings.Contains(name, ",") && hasSubject(ctx, source, name) {
+		return t.addSubjects(rule, []string{o.Subject})
+	}
 	return t.addSubjects(rule, strings.Split(o.Subject, ","))
+}
+
+func hasSubject(ctx context.Context, source evctl.Source, name string) bool {
+	if local, ok := source.(evctl.Lister); ok {
+		return slices.Contains(local.Subjects(), name)
+	}
+	versions, _ := source.Versions(ctx, name) // loading reports a source that fails
+	return len(versions) > 0
 }
 
 func (t *topicTable) addSubjects(first *topicRule, subjects []string) error {

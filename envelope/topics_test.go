@@ -7,7 +7,7 @@ func TestATopicTakesItsOwnRuleOrThatOfItsLongestPrefix(t *testing.T) {
 		"orders.*":       {Subject: "short"},
 		"orders.eu.*":    {Subject: "long"},
 		"orders.eu.paid": {Subject: "exact"},
-	})
+	}, nil)
 	for topic, want := range map[string]string{
 		"orders.eu.paid": "exact",
 		"orders.eu.sent": "long",
