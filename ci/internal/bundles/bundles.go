@@ -77,8 +77,21 @@ func (c checker) check(ctx context.Context, file string, bundle *envelope.Files)
 		c.reportStale(f, c.Change.Paths[file] || c.touchesAny(stale))
 	case c.touchesAny(stale) || c.touchesAny(rebased):
 		c.report(validate.NumberingFinding(c.Policy.Config, file, c.base))
+	case slices.ContainsFunc(c.Registries.Touched, func(subject string) bool { return c.lacksRetirement(ctx, bundle, subject) }):
+		f := c.staleFinding(file, []validate.StaleVersion{{Message: "the retired versions have changed"}})
+		f.Severity, f.Message = evctl.Warning, f.Message+"; write the bundle again" // no error, since 0.6 stored none
+		c.report(f)
 	}
 	return nil
+}
+
+// lacksRetirement reports whether the bundle and the change disagree on a subject's retired versions.
+func (c checker) lacksRetirement(ctx context.Context, bundle *envelope.Files, subject string) bool {
+	versions, _ := c.Registries.Head.Versions(ctx, subject) // the check of schemas reports an error
+	return slices.ContainsFunc(versions, func(v *evctl.Schema) bool {
+		stored, err := bundle.Get(ctx, evctl.SchemaRef{Subject: subject, Version: v.Version})
+		return err == nil && stored.Retired != v.Retired
+	})
 }
 
 // editsTypes reports whether the change edits a key that joins event types with subjects.
