@@ -192,7 +192,8 @@ func (p *project) restore() {
 
 func moveMessage(from, to *subject) {
 	messages := from.versions[len(from.versions)-1]
-	if len(messages) == 1 {
+	isNamesake := func(m message) bool { return m.name == messages[0].name }
+	if len(messages) == 1 || slices.ContainsFunc(to.versions[len(to.versions)-1], isNamesake) {
 		return
 	}
 	*from.nextVersion() = slices.Clone(messages[1:])
