@@ -2,6 +2,7 @@ package year
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -27,9 +28,13 @@ func (f field) typeName(number string) string {
 	return "string"
 }
 
+func present(fields []field) []field {
+	return slices.DeleteFunc(slices.Clone(fields), func(f field) bool { return f.isRemoved })
+}
+
 func renderAvro(_ *project, name string, fields []field) string {
 	var lines []string
-	for _, f := range fields {
+	for _, f := range present(fields) {
 		lines = append(lines, fmt.Sprintf(`{"name": %q, "type": ["null", %q], "default": null}`, f.name, f.typeName("long")))
 	}
 	return fmt.Sprintf(`{"type": "record", "namespace": "shop", "name": %q, "fields": [%s]}`+"\n", name, joinJSON(lines))
@@ -38,7 +43,7 @@ func renderAvro(_ *project, name string, fields []field) string {
 func renderJSONSchema(p *project, name string, fields []field) string {
 	toRoot := strings.Repeat("../", strings.Count(p.layout.schema, "/"))
 	var lines []string
-	for _, f := range fields {
+	for _, f := range present(fields) {
 		keyword, value := "type", f.typeName("integer")
 		if f.shared != nil {
 			keyword, value = "$ref", toRoot+p.file(f.shared, 1)
@@ -85,6 +90,9 @@ func renderProtobuf(p *project, name string, fields []field) string {
 	var imports, body strings.Builder
 	imported := map[*schema]bool{}
 	for i, f := range fields {
+		if f.isRemoved {
+			continue
+		}
 		if f.shared != nil && !imported[f.shared] {
 			imported[f.shared] = true
 			fmt.Fprintf(&imports, "import %q;\n", p.file(f.shared, 1))

@@ -37,11 +37,14 @@ type project struct {
 	root, readme  string
 	events, types []*schema
 	documents     []document
+	consumed      *schema // the event whose first field a consumer reads, and whose second field was removed before evctl init
+	indent        int     // of each line of each schema
 	lastID        int
 }
 
 type schema struct {
 	name, folder string
+	fileName     string // namesakes have the same
 	versions     [][]field
 	published    bool
 }
@@ -55,18 +58,27 @@ type document struct {
 
 // A field is optional. Its type is string by default.
 type field struct {
-	name     string
-	isNumber bool
-	shared   *schema
+	name      string
+	isNumber  bool
+	isRemoved bool // the field keeps its place, which gives the Protobuf numbers
+	shared    *schema
 }
 
 func (s *schema) add(f field) {
 	s.versions = append(s.versions, append(slices.Clone(last(s.versions)), f))
 }
 
+// retype changes the type of a field. A removed field returns.
 func (s *schema) retype(index int) {
 	fields := slices.Clone(last(s.versions))
 	fields[index].isNumber = !fields[index].isNumber
+	fields[index].isRemoved = false
+	s.versions = append(s.versions, fields)
+}
+
+func (s *schema) remove(index int) {
+	fields := slices.Clone(last(s.versions))
+	fields[index].isRemoved = true
 	s.versions = append(s.versions, fields)
 }
 
@@ -78,10 +90,14 @@ func newProject(seed int) *project {
 	}
 	p.root = p.layout.root
 	p.types = []*schema{p.newSchema("type", "common")}
-	for _, folder := range []string{"orders", "orders", "billing"} {
+	for _, folder := range []string{"orders", "orders", "orders", "billing"} {
 		event := p.newSchema("event", folder)
 		event.add(field{name: p.newName("field"), shared: p.types[0]})
 		p.events = append(p.events, event)
+	}
+	p.consumed = p.events[0]
+	if seed%4 < 2 { // in the other years, evctl init sees no namesakes
+		p.addNamesake()
 	}
 	if seed%2 == 1 { // in the other years, evctl init sees no document
 		p.addDocument()
@@ -97,10 +113,14 @@ func (p *project) newName(prefix string) string {
 
 func (p *project) newSchema(prefix, folder string) *schema {
 	fields := []field{{name: p.newName("field")}, {name: p.newName("field")}}
-	return &schema{name: p.newName(prefix), folder: folder, versions: [][]field{fields}}
+	name := p.newName(prefix)
+	return &schema{name: name, fileName: name, folder: folder, versions: [][]field{fields}}
 }
 
 func (p *project) pickEvent() *schema { return pick(p.random, p.events) }
+
+// pickUnconsumed returns an event whose breaks can be accepted.
+func (p *project) pickUnconsumed() *schema { return pick(p.random, p.events[1:]) }
 
 func (p *project) publish() {
 	for _, event := range p.events {
@@ -112,7 +132,7 @@ func (p *project) publish() {
 }
 
 func (s *schema) expand(pattern string, version int) string {
-	return strings.NewReplacer("FOLDER", s.folder, "NAME", s.name, "VERSION", strconv.Itoa(version)).Replace(pattern)
+	return strings.NewReplacer("FOLDER", s.folder, "NAME", s.fileName, "VERSION", strconv.Itoa(version)).Replace(pattern)
 }
 
 // file returns the path of a version, relative to the root.
@@ -133,7 +153,7 @@ func (p *project) files() map[string]string {
 	files := map[string]string{"README.md": p.readme}
 	for _, s := range slices.Concat(p.types, p.events) {
 		for i, fields := range s.versions {
-			files[path.Join(p.root, p.file(s, i+1))] = p.format.render(p, s.name, fields)
+			files[path.Join(p.root, p.file(s, i+1))] = p.indented(p.format.render(p, s.name, fields))
 		}
 		if p.layout.example != "" {
 			files[path.Join(p.root, s.expand(p.layout.example, 1))] = fmt.Sprintf("{%q: \"a\"}\n", s.versions[0][0].name)
@@ -143,6 +163,11 @@ func (p *project) files() map[string]string {
 		files[p.documentPath(d)] = renderAsyncAPI(d)
 	}
 	return files
+}
+
+func (p *project) indented(text string) string {
+	margin := strings.Repeat(" ", p.indent)
+	return margin + strings.ReplaceAll(strings.TrimSpace(text), "\n", "\n"+margin) + "\n"
 }
 
 // filesWithBreak returns the texts with a break in a published event or document, and the path of the broken file.
@@ -160,10 +185,15 @@ func (p *project) filesWithBreak() (files map[string]string, broken string) {
 		targets = append(targets, target{schema: d.schema, path: p.documentPath(d)})
 	}
 	chosen := pick(p.random, slices.DeleteFunc(targets, func(t target) bool { return !t.published }))
-	original := *chosen.schema
-	defer func() { *chosen.schema = original }()
-	chosen.retype(0)
-	return p.files(), chosen.path
+	return p.filesWithRetyped(chosen.schema, 0), chosen.path
+}
+
+// filesWithRetyped returns the texts with another type for one field. The model does not change.
+func (p *project) filesWithRetyped(s *schema, index int) map[string]string {
+	original := *s
+	defer func() { *s = original }()
+	s.retype(index)
+	return p.files()
 }
 
 func last[T any](items []T) T { return items[len(items)-1] }

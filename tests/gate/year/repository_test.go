@@ -17,7 +17,8 @@ type repository struct {
 }
 
 func newRepository(t *testing.T, binary string) *repository {
-	r := &repository{t: t, binary: binary, dir: t.ArtifactDir(), home: t.TempDir()}
+	r := &repository{t: t, binary: binary, dir: filepath.Join(t.ArtifactDir(), "shop"), home: t.TempDir()}
+	r.must(os.MkdirAll(r.dir, 0o755))
 	r.git("init", "-qb", "main")
 	r.git("config", "user.name", "test")
 	r.git("config", "user.email", "test@example.com")
@@ -106,13 +107,26 @@ type report struct {
 
 type finding struct {
 	Rule, Severity, Message string
-	Location                struct{ File string }
-	Baseline                *struct{}
-	Accepted                *struct{ New bool }
+	Subject, Remedy         string
+	Consumers               []string
+	Location                struct {
+		File string
+		Line int
+	}
+	Baseline *struct{}
+	Accepted *struct{ New bool }
 }
 
 // isOwn reports whether evctl attributes the finding to the pull request. The JSON report also keeps the base branch's findings.
 func (f finding) isOwn() bool { return f.Baseline == nil && (f.Accepted == nil || f.Accepted.New) }
+
+// isOpenBreak reports whether the finding stops the pull request as incompatible.
+func (f finding) isOpenBreak() bool {
+	return f.isOwn() && f.Accepted == nil && f.Severity == "error" && strings.HasPrefix(f.Rule, "compat/")
+}
+
+// isRename reports whether the finding is of the rule that tells of a subject's new name.
+func (f finding) isRename() bool { return f.isOwn() && f.Rule == "registry/subject-claimed-twice" }
 
 // isUnmatchedPath reports whether the finding is the warning for a configured path without files.
 func (f finding) isUnmatchedPath() bool {

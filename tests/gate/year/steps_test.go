@@ -7,16 +7,19 @@ import (
 
 // A step is the content of one pull request. A step must be possible in every state of a project.
 type step struct {
-	name     string
-	change   func(*project)
-	accepted bool // the author runs evctl accept
+	name         string
+	change       func(*project)
+	accepted     bool // the author runs evctl accept
+	affectsNames bool // the guards are also tested inside the pull request
 }
 
 var steps = []step{
 	{name: "a new event", change: (*project).addEvent},
 	{name: "an optional field", change: (*project).addField},
 	{name: "a shared type", change: (*project).shareType},
-	{name: "a moved folder", change: (*project).moveFolder},
+	{name: "a moved folder", change: (*project).moveFolder, affectsNames: true},
+	{name: "a reformatted move", change: (*project).moveAndReformat, affectsNames: true},
+	{name: "a namesake", change: (*project).addNamesake, affectsNames: true},
 	{name: "an accepted removal", change: (*project).removeEvent, accepted: true},
 	{name: "an accepted change of a type", change: (*project).retypeField, accepted: true},
 	{name: "a new AsyncAPI document", change: (*project).addDocument},
@@ -42,6 +45,15 @@ var merges = []merge{
 func (p *project) addEvent() {
 	folder := pick(p.random, []string{p.pickEvent().folder, p.newName("team")})
 	p.events = append(p.events, p.newSchema("event", folder))
+}
+
+// addNamesake adds another team's event. If the layout has folders, the event has the file name of the consumed event.
+func (p *project) addNamesake() {
+	event := p.newSchema("event", p.newName(pick(p.random, []string{"agency", "team"}))) // sorts before or after
+	if p.layout.hasFolders() {
+		event.fileName = p.consumed.fileName
+	}
+	p.events = append(p.events, event)
 }
 
 func (p *project) addField() {
@@ -73,7 +85,7 @@ func (p *project) shareType() {
 // moveFolder moves one team's events, or all schemas.
 func (p *project) moveFolder() {
 	if p.random.IntN(2) == 0 || !p.layout.hasFolders() {
-		p.root = path.Join(pick(p.random, []string{".", "api"}), p.newName("contracts"))
+		p.moveRoot()
 		return
 	}
 	from, to := p.pickEvent().folder, p.newName("team")
@@ -84,12 +96,24 @@ func (p *project) moveFolder() {
 	}
 }
 
+func (p *project) moveRoot() {
+	p.root = path.Join(pick(p.random, []string{".", "api"}), p.newName("contracts"))
+}
+
+// moveAndReformat changes every line, so that git sees no rename.
+func (p *project) moveAndReformat() {
+	p.moveRoot()
+	p.indent = (p.indent + 2) % 6
+}
+
+func (p *project) removeOldField() { p.consumed.remove(removedField) }
+
 func (p *project) removeEvent() {
-	i := p.random.IntN(len(p.events))
+	i := slices.Index(p.events, p.pickUnconsumed())
 	p.events = slices.Delete(p.events, i, i+1)
 }
 
 // retypeField leaves the first field to the planted break, so that no acceptance covers that break.
-func (p *project) retypeField() { p.pickEvent().retype(1) }
+func (p *project) retypeField() { p.pickUnconsumed().retype(1) }
 
 func (p *project) editReadme() { p.readme += p.newName("Note ") + "\n" }

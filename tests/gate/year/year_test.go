@@ -1,4 +1,6 @@
 // Package year tests that harmless changes pass in silence long after evctl init, with no edit of evctl.yaml.
+// The one exception is a moved team folder of numbered files: the path of evctl init makes that folder a part of the name.
+// After each change, a break of a consumer's field cannot be accepted, and a removed field cannot return with another type.
 // Each seed draws a series of pull requests from the table of steps. Fifteen seeds cover each layout with each format:
 //
 //	go -C tests test -count=1 -timeout 1h ./gate/year -seeds 15 -steps 52
@@ -33,6 +35,7 @@ func TestHarmlessYear(t *testing.T) {
 			t.Parallel()
 			y := year{repository: newRepository(t, binary), project: p}
 			y.adopt()
+			y.declareConsumer()
 			nextStep, nextMerge := shuffled(p.random, steps), shuffled(p.random, merges)
 			for number := range *stepCount {
 				s, m := nextStep(), nextMerge()
@@ -40,9 +43,14 @@ func TestHarmlessYear(t *testing.T) {
 				y.propose(s)
 				y.checkPullRequest(s)
 				y.checkPlantedBreak()
+				if s.affectsNames {
+					y.checkGuards()
+				}
 				y.merge(m)
 				p.publish()
 				y.evctl("check", "--all") // the nightly job
+				y.git("switch", "-qC", "change")
+				y.checkGuards()
 			}
 		})
 	}
@@ -56,7 +64,7 @@ type year struct {
 
 // adopt runs evctl init on a history that has a break, which no later pull request may report.
 func (y year) adopt() {
-	for _, change := range []func(*project){(*project).editReadme, (*project).addField, (*project).retypeField} {
+	for _, change := range []func(*project){(*project).editReadme, (*project).removeOldField, (*project).addField, (*project).retypeField} {
 		change(y.project)
 		y.write(y.project.files())
 		y.commit("Before evctl")
@@ -71,6 +79,9 @@ func (y year) propose(s step) {
 	y.git("switch", "-qC", "change")
 	s.change(y.project)
 	y.write(y.project.files())
+	if l := y.project.layout; s.affectsNames && l.hasVersions() && l.hasFolders() && y.project.root == l.root {
+		y.keepNames()
+	}
 	if s.accepted {
 		y.evctl("accept", "--reason", "intended")
 	}
@@ -116,7 +127,7 @@ func (y year) checkPlantedBreak() {
 	y.write(files)
 	result := y.check()
 	found := slices.ContainsFunc(result.Findings, func(f finding) bool {
-		return f.isOwn() && f.Accepted == nil && f.Severity == "error" && strings.HasPrefix(f.Rule, "compat/") && f.Location.File == broken
+		return f.isOpenBreak() && f.Location.File == broken
 	})
 	if result.exitCode != 1 || !found {
 		y.t.Fatalf("the break in %s is not stopped as incompatible; exit code %d:\n%s", broken, result.exitCode, result.text)
