@@ -2,7 +2,9 @@ package ci
 
 import (
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -13,6 +15,7 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/registry/rules"
 )
 
@@ -108,6 +111,31 @@ func (g *gate) nightlyBreaks(ctx context.Context, c *change.Change, subjects []s
 	return finding.Filter(out.Findings, func(f evctl.Finding) bool {
 		return accepted.CanCover(f.Rule) && !f.Waived() && p.Config.FailOn.Fails(f.Severity)
 	}), err
+}
+
+// offerTags names published.tags in the remedy of each stop that this setting would not have.
+// The offer is only advice, so an error leaves it out.
+func (g *gate) offerTags(ctx context.Context, found []evctl.Finding) {
+	cfg, byTag := *g.policy.Config, *g.policy
+	stops := func(f evctl.Finding) bool { return f.Digest != "" && !f.Waived() && cfg.FailOn.Fails(f.Severity) }
+	if g.scope.All || g.policy.ByTag() || cfg.Registry.Remote() || !slices.ContainsFunc(found, stops) {
+		return
+	}
+	tags, _ := git.TagNames(ctx, g.change.Repo)
+	if cfg.Published.Tags, byTag.Config = git.ReleaseGlob(tags), &cfg; !byTag.ByTag() {
+		return
+	}
+	released, err := g.offlineEngine().Check(ctx, g.change, &byTag, check.Scope{Parts: check.Schemas})
+	if err != nil {
+		return
+	}
+	remaining := match.NewIndex(released.Findings)
+	for i, f := range found {
+		if stops(f) && !remaining.Mentions(f) {
+			offer := fmt.Sprintf("no release tag has the version that this breaks; if only releases publish schemas, first merge published.tags in evctl.yaml: `published: {tags: %q}`", cfg.Published.Tags)
+			found[i].Remedy = strings.TrimSpace(f.Remedy + "\n" + offer)
+		}
+	}
 }
 
 // offlineEngine returns an engine for checks of other commits than the change's.

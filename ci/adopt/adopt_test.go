@@ -80,7 +80,7 @@ func TestInitWritesWhatIsMissingAndNothingElse(t *testing.T) {
 	if err != nil {
 		t.Fatalf("the written configuration is not valid: %v", err)
 	}
-	if c.Registry.Name != "events" || c.Registry.Dir != "schemas" || len(c.Schemas) != 1 || c.Schemas[0].Path != "**/{subject}.avsc" {
+	if c.Registry.Name != "events" || c.Registry.Dir != "schemas" || len(c.Schemas) != 1 || c.Schemas[0].Path != "api/user.avsc" {
 		t.Errorf("configuration is %+v", c)
 	}
 	if info, err := os.Stat(filepath.Join(dir, ".git/hooks/pre-commit")); err != nil || info.Mode()&0o111 == 0 {

@@ -176,7 +176,7 @@ func (s *Survey) Lines() []string {
 	lines = append(lines, text.Shorten(patterns, "patterns in evctl.yaml")...)
 	if s.schemas != nil {
 		if n := len(s.schemas.unlisted); n > 0 {
-			lines = append(lines, text.Count(n, "schema file", "schema files")+", recognised by content")
+			lines = append(lines, text.Count(n, "schema file", "schema files")+", recognised by name or content")
 		}
 		for _, glob := range s.schemas.layout.Exclude {
 			if reason := s.schemas.reasons[glob]; reason == fixtureReason {

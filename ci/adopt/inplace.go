@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/discover"
@@ -38,7 +39,7 @@ func (p *schemaPlan) chooseInPlace(ctx context.Context, schemas []string) []stri
 	return rest
 }
 
-// editedAmong finds the folders whose short series of plain numbers was edited. A single file
+// editedAmong finds the folders whose short series of plain numbers, or lone version, was edited. A single file
 // without edits shows nothing, and goes with the edited ones unless another folder has versions.
 func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group editedGroup) {
 	base := discover.CommonFolder(discover.Folders(files))
@@ -54,13 +55,17 @@ func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group edi
 	}
 	wasEdited := func(file string) bool {
 		subject, _ := published.SubjectOf(file)
-		return hasEdits(ctx, published, subject, versionOf(file).Parts[0])
+		versions, _ := published.Versions(ctx, subject)
+		return slices.ContainsFunc(versions, func(v *evctl.Schema) bool { return v.File == file && hasEdits(ctx, published, subject, v.Version) })
 	}
-	hasDots := func(file string) bool { return !versionOf(file).Plain() }
+	allAreLone := len(byFolder) == len(files)
+	isRelease := func(file string) bool {
+		return !versionOf(file).Plain() && (!allAreLone || discover.Stem(file) == file)
+	}
 	var single []string
 	for _, folder := range slices.Sorted(maps.Keys(byFolder)) {
 		switch own := byFolder[folder]; {
-		case len(own) >= longSeries || slices.ContainsFunc(own, hasDots):
+		case len(own) >= longSeries || slices.ContainsFunc(own, isRelease):
 			group.mixed = true
 		case slices.ContainsFunc(own, wasEdited):
 			group.files = append(group.files, own...)
@@ -74,6 +79,34 @@ func (p *schemaPlan) editedAmong(ctx context.Context, files []string) (group edi
 		group.files = append(group.files, single...)
 	}
 	return group
+}
+
+// splitEdited gives each lone version with dots that the team has edited a series of its own. If all
+// files of s have that version, those without edits go along.
+func (p *schemaPlan) splitEdited(ctx context.Context, s *series) {
+	if len(s.places) == 0 {
+		return
+	}
+	published := p.published(ctx, dir.Layout{Patterns: []dir.Pattern{s.pattern(withFolders)}, Exclude: p.layout.Exclude})
+	wasEdited := func(place discover.Place) bool {
+		subject, _ := published.SubjectOf(fileOf(place))
+		return !isPlain(place) && hasEdits(ctx, published, subject, 1)
+	}
+	groups := map[string][]discover.Place{s.oneName: s.places} // by oneName; that of the whole series sorts first
+	for _, place := range s.places {
+		if place.Before != s.oneName {
+			groups[place.Before] = append(groups[place.Before], place)
+		}
+	}
+	for _, owner := range slices.Sorted(maps.Keys(groups)) {
+		own := *s
+		own.places, own.oneName, own.edited = groups[owner], owner, groups[owner][0].Name
+		isLone := !slices.ContainsFunc(own.places, func(other discover.Place) bool { return other.Name != own.edited })
+		if published != nil && len(s.places) > 0 && isLone && slices.ContainsFunc(own.places, wasEdited) {
+			p.series = append(p.series, &own)
+			s.places = slices.DeleteFunc(slices.Clone(s.places), func(place discover.Place) bool { return slices.Contains(own.places, place) })
+		}
+	}
 }
 
 // hasEdits reports whether the history of a version's file changes more than descriptions and comments.

@@ -45,13 +45,6 @@ func TestOddPathsGiveLegalSubjects(t *testing.T) {
 	}
 }
 
-func TestFilesThatDifferInTheirEndingKeepIt(t *testing.T) {
-	text := look(t, repository(t, "events/paid.avsc", "events/paid.proto")).config("")
-	if !strings.Contains(text, `{path: "{subject...}.proto", subject: "{subject}.proto"}`) {
-		t.Errorf("got\n%s", text)
-	}
-}
-
 func TestVersionsInSeveralPlacesKeepTheirFolders(t *testing.T) {
 	text := look(t, repository(t, "eu/paid/v1.avsc", "us/sent/v1.avsc")).config("")
 	if !strings.Contains(text, `subject: "eu/{subject}"`) || !strings.Contains(text, `subject: "us/{subject}"`) {

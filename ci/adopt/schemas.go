@@ -51,7 +51,6 @@ func planSchemas(ctx context.Context, repo *git.Repo, files fs.FS) (*schemaPlan,
 	p := &schemaPlan{files: files, reasons: map[string]string{}}
 	p.layout.AllMessages = true
 	finder := discover.NewFinder(files)
-	finder.SearchMain = true
 	p.documents = slices.DeleteFunc(slices.Concat(found.Others, found.Numbered), func(file string) bool { return !finder.Kind(file).HasMessages() })
 	p.repo, p.finder = repo, finder
 	undeclared := slices.DeleteFunc(slices.Clone(found.Others), func(file string) bool {
@@ -190,7 +189,7 @@ func (p *schemaPlan) hasLegalFolders(root string) bool {
 }
 
 // choosePatterns covers the schemas with few patterns: one for the versions below each
-// top folder, and one for each series and each schema ending. The search finds the other files.
+// top folder, and one for each series and each folder of snapshots. The search finds the other files.
 func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	p.layout.Patterns, p.counts = nil, map[string]int{}
 	for _, group := range p.inPlace {
@@ -198,16 +197,16 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 	}
 	series, schemas := p.seriesPatterns(schemas, names)
 	versionFolders := discover.Folders(slices.DeleteFunc(slices.Clone(schemas), func(file string) bool { return !discover.NamesVersion(file) }))
-	versions, endings := map[string][]string{}, map[string]int{}
+	versions, snapshots := map[string][]string{}, map[[2]string]int{}
 	for _, file := range schemas {
 		top, _, _ := strings.Cut(path.Dir(file), "/")
 		_, besideVersions := slices.BinarySearch(versionFolders, path.Dir(file))
-		switch ending := discover.SchemaEnding(file); {
+		switch {
 		case besideVersions && discover.IsAlias(discover.Stem(path.Base(file))):
 		case discover.NamesVersion(file):
 			versions[top] = append(versions[top], file)
-		case ending != "":
-			endings[strings.Replace(ending, ".yml", ".yaml", 1)]++
+		case discover.TestFolder(file) != "":
+			snapshots[[2]string{path.Dir(file), file[len(discover.SubjectName(file)):]}]++
 		}
 	}
 	add := func(glob, subject string, files int) {
@@ -235,12 +234,8 @@ func (p *schemaPlan) choosePatterns(schemas []string, names naming) {
 		}
 	}
 	p.layout.Patterns = append(p.layout.Patterns, series...)
-	for _, ending := range slices.Sorted(maps.Keys(endings)) {
-		if names == byName {
-			below(".", "**/{subject}", ending, endings[ending])
-		} else {
-			below(".", "{subject...}", ending, endings[ending])
-		}
+	for _, place := range slices.SortedFunc(maps.Keys(snapshots), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		below(place[0], "{subject}", place[1], snapshots[place])
 	}
 }
 

@@ -23,6 +23,7 @@ type series struct {
 	ending  string
 	depth   int    // path elements after the version
 	oneName string // what precedes the version, if a placeholder for it would be ambiguous
+	edited  string // the only version, if the team edits its files in place
 }
 
 func fileOf(p discover.Place) string { return p.Before + p.Name + p.After }
@@ -80,8 +81,8 @@ func (s *series) pattern(names naming) dir.Pattern {
 		owners, tails = append(owners, strings.TrimSuffix(strings.TrimSuffix(p.Before, s.prefix), "/")), append(tails, p.After)
 	}
 	first, base := cmp.Or(owners[0], "."), discover.CommonFolder(owners)
-	version := cmp.Or(s.prefix, "/") + "{version}"
-	if len(s.prefix) == 2 && !slices.ContainsFunc(s.places, func(p discover.Place) bool { return strings.Contains(p.Name, s.prefix[:1]) }) {
+	version := cmp.Or(s.prefix, "/") + cmp.Or(s.edited, "{version}")
+	if s.edited == "" && len(s.prefix) == 2 && !slices.ContainsFunc(s.places, func(p discover.Place) bool { return strings.Contains(p.Name, s.prefix[:1]) }) {
 		version = s.prefix[:1] + "{version}" // the placeholder takes the v, and so latest too
 	}
 	head, subject := path.Join(config.Literal(base), "{subject...}"), []string{"{subject}"}
@@ -118,7 +119,7 @@ func namesNoEvent(owners, tails []string) bool {
 	return !differs(tails) && (differs(owners) || discover.IsGenericName(path.Base(tails[0])))
 }
 
-// chooseSeries takes the series whose files are versions. A version with dots says so. A plain
+// chooseSeries takes the series whose files are versions. A version with dots says so, unless it is edited in place. A plain
 // number may as well name a new event type, so it counts only if the repository shows that it does not.
 func (p *schemaPlan) chooseSeries(ctx context.Context, schemas []string) {
 	for _, s := range findSeries(schemas) {
@@ -131,6 +132,7 @@ func (p *schemaPlan) chooseSeries(ctx context.Context, schemas []string) {
 			}
 			s.places = slices.DeleteFunc(s.places, func(p discover.Place) bool { return isPlain(p) && !isVersion[fileOf(p)] })
 		}
+		p.splitEdited(ctx, s)
 		if slices.ContainsFunc(s.places, func(p discover.Place) bool { return !discover.IsAlias(p.Name) }) {
 			p.series = append(p.series, s)
 		}

@@ -35,7 +35,7 @@ type Survey struct {
 	// folder above them, such as schemas: [events].
 	Registries map[string][]string
 	Versions   int            // files inside Registries
-	Loose      map[string]int // other schema files, by the pattern that matches them
+	Loose      map[string]int // other schema files that need a pattern, by that pattern
 	Documents  []string       // OpenAPI documents
 	Today      time.Time      // the day of the survey
 	Codeowners string         // path, if there is one
@@ -90,7 +90,7 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.releases = releaseGlob(tags)
+	s.releases = git.ReleaseGlob(tags)
 	s.origin = repo.Origin(ctx)
 	s.Host = host(s.Root, s.origin)
 	s.ConfigFile = s.first(discover.ConfigNames()...)

@@ -34,7 +34,7 @@ func (c *comparer) enums(e enumPair) {
 	if c.seen[pair] {
 		return
 	}
-	c.seen[pair] = true
+	c.seen[pair], c.partners[pair[1]] = true, e.old
 	for was, is := sortedValues(e.old), sortedValues(e.new); len(was)+len(is) > 0; {
 		var o, n values
 		switch {
@@ -207,6 +207,7 @@ func (c *comparer) valueNames(e enumPair, old, new values) {
 	if !slices.Contains(was, is[0]) {
 		f.effects[evctl.Forward] = effect{json, c.valueWitness(e, evctl.Forward, n.Number(), json)}
 	}
+	c.markReuse(&f, int32(n.Number()))
 	c.report(f)
 }
 

@@ -99,6 +99,7 @@ func (c *comparer) fieldName(p *place, o, n protoreflect.FieldDescriptor) {
 	for _, dir := range []evctl.Direction{evctl.Backward, evctl.Forward} {
 		is.effects[dir] = effect{breaks, c.nameWitness(p, dir, o, n)}
 	}
+	c.markReuse(&is, int32(n.Number()))
 	c.report(is)
 }
 

@@ -81,3 +81,25 @@ func (c *comparer) eventGone(o protoreflect.Descriptor) {
 	is.effects = both(breaks, &evctl.Witness{Error: fmt.Sprintf("any event of %s: the new side has no message to read it with", o.Name())})
 	c.report(is)
 }
+
+// visitRenamed queues the top-level messages whose names the new version lacks. A message was
+// renamed if, in the next version, a new message with the same fields takes its place.
+func (c *comparer) visitRenamed() {
+	next := c.between[len(c.between)-1]
+	for i := 1; i < c.old.Messages().Len(); i++ { // the first is the subject's
+		o := c.old.Messages().Get(i)
+		isLost := c.new.Anywhere(c.newName(o.FullName())) == nil
+		for j := 0; isLost && j < c.new.Messages().Len(); j++ {
+			n := c.new.Messages().Get(j)
+			later, ok := next.partnerOf(n).(protoreflect.MessageDescriptor)
+			if !ok || c.partners[n.FullName()] != nil {
+				continue
+			}
+			replaces := next.old.Messages().ByName(o.Name()) == nil && c.old.Messages().ByName(later.Name()) == nil
+			if later.Name() == o.Name() || replaces && sameFields(o, later) && slices.EqualFunc(byNumber(o.Fields()), byNumber(later.Fields()), sameShape) {
+				c.visit(&place{old: o, new: n})
+				break
+			}
+		}
+	}
+}

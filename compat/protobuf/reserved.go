@@ -99,3 +99,30 @@ func (c *comparer) liftReserved(old, new protoreflect.Descriptor, what, key stri
 	is.effects = both(breaks|precaution, &evctl.Witness{Error: fmt.Sprintf("events and readers that are older than the reservation use %s with its former meaning", what)})
 	c.report(is)
 }
+
+// markReuse turns the rename of a field or an enum value into a break of every level, if
+// the number was out of use just before it got its present name.
+func (c *comparer) markReuse(is *issue, number int32) {
+	wasFree := false
+	for _, version := range c.between {
+		var holder protoreflect.Descriptor
+		switch t := version.partnerOf(is.in.Parent()).(type) {
+		case protoreflect.MessageDescriptor:
+			holder = t.Fields().ByNumber(protoreflect.FieldNumber(number))
+		case protoreflect.EnumDescriptor:
+			holder = t.Values().ByNumber(protoreflect.EnumNumber(number))
+		}
+		if holder != nil && holder.Name() != is.in.Name() {
+			break
+		}
+		wasFree = holder == nil
+	}
+	if !wasFree || is.was.Name() == is.in.Name() {
+		return
+	}
+	is.message = fmt.Sprintf("%q reuses number %d of the removed %q", is.in.Name(), number, is.was.Name())
+	is.remedy = fmt.Sprintf("give %s a number that was never used, and add `reserved %d;` to %s", is.in.Name(), number, is.in.Parent().Name())
+	for dir, e := range is.effects {
+		is.effects[dir] = effect{e.breaks | wire | precaution, e.witness}
+	}
+}

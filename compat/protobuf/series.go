@@ -14,14 +14,15 @@ import (
 
 // A Series compares one version with several older ones. Every version older than an enum
 // value lacks that value, and witnesses are most of a comparison. So the finding about an added
-// value comes again as the first call returned it: compare that version first whose wording,
-// severity and witness are wanted. A Series is not safe for concurrent use.
+// value comes again as the first call returned it: compare the newest version first. That order also
+// shows reused numbers and renamed messages. A Series is not safe for concurrent use.
 type Series struct {
 	engine *Engine
 	new    *evctl.Schema
 	sem    evctl.Semantics
 	files  map[bool]*protobuf.File // new, by whether its text is published
 	told   addedValues
+	passed []pairing // the versions compared so far
 }
 
 // Series returns a Series for a new version.
@@ -39,6 +40,7 @@ func (s *Series) Compare(ctx context.Context, old *evctl.Schema, dirs []evctl.Di
 		if problems = append(problems, unnamed(n, s.new)...); len(problems) > 0 {
 			return invalid(problems), nil
 		}
+		s.passed = append(s.passed, pairing{old: n}) // the old version equals the new one
 		return evctl.Judgement{Verdict: evctl.Compatible, Findings: notes(n)}, nil
 	}
 	o, more, err := compile(ctx, old, s.engine.compiler.CompilePublished)
@@ -53,7 +55,8 @@ func (s *Series) Compare(ctx context.Context, old *evctl.Schema, dirs []evctl.Di
 		return invalid(problems), nil
 	}
 	c := newComparer(o, n, dirs, s.sem, s.new.Subject != "")
-	c.told = s.told
+	c.told, c.between = s.told, append([]pairing{{old: n}}, s.passed...)
+	s.passed = append(s.passed, c.pairing)
 	if err := c.run(ctx); err != nil {
 		return evctl.Judgement{}, err
 	}
@@ -83,3 +86,17 @@ func (s *Series) compileNew(ctx context.Context, old *evctl.Schema) (file *proto
 
 // addedValues holds the findings about values of the new version's enums, by the values' names.
 type addedValues map[protoreflect.FullName]*evctl.Finding
+
+// A pairing holds the types of an old version, by the new types that they were compared with.
+type pairing struct {
+	old      *protobuf.File
+	partners map[protoreflect.FullName]protoreflect.Descriptor
+}
+
+// partnerOf returns what a new type is in the old version, or nil.
+func (p pairing) partnerOf(n protoreflect.Descriptor) protoreflect.Descriptor {
+	if namesake := p.old.Anywhere(n.FullName()); namesake != nil {
+		return namesake
+	}
+	return p.partners[n.FullName()]
+}

@@ -14,7 +14,9 @@ import (
 
 // A comparer compares two compiled schemas once.
 type comparer struct {
-	old, new           *protobuf.File
+	pairing
+	new                *protobuf.File
+	between            []pairing // the new version, and then those back to the old one
 	oldTypes, newTypes *dynamicpb.Types
 	asked              map[evctl.Direction]bool
 	deciding           levels
@@ -33,7 +35,7 @@ type comparer struct {
 }
 
 func newComparer(old, new *protobuf.File, dirs []evctl.Direction, sem evctl.Semantics, strict bool) *comparer {
-	c := &comparer{old: old, new: new, oldTypes: old.Types(), newTypes: new.Types(),
+	c := &comparer{pairing: pairing{old, map[protoreflect.FullName]protoreflect.Descriptor{}}, new: new, oldTypes: old.Types(), newTypes: new.Types(),
 		asked: map[evctl.Direction]bool{}, deciding: deciding(sem), lenient: sem.Policy != evctl.Strict, strict: strict,
 		worded: addedValues{}, seen: make(map[[2]protoreflect.FullName]bool, 32), requiredEnums: map[protoreflect.FullName]bool{}, found: map[bool]int{}}
 	for _, dir := range dirs {
@@ -63,6 +65,7 @@ func (c *comparer) run(ctx context.Context) error {
 	if !c.old.Named() && !c.new.Named() {
 		c.gone(c.old)
 		enums := c.rest(c.new)
+		c.visitRenamed()
 		c.extensions(c.old)
 		c.services()
 		if err := c.drain(ctx); err != nil {
@@ -100,7 +103,7 @@ func (c *comparer) visit(p *place) {
 	}
 	pair := [2]protoreflect.FullName{p.old.FullName(), p.new.FullName()}
 	if !c.seen[pair] {
-		c.seen[pair] = true
+		c.seen[pair], c.partners[pair[1]] = true, p.old
 		c.messages = append(c.messages, p)
 	}
 }

@@ -11,5 +11,7 @@ var EnumValueRenamed = evctl.Rule{
 The binary encoding carries the number and is not affected. JSON readers reject the
 unknown name, or drop it if they ignore unknown values. Declare the new name after
 the old one, with ` + "`option allow_alias = true`" + `: writers use the first name, and
-readers accept both.`,
+readers accept both.
+
+A removed value's number that returns under another name is an error at every level.`,
 }

@@ -10,5 +10,7 @@ var FieldRenamed = evctl.Rule{
 
 The binary encoding does not carry names and is not affected. JSON readers that
 ignore unknown names see the field as absent. Keep the name. If no consumer reads
-JSON, first merge ` + "`semantics: {protobuf: wire}`" + ` in ` + "`evctl.yaml`" + `: a change cannot loosen its own check.`,
+JSON, first merge ` + "`semantics: {protobuf: wire}`" + ` in ` + "`evctl.yaml`" + `: a change cannot loosen its own check.
+
+A removed field's number that returns under another name is an error at every level.`,
 }

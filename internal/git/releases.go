@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -248,4 +249,27 @@ func (rs *Releases) CheckOrigin(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// ReleaseGlob returns a glob for the largest series of tags that end in a version, or "".
+func ReleaseGlob(tags []string) string {
+	release := regexp.MustCompile(`^(|.*?[^\d.])(\d+(?:\.\d+)+|\d{4}-\d\d-\d\d)(?:[-+._]?[a-zA-Z][\w.+-]*|[-+.]\d[\w.+-]*)?$|^((?:.*[-_/@])?[vV])\d+$`)
+	series := map[string]int{} // by what precedes the version
+	for _, tag := range tags {
+		if m := release.FindStringSubmatch(tag); m != nil {
+			series[m[1]+m[3]]++
+		}
+	}
+	if len(series) == 0 {
+		return ""
+	}
+	prefix := slices.MaxFunc(slices.Sorted(maps.Keys(series)), func(a, b string) int { return series[a] - series[b] })
+	isOther := func(tag string) bool {
+		rest, ok := strings.CutPrefix(tag, prefix)
+		return ok && strings.IndexAny(rest, "0123456789") != 0
+	}
+	if prefix == "" || slices.ContainsFunc(tags, isOther) {
+		return prefix + "[0-9]*"
+	}
+	return prefix + "*"
 }

@@ -28,10 +28,10 @@ A file that only its content shows to be a contract counts
 too: JSON Schema without ` + "`$schema`" + `, Avro in a .json file, an AsyncAPI document or
 message, or an EventBridge schema.
 
-A file ending in ` + "`.schema`" + ` is read like a .json file. evctl does not recognise files by
-content in folders named ` + "`test`" + `, ` + "`tests`" + `, ` + "`fixtures`" + `, ` + "`mocks`" + ` or ` + "`snapshots`" + `. It also skips
-a JSON Schema that the OpenAPI document of an HTTP API refers to, if that document is in the
-same folder or above. A path can still cover these files.
+A file ending in ` + "`.schema`" + ` is read like a .json file. The search skips folders of tests, such as
+` + "`test`" + `, ` + "`fixtures`" + `, ` + "`e2e`" + ` or ` + "`Shop.Tests`" + `, and a JSON Schema without ` + "`$schema`" + ` that an OpenAPI document in the
+same folder or above refers to. A path can still cover these files. A published subject stays one, and so does
+a schema in a folder that had a file of the first list when ` + "`evctl.yaml`" + ` was added. evctl reads both from git's history.
 
 Below a ` + "`.jsonschema-tools.yaml`" + `, the file ` + "`current`" + ` is the source of the versions, and is
 not compared. An edit of that file which changes no version is reported by this rule.

@@ -113,6 +113,9 @@ func (c *classifier) exclusion(file string) string {
 	if role, _ := c.Registries.Head.Role(file); role != dir.Unclaimed {
 		return ""
 	}
+	if discover.TestFolder(c.relative(file)) != "" && discover.OwnName(file) == "" {
+		return "test folders are not searched"
+	}
 	foreign := discover.ForeignFolder(c.relative(file))
 	isSearched := foreign == "" || discover.IsMainPackage(foreign)
 	if !isSearched {

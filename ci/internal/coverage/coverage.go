@@ -37,7 +37,7 @@ func Files(ctx context.Context, in *check.Input, out *check.Result) {
 		}
 	}
 	c := &classifier{Input: in, out: out, head: discover.NewFinder(in.Change.Head.Files)}
-	c.head.SearchMain = true
+	c.head.Root = in.Policy.Config.Dir()
 	c.classifyFiles(ctx)
 	c.noteOpaque(ctx)
 	for _, file := range in.Change.Conflicts {

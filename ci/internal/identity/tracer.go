@@ -165,7 +165,7 @@ func (t *Tracer) earlierRemovals(ctx context.Context, f evctl.Finding) iter.Seq[
 }
 
 // locate returns a break as it is against the newest state that it breaks.
-func (t *Tracer) locate(ctx context.Context, f evctl.Finding) (Form, bool) {
+func (t *Tracer) locate(ctx context.Context, f evctl.Finding) (renamed Form, found bool) {
 	if !strings.HasPrefix(f.Rule, "compat/") {
 		return Form{Finding: f}, true
 	}
@@ -180,9 +180,12 @@ func (t *Tracer) locate(ctx context.Context, f evctl.Finding) (Form, bool) {
 			if at := slices.IndexFunc(c.byFingerprint[f.ID()], isSame); at >= 0 {
 				return Form{c.byFingerprint[f.ID()][at], c}, true
 			}
+			if !found && old.Format == evctl.Protobuf && len(f.Breaks) > 0 && f.Old != nil && f.Old.File == old.File {
+				renamed, found = Form{f, c}, true // only the states in between pair a renamed message
+			}
 		}
 	}
-	return Form{}, false
+	return renamed, found
 }
 
 func mayBreak(f evctl.Finding, version int) bool {

@@ -104,7 +104,7 @@ func (p *past) add(file *protobuf.Sketch, isRoot bool) {
 }
 
 // partners returns, for each type of a new schema, the past types that the engine may compare it
-// with: by name, as the subject's message, or as the types of two fields with one number.
+// with: by name, as the subject's message, as a renamed message, or as the types of two fields with one number.
 func (p *past) partners(root *protobuf.Sketch, types map[string]*protobuf.SketchedType) map[string][]string {
 	partners := map[string][]string{}
 	var pair func(name, former string)
@@ -129,6 +129,13 @@ func (p *past) partners(root *protobuf.Sketch, types map[string]*protobuf.Sketch
 	for old := range p.roots {
 		if len(old.Messages) > 0 && len(root.Messages) > 0 && !slices.Contains(root.Messages, old.Messages[0]) {
 			pair(root.Messages[0], old.Messages[0])
+		}
+		for _, former := range old.Messages {
+			for i := 0; types[former] == nil && i < len(root.Messages); i++ {
+				if name := root.Messages[i]; p.types[name] != nil && !slices.Contains(old.Messages, name) {
+					pair(name, former)
+				}
+			}
 		}
 		if old.Package != root.Package {
 			for name := range types {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
+	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/internal/protoedit"
@@ -20,6 +21,7 @@ import (
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/registry/dir"
 )
 
@@ -154,8 +156,15 @@ func (c *comparer) compareSubject(ctx context.Context, client sources.Remote, ru
 	} else if editsOlder && c.Scope.AfterMerge {
 		candidates = append(candidates, last[0]) // after the merge, the newest version is compared with the edited one
 	}
+	relevant := slices.Clone(c.Scope.Versions[j.subject])
+	for i := 1; i < len(history) && len(relevant) > 0 && history[i].Format == evctl.Protobuf; i++ {
+		kept := protobuf.TopMessages(history[i].Text)
+		if len(change.Union(kept, protobuf.TopMessages(history[i-1].Text))) > len(kept) { // this step may rename a message
+			relevant = append(relevant, history[i-1].Version, history[i].Version)
+		}
+	}
 	q.Old = Retire(decide.Schemas(history), func(version int) bool {
-		irrelevant := c.Scope.Versions != nil && q.Mode.All && !slices.Contains(c.Scope.Versions[j.subject], version)
+		irrelevant := c.Scope.Versions != nil && q.Mode.All && !slices.Contains(relevant, version)
 		return irrelevant || settings.IsRetired(version)
 	})
 	q.Merged = !fresh

@@ -13,7 +13,7 @@ import (
 // A Finder tells the kinds of a repository's files, from their contents and their
 // places. It is not safe for concurrent use.
 type Finder struct {
-	SearchMain bool // no folder of the main sources is one of tests
+	Root string // the project's folder, whose own path says nothing about tests
 
 	fsys     fs.FS
 	searched map[string]bool // folders whose OpenAPI documents were followed
@@ -26,31 +26,51 @@ func NewFinder(fsys fs.FS) *Finder {
 	return &Finder{fsys: fsys, searched: map[string]bool{}, apiParts: map[string]bool{}}
 }
 
-// Kind returns the kind of a file. A file that is not Declared is None in a folder of
-// tests, and as a part of an HTTP API's document in a folder above it.
+// Kind returns the kind of a file. A file that stands aside is None, unless it is Declared.
 func (f *Finder) Kind(file string) Kind {
-	declared, raw := isDeclared(f.fsys, file)
-	if declared {
-		return Declared
+	if kind, isAside := f.Inspect(file); !isAside || kind == Declared {
+		return kind
 	}
-	place := file
-	if f.SearchMain {
-		place = AboveMain(file)
-	}
-	if isFixture(place) || OwnName(file) != "" {
-		return None
-	}
-	kind := KindOf(file, raw)
-	if kind == JSONSchema && f.isAPIPart(file) {
-		return None
-	}
-	return kind
+	return None
 }
 
-func isFixture(file string) bool {
-	return slices.ContainsFunc(strings.Split(strings.ToLower(path.Dir(file)), "/"), func(folder string) bool {
-		return slices.Contains([]string{"test", "tests", "fixture", "fixtures", "testfixtures", "test-fixtures", "mocks", "snapshots"}, strings.Trim(folder, "_"))
-	})
+// Inspect returns what a file holds, and whether the file stands aside: in a folder of tests or, unless it is
+// Declared, among snapshots or as a part of an HTTP API's document in a folder above it.
+func (f *Finder) Inspect(file string) (kind Kind, isAside bool) {
+	if declared, raw := isDeclared(f.fsys, file); declared {
+		kind = Declared
+	} else if kind = KindOf(file, raw); kind == None || OwnName(file) != "" {
+		return None, false
+	}
+	place := strings.TrimPrefix(file, f.Root+"/")
+	isSnapshot := strings.Contains(strings.ReplaceAll("/"+strings.ToLower(AboveMain(place)), "_", ""), "/snapshots/")
+	return kind, TestFolder(place) != "" || kind != Declared && isSnapshot || kind == JSONSchema && f.isAPIPart(file)
+}
+
+// PastSearch returns a function that tells whether a schema was a subject at a commit. A folder of tests
+// has subjects only if it had a Declared schema at the adoption: the team has chosen not to exclude it.
+func PastSearch(root, adoption string, open func(commit string) (fs.FS, error)) func(commit, file string) bool {
+	finders := map[string]*Finder{}
+	return func(commit, file string) bool {
+		tests := TestFolder(strings.TrimPrefix(file, root+"/"))
+		if tests != "" {
+			commit = adoption
+		}
+		if finders[commit] == nil {
+			files, err := open(commit)
+			if err != nil {
+				return false
+			}
+			finders[commit] = NewFinder(files)
+			finders[commit].Root = root
+		}
+		then := finders[commit]
+		if tests == "" {
+			return then.Kind(file) != None
+		}
+		entries, _ := fs.ReadDir(then.fsys, path.Dir(file))
+		return slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return IsCandidate(then.fsys, path.Join(path.Dir(file), e.Name())) })
+	}
 }
 
 // isAPIPart searches the nearest folders first, and stops once it finds the file.

@@ -26,6 +26,30 @@ func IsMainPackage(folder string) bool {
 	return IsMainSource(folder) && (name == "vendor" || name == "testdata")
 }
 
+// testFolder matches the end of the path of a folder of tests. The word alone says
+// nothing in a longer name, such as lab-tests or ab-test-service.
+var testFolder = regexp.MustCompile(`(?:^|/)(` +
+	`src/(?:it|jmh|test|[a-z]\w*Test)` + // source sets of Maven and Gradle
+	`|[^/]+\.(?:Unit|Integration)?Tests?` + // projects of .NET
+	`|(?i:(?:__)?(?:tests?|fixtures?|mocks|e2e)(?:__)?)` +
+	`|(?i:(?:[^/]+[-_])?test[-_]?(?:common|data|fixtures|kit|resources|support|utils?))` +
+	`|(?i:(?:[^/]+[-_])?(?:unit|integration|e2e)[-_]?tests?)` +
+	`)$`)
+
+// TestFolder returns the outermost folder of tests above a file, or "".
+// Below src/main a folder names a package, and a folder of version files names a subject.
+func TestFolder(file string) (folder string) {
+	if NamesVersion(file) {
+		file = path.Dir(file)
+	}
+	for above := path.Dir(AboveMain(file)); path.Dir(above) != above; above = path.Dir(above) {
+		if testFolder.MatchString(above) {
+			folder = above
+		}
+	}
+	return folder
+}
+
 // HelmSchema is the file that describes the values of a Helm chart.
 const HelmSchema = "values.schema.json"
 
