@@ -38,6 +38,7 @@ type Repo struct {
 	commits   sync.Map // from a ref to its commit: a run sees one state of each
 	folders   sync.Map // from a tree id to []listed: see ReadFiles
 	releases  sync.Map // from a glob and a base to *Releases
+	paired    sync.Map // from a Step to its moves
 	gaps      gaps
 	lastTree  atomic.Pointer[Tree]
 

@@ -64,7 +64,8 @@ func (h History) revisionsBefore(ctx context.Context, file string, edits []logge
 	return h.Before(adding).Revisions(ctx, source)
 }
 
-// movedFrom returns the path that a commit moved to a file, or "".
+// movedFrom returns the path that a commit moved to a file, or "". It leaves a rewritten file to the
+// caller, who can tell a schema from a sample of the same name.
 func (r *Repo) movedFrom(ctx context.Context, step Step, file string) (string, error) {
 	if step.Parent == "" {
 		return "", nil
@@ -83,9 +84,10 @@ func (r *Repo) movedFrom(ctx context.Context, step Step, file string) (string, e
 	if err != nil {
 		return "", err
 	}
-	for _, edit := range edits[0] {
-		if edit.Path == file {
-			return edit.movedFrom, nil
+	isSimilar := slices.ContainsFunc(edits[0], func(edit Edit) bool { return edit.Path == file && edit.kind == Renamed })
+	for from, to := range step.Moves(ctx, r) {
+		if isSimilar && to == file {
+			return from, nil
 		}
 	}
 	return "", nil

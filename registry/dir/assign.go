@@ -13,6 +13,7 @@ import (
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/registry"
+	"github.com/evctl/evctl/registry/dir/internal/naming"
 	"github.com/evctl/evctl/registry/rules"
 )
 
@@ -58,14 +59,16 @@ func (r *Registry) assign(claims []claim) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
-		r.addGroup(name, groups[name], groups)
+		r.addGroup(name, groups[name])
 	}
 	for _, c := range aliases {
 		r.addAlias(c, numbered[c.subject])
 	}
 	for name, file := range r.settings {
 		if _, used := r.files[file]; !used && r.subjects[name] == nil {
-			r.subjects[name] = &subject{name: name, folder: path.Dir(file), settings: file}
+			c := naming.Claim{Name: name, Files: []string{file}, IsChosen: true, IsEmbedded: true}
+			r.subjects[name] = &subject{name: name, folder: path.Dir(file), settings: file, claim: c}
+			r.claimants = append(r.claimants, r.subjects[name])
 			r.files[file] = name
 		}
 	}
@@ -111,7 +114,7 @@ func (m member) origin() string {
 
 // addGroup adds the files that claim one subject name. If unrelated files claim the
 // same version, or spell the name differently, each gets a subject of its own, so that all are still checked.
-func (r *Registry) addGroup(name string, members []member, taken map[string][]member) {
+func (r *Registry) addGroup(name string, members []member) {
 	first := map[string]member{} // by version
 	var clash []member
 	for _, m := range members {
@@ -126,10 +129,7 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 			clash = []member{other, m}
 		}
 	}
-	isKeeper := func(m member) bool { return m.file == r.keeperOf(name) }
-	lostKeeper := r.keepers[name] != "" && !slices.ContainsFunc(members, isKeeper)
-	isHeld := r.isHeld(name) || r.catalog.reserved[name]
-	if clash == nil && !lostKeeper && !isHeld {
+	if clash == nil {
 		r.addSubject(name, members)
 		return
 	}
@@ -137,50 +137,22 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 	for _, m := range members {
 		byOrigin[m.origin()] = append(byOrigin[m.origin()], m)
 	}
-	isEmbedded := slices.ContainsFunc(members, func(m member) bool { return m.pattern == nil })
-	perFolder := map[string]int{}
-	for _, group := range byOrigin {
-		perFolder[path.Dir(group[0].file)]++
-	}
 	for _, origin := range slices.Sorted(maps.Keys(byOrigin)) {
 		m := byOrigin[origin][0]
-		if m.pattern == nil {
-			r.addSubject(name, byOrigin[origin])
-			continue
-		}
-		if !isEmbedded && !isHeld && slices.ContainsFunc(byOrigin[origin], isKeeper) {
-			r.contested[name] = append(r.contested[name], r.addSubject(name, byOrigin[origin]))
-			continue
-		}
-		spelled := path.Join(path.Dir(m.file), m.spelled())
-		if m.pattern.search && path.Base(path.Dir(m.file)) == m.subject {
-			spelled = discover.LineName(path.Dir(m.file), m.version)
-		}
-		own := discover.LegalName(spelled)
-		isTaken := own != name && taken[own] != nil || r.subjects[own] != nil
-		isKept := own == name && (isHeld || r.keeperOf(name) != "")
-		if perFolder[path.Dir(m.file)] > 1 || isTaken || isKept {
-			spelled, own = m.file, discover.LegalName(m.file)
-		}
-		s := r.addSubject(own, byOrigin[origin])
-		s.spelled, s.renamed = spelled, true
-		if clash == nil || isHeld {
-			continue
-		}
-		r.contested[name] = append(r.contested[name], s)
-		if m.pattern.search {
+		s := r.addSubject(name, byOrigin[origin])
+		if s.isUnlisted() {
 			continue
 		}
 		other := clash[0]
 		if other.origin() == origin {
 			other = clash[1]
 		}
-		f := rules.SubjectClaimedTwice.At(evctl.Position{File: m.file}, "%s and %s both map to subject %s; this one is checked as %s", m.file, other.file, name, own)
+		f := rules.SubjectClaimedTwice.At(evctl.Position{File: m.file}, "%s and %s both map to subject %s", m.file, other.file, name)
 		if other.pattern == m.pattern {
 			f.Severity = evctl.Warning
 		}
 		f.Remedy = "give the files distinct subjects in evctl.yaml; {subject...} in a path includes the folders"
-		r.report(own, m.file, f)
+		f.Key, s.conflict = m.file, &f
 	}
 }
 
@@ -188,8 +160,14 @@ func (r *Registry) addGroup(name string, members []member, taken map[string][]me
 // major version count from 1.
 func (r *Registry) addSubject(name string, members []member) *subject {
 	first := members[0]
-	s := &subject{name: name, lockName: name, claimed: first.legal(first.spelled()), spelled: first.spelled(), pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
-	r.subjects[name] = s
+	s := &subject{spelled: first.spelled(), pattern: first.pattern, files: map[int]string{}, labels: map[int]string{}}
+	s.claim = naming.Claim{Name: name, Spelled: s.spelled, Folder: path.Dir(first.file), IsUnlisted: s.isUnlisted(), IsEmbedded: s.pattern == nil}
+	s.claim.IsChosen = s.pattern == nil || !s.pattern.derives
+	if s.isUnlisted() && path.Base(s.claim.Folder) == first.subject { // shop/paid/schema.json is shop/paid
+		s.claim.Folder = path.Dir(s.claim.Folder)
+	}
+	r.claimants = append(r.claimants, s)
+	name = r.put(s, name)
 	if first.pattern == nil {
 		s.folder, s.settings = path.Dir(first.file), r.settings[first.subject]
 		if s.settings != "" {
@@ -203,7 +181,7 @@ func (r *Registry) addSubject(name string, members []member) *subject {
 	number := 0
 	for _, m := range members {
 		if other := s.files[number]; other != "" && s.labels[number] == m.version.String() {
-			r.duplicate(name, m, other)
+			r.duplicate(s, m, other)
 			continue
 		}
 		if m.version.Plain() {
@@ -212,13 +190,14 @@ func (r *Registry) addSubject(name string, members []member) *subject {
 			number++
 		}
 		s.files[number], s.labels[number] = m.file, m.version.String()
+		s.claim.Files = append(s.claim.Files, m.file)
 		r.files[m.file] = name
 	}
 	return s
 }
 
 // duplicate handles a second file for one version: it is a copy if it says the same.
-func (r *Registry) duplicate(subject string, m member, other string) {
+func (r *Registry) duplicate(s *subject, m member, other string) {
 	a, b := r.document(m.file), r.document(other)
 	if cmp.Or(a.Err, b.Err) == nil && registry.Same(a.Schema, b.Schema) {
 		r.unused[m.file] = unused{role: Copy}
@@ -227,8 +206,10 @@ func (r *Registry) duplicate(subject string, m member, other string) {
 	r.unused[m.file] = unused{Skipped, fmt.Sprintf("%s is the same version", path.Base(other))}
 	at := evctl.Position{File: m.file}
 	if m.pattern == nil {
-		r.report(subject, "", rules.MixedFormats.At(at, "version %s is already %s", m.version, path.Base(other)))
+		s.report(rules.MixedFormats.At(at, "version %s is already %s", m.version, path.Base(other)))
 	} else {
-		r.report(subject, m.file, rules.SubjectClaimedTwice.At(at, "%s and %s are both version %s of %s", m.file, other, m.version, subject))
+		f := rules.SubjectClaimedTwice.At(at, "%s and %s are both version %s of %s", m.file, other, m.version, s.claim.Name)
+		f.Key = m.file
+		s.report(f)
 	}
 }

@@ -7,9 +7,11 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/schema/eventdoc"
 	"github.com/evctl/evctl/internal/text/newvalue"
 	"github.com/evctl/evctl/registry"
 	"github.com/evctl/evctl/registry/rules"
@@ -92,13 +94,13 @@ func (r *Registry) removed(ctx context.Context, name string) evctl.Finding {
 	}
 	if s.movedTo != "" && s.pattern != nil {
 		f.Message = fmt.Sprintf("published subject %s was removed: %s was renamed to %s, and the subject's name comes from the path", name, file, s.movedTo)
-		f.Remedy = fmt.Sprintf("to keep the subject, put %s first under schemas in evctl.yaml%s", s.entryAt(s.movedTo), orAccept)
+		f.Remedy = fmt.Sprintf("to keep the subject, put %s first under schemas in evctl.yaml%s", s.entryAt(s.movedTo, name), orAccept)
 	}
 	return f
 }
 
-// changedName reports a subject that Follow has renamed, if the new name has a looser mode, or if
-// no entry chose that name.
+// changedName reports a subject that Follow has renamed: as an error if the subject loses its mode or
+// its settings, as a warning if a path caused the rename, and else as a note. The key is the published name.
 func changedName(before *subject, current *Registry, inherited Inherited) []evctl.Finding {
 	was, is := before.lockName, before.name
 	after := current.subjects[is]
@@ -108,26 +110,70 @@ func changedName(before *subject, current *Registry, inherited Inherited) []evct
 	at := evctl.Position{File: after.anyFile()}
 	f := rules.SubjectClaimedTwice.At(at, "published subject %s is now named %s", was, is)
 	f.Subject, f.Key = is, was
-	f.Remedy = fmt.Sprintf("to keep the name, list the file with subject: %q first under schemas in evctl.yaml", was)
+	f.Remedy = fmt.Sprintf("to keep the name, put %s first under schemas in evctl.yaml", current.entryKeeping(before, after))
 	oldMode, _ := inherited(was)
 	mode, _ := inherited(is)
+	hasMoved := before.anyFile() != after.anyFile()
 	switch taker := current.subjects[was]; {
 	case taker != nil && before.isUnlisted() && after.isUnlisted() && !current.layout.Provisional:
 		f.Message += fmt.Sprintf(", because %s takes its name", taker.anyFile())
 		f.Remedy = fmt.Sprintf("rename %s, or first merge an entry under schemas in evctl.yaml that gives that file another subject", taker.anyFile())
 	case current.Settings(is).Mode == nil && registry.Looser(mode, oldMode):
 		f.Message += fmt.Sprintf(", which loosens its mode from %s to %s", oldMode, mode)
-	case after.isUnlisted():
+	case hasMoved && before.settings != "" && after.settings == "":
+		f.Message += fmt.Sprintf(", so %s no longer applies", before.settings)
+	case after.isUnlisted() || hasMoved && after.pattern.captures != nil:
 		f.Severity = evctl.Warning
+	case after.message != nil && !hasMoved:
+		return nil // the document itself renames the message
 	default:
-		return nil
+		f.Severity = evctl.Info
 	}
 	return []evctl.Finding{f}
 }
 
-// entryAt returns the entry of evctl.yaml under which a file is this subject.
-func (s *subject) entryAt(file string) string {
-	entry := fmt.Sprintf("{path: %q, subject: %q", file, s.name)
+// entryKeeping returns the entry of evctl.yaml that gives a renamed subject of r its published name.
+func (r *Registry) entryKeeping(before, after *subject) string {
+	file, name := after.anyFile(), before.lockName
+	if before.message != nil {
+		name = replaceLast(strings.TrimSuffix(name, eventdoc.HeadersSuffix), before.message.Name, messageName)
+	} else if c, _ := r.claim(file, false); c.name != "" {
+		file = replaceLast(file, c.name, "{version}")
+	}
+	if before.family != "" { // the major version is added again
+		name = strings.TrimSuffix(name, path.Ext(name))
+	}
+	return after.entryAt(file, name)
+}
+
+func replaceLast(text, old, replacement string) string {
+	if at := strings.LastIndex(text, old); at >= 0 {
+		return text[:at] + replacement + text[at+len(old):]
+	}
+	return text
+}
+
+// withHeirs adds to the removal of a subject the files that can take its name after the merge.
+func (r *Registry) withHeirs(removal evctl.Finding) evctl.Finding {
+	if r.past.names.IsFinal {
+		return removal
+	}
+	for _, name := range r.Subjects() {
+		s := r.subjects[name]
+		if !s.renamed || !s.inPlace() || s.claim.Name != removal.Subject {
+			continue
+		}
+		file := s.files[0]
+		removal.Message += fmt.Sprintf("; after the merge, %s can take its name", file)
+		removal.Remedy = fmt.Sprintf("to keep %s as %s, put %s first under schemas in evctl.yaml; ", file, name, s.entryAt(file, name)) + removal.Remedy
+		removal.Related = append(removal.Related, evctl.Related{Position: evctl.Position{File: file}, Message: "this file also maps to " + removal.Subject})
+	}
+	return removal
+}
+
+// entryAt returns the entry of evctl.yaml under which a file has a name and this subject's options.
+func (s *subject) entryAt(file, name string) string {
+	entry := fmt.Sprintf("{path: %q, subject: %q", file, name)
 	for _, key := range [][2]string{{"since", s.pattern.Since}, {"root", s.pattern.Root}, {"message", s.pattern.Message}} {
 		if key[1] != "" {
 			entry += fmt.Sprintf(", %s: %q", key[0], key[1])

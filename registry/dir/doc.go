@@ -13,7 +13,7 @@
 // document is edited in place too. YAML and Avro IDL are converted to JSON when
 // they are read. References resolve inside the repository; nothing is fetched. Schemas
 // are parsed only as far as references need: other packages check validity and
-// compatibility.
+// compatibility. The package internal/naming decides what subjects are called.
 //
 // # Files edited in place
 //
@@ -21,8 +21,7 @@
 //
 //   - A subject was held by its present file, and by each deleted file whose path gives the same
 //     subject. Versions that would change a number in evctl.lock are left out.
-//   - A file that one commit moves and rewrites is followed by its name, if the commit has only one
-//     such pair.
+//   - A file that one commit moves and rewrites is followed by its path.
 //   - Referenced files have a history too. A change of those files alone keeps the schema's version
 //     number.
 //   - A retired entry names each content by its sha256, so the entry survives renumbering. The

@@ -28,7 +28,7 @@ func (r *Registry) Findings(ctx context.Context, names ...string) ([]evctl.Findi
 			findings = append(findings, f)
 		}
 	}
-	for _, f := range r.problems {
+	for _, f := range slices.Concat(r.problems, r.misnamed) {
 		if !all && !slices.Contains(names, f.Subject) {
 			continue
 		}

@@ -17,11 +17,11 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.history != nil {
-		current.keepNames(r, moves)
-	} else {
-		r.setFormerPaths(current.former)
-		r.adoptKeepers(current.publishedKeepers)
-		r.setNames(current.names)
+		current.continueNames(r, moves)
+	} else if !r.hasPast {
+		p := current.past
+		p.unlisted = nil // at another time, such a file may have been no schema
+		r.applyPast(p)
 	}
 	r.followMessages(current, moves)
 	renamed := map[*subject]string{}
@@ -98,7 +98,7 @@ func continues(before, after *subject) bool {
 func (r *Registry) Continue(published *Registry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.keepNames(published, nil)
+	r.continueNames(published, nil)
 	r.before = published
 	r.keepMessages(published)
 	r.addRenamed(published)

@@ -279,17 +279,14 @@ func (r *Registry) at(key snapshot) *Registry {
 		if !key.subjects || layout.Provisional {
 			layout.Search = ""
 		}
-		if then, err = Open(files, layout); err != nil { // a lock that was damaged then hides no file
+		if then, err = openAfter(files, layout, r.past); err != nil { // a lock that was damaged then hides no file
 			layout.ignoresLock = true
-			then, err = Open(files, layout)
+			then, err = openAfter(files, layout, r.past)
 		}
 		if err == nil {
 			then.tip = r
 			then.blobs = r.blobs
 			then.resolver.Parsers = r.resolver.Parsers // with the files that they have compiled
-			then.setFormerPaths(r.former)
-			then.adoptKeepers(r.keepers)
-			then.setNames(r.names)
 		}
 		h.earlier[key] = then
 	}

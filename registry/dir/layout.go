@@ -12,6 +12,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/text/pathpattern"
 )
 
 // A Layout says which files are which versions. All paths are relative to the
@@ -78,7 +79,7 @@ func (l Layout) Paths() []string {
 		paths = append(paths, path.Clean(l.Dir))
 	}
 	for _, p := range l.Patterns {
-		base, _ := doublestar.SplitPattern(widen(p.Path))
+		base, _ := doublestar.SplitPattern(pathpattern.Glob(p.Path))
 		paths = append(paths, base)
 		if p.Root != "" {
 			paths = append(paths, path.Clean(p.Root))
@@ -122,22 +123,22 @@ type matcher struct {
 }
 
 func compile(p Pattern) (*matcher, error) {
-	if names := placeholders(p.Path); p.Subject == "" && (slices.Contains(names, "subject") || slices.Contains(names, "version")) {
+	if names := pathpattern.Names(p.Path); p.Subject == "" && (slices.Contains(names, "subject") || slices.Contains(names, "version")) {
 		p.Subject = "{subject}"
 	}
 	p.Subject = cmp.Or(p.Subject, messageName)
-	m := &matcher{Pattern: p, glob: widen(p.Path), inPlace: !strings.Contains(p.Path, "{version}"), derives: derives(p.Subject)}
+	m := &matcher{Pattern: p, glob: pathpattern.Glob(p.Path), inPlace: !strings.Contains(p.Path, "{version}"), derives: derives(p.Subject)}
 	if !doublestar.ValidatePattern(m.glob) {
 		return nil, fmt.Errorf("layout %q is not a valid glob", p.Path)
 	}
 	known := map[string]bool{}
-	for _, name := range placeholders(p.Path) {
+	for _, name := range pathpattern.Names(p.Path) {
 		if known[name] {
 			return nil, fmt.Errorf("layout %q holds {%s} twice", p.Path, name)
 		}
 		known[name] = true
 	}
-	for _, name := range placeholders(p.Subject) {
+	for _, name := range pathpattern.Names(p.Subject) {
 		if !known[name] && name == "message" && m.inPlace {
 			m.documents = true
 		} else if !known[name] {
@@ -148,52 +149,10 @@ func compile(p Pattern) (*matcher, error) {
 		return m, nil
 	}
 	var err error
-	if m.captures, err = regexp.Compile("(?s)^" + translate(p.Path) + "$"); err != nil {
+	if m.captures, err = regexp.Compile("(?s)^" + pathpattern.Regexp(p.Path) + "$"); err != nil {
 		return nil, fmt.Errorf("layout %q is not a valid glob: %w", p.Path, err)
 	}
 	return m, nil
-}
-
-// translate turns a glob with placeholders into a regular expression.
-func translate(glob string) string {
-	var b strings.Builder
-	alternatives := 0
-	for rest := glob; rest != ""; {
-		used := 1
-		switch name, deep, size := placeholder(rest); {
-		case deep:
-			used = size
-			fmt.Fprintf(&b, "(?P<%s>.+)", name)
-		case name != "":
-			used = size
-			fmt.Fprintf(&b, "(?P<%s>[^/]+)", name)
-		case strings.HasPrefix(rest, "**/"):
-			used = 3
-			b.WriteString("(?:.*/)?")
-		case strings.HasPrefix(rest, "**"):
-			used = 2
-			b.WriteString(".*")
-		case rest[0] == '*':
-			b.WriteString("[^/]*")
-		case rest[0] == '?':
-			b.WriteString("[^/]")
-		case rest[0] == '[':
-			used = max(strings.IndexByte(rest, ']')+1, 1)
-			b.WriteString(strings.Replace(rest[:used], "[!", "[^", 1))
-		case rest[0] == '{':
-			alternatives++
-			b.WriteString("(?:")
-		case rest[0] == '}' && alternatives > 0:
-			alternatives--
-			b.WriteString(")")
-		case rest[0] == ',' && alternatives > 0:
-			b.WriteString("|")
-		default:
-			b.WriteString(regexp.QuoteMeta(rest[:1]))
-		}
-		rest = rest[used:]
-	}
-	return b.String()
 }
 
 // match returns the subject of a path, and what {version} captures without its
@@ -219,7 +178,7 @@ func (m *matcher) match(file string) (subject, version string, ok bool) {
 			if !m.inPlace {
 				version = discover.Stem(captured("version"))
 			}
-			return expand(m.Subject, func(name string, _ bool) string { return captured(name) }), version, true
+			return pathpattern.Expand(m.Subject, func(name string, _ bool) string { return captured(name) }), version, true
 		}
 	}
 	return "", "", false

@@ -9,41 +9,6 @@ import (
 	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
-// A lineage collects the files in which a subject has lived. A file edited in place, a message
-// and a set of version files each have their own rules, and version numbers depend on these rules.
-type lineage interface {
-	// consider adds a deleted file, if the subject may have lived in that file.
-	consider(ctx context.Context, gone removal) error
-	// formerPaths returns the files found so far beside which further ones may have been.
-	formerPaths() []string
-}
-
-// trace offers a lineage the deleted files, newest first: those of the commits that edit the
-// places, and then those of each folder outside the layout that the lineage leads to.
-func (r *Registry) trace(ctx context.Context, l lineage, places []string, since string) error {
-	queued := map[string]bool{}
-	for queue := [][]string{places}; len(queue) > 0; queue = queue[1:] {
-		removals, err := r.removalsIn(ctx, queue[0], since)
-		if err != nil {
-			return err
-		}
-		for _, gone := range removals {
-			if err := l.consider(ctx, gone); err != nil {
-				return err
-			}
-		}
-		for _, file := range l.formerPaths() {
-			place := git.PlaceOf(file)
-			_, inLayout := r.claim(file, false)
-			if !inLayout && !queued[place] {
-				queued[place] = true
-				queue = append(queue, []string{place})
-			}
-		}
-	}
-	return nil
-}
-
 // A removal is a deleted file that may have held a subject.
 type removal struct {
 	*git.Removal

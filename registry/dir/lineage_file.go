@@ -11,9 +11,10 @@ import (
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
-// A fileLineage is the lineage of a subject that is one file edited in place.
+// A fileLineage collects the files in which a subject edited in place has lived. Version numbers depend on its rules.
 type fileLineage struct {
 	history   *history
 	commits   git.History // from where the subject's versions count
@@ -41,25 +42,42 @@ func (r *Registry) inPlaceRevisions(ctx context.Context, s *subject) ([]git.Revi
 		return nil, err
 	}
 	l := &fileLineage{history: r.history, commits: commits, subject: s, revisions: slices.Clone(own)}
-	if err := r.trace(ctx, l, places, s.since()); err != nil {
+	if err := l.trace(ctx, r, places); err != nil {
 		return nil, err
 	}
 	return l.agreeingWith(ctx, r.lock.Subjects[s.lockName], own)
 }
 
-func (l *fileLineage) formerPaths() []string {
-	var paths []string
-	for _, revision := range l.revisions {
-		paths = append(paths, revision.Path)
+// trace considers the deleted files, newest first: those of the commits that edit the
+// places, and then those of each folder outside the layout that the lineage leads to.
+func (l *fileLineage) trace(ctx context.Context, r *Registry, places []string) error {
+	queued := map[string]bool{}
+	for queue := [][]string{places}; len(queue) > 0; queue = queue[1:] {
+		removals, err := r.removalsIn(ctx, queue[0], l.subject.since())
+		if err != nil {
+			return err
+		}
+		for _, gone := range removals {
+			if err := l.consider(ctx, gone); err != nil {
+				return err
+			}
+		}
+		for _, revision := range l.revisions {
+			place := git.PlaceOf(revision.Path)
+			if _, inLayout := r.claim(revision.Path, false); !inLayout && !queued[place] {
+				queued[place] = true
+				queue = append(queue, []string{place})
+			}
+		}
 	}
-	return slices.Compact(paths)
+	return nil
 }
 
 func (l *fileLineage) consider(ctx context.Context, gone removal) error {
 	if gone.version != "" {
 		return nil
 	}
-	if l.replaces(gone) || l.subject.isUnlisted() && gone.file == l.subject.files[0] {
+	if l.replaces(ctx, gone) || l.subject.isUnlisted() && gone.file == l.subject.files[0] {
 		return l.add(ctx, gone)
 	}
 	if gone.subject != l.subject.name {
@@ -100,9 +118,8 @@ func (l *fileLineage) belongsToRival(ctx context.Context, gone removal) (bool, e
 	return false, nil
 }
 
-// replaces reports whether the commit that deleted a file added one of the subject's files in
-// another folder. The two must be the commit's only pair with that name: see Follow.
-func (l *fileLineage) replaces(gone removal) bool {
+// replaces reports whether a deleted file is one of the subject's files before a move that also rewrote the file.
+func (l *fileLineage) replaces(ctx context.Context, gone removal) bool {
 	at := slices.IndexFunc(l.revisions, func(revision git.Revision) bool { return revision.Commit == gone.Commit })
 	if at < 0 {
 		return false
@@ -113,21 +130,24 @@ func (l *fileLineage) replaces(gone removal) bool {
 	}
 	name := path.Base(s.files[0])
 	patternMoved := gone.subject == "" && s.pattern != nil && s.pattern.captures != nil
-	if s.isUnlisted() && path.Base(s.name) == path.Base(path.Dir(s.files[0])) {
-		name = path.Join(path.Base(s.name), name)
-	} else if patternMoved {
+	if patternMoved {
 		name = strings.TrimPrefix(s.files[0], s.pattern.base()+"/")
 	}
 	if !endsIn(gone.file, name) {
 		return false
 	}
-	moves := git.Namesakes(gone.Deleted, gone.Added, func(file string) string {
-		if endsIn(file, name) {
-			return name
-		}
-		return ""
+	to := gone.Moves(ctx, l.history.repo)[gone.file]
+	isSplit := to != "" && !endsIn(to, path.Base(name)) // git follows a copy with another name
+	return to == l.revisions[at].Path || isSplit || l.wasListed(gone)
+}
+
+// wasListed reports whether an entry gave a deleted file the subject. Only that entry relates
+// two files named schema.json in different folders.
+func (l *fileLineage) wasListed(gone removal) bool {
+	files, err := git.ReadFiles(l.history.repo, gone.Parent)
+	return err == nil && slices.ContainsFunc(gone.in.layout.setting(files, "schemas").Items(), func(entry yamldoc.Node) bool {
+		return entry.Get("subject").Text() == l.subject.name && endsIn(gone.file, path.Clean(entry.Get("path").Text()))
 	})
-	return moves[gone.file] == l.revisions[at].Path
 }
 
 // endsIn reports whether a path ends in the elements of another, whatever their file endings.

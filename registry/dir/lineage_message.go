@@ -17,57 +17,44 @@ type sender struct {
 	deleted string             // the commit, if any
 }
 
-// A messageLineage is the lineage of a message of AsyncAPI or EventBridge documents.
-type messageLineage struct {
-	registry *Registry
-	template string // the subject that a sender's pattern gives, before the message's name is filled in
-	senders  []sender
-}
-
 // possibleSenders returns the senders of a message, then the other documents that would give
 // the message the same subject, and then the deleted ones.
-func (r *Registry) possibleSenders(ctx context.Context, s *subject) ([]sender, error) {
+func (r *Registry) possibleSenders(ctx context.Context, s *subject) (senders []sender, _ error) {
 	m := s.message
-	l := &messageLineage{registry: r, template: m.senders[0].subject}
+	first := m.senders[0]
+	add := func(d sender) {
+		if !slices.ContainsFunc(senders, func(other sender) bool { return other.file == d.file }) {
+			senders = append(senders, d)
+		}
+	}
 	for _, d := range m.senders {
-		l.add(sender{file: d.File, pattern: d.pattern, now: d.Document})
+		add(sender{file: d.File, pattern: d.pattern, now: d.Document})
 	}
 	for _, file := range slices.Sorted(maps.Keys(r.catalog.documents)) {
 		d := r.catalog.documents[file]
 		namesake := d.Find(m.Name)
 		switch {
 		case namesake != nil && namesake.Definition == m.Definition: // a message file
-			l.add(sender{file: file, pattern: d.pattern, now: d.Document})
-		case namesake == nil && d.subject == l.template && (!d.pattern.search || s.isUnlisted()):
-			l.add(sender{file: file, pattern: d.pattern})
+			add(sender{file: file, pattern: d.pattern, now: d.Document})
+		case namesake == nil && d.subject == first.subject && (!d.pattern.search || s.isUnlisted()):
+			add(sender{file: file, pattern: d.pattern})
 		}
 	}
-	err := r.trace(ctx, l, r.editedPlaces(), s.since())
-	return l.senders, err
-}
-
-func (l *messageLineage) consider(_ context.Context, gone removal) error {
-	isRestored := l.registry.catalog.documents[gone.file] != nil
-	if gone.subject != "" || isRestored {
-		return nil
-	}
-	if pattern := l.senders[0].pattern; pattern.search && discover.KindOf(gone.file, discover.Read(gone.before().fsys, gone.file)).HasMessages() {
-		l.add(sender{file: gone.file, pattern: pattern, deleted: gone.Commit})
-	}
-	for _, pattern := range l.registry.matchersFor(gone.file) {
-		template, _, matches := pattern.match(gone.file)
-		if matches && pattern.documents && template == l.template {
-			l.add(sender{file: gone.file, pattern: pattern, deleted: gone.Commit})
+	removals, err := r.removalsIn(ctx, r.editedPlaces(), s.since())
+	for _, gone := range removals {
+		isRestored := r.catalog.documents[gone.file] != nil
+		if gone.subject != "" || isRestored {
+			continue
+		}
+		if pattern := first.pattern; pattern.search && discover.KindOf(gone.file, discover.Read(gone.before().fsys, gone.file)).HasMessages() {
+			add(sender{file: gone.file, pattern: pattern, deleted: gone.Commit})
+		}
+		for _, pattern := range r.matchersFor(gone.file) {
+			template, _, matches := pattern.match(gone.file)
+			if matches && pattern.documents && template == first.subject {
+				add(sender{file: gone.file, pattern: pattern, deleted: gone.Commit})
+			}
 		}
 	}
-	return nil
-}
-
-// formerPaths returns none: only a document that the layout covers can be a sender.
-func (l *messageLineage) formerPaths() []string { return nil }
-
-func (l *messageLineage) add(d sender) {
-	if !slices.ContainsFunc(l.senders, func(other sender) bool { return other.file == d.file }) {
-		l.senders = append(l.senders, d)
-	}
+	return senders, err
 }

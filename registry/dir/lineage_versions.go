@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/text/pathpattern"
 )
 
 // A FormerLayout is a layout that a branch had up to a commit.
@@ -95,7 +96,7 @@ func (r *Registry) deletedFiles(ctx context.Context, s *subject) ([]removal, err
 // mayHold reports whether the places can give a subject the name.
 func (d *droppedPlaces) mayHold(name string) bool {
 	mayGiveName := func(p Pattern) bool {
-		return p.Subject == "" || p.Subject == name || len(placeholders(p.Subject)) > 0
+		return p.Subject == "" || p.Subject == name || len(pathpattern.Names(p.Subject)) > 0
 	}
 	return d.Dir != "" || slices.ContainsFunc(d.Patterns, mayGiveName)
 }
@@ -122,26 +123,9 @@ func (d *droppedPlaces) removalsOf(ctx context.Context, repo *git.Repo, s *subje
 
 // removalsOf searches the places of version files, and some more.
 func (r *Registry) removalsOf(ctx context.Context, subject string, places []string) ([]removal, error) {
-	l := &versionLineage{subject: subject}
-	err := r.trace(ctx, l, append(places, r.versionPlaces()...), "")
+	all, err := r.removalsIn(ctx, append(places, r.versionPlaces()...), "")
 	if errors.As(err, new(*git.Error)) { // version files need no history
 		return nil, nil
 	}
-	return l.removals, err
+	return slices.DeleteFunc(slices.Clone(all), func(gone removal) bool { return gone.subject != subject }), err
 }
-
-// A versionLineage is the lineage of a subject whose versions are files.
-type versionLineage struct {
-	subject  string    // without a major version
-	removals []removal // newest first
-}
-
-func (l *versionLineage) consider(_ context.Context, gone removal) error {
-	if gone.subject == l.subject {
-		l.removals = append(l.removals, gone)
-	}
-	return nil
-}
-
-// formerPaths returns none: only a layout makes a file a version. See Recall for former layouts.
-func (l *versionLineage) formerPaths() []string { return nil }

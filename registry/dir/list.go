@@ -64,24 +64,26 @@ func (r *Registry) list() error {
 	}
 	r.assign(claims)
 	r.assignMessages(r.catalog.documents)
+	listed := len(r.claimants)
 	r.search()
-	r.restoreNames()
-	r.listSettings()
+	for _, s := range r.claimants[listed:] {
+		s.claim.IsFound = true
+	}
 	return nil
 }
 
-// listSettings finds the subject.yaml of each subject that has no folder of its own.
-func (r *Registry) listSettings() {
-	if r.layout.Settings == "" {
-		return
+// settingsFiles returns the subject.yaml files of the subjects that have no folder of their own, by name.
+func (l Layout) settingsFiles(fsys fs.FS) map[string]string {
+	files := map[string]string{}
+	if l.Settings != "" {
+		resolve.WalkFiles(fsys, l.Settings, func(file string) {
+			name := strings.TrimPrefix(path.Dir(file), l.Settings+"/")
+			if discover.OwnName(file) == settingsName && (files[name] == "" || path.Base(file) == settingsName) {
+				files[name] = file
+			}
+		})
 	}
-	resolve.WalkFiles(r.fsys, r.layout.Settings, func(file string) {
-		s := r.subjects[strings.TrimPrefix(path.Dir(file), r.layout.Settings+"/")]
-		if s != nil && s.pattern != nil && discover.OwnName(file) == settingsName && (s.settings == "" || path.Base(file) == settingsName) {
-			delete(r.files, s.settings)
-			s.settings, r.files[file] = file, s.name
-		}
-	})
+	return files
 }
 
 // settingsFile returns the subject.yaml of a subject, which need not exist; "" if the

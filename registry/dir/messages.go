@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/evctl/evctl/internal/schema/eventdoc"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/schemafile"
+	"github.com/evctl/evctl/registry/dir/internal/naming"
 	"github.com/evctl/evctl/registry/rules"
 )
 
@@ -27,7 +27,6 @@ type catalog struct {
 	parts     map[string]bool     // the documents, and the files that they refer to
 	others    map[*matcher]string // a file of another kind that a pattern matches
 	subjects  map[messageKey]*subject
-	reserved  map[string]bool // names of the messages that the search has found, which its files yield
 
 	revisions map[[2]string][]git.Revision     // by document and since
 	earlier   map[[2]string]*eventdoc.Document // by path and commit
@@ -36,7 +35,6 @@ type catalog struct {
 
 func newCatalog() catalog {
 	return catalog{
-		reserved:  map[string]bool{},
 		documents: map[string]*listed{}, parts: map[string]bool{}, others: map[*matcher]string{}, subjects: map[messageKey]*subject{},
 		revisions: map[[2]string][]git.Revision{}, earlier: map[[2]string]*eventdoc.Document{}, schemas: map[[3]string]*evctl.Schema{},
 	}
@@ -62,6 +60,8 @@ type message struct {
 	kept       bool                         // only the comparison with an earlier state needs the subject
 	mergedInto string                       // the subject that a later state has for this message and for another
 	states     map[string]*eventdoc.Message // by commit; made with the history
+
+	headersSubject *subject // of a payload; may be nil
 }
 
 type messageKey struct {
@@ -183,8 +183,7 @@ func (r *Registry) subjectFor(d *listed, m *eventdoc.Message) *subject {
 }
 
 // assignMessages makes subjects of the messages. Documents that send one definition share
-// its subject. If a name has several definitions, each is checked under its document's path,
-// except that of the keeper.
+// its subject. Each definition of a name makes a claim of its own.
 func (r *Registry) assignMessages(documents map[string]*listed) {
 	sent := map[evctl.Position]bool{} // definitions that an operation sends
 	for _, d := range documents {
@@ -222,44 +221,38 @@ func (r *Registry) assignMessages(documents map[string]*listed) {
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
-		isHeld := r.isHeld(name)
-		taken := isHeld || len(byName[name]) > 1
 		for _, m := range byName[name] {
-			own, isUnlisted := name, m.senders[0].pattern.search
-			isRival := taken && isUnlisted && !isHeld
-			if taken && (!isRival || m.document.File != r.keeperOf(name)) {
-				own = discover.LegalName(path.Join(m.document.File, m.Name))
+			s := r.addMessage(name, *m, false)
+			s.claim = naming.Claim{Name: name, Message: m.Name, HasHeaders: m.HasHeaders, IsUnlisted: s.isUnlisted()}
+			for _, d := range m.senders {
+				s.claim.Files = append(s.claim.Files, d.File)
 			}
-			if taken && !isUnlisted {
-				f := rules.SubjectClaimedTwice.At(m.Definition, "several schemas map to subject %s; this one is checked as %s", name, own)
-				f.Severity, f.Remedy = evctl.Warning, `refer to one definition, or give each document's entry in evctl.yaml a subject such as "orders.{message}"`
-				r.report(own, m.document.File, f)
-			}
-			if label, shared := m.SharedName(); shared && !taken {
-				f := rules.SubjectClaimedTwice.At(m.Definition, "several messages are named %s; this one is checked as %s", label, own)
-				f.Severity, f.Remedy = evctl.Warning, "give each message a name of its own"
-				r.report(own, m.document.File, f)
-			}
-			s := r.addMessage(own, *m, false)
-			s.claimed = name
-			if isRival {
-				r.contested[name] = append(r.contested[name], s)
-			}
+			r.claimants = append(r.claimants, s)
 			if m.HasHeaders {
-				r.addMessage(own+eventdoc.HeadersSuffix, *m, true)
+				s.message.headersSubject = r.addMessage(s.name+eventdoc.HeadersSuffix, *m, true)
 			}
 		}
 	}
 }
 
-// addMessage adds a subject. A name that is taken gets a further suffix.
-func (r *Registry) addMessage(name string, m message, headers bool) *subject {
-	for r.subjects[name] != nil {
-		name += "_"
+// nameConflict returns the warning about a message that shares its name, or nil.
+func (m *message) nameConflict(e naming.Entry) *evctl.Finding {
+	f := rules.SubjectClaimedTwice.At(m.Definition, "several schemas map to subject %s", e.Claim.Name)
+	f.Remedy = `refer to one definition, or give each document's entry in evctl.yaml a subject such as "orders.{message}"`
+	if label, shared := m.SharedName(); shared && !e.IsQualified {
+		f = rules.SubjectClaimedTwice.At(m.Definition, "several messages are named %s", label)
+		f.Remedy = "give each message a name of its own"
+	} else if !e.IsQualified || e.Claim.IsUnlisted {
+		return nil
 	}
+	f.Severity, f.Key = evctl.Warning, m.document.File
+	return &f
+}
+
+func (r *Registry) addMessage(name string, m message, headers bool) *subject {
 	m.headers = headers
-	s := &subject{name: name, lockName: name, pattern: m.senders[0].pattern, files: map[int]string{0: m.document.File}, message: &m}
-	r.subjects[name] = s
+	s := &subject{pattern: m.senders[0].pattern, files: map[int]string{0: m.document.File}, message: &m}
+	r.put(s, name)
 	for _, d := range m.senders {
 		if key := (messageKey{d.File, m.Name, headers}); r.catalog.subjects[key] == nil {
 			r.catalog.subjects[key] = s

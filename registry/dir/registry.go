@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
+	"github.com/evctl/evctl/registry/dir/internal/naming"
 )
 
 // A Registry is the subjects of one file system. Names are read when it is
@@ -46,18 +47,17 @@ type Registry struct {
 	settings map[string]string // embedded folder name to its subject.yaml
 	unused   map[string]unused // files at configured paths that are not versions
 	found    map[string]claim  // by file: the claims of the search
-	shared   map[string]bool   // see findShared
 	problems []evctl.Finding   // found while listing
 	resolver *resolve.Resolver
 
-	contested        map[string][]*subject // by the name that they all claim
-	keepers          keepers               // nil until they are known
-	publishedKeepers keepers               // those of the registry that r continues
-	names            *nameTable            // the published names that r keeps; may be nil
+	past      past
+	hasPast   bool            // the names are settled
+	claimants []*subject      // in the order of the entries of names
+	names     naming.Table    // as the naming step gave them, before Follow
+	misnamed  []evctl.Finding // about those names
 
-	held        map[string]bool // see isHeld
-	former      formerPaths
 	foundFiles  []string // what the search has recognised
+	asideFiles  []string // what it has left out as fixtures or as parts of an HTTP API
 	foundPlaces []string // where the search has found files; sorted
 
 	catalog catalog
@@ -69,7 +69,6 @@ var _ evctl.Source = (*Registry)(nil)
 type subject struct {
 	name     string
 	lockName string         // the name in evctl.lock: see Follow
-	claimed  string         // the name that it has without namesakes; empty for headers
 	spelled  string         // the name before it was made legal
 	family   string         // the name without the major version, if versions have one
 	folder   string         // of the embedded layout
@@ -78,8 +77,11 @@ type subject struct {
 	labels   map[int]string // the versions as file names spell them, normalized
 	settings string         // the file subject.yaml, if there is one
 	aliases  []*alias       // its files named latest or current
-	renamed  bool           // its name was taken, and is qualified by its folder
-	movedTo  string         // the new path of its file, if that starts another subject: see Follow
+	claim    naming.Claim
+	renamed  bool   // its name was taken, and is qualified by its folder
+	movedTo  string // the new path of its file, if that starts another subject: see Follow
+
+	conflict *evctl.Finding // to report if the name gets qualified
 
 	message *message // if the subject is part of a document
 
@@ -114,11 +116,13 @@ func (s *subject) since() string {
 
 // Open lists the subjects of a file system. The error says that the layout or
 // a folder cannot be read; what is wrong with single files are Findings.
-func Open(fsys fs.FS, layout Layout) (*Registry, error) {
+func Open(fsys fs.FS, layout Layout) (*Registry, error) { return openAfter(fsys, layout, past{}) }
+
+func openAfter(fsys fs.FS, layout Layout, p past) (*Registry, error) {
 	if layout.remote == nil {
 		layout.remote, layout.kinds = sync.OnceValue(layout.readRemote), new(sync.Map)
 	}
-	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}}
+	r := &Registry{layout: layout, fsys: fsys, blobs: blobCache{}, past: p}
 	r.resolver = r.newResolver()
 	if err := r.compileLayout(); err != nil {
 		return nil, err
@@ -134,15 +138,14 @@ func Open(fsys fs.FS, layout Layout) (*Registry, error) {
 
 // listAll finds and names the subjects, from nothing.
 func (r *Registry) listAll() error {
-	r.subjects, r.contested = map[string]*subject{}, map[string][]*subject{}
+	r.subjects, r.claimants = map[string]*subject{}, nil
 	r.files, r.settings = map[string]string{}, map[string]string{}
 	r.unused, r.found, r.problems = map[string]unused{}, map[string]claim{}, nil
-	r.catalog, r.held = newCatalog(), map[string]bool{}
+	r.catalog = newCatalog()
 	if err := r.list(); err != nil {
 		return err
 	}
-	r.checkNames()
-	r.adoptLock()
+	r.nameSubjects()
 	return nil
 }
 
@@ -161,9 +164,7 @@ func Published(ctx context.Context, repo *git.Repo, commit string, layout Layout
 		return nil, err
 	}
 	r.history = newHistory(repo, commit)
-	r.setFormerPaths(r.findFormerPaths(ctx))
-	r.setKeepers(r.findKeepers(ctx))
-	r.setNames(r.findNames(ctx))
+	r.applyPast(replayNames(ctx, r))
 	if h := r.history; r.byTag() && commit != "" {
 		if h.releases, h.unknown = git.ReadReleases(ctx, repo, layout.Tags, commit); h.unknown == nil {
 			r.listReleased()

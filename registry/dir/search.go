@@ -29,22 +29,24 @@ func (s *subject) isUnlisted() bool { return s != nil && s.pattern.isSearch() }
 
 func (m *matcher) isSearch() bool { return m != nil && m.search }
 
-// search adds the recognised files that no pattern has taken. It runs after the patterns' subjects
-// have their names, so that no further file can change such a name.
+// search adds the recognised files that no pattern has taken.
 func (r *Registry) search() {
 	if r.layout.Search == "" {
 		return
 	}
 	finder := discover.NewFinder(r.fsys)
-	finder.SearchMain = true
+	finder.Root = r.layout.Search
 	unlisted := &matcher{search: true, inPlace: true, derives: true}
 	moved, keptClaims := r.movedPatterns(), r.keptClaims()
-	r.foundFiles = nil
-	kept := slices.Collect(maps.Values(r.keepers))
+	r.foundFiles, r.asideFiles = nil, nil
+	kept := r.past.unlisted
 	documents := map[string]*listed{}
 	var claims []claim
 	discover.Walk(r.fsys, r.layout.Search, r.isTaken, func(file string, entry fs.DirEntry) {
-		kind := r.kindOf(finder, file)
+		kind, isAside := r.kindOf(finder, file)
+		if isAside && !r.past.keeps(file) {
+			r.asideFiles, kind = append(r.asideFiles, file), discover.None
+		}
 		if kind == discover.None && !slices.Contains(kept, file) || discover.IsHelmSchema(r.fsys, file) {
 			return
 		}
@@ -82,14 +84,8 @@ func (r *Registry) search() {
 		}
 	}
 	if r.layout.Provisional {
-		for _, name := range r.Subjects() {
-			r.held[letters(name)] = true
-		}
-		for _, name := range r.layout.Reserved {
-			r.held[name] = true
-		}
-		r.findShared(claims, documents)
-		claims = slices.DeleteFunc(claims, func(c claim) bool { return c.pattern.search && r.shared[c.file] && !slices.Contains(kept, c.file) })
+		shared := r.findShared(claims, documents)
+		claims = slices.DeleteFunc(claims, func(c claim) bool { return c.pattern.search && shared[c.file] && !slices.Contains(kept, c.file) })
 	}
 	places := map[string]bool{}
 	for _, c := range claims {
@@ -100,26 +96,11 @@ func (r *Registry) search() {
 	for file, d := range documents {
 		r.catalog.documents[file] = d
 		places[git.PlaceOf(file)] = true
-		for _, m := range d.Messages {
-			r.catalog.reserved[d.nameOf(m)] = true
-		}
 	}
 	r.foundPlaces = slices.Sorted(maps.Keys(places))
 	r.assign(claims)
 	r.resolver = resolve.New(r.resolver.Config) // its indexes lack the new subjects
 	r.assignMessages(documents)
-}
-
-// isHeld reports whether a name is in use. A provisional subject also avoids the other spellings
-// of such a name, so that every event type keeps its subject.
-func (r *Registry) isHeld(name string) bool {
-	return r.subjects[name] != nil || r.held[name] || r.held[letters(name)]
-}
-
-// letters returns a name in lower case, without separators.
-func letters(name string) string {
-	isSeparator := func(c rune) bool { return strings.ContainsRune("._-/", c) }
-	return strings.Join(strings.FieldsFunc(strings.ToLower(name), isSeparator), "")
 }
 
 // isTaken reports whether the layout settles what a file is. A stray file beside versions is
@@ -139,19 +120,24 @@ func (r *Registry) isTaken(file string) bool {
 }
 
 // kindOf reads a committed file once for all commits that have it.
-func (r *Registry) kindOf(finder *discover.Finder, file string) discover.Kind {
+func (r *Registry) kindOf(finder *discover.Finder, file string) (_ discover.Kind, isAside bool) {
 	tree, isCommit := r.fsys.(git.Files)
 	if !isCommit {
-		return finder.Kind(file)
+		return finder.Inspect(file)
 	}
 	blob, _ := tree.Blob(file)
-	key := [2]string{file, blob}
-	kind, known := r.layout.kinds.Load(key)
-	if !known {
-		kind = finder.Kind(file)
-		r.layout.kinds.Store(key, kind)
+	type inspection struct {
+		kind    discover.Kind
+		isAside bool
 	}
-	return kind.(discover.Kind)
+	key := [2]string{file, blob}
+	known, _ := r.layout.kinds.Load(key)
+	found, ok := known.(inspection)
+	if !ok {
+		found.kind, found.isAside = finder.Inspect(file)
+		r.layout.kinds.Store(key, found)
+	}
+	return found.kind, found.isAside
 }
 
 // movedPatterns returns the patterns without files, each widened to any folder, so that moved files keep
@@ -177,12 +163,12 @@ func (r *Registry) movedPatterns() (moved []*matcher) {
 	return moved
 }
 
-// findShared records the files that listed subjects and documents refer to. Those subjects check them.
-func (r *Registry) findShared(claims []claim, documents map[string]*listed) {
-	r.shared = maps.Clone(r.catalog.parts)
+// findShared returns the files that listed subjects and documents refer to. Those subjects check them.
+func (r *Registry) findShared(claims []claim, documents map[string]*listed) map[string]bool {
+	shared := maps.Clone(r.catalog.parts)
 	for _, d := range documents {
 		for _, part := range d.Files {
-			r.shared[part] = true
+			shared[part] = true
 		}
 	}
 	wanted := map[bool]bool{} // by whether the files are Protobuf, which refers to no other format
@@ -190,26 +176,27 @@ func (r *Registry) findShared(claims []claim, documents map[string]*listed) {
 		wanted[resolve.IsProto(c.file)] = true
 	}
 	if len(wanted) == 0 {
-		return
+		return shared
 	}
 	layout := r.layout
 	layout.Search = ""
 	referrers, err := Open(r.fsys, layout) // the subjects of r must stay unread until r has its history
 	if err != nil {
-		return
+		return shared
 	}
 	for name, s := range referrers.subjects {
 		if s.message == nil && !wanted[resolve.IsProto(s.anyFile())] {
 			continue
 		}
 		for _, file := range referrers.AliasRefs(context.Background(), name) {
-			r.shared[file] = true
+			shared[file] = true
 		}
 		versions, _ := referrers.Versions(context.Background(), name) // only a history can fail
 		for _, v := range versions {
 			for _, ref := range v.Refs {
-				r.shared[ref.File] = true
+				shared[ref.File] = true
 			}
 		}
 	}
+	return shared
 }

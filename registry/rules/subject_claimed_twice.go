@@ -15,8 +15,9 @@ Give the files distinct subjects in evctl.yaml:
 ` + "`" + `{subject...}` + "`" + ` in a path includes the folders. This is a warning if one path matches both
 files, and an error otherwise.
 
-The rule also warns if a change renames a subject that no entry names. Any rename that loosens
-a subject's mode is an error. With coverage: full, subjects keep their names beside namesakes,
+The rule also warns if a move or a namesake renames a subject. A rename is an error if the subject
+loses its mode, its subject.yaml, a declared consumer or its name in the remote registry.
+With coverage: full, subjects keep their names beside namesakes,
 and a fixed subject or a folder of numbered files that takes a published name is an error.
 
 A new subject that takes an event type from a published subject, as order-paid does beside

@@ -27,6 +27,9 @@ func (r ruleChecker) check(ctx context.Context, verdicts []subjectResult) ([]evc
 	if err != nil {
 		return nil, err
 	}
+	if found, err = r.guardRenames(ctx, found); err != nil {
+		return nil, err
+	}
 	merged, err := r.unreleased(ctx, found)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/text"
+	"github.com/evctl/evctl/registry/rules"
 )
 
 // AddLoosenings adds a finding for each setting and contract under which more passes than on the
@@ -73,6 +74,9 @@ func Join(own, base *check.Result) {
 	added := 0
 	for _, f := range base.Findings {
 		twins := positions[keyOf(f)]
+		if settlesRename(own, base, f, len(twins) > 0) {
+			continue
+		}
 		at := slices.IndexFunc(twins, func(i int) bool { return found[i].Subject == f.Subject })
 		if at >= 0 { // the consumers of either side count
 			twin := &found[twins[at]]
@@ -103,6 +107,21 @@ func Join(own, base *check.Result) {
 			text.Count(added, "finding comes", "findings come"))
 	}
 	own.Findings = found
+}
+
+// settlesRename reports whether a finding of base is a rename that the change has dealt with:
+// a new entry keeps the published name, or all consumers now declare the new name.
+func settlesRename(own, base *check.Result, f evctl.Finding, isOwnToo bool) bool {
+	was, is := f.Key, f.Subject
+	if f.Rule != rules.SubjectClaimedTwice.ID || !base.Input.Registries.Ancestor.Renamed(is) {
+		return false
+	}
+	if !isOwnToo {
+		name, _ := own.Input.Registries.Head.SubjectOf(f.Position.File)
+		return name == was || name == "" && own.Input.Registries.Has(was) // a document has no single subject
+	}
+	readers := len(base.Readers(was))
+	return readers > 0 && len(own.Readers(is)) >= readers
 }
 
 // FailOn returns the base branch's fail-on, if the reported findings fail by that setting and

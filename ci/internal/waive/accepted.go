@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/formernames"
 	exceptionrules "github.com/evctl/evctl/contracts/exceptions/rules"
 	"github.com/evctl/evctl/internal/app/accepted"
 	"github.com/evctl/evctl/internal/app/decide"
@@ -110,7 +111,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 	}
 	for i, f := range found {
 		if f.Digest != "" && subjects[f.Subject] {
-			breaks = append(breaks, accepted.Break{Finding: &found[i], Subjects: w.namesOf(ctx, f)})
+			breaks = append(breaks, accepted.Break{Finding: &found[i], Subjects: w.names.Of(ctx, f)})
 			if isTouched(f) {
 				touched = append(touched, f)
 			}
@@ -142,7 +143,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 				f.Consumers = append(slices.Clip(f.Consumers), c.Service)
 			}
 		}
-		breaks[i].Objection = objection(f, namesakes(f.Subject), declared, breaks[i].Inherited || w.Change.Landed)
+		breaks[i].Objection = objection(f, slices.Concat(namesakes(f.Subject), formernames.InChange(found, f.Subject)), declared, breaks[i].Inherited || w.Change.Landed)
 	}
 	return breaks, ctx.Err()
 }

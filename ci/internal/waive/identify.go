@@ -50,7 +50,7 @@ func (w *Waiver) recognize(ctx context.Context) error {
 }
 
 func (w *Waiver) recognizeBreak(ctx context.Context, f *evctl.Finding, records recordSet) {
-	names := w.namesOf(ctx, *f)
+	names := w.names.Of(ctx, *f)
 	addForm(f, *f, names)
 	for _, r := range records.withKeyOf(*f, names) {
 		if !r.Covers(*f) || r.Kind == match.Exception { // only the identity keeps an exception from a repeat

@@ -23,6 +23,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/formernames"
 	"github.com/evctl/evctl/ci/internal/identity"
 	"github.com/evctl/evctl/ci/internal/schemas"
 	"github.com/evctl/evctl/internal/app/accepted"
@@ -32,10 +33,9 @@ import (
 // A Waiver applies stages to the graded findings of one check.
 type Waiver struct {
 	*check.Input
-	out      *check.Result
-	tracer   *identity.Tracer
-	subjects []string                // all, sorted; nil until findNames needs them
-	names    map[string]subjectNames // by subject
+	out    *check.Result
+	tracer *identity.Tracer
+	names  *formernames.Finder
 
 	WriteBaseline bool // write or shrink the baseline
 
@@ -49,8 +49,9 @@ func New(result *check.Result) *Waiver {
 	compare := func(ctx context.Context, q decide.Question) (decide.Answer, error) {
 		return schemas.Compare(ctx, tools, q)
 	}
-	w := &Waiver{Input: result.Input, out: result, names: map[string]subjectNames{}}
+	w := &Waiver{Input: result.Input, out: result}
 	w.tracer = &identity.Tracer{Questions: result.Questions, History: w.history, Compare: compare, Compiler: tools.Compiler}
+	w.names = &formernames.Finder{Input: w.Input, Tracer: w.tracer}
 	return w
 }
 

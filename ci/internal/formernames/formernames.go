@@ -1,4 +1,6 @@
-package waive
+// Package formernames finds the names under which stored records may know the breaks of a subject.
+// A record may be older than a rename, or than the present entries of evctl.yaml.
+package formernames
 
 import (
 	"context"
@@ -7,10 +9,22 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/identity"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/registry/rules"
 )
+
+// A Finder answers for the subjects of one check.
+type Finder struct {
+	*check.Input
+	Tracer *identity.Tracer
+
+	subjects []string                // all, sorted; nil until findNames needs them
+	names    map[string]subjectNames // by subject
+}
 
 // subjectNames are the names under which records may know the breaks of a subject.
 type subjectNames struct {
@@ -19,39 +33,41 @@ type subjectNames struct {
 	revisions []git.Revision // of its file, oldest first
 }
 
-// namesOf returns the name of a break's subject, and those that the subject may have had.
+// Of returns the name of a break's subject, and those that the subject may have had.
 // Another subject's name is among them only if the break was published under that name.
-func (w *Waiver) namesOf(ctx context.Context, f evctl.Finding) []string {
-	names, known := w.names[f.Subject]
+func (n *Finder) Of(ctx context.Context, f evctl.Finding) []string {
+	names, known := n.names[f.Subject]
 	if !known {
-		names = w.findNames(ctx, f.Subject)
-		w.names[f.Subject] = names
+		names = n.findNames(ctx, f.Subject)
+		n.names[f.Subject] = names
 	}
-	if !names.isShared {
-		return names.own
+	if names.isShared {
+		if name := n.publishedAs(ctx, f, names.revisions); name != "" && !slices.Contains(names.own, name) {
+			return append(slices.Clip(names.own), name)
+		}
 	}
-	return appendNew(names.own, w.publishedAs(ctx, f, names.revisions), "")
+	return names.own
 }
 
 // findNames returns a subject's names under the former paths of its file, and under a layout
 // that takes more or less of the path.
-func (w *Waiver) findNames(ctx context.Context, subject string) subjectNames {
-	head := w.Registries.Head
-	if w.subjects == nil {
-		w.subjects = head.Subjects()
+func (n *Finder) findNames(ctx context.Context, subject string) subjectNames {
+	head := n.Registries.Head
+	if n.names == nil {
+		n.subjects, n.names = head.Subjects(), map[string]subjectNames{}
 	}
 	isOthers := func(name string) bool {
-		_, isTaken := slices.BinarySearch(w.subjects, name)
+		_, isTaken := slices.BinarySearch(n.subjects, name)
 		return isTaken && name != subject
 	}
-	files, revisions := w.filesOf(ctx, subject)
+	files, revisions := n.filesOf(ctx, subject)
 	names := subjectNames{own: []string{subject}, revisions: revisions}
 	for _, file := range files {
 		claimed, _ := head.SubjectOf(file)
 		names.isShared = names.isShared || isOthers(claimed)
 		for _, name := range append(namesInPath(file, subject), claimed) {
-			if !isOthers(name) {
-				names.own = appendNew(names.own, name, "")
+			if name != "" && !isOthers(name) && !slices.Contains(names.own, name) {
+				names.own = append(names.own, name)
 			}
 		}
 	}
@@ -60,23 +76,23 @@ func (w *Waiver) findNames(ctx context.Context, subject string) subjectNames {
 
 // publishedAs returns the name that a break's subject had in the commit that brought the break.
 // It is empty if the break is not merged, or the clone lacks that commit.
-func (w *Waiver) publishedAs(ctx context.Context, f evctl.Finding, revisions []git.Revision) string {
-	origin := w.tracer.Origin(ctx, f)
+func (n *Finder) publishedAs(ctx context.Context, f evctl.Finding, revisions []git.Revision) string {
+	origin := n.Tracer.Origin(ctx, f)
 	if origin == nil {
 		return ""
 	}
-	states, _ := w.Registries.Published.States(ctx, f.Subject) // the comparison has reported the error
+	states, _ := n.Registries.Published.States(ctx, f.Subject) // the comparison has reported the error
 	at := slices.IndexFunc(states, func(state dir.State) bool { return state.Same(origin) })
 	if at < 0 || states[at].Commit == "" {
 		return ""
 	}
 	commit := states[at].Commit
-	then, err := dir.Published(ctx, w.Change.Repo, commit, w.Policy.PublishedLayout())
+	then, err := dir.Published(ctx, n.Change.Repo, commit, n.Policy.PublishedLayout())
 	if err != nil {
 		return ""
 	}
 	for _, revision := range slices.Backward(revisions) {
-		if revision.Commit == commit || git.Precedes(ctx, w.Change.Repo, revision.Commit, commit) {
+		if revision.Commit == commit || git.Precedes(ctx, n.Change.Repo, revision.Commit, commit) {
 			name, _ := then.SubjectOf(revision.Path)
 			return name
 		}
@@ -86,18 +102,18 @@ func (w *Waiver) publishedAs(ctx context.Context, f evctl.Finding, revisions []g
 
 // filesOf returns the paths that a subject's file has had; of version files, those of the newest.
 // It also returns the file's revisions, if a move can have changed the subject's name.
-func (w *Waiver) filesOf(ctx context.Context, subject string) (files []string, revisions []git.Revision) {
-	for _, registry := range []*dir.Registry{w.Registries.Head, w.Registries.Published} {
+func (n *Finder) filesOf(ctx context.Context, subject string) (files []string, revisions []git.Revision) {
+	for _, registry := range []*dir.Registry{n.Registries.Head, n.Registries.Published} {
 		states, _ := registry.States(ctx, subject) // the comparison has reported the error
 		if len(states) > 0 && states[len(states)-1].Extract == nil {
 			files = append(files, states[len(states)-1].File)
 		}
 	}
-	followsMoves := w.Registries.Head.InPlace(subject) || strings.Contains(subject, "/")
+	followsMoves := n.Registries.Head.InPlace(subject) || strings.Contains(subject, "/")
 	if len(files) == 0 || !followsMoves {
 		return files, nil
 	}
-	revisions, _ = w.Change.Repo.FirstParentHistory(ctx, w.Change.Base.Commit, files[len(files)-1], "") // a shallow clone has none
+	revisions, _ = n.Change.Repo.FirstParentHistory(ctx, n.Change.Base.Commit, files[len(files)-1], "") // a shallow clone has none
 	for _, revision := range revisions {
 		files = append(files, revision.Path)
 	}
@@ -109,6 +125,16 @@ func namesInPath(file, subject string) (names []string) {
 	for _, name := range []string{strings.TrimSuffix(file, path.Ext(file)), path.Join(path.Dir(file), path.Base(subject))} {
 		for more := true; more; _, name, more = strings.Cut(name, "/") {
 			names = append(names, discover.LegalName(name))
+		}
+	}
+	return names
+}
+
+// InChange returns the published name of a subject whose rename is among the findings.
+func InChange(found []evctl.Finding, subject string) (names []string) {
+	for _, f := range found {
+		if f.Rule == rules.SubjectClaimedTwice.ID && f.Subject == subject && f.Key != "" {
+			names = append(names, f.Key)
 		}
 	}
 	return names

@@ -1,0 +1,146 @@
+// Package naming decides what subjects are called. It reads no files.
+//
+// A file, a series of version files or a message claims a name: the one that its entry in
+// evctl.yaml gives, or else its own. A file that has moved away from its entry keeps that entry's
+// claim. [Next] turns the claims of one state into names. It is applied to the commits since
+// evctl.yaml was added, and then to the pull request:
+//
+//  1. A claim continues the earlier entry that has the same claim and the same file, moved or not.
+//  2. Claims are served in rounds: listed files, listed messages, found files, found messages.
+//     A lone claim to a free name gets that name. Among rivals, the oldest claim does.
+//  3. Every other claim gets a qualified name, such as shop/created.
+//  4. With coverage: full, a claim that continues an entry gets that entry's name back.
+//
+// So with coverage: full, no move, rival or merge changes the name of a claim. Without that
+// setting, a qualified name follows its folder and ends with the rivalry, because stored files
+// and contracts already use such names.
+package naming
+
+import "cmp"
+
+// A Claim is the request of one subject for a name.
+type Claim struct {
+	Name    string
+	Spelled string   // Name before it was made legal
+	Files   []string // the versions, ascending, or the documents that send the message
+	Folder  string   // what qualifies the name of a file
+	Message string   // the message's name in its document; empty for a file
+	Locked  string   // the name that evctl.lock has for this file or message
+
+	HasHeaders bool // the message's headers need a name too
+	IsFound    bool // no entry matches the present path
+	IsUnlisted bool // no entry matched an earlier path either
+	IsChosen   bool // a person wrote the name, as a fixed subject or as an embedded folder
+	IsEmbedded bool // a folder of the embedded layout, which wins against all rivals
+}
+
+// An Entry is a claim with its name.
+type Entry struct {
+	Claim         Claim
+	Name, Spelled string
+	IsQualified   bool // by rule 3, in this step or in an earlier one
+	IsRestored    bool // rule 4 has changed the name
+
+	age int // the number of earlier steps that had the claim
+}
+
+// A Table holds the names of one state. The zero value precedes the first step.
+type Table struct {
+	Entries []Entry
+	IsFinal bool // the state was published with coverage: full
+}
+
+// Options are the settings and the stored names that a step respects.
+type Options struct {
+	IsFull   bool            // coverage: full
+	Reserved []string        // names that no found claim gets, unless IsFull is set
+	Stored   map[string]bool // names that evctl.lock or a subject.yaml uses
+}
+
+// A step is one call of Next.
+type step struct {
+	Options
+	before  Table
+	entries []*Entry
+	earlier map[*Entry]Entry // what each entry continues
+	vacated map[string]bool  // names whose holder this step removes
+	holders map[string]*Entry
+}
+
+// Next returns an entry for each claim, in the claims' order. moves maps old paths to new ones.
+func Next(before Table, claims []Claim, moves map[string]string, o Options) Table {
+	next := Table{Entries: make([]Entry, len(claims))}
+	s := &step{Options: o, before: before, earlier: map[*Entry]Entry{}, vacated: map[string]bool{}, holders: map[string]*Entry{}}
+	for i, c := range claims {
+		next.Entries[i].Claim = c
+		s.entries = append(s.entries, &next.Entries[i])
+	}
+	s.continueEntries(moves)
+	s.serveRounds()
+	if o.IsFull {
+		s.restoreNames()
+	}
+	return next
+}
+
+// continueEntries applies rule 1.
+func (s *step) continueEntries(moves map[string]string) {
+	type key struct{ claim, file string }
+	present := map[key]*Entry{}
+	for _, e := range s.entries {
+		for _, file := range e.Claim.Files {
+			present[key{e.Claim.Name, file}] = e
+		}
+	}
+	for _, was := range s.before.Entries {
+		name, file := was.Claim.Name, was.Claim.Files[0]
+		e := cmp.Or(present[key{name, file}], present[key{name, moves[file]}])
+		if e == nil && !was.IsQualified {
+			s.vacated[name] = true
+		}
+		if e != nil && s.earlier[e].Name != name { // two messages that become one keep the plain name
+			s.earlier[e] = was
+			e.age = was.age + 1
+		}
+	}
+}
+
+// restoreNames applies rule 4. Only a chosen name displaces a published one, and the gate reports that.
+func (s *step) restoreNames() {
+	served, isKept := s.holders, map[*Entry]bool{}
+	s.holders = map[string]*Entry{}
+	for _, e := range s.entries {
+		was := s.published(e)
+		isDisplaced := served[was.Name] != nil && served[was.Name].Claim.IsChosen
+		if was.Name != "" && !isDisplaced {
+			s.restore(e, was.Name, was.IsQualified)
+			isKept[e] = true
+		}
+	}
+	isTaken := func(name string) bool { return s.holders[name] != nil || served[name] != nil && !isKept[served[name]] }
+	for _, e := range s.entries {
+		if !isKept[e] && s.holders[e.Name] != nil { // a new claim was served a published name
+			s.restore(e, e.Claim.yieldingName(isTaken), true)
+		}
+	}
+}
+
+// published returns the entry whose name a claim keeps, or the zero value.
+func (s *step) published(e *Entry) Entry {
+	switch c := e.Claim; {
+	case s.before.IsFinal && !c.IsChosen && !s.earlier[e].Claim.IsChosen:
+		return s.earlier[e]
+	case !s.before.IsFinal && c.IsUnlisted: // the history may be missing
+		return Entry{Name: c.Locked, IsQualified: c.Locked != c.Name}
+	}
+	return Entry{}
+}
+
+func (s *step) restore(e *Entry, name string, isQualified bool) {
+	if name != e.Name {
+		e.Spelled = name
+		e.IsRestored = true
+	}
+	e.IsQualified = isQualified
+	s.give(e, name)
+}

@@ -1,0 +1,78 @@
+package naming
+
+import (
+	"path"
+	"strings"
+	"testing"
+)
+
+// claimOf reads FILE or DOCUMENT#MESSAGE, with an optional :listed, :chosen or :locked.
+func claimOf(word string) Claim {
+	word, flag, _ := strings.Cut(word, ":")
+	file, message, isMessage := strings.Cut(word, "#")
+	name := strings.TrimSuffix(path.Base(file), path.Ext(file))
+	if isMessage {
+		name = message
+	}
+	c := Claim{Name: name, Spelled: name, Files: []string{file}, Folder: path.Dir(file), Message: message, IsChosen: flag == "chosen"}
+	c.IsFound = flag != "listed" && flag != "chosen"
+	c.IsUnlisted = c.IsFound
+	if flag == "locked" {
+		c.Locked = name
+	}
+	return c
+}
+
+// Each step is "CLAIMS = NAMES". OLD>NEW is a claim whose file has moved.
+func TestNext(t *testing.T) {
+	full, provisional := Options{IsFull: true}, Options{}
+	for name, test := range map[string]struct {
+		options Options
+		steps   []string
+	}{
+		"rivals come, move and go":      {full, []string{"b/x = x", "a/x b/x = a/x x", "a/x>c/x b/x>d/x = a/x x", "c/x = a/x"}},
+		"rivals of one age":             {full, []string{"a/x b/x = a/x b/x", "b/x = b/x"}},
+		"rivals in one folder":          {full, []string{"a/x.json a/x.avsc = a/x.json a/x.avsc"}},
+		"a newcomer at a former path":   {full, []string{"a/x.json b/x = a/x b/x", "a/x.json>c/x b/x = a/x b/x", "a/x.json c/x b/x = a/x.json a/x b/x"}},
+		"a listed newcomer yields":      {full, []string{"a/x = x", "a/x b/x:listed = x b/x"}},
+		"a chosen name displaces":       {full, []string{"a/x = x", "a/x b/x:chosen = a/x x"}},
+		"a file yields to a message":    {full, []string{"a/x api#x = a/x x"}},
+		"a later message yields":        {full, []string{"a/x = x", "a/x api#x = x api/x"}},
+		"the lock replaces the history": {full, []string{"a/x b/x:locked = a/x x"}},
+		"names follow folders":          {provisional, []string{"b/x = x", "a/x b/x = a/x x", "a/x>c/x b/x>d/x = c/x x"}},
+		"an heir waits one step":        {provisional, []string{"a/x = x", "a/x b/x = x b/x", "b/x = b/x", "b/x = x"}},
+		"a listed newcomer wins":        {provisional, []string{"a/x = x", "a/x b/x:listed = a/x x"}},
+		"other spellings are avoided":   {provisional, []string{"a/XY:listed b/x-y = XY b/x-y"}},
+		"reserved":                      {Options{Reserved: []string{"x"}}, []string{"a/x = a/x"}},
+		"stored as qualified":           {Options{Stored: map[string]bool{"a/x": true}}, []string{"a/x = x", "a/x b/x = a/x b/x"}},
+	} {
+		var table Table
+		for _, step := range test.steps {
+			words, want, _ := strings.Cut(step, " = ")
+			var claims []Claim
+			moves := map[string]string{}
+			for word := range strings.FieldsSeq(words) {
+				if from, to, ok := strings.Cut(word, ">"); ok {
+					moves[from], word = to, to
+				}
+				claims = append(claims, claimOf(word))
+			}
+			table = Next(table, claims, moves, test.options)
+			table.IsFinal = test.options.IsFull
+			if got := namesOf(table); got != want {
+				t.Errorf("%s: %s: got %s", name, step, got)
+			}
+			if got := namesOf(Next(table, claims, nil, test.options)); table.IsFinal && got != want {
+				t.Errorf("%s: %s: after the merge, got %s", name, step, got)
+			}
+		}
+	}
+}
+
+func namesOf(table Table) string {
+	var names []string
+	for _, e := range table.Entries {
+		names = append(names, e.Name)
+	}
+	return strings.Join(names, " ")
+}
