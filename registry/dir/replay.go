@@ -1,12 +1,14 @@
 package dir
 
 import (
+	"bytes"
 	"context"
 	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/git"
@@ -76,24 +78,56 @@ func (r replay) findFormerPaths(ctx context.Context) formerPaths {
 	return former
 }
 
-// findKept returns the paths of the files that stand aside, and were subjects when they got one of these paths.
+// findKept returns the paths of the files that stand aside, and have been subjects at one of these paths.
 func (r replay) findKept(ctx context.Context) map[string]bool {
 	commits, adoption := r.sinceConfigured(ctx)
 	if adoption == "" || commits.Preload(ctx, r.layout.Paths()) != nil {
 		return nil
 	}
-	kept := map[string]bool{}
-	wasSubject := discover.PastSearch(r.layout.Search, adoption, func(commit string) (fs.FS, error) { return git.ReadFiles(r.history.repo, commit) })
+	var arrivals [][]git.Revision // of each file, at each of its paths
 	for _, file := range r.asideFiles {
 		revisions, _ := commits.Revisions(ctx, file)
-		isPublished := false
-		for _, arrival := range slices.CompactFunc(revisions, func(a, b git.Revision) bool { return a.Path == b.Path }) {
-			if isPublished = isPublished || !r.layout.Excludes(arrival.Path) && wasSubject(arrival.Commit, arrival.Path); isPublished {
+		arrivals = append(arrivals, slices.CompactFunc(revisions, func(a, b git.Revision) bool { return a.Path == b.Path }))
+	}
+	kept, wasSubject := map[string]bool{}, r.pastSubjects(ctx, adoption, slices.Concat(arrivals...))
+	for _, ofFile := range arrivals {
+		if first := slices.IndexFunc(ofFile, func(a git.Revision) bool { return wasSubject[a.Path] && !r.layout.Excludes(a.Path) }); first >= 0 {
+			for _, arrival := range ofFile[first:] {
 				kept[discover.Unversioned(arrival.Path)] = true
 			}
 		}
 	}
 	return kept
+}
+
+// pastSubjects returns the paths that were subjects at any commit since their arrival. A search is
+// slow, so pastSubjects undoes the edits, and searches again only where a file's chain of referrers breaks.
+func (r replay) pastSubjects(ctx context.Context, adoption string, arrivals []git.Revision) map[string]bool {
+	search := discover.PastSearch(r.layout.Search, adoption, func(commit string) (fs.FS, error) { return git.ReadFiles(r.history.repo, commit) })
+	wasSubject, chains := map[string]bool{}, make([][]string, len(arrivals))
+	for i, a := range arrivals {
+		wasSubject[a.Path], chains[i] = search(r.history.commit, a.Path)
+	}
+	for _, edit := range r.editsSinceConfigured(ctx) {
+		before := sync.OnceValue(func() (text []byte) {
+			if edit.Old != "" {
+				text, _ = r.history.repo.Blob(edit.Old) // a file that the clone lacks breaks the chain
+			}
+			return text
+		})
+		referenced := sync.OnceValue(func() []string { return discover.Referenced(edit.Path, before()) })
+		for i, a := range arrivals {
+			switch at := slices.Index(chains[i], edit.Path); {
+			case at < 0:
+			case a.Commit == edit.Commit || wasSubject[a.Path]:
+				chains[i] = nil
+			case at > 0 && !slices.Contains(referenced(), chains[i][at-1]),
+				at == 0 && (len(chains[i]) == 1 || bytes.Contains(before(), []byte("$schema"))): // with $schema, no referrer counts
+				wasSubject[a.Path], chains[i] = search(edit.Parent, a.Path)
+			}
+		}
+	}
+	return wasSubject
 }
 
 // sinceConfigured returns the commit that added evctl.yaml, or "", and the history after that commit.

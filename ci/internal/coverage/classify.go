@@ -60,7 +60,12 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 	case !c.inScope(file) || c.isSample(file) || discover.IsHelmSchema(files, file):
 		return g, false
 	}
-	if kind := c.head.Kind(file); kind != discover.None {
+	if kind, isAside := c.head.Inspect(file); isAside && role == dir.Unclaimed && !c.Registries.Layout.Excludes(file) && discover.ForeignFolder(c.relative(file)) == "" {
+		if c.Change.Paths[file] { // nobody has excluded the file, so each edit shows the guess
+			c.aside = append(c.aside, "excluded: "+file+" (test folders and OpenAPI parts are not searched; if it is an event, list it under schemas)")
+		}
+		return g, false
+	} else if kind == discover.Declared || kind != discover.None && !isAside {
 		return missed("list it under schemas", "it is %s in a place that is not searched", kind)
 	}
 	if c.isOtherLanguage(file) {

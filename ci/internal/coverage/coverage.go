@@ -24,6 +24,7 @@ type classifier struct {
 	out *check.Result
 
 	head       *discover.Finder
+	aside      []string        // notes on the changed files that the search skips
 	referenced map[string]bool // files that the checked subjects refer to; made when needed
 }
 
@@ -87,6 +88,7 @@ func (c *classifier) classifyFiles(ctx context.Context) {
 			excluded = append(excluded, fmt.Sprintf("%s (%s)", file, why))
 		}
 	}
+	c.out.Notes = append(c.out.Notes, text.Shorten(c.aside, "changed files that are not searched")...)
 	if n := len(excluded); n > 1 {
 		c.out.Notef("excluded: %s and %s", excluded[0], text.Count(n-1, "more changed file", "more changed files"))
 	} else if n == 1 {
