@@ -29,7 +29,8 @@ func (p past) keeps(file string) bool { return p.kept[discover.Unversioned(file)
 func (r *Registry) asPast(moves map[string]string) past {
 	p := past{files: r.fsys, moves: moves, former: r.past.former, kept: r.past.kept}
 	if r.layout.configFile(r.fsys) != "" {
-		p.names = naming.Table{Entries: r.names.Entries, IsFinal: r.layout.hasFullCoverage(r.fsys)}
+		p.names = r.names
+		p.names.IsFinal = r.layout.hasFullCoverage(r.fsys)
 	}
 	return p
 }

@@ -1,13 +1,15 @@
 // Package naming decides what subjects are called. It reads no files.
 //
-// A file, a series of version files or a message claims a name: the one that its entry in
-// evctl.yaml gives, or else its own. A file that has moved away from its entry keeps that entry's
-// claim. [Next] turns the claims of one state into names. It is applied to the commits since
+// A file, a series of version files or a message claims a name: the one that a pattern in
+// evctl.yaml gives (it is listed), or else its own (it is found). A file that has moved away from its
+// pattern keeps that claim. Claims to one name are rivals. An [Entry] is a claim with its name.
+// [Next] turns the claims of one state into names. It is applied to the commits since
 // evctl.yaml was added, and then to the pull request:
 //
 //  1. A claim continues the earlier entry that has the same claim and the same file, moved or not.
 //  2. Claims are served in rounds: listed files, listed messages, found files, found messages.
-//     A lone claim to a free name gets that name. Among rivals, the oldest claim does.
+//     A lone claim to a free name gets that name. Among rivals, the oldest claim does,
+//     and in a tie only the one that evctl.lock names. A restored file keeps its age.
 //  3. Every other claim gets a qualified name, such as shop/created.
 //  4. With coverage: full, a claim that continues an entry gets that entry's name back.
 //
@@ -16,7 +18,10 @@
 // and contracts already use such names.
 package naming
 
-import "cmp"
+import (
+	"cmp"
+	"maps"
+)
 
 // A Claim is the request of one subject for a name.
 type Claim struct {
@@ -28,8 +33,8 @@ type Claim struct {
 	Locked  string   // the name that evctl.lock has for this file or message
 
 	HasHeaders bool // the message's headers need a name too
-	IsFound    bool // no entry matches the present path
-	IsUnlisted bool // no entry matched an earlier path either
+	IsFound    bool // no pattern matches the present path
+	IsUnlisted bool // no pattern matched an earlier path either
 	IsChosen   bool // a person wrote the name, as a fixed subject or as an embedded folder
 	IsEmbedded bool // a folder of the embedded layout, which wins against all rivals
 }
@@ -41,14 +46,19 @@ type Entry struct {
 	IsQualified   bool // by rule 3, in this step or in an earlier one
 	IsRestored    bool // rule 4 has changed the name
 
-	age int // the number of earlier steps that had the claim
+	arrival int // the first step that had the claim
 }
 
 // A Table holds the names of one state. The zero value precedes the first step.
 type Table struct {
 	Entries []Entry
-	IsFinal bool // the state was published with coverage: full
+	IsFinal bool // the state was published with coverage: full, so rule 4 keeps its names
+
+	steps    int
+	arrivals map[key]int // also of the files that are gone
 }
+
+type key struct{ claim, file string }
 
 // Options are the settings and the stored names that a step respects.
 type Options struct {
@@ -69,13 +79,17 @@ type step struct {
 
 // Next returns an entry for each claim, in the claims' order. moves maps old paths to new ones.
 func Next(before Table, claims []Claim, moves map[string]string, o Options) Table {
-	next := Table{Entries: make([]Entry, len(claims))}
+	next := Table{Entries: make([]Entry, len(claims)), steps: before.steps + 1, arrivals: map[key]int{}}
 	s := &step{Options: o, before: before, earlier: map[*Entry]Entry{}, vacated: map[string]bool{}, holders: map[string]*Entry{}}
 	for i, c := range claims {
-		next.Entries[i].Claim = c
+		next.Entries[i] = Entry{Claim: c, arrival: cmp.Or(before.arrivals[key{c.Name, c.Files[0]}], next.steps)}
 		s.entries = append(s.entries, &next.Entries[i])
 	}
 	s.continueEntries(moves)
+	maps.Copy(next.arrivals, before.arrivals)
+	for _, e := range s.entries {
+		next.arrivals[key{e.Claim.Name, e.Claim.Files[0]}] = e.arrival
+	}
 	s.serveRounds()
 	if o.IsFull {
 		s.restoreNames()
@@ -85,7 +99,6 @@ func Next(before Table, claims []Claim, moves map[string]string, o Options) Tabl
 
 // continueEntries applies rule 1.
 func (s *step) continueEntries(moves map[string]string) {
-	type key struct{ claim, file string }
 	present := map[key]*Entry{}
 	for _, e := range s.entries {
 		for _, file := range e.Claim.Files {
@@ -100,7 +113,7 @@ func (s *step) continueEntries(moves map[string]string) {
 		}
 		if e != nil && s.earlier[e].Name != name { // two messages that become one keep the plain name
 			s.earlier[e] = was
-			e.age = was.age + 1
+			e.arrival = min(e.arrival, was.arrival)
 		}
 	}
 }

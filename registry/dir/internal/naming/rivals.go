@@ -45,6 +45,7 @@ func letters(name string) string {
 	return strings.Join(strings.FieldsFunc(strings.ToLower(name), isSeparator), "")
 }
 
+// serve names the claims of one round. Where the folder does not tell a file apart, the whole path is the name.
 func (s *step) serve(r round, isHeld func(name string) bool) {
 	for _, name := range slices.Sorted(maps.Keys(r)) {
 		if winner := s.winner(r[name]); winner != nil && !isHeld(name) {
@@ -74,11 +75,12 @@ func (s *step) serve(r round, isHeld func(name string) bool) {
 
 // winner returns the rival that gets the plain name, or nil.
 func (s *step) winner(rivals []*Entry) *Entry {
-	oldest := slices.MaxFunc(rivals, func(a, b *Entry) int { return a.age - b.age })
+	oldest := slices.MinFunc(rivals, func(a, b *Entry) int { return a.arrival - b.arrival })
 	c := oldest.Claim
 	embedded := slices.IndexFunc(rivals, func(e *Entry) bool { return e.Claim.IsEmbedded })
 	locked := slices.IndexFunc(rivals, func(e *Entry) bool { return e.Claim.Locked == c.Name })
-	isTie := slices.ContainsFunc(rivals, func(e *Entry) bool { return e != oldest && e.age == oldest.age })
+	isTie := slices.ContainsFunc(rivals, func(e *Entry) bool { return e != oldest && e.arrival == oldest.arrival })
+	// The plain name would detach the oldest claim from its lock or its subject.yaml.
 	isStoredAsQualified := s.Stored[discover.LegalName(c.qualified())] || s.Stored[discover.LegalName(c.Files[0])]
 	isLeftToRule4 := s.before.IsFinal && !c.IsChosen
 	switch {
@@ -89,7 +91,7 @@ func (s *step) winner(rivals []*Entry) *Entry {
 	case len(rivals) == 1:
 		return oldest
 	case c.Message != "" && !c.IsUnlisted:
-		return nil // the documents' entries can tell the messages apart
+		return nil // the documents' patterns can tell the messages apart
 	case !isTie && !isStoredAsQualified && !isLeftToRule4:
 		return oldest
 	case locked >= 0:
