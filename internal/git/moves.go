@@ -146,6 +146,11 @@ var (
 	schemaEnding = regexp.MustCompile(`(?i)\.(json|ya?ml|avsc|avdl|proto)$`)
 )
 
+// OnlyLookAlike reports whether two paths share nothing but a generic name, as paid/schema.json and sent/schema.json do.
+func OnlyLookAlike(a, b string) bool {
+	return path.Base(a) == path.Base(b) && fileName.FindString(a) != fileName.FindString(b)
+}
+
 // pathKeys returns keys that join a file's name with its last or its first folders, the longest first.
 // The last key lets a schema change its syntax.
 func pathKeys(files []string) (byEnd, byStart []func(file string) string) {

@@ -1,12 +1,16 @@
 package dir
 
 import (
+	"bytes"
 	"cmp"
 	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // Follow gives the subjects of r, an earlier state, the names that they have in
@@ -28,9 +32,12 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	for _, s := range r.subjects {
 		file := s.anyFile()
 		successor := current.subjects[current.files[cmp.Or(moves[file], file)]]
+		// Git also sees a rename between two events that share their boilerplate.
+		isOtherEvent := s.inPlace() && git.OnlyLookAlike(file, moves[file]) &&
+			!bytes.Equal(discover.Read(r.fsys, file), discover.Read(current.fsys, moves[file]))
 		switch {
 		case successor == nil || s.absent || successor.name == s.name:
-		case continues(s, successor):
+		case continues(s, successor) && !isOtherEvent:
 			renamed[s] = successor.name
 		case s.inPlace() && successor.inPlace() && r.subjects[successor.name] == nil:
 			s.movedTo = moves[file]

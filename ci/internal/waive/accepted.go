@@ -143,7 +143,7 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 				f.Consumers = append(slices.Clip(f.Consumers), c.Service)
 			}
 		}
-		breaks[i].Objection = objection(f, slices.Concat(namesakes(f.Subject), formernames.InChange(found, f.Subject)), declared, breaks[i].Inherited || w.Change.Landed)
+		breaks[i].Objection = objection(f, slices.Concat(namesakes(f.Subject), formernames.InChange(w.out.Findings, f.Subject)), declared, breaks[i].Inherited || w.Change.Landed)
 	}
 	return breaks, ctx.Err()
 }
