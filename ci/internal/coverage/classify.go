@@ -61,6 +61,9 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 		return g, false
 	}
 	if kind, isAside := c.head.Inspect(file); isAside && role == dir.Unclaimed && !c.Registries.Layout.Excludes(file) && discover.ForeignFolder(c.relative(file)) == "" {
+		if c.mayEditPastSubject(file) {
+			return missed("run git fetch --unshallow", "the shallow clone cannot tell whether it was published as an event")
+		}
 		if c.Change.Paths[file] { // nobody has excluded the file, so each edit shows the guess
 			c.aside = append(c.aside, "excluded: "+file+" (test folders and OpenAPI parts are not searched; if it is an event, list it under schemas)")
 		}
@@ -72,6 +75,13 @@ func (c *classifier) classify(ctx context.Context, file string) (g check.Gap, is
 		return missed("convert it to JSON Schema, Avro or Protobuf", "evctl cannot read %s files", path.Ext(file))
 	}
 	return g, false
+}
+
+// mayEditPastSubject reports whether a pull request alters an existing schema without the
+// history that keeps a published subject in the search.
+func (c *classifier) mayEditPastSubject(file string) bool {
+	lacksHistory := !c.Change.Staged && c.Change.HasBase() && c.Change.Repo.IsShallow()
+	return lacksHistory && c.Change.Paths[file] && len(discover.Read(c.Change.Base.Files, file)) > 0 && c.Change.AltersSchema(file)
 }
 
 // lacksGenerated reports whether the change edits a generator's source, and no version beside it.
