@@ -44,7 +44,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 			}
 			continue
 		}
-		findings = append(findings, changedName(base.subjects[name], current, inherited)...)
+		findings = append(findings, base.changedName(base.subjects[name], current, inherited)...)
 		findings = append(findings, loosened(name, base, current, inherited)...)
 		if base.subjects[name].inPlace() {
 			if !isDraft(ctx, published, name, "") {
@@ -101,10 +101,12 @@ func (r *Registry) removed(ctx context.Context, name string) evctl.Finding {
 
 // changedName reports a subject that Follow has renamed: as an error if the subject loses its mode or
 // its settings, as a warning if a path caused the rename, and else as a note. The key is the published name.
-func changedName(before *subject, current *Registry, inherited Inherited) []evctl.Finding {
+func (r *Registry) changedName(before *subject, current *Registry, inherited Inherited) []evctl.Finding {
 	was, is := before.lockName, before.name
 	after := current.subjects[is]
-	if after == nil || after.pattern == nil || was == "" || was == after.lockName {
+	isReplaced := after.message == nil && !after.claim.IsChosen && strings.HasPrefix(path.Base(after.anyFile()), after.claim.Name+".") &&
+		r.mayBeOtherEvent(before, current, after.anyFile())
+	if after.pattern == nil || was == "" || was == after.lockName && !isReplaced {
 		return nil
 	}
 	at := evctl.Position{File: after.anyFile()}
@@ -115,6 +117,9 @@ func changedName(before *subject, current *Registry, inherited Inherited) []evct
 	mode, _ := inherited(is)
 	hasMoved := before.anyFile() != after.anyFile()
 	switch taker := current.subjects[was]; {
+	case was == after.lockName:
+		f.Severity = evctl.Warning
+		f.Message = fmt.Sprintf("%s was removed, and this file takes over its subject %s; if this is another event, merge the removal first", before.anyFile(), was)
 	case taker != nil && before.isUnlisted() && after.isUnlisted() && !current.layout.Provisional:
 		f.Message += fmt.Sprintf(", because %s takes its name", taker.anyFile())
 		f.Remedy = fmt.Sprintf("rename %s, or first merge an entry under schemas in evctl.yaml that gives that file another subject", taker.anyFile())
@@ -317,16 +322,10 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 		f.Subject, f.Key = name, key
 		findings = append(findings, f)
 	}
-	if before, after := or(was.Mode, mode), or(is.Mode, mode); registry.Looser(after, before) {
+	if before, after := *cmp.Or(was.Mode, &mode), *cmp.Or(is.Mode, &mode); registry.Looser(after, before) {
 		report("mode", after.String(), fmt.Sprintf("the mode of %s was loosened from %s to %s", name, before, after))
 	}
-	before, after := was.Policy, is.Policy
-	if before == "" {
-		before = policy
-	}
-	if after == "" {
-		after = policy
-	}
+	before, after := cmp.Or(was.Policy, policy), cmp.Or(is.Policy, policy)
 	if before == evctl.Strict && after != evctl.Strict {
 		report("policy", string(evctl.Lenient), fmt.Sprintf("the policy of %s was loosened from strict to lenient", name))
 	}
@@ -334,11 +333,4 @@ func loosened(name string, base, current *Registry, inherited Inherited) []evctl
 		report("readers", "open", fmt.Sprintf("readers of %s were changed from closed to open", name))
 	}
 	return findings
-}
-
-func or(mode *evctl.Mode, otherwise evctl.Mode) evctl.Mode {
-	if mode != nil {
-		return *mode
-	}
-	return otherwise
 }

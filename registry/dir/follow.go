@@ -32,12 +32,9 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 	for _, s := range r.subjects {
 		file := s.anyFile()
 		successor := current.subjects[current.files[cmp.Or(moves[file], file)]]
-		// Git also sees a rename between two events that share their boilerplate.
-		isOtherEvent := s.inPlace() && git.OnlyLookAlike(file, moves[file]) &&
-			!bytes.Equal(discover.Read(r.fsys, file), discover.Read(current.fsys, moves[file]))
 		switch {
 		case successor == nil || s.absent || successor.name == s.name:
-		case continues(s, successor) && !isOtherEvent:
+		case continues(s, successor) && !r.mayBeOtherEvent(s, current, moves[file]):
 			renamed[s] = successor.name
 		case s.inPlace() && successor.inPlace() && r.subjects[successor.name] == nil:
 			s.movedTo = moves[file]
@@ -60,6 +57,11 @@ func (r *Registry) Follow(current *Registry, moves map[string]string) {
 		}
 	}
 	r.addAbsentSubjects(current)
+}
+
+// mayBeOtherEvent reports whether a file of current may share only boilerplate with a subject. Git sees a rename there too.
+func (r *Registry) mayBeOtherEvent(s *subject, current *Registry, file string) bool {
+	return s.inPlace() && git.OnlyLookAlike(s.anyFile(), file) && !bytes.Equal(discover.Read(r.fsys, s.anyFile()), discover.Read(current.fsys, file))
 }
 
 // Renamed reports whether [Registry.Follow] has given a subject its name.

@@ -2,6 +2,7 @@ package dir
 
 import (
 	"cmp"
+	"context"
 	"io/fs"
 	"maps"
 	"path"
@@ -50,6 +51,12 @@ func (r *Registry) continueNames(published *Registry, moves map[string]string) {
 		return
 	}
 	p := published.asPast(moves)
+	if rivalled := r.names.Contested(); published.history != nil && !r.layout.coversAll() && !maps.Equal(rivalled, published.names.Contested()) {
+		again := replay{Registry: published, rivalled: rivalled} // a restored file has an age that only the history knows
+		if then := again.afterContests(context.Background(), past{former: p.former, kept: p.kept}); then.files != nil {
+			p.names = again.after(published.history.commit, then).names
+		}
+	}
 	p.former = formerPaths{}
 	maps.Copy(p.former, published.past.former)
 	moved := p.movesTo(r.fsys, slices.Concat(r.foundFiles, r.asideFiles))

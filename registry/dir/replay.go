@@ -22,13 +22,14 @@ import (
 // It lists the files of those commits only that can change a name.
 type replay struct {
 	*Registry
+	rivalled  map[string]bool     // the names that a pull request contests
 	documents map[string]bool     // the files that have held messages
 	messages  map[string][]string // by blob: the names that a document claims
 }
 
 // replayNames returns the past of a published state, whose own commit is the last step.
 func replayNames(ctx context.Context, published *Registry) (p past) {
-	r := replay{Registry: published, documents: map[string]bool{}, messages: map[string][]string{}}
+	r := replay{Registry: published}
 	if len(r.asideFiles) > 0 {
 		p.kept = r.findKept(ctx)
 		r.applyPast(p)
@@ -43,6 +44,12 @@ func replayNames(ctx context.Context, published *Registry) (p past) {
 	if !slices.ContainsFunc(r.names.Entries, mayDependOnHistory) {
 		return p
 	}
+	return r.afterContests(ctx, p)
+}
+
+// afterContests returns the past that the contested steps leave.
+func (r replay) afterContests(ctx context.Context, p past) past {
+	r.documents, r.messages = map[string]bool{}, map[string][]string{}
 	for _, step := range slices.Backward(r.contestedSteps(r.editsSinceConfigured(ctx))) {
 		if p.files == nil || r.layout.coversAll() && !p.names.IsFinal { // a skipped commit may have set coverage: full
 			p = r.after(step.Parent, p)
@@ -164,7 +171,7 @@ func (r replay) contestedSteps(edits []git.Edit) (steps []git.Step) {
 	contested, hasLostFile := map[string]bool{}, map[string]bool{}
 	for _, e := range r.names.Entries {
 		c := e.Claim
-		if e.IsQualified {
+		if e.IsQualified || r.rivalled[c.Name] {
 			contested[c.Name] = true
 			contested[discover.LegalName(path.Join(path.Dir(c.Files[0]), c.Name))] = true
 		} else if c.IsChosen || !r.layout.coversAll() {

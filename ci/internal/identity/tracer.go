@@ -94,7 +94,7 @@ func (t *Tracer) Match(ctx context.Context, f evctl.Finding, recorded Identity) 
 			}
 		}
 		if t.value(ctx, form, wasThere) == recorded.Value {
-			return true, t.turn(ctx, form) > recorded.Turn // a squash may leave turns out
+			return true, t.turn(ctx, form) > max(recorded.Turn, t.firstBreakingTurn(ctx, form)) // a squash may leave turns out
 		}
 	}
 	return false, false

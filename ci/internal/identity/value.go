@@ -47,6 +47,19 @@ func (t *Tracer) turn(ctx context.Context, f Form) int {
 	return turn
 }
 
+// firstBreakingTurn returns 2 if version 1 already has a break's new value, since that turn broke nothing.
+// A record of turn 1 then dates from a time when a move hid the first versions.
+func (t *Tracer) firstBreakingTurn(ctx context.Context, f Form) int {
+	element, ok := t.element(ctx, f)
+	if !ok || len(f.in.question.Old) == 0 || f.in.question.Old[0].Version != 1 {
+		return 1
+	}
+	if g := t.graph(ctx, f.in.question.Old[0]); g != nil && element.HasNewValueIn(g) {
+		return 2
+	}
+	return 1
+}
+
 // element returns the part of both schemas that a break is about, unless its cause may be anywhere.
 func (t *Tracer) element(ctx context.Context, f Form) (delta.Element, bool) {
 	if f.in == nil || IsAboutWholeSchema(f.Finding) {

@@ -113,7 +113,8 @@ func Join(own, base *check.Result) {
 // a new entry keeps the published name, or all consumers now declare the new name.
 func settlesRename(own, base *check.Result, f evctl.Finding, isOwnToo bool) bool {
 	was, is := f.Key, f.Subject
-	if f.Rule != rules.SubjectClaimedTwice.ID || !base.Input.Registries.Ancestor.Renamed(is) {
+	endsTakeover := was == is && !isOwnToo // an entry confirms that a similar file continues the subject
+	if f.Rule != rules.SubjectClaimedTwice.ID || !endsTakeover && !base.Input.Registries.Ancestor.Renamed(is) {
 		return false
 	}
 	if !isOwnToo {

@@ -54,8 +54,19 @@ type Table struct {
 	Entries []Entry
 	IsFinal bool // the state was published with coverage: full, so rule 4 keeps its names
 
-	steps    int
+	steps    int         // two for each call of Next: renamed files arrive before new ones
 	arrivals map[key]int // also of the files that are gone
+}
+
+// Contested returns the claimed names that have a qualified entry.
+func (t Table) Contested() map[string]bool {
+	names := map[string]bool{}
+	for _, e := range t.Entries {
+		if e.IsQualified {
+			names[e.Claim.Name] = true
+		}
+	}
+	return names
 }
 
 type key struct{ claim, file string }
@@ -79,10 +90,14 @@ type step struct {
 
 // Next returns an entry for each claim, in the claims' order. moves maps old paths to new ones.
 func Next(before Table, claims []Claim, moves map[string]string, o Options) Table {
-	next := Table{Entries: make([]Entry, len(claims)), steps: before.steps + 1, arrivals: map[key]int{}}
+	next := Table{Entries: make([]Entry, len(claims)), steps: before.steps + 2, arrivals: map[key]int{}}
 	s := &step{Options: o, before: before, earlier: map[*Entry]Entry{}, vacated: map[string]bool{}, holders: map[string]*Entry{}}
+	renamed := map[string]int{}
+	for _, file := range moves {
+		renamed[file] = next.steps - min(len(before.Entries), 1) // the first table has no ages
+	}
 	for i, c := range claims {
-		next.Entries[i] = Entry{Claim: c, arrival: cmp.Or(before.arrivals[key{c.Name, c.Files[0]}], next.steps)}
+		next.Entries[i] = Entry{Claim: c, arrival: cmp.Or(before.arrivals[key{c.Name, c.Files[0]}], renamed[c.Files[0]], next.steps)}
 		s.entries = append(s.entries, &next.Entries[i])
 	}
 	s.continueEntries(moves)

@@ -43,6 +43,7 @@ func TestNext(t *testing.T) {
 		"an heir waits one step":        {provisional, []string{"a/x = x", "a/x b/x = x b/x", "b/x = b/x", "b/x = x"}},
 		"a restored file keeps its age": {provisional, []string{"a/x = x", "a/x b/x = x b/x", "b/x = b/x", "b/x = x", "a/x b/x = x b/x"}},
 		"a restored rival of one age":   {provisional, []string{"a/x b/x = a/x b/x", "a/x = x", "a/x b/x = a/x b/x"}},
+		"a renamed file is older":       {provisional, []string{"b/y = y", "a/x b/y>b/x = a/x x", "a/x b/x = a/x x"}},
 		"a restored file yields":        {full, []string{"a/x = x", "y = y", "b/x = x", "a/x b/x = a/x x"}},
 		"a listed newcomer wins":        {provisional, []string{"a/x = x", "a/x b/x:listed = a/x x"}},
 		"other spellings are avoided":   {provisional, []string{"a/XY:listed b/x-y = XY b/x-y"}},
