@@ -47,6 +47,12 @@ func openGate(ctx context.Context, o Options) (*gate, error) {
 	if err != nil {
 		return nil, err
 	}
+	if !o.Staged {
+		if err := sources.RequireCheckout(ctx, o.Config, c.Repo); err != nil {
+			c.Repo.Close()
+			return nil, err
+		}
+	}
 	return newGate(ctx, o, c, scope)
 }
 

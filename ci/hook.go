@@ -46,6 +46,7 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 	}
 	settleEarlierDoubts(ctx, o, sides, branch, out.Findings)
 	coverage.AllowForClone(ctx, branch, &out)
+	dropFindingsOfParents(ctx, o, branch, &out)
 	out.Summarize()
 	return out, nil
 }
@@ -100,6 +101,30 @@ func settleEarlierDoubts(ctx context.Context, o Options, sides change.Options, b
 		isSameCall := func(other evctl.Finding) bool { return other.Position == f.Position && other.Path == f.Path }
 		if isDoubt(f) && !slices.ContainsFunc(brought, isSameCall) {
 			found[i].Baseline = &evctl.BaselineState{Since: o.Now.UTC().Format(time.DateOnly)}
+		}
+	}
+}
+
+// dropFindingsOfParents leaves to a merge commit the open findings that none of its parents has.
+// A parent that cannot be checked has no findings.
+func dropFindingsOfParents(ctx context.Context, o Options, branch *change.Change, out *report.Report) {
+	isOpen := func(f evctl.Finding) bool { return !f.Waived() && f.Severity > evctl.Info }
+	for _, side := range git.MergeSides(ctx, branch.Repo, branch.Base.Commit) {
+		if !slices.ContainsFunc(out.Findings, isOpen) {
+			return
+		}
+		edits, errEdits := side.Changes(ctx, branch.Repo)
+		parent, err := change.OfCommit(ctx, branch.Repo, side.Parent, side.Commit, edits)
+		if errEdits != nil || err != nil {
+			continue
+		}
+		parent.Staged = true
+		earlier, _ := checkChange(ctx, o, parent)
+		for _, was := range finding.Filter(earlier.Findings, isOpen) {
+			isSame := func(f evctl.Finding) bool { return isOpen(f) && f.ID() == was.ID() && f.Severity <= was.Severity }
+			if i := slices.IndexFunc(out.Findings, isSame); i >= 0 {
+				out.Findings = slices.Delete(out.Findings, i, i+1)
+			}
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 )
 
@@ -48,7 +49,7 @@ func find(fsys fs.FS, globs []string, guess bool, others ...string) ([]string, e
 				return fs.SkipDir
 			}
 			matches, err := doublestar.Match(glob, file)
-			if matches && (d.Type().IsRegular() || d.Type() == fs.ModeSymlink) {
+			if matches && !schemafile.IsAppleDouble(file) && (d.Type().IsRegular() || d.Type() == fs.ModeSymlink) {
 				matched = append(matched, file)
 			}
 			return err

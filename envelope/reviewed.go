@@ -11,11 +11,12 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/envelope/rules"
 	"github.com/evctl/evctl/envelope/wire"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // isCopyOf reports whether c has the texts of a numbered version.
 func (c *compiledSchema) isCopyOf(version *compiledSchema) bool {
-	same := func(a, b *evctl.Schema) bool { return bytes.Equal(a.Text, b.Text) }
+	same := func(a, b *evctl.Schema) bool { return bytes.Equal(textenc.ToLF(a.Text), textenc.ToLF(b.Text)) }
 	return !version.isRemoteOnly() && same(c.schema, version.schema) && maps.EqualFunc(c.schema.Refs, version.schema.Refs, same)
 }
 

@@ -2,6 +2,7 @@ package git
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"os"
 	"path/filepath"
@@ -24,7 +25,8 @@ type Base struct {
 
 // BaseRef finds the base of the current change: the target of the pull or
 // merge request that CI names in its environment, else the
-// default branch as CI or the clone knows it, else main or master.
+// default branch as CI or the clone knows it, else main or master. In a fork, that branch
+// is taken from the tracked remote.
 func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 	head, err := r.Head(ctx)
 	if err != nil {
@@ -46,7 +48,10 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 	if !ok {
 		return Base{}, r.noBase(ctx, name)
 	}
-	if base.Ref == base.Branch && refs.current != base.Branch { // the remote may have another name than origin
+	if refs.tracksOthers && base.Ref != base.Branch {
+		base.Ref = cmp.Or(strings.TrimPrefix(r.remoteBranch(ctx, base.Branch), "refs/remotes/"), base.Ref)
+	}
+	if base.Ref != "" && base.Ref != "origin/"+base.Branch && refs.current != base.Branch { // the remote may have another name than origin
 		fresh, err := BaseAt(ctx, r, base.Ref)
 		if err != nil {
 			return Base{}, err
@@ -113,11 +118,13 @@ type branches struct {
 	current string            // the branch checked out; empty if HEAD is detached
 	commits map[string]string // by short name
 	target  string            // what origin/HEAD stands for
+
+	tracksOthers bool // a branch tracks a remote other than origin
 }
 
 func (r *Repo) branches(ctx context.Context) (branches, error) {
 	b := branches{commits: map[string]string{}}
-	out, err := r.run(ctx, "for-each-ref", "--format=%(refname)%00%(objectname)%00%(symref)%00%(HEAD)", "refs/heads", "refs/remotes/origin")
+	out, err := r.run(ctx, "for-each-ref", "--format=%(refname)%00%(objectname)%00%(symref)%00%(HEAD)%00%(upstream:remotename)", "refs/heads", "refs/remotes/origin")
 	if err != nil {
 		return b, failure("list branches", err)
 	}
@@ -129,6 +136,7 @@ func (r *Repo) branches(ctx context.Context) (branches, error) {
 		if name == "origin/HEAD" {
 			b.target = strings.TrimPrefix(fields[2], "refs/remotes/")
 		}
+		b.tracksOthers = b.tracksOthers || fields[4] != "" && fields[4] != "origin"
 		if fields[3] == "*" {
 			b.current = name
 		}

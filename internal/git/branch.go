@@ -29,8 +29,8 @@ func BaseAt(ctx context.Context, r *Repo, ref string) (Base, error) {
 	return Base{Ref: ref, Commit: commit}, err
 }
 
-// remoteBranch returns the full name of a branch's copy from a remote, or "". The remote that
-// the branch tracks comes first, then origin, and then the only remote that has the branch.
+// remoteBranch returns the full name of a branch's copy from a remote, or "". Among several, the copy
+// that the current branch tracks comes first, then the copy that the named branch tracks, and then origin's.
 func (r *Repo) remoteBranch(ctx context.Context, branch string) string {
 	commit, _ := r.commits.Load(branch)
 	isCommit := commit == branch || branch == "HEAD"
@@ -46,8 +46,9 @@ func (r *Repo) remoteBranch(ctx context.Context, branch string) string {
 	case 1:
 		return copies[0]
 	}
+	current, _ := r.line(ctx, "rev-parse", "--symbolic-full-name", "@{upstream}")
 	tracked, _ := r.line(ctx, "for-each-ref", "--format=%(upstream)", "refs/heads/"+branch)
-	for _, ref := range []string{tracked, "refs/remotes/origin/" + branch} {
+	for _, ref := range []string{current, tracked, "refs/remotes/origin/" + branch} {
 		if slices.Contains(copies, ref) {
 			return ref
 		}

@@ -53,3 +53,24 @@ func TestTargetsOfOtherSystems(t *testing.T) {
 		})
 	}
 }
+
+func TestAForkIsComparedWithTheTrackedBranch(t *testing.T) {
+	s := newSandbox(t)
+	_, stale, _ := s.origin()
+	fresh := s.Commit("origin", "file", "3")
+	s.Git("clone", "remote", "add", "-f", "upstream", s.Path("origin"))
+	for _, c := range []struct{ main, feature, ref, commit string }{
+		{"upstream/main", "origin/feature", "upstream/main", fresh},
+		{"origin/main", "upstream/main", "upstream/main", fresh},
+		{"origin/main", "upstream/feature", "origin/main", stale},
+	} {
+		s.Git("clone", "branch", "-u", c.main, "main")
+		s.Git("clone", "branch", "-u", c.feature, "feature")
+		if got := must(s.open("clone").BaseRef(t.Context()))(t); got.Ref != c.ref || got.Commit != c.commit || got.Branch != "main" {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+		if got := must(BaseAt(t.Context(), s.open("clone"), "main"))(t); got.Commit != c.commit {
+			t.Errorf("%+v, by name: got %+v", c, got)
+		}
+	}
+}

@@ -38,6 +38,26 @@ func IsSparse(ctx context.Context, r *Repo) bool {
 	return value == "true"
 }
 
+// SkippedFiles returns the tracked files, and the names of those that a sparse checkout leaves out.
+func SkippedFiles(ctx context.Context, r *Repo) (all Files, skipped []string, _ error) {
+	if _, err := os.Stat(filepath.Join(r.gitDir, "info", "sparse-checkout")); err != nil || !IsSparse(ctx, r) {
+		return all, nil, nil
+	}
+	out, err := r.run(ctx, "ls-files", "-t", "-z")
+	if err != nil {
+		return all, nil, failure("list staged files", err)
+	}
+	for line := range strings.SplitSeq(string(out), "\x00") {
+		if file, ok := strings.CutPrefix(line, "S "); ok {
+			skipped = append(skipped, file)
+		}
+	}
+	if all.Tree, err = r.Index(ctx); err != nil { // the index holds a conflict
+		all.Tree, err = r.Tree(ctx, "HEAD")
+	}
+	return all, skipped, err
+}
+
 // HasGaps reports whether a tolerant repository has lacked a commit or an object so far.
 func HasGaps(r *Repo) bool { return r.gaps.tolerated && r.gaps.found.Load() }
 

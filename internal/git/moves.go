@@ -77,7 +77,7 @@ func MovesBetween(before, after fs.FS, old, now []string, known map[string]strin
 		if err != nil {
 			text, _ = fs.ReadFile(before, file)
 		}
-		return string(text)
+		return strings.ReplaceAll(string(text), "\r\n", "\n")
 	})
 	if p.take(equal); known != nil {
 		return p.moves

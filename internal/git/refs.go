@@ -53,7 +53,7 @@ func (r *Repo) remember(ref, commit string) {
 	r.commits.Store(commit, commit)
 }
 
-// MergeBase returns the best common ancestor of HEAD and ref; see [BaseAt].
+// MergeBase returns the best common ancestor of HEAD and ref; see [BaseAt]. An unfinished merge counts as committed.
 func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	head, err := r.Head(ctx)
 	if err != nil {
@@ -63,7 +63,7 @@ func (r *Repo) MergeBase(ctx context.Context, ref string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	commit, err := r.line(ctx, "merge-base", head, other.Commit)
+	commit, err := r.line(ctx, append([]string{"merge-base", other.Commit, head}, r.mergeHeads()...)...)
 	switch {
 	case err == nil:
 		r.remember(commit, commit)

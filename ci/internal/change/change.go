@@ -34,7 +34,7 @@ type Change struct {
 	// Tip is the last commit, if the check is about the state of the base branch: a scheduled check, or one of everything.
 	Tip *Snapshot
 
-	Staged bool // Head comes from the index
+	Staged bool // Head comes from the index, or is a parent of the merge that the index holds
 	Landed bool // the change is the last commit of the base branch, or its last push
 	// BaseReplaced means that the clone lacks the base branch's tip, so that Base is an ancestor of the change.
 	BaseReplaced bool
@@ -135,13 +135,11 @@ func (c *Change) OffDisk(ctx context.Context) (map[string]bool, fs.FS) {
 	}
 	files := map[string]bool{}
 	for _, staged := range []bool{true, false} {
-		edits, err := c.Repo.Changed(ctx, "HEAD", staged)
+		edits, err := c.Repo.Changed(ctx, cmp.Or(c.Head.Commit, "HEAD"), staged)
 		if err != nil {
 			return nil, c.Head.Files // before the first commit
 		}
-		for _, edit := range edits {
-			files[edit.Path] = true
-		}
+		maps.Copy(files, c.WithEdits(edits).Paths)
 	}
 	return files, c.Head.Files
 }

@@ -23,6 +23,13 @@ func (c *Change) NextCommit(ctx context.Context) (*Change, error) {
 	if err != nil || len(staged) == 0 {
 		return c, err
 	}
+	for _, side := range git.MergeSides(ctx, c.Repo, head) { // a resolution that discards an edit stages nothing
+		merged, err := side.Changes(ctx, c.Repo)
+		if err != nil {
+			return nil, err
+		}
+		staged = append(staged, merged...)
+	}
 	touched := c.WithEdits(staged).Paths
 	for from, to := range c.baseMoves {
 		touched[to] = touched[from]

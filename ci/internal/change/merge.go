@@ -30,7 +30,7 @@ func (c *Change) merge(ctx context.Context, base, ancestor *git.Tree, edits []gi
 		if !isMergedByLine(e.Path) {
 			continue
 		}
-		own := discover.Read(c.Head.Files, e.Path)
+		own := discover.ReadText(c.Head.Files, e.Path)
 		origin := cmp.Or(e.Old, e.Path)
 		target, onBase := e.Path, origin
 		if !Exists(c.Base.Files, origin) {
@@ -42,8 +42,8 @@ func (c *Change) merge(ctx context.Context, base, ancestor *git.Tree, edits []gi
 			merged.Take(origin)
 			merged.texts[target] = own
 		}
-		old := discover.Read(c.Ancestor.Files, origin)
-		published := discover.Read(c.Base.Files, onBase)
+		old := discover.ReadText(c.Ancestor.Files, origin)
+		published := discover.ReadText(c.Base.Files, onBase)
 		if own == nil || published == nil || bytes.Equal(old, published) {
 			continue
 		}

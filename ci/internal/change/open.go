@@ -114,9 +114,13 @@ func (c *Change) findBase(ctx context.Context, o Options) (err error) {
 	}
 	c.Ref, c.Base.Commit = base.Ref, base.Commit
 	if base.OnIt {
-		return c.findBaseOnBranch(ctx, o)
+		remote, isPull := git.Pulled(ctx, c.Repo, base.Branch)
+		if !isPull {
+			return c.findBaseOnBranch(ctx, o)
+		}
+		c.Ref, c.Base.Commit = remote.Ref, remote.Commit
 	}
-	c.Ancestor.Commit, err = c.Repo.MergeBase(ctx, base.Commit)
+	c.Ancestor.Commit, err = c.Repo.MergeBase(ctx, c.Base.Commit)
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
+	"github.com/evctl/evctl/internal/schema/discover"
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
@@ -27,14 +28,11 @@ func addedDeclarations(c *change.Change) declarations {
 		if path.Ext(file) != ".go" {
 			continue
 		}
-		now, err := fs.ReadFile(c.Head.Files, file)
-		if err != nil || !effectDirective.Match(now) {
+		now := discover.ReadText(c.Head.Files, file)
+		if !effectDirective.Match(now) {
 			continue
 		}
-		was, err := fs.ReadFile(c.Ancestor.Files, file)
-		if err != nil {
-			continue
-		}
+		was := discover.ReadText(c.Ancestor.Files, file)
 		if lines := addedComments(string(was), string(now)); len(lines) > 0 {
 			declared[file] = lines
 		}

@@ -50,7 +50,7 @@ func (l linter) jsonParts(files fs.FS) map[jsonPart]string {
 		if !change.IsCode(name) {
 			continue
 		}
-		text := string(discover.Read(files, name))
+		text := string(discover.ReadText(files, name))
 		file, _ := parser.ParseFile(token.NewFileSet(), name, text, parser.SkipObjectResolution) // lint reports syntax errors
 		owner := ""
 		add := func(part jsonPart) {

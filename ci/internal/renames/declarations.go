@@ -61,7 +61,7 @@ func isCode(file string) bool {
 
 // declarationsIn returns those of a file; none if the file is missing.
 func declarationsIn(files fs.FS, file string) (all []declaration) {
-	text := string(discover.Read(files, file))
+	text := string(discover.ReadText(files, file))
 	switch path.Ext(file) {
 	case ".py":
 		return pythonDeclarations(file, text)
@@ -120,7 +120,7 @@ func receiverPrefix(f *ast.FuncDecl) string {
 }
 
 func importPath(files fs.FS, folder string) string {
-	if module := moduleLine.FindSubmatch(discover.Read(files, path.Join(folder, "go.mod"))); module != nil {
+	if module := moduleLine.FindSubmatch(discover.ReadText(files, path.Join(folder, "go.mod"))); module != nil {
 		return string(module[1])
 	}
 	if folder == "." {

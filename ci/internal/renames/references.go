@@ -22,8 +22,8 @@ func replacedReferences(before, after fs.FS, edits []git.Change, gone, added []d
 	var dropped, adopted []declaration
 	for _, e := range edits {
 		if isCode(e.Path) && path.Ext(e.Path) == ".go" {
-			old := referencesIn(e.Path, string(discover.Read(before, cmp.Or(e.Old, e.Path))))
-			now := referencesIn(e.Path, string(discover.Read(after, e.Path)))
+			old := referencesIn(e.Path, string(discover.ReadText(before, cmp.Or(e.Old, e.Path))))
+			now := referencesIn(e.Path, string(discover.ReadText(after, e.Path)))
 			dropped, adopted = append(dropped, without(old, now)...), append(adopted, without(now, old)...)
 		}
 	}

@@ -21,6 +21,7 @@ import (
 	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/schema/contentdigest"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/internal/text/person"
 	registryrules "github.com/evctl/evctl/registry/rules"
@@ -114,7 +115,7 @@ func Read(fsys fs.FS, folder string) (*Set, error) {
 // IsEntryFile reports whether a file of the folder is read as an entry.
 func IsEntryFile(name string) bool {
 	ending := strings.ToLower(path.Ext(name))
-	return ending == ".yaml" || ending == ".yml"
+	return (ending == ".yaml" || ending == ".yml") && !schemafile.IsAppleDouble(name)
 }
 
 // readEntry returns the entry in a file, or what is wrong with the file.

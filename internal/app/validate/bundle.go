@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/envelope"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/internal/schema/unenforced"
@@ -31,6 +32,12 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	}
 	if err := resolveRules(cfg); err != nil {
 		return nil, nil, err
+	}
+	if repo, err := git.Open(ctx, cfg.Root); err == nil { // version files need no git
+		defer repo.Close()
+		if err := sources.RequireCheckout(ctx, cfg, repo); err != nil {
+			return nil, nil, err
+		}
 	}
 	store, err := sources.OpenStoreOn(ctx, cfg, base)
 	if err != nil {

@@ -121,3 +121,18 @@ func TestOnlySubjectListsNeedFormat3(t *testing.T) {
 		}
 	}
 }
+
+func TestLineEndingsChangeNoByte(t *testing.T) {
+	write := func(end string) []byte {
+		refs := map[string]*evctl.Schema{"b": {Text: []byte("true" + end)}}
+		v := &evctl.Schema{SchemaRef: evctl.SchemaRef{Subject: "a", Version: 1}, Text: []byte("{}" + end), Refs: refs}
+		data, err := Write(Bundle{Versions: []*evctl.Schema{v}}, false)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return data
+	}
+	if !bytes.Equal(write("\n"), write("\r\n")) {
+		t.Error("the bundles differ")
+	}
+}

@@ -11,6 +11,7 @@ import (
 	"strconv"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // format increases with each change that an earlier reader must not ignore.
@@ -86,7 +87,7 @@ func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 	}
 	names := slices.Sorted(maps.Keys(versions))
 	for _, name := range names {
-		files[name] = versions[name].Text
+		files[name] = textenc.ToLF(versions[name].Text)
 		b.textFiles[string(files[name])] = name
 	}
 	for _, name := range names {
@@ -105,11 +106,12 @@ func newManifest(bundle Bundle, files map[string][]byte) (manifest, error) {
 
 // addTarget returns the index of a document that a version refers to.
 func (b *manifestBuilder) addTarget(s *evctl.Schema) int {
-	name, stored := b.textFiles[string(s.Text)]
+	text := textenc.ToLF(s.Text)
+	name, stored := b.textFiles[string(text)]
 	if !stored {
-		name = fmt.Sprintf("texts/%x", sha256.Sum256(s.Text))
-		b.files[name] = s.Text
-		b.textFiles[string(s.Text)] = name
+		name = fmt.Sprintf("texts/%x", sha256.Sum256(text))
+		b.files[name] = text
+		b.textFiles[string(text)] = name
 	}
 	d := newDocument(s, name)
 	if _, listed := b.indexes[d]; !listed {

@@ -27,6 +27,7 @@ import (
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/schemafile"
 	"github.com/evctl/evctl/internal/syntax/jsondoc"
+	"github.com/evctl/evctl/internal/syntax/textenc"
 )
 
 // Result is what a folder holds, outside foreign folders. Paths are in walk order.
@@ -125,6 +126,9 @@ func Read(fsys fs.FS, file string) []byte {
 	}
 	return raw
 }
+
+// ReadText is [Read] with LF line endings, for comparing a work tree with a commit.
+func ReadText(fsys fs.FS, file string) []byte { return textenc.ToLF(Read(fsys, file)) }
 
 // Content classifies what a file holds.
 type Content int

@@ -5,9 +5,11 @@ import (
 	"slices"
 
 	"github.com/bmatcuk/doublestar/v4"
+
+	"github.com/evctl/evctl/internal/schema/schemafile"
 )
 
-// Glob lists the files that the globs match, sorted, each once.
+// Glob lists the files that the globs match, sorted, each once, without the ._ files of macOS.
 func Glob(fsys fs.FS, globs []string) ([]string, error) {
 	var files []string
 	for _, glob := range globs {
@@ -15,7 +17,7 @@ func Glob(fsys fs.FS, globs []string) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		files = append(files, found...)
+		files = append(files, slices.DeleteFunc(found, schemafile.IsAppleDouble)...)
 	}
 	slices.Sort(files)
 	return slices.Compact(files), nil

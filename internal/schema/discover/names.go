@@ -85,7 +85,7 @@ func OwnName(file string) string {
 	if stem, ok := strings.CutSuffix(name, ".yml"); ok {
 		name = stem + ".yaml"
 	}
-	if path.Base(path.Dir(file)) == AcceptedFolder && path.Ext(name) == ".yaml" {
+	if path.Base(path.Dir(file)) == AcceptedFolder && path.Ext(name) == ".yaml" && !schemafile.IsAppleDouble(file) {
 		return AcceptedFolder
 	}
 	switch name {
@@ -132,7 +132,7 @@ func isForeign(folder string) bool {
 func SchemaEnding(file string) string {
 	name := strings.ToLower(path.Base(file))
 	for _, ending := range []string{".avsc", ".avdl", ".avpr", ".proto", ".schema.json", ".schema.yaml", ".schema.yml"} {
-		if len(name) > len(ending) && strings.HasSuffix(name, ending) {
+		if len(name) > len(ending) && strings.HasSuffix(name, ending) && !schemafile.IsAppleDouble(name) {
 			return ending
 		}
 	}

@@ -46,6 +46,9 @@ type syntax struct {
 }
 
 func syntaxOf(file string) (syntax, bool) {
+	if IsAppleDouble(file) {
+		return syntax{}, false
+	}
 	switch strings.ToLower(path.Ext(file)) {
 	case ".json":
 		return syntax{evctl.JSON, unchanged}, true
@@ -67,9 +70,12 @@ func FormatOf(file string) (evctl.Format, bool) {
 	return s.format, ok
 }
 
+// IsAppleDouble reports whether a file is named like those in which macOS keeps another file's attributes.
+func IsAppleDouble(file string) bool { return strings.HasPrefix(path.Base(file), "._") }
+
 // Decode returns a file's format and the text that engines read. A file whose
 // ending [FormatOf] does not know is recognized by its content, and so is Avro in a
-// .json file. JSON and Protobuf in UTF-8 are not copied, and their syntax is not checked.
+// .json file. Lines end with LF. The syntax of JSON and Protobuf is not checked.
 // The format is also returned with an error, which is an [*Error].
 func Decode(file string, raw []byte) (evctl.Format, []byte, error) {
 	text, err := textenc.ToUTF8(raw)
@@ -82,7 +88,7 @@ func Decode(file string, raw []byte) (evctl.Format, []byte, error) {
 	if err != nil {
 		return s.format, nil, errorAt(file, text, len(text), err.Error())
 	}
-	text, err = s.convert(file, text)
+	text, err = s.convert(file, textenc.ToLF(text))
 	return s.format, text, err
 }
 

@@ -38,6 +38,14 @@ func ToUTF8(raw []byte) ([]byte, error) {
 	return raw, nil
 }
 
+// ToLF replaces each CRLF with LF. As in git, a text with NUL, such as UTF-16, stays as it is.
+func ToLF(text []byte) []byte {
+	if bytes.IndexByte(text, '\r') < 0 || bytes.IndexByte(text, 0) >= 0 {
+		return text
+	}
+	return bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+}
+
 func isUTF32(raw []byte) bool {
 	return bytes.HasPrefix(raw, []byte("\xff\xfe\x00\x00")) || bytes.HasPrefix(raw, []byte("\x00\x00\xfe\xff"))
 }
