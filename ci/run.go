@@ -95,6 +95,7 @@ func (g *gate) judge(ctx context.Context, scope check.Scope) (out report.Report,
 		}
 	}
 	out = g.report(own, own.Families.List())
+	out.Incomplete = own.Incomplete
 	g.setFailOn(&out, own, base)
 	out.Hide(waiver.Hidden)
 	return out, waiver, nil
@@ -134,7 +135,10 @@ func Lint(ctx context.Context, o Options) (report.Report, error) {
 		return report.Report{}, publicError(err)
 	}
 	defer g.close()
-	out, _, err := g.judge(ctx, g.scope)
+	out, waiver, err := g.judge(ctx, g.scope)
+	if err == nil {
+		out.Offers = waiver.Offers(ctx)
+	}
 	if o.All {
 		out.Notes = append(out.Notes, pythonRemedies(out.Findings)...)
 	}

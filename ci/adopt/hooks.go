@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -112,7 +113,11 @@ func (s *Survey) planHook(p *Plan, ref string) {
 
 func (s *Survey) planGitHook(p *Plan, command, script string) {
 	hook := s.hookIn(s.HooksDir)
-	switch {
+	script, _ = s.withFallback(script)
+	switch renewed, isStale := s.edited(hook, s.withFallback); {
+	case isStale:
+		renewed.Why = "runs this evctl if the PATH has none"
+		p.Edits = append(p.Edits, renewed)
 	case s.isOutside(hook):
 		line := fmt.Sprintf("[ ! -f %s ] || %s", cmp.Or(s.ConfigFile, "evctl.yaml"), command+keepExitCode)
 		s.ask(p, Note{Path: hook, Add: line, Why: "no hook is written outside the repository; for one, put this line in that executable shell script"}, runsCheck)
@@ -121,6 +126,24 @@ func (s *Survey) planGitHook(p *Plan, command, script string) {
 	default:
 		p.Files = append(p.Files, File{Path: hook, Text: script, Mode: 0o755, Why: hookPurpose + "; skip once with git commit -n"})
 	}
+}
+
+// uneditedHook matches the template's hook of any release. The groups are the text before and after the fallback.
+const uneditedHook = `\A((?:#.*\n)+if ! command -v evctl .*\n)(?:\t\[ ! -x .*\n)?((?:\techo .*\n)+\texit 1\nfi\nexec evctl check --staged\n)\z`
+
+// withFallback makes the template's hook run Options.Binary if the PATH has no evctl, as in a desktop client.
+// The path holds on one machine only, so a hook outside the git folder gets none.
+func (s *Survey) withFallback(script string) (_ string, changed bool) {
+	parts := regexp.MustCompile(uneditedHook).FindStringSubmatch(script)
+	if parts == nil || s.options.Binary == "" || !s.liesIn(s.hookIn(s.HooksDir), s.gitDir) {
+		return script, false
+	}
+	binary := s.options.Binary
+	if link, err := exec.LookPath("evctl"); err == nil && realPath(link) == realPath(binary) {
+		binary = link // a package manager's link outlasts an upgrade
+	}
+	fallback := fmt.Sprintf("\t[ ! -x %[1]s ] || exec %[1]s check --staged\n", sources.ShellWord(filepath.ToSlash(binary)))
+	return parts[1] + fallback + parts[2], !strings.Contains(script, fallback)
 }
 
 // hookIn returns the path of the hook in an absolute folder, from the root if possible.

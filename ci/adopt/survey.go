@@ -67,6 +67,7 @@ type Options struct {
 	Contracts, Jobs, Hook bool
 
 	GitURL string // the copy of evctl to name, also in the jobs and hooks that exist
+	Binary string // the absolute path of the evctl that a clone's own hook runs if the PATH has none
 }
 
 // Look surveys the repository that dir lies in.

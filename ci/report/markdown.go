@@ -40,7 +40,7 @@ func StepSummary(w io.Writer, r *Report, style Style) error {
 
 func markdown(w io.Writer, r *Report, style Style, limit int) error {
 	var b strings.Builder
-	r, style.offers = style.view(r), r.Offers
+	r, style.offers, style.ofChange = style.view(r), r.Offers, r.OfChange
 	problems, summary := problemsOf(r)
 	if !style.Verbose {
 		problems = byProperty(problems)
@@ -113,12 +113,12 @@ func markdownFinding(p problem, style Style) string {
 		fmt.Fprintf(&b, "<br>%s %s", l.label, escape.Markdown(l.text))
 	}
 	b.WriteString("\n")
+	if style.isBrief() && (style.explains(f) || announced(f)) {
+		return b.String() + markdownEssentials(p, style) + "\n"
+	}
 	lines := story(f)
 	if len(lines)+len(p.caused) == 0 {
 		return b.String() + "\n"
-	}
-	if style.isBrief() && (style.explains(f) || announced(f)) {
-		return b.String() + markdownEssentials(p, style) + "\n"
 	}
 	if announced(f) {
 		b.WriteString("  <details open><summary>details</summary>\n\n")
@@ -150,9 +150,7 @@ func markdownEssentials(p problem, style Style) string {
 		lines = append(lines, line{label: "causes", text: c.lead().Message})
 		lines = append(lines, essentials(evidence(c.lead()))...)
 	}
-	if commands, more := p.filings(style); commands != nil {
-		lines = append(lines, line{label: "except", text: strings.Join(append(commands, more), "\n")})
-	}
+	lines = append(lines, style.waysOut(p)...)
 	var b strings.Builder
 	for _, l := range lines {
 		parts := strings.Split(cut(strings.TrimSpace(l.text)), "\n")
@@ -174,7 +172,7 @@ func markdownEssentials(p problem, style Style) string {
 }
 
 func markdownDetails(b *strings.Builder, p problem, lines []line, style Style) {
-	for _, l := range lines {
+	for _, l := range append(lines, style.ignoreComment(p.Finding)...) {
 		fmt.Fprintf(b, "  **%s**\n", l.label)
 		if l.prose() {
 			fmt.Fprintf(b, "  %s\n\n", indent(escape.Markdown(l.text)))

@@ -32,12 +32,12 @@ type Report struct {
 	OfChange bool `json:"-"`
 	// Background lists those of Notes that ask nothing of the change. Style.Brief leaves them out.
 	Background []string `json:"-"`
-	// Offers says, by fingerprint, how an open break can pass.
+	// Offers says, by fingerprint, how an open finding can pass.
 	Offers map[string]Offer `json:"-"`
 	// UpgradeNotes say where earlier releases of evctl differ. Text and Markdown show them with
 	// Style.Verbose only, and JSON has them among the notes.
 	UpgradeNotes []string `json:"-"`
-	// Incomplete is a note that even a hook shows: the clone lacks something that a full check compares.
+	// Incomplete is a note that even a hook shows: the clone or the machine lacks something that a full check needs.
 	Incomplete string `json:"-"`
 	// Unstaged lists the files of accepted breaks that a check of the index could not count.
 	Unstaged []string `json:"-"`

@@ -25,7 +25,7 @@ type Style struct {
 	// the place alone says little. Without Verbose, text also shows the many
 	// findings of one rule at one field as one.
 	Pointers bool
-	// Exceptions offers to accept the breaks, and to file an exception for each other finding.
+	// Exceptions offers to accept the breaks, and an ignore comment or an exception for each other finding.
 	Exceptions bool
 
 	// Elapsed is shown by text, from one millisecond.
@@ -48,7 +48,8 @@ type Style struct {
 	// ending in a slash, for links in Markdown; may be empty.
 	Blob string
 
-	offers map[string]Offer // of the report that is being written
+	offers   map[string]Offer // of the report that is being written
+	ofChange bool             // see Report.OfChange
 }
 
 func (s Style) fails(severity evctl.Severity) bool {

@@ -29,7 +29,7 @@ func Text(w io.Writer, r *Report, style Style) error {
 	if style.isSilent(r) {
 		return writeIncomplete(w, r)
 	}
-	r, style.offers = style.view(r), r.Offers
+	r, style.offers, style.ofChange = style.view(r), r.Offers, r.OfChange
 	t := text{style: style, ink: newInk(w, style), width: wrap.Width(w)}
 	t.excerpts = excerpts{source: style.Source, width: t.width}
 	t.old = excerpts{source: style.Old, width: t.width}
@@ -121,6 +121,8 @@ func (t *text) problem(p problem) {
 	}
 	if t.style.Details {
 		t.line("")
+	} else if !t.style.Quiet && !p.Waived() && t.style.fails(p.Severity) {
+		t.story(f, t.style.waysOut(p))
 	}
 }
 
@@ -139,9 +141,7 @@ func (t *text) details(p problem, lines []line) {
 	if (t.style.Quiet || t.style.Verbose) && t.style.canAccept(p) { // else the closing line is enough
 		t.labelled("accept", acceptCommand+" "+f.ID())
 	}
-	if commands, more := p.filings(t.style); commands != nil {
-		t.labelled("except", strings.Join(append(commands, more), "\n"))
-	}
+	t.story(f, t.style.waysOut(p))
 }
 
 // place is where a finding is, ready to be followed by its severity: the file,

@@ -89,5 +89,8 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 	if len(filed.Waives.Operations) > 1 {
 		escape.Linef(a.stdout, "it covers %d operations of %s", len(filed.Waives.Operations), filed.Waives.Service)
 	}
+	if len(conf.Org.Approvers) == 0 && conf.Org.Follow == "" {
+		escape.Linef(a.stderr, "hint: nobody can approve the request yet; first merge org.approvers in evctl.yaml")
+	}
 	return nil
 }

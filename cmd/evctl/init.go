@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -64,6 +65,7 @@ func (a *app) adopt(ctx context.Context, f initFlags) error {
 	if f.Contracts && f.NoContracts {
 		return usage("remove one of them", "--contracts and --no-contracts contradict each other")
 	}
+	f.Binary, _ = os.Executable() // without a path, the hook searches only the PATH
 	f.Jobs = f.Jobs || f.ref != ""
 	version, err := pin.Choose(f.ref, buildInfo())
 	if err != nil {

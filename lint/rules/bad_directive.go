@@ -91,6 +91,8 @@ func ignoreFault(d *link.Directive) (message, remedy string) {
 		return "//evctl:ignore names no rule", usage
 	case slices.Contains(known, "lint/"+rule):
 		return fmt.Sprintf("//evctl:ignore names the unknown rule %q: did you mean %q?", rule, "lint/"+rule), usage
+	case strings.HasPrefix(rule, "rfc/"):
+		return "//evctl:ignore cannot ignore " + rule + ", a rule of the standard", "remove the comment, and request the exception that evctl check prints for " + rule
 	case !slices.Contains(known, rule):
 		return fmt.Sprintf("//evctl:ignore names the unknown rule %q%s", rule, suggest.Hint(rule, known)), usage
 	case exception == "" && d.Reason() == "":

@@ -31,6 +31,10 @@ type Result struct {
 
 	Exemptions   []report.Exemption
 	UpgradeNotes []string // see report.Report
+	Incomplete   string   // see report.Report
+
+	// PayloadEvents holds, by fingerprint, the event types of each finding about a payload.
+	PayloadEvents map[string][]string
 
 	// Questions holds, by subject, the comparisons that gave findings.
 	Questions map[string][]decide.Question
@@ -98,6 +102,7 @@ func NewResult(in *Input) *Result {
 		Notes:          slices.Clone(in.Policy.Notes),
 		Code:           in.Scope.Code,
 		Questions:      map[string][]decide.Question{},
+		PayloadEvents:  map[string][]string{},
 		Introduced:     map[string]bool{},
 		UsedExceptions: map[string]bool{},
 		Renames: &renames.Tracer{

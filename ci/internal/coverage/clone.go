@@ -3,6 +3,7 @@ package coverage
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/change"
@@ -28,7 +29,7 @@ func AllowForClone(ctx context.Context, c *change.Change, r *report.Report) {
 	lacksSchemas := (lacksHistory || lacksFiles) && slices.ContainsFunc(r.Families, hasContracts)
 	comparedNothing := c.BaseReplaced && len(c.Edits) == 0
 	if lacksSchemas || lacksCode || comparedNothing {
-		r.Incomplete = extentOfComparison(c) + "; the pull request's check compares the rest"
+		r.Incomplete = strings.TrimSuffix(extentOfComparison(c)+"; the pull request's check compares the rest; "+r.Incomplete, "; ")
 	}
 }
 

@@ -129,9 +129,6 @@ func (c jvmComparison) report(ctx context.Context) error {
 		c.payloads = notOnBase(c.payloads, code.Base)
 	}
 	for i, f := range c.payloads {
-		if f.Ignore == nil {
-			continue
-		}
 		if err := c.addConsumers(ctx, &c.payloads[i], c.found[f.ID()].events); err != nil {
 			return err
 		}

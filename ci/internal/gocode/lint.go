@@ -64,6 +64,11 @@ func (l linter) lintGo(ctx context.Context) ([]evctl.Finding, error) {
 			return nil, nil
 		}
 	}
+	if l.checksNextCommit() && mayDeferGo() {
+		l.out.Families.Skipped("lint", report.NotLookedAt, "no go command in PATH")
+		l.out.Incomplete = "no go command in PATH, so the pull request will lint the Go code"
+		return nil, nil
+	}
 	if l.isHook(a) {
 		l.out.Code.Quick, l.out.Code.BuildsFor = true, a.edited
 	}
@@ -92,6 +97,11 @@ func (l linter) lintGo(ctx context.Context) ([]evctl.Finding, error) {
 	found := l.coverCode(a)
 	a.answers(l.out.Families["lint"], found)
 	return found, nil
+}
+
+// checksNextCommit reports whether the run is evctl check --staged, and neither evctl lint nor a check of everything.
+func (l linter) checksNextCommit() bool {
+	return l.Change.Staged && !l.Scope.All && l.Scope.Has(check.Schemas)
 }
 
 func (l linter) modules() ([]string, error) {
@@ -127,6 +137,9 @@ func (l linter) changedFiles(ctx context.Context) map[string]bool {
 	changes, err := l.Change.Repo.Changed(ctx, "HEAD", true)
 	if err != nil {
 		return nil // before the first commit
+	}
+	if len(changes) == 0 && l.checksNextCommit() {
+		return l.Change.Paths // the whole branch, as for schemas
 	}
 	for _, c := range changes {
 		changed[c.Path] = true

@@ -64,10 +64,8 @@ func (l linter) checkPayloads(ctx context.Context, a *analysis) error {
 				l.out.Introduced[f.ID()] = true
 			}
 			ignores.ApplyIgnores(&f)
-			if f.Ignore != nil {
-				if err := l.addConsumers(ctx, &f, p.Events); err != nil {
-					return err
-				}
+			if err := l.addConsumers(ctx, &f, p.Events); err != nil {
+				return err
 			}
 			if reported && !seen[key] {
 				seen[key] = true
@@ -89,10 +87,27 @@ func (a *analysis) dropUsedIgnores() {
 	})
 }
 
+// MayHitConsumer reports whether a finding is about a payload that has, or may have, a declared consumer.
+func MayHitConsumer(ctx context.Context, out *check.Result, f evctl.Finding) bool {
+	events, isPayload := out.PayloadEvents[f.ID()]
+	if !isPayload {
+		return false
+	}
+	offline := *out.Input // the question must neither fetch a list nor add a note to the result
+	offline.Offline = true
+	f.Ignore = &evctl.IgnoreState{}
+	err := linter{Input: &offline, out: check.NewResult(&offline)}.addConsumers(ctx, &f, events)
+	return err != nil || f.Ignore.Refusal != "" || len(f.Consumers) > 0
+}
+
 // addConsumers gives an ignored finding the services that read one of the event types, on either side of the change.
 // It refuses the reason if consumers are also listed elsewhere: the hook, a fork and the fleet read no
-// such list, and all must give one answer.
+// such list, and all must give one answer. Of any other finding, it keeps the event types for [MayHitConsumer].
 func (l linter) addConsumers(ctx context.Context, f *evctl.Finding, events []string) error {
+	if f.Ignore == nil {
+		l.out.PayloadEvents[f.ID()] = change.Union(l.out.PayloadEvents[f.ID()], events)
+		return nil
+	}
 	var names []string
 	sides := []*check.Result{l.out}
 	if l.Policy.IsEditedBy(l.Change) {

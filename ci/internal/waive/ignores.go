@@ -2,9 +2,13 @@ package waive
 
 import (
 	"context"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	lintrules "github.com/evctl/evctl/lint/rules"
@@ -29,6 +33,17 @@ func (w *Waiver) applyIgnores(context.Context) error {
 		})
 	}
 	return nil
+}
+
+// takesReason reports whether a new ignore comment with a reason would settle a finding.
+func (w *Waiver) takesReason(ctx context.Context, f evctl.Finding) bool {
+	isInSource := f.Position.Line > 0 && slices.Contains([]string{".go", ".java", ".kt", ".py"}, path.Ext(f.Position.File))
+	hasComment := f.Ignore != nil || f.Exempt != ""
+	if finding.Family(f) != "lint" || f.Rule == lintrules.NotAnalysed.ID || !isInSource || hasComment {
+		return false
+	}
+	f.Ignore = &evctl.IgnoreState{}
+	return w.refuseReason(f) == "" && !gocode.MayHitConsumer(ctx, w.out, f)
 }
 
 // refuseReason says why a reason cannot settle a finding, or returns "".

@@ -10,7 +10,7 @@ import (
 	"github.com/evctl/evctl/internal/app/accepted"
 )
 
-// Offers says, by fingerprint, how each open break can pass if it is intended.
+// Offers says, by fingerprint, how an open finding can pass if it is intended. A finding without an entry needs an exception.
 func (w *Waiver) Offers(ctx context.Context) map[string]report.Offer {
 	open := finding.Filter(w.out.Findings, func(f evctl.Finding) bool { return f.Digest != "" && !f.Waived() })
 	refused := w.refusals(ctx, open)
@@ -24,6 +24,14 @@ func (w *Waiver) Offers(ctx context.Context) map[string]report.Offer {
 			offers[id] = report.OfferException
 		default:
 			offers[id] = report.OfferAccept
+		}
+	}
+	for _, f := range w.out.Findings {
+		switch {
+		case finding.Family(f) == "exception" && !finding.IsLoosening(f):
+			offers[f.ID()] = report.OfferNothing
+		case !f.Waived() && w.takesReason(ctx, f):
+			offers[f.ID()] = report.OfferIgnore
 		}
 	}
 	return offers

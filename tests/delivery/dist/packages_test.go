@@ -17,7 +17,7 @@ func wheelIn(t *testing.T, dist string) string {
 	return filepath.Base(wheels[0])
 }
 
-// checkWheel lets pre-commit install the wheel, as docs/manual/hooks.md describes.
+// checkWheel lets pre-commit install the wheel, as docs/reference/ci.md describes.
 func checkWheel(t *testing.T, wheel string) {
 	need(t, "pre-commit")
 	s := newShop(t)

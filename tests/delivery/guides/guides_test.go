@@ -91,7 +91,7 @@ func (b block) fault() string {
 	switch {
 	case b.kind == "":
 		return "the block has no language: use console for commands that the test runs, sh for others, or text"
-	case isShell && !strings.HasPrefix(b.text, "# Needs "):
+	case isShell && b.file == "" && !strings.HasPrefix(b.text, "# Needs "):
 		return `the commands are not run: make this a console block, or start it with "# Needs" and what they need`
 	case !isShell && b.kind != "console" && b.kind != "go" && regexp.MustCompile(`(?m)^(\$|evctl|git|go|make) [a-z]`).MatchString(b.text):
 		return "the block holds commands: make it a console or sh block"

@@ -7,7 +7,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"text/template"
@@ -67,6 +69,7 @@ func TestHarmlessYearOfCode(t *testing.T) {
 					y.build(y.service)
 					y.evctl("check", "--all") // the nightly job
 				}
+				y.checkWayOut()
 			})
 		}
 	}
@@ -170,4 +173,26 @@ func (y codeYear) checkPlantedDualWrite() {
 		y.t.Errorf("the dual write in %s is not lint's only error; exit code %d:\n%s", name, result.exitCode, result.text)
 	}
 	y.write(y.render(y.service))
+}
+
+// checkWayOut requires that the printed comment, at the printed line, settles a new dual write.
+func (y codeYear) checkWayOut() {
+	y.git("switch", "-qC", "change")
+	y.build(y.service.withDualWrite("Planted"))
+	output := y.check().text
+	offer := regexp.MustCompile(`(?m)^([^:\s]+):.*\[lint/dual-write\]\n(?: .*\n)*   ignore  above line (\d+): (.*)`).FindStringSubmatch(output)
+	if offer == nil {
+		y.t.Fatalf("no comment is offered:\n%s", output)
+	}
+	file, comment := offer[1], offer[3]
+	line, err := strconv.Atoi(offer[2])
+	y.must(err)
+	lines := slices.Insert(strings.Split(y.files[file], "\n"), line-1, comment)
+	y.must(os.WriteFile(filepath.Join(y.dir, file), []byte(strings.Join(lines, "\n")), 0o644))
+	if y.language.compile != nil {
+		y.language.compile(y.repository)
+	}
+	if output := y.evctl("check"); !strings.Contains(output, "lint/dual-write is ignored") {
+		y.t.Errorf("the comment is not shown:\n%s", output)
+	}
 }

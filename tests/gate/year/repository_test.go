@@ -1,6 +1,7 @@
 package year
 
 import (
+	"bytes"
 	"encoding/json"
 	"os"
 	"os/exec"
@@ -14,11 +15,14 @@ type repository struct {
 	t                 *testing.T
 	binary, dir, home string
 	files             map[string]string // of the last write
+	path              string            // the PATH of every command
+	hasCRLF           bool
 }
 
 func newRepository(t *testing.T, binary string) *repository {
 	r := &repository{t: t, binary: binary, dir: filepath.Join(t.ArtifactDir(), "shop"), home: t.TempDir()}
 	r.must(os.MkdirAll(r.dir, 0o755))
+	r.path = filepath.Dir(binary) + string(os.PathListSeparator) + os.Getenv("PATH")
 	r.git("init", "-qb", "main")
 	r.git("config", "user.name", "test")
 	r.git("config", "user.email", "test@example.com")
@@ -37,7 +41,7 @@ func (r *repository) run(program string, args ...string) (output string, exitCod
 	command := exec.Command(program, args...)
 	command.Dir = r.dir
 	command.Env = []string{
-		"PATH=" + filepath.Dir(r.binary) + string(os.PathListSeparator) + os.Getenv("PATH"), // for the hook
+		"PATH=" + r.path,
 		"HOME=" + r.home,
 		"GIT_CONFIG_NOSYSTEM=1",
 		"GOTRACEBACK=system", // lint then recovers from no panic
@@ -69,6 +73,9 @@ func (r *repository) write(files map[string]string) {
 	}
 	for name, text := range files {
 		if text != r.files[name] {
+			if r.hasCRLF {
+				text = strings.ReplaceAll(text, "\n", "\r\n")
+			}
 			file := filepath.Join(r.dir, name)
 			r.must(os.MkdirAll(filepath.Dir(file), 0o755))
 			r.must(os.WriteFile(file, []byte(text), 0o644))
@@ -80,7 +87,7 @@ func (r *repository) write(files map[string]string) {
 func (r *repository) read(file string) []byte {
 	data, err := os.ReadFile(file)
 	r.must(err)
-	return data
+	return bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))
 }
 
 // commit commits the work tree, and requires that the hook is silent.

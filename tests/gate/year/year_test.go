@@ -1,6 +1,7 @@
 // Package year tests that harmless changes pass in silence long after evctl init, with no edit of evctl.yaml.
 // The one exception is a moved team folder of numbered files: the path of evctl init makes that folder a part of the name.
 // After each change, a break of a consumer's field cannot be accepted, and a removed field cannot return with another type.
+// A colleague merges each change with a conflict. Some years have a bare PATH, and some a checkout with CRLF.
 // Each seed draws a series of pull requests from the table of steps. Fifteen seeds cover each layout with each format:
 //
 //	go -C tests test -count=1 -timeout 1h ./gate/year -seeds 15 -steps 52
@@ -34,12 +35,14 @@ func TestHarmlessYear(t *testing.T) {
 		t.Run(fmt.Sprintf("%d-%s%s", seed, p.layout.name, p.format.extension), func(t *testing.T) {
 			t.Parallel()
 			y := year{repository: newRepository(t, binary), project: p}
+			y.setUpLaptop(seed)
 			y.adopt()
 			y.declareConsumer()
 			nextStep, nextMerge := shuffled(p.random, steps), shuffled(p.random, merges)
 			for number := range *stepCount {
 				s, m := nextStep(), nextMerge()
 				t.Logf("step %d: %s, by %s", number+1, s.name, m.name)
+				y.git("branch", "-f", "colleague", "main")
 				y.propose(s)
 				y.checkPullRequest(s)
 				y.checkPlantedBreak()
@@ -49,6 +52,7 @@ func TestHarmlessYear(t *testing.T) {
 				y.merge(m)
 				p.publish()
 				y.evctl("check", "--all") // the nightly job
+				y.checkColleague()
 				y.git("switch", "-qC", "change")
 				y.checkGuards()
 			}
