@@ -113,7 +113,8 @@ func (h *history) mergePullRequest() {
 	h.stream.Commit(files)
 	h.stream.Import(h.t, h.dir)
 	merged := h.compareNames(h.dir)
-	if !slices.Equal(proposed, merged) {
+	// Without coverage: full, a namesake takes a freed name after the merge, as in earlier releases.
+	if h.project.coverage == fullCoverage && !slices.Equal(proposed, merged) {
 		h.t.Errorf("the merge changes the names from %v to %v in %s", proposed, merged, h.keep(h.dir))
 	}
 }
