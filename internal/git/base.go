@@ -49,7 +49,7 @@ func (r *Repo) BaseRef(ctx context.Context) (Base, error) {
 		return Base{}, r.noBase(ctx, name)
 	}
 	if refs.tracksOthers && base.Ref != base.Branch {
-		base.Ref = cmp.Or(strings.TrimPrefix(r.remoteBranch(ctx, base.Branch), "refs/remotes/"), base.Ref)
+		base.Ref = cmp.Or(r.forkedBranch(ctx, base.Branch), base.Ref)
 	}
 	if base.Ref != "" && base.Ref != "origin/"+base.Branch && refs.current != base.Branch { // the remote may have another name than origin
 		fresh, err := BaseAt(ctx, r, base.Ref)

@@ -60,3 +60,16 @@ func (r *Repo) has(ctx context.Context, ref string) bool {
 	_, ok, _ := r.lookup(ctx, ref)
 	return ok
 }
+
+// forkedBranch returns the short name of the tracked copy of a branch, or "". A copy that this clone has
+// pushed to may be a deployment with unmerged commits, so that copy counts only on the remote "upstream".
+func (r *Repo) forkedBranch(ctx context.Context, branch string) string {
+	ref := r.remoteBranch(ctx, branch)
+	if ref != "" && ref != "refs/remotes/upstream/"+branch {
+		// git does not translate the reflog.
+		if push, _ := r.line(ctx, "rev-list", "-g", "-1", "--grep-reflog=^update by push", ref, "--"); push != "" {
+			return ""
+		}
+	}
+	return strings.TrimPrefix(ref, "refs/remotes/")
+}

@@ -74,3 +74,22 @@ func TestAForkIsComparedWithTheTrackedBranch(t *testing.T) {
 		}
 	}
 }
+
+func TestADeployRemoteIsNoBase(t *testing.T) {
+	s := newSandbox(t)
+	s.origin()
+	for _, c := range []struct{ remote, want string }{{"deploy", "origin/main"}, {"upstream", "upstream/main"}} {
+		s.Git("clone", "init", "--bare", s.Path(c.remote))
+		s.Git("clone", "remote", "add", c.remote, s.Path(c.remote))
+		s.Git("clone", "push", "-u", c.remote, "main")
+		s.Git("clone", "push", "-f", c.remote, "feature:main")
+		if got := must(s.open("clone").BaseRef(t.Context()))(t); got.Ref != c.want {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+	s.Git("clone", "remote", "add", "-f", "company", s.Path("origin"))
+	s.Git("clone", "branch", "-u", "company/main", "main")
+	if got := must(s.open("clone").BaseRef(t.Context()))(t); got.Ref != "company/main" {
+		t.Errorf("a remote that is only fetched: got %+v", got)
+	}
+}
