@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -73,6 +74,9 @@ func (a *app) rfc(ctx context.Context, services []string, f rfcFlags) error {
 		return err
 	}
 	if ci.ExitCode(result.Findings, nil, conf.FailOn) != ci.ExitClean {
+		if !style.Quiet {
+			fmt.Fprintln(a.stderr, "hint: for an exception, run the command that evctl check --all -v prints")
+		}
 		return errFindings
 	}
 	return nil
