@@ -40,6 +40,7 @@ func (g *gate) run(ctx context.Context) (report.Report, error) {
 	out, waiver, err := g.judge(ctx, scope)
 	if err == nil {
 		out.Offers = waiver.Offers(ctx)
+		waive.DateBreaks(ctx, waiver.Input, out.Findings)
 		g.offerTags(ctx, out.Findings)
 		g.listExceptions(ctx, scope, &out)
 	}

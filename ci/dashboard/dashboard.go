@@ -36,6 +36,7 @@ type Dashboard struct {
 	Events       []Event                `json:"events"`
 	Group        *Policy                `json:"group,omitempty"` // the platform group's, if it judged the repositories
 	Trend        []Point                `json:"trend,omitempty"` // of earlier days
+	History      []listing.History      `json:"history,omitempty"`
 
 	ConsumerGroups consumergroups.List `json:"consumerGroups,omitzero"` // of a fleet with brokers
 }
@@ -70,6 +71,10 @@ type Repository struct {
 	// Gate is "on" if a CI file runs evctl, "off" if the configuration is missing or fails no check, and otherwise "no job".
 	// It is empty if the source does not tell.
 	Gate string `json:"gate,omitempty"`
+	// Gaps says, for the families compat and lint, why a break or a dual write may be hidden.
+	Gaps map[string][]string `json:"gaps,omitempty"`
+	// DualWritesDue is the first due date of the dual writes. Under an exception, that date is the exception's last day.
+	DualWritesDue Day `json:"dualWritesDue,omitempty"`
 }
 
 // An Exception is one filed waiver. Reports of earlier runs tell only id,
@@ -266,6 +271,7 @@ func Join(tool string, day Day, parts ...Dashboard) Dashboard {
 		d.Repositories = append(d.Repositories, p.Repositories...)
 		d.Exceptions = append(d.Exceptions, p.Exceptions...)
 		d.Findings = append(d.Findings, p.Findings...)
+		d.History = append(d.History, p.History...)
 		d.Debt = append(d.Debt, p.Debt...)
 		d.Accepted = append(d.Accepted, p.Accepted...)
 		d.Services = append(d.Services, p.Services...)

@@ -3,7 +3,6 @@ package dashboard
 import (
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 
 	"github.com/evctl/evctl/internal/output/escape"
@@ -26,6 +25,9 @@ func Markdown(w io.Writer, d *Dashboard) error {
 	head := fmt.Sprintf("# Event contracts, %s\n\n**%s.**\n", d.Day, p.Headline())
 	if warning := p.Incomplete(); warning != "" {
 		head += "\n**" + warning + "**\n"
+	}
+	if recent := p.Recent(); recent != "" {
+		head += "\nLast seven days: " + escape.Markdown(textfmt.Clip(strings.Join(strings.Fields(recent), " "), 4*maxCell)) + ".\n"
 	}
 	tables := []markdownTable{p.repositoryTable(), p.waiverTable(), p.goalTable(), p.noticeTable()}
 	for limit := MaxRows; ; limit-- {
@@ -68,12 +70,7 @@ func (t markdownTable) format(limit int) string {
 
 func (p page) repositoryTable() markdownTable {
 	t := markdownTable{head: []string{"repository", "owner", "gate", "breaks", "dual writes", "other errors", "let through", "hits", "next step"}}
-	count := func(f figure) string {
-		if f.Count == 0 && f.Unknown != "" {
-			return f.Unknown
-		}
-		return strconv.Itoa(f.Count)
-	}
+	count := func(f figure) string { return or(commaList(f.Counts(), f.Deadline, f.Unknown), "0") }
 	for _, r := range p.Overview {
 		name, step := r.Name, r.NextStep()
 		if r.Assumed {

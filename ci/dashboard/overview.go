@@ -8,7 +8,6 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/listing"
-	"github.com/evctl/evctl/ci/report"
 )
 
 // A repositoryRow says what is broken in a repository, what was let through, and whom both hit.
@@ -21,13 +20,16 @@ type repositoryRow struct {
 	Readers                              string // the other consumers that those findings may hit
 }
 
-// A figure counts a repository's open findings of one kind.
+// A figure counts a repository's findings of one kind.
 type figure struct {
 	Label, Anchor string
 	Tone          tone
 	Count         int
 	Groups        []listing.FindingGroup
-	Unknown       string // why a count of zero is no pass
+	Unknown       string   // why a count of zero is no pass
+	Causes        []string // of Unknown
+	Known         int      // dual writes that the baseline or an exception waives
+	Deadline      string
 }
 
 // repositoryRows lists the repositories, the worst first.
@@ -36,7 +38,13 @@ func (p page) repositoryRows() (rows []repositoryRow) {
 		row := repositoryRow{Repository: r, Anchor: fmt.Sprintf("repository-%d", i)}
 		groups := where(p.Findings, func(g listing.FindingGroup) bool { return g.Repository == r.Name })
 		row.count(groups)
+		if due := r.DualWritesDue; due != "" && due < p.Day {
+			row.DualWrites.Deadline = "overdue since " + string(due)
+		} else if due != "" {
+			row.DualWrites.Deadline = "due " + string(due)
+		}
 		row.Waivers = p.waiverRows(r, groups)
+		groups = where(groups, func(g listing.FindingGroup) bool { return !r.Assumed || g.Waiver != "baseline" }) // old breaks hit nobody today
 		var hits []string
 		for _, g := range groups {
 			hits = append(hits, g.Consumers...)
@@ -49,7 +57,7 @@ func (p page) repositoryRows() (rows []repositoryRow) {
 		}
 		row.Hits = nameList(hits)
 		readers := p.brokenSubjectReaders(groups)
-		if row.Breaks.Count+row.DualWrites.Count > 0 {
+		if row.Breaks.Count+row.DualWrites.Count+row.DualWrites.Known > 0 {
 			readers = append(readers, p.topicReaders(r.Name)...)
 		}
 		row.Readers = nameList(where(readers, func(name string) bool { return !slices.Contains(hits, name) }))
@@ -89,17 +97,21 @@ func (r repositoryRow) rank() []int {
 	if r.isUnchecked() {
 		unchecked = 1
 	}
-	return []int{unchecked, r.Breaks.Count + r.DualWrites.Count, r.Errors.Count, len(where(r.Waivers, waiverRow.isDue)), r.Warnings.Count}
+	return []int{unchecked, r.Breaks.Count + r.DualWrites.Count, r.Errors.Count, len(where(r.Waivers, waiverRow.isDue)), r.DualWrites.Known, r.Warnings.Count}
 }
 
-// count sorts the open findings into the row's figures.
+// count sorts the open findings and the known dual writes into the row's figures.
 func (r *repositoryRow) count(groups []listing.FindingGroup) {
-	r.Breaks = figure{Label: "Breaks", Anchor: r.Anchor + "-breaks", Tone: bad, Unknown: r.whyUnknown("compat")}
-	r.DualWrites = figure{Label: "Dual writes", Anchor: r.Anchor + "-dual-writes", Tone: bad, Unknown: r.whyUnknown("lint")}
+	r.Breaks = figure{Label: "Breaks", Anchor: r.Anchor + "-breaks", Tone: bad}
+	r.DualWrites = figure{Label: "Dual writes", Anchor: r.Anchor + "-dual-writes", Tone: bad}
 	r.Errors = figure{Label: "Other errors", Anchor: r.Anchor + "-errors", Tone: warn}
 	r.Warnings = figure{Label: "Warnings", Anchor: r.Anchor + "-warnings", Tone: mute}
-	if r.Unjudged != "" {
+	r.Breaks.Unknown, r.Breaks.Causes = r.coverage("compat")
+	r.DualWrites.Unknown, r.DualWrites.Causes = r.coverage("lint")
+	if r.Unjudged != "" || r.hasNothingToCheck() {
 		r.Errors.Unknown, r.Warnings.Unknown = notChecked, notChecked
+	} else if causes := slices.Concat(r.Breaks.Causes, r.DualWrites.Causes); len(r.Gaps) > 0 || r.DualWrites.Unknown == "partly" {
+		r.Errors.Unknown, r.Errors.Causes, r.Warnings.Unknown, r.Warnings.Causes = "partly", causes, "partly", causes
 	}
 	if len(groups) == 0 { // a report of release 0.5 or earlier has only the sums
 		r.Errors.Count, r.Warnings.Count = r.Summary.Error, r.Summary.Warning
@@ -110,6 +122,9 @@ func (r *repositoryRow) count(groups []listing.FindingGroup) {
 	for _, g := range groups {
 		f := &r.Errors
 		switch {
+		case g.Kind == listing.DualWriteFinding && (g.Waiver == "baseline" || g.Waiver == "exception"):
+			r.DualWrites.Known, r.DualWrites.Groups = r.DualWrites.Known+g.Count, append(r.DualWrites.Groups, g)
+			continue
 		case g.Waiver != "":
 			continue
 		case g.Kind == listing.DualWriteFinding:
@@ -124,17 +139,10 @@ func (r *repositoryRow) count(groups []listing.FindingGroup) {
 	}
 }
 
-const notChecked = "not checked"
-
-// whyUnknown returns "" if a family of rules was checked.
-func (r Repository) whyUnknown(family string) string {
-	if r.Unjudged == "" && slices.ContainsFunc(r.Families, func(f report.Family) bool { return f.Name == family && wasChecked(f) }) {
-		return ""
-	}
-	return notChecked
+// Counts words the open and the known findings, or returns "".
+func (f figure) Counts() string {
+	return commaList(strings.TrimSpace(gap(f.Count, "", "")), gap(f.Known, "known", "known"))
 }
-
-func wasChecked(f report.Family) bool { return f.State == report.LookedAt || f.State == report.Cached }
 
 // Figures returns the figures in the order of their columns.
 func (r repositoryRow) Figures() []figure {
@@ -143,7 +151,7 @@ func (r repositoryRow) Figures() []figure {
 
 // OpenFigures returns the figures that have findings.
 func (r repositoryRow) OpenFigures() []figure {
-	return where(r.Figures(), func(f figure) bool { return f.Count > 0 })
+	return where(r.Figures(), func(f figure) bool { return f.Count+f.Known > 0 })
 }
 
 // A nextStep is the most urgent action in a repository. Anchor leads to the details.
@@ -164,10 +172,14 @@ func (r repositoryRow) NextStep() nextStep {
 		return nextStep{Action: "Revert recent breaks, and run evctl init to record old ones", Anchor: r.Breaks.Anchor}
 	case len(due) > 0 && due[0].State == stateOverdue:
 		return nextStep{Action: "Decide " + due[0].Name, Anchor: due[0].Anchor}
+	case len(due) > 0 && due[0].Renewal != "":
+		return nextStep{Action: "Decide the renewal " + due[0].Renewal, Anchor: due[0].Anchor}
 	case len(due) > 0:
 		return nextStep{Action: "Fix the finding of " + due[0].Name + ", or renew the exception", Anchor: due[0].Anchor}
 	case r.Errors.Count > 0:
 		return r.Errors.step("Fix")
+	case r.DualWrites.Known > 0:
+		return r.DualWrites.step("Use an outbox to fix")
 	case lacksEvctl:
 		return nextStep{Action: "Run evctl init", Anchor: r.Anchor}
 	case r.Gate != "" && r.Gate != "on":
@@ -181,7 +193,8 @@ func (f figure) step(verb string) nextStep {
 	if len(f.Groups) == 0 {
 		return nextStep{Action: "Run evctl check --all", Anchor: f.Anchor}
 	}
-	g := slices.MaxFunc(f.Groups, func(a, b listing.FindingGroup) int { return cmp.Compare(a.Count, b.Count) })
+	urgent := where(f.Groups, func(g listing.FindingGroup) bool { return g.Waiver == "" || f.Count == 0 })
+	g := slices.MaxFunc(urgent, func(a, b listing.FindingGroup) int { return cmp.Compare(a.Count, b.Count) })
 	step := nextStep{Action: verb + " " + g.Rule, Anchor: f.Anchor}
 	if len(g.Listed) > 0 {
 		step.Location = g.Listed[0].Location
@@ -194,27 +207,28 @@ func (f figure) step(verb string) nextStep {
 
 // Headline sums up what is broken now.
 func (p page) Headline() string {
-	var breaks, dualWrites, others, failing int
+	var breaks, dualWrites, known, others, failing int
 	for _, r := range p.Overview {
 		breaks += r.Breaks.Count
-		dualWrites += r.DualWrites.Count
+		dualWrites, known = dualWrites+r.DualWrites.Count, known+r.DualWrites.Known
 		others += r.Errors.Count
 		if r.Breaks.Count+r.DualWrites.Count+r.Errors.Count > 0 {
 			failing++
 		}
 	}
+	debt := gap(known, "known dual write", "known dual writes")
 	if failing == 0 {
-		return "No open errors in what was checked"
+		return commaList("No open errors in what was checked", debt)
 	}
 	noun := "error"
 	if breaks+dualWrites > 0 {
 		noun = "other error"
 	}
 	counts := commaList(gap(breaks, "break", "breaks"), gap(dualWrites, "dual write", "dual writes"), gap(others, noun, noun+"s"))
-	if len(p.Overview) == 1 {
-		return counts
+	if len(p.Overview) > 1 {
+		counts += fmt.Sprintf(" in %d of %d repositories", failing, len(p.Overview))
 	}
-	return fmt.Sprintf("%s in %d of %d repositories", counts, failing, len(p.Overview))
+	return commaList(counts, debt)
 }
 
 // A notice is a limit of the first screen's figures, with its remedy.

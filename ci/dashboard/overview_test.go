@@ -33,7 +33,7 @@ func wantMatches(t *testing.T, text string, patterns ...string) {
 }
 
 func TestTheWorstRepositoryIsFirst(t *testing.T) {
-	checked := []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "lint", State: report.Cached}}
+	checked := []report.Family{{Name: "compat", State: report.LookedAt, Counts: map[string]int{"schemas": 1}}, {Name: "lint", State: report.Cached, Counts: map[string]int{"packages": 1}}}
 	got := summaryOf(t, dashboard.Dashboard{
 		Repositories: []dashboard.Repository{
 			{Name: "waived", Gate: "on", Families: checked},
@@ -61,6 +61,21 @@ func TestTheWorstRepositoryIsFirst(t *testing.T) {
 	if !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant the rows%s", got, want)
 	}
+}
+
+func TestKnownDualWritesHaveTheirDueDate(t *testing.T) {
+	d := dashboard.Dashboard{
+		Day:          "2027-01-01",
+		Repositories: []dashboard.Repository{{Name: "shop", DualWritesDue: "2027-03-31"}, {Name: "mail", DualWritesDue: "2027-05-01"}, {Name: "bank", DualWritesDue: "2026-12-31"}},
+		Findings: []listing.FindingGroup{
+			{Repository: "shop", Kind: listing.DualWriteFinding, Count: 2, Waiver: "baseline"},
+			{Repository: "shop", Kind: listing.DualWriteFinding, Count: 9, Waiver: "ignore"},
+			{Repository: "mail", Kind: listing.DualWriteFinding, Count: 3, Waiver: "exception", WaivedBy: "EX-1"},
+			{Repository: "bank", Kind: listing.DualWriteFinding, Count: 1},
+		},
+	}
+	wantMatches(t, summaryOf(t, d), "5 known dual writes", "2 known, due 2027-03-31.*Use an outbox", "3 known, due 2027-05-01", "1, overdue since 2026-12-31")
+	wantMatches(t, pageOf(t, d), "2 known</a> <small>due 2027-03-31")
 }
 
 func TestAMissingKeyIsTheFirstStep(t *testing.T) {

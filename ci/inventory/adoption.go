@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/adopt"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/dashboard"
@@ -88,5 +90,17 @@ func keepAdoption(d, last *dashboard.Dashboard) {
 		if r.Adoption == adoption.None && slices.ContainsFunc(last.Repositories, hadEvctl) {
 			d.Repositories[i].Adoption = adoption.Lost
 		}
+	}
+}
+
+// settledAfter is the age at which a break is assumed to be debt.
+const settledAfter = 30 * 24 * time.Hour
+
+// assumeDebt marks an old break as known, as the baseline of evctl init would. A revert would be a new break.
+func (s *source) assumeDebt(f *evctl.Finding, introduced time.Time) {
+	if s.Now.Sub(introduced) >= settledAfter {
+		since := dashboard.DayOf(introduced)
+		f.Baseline = &evctl.BaselineState{Since: string(since)}
+		s.out.Debt = append(s.out.Debt, dashboard.Debt{Repository: s.name, ID: f.ID(), Rule: f.Rule, Subject: f.Subject, Path: f.Path, Since: since})
 	}
 }

@@ -82,8 +82,8 @@ func areOfOneRepository(a, b string) bool {
 	return projectname.Repository(a) == projectname.Repository(b)
 }
 
-// A match compares a declaration with the schemas of one repository.
-type match struct {
+// A producerMatch compares a declaration with the schemas of one repository.
+type producerMatch struct {
 	services.Match
 	repository string
 	carried    []string // the subjects of the declared topic
@@ -92,7 +92,7 @@ type match struct {
 // joinConsumers gives the consumers of whole topics their subjects, and notes each mismatch on both sides.
 func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error {
 	d.Consumers = slices.DeleteFunc(d.Consumers, func(c dashboard.Consumer) bool { return c.Derived })
-	matches := make([][]match, len(d.Consumers))
+	matches := make([][]producerMatch, len(d.Consumers))
 	var failures []error
 	for _, name := range slices.Sorted(maps.Keys(f.producers)) {
 		if err := f.matchAll(ctx, name, d.Consumers, matches); err != nil {
@@ -120,7 +120,7 @@ func (f *fleet) joinConsumers(ctx context.Context, d *dashboard.Dashboard) error
 }
 
 // nameSubject gives a consumer the producer's subject for its event type.
-func nameSubject(c *dashboard.Consumer, matches []match) {
+func nameSubject(c *dashboard.Consumer, matches []producerMatch) {
 	if subject := bestMatch(matches).Subject; subject != "" && subject != c.Subject {
 		c.EventType = cmp.Or(c.EventType, c.Subject)
 		c.Subject = subject
@@ -128,15 +128,15 @@ func nameSubject(c *dashboard.Consumer, matches []match) {
 }
 
 // bestMatch returns the zero match if there is none.
-func bestMatch(matches []match) match {
+func bestMatch(matches []producerMatch) producerMatch {
 	if len(matches) == 0 {
-		return match{}
+		return producerMatch{}
 	}
-	return slices.MaxFunc(matches, func(a, b match) int { return a.rank() - b.rank() })
+	return slices.MaxFunc(matches, func(a, b producerMatch) int { return a.rank() - b.rank() })
 }
 
 // matchAll adds to matches[i] what one repository says of list[i].
-func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboard.Consumer, matches [][]match) error {
+func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboard.Consumer, matches [][]producerMatch) error {
 	producer, close, err := services.OpenProducer(ctx, f.producers[repository])
 	if err != nil {
 		return err
@@ -148,14 +148,14 @@ func (f *fleet) matchAll(ctx context.Context, repository string, list []dashboar
 			return err
 		}
 		if m.Found || len(m.Faults) > 0 {
-			matches[i] = append(matches[i], match{m, repository, producer.Topics[c.Topic]})
+			matches[i] = append(matches[i], producerMatch{m, repository, producer.Topics[c.Topic]})
 		}
 	}
 	return nil
 }
 
 // noteMismatches returns the faults of the best match, and notes them for both repositories.
-func noteMismatches(d *dashboard.Dashboard, c dashboard.Consumer, matches []match) []string {
+func noteMismatches(d *dashboard.Dashboard, c dashboard.Consumer, matches []producerMatch) []string {
 	messages := []string{}
 	best := bestMatch(matches)
 	if len(matches) == 0 {
@@ -177,7 +177,7 @@ func noteMismatches(d *dashboard.Dashboard, c dashboard.Consumer, matches []matc
 }
 
 // rank prefers the repository that publishes a subject to one that holds a copy.
-func (m match) rank() int {
+func (m producerMatch) rank() int {
 	switch {
 	case !m.Found:
 		return 0

@@ -31,7 +31,7 @@ func Earlier(sources []string, o Options) (reports []dashboard.Dashboard, err er
 			if d.Day == "" {
 				return nil, &ci.UsageError{Err: fmt.Errorf("%s has no day, so it has no place in the trend", name), Hint: "--earlier takes the output of evctl report -f json"}
 			}
-			reports = append(reports, dashboard.Dashboard{Day: d.Day, Repositories: d.Repositories, Services: d.Services, Trend: d.Trend})
+			reports = append(reports, dashboard.Dashboard{Day: d.Day, Repositories: d.Repositories, Services: d.Services, Trend: d.Trend, History: d.History})
 		}
 	}
 	return reports, nil

@@ -1,14 +1,18 @@
 package inventory
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/ci/internal/listing"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/match"
+	"github.com/evctl/evctl/internal/schema/discover"
 )
 
 // maxListed limits the findings that a group lists, so that the page and the JSON stay small.
@@ -67,12 +71,28 @@ func findingKind(f evctl.Finding) string {
 	switch {
 	case finding.Family(f) == "compat" && f.Severity == evctl.Error:
 		return listing.BreakFinding
-	case slices.Contains([]string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}, f.Rule):
+	case isDualWrite(f.Rule):
 		return listing.DualWriteFinding
 	case finding.Family(f) == "rfc":
 		return listing.StandardFinding
 	}
 	return listing.OtherFinding
+}
+
+func isDualWrite(rule string) bool {
+	return slices.Contains([]string{"lint/dual-write", "lint/publish-in-tx", "lint/outbox-wrong-handle"}, rule)
+}
+
+func (s *source) dualWritesDue() (due dashboard.Day) {
+	for _, f := range s.report.Findings {
+		if f.Exception != nil && f.Exception.Waives {
+			f.Due = f.Exception.Expires
+		}
+		if isDualWrite(f.Rule) && !f.Ignored() {
+			due = earlier(due, dashboard.Day(cmp.Or(f.Due, f.Overdue)))
+		}
+	}
+	return due
 }
 
 func waiverOf(f evctl.Finding) (kind, id string) {
@@ -103,4 +123,28 @@ func (s *source) exemptionAuthors(ctx context.Context) map[string]listing.Author
 		}
 	}
 	return authors
+}
+
+// snapshot records the findings for a comparison with another day.
+func (s *source) snapshot() listing.History {
+	h := listing.History{Repository: s.name, Limits: s.limits()}
+	for _, f := range s.report.Findings {
+		t := listing.Tracked{Rule: f.Rule, Kind: findingKind(f), Location: s.location(f.Position), Day: string(dashboard.DayOf(s.Now))}
+		t.Settled = f.Accepted != nil || f.Ignored() || f.Severity < evctl.Warning || gapFamily(f) != "" || f.Rule == "lint/undecided"
+		t.Keys = [3]string{digest(f.Rule, f.Subject, f.Message), f.ID(), digest(f.Rule, f.Path, f.Key)}
+		switch family := finding.Family(f); {
+		case family == "compat":
+			t.Scopes = []string{"subject " + f.Subject}
+		case family == "lint":
+			t.Scopes = []string{"lint", fileScope(f.Position.File)}
+			lines := strings.Split(string(discover.Read(s.files, f.Position.File)), "\n")
+			t.Keys[2] = digest(t.Kind, strings.Fields(lines[min(max(f.Position.Line, 1), len(lines))-1]))
+		case match.IsFailure(f):
+			t.Scopes = []string{f.Rule + " " + f.Subject, "exemptions", "lint", fileScope(f.Position.File)}
+		}
+		if t.Scopes != nil {
+			h.Findings = append(h.Findings, t)
+		}
+	}
+	return h
 }

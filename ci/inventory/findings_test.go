@@ -58,3 +58,15 @@ func TestFindingGroups(t *testing.T) {
 		t.Errorf("an expired exception waives %+v", groups[1])
 	}
 }
+
+func TestDualWritesDue(t *testing.T) {
+	var s source
+	s.report.Findings = []evctl.Finding{
+		{Rule: "rfc/key-001", Due: "2027-01-31"},
+		{Rule: "lint/dual-write", Due: "2027-09-30"},
+		{Rule: "lint/dual-write", Overdue: "2026-12-31", Exception: &evctl.ExceptionState{Waives: true, Expires: "2027-05-01"}},
+	}
+	if got := s.dualWritesDue(); got != "2027-05-01" {
+		t.Errorf("got %s, want the exception's last day", got)
+	}
+}

@@ -22,6 +22,8 @@ import (
 	"github.com/evctl/evctl/internal/app/platform"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/git"
+	"github.com/evctl/evctl/internal/hidden"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -41,6 +43,7 @@ type source struct {
 	origin     string            // the address of the remote
 	fixes      map[string]string // by rule id
 	assumed    []string          // the files that assume has written
+	unread     []string          // the sources that lint has not read
 	report     report.Report
 	notes      []string
 	out        dashboard.Dashboard
@@ -88,6 +91,7 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	entry := dashboard.Repository{Name: s.name, Commit: s.commit, Day: dashboard.DayOf(s.Now), Policy: s.policy, Families: s.report.Families, Summary: s.report.Summary, Notes: append(s.report.Notes, s.notes...)}
 	entry.Adoption, entry.Assumed = adoption, len(s.assumed) > 0
 	entry.Owner, entry.Gate = s.repositoryOwner(), s.gate()
+	entry.Gaps, entry.DualWritesDue = s.gaps(), s.dualWritesDue()
 	entry.Differs = s.looserSettings(ctx)
 	entry.Exemptions, entry.Authors = s.report.Exemptions, s.exemptionAuthors(ctx)
 	s.addCodeOwners(&entry)
@@ -100,6 +104,9 @@ func repository(ctx context.Context, dir string, o Options, g *group) (dashboard
 	}
 	s.out.Repositories = []dashboard.Repository{entry}
 	s.out.Findings = s.findingGroups()
+	if failure == nil && s.config != nil {
+		s.out.History = append(s.out.History, s.snapshot())
+	}
 	if failure != nil && s.lacksEvctl() { // no team has asked for this check, so it fails no job
 		delete(s.fleet.producers, s.name)
 		failure = nil
@@ -136,15 +143,17 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 	}
 	o := s.options()
 	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool
+	hidden.Of(&o).RecordUnread = func(files []string) { s.unread = files }
+	if len(s.assumed) > 0 {
+		hidden.Of(&o).RecordOrigin = s.assumeDebt
+	}
 	s.report, err = ci.Run(ctx, o)
 	for i, f := range s.report.Families {
 		if f.State == report.Cached { // a dashboard is the same with and without the cache
 			s.report.Families[i].State = report.LookedAt
 		}
 	}
-	if err == nil && len(s.assumed) > 0 {
-		s.assumeDebt(ctx)
-	}
+	s.report.Summarize()
 	return err
 }
 
@@ -180,7 +189,7 @@ func (s *source) debt(context.Context) error {
 	ended := acceptedIDs(s.report.Findings)
 	for _, f := range s.report.Findings {
 		if f.Overdue != "" {
-			ended[f.ID()] = true
+			ended[f.ID()], ended[match.Site(f)] = true, true
 		}
 	}
 	for _, e := range file.Entries {

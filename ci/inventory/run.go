@@ -230,6 +230,7 @@ func ofReport(name, from string, r report.Report, doc *jsondoc.Document) (dashbo
 	d.Services = fromFindings(name, r.Findings)
 	stored := source{name: name, report: r}
 	d.Findings = stored.findingGroups()
+	d.Repositories[0].Gaps, d.Repositories[0].DualWritesDue = stored.gaps(), stored.dualWritesDue()
 	return d, nil
 }
 

@@ -28,7 +28,7 @@ func Fleet(services, exceptions int) dashboard.Dashboard {
 	for i := range services {
 		name := fmt.Sprintf("acme/service-%02d", i)
 		d.Repositories = append(d.Repositories, dashboard.Repository{Name: name, Owner: owner(i), Gate: "on", Commit: strings.Repeat(fmt.Sprintf("%02x", i), 20),
-			Families: []report.Family{{Name: "compat", State: report.LookedAt}, {Name: "rfc", State: report.LookedAt}, {Name: "lint", State: report.NotConfigured}},
+			Families: []report.Family{{Name: "compat", State: report.LookedAt, Counts: map[string]int{"schemas": 3}}, {Name: "rfc", State: report.LookedAt}, {Name: "lint", State: report.NotConfigured}},
 			Summary:  report.Summary{Error: 1 + i%3}})
 		d.Findings = append(d.Findings, listing.FindingGroup{Repository: name, Rule: "compat/field-removed", Kind: listing.BreakFinding,
 			Severity: evctl.Error, Count: 1 + i%3, Consumers: []string{"billing"}, Fix: "Restore the field.",

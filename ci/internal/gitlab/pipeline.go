@@ -113,6 +113,21 @@ func (c *Config) inherited(job, key string) (value yamldoc.Node, known bool) {
 	return value, true
 }
 
+// VisitScripts passes each job's script, or the job's name if the script was not read. An optional job stops no merge.
+func (c *Config) VisitScripts(visit func(script string, isOptional bool)) {
+	for job := range c.jobs {
+		get := func(key string) yamldoc.Node {
+			value, _ := c.inherited(job, key)
+			return value
+		}
+		isOptional := get("allow_failure").Text() == "true" || get("when").Text() == "manual" || max(c.jobRuns(job, request()), c.jobRuns(job, branch())) == no
+		for _, rule := range c.flatten(get("rules")) {
+			isOptional = isOptional || rule.Get("allow_failure").Text() == "true" && request().evaluate(rule.Get("if").Text()) != no
+		}
+		visit(cmp.Or(strings.Join(textsOf(get("script")), "\n"), job), isOptional)
+	}
+}
+
 // A Place says in which pipelines an added job runs before a merge. With neither kind, the job must
 // have no rules: it then runs wherever a workflow that could not be read puts the team's plain jobs.
 type Place struct {

@@ -28,6 +28,9 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 	l := linter{in, out}
 	files := l.filesInScope()
 	l.noteExcluded(files)
+	if in.Evidence.RecordUnread != nil {
+		in.Evidence.RecordUnread(l.unreadSources(files))
+	}
 
 	var clients, others []string
 	for _, file := range l.unreadSources(files) {

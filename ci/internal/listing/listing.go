@@ -41,3 +41,24 @@ type Authorship = struct {
 	Author string `json:"author"`
 	Day    string `json:"day"` // YYYY-MM-DD
 }
+
+// A History holds a repository's findings for the comparison with another day, and the last week's changes.
+type History = struct {
+	Repository string    `json:"repository"`
+	Changes    []Tracked `json:"changes,omitempty"`
+	Findings   []Tracked `json:"findings,omitempty"`
+	// Limits has, by scope, a digest of each setting or gap that can hide a finding.
+	Limits map[string][]string `json:"limits,omitempty"`
+}
+
+// A Tracked is a finding of a [History], as last seen on Day.
+type Tracked = struct {
+	Change   string    `json:"change,omitempty"` // new or repaired
+	Day      string    `json:"day"`
+	Rule     string    `json:"rule"`
+	Kind     string    `json:"kind"`
+	Location string    `json:"location"`
+	Keys     [3]string `json:"keys,omitzero"`     // each identifies the finding; the last survives a rename
+	Scopes   []string  `json:"scopes,omitempty"`  // a repair needs the first scope in Limits, and no new limit in any
+	Settled  bool      `json:"settled,omitempty"` // accepted, ignored or hidden, so neither new nor repaired
+}

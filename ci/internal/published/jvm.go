@@ -8,11 +8,14 @@ import (
 	lintrules "github.com/evctl/evctl/lint/rules"
 )
 
-// Options connect a check with published evidence. The zero value does nothing.
+// Options connect a check with the dashboard and its published evidence. The zero value does nothing.
 type Options struct {
 	RecordJVM func(JVM) // gets the result of JVM lint
 	GivenJVM  *JVM      // takes the place of JVM lint
 	CapAge    bool      // no passed test counts for longer than the default age, whatever its contract allows
+
+	RecordUnread func([]string)                  // gets the sources that lint has not read
+	RecordOrigin func(*evctl.Finding, time.Time) // gets each open break, and the time of the commit that introduced it
 }
 
 // JVM is the result of lint on the class files of one commit.

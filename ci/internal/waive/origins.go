@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/ci/internal/finding"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/match"
@@ -17,6 +18,20 @@ type origins struct {
 	*check.Input
 	blames map[string][]string              // by file: the commit of each line
 	pairs  map[[2]*evctl.Schema]match.Index // what one state breaks of another
+	exact  bool                             // compares any number of states, and the edits of version files
+}
+
+// DateBreaks passes each open break to Evidence.RecordOrigin, if that is set.
+func DateBreaks(ctx context.Context, in *check.Input, found []evctl.Finding) {
+	o := origins{Input: in, blames: map[string][]string{}, pairs: map[[2]*evctl.Schema]match.Index{}, exact: true}
+	for i, f := range found {
+		if in.Evidence.RecordOrigin != nil && finding.Family(f) == "compat" && f.Severity == evctl.Error && !f.Waived() {
+			commit := o.commit(ctx, f)
+			if times, _ := git.Times(ctx, in.Change.Repo, []string{commit}); !times[commit].IsZero() {
+				in.Evidence.RecordOrigin(&found[i], times[commit])
+			}
+		}
+	}
 }
 
 // commit returns the commit that published the first version with a break, or else
@@ -24,7 +39,7 @@ type origins struct {
 func (o origins) commit(ctx context.Context, f evctl.Finding) string {
 	at := f.Position
 	if state, ok := o.firstBreaking(ctx, f); ok {
-		if state.Commit != "" && o.Registries.Published.InPlace(f.Subject) {
+		if state.Commit != "" && (o.exact || o.Registries.Published.InPlace(f.Subject)) {
 			return state.Commit
 		}
 		at = evctl.Position{File: state.File}
@@ -59,6 +74,10 @@ func (o origins) firstBreaking(ctx context.Context, f evctl.Finding) (dir.State,
 	if broken < 0 {
 		return dir.State{}, false
 	}
+	if o.exact && !o.Registries.Published.InPlace(f.Subject) {
+		revisions, _ := o.Registries.Published.Revisions(ctx, f.Subject, states[broken+1].Version)
+		states, last = slices.Insert(states, broken+1, revisions...), last+len(revisions)
+	}
 	// The next state is the answer unless the element was absent for a while. Making
 	// sure takes a comparison each, so it stops after a few.
 	for _, state := range states[broken+1 : last] {
@@ -78,7 +97,7 @@ const maxOriginPairs = 4
 
 func (o origins) pair(ctx context.Context, old, new *evctl.Schema) (index match.Index, ok bool) {
 	index, ok = o.pairs[[2]*evctl.Schema{old, new}]
-	if ok || len(o.pairs) == maxOriginPairs {
+	if ok || !o.exact && len(o.pairs) == maxOriginPairs {
 		return index, ok
 	}
 	q := decide.NewQuestion(o.Policy.Config, new.Subject, o.Registries.Head.Settings(new.Subject))

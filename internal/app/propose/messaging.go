@@ -56,18 +56,24 @@ func withKafkaTopics(facts codefacts.Facts) []codefacts.Interaction {
 }
 
 // addBuild adds what the manifest and the text of a service in another language show. Only an API
-// document settles a list: a dependency that is not known may serve, publish, consume or call.
+// document or a complete analysis settles a list: unread code may serve, publish, consume or call.
 func (d *draft) addBuild() {
+	if d.build == nil && d.isRead[d.moduleOf(d.root)] {
+		return
+	}
+	if d.API == nil {
+		d.Incomplete = []string{"operations"}
+	}
+	d.Incomplete = append(d.Incomplete, "publishes", "consumes", "calls")
 	if d.build == nil {
 		return
 	}
 	if d.API == nil {
-		d.Routes, d.Incomplete = d.routesOf(d.root), []string{"operations"}
+		d.Routes = d.routesOf(d.root)
 	}
 	if d.API == nil && d.build.uses(webFrameworks) != "" {
 		d.Comments = append(d.Comments, "No OpenAPI document was found; save the framework's, and name it in openapi. Routes in the source may be missing below, or lack a prefix.")
 	}
-	d.Incomplete = append(d.Incomplete, "publishes", "consumes", "calls")
 	if len(d.Publishes) == 0 {
 		d.Publishes = d.unreadOutbox()
 	}

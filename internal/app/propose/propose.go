@@ -68,6 +68,7 @@ type proposer struct {
 	files    fs.FS
 	roots    []string
 	code     map[string]codefacts.Facts     // by module
+	isRead   map[string]bool                // the modules whose code was read completely
 	compiled func() []codefacts.Interaction // the topics of Java and Kotlin
 }
 
@@ -78,7 +79,7 @@ func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file str
 	if err != nil {
 		return Result{}, err
 	}
-	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}}
+	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}, isRead: map[string]bool{}}
 	p.compiled = sync.OnceValue(func() []codefacts.Interaction { return p.readClasses(ctx) })
 	p.Notes = v.unread
 	p.Documents = v.documents
@@ -187,6 +188,8 @@ func (p *proposer) facts(ctx context.Context, root string) codefacts.Facts {
 			p.note(file, "the code was not read, so routes and topics are missing: %v", err)
 		case len(r.Broken)+len(r.Missing) > 0:
 			p.note(file, "the code was read in part, so routes and topics may be missing; evctl lint says why")
+		default:
+			p.isRead[module] = true
 		}
 	}
 	foreign := func(file string) bool {

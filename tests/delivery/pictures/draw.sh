@@ -97,6 +97,10 @@ draw_dashboard() {
 		"$approved, decided_at: 2026-10-20, expires_at: 2026-11-30"
 	add_service shipping con-002 EX-2026-004 "the consumer is being rewritten" 2026-12-01 "decision: pending"
 
+	cd "$work"
+	git clone -q shop yesterday/shop
+	"$evctl" report --as-of 2026-12-13 -o yesterday.json yesterday/shop
+
 	# The shop has no CI job, and has merged the pull request of the other picture.
 	cd "$work/shop"
 	echo '* @shop' >CODEOWNERS
@@ -105,8 +109,8 @@ draw_dashboard() {
 	git commit -q -m "Remove the currency"
 
 	cd "$work"
-	"$evctl" report --as-of 2026-12-14 -o dashboard.html orders billing payouts shipping shop
-	screenshot dashboard 1200,570
+	"$evctl" report --as-of 2026-12-14 --earlier yesterday.json -o dashboard.html orders billing payouts shipping shop
+	screenshot dashboard 1200,620
 }
 
 draw_pull_request
