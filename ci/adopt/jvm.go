@@ -54,7 +54,7 @@ func (s *Survey) offerCompileStep(workflow string, jobs int) string {
 	}
 	const action = "      - uses: evctl/evctl/ci/templates/action@"
 	steps := fmt.Sprintf(`      # With lint.jvm.enabled in evctl.yaml, compile first:
-      # - uses: actions/setup-java@v5
+      # - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
       #   with: {distribution: temurin, java-version: 21}
       # - run: %s
 `, s.compile)
@@ -74,8 +74,8 @@ func (s *Survey) offerCompileJob(stage string, hasRules bool) string {
 	if hasRules {
 		rules = "\n#   rules: [!reference [evctl, rules], !reference [evctl-nightly, rules]]"
 	}
-	return fmt.Sprintf(`# With lint.jvm.enabled in evctl.yaml, compile first: uncomment this job, and add
-# "needs: [evctl-compile]" to the jobs that run evctl check and evctl report. Artifacts are
+	return fmt.Sprintf(`# With lint.jvm.enabled in evctl.yaml, compile first: uncomment this job, and set
+# "needs: [evctl-compile]" in the jobs that run evctl check and evctl report. Artifacts are
 # older than the checkout, so begin their scripts with: find . -name '*.class' -exec touch {} +
 # evctl-compile:
 #   stage: %s

@@ -48,7 +48,7 @@ func (s *Survey) planGitLab(p *Plan, ref string) {
 	jobs := strings.ReplaceAll(templates.GitLab(ref), "stage: test", "stage: "+word(stage))
 	jobs, pipelines := placeJob(jobs, place)
 	jobs = s.offerCompileJob(stage, place.Requests || place.Branches) + jobs
-	s.offer(p, File{gitLabJobsFile, jobs, 0o644, "checks changes in " + pipelines + ", and everything once a night, in the stage " + stage})
+	s.offer(p, File{gitLabJobsFile, jobs, 0o644, "checks changes in " + pipelines + ", in the stage " + stage + ", and everything once a night"})
 
 	include := Note{gitLabFile, "include:\n  - local: " + gitLabJobsFile, "include the jobs"}
 	if s.hasStep(gitLabFile, "include:") {

@@ -24,7 +24,7 @@ func TestJobsRunInAStageThatExists(t *testing.T) {
 		write(t, s.Root, "ci/stages.yml", "stages: [ship]")
 		var p Plan
 		s.planPipeline(&p, "v1.0.0")
-		for _, job := range []string{".evctl", "evctl-pages"} {
+		for _, job := range []string{".evctl", "evctl-schedule"} {
 			if !strings.Contains(p.Files[0].Text, "\n"+job+":\n  stage: "+want+"\n") {
 				t.Errorf("%q: %s is not in the stage %s", pipeline, job, want)
 			}

@@ -128,7 +128,7 @@ func (s *Survey) awsSignIn(region string) Note {
 	if s.Host != "github" {
 		return Note{"AWS Glue", "AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY", why + "use your runner's role, or set the CI variables"}
 	}
-	step := fmt.Sprintf(`- uses: aws-actions/configure-aws-credentials@v5
+	step := fmt.Sprintf(`- uses: aws-actions/configure-aws-credentials@61815dcd50bd041e203e49132bacad1fd04d2708 # v5.1.1
   with: {role-to-assume: ROLE-ARN, aws-region: %s}`, cmp.Or(region, "REGION"))
 	return Note{"AWS Glue", step, why + "give the job the permission id-token: write, and put this step before evctl's"}
 }

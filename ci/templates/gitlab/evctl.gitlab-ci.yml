@@ -106,12 +106,14 @@ evctl:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     - if: $CI_PIPELINE_SOURCE != "schedule" && $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
-    - evctl check --comment -f text -f markdown=evctl-summary.md -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-} $against
+    # Your later jobs get this folder, so it hides itself from git.
+    - mkdir -p .evctl-summary && echo '*' >.evctl-summary/.gitignore
+    - evctl check --comment -f text -f markdown=.evctl-summary/summary.md -f junit=evctl-junit.xml -f gitlab=evctl-codequality.json ${EVCTL_FORK_ARGS:-} $against
   artifacts:
     when: always # a job that fails has the most to show
     expire_in: 30 days
     expose_as: evctl summary # the comment's text, also without the right to comment
-    paths: [evctl-summary.md]
+    paths: [.evctl-summary/]
     reports:
       junit: evctl-junit.xml
       codequality: evctl-codequality.json
@@ -133,8 +135,23 @@ evctl-push:
     - git checkout --quiet -B "$CI_DEFAULT_BRANCH" "origin/$CI_DEFAULT_BRANCH"
     - evctl registry push
 
+# The nightly jobs are in the stage .post, so that no job of yours waits for them or gets their
+# artifacts. GitLab starts a pipeline only if another stage has a job, such as this one.
+evctl-schedule:
+  stage: test
+  image: $EVCTL_IMAGE
+  variables: {EVCTL_IMAGE: "golang:1.26", GIT_STRATEGY: none}
+  inherit: {default: [tags]}
+  needs: []
+  allow_failure: true
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script: ["true"]
+
 evctl-nightly:
   extends: .evctl
+  stage: .post
+  needs: []
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
@@ -144,27 +161,29 @@ evctl-nightly:
 # command that starts the service and runs evctl probe.
 evctl-report:
   extends: .evctl
+  stage: .post
+  needs: []
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   script:
-    - mkdir -p public
+    - mkdir -p evctl-dashboard
     - sh -ec "${EVCTL_PROBE:-}" || echo "the probe did not pass" >&2
-    - if [ "${EVCTL_EVIDENCE:-}" = true ]; then evidence=--evidence=public/evctl-evidence.json; fi
+    - if [ "${EVCTL_EVIDENCE:-}" = true ]; then evidence=--evidence=evctl-dashboard/evctl-evidence.json; fi
     - >-
-      evctl report -f html=public/index.html -f json=public/dashboard.json
-      -f openmetrics=public/evctl.prom -f markdown=public/dashboard.md
-      -f csv=public/exceptions.csv ${evidence:-}
+      evctl report -f html=evctl-dashboard/index.html -f json=evctl-dashboard/dashboard.json
+      -f openmetrics=evctl-dashboard/evctl.prom -f markdown=evctl-dashboard/dashboard.md
+      -f csv=evctl-dashboard/exceptions.csv ${evidence:-}
   artifacts:
     when: always
     expire_in: 30 days
-    paths: [public/]
+    paths: [evctl-dashboard/]
 
 # Publishes the probe's results and the lint of Java and Kotlin for the fleet, once the variable
 # EVCTL_EVIDENCE is true. EVCTL_EVIDENCE_TOKEN is an access token with the scope write_repository.
 # Make it a masked, protected variable with the environment scope evctl-evidence: with the
 # default scope, every job gets it, also those that run your code.
 evctl-evidence:
-  stage: test
+  stage: .post
   image: $EVCTL_IMAGE
   variables:
     EVCTL_IMAGE: golang:1.26
@@ -177,16 +196,16 @@ evctl-evidence:
   script:
     - |
       : "${EVCTL_EVIDENCE_TOKEN:?set this variable to an access token with the scope write_repository}"
-      blob=$(git hash-object -w public/evctl-evidence.json)
+      blob=$(git hash-object -w evctl-dashboard/evctl-evidence.json)
       tree=$(printf '100644 blob %s\tevctl-evidence.json\n' "$blob" | git mktree)
       commit=$(git -c user.name=evctl -c user.email=evctl@localhost commit-tree -m "Evidence of $CI_COMMIT_SHA [skip ci]" "$tree")
       helper='!f() { echo username=evctl; echo "password=$EVCTL_EVIDENCE_TOKEN"; }; f'
       git -c credential.helper= -c credential.helper="$helper" push --quiet --force "$CI_PROJECT_URL.git" "$commit:refs/heads/evctl-evidence"
 
 # Publishes the dashboard as GitLab Pages (17.6 or newer) once the variable EVCTL_PAGES is
-# true. Who sees it is a setting of the project.
+# true. The dashboard replaces any other site of the project. Who sees it is a setting of the project.
 evctl-pages:
-  stage: test
+  stage: .post
   image: $EVCTL_IMAGE
   variables:
     EVCTL_IMAGE: golang:1.26
@@ -194,7 +213,8 @@ evctl-pages:
   rules:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $EVCTL_PAGES == "true"
   script:
-    - test -f public/index.html
+    - rm -rf public
+    - mv evctl-dashboard public
   pages: true
   artifacts:
     paths: [public/]

@@ -47,9 +47,12 @@ func TestTheActionCachesTheBuildOfAFailedCheck(t *testing.T) {
 	}
 }
 
-func TestTheActionNamesOtherActionsByCommit(t *testing.T) {
-	byCommit := regexp.MustCompile(`@[0-9a-f]{40} # v`)
-	for line := range strings.Lines(read(t, action+"action.yml")) {
+const fleetTemplates = "../../../internal/app/platform/templates/"
+
+func TestActionsAreNamedByCommit(t *testing.T) {
+	byCommit := regexp.MustCompile(`@[0-9a-f]{40}( # v|\n)`)
+	workflows := templates.Workflow(zero) + templates.Nightly(zero) + read(t, fleetTemplates+"github.yml")
+	for line := range strings.Lines(workflows + read(t, action+"action.yml")) {
 		if strings.Contains(line, "uses:") && !byCommit.MatchString(line) {
 			t.Error(line)
 		}

@@ -145,7 +145,7 @@ func TestTheGitLabJobKeepsOneComment(t *testing.T) {
 	v["CI_MERGE_REQUEST_IID"], v["EVCTL_COMMENT_TOKEN"] = "1", "dummy"
 	_, log, _ := s.gitlab(v, "evctl")
 	f.want(t, "`paid`: breaking", log)
-	f.want(t, strings.TrimSpace(read(t, s.Path("work/evctl-summary.md"))), log)
+	f.want(t, strings.TrimSpace(read(t, s.Path("work/.evctl-summary/summary.md"))), log)
 	s.Git("work", "clean", "-qfd")
 	f.laterRuns(s, v)
 }

@@ -61,7 +61,7 @@ func TestGitLabEvents(t *testing.T) {
 				v := event(s, amount)
 				job, want := "evctl", []string{"evctl"}
 				if name == "schedule" {
-					job, want = "evctl-nightly", []string{"evctl-nightly", "evctl-report"}
+					job, want = "evctl-nightly", []string{"evctl-nightly", "evctl-report", "evctl-schedule"}
 				}
 				jobs, log, code := s.gitlab(v, job)
 				verdict(t, amount, log, code)
@@ -72,6 +72,42 @@ func TestGitLabEvents(t *testing.T) {
 					t.Error("the Code Quality report differs from the verdict")
 				}
 			})
+		}
+	}
+}
+
+// A job waits for the earlier stages, and gets their artifacts.
+func TestNightlyJobsLeaveTheTeamsJobsAlone(t *testing.T) {
+	for _, text := range []string{templates.GitLab("main"), read(t, fleetTemplates+"gitlab.yml")} {
+		definitions := parse[map[string]struct {
+			Stage   string
+			Needs   *[]string
+			MayFail bool `yaml:"allow_failure"`
+		}](t, text)
+		v := onMain("schedule", zero, zero)
+		maps.Copy(v, variables{"CI_DEFAULT_BRANCH": "main", "EVCTL_PAGES": "true", "EVCTL_EVIDENCE": "true"})
+		starts := false
+		for _, job := range cijob.GitLab(t, text, v) {
+			d := definitions[job.Name]
+			isEarly := d.Stage != ".post"
+			starts = starts || isEarly
+			if d.Needs == nil || d.MayFail != isEarly || isEarly && len(job.Artifacts) > 0 {
+				t.Errorf("%s: %+v, artifacts %v", job.Name, d, job.Artifacts)
+			}
+		}
+		if !starts {
+			t.Error("all jobs are in .post, so GitLab starts no pipeline")
+		}
+	}
+}
+
+func TestTheChecksArtifactLeavesGitClean(t *testing.T) {
+	s := newServer(t)
+	v := onMain("push", s.tip, s.change("main", "main", "long"))
+	s.gitlab(v, "evctl")
+	for _, path := range cijob.GitLab(t, templates.GitLab("main"), v)[0].Artifacts {
+		if status := s.Git("work", "status", "--porcelain", "--ignored", path); !strings.HasPrefix(status, "!!") {
+			t.Errorf("git does not ignore %s: %q", path, status)
 		}
 	}
 }

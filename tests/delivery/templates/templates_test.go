@@ -196,16 +196,16 @@ func TestGitLabReadsTheReports(t *testing.T) {
 	}
 	job := pipeline.Evctl
 	reports := job.Artifacts.Reports
-	if job.Artifacts.When != "always" || len(job.Script) != 1 || len(reports) != 2 {
+	if job.Artifacts.When != "always" || len(job.Script) != 2 || len(reports) != 2 {
 		t.Fatalf("got %+v", job)
 	}
 	for format, report := range map[string]string{"junit": "junit", "gitlab": "codequality"} {
-		if reports[report] == "" || !strings.Contains(job.Script[0], " -f "+format+"="+reports[report]) {
-			t.Errorf("%s: %q does not write %q", report, job.Script[0], reports[report])
+		if reports[report] == "" || !strings.Contains(job.Script[1], " -f "+format+"="+reports[report]) {
+			t.Errorf("%s: %q does not write %q", report, job.Script[1], reports[report])
 		}
 	}
-	if !strings.Contains(job.Script[0], " -f text ") {
-		t.Errorf("%q leaves nothing in the job's log", job.Script[0])
+	if !strings.Contains(job.Script[1], " -f text ") {
+		t.Errorf("%q leaves nothing in the job's log", job.Script[1])
 	}
 }
 

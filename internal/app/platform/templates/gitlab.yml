@@ -7,6 +7,8 @@
 # Set the masked, protected variable EVCTL_CACHE_SECRET to 32 random hexadecimal digits.
 # For brokers in fleet.yaml, add the masked variables EVCTL_KAFKA_USER and EVCTL_KAFKA_PASSWORD.
 evctl-fleet:
+  stage: .post
+  needs: []
   image: $EVCTL_IMAGE
   variables:
     EVCTL_IMAGE: golang:1 # the latest Go: no team's go.mod asks for a newer one
@@ -45,9 +47,22 @@ evctl-fleet:
     expire_in: 30 days
     paths: [reports/]
 
+# The nightly jobs are in the stage .post, so that no job of yours waits for them or gets their
+# artifacts. GitLab starts a pipeline only if another stage has a job, such as this one.
+evctl-fleet-schedule:
+  image: $EVCTL_IMAGE
+  variables: {EVCTL_IMAGE: "golang:1", GIT_STRATEGY: none}
+  inherit: {default: [tags]}
+  needs: []
+  allow_failure: true
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "schedule"
+  script: ["true"]
+
 # Publishes the reports as GitLab Pages (17.6 or newer) once the variable EVCTL_PAGES is
 # true. Who sees them is a setting of the project.
 evctl-fleet-pages:
+  stage: .post
   image: $EVCTL_IMAGE
   variables:
     EVCTL_IMAGE: golang:1
@@ -56,6 +71,7 @@ evctl-fleet-pages:
     - if: $CI_PIPELINE_SOURCE == "schedule" && $EVCTL_PAGES == "true"
       when: always
   script:
+    - rm -rf public
     - mv reports public
   pages: true
   artifacts:
