@@ -53,7 +53,7 @@ type Finding struct {
 	Routes []string `json:"routes,omitempty"`
 	// Outcome is that of the verdict behind a finding of an RFC rule: fail, warn, waived or inconclusive.
 	Outcome string `json:"outcome,omitempty"`
-	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning
+	Due     string `json:"due,omitempty"` // YYYY-MM-DD: the last day on which a failed clause is a warning, or the baseline covers its lint finding
 
 	Exception *ExceptionState `json:"exception,omitempty"`
 	Ignore    *IgnoreState    `json:"ignore,omitempty"`

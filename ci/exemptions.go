@@ -81,5 +81,8 @@ func exceptionTitle(e exceptions.Exception, now time.Time) string {
 	case state == string(exceptions.Pending) && !e.ExpiresAt.IsZero():
 		name += ", requested until " + lastDay
 	}
+	if e.Renews != "" {
+		name += ", as a renewal of " + e.Renews
+	}
 	return fmt.Sprintf("%s for %s is %s", e.ID, rules, name)
 }

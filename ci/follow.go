@@ -16,8 +16,8 @@ import (
 )
 
 // Follow returns the options under the platform group's approvers, day of adoption and calendar, if both the
-// configuration and the base branch have org.follow. The result's Config is a copy with the first two.
-// [Run] and [Services] follow the group by themselves.
+// configuration and the base branch have org.follow. The result's Config is a copy with the first two,
+// and with the group's limits for exceptions. [Run] and [Services] follow the group by themselves.
 func Follow(ctx context.Context, o Options) (Options, error) {
 	o, err := o.resolved()
 	if err != nil || o.Config.Org.Follow == "" {
@@ -40,6 +40,7 @@ func Follow(ctx context.Context, o Options) (Options, error) {
 	org := &o.Config.Org
 	org.Approvers = o.policy().ApproversOf(o.Config)
 	org.Adopted = cmp.Or(p.Group.Adopted, org.Adopted)
+	org.MaxExceptionDays, org.RequireExceptionURL = p.ExceptionRun.MaxDays, p.ExceptionRun.NeedsURL
 	org.Follow = "" // the list is read
 	return o, nil
 }

@@ -197,6 +197,9 @@ func (c *Config) checkRest() error {
 	if _, err := time.Parse(time.DateOnly, c.Org.Adopted); c.Org.Adopted != "" && err != nil {
 		return c.errorAt([]any{"org", "adopted"}, "%q is not a valid date: want YYYY-MM-DD", c.Org.Adopted)
 	}
+	if days := c.Org.MaxExceptionDays; days < 0 || days > 270 {
+		return c.errorAt([]any{"org", "max-exception-days"}, "found %d, want 1 to 270 days, or 0 for the standard's limit", days)
+	}
 	return nil
 }
 

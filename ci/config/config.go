@@ -194,6 +194,10 @@ type Org struct {
 	ReplayRequests []string `yaml:"replay-requests"`
 	// Follow is the entry of Consumers whose approvers, day of adoption and calendar replace those here.
 	Follow string `yaml:"follow"`
+	// MaxExceptionDays limits how long a new approval lasts. Zero leaves the standard's limit.
+	MaxExceptionDays int `yaml:"max-exception-days"`
+	// RequireExceptionURL makes a new approval need a ticket's address.
+	RequireExceptionURL bool `yaml:"require-exception-url"`
 }
 
 // Exceptions says where waivers are and whether a change may approve its own.

@@ -68,7 +68,7 @@ func TestParseReadsEveryKey(t *testing.T) {
 		Contracts: []string{"services/orders/contract.yaml"},
 		Consumers: []string{"services/orders/consumers"},
 		Org: Org{"services/orders/t.yaml", "services/orders/c.yaml", []string{"eu"}, "services/orders/q.yaml", "2026-10-01",
-			[]string{"@platform"}, "services/orders/r.yaml", []string{"services/orders/r.json"}, ""},
+			[]string{"@platform"}, "services/orders/r.yaml", []string{"services/orders/r.json"}, "", 0, false},
 		Exceptions: Exceptions{"services/orders/waivers.yaml", "allow"},
 		Rules:      map[string]evctl.Severity{"schema/unbounded-string": evctl.Off, "KEY-001": evctl.Warning},
 		FailOn:     FailOn{evctl.Off},

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/exceptions"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // The states of an exception, the most urgent first.
@@ -17,7 +18,7 @@ const (
 	stateSoon       = "expires soon" // within exceptions.WarningDays
 	stateWaiting    = "waiting"
 	stateActive     = "active"
-	stateRenewed    = "renewed" // replaced by a renewal that is in effect
+	stateRenewed    = "renewed" // replaced by an approved renewal
 	stateDenied     = "denied"
 	stateClosed     = "closed"
 )
@@ -47,6 +48,7 @@ type exceptionRow struct {
 	Late    bool // the decision took, or takes, longer than it may
 	// OwnerProblem says why somebody who is no approver can have merged the decision.
 	OwnerProblem string
+	Renewal      string // the id of a renewal that is waiting
 }
 
 func (e Exception) row(day Day) exceptionRow {
@@ -105,24 +107,25 @@ func (r exceptionRow) Open() bool {
 // through earlier renewals. The state depends on the day and the group's approvers, so no report stores it.
 func markRenewed(rows []exceptionRow) {
 	type key struct{ repository, id string }
-	byID := map[key]*exceptionRow{}
-	for i, r := range rows {
-		if len(r.Branches) == 0 { // a request on a branch may repeat an id
-			byID[key{r.Repository, r.ID}] = &rows[i]
-		}
-	}
-	renewed := map[*exceptionRow]bool{}
+	renews, waiting := map[key]key{}, map[key]string{}
+	var approved []key
 	for _, r := range rows {
-		if r.State != stateActive && r.State != stateSoon || r.Renews == "" {
-			continue
-		}
-		for old := byID[key{r.Repository, r.Renews}]; old != nil && !renewed[old]; old = byID[key{r.Repository, old.Renews}] {
-			renewed[old] = true
+		id, old := key{r.Repository, r.ID}, key{r.Repository, r.Renews}
+		if r.State == stateWaiting || r.State == stateOverdue {
+			waiting[old] = r.ID
+		} else if r.Renews != "" && r.Decision == "approved" {
+			renews[id] = old
+			if r.State != stateUnapproved {
+				approved = append(approved, id)
+			}
 		}
 	}
-	for r := range renewed {
-		if r.Open() {
-			r.State, r.Tone, r.HasLeft = stateRenewed, mute, false
+	renewed := exceptionfile.Replaced(renews, approved)
+	for i, r := range rows {
+		id := key{r.Repository, r.ID}
+		rows[i].Renewal = waiting[id]
+		if renewed[id] && r.Open() && len(r.Branches) == 0 { // a request on a branch may repeat an id
+			rows[i].State, rows[i].Tone, rows[i].HasLeft = stateRenewed, mute, false
 		}
 	}
 }

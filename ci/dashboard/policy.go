@@ -16,6 +16,9 @@ type Policy struct {
 	// CalendarText is the group's calendar file, for the repositories that follow the group.
 	CalendarText string   `json:"calendarText,omitempty"`
 	Warnings     []string `json:"warnings,omitempty"` // of the keys of the group's file that have no effect
+
+	MaxExceptionDays    int  `json:"maxExceptionDays,omitempty"`
+	RequireExceptionURL bool `json:"requireExceptionUrl,omitempty"`
 }
 
 // A differingRow is a repository that does not keep to the group's settings.

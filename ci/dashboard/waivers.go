@@ -25,6 +25,7 @@ type waiverRow struct {
 	Who, Decision     string
 	Day               Day
 	Deadline, Reason  string
+	Renewal           string // the id of a renewal that is waiting
 	Groups            []listing.FindingGroup
 }
 
@@ -63,11 +64,17 @@ func (r exceptionRow) waiver() waiverRow {
 	}
 	if r.Decision == "pending" {
 		w.Deadline = businessDays("waiting for ", r.Took)
+		if r.Renews != "" {
+			w.Deadline = commaList("a renewal of "+r.Renews, w.Deadline)
+		}
 		return w
 	}
 	w.Decision = commaList(decidedBy(r.Decision, r.Approver), string(r.Decided), businessDays("after ", r.Took), gap(r.Renewals, "renewal", "renewals"))
 	if r.HasLeft {
 		w.Deadline = "last day " + string(r.Expires) + ", " + left(r.Left)
+	}
+	if w.Renewal = r.Renewal; w.Renewal != "" {
+		w.Deadline = commaList(w.Deadline, "its renewal "+w.Renewal+" is waiting")
 	}
 	return w
 }

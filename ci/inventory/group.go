@@ -107,6 +107,7 @@ func isDir(name string) bool {
 
 func policyOf(cfg *config.Config, files fs.FS) *dashboard.Policy {
 	p := &dashboard.Policy{Approvers: cfg.Org.Approvers, Adopted: dashboard.Day(cfg.Org.Adopted), Follow: withoutSecrets(cfg.Org.Follow)}
+	p.MaxExceptionDays, p.RequireExceptionURL = cfg.Org.MaxExceptionDays, cfg.Org.RequireExceptionURL
 	if calendar, err := ci.Calendar(cfg, files); err == nil && cfg.Org.Calendar != "" {
 		p.Calendar = fmt.Sprintf("%.6x", sha256.Sum256(fmt.Append(nil, calendar)))
 	}
@@ -170,7 +171,8 @@ func (s *source) options() ci.Options {
 func (g *group) judge(d *dashboard.Dashboard) {
 	d.Group = &g.Policy
 	for i, r := range d.Repositories {
-		d.Repositories[i].Differs = g.differences(r)
+		hasServices := slices.ContainsFunc(d.Services, func(s dashboard.Service) bool { return s.Repository == r.Name })
+		d.Repositories[i].Differs = g.differences(r, hasServices)
 		if r.From != "" && r.Unjudged == "" {
 			d.Repositories[i].Notes = append(r.Notes, "only the org keys of a stored report are compared with the group's; pass the clone for the rest")
 		} else {
@@ -224,7 +226,7 @@ func (g *group) ownsList(list string) bool {
 	return slices.Contains(g.addresses, list) || strings.HasPrefix(list, inside)
 }
 
-func (g *group) differences(r dashboard.Repository) (lines []string) {
+func (g *group) differences(r dashboard.Repository, hasServices bool) (lines []string) {
 	own := r.Policy
 	switch {
 	case r.Adoption == adoption.None, r.Adoption == adoption.Lost, own == nil && r.Unjudged != "":
@@ -244,11 +246,18 @@ func (g *group) differences(r dashboard.Repository) (lines []string) {
 	if less := outsiders(g.Approvers, own.Approvers); less != "" {
 		lines = append(lines, "org.approvers lacks "+less)
 	}
-	if g.Adopted != "" && own.Adopted != g.Adopted {
+	sameDeadlines := exceptions.LatestExpiry(own.Adopted.Time()).Equal(exceptions.LatestExpiry(g.Adopted.Time()))
+	if g.Adopted != "" && !sameDeadlines && (hasServices || own.Adopted != "") {
 		lines = append(lines, "org.adopted is "+cmp.Or(string(own.Adopted), "not set"))
 	}
 	if g.Calendar != "" && own.Calendar != g.Calendar {
 		lines = append(lines, "org.calendar does not have the group's business days")
+	}
+	if limit := g.MaxExceptionDays; limit > 0 && (own.MaxExceptionDays == 0 || own.MaxExceptionDays > limit) {
+		lines = append(lines, fmt.Sprintf("org.max-exception-days is not %d or less", limit))
+	}
+	if g.RequireExceptionURL && !own.RequireExceptionURL {
+		lines = append(lines, "org.require-exception-url is not true")
 	}
 	return lines
 }

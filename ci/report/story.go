@@ -264,6 +264,9 @@ func waivers(f evctl.Finding) []line {
 		add("known", "inherited from commit %.7s of %s", b.Commit, b.Since)
 	default:
 		add("known", "since %s", strings.TrimSuffix(b.Since+", "+b.Owner, ", "))
+		if f.Due != "" && f.Outcome == "" { // the message of a clause has the date
+			add("due", "needs a fix or an exception after %s", f.Due)
+		}
 	}
 	return lines
 }

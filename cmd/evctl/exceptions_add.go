@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/evctl/evctl/ci"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/explain"
@@ -59,7 +60,12 @@ func (a *app) exceptionsAdd(ctx context.Context, args []string, filing exception
 		return err
 	}
 	var filed waivers.Filed
-	switch store := exceptionStore(conf); {
+	store := exceptionStore(conf)
+	// Without the group's list, a request is still filed: the decision checks the limits again.
+	if followed, err := ci.Follow(ctx, ci.Options{Config: conf, Against: base.against, Offline: base.offline}); err == nil {
+		store.Config = followed.Config
+	}
+	switch {
 	case filing.Renews != "":
 		var file *exceptions.File
 		if file, err = a.readExceptions(ctx, conf); err != nil {

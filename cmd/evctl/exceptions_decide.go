@@ -26,8 +26,8 @@ func newExceptionsDecide(a *app) *cobra.Command {
 
 An approval takes effect once it is merged into the base branch. The approver
 must be in org.approvers on that branch and must not be the exception's owner.
-Without --expires, the exception gets the date that was asked for, or else the
-latest allowed: the end of the second calendar quarter after the current one.
+Without --expires, the exception gets the date that was asked for, or else
+lasts six months. org.max-exception-days sets a shorter limit.
 An accepted break never expires.
 
 evctl exceptions approve and evctl exceptions deny imply the flag of that name.`,

@@ -46,6 +46,7 @@ directory that git clone takes. Only --git-url changes an existing file.`,
 				return err
 			}
 			s.Dir, s.Repositories, s.Ref = a.workDir(), args, version.Ref
+			s.Today = time.Now()
 			err = platform.Init(cmd.Context(), s, a.stdout)
 			if err == nil && version.Warning != "" {
 				fmt.Fprintln(a.stderr, "evctl:", version.Warning)

@@ -1,6 +1,7 @@
 package exceptions
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,6 +20,9 @@ type Filing struct {
 
 	Waives    Description // optional
 	ExpiresAt time.Time   // the last day that is asked for; optional
+	// MaxDays and NeedsURL are org.max-exception-days and org.require-exception-url.
+	MaxDays  int
+	NeedsURL bool
 }
 
 // Renew fills a filing with the rules, match and description of the exception that it
@@ -39,8 +43,12 @@ func (f *File) Renew(filing Filing) (Filing, error) {
 // makes if need be, and returns the new id. Everything that is in the file
 // stays as it is; the file is replaced as a whole or not at all, under a lock.
 func Add(path string, filing Filing, now time.Time, resolve func(string) (string, bool)) (string, error) {
+	limits := exceptionfile.Limits{MaxDays: filing.MaxDays, NeedsURL: filing.NeedsURL}
+	if limits.RefusesURL(filing.URL) {
+		return "", errors.New("org.require-exception-url demands a ticket: give its web address with --url")
+	}
 	if !filing.ExpiresAt.IsZero() {
-		if err := checkExpiry(filing.ExpiresAt, startOf(now)); err != nil {
+		if err := checkExpiry(filing.ExpiresAt, startOf(now), limits); err != nil {
 			return "", err
 		}
 	}

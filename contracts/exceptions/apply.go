@@ -29,6 +29,9 @@ type Run struct {
 	ServiceOf func(file string) string
 	// Trace gives findings the names that their code has had. It may be nil.
 	Trace func([]evctl.Finding)
+	// MaxDays and NeedsURL are org.max-exception-days and org.require-exception-url. They apply to approvals that Base lacks.
+	MaxDays  int
+	NeedsURL bool
 }
 
 // Apply returns the findings, each with the exception that speaks of it, and
@@ -37,7 +40,8 @@ type Run struct {
 func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 	states := make([]evctl.ExceptionState, len(f.Exceptions))
 	problems := make([][]evctl.Finding, len(f.Exceptions))
-	var valid []string
+	var valid, approved []string
+	waiting := map[string]string{} // renewals, by predecessor
 	for i := range f.Exceptions {
 		e := &f.Exceptions[i]
 		problems[i] = e.problems(run)
@@ -50,8 +54,20 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 		if waives {
 			valid = append(valid, e.ID)
 		}
+		if e.wasApproved(run.Now) && len(problems[i]) == 0 {
+			approved = append(approved, e.ID)
+		}
+		if state == string(Pending) {
+			waiting[e.Renews] = e.ID
+		}
 	}
-	renewed := f.replacedBy(valid)
+	// A renewal may have a narrower match, so its predecessor matches findings until the renewal ends.
+	renewed, continued := f.replacedBy(approved), f.replacedBy(valid)
+	for i, state := range states {
+		if renewed[state.ID] && !continued[state.ID] {
+			states[i].State = Closed
+		}
+	}
 	out := slices.Clone(findings)
 	if run.Trace != nil {
 		run.Trace(out)
@@ -62,27 +78,26 @@ func (f *File) Apply(findings []evctl.Finding, run Run) []evctl.Finding {
 		e := &f.Exceptions[i]
 		out = append(out, problems[i]...)
 		if !renewed[e.ID] {
-			out = append(out, e.reminders(run, states[i], used[i] || run.Used[e.ID])...)
+			out = append(out, e.reminders(run, states[i], used[i] || run.Used[e.ID], waiting[e.ID])...)
 		}
 	}
 	return out
 }
 
-// replacedBy returns the ids of the exceptions that the valid ones renew, directly or through earlier renewals.
-func (f *File) replacedBy(valid []string) map[string]bool {
+// replacedBy returns the ids of the exceptions that the given ones renew, directly or through earlier renewals.
+func (f *File) replacedBy(approved []string) map[string]bool {
 	renews := map[string]string{}
 	for _, e := range f.Exceptions {
 		if e.Renews != "" {
 			renews[e.ID] = e.Renews
 		}
 	}
-	replaced := map[string]bool{}
-	for _, id := range valid {
-		for id = renews[id]; id != "" && !replaced[id]; id = renews[id] {
-			replaced[id] = true
-		}
-	}
-	return replaced
+	return exceptionfile.Replaced(renews, approved)
+}
+
+// wasApproved reports whether the day of an approval has come. The exception may have ended since.
+func (e *Exception) wasApproved(now time.Time) bool {
+	return e.Decision == Approved && !now.Before(e.DecidedAt)
 }
 
 // Holds reports whether the exception with an id is valid, approved and
@@ -113,10 +128,18 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 	if why := approval.ByOutsider(run.Approvers); why != "" {
 		add(rules.UnapprovedApprover, "approver", "%s", why)
 	}
-	if last := LatestExpiry(e.DecidedAt); e.ExpiresAt.After(last) {
+	var limits exceptionfile.Limits
+	before := run.Base.Find(e.ID)
+	if before == nil || before.Decision != Approved || !before.DecidedAt.Equal(e.DecidedAt) {
+		limits = exceptionfile.Limits{MaxDays: run.MaxDays, NeedsURL: run.NeedsURL}
+	}
+	if limits.RefusesURL(e.URL) {
+		add(rules.Invalid, "url", missingURL, e.ID)
+	}
+	if last := limits.Shorten(e.DecidedAt, LatestExpiry(e.DecidedAt)); e.ExpiresAt.After(last) {
 		add(rules.TooLong, "expires_at", "%s was decided on %s and expires on %s; the latest expiry date allowed is %s", e.ID, format(e.DecidedAt), format(e.ExpiresAt), format(last))
 	}
-	switch before := run.Base.Find(e.ID); {
+	switch {
 	case before != nil && before.Decision == Approved && e.ExpiresAt.After(before.ExpiresAt):
 		add(rules.Stretched, "expires_at", "%s expires on %s on the base branch, but on %s in this change; restore the date and file a renewal", e.ID, format(before.ExpiresAt), format(e.ExpiresAt))
 	case !run.SameChange && !run.Base.approves(e):
@@ -125,17 +148,21 @@ func (e *Exception) problems(run Run) []evctl.Finding {
 	return out
 }
 
-// reminders are the findings that do not depend on who decided.
-func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []evctl.Finding {
+// reminders are the findings that do not depend on who decided. renewal is the id of a waiting one, or "".
+func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool, renewal string) []evctl.Finding {
 	switch {
 	case e.Decision == Pending && state.State != Closed && run.Calendar.overdue(e, run.Now):
 		return []evctl.Finding{e.finding(rules.Overdue, "filed_at", "%s was filed on %s and is still waiting; the decision was due on %s", e.ID, format(e.FiledAt), format(run.Calendar.Due(e.FiledAt)))}
 	case state.State != string(Approved) && state.State != Expired:
 		return nil
 	}
+	note := ""
+	if renewal != "" {
+		note = "; its renewal " + renewal + " is waiting"
+	}
 	switch left := daysLeft(e.ExpiresAt, run.Now); {
 	case state.State == Expired:
-		f := e.finding(rules.Expired, "expires_at", "%s expired on %s", e.ID, format(e.ExpiresAt))
+		f := e.finding(rules.Expired, "expires_at", "%s expired on %s%s", e.ID, format(e.ExpiresAt), note)
 		if !used && !run.All {
 			f.Severity = evctl.Warning
 		}
@@ -143,7 +170,7 @@ func (e *Exception) reminders(run Run, state evctl.ExceptionState, used bool) []
 	case !used && run.complete(e.Rules) && run.Now.After(e.DecidedAt.AddDate(0, 0, graceDays)):
 		return []evctl.Finding{e.finding(rules.Unused, "match", "%s matches no finding", e.ID)}
 	case left <= WarningDays:
-		return []evctl.Finding{e.finding(rules.Expiring, "expires_at", "%s expires on %s, %s", e.ID, format(e.ExpiresAt), within(left))}
+		return []evctl.Finding{e.finding(rules.Expiring, "expires_at", "%s expires on %s, %s%s", e.ID, format(e.ExpiresAt), within(left), note)}
 	}
 	return nil
 }

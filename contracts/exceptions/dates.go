@@ -3,6 +3,8 @@ package exceptions
 import (
 	"fmt"
 	"time"
+
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // graceDays is how long an exception may wait for the change it was filed for.
@@ -19,12 +21,21 @@ func LatestExpiry(decided time.Time) time.Time {
 	return time.Date(decided.Year(), firstAfter, 0, 0, 0, 0, 0, time.UTC)
 }
 
+// defaultExpiry is six months after a decision, or the end of that month if the month is too short.
+func defaultExpiry(decided time.Time) time.Time {
+	day := decided.AddDate(0, 6, 0)
+	if day.Day() != decided.Day() {
+		return day.AddDate(0, 0, -day.Day())
+	}
+	return day
+}
+
 // checkExpiry refuses a last day that an approval of today could not have.
-func checkExpiry(expires, today time.Time) error {
+func checkExpiry(expires, today time.Time, limits exceptionfile.Limits) error {
 	if expires.Before(today) {
 		return fmt.Errorf("expiry date %s is in the past: give a later one with --expires", format(expires))
 	}
-	if last := LatestExpiry(today); expires.After(last) {
+	if last := limits.Shorten(today, LatestExpiry(today)); expires.After(last) {
 		return fmt.Errorf("expiry date %s is too late: the latest allowed is %s", format(expires), format(last))
 	}
 	return nil

@@ -16,9 +16,14 @@ import (
 type Ruling struct {
 	Decision  Decision // Approved or Denied
 	Approver  string
-	ExpiresAt time.Time // of an approval; zero means the day that was asked for, or else the latest
+	ExpiresAt time.Time // of an approval; zero means the day that was asked for, or else six months
 	Approvers []string  // who may decide
+	// MaxDays and NeedsURL are org.max-exception-days and org.require-exception-url.
+	MaxDays  int
+	NeedsURL bool
 }
+
+const missingURL = "%s names no ticket, which org.require-exception-url demands: set its url to the ticket's web address"
 
 // Decide writes a ruling into the file named path and returns the exception as
 // it is then. Only a pending exception can be decided, by an approver other
@@ -88,6 +93,10 @@ func (e *Exception) decide(r Ruling, now time.Time) error {
 	if r.Decision != Approved {
 		return nil
 	}
-	e.ExpiresAt = cmp.Or(r.ExpiresAt, e.ExpiresAt, LatestExpiry(today))
-	return checkExpiry(e.ExpiresAt, today)
+	limits := exceptionfile.Limits{MaxDays: r.MaxDays, NeedsURL: r.NeedsURL}
+	if limits.RefusesURL(e.URL) {
+		return fmt.Errorf(missingURL, e.ID)
+	}
+	e.ExpiresAt = cmp.Or(r.ExpiresAt, e.ExpiresAt, limits.Shorten(today, defaultExpiry(today)))
+	return checkExpiry(e.ExpiresAt, today, limits)
 }

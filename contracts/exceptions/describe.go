@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/match"
@@ -122,7 +121,6 @@ func (f *File) Described(findings []evctl.Finding) *File {
 	described := *f
 	described.Exceptions = slices.Clone(f.Exceptions)
 	for i, e := range f.Exceptions {
-		e.ClosedAt = time.Time{} // a closed exception has no targets
 		var named []int
 		for _, t := range e.targets() {
 			named = append(named, byTarget[t]...)

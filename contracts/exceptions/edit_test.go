@@ -117,9 +117,11 @@ func TestDecideRefusesWhatWouldNotCount(t *testing.T) {
 			t.Errorf("%v, want %s", err, c.want)
 		}
 	}
-	text, e, err := decide("x.yaml", twoEntries, "EX-2026-001", with(func(r *Ruling) { r.ExpiresAt = time.Time{} }), now, resolve)
-	if err != nil || format(e.ExpiresAt) != "2027-06-30" || !strings.Contains(text, "expires_at: 2027-06-30") {
-		t.Errorf("without a date: %v, %+v", err, e)
+	for decided, want := range map[string]string{"2026-11-30": "2027-05-30", "2026-12-31": "2027-06-30", "2027-01-01": "2027-07-01", "2027-08-31": "2028-02-29"} {
+		text, _, err := decide("x.yaml", twoEntries, "EX-2026-001", with(func(r *Ruling) { r.ExpiresAt = time.Time{} }), day(t, decided), resolve)
+		if err != nil || !strings.Contains(text, "expires_at: "+want) {
+			t.Errorf("without a date on %s: %v, want %s in\n%s", decided, err, want, text)
+		}
 	}
 }
 

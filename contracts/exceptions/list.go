@@ -24,7 +24,7 @@ type Row struct {
 func (f *File) List(now time.Time, calendar Calendar) []Row {
 	rows := make([]Row, 0, len(f.Exceptions))
 	renewals := map[string]int{}
-	var valid []string
+	var approved []string
 	for _, e := range f.Exceptions {
 		row := Row{Exception: e, State: e.State(now), Due: calendar.Due(e.FiledAt), Took: calendar.BusinessDays(e.FiledAt, now)}
 		if e.Decision != Pending && !now.Before(e.DecidedAt) {
@@ -32,8 +32,8 @@ func (f *File) List(now time.Time, calendar Calendar) []Row {
 		} else if row.State == Closed {
 			row.Took = calendar.BusinessDays(e.FiledAt, e.ClosedAt)
 		}
-		if row.State == string(Approved) {
-			valid = append(valid, e.ID)
+		if e.wasApproved(now) {
+			approved = append(approved, e.ID)
 		}
 		if row.State == string(Approved) || row.State == Expired {
 			row.DaysLeft = daysLeft(e.ExpiresAt, now)
@@ -44,7 +44,7 @@ func (f *File) List(now time.Time, calendar Calendar) []Row {
 		}
 		rows = append(rows, row)
 	}
-	renewed := f.replacedBy(valid)
+	renewed := f.replacedBy(approved)
 	for i := range rows {
 		rows[i].Renewed = renewed[rows[i].ID]
 	}

@@ -10,12 +10,9 @@ import (
 	"github.com/evctl/evctl/internal/match"
 )
 
-// targets returns what the exception names. A closed one names nothing.
+// targets returns what the exception names.
 func (e *Exception) targets() []match.Target {
 	m := e.Match
-	if !e.ClosedAt.IsZero() {
-		return nil
-	}
 	paths := []string{m.Path}
 	if len(m.Operations) > 0 {
 		paths = slices.DeleteFunc(slices.Clone(m.Operations), func(op string) bool { return op == "" || m.Path != "" && op != m.Path })
@@ -89,6 +86,9 @@ func newMatcher(f *File, states []evctl.ExceptionState) matcher {
 	m := matcher{f, states, map[match.Target][]*group{}}
 	byKey := map[key]*group{}
 	for i := range f.Exceptions {
+		if states[i].State == Closed {
+			continue
+		}
 		scope := f.Exceptions[i].Match.scope()
 		for _, t := range f.Exceptions[i].targets() {
 			k := key{t, fmt.Sprintf("%d%q%s %s", scope.Breaks, scope.Values, scope.Digest, scope.Identity)}

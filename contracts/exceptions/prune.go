@@ -1,6 +1,7 @@
 package exceptions
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -82,9 +83,13 @@ func (p pruner) prune(name, text string) (string, []Pruned, error) {
 	}
 	var kept []Exception
 	var pruned []Pruned
-	needed := map[string]bool{} // renewed by an exception that stays
+	needed := map[string]bool{}  // renewed by an exception that stays
+	ended := map[string]string{} // by a renewal that goes; without that entry, the predecessor would waive again
 	for _, e := range slices.Backward(file.Exceptions) {
-		why := p.finished(&e)
+		why := cmp.Or(p.finished(&e), ended[e.ID])
+		if why != "" && p.remove && e.wasApproved(p.now) {
+			ended[e.Renews] = "renewed by " + e.ID
+		}
 		done := Pruned{ID: e.ID, Why: why, Removed: p.remove && !needed[e.ID]}
 		if why != "" && (done.Removed || e.ClosedAt.IsZero()) {
 			if err := p.apply(editor, done); err != nil {

@@ -179,5 +179,5 @@ func (c *Change) MovedInto(place string, places []string) bool {
 
 // Keeps reports whether the change leaves a file, or any file below a folder.
 func (c *Change) Keeps(name string) bool {
-	return hasFile(c.Head.Files, name, func(string) bool { return true })
+	return HasFile(c.Head.Files, name, func(string) bool { return true })
 }

@@ -64,9 +64,10 @@ func IsPython(file string) bool { return path.Ext(file) == ".py" }
 func IsCode(file string) bool { return path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go") }
 
 // HasCode reports whether there is Go code, tests apart, below a folder.
-func HasCode(files fs.FS, folder string) bool { return hasFile(files, folder, IsCode) }
+func HasCode(files fs.FS, folder string) bool { return HasFile(files, folder, IsCode) }
 
-func hasFile(files fs.FS, root string, matches func(file string) bool) (found bool) {
+// HasFile reports whether a file below root matches.
+func HasFile(files fs.FS, root string, matches func(file string) bool) (found bool) {
 	_ = fs.WalkDir(files, root, func(file string, d fs.DirEntry, err error) error {
 		found = err == nil && !d.IsDir() && matches(file)
 		if found {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io/fs"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -13,6 +14,8 @@ import (
 	contractrules "github.com/evctl/evctl/contracts/rules/contract"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
+	"github.com/evctl/evctl/internal/app/services"
+	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -61,10 +64,34 @@ func (p *Policy) WeakenedContracts(c *change.Change) (found []evctl.Finding, del
 				continue
 			}
 			deleted++
+			if p.deletesCode(c, was) {
+				continue
+			}
 		}
 		found = append(found, weakened...)
 	}
 	return found, deleted, nil
+}
+
+// deletesCode reports whether a service has source files, and a change deletes them all. Code that moves is not deleted.
+func (p *Policy) deletesCode(c *change.Change, was *service.Contract) (deletes bool) {
+	isSource := func(file string) bool { return change.IsCode(file) || codefacts.OtherLanguage(file) != "" }
+	folder := change.Nearest(was.File, func(folder string) bool { return change.HasFile(c.Base.Files, folder, isSource) })
+	serviceOf := services.OfCode(cmp.Or(p.Base, p.Config), c.Base.Files)
+	isOwn := func(file string) bool {
+		return isSource(file) && (serviceOf(file) == was.Metadata.Name || change.IsBelow(file, folder) && serviceOf(file) == "")
+	}
+	added := map[string]bool{} // git sees no move if the file is untracked or rewritten
+	for file := range c.Paths {
+		added[path.Base(file)] = added[path.Base(file)] || !change.Exists(c.Base.Files, file)
+	}
+	for file := range c.Paths {
+		if isOwn(file) && (c.Moves[file] != "" || added[path.Base(file)]) {
+			return false
+		}
+		deletes = deletes || isOwn(file)
+	}
+	return deletes && !change.HasFile(c.Unignored, ".", isOwn)
 }
 
 // A weakening collects what one contract no longer promises.

@@ -123,6 +123,11 @@ func configDirections() map[string]configKey {
 		"org.follow":          {forFleet, changed}, // but see followDirection
 		"org.calendar":        {forFleet, neutral}, // due dates of decisions; a pending exception waives nothing
 
+		"org.require-exception-url": {forFleet, ordered("false", "true")},
+		"org.max-exception-days": {forFleet, typed(func(_ *change.Change, was, is int) []loosening {
+			return loosenedIf(was > 0 && (is == 0 || is > was), show(was), show(is))
+		})},
+
 		"exceptions.file":        {perRepository, neutral}, // approvals count only from the base branch's file
 		"exceptions.same-change": {inStandard, ordered("allow", "deny")},
 		"rules":                  {inStandard, typed(severitiesDirection)},

@@ -15,6 +15,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/contracts/exceptions"
 	"github.com/evctl/evctl/internal/app/sources"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -23,6 +24,7 @@ type Group struct {
 	Approvers []string
 	Adopted   string
 	Calendar  *exceptions.Calendar
+	Limits    exceptionfile.Limits
 	Err       error // why the list could not be read; a verdict that depends on the group must fail with it
 }
 
@@ -114,6 +116,7 @@ func fetchGroup(ctx context.Context, from consumers.Sources) (g Group, _ error) 
 		return g, errors.New("the list has no settings of the group: name the consumers.json of a current evctl fleet run")
 	}
 	g.Approvers, g.Adopted = list.Group.Approvers, string(list.Group.Adopted)
+	g.Limits = exceptionfile.Limits{MaxDays: list.Group.MaxExceptionDays, NeedsURL: list.Group.RequireExceptionURL}
 	if _, err := dashboard.ParseDay(g.Adopted); g.Adopted != "" && err != nil {
 		return g, err
 	}

@@ -14,6 +14,7 @@ import (
 	allrules "github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/usage"
+	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 )
 
 // readExceptions reads the exceptions of the change and of the base branch. Without a
@@ -22,6 +23,8 @@ func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
 	p.Approval.Org.Approvers = o.ApproversOf(p.Approval)
 	merged, cfg := p.approvedState(c)
 	p.ExceptionRun.Approvers = o.ApproversOf(cfg)
+	limits := p.Group.Limits.And(limitsOf(cfg)).And(limitsOf(p.Config))
+	p.ExceptionRun.MaxDays, p.ExceptionRun.NeedsURL = limits.MaxDays, limits.NeedsURL
 	if p.Exceptions, err = ReadExceptions(c.Head.Files, p.Config.Exceptions.File); err != nil {
 		return err
 	}
@@ -37,8 +40,13 @@ func (p *Policy) readExceptions(c *change.Change, o Options) (err error) {
 	p.ExceptionRun = exceptions.Run{
 		Now: o.Now, All: o.All, Calendar: calendar, Base: before, ServiceOf: services.OfCode(p.Config, c.Head.Files),
 		Approvers: p.ExceptionRun.Approvers, SameChange: cfg.Exceptions.SameChange == "allow",
+		MaxDays: limits.MaxDays, NeedsURL: limits.NeedsURL,
 	}
 	return err
+}
+
+func limitsOf(cfg *config.Config) exceptionfile.Limits {
+	return exceptionfile.Limits{MaxDays: cfg.Org.MaxExceptionDays, NeedsURL: cfg.Org.RequireExceptionURL}
 }
 
 // approvedState returns the files whose approvals count, and their configuration.

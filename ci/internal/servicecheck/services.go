@@ -72,6 +72,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	if err := c.limitRollout(ctx); err != nil {
 		return nil, err
 	}
+	c.dateCodeFindings()
 	c.sawServices(result)
 	refused, err := c.reviewUnkeyed(result)
 	return slices.Concat(result.Findings(), c.unreportedViews(ctx, result), refused), err

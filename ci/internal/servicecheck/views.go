@@ -33,8 +33,10 @@ func (c checker) unreportedViews(ctx context.Context, result contracts.Result) (
 				v.Due, v.Severity = "", c.Policy.Severity(viewed)
 			case family == "lint" || family == "rfc" || family == "exception" || v.Outcome != verdict.Fail:
 				continue
+			default:
+				v.Overdue = "" // a merged break never falls due
 			}
-			v.Views, v.Overdue = "", ""
+			v.Views = ""
 			if f, ok := v.Finding(); ok {
 				f.Remedy = viewed.Remedy
 				f.Related = viewed.Related
@@ -51,6 +53,30 @@ func (c checker) unreportedViews(ctx context.Context, result contracts.Result) (
 		}
 	}
 	return found
+}
+
+// dateCodeFindings gives each lint finding the due date of the failed clause that the finding stands for.
+func (c checker) dateCodeFindings() {
+	failed := map[string]verdict.Verdict{}
+	for _, s := range c.out.Services {
+		for _, v := range s.Verdicts {
+			isEnforced := c.Scope.Rules.Rule(v.Rule) && c.Policy.Config.Severity(v.Rule, evctl.Error) == evctl.Error
+			if isEnforced && v.Views != "" && (v.Due != "" || v.Overdue != "") {
+				failed[v.Repeats] = v
+			}
+		}
+	}
+	for i, f := range c.out.Findings {
+		isJob := finding.IsDualWrite(f) && f.Severity < evctl.Error // a background job stays a warning
+		if finding.Family(f) != "lint" || isJob {
+			continue
+		}
+		v := failed[f.ID()]
+		c.out.Findings[i].Due, c.out.Findings[i].Overdue = v.Due, v.Overdue
+		if v.Overdue != "" {
+			c.out.Findings[i].Severity = evctl.Error
+		}
+	}
 }
 
 // codeFindings returns the lint findings that verdicts may restate, by fingerprint.

@@ -125,7 +125,8 @@ func (w *Waiver) noteOverdue(known *baseline.File) {
 		overdue[i].Overdue = ""
 	}
 	known.Mark(overdue)
-	if n := len(finding.Filter(overdue, evctl.Finding.Waived)); n > 0 {
+	w.lapsed = finding.Filter(overdue, evctl.Finding.Waived)
+	if n := len(w.lapsed); n > 0 {
 		w.out.Notef("the baseline no longer covers %s: after the due date, only an exception does", text.Count(n, "violation of the standard", "violations of the standard"))
 	}
 }

@@ -58,14 +58,14 @@ func (w *Waiver) excuseExpired(context.Context) error {
 	}
 	passing := finding.Filter(found, func(f evctl.Finding) bool { return f.Digest != "" && f.Waived() })
 	failing := finding.Filter(found, func(f evctl.Finding) bool { return isExpired(f) && !f.Waived() })
-	settled := w.expiredFor(append(passing, w.Hidden...))
-	open := w.expiredFor(failing)
+	settled := w.expiredFor(append(passing, w.Hidden...), w.Policy.ExceptionRun)
+	open := w.expiredFor(failing, w.Policy.ExceptionRun)
 	for i, f := range found {
 		if f.Rule != exceptionrules.Expired.ID {
 			continue
 		}
 		e := w.Policy.Exceptions.Find(f.Subject)
-		if slices.ContainsFunc(e.Rules, func(rule string) bool { return !accepted.CanCover(rule) }) {
+		if coversDebt(e) {
 			continue
 		}
 		found[i].Message += "; if its break is merged, record it with evctl accept --all --reason TEXT, then run evctl exceptions prune"
@@ -77,6 +77,26 @@ func (w *Waiver) excuseExpired(context.Context) error {
 	return nil
 }
 
+// coversDebt reports whether an exception is for more than breaks of schemas.
+func coversDebt(e *exceptions.Exception) bool {
+	return slices.ContainsFunc(e.Rules, func(rule string) bool { return !accepted.CanCover(rule) })
+}
+
+// stopsSoon returns the ids of the exceptions whose expiry within the warning period would fail the change.
+func (w *Waiver) stopsSoon(ctx context.Context) map[string]bool {
+	found := w.out.Findings
+	if !slices.ContainsFunc(found, func(f evctl.Finding) bool { return f.Rule == exceptionrules.Expiring.ID }) {
+		return nil
+	}
+	later := w.out.ExceptionRun(ctx)
+	later.Now = later.Now.AddDate(0, 0, exceptions.WarningDays+1)
+	stops := w.expiredFor(finding.Filter(found, func(f evctl.Finding) bool { return f.Baseline == nil && f.Accepted == nil }), later)
+	for id := range w.expiredFor(slices.Concat(found, w.Hidden), later) {
+		stops[id] = stops[id] || coversDebt(w.Policy.Exceptions.Find(id))
+	}
+	return stops
+}
+
 // excuse makes a finding a warning that fails no run.
 func (w *Waiver) excuse(f *evctl.Finding, since time.Time) {
 	f.Severity = min(f.Severity, evctl.Warning)
@@ -86,8 +106,8 @@ func (w *Waiver) excuse(f *evctl.Finding, since time.Time) {
 }
 
 // expiredFor returns the ids of the expired exceptions that match one of the findings.
-func (w *Waiver) expiredFor(findings []evctl.Finding) map[string]bool {
-	run, ids := w.Policy.ExceptionRun, map[string]bool{}
+func (w *Waiver) expiredFor(findings []evctl.Finding, run exceptions.Run) map[string]bool {
+	ids := map[string]bool{}
 	run.All = false
 	for _, f := range w.Policy.Exceptions.Apply(findings, run)[len(findings):] {
 		if f.Rule == exceptionrules.Expired.ID && f.Severity == evctl.Error {

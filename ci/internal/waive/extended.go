@@ -34,8 +34,9 @@ func (w *Waiver) excuseExtended(ctx context.Context) error {
 		return nil
 	}
 	revealed, err := w.revealedByUpgrade(ctx)
+	lapsed := match.NewIndex(w.lapsed)
 	for i, f := range w.out.Findings {
-		if (revealed[f.ID()] || revealed[f.Repeats]) && w.needsAttention(f) && w.inheritable(f) {
+		if (revealed[f.ID()] || revealed[f.Repeats]) && w.needsAttention(f) && w.inheritable(f) && !lapsed.Mentions(f) {
 			w.excuse(&w.out.Findings[i], w.Now)
 			w.out.Findings[i].Remedy = strings.TrimPrefix(f.Remedy+"; evctl check --baseline write records this finding in old code", "; ")
 		}

@@ -105,14 +105,17 @@ func (w *Waiver) needsAttention(f evctl.Finding) bool {
 
 // inheritReminders marks as known the warnings about exceptions and accepted breaks in files that
 // the change leaves alone. Time brings these warnings, so the check of everything shows them.
-func (w *Waiver) inheritReminders(context.Context) error {
+// A change that an expiry would stop keeps the warning of that expiry.
+func (w *Waiver) inheritReminders(ctx context.Context) error {
 	if w.Scope.All || !w.Change.HasBase() {
 		return nil
 	}
+	stops := w.stopsSoon(ctx)
 	for i, f := range w.out.Findings {
+		isUrgent := f.Rule == exceptionrules.Expiring.ID && stops[f.Subject]
 		isAboutEntry := finding.Family(f) == "exception" && !finding.IsLoosening(f) && f.Rule != exceptionrules.SameChange.ID
 		passes := f.Severity < evctl.Error && !w.Policy.Config.FailOn.Fails(f.Severity)
-		if isAboutEntry && passes && !w.Change.Paths[f.Position.File] {
+		if isAboutEntry && !isUrgent && passes && !w.Change.Paths[f.Position.File] {
 			w.out.Findings[i].Baseline = &evctl.BaselineState{Since: w.Now.UTC().Format(time.DateOnly)}
 		}
 	}

@@ -36,6 +36,7 @@ type Waiver struct {
 	out    *check.Result
 	tracer *identity.Tracer
 	names  *formernames.Finder
+	lapsed []evctl.Finding // listed in the baseline, but overdue
 
 	WriteBaseline bool // write or shrink the baseline
 

@@ -11,5 +11,5 @@ var TooLong = evctl.Rule{
 For example, an exception decided on any day from July to September must expire by March 31. The limit makes sure that
 every waiver is reviewed again. The exception waives nothing until its date is within the limit.
 
-Set ` + "`expires_at`" + ` to the date in the message, or to an earlier one.`,
+Set ` + "`expires_at`" + ` to the date in the message, or to an earlier one. A new approval must also keep to ` + "`org.max-exception-days`" + `.`,
 }

@@ -11,7 +11,7 @@ var Weakened = evctl.Rule{
 The standard's rules check what a contract declares and the files that it names. A weaker contract makes failures
 disappear while the service stays the same. These edits count:
 
-- the contract is deleted;
+- the contract is deleted, unless all of the service's code is deleted too;
 - ` + "`moneyMoving`" + `, ` + "`sideEffecting`" + `, ` + "`sideEffect`" + ` or ` + "`sideEffects`" + ` is taken away;
 - ` + "`tier: best_effort`" + `, ` + "`mode: natural_key`" + `, ` + "`mode: webhook`" + ` or ` + "`mode: none`" + ` is added;
 - a TTL, retention, ` + "`redelivery`" + ` or ` + "`replayWindow`" + ` is shorter or gone;

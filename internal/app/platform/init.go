@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"text/template"
+	"time"
 
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/internal/app/pin"
@@ -31,9 +32,10 @@ type Setup struct {
 	Dir          string
 	Repositories []string
 	Approvers    []string
-	CI           string // github or gitlab; empty follows the addresses
-	Ref          string // of evctl, which the job installs
-	GitURL       string // of the company's copy of evctl; may be empty
+	CI           string    // github or gitlab; empty follows the addresses
+	Ref          string    // of evctl, which the job installs
+	GitURL       string    // of the company's copy of evctl; may be empty
+	Today        time.Time // the day of adoption
 }
 
 // Init writes the files that the platform group's repository lacks, and prints the next steps.

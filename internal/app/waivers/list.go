@@ -70,6 +70,9 @@ func nextEvent(row exceptions.Row) string {
 	if row.Decision == exceptions.Pending && !row.ExpiresAt.IsZero() {
 		due += ", requested until " + expires
 	}
+	if row.Renews != "" {
+		due += ", a renewal of " + row.Renews
+	}
 	switch {
 	case row.State == string(exceptions.Pending) && row.Overdue():
 		return "decision was due " + due

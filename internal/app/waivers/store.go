@@ -109,6 +109,7 @@ func (s Store) add(filing exceptions.Filing, now time.Time) (Filed, error) {
 	if err := s.checkLinks(); err != nil {
 		return Filed{}, err
 	}
+	filing.MaxDays, filing.NeedsURL = s.Config.Org.MaxExceptionDays, s.Config.Org.RequireExceptionURL
 	id, err := exceptions.Add(s.path(), filing, now, s.ResolveRule)
 	return Filed{ID: id, Waives: filing.Waives}, s.classify(err)
 }
@@ -131,6 +132,7 @@ func (s Store) Decide(id string, ruling exceptions.Ruling, now time.Time) (excep
 		return exceptions.Exception{}, err
 	}
 	ruling.Approvers = s.Config.Org.Approvers
+	ruling.MaxDays, ruling.NeedsURL = s.Config.Org.MaxExceptionDays, s.Config.Org.RequireExceptionURL
 	decided, err := exceptions.Decide(s.path(), id, ruling, now, s.ResolveRule)
 	if err != nil {
 		return decided, s.classify(s.fileError(err))

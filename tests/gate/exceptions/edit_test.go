@@ -128,7 +128,7 @@ func TestDecideTouchesOneEntry(t *testing.T) {
 		}
 		want := slices.Clone(before.Exceptions)
 		want[n].Decision, want[n].Approver = exceptions.Approved, "@p"
-		want[n].DecidedAt, want[n].ExpiresAt = now.Truncate(24*time.Hour), exceptions.LatestExpiry(now)
+		want[n].DecidedAt, want[n].ExpiresAt = now.Truncate(24*time.Hour), time.Date(2027, 5, 30, 0, 0, 0, 0, time.UTC)
 		if diff := same(want, parse(t, after).Exceptions); diff != "" || comments(after) != comments(text) {
 			t.Fatalf("%s\n%s", diff, after)
 		}

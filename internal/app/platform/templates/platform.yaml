@@ -15,4 +15,7 @@ org:
   # Who may approve an exception.
   approvers: [<% range $i, $name := .Approvers %><% if $i %>, <% end %><% printf "%q" $name %><% end %>]
   # The day from which the standard's deadlines count.
-  # adopted: YYYY-MM-DD
+  adopted: <% .Today.UTC.Format "2006-01-02" %>
+  # Limits for new approvals of exceptions, in the repositories that set org.follow.
+  # max-exception-days: 90
+  # require-exception-url: true
