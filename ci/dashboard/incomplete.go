@@ -44,7 +44,7 @@ func (r Repository) coverage(family string) (limit string, causes []string) {
 	}
 	f := r.Families[i]
 	causes = where(append([]string{f.Note}, textfmt.Shorten(r.Gaps[family], "causes")...), func(cause string) bool { return cause != "" })
-	for _, name := range []string{"unchecked-files", "unanalysed-files", "excluded-files", "unbuilt-files", "truncated-functions", "unfinished-proofs", "internal-errors", "unresolved-publish-calls"} {
+	for _, name := range []string{"unchecked-files", "unanalysed-files", "excluded-files", "unbuilt-files", "truncated-functions", "unfinished-proofs", "internal-errors"} {
 		if f.Counts[name] > 0 {
 			causes = append(causes, fmt.Sprintf("%s: %d; see evctl check --all -v", strings.ReplaceAll(name, "-", " "), f.Counts[name]))
 		}

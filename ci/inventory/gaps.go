@@ -94,7 +94,7 @@ func (s *source) limits() map[string][]string {
 	lint := s.config.Lint
 	lint.Exclude = nil // Uncovered has each excluded file
 	for _, family := range s.report.Families {
-		add(family.Name, lint, family.State, s.jvm != nil, family.Counts["unanalysed-files"] > 0, family.Counts["unresolved-publish-calls"])
+		add(family.Name, lint, family.State, s.jvm != nil, family.Counts["unanalysed-files"] > 0)
 		for _, place := range family.Uncovered {
 			add(fileScope(place.File), place.File, place.Message)
 		}
