@@ -81,17 +81,46 @@ func (p *Policy) deletesCode(c *change.Change, was *service.Contract) (deletes b
 	isOwn := func(file string) bool {
 		return isSource(file) && (serviceOf(file) == was.Metadata.Name || change.IsBelow(file, folder) && serviceOf(file) == "")
 	}
-	added := map[string]bool{} // git sees no move if the file is untracked or rewritten
+	added := map[string]bool{}  // git sees no move if the file is untracked or rewritten
+	gained := map[string]bool{} // nor if the file is split, or joins another one
 	for file := range c.Paths {
+		if isSource(file) {
+			before := sourceLines(c.Base.Files, file)
+			for line := range sourceLines(c.Head.Files, file) {
+				gained[line] = gained[line] || !before[line]
+			}
+		}
 		added[path.Base(file)] = added[path.Base(file)] || !change.Exists(c.Base.Files, file)
 	}
 	for file := range c.Paths {
-		if isOwn(file) && (c.Moves[file] != "" || added[path.Base(file)]) {
+		if isOwn(file) && (c.Moves[file] != "" || added[path.Base(file)] || mostlyIn(sourceLines(c.Base.Files, file), gained)) {
 			return false
 		}
 		deletes = deletes || isOwn(file)
 	}
 	return deletes && !change.HasFile(c.Unignored, ".", isOwn)
+}
+
+// sourceLines returns the lines of a file without their indentation. A missing file has none.
+func sourceLines(files fs.FS, file string) map[string]bool {
+	data, _ := fs.ReadFile(files, file)
+	lines := map[string]bool{}
+	for line := range strings.Lines(string(data)) {
+		lines[strings.TrimSpace(line)] = true
+	}
+	return lines
+}
+
+// mostlyIn reports whether others has more than half of the lines, by length.
+func mostlyIn(lines, others map[string]bool) bool {
+	var shared, all int
+	for line := range lines {
+		all += len(line)
+		if others[line] {
+			shared += len(line)
+		}
+	}
+	return 2*shared > all
 }
 
 // A weakening collects what one contract no longer promises.
