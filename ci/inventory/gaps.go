@@ -91,6 +91,11 @@ func (s *source) limits() map[string][]string {
 	for _, e := range s.report.Exemptions {
 		add("exemptions", e.Covers)
 	}
+	for _, file := range s.unread {
+		if path.Ext(file) == ".go" { // a source in another language has a finding if it uses a broker's client
+			add("lint", file)
+		}
+	}
 	lint := s.config.Lint
 	lint.Exclude = nil // Uncovered has each excluded file
 	for _, family := range s.report.Families {

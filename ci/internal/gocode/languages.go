@@ -29,7 +29,7 @@ func OtherLanguages(in *check.Input, out *check.Result) (found []evctl.Finding) 
 	files := l.filesInScope()
 	l.noteExcluded(files)
 	if in.Evidence.RecordUnread != nil {
-		in.Evidence.RecordUnread(l.unreadSources(files))
+		in.Evidence.RecordUnread(append(l.outsideModules(files), l.unreadSources(files)...))
 	}
 
 	var clients, others []string
@@ -87,6 +87,15 @@ func (l linter) unreadSources(files []string) (unread []string) {
 		}
 	}
 	return unread
+}
+
+// outsideModules returns the Go sources that no module holds, without tests and excluded files.
+func (l linter) outsideModules(files []string) []string {
+	isModule := func(folder string) bool { return change.Exists(l.Change.Head.Files, path.Join(folder, "go.mod")) }
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		isSource := path.Ext(file) == ".go" && !strings.HasSuffix(file, "_test.go")
+		return !isSource || l.Policy.Config.Lint.Excludes(file) || isModule(change.Nearest(file, isModule))
+	})
 }
 
 // countUnread counts the unread sources, and returns a line that names them, if any. The clients use a broker's client.
