@@ -67,8 +67,7 @@ func (c checker) dateCodeFindings() {
 		}
 	}
 	for i, f := range c.out.Findings {
-		isJob := finding.IsDualWrite(f) && f.Severity < evctl.Error // a background job stays a warning
-		if finding.Family(f) != "lint" || isJob {
+		if finding.Family(f) != "lint" {
 			continue
 		}
 		v := failed[f.ID()]
