@@ -12,6 +12,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/dashboard"
 	"github.com/evctl/evctl/ci/internal/finding"
+	"github.com/evctl/evctl/ci/internal/gocode"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/text"
 )
@@ -93,6 +94,13 @@ func (s *source) limits() map[string][]string {
 	}
 	for _, file := range s.unread {
 		if path.Ext(file) == ".go" { // a source in another language has a finding if it uses a broker's client
+			add("lint", file)
+		}
+	}
+	searched, _ := gocode.Modules(s.files) // the check reports a folder that cannot be read
+	modules, _ := discover.Glob(s.files, []string{"**/go.mod"})
+	for _, file := range modules {
+		if !slices.Contains(searched, path.Dir(file)) { // in a folder such as third_party
 			add("lint", file)
 		}
 	}
