@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl/contracts/exceptions"
-	"github.com/evctl/evctl/internal/rfc/exceptionfile"
+	"github.com/evctl/evctl/internal/match"
 )
 
 // The states of an exception, the most urgent first.
@@ -120,7 +120,7 @@ func markRenewed(rows []exceptionRow) {
 			}
 		}
 	}
-	renewed := exceptionfile.Replaced(renews, approved)
+	renewed := match.Renewed(renews, approved)
 	for i, r := range rows {
 		id := key{r.Repository, r.ID}
 		rows[i].Renewal = waiting[id]

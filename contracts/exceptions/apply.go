@@ -6,6 +6,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/contracts/exceptions/rules"
+	"github.com/evctl/evctl/internal/match"
 	"github.com/evctl/evctl/internal/rfc/exceptionfile"
 	"github.com/evctl/evctl/internal/text/person"
 )
@@ -92,7 +93,7 @@ func (f *File) replacedBy(approved []string) map[string]bool {
 			renews[e.ID] = e.Renews
 		}
 	}
-	return exceptionfile.Replaced(renews, approved)
+	return match.Renewed(renews, approved)
 }
 
 // wasApproved reports whether the day of an approval has come. The exception may have ended since.
