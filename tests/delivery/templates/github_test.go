@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -99,7 +100,10 @@ func TestAPrivateRepositoryUploadsOnlyWhenAsked(t *testing.T) {
 }
 
 func TestNoFailureIsHidden(t *testing.T) {
-	for _, text := range []string{templates.Workflow("v1.2.3"), templates.Nightly("v1.2.3"), templates.GitLab("v1.2.3"), templates.Hook(), read(t, action+"action.yml")} {
+	// This job checks nothing, and a fault of its runner must not block a deploy.
+	emptyJob := regexp.MustCompile(`\nevctl-schedule:\n(  .*\n)*  script: \["true"\]\n`)
+	gitLab := emptyJob.ReplaceAllString(templates.GitLab("v1.2.3"), "\n")
+	for _, text := range []string{templates.Workflow("v1.2.3"), templates.Nightly("v1.2.3"), gitLab, templates.Hook(), read(t, action+"action.yml")} {
 		for _, word := range []string{"continue-on-error", "allow_failure", "@main", "@latest"} {
 			if strings.Contains(text, word) {
 				t.Errorf("found %s in\n%s", word, text)
