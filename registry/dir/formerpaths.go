@@ -1,6 +1,7 @@
 package dir
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -15,7 +16,11 @@ type formerPaths map[string]string
 // add records the moves that keep a file's default name, unless their targets are known.
 func (f formerPaths) add(moves map[string]string) {
 	for from, to := range moves {
-		if f[to] == "" && defaultName(from) == defaultName(to) {
+		origin := f[to] // a reverted move leads back to its target, and must not hide the first arrival
+		for n := len(f); n > 0 && origin != "" && origin != to; n-- {
+			origin = f[origin]
+		}
+		if (f[to] == "" || origin == to) && defaultName(from) == defaultName(to) {
 			f[to] = from
 		}
 	}
@@ -31,14 +36,11 @@ func defaultName(file string) [3]string {
 func (r *Registry) keptClaims() map[string]claim {
 	kept := map[string]claim{}
 	for _, file := range slices.Sorted(maps.Keys(r.past.former)) {
-		switch c, ok := r.formerClaim(file); {
-		case !ok:
-		case c.name == "":
+		series, version := seriesOf(file)
+		if c, ok := r.formerClaim(file); ok && c.name == "" {
 			kept[file] = c
-		case discover.NamesVersion(c.name):
-			if series, version := seriesOf(file); version != "" {
-				kept[series] = c
-			}
+		} else if ok && version != "" && discover.NamesVersion(c.name) {
+			kept[series] = c
 		}
 	}
 	return kept
@@ -51,9 +53,7 @@ func (r *Registry) formerClaim(file string) (claim, bool) {
 			break
 		}
 		if c, ok := r.claim(file, false); ok {
-			if c.pattern == nil { // the subject has left the embedded layout's folders
-				c.pattern = &matcher{derives: true}
-			}
+			c.pattern = cmp.Or(c.pattern, &matcher{derives: true}) // the embedded layout's folders have no pattern
 			return c, true
 		}
 		for _, m := range r.matchersFor(file) {
