@@ -73,8 +73,13 @@ func (g *gate) checkDeployment(ctx context.Context, service string) (*check.Resu
 		return nil, err
 	}
 	registries := result.Input.Registries
-	types := sources.EventTypes(p.Config, registries.CheckedOut()).WithRemote(ctx, registries.Remote)
-	d := deployment{result.Input, result, g.engine, g.options.Against, types}
+	catalog, err := result.Input.Catalog(ctx, p.Config, registries.CheckedOut())
+	if err != nil {
+		return nil, err
+	}
+	result.Input.Scope.Subjects = slices.DeleteFunc(slices.Clone(scope.Subjects), func(name string) bool { return catalog.Upstream[name] != "" })
+	types := catalog.Types().WithRemote(ctx, registries.Remote)
+	d := deployment{result.Input, result, g.engine, g.options.Against, types, catalog}
 	if result.Findings, err = d.check(ctx, service); err != nil {
 		return nil, err
 	}
@@ -90,6 +95,7 @@ type deployment struct {
 	engine  *engine.Engine
 	against string // see Options
 	types   *eventtype.Index
+	catalog *sources.Catalog
 }
 
 func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, error) {
@@ -97,7 +103,7 @@ func (d deployment) check(ctx context.Context, name string) ([]evctl.Finding, er
 	if err != nil {
 		return nil, err
 	}
-	found, err := d.checkContract(ctx, registry.Join(d.Registries.CheckedOut(), now), name)
+	found, err := d.checkContract(ctx, registry.Join(d.catalog, now), name)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +150,7 @@ func (d deployment) publishedNow(ctx context.Context) (evctl.Source, error) {
 // checkContract asks what is wrong with the contract itself.
 func (d deployment) checkContract(ctx context.Context, source evctl.Source, name string) ([]evctl.Finding, error) {
 	o := contracts.Options{Now: d.Now, Services: []string{name}, Whole: true}
-	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.Registries.CheckedOut(), &o); err != nil {
+	if err := services.Complete(ctx, d.Policy.Config, d.Change.Head.Files, d.catalog, &o); err != nil {
 		return nil, err
 	}
 	o.Source, o.Validate = d.types.Source(source), nil
@@ -192,9 +198,12 @@ func (d deployment) checkConsumed(ctx context.Context, now evctl.Source, list []
 		if err != nil {
 			return nil, err
 		}
-		known, err := registry.Join(d.Registries.CheckedOut(), now).Versions(ctx, c.Subject)
+		known, err := registry.Join(d.catalog, now).Versions(ctx, c.Subject)
 		if err != nil {
 			return nil, err
+		}
+		if d.catalog.Upstream[c.Subject] != "" {
+			published = known
 		}
 		for _, change := range readings(known, published, c) {
 			q := decide.NewQuestion(d.Policy.Config, c.Subject, d.Registries.Head.Settings(c.Subject))

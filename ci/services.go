@@ -17,7 +17,6 @@ import (
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // Services judges the services of the work tree by the RFC, as evctl rfc does. Exceptions and
@@ -54,11 +53,11 @@ func Services(ctx context.Context, o Options) (result contracts.Result, err erro
 	if inputs.Waivers.Calendar, err = o.policy().CalendarOf(cfg, fsys); err != nil {
 		return result, publicError(err)
 	}
-	var registry *dir.Registry
-	if sources.HasLocal(ctx, cfg) && len(files) > 0 {
+	var registry *sources.Catalog
+	if (len(cfg.Upstream) > 0 || sources.HasLocal(ctx, cfg)) && len(files) > 0 {
 		var close func() error
-		if registry, close, err = OpenRegistry(ctx, cfg); err != nil {
-			return result, err
+		if registry, close, err = sources.OpenCatalog(ctx, cfg, ""); err != nil {
+			return result, publicError(err)
 		}
 		defer func() { err = errors.Join(err, close()) }()
 		inputs.Compat = func() ([]evctl.Finding, error) {

@@ -32,8 +32,9 @@ type Options struct {
 	Now     time.Time
 	Strict  bool // an inconclusive verdict is an error
 
-	Exceptions *exceptions.File // nil if there is none
-	Waivers    exceptions.Run   // by what exceptions are judged
+	Upstream   map[string]string // by subject that another repository owns: the bundle or submodule
+	Exceptions *exceptions.File  // nil if there is none
+	Waivers    exceptions.Run    // by what exceptions are judged
 
 	Source evctl.Source            // of published schemas; nil if there is no registry
 	Whole  bool                    // Source knows every event type: one that it does not have is a finding
@@ -79,7 +80,7 @@ func (o Options) org(ctx context.Context, fsys fs.FS, contracts []*service.Contr
 	*run = input.Run{
 		Now: o.Now, Files: fsys, Tree: evidence.TreeOf(ctx, o.Root, fsys), Base: o.Base, Moved: o.Moved, Cache: o.Cache, Validate: o.Validate, EventFaults: eventFaults(ctx, contracts, o),
 		ReplayFiles: o.ReplayRequests, Replay: o.Replay, Quarantine: o.Quarantine, Regions: o.Regions, Types: eventtype.IndexOf(o.Source),
-		Caller: *hidden.Of(&o),
+		Caller: *hidden.Of(&o), Upstream: o.Upstream,
 	}
 	if o.Lint != nil {
 		run.Code = codefacts.Open(o.Lint.Facts)

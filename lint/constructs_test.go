@@ -12,6 +12,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/lint/rules"
@@ -45,7 +46,7 @@ func TestConstructs(t *testing.T) {
 	note := func(at evctl.Position, answer string) {
 		got[path.Dir(at.File)] = append(got[path.Dir(at.File)], answer)
 	}
-	checker := payloads.New(registry, evctl.Semantics{})
+	checker := payloads.New(&sources.Catalog{Registry: registry}, evctl.Semantics{})
 	for _, p := range codefacts.Open(r.Facts).Payloads {
 		result := checker.Check(t.Context(), p)
 		if r.Findings = append(r.Findings, result.Findings...); result.Proof != "" {

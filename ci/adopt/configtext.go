@@ -164,7 +164,7 @@ func (s *Survey) writeLayouts(b *strings.Builder, ref string) {
 
 // Lines describes the survey, one fact a line.
 func (s *Survey) Lines() []string {
-	var lines []string
+	lines := slices.Clone(s.upstreamLines)
 	for _, dir := range slices.Sorted(maps.Keys(s.Registries)) {
 		names := slices.Sorted(slices.Values(s.Registries[dir]))
 		lines = append(lines, fmt.Sprintf("%s in %s", text.Count(s.Versions, "version", "versions"), dir+"/"+strings.Join(names, ", "+dir+"/")))

@@ -50,6 +50,9 @@ func (s *Survey) Plan(ref string) Plan {
 	s.planPart(&p, "--contracts", s.options.Contracts, s.planContracts)
 	s.planPart(&p, "--hook", s.options.Hook, func(part *Plan) { s.planHook(part, ref) })
 	s.planPart(&p, "--jobs", s.options.Jobs, func(part *Plan) { s.planPipeline(part, ref) })
+	if len(s.upstream) > 0 {
+		s.planUpstream(&p, ref)
+	}
 	p.Pinned = slices.ContainsFunc(slices.Concat(p.Files, p.Edits), func(f File) bool { return strings.Contains(f.Text, ref) }) ||
 		slices.ContainsFunc(p.Notes, func(n Note) bool { return strings.Contains(n.Add, ref) })
 	s.planCopy(&p)

@@ -19,7 +19,7 @@ func (s *Survey) findServices(ctx context.Context, files fs.FS) error {
 			return of[0]
 		}
 		return ""
-	})
+	}, s.upstream...)
 	if ownersErr != nil {
 		found.Notes = append(found.Notes, propose.Note{Path: s.Codeowners, Why: "cannot be read: " + ownersErr.Error()})
 	}

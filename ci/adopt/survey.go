@@ -17,6 +17,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -54,6 +55,9 @@ type Survey struct {
 	python   bool   // there is a service in Python
 	schemas  *schemaPlan
 	services *propose.Result
+
+	upstream, upstreamLines []string // the entries of that key, and what the survey says of them
+	needsSubmodules         bool
 }
 
 // Options are the team's choices.
@@ -105,12 +109,16 @@ func LookWith(ctx context.Context, dir string, o Options) (*Survey, error) {
 	files := git.WithoutIgnored(ctx, s.Root, confined.Dir(s.Root))
 	s.compile = compileCommand(files)
 	s.python = codefacts.HasPythonService(files)
-	if s.schemas, err = planSchemas(ctx, repo, files); err != nil {
+	submodules := slices.Sorted(maps.Keys(git.TrackedIn(ctx, s.Root).Submodules))
+	git.HideSubmodules(repo, submodules)
+	if s.schemas, err = planSchemas(ctx, repo, git.Visible(repo, files)); err != nil {
 		return nil, err
 	}
 	if err := s.schemas.addSearch(); err != nil {
 		return nil, err
 	}
+	s.findUpstream(ctx, files, submodules)
+	s.schemas.files = files // references may lead into submodules
 	if err := s.schemas.addOrigins(ctx); err != nil {
 		return nil, err
 	}

@@ -56,6 +56,8 @@ type Config struct {
 	MatchEventTypes bool              `yaml:"match-event-types"`
 	// Bundles are globs of the committed bundles, which must hold the current schemas.
 	Bundles []string `yaml:"bundles"`
+	// Upstream are the bundles, as globs, and the submodules whose schemas another repository owns.
+	Upstream []string `yaml:"upstream"`
 
 	Coverage string `yaml:"coverage"` // full; lenient, strict and empty make unlisted subjects provisional
 	GitURL   string `yaml:"git-url"`  // the copy of evctl that init names in jobs and hooks

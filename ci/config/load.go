@@ -122,6 +122,7 @@ func (c *Config) anchor() error {
 	paths = append(paths, c.Kafka.relative()...)
 	paths = append(paths, places(c.Envelope.Events, "envelope", "events")...)
 	paths = append(paths, places(c.Bundles, "bundles")...)
+	paths = append(paths, places(c.Upstream, "upstream")...)
 	paths = append(paths, places(c.Org.ReplayRequests, "org", "replay-requests")...)
 	paths = append(paths, places(c.Exclude, "exclude")...)
 	paths = append(paths, places(c.Lint.Exclude, "lint", "exclude")...)

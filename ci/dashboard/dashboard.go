@@ -71,7 +71,7 @@ type Repository struct {
 	// Gate is "on" if a CI file runs evctl, "off" if the configuration is missing or fails no check, and otherwise "no job".
 	// It is empty if the source does not tell.
 	Gate string `json:"gate,omitempty"`
-	// Gaps says, for the families compat and lint, why a break or a dual write may be hidden.
+	// Gaps says, for the families compat and lint, why a break or a dual write may be hidden; under upstream, why another error may be.
 	Gaps map[string][]string `json:"gaps,omitempty"`
 	// DualWritesDue is the first due date of the dual writes. Under an exception, that date is the exception's last day.
 	DualWritesDue Day `json:"dualWritesDue,omitempty"`

@@ -110,7 +110,7 @@ func (r *repositoryRow) count(groups []listing.FindingGroup) {
 	r.DualWrites.Unknown, r.DualWrites.Causes = r.coverage("lint")
 	if r.Unjudged != "" || r.hasNothingToCheck() {
 		r.Errors.Unknown, r.Warnings.Unknown = notChecked, notChecked
-	} else if causes := slices.Concat(r.Breaks.Causes, r.DualWrites.Causes); len(r.Gaps) > 0 || r.DualWrites.Unknown == "partly" {
+	} else if causes := slices.Concat(r.Breaks.Causes, r.DualWrites.Causes, r.Gaps["upstream"]); len(r.Gaps) > 0 || r.DualWrites.Unknown == "partly" {
 		r.Errors.Unknown, r.Errors.Causes, r.Warnings.Unknown, r.Warnings.Causes = "partly", causes, "partly", causes
 	}
 	if len(groups) == 0 { // a report of release 0.5 or earlier has only the sums

@@ -17,6 +17,8 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
+const upstreamUnread = "the fleet does not fetch upstream submodules"
+
 // gaps returns the value of dashboard.Repository.Gaps.
 func (s *source) gaps() map[string][]string {
 	gaps := map[string][]string{}
@@ -25,6 +27,9 @@ func (s *source) gaps() map[string][]string {
 		if family := gapFamily(f); family != "" {
 			add(family, f.Position.String()+": "+f.Message)
 		}
+	}
+	if s.lacksUpstream {
+		add("upstream", upstreamUnread)
 	}
 	if len(s.unread) > 0 {
 		add("lint", "not analysed: "+strings.Join(text.Shorten(s.unread, "files"), ", "))

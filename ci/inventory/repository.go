@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -24,6 +25,7 @@ import (
 	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/hidden"
 	"github.com/evctl/evctl/internal/match"
+	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/syntax/yamldoc"
 	"github.com/evctl/evctl/registry/dir"
 )
@@ -59,6 +61,7 @@ type source struct {
 	settings map[string]dir.Settings // by subject
 
 	knowsConsumers bool // every contract was read
+	lacksUpstream  bool // the fleet's clone lacks an upstream submodule
 }
 
 // repository gathers from the repository that dir lies in.
@@ -142,6 +145,12 @@ func (s *source) judge(ctx context.Context, dir string) (err error) {
 		s.takeEvidence(ctx)
 	}
 	o := s.options()
+	isAbsent := func(entry string) bool { return discover.AbsentSubmodule(s.files, entry+"/") != nil }
+	if s.lacksUpstream = s.fleet != nil && slices.ContainsFunc(s.config.Upstream, isAbsent); s.lacksUpstream {
+		s.config.Upstream = slices.DeleteFunc(s.config.Upstream, isAbsent)
+		// These rules would take an unread subject for a missing one.
+		o.Skip = []string{"lint/bad-directive", "contract/event-unknown", "rfc/reg-001", "envelope/schema-known", "envelope/dataschema-known", "envelope/bundle-stale"}
+	}
 	o.Against, o.All, o.Offline, o.Tool = "=HEAD", true, s.Offline, s.Tool
 	hidden.Of(&o).RecordUnread = func(files []string) { s.unread = files }
 	if len(s.assumed) > 0 {

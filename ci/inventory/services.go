@@ -36,6 +36,11 @@ func (s *source) services(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		for i, v := range of.Verdicts {
+			if s.lacksUpstream && v.Clause == "REG-001" && v.Outcome == verdict.Fail && v.Repeats == "" {
+				of.Verdicts[i].Outcome, of.Verdicts[i].Message = verdict.Inconclusive, upstreamUnread+"; without them, "+v.Message
+			}
+		}
 		card := s.card(of)
 		if s.fleet != nil {
 			adviseToPublish(&card, of.Verdicts)

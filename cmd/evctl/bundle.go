@@ -54,6 +54,9 @@ func (f bundleFlags) run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
+	if conf != nil && validate.IsUpstream(conf, a.path(f.out)) {
+		return usage("choose another name with -o FILE", "%s is listed under upstream: another repository writes it", f.out)
+	}
 	if f.offline && conf != nil {
 		conf.Registry.LeaveRemote()
 	}

@@ -40,6 +40,8 @@ func checkReg001(s *target, v *verdict.Sheet) {
 				v.NotConfigured(at, "no registry is configured")
 			case subject.Versions == 0:
 				v.Fail(at, "event type %s has no schema in the registry; register one under that name%s", event, s.run.Types.Advice(event))
+			case s.run.Upstream[s.run.Types.Subject(event)] != "":
+				v.PassRead(at, "registered upstream; the owner's repository answers for its compatibility")
 			case subject.Mode != evctl.FullAll:
 				v.Fail(at, "compatibility of %s is %s, want FULL_ALL", event, subject.Mode)
 			default:

@@ -18,9 +18,10 @@ import (
 // Check adds a finding for each bundle that the change leaves stale, and a note for any other stale bundle.
 func Check(ctx context.Context, out *check.Result) {
 	c := checker{Input: out.Input, out: out}
-	if !c.inScope() || !sources.HasLocal(ctx, c.Policy.Config) {
+	if !c.inScope() || len(c.Policy.Config.Upstream) == 0 && !sources.HasLocal(ctx, c.Policy.Config) {
 		return
 	}
+	c.catalog, _ = c.Catalog(ctx, c.Policy.Config, c.Registries.Head) // the check of schemas reports an error
 	c.base = c.branchBase(ctx)
 	for _, file := range c.candidates(ctx) {
 		bundle, err := c.open(file)
@@ -35,8 +36,9 @@ func Check(ctx context.Context, out *check.Result) {
 
 type checker struct {
 	*check.Input
-	out  *check.Result
-	base string // the result of branchBase
+	out     *check.Result
+	base    string // the result of branchBase
+	catalog *sources.Catalog
 }
 
 func (c checker) inScope() bool {
@@ -45,7 +47,7 @@ func (c checker) inScope() bool {
 	if !isWanted || !isWorkTree {
 		return false
 	}
-	return c.Scope.All || len(c.Registries.Touched) > 0 || c.editsTypes() || c.Change.Touches(c.isListed)
+	return c.Scope.All || len(c.Registries.Touched) > 0 || c.Policy.UpdatesUpstream(c.Change) || c.editsTypes() || c.Change.Touches(c.isListed)
 }
 
 // isConfigured reports whether the configuration has the key bundles.
@@ -63,8 +65,8 @@ func (c checker) check(ctx context.Context, file string, bundle *envelope.Files)
 		}
 	}
 	c.out.Families.Saw("envelope", "bundles", 1)
-	options := bundle.Options()
-	lacksTypes := c.editsTypes() && !c.hasTypes(options.EventTypes, options.MatchEventTypes)
+	options, want := bundle.Options(), c.catalog.TypeSettings
+	lacksTypes := c.editsTypes() && (!maps.Equal(options.EventTypes, want.Types) || options.MatchEventTypes != want.Match)
 	isFresh := len(stale) == 0 || len(rebased) == 0 && !c.isConfigured() // older setups count each commit
 	switch {
 	case lacksTypes:
@@ -74,7 +76,7 @@ func (c checker) check(ctx context.Context, file string, bundle *envelope.Files)
 		if len(rebased) == 0 { // two lasting branches number their versions differently, so no bundle fits both
 			f.Remedy += "; if this branch lasts, as develop does, remove the bundle from git and write it in your build"
 		}
-		c.reportStale(f, c.Change.Paths[file] || c.touchesAny(stale))
+		c.reportStale(f, c.Change.Paths[file] || c.Policy.UpdatesUpstream(c.Change) || c.touchesAny(stale))
 	case c.touchesAny(stale) || c.touchesAny(rebased):
 		c.report(validate.NumberingFinding(c.Policy.Config, file, c.base))
 	case slices.ContainsFunc(c.Registries.Touched, func(subject string) bool { return c.lacksRetirement(ctx, bundle, subject) }):
@@ -96,12 +98,8 @@ func (c checker) lacksRetirement(ctx context.Context, bundle *envelope.Files, su
 
 // editsTypes reports whether the change edits a key that joins event types with subjects.
 func (c checker) editsTypes() bool {
-	base := c.Policy.Base
-	return c.Policy.ConfigChanged && base != nil && !c.hasTypes(base.EventTypes, base.MatchEventTypes)
-}
-
-func (c checker) hasTypes(types map[string]string, match bool) bool {
-	return maps.Equal(types, c.Policy.Config.EventTypes) && match == c.Policy.Config.MatchEventTypes
+	base, own := c.Policy.Base, c.Policy.Config
+	return c.Policy.ConfigChanged && base != nil && (!maps.Equal(base.EventTypes, own.EventTypes) || base.MatchEventTypes != own.MatchEventTypes)
 }
 
 func (c checker) touchesAny(stale []validate.StaleVersion) bool {

@@ -58,7 +58,7 @@ func (c checker) inOtherProject(file string) bool {
 	return false
 }
 
-// open returns nil unless the file is a bundle with a subject of this repository.
+// open returns nil unless the file is a bundle with a subject of this repository or of an upstream submodule.
 func (c checker) open(file string) (*envelope.Files, error) {
 	data, err := bundlefile.Find(confined.Dir(c.Policy.Config.Root), file)
 	if errors.Is(err, fs.ErrNotExist) { // the base branch may have added the file
@@ -75,7 +75,9 @@ func (c checker) open(file string) (*envelope.Files, error) {
 		return nil, err
 	}
 	isOurs := func(subject string) bool {
-		return c.Registries.Has(subject) || slices.Contains(c.Registries.Touched, subject)
+		place, err := fs.Stat(confined.Dir(c.Policy.Config.Root), c.catalog.Upstream[subject])
+		inSubmodule := err == nil && place.IsDir()
+		return inSubmodule || c.Registries.Has(subject) || slices.Contains(c.Registries.Touched, subject)
 	}
 	if !slices.ContainsFunc(bundle.Subjects(), isOurs) {
 		return nil, nil

@@ -22,6 +22,7 @@ type Gap struct {
 	At        evctl.Position // if more is known than the file
 	Unchanged bool           // the change does not touch the file: only a warning
 	Dangling  bool           // a local reference leads nowhere: registry/ref-unresolved
+	NoExclude bool           // the advice does not offer exclude
 	// Unavoidable says that nothing published can be compared with the file: a warning of its own.
 	Unavoidable bool
 }
@@ -77,7 +78,7 @@ func (g Gap) finding() evctl.Finding {
 		f.FormerRule, f.FormerIDs = f.Rule, []string{f.ID()}
 		f.Rule = registryrules.RefUnresolved.ID
 	}
-	if g.Unavoidable {
+	if g.Unavoidable || g.NoExclude {
 		f.Remedy = g.Remedy
 	}
 	if g.Unchanged || g.Unavoidable {

@@ -6,11 +6,13 @@
 package check
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/policy"
 	"github.com/evctl/evctl/ci/internal/published"
@@ -34,6 +36,7 @@ type Tools struct {
 
 	PartialConsumers bool // the caller has left lists of consumers out
 	ListTypes        bool // Code.FirstSchemas is wanted
+	RecallsConsumers bool // an offline check reads the lists of consumers that this clone has last fetched
 
 	Evidence published.Options
 }
@@ -126,4 +129,21 @@ func (in *Input) WithdrawsUnderFormerName() bool {
 		}
 	}
 	return false
+}
+
+// Catalog adds the upstream subjects of the checked files to a registry. Only a check of the configured
+// paths fails on an unreadable entry: the base branch may have one that the change moves or repairs.
+func (in *Input) Catalog(ctx context.Context, cfg *config.Config, own *dir.Registry) (*sources.Catalog, error) {
+	pins := in.Change.Head.Files
+	if in.Change.IsBaseCheck() {
+		pins = in.Change.Proposed().Ancestor.Files // the submodule may lack the base branch's later commits
+		if former := in.Policy.Approval.Upstream; cfg == in.Policy.Config && len(former) > 0 {
+			cfg = in.Policy.WithConfig(func(c *config.Config) { c.Upstream = former }).Config
+		}
+	}
+	catalog, err := sources.NewCatalog(ctx, cfg, own, in.Change.Unignored, pins)
+	if !in.Scope.Has(Paths) {
+		err = nil
+	}
+	return catalog, err
 }

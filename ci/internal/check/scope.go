@@ -61,5 +61,5 @@ func (s Scope) ReachesSchemas(c *change.Change, p *policy.Policy) bool {
 	if !s.Has(Schemas) {
 		return false
 	}
-	return s.All || p.ConfigChanged || c.TouchesSchemas()
+	return s.All || p.ConfigChanged || p.UpdatesUpstream(c) || c.TouchesSchemas()
 }

@@ -81,7 +81,7 @@ func (c *classifier) classifyFiles(ctx context.Context) {
 		if !isGap {
 			continue
 		}
-		if why := c.exclusion(file); why == "" {
+		if why := c.exclusion(file); why == "" || g.At.File != "" {
 			g.File, g.Unchanged = file, !files[file]
 			c.out.Gaps = append(c.out.Gaps, g)
 		} else if files[file] {

@@ -10,9 +10,11 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/internal/git"
 	"github.com/evctl/evctl/internal/schema/discover"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/dir"
@@ -26,13 +28,17 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 		return g, false // removed
 	}
 	files := confined.Dir(c.Policy.Config.Root) // neither commits nor the index list its files
+	if slices.Contains(c.Policy.Config.Upstream, folder) {
+		const cause, remedy = "the update edits a file that this repository's schemas refer to, and these are not compared", "review that edit, and file an exception"
+		return check.Gap{Family: "compat", At: evctl.Position{File: folder}, Cause: cause, Remedy: remedy}, c.usesFileIn(ctx, files, folder)
+	}
 	if entries, _ := fs.ReadDir(files, folder); len(entries) == 0 {
 		if way := cmp.Or(pathInto(c.Registries.Layout, folder), c.referenceInto(ctx, folder)); way != "" {
 			cause := fmt.Sprintf("the submodule moved and is not checked out, and %s may lead into it", way)
-			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init " + folder}, true
+			return check.Gap{Family: "compat", Cause: cause, Remedy: "run git submodule update --init " + folder, NoExclude: true}, true
 		}
 	} else if c.usesFileIn(ctx, files, folder) {
-		return check.Gap{Family: "compat", Cause: "the submodule moved, and its schemas are not compared", Remedy: "run evctl check in the submodule's own repository"}, true
+		return check.Gap{Family: "compat", Cause: "the submodule moved, and its schemas are not compared", Remedy: "check them in their own repository, and list " + folder + " under upstream in evctl.yaml", NoExclude: true}, true
 	}
 	if c.inScope(folder) {
 		c.out.Notef("the submodule %s moved and is not checked: no configured path or reference leads into it", folder)
@@ -41,6 +47,7 @@ func (c *classifier) classifySubmodule(ctx context.Context, folder string) (g ch
 }
 
 // usesFileIn reports whether a checked-out submodule holds a subject, or a file that a subject refers to.
+// Of an upstream submodule, only the files that the update edits count.
 func (c *classifier) usesFileIn(ctx context.Context, files fs.FS, folder string) bool {
 	var held []string
 	resolve.WalkFiles(files, folder, func(file string) {
@@ -48,6 +55,11 @@ func (c *classifier) usesFileIn(ctx context.Context, files fs.FS, folder string)
 			held = append(held, file)
 		}
 	})
+	if before, ok := c.Change.Ancestor.Files.(git.Files); ok && slices.Contains(c.Policy.Config.Upstream, folder) {
+		if edited, err := before.EditedIn(ctx, folder); err == nil {
+			held = edited
+		}
+	}
 	workTree, err := dir.Open(sources.WorkTree(ctx, c.Policy.Config), c.Registries.Layout)
 	if err != nil {
 		return true

@@ -22,6 +22,11 @@ import (
 func (e *Engine) checkSubjects(ctx context.Context, in *check.Input, out *check.Result) (found []evctl.Finding, _ error) {
 	hasSubjects := len(in.Subjects()) > 0
 	wholeRegistry := in.Scope.All && in.Scope.Subjects == nil
+	if hasSubjects || wholeRegistry || in.Policy.UpdatesUpstream(in.Change) { // a damaged bundle or a clash, even if no code reads the schemas
+		if _, err := in.Catalog(ctx, in.Policy.Config, in.Registries.Head); err != nil {
+			return nil, err
+		}
+	}
 	if hasSubjects || wholeRegistry {
 		compared, registered, err := e.CheckSchemas(ctx, in, out)
 		if err != nil {
@@ -77,14 +82,18 @@ func checkSamples(ctx context.Context, in *check.Input, out *check.Result) ([]ev
 		out.Families.Skipped("envelope", report.NotLookedAt, "no file matches envelope.events")
 		return nil, nil
 	}
-	if !in.Scope.All && len(in.Registries.Touched) == 0 {
+	if !in.Scope.All && len(in.Registries.Touched) == 0 && !in.Policy.UpdatesUpstream(in.Change) {
 		files = slices.DeleteFunc(files, func(file string) bool { return !in.Change.Paths[file] })
 	}
 	if len(files) == 0 {
 		out.Families.Skipped("envelope", report.NotLookedAt, "no sample and no schema changed")
 		return nil, nil
 	}
-	result, err := validate.Samples(ctx, in.Policy.Config, in.Registries.CheckedOut(), in.Change.Head.Files, files)
+	catalog, err := in.Catalog(ctx, in.Policy.Config, in.Registries.CheckedOut())
+	if err != nil {
+		return nil, err
+	}
+	result, err := validate.Samples(ctx, in.Policy.Config, catalog, in.Change.Head.Files, files)
 	if err != nil {
 		return nil, err
 	}

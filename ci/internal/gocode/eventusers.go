@@ -94,13 +94,20 @@ func consumedEvents(file string, sides ...fs.FS) (events []string, ok bool) {
 	return events, ok
 }
 
-// subjectsOf returns the subjects that hold or refer to changed schema files, on either side.
+// subjectsOf returns the subjects that hold or refer to changed schema files, on either side, and the updated upstream ones.
 func (l linter) subjectsOf(ctx context.Context, schemas []string) (subjects []string, err error) {
+	if l.Policy.UpdatesUpstream(l.Change) {
+		none, _ := dir.Open(nil, dir.Layout{})
+		// An unreadable entry makes its subjects differ, and the check of a payload then reports the error.
+		now, _ := l.Catalog(ctx, l.Policy.Config, none)
+		before, _ := sources.NewCatalog(ctx, l.Policy.Approval, none, l.Change.Ancestor.Files, l.Change.Ancestor.Files)
+		subjects = change.Union(now.Differing(before), before.Differing(now))
+	}
 	if len(schemas) == 0 {
-		return nil, nil
+		return subjects, nil
 	}
 	if l.Scope.Has(check.Schemas) {
-		return l.Registries.Touched, nil
+		return append(subjects, l.Registries.Touched...), nil
 	}
 	for _, files := range []fs.FS{l.Change.Ancestor.Files, l.Change.Unignored} {
 		side, err := dir.Open(files, sources.Layout(l.Policy.Config))

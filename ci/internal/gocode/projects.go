@@ -54,12 +54,16 @@ func (l linter) projects(ctx context.Context) func(file string) (project, error)
 		if err != nil {
 			return p, err
 		}
-		registry, err := l.numbered(ctx, cfg)
+		own, err := l.numbered(ctx, cfg)
+		if err != nil {
+			return p, err
+		}
+		registry, err := l.Catalog(ctx, cfg, own)
 		if err != nil {
 			return p, err
 		}
 		p.checker = payloads.New(registry, cfg.Semantics.Evctl())
-		p.checker.Types = sources.EventTypes(cfg, registry)
+		p.checker.Types = registry.Types()
 		p.hasSchemas = len(registry.Subjects()) > 0 || cfg.Registry.Remote()
 		p.owners = sync.OnceValues(func() (func(string) []*service.Contract, error) { return contractsByCode(cfg, l.Change.Head.Files) })
 		opened[name] = p

@@ -24,6 +24,11 @@ func (p *Policy) IsEditedBy(c *change.Change) bool {
 	})
 }
 
+// UpdatesUpstream reports whether a change edits the key upstream, or a bundle or submodule that the key lists.
+func (p *Policy) UpdatesUpstream(c *change.Change) bool {
+	return !slices.Equal(p.Approval.Upstream, p.Config.Upstream) || c.Touches(func(file string) bool { return change.MatchesAny(p.Config.Upstream, file) })
+}
+
 // IsPolicyFile reports whether a file holds subject settings, a contract or data of the organisation.
 func (p *Policy) IsPolicyFile(file string) bool {
 	name, org := discover.OwnName(file), p.Config.Org
@@ -120,6 +125,7 @@ func (p *Policy) withPlaces(c *change.Change, cfg config.Config) *config.Config 
 	cfg.Schemas = change.Union(p.renamedPlaces(c), change.Union(cfg.Schemas, own.Schemas))
 	cfg.ImportRoots = change.Union(cfg.ImportRoots, own.ImportRoots)
 	cfg.External = change.Union(cfg.External, own.External)
+	cfg.Upstream = change.Union(own.Upstream, cfg.Upstream)
 	cfg.Envelope.Events = change.Union(cfg.Envelope.Events, own.Envelope.Events)
 	cfg.Contracts = change.Union(cfg.Contracts, own.Contracts)
 	cfg.Consumers = change.Union(cfg.Consumers, slices.DeleteFunc(slices.Clone(own.Consumers), func(place string) bool { return change.Exists(c.Base.Files, place) }))

@@ -78,6 +78,9 @@ func configDirections() map[string]configKey {
 		})},
 		"git-url": {perRepository, neutral}, // only init reads it
 		"bundles": {perRepository, dropped(losesFiles)},
+		"upstream": {perRepository, dropped(func(c *change.Change, entry string, kept []string) bool {
+			return len(kept) == 0 || losesFiles(c, entry, kept) || change.Exists(c.Head.Files, entry) && !change.MatchesAny(kept, entry)
+		})},
 
 		"event-types":       {perRepository, bySubject},
 		"match-event-types": {inStandard, ordered("false", "true")},

@@ -36,8 +36,13 @@ func CheckConsumers(ctx context.Context, in *check.Input, out *check.Result) ([]
 		return nil, err
 	}
 	m := matcher{Input: in, local: services.NewProducer(ctx, in.Policy.Config, declared, in.Registries.CheckedOut())}
+	catalog, _ := in.Catalog(ctx, in.Policy.Config, in.Registries.CheckedOut()) // Check reports the error, and what is wrong about upstream subjects
+	types := catalog.Types()
 	var found []evctl.Finding
 	for _, c := range declared.Consumers {
+		if catalog.Upstream[types.Subject(c.Subject)] != "" {
+			continue
+		}
 		faults, at, err := m.faults(ctx, c)
 		if err != nil {
 			return nil, err

@@ -18,7 +18,6 @@ import (
 	"github.com/evctl/evctl/internal/app/services"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/hidden"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // A checker checks the services of one input.
@@ -43,15 +42,15 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	if c.Change.HasBase() {
 		o.Base = c.Change.Base.Files
 	}
-	var registry *dir.Registry
-	if sources.HasLocal(ctx, c.Policy.Config) {
-		registry = c.Registries.CheckedOut()
-	}
 	if !c.Scope.All {
 		o.Touched = func(files []string) bool {
 			mayHaveBreaks := o.Compat != nil && len(c.Registries.Touched) > 0
-			return mayHaveBreaks || slices.ContainsFunc(files, c.isChanged) || c.changesCodeOf(files[0])
+			return mayHaveBreaks || c.Policy.UpdatesUpstream(c.Change) || slices.ContainsFunc(files, c.isChanged) || c.changesCodeOf(files[0])
 		}
+	}
+	registry, err := c.catalog(ctx, o)
+	if err != nil {
+		return nil, err
 	}
 	result, err := services.Check(ctx, c.Policy.Config, c.Change.Head.Files, registry, o)
 	if err != nil {
@@ -76,6 +75,23 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 	c.sawServices(result)
 	refused, err := c.reviewUnkeyed(result)
 	return slices.Concat(result.Findings(), c.unreportedViews(ctx, result), refused), err
+}
+
+// catalog returns the schemas, or nil. Upstream schemas are read only if a service is in scope.
+func (c checker) catalog(ctx context.Context, o contracts.Options) (*sources.Catalog, error) {
+	cfg, touched := c.Policy.Config, o.Touched
+	isNeeded := len(cfg.Upstream) == 0 && sources.HasLocal(ctx, cfg)
+	if len(cfg.Upstream) > 0 {
+		o.Touched = func(files []string) bool {
+			isNeeded = isNeeded || touched == nil || touched(files)
+			return false
+		}
+		_, _ = services.Check(ctx, cfg, c.Change.Head.Files, nil, o) // the real check reports an error
+	}
+	if !isNeeded {
+		return nil, nil
+	}
+	return c.Catalog(ctx, cfg, c.Registries.CheckedOut())
 }
 
 // isChanged reports whether a file, or one below a folder, changed.

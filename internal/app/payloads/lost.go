@@ -175,7 +175,7 @@ func (c *Checker) checkLostField(r *Result, loss judgedLoss, field LostField) {
 		remedy := "keep writing the field under that name, or remove the field in " + c.nextFile(loss.versions[len(loss.versions)-1].Schema)
 		if r.Payload.Version > 0 {
 			remedy += ", and name the new version in the code"
-		} else if command := nextVersionCommand(r.Payload, version.Schema); command != "" {
+		} else if command := nextVersionCommand(r.Payload, version.Schema); command != "" && c.registry.Upstream[loss.subject] == "" {
 			remedy = "keep writing the field under that name, or write the next version, which may break consumers: " + command
 		}
 		f := r.add(rules.PayloadMismatch, field.at, "lost", message, remedy)

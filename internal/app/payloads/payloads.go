@@ -11,20 +11,20 @@ import (
 	"strings"
 
 	"github.com/evctl/evctl"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/internal/schema/eventtype"
 	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/text/suggest"
 	"github.com/evctl/evctl/lint/link"
 	"github.com/evctl/evctl/lint/rules"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // A Checker compares payloads with the schemas of one registry.
 type Checker struct {
 	Types *eventtype.Index // finds the subject of an event type; may be nil
 
-	registry  *dir.Registry
+	registry  *sources.Catalog
 	semantics evctl.Semantics
 	views     map[*evctl.Schema]view
 	hasJSON   *bool
@@ -32,7 +32,7 @@ type Checker struct {
 }
 
 // New returns a checker.
-func New(registry *dir.Registry, semantics evctl.Semantics) *Checker {
+func New(registry *sources.Catalog, semantics evctl.Semantics) *Checker {
 	return &Checker{registry: registry, semantics: semantics, views: map[*evctl.Schema]view{}}
 }
 
@@ -158,6 +158,8 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or "+validateInstead)
 		case p.Consumer:
 			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
+		case c.registry.Upstream[p.Events[0]] != "":
+			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "make the "+typeNoun(p)+" fit the schema, or change the schema in "+c.nextFile(views[0].schema))
 		case command != "" && m.kind == "name":
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "give a renamed field its old JSON name; for a new field, write the next version: "+command)
 		case command != "":
@@ -205,6 +207,9 @@ func (c *Checker) newNameRemedy(newest *evctl.Schema) string {
 
 // nextFile says where the version after a schema is written.
 func (c *Checker) nextFile(s *evctl.Schema) string {
+	if place := c.registry.Upstream[s.Subject]; place != "" {
+		return "its owner's repository and update " + place
+	}
 	if c.registry.InPlace(s.Subject) {
 		return s.File
 	}
@@ -237,7 +242,7 @@ func (c *Checker) versions(ctx context.Context, r *Result, event string) (views 
 		if len(all) > 0 {
 			message = fmt.Sprintf("%s has no version %d: its newest is %d", event, p.Version, all[len(all)-1].Version)
 		}
-		const remedy = "correct the name or the version, or add the schema; evctl registry pull copies those of a remote registry"
+		const remedy = "correct the name or the version, or add the schema; if another repository owns it, list a current bundle or submodule under upstream in evctl.yaml"
 		switch {
 		case len(all) > 0 && c.registry.InPlace(event): // its numbers depend on the history of this clone
 			r.undecided(place{}, message, remedy)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/app/payloads"
+	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/codefacts"
 	"github.com/evctl/evctl/lint"
 	"github.com/evctl/evctl/registry/dir"
@@ -30,7 +31,7 @@ func check(t *testing.T, o lint.Options) (found []codefacts.Payload, results []p
 	if err != nil {
 		t.Fatal(err)
 	}
-	checker := payloads.New(registry, evctl.Semantics{})
+	checker := payloads.New(&sources.Catalog{Registry: registry}, evctl.Semantics{})
 	found = slices.DeleteFunc(codefacts.Open(r.Facts).Payloads, func(p codefacts.Payload) bool { return p.EnvelopeOnly })
 	for _, p := range found {
 		results = append(results, checker.Check(t.Context(), p))

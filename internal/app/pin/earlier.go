@@ -19,6 +19,9 @@ func NeedsEntries(ref string) bool { return IsEarlier(ref) || release05.MatchStr
 
 // FitConfig turns the settings of a new evctl.yaml into comments if the evctl of ref refuses them.
 func FitConfig(text, ref string) string {
+	if NeedsEntries(ref) || regexp.MustCompile(`(?i)^(d2181b43|v0\.6\.)`).MatchString(ref) {
+		text = regexp.MustCompile(`(?m)^upstream:.*`).ReplaceAllString(text, "# $0   # needs a release after 0.6 in CI")
+	}
 	if !IsEarlier(ref) {
 		return text
 	}

@@ -67,6 +67,7 @@ type proposer struct {
 	dir      string
 	files    fs.FS
 	roots    []string
+	upstream []string                       // entries that the configuration may lack so far
 	code     map[string]codefacts.Facts     // by module
 	isRead   map[string]bool                // the modules whose code was read completely
 	compiled func() []codefacts.Interaction // the topics of Java and Kotlin
@@ -74,12 +75,12 @@ type proposer struct {
 
 // Contracts proposes contracts for the repository in the absolute folder dir. Owner returns the
 // team that owns a file. The only error is that of the context.
-func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file string) string) (Result, error) {
+func Contracts(ctx context.Context, dir string, files fs.FS, owner func(file string) string, upstream ...string) (Result, error) {
 	v, err := scan(ctx, files)
 	if err != nil {
 		return Result{}, err
 	}
-	p := &proposer{inventory: v, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}, isRead: map[string]bool{}}
+	p := &proposer{inventory: v, upstream: upstream, dir: dir, files: files, roots: v.roots(), code: map[string]codefacts.Facts{}, isRead: map[string]bool{}}
 	p.compiled = sync.OnceValue(func() []codefacts.Interaction { return p.readClasses(ctx) })
 	p.Notes = v.unread
 	p.Documents = v.documents

@@ -31,13 +31,14 @@ func (p *proposer) decoded(ctx context.Context, consumers []codefacts.Payload) (
 	if err != nil {
 		return nil
 	}
-	registry, closeRegistry, err := sources.OpenLocal(ctx, cfg)
+	cfg.Upstream = append(cfg.Upstream, p.upstream...)
+	registry, closeRegistry, err := sources.OpenCatalog(ctx, cfg, "")
 	if err != nil {
 		return nil
 	}
 	defer func() { _ = closeRegistry() }() // it was only read
 	checker := payloads.New(registry, cfg.Semantics.Evctl())
-	checker.Types = sources.EventTypes(cfg, registry)
+	checker.Types = registry.Types()
 	reads, followed := map[string][]string{}, true
 	for _, c := range consumers {
 		result := checker.Check(ctx, c)

@@ -15,11 +15,10 @@ import (
 	"github.com/evctl/evctl/internal/app/validate"
 	"github.com/evctl/evctl/internal/files/confined"
 	"github.com/evctl/evctl/internal/schema/discover"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // Check judges the services below the root of fsys, with o as [Complete] fills it.
-func Check(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *dir.Registry, o contracts.Options) (contracts.Result, error) {
+func Check(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *sources.Catalog, o contracts.Options) (contracts.Result, error) {
 	if err := Complete(ctx, cfg, fsys, registry, &o); err != nil {
 		return contracts.Result{}, err
 	}
@@ -33,11 +32,12 @@ func Check(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *dir.Re
 // Complete adds to o what the configuration and the registry say. The caller sets what belongs
 // to its run: the time, the selection, exceptions and the results of other families. The
 // registry is nil if none is configured.
-func Complete(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *dir.Registry, o *contracts.Options) error {
+func Complete(ctx context.Context, cfg *config.Config, fsys fs.FS, registry *sources.Catalog, o *contracts.Options) error {
 	o.Validate = sampleValidator(ctx, cfg, registry, fsys)
 	if registry != nil {
-		types := sources.EventTypes(cfg, registry)
+		types := registry.Types()
 		o.Source, o.Field = types.Source(registry), fields(cfg.Semantics.Evctl())
+		o.Upstream = registry.Upstream
 		o.Mode = func(event string) evctl.Mode {
 			subject := types.Subject(event)
 			return decide.NewQuestion(cfg, subject, registry.Settings(subject)).Mode
@@ -77,7 +77,7 @@ func configure(o *contracts.Options, cfg *config.Config, fsys fs.FS) (err error)
 }
 
 // sampleValidator returns a function that checks one file of events, with the configured severities.
-func sampleValidator(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS) func(string) ([]evctl.Finding, error) {
+func sampleValidator(ctx context.Context, cfg *config.Config, registry *sources.Catalog, fsys fs.FS) func(string) ([]evctl.Finding, error) {
 	return func(file string) ([]evctl.Finding, error) {
 		result, err := validate.Samples(ctx, cfg, registry, fsys, []string{file})
 		for i, f := range result.Findings {

@@ -11,14 +11,13 @@ import (
 	"github.com/evctl/evctl/envelope/wire"
 	"github.com/evctl/evctl/internal/schema/bundlefile"
 	"github.com/evctl/evctl/internal/schema/sameschema"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // An idResolver is the local registry plus the ids and GUIDs that a remote registry
 // assigned to its schemas. Versions are matched by content, since their numbers
 // may differ between the two.
 type idResolver struct {
-	*dir.Registry
+	*Catalog
 	remote Remote
 	topics topicRegistry
 	host   string
@@ -33,7 +32,7 @@ func (r idResolver) Called(ctx context.Context, header wire.Name) (schemas []*ev
 		return nil, WithOfflineHint(err)
 	}
 	for _, remote := range remotes {
-		locals, err := r.Registry.Versions(ctx, remote.Subject)
+		locals, err := r.Catalog.Versions(ctx, remote.Subject)
 		if err != nil {
 			return nil, err
 		}
@@ -67,7 +66,7 @@ func (r idResolver) calledInTopics(ctx context.Context, header wire.Name) (schem
 		return nil, err
 	}
 	for _, remote := range registered {
-		locals, err := r.Registry.Versions(ctx, remote.Subject)
+		locals, err := r.Catalog.Versions(ctx, remote.Subject)
 		if err != nil {
 			return nil, err
 		}
@@ -85,7 +84,7 @@ func (r idResolver) calledInTopics(ctx context.Context, header wire.Name) (schem
 
 // Get returns a local version, or else the remote registry's.
 func (r idResolver) Get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema, error) {
-	s, err := r.Registry.Get(ctx, ref)
+	s, err := r.Catalog.Get(ctx, ref)
 	if !errors.Is(err, evctl.ErrNotFound) {
 		return s, err
 	}
@@ -95,7 +94,7 @@ func (r idResolver) Get(ctx context.Context, ref evctl.SchemaRef) (*evctl.Schema
 
 // Versions returns the local versions, or the remote ones of a subject without any.
 func (r idResolver) Versions(ctx context.Context, subject string) ([]*evctl.Schema, error) {
-	versions, err := r.Registry.Versions(ctx, subject)
+	versions, err := r.Catalog.Versions(ctx, subject)
 	if err != nil || len(versions) > 0 {
 		return versions, err
 	}

@@ -30,7 +30,7 @@ func OpenLocalOn(ctx context.Context, cfg *config.Config, base string) (r *dir.R
 	if r, err = dir.Open(WorkTree(ctx, cfg), layout); err != nil {
 		return nil, nil, usage.Wrap(err, "evctl config verify")
 	}
-	if !cfg.HasPlaces() && len(r.Subjects()) == 0 {
+	if !cfg.HasPlaces() && len(r.Subjects())+len(cfg.Upstream) == 0 {
 		return nil, nil, usage.Wrap(errors.New("no registry is configured"), ConfigureHint)
 	}
 	needsHistory := len(layout.Patterns) > 0 || slices.ContainsFunc(r.Subjects(), r.InPlace) || slices.ContainsFunc(r.Subjects(), r.Provisional)
@@ -91,7 +91,7 @@ func Freeze(ctx context.Context, cfg *config.Config) (n int, err error) {
 
 // Layout returns the schema locations that the configuration lists.
 func Layout(cfg *config.Config) dir.Layout {
-	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: cfg.Exclude, ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
+	l := dir.Layout{Name: cfg.Registry.Name, Dir: cfg.Registry.Dir, Exclude: slices.Concat(cfg.Exclude, cfg.Upstream), ImportRoots: cfg.ImportRoots, External: cfg.External, Tags: cfg.Published.Tags}
 	l.Settings = cfg.SubjectsDir()
 	l.Search, l.Provisional = cfg.Dir(), cfg.Coverage != "full"
 	l.Reserved = slices.Sorted(maps.Keys(cfg.EventTypes))

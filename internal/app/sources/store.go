@@ -18,7 +18,7 @@ type Listable interface {
 // A Store holds the schemas that event payloads are validated against. Without a
 // local registry all fields but Close are nil.
 type Store struct {
-	Local *dir.Registry
+	Local *Catalog
 	// Source is Local. With a remote registry it also resolves schema ids on demand.
 	Source Listable
 	// Prefetching is Source with the ids fetched as each subject is loaded. It is nil
@@ -37,14 +37,14 @@ func OpenStore(ctx context.Context, cfg *config.Config) (*Store, error) {
 // OpenStoreOn is [OpenStore] with the versions that a merge into the git ref base gives: all
 // edits of a file since the merge-base are one version. An empty base means HEAD.
 func OpenStoreOn(ctx context.Context, cfg *config.Config, base string) (*Store, error) {
-	if !HasLocal(ctx, cfg) {
+	if len(cfg.Upstream) == 0 && !HasLocal(ctx, cfg) {
 		return &Store{Close: func() error { return nil }}, nil
 	}
-	local, close, err := OpenLocalOn(ctx, cfg, base)
+	local, close, err := OpenCatalog(ctx, cfg, base)
 	if err != nil {
 		return nil, err
 	}
-	remote, err := OpenRemote(cfg.Registry, local)
+	remote, err := OpenRemote(cfg.Registry, local.Registry)
 	if err != nil {
 		return nil, errors.Join(err, close())
 	}
@@ -67,7 +67,7 @@ func RemoteOnly(cfg *config.Config) (evctl.Source, error) {
 		return nil, err
 	}
 	empty, err := dir.Open(nil, dir.Layout{})
-	return remoteSource{idResolver{Registry: empty, remote: remote, host: Host(cfg.Registry)}}, err
+	return remoteSource{idResolver{Catalog: &Catalog{Registry: empty}, remote: remote, host: Host(cfg.Registry)}}, err
 }
 
 // A remoteSource is an idResolver without local schemas.

@@ -28,7 +28,8 @@ func VerifyLayout(ctx context.Context, cfg *config.Config) (warnings []string, _
 	if err != nil {
 		return nil, err
 	}
-	var errs []error
+	_, err = NewCatalog(ctx, cfg, r, WorkTree(ctx, cfg), nil)
+	errs := []error{err}
 	for _, note := range ShadowedLayouts(cfg) {
 		errs = append(errs, errors.New(note))
 	}

@@ -33,7 +33,7 @@ func writeNextVersion(ctx context.Context, cfg *config.Config, existing *dir.Reg
 	if err != nil {
 		return c, usage.Wrap(err, "evctl check --all shows what is wrong with the subject")
 	}
-	revision, err := payloads.New(existing, cfg.Semantics.Evctl()).NextSchema(t.payload, newest)
+	revision, err := payloads.New(&sources.Catalog{Registry: existing}, cfg.Semantics.Evctl()).NextSchema(t.payload, newest)
 	if err != nil {
 		return c, usage.Errorf(byHand, "%s cannot be updated: %v", newest.File, err)
 	}

@@ -51,7 +51,7 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 	if err != nil {
 		return nil, nil, err
 	}
-	if warnings, err = unreadParts(ctx, store.Local); err != nil {
+	if warnings, err = unreadParts(ctx, store.Local.Registry); err != nil {
 		return nil, nil, err
 	}
 	if len(versions) == 0 {
@@ -62,12 +62,12 @@ func Bundle(ctx context.Context, cfg *config.Config, base string) (bundle []byte
 		named.Registry = cmp.Or(v.Registry, bundlefile.DefaultRegistry)
 		versions[i] = &named
 	}
-	for _, subject := range faultyProvisional(ctx, cfg, store.Local, versions) {
+	for _, subject := range faultyProvisional(ctx, cfg, store.Local.Registry, versions) {
 		versions = slices.DeleteFunc(versions, func(v *evctl.Schema) bool { return v.Subject == subject })
 		warnings = append(warnings, fmt.Sprintf("not in the bundle: %s cannot validate events, and no entry of schemas names it", subject))
 	}
 	if cfg.Registry.Remote() {
-		warnings = append(warnings, idWarnings(ctx, versions, sources.EventTypes(cfg, store.Local))...)
+		warnings = append(warnings, idWarnings(ctx, versions, store.Local.Types())...)
 		ofTopics, err := topicVersions(ctx, store, versions)
 		if err != nil {
 			return nil, nil, err
@@ -105,7 +105,7 @@ func nothingToBundle(reasons []string) error {
 }
 
 // producerOptions returns the settings that apply to a producer.
-func producerOptions(cfg *config.Config, local *dir.Registry) envelope.Options {
+func producerOptions(cfg *config.Config, local *sources.Catalog) envelope.Options {
 	options := envelopeOptions(cfg, local)
 	if cfg.Envelope.CloudEvents.Accept == nil { // a producer needs an explicit choice
 		options.CloudEvents.Accept = false

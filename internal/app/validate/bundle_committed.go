@@ -21,7 +21,7 @@ import (
 // StaleVersions compares the schemas of a bundle with those that [Bundle] would write for a
 // base. It asks no remote registry, and compares neither ids nor settings.
 func StaleVersions(ctx context.Context, cfg *config.Config, base string, bundle *envelope.Files) (_ []StaleVersion, err error) {
-	local, close, err := sources.OpenLocalOn(ctx, cfg, base)
+	local, close, err := sources.OpenCatalog(ctx, cfg, base)
 	if err != nil {
 		return nil, err
 	}
@@ -35,7 +35,7 @@ func StaleVersions(ctx context.Context, cfg *config.Config, base string, bundle 
 	if err != nil {
 		return nil, err
 	}
-	workTree.Follow(local, nil)
+	workTree.Follow(local.Registry, nil)
 	return bundleComparison{workTree: workTree}.compare(ctx, bundle, current), nil
 }
 
@@ -86,4 +86,12 @@ func BundleCommand(file, base string) string {
 		command += " --base " + sources.ShellWord(base)
 	}
 	return command
+}
+
+// IsUpstream reports whether the key upstream covers a file on the disk.
+func IsUpstream(cfg *config.Config, file string) bool {
+	folder, _ := filepath.Abs(filepath.Dir(file))
+	folder, _ = filepath.EvalSymlinks(folder) // after an error, Rel fails
+	name, err := filepath.Rel(cfg.Root, filepath.Join(folder, filepath.Base(file)))
+	return err == nil && filepath.IsLocal(name) && dir.Layout{Exclude: cfg.Upstream}.Excludes(filepath.ToSlash(name))
 }

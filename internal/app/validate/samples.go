@@ -8,7 +8,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/envelope"
-	"github.com/evctl/evctl/registry/dir"
+	"github.com/evctl/evctl/internal/app/sources"
 )
 
 // A SampleResult is the outcome of [Samples].
@@ -21,7 +21,7 @@ type SampleResult struct {
 // Samples checks NDJSON files for the gate. Findings have their default severity:
 // the gate applies the configured ones to all families at once. None is omitted, since
 // only the gate knows which ones count.
-func Samples(ctx context.Context, cfg *config.Config, registry *dir.Registry, fsys fs.FS, files []string) (SampleResult, error) {
+func Samples(ctx context.Context, cfg *config.Config, registry *sources.Catalog, fsys fs.FS, files []string) (SampleResult, error) {
 	options := envelopeOptions(cfg, registry)
 	options.Rules = nil
 	var source evctl.Source

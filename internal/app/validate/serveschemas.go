@@ -87,7 +87,7 @@ func (s Service) schemasWithoutGit(ctx context.Context, cfg *config.Config) (*se
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl config verify")
 	}
-	schemas := &servedSchemas{options: envelopeOptions(cfg, files), close: func() error { return nil }}
+	schemas := &servedSchemas{options: envelopeOptions(cfg, &sources.Catalog{Registry: files}), close: func() error { return nil }}
 	if cfg.Registry.Remote() {
 		schemas.source, err = sources.OpenRemote(cfg.Registry, files)
 		return schemas, err
@@ -114,7 +114,7 @@ func (s Service) prefetching(cfg *config.Config, store *sources.Store) prefetchi
 	if s.FetchTimeout <= 0 || s.RequireAll {
 		return source
 	}
-	types := sources.EventTypes(cfg, store.Local)
+	types := store.Local.Types()
 	for _, topic := range cfg.Envelope.Topics {
 		for _, name := range sources.TopicSubjects(topic) {
 			source.subjects = append(source.subjects, types.Subject(name))

@@ -27,7 +27,6 @@ import (
 	"github.com/evctl/evctl/internal/app/rules"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/app/usage"
-	"github.com/evctl/evctl/registry/dir"
 )
 
 // MaxFindings limits the findings of each severity in a report. Further ones are
@@ -101,7 +100,10 @@ func execute(ctx context.Context, cfg *config.Config, o Options, streams int, re
 	if source == nil && o.Subject.Subject != "" {
 		return report.Report{}, usage.Errorf("run evctl in the directory that holds evctl.yaml or schemas/", "--subject: no registry is configured")
 	}
-	types := sources.EventTypes(cfg, store.Local)
+	types := sources.EventTypes(cfg, nil)
+	if store.Local != nil {
+		types = store.Local.Types()
+	}
 	reader := o.Role.Schema()
 	reader.Subject = types.Subject(reader.Subject)
 	if err := requireSchema(ctx, source, reader); err != nil {
@@ -227,7 +229,7 @@ func resolveRules(cfg *config.Config) error {
 
 // envelopeOptions returns the validation settings of the configuration and of the
 // registry's subjects. The registry may be nil.
-func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Options {
+func envelopeOptions(cfg *config.Config, registry *sources.Catalog) envelope.Options {
 	cloud := cfg.Envelope.CloudEvents
 	options := envelope.Options{
 		Semantics: cfg.Semantics.Evctl(), Registry: cfg.Registry.Name, RegistryContext: cfg.Registry.Context, Version: cfg.Envelope.Version,
@@ -242,6 +244,9 @@ func envelopeOptions(cfg *config.Config, registry *dir.Registry) envelope.Option
 	}
 	if registry == nil {
 		return options
+	}
+	if len(registry.Upstream) > 0 { // a schema_ref may name the owner's registry
+		options.Registry, options.EventTypes, options.MatchEventTypes = "", registry.TypeSettings.Types, registry.TypeSettings.Match
 	}
 	options.Policies, options.Modes = map[string]evctl.Policy{}, map[string]evctl.Mode{}
 	for _, subject := range registry.Subjects() {

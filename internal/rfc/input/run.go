@@ -32,6 +32,7 @@ type Run struct {
 	Types *eventtype.Index
 	// EventFaults returns the errors of compat/ and the findings of contract/ about an event type.
 	EventFaults func(eventType string) ([]evctl.Finding, error)
+	Upstream    map[string]string // see contracts.Options
 
 	Topics, BaseTopics map[string]Topic // by name; package service sets them
 	BaseTopicsErr      error            // why the base branch's topics cannot be read

@@ -2,6 +2,7 @@ package bundlefile
 
 import (
 	"encoding/hex"
+	"errors"
 	"io"
 	"io/fs"
 	"strings"
@@ -41,4 +42,17 @@ func Find(fsys fs.FS, name string) ([]byte, error) {
 		return nil, nil
 	}
 	return fs.ReadFile(fsys, name)
+}
+
+// Require is Find for a file that must be a bundle.
+func Require(fsys fs.FS, name string) ([]byte, error) {
+	if info, err := fs.Stat(fsys, name); err != nil || info.IsDir() {
+		return nil, errors.New("no such bundle or submodule")
+	} else if info.Size() > maxBytes {
+		return nil, errTooLarge
+	}
+	if data, err := Find(fsys, name); data != nil || err != nil {
+		return data, err
+	}
+	return nil, errors.New("the file is damaged, or evctl bundle did not write it")
 }
