@@ -9,6 +9,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
+	"github.com/evctl/evctl/ci/consumers"
 	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/ci/internal/check"
 	"github.com/evctl/evctl/ci/internal/coverage"
@@ -47,6 +48,7 @@ func runHook(ctx context.Context, o Options) (report.Report, error) {
 	settleEarlierDoubts(ctx, o, sides, branch, out.Findings)
 	coverage.AllowForClone(ctx, branch, &out)
 	dropFindingsOfParents(ctx, o, branch, &out)
+	nameConsumers(ctx, o, branch, &out)
 	out.Summarize()
 	return out, nil
 }
@@ -125,6 +127,28 @@ func dropFindingsOfParents(ctx context.Context, o Options, branch *change.Change
 			if i := slices.IndexFunc(out.Findings, isSame); i >= 0 {
 				out.Findings = slices.Delete(out.Findings, i, i+1)
 			}
+		}
+	}
+}
+
+// nameConsumers adds to open breaks the consumers in the lists that this clone has last fetched.
+// Such a list may be stale, so it changes no verdict, and an error only leaves the names out.
+func nameConsumers(ctx context.Context, o Options, branch *change.Change, out *report.Report) {
+	isOpen := func(f evctl.Finding) bool { return f.Digest != "" && !f.Waived() }
+	if !slices.ContainsFunc(out.Findings, isOpen) || !slices.ContainsFunc(o.Config.Consumers, consumers.IsAddress) {
+		return
+	}
+	g, err := newGate(ctx, o, branch, check.Scope{Parts: check.Everything})
+	if err != nil {
+		return
+	}
+	g.engine.Tools.RecallsConsumers = true
+	named, _ := g.judgeCompat(ctx)
+	for i, f := range out.Findings {
+		at := slices.IndexFunc(named, func(n evctl.Finding) bool { return n.ID() == f.ID() && len(n.Consumers) > len(f.Consumers) })
+		if at >= 0 && isOpen(f) {
+			out.Findings[i].Consumers, out.Findings[i].Owners = named[at].Consumers, named[at].Owners
+			out.Offers[f.ID()] = report.OfferException
 		}
 	}
 }

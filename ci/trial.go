@@ -98,7 +98,8 @@ func (t Trial) Lines() []string {
 
 // Try checks everything, and tries the gate on the last schema commits. If the base branch has
 // no configuration and its findings fail the check, they become the first baseline, which is
-// written if o.WriteBaseline is set. A file that cannot be checked stays an error.
+// written if o.WriteBaseline is set. So do the old breaks in a remote registry that the change
+// connects. A file that cannot be checked stays an error.
 func Try(ctx context.Context, o Options) (t Trial, err error) {
 	write := o.WriteBaseline
 	o.All, o.WriteBaseline = true, false

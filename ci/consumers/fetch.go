@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"os"
 	"slices"
+
+	"github.com/evctl/evctl/internal/files/diskcache"
 )
 
 // errRefused is the answer to a request without the right token. GitHub and GitLab answer 404.
@@ -32,7 +34,15 @@ func (d *Declared) readAddress(ctx context.Context, s Sources, address string) e
 	if err != nil {
 		return fmt.Errorf("consumers: %w", err)
 	}
+	s.copies().Put(diskcache.KeyOf([]byte(address)), text)
 	return d.readList(ctx, s, address, text)
+}
+
+func (s Sources) copies() *diskcache.Cache {
+	if s.Copies == "" {
+		return nil
+	}
+	return diskcache.Open(s.Copies, 4*MaxList)
 }
 
 func fetch(ctx context.Context, address, token string) ([]byte, error) {

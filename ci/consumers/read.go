@@ -16,6 +16,7 @@ import (
 	"github.com/evctl/evctl/contracts"
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/files/confined"
+	"github.com/evctl/evctl/internal/files/diskcache"
 	"github.com/evctl/evctl/internal/text/password"
 )
 
@@ -30,6 +31,8 @@ type Sources struct {
 	// Base is the base branch's configuration: only its addresses get the token. Nil means Config.
 	Base *config.Config
 	Now  time.Time // for the age of a list; may be zero
+	// Copies is an optional folder that keeps each fetched list. With Offline, the lists are read from there.
+	Copies string
 }
 
 // Read reads the contracts that a configuration names: the repository's own, and
@@ -69,6 +72,9 @@ func Read(ctx context.Context, s Sources) (*Declared, error) {
 func (d *Declared) readPlace(ctx context.Context, s Sources, place string) error {
 	switch {
 	case IsAddress(place) && s.Offline:
+		if text, has := s.copies().Get(diskcache.KeyOf([]byte(place))); has {
+			return d.readList(ctx, s, place, text)
+		}
 		d.Unasked = append(d.Unasked, place)
 		return nil
 	case IsAddress(place):

@@ -129,7 +129,13 @@ func (a *app) agrees(question string) bool {
 // gate that cannot run yet, as before the first commit, is not an error. The check
 // uses no cache, because that lies outside the repository.
 func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan, f initFlags) error {
-	fmt.Fprintln(a.stdout, "\nevctl check --all says:")
+	connects := f.url != "" && !f.dryRun // a dry run has not written the subjects' remote names
+	writes := connects || !f.dryRun && !survey.Committed
+	command := "evctl check --all"
+	if f.url != "" && !connects {
+		command += " --offline"
+	}
+	fmt.Fprintf(a.stdout, "\n%s says:\n", command)
 	conf, err := a.load()
 	if len(plan.Files) > 0 && plan.Files[0].Path == "evctl.yaml" {
 		conf, err = sources.ParseConfig(ctx, survey.Root, plan.Files[0].Path, plan.Files[0].Text)
@@ -137,8 +143,6 @@ func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan,
 	var trial ci.Trial
 	if err == nil {
 		tell, done := a.progressOfCheck()
-		writes := !f.dryRun && !survey.Committed
-		connects := f.url != "" && !f.dryRun && survey.Committed // only the registry can confirm a corrected name
 		trial, err = ci.Try(ctx, ci.Options{Config: conf, WriteBaseline: writes, NoForecast: true, Offline: !connects, Tool: tool(), Progress: tell})
 		done()
 	}
@@ -153,7 +157,7 @@ func (a *app) tryOut(ctx context.Context, survey *adopt.Survey, plan adopt.Plan,
 		return nil
 	}
 	a.printFacts(trial.Lines())
-	if trial.Known > 0 && survey.Committed {
+	if trial.Known > 0 && survey.Committed && !writes {
 		a.printFacts([]string{"until then they fail that check; to record them, run", "  evctl check --baseline write"})
 	}
 	return nil

@@ -22,6 +22,7 @@
 // With "!", follow and the commands that run jobs require exit code 1: a finding, and no other failure.
 //
 // The chapter in testdata/serializer stands alone, because it needs confluent-kafka and runs several times.
+// The chapters in testdata/company form a script of their own.
 package journey
 
 import (
@@ -40,7 +41,7 @@ import (
 )
 
 func TestJourney(t *testing.T) {
-	play(t, joinChapters(t))
+	play(t, joinChapters(t, "testdata/*.txtar", txtar.Archive{}))
 }
 
 // play runs a script against a new server, with further environment variables.
@@ -65,19 +66,19 @@ func play(t *testing.T, script string, settings ...string) {
 	})
 }
 
-// joinChapters writes the one script, and returns its path.
-func joinChapters(t *testing.T) string {
-	files, err := filepath.Glob("testdata/*.txtar")
+// joinChapters writes the one script, with the commands of afterEach after every chapter, and returns its path.
+func joinChapters(t *testing.T, glob string, afterEach txtar.Archive) string {
+	files, err := filepath.Glob(glob)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no chapters: %v", err)
 	}
-	var whole txtar.Archive
+	whole := txtar.Archive{Files: afterEach.Files}
 	for _, file := range files {
 		chapter, err := txtar.ParseFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		whole.Comment = append(whole.Comment, chapter.Comment...)
+		whole.Comment = slices.Concat(whole.Comment, chapter.Comment, afterEach.Comment)
 		whole.Files = append(whole.Files, chapter.Files...)
 	}
 	script := filepath.Join(t.TempDir(), "chapters.txtar")

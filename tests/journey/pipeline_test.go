@@ -93,6 +93,9 @@ func runJobs(ts *testscript.TestScript, wantStopped bool, jobs []cijob.Job) {
 	if stopped != wantStopped {
 		ts.Fatalf("stopped: %t, want %t", stopped, wantStopped)
 	}
+	if pipeline := jobs[0].Variables; !stopped && pipeline["CI_COMMIT_BRANCH"] == "main" {
+		upload(ts, pipeline["CI_PROJECT_URL"], artifacts)
+	}
 	fmt.Fprint(ts.Stdout(), logs.String())
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// A server serves git repositories over HTTPS, and their files as GitLab's API does.
+// A server serves git repositories over HTTPS, and their files and artifacts as GitLab's API does.
 type server struct {
 	url, root, certificate string
 }
@@ -26,6 +26,7 @@ func newServer(t *testing.T) *server {
 	s := &server{root: t.TempDir()}
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET /api/v4/projects/{project}/repository/files/{file}/raw", s.serveFile)
+	routes.HandleFunc("GET /api/v4/projects/{project}/jobs/artifacts/main/raw/{file}", s.serveArtifact)
 	routes.Handle("/", &cgi.Handler{Path: program, Args: []string{"http-backend"},
 		Env: []string{"GIT_PROJECT_ROOT=" + s.root, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=t"}})
 	listener := httptest.NewTLSServer(routes)
@@ -40,7 +41,7 @@ func newServer(t *testing.T) *server {
 }
 
 func (s *server) environment() []string {
-	return []string{"SERVER=" + s.url, "SSL_CERT_FILE=" + s.certificate, "GIT_SSL_CAINFO=" + s.certificate}
+	return []string{"SERVER=" + s.url, "SERVER_ROOT=" + s.root, "SSL_CERT_FILE=" + s.certificate, "GIT_SSL_CAINFO=" + s.certificate}
 }
 
 func (s *server) serveFile(w http.ResponseWriter, r *http.Request) {
@@ -51,6 +52,22 @@ func (s *server) serveFile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Write(text)
+}
+
+func (s *server) serveArtifact(w http.ResponseWriter, r *http.Request) {
+	http.ServeFile(w, r, filepath.Join(s.root, r.PathValue("project")+".artifacts", r.FormValue("job"), r.PathValue("file")))
+}
+
+// upload replaces a project's artifacts on the server with those of one pipeline, by job.
+func upload(ts *testscript.TestScript, projectURL string, artifacts map[string][]string) {
+	folder := replace(ts, projectURL, ts.Getenv("SERVER"), ts.Getenv("SERVER_ROOT")) + ".artifacts"
+	ts.Check(os.RemoveAll(folder))
+	for job, files := range artifacts {
+		ts.Check(os.MkdirAll(filepath.Join(folder, job), 0o700))
+		for _, file := range files {
+			ts.Check(os.Symlink(file, filepath.Join(folder, job, filepath.Base(file))))
+		}
+	}
 }
 
 func (s *server) host(ts *testscript.TestScript, _ bool, args []string) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/evctl/evctl/contracts/service"
 	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/codefacts"
+	"github.com/evctl/evctl/internal/git"
 )
 
 // A Result is what one check has found, and what it has looked at.
@@ -141,6 +143,12 @@ func (r *Result) Consumers(ctx context.Context) (*consumers.Declared, error) {
 	places := r.Input.Policy.Consumers(r.Input.Change)
 	places.Offline = r.Input.Offline
 	places.Now = r.Input.Now
+	usesCopies := !places.Offline || r.Input.RecallsConsumers
+	if repo := r.Input.Change.Repo; repo != nil && usesCopies && slices.ContainsFunc(places.Config.Consumers, consumers.IsAddress) {
+		if folder, err := git.CommonDir(ctx, repo); err == nil { // a fork can read the cache of CI, and a list may be private
+			places.Copies = filepath.Join(folder, "evctl-consumers")
+		}
+	}
 	declared, err := decide.ReadConsumers(ctx, places, r.Input.Registries.CheckedOut(), r.Input.Registries.Published)
 	if err != nil {
 		return nil, err
@@ -179,7 +187,7 @@ func (r *Result) IsComplete(rule string) bool {
 	name, _, _ := strings.Cut(rule, "/")
 	family := r.Families[name]
 	lacksSources := r.Code.JVM.Partial || r.Code.Python.Partial
-	if family == nil || name == "registry" && r.Input.Registries.RemoteSkipped || name == "lint" && lacksSources {
+	if family == nil || (name == "registry" || name == "compat") && r.Input.Registries.RemoteSkipped || name == "lint" && lacksSources {
 		return false
 	}
 	if r.Code.Unfinished && codefacts.NeedsProofs(rule) {

@@ -155,6 +155,7 @@ func (b *baseBranch) check(ctx context.Context, scope check.Scope, added []strin
 	found := slices.DeleteFunc(result.Findings, declared.isFaultOf)
 	b.followCode(found)
 	b.followReplaced(found)
+	b.followOutboxes(found)
 	found, err = own.Policy.FollowOperations(own.Change, found)
 	return found, result.Services, err
 }

@@ -158,7 +158,7 @@ func (w *Waiver) onBaseBranch(ctx context.Context, found []evctl.Finding) ([]evc
 	refused := 0
 	for i, f := range found {
 		untouched := f.Rule == registryrules.NotChecked.ID && !w.out.Introduced[f.ID()]
-		if _, has := index.Take(f); !has && !untouched {
+		if _, has := index.Take(f); !has && !untouched && !w.registryPast[f.ID()] {
 			eligible[i] = evctl.Finding{}
 			if !f.Waived() && finding.Family(f) != "exception" {
 				refused++
@@ -235,17 +235,22 @@ func writtenNote(name string, old, next *baseline.File, added int) string {
 }
 
 // FirstBaseline marks the base branch's findings in a report as known, if they fail the check of a
-// repository that adopts the gate. It returns their number, and writes the file if asked to.
+// repository that adopts the gate. After the adoption, it marks only the past of a new remote registry.
+// It returns their number, and writes the file if asked to.
 func (w *Waiver) FirstBaseline(ctx context.Context, out *report.Report, write bool) (known int, err error) {
 	name := w.Policy.Config.BaselineFile()
-	if w.Policy.Approval.File != "" || change.Exists(w.Change.Head.Files, name) || change.Exists(w.Change.Base.Files, name) {
-		return 0, nil
+	eligible := finding.Filter(out.Findings, func(f evctl.Finding) bool { return w.registryPast[f.ID()] })
+	old, err := readBaseline(w.Change.Head.Files, name)
+	if err == nil && old == nil && w.Policy.Approval.File == "" && !change.Exists(w.Change.Base.Files, name) {
+		eligible, err = w.onBaseBranch(ctx, out.Findings)
 	}
-	eligible, err := w.onBaseBranch(ctx, out.Findings)
 	if err != nil {
 		return 0, err
 	}
 	eligible = slices.DeleteFunc(slices.Clone(eligible), func(f evctl.Finding) bool {
+		if isOld, breaksRemote := w.registryPast[f.ID()]; breaksRemote && !isOld { // the pull request would refuse the entry
+			return true
+		}
 		return f.Rule == "" || f.Overdue != "" || finding.BlockedFamily(f) != "" || finding.BlocksAnalysis(f) || f.Severity <= evctl.Info || finding.Family(f) == "exception"
 	})
 	if !slices.ContainsFunc(eligible, func(f evctl.Finding) bool { return !f.Waived() && w.Policy.Config.FailOn.Fails(f.Severity) }) {
@@ -262,7 +267,7 @@ func (w *Waiver) FirstBaseline(ctx context.Context, out *report.Report, write bo
 	file.Mark(out.Findings)
 	out.Summarize()
 	if write {
-		err = w.saveBaseline(ctx, file)
+		err = w.saveBaseline(ctx, &baseline.File{Entries: slices.Concat(cmp.Or(old, &baseline.File{}).Entries, file.Entries)})
 	}
 	return len(file.Entries), err
 }

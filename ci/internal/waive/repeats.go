@@ -25,7 +25,7 @@ func (w *Waiver) dropRepeats(ctx context.Context, known *baseline.File) error {
 	merged := mergedBreaks{}
 	predecessors := func(q decide.Question) []*evctl.Schema { return w.predecessors(ctx, q) }
 	for i, f := range w.out.Findings {
-		if f.Digest == "" || f.Baseline == nil || w.isMergedBreak(ctx, f, merged) {
+		if f.Digest == "" || f.Baseline == nil || w.registryPast[f.ID()] || w.isMergedBreak(ctx, f, merged) {
 			continue
 		}
 		isRepeat := false

@@ -23,11 +23,11 @@ func (w *Waiver) recordable(ctx context.Context, found []evctl.Finding, known *b
 	revealed, pythonErr := gocode.RevealedInPython(ctx, w.out, known)
 	extended, err := w.revealedByUpgrade(ctx)
 	maySwitchOn := w.Policy.ConfigChanged || len(revealed) > 0 || isFirst // after init, git may not track the configuration yet
-	if err := cmp.Or(pythonErr, err); err != nil || !maySwitchOn && len(extended) == 0 {
+	if err := cmp.Or(pythonErr, err); err != nil || !maySwitchOn && len(extended)+len(w.registryPast) == 0 {
 		return nil, err
 	}
 	isSwitchedOn := func(f evctl.Finding) bool {
-		return extended[f.ID()] || extended[f.Repeats] || maySwitchOn && w.isSwitchedOn(f, revealed)
+		return w.registryPast[f.ID()] || extended[f.ID()] || extended[f.Repeats] || maySwitchOn && w.isSwitchedOn(f, revealed)
 	}
 	onBase, err := w.onBaseBranch(ctx, finding.Filter(found, isSwitchedOn))
 	if err != nil {

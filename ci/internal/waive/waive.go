@@ -38,6 +38,8 @@ type Waiver struct {
 	names  *formernames.Finder
 	lapsed []evctl.Finding // listed in the baseline, but overdue
 
+	registryPast map[string]bool // by fingerprint: whether a break of a newly connected registry's version is old
+
 	WriteBaseline bool // write or shrink the baseline
 
 	Accepted accepted.Outcome // what the accepted breaks did
@@ -82,6 +84,7 @@ func Recorded() []Stage {
 		(*Waiver).refuseCopies,
 		(*Waiver).applyAccepted,
 		(*Waiver).applyIgnores,
+		(*Waiver).findRegistryPast,
 		(*Waiver).applyBaseline,
 		(*Waiver).excuseExtended,
 	}

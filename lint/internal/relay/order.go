@@ -28,7 +28,7 @@ func MarksUnsent(f *link.Func) (*link.Effect, *link.Effect, string) {
 			continue // one callee both publishes and marks, so the order is judged in that callee
 		}
 		for _, m := range marks {
-			if !link.Together(m.Effect, publish) {
+			if !link.Together(m.Effect, publish) || m.hasOwnRelay() {
 				continue
 			}
 			if reason := tooEarly(m, publish.Site, marks); reason != "" {
@@ -37,6 +37,12 @@ func MarksUnsent(f *link.Func) (*link.Effect, *link.Effect, string) {
 		}
 	}
 	return nil, nil, ""
+}
+
+// hasOwnRelay reports whether one callee reads, publishes and marks the rows. The caller's other publishes send other events.
+func (m mark) hasOwnRelay() bool {
+	readsRows := func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Table == m.Table }
+	return slices.ContainsFunc(m.Site.Effects, readsRows) && slices.ContainsFunc(m.Site.Effects, isPublish)
 }
 
 // marksAndPublishes returns the marks and the publishes of a function, each in the order of their sites.

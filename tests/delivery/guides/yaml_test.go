@@ -29,7 +29,7 @@ const contractHead = "apiVersion: evctl/v1\nkind: Service\nmetadata: {name: shop
 // A yaml block is one of evctl's files, or some keys of one. Each reader refuses unknown keys,
 // so a block need not say which file it is. The paragraph above a file of another tool names it.
 func TestYAMLIsRead(t *testing.T) {
-	foreign := regexp.MustCompile(`pre-commit\.com|\.custom-gcl\.yml|\.golangci\.yml|Kubernetes pod|asyncapi\.yaml`)
+	foreign := regexp.MustCompile(`pre-commit\.com|\.custom-gcl\.yml|\.golangci\.yml|Kubernetes pod|asyncapi\.yaml|\.gitlab-ci\.yml|workflows/evctl\.yml`)
 	readers := []func(string) error{readConfig, readSubject, readContract, readExceptions, readCalendar, readUsers, readQuarantine, readFleet(t)}
 	for _, p := range guides(t) {
 		for _, b := range p.blocks {
