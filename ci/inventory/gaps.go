@@ -17,8 +17,6 @@ import (
 	"github.com/evctl/evctl/internal/text"
 )
 
-const upstreamUnread = "the fleet does not fetch upstream submodules"
-
 // gaps returns the value of dashboard.Repository.Gaps.
 func (s *source) gaps() map[string][]string {
 	gaps := map[string][]string{}
@@ -29,7 +27,7 @@ func (s *source) gaps() map[string][]string {
 		}
 	}
 	if s.lacksUpstream {
-		add("upstream", upstreamUnread)
+		add("upstream", "the fleet does not fetch upstream submodules")
 	}
 	if len(s.unread) > 0 {
 		add("lint", "not analysed: "+strings.Join(text.Shorten(s.unread, "files"), ", "))

@@ -38,7 +38,7 @@ func (s *source) services(ctx context.Context) error {
 		}
 		for i, v := range of.Verdicts {
 			if s.lacksUpstream && v.Clause == "REG-001" && v.Outcome == verdict.Fail && v.Repeats == "" {
-				of.Verdicts[i].Outcome, of.Verdicts[i].Message = verdict.Inconclusive, upstreamUnread+"; without them, "+v.Message
+				of.Verdicts[i].Outcome, of.Verdicts[i].Message = verdict.Inconclusive, "without the upstream submodules, which the fleet does not fetch, "+v.Message
 			}
 		}
 		card := s.card(of)
