@@ -9,19 +9,15 @@ import (
 	"github.com/evctl/evctl/internal/schema/discover"
 )
 
-// formerPaths maps each moved file to the path that the file had before.
+// formerPaths maps each moved file to the paths that the file had before, newest first.
 // A file that has moved away from an entry of the layout keeps the claim of that entry.
-type formerPaths map[string]string
+type formerPaths map[string][]string
 
-// add records the moves that keep a file's default name, unless their targets are known.
+// add records those moves of the next change that keep a file's default name.
 func (f formerPaths) add(moves map[string]string) {
 	for from, to := range moves {
-		origin := f[to] // a reverted move leads back to its target, and must not hide the first arrival
-		for n := len(f); n > 0 && origin != "" && origin != to; n-- {
-			origin = f[origin]
-		}
-		if (f[to] == "" || origin == to) && defaultName(from) == defaultName(to) {
-			f[to] = from
+		if defaultName(from) == defaultName(to) {
+			f[to] = append([]string{from}, f[from]...)
 		}
 	}
 }
@@ -37,7 +33,7 @@ func (r *Registry) keptClaims() map[string]claim {
 	kept := map[string]claim{}
 	for _, file := range slices.Sorted(maps.Keys(r.past.former)) {
 		series, version := seriesOf(file)
-		if c, ok := r.formerClaim(file); ok && c.name == "" {
+		if c, ok := r.formerClaim(r.past.former[file]); ok && c.name == "" {
 			kept[file] = c
 		} else if ok && version != "" && discover.NamesVersion(c.name) {
 			kept[series] = c
@@ -47,12 +43,12 @@ func (r *Registry) keptClaims() map[string]claim {
 }
 
 // formerClaim returns the claim of the last path at which the layout named a file.
-func (r *Registry) formerClaim(file string) (claim, bool) {
-	for range len(r.past.former) { // moves may form a cycle
-		if file = r.past.former[file]; file == "" || r.layout.Excludes(file) {
+func (r *Registry) formerClaim(paths []string) (claim, bool) {
+	for _, file := range paths {
+		if r.layout.Excludes(file) {
 			break
 		}
-		if c, ok := r.claim(file, false); ok {
+		if c, ok := r.claim(file, false); ok && r.found[file].file == "" {
 			c.pattern = cmp.Or(c.pattern, &matcher{derives: true}) // the embedded layout's folders have no pattern
 			return c, true
 		}
@@ -63,6 +59,22 @@ func (r *Registry) formerClaim(file string) (claim, bool) {
 		}
 	}
 	return claim{}, false
+}
+
+// dropLocked ends the claim of each file that has returned to an unlisted folder, if evctl.lock
+// has the file under its default name. Release 0.6 gave such a file that name.
+func (f formerPaths) dropLocked(r *Registry) {
+	for _, file := range r.foundFiles {
+		c, _ := r.formerClaim(f[file])
+		name, paths := discover.LegalName(defaultName(file)[0]), append([]string{file}, f[file]...)
+		unlisted := paths[:max(0, slices.Index(paths, c.file))]
+		hasReturned := len(slices.Compact(slices.Sorted(slices.Values(unlisted)))) < len(unlisted)
+		isOwn := func(v locked) bool { return slices.Contains(paths, v.Path) }
+		hasFile := func(s string) bool { return path.Base(s) == name && slices.ContainsFunc(r.lock.Subjects[s], isOwn) }
+		if kept := c.legal(c.subject); hasReturned && kept != name && r.lock.Subjects[kept] == nil && slices.ContainsFunc(r.Frozen(), hasFile) {
+			maps.DeleteFunc(f, func(at string, _ []string) bool { return slices.Contains(unlisted, at) })
+		}
+	}
 }
 
 // seriesOf splits a path into its version, if it has one, and what all versions' paths share.

@@ -45,7 +45,7 @@ func (r *Registry) inPlaceRevisions(ctx context.Context, s *subject) ([]git.Revi
 	if err := l.trace(ctx, r, places); err != nil {
 		return nil, err
 	}
-	return l.agreeingWith(ctx, r.lock.Subjects[s.lockName], own)
+	return l.agreeingWith(r.lock.Subjects[s.lockName], own)
 }
 
 // trace considers the deleted files, newest first: those of the commits that edit the
@@ -92,15 +92,8 @@ func (l *fileLineage) consider(ctx context.Context, gone removal) error {
 // belongsToRival reports whether a deleted file is in the past of a rival: it was gone before the
 // subject's first file came, and the rival had the name by then.
 func (l *fileLineage) belongsToRival(ctx context.Context, gone removal) (bool, error) {
-	if len(l.rivals) == 0 {
-		return false, nil
-	}
-	positions, err := l.history.commitPositions(ctx)
-	if err != nil {
-		return false, err
-	}
-	arrival := positions[l.revisions[0].Commit]
-	if positions[gone.Commit] > arrival {
+	positions := l.history.positions // add has read them if there are rivals
+	if len(l.rivals) == 0 || positions[gone.Commit] > positions[l.revisions[0].Commit] {
 		return false, nil
 	}
 	for _, rival := range l.rivals {
@@ -109,7 +102,7 @@ func (l *fileLineage) belongsToRival(ctx context.Context, gone removal) (bool, e
 			return false, err
 		}
 		hadName := func(revision git.Revision) bool {
-			return positions[revision.Commit] < arrival && path.Base(revision.Path) == path.Base(rival.file)
+			return positions[revision.Commit] < positions[l.revisions[0].Commit] && path.Base(revision.Path) == path.Base(rival.file)
 		}
 		if slices.ContainsFunc(revisions, hadName) {
 			return true, nil
@@ -121,11 +114,8 @@ func (l *fileLineage) belongsToRival(ctx context.Context, gone removal) (bool, e
 // replaces reports whether a deleted file is one of the subject's files before a move that also rewrote the file.
 func (l *fileLineage) replaces(ctx context.Context, gone removal) bool {
 	at := slices.IndexFunc(l.revisions, func(revision git.Revision) bool { return revision.Commit == gone.Commit })
-	if at < 0 {
-		return false
-	}
 	s := l.subject
-	if gone.subject != "" && path.Base(gone.subject) != path.Base(s.name) {
+	if at < 0 || gone.subject != "" && path.Base(gone.subject) != path.Base(s.name) {
 		return false
 	}
 	name := path.Base(s.files[0])
@@ -137,7 +127,9 @@ func (l *fileLineage) replaces(ctx context.Context, gone removal) bool {
 		return false
 	}
 	to := gone.Moves(ctx, l.history.repo)[gone.file]
-	isSplit := to != "" && !endsIn(to, path.Base(name)) // git follows a copy with another name
+	isNamesake := func(file string) bool { return file != gone.file && file != l.revisions[at].Path && endsIn(file, name) }
+	// In a split, git follows a copy with another name.
+	isSplit := to != "" && !endsIn(to, path.Base(name)) && !slices.ContainsFunc(slices.Concat(gone.Deleted, gone.Added), isNamesake)
 	return to == l.revisions[at].Path || isSplit || l.wasListed(gone)
 }
 
@@ -206,14 +198,11 @@ func wasSchema(files fs.FS, gone removal) bool {
 // agreeingWith returns the revisions, without those of replaced files that would change a number in
 // evctl.lock. It records in the subject the last replaced file whose numbers the lock does not fix.
 // own are the revisions of the present file.
-func (l *fileLineage) agreeingWith(ctx context.Context, lock []locked, own []git.Revision) ([]git.Revision, error) {
+func (l *fileLineage) agreeingWith(lock []locked, own []git.Revision) ([]git.Revision, error) {
 	if len(l.revisions) == len(own) {
 		return l.revisions, nil
 	}
-	positions, err := l.history.commitPositions(ctx)
-	if err != nil {
-		return nil, err
-	}
+	positions := l.history.positions // add has read them
 	var kept []git.Revision
 	numbered := map[string]bool{} // the digests that the lock has up to the revision
 	for _, revision := range l.revisions {

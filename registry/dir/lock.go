@@ -150,10 +150,7 @@ func (r *Registry) freeze(ctx context.Context, s *subject) ([]locked, error) {
 
 // quote writes a YAML string; JSON's are a subset.
 func quote(s string) string {
-	text, err := json.Marshal(s)
-	if err != nil { // cannot happen: a string always encodes
-		return `""`
-	}
+	text, _ := json.Marshal(s) // a string always encodes
 	return string(text)
 }
 

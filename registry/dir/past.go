@@ -57,11 +57,11 @@ func (r *Registry) continueNames(published *Registry, moves map[string]string) {
 			p.names = again.after(published.history.commit, then).names
 		}
 	}
-	p.former = formerPaths{}
+	p.former, p.kept = formerPaths{}, map[string]bool{}
 	maps.Copy(p.former, published.past.former)
 	moved := p.movesTo(r.fsys, slices.Concat(r.foundFiles, r.asideFiles))
 	p.former.add(moved)
-	p.kept = map[string]bool{}
+	p.former.dropLocked(r)
 	maps.Copy(p.kept, published.past.kept)
 	for _, e := range published.names.Entries { // an edit must not hide a subject from the search
 		p.kept[discover.Unversioned(cmp.Or(moved[e.Claim.Files[0]], e.Claim.Files[0]))] = true
@@ -74,7 +74,7 @@ func (r *Registry) continueNames(published *Registry, moves map[string]string) {
 
 // applyPast names the subjects after their past. The files are listed again only if the past changes a claim.
 func (r *Registry) applyPast(p past) {
-	hasMoved := func(file string) bool { return p.former[file] != r.past.former[file] }
+	hasMoved := func(file string) bool { return !slices.Equal(p.former[file], r.past.former[file]) }
 	changesClaims := len(p.unlisted) > 0 || slices.ContainsFunc(r.asideFiles, p.keeps) || slices.ContainsFunc(r.foundFiles, hasMoved)
 	r.past, r.hasPast = p, true
 	if changesClaims {

@@ -76,12 +76,13 @@ func (r replay) findFormerPaths(ctx context.Context) formerPaths {
 	for _, file := range r.foundFiles {
 		isFound[path.Base(file)] = true
 	}
-	for _, edit := range r.editsSinceConfigured(ctx) {
+	for _, edit := range slices.Backward(r.editsSinceConfigured(ctx)) {
 		if edit.New == "" && isFound[path.Base(edit.Path)] && !isRead[edit.Step] {
 			isRead[edit.Step] = true
 			former.add(edit.Moves(ctx, r.history.repo))
 		}
 	}
+	former.dropLocked(r.Registry)
 	return former
 }
 
@@ -279,7 +280,7 @@ func (r replay) messageClaims(file, blob string) (names []string) {
 func (r replay) memberAt(file string) member {
 	c, ok := r.claim(file, false)
 	if !ok {
-		c, ok = r.formerClaim(file)
+		c, ok = r.formerClaim(r.past.former[file])
 	}
 	if !ok || c.name != "" && !discover.NamesVersion(c.name) {
 		c.subject, c.name = discover.DefaultName(file)
