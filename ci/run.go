@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/ci/internal/waive"
 	"github.com/evctl/evctl/ci/report"
 	"github.com/evctl/evctl/contracts/service"
+	"github.com/evctl/evctl/internal/schema/protobuf"
 )
 
 // Run checks a repository and reports what it found. An error means that it
@@ -32,6 +33,7 @@ func Run(ctx context.Context, o Options) (report.Report, error) {
 }
 
 func (g *gate) run(ctx context.Context) (report.Report, error) {
+	ctx = protobuf.WithCompiler(ctx, g.engine.Compiler)
 	scope := g.scope
 	if needsUnselectedBreaks(scope.Rules) && g.mayPublishEvents(ctx) {
 		breaks, err := g.judgeCompat(ctx)

@@ -27,11 +27,17 @@ func (j *Joined) Drift(ctx context.Context, subject string) ([]evctl.Finding, er
 	if err != nil || len(git) == 0 || len(remote) == 0 {
 		return nil, err
 	}
+	latest := sameschema.Key(ctx, remote[len(remote)-1])
+	keys := make([]sameschema.Digest, len(git))
+	for i, v := range slices.Backward(git) {
+		if keys[i] = sameschema.Key(ctx, v); keys[i] == latest {
+			return nil, nil
+		}
+	}
 	inGit := map[sameschema.Digest]int{}
-	for i, v := range git {
+	for i, key := range keys {
 		// Of equal versions, the one that the registry has under the same number counts.
-		key := sameschema.Key(ctx, v)
-		if at, seen := inGit[key]; !seen || !hasSame(ctx, remote, git[at]) || hasSame(ctx, remote, v) {
+		if at, seen := inGit[key]; !seen || !hasSame(ctx, remote, git[at]) || hasSame(ctx, remote, git[i]) {
 			inGit[key] = i
 		}
 	}

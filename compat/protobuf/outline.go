@@ -15,7 +15,7 @@ import (
 // that it speaks of. A field goes by its name and its name in JSON. The error
 // means that the schema does not compile or has no message.
 func Outline(ctx context.Context, s *evctl.Schema) (*outline.Schema, error) {
-	file, err := protobuf.Compile(ctx, s)
+	file, err := new(protobuf.Compiler).CompilePublished(ctx, s)
 	if err != nil {
 		return nil, err
 	}

@@ -66,6 +66,11 @@ func (s Step) Moves(ctx context.Context, r *Repo) map[string]string {
 // MovesBetween is [MovesOf] for some files of two file systems. Equal contents stand in for git's renames.
 // If the moves of a branch are known, paths add none: a file that the branch lacks may be newer than the branch.
 func MovesBetween(before, after fs.FS, old, now []string, known map[string]string) map[string]string {
+	listed := map[string]bool{}
+	for _, file := range now {
+		listed[file] = true
+	}
+	old = slices.DeleteFunc(slices.Clone(old), func(file string) bool { return listed[file] })
 	p := pairing{deleted: missingFrom(after, old), moves: map[string]string{}}
 	if len(p.deleted) == 0 {
 		return known

@@ -18,7 +18,7 @@ import (
 // Check adds a finding for each bundle that the change leaves stale, and a note for any other stale bundle.
 func Check(ctx context.Context, out *check.Result) {
 	c := checker{Input: out.Input, out: out}
-	if !c.inScope() || len(c.Policy.Config.Upstream) == 0 && !sources.HasLocal(ctx, c.Policy.Config) {
+	if !c.inScope() || len(c.Policy.Config.Upstream) == 0 && !c.HasLocal(ctx) {
 		return
 	}
 	c.catalog, _ = c.Catalog(ctx, c.Policy.Config, c.Registries.Head) // the check of schemas reports an error

@@ -147,3 +147,9 @@ func (in *Input) Catalog(ctx context.Context, cfg *config.Config, own *dir.Regis
 	}
 	return catalog, err
 }
+
+// HasLocal is [sources.HasLocal], without another search if the check has found subjects.
+func (in *Input) HasLocal(ctx context.Context) bool {
+	r := in.Registries
+	return r.Head != nil && !r.Layout.Provisional && len(r.Head.Subjects()) > 0 || sources.HasLocal(ctx, in.Policy.Config)
+}

@@ -20,11 +20,16 @@ func Compare(ctx context.Context, tools check.Tools, q decide.Question) (decide.
 	if err != nil {
 		return answer, err
 	}
-	digestBreaks(ctx, tools.Compiler, q, answer.Findings)
-	if tools.WholeEvents {
-		q.Enclose(answer.Findings)
-	}
+	complete(ctx, tools, q, answer.Findings)
 	return answer, nil
+}
+
+// complete adds the digests, and puts the witnesses into envelopes if the report shows whole events.
+func complete(ctx context.Context, tools check.Tools, q decide.Question, found []evctl.Finding) {
+	digestBreaks(ctx, tools.Compiler, q, found)
+	if tools.WholeEvents {
+		q.Enclose(found)
+	}
 }
 
 // digestBreaks gives each break the digest of the new content at its place.

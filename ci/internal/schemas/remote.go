@@ -11,6 +11,7 @@ import (
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/ci/config"
 	"github.com/evctl/evctl/ci/internal/check"
+	"github.com/evctl/evctl/internal/app/decide"
 	"github.com/evctl/evctl/internal/app/publish"
 	"github.com/evctl/evctl/internal/app/sources"
 	"github.com/evctl/evctl/internal/schema/sameschema"
@@ -104,6 +105,13 @@ func (q *inquiry) askVersions(ctx context.Context) error {
 	}
 	for _, p := range q.result.passed {
 		refused, reason, err := q.wouldRefuse(ctx, checker, p.schema)
+		if refused && p.compareFully != nil { // an old break may explain the refusal
+			full, err := p.compareFully(ctx)
+			if err != nil {
+				return err
+			}
+			refused, p.strict = !decide.HasError(full.Findings), full.Strict
+		}
 		switch {
 		case err != nil && len(q.result.remote) == 0: // not every registry answers for a new subject, which has a note already
 		case sources.IsNotAsked(err):

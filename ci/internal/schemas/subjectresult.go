@@ -1,6 +1,7 @@
 package schemas
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
@@ -39,6 +40,8 @@ type passed struct {
 	schema *evctl.Schema
 	fresh  bool // the change brings it; else it is published already
 	strict []evctl.Finding
+	// compareFully is set if the comparison has left out old findings.
+	compareFully func(context.Context) (decide.Answer, error)
 }
 
 // join adds the results of the same subject under other settings, and reports whether a finding is new or graver.
@@ -75,7 +78,7 @@ func (j *subjectResult) add(q decide.Question, answer decide.Answer, fresh bool)
 	}
 	j.findings = append(j.findings, answer.Findings...)
 	if !decide.HasError(answer.Findings) {
-		j.passed = append(j.passed, passed{q.New, fresh, answer.Strict})
+		j.passed = append(j.passed, passed{schema: q.New, fresh: fresh, strict: answer.Strict})
 	}
 }
 

@@ -80,7 +80,7 @@ func Check(ctx context.Context, in *check.Input, out *check.Result) ([]evctl.Fin
 // catalog returns the schemas, or nil. Upstream schemas are read only if a service is in scope.
 func (c checker) catalog(ctx context.Context, o contracts.Options) (*sources.Catalog, error) {
 	cfg, touched := c.Policy.Config, o.Touched
-	isNeeded := len(cfg.Upstream) == 0 && sources.HasLocal(ctx, cfg)
+	isNeeded := len(cfg.Upstream) == 0 && c.HasLocal(ctx)
 	if len(cfg.Upstream) > 0 {
 		o.Touched = func(files []string) bool {
 			isNeeded = isNeeded || touched == nil || touched(files)

@@ -11,8 +11,7 @@ import (
 // addFull asks again under FULL_ALL, because a break may hit a consumer through a version
 // or a direction that the subject's mode does not compare.
 func (a *Answer) addFull(ctx context.Context, decider evctl.Decider, q Question) error {
-	mayMissConsumers := q.History && len(q.Consumers) > 0 && q.Mode != evctl.FullAll
-	if !mayMissConsumers || !slices.ContainsFunc(a.Findings, isBreak) {
+	if !q.mayMissConsumers(a.Findings) {
 		return nil
 	}
 	q.Mode, q.ListStrict = evctl.FullAll, false
@@ -20,6 +19,10 @@ func (a *Answer) addFull(ctx context.Context, decider evctl.Decider, q Question)
 	a.full = &full
 	addHits(a.Findings, full.Findings)
 	return err
+}
+
+func (q Question) mayMissConsumers(found []evctl.Finding) bool {
+	return q.History && len(q.Consumers) > 0 && q.Mode != evctl.FullAll && slices.ContainsFunc(found, isBreak)
 }
 
 func isBreak(f evctl.Finding) bool {

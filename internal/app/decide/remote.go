@@ -20,9 +20,12 @@ func (q *Question) JoinRemote(ctx context.Context, remote []*evctl.Schema) (regi
 	if len(remote) == 0 {
 		return false
 	}
-	inGit := map[sameschema.Digest]bool{}
-	for _, old := range q.Old {
-		inGit[sameschema.Key(ctx, old)] = true
+	keys, unread := map[sameschema.Digest]bool{}, len(q.Old)
+	inGit := func(key sameschema.Digest) bool { // reads no further back than the registry reaches
+		for ; !keys[key] && unread > 0; unread-- {
+			keys[sameschema.Key(ctx, q.Old[unread-1])] = true
+		}
+		return keys[key]
 	}
 	proposed, end := sameschema.Key(ctx, q.New), len(remote)
 	shared := make([]bool, len(remote))
@@ -30,7 +33,7 @@ func (q *Question) JoinRemote(ctx context.Context, remote []*evctl.Schema) (regi
 		switch key := sameschema.Key(ctx, v); {
 		case key == proposed: // git catches up: later versions were checked against this one
 			registered, shared[i], end = true, true, i
-		case inGit[key]:
+		case inGit(key):
 			shared[i], end = true, len(remote)
 		}
 	}

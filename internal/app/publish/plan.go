@@ -132,9 +132,10 @@ func (p *Plan) read(ctx context.Context, name string) (*subjectState, error) {
 		return s, nil
 	}
 	after := 0
-	for _, v := range remote {
+	for _, v := range slices.Backward(remote) {
 		if p.find(ctx, s.local, v) != nil {
 			s.shared, after = v, v.Version
+			break
 		}
 	}
 	// Content that was deleted before a shared version may return, as a rollback. The files tell

@@ -4,6 +4,8 @@ import (
 	"io/fs"
 	"path"
 	"regexp"
+	"slices"
+	"strings"
 )
 
 var mainSources = regexp.MustCompile(`(^|/)src/(main|[a-z]\w*Main)/`)
@@ -39,6 +41,11 @@ var testFolder = regexp.MustCompile(`(?:^|/)(` +
 // TestFolder returns the outermost folder of tests above a file, or "".
 // Below src/main a folder names a package, and a folder of version files names a subject.
 func TestFolder(file string) (folder string) {
+	lower := strings.ToLower(file)
+	has := func(word string) bool { return strings.Contains(lower, word) }
+	if !slices.ContainsFunc([]string{"test", "src/", "fixture", "mocks", "e2e"}, has) {
+		return "" // each match of testFolder has one of these words, and the expression is slow
+	}
 	if NamesVersion(file) {
 		file = path.Dir(file)
 	}

@@ -58,7 +58,18 @@ func (c *Compiler) CompilePublished(ctx context.Context, s *evctl.Schema) (*File
 	return c.compile(ctx, s, published)
 }
 
+type compilerKey struct{}
+
+// WithCompiler returns a context in which c does the work of every Compiler. The parts of
+// one check then compile a file once. No result depends on which Compiler gives it.
+func WithCompiler(ctx context.Context, c *Compiler) context.Context {
+	return context.WithValue(ctx, compilerKey{}, c)
+}
+
 func (c *Compiler) compile(ctx context.Context, s *evctl.Schema, as role) (*File, error) {
+	if shared, _ := ctx.Value(compilerKey{}).(*Compiler); shared != nil {
+		c = shared
+	}
 	l := newLoader(c, s, max(as, imported))
 	root, err := l.load(ctx, l.root, as)
 	if err != nil {

@@ -96,7 +96,7 @@ func (u *unit) share(other *unit) bool {
 		u.tree = nil
 		return false // the linker says why, with a position
 	}
-	u.linked, u.missing, u.shared = other.tree, other.missing, true
+	u.linked, u.missing, u.dropped, u.shared = other.tree, other.missing, other.dropped, true
 	return true
 }
 

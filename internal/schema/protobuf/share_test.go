@@ -13,7 +13,7 @@ import (
 // Whatever a Compiler has linked before, each state of an import gives the result of a new Compiler.
 func TestSharedLinksChangeNoResult(t *testing.T) {
 	roots := []string{
-		`syntax = "proto3"; package a.b; import "dep.proto"; message M { T t = 1; }`,
+		`syntax = "proto3"; package a.b; import "dep.proto"; message M { T t = 1 [(unit) = "ms"]; }`,
 		`syntax = "proto3"; package a.b; import "dep.proto"; message M { map<string, T> t = 1; }`,
 		`syntax = "proto2"; package a.b; import "dep.proto"; message M { optional T t = 1 [default = ONE]; }`,
 		`syntax = "proto2"; package a.b; import "dep.proto"; message M { optional T.UEntry u = 1; }`,
@@ -50,7 +50,7 @@ func TestSharedLinksChangeNoResult(t *testing.T) {
 		if err != nil {
 			return err.Error()
 		}
-		return fields(file, file.Messages().Get(0))
+		return fields(file, file.Messages().Get(0)) + file.UnknownOptions()
 	}
 	for _, root := range roots {
 		for _, before := range deps {

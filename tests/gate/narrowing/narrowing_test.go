@@ -1,5 +1,6 @@
 // Package narrowing tests, on seeded random Protobuf histories, that the new findings of a pull
-// request are those of the full comparison, less those of the base branch:
+// request are those of the full comparison, less those of the base branch. The histories have
+// consumers, releases and a registry in turn:
 //
 //	go -C tests test -count=1 -v ./gate/narrowing -seeds 100
 //
@@ -23,7 +24,7 @@ import (
 )
 
 var (
-	seeds     = flag.Int("seeds", 4, "the number of histories")
+	seeds     = flag.Int("seeds", len(setups), "the number of histories")
 	firstSeed = flag.Int("first-seed", 0, "the seed of the first history")
 )
 
@@ -46,7 +47,10 @@ func TestPullRequestEqualsFullComparison(t *testing.T) {
 	for _, seed := range drawn {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			a := newAuthor(seed)
-			r := repository{t: t, dir: t.ArtifactDir(), binary: binary}
+			r := repository{t: t, dir: t.ArtifactDir(), binary: binary, setup: setups[seed%len(setups)]}
+			if r.hasRegistry {
+				r.registry = startRegistry(t, binary)
+			}
 			r.importHistory(a)
 			if seed%2 == 1 {
 				r.run(binary, "check --baseline write")
@@ -59,12 +63,15 @@ func TestPullRequestEqualsFullComparison(t *testing.T) {
 				for _, f := range got.Findings {
 					if f.isNew() {
 						seen[f["rule"].(string)]++
+						hit, _ := f["consumers"].([]any)
+						seen["consumers hit"] += len(hit)
 					}
 				}
 				if got.exitCode == 1 && a.oneIn(2) {
 					r.run(binary, "accept --reason intended")
 				}
 				r.merge()
+				r.publish(a, func(tag string) { fastimport.Git(t, r.dir, "tag", tag) })
 			}
 		})
 	}
@@ -96,20 +103,59 @@ func TestRestoredFileMeetsItsWholeHistory(t *testing.T) {
 	}
 }
 
+// A report without the old break shows that the check has left out the history.
+func TestHarmlessFieldSkipsTheHistory(t *testing.T) {
+	for _, s := range setups {
+		t.Run(fmt.Sprintf("%+v", s), func(t *testing.T) {
+			r := repository{t: t, dir: t.ArtifactDir(), binary: evctltest.Path(t), setup: s}
+			if s.hasRegistry {
+				r.registry = startRegistry(t, r.binary)
+			}
+			var stream fastimport.Stream
+			var state tree
+			fields := &state[enums].members
+			for i, typ := range []string{"string", "int32"} {
+				fields[0] = member{declared: true, name: "total", typ: typ}
+				stream.Commit(state.files())
+				stream.Tag(fmt.Sprint("v", i+1))
+				if s.hasRegistry {
+					r.registry.register(state, "FULL_TRANSITIVE") // refuses each later version for the old break
+				}
+			}
+			stream.Commit(r.settings(newAuthor(0), fmt.Sprintf(configuration, "FULL_ALL", "wire_json")))
+			stream.Import(t, r.dir)
+			fastimport.Git(t, r.dir, "checkout", "-q", "-b", "change")
+			for i, name := range []string{"note", "size"} { // the second field follows an unreleased one
+				fields[i+1] = member{declared: true, name: name, typ: "string"}
+				r.write(state.files())
+				got := r.compareChecks()
+				isBreak := func(f finding) bool { return strings.HasPrefix(f["rule"].(string), "compat/") }
+				if got.exitCode != 0 || slices.ContainsFunc(got.Findings, isBreak) {
+					t.Errorf("the field %s: exit code %d, findings %v", name, got.exitCode, got.Findings)
+				}
+				r.merge()
+			}
+		})
+	}
+}
+
 // A repository has the branch main, and a pull request in its work tree.
 type repository struct {
 	t           *testing.T
 	dir, binary string
+	registry    registry
+	setup
 }
 
 func (r repository) importHistory(a *author) {
 	var stream fastimport.Stream
 	for range oldCommits {
 		stream.Commit(a.change())
+		r.publish(a, stream.Tag)
 	}
 	mode := pick(a, "FULL_ALL", "FULL_ALL", "FULL_ALL", "FULL_ALL", "BACKWARD_ALL", "FORWARD_ALL")
 	level := pick(a, "wire", "wire_json", "wire_json", "source")
-	stream.Commit(map[string]string{"evctl.yaml": fmt.Sprintf(configuration, mode, level)})
+	stream.Commit(r.settings(a, fmt.Sprintf(configuration, mode, level)))
 	stream.Import(r.t, r.dir)
 	fastimport.Git(r.t, r.dir, "checkout", "-q", "-b", "change")
 }
@@ -154,7 +200,7 @@ func (r repository) requireEqual(got, want report, oracle string) {
 }
 
 func (r repository) check(binary, flags string) report {
-	stdout, exitCode := r.run(binary, "check -f json "+flags)
+	stdout, exitCode := r.run(binary, "check -f json --skip contract,rfc "+flags) // only --all looks at unchanged contracts
 	result := report{exitCode: exitCode}
 	if err := json.Unmarshal(stdout, &result); err != nil {
 		r.t.Fatal(err)

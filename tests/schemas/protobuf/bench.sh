@@ -4,6 +4,13 @@
 # then a pull request, which is merged with its breaks accepted. Prints the median CPU
 # seconds (user and system, with child processes) and peak memory of each pull request.
 #
+# In sentry, each pull request is measured in these set-ups:
+#
+#   plain     as evctl init leaves the repository
+#   consumer  a contract consumes each subject that evctl diff lists
+#   tags      consumer, and only the releases are published
+#   registry  consumer, and evctl registry serve on loopback, with a push of each base
+#
 #   REPOS            default "sentry cloudapi"
 #   SENTRY           a clone or mirror of github.com/getsentry/sentry-protos; else it is cloned
 #   CLOUDAPI         the same for github.com/yandex-cloud/cloudapi
@@ -12,7 +19,7 @@
 #   BUF              the buf binary; else it is installed with npm
 #   ROUNDS           how often the two programs take turns on a pull request, default 5
 #   WORK             a folder that keeps the repositories and evctl's JSON reports;
-#                    a later run uses the same pull requests, without another init
+#                    a later run uses the same pull requests, without another init or push
 #
 # Give absolute paths. Nothing that is fetched enters the project.
 set -eu
@@ -73,31 +80,150 @@ prepare() { # SOURCE LAST-COMMIT COUNT
 	mv "$scratch/clone" "$work/$repo"
 }
 
-measure() { # BUF-FLAG…
+# contract prints a consumer of the last published version of each changed subject.
+contract() {
+	changed=$("$EVCTL" diff main -f json | jq -c '[.changes[].path | sub("#.*"; "")]')
+	git checkout -q --detach main
+	"$EVCTL" registry ls -f json | jq --argjson changed "$changed" '{
+		apiVersion: "evctl/v1", kind: "Service", metadata: {name: "reader", owner: "@reader"},
+		spec: {consumes: [.subjects[] | select(.subject | IN($changed[])) | {topic: .subject, events: {(.subject): .versions[-1:]}}]}}'
+}
+
+# release keeps the tags that precede the pull request. Its base is a release if the real base was one.
+release() {
+	git tag --no-merged "$branch~" | xargs git tag -d >/dev/null
+	! grep -qx "$name" "$work/released" || git tag -f "99.0.${name%-*}" "$branch~" >/dev/null
+}
+
+serve() { # DATA
+	: >"$scratch/server"
+	"$EVCTL" registry serve --listen 127.0.0.1:0 --data "$1" >>"$scratch/server" 2>&1 &
+	server=$!
+	until url=$(grep -m 1 -o 'http://127.0.0.1:[0-9]*' "$scratch/server"); do
+		kill -0 "$server" || fail "the registry does not start: $(cat "$scratch/server")"
+		sleep 0.1
+	done
+}
+
+stop() {
+	[ -z "$server" ] || { kill "$server" && wait "$server"; } || true
+	server=
+}
+
+open() { # BRANCH
+	git checkout -q "$1"
+	git branch -q -f main HEAD~
+}
+
+# repeat commits the work tree as a base, and repeats the pull request on that base.
+repeat() { # SET-UP
+	commit "Set up $1"
+	git checkout -q -B "$1/$name"
+	git cherry-pick "$branch" >/dev/null
+}
+
+# vary makes the branches SET-UP/NUMBER-COMMIT, and the registry's data for each pull request.
+vary() {
 	cd "$work/$repo"
-	rm -f "$scratch/ratio.times"
-	printf '%-18s %8s %6s %8s %6s %6s\n' "$repo" "evctl s" MiB "buf s" MiB ratio
-	for branch in $(git for-each-ref --format '%(refname:short)' refs/heads/pr); do
-		git checkout -q "$branch"
-		git branch -q -f main HEAD~
-		rm -f "$scratch/evctl.times" "$scratch/buf.times"
+	[ ! -e "$work/varied" ] || return 0
+	for branch in $(pull_requests); do
+		if git diff --quiet "$(git describe --tags --abbrev=0 "${branch#*-}~")" "${branch#*-}~" -- '*.proto'; then
+			echo "${branch#pr/}"
+		fi
+	done >>"$work/released"
+	for branch in $(pull_requests); do
+		name=${branch#pr/}
+		release
+		for setup in consumer tags; do
+			git checkout -q --detach "$branch~"
+			if [ $setup = tags ]; then # releases have other version numbers
+				echo 'published: {tags: "[0-9]*"}' >>evctl.yaml
+				[ -e "$scratch/baseline" ] || write_baseline
+				cp "$scratch/baseline" evctl.baseline.yaml
+			fi
+			repeat $setup
+			open "$setup/$name"
+			contract >"$scratch/contract"
+			mkdir -p reader
+			cp "$scratch/contract" reader/contract.yaml
+			repeat $setup
+		done
+		git branch -q -f "registry/$name" "consumer/$name"
+		git checkout -q -B main "$(git commit-tree -m 'Without a history, a push is quick' "$branch~^{tree}")"
+		serve "$scratch/data"
+		"$EVCTL" registry push --registry "$url" >"$work/push-$name.log" 2>&1 || fail "the push failed: $(tail "$work/push-$name.log")"
+		stop
+		cp -R "$scratch/data" "$work/registry-$name"
+	done
+	touch "$work/varied"
+}
+
+write_baseline() {
+	rm evctl.baseline.yaml
+	commit "Publish by tags"
+	git branch -q -f main
+	"$EVCTL" check --against main --baseline write >/dev/null
+	cp evctl.baseline.yaml "$scratch/baseline"
+}
+
+pull_requests() { git for-each-ref --format '%(refname:short)' refs/heads/pr; }
+
+quotient() { awk "BEGIN { print $(median "$1" 1) / $(median "$2" 1) }" >>"$scratch/$1-$2.times"; }
+
+summary() { # NAME NAME
+	printf '%s: %s / %s is %.2f in the median, from %.2f to %.2f\n' "$repo" "$1" "$2" "$(median "$1-$2" 1)" \
+		"$(sort -n "$scratch/$1-$2.times" | head -n 1)" "$(sort -n "$scratch/$1-$2.times" | tail -n 1)"
+}
+
+measure() { # SET-UPS BUF-FLAG…
+	setups=$1
+	shift
+	cd "$work/$repo"
+	rm -f "$scratch"/*.times
+	printf '%-16s' "$repo"
+	for setup in $setups buf; do printf ' %10s %5s' "$setup s" MiB; done
+	echo
+	for branch in $(pull_requests); do
+		name=${branch#pr/}
+		if [ "$setups" != plain ]; then
+			release
+			serve "$work/registry-$name"
+		fi
 		for _ in $(seq "${ROUNDS:-5}"); do
-			timed evctl 1 "$EVCTL" check --against main -f json >"$work/$repo-${branch#pr/}.json"
+			for setup in $setups; do
+				if [ "$setup" = plain ]; then open "$branch"; else open "$setup/$name"; fi
+				if [ "$setup" = registry ]; then remote=$url; else remote=; fi
+				timed "$setup" 1 "$EVCTL" check --against main -f json ${remote:+--registry "$remote"} >"$work/$repo-$setup-$name.json"
+			done
 			timed buf 100 "$BUF" breaking --against '.git#branch=main' --error-format json "$@" >"$scratch/buf.json"
 			! grep -m 1 '"type":"COMPILE"' "$scratch/buf.json" >&2 || fail "buf cannot compile $branch"
 		done
-		ratio=$(awk "BEGIN { print $(median buf 1) / $(median evctl 1) }" | tee -a "$scratch/ratio.times")
-		printf '%-18s %8.2f %6.0f %8.2f %6.0f %6.2f\n' "$branch" "$(median evctl 1)" "$(median evctl 2)" "$(median buf 1)" "$(median buf 2)" "$ratio"
+		stop
+		for setup in $setups; do
+			quotient buf "$setup"
+			case $setup in tags | registry) quotient "$setup" consumer ;; esac
+		done
+		printf '%-16s' "$name"
+		for setup in $setups buf; do
+			printf ' %10.2f %5.0f' "$(median "$setup" 1)" "$(median "$setup" 2)"
+			rm "$scratch/$setup.times"
+		done
+		echo
 	done
-	printf '%s: the median ratio is %.2f, and the worst is %.2f\n' "$repo" "$(median ratio 1)" "$(sort -n "$scratch/ratio.times" | head -n 1)"
+	for setup in $setups; do
+		summary buf "$setup"
+		case $setup in tags | registry) summary "$setup" consumer ;; esac
+	done
 }
 
+server=
 scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
+trap 'stop; rm -rf "$scratch"' EXIT
 work=${WORK:-$scratch}
 mkdir -p "$work"
 
 [ -x /usr/bin/time ] || fail "needs GNU time (Debian: time)"
+command -v jq >/dev/null || fail "needs jq"
 if [ -z "${BUF:-}" ]; then
 	npm install --silent --ignore-scripts --prefix "$scratch/buf" @bufbuild/buf@1.76.0 >/dev/null
 	BUF=$(ls "$scratch"/buf/node_modules/@bufbuild/buf-*/bin/buf)
@@ -111,12 +237,13 @@ for repo in ${REPOS:-sentry cloudapi}; do
 	case $repo in
 	sentry)
 		prepare "${SENTRY:-https://github.com/getsentry/sentry-protos}" df451cf6b630 15
-		measure
+		vary
+		measure "plain consumer tags registry"
 		;;
 	cloudapi) # has no buf.yaml
 		modules='{"version": "v2", "modules": [{"path": ".", "excludes": ["third_party"]}, {"path": "third_party/googleapis"}]}'
 		prepare "${CLOUDAPI:-https://github.com/yandex-cloud/cloudapi}" "${CLOUDAPI_COMMIT:-b2833b8f3c41}" 1
-		measure --config "$modules" --against-config "$modules"
+		measure plain --config "$modules" --against-config "$modules"
 		;;
 	*) fail "REPOS may name sentry and cloudapi, but not $repo" ;;
 	esac
