@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import io
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -19,6 +20,7 @@ from ._results import StartupError
 _WATCH_INTERVAL = 0.1
 _SMALLEST_PIPE = 4096  # bytes that can be written without a reader
 _READ_SIZE = 65536
+_ZEROS = re.compile(rb"\0+")
 
 
 class Child:
@@ -78,6 +80,10 @@ class Child:
         answers = []
         while (answer := self._read()) is not None:
             answers.append(answer)
+            if zeros := _ZEROS.match(self._unread):  # takes a run of empty frames, which valid records get, in one step
+                empty = zeros.end() // _frames.LENGTH.size
+                answers += [b""] * empty
+                del self._unread[: empty * _frames.LENGTH.size]
             if len(answers) == len(requests):
                 self._deadline = None
                 break

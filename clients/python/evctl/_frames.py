@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import enum
 import struct
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Union
 
 from ._results import InvalidRecordError, NoVerdictError, Outcome, Result, Violation
@@ -31,6 +31,20 @@ def request(topic: str, value: Data, key: Data | Key, headers: Headers) -> bytes
         for name, content in headers.items() if isinstance(headers, Mapping) else headers:
             fields += _field(name), _field(content)
     return _field(b"".join(fields))
+
+
+def requests(topic: str, values: Sequence[Data], keys: Sequence[Data] | None, headers: Sequence[Headers] | None) -> list[bytes]:
+    """Returns a frame for each value. Bytes are encoded inline, because a call costs as much as the encoding."""
+    if headers:
+        return [request(topic, value, keys[i] if keys else Key.UNKNOWN, headers[i]) for i, value in enumerate(values)]
+    start, pack = _field(topic), LENGTH.pack
+    ends = [pack(len(key)) + key if type(key) is bytes else _field(key) for key in keys] if keys else [_UNKNOWN] * len(values)
+    head = struct.Struct(f">i{len(start)}si").pack  # the frame's length, the topic and the value's length
+    size = len(start) + LENGTH.size
+    return [
+        head(size + len(value) + len(end), start, len(value)) + value + end if type(value) is bytes else _field(start + _field(value) + end)
+        for value, end in zip(values, ends)
+    ]
 
 
 def _field(data: Data) -> bytes:

@@ -14,7 +14,7 @@ from ._supervisor import Supervisor
 DRAIN_LIMIT = 2.0
 _EXIT_PRIORITY = 100  # before multiprocessing closes the queues that a callback may use
 _QUEUE_BYTES = 32 << 20
-_BATCH = 2000  # each exchange waits for the interpreter's lock, so one record at a time would fall behind a busy sender
+BATCH = 2000  # each exchange waits for the interpreter's lock, so one record at a time would fall behind a busy sender
 
 
 class Observer:
@@ -51,7 +51,7 @@ class Observer:
         batch = []
         while record := self._queue.get():
             batch.append(record)
-            if self._queue.empty() or len(batch) == _BATCH:
+            if self._queue.empty() or len(batch) == BATCH:
                 self._check(batch)
                 batch = []
         self._check(batch)

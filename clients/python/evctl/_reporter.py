@@ -21,17 +21,18 @@ class Reporter:
         self._next_line: dict[str, float] = {}
         self.counts: dict[Result, int] = dict.fromkeys(get_args(Result), 0)
 
-    def report(self, outcome: Outcome) -> None:
+    def report(self, outcome: Outcome, times: int = 1) -> None:
         result = outcome.result
         with self._lock:
-            self.counts[result] += 1
+            self.counts[result] += times
         if self._callback is not None:
-            try:
-                self._callback(outcome)
-            except InvalidRecordError as error:  # a traceback would quote the record
-                self._log("callback", f"on_result failed: {_cause(error)}")
-            except Exception:
-                self._log("callback", "on_result failed", traceback=True)
+            for _ in range(times):
+                try:
+                    self._callback(outcome)
+                except InvalidRecordError as error:  # a traceback would quote the record
+                    self._log("callback", f"on_result failed: {_cause(error)}")
+                except Exception:
+                    self._log("callback", "on_result failed", traceback=True)
         elif self._observing and (outcome.error or result == "skipped"):
             self._log(result, f"{self.counts[result]} {result} so far: {_cause(outcome.error)}")
 

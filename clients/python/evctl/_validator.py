@@ -8,10 +8,12 @@ import uuid
 import weakref
 from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime
+from itertools import groupby
 from typing import Literal
 
 from . import _binary, _envelope, _frames
 from ._frames import Data, Headers, Key
+from ._observer import BATCH
 from ._reporter import Reporter
 from ._results import NoVerdictError, Outcome, Result
 from ._sessions import Session, Sessions
@@ -110,6 +112,29 @@ class Validator:
         session.reporter.report(outcome)
         if outcome.error:
             raise outcome.error
+
+    def validate_many(
+        self, topic: str | None, values: Sequence[Data], keys: Sequence[Data] | None = None, headers: Sequence[Headers] | None = None
+    ) -> list[Outcome]:
+        """Returns each record's outcome, in order. Send no record whose outcome has an error. When observing, all are unchecked."""
+        if any(isinstance(c, (str, bytes, Mapping)) or len(c) != len(values) for c in (values, keys, headers) if c is not None):
+            raise ValueError("values, keys and headers must be lists with one entry for each record")
+        topic = topic or ""
+        if self._observing:
+            for i, value in enumerate(values):
+                self.validate(topic, value, keys[i] if keys else Key.UNKNOWN, headers[i] if headers else None)
+            return [Outcome(topic, "unchecked")] * len(values)
+        session, valid = self._sessions.current(), Outcome(topic, "valid")
+        requests = _frames.requests(topic, values, keys, headers)
+        outcomes: list[Outcome] = []
+        while batch := requests[len(outcomes) : len(outcomes) + BATCH]:  # other threads can ask between two parts
+            try:
+                outcomes += [_frames.outcome(topic, answer, "refused") if answer else valid for answer in session.supervisor.ask(batch)]
+            except NoVerdictError as error:
+                outcomes += [Outcome(topic, "unchecked", error)] * (len(requests) - len(outcomes))
+        for outcome, equal in groupby(outcomes):
+            session.reporter.report(outcome, len(list(equal)))
+        return outcomes
 
     def envelope(
         self,

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/evanw/esbuild/pkg/api"
+	"github.com/twmb/franz-go/pkg/kfake"
 
 	"github.com/evctl/evctl/internal/devtools/loopback"
 	"github.com/evctl/evctl/tests/validation/clients/drivers"
@@ -42,6 +43,33 @@ func TestCost(t *testing.T) {
 			checkRatio(t, "HTTP", overHTTP/ours, 10)
 			compareWithPeers(t, language.Name, ours)
 		})
+	}
+}
+
+// TestCostOfBatches reports the share of its throughput that a Python producer keeps. The broker's time does not count.
+func TestCostOfBatches(t *testing.T) {
+	bundle := writeBundle(t)
+	python := drivers.PythonWith(t, evctl, "confluent_kafka")
+	program, err := filepath.Abs("testdata/throughput.py")
+	must(t, err)
+	for topic, record := range map[string]string{"plain": payload, "orders": event} {
+		send := func(validation string, n int) float64 {
+			cluster, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.SeedTopics(1, topic))
+			must(t, err)
+			defer cluster.Close()
+			return cost(t, topic+", "+validation, n, func(n string) {
+				python.Lines(t, "", program, validation, bundle, cluster.ListenAddrs()[0], topic, record, n)
+			})
+		}
+		var batched, single []float64
+		for range 5 {
+			alone := send("none", 5**records)
+			batched = append(batched, alone/send("batch", 5**records))
+			single = append(single, alone/send("each", *records))
+		}
+		slices.Sort(batched)
+		slices.Sort(single)
+		t.Logf("%d bytes: validate_many keeps %.2f, and validate %.2f", len(record), batched, single)
 	}
 }
 

@@ -26,6 +26,11 @@ func TestReferenceAiokafka(t *testing.T) {
 	checkKafkaProgram(t, drivers.PythonWith(t, evctl, "aiokafka"), "main.py", referenceProgram(t, "python.md", "aiokafka"))
 }
 
+func TestReferenceBatches(t *testing.T) {
+	t.Parallel()
+	checkKafkaProgram(t, drivers.PythonWith(t, evctl, "confluent_kafka"), "main.py", referenceProgram(t, "python.md", "Batches"))
+}
+
 func TestReferenceNestJS(t *testing.T) {
 	t.Parallel()
 	checkKafkaProgram(t, drivers.NodeWith(t, evctl, "@nestjs", "rxjs"), "main.mjs", referenceProgram(t, "node.md", "NestJS"))
