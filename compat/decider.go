@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"iter"
+	"maps"
 	"runtime/debug"
 	"slices"
 
@@ -14,6 +14,7 @@ import (
 	"github.com/evctl/evctl/compat/protobuf"
 	"github.com/evctl/evctl/compat/rules"
 	"github.com/evctl/evctl/internal/files/diskcache"
+	"github.com/evctl/evctl/internal/schema/sameschema"
 )
 
 // An engine compares two versions of one format.
@@ -38,6 +39,7 @@ type Decider struct {
 	json    *jsonschema.Engine
 	cache   *diskcache.Cache // nil: nothing is remembered
 	tool    string
+	equal   sameschema.Classifier
 }
 
 var _ evctl.Decider = (*Decider)(nil)
@@ -73,8 +75,7 @@ func (d *Decider) Decide(ctx context.Context, change evctl.Change) (evctl.Judgem
 // decide is Decide for some of the versions compared; latest says that the
 // newest of all is among them, the only one that is reviewed.
 func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*evctl.Schema, latest bool) (evctl.Judgement, error) {
-	m := newMerger(change.New)
-	dirs := change.Mode.Directions()
+	m, dirs := newMerger(change.New), change.Mode.Directions()
 	if len(versions) == 0 || len(dirs) == 0 {
 		versions, dirs = []*evctl.Schema{change.New}, nil
 	}
@@ -85,17 +86,17 @@ func (d *Decider) decide(ctx context.Context, change evctl.Change, versions []*e
 			return known, nil
 		}
 	}
-	versions, err := d.sift(ctx, change, versions)
+	equals, with := d.equal.LastEquals(versions, change.Semantics), d.series(change)
+	left, err := d.sift(ctx, change, slices.DeleteFunc(slices.Clone(versions), func(s *evctl.Schema) bool { return !slices.Contains(equals, s) }))
+	judgements, shared := make([]evctl.Judgement, len(versions)), make([]evctl.Judgement, len(left))
+	// The Protobuf engine does not word a finding twice, and the newest version's wording is kept.
+	for i, old := range slices.Backward(versions) {
+		if class := slices.Index(left, equals[i]); class >= 0 && err == nil {
+			judgements[i], err = d.compare(ctx, with, old, &shared[class], change, dirs, latest && i == len(versions)-1)
+		}
+	}
 	if err != nil {
 		return evctl.Judgement{}, err
-	}
-	judgements := make([]evctl.Judgement, len(versions))
-	with, order := d.series(change, versions)
-	for i, old := range order {
-		newest := latest && i == len(versions)-1
-		if judgements[i], err = d.compare(ctx, with, old, change, dirs, newest); err != nil {
-			return evctl.Judgement{}, err
-		}
 	}
 	for i, old := range versions {
 		m.add(old, judgements[i])
@@ -138,12 +139,7 @@ func (d *Decider) prepare(change evctl.Change) []*evctl.Schema {
 
 // compared returns the versions that the mode asks about, ascending.
 func compared(change evctl.Change) []*evctl.Schema {
-	var versions []*evctl.Schema
-	for _, old := range change.Old {
-		if !old.Retired {
-			versions = append(versions, old)
-		}
-	}
+	versions := slices.DeleteFunc(slices.Clone(change.Old), func(s *evctl.Schema) bool { return s.Retired })
 	if !change.Mode.All && len(versions) > 1 {
 		versions = versions[len(versions)-1:]
 	}
@@ -153,19 +149,18 @@ func compared(change evctl.Change) []*evctl.Schema {
 // A series compares a new version with one older version after another.
 type series func(ctx context.Context, old *evctl.Schema, dirs []evctl.Direction) (evctl.Judgement, error)
 
-// series also returns the order of the comparisons. The Protobuf engine does not word a
-// finding twice, so it starts with the newest version, whose wording is kept.
-func (d *Decider) series(change evctl.Change, versions []*evctl.Schema) (series, iter.Seq2[int, *evctl.Schema]) {
+func (d *Decider) series(change evctl.Change) series {
 	e := d.engines[change.New.Format]
 	if e, ok := e.(*protobuf.Engine); ok {
-		return e.Series(change.New, change.Semantics).Compare, slices.Backward(versions)
+		return e.Series(change.New, change.Semantics).Compare
 	}
 	return func(ctx context.Context, old *evctl.Schema, dirs []evctl.Direction) (evctl.Judgement, error) {
 		return e.Compare(ctx, old, change.New, dirs, change.Semantics)
-	}, slices.All(versions)
+	}
 }
 
-func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, change evctl.Change, dirs []evctl.Direction, newest bool) (judgement evctl.Judgement, err error) {
+// compare asks the engine only if no version equal to old has filled shared.
+func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, shared *evctl.Judgement, change evctl.Change, dirs []evctl.Direction, newest bool) (judgement evctl.Judgement, err error) {
 	new := change.New
 	defer guard(&err, old, new)
 	if old.Format != new.Format {
@@ -176,10 +171,12 @@ func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, c
 		return judgement, fmt.Errorf("compare %s: no engine for format %q", new.SchemaRef, new.Format)
 	}
 	if identical(old, new) {
-		dirs = nil // a reader reads what its own schema wrote
+		dirs, shared = nil, &evctl.Judgement{} // a reader reads what its own schema wrote
 	}
-	judgement, err = with(ctx, old, dirs)
-	if err == nil && newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
+	if shared.Verdict == "" || shared.Verdict == evctl.Invalid { // an invalid version is reported in its own file
+		*shared, err = with(ctx, old, dirs)
+	}
+	if judgement = *shared; err == nil && newest && len(dirs) > 0 && judgement.Verdict != evctl.Invalid {
 		var found []evctl.Finding
 		if r, ok := e.(reviewer); ok {
 			found, err = r.Review(ctx, old, new, dirs, change.Semantics)
@@ -204,19 +201,8 @@ func (d *Decider) compare(ctx context.Context, with series, old *evctl.Schema, c
 // identical reports whether two versions say the same byte for byte, through
 // all that they refer to.
 func identical(a, b *evctl.Schema) bool {
-	if a == b {
-		return true
-	}
-	if !bytes.Equal(a.Text, b.Text) || a.Message != b.Message || len(a.Refs) != len(b.Refs) {
-		return false
-	}
-	for name, ref := range a.Refs {
-		other, ok := b.Refs[name]
-		if !ok || !bytes.Equal(ref.Text, other.Text) {
-			return false
-		}
-	}
-	return true
+	sameText := func(a, b *evctl.Schema) bool { return bytes.Equal(a.Text, b.Text) }
+	return sameText(a, b) && a.Message == b.Message && maps.EqualFunc(a.Refs, b.Refs, sameText)
 }
 
 func formatChanged(old, new *evctl.Schema) evctl.Judgement {

@@ -96,8 +96,8 @@ func TestDecideAsksWhatTheModeSays(t *testing.T) {
 		"BACKWARD":     {"3BACKWARD"},
 		"FORWARD":      {"3FORWARD"},
 		"FULL":         {"3BACKWARD", "3FORWARD"},
-		"BACKWARD_ALL": {"1BACKWARD", "3BACKWARD"},
-		"FULL_ALL":     {"1BACKWARD", "1FORWARD", "3BACKWARD", "3FORWARD"},
+		"BACKWARD_ALL": {"3BACKWARD", "1BACKWARD"},
+		"FULL_ALL":     {"3BACKWARD", "3FORWARD", "1BACKWARD", "1FORWARD"},
 	} {
 		change := history("a", "b", "c", "d")
 		change.Old[1].Retired = true

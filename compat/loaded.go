@@ -27,12 +27,17 @@ func (r *Result) decideLoaded(ctx context.Context, decider evctl.Decider) (err e
 		published[i] = withOpaque(ctx, old, c.New.Opaque)
 	}
 	c.Old = slices.Clone(published)
+	equals := published // a version with a later equal has no broken reference, which saves the search
+	if d, ok := decider.(*Decider); ok && c.New.Format == evctl.JSON && len(c.New.Refs) > 0 {
+		equals = d.equal.LastEquals(published, c.Semantics)
+	}
+	mayDangle := func(i int) bool { return !c.Old[i].Retired && (equals[i] == published[i] || len(c.Old[i].Opaque) > 0) }
 	for i, old := range published {
-		if filled := withRefs(old, c.New); !old.Retired && filled != old && lacksDocument(old, c.Semantics) {
-			c.Old[i] = filled
+		if mayDangle(i) && withRefs(old, c.New) != old && lacksDocument(old, c.Semantics) {
+			c.Old[i] = withRefs(old, c.New)
 		}
 	}
-	dangles := func(i int) bool { return !c.Old[i].Retired && r.dangles(published[i]) && r.dangles(c.Old[i]) }
+	dangles := func(i int) bool { return mayDangle(i) && r.dangles(published[i]) && r.dangles(c.Old[i]) }
 	for i := len(published) - 1; i >= 0 && (c.Old[i].Retired || dangles(i)); i-- {
 		r.skip(i)
 	}
@@ -139,10 +144,8 @@ func (r *Result) skip(i int) {
 // withRefs returns old with the references that only from has; old itself if there are none.
 // A document that arrives with a change may have been in use outside the repository.
 func withRefs(old, from *evctl.Schema) *evctl.Schema {
-	refs := maps.Clone(from.Refs)
-	if refs == nil {
-		return old
-	}
+	refs := map[string]*evctl.Schema{}
+	maps.Copy(refs, from.Refs)
 	if maps.Copy(refs, old.Refs); len(refs) == len(old.Refs) {
 		return old
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/evctl/evctl"
 	"github.com/evctl/evctl/internal/schema/discover"
+	"github.com/evctl/evctl/internal/schema/jsonschema"
 	"github.com/evctl/evctl/internal/schema/protobuf"
 	"github.com/evctl/evctl/internal/schema/resolve"
 	"github.com/evctl/evctl/registry/rules"
@@ -33,7 +34,7 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 		}
 		var c *closure
 		isPast := commits[v] != "" && (i < len(s.versions)-1 || r.byTag())
-		if !isPast || !importsFile(v) {
+		if !isPast || !namesFile(v) {
 			c = r.closure(ctx, s, v)
 		}
 		if isPast && (c == nil || c.leadsOut()) {
@@ -44,9 +45,10 @@ func (r *Registry) resolve(ctx context.Context, s *subject) {
 	}
 }
 
-// importsFile reports whether a Protobuf schema has an import that does not come with the compiler.
-func importsFile(v *evctl.Schema) bool {
-	return v.Format == evctl.Protobuf && slices.ContainsFunc(protobuf.Imports(v.Text), func(name string) bool { return !protobuf.Resolves(name) })
+// namesFile reports whether a schema seems to refer to a file that does not come with the compiler.
+func namesFile(v *evctl.Schema) bool {
+	return v.Format == evctl.JSON && jsonschema.MayRefer(v.Text) ||
+		v.Format == evctl.Protobuf && slices.ContainsFunc(protobuf.Imports(v.Text), func(name string) bool { return !protobuf.Resolves(name) })
 }
 
 // closure is what one schema refers to, with the resolver's problems as findings.

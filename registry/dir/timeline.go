@@ -44,10 +44,8 @@ func (t *timeline) addRevision(commit, file string) {
 }
 
 func (t *timeline) addReference(file string) {
-	if !t.files[file] {
-		t.files[file] = true
-		t.isStale = true
-	}
+	t.isStale = t.isStale || !t.files[file]
+	t.files[file] = true
 }
 
 // walk calls read with all moments, oldest first, and again whenever read has added a reference.
@@ -134,7 +132,7 @@ func (r *Registry) resolvedStates(ctx context.Context, s *subject, version int, 
 				continue
 			}
 			if resolved[at.commit] == nil {
-				resolved[at.commit] = t.resolveAt(ctx, at.commit, *text)
+				resolved[at.commit] = t.resolveAt(ctx, at, text)
 			}
 			states = append(states, State{resolved[at.commit], at.commit})
 		}
@@ -146,11 +144,8 @@ func (r *Registry) resolvedStates(ctx context.Context, s *subject, version int, 
 // mayRefer reports whether a revision may refer to another file. The earlier revisions of a
 // version file have not been resolved, so any of them may.
 func (s *subject) mayRefer(revision State) bool {
-	if !s.inPlace() {
-		return true
-	}
 	c := s.closures[revision.Schema]
-	return c != nil && c.leadsOut()
+	return !s.inPlace() || c != nil && c.leadsOut()
 }
 
 func (r *Registry) hadFile(commit, file string) bool {
@@ -159,8 +154,11 @@ func (r *Registry) hadFile(commit, file string) bool {
 }
 
 // resolveAt resolves a schema among the files of a commit, and adds its references.
-func (t *timeline) resolveAt(ctx context.Context, commit string, schema evctl.Schema) *evctl.Schema {
-	t.registry.closureAt(ctx, commit, t.subject, &schema).fill(&schema)
+func (t *timeline) resolveAt(ctx context.Context, at moment, revision *evctl.Schema) *evctl.Schema {
+	s, schema := t.subject, *revision
+	if isResolved := at.isEdit && s.closures[revision] != nil && revision != pick(s.versions, 0); !isResolved { // see Registry.resolve
+		t.registry.closureAt(ctx, at.commit, s, &schema).fill(&schema)
+	}
 	for _, ref := range schema.Refs {
 		t.addReference(ref.File)
 	}

@@ -58,7 +58,7 @@ func BrokenRefs(s *evctl.Schema, sem evctl.Semantics) []BrokenRef {
 				queue = append(queue, target)
 				continue
 			}
-			missing, uri := !strings.HasPrefix(ref.raw, "#") && b.resource(p, ref.raw) == nil, join(p.base, ref.raw)
+			missing, uri := !strings.HasPrefix(ref.raw, "#") && b.resource(p, ref.raw) == nil, Join(p.base, ref.raw)
 			if missing && isMetaschema(withoutFragment(uri)) {
 				continue
 			}

@@ -142,14 +142,14 @@ func (b *bundle) addRefs(s *evctl.Schema) error {
 	known := map[*evctl.Schema]*document{}
 	bases := []string{b.root.uri}
 	if id := b.root.id(); id != "" {
-		bases = append(bases, join(b.root.uri, id))
+		bases = append(bases, Join(b.root.uri, id))
 	}
 	for _, key := range slices.Sorted(maps.Keys(s.Refs)) {
 		ref := s.Refs[key]
 		name, _, _ := strings.Cut(key, "#")
 		doc := known[ref]
 		if doc == nil {
-			uri := join(bases[0], name)
+			uri := Join(bases[0], name)
 			if u, err := url.Parse(name); ref.File != "" && (err != nil || !u.IsAbs()) {
 				uri = baseURI(ref) // a name, such as a schema ref, is no place
 			}
@@ -164,7 +164,7 @@ func (b *bundle) addRefs(s *evctl.Schema) error {
 		}
 		b.keys[name] = doc
 		for _, base := range bases {
-			if uri := join(base, name); b.addresses[uri] == nil {
+			if uri := Join(base, name); b.addresses[uri] == nil {
 				b.addresses[uri] = doc
 			}
 		}
@@ -206,7 +206,7 @@ func (b *bundle) walk(p *place) {
 		return
 	}
 	if id := identifier(p.node, p.doc.dialect); id != "" {
-		p.base = join(p.base, id)
+		p.base = Join(p.base, id)
 		if first := b.resources[p.base]; first != nil && first.doc == p.doc {
 			p.repeats, p.doc.repeats = true, true
 		}

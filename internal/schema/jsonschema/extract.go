@@ -23,7 +23,7 @@ func (x *extractor) markAll(doc *jsondoc.Document, uri string, dialect Dialect, 
 	x.marks.reset(doc)
 	*x = extractor{doc: doc, base: uri, dialect: dialect, named: policy != evctl.Strict, marks: x.marks, writing: writing{x.text[:0]}}
 	if id := identifier(doc.Root, dialect); id != "" {
-		x.base = join(uri, id)
+		x.base = Join(uri, id)
 	}
 	x.mark(doc.Root, values)
 	return !x.lost && !(x.named && (x.negates || x.chooses && x.mayHaveTag()))
@@ -254,7 +254,7 @@ func (x *extractor) follow(raw string, values *reach) {
 // within returns the fragment of a reference into the document itself.
 func (x *extractor) within(raw string) (pointer string, inside bool) {
 	address, fragment, _ := strings.Cut(raw, "#")
-	if address != "" && withoutFragment(join(x.base, address)) != x.base {
+	if address != "" && withoutFragment(Join(x.base, address)) != x.base {
 		return "", false
 	}
 	pointer, err := url.PathUnescape(fragment)

@@ -205,7 +205,7 @@ func (z *normalizer) reference(p *place, members map[string]any) {
 		return
 	}
 	target := z.bundle.resolve(p, raw)
-	if target == nil && z.assume != nothing && !isMetaschema(withoutFragment(join(p.base, raw))) {
+	if target == nil && z.assume != nothing && !isMetaschema(withoutFragment(Join(p.base, raw))) {
 		z.replace(p, members)
 		return
 	}

@@ -38,7 +38,7 @@ func refsOf(doc *jsondoc.Document, base string, dialect Dialect) []Ref {
 	for i := 0; i < len(b.order); i++ {
 		p := b.order[i]
 		for _, ref := range p.refs() {
-			uri := withoutFragment(join(p.base, ref.raw))
+			uri := withoutFragment(Join(p.base, ref.raw))
 			if b.resources[uri] != nil || b.addresses[uri] != nil {
 				b.resolve(p, ref.raw) // may lead to schemas off the beaten track
 				continue

@@ -29,7 +29,7 @@ func (b *bundle) resolve(p *place, raw string) *place {
 
 // resource finds the schema that a reference without its fragment leads to.
 func (b *bundle) resource(p *place, raw string) *place {
-	uri, _, _ := strings.Cut(join(p.base, raw), "#")
+	uri, _, _ := strings.Cut(Join(p.base, raw), "#")
 	if found := b.resources[uri]; found != nil {
 		return found
 	}
@@ -87,8 +87,8 @@ func (b *bundle) follow(p *place, pointer string) *place {
 	return b.places[at.node]
 }
 
-// join resolves a reference against a base. What is no URI stays as written.
-func join(base, ref string) string {
+// Join resolves a reference against a base. What is no URI stays as written.
+func Join(base, ref string) string {
 	if ref == "" {
 		return base
 	}
