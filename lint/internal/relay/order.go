@@ -28,7 +28,7 @@ func MarksUnsent(f *link.Func) (*link.Effect, *link.Effect, string) {
 			continue // one callee both publishes and marks, so the order is judged in that callee
 		}
 		for _, m := range marks {
-			if !link.Together(m.Effect, publish) || m.hasOwnRelay() {
+			if !link.Together(m.Effect, publish) || !publish.Site.Relays && m.hasOwnRelay() {
 				continue
 			}
 			if reason := tooEarly(m, publish.Site, marks); reason != "" {
@@ -42,7 +42,13 @@ func MarksUnsent(f *link.Func) (*link.Effect, *link.Effect, string) {
 // hasOwnRelay reports whether one callee reads, publishes and marks the rows. The caller's other publishes send other events.
 func (m mark) hasOwnRelay() bool {
 	readsRows := func(e *link.Effect) bool { return e.Kind == catalog.Read && e.Table == m.Table }
-	return slices.ContainsFunc(m.Site.Effects, readsRows) && slices.ContainsFunc(m.Site.Effects, isPublish)
+	for e := m.Next; e != nil; e = e.Next {
+		// A publish on another path, such as that of a dead letter, does not send the marked row.
+		if slices.ContainsFunc(e.Site.In.Sites, func(s *link.Site) bool { return s.Sends && precedesInIteration(s, e.Site) }) {
+			return slices.ContainsFunc(m.Site.Effects, readsRows)
+		}
+	}
+	return false
 }
 
 // marksAndPublishes returns the marks and the publishes of a function, each in the order of their sites.
