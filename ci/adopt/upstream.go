@@ -28,7 +28,8 @@ func (s *Survey) findUpstream(ctx context.Context, files fs.FS, submodules []str
 	for _, place := range slices.Concat(submodules, sources.Matches(cfg, files, "**/*.zip")) {
 		bundle, _ := bundlefile.Find(files, place)
 		isLibrary := vendored.MatchString(place) && s.first(place+"/evctl.yaml") == ""
-		if bundle == nil && (isLibrary || !slices.Contains(submodules, place)) || discover.TestFolder(place) != "" {
+		isBundle := bundle != nil || path.Base(place) == "contracts.zip" // only its name tells a truncated bundle
+		if !isBundle && (isLibrary || !slices.Contains(submodules, place)) || discover.TestFolder(place) != "" {
 			continue
 		}
 		cfg.Upstream = []string{place}

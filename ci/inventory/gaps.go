@@ -100,6 +100,9 @@ func (s *source) limits() map[string][]string {
 			add("lint", file)
 		}
 	}
+	if s.lacksUpstream {
+		add("lint", "upstream")
+	}
 	searched, _ := gocode.Modules(s.files) // the check reports a folder that cannot be read
 	modules, _ := discover.Glob(s.files, []string{"**/go.mod"})
 	for _, file := range modules {

@@ -132,7 +132,9 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 		r.Payload = p
 	}
 	w := compare(p, views)
-	if !p.Consumer && p.Version == 0 && !p.Declared && (!p.Message || w.failed()) {
+	// No check of compatibility stops an update of an upstream subject, so a message must fit the newest version.
+	isUpstream := c.registry.Upstream[p.Events[0]] != ""
+	if !p.Consumer && p.Version == 0 && !p.Declared && (!p.Message || w.failed() && !isUpstream) {
 		failures := 0
 		for i := range views {
 			if compare(p, views[:i+1]).failed() {
@@ -158,7 +160,7 @@ func (c *Checker) Check(ctx context.Context, p codefacts.Payload) Result {
 			r.undecided(m.place, m.message, "use a struct or a type with MarshalText and UnmarshalText, or "+validateInstead)
 		case p.Consumer:
 			r.add(rules.DecodedFieldMismatch, m.place, m.kind, m.message, `correct the field, or tag it json:"-" if no event fills it`)
-		case c.registry.Upstream[p.Events[0]] != "":
+		case isUpstream:
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "make the "+typeNoun(p)+" fit the schema, or change the schema in "+c.nextFile(views[0].schema))
 		case command != "" && m.kind == "name":
 			r.add(rules.PayloadMismatch, m.place, m.kind, m.message, "give a renamed field its old JSON name; for a new field, write the next version: "+command)

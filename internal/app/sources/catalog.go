@@ -28,15 +28,16 @@ import (
 // own and the upstream ones. Whatever compares, publishes or counts subjects takes the Registry alone.
 type Catalog struct {
 	*dir.Registry
-	Upstream     map[string]string  // by subject: its bundle or submodule
-	TypeSettings eventtype.Settings // the configured ones over the owners'
+	Upstream     map[string]string                // by subject: its bundle or submodule
+	TypeSettings eventtype.Settings               // the configured ones over the owners'
+	Topics       map[string]envelope.TopicOptions // the owners'
 	versions     map[string][]*evctl.Schema
 }
 
 // NewCatalog reads bundles from files. Submodules have their commits in pins if that is a git tree, and
 // else those of their checkouts. With an error, the catalog still has what could be read.
 func NewCatalog(ctx context.Context, cfg *config.Config, own *dir.Registry, files, pins fs.FS) (c *Catalog, err error) {
-	c = &Catalog{own, map[string]string{}, TypeSettings(cfg), map[string][]*evctl.Schema{}}
+	c = &Catalog{own, map[string]string{}, TypeSettings(cfg), map[string]envelope.TopicOptions{}, map[string][]*evctl.Schema{}}
 	for _, entry := range cfg.Upstream {
 		places := Matches(cfg, files, entry)
 		if places == nil { // a submodule, or a bundle that is missing or in a folder that is not searched
@@ -91,6 +92,9 @@ func (c *Catalog) read(ctx context.Context, cfg *config.Config, files, pins fs.F
 		if err != nil {
 			return usage.Errorf(checkOut, "upstream %s: %v", place, err)
 		}
+		for name, topic := range owner.Envelope.Topics {
+			c.Topics[name] = envelope.TopicOptions(topic)
+		}
 		return c.add(ctx, place, theirs, TypeSettings(owner))
 	}
 	var bundle *envelope.Files
@@ -101,6 +105,7 @@ func (c *Catalog) read(ctx context.Context, cfg *config.Config, files, pins fs.F
 	if err != nil {
 		return usage.Errorf("fetch the bundle from its owner and commit it, or correct upstream in evctl.yaml", "upstream %s: %v", place, err)
 	}
+	maps.Copy(c.Topics, bundle.Options().Topics)
 	return c.add(ctx, place, bundle, eventtype.Settings{Types: bundle.Options().EventTypes, Match: bundle.Options().MatchEventTypes})
 }
 
@@ -132,25 +137,27 @@ func openCommit(ctx context.Context, repo *git.Repo, commit string) (*dir.Regist
 	return current, cfg, err
 }
 
-// add takes the subjects whose names are free, and reports the first other one. Of two copies of a subject, the newer counts.
+// add takes the subjects whose names are free, and reports the first other one.
+// Copies of a subject must agree, because a validator may load either one.
 func (c *Catalog) add(ctx context.Context, place string, source Listable, owner eventtype.Settings) (clash error) {
 	types := maps.Collect(maps.All(owner.Types))
 	maps.Copy(types, c.TypeSettings.Types)
 	c.TypeSettings = eventtype.Settings{Types: types, Match: c.TypeSettings.Match || owner.Match}
 	own, theirs := c.TypeSettings.Index(c.Registry.Subjects()), c.TypeSettings.Index(source.Subjects())
+	same := func(a, b *evctl.Schema) bool { return reflect.DeepEqual(a, b) || sameschema.Same(ctx, a, b) }
 	for _, name := range source.Subjects() {
 		versions, err := source.Versions(ctx, name)
 		if err != nil { // only a history can fail
 			return usage.Errorf("run git -C "+ShellWord(place)+" fetch --unshallow --tags", "upstream %s: %v", place, err)
 		}
 		rival := cmp.Or(c.SettingsPosition(name, "").File, c.SettingsPosition(own.Subject(theirs.Type(name)), "").File)
-		if n := min(len(versions), len(c.versions[name])); n > 0 && !sameschema.SameText(versions[n-1], c.versions[name][n-1]) {
-			rival = c.Upstream[name]
-		}
 		if rival != "" {
 			const hint = "a subject has one owner: rename one of the two, or remove the entry from upstream in evctl.yaml"
 			clash = cmp.Or(clash, usage.Errorf(hint, "the subject %s is both in %s and in upstream %s", name, rival, place))
-		} else if len(versions) > len(c.versions[name]) {
+		} else if other := c.versions[name]; other != nil && !slices.EqualFunc(versions, other, same) {
+			const hint = "update all copies together; if the subject has two owners, rename one of the two"
+			clash = cmp.Or(clash, usage.Errorf(hint, "the subject %s differs between upstream %s and %s", name, c.Upstream[name], place))
+		} else if other == nil && len(versions) > 0 {
 			c.Upstream[name], c.versions[name] = place, versions
 		}
 	}

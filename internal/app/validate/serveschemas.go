@@ -80,16 +80,20 @@ func (s Service) openSchemas(ctx context.Context, cfg *config.Config) (*servedSc
 // schemasWithoutGit serves a configuration whose files have no history, as in a container. A remote
 // registry then has the versions, and the files only give the names and settings of subjects.
 func (s Service) schemasWithoutGit(ctx context.Context, cfg *config.Config) (*servedSchemas, error) {
-	open := func(ctx context.Context) (*dir.Registry, error) {
-		return dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+	open := func(ctx context.Context) (*sources.Catalog, error) {
+		own, err := dir.Open(sources.WorkTree(ctx, cfg), sources.Layout(cfg))
+		if err != nil {
+			return nil, err
+		}
+		return sources.NewCatalog(ctx, cfg, own, sources.WorkTree(ctx, cfg), nil)
 	}
 	files, err := open(ctx)
 	if err != nil {
 		return nil, usage.Wrap(err, "evctl config verify")
 	}
-	schemas := &servedSchemas{options: envelopeOptions(cfg, &sources.Catalog{Registry: files}), close: func() error { return nil }}
+	schemas := &servedSchemas{options: envelopeOptions(cfg, files), close: func() error { return nil }}
 	if cfg.Registry.Remote() {
-		schemas.source, err = sources.OpenRemote(cfg.Registry, files)
+		schemas.source, err = sources.OpenRemote(cfg.Registry, files.Registry)
 		return schemas, err
 	}
 	if len(files.Subjects()) == 0 {

@@ -248,6 +248,11 @@ func envelopeOptions(cfg *config.Config, registry *sources.Catalog) envelope.Opt
 	if len(registry.Upstream) > 0 { // a schema_ref may name the owner's registry
 		options.Registry, options.EventTypes, options.MatchEventTypes = "", registry.TypeSettings.Types, registry.TypeSettings.Match
 	}
+	for name, topic := range registry.Topics {
+		if _, isOwn := options.Topics[name]; !isOwn && !topic.Unchecked { // an update must not switch validation off
+			options.Topics[name] = topic
+		}
+	}
 	options.Policies, options.Modes = map[string]evctl.Policy{}, map[string]evctl.Mode{}
 	for _, subject := range registry.Subjects() {
 		if policy := registry.Settings(subject).Policy; policy != "" {
