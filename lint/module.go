@@ -13,7 +13,16 @@ import (
 // Unaffected returns the modules whose results the files of o.Changed cannot alter. Such a module holds
 // no changed file, and uses no changed module through a replace directive or a workspace.
 // Modules are folders relative to o.Root. Unaffected runs no go command.
+// If o.Changed is nil, the packages that o.Packages matches count as changed.
 func (o Options) Unaffected(modules []string) []string {
+	if o.Changed == nil || slices.ContainsFunc(o.Changed, o.isRemovedFile) {
+		goMods, allMatch := o.matchingModules(modules)
+		if !allMatch { // only the analysis of all modules proves that a pattern has no match
+			return nil
+		} else if o.Changed == nil {
+			o.Changed = goMods
+		}
+	}
 	all := map[string]bool{} // these sets hold absolute folders
 	for _, module := range modules {
 		all[o.absolute(module)] = true
@@ -69,12 +78,18 @@ func (o Options) changedModules(modules map[string]bool) map[string]bool {
 func (o Options) foldersByModulePath(folders []string) map[string]string {
 	byPath := map[string]string{}
 	for _, folder := range folders {
-		words := o.goModWords(folder)
-		if i := slices.Index(words, "module"); i >= 0 && i+1 < len(words) {
-			byPath[words[i+1]] = folder
-		}
+		byPath[o.modulePath(folder)] = folder
 	}
+	delete(byPath, "")
 	return byPath
+}
+
+func (o Options) modulePath(folder string) string {
+	words := o.goModWords(folder)
+	if i := slices.Index(words, "module"); i >= 0 && i+1 < len(words) {
+		return words[i+1]
+	}
+	return ""
 }
 
 // uses returns the folders of the modules whose source a module is built with: the targets of replace

@@ -15,7 +15,7 @@ import (
 )
 
 // narrow removes from a result the findings and facts outside the packages that Options.Packages matches, and records
-// the patterns that match nothing. The patterns cannot limit the analysis itself, because any package
+// the patterns that match nothing. The patterns cannot limit the analysis of a module, because any package
 // may implement an interface that a matching package calls.
 func (o Options) narrow(r *Result, sources []source) {
 	if len(o.Packages) == 0 {
@@ -66,6 +66,31 @@ func (o Options) matchPatterns(r *Result) (matched map[string]bool, matchesAll b
 		}
 	}
 	return matched, matchesAll
+}
+
+// matchingModules returns the go.mod files of the modules in which a pattern may match, and reports
+// whether each pattern has a match. It reads the names of the sources, and runs no go command.
+func (o Options) matchingModules(modules []string) (goMods []string, allMatch bool) {
+	unmatched := slices.Clone(o.Packages)
+	for _, module := range modules {
+		o.Dir = o.absolute(module)
+		modulePath, paths := o.modulePath(o.Dir), map[string]string{}
+		for _, name := range o.fileNames() {
+			if dir := filepath.Dir(name); filepath.Ext(name) == ".go" && !strings.HasSuffix(name, "_test.go") {
+				paths[dir] = modulePath + filepath.ToSlash(strings.TrimPrefix(dir, o.Dir))
+			}
+		}
+		for _, outer := range modules { // a pattern may be relative to an enclosing module
+			if o.Dir = o.absolute(outer); isBelow(o.absolute(module), o.Dir) {
+				r := Result{paths: paths}
+				if matched, all := o.matchPatterns(&r); all || len(matched) > 0 || modulePath == "" { // the loader reports a broken go.mod
+					goMods = append(goMods, path.Join(module, "go.mod"))
+				}
+				unmatched = slices.DeleteFunc(unmatched, func(pattern string) bool { return !slices.Contains(r.Unmatched, pattern) })
+			}
+		}
+	}
+	return goMods, len(unmatched) == 0
 }
 
 // matcher returns the test for a pattern of go list. A relative folder is relative to

@@ -45,6 +45,7 @@ type analysis struct {
 	mayMatchNothing bool
 	projectOf       func(file string) (project, error) // nil if payloads are not compared
 	allMessages     bool                               // messages are followed even where there is no schema
+	allSinks        bool                               // a sink is checked even if only modules outside the patterns can use it
 
 	modules           []string
 	moduleOf          map[string]string // by the id of a finding: the module whose analysis has made it
@@ -65,12 +66,16 @@ type analysis struct {
 }
 
 func (a *analysis) run(ctx context.Context, modules []string) error {
+	unasked := a.unasked(change.Union(a.modules, modules))
+	asked := slices.DeleteFunc(slices.Clone(modules), func(module string) bool { return slices.Contains(unasked, module) })
 	a.modules, a.moduleOf, a.sinks = modules, map[string]string{}, map[string]string{}
 	patterns := a.config.Lint.Packages
 	unmatched := slices.Clone(patterns)
 	skipped := a.skippedModules()
-	for _, module := range modules {
-		if slices.Contains(skipped, module) {
+	mayMatchNothing := a.mayMatchNothing || len(skipped) > 0
+	for i, module := range slices.Concat(asked, unasked) {
+		if slices.Contains(skipped, module) || i >= len(asked) && !a.mayHoldMissingSink(module, asked) {
+			skipped = append(skipped, module)
 			continue
 		}
 		o := a.options(module)
@@ -90,7 +95,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 		maps.Copy(a.sinks, result.Sinks)
 		unmatched = slices.DeleteFunc(unmatched, func(pattern string) bool { return !slices.Contains(result.Unmatched, pattern) })
 	}
-	if len(unmatched) > 0 && !a.mayMatchNothing && len(skipped) == 0 {
+	if len(unmatched) > 0 && !mayMatchNothing {
 		return usage.Wrap(fmt.Errorf("%w %s", golang.ErrNoPackage, strings.Join(unmatched, ", ")),
 			"patterns are those of go list, relative to the repository's root or to a module")
 	}
@@ -98,7 +103,7 @@ func (a *analysis) run(ctx context.Context, modules []string) error {
 	a.folders, a.affected = change.Union(a.folders, nil), change.Union(a.affected, nil)
 	a.packages, a.places = len(a.folders), lint.SortPlaces(a.places)
 	if a.packages > 0 {
-		a.checkSinks(modules)
+		a.checkSinks(skipped)
 	}
 	a.sort()
 	return nil
@@ -181,10 +186,10 @@ func (a *analysis) checkExceptions(file *exceptions.File) {
 
 // checkSinks reports configured functions that no module holds, and those that
 // cannot mean what the configuration says.
-func (a *analysis) checkSinks(modules []string) {
+func (a *analysis) checkSinks(skipped []string) {
 	for i, sink := range a.config.Lint.Sinks {
 		fault, there := a.sinks[sink.Match]
-		elsewhere := !there && a.options(".").MayDeclare(sink.Match, a.skippedModules(), modules)
+		elsewhere := !there && a.options(".").MayDeclare(sink.Match, skipped, a.modules)
 		if there && fault == "" || elsewhere || jvm.IsSink(sink) || !there && isPythonSink(a.config, sink.Match) {
 			continue
 		}

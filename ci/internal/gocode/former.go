@@ -22,8 +22,8 @@ func (l linter) former(ctx context.Context, a *analysis, modules, folders []stri
 	undone.Change = l.Change.Undo(nil)
 	focus := &lint.Focus{Folders: folders, Quick: l.out.Code.Quick || len(folders) == 0}
 	before := &analysis{config: a.config, unread: a.unread, projectOf: a.projectOf, mayMatchNothing: true, focus: focus}
-	before.buildsFor = a.buildsFor
-	before.allMessages = a.allMessages // another value would miss the cache
+	before.buildsFor, before.modules = a.buildsFor, a.modules // a pattern may match in any module
+	before.allMessages = a.allMessages                        // another value would miss the cache
 	if before.overlay, err = (linter{Input: &undone}).overlay(ctx); err != nil {
 		return nil, err
 	}

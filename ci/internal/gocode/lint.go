@@ -118,6 +118,7 @@ func (l linter) analyse(ctx context.Context, modules []string, a *analysis) (err
 	a.focus = l.focusOfServices()
 	a.focus.Folders, a.focus.Quick = l.Scope.Folders, l.out.Code.Quick
 	a.mayMatchNothing = !l.Scope.Has(check.Paths)
+	a.allSinks = l.Scope.Has(check.Schemas) || l.Scope.FixedModules
 	if a.overlay, err = l.overlay(ctx); err != nil {
 		return err
 	}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/evctl/evctl/ci/internal/change"
 	"github.com/evctl/evctl/lint"
+	"github.com/evctl/evctl/lint/catalog"
 )
 
 // Modules returns the folders that hold a Go module, sorted. Copies of other
@@ -59,12 +59,28 @@ func isOutside(dir string) bool {
 
 // unaffected returns the modules that changed files cannot affect. Nil files affect all.
 func (l linter) unaffected(ctx context.Context, modules, files []string) ([]string, error) {
-	deleted := slices.ContainsFunc(files, func(file string) bool { return !change.Exists(l.Change.Head.Files, file) })
-	if files == nil || deleted && len(l.Policy.Config.Lint.Packages) > 0 { // only all modules show that a pattern is left without a match
+	if files == nil {
 		return nil, nil
 	}
 	overlay, err := l.overlay(ctx)
-	return lint.Options{Root: l.Policy.Config.Root, Overlay: overlay, Changed: files}.Unaffected(modules), err
+	return lint.Options{Root: l.Policy.Config.Root, Packages: l.Policy.Config.Lint.Packages, Overlay: overlay, Changed: files}.Unaffected(modules), err
+}
+
+// unasked returns the modules that neither hold nor use a package of the patterns. A user can cause a finding there.
+func (a *analysis) unasked(modules []string) []string {
+	if patterns := a.config.Lint.Packages; len(patterns) > 0 && !slices.Contains(patterns, "./...") {
+		return lint.Options{Root: a.config.Root, Packages: patterns, Overlay: a.overlay}.Unaffected(modules)
+	}
+	return nil
+}
+
+// mayHoldMissingSink reports whether an unasked module must be loaded to tell if a sink's function exists.
+func (a *analysis) mayHoldMissingSink(module string, asked []string) bool {
+	return slices.ContainsFunc(a.config.Lint.Sinks, func(sink catalog.Sink) bool {
+		mayDeclare := func(some ...string) bool { return a.options(".").MayDeclare(sink.Match, some, a.modules) }
+		_, found := a.sinks[sink.Match]
+		return !found && mayDeclare(module) && (a.allSinks || mayDeclare(asked...))
+	})
 }
 
 // ownFiles returns the readable files, without copies of other people's code and data of tests.
