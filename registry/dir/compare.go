@@ -81,10 +81,7 @@ func Compare(ctx context.Context, base *Registry, published evctl.Source, curren
 func (r *Registry) removed(ctx context.Context, name string) evctl.Finding {
 	s := r.subjects[name]
 	file := s.anyFile()
-	gone := s.folder
-	if s.pattern != nil {
-		gone = file
-	}
+	gone := cmp.Or(s.folder, file)
 	f := rules.SubjectRemoved.At(evctl.Position{File: file}, "published subject %s was removed with %s", name, gone)
 	f.Subject = name
 	f.Remedy = fmt.Sprintf("restore %s, and set deprecated in %s%s", gone, cmp.Or(r.settingsFile(s), settingsName), orAccept)

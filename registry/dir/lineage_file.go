@@ -119,7 +119,7 @@ func (l *fileLineage) replaces(ctx context.Context, gone removal) bool {
 		return false
 	}
 	name := path.Base(s.files[0])
-	patternMoved := gone.subject == "" && s.pattern != nil && s.pattern.captures != nil
+	patternMoved := gone.subject == "" && !s.claim.IsFound && s.pattern != nil && s.pattern.captures != nil
 	if patternMoved {
 		name = strings.TrimPrefix(s.files[0], s.pattern.base()+"/")
 	}

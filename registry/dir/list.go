@@ -139,11 +139,8 @@ func (r *Registry) listPatterns(add func(string, fs.DirEntry)) error {
 		err := fs.WalkDir(r.fsys, base, func(file string, entry fs.DirEntry, err error) error {
 			switch _, _, embedded := r.layout.embedded(file); {
 			case err != nil && file == base && !confined.Refused(err):
-				if _, err := fs.ReadLink(r.fsys, base); err == nil {
+				if _, noLink := fs.ReadLink(r.fsys, base); noLink == nil || errors.Is(err, fs.ErrNotExist) {
 					return nil // a commit's links cannot be followed
-				}
-				if errors.Is(err, fs.ErrNotExist) {
-					return nil
 				}
 				return err
 			case err != nil:
@@ -215,12 +212,8 @@ func (r *Registry) report(subject, key string, f evctl.Finding) {
 
 // anyFile returns the newest version's file, or subject.yaml.
 func (s *subject) anyFile() string {
-	newest := -1
-	for version := range s.files {
-		newest = max(newest, version)
-	}
-	if newest < 0 {
+	if len(s.files) == 0 {
 		return s.settings
 	}
-	return s.files[newest]
+	return s.files[slices.Max(slices.Collect(maps.Keys(s.files)))]
 }

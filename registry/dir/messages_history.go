@@ -68,13 +68,10 @@ func (r *Registry) holdings(ctx context.Context, s *subject) ([]holding, error) 
 
 // isHeldAt reports whether one of the documents had the message at a position.
 func isHeldAt(tracks [][]holding, position int) bool {
-	for _, track := range tracks {
+	return slices.ContainsFunc(tracks, func(track []holding) bool {
 		next, _ := slices.BinarySearchFunc(track, position+1, func(h holding, wanted int) int { return h.position - wanted })
-		if next > 0 && track[next-1].state != nil {
-			return true
-		}
-	}
-	return false
+		return next > 0 && track[next-1].state != nil
+	})
 }
 
 // track follows a message back through the revisions of one document, and returns them oldest first.

@@ -7,6 +7,7 @@
 // evctl.yaml was added, and then to the pull request:
 //
 //  1. A claim continues the earlier entry that has the same claim and the same file, moved or not.
+//     With coverage: full, a message may also move between two documents of one file name.
 //  2. Claims are served in rounds: listed files, listed messages, found files, found messages.
 //     A lone claim to a free name gets that name. Among rivals, the oldest claim does,
 //     and in a tie only the one that evctl.lock names. A restored file keeps its age.
@@ -21,6 +22,8 @@ package naming
 import (
 	"cmp"
 	"maps"
+	"path"
+	"slices"
 )
 
 // A Claim is the request of one subject for a name.
@@ -114,15 +117,26 @@ func Next(before Table, claims []Claim, moves map[string]string, o Options) Tabl
 
 // continueEntries applies rule 1.
 func (s *step) continueEntries(moves map[string]string) {
-	present := map[key]*Entry{}
+	at := map[key]*Entry{} // also by the file alone
 	for _, e := range s.entries {
 		for _, file := range e.Claim.Files {
-			present[key{e.Claim.Name, file}] = e
+			at[key{e.Claim.Name, file}], at[key{"", file}] = e, e
 		}
 	}
+	successor := func(c Claim) *Entry { return cmp.Or(at[key{c.Name, c.Files[0]}], at[key{c.Name, moves[c.Files[0]]}]) }
 	for _, was := range s.before.Entries {
 		name, file := was.Claim.Name, was.Claim.Files[0]
-		e := cmp.Or(present[key{name, file}], present[key{name, moves[file]}])
+		e := successor(was.Claim)
+		// A document that a branch lacks may be newer than the branch, and so has lost no message.
+		if e == nil && was.Claim.Message != "" && s.before.IsFinal && at[key{"", file}] != nil {
+			arrived := slices.DeleteFunc(slices.Clone(s.entries), func(n *Entry) bool {
+				return n.Claim.Name != name || path.Base(n.Claim.Files[0]) != path.Base(file) ||
+					slices.ContainsFunc(s.before.Entries, func(other Entry) bool { return successor(other.Claim) == n })
+			})
+			if len(arrived) == 1 {
+				e = arrived[0]
+			}
+		}
 		if e == nil && !was.IsQualified {
 			s.vacated[name] = true
 		}

@@ -38,6 +38,8 @@ func TestNext(t *testing.T) {
 		"a chosen name displaces":       {full, []string{"a/x = x", "a/x b/x:chosen = a/x x"}},
 		"a file yields to a message":    {full, []string{"a/x api#x = a/x x"}},
 		"a later message yields":        {full, []string{"a/x = x", "a/x api#x = x api/x"}},
+		"a message moves":               {full, []string{"a/d#x a/d#y = x y", "a/d#x a/d#y c/d#x = x y c/d/x", "a/d#y b/d#x c/d#x = y x c/d/x"}},
+		"a branch lacks a document":     {full, []string{"a/d#x b/d#x = a/d/x b/d/x", "a/d#x c/d#x = a/d/x c/d/x"}},
 		"the lock replaces the history": {full, []string{"a/x b/x:locked = a/x x"}},
 		"names follow folders":          {provisional, []string{"b/x = x", "a/x b/x = a/x x", "a/x>c/x b/x>d/x = c/x x"}},
 		"an heir waits one step":        {provisional, []string{"a/x = x", "a/x b/x = x b/x", "b/x = b/x", "b/x = x"}},
