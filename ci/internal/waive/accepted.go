@@ -118,7 +118,8 @@ func (w *Waiver) Breaks(ctx context.Context, found []evctl.Finding, subjects map
 		}
 	}
 	var old []evctl.Finding
-	if len(touched) > 0 && w.Change.HasBase() {
+	mayBeInherited := func(f evctl.Finding) bool { return !w.out.Introduced[f.ID()] }
+	if slices.ContainsFunc(touched, mayBeInherited) && w.Change.HasBase() {
 		old, _ = w.out.BaseFindings(ctx, touched) // without them, every break counts as new
 	}
 	declared, err := w.baseConsumers(ctx)
