@@ -17,7 +17,7 @@ func wheelIn(t *testing.T, dist string) string {
 	return filepath.Base(wheels[0])
 }
 
-// checkWheel lets pre-commit install the wheel, as docs/reference/ci.md describes.
+// checkWheel lets pre-commit install the wheel, as docs/reference/hooks.md describes.
 func checkWheel(t *testing.T, wheel string) {
 	need(t, "pre-commit")
 	s := newShop(t)
@@ -47,7 +47,7 @@ func checkNPM(t *testing.T, archive string) {
 	s.hookStopsABreak(t)
 }
 
-// checkJarHook puts the jar where the Maven recipe of docs/reference/java-hook.md does.
+// checkJarHook puts the jar where the Maven recipe of docs/reference/hooks.md does.
 func checkJarHook(t *testing.T, jar string) {
 	need(t, "java", "javac")
 	if _, ok := drivers.Jars(); !ok {

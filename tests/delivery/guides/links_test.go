@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/evctl/evctl/envelope/httpguard"
 )
 
 // A site holds what a link can lead to: each file and folder, with the anchors of a page.
@@ -64,9 +62,7 @@ func TestLinks(t *testing.T) {
 	mention := regexp.MustCompile(`\bdocs/[\w/-]+\.md(#[\w-]+)?`)
 	for _, name := range names {
 		if strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go") {
-			// Clients compare this problem type, so the URL is an identifier and needs no page.
-			source := strings.ReplaceAll(read(t, name), httpguard.InvalidEvent, "")
-			for _, link := range mention.FindAllString(source, -1) {
+			for _, link := range mention.FindAllString(read(t, name), -1) {
 				if _, exists := s.follow(name, "/"+link); !exists {
 					t.Errorf("%s: %s leads to no file or heading", name, link)
 				}
@@ -74,13 +70,16 @@ func TestLinks(t *testing.T) {
 		}
 	}
 	for _, p := range all {
-		needsIndex := strings.HasPrefix(p.name, "docs/") && !strings.HasPrefix(p.name, "docs/rules/")
+		// The pages of docs/guides only forward the addresses that released binaries print.
+		needsIndex := strings.HasPrefix(p.name, "docs/") && !strings.HasPrefix(p.name, "docs/rules/") && path.Dir(p.name) != "docs/guides"
 		if needsIndex && !slices.Contains(indexed, p.name) {
 			t.Errorf("no README links to %s", p.name)
 		}
 	}
 }
 
+// The list has each address in the code and the alerts of a release. The page of a rule follows
+// from its id, which tests/released keeps.
 func TestLinksOfReleasedBinaries(t *testing.T) {
 	s := newSite(files(t), pages(t))
 	for _, link := range strings.Fields(read(t, "tests/delivery/guides/testdata/released-links.txt")) {
