@@ -17,7 +17,7 @@ func newAccept(a *app) *cobra.Command {
 	var o ci.Options
 	c := &cobra.Command{
 		Use:   "accept [FINGERPRINT...]",
-		Short: "Record the breaks of this change as intended, so that the check passes",
+		Short: "Record the breaks of this change as intended",
 		Long: `Record the breaks of the current change as intended, in one new file under
 evctl.accepted/. Commit the file with the change. It covers exactly the recorded
 findings, and never expires. Fingerprints limit it to those findings.

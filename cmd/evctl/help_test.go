@@ -49,3 +49,17 @@ func TestHelpStartsWithInitAndCheck(t *testing.T) {
 		t.Errorf("the first commands are %q", commands)
 	}
 }
+
+func TestHelpNamesEveryCommandIn45Lines(t *testing.T) {
+	root := silentRoot()
+	root.InitDefaultHelpFlag()
+	text := helpText(root, 80)
+	if n := strings.Count(text, "\n"); n > 45 {
+		t.Errorf("the help has %d lines:\n%s", n, text)
+	}
+	for _, c := range root.Commands() {
+		if c.IsAvailableCommand() && !regexp.MustCompile(`(?m)[ ,] `+c.Name()+`(  |,|$)`).MatchString(text) {
+			t.Errorf("the help does not list %s", c.Name())
+		}
+	}
+}

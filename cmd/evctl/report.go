@@ -26,7 +26,7 @@ func newReport(a *app) *cobra.Command {
 	var f reportFlags
 	c := &cobra.Command{
 		Use:   "report [REPO|RUN.json]…",
-		Short: "Write a dashboard of exceptions, known debt, conformance and schemas",
+		Short: "Write a dashboard of exceptions, debt, conformance and schemas",
 		Long: `Write a dashboard for one or more repositories: open findings, waivers, topics with
 their consumers, and services by the standard's seven requirements. The HTML output
 is one self-contained file. The Markdown output is a summary for a chat message.

@@ -31,7 +31,7 @@ func newRoot(a *app) *cobra.Command {
 	flags.StringVarP(&a.dir, "dir", "C", "", "run as if started in `DIR`")
 	flags.StringVarP(&a.config, "config", "c", "", "configuration `FILE` (default: the nearest evctl.yaml)")
 	flags.DurationVar(&a.timeout, "timeout", 5*time.Minute, "exit with 3 after this `DURATION`; 0 means no limit, which is the default for servers and streams")
-	flags.StringVar(&a.color, "color", "auto", "`WHEN` to use color: auto, always or never")
+	flags.StringVar(&a.color, "color", "auto", "`WHEN` to color: auto, always or never")
 	flags.BoolVarP(&a.quiet, "quiet", "q", false, "print only findings")
 	flags.BoolVarP(&a.verbose, "verbose", "v", false, "also print details, waived findings and notes")
 	root.Flags().Bool("version", false, "print the version")
@@ -52,16 +52,15 @@ func (a *app) versionOrHelp(cmd *cobra.Command, _ []string) error {
 }
 
 func (a *app) addCommands(root *cobra.Command) {
-	const others = "Other commands:"
-	help.GroupCommands(root, "Pull requests and hooks:", newInit(a), newCheck(a), newAccept(a), newExplain(a), newLint(a))
-	help.GroupCommands(root, "Schemas:", newCompat(a), newDiff(a), newConsumers(a), newRegistry(a))
-	help.GroupCommands(root, "Events and producers:", newValidate(a), newBundle(a), newServe(a))
-	help.GroupCommands(root, "Exceptions and the standard:", newExceptions(a), newReport(a), newFleet(a), newRFC(a), newContracts(a), newProbe(a))
-	help.GroupCommands(root, "Operations:", newDeadLetters(a), newOperations(a), newOutbox(a), newArchive(a), newReplay(a))
-	help.GroupCommands(root, others, newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a))
+	helpCommand := newHelp()
+	help.GroupCommands(root, "Daily commands:", newInit(a), newCheck(a), newExplain(a), newAccept(a), newLint(a), newBundle(a), newExceptions(a), newReport(a))
+	help.NameCommands(root, "Schemas:", newCompat(a), newDiff(a), newConsumers(a), newRegistry(a))
+	help.NameCommands(root, "Events:", newValidate(a), newServe(a))
+	help.NameCommands(root, "Platform:", newFleet(a), newRFC(a), newContracts(a), newProbe(a))
+	help.NameCommands(root, "Operations:", newDeadLetters(a), newOperations(a), newOutbox(a), newArchive(a), newReplay(a))
+	help.NameCommands(root, "Other:", newConfig(a), newSchema(a), newPavedroad(a), newCompletion(a), newVersion(a), helpCommand)
 	root.AddCommand(newBreaking(a), newMan(), newReference(a), newExitCodes(a))
-	root.SetHelpCommand(newHelp())
-	root.SetHelpCommandGroupID(others)
+	root.SetHelpCommand(helpCommand)
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) { help.Write(a.stdout, c, a.helpWidth()) })
 }
 

@@ -19,6 +19,15 @@ func GroupCommands(parent *cobra.Command, title string, commands ...*cobra.Comma
 	annotate(parent, title, strings.Join(names, " "))
 }
 
+// namesOnlyKey, followed by a group's title, annotates the parent of that group.
+const namesOnlyKey = "names-only:"
+
+// NameCommands is like [GroupCommands], but the help lists only the names, in one row.
+func NameCommands(parent *cobra.Command, title string, commands ...*cobra.Command) {
+	GroupCommands(parent, title, commands...)
+	annotate(parent, namesOnlyKey+title, "true")
+}
+
 func annotate(c *cobra.Command, key, value string) {
 	if c.Annotations == nil {
 		c.Annotations = map[string]string{}
@@ -29,20 +38,24 @@ func annotate(c *cobra.Command, key, value string) {
 // commandGroups lists the commands below c. Those outside a group come last, by name.
 func commandGroups(c *cobra.Command) []section {
 	var sections []section
+	more := section{title: "More commands:"}
 	for _, group := range c.Groups() {
 		order := strings.Fields(c.Annotations[group.ID])
+		if c.Annotations[namesOnlyKey+group.ID] != "" {
+			more.rows = append(more.rows, row{group.Title, strings.Join(order, ", ")})
+			continue
+		}
 		rows := commandRows(c, group.ID)
 		slices.SortStableFunc(rows, func(a, b row) int { return slices.Index(order, a.name) - slices.Index(order, b.name) })
 		sections = append(sections, section{group.Title, rows})
 	}
-	return append(sections, section{"Commands:", commandRows(c, "")})
+	return append(sections, more, section{"Commands:", commandRows(c, "")})
 }
 
 func commandRows(c *cobra.Command, group string) []row {
 	var rows []row
 	for _, below := range c.Commands() {
-		isListed := below.IsAvailableCommand() || below.Name() == "help"
-		if isListed && below.GroupID == group {
+		if below.IsAvailableCommand() && below.GroupID == group {
 			rows = append(rows, row{below.Name(), below.Short})
 		}
 	}

@@ -11,13 +11,15 @@ type manual map[string]string
 
 func readHelp(t *testing.T, evctl string) manual {
 	m := manual{}
-	listed := regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]`)
+	listed := regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) +[A-Z]|^  [A-Z][a-z]+: +(.+)`)               // with a description, or a row of names
 	for queue := []string{"", "man", "reference", "exit-codes"}; len(queue) > 0; queue = queue[1:] { // the root, and what it does not list as commands
 		command := queue[0]
 		m[command] = output(t, root, evctl, strings.Fields("help "+command)...)
 		if _, below, isGroup := strings.Cut(m[command], " [command]\n"); isGroup {
 			for _, found := range listed.FindAllStringSubmatch(below, -1) {
-				queue = append(queue, strings.TrimSpace(command+" "+found[1]))
+				for name := range strings.SplitSeq(found[1]+found[2], ", ") {
+					queue = append(queue, strings.TrimSpace(command+" "+name))
+				}
 			}
 		}
 	}
