@@ -145,6 +145,16 @@ func TestTheOfferedConfigurationIsValidWhateverWasFound(t *testing.T) {
 	}
 }
 
+func TestConfigurationIsShort(t *testing.T) {
+	text := look(t, repository(t, "paid.avsc")).config("")
+	settings := slices.DeleteFunc(strings.Split(text, "\n"), func(line string) bool { return line == "" || line[0] == '#' })
+	want := []string{"version: 1", "compatibility: FULL_ALL", "semantics: {policy: lenient}", "fail-on: error",
+		"coverage: full", "asyncapi: {messages: all}", "match-event-types: true", `bundles: ["**/*.zip"]`}
+	if !slices.Equal(settings, want) || strings.Count(text, "\n") > 16 {
+		t.Errorf("want at most 16 lines with the settings %q, got:\n%s", want, text)
+	}
+}
+
 // A contract is proposed beside an OpenAPI document, with its owner, and the
 // configuration puts off what the service does not keep yet.
 func TestInitProposesContracts(t *testing.T) {

@@ -14,49 +14,27 @@ import (
 	"github.com/evctl/evctl/registry/dir"
 )
 
-// config writes a commented evctl.yaml for what was found. What is only an
-// offer is commented out.
+// config writes the evctl.yaml for what was found. An offer is commented out.
 func (s *Survey) config(ref string) string {
 	var b strings.Builder
-	b.WriteString("# Configuration of evctl; evctl config verify checks it, and\n" +
-		"# evctl schema config prints its JSON Schema for editors.\nversion: 1\n\n")
+	b.WriteString("# For all keys, run evctl schema config, or see evctl's docs/reference/configuration.md.\nversion: 1\n\n")
 	s.writeGitURL(&b)
 	s.writeRegistry(&b)
 	s.writeLayouts(&b, ref)
 	s.writeOrigins(&b)
 	s.writePublished(&b)
-	b.WriteString(`# Which published versions must read each other's events: NONE, BACKWARD,
-# FORWARD, FULL, each also _ALL for every version that is not retired.
-compatibility: FULL_ALL
-# overrides:
-#   - {subject: "internal.*", compatibility: BACKWARD}
-
-# lenient: producers write only declared fields, and consumers ignore unknown
-# fields. strict: every document that the schema accepts counts.
-`)
+	b.WriteString("# All versions must read each other's events. Readers ignore unknown fields.\ncompatibility: FULL_ALL\n")
 	s.writeSemantics(&b)
-	b.WriteString(`
-# all: every message of an AsyncAPI document is compared. sent: only those under
-# subscribe (AsyncAPI 2) or send (AsyncAPI 3).
-asyncapi: {messages: all}
-
-# The event type order.shipped finds the subject OrderShipped or order-shipped.
-match-event-types: true
-
-# A committed file of evctl bundle must hold the current schemas.
-bundles: ["**/*.zip"]
-
-# Samples of events, checked against the envelope and their schemas.
-# envelope: {version: 2, max-bytes: 900000, events: ["testdata/events/*.ndjson"]}
-
-`)
+	b.WriteString("fail-on: error\n\n")
 	s.writeLint(&b, ref)
 	s.writeOrg(&b)
-	b.WriteString(`# exceptions: {file: evctl.exceptions.yaml, same-change: deny}
-
-# What fails the gate: error, warning, info or never.
-fail-on: error
-`)
+	b.WriteString("\n# Check every schema, AsyncAPI message, event type and committed bundle.\n")
+	if pin.NeedsEntries(ref) {
+		b.WriteString("# The pinned release needs an entry for each schema. With a release after 0.5, set full.\ncoverage: strict\n")
+	} else {
+		b.WriteString("coverage: full\n")
+	}
+	b.WriteString("asyncapi: {messages: all}\nmatch-event-types: true\nbundles: [\"**/*.zip\"]\n")
 	return b.String()
 }
 
@@ -87,7 +65,7 @@ func (s *Survey) writeSemantics(b *strings.Builder) {
 // writeOrg offers approvers. Where contracts exist or are proposed, it also sets the day
 // of adoption, so that nobody's services fail from one day to the next.
 func (s *Survey) writeOrg(b *strings.Builder) {
-	b.WriteString("# Who may decide exceptions; the file is worth an entry in CODEOWNERS.\n")
+	b.WriteString("# Approvers decide on exceptions. Name them in CODEOWNERS too.\n")
 	hasContracts := s.services != nil && len(s.services.Existing) > 0
 	if !hasContracts && !s.proposesContracts() {
 		b.WriteString("# org: {approvers: [\"@platform\"]}\n")
@@ -107,14 +85,11 @@ org:
 func (s *Survey) writeRegistry(b *strings.Builder) {
 	dirs := slices.Sorted(maps.Keys(s.Registries))
 	if len(dirs) == 0 {
-		b.WriteString("# Published versions, one file each: DIR/NAME/SUBJECT/1.json 2.json …\n" +
-			"# registry: {name: events, dir: schemas}\n\n")
 		return
 	}
 	name := slices.Min(s.Registries[dirs[0]])
 	fmt.Fprintf(b, "# Published versions, one file each: %s/%s/SUBJECT/1.json 2.json …\n", scalar(dirs[0]), name)
-	fmt.Fprintf(b, "registry:\n  name: %s\n  dir: %s\n", scalar(name), scalar(dirs[0]))
-	b.WriteString("  # url: https://registry.example.com   # a Confluent-compatible registry, joined with git\n\n")
+	fmt.Fprintf(b, "registry:\n  name: %s\n  dir: %s\n\n", scalar(name), scalar(dirs[0]))
 }
 
 // scalar returns a path as a YAML string, in quotes unless it is plain.
@@ -136,30 +111,20 @@ func (s *Survey) writeLayouts(b *strings.Builder, ref string) {
 			layout.Patterns = slices.Concat(layout.Patterns, s.schemas.unlisted)
 		}
 	}
-	b.WriteString("# Names of subjects; the first match wins. {version} matches 2, v2, 2.1.0 or 1-0-2.\n" +
-		"# Without it, a file is edited in place and its versions come from git's history.\n")
-	if len(layout.Patterns) == 0 {
-		b.WriteString("# schemas:\n#   - {path: \"events/{subject}.avsc\"}\n")
-	} else {
-		b.WriteString("schemas:\n")
+	if len(layout.Patterns) > 0 {
+		b.WriteString("# Names of subjects; the first match wins.\nschemas:\n")
+		for _, p := range layout.Patterns {
+			fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(max(s.Loose[p.Path], 1), "file", "files"))
+		}
+		b.WriteString("\n")
 	}
-	for _, p := range layout.Patterns {
-		fmt.Fprintf(b, "  - {path: %q, subject: %q}   # %s\n", p.Path, p.Subject, text.Count(max(s.Loose[p.Path], 1), "file", "files"))
-	}
-	b.WriteString("\n# Files and folders that are not checked. Every other schema is checked.\n")
-	if len(layout.Exclude) == 0 {
-		b.WriteString("# exclude: [\"docs/examples\"]\n")
-	} else {
+	if len(layout.Exclude) > 0 {
 		b.WriteString("exclude:\n")
+		for _, glob := range layout.Exclude {
+			fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
+		}
+		b.WriteString("\n")
 	}
-	for _, glob := range layout.Exclude {
-		fmt.Fprintf(b, "  - %q   # %s\n", glob, s.schemas.reasons[glob])
-	}
-	if pin.NeedsEntries(ref) {
-		b.WriteString("# The pinned release needs an entry for each schema. With a release after 0.5, set full.\ncoverage: strict\n\n")
-		return
-	}
-	b.WriteString("# full: a schema that no entry names is a subject like any other.\ncoverage: full\n\n")
 }
 
 // Lines describes the survey, one fact a line.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 
 	"github.com/evctl/evctl/ci/config"
@@ -70,17 +69,11 @@ func (s *Survey) connectConfig(ctx context.Context, f *File, address sources.Add
 	return cfg, line, setKey(f, "registry.subject-name", template)
 }
 
-// registryOffer matches the comments with which a new configuration offers a registry.
-var registryOffer = regexp.MustCompile(`(?m)^(# Published versions.*\n# registry: .*\n|  # url: .*)\n`)
-
 // addRegistry writes a remote registry into the file of cfg, and returns the resulting configuration.
 // An existing configuration with schemas gets no name and no folder for evctl registry pull: a name
 // restricts the schema refs of events, and a folder ends the search for schemas.
 func (s *Survey) addRegistry(ctx context.Context, f *File, cfg *config.Config, r config.Registry) (*config.Config, error) {
 	isNew := s.ConfigFile == ""
-	if isNew {
-		f.Text = registryOffer.ReplaceAllString(f.Text, "")
-	}
 	if !sources.HasLocal(ctx, cfg) || isNew && cfg.Registry.Dir == "" {
 		r.Name, r.Dir = cmp.Or(cfg.Registry.Name, "events"), "schemas"
 		if exists(s.absolute(r.Dir)) { // holds files of another layout
